@@ -1,53 +1,56 @@
-/** What became of the errors: who survived, with file, line and error, and how many in each area. */
+/** The texts of `npm run mutants`: survivors with file, line and error, their number in each area, and unreached code. */
 import { readFileSync } from "node:fs";
 import type { SmallError } from "./errors.ts";
-import type { Failure } from "./sandbox.ts";
-import type { Noticer } from "./tests.ts";
+import type { Verdict } from "./judge.ts";
+import { allProbes, type Source } from "./probes.ts";
+import type { Tests } from "./tests.ts";
 
-export interface Trial {
-  readonly error: SmallError;
-  readonly noticers: readonly Noticer[];
-  /** Noticers that have seen it already. */
-  tried: number;
-  /** true: beside others it could not be judged. */
-  mustBeAlone: boolean;
-  /** "taken": a sandbox is at it. */
-  state: "open" | "taken" | "noticed" | "survived";
-  noticedBy?: Failure;
-}
+const short = (text: string): string => text.replace(/\s+/g, " ").trim().slice(0, 60);
 
 function areaOf({ file }: SmallError): string {
   return file.split("/").slice(0, 2).join("/");
 }
 
-/** File, line and error. */
-export function lineOf({ file, line, start, end, text }: SmallError): string {
+export function lineOf({ error: { file, line, start, end, text }, reason }: Verdict): string {
   const source = readFileSync(file, "utf8");
-  const shown = source.split("\n")[line - 1]!.trim();
-  const short = (part: string): string => part.replace(/\s+/g, " ").slice(0, 60);
-  return `${file}:${line}: ${short(source.slice(start, end))} -> ${short(text)}   in: ${short(shown)}`;
+  const shown = short(source.split("\n")[line - 1]!);
+  return `${file}:${line}: ${short(source.slice(start, end))} -> ${short(text)}   in: ${shown}   (${reason})`;
 }
 
-export function report(all: readonly Trial[]): string {
-  const trials = all.filter(({ state }) => state === "noticed" || state === "survived");
-  const survivors = trials.filter(({ state }) => state === "survived");
-  const areas = Map.groupBy(trials, ({ error }) => areaOf(error));
+/** @param drawn errors, also those without a verdict yet */
+export function report(verdicts: readonly Verdict[], drawn: number): string {
+  const survivors = verdicts.filter(({ isNoticed }) => !isNoticed);
+  const areas = Map.groupBy(verdicts, ({ error }) => areaOf(error));
   const rows = [...areas].sort().map(([area, own]) => {
-    const left = own.filter(({ state }) => state === "survived").length;
+    const left = own.filter(({ isNoticed }) => !isNoticed).length;
     return `${area.padEnd(24)} ${String(own.length).padStart(6)} ${String(left).padStart(8)}`;
   });
-  const unjudged = trials.filter((trial) => trial.state === "noticed" && !trial.noticedBy).length;
-  const share = ((100 * survivors.length) / Math.max(1, trials.length)).toFixed(0);
-  const open = all.length - trials.length;
+  const share = ((100 * survivors.length) / Math.max(1, verdicts.length)).toFixed(0);
+  const open = drawn - verdicts.length;
   return [
-    ...survivors.map(({ error }) => lineOf(error)).sort(),
+    ...survivors.map(lineOf).sort(),
     "",
     `${"area".padEnd(24)} errors survived`,
     ...rows,
-    `${survivors.length} of ${trials.length} errors survived: ${share} %`,
-    ...(unjudged === 0
-      ? []
-      : [`${unjudged} of the others did not build, or their tests did not end`]),
+    `${survivors.length} of ${verdicts.length} errors survived: ${share} %`,
     ...(open === 0 ? [] : [`${open} more were drawn and not judged yet`]),
   ].join("\n");
+}
+
+/** Code that no test runs, and comparisons whose sides are never equal. Of nested places only the outermost. */
+export function unreached(source: Source, tests: Tests): string[] {
+  const lines = source.text.split("\n");
+  const found: string[] = [];
+  let until = 0;
+  for (const probe of allProbes(source)) {
+    if (probe.start < until || tests.isReached(probe)) continue;
+    until = probe.end;
+    const { kind, line, start, end } = probe;
+    const shown =
+      kind === "limit"
+        ? `never equal: ${short(lines[line - 1]!)}`
+        : `never run: ${short(source.text.slice(start, end))}`;
+    found.push(`${source.file}:${line}: ${shown}`);
+  }
+  return found;
 }

@@ -1,4 +1,4 @@
-/** A copy of the project in which errors are put in, built and tested; the checkout itself is never touched. */
+/** A copy of the project in which sources are changed, built and tested. The checkout itself is never touched. */
 import { execFile, execFileSync, spawn } from "node:child_process";
 import {
   appendFileSync,
@@ -14,225 +14,192 @@ import {
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { withError, type SmallError } from "./errors.ts";
 
 const MODULES = ["hearsay.wasm", "hearsay.debug.wasm"] as const;
-const BACKEND = "src/shared/kernels/wasm.ts";
 const ASC = "node_modules/assemblyscript/bin/asc.js";
-/** Makes an instance of the TypeScript backend for each memory, as often as WASM has them. */
-const EVALUATED = `
-const isOwn = (module: WebAssembly.Module): boolean =>
-  WebAssembly.Module.exports(module).some(({ name }) => name === "cyclonRound");
-function evaluated(memory: WebAssembly.Memory): Backend {
-  const text = readFileSync(artifact("backend-ts.js"), "utf8").replace(
-    /export \\{([^}]*)\\};/,
-    (_, names: string) => "return {" + names.replace(/([\\w$]+) as ([\\w$]+)/g, "$2: $1") + "};",
-  );
-  const exports = new Function(text)() as { bindMemory(buffer: ArrayBufferLike): void };
-  exports.bindMemory(memory.buffer);
-  return instanceBackend({ exports } as unknown as WebAssembly.Instance);
-}
-`;
-/** An error may make a loop endless. No test takes so long, on a busy machine neither. */
-const TEST_MS_MAX = 150_000;
-/** Nothing begins or ends for so long where a file of tests is endless as it is loaded, or prepares its tests. */
-const SILENT_MS_MAX = 300_000;
-/** Set up before each test file. It writes at once, as a process in an endless loop says nothing any more. */
-const SETUP = "test/seed.ts";
-const NOTES = "tests.log";
-/** Stands between the names of suites and tests where vitest compares them with a pattern; its JSON has a space there. */
+/** Between the names of suites and tests, where vitest compares them with a pattern. */
 const BETWEEN = " > ";
-const NOTED = `
-import { appendFileSync } from "node:fs";
-import { afterEach, beforeEach, type TestContext } from "vitest";
-const note = (state: string) => ({ task }: TestContext): void => {
-  const names = [task.name];
-  for (let { suite } = task; suite !== undefined; suite = suite.suite) names.unshift(suite.name);
-  const isFailed = task.result?.state === "fail";
-  const noted = { state, isFailed, at: Date.now(), file: task.file.name, name: names.join("${BETWEEN}") };
-  appendFileSync("${NOTES}", JSON.stringify(noted) + "\\n");
-};
-beforeEach(note("begins"));
-afterEach(note("ends"));
+/** Every process of Node loads this file before it makes an instance. */
+const ARTIFACTS = "src/shared/artifacts.ts";
+/** Runs before each file of tests. */
+const SETUP = "test/seed.ts";
+
+/**
+ * Compiling to WASM takes longer than most tests. Both backends leave the same bytes, so an error in a portable source has
+ * the same effect when the TypeScript backend plays for both. It does so while the file `flag` exists.
+ */
+const forBoth = (flag: string): string => `
+if (existsSync(${JSON.stringify(flag)}) && !("isForBoth" in WebAssembly)) {
+  const { Instance, Module } = WebAssembly;
+  let bundle, bound;
+  const load = () => new Function(readFileSync(artifact("backend-ts.js"), "utf8").replace(
+    /export \\{([^}]*)\\};/,
+    (_, names) => "return {" + names.replace(/([\\w$]+) as ([\\w$]+)/g, "$2: $1") + "};",
+  ))();
+  WebAssembly.isForBoth = true;
+  WebAssembly.Instance = function (module, imports) {
+    if (!Module.exports(module).some(({ name }) => name === "cyclonRound")) return new Instance(module, imports);
+    bundle ??= load();
+    const { memory } = imports.env;
+    const over = (call) => (...values) => {
+      if (bound !== memory.buffer) bundle.bindMemory((bound = memory.buffer));
+      return call(...values);
+    };
+    const entries = Object.entries(bundle).map(([name, each]) => [name, each.call ? over(each) : each]);
+    return { exports: Object.fromEntries(entries) };
+  };
+}
 `;
 
-export interface Failure {
-  readonly file: string;
-  /** Full name of the test; "" when its file could not be loaded. */
-  readonly name: string;
+/** Writes a line at once when a test begins or ends: a process in an endless loop reports nothing later. */
+const noting = (log: string): string => `
+import { appendFileSync } from "node:fs";
+import { afterEach, beforeEach, expect } from "vitest";
+const note = (state, task) => {
+  const names = task ? [task.name] : [];
+  for (let suite = task?.suite; suite; suite = suite.suite) names.unshift(suite.name);
+  const file = expect.getState().testPath.slice(${log.lastIndexOf("/") + 1});
+  const noted = { state, file, name: names.join("${BETWEEN}"), at: Date.now() };
+  appendFileSync(${JSON.stringify(log)}, JSON.stringify(noted) + "\\n");
+  globalThis.$hits?.fill(0);
+};
+note("loads");
+beforeEach(({ task }) => note("begins", task));
+afterEach(({ task }) => note(task.result?.state ?? "skip", task));
+if (expect.getState().testPath.includes("/test/report/") && !globalThis.$isHeard) {
+  globalThis.$isHeard = true;
+  const { chromium } = await import("playwright-core");
+  const launch = chromium.launch.bind(chromium);
+  chromium.launch = async (options) => (await launch(options)).on("context", (context) => {
+    context.on("console", (message) => {
+      if (message.text().startsWith("$hits")) appendFileSync(${JSON.stringify(log)}, message.text().slice(5) + "\\n");
+    });
+  });
 }
+`;
 
-interface Noted extends Failure {
-  readonly state: "begins" | "ends";
-  readonly isFailed: boolean;
+/** A line of the log. The other lines are numbers of probes. */
+export interface Note {
+  readonly state: "loads" | "begins" | "pass" | "fail" | "skip";
+  readonly file: string;
+  /** Full name of the test. */
+  readonly name: string;
   readonly at: number;
 }
 
 export interface Outcome {
-  readonly failures: readonly Failure[];
-  /** false: a test was endless, and is among the failures; others may not have run. */
-  readonly isWhole: boolean;
+  readonly end: "passed" | "failed" | "endless";
+  readonly log: readonly (Note | number)[];
 }
 
-interface JsonReport {
-  readonly testResults: readonly {
-    readonly name: string;
-    readonly status: string;
-    readonly assertionResults: readonly {
-      readonly ancestorTitles: readonly string[];
-      readonly title: string;
-      readonly status: string;
-    }[];
-  }[];
-}
-
-interface BuildKind {
-  /** Of errors in portable sources, which the TypeScript backend plays for both. */
-  readonly isPortable: boolean;
-  readonly withWasm: boolean;
-  /** The tests start nothing else that is built. */
-  readonly isBackend: boolean;
+export interface TestRun {
+  readonly files: readonly string[];
+  /** Full names of the tests to run; undefined: all. */
+  readonly names?: readonly string[] | undefined;
+  /** true: the TypeScript backend plays for WASM, too. */
+  readonly isForBoth: boolean;
+  /** true: the first failure ends the run. */
+  readonly bails: boolean;
+  readonly msMax: number;
 }
 
 export class Sandbox {
+  readonly log: string;
   readonly #root: string;
+  readonly #flag: string;
   #changed: readonly string[] = [];
   /** Process group of the tests at work. */
   #running: number | undefined;
-  #hasOtherWasm = false;
-  /** Built files have errors of an earlier time in them. */
-  hasBuiltErrors = false;
 
   /** @param files of the project, as git lists them */
   constructor(files: readonly string[]) {
     this.#root = realpathSync(mkdtempSync(join(tmpdir(), "hearsay-mutants-")));
+    this.log = join(this.#root, "tests.log");
+    this.#flag = join(this.#root, "for-both.log");
     for (const file of files) if (existsSync(file)) cpSync(file, join(this.#root, file));
     cpSync("dist", join(this.#root, "dist"), { recursive: true, preserveTimestamps: true });
     symlinkSync(resolve("node_modules"), join(this.#root, "node_modules"));
-    appendFileSync(join(this.#root, SETUP), NOTED);
     // Sources that the build writes are in no list of git's.
     execFileSync(process.execPath, ["tools/build/generate.mjs"], { cwd: this.#root });
+    // Some tests ask git for the files or the commit of the project.
+    const git = "git init -q && git add -A && git -c user.name=- -c user.email=- commit -qm copy";
+    execFileSync("sh", ["-c", git], { cwd: this.#root });
+    this.put(new Map());
   }
 
-  /** Ends what still runs in it, too: it may write until then. */
-  remove(): void {
-    this.end();
-    rmSync(this.#root, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
+  /** Restores the files of the last call, and gives these files other texts. */
+  put(texts: ReadonlyMap<string, string>): void {
+    this.#write(texts);
+    appendFileSync(join(this.#root, ARTIFACTS), forBoth(this.#flag));
+    appendFileSync(join(this.#root, SETUP), noting(this.log));
+  }
+
+  #write(texts: ReadonlyMap<string, string>): void {
+    for (const file of [...this.#changed, ARTIFACTS, SETUP]) cpSync(file, join(this.#root, file));
+    for (const [file, text] of texts) writeFileSync(join(this.#root, file), text);
+    this.#changed = [...texts.keys()];
   }
 
   /**
-   * Compiling to WASM takes longer than the tests. Both backends leave the same bytes, so an error in a portable source
-   * shows alike when the TypeScript backend plays for both.
+   * @param withWasm false: the modules of the checkout serve
+   * @throws when the sources do not build
    */
-  #playWithoutWasm(isOn: boolean): void {
-    const source = readFileSync(BACKEND, "utf8");
-    const own = `instanceBackend(new WebAssembly.Instance(module, moduleImports(memory)))`;
-    if (!source.includes(own)) throw new Error(`${BACKEND} makes its instance in another way`);
-    const text = isOn
-      ? `${source.replace(own, `isOwn(module) ? evaluated(memory) : ${own}`)}\n${EVALUATED}`
-      : source;
-    writeFileSync(join(this.#root, BACKEND), text);
-  }
-
-  /** Takes the errors of the time before out, and puts these in; at most one for each file. */
-  put(errors: readonly SmallError[]): void {
-    for (const file of [...this.#changed, BACKEND]) cpSync(file, join(this.#root, file));
-    if (this.#hasOtherWasm)
-      for (const name of MODULES) cpSync(join("dist", name), this.#dist(name));
-    this.#hasOtherWasm = false;
-    for (const error of errors) {
-      const text = withError(readFileSync(error.file, "utf8"), error);
-      writeFileSync(join(this.#root, error.file), text);
+  async build(withWasm = false): Promise<void> {
+    const dist = (name: string): string => join(this.#root, "dist", name);
+    for (const name of MODULES) cpSync(join("dist", name), dist(name));
+    if (withWasm) {
+      // Without optimising it takes a third of the time. It serves as both builds, which tests compare.
+      await this.#node(ASC, "--config", "asconfig.json", "--target", "debug", "--noAssert");
+      cpSync(dist("hearsay.debug.wasm"), dist("hearsay.wasm"));
     }
-    this.#changed = errors.map(({ file }) => file);
+    await this.#node("tools/build/build.mjs", "--quick");
   }
 
-  /** @returns false when the errors do not build */
-  async build({ isPortable, withWasm, isBackend }: BuildKind): Promise<boolean> {
-    this.hasBuiltErrors = this.#changed.length > 0;
-    this.#playWithoutWasm(isPortable && !withWasm);
-    this.#hasOtherWasm ||= withWasm;
-    const run = (...command: readonly string[]): Promise<unknown> =>
-      promisify(execFile)(process.execPath, command, { cwd: this.#root });
-    try {
-      // Without optimising, in a third of the time; "debug" stands for both builds, which tests hold against each other.
-      if (withWasm) await run(ASC, "--config", "asconfig.json", "--target", "debug", "--noAssert");
-      await run("tools/build/build.mjs", isBackend ? "--backend" : "--quick");
-    } catch {
-      return false;
-    }
-    if (withWasm) cpSync(this.#dist("hearsay.debug.wasm"), this.#dist("hearsay.wasm"));
-    return true;
-  }
-
-  /** @returns undefined when nothing can be said */
-  async test(
-    files: readonly string[],
-    part: string,
-    isAlone: boolean,
-  ): Promise<Outcome | undefined> {
-    const report = join(this.#root, "report.json");
-    for (const file of [report, join(this.#root, NOTES)]) rmSync(file, { force: true });
-    const vitest = join(this.#root, "node_modules/vitest/vitest.mjs");
-    const flags = ["--reporter=json", `--outputFile=${report}`, ...(isAlone ? ["--bail=1"] : [])];
-    const names = part === "" ? [] : ["-t", part];
-    const child = spawn(process.execPath, [vitest, "run", ...files, ...flags, ...names], {
-      // A snapshot that is missing must not be written by an error.
-      cwd: this.#root,
-      stdio: "ignore",
-      detached: true,
-      env: { ...process.env, CI: "1" },
-    });
-    this.#running = child.pid;
-    const start = Date.now();
-    let endless: readonly Failure[] = [];
-    const timer = setInterval(() => {
-      const noted = this.#notedTests();
-      endless = noted.endless;
-      const isSilent = Date.now() - Math.max(start, noted.last) > SILENT_MS_MAX;
-      if (endless.length > 0 || isSilent) this.end();
-    }, 2000);
-    await new Promise((done) => child.on("close", done));
-    clearInterval(timer);
-    this.#running = undefined;
-    if (endless.length > 0) {
-      return { failures: [...this.#notedTests().failed, ...endless], isWhole: false };
-    }
-    if (!existsSync(report)) return undefined;
-    const found = JSON.parse(readFileSync(report, "utf8")) as JsonReport;
-    return { failures: failuresOf(found, this.#root), isWhole: true };
-  }
-
-  /** Whether the type checker accepts all sources. */
-  async hasTypes(): Promise<boolean> {
-    const tsc = "node_modules/typescript-7/bin/tsc";
+  /** Whether the type checker accepts the sources with these texts. */
+  async hasTypes(texts: ReadonlyMap<string, string>): Promise<boolean> {
+    this.#write(texts);
     try {
       for (const project of [".", "assembly"]) {
-        await promisify(execFile)(process.execPath, [tsc, "-p", project, "--noEmit"], {
-          cwd: this.#root,
-        });
+        await this.#node("node_modules/typescript-7/bin/tsc", "-p", project, "--noEmit");
       }
       return true;
     } catch {
       return false;
+    } finally {
+      this.put(texts);
     }
   }
 
-  #notedTests(): {
-    readonly failed: readonly Failure[];
-    readonly endless: readonly Failure[];
-    /** Time of the last note. */
-    readonly last: number;
-  } {
-    const notes = join(this.#root, NOTES);
-    const lines = existsSync(notes) ? readFileSync(notes, "utf8").split("\n").slice(0, -1) : [];
-    const noted = lines.map((line) => JSON.parse(line) as Noted);
-    const ended = noted.filter(({ state }) => state === "ends");
-    const isOver = ({ file, name }: Noted): boolean =>
-      ended.some((each) => each.file === file && each.name === name);
-    const endless = noted.filter((each) => Date.now() - each.at > TEST_MS_MAX && !isOver(each));
-    const last = noted.at(-1)?.at ?? 0;
-    return { failed: ended.filter(({ isFailed }) => isFailed), endless, last };
+  async test({ files, names, isForBoth, bails, msMax }: TestRun): Promise<Outcome> {
+    writeFileSync(this.log, "");
+    if (isForBoth) writeFileSync(this.#flag, "");
+    else rmSync(this.#flag, { force: true });
+    const escaped = names?.map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+    const flags = [
+      "--maxWorkers=1",
+      "--no-file-parallelism",
+      ...(bails ? ["--bail=1"] : []),
+      ...(escaped === undefined ? [] : ["-t", `^(${escaped.join("|")})$`]),
+    ];
+    const vitest = join(this.#root, "node_modules/vitest/vitest.mjs");
+    const paths = files.map((file) => join(this.#root, file));
+    const child = spawn(process.execPath, [vitest, "run", ...paths, ...flags], {
+      cwd: this.#root,
+      stdio: "ignore",
+      detached: true,
+      // With CI an error cannot write a snapshot that is missing.
+      env: { ...process.env, CI: "1", HEARSAY_TEST_SEED: "1" },
+    });
+    this.#running = child.pid;
+    const timer = setTimeout(() => this.end(), msMax);
+    const code = await new Promise((done) => child.on("close", done));
+    clearTimeout(timer);
+    this.#running = undefined;
+    const lines = readFileSync(this.log, "utf8").split("\n").slice(0, -1);
+    return {
+      end: code === 0 ? "passed" : code === null ? "endless" : "failed",
+      log: lines.map((line) => JSON.parse(line) as Note | number),
+    };
   }
 
   /** Ends the tests at work. */
@@ -241,18 +208,11 @@ export class Sandbox {
     this.#running = undefined;
   }
 
-  #dist(name: string): string {
-    return join(this.#root, "dist", name);
+  remove(): void {
+    rmSync(this.#root, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
   }
-}
 
-function failuresOf({ testResults }: JsonReport, root: string): Failure[] {
-  return testResults.flatMap(({ name, status, assertionResults }) => {
-    const file = name.slice(root.length + 1);
-    const failed = assertionResults.filter((each) => each.status === "failed");
-    if (failed.length === 0 && status === "failed") return [{ file, name: "" }];
-    return failed.map(({ ancestorTitles, title }) => {
-      return { file, name: [...ancestorTitles, title].join(BETWEEN) };
-    });
-  });
+  #node(...command: readonly string[]): Promise<unknown> {
+    return promisify(execFile)(process.execPath, command, { cwd: this.#root });
+  }
 }

@@ -1,302 +1,137 @@
-/**
- * Which tests could notice an error in a file, the nearest first: by the imports of each test, those of the built files
- * that it starts among them.
- */
+/** The tests that could notice an error: they run its place. Cheap and near tests come first. */
 import { readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { build } from "esbuild";
 import type { SmallError } from "./errors.ts";
+import { allProbes, declarationAt, keyOf, probeAt, type Probe, type Source } from "./probes.ts";
+import { hasKey, isPortable, NEEDS_WASM, twinOf } from "./reach.ts";
+import type { FileReach, TestReach } from "./reach.ts";
 
-/** What a built file is made of; who names the one depends on the other. */
-const BUILT: readonly (readonly [name: string, source: string])[] = [
-  ["backend-ts.js", "assembly/index.ts"],
-  ["library-ts.js", "assembly/index.ts"],
-  ["hearsay.wasm", "assembly/index.ts"],
-  ["cli/main.js", "src/cli/main.ts"],
-  ['"cli", "main.js"', "src/cli/main.ts"],
-  ['"worker.js"', "src/simulator/workers/worker.ts"],
-  ['"child.js"', "src/gate/child.ts"],
-  ['"vitest.js"', "src/gate/suites/provider.ts"],
-  ["clientScript(", "src/report/client/main.ts"],
-  ["clientScript(", "src/report/client/measure.ts"],
-  ["clientScript(", "src/report/client/microscope/main.ts"],
-  ["clientScript(", "src/simulator/panel/main.ts"],
-];
-const ALL_PORTABLE = "assembly/steps.ts";
-/** One small run of each protocol, each in tests of its own. */
-export const ALL_PROTOCOLS = "test/protocols.test.ts";
-
-/** All that reports and the terminal say of some records. */
-const SAID = "test/report/said.test.ts";
-
-/** Small runs that an error in what protocols share meets at most. */
-const PROTOCOLS_MAX = 3;
-/** The reference in docs lists what protocols declare. */
-const REFERENCE = "test/reference.test.ts";
-
-/** They see how code is written, not what it does. */
-const READS_SOURCES = /architecture|promises\/surface/;
-
+/** Tests of one file, for one start of vitest. */
 export interface Noticer {
   readonly file: string;
-  /** Only tests whose name begins so say something about the error; "": all. */
-  readonly part: string;
+  readonly names: readonly string[];
+  /** Expected time. */
+  readonly ms: number;
 }
 
-type Imports = ReadonlyMap<string, readonly string[]>;
-
-/** Tests that look at a page, by the script that draws it. */
-const PAGES: Readonly<Record<string, readonly string[]>> = {
-  "src/report/client/main.ts": ["page", "svg", "second-picture", "raster"],
-  "src/report/client/measure.ts": ["measure-page", "trend-page"],
-  "src/report/client/microscope/main.ts": ["microscope"],
-  "src/simulator/panel/main.ts": ["try"],
-};
-
-/** A built file holds so much that it says little: as far as so many imports. */
-const BUILT_DISTANCE = 5;
-const TRIALS = "src/simulator/engine/trial-run.ts";
-const OF_ASSEMBLY = /^assembly\/(kernels|runtime|views)\//;
+const START_MS = 1500;
+/** Tests of a slow file are run in parts of this time. A faster file is run whole. */
+const PART_MS = 8000;
+const WHOLE_MS = 2000;
+/** A constant can be used by another constant, and so on. */
+const USES_DEPTH = 3;
+/** Tests that compare the declarations of all protocols with a stored text. */
+const OF_DECLARATIONS = ["test/reference.test.ts"];
+/** These sources are compiled by their test, without probes. */
+const PROGRAMS = { folder: "assembly/programs/", test: "test/programs/programs.test.ts" };
 
 export class Tests {
-  readonly #distances = new Map<string, ReadonlyMap<string, number>>();
-  /** What each protocol is made of, and the engine's own part. */
-  readonly #steps = new Map<string, ReadonlyMap<string, number>>();
-  /** Names of assembly/steps that each protocol imports. */
-  readonly #imported = new Map<string, ReadonlySet<string>>();
-  /** Files of which each built one is made, by its source. */
-  readonly #parts: ReadonlyMap<string, ReadonlySet<string>>;
-  /** Files of the built ones that a test starts. */
-  readonly #built = new Map<string, ReadonlySet<string>>();
+  readonly #sources: ReadonlyMap<string, Source>;
+  readonly #files: readonly FileReach[];
+  /** All keys that the tests of a file reach. */
+  readonly #reached = new Map<string, ReadonlySet<number>>();
 
-  private constructor(files: readonly string[], imports: Imports) {
-    const partsOf = new Map(
-      BUILT.map(([, source]) => [source, new Set(distancesFrom(source, imports).keys())]),
-    );
-    const engine = distancesFrom("assembly/engine.ts", imports);
-    for (const steps of imports.keys()) {
-      const protocol = /^src\/protocols\/([^/]+)\/steps\.ts$/.exec(steps)?.[1];
-      if (protocol === undefined) continue;
-      const declared = distancesFrom(steps.replace("steps.ts", "protocol.ts"), imports);
-      this.#steps.set(
-        protocol,
-        new Map([...engine, ...declared, ...distancesFrom(steps, imports)]),
-      );
-      const own = [...distancesFrom(steps, imports).keys()].filter((file) =>
-        /^src\/protocols\//.test(file),
-      );
-      this.#imported.set(
-        protocol,
-        new Set(own.flatMap((file) => importedSteps(readFileSync(file, "utf8")))),
-      );
-    }
-    this.#parts = partsOf;
-    for (const file of files) {
-      const distances = distancesFrom(file, imports);
-      this.#distances.set(file, distances);
-      const started = [...partsOf].filter(([source]) => distances.has(source));
-      this.#built.set(file, new Set(started.flatMap(([, parts]) => [...parts])));
+  constructor(sources: readonly Source[], files: readonly FileReach[]) {
+    this.#sources = new Map(sources.map((source) => [source.file, source]));
+    this.#files = files;
+    for (const { file, tests, outside } of files) {
+      const all = new Set<number>();
+      for (const { keys } of [outside, ...tests]) for (const key of keys) all.add(key);
+      this.#reached.set(file, all);
     }
   }
 
-  static async read(files: readonly string[]): Promise<Tests> {
-    const { metafile } = await build({
-      entryPoints: [...files, ...BUILT.map(([, source]) => source)],
-      metafile: true,
-      bundle: true,
-      write: false,
-      splitting: true,
-      format: "esm",
-      platform: "node",
-      outdir: "never-written",
-      packages: "external",
-      logLevel: "error",
-    });
-    const sources = Object.keys(metafile.inputs);
-    const portable = sources.filter((file) => OF_ASSEMBLY.test(file)).map(functionsOf);
-    const imports = new Map<string, readonly string[]>();
-    for (const [file, input] of Object.entries(metafile.inputs)) {
-      const text = readFileSync(file, "utf8");
-      const started = BUILT.filter(([name]) => text.includes(name)).map(([, source]) => source);
-      const own = input.imports.filter(({ path, external }) => {
-        return external !== true && !(isPortable(file) && path === ALL_PORTABLE);
+  isReached({ key }: Probe): boolean {
+    return this.#files.some(({ file }) => this.#reached.get(file)!.has(key));
+  }
+
+  /** Empty when no test runs the place. */
+  of(error: SmallError): Noticer[] {
+    if (error.file.startsWith(PROGRAMS.folder)) {
+      const own = this.#files.filter(({ file }) => file === PROGRAMS.test);
+      return own.map((reach) => noticerOf(reach, reach.tests));
+    }
+    const twin = twinOf(error.file);
+    const source = this.#sources.get(twin ?? error.file)!;
+    const keys = twin === undefined ? this.#keysAt(source, error.start) : [keyOf(twin)];
+    // These tests compare with modules that do not get the error, and would fail for this reason alone.
+    const isLeftOut = (file: string): boolean => isPortable(source.file) && NEEDS_WASM.test(file);
+    const ranked = this.#files
+      .filter(({ file }) => !isLeftOut(file))
+      .flatMap((reach) => {
+        const isOfAll = error.file.endsWith("/protocol.ts") && OF_DECLARATIONS.includes(reach.file);
+        const parts = isOfAll ? [noticerOf(reach, reach.tests)] : this.#partsOf(reach, keys);
+        const weight = parts.length === 0 ? 0 : this.#weightOf(reach.file, source, isOfAll);
+        return parts.map((noticer, index) => ({
+          noticer,
+          rank: (noticer.ms * (1 + index)) / weight,
+        }));
       });
-      // The host calls portable functions by name, and models import them all from one file.
-      const isSteps = isPortable(file);
-      const taken = isSteps ? importedSteps(text) : [];
-      const called = file.startsWith("assembly/")
-        ? []
-        : portable
-            .filter(({ names }) =>
-              isSteps ? names.some((name) => taken.includes(name)) : calls(text, names),
-            )
-            .map((each) => each.file);
-      // In the TypeScript backend a kernel's twin takes its place.
-      const twin = file.replace(/^assembly\/(kernels\/)?/, "src/shared/kernels/");
-      const near = [...own.map(({ path }) => path), ...called, twin];
-      imports.set(file, [...near, ...started.map((source) => `1 ${source}`)]);
+    return ranked.sort((a, b) => a.rank - b.rank).map(({ noticer }) => noticer);
+  }
+
+  /** Keys of which a test must reach at least one. */
+  #keysAt(source: Source, at: number): number[] {
+    const probe = probeAt(source, at);
+    if (probe === undefined) {
+      const isDeclared = /^src\/protocols\/.*\/protocol\.ts$/.test(source.file);
+      const folder = [...this.#sources.keys()].filter((file) =>
+        file.startsWith(`${dirname(source.file)}/`),
+      );
+      const uses = this.#usesOf(source, at, USES_DEPTH);
+      return uses.length === 0 || isDeclared ? folder.map(keyOf) : uses;
     }
-    for (const [, source] of BUILT) {
-      for (let hop = 1; hop < BUILT_DISTANCE; hop++) {
-        const next = hop + 1 < BUILT_DISTANCE ? `${hop + 1} ${source}` : source;
-        imports.set(`${hop} ${source}`, [next]);
-      }
-    }
-    return new Tests(files, imports);
+    // A function that changed after the recording has new keys.
+    const isKnown = declarationAt(source, at)!.probes.some((each) => this.isReached(each));
+    return [isKnown ? probe.key : keyOf(source.file)];
   }
 
-  /** Tests that could notice an error in `file`, the nearest first. */
-  of({ file, line }: SmallError): Noticer[] {
-    return [...this.#distances]
-      .filter(([test]) => this.reaches(test, file) && !READS_SOURCES.test(test))
-      .map(([test]) => ({ test, place: this.#placeOf(test, file) }))
-      .sort((a, b) => a.place - b.place)
-      .flatMap(({ test }) => {
-        const parts = test === ALL_PROTOCOLS ? this.#protocolsWith(file, line) : [""];
-        return parts.map((part) => ({ file: test, part }));
-      });
-  }
-
-  /** The protocols that play a portable function, the smallest first: a few of them say enough. */
-  #protocolsWith(file: string, line: number): string[] {
-    const own = protocolOf(file);
-    if (own !== undefined) return [`${own} `];
-    const playing = [...this.#steps].filter(([, parts]) => parts.has(file));
-    // What plays a trial, or counts it, shows in any.
-    if (playing.length === 0) playing.push(...this.#steps);
-    const name = functionAt(file, line);
-    const callers = playing.filter(
-      ([protocol]) => this.#imported.get(protocol)?.has(name) === true,
-    );
-    const nearest = Math.min(...playing.map(([, parts]) => parts.get(file) ?? Infinity));
-    const near = playing.filter(([, parts]) => (parts.get(file) ?? Infinity) === nearest);
-    return (callers.length > 0 ? callers : near)
-      .sort(([, a], [, b]) => a.size - b.size)
-      .slice(0, PROTOCOLS_MAX)
-      .map(([protocol]) => `${protocol} `);
-  }
-
-  /**
-   * Models and what they play on show in the small runs of all protocols first, then in the tests of those that have
-   * them; other code in the tests beside it.
-   */
-  #placeOf(test: string, file: string): number {
-    const distance = this.#distances.get(test)?.get(file) ?? Infinity;
-    const isOwn = dirname(test) === dirname(file) || isOnTopic(test, file);
-    if (isOfTrials(file)) {
-      if (test === ALL_PROTOCOLS) return -2;
-      if (test === REFERENCE && file.endsWith("/protocol.ts")) return -1.5;
-      const played = this.#steps.get(protocolOf(test) ?? "")?.get(file);
-      if (isOwn) return -1;
-      return played ?? (PLAYS_TRIALS.test(test) ? 0 : 20 + distance);
-    }
-    if (/^src\/(report\/client|simulator\/panel)\//.test(file)) {
-      const tests = Object.entries(PAGES)
-        .filter(([script]) => this.#parts.get(script)?.has(file) === true)
-        .flatMap(([, names]) => names.map((name) => `test/report/${name}.test.ts`));
-      return tests.includes(test) ? tests.indexOf(test) : 20 + distance;
-    }
-    if (test === SAID && /^src\/(report|records|terminal)\//.test(file)) return -0.5;
-    const isNamesake = basename(test) === basename(file).replace(".ts", ".test.ts");
-    return isNamesake ? -1 : distance - (isOwn ? 0.5 : 0);
-  }
-
-  /** Whether a test could notice an error in `file`, were it beside its own. */
-  sees({ file: test, part }: Noticer, file: string): boolean {
-    if (!this.reaches(test, file)) return false;
-    const distances = this.#distances.get(test)!;
-    // Without trials only those kernels run that the test calls, though the module holds them all.
-    const isOfModule = isPortable(file) || file.startsWith("src/shared/kernels/");
-    if (isOfModule && !distances.has(TRIALS)) return distances.get(file)! < BUILT_DISTANCE;
-    const played = part === "" ? protocolOf(test) : part.trim();
-    if (played === undefined) return true;
-    const other = protocolOf(file);
-    if (other !== undefined) return other === played;
-    return !isPortable(file) || this.#steps.get(played)?.has(file) !== false;
-  }
-
-  /** Whether a test sees an error only in files that are built anew. */
-  needsBuild(test: string, file: string): boolean {
-    return this.#built.get(test)?.has(file) === true;
-  }
-
-  startsBuilt(test: string): boolean {
-    return (this.#built.get(test)?.size ?? 0) > 0;
-  }
-
-  /** Who never names a protocol does not play it, though the module holds them all. */
-  reaches(test: string, file: string): boolean {
-    if (this.#distances.get(test)?.has(file) !== true) return false;
-    const protocol = protocolOf(file);
-    if (protocol === undefined || test === ALL_PROTOCOLS || test === REFERENCE) return true;
-    return (
-      dirname(test) === `src/protocols/${protocol}` ||
-      readFileSync(test, "utf8").includes(`"${protocol}"`)
+  /** Keys of the places that use the constant at `at`. */
+  #usesOf(source: Source, at: number, depth: number): number[] {
+    const declared = declarationAt(source, at);
+    if (declared === undefined || declared.names.length === 0 || depth === 0) return [];
+    const pattern = new RegExp(`\\b(${declared.names.join("|")})\\b`, "g");
+    const users = declared.isExported ? [...this.#sources.values()] : [source];
+    return users.flatMap((user) =>
+      [...user.text.matchAll(pattern)].flatMap(({ index }) => {
+        if (declarationAt(user, index) === declared) return [];
+        return probeAt(user, index)?.key ?? this.#usesOf(user, index, depth - 1);
+      }),
     );
   }
-}
 
-/** undefined for what several protocols share. */
-export function protocolOf(file: string): string | undefined {
-  const name = /^src\/protocols\/([^/]+)\//.exec(file)?.[1];
-  return name === "shared" ? undefined : name;
-}
-
-/** Laws of what all protocols share. */
-const PLAYS_TRIALS = /^test\/(environment|selection|laws|differential)\.test/;
-
-/** Commands are all as far from their tests: `command/merge.ts` shows where somebody runs "merge". */
-function isOnTopic(test: string, file: string): boolean {
-  const command = /^src\/cli\/(?:run-)?([a-z]+)/.exec(file) ?? /\/command\/([a-z]+)/.exec(file);
-  const name = (command ?? /^src\/records\/([a-z]+)\//.exec(file))?.[1];
-  return name !== undefined && new RegExp(`["'\`]${name}[ "'\`]`).test(readFileSync(test, "utf8"));
-}
-
-/** A portable file with the names of its functions. */
-function functionsOf(file: string): { readonly file: string; readonly names: readonly string[] } {
-  const text = readFileSync(file, "utf8");
-  return { file, names: [...text.matchAll(/^export function (\w+)/gm)].map(([, name]) => name!) };
-}
-
-/** The exported function that a line is in, or behind. */
-function functionAt(file: string, line: number): string {
-  const lines = readFileSync(file, "utf8").split("\n").slice(0, line);
-  const head = lines.findLast((each) => each.startsWith("export function ")) ?? "";
-  return /^export function (\w+)/.exec(head)?.[1] ?? "";
-}
-
-/** Names that a file of steps imports from what all steps may use, and from other files of steps. */
-function importedSteps(text: string): string[] {
-  const lists = text.matchAll(/import \{([^}]*)\} from "[^"]*steps[^"]*"/g);
-  return [...lists].flatMap(([, list]) => list!.match(/\w+/g) ?? []);
-}
-
-/** The host calls portable functions as methods of a backend. */
-function calls(text: string, names: readonly string[]): boolean {
-  return names.length > 0 && new RegExp(`\\.(${names.join("|")})\\(`).test(text);
-}
-
-/** A kernel that only the WASM module has: its twin is a file of its own. */
-export function isKernel(file: string): boolean {
-  return file.startsWith("assembly/kernels/");
-}
-
-/** Code that is built into the WASM module. */
-export function isPortable(file: string): boolean {
-  return file.startsWith("assembly/") || /^src\/protocols\/[^/]+\/steps[./]/.test(file);
-}
-
-function isOfTrials(file: string): boolean {
-  return /^assembly\/(runtime\/|[^/]+$)|^src\/(protocols\/[^/]+|simulator\/engine)\//.test(file);
-}
-
-function distancesFrom(start: string, imports: Imports): Map<string, number> {
-  const distances = new Map([[start, 0]]);
-  // Grows while it is read: breadth first.
-  for (const [file, distance] of distances) {
-    for (const next of imports.get(file) ?? []) {
-      if (!distances.has(next)) distances.set(next, distance + 1);
+  #partsOf(reach: FileReach, keys: readonly number[]): Noticer[] {
+    const reached = keys.filter((key) => this.#reached.get(reach.file)!.has(key));
+    if (reached.length === 0 || reach.tests.length === 0) return [];
+    const reaches = (test: TestReach): boolean => reached.some((key) => hasKey(test.keys, key));
+    // A test may read the result of a hook, or a page that an earlier test opened.
+    const isShared = reaches(reach.outside) || reach.file.startsWith("test/report/");
+    const isWhole = isShared || sumMs(reach.tests) < WHOLE_MS;
+    if (isWhole) return [noticerOf(reach, reach.tests)];
+    const parts: TestReach[][] = [[]];
+    for (const test of reach.tests.filter(reaches).sort((a, b) => a.ms - b.ms)) {
+      if (sumMs(parts.at(-1)!) > PART_MS) parts.push([]);
+      parts.at(-1)!.push(test);
     }
+    return parts.map((tests) => noticerOf(reach, tests));
   }
-  return distances;
+
+  /** A test is likely to notice when it runs much of the source, lies beside it, or compares with a snapshot. */
+  #weightOf(test: string, source: Source, isNear: boolean): number {
+    const probes = allProbes(source);
+    const reached = probes.filter(({ key }) => this.#reached.get(test)!.has(key));
+    const share = (1 + reached.length) / (1 + probes.length);
+    const isNamesake = basename(test, ".test.ts") === basename(source.file, ".ts");
+    const nearness = isNear || isNamesake ? 10 : dirname(test) === dirname(source.file) ? 3 : 1;
+    const keeps = /toMatch\w*Snapshot/.test(readFileSync(test, "utf8")) ? 10 : 1;
+    return share ** 2 * nearness * keeps;
+  }
+}
+
+function sumMs(tests: readonly TestReach[]): number {
+  return tests.reduce((sum, { ms }) => sum + ms, 0);
+}
+
+function noticerOf({ file, outside }: FileReach, tests: readonly TestReach[]): Noticer {
+  return { file, names: tests.map(({ name }) => name), ms: START_MS + outside.ms + sumMs(tests) };
 }
