@@ -1,0 +1,198 @@
+/**
+ * The functions of every declaration, called with made-up settings, cells, series and rows. No trial is played. The
+ * snapshot has the values for the defaults, and a digest for each function. After a change on purpose, run it with -u.
+ */
+import { describe, expect, it } from "vitest";
+import { digestOf, Draws, EDGES, madeUpParameters, orRefusal } from "../../test/made-up.js";
+import { fieldBytes } from "../shared/memory/layout.js";
+import type { Measures, NodeState, Protocol, ProtocolSettings } from "./protocol.js";
+import { protocols } from "./registry.js";
+
+const SETTINGS = 150;
+const CELLS = 48;
+const SERIES = 120;
+const ROWS = 24;
+
+/** The first settings have the defaults and 1000 nodes. */
+function settingsOf(protocol: Protocol, count: number): ProtocolSettings[] {
+  const draws = new Draws("settings");
+  return madeUpParameters(protocol, count).map((parameters, index) => {
+    const isUsual = index === 0;
+    const clock = protocol.clocks[index % protocol.clocks.length]!;
+    // Limits often compare the number of nodes with a parameter.
+    const near = Math.round(draws.pick([2, ...Object.values(parameters)])) + draws.below(3) - 1;
+    const sizes = [draws.size(2, 100), draws.size(2, 100_000), draws.size(2, 1e9), near];
+    const nodes = isUsual ? 1000 : Math.min(1e9, Math.max(2, draws.pick(sizes)));
+    const events = {
+      periodTicks: isUsual ? 1000 : draws.size(1, 100_000),
+      ticksPerMs: isUsual ? 1 : draws.pick([1, 1, 0.1, 2, 10]),
+      delayTicksMax: isUsual ? 50 : draws.size(1, 100_000),
+    };
+    const rounds = { periodTicks: protocol.roundTicks, ticksPerMs: 1, delayTicksMax: 1 };
+    const degree = isUsual ? 8 : draws.size(1, 200);
+    const isGraph = protocol.needsLinks === true || index % 4 > 1;
+    return {
+      nodes,
+      parameters,
+      clock,
+      ...(clock === "round" ? rounds : events),
+      shards: isUsual ? 1 : draws.size(1, 256),
+      edges: isGraph ? nodes * Math.min(degree, nodes - 1) : 0,
+      observe: index % 5 === 1,
+    };
+  });
+}
+
+/** The first settings with each number of nodes that is near a limit. */
+function nearLimits(usual: ProtocolSettings): ProtocolSettings[] {
+  const degree = usual.edges / usual.nodes;
+  const sizes = EDGES.flatMap((nodes) => [nodes, nodes + 1]);
+  return sizes.map((nodes) => ({ ...usual, nodes, edges: degree * nodes }));
+}
+
+/** The value of each function of the settings, by name. Texts for people are left out. */
+function valuesAt(protocol: Protocol, settings: ProtocolSettings) {
+  const { parameters, nodes, delayTicksMax } = settings;
+  const { payloadWords, dies } = protocol;
+  return {
+    fields: protocol.fields(settings).map(({ meaning: _, ...field }) => field),
+    traffic: orRefusal(() => protocol.traffic(settings)),
+    wireBytes: protocol.wireBytes(parameters),
+    payloadWords: typeof payloadWords === "number" ? payloadWords : payloadWords(parameters, nodes),
+    linkWords: protocol.linkWords?.(parameters),
+    timerTicks: protocol.timerTicks?.(settings),
+    periodMs: protocol.periodMs?.(parameters),
+    leadMs: protocol.leadMs?.(parameters, settings.periodTicks),
+    length: protocol.length?.(parameters),
+    dies: typeof dies === "function" ? dies(parameters) : dies,
+    rests: protocol.rests?.(parameters),
+    outsideDomain: protocol.outsideDomain?.({ nodes, parameters, cutMs: 10 * delayTicksMax }),
+  };
+}
+
+const TEXTS = ["title", "summary", "source", "follows", "description", "meaning", "says"];
+
+/** The declaration without its functions, and without its texts for people. */
+function dataOf(protocol: Protocol): string {
+  return JSON.stringify(protocol, (name, value: unknown) =>
+    TEXTS.includes(name) ? undefined : value,
+  );
+}
+
+/** Cells that are empty, small, round, rare or of any size. Small and round values are often equal. */
+function cellsOf({ cells }: Measures, draws: Draws, index: number): number[] {
+  const value = [
+    () => (index < 8 ? 0 : draws.below(2)),
+    () => draws.below(4),
+    () => draws.pick([0, 1, 2, 5, 10, 50, 99, 100, 1000]),
+    () => (draws.below(20) === 0 ? draws.size(1, 10_000) : 0),
+    () => draws.size(0, 1e6),
+    () => 1 + draws.below(1000),
+  ][index % 6]!;
+  // The first cells are totals, by which other cells are divided.
+  return cells.map((_, cell) => (index % 12 === 3 && cell < 8 ? draws.size(1, 200) : value()));
+}
+
+function derivedOf(protocol: Protocol, measures: Measures) {
+  const draws = new Draws("cells");
+  return settingsOf(protocol, CELLS).map(({ nodes, parameters }, index) => {
+    const [cells, first] = [cellsOf(measures, draws, index), cellsOf(measures, draws, index + 1)];
+    return measures.derive(cells, first, { nodes, parameters: Object.values(parameters) });
+  });
+}
+
+/** Many measures need series that end at 0, at 1, or at the same value as another series. */
+function seriesOf(name: string, draws: Draws, index: number): number[] {
+  const length = [1, 2, 3, 6, 11, 24, 41][index % 7]!;
+  const isShare = /share/i.test(name);
+  const end = draws.pick([0, 1, 1, 3, 3, 3, 3, 17.5]);
+  const last = isShare ? Math.min(1, end) : end;
+  const small = (): number => (isShare ? draws.below(5) / 4 : draws.below(4));
+  const wide = (): number => draws.size(0, 1e6) / 10 ** draws.below(13);
+  const values = Array.from({ length: length - 1 }, index % 5 === 4 ? wide : small);
+  if (index % 5 >= 3) return [...values, index % 2 === 0 ? last : wide()];
+  const rising = values.map((value) => Math.min(value, last)).sort((a, b) => a - b);
+  return [...rising, last];
+}
+
+function summariesOf(measures: Measures, names: readonly string[]) {
+  const all = names.map((name) => ({ name, draws: new Draws(name) }));
+  return Array.from({ length: SERIES }, (_, index) => {
+    const series = all.map(({ name, draws }) => [name, seriesOf(name, draws, index)] as const);
+    return measures.summary(Object.fromEntries(series));
+  });
+}
+
+/** States of a node in a small trial. Their words are small numbers, or have any bits. */
+function statesOf(protocol: Protocol): NodeState[] {
+  const draws = new Draws("rows");
+  return settingsOf(protocol, ROWS).map((settings, index) => {
+    const nodes = draws.pick([5, 7, 32, 33, 70]);
+    const fields = protocol.fields({ ...settings, nodes });
+    const words = Array.from({ length: 251 }, () => draws.below([2, 4, 2 ** 32][index % 3]!));
+    const value = (name: string, at: number): number => words[(name.length + at) % words.length]!;
+    const row = (name: string): number[] => {
+      const { count, type } = fields.find((field) => field.name === name)!;
+      return Array.from({ length: Math.min(count / nodes, 600) }, (_, at) =>
+        type === "f64" ? (value(name, at) % 4) / 8 : value(name, at),
+      );
+    };
+    const node = draws.below(index % 2 === 0 ? 5 : nodes);
+    return { node, nodes, parameters: settings.parameters, tracked: [0, 2, 4], row, value };
+  });
+}
+
+describe.each(protocols)("the declaration of $id", (protocol) => {
+  it("has defaults and values to tune within their ranges", () => {
+    for (const [name, spec] of Object.entries(protocol.parameters)) {
+      const { min, max, integer, choices, tunable = [] } = spec;
+      const isOutside = (value: number): boolean =>
+        value < min || value > max || (integer && !Number.isInteger(value));
+      expect([spec.default, ...tunable].filter(isOutside), name).toEqual([]);
+      if (choices !== undefined) expect([min, max], name).toEqual([0, choices.length - 1]);
+    }
+  });
+
+  it("states memory, traffic and times", () => {
+    const drawn = settingsOf(protocol, SETTINGS);
+    const all = [...drawn, ...nearLimits(drawn[0]!)].map((each) => valuesAt(protocol, each));
+    const counts = all.flatMap(({ fields, payloadWords, linkWords = 0 }) => [
+      ...fields.map(({ count }) => count),
+      payloadWords,
+      linkWords,
+    ]);
+    expect(counts.filter((count) => !Number.isInteger(count) || count < 0)).toEqual([]);
+    const bounds = all.flatMap(({ traffic }) =>
+      typeof traffic === "string" ? [] : [traffic.perTick, traffic.inFlight],
+    );
+    expect(bounds.filter((bound) => !Number.isFinite(bound) || bound < 0)).toEqual([]);
+
+    const usual = all[0]!;
+    const bytes = usual.fields.reduce((sum, each) => sum + fieldBytes({ ...each, meaning: "" }), 0);
+    const lines = (Object.keys(usual) as (keyof typeof usual)[]).flatMap((name) => {
+      const digest = digestOf(all.map((values) => values[name]));
+      const value = name === "fields" ? `${bytes} bytes` : JSON.stringify(usual[name] ?? null);
+      const isConstant = digest === digestOf(all.map(() => usual[name]));
+      if (isConstant && usual[name] === undefined) return [];
+      return `${name} ${value.replaceAll('"', "")}${isConstant ? "" : ` ${digest}`}`;
+    });
+    expect([`data ${digestOf(dataOf(protocol))}`, ...lines].join("; ")).toMatchSnapshot();
+  });
+
+  const { measures, knows } = protocol;
+  if (measures === undefined && knows === undefined) return;
+
+  it("reads cells, series and rows", () => {
+    const digests: string[] = [];
+    if (measures !== undefined) {
+      const derived = derivedOf(protocol, measures);
+      const summaries = summariesOf(measures, [...new Set(derived.flatMap(Object.keys))]);
+      const reported = new Set(summaries.flatMap(Object.keys));
+      const named = Object.entries(measures.named ?? {}).map(([name, { from = name }]) => from);
+      expect(named.filter((name) => !reported.has(name))).toEqual([]);
+      digests.push(`derive ${digestOf(derived)}`, `summary ${digestOf(summaries)}`);
+    }
+    if (knows !== undefined) digests.push(`knows ${digestOf(statesOf(protocol).map(knows))}`);
+    expect(digests.join("; ")).toMatchSnapshot();
+  });
+});

@@ -1,0 +1,52 @@
+/** Limits in declarations, each with the last value that is accepted and the first value that is not. */
+import { expect, it } from "vitest";
+import { settingsOf } from "../../bench/inline-trial.js";
+import { orRefusal } from "../../test/made-up.js";
+import type { Parameters } from "./protocol.js";
+
+interface Given {
+  readonly nodes?: number;
+  readonly parameters?: Parameters;
+  readonly cutMs?: number;
+}
+
+function noteOf(id: string, { nodes = 10, parameters = {}, ...cut }: Given): string | undefined {
+  const settings = settingsOf({ protocol: id, nodes, parameters });
+  return settings.protocol.outsideDomain!({ ...settings, ...cut });
+}
+
+const state = (nodes: number, stateLimit: number): Given => {
+  return { nodes, parameters: { stateLimit } };
+};
+const probe = (probeTimeout: number, indirectChecks = 1): Given => {
+  return { parameters: { probeInterval: 700, probeTimeout, indirectChecks } };
+};
+const digest = (nodes: number): Given => ({ nodes, parameters: { digestBytes: 13 } });
+
+it.each<[string, string, Given, Given, string]>([
+  ["ring-kv", "a cut", { cutMs: 90_000 }, { cutMs: 90_001 }, "after some 90 s apart"],
+  ["redis-cluster", "nodes", { nodes: 1000 }, { nodes: 1001 }, "1001 nodes are outside"],
+  ["weave-mesh-topology", "nodes", { nodes: 4096 }, { nodes: 4097 }, "more than 4096 collide"],
+  // 5039 x 13 = 65,507.
+  ["chitchat-scuttlebutt", "a digest", digest(5039), digest(5040), "one packet of 65507 bytes"],
+  ["swim-basic", "a timeout", probe(699), probe(700), "probeTimeout (700 ms)"],
+  ["swim-lifeguard", "helpers", probe(700, 0), probe(700), "probeInterval (700 ms)"],
+  ["serf-event", "members", state(2 ** 20, 1000), state(2 ** 20 + 1, 1000), "1048576 members"],
+])("%s reports %s outside its domain", (id, _, inside, outside, note) => {
+  expect(noteOf(id, inside)).toBeUndefined();
+  expect(noteOf(id, outside)).toContain(note);
+});
+
+it("dpos-blocks accepts an offset of up to one turn", () => {
+  const trafficAt = (offset: number) => {
+    const given = { protocol: "dpos-blocks", nodes: 30, parameters: { offset, repetitions: 3 } };
+    const { protocol, nodes, parameters } = settingsOf(given);
+    const time = { clock: "event", periodTicks: 1000, ticksPerMs: 2, delayTicksMax: 5 } as const;
+    const place = { shards: 1, edges: 120, observe: false };
+    return orRefusal(() => protocol.traffic({ nodes, parameters, ...time, ...place }));
+  };
+  expect(trafficAt(1500)).toHaveProperty("perTick");
+  expect(trafficAt(1501)).toBe(
+    "offset must be at most a turn, 1500 ms (repetitions x slotTime), got 1501",
+  );
+});

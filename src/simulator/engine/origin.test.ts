@@ -1,0 +1,140 @@
+/** The nodes that a seed selects: the origin of a rumor, the nodes that an outage hits, and the tracked nodes. */
+import { describe, expect, it } from "vitest";
+import { completeGraph } from "../../../bench/inline-trial.js";
+import type { Environment, Network, Outage } from "../network/network.js";
+import { drawOrigin } from "./origin.js";
+import { eachHit } from "./outage-hits.js";
+import { trackedByTable, trackedNodes } from "./tracked.js";
+
+const SEEDS = Array.from({ length: 60 }, (_, seed) => seed);
+const range = (first: number, end: number) => ({ kind: "range", first, end }) as const;
+
+/** "0:3 2:1": each origin that the seeds draw, and the number of nodes that it reaches. */
+function originsOf(network: Network): string {
+  const all = SEEDS.map((seed) => Object.values(drawOrigin(network, seed)).join(":"));
+  return [...new Set(all)].sort().join(" ");
+}
+
+function graph(rows: readonly number[][], callers?: Uint8Array): Network {
+  const ends = rows.map((_, node) => rows.slice(0, node + 1).flat().length);
+  const csr = { offsets: Uint32Array.of(0, ...ends), targets: Uint32Array.from(rows.flat()) };
+  const nodes = rows.length;
+  const topology = { kind: "graph", nodes, csr: { ...csr, ...(callers && { callers }) } } as const;
+  return { ...completeGraph(nodes), topology };
+}
+
+function within(given: Partial<Environment>): Network {
+  const environment = { duplicateRatio: 0, partitions: [], outages: [], ...given };
+  return { ...completeGraph(5), environment };
+}
+
+function outage(from: Outage["from"], nodes: Outage["nodes"]): Outage {
+  return { from, until: null, every: null, notice: null, effect: "down", nodes, stateLost: false };
+}
+
+describe("the origin", () => {
+  it("is the same node for a seed", () => {
+    const origins = [1, 2, 3].map((seed) => drawOrigin(completeGraph(1e9), seed).origin);
+    expect(origins).toMatchInlineSnapshot(`
+      [
+        154095754,
+        904310221,
+        813302994,
+      ]
+    `);
+  });
+
+  it("has a neighbour, and reaches the nodes along directed edges", () => {
+    expect(originsOf(graph([[1], [2], [3], []]))).toBe("0:4 1:3 2:2");
+    expect(originsOf(graph([[1], [2], [3], []], Uint8Array.of(0)))).toBe("0:4 1:3 2:2");
+    expect(originsOf(graph([[], [0], []]))).toBe("1:2");
+    expect(originsOf(graph([[], []]))).toBe("0:1 1:1");
+    const parts = [[1], [0], [3, 4], [2], [2], []];
+    expect(originsOf(graph(parts, Uint8Array.of(1)))).toBe("0:2 1:2 2:3 3:3 4:3");
+  });
+
+  it("is up when the trial begins", () => {
+    const outages = [
+      outage({ rounds: 0 }, range(0, 2)),
+      outage({ ms: 0 }, range(4, 5)),
+      outage({ rounds: 1 }, range(2, 3)),
+      outage({ ms: 1 }, range(3, 4)),
+    ];
+    expect(originsOf(within({ outages }))).toBe("2:5 3:5");
+    expect(() => drawOrigin(within({ outages: [outage({ ms: 0 }, range(0, 5))] }), 1)).toThrow(
+      "environment must leave nodes up at the start",
+    );
+  });
+
+  it("is a host that a trace shows as up from its beginning", () => {
+    const changes = { offsets: Uint32Array.of(0, 2, 3, 4), timesMs: Float64Array.of(0, 9, 1, 0) };
+    const times = { lengthMs: 10, hour: { rounds: 1 }, stateLost: false };
+    expect(originsOf(within({ churn: { kind: "trace", ...changes, ...times } }))).toBe("0:5 2:5");
+  });
+});
+
+describe("an outage", () => {
+  // Data centres begin at 0, 5 and 10. Racks begin at 0, 2, 4, 5, 7, 9 and 10.
+  const place = { nodes: 12, zones: { dc: 5, rack: 2 } };
+  function hits(share: number, of: "nodes" | "racks" | "dcs", seed: number, index = 0): string {
+    const nodes: number[] = [];
+    eachHit(place, { kind: "share", share, of }, index, seed, (node) => nodes.push(node));
+    return nodes.join();
+  }
+  const sets = (share: number, of: "nodes" | "racks" | "dcs"): string[] =>
+    [...new Set(SEEDS.map((seed) => hits(share, of, seed)))].sort();
+
+  it("hits whole racks and data centres", () => {
+    expect(sets(0.3, "dcs")).toEqual(["0,1,2,3,4", "10,11", "5,6,7,8,9"]);
+    expect(sets(0.1, "racks")).toEqual(["0,1", "10,11", "2,3", "4", "5,6", "7,8", "9"]);
+    expect(sets(1, "racks")).toEqual(["0,1,2,3,4,5,6,7,8,9,10,11"]);
+  });
+
+  it("hits the nearest whole number of nodes, which seed and outage select", () => {
+    const sizes = [0.2, 0.21].map((share) => sets(share, "nodes").map((s) => s.split(",").length));
+    expect(sizes.map((each) => [...new Set(each)])).toEqual([[2], [3]]);
+    expect([hits(0.3, "nodes", 1), hits(0.3, "nodes", 2), hits(0.3, "nodes", 1, 1)])
+      .toMatchInlineSnapshot(`
+      [
+        "0,5,7,10",
+        "2,5,7,9",
+        "3,7,10,11",
+      ]
+    `);
+  });
+});
+
+describe("the table of tracked nodes", () => {
+  const down = (first: number, end: number, tracked = false) =>
+    ({ effect: "down", nodes: range(first, end), tracked }) as const;
+
+  // Without a table nodes 0, 5, 10 and 15 of 23 are tracked.
+  it.each([
+    ["a range between two", [down(1, 5)], 4],
+    ["a range that begins at one", [down(5, 6)], 0],
+    ["a range behind the last", [down(16, 23)], 4],
+    ["an empty range", [down(3, 3)], 0],
+    ["one range of two", [down(5, 6), down(6, 7)], 4],
+    ["a range that asks for it", [down(5, 6, true)], 4],
+    ["a pause", [{ ...down(1, 5, true), effect: "paused" } as const], 0],
+  ])("is needed or not for %s", (_, outages, count) => {
+    expect(trackedByTable(outages, 23, 4)).toBe(count);
+  });
+
+  it("gives half of its places to the outages that ask, and one place to any other", () => {
+    const trackedOf = (subjects: number, ...outages: ReturnType<typeof down>[]): string => {
+      const words = new Uint32Array(90);
+      outages.forEach(({ nodes }, index) => {
+        for (let node = nodes.first; node < nodes.end; node++) words[node]! |= 1 << index;
+      });
+      return trackedNodes(outages, words, subjects).join(" ");
+    };
+    expect(trackedByTable([down(1, 2)], 23, 1)).toBe(1);
+    expect(trackedOf(9, down(21, 29, true))).toBe("0 10 21 23 25 27 30 50 70");
+    expect(trackedOf(9, down(21, 29))).toBe("0 10 20 21 30 40 50 60 70");
+    const three = [down(0, 1), down(21, 28, true), down(84, 90, true)];
+    expect(trackedOf(9, ...three)).toBe("0 10 21 24 30 50 70 84 87");
+    expect(trackedOf(2, down(7, 9, true), down(3, 5, true), down(1, 2, true))).toBe("3 7");
+    expect(trackedOf(3, down(30, 31, true))).toBe("0 30 60");
+  });
+});
