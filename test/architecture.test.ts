@@ -416,9 +416,7 @@ describe("this repository", () => {
 
   it("uses named exports, re-exports in the two index files, and files within their budget", () => {
     expect(shapeViolations(modules, INDEXES)).toEqual([]);
-    // The hot loop of a kernel stays whole: a call within it would cost time.
-    const isHot = (note: string): boolean => note.includes("rumorRoundBucketed");
-    expect(longFunctionNotes(modules).filter((note) => !isHot(note))).toEqual([]);
+    expect(longFunctionNotes(modules)).toEqual([]);
   });
 
   it("replaces modules and clocks only in tests with a process of their own; see vitest.config.ts", () => {

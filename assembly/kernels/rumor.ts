@@ -6,6 +6,7 @@
  * nodes need half of the work. Twin: src/shared/kernels/rumor.ts.
  */
 import { BLOCK_WORDS, peerBlock, rawBlock } from "./random";
+import { openBuckets, playBuckets, roomOfBuckets, sortCalls, takeAnswers } from "./rumor-buckets";
 import { pullMarked, pushMarked } from "./rumor-marks";
 
 /** Purposes of the loss draws; the slot of the fanout is added. */
@@ -30,10 +31,11 @@ const LOST: u32 = 16;
  * @param scratchAt  u32[(fanout + 2) * 1024], this worker's own
  * @param resultAt   f64[3]: pushes sent, replies sent, transmissions lost
  * @param marksAt    marks of the nodes' groups; 0 = there are none
+ * @param bucketsAt  buckets in which the contacts of these nodes were played; 0 = they are played now
  */
 export function rumorRound(
   informedAt: u32, nextAt: u32, from: u32, to: u32, nodes: u32, push: u32, pull: u32,
-  fanout: u32, seed: u32, tick: u32, lossBelow: u32, scratchAt: u32, resultAt: u32, marksAt: u32,
+  fanout: u32, seed: u32, tick: u32, lossBelow: u32, scratchAt: u32, resultAt: u32, marksAt: u32, bucketsAt: u32,
 ): void {
   let pushed: u32 = 0, replied: u32 = 0, lost: u32 = 0;
   const lossPushAt = scratchAt + (fanout << 12);
@@ -59,12 +61,14 @@ export function rumorRound(
         pushed += popcnt(callers);
         const calls = peersAt + (node << 2);
         if (pull == 0) {
-          if (marksAt == 0) pushWord(nextAt, calls, callers & ~dropped);
-          else pushMarked(nextAt, calls, callers & ~dropped, marksAt);
+          if (marksAt != 0) pushMarked(nextAt, calls, callers & ~dropped, marksAt);
+          else if (bucketsAt == 0) pushWord(nextAt, calls, callers & ~dropped);
           continue;
         }
         // Nobody answers a call that was lost.
-        let answers = mask & ~dropped & (marksAt == 0
+        let answers = mask & ~dropped & (bucketsAt != 0
+          ? takeAnswers(bucketsAt, calls)
+          : marksAt == 0
           ? pullWord(informedAt, nextAt, calls, callers & ~dropped)
           : pullMarked(informedAt, nextAt, calls, callers & ~dropped, marksAt));
         replied += popcnt(answers);
@@ -186,111 +190,48 @@ export function mergeRound(
 }
 
 /**
- * The same round as rumorRound, for bit fields that are larger than the cache. Contacts are first sorted into buckets
- * of peers whose bits fit into the L2 cache, and a full bucket is played. The result is equal, because OR does not
- * depend on the order.
- * @param bucketShift log2 of the nodes of one bucket, at most 29
- * @param capacity    contacts a bucket holds
- * @param bucketsAt   u32[buckets] fill counts (zero on entry and exit), padded to 128 bytes, then
- *                    u64[buckets * capacity]
+ * The same round as rumorRound, for bit fields that are larger than the cache: see rumor-buckets.ts. The result is equal,
+ * because OR does not depend on the order.
+ * @param bucketShift log2 of the nodes of one bucket
+ * @param capacity    contacts of one bucket, at least 1024 times the fanout
  */
 export function rumorRoundBucketed(
   informedAt: u32, nextAt: u32, from: u32, to: u32, nodes: u32, push: u32, pull: u32,
   fanout: u32, seed: u32, tick: u32, lossBelow: u32, scratchAt: u32, resultAt: u32,
   bucketShift: u32, capacity: u32, bucketsAt: u32,
 ): void {
-  const buckets = ((nodes - 1) >>> bucketShift) + 1;
-  const entriesAt = bucketsAt + (((buckets << 2) + 127) & ~127);
-  const lossPushAt = scratchAt + (fanout << 12);
-  const lossReplyAt = lossPushAt + 4096;
-  const localMask: u32 = (1 << bucketShift) - 1;
-  const bucketBytes = capacity << 3;
-  for (let first = from; first < to; first += BLOCK_WORDS) {
-    const block = first >>> 10;
-    const blockAt = informedAt + (first >>> 3);
-    if (pull == 0 && isBlank(blockAt)) continue;
-    const size = min<u32>(BLOCK_WORDS, to - first);
-    let pushed: u32 = 0, lost: u32 = 0;
-    for (let slot: u32 = 0; slot < fanout; slot++) {
-      const peersAt = scratchAt + (slot << 12);
-      peerBlock(peersAt, nodes, seed, slot, tick, block);
-      if (lossBelow != 0) drawLosses(lossPushAt, lossReplyAt, push, pull, seed, slot, tick, block);
-      for (let node: u32 = 0; node < size; node += 32) {
-        const callers = push != 0 ? load<u32>(blockAt + (node >>> 3)) : 0;
-        if (pull == 0 && callers == 0) continue;
-        let dropped: u32 = 0, silenced: u32 = 0;
-        if (lossBelow != 0) {
-          if (callers != 0) dropped = callers & lossMask(lossPushAt + (node << 2), lossBelow);
-          if (pull != 0) silenced = lossMask(lossReplyAt + (node << 2), lossBelow);
-        }
-        pushed += popcnt(callers);
-        lost += popcnt(dropped);
-        const sends = callers & ~dropped;
-        const end = min<u32>(32, size - node);
-        for (let i: u32 = 0; i < end; i++) {
-          if (((dropped >>> i) & 1) != 0) continue;
-          const peer = load<u32>(peersAt + ((node + i) << 2));
-          const bucket = peer >>> bucketShift;
-          const countAt = bucketsAt + (bucket << 2);
-          let count = load<u32>(countAt);
-          // Low word: the peer within its bucket, push bit 30, silenced bit 31. High word: caller.
-          const contact = (peer & localMask) | (((sends >>> i) & 1) << 30) |
-            (((silenced >>> i) & 1) << 31);
-          store<u64>(
-            entriesAt + bucket * bucketBytes + (count << 3),
-            <u64>contact | (<u64>(first + node + i) << 32),
-          );
-          if (++count == capacity) {
-            playBucket(
-              informedAt, nextAt, entriesAt + bucket * bucketBytes, count,
-              bucket << bucketShift, pull, resultAt,
-            );
-            count = 0;
-          }
-          store<u32>(countAt, count);
-        }
-      }
+  for (let first = from; first < to;) {
+    openBuckets(bucketsAt, nodes, bucketShift, capacity);
+    let end = first;
+    // All contacts of a block may fall into one bucket.
+    for (let blocks = capacity / (fanout << 10); blocks > 0 && end < to;) {
+      const size = min<u32>(BLOCK_WORDS, to - end);
+      sortBlock(informedAt, end, size, nodes, push, pull, fanout, seed, tick, lossBelow, scratchAt, bucketsAt);
+      end += size;
+      if (--blocks == 0) blocks = roomOfBuckets(bucketsAt) / (fanout << 10);
     }
-    store<f64>(resultAt + PUSHED, load<f64>(resultAt + PUSHED) + <f64>pushed);
-    store<f64>(resultAt + LOST, load<f64>(resultAt + LOST) + <f64>lost);
-  }
-  for (let bucket: u32 = 0; bucket < buckets; bucket++) {
-    playBucket(
-      informedAt, nextAt, entriesAt + bucket * bucketBytes, load<u32>(bucketsAt + (bucket << 2)),
-      bucket << bucketShift, pull, resultAt,
-    );
-    store<u32>(bucketsAt + (bucket << 2), 0);
+    playBuckets(bucketsAt, informedAt, nextAt);
+    rumorRound(informedAt, nextAt, first, end, nodes, push, pull, fanout, seed, tick, lossBelow, scratchAt, resultAt, 0, bucketsAt);
+    first = end;
   }
 }
 
-/** Plays `count` contacts whose peers all lie in the bucket that starts at node `first`. */
-function playBucket(
-  informedAt: u32, nextAt: u32, at: u32, count: u32, first: u32, pull: u32, resultAt: u32,
+/** Sorts the contacts of the `size` nodes from `first` on, in the order in which rumorRound asks for them. */
+function sortBlock(
+  informedAt: u32, first: u32, size: u32, nodes: u32, push: u32, pull: u32,
+  fanout: u32, seed: u32, tick: u32, lossBelow: u32, scratchAt: u32, bucketsAt: u32,
 ): void {
-  const informedBase = informedAt + (first >>> 3);
-  const nextBase = nextAt + (first >>> 3);
-  const end = at + (count << 3);
-  if (pull == 0) {
-    for (let p = at; p < end; p += 8) {
-      const contact = load<u32>(p);
-      const offset = ((contact & 0x3fffffff) >>> 5) << 2;
-      store<u32>(nextBase + offset, load<u32>(nextBase + offset) | (((contact >>> 30) & 1) << contact));
+  const blockAt = informedAt + (first >>> 3);
+  if (pull == 0 && isBlank(blockAt)) return;
+  const lossAt = scratchAt + (fanout << 12);
+  for (let slot: u32 = 0; slot < fanout; slot++) {
+    const peersAt = scratchAt + (slot << 12);
+    peerBlock(peersAt, nodes, seed, slot, tick, first >>> 10);
+    if (lossBelow != 0) drawLosses(lossAt, 0, push, 0, seed, slot, tick, first >>> 10);
+    for (let node: u32 = 0; node < size; node += 32) {
+      let pushes = push != 0 ? load<u32>(blockAt + (node >>> 3)) : 0;
+      if (lossBelow != 0 && pushes != 0) pushes &= ~lossMask(lossAt + (node << 2), lossBelow);
+      if (pull != 0 || pushes != 0) sortCalls(bucketsAt, peersAt + (node << 2), pushes);
     }
-    return;
   }
-  let replied: u32 = 0, lost: u32 = 0;
-  for (let p = at; p < end; p += 8) {
-    const contact = load<u32>(p);
-    const offset = ((contact & 0x3fffffff) >>> 5) << 2;
-    const answer = (load<u32>(informedBase + offset) >>> contact) & 1;
-    store<u32>(nextBase + offset, load<u32>(nextBase + offset) | (((contact >>> 30) & 1) << contact));
-    const silenced = answer & (contact >>> 31);
-    replied += answer;
-    lost += silenced;
-    const caller = load<u32>(p, 4);
-    const ownAt = nextAt + ((caller >>> 5) << 2);
-    store<u32>(ownAt, load<u32>(ownAt) | ((answer ^ silenced) << caller));
-  }
-  store<f64>(resultAt + REPLIED, load<f64>(resultAt + REPLIED) + <f64>replied);
-  store<f64>(resultAt + LOST, load<f64>(resultAt + LOST) + <f64>lost);
 }

@@ -7,6 +7,7 @@
  * is reset. Digests also carry heartbeats. Each node computes phi from their arrival times, and so decides which
  * writers are dead.
  */
+import { gapsBelow, widestGap, writeDigest, writeGaps } from "../../../assembly/kernels/version-gaps";
 import { laterBits, writeVersions } from "../../../assembly/kernels/versions";
 import {
   ARRIVED, CONTROL, COPY, END, FIRST, LOST, NODES, OWN_CELLS, REDUNDANT, REQUESTED, REQUESTS_ARRIVED, REQUESTS_LOST,
@@ -31,6 +32,11 @@ const ACK: u32 = 3;
 /** First word of a message's digest; heartbeats stand behind, then the versions it brings. Its payload counts these. */
 const DIGEST: u32 = 4;
 const VERSION_MASK: u32 = 0xffff;
+/** Parts of the result of gapsBelow. */
+const GAPS_SUM: u32 = 0x1fffff;
+const GAPS_NUMBER_SHIFT: u32 = 21;
+const GAPS_NUMBER: u32 = 0x3f;
+const GAPS_WIDER: u32 = 0x8000000;
 /** Largest payload of a UDP packet over IPv4. */
 const UDP_BYTES: f64 = 65507.0;
 
@@ -71,19 +77,13 @@ export function measure(c: u32): void {
   let lacking: f64 = 0;
   for (let node = nextUp(c, getU32(c, FIRST), end); node < end; node = nextUp(c, node + 1, end)) {
     const row = rows + (mul32(node, writers) << 2);
-    let sum: u32 = 0;
-    const before = pairs;
-    for (let s: u32 = 0; s < writers; s++) {
-      const version = getU32(row, s);
-      // A writer that is down has written less. Entries that it will write later are not missing yet.
-      const behind: u32 = written > version ? written - version : 0;
-      sum += behind;
-      pairs += behind > 0 ? 1 : 0;
-      most = behind > most ? behind : most;
-    }
+    // A writer that is down has written less. Entries that it will write later are not missing yet.
+    const gaps = gapsBelow(row, writers, written, most);
+    if ((gaps & GAPS_WIDER) != 0) most = written - oldestIn(row, writers);
+    pairs += (gaps >>> GAPS_NUMBER_SHIFT) & GAPS_NUMBER;
+    lacking = lacking + toF64(gaps & GAPS_SUM);
     live++;
-    lacking = lacking + toF64(sum);
-    if (isOver && pairs == before) covered++;
+    if (isOver && gaps == 0) covered++;
     if (deletes(c)) countZombies(c, writers, node);
   }
   addCell(c, Cell.pairsBehind, toF64(pairs));
@@ -92,6 +92,12 @@ export function measure(c: u32): void {
   addCell(c, Cell.behind, lacking);
   addCell(c, Cell.covered, toF64(covered));
   for (let i: u32 = 0; i < TALLY_COUNT; i++) addCell(c, Cell.entries + i, getF64(tallies(c), i));
+}
+
+function oldestIn(row: u32, writers: u32): u32 {
+  let oldest = getU32(row, 0);
+  for (let s: u32 = 1; s < writers; s++) if (getU32(row, s) < oldest) oldest = getU32(row, s);
+  return oldest;
 }
 
 function countZombies(c: u32, writers: u32, node: u32): void {
@@ -104,8 +110,9 @@ function countZombies(c: u32, writers: u32, node: u32): void {
 export function onMessage(c: u32, node: u32, m: u32): void {
   const kind = messageKind(m);
   const brought = messagePayload(m);
-  countBeat(c, node);
-  if (kind != ACK) hearDigest(c, node, m);
+  const ownSubject = subjectOf(c, setting(c, Parameter.writers), node);
+  countBeat(c, node, ownSubject);
+  if (kind != ACK) hearDigest(c, node, ownSubject, m);
   const isNews = brought > 0 && take(c, node, m);
   if (brought == 0) countArrived(c, REQUESTS_ARRIVED);
   else countArrived(c, isNews ? ARRIVED : REDUNDANT);
@@ -113,9 +120,8 @@ export function onMessage(c: u32, node: u32, m: u32): void {
 }
 
 /** A writer's heartbeat grows with every message that it receives, and once a round (lib.rs, update_self_heartbeat). */
-function countBeat(c: u32, node: u32): void {
+function countBeat(c: u32, node: u32, ownSubject: u32): void {
   const writers = setting(c, Parameter.writers);
-  const ownSubject = subjectOf(c, writers, node);
   if (ownSubject < writers) beat(c, arrivalsOf(c, writers, node), writers, ownSubject, clockUnits(c));
 }
 /** A writer writes what is due and beats; every node judges, and sends its digest to its peers. */
@@ -126,7 +132,7 @@ export function onTurn(c: u32, node: u32): void {
   const written = writtenBy(c, getU32(c, TICK));
   const now = clockUnits(c);
   if (ownSubject < writers && getU32(row, ownSubject) < written) setU32(row, ownSubject, written);
-  countBeat(c, node);
+  countBeat(c, node, ownSubject);
   const dead = judge(c, node, writers, ownSubject, now);
   const peers = choosePeers(c, node);
   const seeds = setting(c, Parameter.seeds);
@@ -210,9 +216,8 @@ function phiOf(c: u32, arrivals: u32, writers: u32, s: u32, now: u32): f64 {
   return (toF64(silenceOf(arrivals, writers, s, now)) * (count + PRIOR)) / (sum + prior);
 }
 /** Newer heartbeats in a digest are arrivals. Their writers are alive. */
-function hearDigest(c: u32, node: u32, m: u32): void {
+function hearDigest(c: u32, node: u32, ownSubject: u32, m: u32): void {
   const writers = setting(c, Parameter.writers);
-  const ownSubject = subjectOf(c, writers, node);
   const now = clockUnits(c);
   const first = toU32(parameter(c, Parameter.initialInterval) * toF64(PERIOD_UNITS));
   const longest = toU32(parameter(c, Parameter.longestInterval) * toF64(PERIOD_UNITS));
@@ -271,52 +276,33 @@ function roomIn(c: u32, kind: u32): u32 {
 function chooseEntries(c: u32, row: u32, m: u32, room: u32): u32 {
   const writers = setting(c, Parameter.writers);
   const work = workRow(c);
-  let lacking: u32 = 0;
+  const lacking = writeGaps(work, row, m + (DIGEST << 2), writers);
+  if (lacking <= room) return lacking;
+  tally(c, Cell.full, 1.0);
+  // The second half of the work row has the entries that are still missing.
+  const gaps = work + (writers << 2);
   let lackingWriters: u32 = 0;
   for (let s: u32 = 0; s < writers; s++) {
-    const gap = gapOf(row, m, s);
-    lacking += gap;
-    lackingWriters += gap > 0 ? 1 : 0;
+    lackingWriters += getU32(work, s) > 0 ? 1 : 0;
+    setU32(gaps, s, getU32(work, s));
+    setU32(work, s, 0);
   }
-  if (lacking == 0) return 0;
-  for (let s: u32 = 0; s < writers; s++) setU32(work, s, 0);
-  if (lacking > room) tally(c, Cell.full, 1.0);
   let remaining = room;
   if (setting(c, Parameter.order) != DEPTH) {
     const share = div32(room, lackingWriters);
-    for (let s: u32 = 0; s < writers; s++) remaining -= grant(row, m, work, s, share);
+    for (let s: u32 = 0; s < writers; s++) remaining -= grant(gaps, work, s, share);
   }
-  while (remaining > 0) {
-    const s = furthestBehind(row, m, work, writers);
-    if (s == writers) break;
-    remaining -= grant(row, m, work, s, remaining);
-  }
-  return room - remaining;
+  while (remaining > 0) remaining -= grant(gaps, work, widestGap(gaps, writers), remaining);
+  return room;
 }
 
 /** Adds entries of a writer, `most` of them at most. @returns how many */
-function grant(row: u32, m: u32, work: u32, s: u32, most: u32): u32 {
-  const gap = gapOf(row, m, s) - getU32(work, s);
+function grant(gaps: u32, work: u32, s: u32, most: u32): u32 {
+  const gap = getU32(gaps, s);
   const gives: u32 = gap < most ? gap : most;
+  setU32(gaps, s, gap - gives);
   setU32(work, s, getU32(work, s) + gives);
   return gives;
-}
-/** The writer with the most missing entries; `writers` when none is missing. */
-function furthestBehind(row: u32, m: u32, work: u32, writers: u32): u32 {
-  let most: u32 = 0;
-  let furthest = writers;
-  for (let s: u32 = 0; s < writers; s++) {
-    const gap = gapOf(row, m, s) - getU32(work, s);
-    if (gap <= most) continue;
-    most = gap;
-    furthest = s;
-  }
-  return furthest;
-}
-function gapOf(row: u32, m: u32, s: u32): u32 {
-  const theirs = digestIn(m, s);
-  const ownVersion = getU32(row, s);
-  return ownVersion > theirs ? ownVersion - theirs : 0;
 }
 
 /** Takes versions that follow on what the node has. @returns whether any was new */
@@ -324,21 +310,26 @@ function take(c: u32, node: u32, m: u32): bool {
   const row = rowOf(c, node);
   const writers = setting(c, Parameter.writers);
   const brought = m + (broughtAt(writers) << 2);
-  let isNews = false;
+  const hasDeletions = deletes(c);
+  let news: u32 = 0;
+  let wasted: u32 = 0;
+  // No branch depends on the versions, because a processor cannot predict them.
   for (let s: u32 = 0; s < writers; s++) {
     const word = getU32(brought, s);
-    if (word == 0) continue;
     const version = word & VERSION_MASK;
     const first = version - (word >>> 16);
     const ownVersion = getU32(row, s);
-    if (ownVersion > first) tally(c, Cell.wasted, toF64((ownVersion < version ? ownVersion : version) - first));
+    const known = ownVersion < version ? ownVersion : version;
     // The entries of a writer arrive in order. After a gap the entries before it would be lost.
-    if (version <= ownVersion || first > ownVersion) continue;
-    if (deletes(c)) missDeletions(c, mul32(node, writers) + s, ownVersion, version);
-    setU32(row, s, version);
-    isNews = true;
+    const follows: u32 = first <= ownVersion ? 1 : 0;
+    const gained = mul32(follows, version - known);
+    wasted += mul32(follows, known - first);
+    if (hasDeletions && gained > 0) missDeletions(c, mul32(node, writers) + s, ownVersion, version);
+    setU32(row, s, ownVersion + gained);
+    news += gained;
   }
-  return isNews;
+  tally(c, Cell.wasted, toF64(wasted));
+  return news > 0;
 }
 
 /**
@@ -362,10 +353,6 @@ function missDeletions(c: u32, cell: u32, ownVersion: u32, version: u32): void {
   if (last <= before) return;
   const zombies = div32(last, every) - div32(before, every);
   setU16(field(c, ZOMBIES), cell, getU16(field(c, ZOMBIES), cell) + zombies);
-}
-
-function digestIn(m: u32, s: u32): u32 {
-  return (getU32(m, DIGEST + (s >>> 1)) >>> ((s & 1) << 4)) & VERSION_MASK;
 }
 
 /**
@@ -394,22 +381,20 @@ function sendVersions(c: u32, peer: u32, node: u32, kind: u32, delay: u32, entri
   }
   // Nobody reads the digest of a last word.
   if (kind == ACK) return;
-  const row = rowOf(c, node);
-  const versions = m + (DIGEST << 2);
-  for (let s: u32 = 0; s + 1 < writers; s += 2) {
-    setU32(versions, s >>> 1, getU32(row, s) | (getU32(row, s + 1) << 16));
-  }
-  if ((writers & 1) == 1) setU32(versions, writers >>> 1, getU32(row, writers - 1));
+  writeDigest(m + (DIGEST << 2), rowOf(c, node), writers);
   writeVersions(m + (beatsAt(writers) << 2), arrivalsOf(c, writers, node), writers);
 }
 /** Puts the words of the chosen entries behind their counts in the work row. @returns entries sent once more */
 function writeEntries(c: u32, writers: u32, asked: u32): u32 {
   const work = workRow(c);
+  const hasDeletions = deletes(c);
   let again: u32 = 0;
   for (let s: u32 = 0; s < writers; s++) {
     const count = getU32(work, s);
-    if (count > 0 && deletes(c)) again += liveAgain(c, digestIn(asked, s));
-    setU32(work, writers + s, count > 0 ? (digestIn(asked, s) + count) | (count << 16) : 0);
+    const theirs = getU16(asked + (DIGEST << 2), s);
+    if (hasDeletions && count > 0) again += liveAgain(c, theirs);
+    // Without entries the word names the receiver's own version, which changes nothing there.
+    setU32(work, writers + s, (theirs + count) | (count << 16));
   }
   return again;
 }

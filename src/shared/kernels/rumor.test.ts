@@ -47,12 +47,13 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
     lossRatio: number,
     isInformed: (node: number) => boolean,
   ): { next: Uint32Array; pushed: number; replied: number; lost: number } {
-    const [nodes, fanout, capacity] = [5000, 2, 64];
+    // The buckets are full after three of the five blocks.
+    const [nodes, fanout, capacity] = [5000, 2, 3072];
     const owner = {};
     const [informedAt, nextAt] = [space.allocate(owner, 1024), space.allocate(owner, 1024)];
     const scratchAt = space.allocate(owner, (fanout + 2) * BLOCK_BYTES);
     const resultAt = space.allocate(owner, 64);
-    const bucketsAt = space.allocate(owner, 128 + 5 * capacity * 8);
+    const bucketsAt = space.allocate(owner, 64 + 5 * capacity * (4 + 1 / 8));
     const marksAt = space.allocate(owner, 64);
     for (let node = 0; node < nodes; node++) {
       if (isInformed(node)) space.u32[informedAt / 4 + (node >>> 5)]! |= 1 << node;
@@ -73,7 +74,7 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
     } else {
       const plain = isInformed(1) ? 0xffffffff : 0;
       if (way === "marked") kernels.markGroups(informedAt, nodes, marksAt, 6, plain, 0, 3);
-      kernels.rumorRound(informedAt, nextAt, 0, nodes, ...rule, way === "marked" ? marksAt : 0);
+      kernels.rumorRound(informedAt, nextAt, 0, nodes, ...rule, way === "marked" ? marksAt : 0, 0);
     }
     // What an informed node is told changes nothing.
     const informed = space.u32.slice(informedAt / 4, informedAt / 4 + 157);

@@ -3,6 +3,13 @@
  */
 import { f64, popcount, u32 } from "./memory.js";
 import { BLOCK_WORDS, peerBlock, rawBlock } from "./random.js";
+import {
+  openBuckets,
+  playBuckets,
+  roomOfBuckets,
+  sortCalls,
+  takeAnswers,
+} from "./rumor-buckets.js";
 import { pullMarked, pushMarked } from "./rumor-marks.js";
 
 /** Purposes of the loss draws; the slot of the fanout is added. */
@@ -27,6 +34,7 @@ const LOST = 2;
  * @param scratchAt  u32[(fanout + 2) * 1024], this worker's own
  * @param resultAt   f64[3]: pushes sent, replies sent, transmissions lost
  * @param marksAt    marks of the nodes' groups; 0 = there are none
+ * @param bucketsAt  buckets in which the contacts of these nodes were played; 0 = they are played now
  */
 export function rumorRound(
   informedAt: number,
@@ -43,6 +51,7 @@ export function rumorRound(
   scratchAt: number,
   resultAt: number,
   marksAt: number,
+  bucketsAt: number,
 ): void {
   const words = u32;
   const marks = marksAt >>> 2;
@@ -60,9 +69,7 @@ export function rumorRound(
     for (let slot = 0; slot < fanout; slot++) {
       const peers = (scratchAt >>> 2) + slot * BLOCK_WORDS;
       peerBlock(peers << 2, nodes, seed, slot, tick, block);
-      if (lossBelow !== 0) {
-        drawLosses(lossPush << 2, lossReply << 2, push, pull, seed, slot, tick, block);
-      }
+      if (lossBelow !== 0) drawLosses(lossPush, lossReply, push, pull, seed, slot, tick, block);
       for (let node = 0; node < size; node += 32) {
         const mask = size - node >= 32 ? -1 : (1 << (size - node)) - 1;
         const callers = push !== 0 ? words[informedBlock + (node >>> 5)]! | 0 : 0;
@@ -72,19 +79,20 @@ export function rumorRound(
           lost += popcount(dropped);
         }
         pushed += popcount(callers);
+        const calls = peers + node;
         if (pull === 0) {
-          if (marks === 0) pushWord(next, peers + node, callers & ~dropped);
-          else pushMarked(next, peers + node, callers & ~dropped, marks);
+          if (marks !== 0) pushMarked(next, calls, callers & ~dropped, marks);
+          else if (bucketsAt === 0) pushWord(next, calls, callers & ~dropped);
           continue;
         }
-        // Nobody answers a call that was lost.
-        const heard = mask & ~dropped;
-        const calls = peers + node;
         const informed =
-          marks === 0
-            ? pullWord(informedAt >>> 2, next, calls, callers & ~dropped)
-            : pullMarked(informedAt >>> 2, next, calls, callers & ~dropped, marks);
-        let answers = heard & informed;
+          bucketsAt !== 0
+            ? takeAnswers(bucketsAt, calls)
+            : marks === 0
+              ? pullWord(informedAt >>> 2, next, calls, callers & ~dropped)
+              : pullMarked(informedAt >>> 2, next, calls, callers & ~dropped, marks);
+        // Nobody answers a call that was lost.
+        let answers = mask & ~dropped & informed;
         replied += popcount(answers);
         if (lossBelow !== 0 && answers !== 0) {
           const silenced = answers & lossMask(lossReply + node, lossBelow);
@@ -107,8 +115,8 @@ function addCounts(resultAt: number, pushed: number, replied: number, lost: numb
 
 /** Words that say which pushes and which replies of a slot are lost, for a block of nodes. */
 function drawLosses(
-  pushAt: number,
-  replyAt: number,
+  pushes: number,
+  replies: number,
   push: number,
   pull: number,
   seed: number,
@@ -116,8 +124,8 @@ function drawLosses(
   tick: number,
   block: number,
 ): void {
-  if (push !== 0) rawBlock(pushAt, seed, LOSS_OF_PUSH | slot, tick, block);
-  if (pull !== 0) rawBlock(replyAt, seed, LOSS_OF_REPLY | slot, tick, block);
+  if (push !== 0) rawBlock(pushes * 4, seed, LOSS_OF_PUSH | slot, tick, block);
+  if (pull !== 0) rawBlock(replies * 4, seed, LOSS_OF_REPLY | slot, tick, block);
 }
 
 /** true when no node of the block of 1024 whose words start at index `word` is informed. */
@@ -200,13 +208,10 @@ export function mergeRound(
 }
 
 /**
- * The same round as rumorRound, for bit fields that are larger than the cache. Contacts are first sorted into buckets
- * of peers whose bits fit into the L2 cache, and a full bucket is played. The result is equal, because OR does not
- * depend on the order.
- * @param bucketShift log2 of the nodes of one bucket, at most 29
- * @param capacity    contacts a bucket holds
- * @param bucketsAt   u32[buckets] fill counts (zero on entry and exit), padded to 128 bytes, then
- *                    u64[buckets * capacity]
+ * The same round as rumorRound, for bit fields that are larger than the cache: see rumor-buckets.ts. The result is equal,
+ * because OR does not depend on the order.
+ * @param bucketShift log2 of the nodes of one bucket
+ * @param capacity    contacts of one bucket, at least 1024 times the fanout
  */
 export function rumorRoundBucketed(
   informedAt: number,
@@ -226,96 +231,50 @@ export function rumorRoundBucketed(
   capacity: number,
   bucketsAt: number,
 ): void {
-  const words = u32;
-  const buckets = ((nodes - 1) >>> bucketShift) + 1;
-  const counts = bucketsAt >>> 2;
-  const entries = (bucketsAt + Math.ceil((buckets * 4) / 128) * 128) / 4;
-  const lossPush = (scratchAt >>> 2) + fanout * BLOCK_WORDS;
-  const lossReply = lossPush + BLOCK_WORDS;
-  const localMask = 2 ** bucketShift - 1;
-  let pushed = 0;
-  let lost = 0;
-  for (let first = from; first < to; first += BLOCK_WORDS) {
-    const block = first / BLOCK_WORDS;
-    const informedBlock = (informedAt >>> 2) + (first >>> 5);
-    if (pull === 0 && isBlank(informedBlock)) continue;
-    const size = Math.min(BLOCK_WORDS, to - first);
-    for (let slot = 0; slot < fanout; slot++) {
-      const peers = (scratchAt >>> 2) + slot * BLOCK_WORDS;
-      peerBlock(peers << 2, nodes, seed, slot, tick, block);
-      if (lossBelow !== 0) {
-        drawLosses(lossPush << 2, lossReply << 2, push, pull, seed, slot, tick, block);
-      }
-      for (let node = 0; node < size; node += 32) {
-        const callers = push !== 0 ? words[informedBlock + (node >>> 5)]! | 0 : 0;
-        if (pull === 0 && callers === 0) continue;
-        let dropped = 0;
-        let silenced = 0;
-        if (lossBelow !== 0) {
-          if (callers !== 0) dropped = callers & lossMask(lossPush + node, lossBelow);
-          if (pull !== 0) silenced = lossMask(lossReply + node, lossBelow);
-        }
-        pushed += popcount(callers);
-        lost += popcount(dropped);
-        const sends = callers & ~dropped;
-        const end = Math.min(32, size - node);
-        for (let i = 0; i < end; i++) {
-          if (((dropped >>> i) & 1) !== 0) continue;
-          const peer = words[peers + node + i]!;
-          const bucket = peer >>> bucketShift;
-          let count = words[counts + bucket]!;
-          const entry = entries + (bucket * capacity + count) * 2;
-          words[entry] =
-            (peer & localMask) | (((sends >>> i) & 1) << 30) | (((silenced >>> i) & 1) << 31);
-          words[entry + 1] = first + node + i;
-          if (++count === capacity) {
-            const at = entries + bucket * capacity * 2;
-            playBucket(informedAt, nextAt, at, count, bucket * 2 ** bucketShift, pull, resultAt);
-            count = 0;
-          }
-          words[counts + bucket] = count;
-        }
-      }
+  const rule = [nodes, push, pull, fanout, seed, tick, lossBelow, scratchAt] as const;
+  const blocksIn = (room: number): number => Math.floor(room / (fanout * BLOCK_WORDS));
+  for (let first = from; first < to;) {
+    openBuckets(bucketsAt, nodes, bucketShift, capacity);
+    let end = first;
+    // All contacts of a block may fall into one bucket.
+    for (let blocks = blocksIn(capacity); blocks > 0 && end < to;) {
+      const size = Math.min(BLOCK_WORDS, to - end);
+      sortBlock(informedAt, end, size, ...rule, bucketsAt);
+      end += size;
+      if (--blocks === 0) blocks = blocksIn(roomOfBuckets(bucketsAt));
     }
+    playBuckets(bucketsAt, informedAt, nextAt);
+    rumorRound(informedAt, nextAt, first, end, ...rule, resultAt, 0, bucketsAt);
+    first = end;
   }
-  for (let bucket = 0; bucket < buckets; bucket++) {
-    const at = entries + bucket * capacity * 2;
-    const count = words[counts + bucket]!;
-    playBucket(informedAt, nextAt, at, count, bucket * 2 ** bucketShift, pull, resultAt);
-    words[counts + bucket] = 0;
-  }
-  addCounts(resultAt, pushed, 0, lost);
 }
 
-/** Plays `count` contacts whose peers all lie in the bucket that starts at node `first`. */
-function playBucket(
+/** Sorts the contacts of the `size` nodes from `first` on, in the order in which rumorRound asks for them. */
+function sortBlock(
   informedAt: number,
-  nextAt: number,
-  entry: number,
-  count: number,
   first: number,
+  size: number,
+  nodes: number,
+  push: number,
   pull: number,
-  resultAt: number,
+  fanout: number,
+  seed: number,
+  tick: number,
+  lossBelow: number,
+  scratchAt: number,
+  bucketsAt: number,
 ): void {
-  const words = u32;
-  const informedBase = (informedAt >>> 2) + (first >>> 5);
-  const nextBase = (nextAt >>> 2) + (first >>> 5);
-  const end = entry + count * 2;
-  let replied = 0;
-  let lost = 0;
-  for (let p = entry; p < end; p += 2) {
-    const contact = words[p]!;
-    const word = (contact & 0x3fffffff) >>> 5;
-    const answer = pull === 0 ? 0 : (words[informedBase + word]! >>> contact) & 1;
-    words[nextBase + word]! |= ((contact >>> 30) & 1) << contact;
-    if (answer === 0) continue;
-    replied++;
-    if (contact >>> 31 !== 0) {
-      lost++;
-      continue;
+  const informedBlock = (informedAt >>> 2) + (first >>> 5);
+  if (pull === 0 && isBlank(informedBlock)) return;
+  const losses = (scratchAt >>> 2) + fanout * BLOCK_WORDS;
+  for (let slot = 0; slot < fanout; slot++) {
+    const peers = (scratchAt >>> 2) + slot * BLOCK_WORDS;
+    peerBlock(peers * 4, nodes, seed, slot, tick, first >>> 10);
+    if (lossBelow !== 0) drawLosses(losses, 0, push, 0, seed, slot, tick, first >>> 10);
+    for (let node = 0; node < size; node += 32) {
+      let pushes = push !== 0 ? u32[informedBlock + (node >>> 5)]! | 0 : 0;
+      if (lossBelow !== 0 && pushes !== 0) pushes &= ~lossMask(losses + node, lossBelow);
+      if (pull !== 0 || pushes !== 0) sortCalls(bucketsAt, peers + node, pushes);
     }
-    const caller = words[p + 1]!;
-    words[(nextAt >>> 2) + (caller >>> 5)]! |= 1 << caller;
   }
-  addCounts(resultAt, 0, replied, lost);
 }

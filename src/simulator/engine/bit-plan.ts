@@ -14,7 +14,9 @@ const MARKED_NODES = 2 ** 22;
 const MARK_SHIFT_MIN = 6;
 const MARKS_MAX = 2 ** 21;
 const MARK_HEADER_WORDS = 4;
-export const BUCKET_CAPACITY = 32_768;
+const BUCKET_HEADER_BYTES = 32;
+/** Contacts for which a bucket's bits are loaded once. It is no power of two, so buckets use different sets of the cache. */
+const BUCKET_CONTACTS = 33_312;
 
 export function controlField(): FieldSpec {
   return {
@@ -64,7 +66,7 @@ export function bitMachine(nodes: number, workers: number, fanout: number): Fiel
     fields.push({
       name: "buckets",
       type: "u8",
-      count: bucketBytes(nodes) * workers,
+      count: bucketBytes(nodes, fanout) * workers,
       meaning: "sorted contacts",
     });
   }
@@ -85,8 +87,13 @@ export function markWords(nodes: number): number {
   return Math.ceil(nodes / 32 / 2 ** markShiftOf(nodes));
 }
 
-/** Bytes of one worker's buckets. */
-export function bucketBytes(nodes: number): number {
+/** Contacts of a bucket, with room for all contacts of one more block. */
+export function bucketCapacity(fanout: number): number {
+  return BUCKET_CONTACTS + (fanout * BLOCK_BYTES) / 4;
+}
+
+/** Bytes of one worker's buckets. A bucket has a cursor, and a word and a bit for each contact. */
+export function bucketBytes(nodes: number, fanout: number): number {
   const buckets = Math.ceil(nodes / 2 ** BUCKET_SHIFT);
-  return Math.ceil((buckets * 4) / 128) * 128 + buckets * BUCKET_CAPACITY * 8;
+  return BUCKET_HEADER_BYTES + buckets * (4 + bucketCapacity(fanout) * (4 + 1 / 8));
 }

@@ -5,7 +5,7 @@
 import { BIT_PADDING } from "../../shared/memory/layout.js";
 import { ownRange } from "./plan.js";
 import type { TrialResult, TrialRun } from "./trial-run.js";
-import { BUCKET_CAPACITY, COUNTERS, bucketBytes, markWords } from "./bit-plan.js";
+import { COUNTERS, bucketBytes, bucketCapacity, markWords } from "./bit-plan.js";
 
 const BLOCK_NODES = 1024;
 /** Marks are worth it while they are set for less than about this share of the groups (measured). */
@@ -20,8 +20,9 @@ export function playBits(
   const { plan, worker, seed } = task;
   const round = kernelOf(run, directions);
   const merge = mergeOf(run);
+  run.clear(["informed", "next", "results"]);
+  barrier.wait();
   if (worker === 0) {
-    for (const name of ["informed", "next", "results", "buckets"]) run.clear(name);
     run.words[(run.at("informed") >>> 2) + (task.origin >>> 5)]! |= 1 << task.origin;
   }
   barrier.wait();
@@ -83,7 +84,7 @@ function kernelOf(run: TrialRun, { push, pull }: { push: boolean; pull: boolean 
   const [first, end] = ownRange(Math.ceil(nodes / BLOCK_NODES), worker, workers);
   const nextAt = run.at("next") + worker * paddedBytes(nodes);
   const scratchAt = run.at("scratch") + worker * (fanout + 2) * 4096;
-  const bucketsAt = bucketShift === 0 ? 0 : run.at("buckets") + worker * bucketBytes(nodes);
+  const bucketsAt = bucketShift === 0 ? 0 : run.at("buckets") + worker * bucketBytes(nodes, fanout);
   const range = [first * BLOCK_NODES, Math.min(nodes, end * BLOCK_NODES)] as const;
   const rule = [nodes, Number(push), Number(pull), fanout, seed] as const;
   return (round, resultAt, marksAt) => {
@@ -91,8 +92,8 @@ function kernelOf(run: TrialRun, { push, pull }: { push: boolean; pull: boolean 
       ...([run.at("informed"), nextAt, ...range, ...rule] as const),
       ...([round, lossBelow, scratchAt, resultAt] as const),
     ] as const;
-    if (bucketShift === 0 || marksAt !== 0) kernels.rumorRound(...common, marksAt);
-    else kernels.rumorRoundBucketed(...common, bucketShift, BUCKET_CAPACITY, bucketsAt);
+    if (bucketShift === 0 || marksAt !== 0) kernels.rumorRound(...common, marksAt, 0);
+    else kernels.rumorRoundBucketed(...common, bucketShift, bucketCapacity(fanout), bucketsAt);
   };
 }
 

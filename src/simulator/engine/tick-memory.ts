@@ -14,11 +14,16 @@ const TIMER_KINDS = { periodic: 0, poisson: 1, fresh: 2 } as const;
 /** Purpose of the draws of the keys of short draws. */
 const KEYS_DRAW = 0x33000000;
 
-export function prepareState(run: TrialRun): void {
-  const { plan } = run.task;
+/** All workers call it. */
+export function clearState(run: TrialRun): void {
   const others = ["contexts", "counts", "wheels", "farLists", "outageHits", "lives"];
   const kept = ["uplinks", "downlinks", "changes", "lostAt"];
-  for (const name of [...plan.protocolFields, ...others, ...kept]) run.clear(name);
+  run.clear([...run.task.plan.protocolFields, ...others, ...kept]);
+}
+
+/** Worker 0 calls it when the state is cleared. */
+export function prepareState(run: TrialRun): void {
+  const { plan } = run.task;
   run.doubles.set(plan.parameters, run.at("parameters") / 8);
   // Uint32Array takes a number modulo 2^32 and rounds towards zero, as the steps do.
   run.words.set(plan.parameters, run.at("parameters") / 4 + 2 * CONTEXT.PARAMETERS_MAX);

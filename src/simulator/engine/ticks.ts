@@ -14,7 +14,7 @@ import { BLOCK_TICKS } from "./message-memory.js";
 import { Overlay } from "./overlay.js";
 import { COUNT_RING, ownRange, stepTicksOf, type TrialPlan } from "./plan.js";
 import { Surroundings } from "./surroundings.js";
-import { prepareContext, prepareState } from "./tick-memory.js";
+import { clearState, prepareContext, prepareState } from "./tick-memory.js";
 import { Totals } from "./totals.js";
 import type { TrialResult, TrialRun } from "./trial-run.js";
 import { COUNTERS } from "./bit-plan.js";
@@ -46,6 +46,8 @@ export function playTicks(
   const { task, barrier } = run;
   const { plan, worker, seed, origin } = task;
   const overlay = plan.overlay && new Overlay(run, plan.overlay);
+  clearState(run);
+  barrier.wait();
   if (worker === 0) {
     prepareState(run);
     overlay?.open();

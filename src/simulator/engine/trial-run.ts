@@ -10,7 +10,7 @@ import {
   PROGRESS_INFORMED,
   PROGRESS_ROUND,
 } from "./barrier.js";
-import type { TrialPlan } from "./plan.js";
+import { ownRange, type TrialPlan } from "./plan.js";
 
 /** What a trial counts per round or window; arrays of equal length. */
 export interface TrialSeries {
@@ -144,10 +144,18 @@ export class TrialRun {
     return field.at;
   }
 
-  /** Zeroes a field, but for the first trial: new memory is zero, and to write it all would take seconds. */
-  clear(name: string): void {
-    const field = this.#isUsed ? this.task.plan.fields[name] : undefined;
-    if (field !== undefined) new Uint8Array(this.memory.buffer, field.at, field.bytes).fill(0);
+  /**
+   * Zeroes this worker's part of each field. New memory is zero, and to write all of it would take seconds. But a field
+   * that is read ahead is written: the first write to a page that was only read interrupts all cores.
+   */
+  clear(names: readonly string[]): void {
+    const { plan, worker } = this.task;
+    for (const name of names) {
+      const field = plan.fields[name];
+      if (field === undefined || !(this.#isUsed || field.ahead === true)) continue;
+      const [from, to] = ownRange(field.bytes / 8, worker, plan.workers);
+      this.doubles.fill(0, field.at / 8 + from, field.at / 8 + to);
+    }
   }
 
   /** Adds one point to the series; every worker keeps the same one. */

@@ -1,0 +1,99 @@
+/**
+ * Buckets for a rumor whose bits are larger than the cache. Contacts are sorted into buckets of peers whose bits fit into
+ * the L2 cache. Each bucket is played, and leaves a bit for each contact: the peer is informed. Then the callers draw the
+ * same peers again, and take these bits in the order in which they were sorted. So a contact needs no word for its
+ * caller, and all that is not in the cache is read and written in order. Twin: src/shared/kernels/rumor-buckets.ts.
+ * Layout: log2 of a bucket's nodes, the number of buckets, their capacity, the addresses of the answers and of the
+ * contacts, three spare words. Then the index of the next contact of each bucket, the answers, and the contacts.
+ * Contact: the peer within its bucket, and in the top bit whether the rumor is pushed.
+ */
+const SHIFT: u32 = 0;
+const BUCKETS: u32 = 4;
+const CAPACITY: u32 = 8;
+const ANSWERS_AT: u32 = 12;
+const CONTACTS_AT: u32 = 16;
+const CURSORS: u32 = 32;
+
+/**
+ * Lays out empty buckets.
+ * @param shift    log2 of the nodes of a bucket, 5 .. 31
+ * @param capacity contacts of a bucket, a multiple of 32
+ */
+export function openBuckets(at: u32, nodes: u32, shift: u32, capacity: u32): void {
+  const buckets = ((nodes - 1) >>> shift) + 1;
+  const answersAt = at + CURSORS + (buckets << 2);
+  store<u32>(at, shift, SHIFT);
+  store<u32>(at, buckets, BUCKETS);
+  store<u32>(at, capacity, CAPACITY);
+  store<u32>(at, answersAt, ANSWERS_AT);
+  store<u32>(at, answersAt + buckets * (capacity >>> 3), CONTACTS_AT);
+  for (let bucket: u32 = 0; bucket < buckets; bucket++) store<u32>(at + (bucket << 2), bucket * capacity, CURSORS);
+}
+
+/** Contacts that still fit into the fullest bucket. */
+export function roomOfBuckets(at: u32): u32 {
+  const capacity = load<u32>(at, CAPACITY);
+  const buckets = load<u32>(at, BUCKETS);
+  let most: u32 = 0;
+  for (let bucket: u32 = 0; bucket < buckets; bucket++) {
+    most = max<u32>(most, load<u32>(at + (bucket << 2), CURSORS) - bucket * capacity);
+  }
+  return capacity - most;
+}
+
+/** Sorts the contacts of 32 callers. @param pushes bit i: caller i pushes the rumor */
+export function sortCalls(at: u32, calls: u32, pushes: u32): void {
+  const shift = load<u32>(at, SHIFT);
+  const contacts = load<u32>(at, CONTACTS_AT);
+  const within: u32 = (1 << shift) - 1;
+  for (let i: u32 = 0; i < 32; i++) {
+    const peer = load<u32>(calls + (i << 2));
+    const cursor = at + ((peer >>> shift) << 2);
+    const index = load<u32>(cursor, CURSORS);
+    store<u32>(cursor, index + 1, CURSORS);
+    store<u32>(contacts + (index << 2), (peer & within) | ((pushes >>> i) << 31));
+  }
+}
+
+/** Plays the contacts of all buckets, and sets each bucket back to its first contact. */
+export function playBuckets(at: u32, informedAt: u32, nextAt: u32): void {
+  const capacity = load<u32>(at, CAPACITY);
+  const contacts = load<u32>(at, CONTACTS_AT);
+  for (let bucket: u32 = 0; bucket < load<u32>(at, BUCKETS); bucket++) {
+    const first = bucket * capacity;
+    const end = load<u32>(at + (bucket << 2), CURSORS);
+    const offset = bucket << (load<u32>(at, SHIFT) - 3);
+    for (let index = first; index < end; index += 32) {
+      const count = min<u32>(32, end - index);
+      const answers = playContacts(informedAt + offset, nextAt + offset, contacts + (index << 2), count);
+      store<u32>(load<u32>(at, ANSWERS_AT) + (index >>> 3), answers);
+    }
+    store<u32>(at + (bucket << 2), first, CURSORS);
+  }
+}
+
+/** @returns bit i: the peer of contact i is informed */
+function playContacts(informedAt: u32, nextAt: u32, contacts: u32, count: u32): u32 {
+  let answers: u32 = 0;
+  for (let i: u32 = 0; i < count; i++) {
+    const contact = load<u32>(contacts + (i << 2));
+    const offset = (contact >>> 3) & 0x0ffffffc;
+    answers |= ((load<u32>(informedAt + offset) >>> contact) & 1) << i;
+    store<u32>(nextAt + offset, load<u32>(nextAt + offset) | ((contact >>> 31) << contact));
+  }
+  return answers;
+}
+
+/** Takes the answers to 32 callers, who come in the order of sortCalls. @returns bit i: peer i is informed */
+export function takeAnswers(at: u32, calls: u32): u32 {
+  const shift = load<u32>(at, SHIFT);
+  const bits = load<u32>(at, ANSWERS_AT);
+  let answers: u32 = 0;
+  for (let i: u32 = 0; i < 32; i++) {
+    const cursor = at + ((load<u32>(calls + (i << 2)) >>> shift) << 2);
+    const index = load<u32>(cursor, CURSORS);
+    store<u32>(cursor, index + 1, CURSORS);
+    answers |= ((load<u32>(bits + ((index >>> 5) << 2)) >>> index) & 1) << i;
+  }
+  return answers;
+}
