@@ -28,6 +28,13 @@ export function readAhead(c: u32, nodes: u32, step: u32, count: u32): void {
   setU32(c, TOUCHED, all);
 }
 
+/** Reads all of the memory [first, end). */
+export function readLinesAhead(c: u32, first: u32, end: u32): void {
+  let all = getU32(c, TOUCHED);
+  for (let at = first; at < end; at += LINE_BYTES) all = all ^ getU32(at, 0);
+  setU32(c, TOUCHED, all);
+}
+
 /** Reads the receiver's end of the link of a message, and the start of the node's links. */
 export function readLinkAhead(c: u32, node: u32, link: u32): void {
   const at = getU32(c, LINKS_AT) + (mul32(link, getU32(c, LINK_WORDS)) << 2);
@@ -39,8 +46,5 @@ export function readDialledAhead(c: u32, node: u32): void {
   const bytes = getU32(c, LINK_WORDS) << 2;
   const ends = getU32(c, ENDS_AT) + (node << 3);
   const links = getU32(c, LINKS_AT);
-  const end = links + mul32(getU32(ends, 1), bytes);
-  let all = getU32(c, TOUCHED);
-  for (let at = links + mul32(getU32(ends, 0), bytes); at < end; at += LINE_BYTES) all = all ^ getU32(at, 0);
-  setU32(c, TOUCHED, all);
+  readLinesAhead(c, links + mul32(getU32(ends, 0), bytes), links + mul32(getU32(ends, 1), bytes));
 }
