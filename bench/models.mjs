@@ -56,7 +56,7 @@ const FLAGS = {
   "ring-kv": "--preset loki --max-rounds 2",
   "k8s-endpoint-churn": "--preset kubernetes --set changeInterval=100 --max-rounds 3",
   "dynamo-kv": "--preset dynamo --max-rounds 3",
-  "chitchat-scuttlebutt": "--set fanout=1 --max-rounds 6",
+  "chitchat-scuttlebutt": "--set fanout=1 --latency uniform:10:100 --max-rounds 6",
   "serf-event": "--preset serf-lan --max-rounds 5",
   "redis-cluster": "--preset redis-cluster --latency constant:1 --max-rounds 1",
   "bitcoin-tx-trickle": "--network reachable --latency lognormal:60:0.6",

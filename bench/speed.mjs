@@ -124,21 +124,15 @@ function row(name, value) {
 }
 const ratios = (a, b) => spread(a.map((value, i) => value / b[i]));
 
-/** One clock: WASM beside C, TypeScript beside WASM, two workers beside one. */
-async function printClock(library, clock, { binary, figure, unit, large }) {
-  const times = { native: [], wasm: [], ts: [], one: [], two: [] };
-  const alone = { clock, nodes: large, backends: ["wasm"] };
+/** One clock: WASM beside C, and TypeScript beside WASM. */
+async function printClock(library, clock, { binary, figure, unit }) {
+  const times = { native: [], wasm: [], ts: [] };
   for (let seed = 1; seed <= ROUNDS; seed++) {
     if (binary !== undefined) times.native.push(nativeFigure(binary, 1e6));
     const { wasm, ts } = await play(library, { clock, nodes: 1e6 }, seed);
     if (wasm.digest !== ts.digest) throw new Error(`digests differ on seed ${seed}`);
     times.wasm.push(wasm[figure]);
     times.ts.push(ts[figure]);
-    const one = large === 1e6 ? wasm : (await play(library, alone, seed)).wasm;
-    const two = (await play(library, { ...alone, workers: 2 }, seed)).wasm;
-    if (one.digest !== two.digest) throw new Error(`two workers differ on seed ${seed}`);
-    times.one.push(one.wallMs);
-    times.two.push(two.wallMs);
   }
   console.log(`\npush-pull to full coverage, ${clock}, ${ROUNDS} rounds: median (range)`);
   row(`1e6 nodes, 1 worker, WASM: ${unit}`, spread(times.wasm));
@@ -149,7 +143,29 @@ async function printClock(library, clock, { binary, figure, unit, large }) {
     row(`1e6 nodes, gcc -O3 -march=native: ${unit}`, spread(times.native));
     row("WASM / C", ratios(times.wasm, times.native));
   }
-  row(`${large.toExponential()} nodes, one worker / two workers`, ratios(times.one, times.two));
+}
+
+/**
+ * Two workers beside one. Two runs side by side share nothing, so they show the most that two cores of this machine give:
+ * cores of a virtual machine are often two threads of one core.
+ */
+async function printWorkers(library, clock, nodes) {
+  const times = { one: [], two: [], apart: [] };
+  // Trials take turns only on both backends, or when they are large.
+  const backends = nodes > 1e7 ? ["wasm"] : BOTH;
+  for (let seed = 1; seed <= ROUNDS; seed++) {
+    const playWith = async (workers) =>
+      (await play(library, { clock, nodes, workers, backends }, seed)).wasm;
+    const one = await playWith(1);
+    const two = await playWith(2);
+    const apart = await Promise.all([playWith(1), playWith(1)]);
+    if (one.digest !== two.digest) throw new Error(`two workers differ on seed ${seed}`);
+    times.one.push(one.wallMs);
+    times.two.push(two.wallMs);
+    times.apart.push(Math.max(...apart.map(({ wallMs }) => wallMs)) / 2);
+  }
+  row(`${nodes.toExponential()} nodes, one worker / two workers`, ratios(times.one, times.two));
+  row("  the limit of this machine: two runs side by side", ratios(times.one, times.apart));
 }
 
 /** The folder behind --against, of a built copy; undefined without that flag. */
@@ -230,14 +246,14 @@ try {
     binary: buildNative(folder, "push-pull"),
     figure: "ns",
     unit: "ns per node and round",
-    large: 1.2e7,
   });
+  await printWorkers(library, "rounds", 1.2e7);
   await printClock(library, "events", {
     binary: buildNative(folder, "push-pull-events"),
     figure: "cpuMs",
     unit: "ms of processor time a trial",
-    large: 1e6,
   });
+  await printWorkers(library, "events", 1e6);
   console.log("\nevery protocol, 1 worker: fastest of two trials on each backend");
   printModels([], FEWER_NODES);
   if (process.argv.includes("--full")) await printLarge(library);
