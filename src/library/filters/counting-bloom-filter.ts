@@ -72,7 +72,9 @@ export class CountingBloomFilter extends Filter {
   ): CountingBloomFilter {
     const { numbers, body } = unpack(bytes, ["counting"]);
     const [bits, , items, rate] = numbers;
-    const filter = new CountingBloomFilter({ ...options, items, falsePositiveRate: rate });
+    // The stored rate is the rate that the size reaches. It may be below the lowest rate that can be asked for.
+    const falsePositiveRate = Math.max(rate, RATE.min);
+    const filter = new CountingBloomFilter({ ...options, items, falsePositiveRate });
     checkBody(body, bits / 2);
     checkBody(body, filter.bytes);
     filter.space.u8.set(body, filter.#at);

@@ -187,9 +187,12 @@ function distinctHashes(
     given += count;
   });
   const at = space.allocate(owner, given * 8);
-  chunks.forEach((chunk, index) => {
-    space.u8.set(chunk, at + index * chunks[0]!.length);
-  });
+  // Chunks of long keys have fewer hashes than others.
+  let next = at;
+  for (const chunk of chunks) {
+    space.u8.set(chunk, next);
+    next += chunk.length;
+  }
   new BigUint64Array(space.u8.buffer, at, given).sort();
   const { u32 } = space;
   const words = u32.subarray(at / 4, at / 4 + 2 * given);
