@@ -89,7 +89,7 @@ export class ScalableBloomFilter {
     const index = this.#slices.length;
     const items = this.#items * GROWTH ** index;
     const falsePositiveRate = this.#rate * (1 - TIGHTENING) * TIGHTENING ** index;
-    if (falsePositiveRate < 1e-9 || items > 2 ** 32) {
+    if (falsePositiveRate < 1e-9) {
       throw new InputError(
         `a scalable filter of ${this.#items} items at first has room for no more keys after ${index} slices`,
       );

@@ -6,7 +6,7 @@
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { Filter } from "./filter.js";
-import { checkBody, pack, unpack } from "./packed.js";
+import { pack, unpack } from "./packed.js";
 
 export interface StableBloomFilterOptions {
   /** One byte each. */
@@ -82,7 +82,6 @@ export class StableBloomFilter extends Filter {
     const [both, fade, seed, added] = numbers;
     const settings = { probes: Math.floor(both / 256), most: both % 256, fade, seed };
     const filter = new StableBloomFilter({ ...options, ...settings, cells: body.length });
-    checkBody(body, filter.cells);
     filter.space.u8.set(body, filter.#at);
     filter.#added = checkNumber("filter: keys added", added, { min: 0, max: WORD_MAX });
     return filter;

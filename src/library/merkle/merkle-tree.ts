@@ -187,16 +187,14 @@ export class MerkleTree {
    */
   diff(other: MerkleTree, { levelsPerMessage = 1 }: MerkleDiffOptions = {}): MerkleDiff {
     this.#checkAlike(other);
-    const depth = this.shape.levels.length;
     checkNumber("levelsPerMessage", levelsPerMessage, { min: 1, max: LEVELS_MAX, integer: true });
     const { leaves, differing } = this.#nodes.diff(other.#nodes);
-    const perMessage = Math.min(levelsPerMessage, depth);
     return {
       leaves,
       ranges: mergeLeaves(leaves),
       differingNodes: differing.reduce((sum, nodes) => sum + nodes, 0),
       differingPerLevel: differing,
-      ...exchangeCost(this.shape, differing, perMessage, this.#nodes.hashBytes),
+      ...exchangeCost(this.shape, differing, levelsPerMessage, this.#nodes.hashBytes),
     };
   }
   /** The tree as bytes: header, leaf sums, checksum (packed-tree.ts). */

@@ -4,7 +4,7 @@
  */
 import { KILL, NO_PEER, ROUND, SAMPLE } from "../../../assembly/views/context.js";
 import { checkNumber } from "../../shared/check.js";
-import { InputError, invariant } from "../../shared/errors.js";
+import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import type { Kernels } from "../../shared/kernels/functions.js";
 import { workspace } from "../../shared/kernels/workspace.js";
@@ -414,7 +414,6 @@ export class PeerSamplingService {
   }
 
   #checkedId(node: number): number {
-    invariant(this.#joined > 0, "no node has joined");
     return checkNumber("node", node, { min: 0, max: this.#joined - 1, integer: true });
   }
 }

@@ -50,9 +50,7 @@ export function lookedAt(rounds: number, most: number = LOOKS_MAX): number[] {
   const eachUntil = Math.floor(most / 3);
   const stride = Math.max(1, Math.ceil((rounds - eachUntil) / (most - eachUntil)));
   const all = Array.from({ length: rounds + 1 }, (_, round) => round);
-  return all.filter(
-    (round) => round <= eachUntil || (rounds - round) % stride === 0 || round === rounds,
-  );
+  return all.filter((round) => round <= eachUntil || (rounds - round) % stride === 0);
 }
 
 /** Nodes from which the paths of an overlay are measured. */
