@@ -1,0 +1,80 @@
+/** The accessors and the integer operations of portable code in TypeScript, against DataView and BigInt. */
+import { expect, it } from "vitest";
+import { Draws, grid } from "../../../test/draws.js";
+import * as memory from "./memory.js";
+
+/** 64 bytes of 0x11, bound to the accessors. */
+function bound(): Uint8Array {
+  const bytes = new Uint8Array(64).fill(0x11);
+  memory.bindMemory(bytes.buffer);
+  return bytes;
+}
+
+it.each([
+  ["Uint8", 1, 0xfe, memory.setU8, memory.getU8],
+  ["Uint16", 2, 0xfedc, memory.setU16, memory.getU16],
+  ["Int16", 2, -300, memory.setU16, memory.getI16],
+  ["Uint32", 4, 0xfedcba98, memory.setU32, memory.getU32],
+  ["Float32", 4, -1.5, memory.setF32, memory.getF32],
+  ["Float64", 8, 0.1, memory.setF64, memory.getF64],
+] as const)("writes and reads one element of %s", (type, size, value, set, get) => {
+  const bytes = bound();
+  const expected = bytes.slice();
+  new DataView(expected.buffer)[`set${type}`](16 + 3 * size, value, true);
+  set(16, 3, value);
+  expect(bytes).toEqual(expected);
+  expect(get(16, 3)).toBe(value);
+});
+
+it("adds to a double", () => {
+  bound();
+  memory.setF64(16, 1, 2.5);
+  memory.addF64(16, 1, 4);
+  expect(memory.getF64(16, 1)).toBe(6.5);
+});
+
+it("sets, clears and reads single bits", () => {
+  const bytes = bound();
+  memory.setBit(16, 39);
+  memory.clearBit(16, 44);
+  expect([...bytes.subarray(19, 23)]).toEqual([0x11, 0x91, 0x01, 0x11]);
+  expect([38, 39, 40, 44].map((bit) => memory.getBit(16, bit))).toEqual([0, 1, 1, 0]);
+});
+
+it("copies and clears bytes", () => {
+  const bytes = bound();
+  bytes.set([1, 2, 3, 4, 5, 6, 7, 8]);
+  memory.copy(2, 1, 3);
+  memory.clear(5, 2);
+  expect([...bytes.subarray(0, 8)]).toEqual([1, 2, 2, 3, 4, 0, 0, 8]);
+});
+
+it("raises words, and reports a change", () => {
+  const words = new Uint32Array(bound().buffer);
+  words.set([1, 5, 2, 2 ** 31, 1, 9, 5, 3, 4, 9]);
+  expect([memory.raiseU32(4, 24, 3), memory.raiseU32(4, 24, 3)]).toEqual([1, 0]);
+  expect([...words.subarray(0, 5)]).toEqual([1, 5, 3, 2 ** 31, 1]);
+});
+
+it("computes with unsigned words exactly", () => {
+  const edges = [1, 2, 0xffff, 0x10000, 2 ** 21, 2 ** 21 + 1, 2 ** 22 - 1, 2 ** 31, 2 ** 32 - 1];
+  const words = [...edges, ...new Draws(1).words(20)];
+  const pairs = grid(words, words);
+  const { mul32, mulHigh, div32 } = memory;
+  expect(
+    pairs.map(([a, b]) => [mul32(a, b), mulHigh(a, b), mulHigh(a | 0, b), div32(a, b)]),
+  ).toEqual(
+    pairs.map(([a, b]) => {
+      const product = BigInt(a) * BigInt(b);
+      return [product % 2n ** 32n, product >> 32n, product >> 32n, Math.floor(a / b)].map(Number);
+    }),
+  );
+  const { popcount, lowestBit, leadingZeros, toU32 } = memory;
+  expect(words.map((w) => [popcount(w), lowestBit(w), leadingZeros(w), toU32(w + 0.9)])).toEqual(
+    words.map((word) => {
+      const bits = word.toString(2).padStart(32, "0");
+      return [bits.replaceAll("0", "").length, 31 - bits.lastIndexOf("1"), bits.indexOf("1"), word];
+    }),
+  );
+  expect(memory.mulSigned(-300, 7)).toBe(-2100);
+});

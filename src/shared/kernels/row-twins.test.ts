@@ -1,0 +1,99 @@
+/** The twins of the kernels over rows leave the same bytes: for each length of a tail, and for equal values. */
+import { expect, it } from "vitest";
+import { grid, span } from "../../../test/draws.js";
+import { onTwins } from "../../../test/twins.js";
+
+const SIZES = [...span(1, 18), 31, 32, 33, 63, 64, 65, 127, 128];
+const [FLAG, OTHER_FLAG] = [0x40000000, 0x20000000];
+
+it("rows of versions", () => {
+  const digest = onTwins(grid([...span(1, 9), 31, 32], span(1, 6)), (a, [count]) => {
+    const version = (): number => a.oneOf([0, 1, 2, 0x2000000, 0x3ffffff]);
+    const heard = a.put(a.words(count, () => version() * 64 + a.below(64)));
+    const told = a.put(a.words(count, () => version() | a.oneOf([0, FLAG, OTHER_FLAG])));
+    for (const flags of [FLAG, FLAG | OTHER_FLAG, 1]) {
+      a.kernels.laterBits(heard, told, flags, count);
+      a.kernels.earlierBits(heard, told, flags, count);
+    }
+    for (const mask of [1, 0x3fc0000]) a.kernels.otherBits(heard, told, mask, count);
+    a.kernels.knownBits(heard, version(), count);
+    const [out, chosen] = [a.noise(4 * count), a.word()];
+    a.kernels.writeVersions(out, heard, count);
+    a.kernels.writeChosen(out, heard, count, chosen, FLAG, a.word() & ~chosen, OTHER_FLAG);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("a subject is silent from one tick above its limit, at each place of a row", () => {
+  const digest = onTwins(grid([1, 3, 4, 7, 8, 9], span(0, 9)), (a, [count, place]) => {
+    // The silence at the limit is 6 * (sum + 40) / (samples + 4).
+    const [samples, silence] = [2 + 6 * a.below(3), 200_000 + a.below(100_000)];
+    const window = samples * 2 ** 22 + (silence * (samples + 4)) / 6 - 40;
+    const then = a.below(2 ** 22);
+    // Other subjects are unknown. The subject may also be beyond the end of the row.
+    const only = (value: number, other: () => number): Uint32Array =>
+      a.words(10, (i) => (i === place ? value : other()));
+    const heard = a.put(only(a.oneOf([1, 2, 77]) * 64 + (then >>> 16), () => a.below(64)));
+    const last = a.put(Uint16Array.from(only(then, () => a.word())));
+    const windows = a.put(only(window, () => a.word()));
+    const isSilent = (ticks: number): number =>
+      a.kernels.isAnySilent(heard, last, windows, count, then + ticks, 4, 40, 6);
+    expect([isSilent(silence), isSilent(silence + 1)]).toEqual([0, Number(place < count)]);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("ages of views", () => {
+  const digest = onTwins(grid(SIZES, [0, 32_766, 65_531]), (a, [size, least]) => {
+    const ages = a.put(Uint16Array.from(a.words(size, () => least + a.below(5))));
+    a.kernels.oldestSlot(ages, size);
+    for (const rank of [1, 2, 1 + a.below(size), size]) {
+      a.kernels.rankedValue(ages, size, Math.min(rank, size));
+    }
+    a.kernels.ageEntries(ages, size);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("the oldest entry at each slot", () => {
+  const digest = onTwins(grid(span(0, 25), [0, 9]), (a, [slot, age]) => {
+    const ages = a.put(Uint16Array.from(a.words(26, (i) => age + Number(i === slot))));
+    expect(a.kernels.oldestSlot(ages, 26)).toBe(slot);
+    expect(a.kernels.rankedValue(ages, 26, 1)).toBe(age + 1);
+    expect(a.kernels.rankedValue(ages, 26, 2)).toBe(age);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("ids of views", () => {
+  const digest = onTwins(grid([4, 8, 60, 64, 68, 128], [1, 3, 4, 5, 31, 32]), (a, each) => {
+    const [slots, count] = each;
+    // Ids with equal low bits share a mark in the TypeScript twin. The last four ids are beyond the row.
+    const ids = a.words(slots + 4, (slot) => 1024 * slot + (slot % 3));
+    const row = a.put(ids);
+    const some = [...ids.subarray(0, 4), ...ids.subarray(-8), 5, 6, 2 ** 31, a.oneOf([...ids])];
+    a.kernels.newItems(row, slots, a.put(a.words(32, () => a.oneOf(some))), count, 5);
+    for (const id of some) a.kernels.slotOf(row, slots, id);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("shuffled slots", () => {
+  const digest = onTwins(grid(SIZES, span(1, 3)), (a, [size]) => {
+    const list = a.noise(size, -size & 15);
+    a.kernels.listSlots(list, size);
+    const from = a.below(size);
+    for (const range of [[0, size] as const, [from, from + a.below(size - from + 1)] as const]) {
+      a.kernels.shuffleFront(list, ...range, size, a.word(), 0x99000000, a.word(), a.word());
+    }
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("rows that are read ahead", () => {
+  const digest = onTwins([4, 64, 68, 128, 132, 192, 196, 256, 260, 448, 516], (a, bytes) => {
+    const nodes = a.put([3, 1, 0, 2, 2, 1, 1, 3]);
+    for (const count of [0, 3]) a.kernels.readRows(a.noise(4 * bytes), bytes, nodes, 8, count);
+  });
+  expect(digest).toMatchSnapshot();
+});

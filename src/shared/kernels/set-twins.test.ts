@@ -1,0 +1,210 @@
+/** The twins of hashes, Merkle trees, IBLTs and finite fields leave the same bytes, also for damaged tables. */
+import { expect, it } from "vitest";
+import { grid, span } from "../../../test/draws.js";
+import { onTwins, type Arena } from "../../../test/twins.js";
+
+const ONES = 0xffffffff;
+
+it("digests", () => {
+  const digest = onTwins([0, 16, 32, 80], (a, bytes) => {
+    for (const state of [a.zeros(16), a.noise(16), a.noise(16)]) {
+      a.kernels.digestRange(a.noise(bytes), bytes, state);
+      a.kernels.digestFinish(state);
+    }
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("XXH64 of each length at each alignment", () => {
+  const digest = onTwins([...span(0, 72), 1024, 1056, 2100], (a, bytes) => {
+    const at = a.noise(bytes + 3);
+    for (const offset of span(0, 3)) {
+      a.kernels.xxh64(at + offset, bytes, a.word(), a.word());
+      a.kernels.xxh64High();
+    }
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("XXH64 of words and of pieces", () => {
+  const digest = onTwins(span(0, 15), (a, rest) => {
+    const word = (): number => a.oneOf([0, ONES, a.word(), a.word()]);
+    a.kernels.xxh64Of8(word(), word(), word(), word());
+    a.kernels.xxh64High();
+    a.kernels.xxh64Of16(word(), word(), word(), word());
+    a.kernels.xxh64High();
+    const [state, bytes] = [a.zeros(32), a.noise(64)];
+    // A sum with a lane of 0 has no carry.
+    a.kernels.xxh64Absorb(state, bytes, 32);
+    a.kernels.xxh64Start(state, word(), word());
+    a.kernels.xxh64Absorb(state, bytes, 64);
+    a.kernels.xxh64End(state, bytes, rest, 64 + rest);
+    a.kernels.xxh64High();
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+/** The form of a tree, and the words of all its nodes. */
+function treeOf(a: Arena, leafBits: number, fanoutBits: number, width = 0): [number, number] {
+  let nodes = 1;
+  for (let bits = leafBits; bits > 0; bits -= fanoutBits) nodes += 2 ** bits;
+  const form = [leafBits, fanoutBits, width % 2 ** 32, Math.floor(width / 2 ** 32), 8 * nodes];
+  return [a.put(form), 2 * nodes];
+}
+
+it("Merkle trees: building and updating", () => {
+  const cases = grid([1, 2, 3, 4, 5, 9], [1, 4], [0, 1, 3, 2 ** 33 + 5]);
+  const digest = onTwins(cases, (a, [leafBits, fanoutBits, width]) => {
+    const [form, words] = treeOf(a, leafBits, fanoutBits, width);
+    const count = a.oneOf([1, 5, 64, 65, 130]);
+    const range = width === 0 ? 2n ** 64n : BigInt(width * 2 ** leafBits);
+    const keys = a.put(a.longs(count).map((key) => key % range));
+    // A version with all bits set means "no item". One such word is not enough.
+    const versions = (): number => a.put(a.words(2 * count, () => a.oneOf([ONES, a.word()])));
+    const [trees, scratch] = [a.zeros(3 * 4 * words), a.scratch(512)];
+    const nodes = a.put(a.words(count, () => a.below(3)));
+    a.kernels.merkleLeaf(form, a.u32(keys, 2)[0]!, a.u32(keys, 2)[1]!);
+    a.kernels.merkleAddItems(trees, form, keys, versions(), count);
+    a.kernels.merkleHashLevels(trees, form);
+    a.kernels.merkleUpdate(trees, form, 0, keys, versions(), versions(), count, scratch);
+    a.kernels.merkleUpdate(trees, form, nodes, keys, versions(), versions(), count, scratch);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("Merkle trees: comparing hashes that differ in one bit", () => {
+  const digest = onTwins(grid(span(1, 9), [1, 4]), (a, [leafBits, fanoutBits]) => {
+    const [form, words] = treeOf(a, leafBits, fanoutBits);
+    const tree = a.words(words);
+    const flipped = (eighths: number): number[] =>
+      [...tree].map((word) => word ^ (a.below(8) < eighths ? 1 << a.below(32) : 0));
+    const trees = a.put([0, 0, 3, 5, 6, 8].flatMap(flipped));
+    const [list, counts] = [a.noise(4 << leafBits), a.noise(40)];
+    for (const other of span(1, 5)) {
+      a.kernels.merkleDiff(trees, trees + other * 4 * words, form, list, counts);
+    }
+    if (leafBits > 6) return;
+    const [first, second] = [a.put([0, 2, 0, 4, 1, 3]), a.put([1, 0, 3, 0, 5, 2])];
+    a.kernels.merkleDiffPairs(trees, form, first, second, 6, a.noise(48), a.noise(24));
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+function peel(a: Arena, table: number, partCells: number, hashes: number, seed: number): number {
+  const cells = partCells * hashes;
+  const [out, stack] = [a.noise(16 * cells), a.noise(4 * hashes * cells)];
+  const found = a.kernels.ibltPeel(table, partCells, hashes, seed, out, stack);
+  a.kernels.ibltOccupied(table, cells);
+  return found;
+}
+
+it("IBLTs that can and cannot be decoded", () => {
+  const digest = onTwins(grid([0, 1, 9, 20, 40], [2, 3, 5]), (a, [count, hashes]) => {
+    const [seed, cells] = [a.word(), 13 * hashes];
+    const [table, other] = [a.zeros(16 * cells), a.zeros(16 * cells)];
+    const ids = a.noise(8 * (count + 4));
+    a.kernels.ibltAdd(table, 13, hashes, seed, ids, count, 1);
+    a.kernels.ibltAdd(other, 13, hashes, seed, ids + 8 * (count >> 1), count >> 1, 1);
+    a.kernels.ibltAdd(other, 13, hashes, seed, a.noise(8 * count), count >> 2, 1);
+    a.kernels.ibltAdd(table, 13, hashes, seed, a.noise(8 * count), count >> 2, -1);
+    a.kernels.ibltSubtract(table, other, cells);
+    peel(a, table, 13, hashes, seed);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("damaged IBLTs", () => {
+  const digest = onTwins([2, 3, 4], (a, hashes) => {
+    const withOneId = (): [number, Uint32Array] => {
+      const table = a.zeros(16 * 5 * hashes);
+      a.kernels.ibltAdd(table, 5, hashes, 9, a.noise(8), 1, 1);
+      return [table, a.u32(table, 4 * 5 * hashes)];
+    };
+    // An id in only one of its cells is found again and again. The output must not overflow.
+    const [endless, cut] = withOneId();
+    cut.fill(0, 4 * 5);
+    expect(peel(a, endless, 5, hashes, 9)).toBe(5 * hashes);
+    // An id in a wrong cell is not found.
+    const [moved, words] = withOneId();
+    words.set([...words.subarray(4, 20), ...words.subarray(0, 4)]);
+    words.fill(0, 20);
+    expect(peel(a, moved, 5, hashes, 9)).toBe(0);
+    const single = span(0, 3).flatMap((word) => span(0, 3).map((i) => Number(i === word)));
+    expect(a.kernels.ibltOccupied(a.put([...single, 0, 0, 0, 0]), 5)).toBe(4);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("rateless IBLTs, decoded in pieces", () => {
+  const digest = onTwins(grid([0, 1, 7, 30], [0, 1, 12], [1, 5, 90]), (a, [more, fewer, piece]) => {
+    const { ratelessPrepare, ratelessEncode, ratelessDecode } = a.kernels;
+    const [seed, count] = [a.word(), more + fewer];
+    const [sources, cells, found] = [a.noise(24 * count), a.zeros(16 * 90), a.zeros(8)];
+    const [plus, minus, stack] = [a.noise(24 * 90), a.noise(24 * 90), a.noise(4 * 90)];
+    ratelessPrepare(sources, a.noise(8 * count), count, seed);
+    for (let from = 0, needed = 0; from < 90 && needed === 0; from += piece) {
+      const symbols = [cells + 16 * from, from, from + piece] as const;
+      ratelessEncode(...symbols, sources, more, 1);
+      ratelessEncode(...symbols, sources + 24 * more, fewer, -1);
+      ratelessEncode(...symbols, plus, a.u32(found, 2)[0]!, -1);
+      ratelessEncode(...symbols, minus, a.u32(found, 2)[1]!, 1);
+      needed = ratelessDecode(cells, from, from + piece, plus, minus, found, stack, seed);
+    }
+    expect([...a.u32(found, 2)]).toEqual([more, fewer]);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("rateless IBLTs: the longest and the shortest skips", () => {
+  // The inverse of the generator's multiplier modulo 2^64, by Newton's method.
+  const multiplier = 0xda942042e4dd58b5n;
+  const inverse = span(1, 6).reduce((x) => BigInt.asUintN(64, x * (2n - multiplier * x)), 1n);
+  const states = [0n, 1n, 3n, 8n, 1000n, 2n ** 32n, 2n ** 33n + 7n, 2n ** 62n, 2n ** 64n - 1n];
+  const digest = onTwins(grid(states, [0, 5]), (a, [next, start]) => {
+    const source = a.put(BigUint64Array.of(77n, next * inverse, BigInt(start) + (9n << 32n)));
+    a.kernels.ratelessEncode(a.noise(16), start, start + 1, source, 1, 1);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("damaged rateless IBLTs", () => {
+  const digest = onTwins(span(0, 3), (a, word) => {
+    const decode = (cells: number, found: number[]): number => {
+      const lists = [a.noise(48), a.noise(48), a.put(found), a.noise(8)] as const;
+      return a.kernels.ratelessDecode(cells, 0, 2, ...lists, 3);
+    };
+    // Symbol 0 is not empty while any of its words is set.
+    expect(decode(a.put(span(0, 7).map((i) => (i === word ? 2 : 0))), [0, 0])).toBe(0);
+    // A full list gets no more ids.
+    const [source, cells] = [a.noise(24), a.zeros(32)];
+    a.kernels.ratelessPrepare(source, a.noise(8), 1, 3);
+    a.kernels.ratelessEncode(cells, 0, 2, source, 1, 1);
+    expect(decode(cells, [2, 0])).toBe(0);
+  });
+  expect(digest).toMatchSnapshot();
+});
+
+it("finite fields", () => {
+  const digest = onTwins(grid([12, 32, 64], [0, 1, 2, 7]), (a, [bits, count]) => {
+    const mask = 2n ** BigInt(bits) - 1n;
+    const masked = (values: BigUint64Array): number => a.put(values.map((each) => each & mask));
+    const elements = (length: number): number => masked(a.longs(length));
+    // With 12 bits the unused part of a table must be 0.
+    const table = (): number => (bits === 12 ? a.zeros(2048) : a.noise(2048));
+    const [times, square, out] = [table(), table(), a.noise(8 * count + 8)];
+    const special = BigUint64Array.of(1n, 0n, 2n ** 32n, 2n ** 32n + 1n, mask);
+    a.kernels.gfTimesTable(times, elements(1), bits);
+    a.kernels.gfSquareTable(square, bits);
+    a.kernels.gfMap(out, elements(count), count, times);
+    a.kernels.gfMapAdd(out, elements(count), count, square);
+    a.kernels.gfMap(a.noise(40), masked(special), 5, times);
+    a.kernels.gfDot(out, elements(count), elements(count + 1) + 8 * count, count, bits);
+    a.kernels.gfInvert(out, elements(1), bits, square);
+    for (const leading of special) {
+      const polynomial = masked(BigUint64Array.of(...a.longs(count + 2), leading));
+      a.kernels.gfDivide(polynomial, count + 3, elements(3), 3, bits, times);
+    }
+    a.kernels.gfSyndromes(elements(4), 4, elements(count), count, bits, times, square, out);
+  });
+  expect(digest).toMatchSnapshot();
+});
