@@ -96,6 +96,10 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
     "a round in buckets, as from 2^26 nodes on, is the same round: push %i, pull %i",
     (push, pull) => {
       const isThird = (node: number): boolean => node % 3 === 0;
+      // The first and the fourth block have no informed node, and most words have none.
+      const isSparse = (node: number): boolean => node % 1500 === 1400;
+      const sparse = round("plain", [push, pull], 0, isSparse);
+      expect(round("bucketed", [push, pull], 0, isSparse)).toEqual(sparse);
       for (const lossRatio of [0, 0.25]) {
         const plain = round("plain", [push, pull], lossRatio, isThird);
         expect(round("bucketed", [push, pull], lossRatio, isThird)).toEqual(plain);

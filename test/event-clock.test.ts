@@ -1,0 +1,77 @@
+/** The event clock where small trials do not take it: long lists, very long timers, messages that come too early. */
+import { afterAll, describe, expect, it } from "vitest";
+import { completeGraph, inlinePlayer, settingsOf } from "../bench/inline-trial.js";
+import type { InlineOptions } from "../bench/inline-trial.js";
+import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
+import { playInline } from "../src/simulator/engine/inline.js";
+import { drawOrigin } from "../src/simulator/engine/origin.js";
+import type { TrialPlan } from "../src/simulator/engine/plan.js";
+import { prepareTrial } from "../src/simulator/engine/prepare.js";
+import { buildNetwork } from "../src/simulator/network/build.js";
+import { WorkerPool } from "../src/simulator/workers/pool.js";
+
+const module = compileWasm();
+const clockOf = (periodTicks: number, timer: "periodic" | "fresh" = "periodic") =>
+  ({ kind: "event", tickMs: 1, periodTicks, timer }) as const;
+const withLatency = (nodes: number, ms: number) =>
+  ({ ...completeGraph(nodes), latency: { kind: "constant", ms } }) as const;
+
+describe("thousands of messages in each tick, as at a million nodes", () => {
+  const pool = new WorkerPool(3);
+  afterAll(() => pool.close());
+
+  it.each([
+    ["push-pull", 2, 5],
+    ["push", 3, 3],
+  ])("%s with %i to %i ms takes one course on all paths", async (protocol, min, max) => {
+    const nodes = 130_000;
+    const spec = { topology: "complete", latency: "uniform", lossRatio: 0 } as const;
+    const network = await buildNetwork({ ...spec, latencyMsMin: min, latencyMsMax: max }, nodes, 1);
+    const options = { protocol, nodes, network, clock: clockOf(min === max ? 4 : 20) };
+    const { digest } = (await inlinePlayer("wasm", { ...options, observe: true })).play(7);
+    for (const workers of [1, 2, 3]) {
+      const { plan, memory } = prepareTrial(settingsOf(options, workers));
+      expect(plan.path).toBe("contacts");
+      const job = { plan, memory, module, seed: 7, digestEachRound: false };
+      const played = await pool.play({ ...job, backend: "wasm", ...drawOrigin(network, 7) });
+      expect(played.digest, `${workers} workers`).toBe(digest);
+    }
+  });
+});
+
+it("a timer that is longer than the wheel fires once in each period", async () => {
+  const options = { protocol: "pull", nodes: 8, network: withLatency(8, 300), maxRounds: 1 };
+  const player = await inlinePlayer("wasm", {
+    ...options,
+    clock: clockOf(6_000_000, "fresh"),
+    untilQuiet: true,
+  });
+  const { requests } = player.play(1).series;
+  // A step has 600,000 ticks, and the wheel has 4,194,303.
+  expect(requests.reduce((sum, count) => sum + count, 0)).toBe(8);
+  expect(requests.slice(7).some((count) => count > 0)).toBe(true);
+});
+
+describe("a message that the wheel cannot take ends the trial", () => {
+  function play(options: InlineOptions, wrong: Partial<TrialPlan>): void {
+    const settings = settingsOf({ ...options, observe: true });
+    const { plan, memory } = prepareTrial(settings);
+    const backend = wasmBackend(module, memory);
+    playInline({ settings, plan: { ...plan, ...wrong }, backend, memory }, 3);
+  }
+  const nodes = 3000;
+  const events = { protocol: "pull", nodes, network: withLatency(nodes, 5), clock: clockOf(200) };
+
+  it("when it is faster than the shortest latency", () => {
+    expect(() => play(events, {})).not.toThrow();
+    expect(() => play(events, { delayTicks: 4 })).toThrow(
+      "pull sent a message that takes fewer ticks than the network's shortest latency (worker 0, seed 3)",
+    );
+  });
+
+  it("when it takes two ticks of a round clock", () => {
+    expect(() => play({ protocol: "pull", nodes }, { delayTicks: 2 })).toThrow(
+      "pull sent a message that takes more than a tick, on a round clock (worker 0, seed 3)",
+    );
+  });
+});
