@@ -19,6 +19,7 @@ export class Claims {
   #freeMib: number;
   /** Queue of the last trial. The next trial of the same settings is in it, too. */
   #queue = "";
+  #taking: Promise<unknown> = Promise.resolve();
 
   constructor(database: QueueDatabase, engine: string, memoryMib: number) {
     this.#database = database;
@@ -28,7 +29,14 @@ export class Claims {
   }
 
   /** @returns undefined when no trial waits that fits into the memory that is free now */
-  async take(): Promise<Claim | undefined> {
+  take(): Promise<Claim | undefined> {
+    // Lanes take in turn. Otherwise each lane would count on the same free memory.
+    const taken = this.#taking.then(() => this.#takeFitting());
+    this.#taking = taken.catch(() => undefined);
+    return taken;
+  }
+
+  async #takeFitting(): Promise<Claim | undefined> {
     const names = SIZES_MIB.filter((size) => size <= this.#freeMib)
       .map((size) => queueName(this.#engine, size))
       .sort((a, b) => Number(b === this.#queue) - Number(a === this.#queue));
