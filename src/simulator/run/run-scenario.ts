@@ -31,6 +31,7 @@ import { eventsOf } from "./events.js";
 import { goalResults } from "./goals.js";
 import { observe, PICTURE_NODES_MAX } from "./observe.js";
 import { NUMBERS_MAX } from "./record-size.js";
+import { LANE_NODES_MAX } from "./side-by-side.js";
 import { trialRecord } from "./trial-record.js";
 import { TrialPlayer } from "./trials.js";
 import type { RunHooks } from "./types.js";
@@ -38,9 +39,6 @@ import type { BackendName, Scenario } from "../scenario/scenario.js";
 
 /** Populations up to this size get an untimed trial first, so that code is compiled when timing starts. */
 const WARM_UP_NODES_MAX = 2_000_000;
-
-/** Larger trials play one after another, so that only one of them needs its memory. */
-const LANE_NODES_MAX = 10_000_000;
 
 /** @throws InputError before anything runs when the scenario does not fit into memory. */
 export async function runScenario(scenario: Scenario, hooks: RunHooks = {}): Promise<RunRecord> {

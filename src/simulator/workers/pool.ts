@@ -60,7 +60,10 @@ export class WorkerPool {
     await this.#pool.destroy();
   }
 
-  /** Waits for all tasks. After the first failure the others get some time, and are then left alone. */
+  /**
+   * Waits for all tasks. The first failure is the cause, because the other workers are stopped only after it. They get
+   * some time, and are then left alone.
+   */
   async #lead(
     tasks: readonly Promise<PlayedTrial>[],
     signal: AbortSignal | undefined,
@@ -73,7 +76,7 @@ export class WorkerPool {
       return first;
     } catch (error) {
       await Promise.race([settled, new Promise((resolve) => setTimeout(resolve, ABORT_GRACE_MS))]);
-      throw asFailure(await rootCause(tasks, error));
+      throw asFailure(error);
     } finally {
       ended.abort();
     }
@@ -89,22 +92,6 @@ function aborted(signal: AbortSignal | undefined, ended: AbortSignal): Promise<n
     if (signal?.aborted === true) end();
     signal?.addEventListener("abort", end, { once: true, signal: ended });
   });
-}
-
-/** A worker that was only told to stop is not the cause of the failure. */
-async function rootCause(tasks: readonly Promise<PlayedTrial>[], first: unknown): Promise<unknown> {
-  const pending = Symbol("pending");
-  for (const task of tasks) {
-    const outcome = await Promise.race([
-      task.then(
-        () => pending,
-        (error: unknown) => error,
-      ),
-      Promise.resolve(pending),
-    ]);
-    if (outcome !== pending && !(outcome instanceof TrialAborted)) return outcome;
-  }
-  return first;
 }
 
 function opened(outcome: TrialOutcome): PlayedTrial {
