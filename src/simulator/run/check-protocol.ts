@@ -125,7 +125,8 @@ async function checkCase(
   checkCounts(scenario, alone, fail);
 }
 
-function checkCounts(
+/** @param fail is called with the first law that the counts of a trial break */
+export function checkCounts(
   { clock, network, protocol }: Scenario,
   { series }: TrialResult,
   fail: (law: string) => never,
@@ -143,7 +144,7 @@ function checkCounts(
 }
 
 /** Settings of one case. They depend only on its own random stream. */
-function drawSettings(protocol: Protocol, stream: SeededStream): Partial<ScenarioSettings> {
+export function drawSettings(protocol: Protocol, stream: SeededStream): Partial<ScenarioSettings> {
   const pick = <T>(values: readonly T[]): T => values[stream.below(values.length)]!;
   // Most cases have one shard. Every fourth case has several, so that workers share the nodes.
   const most = pick([NODES_MAX, NODES_MAX, NODES_MAX, SHARED_NODES_MAX]);

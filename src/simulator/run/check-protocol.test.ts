@@ -1,0 +1,107 @@
+/** The cases that `hearsay check` draws for a seed, and the laws that it reads from the counts of a trial. */
+import { describe, expect, it } from "vitest";
+import { digestOf } from "../../../test/made-up.js";
+import { smallScenario } from "./own-protocol.js";
+import type { Protocol } from "../../protocols/protocol.js";
+import { findProtocol } from "../../protocols/registry.js";
+import type { TrialResult } from "../engine/trial-run.js";
+import { seededStream } from "../network/seeded.js";
+import type { Scenario } from "../scenario/scenario.js";
+import { checkCounts, checkProtocol, drawSettings, FailedCase } from "./check-protocol.js";
+import { simplestCase, type BrokenCase } from "./simplest-case.js";
+
+const push = findProtocol("push")!;
+const casesOf = (protocol: Protocol, count: number) =>
+  Array.from({ length: count }, (_, seed) => drawSettings(protocol, seededStream(seed, 0)));
+
+describe("the drawn cases", () => {
+  it("are the same for a seed, so that a user can repeat a failure", () => {
+    const kinds: Readonly<Record<string, Partial<Protocol>>> = {
+      "both clocks": {},
+      "only rounds": { clocks: ["round"] },
+      "only events": { clocks: ["event"] },
+      "own laws": { never: { twice: "" } },
+      "a program": { program: {} as NonNullable<Protocol["program"]> },
+    };
+    const lines = Object.entries(kinds).map(([name, more]) => {
+      const cases = casesOf({ ...push, ...more }, 300);
+      const nodes = cases.map((each) => Number(each.nodes));
+      const timed = cases.filter(({ network }) => network?.latency !== undefined).length;
+      return `${name}: ${Math.min(...nodes)} to ${Math.max(...nodes)} nodes, ${timed} timed, ${digestOf(cases)}`;
+    });
+    expect(lines).toMatchInlineSnapshot(`
+      [
+        "both clocks: 12 to 4964 nodes, 112 timed, d984db44",
+        "only rounds: 12 to 4964 nodes, 0 timed, 2b5fd7fd",
+        "only events: 12 to 4964 nodes, 300 timed, 65a8f3cd",
+        "own laws: 5 to 3434 nodes, 114 timed, edf2b9e5",
+        "a program: 5 to 13 nodes, 107 timed, 02325cc1",
+      ]
+    `);
+  });
+
+  it("are played from the given seed on, and those with faults are counted", async () => {
+    const [seed, cases] = [3, 5];
+    const faulty = casesOf(push, seed + cases)
+      .slice(seed)
+      .filter(({ environment, network }) => environment ?? network?.lossRatio).length;
+    const begun: number[] = [];
+    const done = await checkProtocol(push, { seed, cases }, (index) => begun.push(index));
+    expect([done, begun]).toEqual([{ cases, faulty }, [0, 1, 2, 3, 4]]);
+  });
+
+  it("are reported without their empty parts", () => {
+    const settings = { nodes: 5, seed: 9, parameters: {}, network: { lossRatio: 0.5 } };
+    expect(new FailedCase("a law", 7, settings)).toMatchObject({
+      message: 'a law with {"nodes":5,"network":{"lossRatio":0.5}}',
+      law: "a law",
+      seed: 7,
+      settings,
+    });
+  });
+});
+
+describe("the counts of a trial", () => {
+  const rounds = smallScenario(push);
+  const events = smallScenario({ ...push, clocks: ["event"] });
+  const environment = { duplicateRatio: 0, partitions: [], outages: [] };
+  const rough = { ...rounds, network: { ...rounds.network, environment } };
+  const open = "messages that were sent neither arrived nor were lost in round";
+
+  it.each<[string, Scenario, number[], number[], string]>([
+    ["are right", rounds, [0, 0], [1, 1], ""],
+    ["leave a message open after a round", rounds, [1, 0], [1, 2], `${open} 1`],
+    ["may leave messages open between events", events, [3, 0], [1, 2], ""],
+    ["receive more than was sent", events, [3, -1], [1, 2], `${open} 2`],
+    ["lose the origin", rounds, [0, 0], [0, 2], "informed nodes forget in round 1"],
+    ["lose an informed node", rounds, [0, 0, 0], [2, 5, 4], "informed nodes forget in round 3"],
+    ["may lose a node in an environment", rough, [0, 0], [5, 4], ""],
+    ["may lose a node of a model", smallScenario(findProtocol("push-sum")!), [0, 0], [5, 4], ""],
+  ])("%s", (_, scenario, inFlight, informed, expected) => {
+    const laws: string[] = [];
+    const result = { series: { inFlight, informed } } as TrialResult;
+    checkCounts(scenario, result, (law) => laws.push(law) as never);
+    expect(laws.join()).toBe(expected);
+  });
+});
+
+describe("the search for the simplest case", () => {
+  async function triedFor(nodes: number, breaks: (nodes: number) => boolean): Promise<number[]> {
+    const tried: number[] = [];
+    await simplestCase<BrokenCase>({ law: "a law", settings: { nodes } }, (settings) => {
+      tried.push(Number(settings.nodes));
+      return Promise.resolve(breaks(tried.at(-1)!) ? { law: "a law", settings } : undefined);
+    });
+    return tried;
+  }
+
+  it("tries a quarter, a half and one node less, down to 3 nodes", async () => {
+    expect(await triedFor(21, () => false)).toEqual([6, 11, 20]);
+    expect(await triedFor(50, () => true)).toEqual([13, 4, 3]);
+  });
+
+  it("ends after 60 tries", async () => {
+    const tried = await triedFor(1000, (nodes) => nodes > 600);
+    expect([tried.length, tried.at(-1)]).toEqual([60, 980]);
+  });
+});

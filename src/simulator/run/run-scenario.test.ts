@@ -1,0 +1,156 @@
+/** Small whole runs on threads: the order of their trials, their records, and how they end early. */
+import { availableParallelism } from "node:os";
+import { describe, expect, it } from "vitest";
+import type { Program } from "../../protocols/protocol.js";
+import type { RunRecord } from "../../records/run/record.js";
+import { INSTANCES_MAX } from "../programs/instances.js";
+import { resolveScenario } from "../scenario/resolve.js";
+import type { ScenarioSettings } from "../scenario/schema.js";
+import type { Scenario } from "../scenario/scenario.js";
+import { lanesOf, runScenario, scenarioRecord } from "./run-scenario.js";
+import { lanesFor } from "./side-by-side.js";
+import type { RunHooks, TrialProgress } from "./types.js";
+
+function scenarioOf(settings: Partial<ScenarioSettings>): Promise<Scenario> {
+  const given = { protocol: "push", nodes: 20, seed: 7, trials: 2, ...settings };
+  return resolveScenario([{ settings: given, label: (field) => field }]).build();
+}
+
+/** The record, and the last progress of each trial by its name, such as "wasm 0/3". */
+async function runOf(settings: Partial<ScenarioSettings>, hooks: RunHooks = {}) {
+  const ends = new Map<string, TrialProgress>();
+  const onProgress = (progress: TrialProgress): void => {
+    const name = `${progress.backend} ${progress.trial}/${progress.trials}`;
+    ends.delete(name);
+    ends.set(name, progress);
+    hooks.onProgress?.(progress);
+  };
+  const record = await runScenario(await scenarioOf(settings), { ...hooks, onProgress });
+  return { record, ends, order: [...ends.keys()].join(", ") };
+}
+
+const seedsOf = ({ arms }: RunRecord): string =>
+  arms
+    .map(({ backend, trials }) => `${backend} ${trials.map(({ seed }) => seed).join()}`)
+    .join(" ");
+
+describe("a run", () => {
+  it("lets the backends take turns, compares them, and traces the first seed again", async () => {
+    const goals = ["max(rounds) < 2 rounds"];
+    const { record, ends, order } = await runOf({ trials: 3, goals }, { command: "run" });
+    expect(order).toBe("wasm 0/4, ts 0/4, ts 1/4, wasm 1/4, wasm 2/4, ts 2/4, wasm 3/4");
+    expect(seedsOf(record)).toBe("wasm 7,8,9 ts 7,8,9");
+    const [wasm, ts] = record.arms;
+    const { digest, rounds } = wasm!.trials[0]!;
+    expect(ends.get("ts 0/4")).toMatchObject({ round: rounds, coverage: 1 });
+    expect(record).toMatchObject({
+      status: "complete",
+      command: "run",
+      observed: { seed: 7, digest },
+      agreement: { digestsEqual: true },
+      goals: [{ state: "missed", trials: 3 }],
+    });
+    expect([record.id.length, "measures" in record]).toEqual([8, false]);
+    const names = [
+      ...Object.keys(wasm!.trials[0]!.metrics),
+      "rounds",
+      "elapsedMs",
+      "nsPerNodeRound",
+    ];
+    expect(Object.keys(wasm!.summary)).toEqual(names);
+    const ratios = ts!.trials.map(({ elapsedMs }, at) => elapsedMs / wasm!.trials[at]!.elapsedMs);
+    const { ratio } = record.comparison.speedup!;
+    expect(ratio >= Math.min(...ratios) && ratio <= Math.max(...ratios)).toBe(true);
+  });
+
+  it("keeps the order of the seeds where one backend plays trials side by side", async () => {
+    const network = { latency: "constant", latencyMs: 30 } as const;
+    const given = { protocol: "swim-basic", backend: "ts", trials: 3, network } as const;
+    const { record, ends } = await runOf({
+      ...given,
+      stop: { maxRounds: 2 },
+      goals: ["rounds > 1 r"],
+    });
+    expect(seedsOf(record)).toBe("ts 7,8,9");
+    expect([...ends].map(([name, { round }]) => `${name} ${round}`).sort()).toEqual(
+      [0, 1, 2].map((trial) => `ts ${trial}/4 2`),
+    );
+    expect(record).toMatchObject({
+      observed: null,
+      agreement: { digestsEqual: null },
+      comparison: { speedup: null },
+      goals: [{ state: "met", trials: 3 }],
+    });
+    // Nothing crashes, so the measures of a crash are left out.
+    expect(Object.keys(record.measures!)).toContain("falseAlarmsPerNodeHour");
+    expect(Object.keys(record.measures!)).not.toContain("allKnow");
+  });
+
+  it("keeps the finished trials when it is aborted", async () => {
+    const stop = new AbortController();
+    const failures: string[] = [];
+    const onProgress = ({ trial, coverage }: TrialProgress): void => {
+      if (trial === 1 && coverage === 1) stop.abort();
+    };
+    const hooks = {
+      signal: stop.signal,
+      onProgress,
+      onFailure: (cause: string) => failures.push(cause),
+    };
+    const { record } = await runOf({ trials: 4, observe: false }, hooks);
+    expect(record).toMatchObject({
+      status: "partial",
+      observed: null,
+      agreement: { digestsEqual: true },
+    });
+    expect([record.arms[0]!.trials.length, failures]).toEqual([1, []]);
+  });
+});
+
+it("stores a scenario with the parts that it has", async () => {
+  const plain = Object.keys(scenarioRecord(await scenarioOf({})));
+  const given = { protocol: "swim-basic", answer: ["rounds"], against: "b", crash: ["3@2s"] };
+  const scenario = await scenarioOf(given);
+  const record = scenarioRecord({
+    ...scenario,
+    protocol: { ...scenario.protocol, built: "a/key" },
+  });
+  const more = Object.entries(record).filter(([name]) => !plain.includes(name));
+  expect(Object.fromEntries(more)).toEqual({
+    steps: "key",
+    answer: ["rounds"],
+    against: "b",
+    endless: true,
+    events: [{ name: "node 3 down", from: 2000, until: null }],
+  });
+});
+
+it("plays trials side by side only where they are small and not compared", async () => {
+  const cores = availableParallelism();
+  const scenario = await scenarioOf({ backend: "wasm", trials: 5000 });
+  const lanes = (more: Partial<Scenario>): number => lanesOf({ ...scenario, ...more });
+  expect(lanes({ nodes: 1e7 })).toBe(cores);
+  const alone = [
+    { nodes: 1e7 + 1 },
+    { trials: 1 },
+    { workers: 2 },
+    { backends: ["wasm", "ts"] as const },
+  ];
+  expect(alone.map(lanes)).toEqual([1, 1, 1, 1]);
+  const programs = (nodes: number, program: Partial<Program>): number =>
+    lanes({
+      nodes,
+      protocol: { ...scenario.protocol, program: { instanceBytes: 1, ...program } as Program },
+    });
+  expect([
+    programs(2, {}),
+    programs(INSTANCES_MAX - 1, {}),
+    programs(2, { instanceBytes: 1e15 }),
+  ]).toEqual([Math.min(cores, INSTANCES_MAX / 2), 1, 1]);
+  expect([
+    lanesFor(1, 1e7),
+    lanesFor(1, 1e7 + 1),
+    lanesFor(cores, 5),
+    lanesFor(cores + 1, 5),
+  ]).toEqual([cores, 1, 1, 1]);
+});

@@ -1,0 +1,180 @@
+/** The short forms of settings: lists of values, crashes, mixes of programs, and the keys of jobs. */
+import { describe, expect, it } from "vitest";
+import { digestOf, orRefusal } from "../../../test/made-up.js";
+import { findProtocol } from "../../protocols/registry.js";
+import { parseCrash } from "./crash.js";
+import { looseZones, withFittingZones } from "./fitting-zones.js";
+import { jobOf } from "./job.js";
+import { checkShares, parseMix } from "./mix.js";
+import { PRESETS } from "./presets.js";
+import { programNotes, withRestarts } from "./programs.js";
+import { checkVariants, rangeTitle, valuesText, variantsOf } from "./ranges.js";
+import { parseSettings, pathText } from "./schema.js";
+
+const REFUSED = expect.stringMatching(/^field/) as unknown;
+
+describe("lists of values", () => {
+  it("make each combination once, the first list slowest", () => {
+    const environment = { outages: [{ from: 1 }] };
+    const same = { crash: ["1@1", "2@2"], environment };
+    const variants = variantsOf({ nodes: [5, 6, 5], parameters: { a: [1, 2], b: 3 }, ...same });
+    expect(variants.map(({ values }) => values.join())).toEqual(["5,1", "5,2", "6,1", "6,2"]);
+    expect(variants[2]!.settings).toEqual({ nodes: 6, parameters: { a: 1, b: 3 }, ...same });
+  });
+
+  it("make up to 10,000 combinations", () => {
+    const values = (length: number): number[] => Array.from({ length }, (_, index) => index);
+    expect(() => checkVariants(10_000)).not.toThrow();
+    expect(() => variantsOf({ nodes: values(73), parameters: { a: values(137) } })).toThrow(
+      "at most 10,000 combinations, got 10,001",
+    );
+  });
+
+  it.each([
+    [[7], "7"],
+    [[1, 2], "1 and 2"],
+    [[2, 3, 4], "2 to 4"],
+    [[2, 3, 5], "2, 3 and 5"],
+    [[999, 1000, 1000.5, 1e5], "999, 1,000, 1000.5 and 100,000"],
+    [["ring", true], "ring and true"],
+  ])("%j read %s", (values, text) => {
+    expect(valuesText(values)).toBe(text);
+  });
+
+  it.each([
+    ["parameters.payloadBytes", "payloadBytes", "bytes"],
+    ["parameters.unknown", "unknown", ""],
+    ["nodes", "nodes", ""],
+    ["network.topology", "network", ""],
+    ["stop.maxRounds", "max-rounds", ""],
+    ["clock.tickMs", "tickMs", "ms"],
+  ])("of %s have a heading", (field, name, unit) => {
+    expect(rangeTitle(field, findProtocol("push")!.parameters)).toEqual({ name, unit });
+  });
+});
+
+it.each([
+  ["17@60s", false, { from: "60s", first: 17 }],
+  ["17@ 60", true, { from: 60, first: "17" }],
+  ["12.5%@3", true, { from: 3, share: 0.125 }],
+  ["dc:3@3", false, { from: 3, dc: 3 }],
+  ["anna@3", false, undefined],
+  ["17", true, undefined],
+])("the crash %s is an outage or is refused", (text, hasNames, outage) => {
+  const expected = outage === undefined ? REFUSED : { ...outage, tracked: true };
+  expect(orRefusal(() => parseCrash("field", text, hasNames))).toEqual(expected);
+});
+
+describe("programs", () => {
+  it.each([
+    [":0%", { share: 0 }],
+    [":100%", { share: 1 }],
+    [":100.5%", undefined],
+    ["@0s", { fromMs: 0 }],
+    ["@1s..2min", { fromMs: 1000, untilMs: 120_000 }],
+    ["@1s..1s", undefined],
+    ["", undefined],
+  ])("are mixed by a.wasm%s, or the text is refused", (when, part) => {
+    const expected = part === undefined ? REFUSED : ["a.wasm", part];
+    expect(orRefusal(() => parseMix("field", `a.wasm${when}`))).toEqual(expected);
+  });
+
+  it("have shares of up to 100 % together", () => {
+    const check = (share: number) => () =>
+      checkShares("field", [{ share: 0.5 }, { fromMs: 5 }, { share }]);
+    expect(check(0.504)).not.toThrow();
+    expect(check(0.506)).toThrow("field: the shares must be at most 100 % together, got 100.6 %");
+  });
+
+  it("lose their state in an outage, but not in a pause", () => {
+    const outages = [{ from: 1 }, { from: 2, effect: "paused" }] as const;
+    expect(withRestarts({ outages, churn: { session: 5 } })).toEqual({
+      outages: [{ from: 1, state: "lost" }, outages[1]],
+      churn: { session: 5, state: "lost" },
+    });
+    expect(() => withRestarts({ outages: [...outages, { from: 3, state: "kept" }] })).toThrow(
+      "environment.outages[2].state must be lost",
+    );
+  });
+
+  it("have their own timers and one thread", () => {
+    const protocol = { ...findProtocol("push")!, program: {} as never };
+    const notes = (settings: Parameters<typeof programNotes>[1]) =>
+      orRefusal(() => programNotes(protocol, settings, () => "field"));
+    expect([notes({}), notes({ clock: { timer: "periodic" } })]).toEqual([[], []]);
+    expect([notes({ workers: 2 }), notes({ clock: { timer: "fresh" } })]).toEqual([
+      [REFUSED],
+      REFUSED,
+    ]);
+  });
+});
+
+it("fits zones of an earlier layer to the nodes of a later layer", () => {
+  const layers = [{ network: { dcs: 4 } }, { nodes: 9, network: { racks: 3 } }];
+  expect(looseZones(layers.map((settings) => ({ settings })))).toEqual(["dcs"]);
+  const fitted = (nodes: number, network: object, loose = ["dcs", "racks"] as const) =>
+    withFittingZones({ nodes, network }, loose).network;
+  expect(fitted(11, { dcs: 4, racks: 3 })).toEqual({ dcs: 4, racks: 2 });
+  expect(fitted(3, { dcs: 4, racks: 3 })).toEqual({ dcs: 3, racks: 1 });
+  expect(fitted(5, { racks: 9 })).toStrictEqual({ racks: 5 });
+  expect(fitted(3, { topology: "file", dcs: 4 })).toEqual({ topology: "file", dcs: 4 });
+  expect(withFittingZones({ nodes: 3, network: { dcs: 4, racks: 2 } }, ["racks"]).network).toEqual({
+    dcs: 4,
+    racks: 1,
+  });
+});
+
+it("has a key for a job that only the deciding settings change", () => {
+  const settings = { nodes: 5, crash: ["1@1", "2@2"], parameters: { b: 1, a: 2 } };
+  const { key } = jobOf(settings, "engine");
+  // Queues and interrupted sweeps store keys.
+  expect(key).toMatchInlineSnapshot(`"11ad7db57873feb16b40c22cf1acecb8"`);
+  const same = { parameters: { a: 2, b: 1 }, crash: settings.crash, nodes: 5, seed: undefined };
+  expect(jobOf({ ...same, name: "a", title: "b", workers: 2, observe: true }, "engine").key).toBe(
+    key,
+  );
+});
+
+it("has the presets that it had, with the values that a small scenario replaces", () => {
+  const settings = Object.values(PRESETS).map(({ summary: _, ...preset }) => preset);
+  expect(digestOf(settings)).toMatchInlineSnapshot(`"281c8525"`);
+});
+
+describe("the schema of a file", () => {
+  const scenario = { name: "a", protocol: "push" };
+  const many = (length: number) => ({ scenarios: new Array<object>(length).fill(scenario) });
+  const problemOf = (content: unknown) => orRefusal(() => parseSettings(content, pathText));
+
+  it("accepts the shortest and the longest", () => {
+    const least = { name: "a".repeat(64), answer: ["rounds"], nodes: [5], network: { file: "f" } };
+    expect(problemOf({ ...scenario, ...least })).toEqual({
+      scenarios: [{ ...scenario, ...least }],
+    });
+    expect([problemOf(many(1)), problemOf(many(1000))]).toEqual([many(1), many(1000)]);
+  });
+
+  it.each<[object, string | RegExp]>([
+    [{ name: "a".repeat(65) }, /^name must be 1 to 64 of/],
+    [many(0), "scenarios must contain 1 or more, got an empty list"],
+    [many(1001), "scenarios must contain at most 1000, got a list"],
+    [{ nodes: [] }, "nodes must contain 1 or more, got an empty list"],
+    [{ title: {} }, "title must be text, got a mapping"],
+    [{ title: ["a"] }, "title must be text, got a list"],
+    [{ title: null }, "title must be text, got null"],
+    [{ network: { file: "" } }, 'network.file must not be empty, got ""'],
+    [{ clock: { kind: 5 } }, /^clock.kind must be one of round, event, got 5/],
+    [
+      { clock: { tickMs: [1, -1] } },
+      /^clock.tickMs\[1\] must be a number from \S+ to \S+ ms, got -1/,
+    ],
+    [{ trials: 1.5 }, /^trials must be a whole number from 1 to \d+, got 1.5/],
+    [{ environment: { outages: [{}] } }, "environment.outages[0].from is missing"],
+    [
+      { environment: { outages: [{ from: 1, untl: 2 }] } },
+      /untl is not a field; allowed: from, .*until/,
+    ],
+  ])("refuses a wrong field: case %#", (wrong, message) => {
+    const problem = problemOf("scenarios" in wrong ? wrong : { ...scenario, ...wrong });
+    expect(problem).toEqual(typeof message === "string" ? message : expect.stringMatching(message));
+  });
+});
