@@ -72,8 +72,8 @@ function groupWeight(
   const counts = countsOf(groups, count);
   return (own, other) => {
     const members = counts[own]!;
-    if (own !== other) return (1 - share) / (nodes - members);
-    return members > 1 ? share / (members - 1) : 0;
+    // groupRows asks only for groups that contain another node.
+    return own === other ? share / (members - 1) : (1 - share) / (nodes - members);
   };
 }
 

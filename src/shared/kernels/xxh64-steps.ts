@@ -41,7 +41,7 @@ export function absorbed8(
   wordLow: number,
   wordHigh: number,
 ): number {
-  const low = hashLow ^ round(0, 0, wordLow, wordHigh);
+  const low = hashLow ^ round(wordLow, wordHigh);
   const high = hashHigh ^ highWord;
   return timesPrime1PlusPrime4((low << 27) | (high >>> 5), (high << 27) | (low >>> 5));
 }
@@ -160,7 +160,7 @@ export function mergedLanes(): number {
     high = highWord;
   }
   for (let lane = 0; lane < 4; lane++) {
-    const l = low ^ round(0, 0, lanes[lane * 2]!, lanes[lane * 2 + 1]!);
+    const l = low ^ round(lanes[lane * 2]!, lanes[lane * 2 + 1]!);
     low = timesPrime1PlusPrime4(l, high ^ highWord);
     high = highWord;
   }
@@ -174,14 +174,13 @@ export function sum(low: number, high: number, otherLow: number, otherHigh: numb
   return result;
 }
 
-function round(laneLow: number, laneHigh: number, wordLow: number, wordHigh: number): number {
-  let product = Math.imul(wordLow, PRIME_2_LOW);
-  const productTop = productHigh(wordLow, wordHigh, product, PRIME_2_LOW, PRIME_2_HIGH);
-  const low = (laneLow + product) | 0;
-  const high = (laneHigh + productTop + (low >>> 0 < product >>> 0 ? 1 : 0)) | 0;
+/** A round of XXH64 on a lane of 0. */
+function round(wordLow: number, wordHigh: number): number {
+  const low = Math.imul(wordLow, PRIME_2_LOW);
+  const high = productHigh(wordLow, wordHigh, low, PRIME_2_LOW, PRIME_2_HIGH);
   const rotatedLow = (low << 31) | (high >>> 1);
   const rotatedHigh = (high << 31) | (low >>> 1);
-  product = Math.imul(rotatedLow, PRIME_1_LOW);
+  const product = Math.imul(rotatedLow, PRIME_1_LOW);
   highWord = productHigh(rotatedLow, rotatedHigh, product, PRIME_1_LOW, PRIME_1_HIGH);
   return product;
 }
