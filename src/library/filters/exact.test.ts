@@ -70,6 +70,7 @@ describe("a Bloom filter", () => {
       ) as [BloomFilter, BloomFilter, BloomFilter];
       exercise(note, filter, filter.shape.kind, (bytes) => BloomFilter.load(bytes, { backend }));
       const united = new BloomFilter({ ...options, items: 70, backend });
+      expect(united.backend).toBe(backend);
       same.addMany(keys(1, 30));
       foreign.addMany(keys(21, 50));
       united.union(same);

@@ -68,6 +68,34 @@ it("SCAMP gets more chunks while nodes join and leave", () => {
   expect(text).toMatchSnapshot();
 });
 
+it.each(["cyclon", "framework", "newscast"] as const)(
+  "%s: the centre of a star knows nobody, and may act first",
+  (protocol) => {
+    const views = span(1, 6).map((seed) => {
+      const service = new PeerSamplingService({ protocol, nodes: 2, start: "star", seed });
+      service.run(1);
+      const both = [service.view(0), service.view(1)];
+      service.dispose();
+      return brief(both);
+    });
+    expect(views).toMatchSnapshot();
+  },
+);
+
+it("a single live node has no clustering and no paths", () => {
+  const service = new PeerSamplingService({ protocol: "cyclon", nodes: 3 });
+  service.kill([0, 2]);
+  expect(service.measures()).toEqual({
+    liveNodes: 1,
+    inDegree: { mean: 0, sd: 0, min: 0, max: 0, histogram: [1], shareWithin5Percent: 1 },
+    clustering: { mean: 0, sample: 1 },
+    pathLength: { mean: 0, eccentricityMean: 0, sources: 1 },
+    components: { count: 1, largest: 1 },
+    deadLinksPerNode: 2,
+  });
+  service.dispose();
+});
+
 it("ages above 255, and the last round", () => {
   const options = { protocol: "framework", nodes: 2, timeout: "keep" } as const;
   const service = new PeerSamplingService(options);

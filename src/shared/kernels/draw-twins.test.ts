@@ -120,7 +120,9 @@ it("alias tables, with items that fill exactly one column", () => {
     .map((some) => [...some, 10 - some.reduce((sum, weight) => sum + weight)])
     .filter((weights) => weights[4]! >= 0);
   const inexact = [[0.3], span(1, 49).map(() => 0.1), span(1, 40).map((i) => 1 / ((i * 7) % 41))];
-  const digest = onTwins([...exact, ...inexact], (a, weights) => {
+  // Rounding makes each of these shares smaller than a column.
+  const allLight = [0.1, 0.1, 0.1];
+  const digest = onTwins([...exact, ...inexact, allLight], (a, weights) => {
     const table = tablesOf(a, weights);
     const column = a.below(weights.length);
     const threshold = a.u32(table, 2 * weights.length)[2 * column]!;

@@ -72,6 +72,16 @@ it("Merkle trees: building and updating", () => {
   expect(digest).toMatchSnapshot();
 });
 
+it("Merkle trees: removing an item whose hash has a low word of 0", () => {
+  const digest = onTwins([0], (a) => {
+    const [form, words] = treeOf(a, 1, 1);
+    const [key, old, none] = [a.put([1, 0]), a.put([0x58c11036, 0x6f41242a]), a.put([ONES, ONES])];
+    expect(a.kernels.xxh64Of16(1, 0, 0x58c11036, 0x6f41242a)).toBe(0);
+    a.kernels.merkleUpdate(a.noise(4 * words), form, 0, key, old, none, 1, a.scratch(512));
+  });
+  expect(digest).toMatchSnapshot();
+});
+
 it("Merkle trees: comparing hashes that differ in one bit", () => {
   const digest = onTwins(grid(span(1, 9), [1, 4]), (a, [leafBits, fanoutBits]) => {
     const [form, words] = treeOf(a, leafBits, fanoutBits);
