@@ -57,12 +57,13 @@ export function sortCalls(at: u32, calls: u32, pushes: u32): void {
 
 /** Plays the contacts of all buckets, and sets each bucket back to its first contact. */
 export function playBuckets(at: u32, informedAt: u32, nextAt: u32): void {
+  const shift = load<u32>(at, SHIFT);
   const capacity = load<u32>(at, CAPACITY);
   const contacts = load<u32>(at, CONTACTS_AT);
   for (let bucket: u32 = 0; bucket < load<u32>(at, BUCKETS); bucket++) {
     const first = bucket * capacity;
     const end = load<u32>(at + (bucket << 2), CURSORS);
-    const offset = bucket << (load<u32>(at, SHIFT) - 3);
+    const offset = bucket << (shift - 3);
     for (let index = first; index < end; index += 32) {
       const count = min<u32>(32, end - index);
       const answers = playContacts(informedAt + offset, nextAt + offset, contacts + (index << 2), count);
