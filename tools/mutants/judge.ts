@@ -45,11 +45,11 @@ export async function judge(
     const run = { files: [file], names, isForBoth, bails: true, msMax: msMaxOf(noticer) };
     const failure = await failureOf(run, changed, clean);
     if (failure !== undefined) return noticed(`${file}: ${failure}`);
-    // After the likeliest tests, because the type checker takes longer than they do.
-    if (ran++ === 0 && !(await changed.hasTypes(texts))) return noticed("the type checker");
+    ran++;
     if (Date.now() > end) break;
   }
-  if (ran === 0 && !(await changed.hasTypes(texts))) return noticed("the type checker");
+  const project = isPortable(error.file) ? "assembly" : ".";
+  if (!(await changed.hasTypes(project, texts))) return noticed("the type checker");
   const reason =
     ran === 0 ? "no test reaches it" : `${ran} of ${noticers.length} groups of tests ran`;
   return { error, isNoticed: false, reason };

@@ -67,7 +67,10 @@ async function changesCode(error: SmallError): Promise<boolean> {
 async function playLane(changed: Sandbox, queue: SmallError[], tests: Tests): Promise<void> {
   const clean = newSandbox();
   await clean.build();
-  if (!(await clean.hasTypes(new Map()))) throw new Error("types are wrong without an error, too");
+  for (const project of [".", "assembly"] as const) {
+    if (!(await changed.hasTypes(project, new Map())))
+      throw new Error("types are wrong without an error, too");
+  }
   for (let error = queue.shift(); error !== undefined; error = queue.shift()) {
     const noticers = tests.of(error).slice(0, Number(flags.tests));
     const verdict = await judge(error, noticers, { changed, clean }, 1000 * Number(flags.seconds));

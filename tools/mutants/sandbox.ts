@@ -17,6 +17,7 @@ import { promisify } from "node:util";
 
 const MODULES = ["hearsay.wasm", "hearsay.debug.wasm"] as const;
 const ASC = "node_modules/assemblyscript/bin/asc.js";
+const TSC = "node_modules/typescript-7/bin/tsc";
 /** Between the names of suites and tests, where vitest compares them with a pattern. */
 const BETWEEN = " > ";
 /** Every process of Node loads this file before it makes an instance. */
@@ -155,13 +156,11 @@ export class Sandbox {
     await this.#node("tools/build/build.mjs", "--quick");
   }
 
-  /** Whether the type checker accepts the sources with these texts. */
-  async hasTypes(texts: ReadonlyMap<string, string>): Promise<boolean> {
+  /** Whether the type checker accepts the sources of a project with these texts. */
+  async hasTypes(project: "." | "assembly", texts: ReadonlyMap<string, string>): Promise<boolean> {
     this.#write(texts);
     try {
-      for (const project of [".", "assembly"]) {
-        await this.#node("node_modules/typescript-7/bin/tsc", "-p", project, "--noEmit");
-      }
+      await this.#node(TSC, "-p", project, "--noEmit", "--incremental");
       return true;
     } catch {
       return false;
