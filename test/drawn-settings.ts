@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import type { ParameterSpec, Protocol } from "../src/protocols/protocol.js";
 import type { ScenarioSettings } from "../src/simulator/scenario/schema.js";
-import { isLinked } from "./small-trial.js";
+import { isLinked, usualPeriodMs } from "./small-trial.js";
 
 type Surroundings = Pick<ScenarioSettings, "network" | "environment" | "clock">;
 
@@ -98,7 +98,7 @@ export function drawnSettings(protocol: Protocol, index: number): Partial<Scenar
     // Bits of up to 32 nodes fit into a word; some cases have more.
     nodes: NODES_MIN + draw("nodes", index % 4 === 3 ? 90 : 30),
     // A minute has many ticks.
-    stop: { maxRounds: (protocol.periodMs?.({}) ?? 0) >= 60_000 ? 8 : 30 },
+    stop: { maxRounds: usualPeriodMs(protocol) >= 60_000 ? 8 : 30 },
   };
 }
 

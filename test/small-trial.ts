@@ -10,11 +10,15 @@ import type { Scenario } from "../src/simulator/scenario/scenario.js";
 
 type SmallSettings = Partial<ScenarioSettings>;
 
-/** Periods of a trial; fewer where one takes a minute, and so 60,000 ticks. */
-function roundsOf({ parameters, periodMs }: Protocol): number {
+/** The period with the defaults of all parameters; 0 for a protocol without its own period. */
+export function usualPeriodMs({ parameters, periodMs }: Protocol): number {
   const defaults = Object.entries(parameters).map(([name, spec]) => [name, spec.default]);
-  const period = periodMs?.(Object.fromEntries(defaults) as Record<string, number>) ?? 0;
-  return period > 30_000 ? 12 : 60;
+  return periodMs?.(Object.fromEntries(defaults) as Record<string, number>) ?? 0;
+}
+
+/** Periods of a trial; fewer where one takes a minute, and so 60,000 ticks. */
+function roundsOf(protocol: Protocol): number {
+  return usualPeriodMs(protocol) > 30_000 ? 12 : 60;
 }
 
 /** Parameters that let something happen in so short a trial. */

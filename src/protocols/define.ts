@@ -15,19 +15,24 @@ export interface DeclaredField {
   readonly durable?: boolean;
 }
 
-export interface ProtocolDeclaration extends Partial<
-  Omit<Protocol, "id" | "built" | "parameters" | "fields">
+/** `Name` are the names of its parameters. Its functions get a value for each of them. */
+export interface ProtocolDeclaration<Name extends string = never> extends Partial<
+  Omit<Protocol<NoInfer<Name>>, "id" | "built" | "parameters" | "fields">
 > {
   /** One sentence: what a node does in each round. */
   readonly summary: string;
-  readonly parameters: Readonly<Record<string, DeclaredParameter>>;
+  readonly parameters: Readonly<Record<string, DeclaredParameter>> &
+    Readonly<Record<Name, DeclaredParameter>>;
   /** What each node keeps beside the state of the rumor; a function gives all fields itself. */
-  readonly fields?: Readonly<Record<string, DeclaredField>> | Protocol["fields"];
+  readonly fields?: Readonly<Record<string, DeclaredField>> | Protocol<NoInfer<Name>>["fields"];
 }
 
 /** Declares a protocol; the folder gives it its id. */
-export function defineProtocol(protocol: ProtocolDeclaration): ProtocolDeclaration {
-  return protocol;
+export function defineProtocol<Name extends string>(
+  protocol: ProtocolDeclaration<Name>,
+): ProtocolDeclaration {
+  // A scenario gives each declared parameter a value.
+  return protocol as ProtocolDeclaration;
 }
 
 /** @param id name of the protocol's folder */

@@ -1,12 +1,12 @@
 /** Alertmanager's cluster; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import type { Measures, Parameters, ParameterSpec, ProtocolSettings } from "../protocol.js";
+import type { Measures, Parameters, ParameterSpec } from "../protocol.js";
 import { meanDelay } from "../shared/detector.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
 import { listed } from "../shared/knows.js";
-import { measure, numbered, sums } from "../shared/measure.js";
+import { lastOf, measure, numbered, sums } from "../shared/measure.js";
 import { sharedField } from "../shared/fields.js";
 
 /** An alert is a bit of a word. */
@@ -15,7 +15,7 @@ const ALERTS_MAX = 32;
 const ROW_WORDS = 4;
 
 /** As memberlist counts: multiplier times the decimal digits of n + 1. */
-function transmits(nodes: number, { retransmitMult = 1 }: Parameters): number {
+function transmits(nodes: number, { retransmitMult }: Parameters<Name>): number {
   return retransmitMult * Math.ceil(Math.log10(nodes + 1));
 }
 
@@ -59,6 +59,7 @@ const parameters = {
     "ms",
   ),
 } satisfies Record<string, ParameterSpec>;
+type Name = keyof typeof parameters;
 
 const CELLS = ["complete", "running", "fired", "ready"] as const;
 /** Alerts by the time alone: all peers count the same. */
@@ -105,11 +106,11 @@ const measures: Measures = {
   summary(series) {
     const { alertsFired = [], alertsReady = [], alertsNotified = [] } = series;
     const { notifications = [], duplicates = [] } = series;
-    const notified = alertsNotified.at(-1) ?? 0;
+    const notified = lastOf(alertsNotified);
     return {
       notificationsPerAlert: notified === 0 ? null : notifications.at(-1)! / notified,
-      duplicates: duplicates.at(-1) ?? 0,
-      alertsNeverNotified: Math.max(0, (alertsReady.at(-1) ?? 0) - notified),
+      duplicates: lastOf(duplicates),
+      alertsNeverNotified: Math.max(0, lastOf(alertsReady) - notified),
       notificationDelaySteps: meanDelay(alertsFired, alertsNotified),
     };
   },
@@ -124,11 +125,11 @@ export const alertmanagerHa = defineProtocol({
   clocks: ["event"],
   endless: true,
   // Two alerts, each with the turns of its peers.
-  length: ({ alertInterval = 0, groupWait = 0, gossipInterval = 1 }) =>
+  length: ({ alertInterval, groupWait, gossipInterval }) =>
     (2 * alertInterval + groupWait) / gossipInterval,
   rests: () => true,
-  periodMs: ({ gossipInterval = 200 }) => gossipInterval,
-  fields: ({ nodes, parameters: given, shards }: ProtocolSettings) => [
+  periodMs: ({ gossipInterval }) => gossipInterval,
+  fields: ({ nodes, parameters: given, shards }) => [
     {
       name: "rows",
       type: "u32",
@@ -143,7 +144,7 @@ export const alertmanagerHa = defineProtocol({
     contactTraffic({
       ...settings,
       // Beside the packets at most one exchange, and its answer.
-      parameters: { fanout: (settings.parameters.fanout ?? 1) + 1 },
+      parameters: { fanout: settings.parameters.fanout + 1 },
     }),
   measures,
   wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),

@@ -1,7 +1,7 @@
 /** Figures of anti-entropy: nodes in sync, time of updates, and the cost of comparing and sending. */
 import type { Measures, Parameters } from "../protocol.js";
 import { delayQuantile } from "../shared/delays.js";
-import { measure, numbered, sums } from "../shared/measure.js";
+import { lastOf, measure, numbered, sums } from "../shared/measure.js";
 
 /** Cells of the state, then sums since the start, in the order of steps.ts. */
 const STATE = ["covered", "inSync", "lacking", "liveNodes", "elapsed", "born"] as const;
@@ -101,7 +101,7 @@ export const measures: Measures = {
   derive: (cells, first, { nodes }) => derive(cells, first, nodes),
   /** Sums over the trial become rates; the last entry of a series covers the whole trial. */
   summary(series) {
-    const last = (name: string): number => series[name]?.at(-1) ?? 0;
+    const last = (name: string): number => lastOf(series[name]);
     const rounds = last("elapsedRounds");
     const perRound = (name: string): number | null => (rounds > 0 ? last(name) / rounds : null);
     const mean = (name: string): number | null => {

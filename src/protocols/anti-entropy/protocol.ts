@@ -1,6 +1,12 @@
 /** Anti-entropy over a stream of updates; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import type { ParameterSpec, Protocol, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type {
+  Parameters,
+  ParameterSpec,
+  Protocol,
+  ProtocolSettings,
+  TrafficBounds,
+} from "../protocol.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { measures, TALLIES } from "./measures.js";
 import { choice, real, whole } from "../shared/parameters.js";
@@ -24,7 +30,7 @@ export const METHODS = [
 ] as const;
 
 /** In the order in which the portable steps number them. */
-const parameters: Readonly<Record<string, ParameterSpec>> = {
+const parameters = {
   direction: choice(
     "receiver of missing updates: the called node, the caller, or both",
     ["push", "pull", "push-pull"],
@@ -79,17 +85,18 @@ const parameters: Readonly<Record<string, ParameterSpec>> = {
     [256, 8, 16_777_216],
     "bytes",
   ),
-};
+} satisfies Record<string, ParameterSpec>;
+type Name = keyof typeof parameters;
 
 /** Bits of a node's row: whole words, so that no two nodes share one. */
-function rowBits({ slots = 64 }: ProtocolSettings["parameters"]): number {
+function rowBits({ slots }: Parameters<Name>): number {
   return Math.ceil(slots / 32) * 32;
 }
 
-function fields(settings: ProtocolSettings): ReturnType<Protocol["fields"]> {
+function fields(settings: ProtocolSettings<Name>): ReturnType<Protocol["fields"]> {
   const { nodes, clock, shards } = settings;
   const bits = rowBits(settings.parameters);
-  const isMongering = (settings.parameters.k ?? 0) > 0;
+  const isMongering = settings.parameters.k > 0;
   const hot = isMongering ? nodes * bits : 0;
   return [
     stateField("known", "bits", nodes * bits, "1 where the node has the slot's update"),
@@ -121,9 +128,9 @@ function fields(settings: ProtocolSettings): ReturnType<Protocol["fields"]> {
 }
 
 /** A call, its answer and the updates sent back; with rumors as many messages again. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { perTick, inFlight } = contactTraffic(settings);
-  const { k = 0, every = 1 } = settings.parameters;
+  const { k, every } = settings.parameters;
   const both = k > 0 && every > 0 ? 2 : 1;
   if (settings.clock === "round") return { perTick: perTick * both, inFlight };
   return { perTick: Math.ceil(perTick * 1.5 * both), inFlight: Math.ceil(inFlight * 1.5 * both) };
@@ -134,7 +141,7 @@ export const antiEntropy = defineProtocol({
   summary: "nodes compare databases with peers, by one of seven methods, and pass on what differs",
   source: "Demers et al. 1987, Epidemic Algorithms for Replicated Database Maintenance, 1.3",
   parameters,
-  rests: ({ every = 1, updatesPerRound = 0 }) => every > 1 || updatesPerRound > 0,
+  rests: ({ every, updatesPerRound }) => every > 1 || updatesPerRound > 0,
   roundTicks: 3,
   payloadWords: (given) => rowBits(given) / 32,
   fields,

@@ -85,7 +85,7 @@ export const bitcoinBlockCompact = defineProtocol({
   redials: true,
   overTcp: true,
   // Nothing in it is periodic: the usual limit of 1000 periods is to hold ten blocks and more.
-  periodMs: ({ interval = 1 }) => 1000 * Math.max(1, Math.round(interval / 60_000)),
+  periodMs: ({ interval }) => 1000 * Math.max(1, Math.round(interval / 60_000)),
   timesInMs: true,
   // Blocks that the peer knows; whether it or this end is sent blocks at once.
   linkWords: () => 2,
@@ -101,7 +101,7 @@ export const bitcoinBlockCompact = defineProtocol({
   timers: ["checked"],
   // BLOCK_DOWNLOAD_TIMEOUT_BASE of net_processing.cpp: one interval.
   returns: { kind: "getdata", ms: 600_000 },
-  timerTicks: ({ parameters: given, ticksPerMs }) => (given.validationMs ?? 0) * ticksPerMs + 1,
+  timerTicks: ({ parameters: given, ticksPerMs }) => given.validationMs * ticksPerMs + 1,
   payloadWords: 3,
   fields: ({ nodes, shards, parameters: given }) => [
     {
@@ -109,7 +109,7 @@ export const bitcoinBlockCompact = defineProtocol({
       type: "u32",
       digest: true,
       ahead: true,
-      count: nodes * (ROW_WORDS + (given.highBandwidth ?? 0)),
+      count: nodes * (ROW_WORDS + given.highBandwidth),
       meaning: "blocks held and asked for, height, peers that send at once",
     },
     {

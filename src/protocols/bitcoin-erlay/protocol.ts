@@ -60,7 +60,7 @@ export const bitcoinErlay = defineProtocol({
     const { nodes, edges, parameters: given, ticksPerMs, delayTicksMax } = settings;
     // Each dialled link, half of all ends, has up to five messages in a round.
     const perRound = 3 * edges + nodes;
-    const rounds = 1 / ((given.roundMs ?? 1) * ticksPerMs);
+    const rounds = 1 / (given.roundMs * ticksPerMs);
     return {
       perTick: Math.ceil(perTick + perRound * Math.min(1, 4 * rounds)),
       inFlight: Math.ceil(inFlight + nodes + perRound * Math.min(2, 4 * rounds * delayTicksMax)),

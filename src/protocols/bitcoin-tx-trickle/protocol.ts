@@ -24,10 +24,11 @@ const parameters = {
   limitDialled: limit("all that the node dialled", 35),
   limitBurst: whole("transactions that these limits let pass at once", [420, 1, 100_000], ""),
 };
+type Name = keyof typeof parameters;
 
-function fields(settings: ProtocolSettings): ReturnType<typeof transactionFields> {
+function fields(settings: ProtocolSettings<Name>): ReturnType<typeof transactionFields> {
   const { nodes, parameters: given } = settings;
-  const { items = 1, interval = 1, limitBurst = 1, limitCallers = 0, limitDialled = 0 } = given;
+  const { items, interval, limitBurst, limitCallers, limitDialled } = given;
   const isLimited = [limitCallers, limitDialled].some((each) => {
     return canLimit(items, interval, limitBurst, each) === 1;
   });

@@ -54,11 +54,12 @@ const parameters = {
   ),
   turnover: onOff("each fifth period a nearly full peer gives up 4 % of its connections", 1),
 } as const;
+type Name = keyof typeof parameters;
 
 /** Messages of a turn to all connections, dials with their answers, and two timers of each peer. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, parameters: given, periodTicks, delayTicksMax, ticksPerMs } = settings;
-  const { connections = 1, dials = 1 } = given;
+  const { connections, dials } = given;
   const turns = (nodes * connections) / periodTicks;
   const dialled = (nodes * Math.min(dials, connections)) / Math.max(1, 1000 * ticksPerMs);
   const perTick = 4 * (turns + dialled) + nodes / 8;
@@ -141,7 +142,7 @@ export const btPex = defineProtocol({
   findsPeers: true,
   usualNodes: 1000,
   overTcp: true,
-  periodMs: ({ pexMs = 60_000 }) => pexMs,
+  periodMs: ({ pexMs }) => pexMs,
   timesInMs: true,
   kinds: {
     dial: "to peers that it wants to connect to",
@@ -151,10 +152,10 @@ export const btPex = defineProtocol({
     keepAlive: "in place of these where there are none",
   },
   timers: ["dialDue", "comes"],
-  payloadWords: ({ connections = 50 }) => 2 + Math.min(connections, FIRST_MAX) + LOST_MAX,
+  payloadWords: ({ connections }) => 2 + Math.min(connections, FIRST_MAX) + LOST_MAX,
   // A peer that will come back in days.
   timerTicks: () => 4_194_303,
-  fields: ({ nodes, shards, parameters: { connections = 50, candidates = 100 } }) => [
+  fields: ({ nodes, shards, parameters: { connections, candidates } }) => [
     {
       name: "rows",
       type: "u32",

@@ -5,7 +5,7 @@ import { arrivalFields, arrivalMeasures, sum, threshold, windowSize } from "../s
 import { detectorLength, subjects } from "../shared/detector.js";
 import { whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
-import { measure, sums } from "../shared/measure.js";
+import { lastOf, measure, sums } from "../shared/measure.js";
 import { field } from "../shared/fields.js";
 
 /** Header, cluster name and partitioner of a SYN; of the others not much less. */
@@ -21,9 +21,9 @@ type Series = Readonly<Record<string, Values>>;
  * Up to three SYNs a period from each node, each with two answers; and after a partition an ECHO and its reply
  * for every other subject.
  */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<"subjects">): TrafficBounds {
   const { nodes, periodTicks, delayTicksMax } = settings;
-  const perPeriod = nodes * (9 + (settings.parameters.subjects ?? 1));
+  const perPeriod = nodes * (9 + settings.parameters.subjects);
   const perTick = Math.min(3 * perPeriod, Math.ceil((2 * perPeriod) / periodTicks) + 4096);
   const inFlight = Math.min(
     perTick * (delayTicksMax + 1),
@@ -51,7 +51,7 @@ function derive(cells: Values, { nodes }: MeasureSettings): Record<string, numbe
 function summary(series: Series): Record<string, number | null> {
   const { seedLoadShare = [], firstVersion = [], firstKnownByAll = [] } = series;
   const periods = Math.max(1, seedLoadShare.length - 1) / STEPS_PER_PERIOD;
-  const last = (name: string): number => series[name]?.at(-1) ?? 0;
+  const last = (name: string): number => lastOf(series[name]);
   const bytes = ["synBytesPerNode", "ackBytesPerNode", "ack2BytesPerNode"].map(last);
   return {
     seedLoadShare: seedLoadShare.at(-1) ?? null,
@@ -150,7 +150,7 @@ export const cassandraGossip = defineProtocol({
   rests: () => true,
   endless: true,
   length: detectorLength,
-  payloadWords: (parameters) => parameters.subjects ?? 1,
+  payloadWords: (parameters) => parameters.subjects,
   fields: (settings) => [
     ...arrivalFields(settings),
     field("checked", "u16", settings.nodes, "when a node last looked at phi, eighths of a period"),

@@ -6,7 +6,7 @@ import { contactTraffic, fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
-import { measure, sums } from "../shared/measure.js";
+import { lastOf, measure, sums } from "../shared/measure.js";
 import { sharedField, stateField } from "../shared/fields.js";
 
 const WRITERS_MAX = 32;
@@ -64,6 +64,7 @@ const parameters = {
     1,
   ),
 } satisfies Record<string, ParameterSpec>;
+type Name = keyof typeof parameters;
 
 const named: Measures["named"] = {
   versionsBehindMean: measure("number", "missing versions of a writer at a node, mean", "lower", {
@@ -110,11 +111,11 @@ const arrivals = arrivalMeasures({
       falseDownsPerPairHour: null,
       versionsBehindMean: behind.reduce((sum, v) => sum + v, 0) / Math.max(1, behind.length),
       versionsBehindMax: values("versionsBehindMax").reduce((most, v) => Math.max(most, v), 0),
-      entriesPerNode: values("entriesPerNode").at(-1) ?? 0,
-      wastedPerNode: values("wastedPerNode").at(-1) ?? 0,
-      fullPacketsPerNode: values("fullPacketsPerNode").at(-1) ?? 0,
-      zombieKeysPerNode: values("zombieKeysPerNode").at(-1) ?? 0,
-      resetsPerNode: values("resetsPerNode").at(-1) ?? 0,
+      entriesPerNode: lastOf(values("entriesPerNode")),
+      wastedPerNode: lastOf(values("wastedPerNode")),
+      fullPacketsPerNode: lastOf(values("fullPacketsPerNode")),
+      zombieKeysPerNode: lastOf(values("zombieKeysPerNode")),
+      resetsPerNode: lastOf(values("resetsPerNode")),
     };
   },
 });
@@ -125,7 +126,7 @@ const measures: Measures = {
 };
 
 /** Calls to seeds and dead nodes are as many as there are seeds and dead writers, in the mean, whatever the nodes. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { perTick, inFlight } = contactTraffic(settings);
   const rare = 4 * Math.min(settings.nodes, ROUND_CALLS_MAX);
   return { perTick: perTick + rare, inFlight: inFlight + rare };
@@ -141,17 +142,12 @@ export const chitchatScuttlebutt = defineProtocol({
   parameters,
   roundTicks: 3,
   rests: () => true,
-  payloadWords: ({ writers = 1 }) => Math.ceil(writers / 2) + 2 * writers,
-  outsideDomain: ({ nodes, parameters: { digestBytes = 0 } }) =>
+  payloadWords: ({ writers }) => Math.ceil(writers / 2) + 2 * writers,
+  outsideDomain: ({ nodes, parameters: { digestBytes } }) =>
     nodes * digestBytes > UDP_BYTES_MAX
       ? `a digest of ${nodes} nodes fills more than one packet of ${UDP_BYTES_MAX} bytes`
       : undefined,
-  fields: ({
-    nodes,
-    shards,
-    parameters: { writers = 1, deleteEvery = 0 },
-    ...settings
-  }: ProtocolSettings) => [
+  fields: ({ nodes, shards, parameters: { writers, deleteEvery }, ...settings }) => [
     ...arrivalFields({ ...settings, nodes, shards, parameters: { subjects: writers } }),
     stateField("versions", "u32", nodes * writers, "the version of each writer that a node has", {
       ahead: true,

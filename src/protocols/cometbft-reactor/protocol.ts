@@ -1,6 +1,12 @@
 /** The consensus reactor of CometBFT; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import type { Measures, Protocol, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type {
+  Measures,
+  Parameters,
+  Protocol,
+  ProtocolSettings,
+  TrafficBounds,
+} from "../protocol.js";
 import { lastValues } from "../shared/items.js";
 import { LATENCY_CELLS, latencyCells, latencyFigures } from "../shared/latencies.js";
 import { choice, whole } from "../shared/parameters.js";
@@ -31,9 +37,9 @@ const parameters = {
   timeoutDelta: whole("how much longer these are in each further round", [500, 0, 60_000], "ms"),
   timeoutCommit: whole("wait for late precommits before the next height", [1000, 1, 600_000], "ms"),
 };
+type Name = keyof typeof parameters;
 
-const wordsOf = ({ validators = 1 }: ProtocolSettings["parameters"]): number =>
-  Math.ceil(validators / 32);
+const wordsOf = ({ validators }: Parameters<Name>): number => Math.ceil(validators / 32);
 
 /** In the order of steps/rows.ts. */
 const TALLIES = [
@@ -90,7 +96,7 @@ const measures: Measures = {
   summary: lastValues(named),
 };
 
-function fields({ nodes, parameters: given, shards }: ProtocolSettings): FieldSpec[] {
+function fields({ nodes, parameters: given, shards }: ProtocolSettings<Name>): FieldSpec[] {
   const shared = "by shard" as const;
   return [
     {
@@ -105,7 +111,7 @@ function fields({ nodes, parameters: given, shards }: ProtocolSettings): FieldSp
       name: "heights",
       type: "u32",
       shared,
-      count: 2 * (given.heights ?? 1) + 2,
+      count: 2 * given.heights + 2,
       meaning: "for each height when it was proposed, and what was decided first",
     },
     {
@@ -122,8 +128,13 @@ function fields({ nodes, parameters: given, shards }: ProtocolSettings): FieldSp
  * Two loops for each end of a link, and what a turn and a notice send. Each turn sends at most the votes that came since the last
  * one, so an end sends at most one message in two ms; measured with 200 validators and loops of 1 to 100 ms.
  */
-function traffic({ nodes, edges, parameters: given, ...rest }: ProtocolSettings): TrafficBounds {
-  const { gossipSleep = 1, flushWait = 0 } = given;
+function traffic({
+  nodes,
+  edges,
+  parameters: given,
+  ...rest
+}: ProtocolSettings<Name>): TrafficBounds {
+  const { gossipSleep, flushWait } = given;
   const waitMs = flushWait + (rest.delayTicksMax + 1) / rest.ticksPerMs;
   const sentPerMs = Math.min(0.5, 1 / gossipSleep) + 0.1 / Math.max(1, flushWait);
   const busy = edges * (4 + Math.ceil(waitMs * sentPerMs));
@@ -157,12 +168,8 @@ export const cometbftReactor = defineProtocol({
   timers: ["dataTurn", "voteTurn", "flush", "timeout"],
   payloadWords: (given) => 3 + 2 * wordsOf(given),
   timerTicks: ({ parameters: given, ticksPerMs }) => {
-    const longest = Math.max(
-      given.timeoutPropose ?? 0,
-      given.timeoutVotes ?? 0,
-      given.timeoutCommit ?? 0,
-    );
-    return Math.ceil((longest + 20 * (given.timeoutDelta ?? 0)) * ticksPerMs) + 1;
+    const longest = Math.max(given.timeoutPropose, given.timeoutVotes, given.timeoutCommit);
+    return Math.ceil((longest + 20 * given.timeoutDelta) * ticksPerMs) + 1;
   },
   never: { twoBlocks: "two decisions for one height" },
   notesLaws: true,

@@ -1,9 +1,9 @@
 /** A versioned configuration; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import type { Measures, ParameterSpec, ProtocolSettings } from "../protocol.js";
+import type { Measures, ParameterSpec } from "../protocol.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { choice, whole } from "../shared/parameters.js";
-import { measure, sums } from "../shared/measure.js";
+import { lastOf, measure, sums } from "../shared/measure.js";
 
 const ROW_WORDS = 4;
 const TALLIES = ["chunks", "wasted"] as const;
@@ -113,8 +113,8 @@ const measures: Measures = {
       onBadNodesMax: most("onBadNodes"),
       onBadNodeSteps: onBad.reduce((sum, count) => sum + count, 0),
       onBadSteps: lastBad < 0 ? 0 : lastBad + 1 - onBad.findIndex((count) => count > 0),
-      payloadsPerNode: values("payloadsPerNode").at(-1) ?? 0,
-      wastedPerNode: values("wastedPerNode").at(-1) ?? 0,
+      payloadsPerNode: lastOf(values("payloadsPerNode")),
+      wastedPerNode: lastOf(values("wastedPerNode")),
     };
   },
 };
@@ -127,7 +127,7 @@ export const configSpread = defineProtocol({
   roundTicks: 3,
   rests: () => true,
   payloadWords: 2,
-  fields: ({ nodes, shards }: ProtocolSettings) => [
+  fields: ({ nodes, shards }) => [
     {
       name: "rows",
       type: "u32",

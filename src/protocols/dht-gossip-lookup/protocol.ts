@@ -117,7 +117,7 @@ export const dhtGossipLookup = defineProtocol({
   parameters,
   clocks: ["event"],
   endless: true,
-  length: ({ after = 0, lookups = 1, interval = 1 }) =>
+  length: ({ after, lookups, interval }) =>
     Math.ceil((after + lookups * interval + REST_MS) / PERIOD_MS),
   rests: () => true,
   choosesPeers: false,
@@ -132,9 +132,8 @@ export const dhtGossipLookup = defineProtocol({
     found: "answers of the nodes that were looked for",
   },
   timers: ["again"],
-  payloadWords: ({ entries = 16 }) => Math.max(4, 2 * entries),
-  timerTicks: ({ parameters: { timeoutMs = 0 }, ticksPerMs }) =>
-    Math.ceil(timeoutMs * ticksPerMs) + 1,
+  payloadWords: ({ entries }) => Math.max(4, 2 * entries),
+  timerTicks: ({ parameters: { timeoutMs }, ticksPerMs }) => Math.ceil(timeoutMs * ticksPerMs) + 1,
   fields: ({ nodes, shards, parameters: given }) => [
     {
       name: "rows",

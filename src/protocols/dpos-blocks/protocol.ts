@@ -1,7 +1,13 @@
 /** Blocks of delegated proof of stake, as Antelope's nodes make and relay them; its steps are in steps.ts. */
 import { InputError } from "../../shared/errors.js";
 import { defineProtocol } from "../define.js";
-import type { Measures, Protocol, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type {
+  Measures,
+  Parameters,
+  Protocol,
+  ProtocolSettings,
+  TrafficBounds,
+} from "../protocol.js";
 import { shardField } from "../shared/fields.js";
 import { lastValues } from "../shared/items.js";
 import { choice, whole } from "../shared/parameters.js";
@@ -46,6 +52,7 @@ const parameters = {
   electionBlocks: whole("blocks between two counts of the votes", [120, 1, 100_000], "blocks"),
   slots: whole("length of a trial", [1000, 1, 100_000], "slots"),
 };
+type Name = keyof typeof parameters;
 
 /** In the order of steps/chain.ts. */
 const TALLIES = [
@@ -141,17 +148,15 @@ const measures: Measures = {
 };
 
 /** Producers at first, and those who may replace them. */
-const candidatesOf = (
-  nodes: number,
-  { producers = 1, elections = 0 }: ProtocolSettings["parameters"],
-): number => Math.min(nodes, producers + elections);
+const candidatesOf = (nodes: number, { producers, elections }: Parameters<Name>): number =>
+  Math.min(nodes, producers + elections);
 
-function fields({ nodes, parameters: given, shards }: ProtocolSettings): FieldSpec[] {
+function fields({ nodes, parameters: given, shards }: ProtocolSettings<Name>): FieldSpec[] {
   const candidates = candidatesOf(nodes, given);
   const voteWords = given.finality === 1 ? VOTED_BLOCKS * (1 + 2 * Math.ceil(candidates / 32)) : 0;
   const shared = "by shard" as const;
   // Two producers that know different schedules may make blocks for the same slot.
-  const blocks = 2 * (given.slots ?? 1) + 2;
+  const blocks = 2 * given.slots + 2;
   return [
     {
       name: "rows",
@@ -185,8 +190,8 @@ function fields({ nodes, parameters: given, shards }: ProtocolSettings): FieldSp
 }
 
 /** Antelope's nodes refuse such an offset too: a block would be ready before its turn begins. */
-function checkOffset({ parameters: given, periodTicks, ticksPerMs }: ProtocolSettings): void {
-  const { offset = 0, repetitions = 1 } = given;
+function checkOffset({ parameters: given, periodTicks, ticksPerMs }: ProtocolSettings<Name>): void {
+  const { offset, repetitions } = given;
   const turnMs = (repetitions * periodTicks) / ticksPerMs;
   if (offset <= turnMs) return;
   throw new InputError(
@@ -195,10 +200,10 @@ function checkOffset({ parameters: given, periodTicks, ticksPerMs }: ProtocolSet
 }
 
 /** Each block, vote and election goes once over each link, and is refused or asked for at most once. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   checkOffset(settings);
   const { parameters: given, edges, periodTicks, delayTicksMax, ticksPerMs } = settings;
-  const { validation = 0, producers = 1, elections = 0 } = given;
+  const { validation, producers, elections } = given;
   const votes = given.finality === 1 ? producers : 0;
   const ticks = delayTicksMax + validation * ticksPerMs + 1;
   const slots = Math.ceil(ticks / periodTicks) + 1;
@@ -220,8 +225,8 @@ export const dposBlocks = defineProtocol({
   choosesPeers: false,
   endless: true,
   rests: () => true,
-  length: ({ slots = 1 }) => slots,
-  periodMs: ({ slotTime = 500 }) => slotTime,
+  length: ({ slots }) => slots,
+  periodMs: ({ slotTime }) => slotTime,
   timesInMs: true,
   // Blocks that the peer had in a row.
   linkWords: () => 1,

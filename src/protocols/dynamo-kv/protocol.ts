@@ -1,9 +1,9 @@
 /** A key-value store after the Dynamo paper; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import type { Measures, Parameters, ParameterSpec, ProtocolSettings } from "../protocol.js";
+import type { Measures, Parameters, ParameterSpec } from "../protocol.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
-import { measure, sums } from "../shared/measure.js";
+import { lastOf, measure, sums } from "../shared/measure.js";
 
 const ROW_WORDS = 16;
 const HINT_WORDS = 4;
@@ -89,14 +89,15 @@ const parameters = {
   joinAt: whole("when", [20_000, 1, 86_400_000], "ms"),
   handoverTime: whole("time to stream ranges to a new home", [7000, 1, 60_000], "ms"),
 } satisfies Record<string, ParameterSpec>;
+type Name = keyof typeof parameters;
 
 /** Candidates of a range; as steps/store.ts has them. */
-function candidates(given: Parameters): number {
-  const { replicas = 1, removals = 0, joins = 0 } = given;
+function candidates(given: Parameters<Name>): number {
+  const { replicas, removals, joins } = given;
   return Math.min(CANDIDATES_MAX, removals + joins > 0 ? replicas + 1 : replicas);
 }
-function slots(given: Parameters): number {
-  return (given.tokens ?? 1) * candidates(given);
+function slots(given: Parameters<Name>): number {
+  return given.tokens * candidates(given);
 }
 
 function per(amount: number, count: number): number {
@@ -145,7 +146,7 @@ const measures: Measures = {
     };
   },
   summary(series) {
-    const last = (name: string): number => series[name]?.at(-1) ?? 0;
+    const last = (name: string): number => lastOf(series[name]);
     const reads = last("reads");
     const writes = last("writes");
     const asked = reads + last("failedReads");
@@ -183,13 +184,13 @@ export const dynamoKv = defineProtocol({
   overTcp: true,
   endless: true,
   // Every node compares its ranges twice.
-  length: ({ syncInterval = 0, operationInterval = 1 }) => (2 * syncInterval) / operationInterval,
+  length: ({ syncInterval, operationInterval }) => (2 * syncInterval) / operationInterval,
   rests: () => true,
-  periodMs: ({ operationInterval = 1000 }) => operationInterval,
+  periodMs: ({ operationInterval }) => operationInterval,
   // Slot and key, a clock and a home, or the clocks of a range.
-  payloadWords: ({ activeKeys = 1 }) => 1 + Math.max(2, activeKeys),
-  fields: ({ nodes, parameters: given, shards }: ProtocolSettings) => {
-    const cells = nodes * slots(given) * (given.activeKeys ?? 1);
+  payloadWords: ({ activeKeys }) => 1 + Math.max(2, activeKeys),
+  fields: ({ nodes, parameters: given, shards }) => {
+    const cells = nodes * slots(given) * given.activeKeys;
     return [
       {
         name: "rows",
@@ -208,7 +209,7 @@ export const dynamoKv = defineProtocol({
       {
         name: "hints",
         type: "u32",
-        count: nodes * (given.hints ?? 0) * HINT_WORDS,
+        count: nodes * given.hints * HINT_WORDS,
         meaning: "home, key, clock, since when",
       },
       {
@@ -241,19 +242,19 @@ export const dynamoKv = defineProtocol({
     ];
   },
   traffic: (settings) => {
-    const { hints = 0, fanout: partners = 1 } = settings.parameters;
+    const { hints, fanout: partners } = settings.parameters;
     // Two stages and their repair, members, a comparison and all hints; each is answered.
     const calls = 3 * CANDIDATES_MAX + partners + 1 + hints;
     return contactTraffic({ ...settings, parameters: { fanout: calls } });
   },
   // A range on its way to a new home.
   timerTicks: ({ parameters: given, periodTicks, delayTicksMax }) => {
-    const { removals = 0, joins = 0, handoverTime = 1, operationInterval = 1 } = given;
+    const { removals, joins, handoverTime, operationInterval } = given;
     const isMoving = removals + joins > 0;
     return delayTicksMax + (isMoving ? (handoverTime * periodTicks) / operationInterval + 1 : 0);
   },
   measures,
-  wireBytes: ({ valueBytes = 0 }) => ({
+  wireBytes: ({ valueBytes }) => ({
     rumor: HEADER_BYTES + valueBytes,
     control: HEADER_BYTES,
   }),

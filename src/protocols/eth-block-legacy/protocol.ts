@@ -21,6 +21,6 @@ export const ethBlockLegacy = defineProtocol({
     ),
   },
   timers: [...ethTimers, "imported"],
-  timerTicks: ({ parameters: { waitMs = 0, checkMs = 0, importMs = 0 }, ticksPerMs }) =>
+  timerTicks: ({ parameters: { waitMs, checkMs, importMs }, ticksPerMs }) =>
     (Math.max(waitMs, checkMs, importMs, 5000) + 1) * ticksPerMs,
 });

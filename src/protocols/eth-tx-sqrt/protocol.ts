@@ -14,6 +14,6 @@ export const ethTxSqrt = defineProtocol({
     blobs: onOff("transactions carry blobs: only hashes are sent, and asked for at once", 0),
   },
   timers: ethTimers,
-  timerTicks: ({ parameters: { waitMs = 0, checkMs = 0 }, ticksPerMs }) =>
+  timerTicks: ({ parameters: { waitMs, checkMs }, ticksPerMs }) =>
     (Math.max(waitMs, checkMs, 5000) + 1) * ticksPerMs,
 });

@@ -57,6 +57,7 @@ const parameters = {
   adoption: share("nodes that speak IDONTWANT, where the version has it", 1),
   hostile: share("nodes that pass nothing on", 0),
 };
+type Name = keyof typeof parameters;
 
 const HOPS = 8;
 const own: Measures["cells"] = [
@@ -98,9 +99,9 @@ const measures: Measures = {
 };
 
 /** Each link may carry each message that is born within a delay, and ids in each heartbeat. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, edges, parameters: given, ticksPerMs, delayTicksMax, periodTicks } = settings;
-  const { items = 1, interval = 1, checkMs = 0, activeItems = 64 } = given;
+  const { items, interval, checkMs, activeItems } = given;
   const waiting = (delayTicksMax + checkMs * ticksPerMs) / (interval * ticksPerMs);
   const atOnce = Math.min(items, activeItems, 1 + Math.ceil(waiting));
   const beats = Math.ceil(delayTicksMax / periodTicks) + 1;
@@ -122,9 +123,9 @@ export const gossipsub = defineProtocol({
   needsLinks: true,
   redials: true,
   overTcp: true,
-  periodMs: ({ heartbeat = 1000 }) => heartbeat,
+  periodMs: ({ heartbeat }) => heartbeat,
   timesInMs: true,
-  leadMs: ({ settle = 0 }, periodMs) => settle * periodMs,
+  leadMs: ({ settle }, periodMs) => settle * periodMs,
   // What the peer has or does not want; whether the link is in the mesh, and until when it may not be.
   linkWords: (given) => setWords(given) + 1,
   kinds: {
@@ -139,7 +140,7 @@ export const gossipsub = defineProtocol({
   timers: ["checked"],
   // A set, then the hops of a message.
   payloadWords: (given) => 2 + setWords(given),
-  timerTicks: ({ parameters: given, ticksPerMs }) => (given.checkMs ?? 0) * ticksPerMs + 1,
+  timerTicks: ({ parameters: given, ticksPerMs }) => given.checkMs * ticksPerMs + 1,
   fields: (settings) => [
     ...itemFields(settings),
     shardField("copyTallies", "f64", settings.shards * own.length, "copies and hops"),

@@ -28,11 +28,12 @@ const parameters = {
   graftMs: whole("time that a node waits for an announced broadcast", [500, 1, 60_000], "ms"),
   payloadBytes: whole("size of a broadcast", [1024, 0, 1_000_000], "bytes"),
 } as const;
+type Name = keyof typeof parameters;
 
 /** Of each node a shuffle and some repairs; of a broadcast a copy or a word of it over each connection, and a timer. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, parameters: given, periodTicks, delayTicksMax, ticksPerMs } = settings;
-  const { active = 5, fanout = 4, interval = 1000, graftMs = 500 } = given;
+  const { active, fanout, interval, graftMs } = given;
   const links = nodes * Math.max(active, fanout);
   const waiting =
     Math.ceil((graftMs * ticksPerMs + delayTicksMax + 1) / (interval * ticksPerMs)) + 1;
@@ -116,8 +117,7 @@ export const hyparviewPlumtree = defineProtocol({
   parameters,
   clocks: ["event"],
   endless: true,
-  length: ({ broadcasts = 1, interval = 1 }) =>
-    Math.ceil((broadcasts * interval + REST_MS) / PERIOD_MS),
+  length: ({ broadcasts, interval }) => Math.ceil((broadcasts * interval + REST_MS) / PERIOD_MS),
   rests: () => true,
   choosesPeers: false,
   findsPeers: true,
@@ -140,9 +140,8 @@ export const hyparviewPlumtree = defineProtocol({
   },
   timers: ["missing"],
   payloadWords: 1 + SHUFFLED_MAX,
-  timerTicks: ({ parameters: { graftMs = 500 }, ticksPerMs }) =>
-    Math.ceil(2 * graftMs * ticksPerMs) + 1,
-  fields: ({ nodes, shards, parameters: { active = 5, passive = 30, broadcasts = 1 } }) => [
+  timerTicks: ({ parameters: { graftMs }, ticksPerMs }) => Math.ceil(2 * graftMs * ticksPerMs) + 1,
+  fields: ({ nodes, shards, parameters: { active, passive, broadcasts } }) => [
     {
       name: "rows",
       type: "u32",
@@ -162,7 +161,7 @@ export const hyparviewPlumtree = defineProtocol({
   ],
   traffic,
   measures,
-  wireBytes: ({ payloadBytes = 0 }) => ({
+  wireBytes: ({ payloadBytes }) => ({
     rumor: HEADER_BYTES + payloadBytes,
     control: HEADER_BYTES,
   }),

@@ -1,15 +1,19 @@
 /** Service discovery under churn; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import type { Measures, ParameterSpec, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type {
+  Measures,
+  Parameters,
+  ParameterSpec,
+  ProtocolSettings,
+  TrafficBounds,
+} from "../protocol.js";
 import { meanDelay } from "../shared/detector.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { listed } from "../shared/knows.js";
-import { measure, sums } from "../shared/measure.js";
+import { lastOf, measure, sums } from "../shared/measure.js";
 import { sharedField } from "../shared/fields.js";
-
-type Parameters = ProtocolSettings["parameters"];
 
 const HUBS_MAX = 7;
 /** Words of a shard's truth and of a hub; see steps/truth.ts, steps/hub.ts. */
@@ -92,25 +96,26 @@ const parameters = {
   ),
   watchShare: real("share of all services that a node follows", [1, 0.0001, 1]),
 } satisfies Record<string, ParameterSpec>;
+type Name = keyof typeof parameters;
 
 /** As steps/truth.ts counts them. */
-function words({ changes = 1 }: Parameters): number {
+function words({ changes }: Parameters<Name>): number {
   return Math.ceil(changes / 32) + 2;
 }
-function rowWords(nodes: number, given: Parameters): number {
-  const { mode, retransmitMult = 1, fanout: peers = 1 } = given;
+function rowWords(nodes: number, given: Parameters<Name>): number {
+  const { mode, retransmitMult, fanout: peers } = given;
   const transmits = retransmitMult * Math.ceil(Math.log10(nodes + 1));
   const digits = 32 - Math.clz32(Math.ceil(transmits / peers));
   return words(given) * (mode === GOSSIP ? 3 + digits : 2) + 2;
 }
-function periodMs({ mode, gossipInterval = 1, proxySync = 1 }: Parameters): number {
+function periodMs({ mode, gossipInterval, proxySync }: Parameters<Name>): number {
   return mode === GOSSIP ? gossipInterval : proxySync;
 }
 
 /** What nodes send, each a few times a period; and what the uplinks of the hubs let through. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, parameters: given, periodTicks, delayTicksMax } = settings;
-  const { mode, hubs = 1, hubMbps = 1, endpointBytes = 1, fanout: peers = 1 } = given;
+  const { mode, hubs, hubMbps, endpointBytes, fanout: peers } = given;
   const calls = contactTraffic({
     ...settings,
     parameters: { fanout: mode === GOSSIP ? peers + 2 : 3 },
@@ -120,7 +125,7 @@ function traffic(settings: ProtocolSettings): TrafficBounds {
   const posts = Math.ceil(tickBytes / (HEADER_BYTES + endpointBytes)) + 1;
   const perTick = hubs * Math.min(posts, Math.ceil(nodes / hubs) * 4);
   return {
-    perTick: calls.perTick + perTick + 8 * (given.changes ?? 1),
+    perTick: calls.perTick + perTick + 8 * given.changes,
     inFlight: calls.inFlight + perTick * (delayTicksMax + 1),
   };
 }
@@ -198,7 +203,7 @@ const measures: Measures = {
     const steps = (name: string): readonly number[] =>
       (series[name] ?? []).map((value, index, all) => value - (all[index - 1] ?? 0));
     const { changesHappened = [], crashes = [], deadRequestShare = [] } = series;
-    const last = (name: string): number => series[name]?.at(-1) ?? 0;
+    const last = (name: string): number => lastOf(series[name]);
     return {
       knownTo99Steps: meanDelay(changesHappened, series.changesKnownTo99 ?? []),
       knownByAllSteps: meanDelay(changesHappened, series.changesKnownByAll ?? []),
@@ -229,14 +234,14 @@ export const k8sEndpointChurn = defineProtocol({
   endless: true,
   // All changes, and the time after which a silent node is given up.
   length: (given) => {
-    const { changes = 0, changeInterval = 0, leaseDuration = 0 } = given;
+    const { changes, changeInterval, leaseDuration } = given;
     return (changes * changeInterval + leaseDuration) / periodMs(given);
   },
   hasHubs: true,
   rests: () => true,
   periodMs,
   payloadWords: words,
-  fields: ({ nodes, parameters: given, shards }: ProtocolSettings) => [
+  fields: ({ nodes, parameters: given, shards }) => [
     {
       name: "truth",
       type: "u32",

@@ -76,21 +76,22 @@ const parameters = {
   ),
   expiryMs: whole("time for which a node keeps a record", [2_700_000, 10_000, 1_000_000_000], "ms"),
 } satisfies Record<string, ParameterSpec>;
+type Name = keyof typeof parameters;
 
 const isKept = ({ tables }: Given): boolean => tables !== LAZY;
 /** Nodes of the first shard; as the engine cuts them. */
 const shardNodes = ({ nodes, shards }: ProtocolSettings): number =>
   shards === 1 ? nodes : 2 ** Math.ceil(Math.log2(nodes / shards));
 
-function lookupsOf(settings: ProtocolSettings): number {
+function lookupsOf(settings: ProtocolSettings<Name>): number {
   const { parameters: given, shards } = settings;
-  return shards * lookupRoom(shardNodes(settings), given.lookups ?? 1, Number(isKept(given)));
+  return shards * lookupRoom(shardNodes(settings), given.lookups, Number(isKept(given)));
 }
 
 /** Of each lookup its questions or their answers, and a timer; of each node its return and a few pings. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, parameters: given } = settings;
-  const lookups = lookupsOf(settings) * ((given.alpha ?? 1) + 1);
+  const lookups = lookupsOf(settings) * (given.alpha + 1);
   const inFlight = lookups + (isKept(given) ? 12 * nodes : 0) + 4096;
   return { perTick: Math.ceil(inFlight / 4) + 4096, inFlight };
 }
@@ -176,7 +177,7 @@ export const kadDht = defineProtocol({
   clocks: ["event"],
   endless: true,
   length: (given) => {
-    const { after = 0, lookups = 1, interval = 1 } = given;
+    const { after, lookups, interval } = given;
     return Math.ceil((after + lookups * interval + REST_MS) / periodMs(given));
   },
   rests: () => true,
@@ -194,12 +195,12 @@ export const kadDht = defineProtocol({
     pong: "answers to these",
   },
   timers: ["lookupDue", "pingOver", "comes", "again"],
-  payloadWords: ({ k = 8 }) => 1 + Math.max(1, k),
+  payloadWords: ({ k }) => 1 + Math.max(1, k),
   // A node that will come back in days.
   timerTicks: () => 4_194_303,
   fields: (settings) => {
     const { nodes, shards, parameters: given } = settings;
-    const { k = 8, alpha = 3, wideBuckets = 0 } = given;
+    const { k, alpha, wideBuckets } = given;
     const words = tableWords(nodes, tableRoom(nodes, k, wideBuckets));
     const all = { shared: "by shard" } as const;
     return [
@@ -223,7 +224,7 @@ export const kadDht = defineProtocol({
       {
         name: "stored",
         type: "u32",
-        count: nodes * (given.records ?? 0),
+        count: nodes * given.records,
         digest: true,
         meaning: "when a node's copy of each record expires",
       },

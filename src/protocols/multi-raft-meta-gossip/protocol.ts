@@ -1,6 +1,12 @@
 /** Many small groups that decide writes, and gossip that says where their leaders are; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import type { Measures, Protocol, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type {
+  Measures,
+  Parameters,
+  Protocol,
+  ProtocolSettings,
+  TrafficBounds,
+} from "../protocol.js";
 import { lastValues } from "../shared/items.js";
 import { LATENCY_CELLS, latencyCells, latencyFigures } from "../shared/latencies.js";
 import { onOff, whole } from "../shared/parameters.js";
@@ -47,6 +53,7 @@ const parameters = {
   ),
   valueBytes: whole("size of a write", [1000, 0, 1_000_000], "bytes"),
 };
+type Name = keyof typeof parameters;
 
 /** In the order of steps/groups.ts. */
 const TALLIES = ["elections", "refusals", "retries"];
@@ -103,15 +110,14 @@ const measures: Measures = {
   summary: lastValues(named),
 };
 
-const infosOf = ({ ranges = 1, capacities = 0 }: ProtocolSettings["parameters"]): number =>
-  ranges + capacities;
+const infosOf = ({ ranges, capacities }: Parameters<Name>): number => ranges + capacities;
 
 function fields({
   nodes,
   parameters: given,
   shards,
-}: ProtocolSettings): ReturnType<Protocol["fields"]> {
-  const { ranges = 1, replicas = 1, writes = 0 } = given;
+}: ProtocolSettings<Name>): ReturnType<Protocol["fields"]> {
+  const { ranges, replicas, writes } = given;
   const shared = "by shard" as const;
   return [
     {
@@ -155,8 +161,8 @@ function fields({
 }
 
 /** An info is on each link once in each direction at most, and few change at once; groups and clients send little. */
-function traffic({ edges, parameters: given }: ProtocolSettings): TrafficBounds {
-  const { ranges = 1, replicas = 1, writes = 0 } = given;
+function traffic({ edges, parameters: given }: ProtocolSettings<Name>): TrafficBounds {
+  const { ranges, replicas, writes } = given;
   const groups = 4 * ranges * replicas ** 2 + 8 * Math.min(writes, 4096);
   const infos = edges * Math.min(infosOf(given), 32);
   return { perTick: infos + groups + 4096, inFlight: infos + groups + 4096 };
@@ -192,7 +198,7 @@ export const multiRaftMetaGossip = defineProtocol({
   timers: ["retry"],
   // Term, and what the kind needs.
   payloadWords: 4,
-  timerTicks: ({ parameters: { retryInterval = 1 }, ticksPerMs }) =>
+  timerTicks: ({ parameters: { retryInterval }, ticksPerMs }) =>
     Math.ceil(retryInterval * ticksPerMs) + 1,
   never: { twoLeaders: "two leaders of a group in one term" },
   notesLaws: true,
@@ -200,7 +206,7 @@ export const multiRaftMetaGossip = defineProtocol({
   traffic,
   measures,
   wireBytes: () => ({ rumor: INFO_BYTES, control: CONTROL_BYTES }),
-  knows: ({ row, parameters: { ranges = 1 } }) => {
+  knows: ({ row, parameters: { ranges } }) => {
     const infos = row("infos");
     const leaders = Array.from({ length: ranges }, (_, range) =>
       infos[range * INFO_WORDS] === 0 ? "-" : infos[range * INFO_WORDS + 1]!,

@@ -38,6 +38,7 @@ const parameters = {
     "ms",
   ),
 };
+type Name = keyof typeof parameters;
 
 /** In the order of steps/rows.ts. */
 const TALLIES = ["votesSent", "freshVotes", "knownVotes", "filteredVotes", "ballots"];
@@ -62,12 +63,12 @@ const measures = decisionMeasures({
   },
 });
 
-const acceptorsOf = (nodes: number, { acceptors = 1 }: Parameters): number =>
+const acceptorsOf = (nodes: number, { acceptors }: Parameters<Name>): number =>
   Math.min(nodes, acceptors);
 
-function fields(settings: ProtocolSettings): ReturnType<typeof decisionFields> {
+function fields(settings: ProtocolSettings<Name>): ReturnType<typeof decisionFields> {
   const { nodes, parameters: given, shards } = settings;
-  const { window = 1, entries = 1 } = given;
+  const { window, entries } = given;
   const acceptors = acceptorsOf(nodes, given);
   const votes = Math.ceil(acceptors / 32);
   return [
@@ -105,10 +106,10 @@ function fields(settings: ProtocolSettings): ReturnType<typeof decisionFields> {
 }
 
 /** Every node sends every proposal, promise and vote once over each of its links. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, parameters: given, edges } = settings;
   const links = edges === 0 ? nodes * nodes : edges;
-  const waves = Math.min(given.window ?? 1, decisionWaves(settings) + 1);
+  const waves = Math.min(given.window, decisionWaves(settings) + 1);
   const inFlight = links * (acceptorsOf(nodes, given) + 2) * (waves + 1) + 4 * nodes + 4096;
   return { perTick: Math.ceil(inFlight / 4), inFlight };
 }
@@ -124,7 +125,7 @@ export const paxosSemanticGossip = defineProtocol({
   needsLinks: true,
   choosesPeers: false,
   rests: () => true,
-  periodMs: ({ pullInterval = 1000 }) => pullInterval,
+  periodMs: ({ pullInterval }) => pullInterval,
   never: { twoValues: "two values decided for one entry" },
   notesLaws: true,
   fields,
@@ -132,12 +133,9 @@ export const paxosSemanticGossip = defineProtocol({
   measures,
   // Ballot, entry, and who voted: one acceptor, or a bit for each.
   payloadWords: (given, nodes) =>
-    2 + ((given.mergeWait ?? 0) > 0 ? Math.ceil(acceptorsOf(nodes, given) / 32) : 1),
+    2 + (given.mergeWait > 0 ? Math.ceil(acceptorsOf(nodes, given) / 32) : 1),
   timerTicks: ({ parameters: given, periodTicks, delayTicksMax }) =>
-    Math.max(
-      delayTicksMax,
-      Math.ceil(((given.mergeWait ?? 0) * periodTicks) / (given.pullInterval ?? 1)) + 1,
-    ),
+    Math.max(delayTicksMax, Math.ceil((given.mergeWait * periodTicks) / given.pullInterval) + 1),
   wireBytes: () => ({ rumor: VOTE_BYTES, control: VOTE_BYTES }),
   messages: {
     1: "prepare",
@@ -149,7 +147,7 @@ export const paxosSemanticGossip = defineProtocol({
   },
   knows: ({ node, nodes, parameters: given, row, value }) => {
     const known = { ballot: row("rows")[0]!, decided: row("decided")[0]! };
-    if (node >= Math.min(nodes, given.acceptors ?? 1)) return known;
+    if (node >= Math.min(nodes, given.acceptors)) return known;
     const leads = value("acceptorRows", node * ACCEPTOR_WORDS + 1) === 1;
     return { role: leads ? "leader" : "acceptor", ...known };
   },

@@ -6,7 +6,7 @@ import { detectorLength, subjects } from "../shared/detector.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
-import { measure } from "../shared/measure.js";
+import { lastOf, measure } from "../shared/measure.js";
 
 /** UDP over IPv4, kind and sender. */
 const MESSAGE_BYTES = 28 + 8;
@@ -16,10 +16,10 @@ const DIRECT = 1;
 const TOGETHER = 8;
 
 /** Directly a subject sends to all nodes in one tick; in digests nodes take turns. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<"subjects">): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
   if (parameters.spreading !== DIRECT) return contactTraffic(settings);
-  const { subjects: count = 1 } = parameters;
+  const { subjects: count } = parameters;
   const together = Math.min(count, TOGETHER + Math.ceil((4 * count) / periodTicks));
   const periods = Math.ceil((delayTicksMax + 1) / periodTicks) + 1;
   return { perTick: 2 * together * nodes, inFlight: 2 * count * periods * nodes };
@@ -56,14 +56,13 @@ export const phiAccrual = defineProtocol({
   rests: () => true,
   endless: true,
   length: detectorLength,
-  payloadWords: ({ spreading, subjects: count = 1 }) => (spreading === DIRECT ? 1 : count),
+  payloadWords: ({ spreading, subjects: count }) => (spreading === DIRECT ? 1 : count),
   fields: (settings) => [
     ...arrivalFields(settings),
     {
       name: "squares",
       type: "f64",
-      count:
-        settings.parameters.law === 1 ? settings.nodes * (settings.parameters.subjects ?? 1) : 0,
+      count: settings.parameters.law === 1 ? settings.nodes * settings.parameters.subjects : 0,
       meaning: "sum of squared intervals",
       digest: true,
     },
@@ -75,10 +74,10 @@ export const phiAccrual = defineProtocol({
     derive: ([arrivals = 0]) => ({ arrivals }),
     summary: ({ arrivals = [], pairsUp = [], falseAlarms = [] }) => {
       const periods = sum(pairsUp.slice(1)) / STEPS_PER_PERIOD;
-      const count = arrivals.at(-1) ?? 0;
+      const count = lastOf(arrivals);
       return {
         arrivalsPerPairPeriod: periods === 0 ? null : count / periods,
-        falseDownsPerArrival: count === 0 ? null : (falseAlarms.at(-1) ?? 0) / count,
+        falseDownsPerArrival: count === 0 ? null : lastOf(falseAlarms) / count,
       };
     },
   }),

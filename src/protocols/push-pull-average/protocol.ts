@@ -24,8 +24,11 @@ function traffic(settings: ProtocolSettings): TrafficBounds {
 }
 
 /** Estimates are values, or with epochs the results of the last one, which are the first values at first. */
-function fields({ nodes, parameters }: ProtocolSettings): ReturnType<Protocol["fields"]> {
-  const count = (parameters.epochRounds ?? 0) > 0 ? nodes : 0;
+function fields({
+  nodes,
+  parameters,
+}: ProtocolSettings<"epochRounds">): ReturnType<Protocol["fields"]> {
+  const count = parameters.epochRounds > 0 ? nodes : 0;
   return [
     { name: "value", type: "f64", count: nodes, meaning: "the node's estimate", digest: true },
     { name: "epoch", type: "u32", count, meaning: "epoch that the value belongs to" },

@@ -7,7 +7,7 @@ export const push = defineProtocol({
   summary: "each round every informed node sends the rumor to fanout random peers",
   source: "Pittel 1987, On Spreading a Rumor; Kermarrec et al. 2003 for infect and die",
   parameters: { fanout, activeRounds, fanoutMean, payloadBytes },
-  dies: ({ activeRounds: rounds = 0 }) => rounds > 0,
+  dies: ({ activeRounds: rounds }) => rounds > 0,
   roundTicks: 1,
   bitRounds: { push: true, pull: false },
   messages: { 1: "rumor" },

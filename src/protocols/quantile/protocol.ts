@@ -43,8 +43,8 @@ export const quantile = defineProtocol({
     ),
     tolerance,
   },
-  payloadWords: ({ bins = BINS_MAX }) => 2 * bins,
-  fields: ({ nodes, parameters: { bins = BINS_MAX } }) => [
+  payloadWords: ({ bins }) => 2 * bins,
+  fields: ({ nodes, parameters: { bins } }) => [
     {
       name: "shares",
       type: "f64",
@@ -82,7 +82,7 @@ export const quantile = defineProtocol({
       massDrift: massDrift.at(-1) ?? null,
     }),
   },
-  wireBytes: ({ bins = BINS_MAX }) => vectorBytes(8 * bins),
+  wireBytes: ({ bins }) => vectorBytes(8 * bins),
   messages: { 1: "call", 2: "answer" },
   // The first bin up to which half of the nodes lie.
   knows: ({ row }) => {

@@ -69,6 +69,7 @@ const parameters = {
     "entries",
   ),
 };
+type Name = keyof typeof parameters;
 
 /** In the order of steps/truth.ts. */
 const COUNTS = [
@@ -113,9 +114,9 @@ const measures = decisionMeasures({
   },
 });
 
-const votersOf = (nodes: number, { voters = 1 }: Parameters): number => Math.min(nodes, voters);
+const votersOf = (nodes: number, { voters }: Parameters<Name>): number => Math.min(nodes, voters);
 
-function fields(settings: ProtocolSettings): ReturnType<typeof decisionFields> {
+function fields(settings: ProtocolSettings<Name>): ReturnType<typeof decisionFields> {
   const { nodes, parameters: given } = settings;
   const voters = votersOf(nodes, given);
   return [
@@ -153,12 +154,12 @@ function fields(settings: ProtocolSettings): ReturnType<typeof decisionFields> {
 }
 
 /** Among voters each entry, its answers and the news that it is decided; on top of that what learners send. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, parameters: given } = settings;
   const voters = votersOf(nodes, given);
   const isRelayed = given.relay === 1;
   const learners = learnerTraffic(settings, isRelayed);
-  const copies = voters * (isRelayed ? (given.voterFanout ?? 1) : 1);
+  const copies = voters * (isRelayed ? given.voterFanout : 1);
   const among = 6 * copies * decisionWaves(settings) + 8 * voters ** 2;
   return { perTick: learners.perTick + among, inFlight: learners.inFlight + among };
 }
@@ -176,7 +177,7 @@ export const raftGossip = defineProtocol({
   // Log, round and what is decided.
   payloadWords: 4,
   rests: () => true,
-  periodMs: ({ pullInterval = 1000 }) => pullInterval,
+  periodMs: ({ pullInterval }) => pullInterval,
   never: {
     twoLeaders: "two leaders in one term",
     lostEntry: "a decided entry that is lost",

@@ -1,13 +1,21 @@
 /** The bus of a Redis Cluster; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import type { Measures, Protocol, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type {
+  Measures,
+  Parameters,
+  Protocol,
+  ProtocolSettings,
+  TrafficBounds,
+} from "../protocol.js";
 import { believerField, detectorLength, detectorMeasures, subjects } from "../shared/detector.js";
 import { real, whole } from "../shared/parameters.js";
 import { hasBit } from "../shared/knows.js";
-import { measure, sums } from "../shared/measure.js";
+import { lastOf, measure, sums } from "../shared/measure.js";
 import { sharedField, stateField } from "../shared/fields.js";
 
-type Parameters = ProtocolSettings["parameters"];
+/** Parameters that memory and traffic depend on. */
+type Name =
+  "subjects" | "columns" | "replicas" | "nodeTimeout" | "gossipDivisor" | "reportMegabytes";
 
 /** Columns of a table: 4096^2 cells are 250 MB. */
 const COLUMNS_MAX = 4096;
@@ -30,7 +38,7 @@ type Field = ReturnType<Protocol["fields"]>[number];
 type Series = Readonly<Record<string, readonly number[]>>;
 
 /** Masters at first, each with its replicas. */
-function groupsOf(nodes: number, { replicas = 0 }: Parameters): number {
+function groupsOf(nodes: number, { replicas }: Parameters<Name>): number {
   return Math.ceil(nodes / (1 + replicas));
 }
 
@@ -38,13 +46,13 @@ function groupsOf(nodes: number, { replicas = 0 }: Parameters): number {
 function reportBytes(groups: number): { readonly times: number; readonly bits: number } {
   return { times: 2 * groups, bits: 8 * Math.ceil(groups / 32) };
 }
-function reportRoom({ reportMegabytes = 0 }: Parameters): number {
+function reportRoom({ reportMegabytes }: Parameters<Name>): number {
   return reportMegabytes * 2 ** 20;
 }
 
 /** Columns of a node's table; see steps/table.ts. */
-function columnsOf(nodes: number, parameters: Parameters): number {
-  const { columns = 1, subjects: tracked = 1 } = parameters;
+function columnsOf(nodes: number, parameters: Parameters<Name>): number {
+  const { columns, subjects: tracked } = parameters;
   if (nodes <= columns) return nodes;
   const { bits } = reportBytes(groupsOf(nodes, parameters));
   const room = Math.floor(reportRoom(parameters) / (nodes * bits));
@@ -65,7 +73,7 @@ function reportsField(cells: number, groups: number, room: number): Field {
   return { name: "reports", type: "u16", count: cells * 2, digest: true, meaning };
 }
 
-function fields({ nodes, parameters, shards }: ProtocolSettings): readonly Field[] {
+function fields({ nodes, parameters, shards }: ProtocolSettings<Name>): readonly Field[] {
   const columns = columnsOf(nodes, parameters);
   const cells = nodes * columns;
   const groups = groupsOf(nodes, parameters);
@@ -109,8 +117,8 @@ function fields({ nodes, parameters, shards }: ProtocolSettings): readonly Field
 }
 
 /** Most entries of a section; see entriesWanted in steps/table.ts. */
-function entriesMax(nodes: number, parameters: Parameters): number {
-  const wanted = Math.max(3, Math.floor(nodes / (parameters.gossipDivisor ?? 10)));
+function entriesMax(nodes: number, parameters: Parameters<Name>): number {
+  const wanted = Math.max(3, Math.floor(nodes / parameters.gossipDivisor));
   const share = Math.min(1, wanted / Math.max(1, nodes - 2));
   return Math.ceil(columnsOf(nodes, parameters) * share) + 1;
 }
@@ -119,12 +127,12 @@ function entriesMax(nodes: number, parameters: Parameters): number {
  * A burst of every node with its answers, in each run; and nodes that were paused answer what has waited. Of
  * each pair with a cell one ping is open at a time.
  */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
   const burst = Math.min(nodes, Math.max(BURST_MIN, Math.floor(BURST_TOTAL / nodes)));
   const perTickOfRun = (2 * nodes * burst) / Math.max(1, periodTicks / RUNS);
   // Nodes without a cell are pinged again whether or not they answered, in every half of the timeout.
-  const halves = (2000 * delayTicksMax) / periodTicks / (parameters.nodeTimeout ?? 1000);
+  const halves = (2000 * delayTicksMax) / periodTicks / parameters.nodeTimeout;
   const pairs = nodes ** 2 * (columnsOf(nodes, parameters) === nodes ? 1 : 1 + halves);
   return {
     perTick: Math.ceil(perTickOfRun + Math.min(nodes ** 2, BURST_TOTAL / 2)) + 4096,
@@ -192,7 +200,7 @@ const measures: Measures = (() => {
       const names = Object.keys(redisCluster.parameters);
       const parameters = Object.fromEntries(
         names.map((name, i) => [name, settings.parameters[i]!]),
-      );
+      ) as Parameters<Name>;
       const columns = columnsOf(settings.nodes, parameters);
       return {
         ...values,
@@ -207,7 +215,7 @@ const measures: Measures = (() => {
 /** Steps from the first outage of a subject; null for what did not happen. */
 function summary(series: Series): Record<string, number | null> {
   const { subjectsDown = [], suspectedShare = [], promotions = [], adoptions = [] } = series;
-  const last = (name: string): number => series[name]?.at(-1) ?? 0;
+  const last = (name: string): number => lastOf(series[name]);
   const crash = subjectsDown.findIndex((down) => down > 0);
   const since = (values: readonly number[], least: number): number | null => {
     const step = values.findIndex((value) => value >= least);

@@ -1,12 +1,12 @@
 /** A ring in a gossiped key-value store; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import type { Measures, ParameterSpec, ProtocolSettings } from "../protocol.js";
+import type { Measures, ParameterSpec } from "../protocol.js";
 import { believerField, detectorMeasures, subjects } from "../shared/detector.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
 import { believes } from "../shared/knows.js";
-import { measure, sums } from "../shared/measure.js";
+import { lastOf, measure, sums } from "../shared/measure.js";
 import { field } from "../shared/fields.js";
 
 /** memberlist's shortest suspicion at 1000 members, first probes and its GossipToTheDeadTime come to less, its longest to more. */
@@ -97,17 +97,17 @@ export const ringKv = defineProtocol({
   overTcp: true,
   endless: true,
   // An instance that stops is unhealthy after one timeout.
-  length: ({ heartbeatTimeout = 0, gossipInterval = 1 }) => (2 * heartbeatTimeout) / gossipInterval,
+  length: ({ heartbeatTimeout, gossipInterval }) => (2 * heartbeatTimeout) / gossipInterval,
   rests: () => true,
-  periodMs: ({ gossipInterval = 200 }) => gossipInterval,
-  payloadWords: ({ subjects: count = 1 }) => Math.ceil(count / 2),
-  fields: ({ nodes, parameters: given, shards }: ProtocolSettings) => [
+  periodMs: ({ gossipInterval }) => gossipInterval,
+  payloadWords: ({ subjects: count }) => Math.ceil(count / 2),
+  fields: ({ nodes, parameters: given, shards }) => [
     believerField({ parameters: given, shards }),
     field("rows", "u32", nodes * ROW_WORDS, "messages that wait, and when they were counted"),
     {
       name: "entries",
       type: "u32",
-      count: nodes * (given.subjects ?? 1),
+      count: nodes * given.subjects,
       digest: true,
       meaning: "heartbeat, transmits left and state of each tracked instance",
     },
@@ -123,12 +123,12 @@ export const ringKv = defineProtocol({
     contactTraffic({
       ...settings,
       // Beside the packets at most one exchange, and its answer.
-      parameters: { fanout: (settings.parameters.fanout ?? 1) + 1 },
+      parameters: { fanout: settings.parameters.fanout + 1 },
     }),
   measures: {
     ...measures,
     summary(series) {
-      const last = (name: string): number => series[name]?.at(-1) ?? 0;
+      const last = (name: string): number => lastOf(series[name]);
       const ages = series.heartbeatAgeTicks ?? [];
       const later = ages.slice(Math.floor(ages.length / 2));
       return {

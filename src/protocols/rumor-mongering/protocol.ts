@@ -5,17 +5,20 @@ import { activeRounds, contactTraffic, payloadBytes, rumorFields } from "../shar
 import { choice, whole } from "../shared/parameters.js";
 import { field, stateField } from "../shared/fields.js";
 
+/** Parameters that memory and traffic depend on. */
+type Name = "connectionLimit" | "judgement" | "huntLimit";
+
 /** Retries within one round; a round has room for a call, an answer to each and a last word. */
 const HUNTS_MAX = 7;
 /** Counters are u8, 255 means removed. */
 const K_MAX = 254;
 
 /** The rumor's fields and two bytes; what a connection limit or a sequence needs only where used. */
-function fields(settings: ProtocolSettings): ReturnType<Protocol["fields"]> {
+function fields(settings: ProtocolSettings<Name>): ReturnType<Protocol["fields"]> {
   const { nodes, parameters, clock } = settings;
-  const limited = (parameters.connectionLimit ?? 0) > 0;
+  const limited = parameters.connectionLimit > 0;
   const ranked = clock === "round";
-  const sequential = (parameters.judgement ?? 0) === 1;
+  const sequential = parameters.judgement === 1;
   return [
     ...rumorFields(settings),
     stateField("counter", "u8", nodes, "useless contacts so far, 255 = removed"),
@@ -32,10 +35,10 @@ function fields(settings: ProtocolSettings): ReturnType<Protocol["fields"]> {
 }
 
 /** A contact is a call, its answer and a last word, and twice as much again for each hunt. */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { perTick, inFlight } = contactTraffic(settings);
   if (settings.clock === "round") return { perTick, inFlight };
-  const factor = (3 + 2 * (settings.parameters.huntLimit ?? 0)) / 2;
+  const factor = (3 + 2 * settings.parameters.huntLimit) / 2;
   return { perTick: Math.ceil(perTick * factor), inFlight: Math.ceil(inFlight * factor) };
 }
 

@@ -25,7 +25,7 @@ const CLASSIC_BITS = 64;
 const TALLY_COUNT = 16;
 
 /** Bytes of one generation of a node's filter; 0 where the given bits alone are the memory. */
-function generationBytes({ filter = 0, filterBits = 0 }: Parameters): number {
+function generationBytes({ filter, filterBits }: Parameters<Name>): number {
   if (filter === EXACT) return 0;
   if (filter === CLASSIC) return (Math.ceil(filterBits / CLASSIC_BITS) * CLASSIC_BITS) / 8;
   const bits = filter === ROTATING ? Math.ceil(filterBits / 2) : filterBits;
@@ -33,27 +33,31 @@ function generationBytes({ filter = 0, filterBits = 0 }: Parameters): number {
 }
 
 /** Rumors alive at once, at most. */
-function aliveMax({ rumors = 1, rumorsPerRound = 1, lifetimeRounds = 1 }: Parameters): number {
+function aliveMax({ rumors, rumorsPerRound, lifetimeRounds }: Parameters<Name>): number {
   return Math.min(rumors, Math.ceil(rumorsPerRound * lifetimeRounds) + 1);
 }
 
 /** What a real node keeps to tell which rumors it has seen. */
-function filterBytes(parameters: Parameters): number {
+function filterBytes(parameters: Parameters<Name>): number {
   if (parameters.filter === EXACT) return EXACT_ENTRY_BYTES * aliveMax(parameters);
   return generationBytes(parameters) * (parameters.filter === ROTATING ? 2 : 1);
 }
 
 /** Slots of a row: a power of two that holds all rumors alive at once; as in the portable steps. */
-function slotCount({ rumors = 1, rumorsPerRound = 1, lifetimeRounds = 1 }: Parameters): number {
+function slotCount({ rumors, rumorsPerRound, lifetimeRounds }: Parameters<Name>): number {
   const alive = rumorsPerRound * (lifetimeRounds + 2) + 2;
   let slots = 32;
   while (slots < alive && slots < rumors) slots *= 2;
   return slots;
 }
 
-function fields({ nodes, parameters, shards }: ProtocolSettings): ReturnType<Protocol["fields"]> {
+function fields({
+  nodes,
+  parameters,
+  shards,
+}: ProtocolSettings<Name>): ReturnType<Protocol["fields"]> {
   const slots = slotCount(parameters);
-  const digits = 32 - Math.clz32(parameters.activeRounds ?? 1);
+  const digits = 32 - Math.clz32(parameters.activeRounds);
   const words = (generationBytes(parameters) / 4) * nodes;
   const older = parameters.filter === ROTATING ? words : 0;
   const meaning = "what a node takes for seen";
@@ -77,19 +81,14 @@ function fields({ nodes, parameters, shards }: ProtocolSettings): ReturnType<Pro
  * rumors that happen to peak together there is room for three more rounds' worth. What is on its way is
  * bounded by the rumors that were alive since the slowest of it was sent, twice over for lost state.
  */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, parameters, clock, periodTicks, delayTicksMax } = settings;
-  const {
-    rumorsPerRound = 1,
-    activeRounds: rounds = 1,
-    lifetimeRounds = 1,
-    rumors = 1,
-  } = parameters;
-  const forgets = parameters.filter === ROTATING && (parameters.rotateRounds ?? 0) < lifetimeRounds;
+  const { rumorsPerRound, activeRounds: rounds, lifetimeRounds, rumors } = parameters;
+  const forgets = parameters.filter === ROTATING && parameters.rotateRounds < lifetimeRounds;
   const usual = Math.ceil(rounds * rumorsPerRound) + 3 * Math.ceil(rumorsPerRound) + 2;
   const alive = aliveMax(parameters);
   const hot = forgets ? alive : Math.min(alive, usual);
-  const peers = parameters.fanout ?? 1;
+  const peers = parameters.fanout;
   const bounds = contactTraffic({ ...settings, parameters: { fanout: peers * hot } });
   if (clock === "round") return bounds;
   const periods = Math.ceil((delayTicksMax + 1) / periodTicks) + 1;
@@ -153,7 +152,9 @@ const measures: Measures = {
     const at = (name: (typeof CELLS)[number]): number => cells[CELLS.indexOf(name)]!;
     const owed = at("owed");
     const beyond = at("duplicates") + at("falseDrops") + at("acceptedAgain") + at("expired");
-    const named = Object.fromEntries(NAMES.map((name, index) => [name, parameters[index]!]));
+    const named = Object.fromEntries(
+      NAMES.map((name, index) => [name, parameters[index]!]),
+    ) as Parameters<Name>;
     return {
       rumorsFinished: at("finished"),
       deliveredShare: at("delivered") / owed,
@@ -213,6 +214,7 @@ const parameters = {
   ]),
   payloadBytes,
 } satisfies Record<string, ParameterSpec>;
+type Name = keyof typeof parameters;
 const NAMES = Object.keys(parameters);
 
 export const rumorStream = defineProtocol({

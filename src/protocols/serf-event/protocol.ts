@@ -25,18 +25,22 @@ const SLOTS_MAX = 256;
 const ROOMY_NODES = 5000;
 
 /** As in the portable steps: a power of two that holds the events with a slot. */
-function slotCount({ events = 1, activeEvents = SLOTS_MAX }: Parameters): number {
+function slotCount({ events, activeEvents }: Parameters<Name>): number {
   let slots = 32;
   while (slots < Math.min(events, activeEvents, SLOTS_MAX)) slots *= 2;
   return slots;
 }
 /** As retransmitLimit of shared/steps/swim-rules.ts, or one more. */
-function transmitDigits(nodes: number, { retransmitMult = 1 }: Parameters): number {
+function transmitDigits(nodes: number, { retransmitMult }: Parameters<Name>): number {
   const limit = retransmitMult * Math.ceil(Math.log10(nodes + 1) - 1e-9);
   return 32 - Math.clz32(Math.min(63, limit));
 }
 
-function fields({ nodes, parameters, shards }: ProtocolSettings): ReturnType<Protocol["fields"]> {
+function fields({
+  nodes,
+  parameters,
+  shards,
+}: ProtocolSettings<Name>): ReturnType<Protocol["fields"]> {
   const slots = slotCount(parameters);
   const cellWords = 1 + transmitDigits(nodes, parameters);
   return [
@@ -63,13 +67,8 @@ function traffic({
   parameters,
   periodTicks,
   delayTicksMax,
-}: ProtocolSettings): TrafficBounds {
-  const {
-    gossipNodes = 3,
-    gossipInterval = 200,
-    probeInterval = 0,
-    pushPullInterval = 0,
-  } = parameters;
+}: ProtocolSettings<Name>): TrafficBounds {
+  const { gossipNodes, gossipInterval, probeInterval, pushPullInterval } = parameters;
   const rate = (interval: number): number =>
     interval === 0 ? 0 : 2 * Math.min(1, (1.2 * gossipInterval) / interval);
   const perPeriod = gossipNodes + rate(probeInterval) + rate(pushPullInterval) + 2;
@@ -225,6 +224,7 @@ const parameters = {
   coordinateBytes: whole("network coordinate in the answer to a ping", [100, 0, 400], "bytes"),
   ...memberSizes,
 } satisfies Record<string, ParameterSpec>;
+type Name = keyof typeof parameters;
 
 export const serfEvent = defineProtocol({
   title: "Serf user events",
@@ -239,7 +239,7 @@ export const serfEvent = defineProtocol({
   dies: true,
   // Whom a node gossips with is the protocol itself.
   choosesPeers: false,
-  periodMs: ({ gossipInterval = 200 }) => gossipInterval,
+  periodMs: ({ gossipInterval }) => gossipInterval,
   measures,
   outsideDomain: refusedState,
   wireBytes: () => ({ rumor: HEADER_BYTES, control: HEADER_BYTES }),

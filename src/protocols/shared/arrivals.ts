@@ -6,7 +6,7 @@ import type { FieldSpec } from "../../shared/memory/layout.js";
 import type { Measures, MeasureSettings, ParameterSpec, ProtocolSettings } from "../protocol.js";
 import { believerField, detectorMeasures } from "./detector.js";
 import { whole } from "./parameters.js";
-import { measure, numbered, sums } from "./measure.js";
+import { lastOf, measure, numbered, sums } from "./measure.js";
 import { sharedField, stateField } from "./fields.js";
 
 type Parameters = ProtocolSettings["parameters"];
@@ -121,7 +121,7 @@ export function arrivalMeasures(more: {
       return {
         ...base.summary(series),
         noticedMeanSteps: noticedMean(series),
-        falseDownsPerPairHour: hours === 0 ? null : (series.falseAlarms?.at(-1) ?? 0) / hours,
+        falseDownsPerPairHour: hours === 0 ? null : lastOf(series.falseAlarms) / hours,
         meanInterval: laterMean(series),
         phiP99: phiP99.at(-1) ?? null,
         phiP999: phiP999.at(-1) ?? null,
@@ -148,7 +148,7 @@ function deriveArrivals([pairs = 0, means = 0, ...rest]: readonly number[]): Par
  * when not all live nodes had noticed.
  */
 function noticedMean({ subjectsDown = [], awareShare = [] }: Series): number | null {
-  const down = subjectsDown.at(-1) ?? 0;
+  const down = lastOf(subjectsDown);
   if (down === 0 || awareShare.at(-1) !== 1) return null;
   return sum(subjectsDown.map((count, step) => count * (1 - awareShare[step]!))) / down;
 }

@@ -3,15 +3,19 @@
  * all nodes learn what is decided. Portable part: steps/decisions.ts, which numbers all this by name.
  */
 import type { FieldSpec } from "../../shared/memory/layout.js";
-import type { Measures, ParameterSpec, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type {
+  Measures,
+  Parameters,
+  ParameterSpec,
+  ProtocolSettings,
+  TrafficBounds,
+} from "../protocol.js";
 import { lastValues } from "./items.js";
 import { LATENCY_CELLS, latencyCells, latencyFigures } from "./latencies.js";
 import { fanout } from "./rumor.js";
 import { whole } from "./parameters.js";
 import { measure, sums } from "./measure.js";
 import { stateField } from "./fields.js";
-
-type Parameters = ProtocolSettings["parameters"];
 
 /** First in every model, in this order. */
 export const decisionParameters = {
@@ -32,6 +36,7 @@ export const decisionParameters = {
     "ms",
   ),
 } satisfies Record<string, ParameterSpec>;
+type Name = keyof typeof decisionParameters;
 
 /** Counts of a shard, then two histograms. */
 const TALLIES = ["leaderBytes", "allBytes"] as const;
@@ -137,18 +142,18 @@ export function decisionMeasures(own: {
 
 /** Decisions that are on their way to all nodes at once: the last messages of one meet the first of the next. */
 export function decisionWaves({
-  parameters: { entryInterval = 1, pullInterval = 1, entries = 1 },
+  parameters: { entryInterval, pullInterval, entries },
   periodTicks,
   delayTicksMax,
-}: ProtocolSettings): number {
+}: ProtocolSettings<Name>): number {
   const tickMs = pullInterval / periodTicks;
   return Math.min(entries, 1 + ((delayTicksMax + 1) * tickMs) / entryInterval);
 }
 
 /** What nodes beside the committee send: news once to some peers, or once to each, and a question in each period. */
-export function learnerTraffic(settings: ProtocolSettings, relays: boolean): TrafficBounds {
+export function learnerTraffic(settings: ProtocolSettings<Name>, relays: boolean): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
-  const copies = relays ? nodes * (parameters.fanout ?? 1) : nodes;
+  const copies = relays ? nodes * parameters.fanout : nodes;
   const pulls = Math.min(2 * nodes, (8 * nodes * (delayTicksMax + 1)) / periodTicks);
   return {
     perTick: Math.ceil(0.1 * copies) + 4096,

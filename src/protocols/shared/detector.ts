@@ -4,7 +4,7 @@
  */
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import type { Measures, MeasureText, ParameterSpec, ProtocolSettings } from "../protocol.js";
-import { measure, numbered, sums } from "./measure.js";
+import { lastOf, measure, numbered, sums } from "./measure.js";
 
 const SUBJECTS_MAX = 64;
 /** False alarms, those of slow nodes, retractions. */
@@ -148,9 +148,9 @@ export function detectorMeasures(more?: {
       allKnowSteps: meanDelay(subjectsDown, subjectsKnownByAll),
       rejoinSteps: rejoinDelay(subjectsDown, rest.subjectsDoubted ?? []),
       falseBeliefsMax: (rest.falseBeliefs ?? []).reduce((most, count) => Math.max(most, count), 0),
-      falseAlarms: rest.falseAlarms?.at(-1) ?? 0,
-      falseAlarmsOfSlow: rest.falseAlarmsOfSlow?.at(-1) ?? 0,
-      retractions: rest.retractions?.at(-1) ?? 0,
+      falseAlarms: lastOf(rest.falseAlarms),
+      falseAlarmsOfSlow: lastOf(rest.falseAlarmsOfSlow),
+      retractions: lastOf(rest.retractions),
     }),
   };
 }
@@ -160,7 +160,7 @@ export function detectorMeasures(more?: {
  * null when none was down, or not all of them were noticed by the end.
  */
 export function meanDelay(down: readonly number[], noticed: readonly number[]): number | null {
-  const most = down.at(-1) ?? 0;
+  const most = lastOf(down);
   if (most === 0 || noticed.at(-1) !== most) return null;
   const area = down.reduce((sum, count, step) => sum + count - noticed[step]!, 0);
   return area / most;

@@ -30,6 +30,7 @@ export const ethParameters = {
   hashes: onOff("peers that get no item get its hash", 1),
   hostile: share("nodes that send hashes and never an item"),
 };
+type Name = keyof typeof ethParameters;
 
 export const ethKinds = {
   hashes: "hashes of items on offer",
@@ -39,8 +40,8 @@ export const ethKinds = {
 export const ethTimers = ["due", "checked"] as const;
 
 /** An item is on a node's links once at most, beside a request and a wait; and each node checks it once. */
-export function ethTraffic({ nodes, edges, parameters }: ProtocolSettings): TrafficBounds {
-  const { items = 1, activeItems = 64, interval = 1, checkMs = 0, importMs = 0 } = parameters;
+export function ethTraffic({ nodes, edges, parameters }: ProtocolSettings<Name>): TrafficBounds {
+  const { items, activeItems, interval, checkMs, importMs = 0 } = parameters;
   const atOnce = Math.min(items, activeItems, 4);
   const checked = Math.min(items, Math.ceil((checkMs + importMs) / interval));
   return {
@@ -68,4 +69,4 @@ export const ethRelay = {
   traffic: ethTraffic,
   measures,
   wireBytes: () => ({ rumor: FRAME_BYTES, control: FRAME_BYTES }),
-} satisfies Partial<Protocol>;
+} satisfies Partial<Protocol<Name>>;

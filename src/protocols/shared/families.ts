@@ -2,7 +2,7 @@
  * What several protocols declare alike, and portable code that they share reads by name: the build numbers it as
  * `RumorField`, `SwimCell` and so on (assembly/runtime/names.ts).
  */
-import type { Protocol } from "../protocol.js";
+import type { Protocol, ProtocolSettings } from "../protocol.js";
 import { arrivalFields, arrivalMeasures } from "./arrivals.js";
 import { decisionFields, decisionMeasures, decisionParameters } from "./decisions.js";
 import { believerField, detectorMeasures, subjects } from "./detector.js";
@@ -22,7 +22,8 @@ import {
 
 interface Family extends Pick<Protocol, "kinds" | "timers"> {
   readonly parameters?: Protocol["parameters"];
-  readonly fields?: Protocol["fields"];
+  /** Is called with the defaults of `parameters`. */
+  fields?(settings: ProtocolSettings): ReturnType<Protocol["fields"]>;
   readonly cells?: readonly { readonly name: string }[];
 }
 

@@ -1,11 +1,15 @@
 /** What protocols whose items spread over links declare alike; assembly/runtime/items.ts plays by it. */
 import type { FieldSpec } from "../../shared/memory/layout.js";
-import type { Measures, MeasureSettings, Protocol, ProtocolSettings } from "../protocol.js";
+import type {
+  Measures,
+  MeasureSettings,
+  Parameters,
+  Protocol,
+  ProtocolSettings,
+} from "../protocol.js";
 import { hasItems } from "./knows.js";
 import { whole } from "./parameters.js";
 import { measure, numbered, sums } from "./measure.js";
-
-type Parameters = ProtocolSettings["parameters"];
 
 /** The first parameters of such a protocol. */
 export const itemParameters = {
@@ -13,15 +17,16 @@ export const itemParameters = {
   interval: whole("between the births of two", [1000, 1, 3_600_000], "ms"),
   activeItems: whole("latest ones that are followed; older ones are forgotten", [64, 32, 256], ""),
 };
+type Name = keyof typeof itemParameters;
 
 /** Words of a set: a bit for each slot. */
-export function setWords({ items = 1, activeItems = 64 }: Parameters): number {
+export function setWords({ items, activeItems }: Parameters<Name>): number {
   let slots = 32;
   while (slots < Math.min(items, activeItems)) slots *= 2;
   return slots / 32;
 }
 /** Words of a message that carries a set. */
-export const setMessageWords = (settings: Parameters): number => 1 + setWords(settings);
+export const setMessageWords = (settings: Parameters<Name>): number => 1 + setWords(settings);
 
 /** Bins up to 16 ms are of one ms, then there are eight to a doubling, up to half an hour. */
 const DELAY_BINS = 152;
@@ -29,7 +34,7 @@ const binStart = (bin: number): number =>
   bin < 16 ? bin : (8 + (bin & 7)) * 2 ** ((bin >> 3) - 1);
 
 /** The first fields of such a protocol. */
-export function itemFields({ nodes, shards, parameters }: ProtocolSettings): FieldSpec[] {
+export function itemFields({ nodes, shards, parameters }: ProtocolSettings<Name>): FieldSpec[] {
   const count = nodes * (1 + 3 * setWords(parameters));
   const meaning = "a word of the protocol's own; items that a node has, asked for, will ask for";
   const tallies = { name: "tallies", type: "f64", shared: "by shard" } as const;

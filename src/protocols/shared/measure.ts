@@ -32,3 +32,8 @@ export function cellReader(cells: Measures["cells"]) {
       values.slice(places.get(first), places.get(end)),
   });
 }
+
+/** The value of a series at the end of a trial; 0 where the trial has no such series. */
+export function lastOf(values: readonly number[] = []): number {
+  return values.at(-1) ?? 0;
+}

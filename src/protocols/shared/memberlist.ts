@@ -2,7 +2,7 @@
  * What the models that run over memberlist share on the host: its parameters, in the order in which
  * steps/memberlist.ts reads them, and all that follows from these.
  */
-import type { Protocol, ProtocolSettings } from "../protocol.js";
+import type { Parameters, Protocol } from "../protocol.js";
 import { detectorLength, subjects } from "./detector.js";
 import {
   backgroundLoad,
@@ -25,8 +25,8 @@ import { onOff, whole } from "./parameters.js";
 const ALARM_BYTES = 33;
 
 /** Packets of gossip in a period, and the timers between them. */
-function gossipPerPeriod(parameters: ProtocolSettings["parameters"]): number {
-  const { probeInterval: period = 1000, gossipInterval = 200, gossipNodes = 3 } = parameters;
+function gossipPerPeriod(parameters: Parameters<Name>): number {
+  const { probeInterval: period, gossipInterval, gossipNodes } = parameters;
   return Math.ceil(period / gossipInterval) * (gossipNodes + 1);
 }
 
@@ -69,24 +69,23 @@ export const memberlistParameters = {
   ...memberSizes,
   backgroundLoad,
 } satisfies Protocol["parameters"];
+type Name = keyof typeof memberlistParameters;
 
 /** All of such a model but its names and measures. */
 export const memberlistModel = {
   clocks: ["event"],
-  payloadWords: ({ subjects: count = 1, udpBufferSize = 1400, nameBytes = 12 }) =>
+  payloadWords: ({ subjects: count, udpBufferSize, nameBytes }) =>
     swimWords(count, Math.floor(udpBufferSize / (ALARM_BYTES + 2 * nameBytes)) + 1),
   fields: swimFields,
-  traffic: (settings: ProtocolSettings) =>
-    swimTraffic(settings, gossipPerPeriod(settings.parameters)),
+  traffic: (settings) => swimTraffic(settings, gossipPerPeriod(settings.parameters)),
   endless: true,
   length: detectorLength,
   // Whom a node probes and gossips with is the protocol itself.
   choosesPeers: false,
   timerTicks: swimTimerTicks,
-  periodMs: ({ probeInterval: ms = 1000 }) => ms,
-  outsideDomain: (settings: Parameters<typeof refusedState>[0]) =>
-    hastyProbe(settings) ?? refusedState(settings),
+  periodMs: ({ probeInterval: ms }) => ms,
+  outsideDomain: (settings) => hastyProbe(settings) ?? refusedState(settings),
   wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),
   messages: swimMessages,
   knows: believesStatus,
-} satisfies Partial<Protocol>;
+} satisfies Partial<Protocol<Name>>;

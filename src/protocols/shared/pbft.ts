@@ -1,5 +1,11 @@
 /** What the two models of PBFT declare alike; portable part: steps/pbft.ts and its files. */
-import type { NodeState, Protocol, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type {
+  NodeState,
+  Parameters,
+  Protocol,
+  ProtocolSettings,
+  TrafficBounds,
+} from "../protocol.js";
 import {
   decisionFields,
   decisionMeasures,
@@ -43,6 +49,8 @@ export const pbftParameters = {
     "ms",
   ),
 };
+/** pbft-broadcast lacks the two parameters of gossip. */
+type Name = Exclude<keyof typeof pbftParameters, "voterFanout" | "mergeWait">;
 
 const TALLIES = [
   "prePrepares",
@@ -73,14 +81,12 @@ export const pbftMeasures = decisionMeasures({
   },
 });
 
-export const validatorsOf = (
-  nodes: number,
-  { validators = 1 }: ProtocolSettings["parameters"],
-): number => Math.min(nodes, validators);
+export const validatorsOf = (nodes: number, { validators }: Parameters<Name>): number =>
+  Math.min(nodes, validators);
 
-export function pbftFields(settings: ProtocolSettings): ReturnType<typeof decisionFields> {
+export function pbftFields(settings: ProtocolSettings<Name>): ReturnType<typeof decisionFields> {
   const { nodes, parameters } = settings;
-  const { window = 1, entries = 1 } = parameters;
+  const { window, entries } = parameters;
   const validators = validatorsOf(nodes, parameters);
   const slotWords = SLOT_WORDS + 4 * Math.ceil(validators / 32);
   return [
@@ -122,10 +128,10 @@ export function pbftFields(settings: ProtocolSettings): ReturnType<typeof decisi
  * Every validator sends each kind of vote of an entry to all others, or passes on those of all others; merged votes go out
  * a few times. A view change comes on top.
  */
-export function pbftTraffic(settings: ProtocolSettings): TrafficBounds {
+export function pbftTraffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, parameters } = settings;
   const validators = validatorsOf(nodes, parameters);
-  const { voterFanout: peers = 0, mergeWait = 0, window = 1 } = parameters;
+  const { voterFanout: peers = 0, mergeWait = 0, window } = parameters;
   const learners = learnerTraffic(settings, peers > 0);
   const votes = peers === 0 || mergeWait > 0 ? validators ** 2 : validators ** 2 * peers;
   const waves = Math.min(window, decisionWaves(settings) + 1);
@@ -137,9 +143,9 @@ export function pbftTraffic(settings: ProtocolSettings): TrafficBounds {
 function nextEntry(
   replica: number,
   decided: number,
-  { parameters, value, nodes }: NodeState,
+  { parameters, value, nodes }: NodeState<Name>,
 ): string {
-  const { window = 1 } = parameters;
+  const { window } = parameters;
   const slotWords = SLOT_WORDS + 4 * Math.ceil(validatorsOf(nodes, parameters) / 32);
   const at = (word: number): number =>
     value("slots", (replica * window + (decided % window)) * slotWords + word);
@@ -156,7 +162,7 @@ export const pbftShared = {
   overTcp: true,
   hasHubs: true,
   rests: () => true,
-  periodMs: ({ pullInterval = 1000 }) => pullInterval,
+  periodMs: ({ pullInterval }) => pullInterval,
   never: { twoDecisions: "two decisions for one entry" },
   messages: {
     1: "proposal",
@@ -182,4 +188,4 @@ export const pbftShared = {
   // View, entry, and who voted: one validator, or a bit for each.
   payloadWords: (parameters, nodes) =>
     2 + ((parameters.mergeWait ?? 0) > 0 ? Math.ceil(validatorsOf(nodes, parameters) / 32) : 1),
-} satisfies Partial<Protocol>;
+} satisfies Partial<Protocol<Name>>;

@@ -7,7 +7,7 @@ import type { Measures, ProtocolSettings, TrafficBounds } from "../protocol.js";
 import { formatBytes, formatNodes } from "../../shared/units.js";
 import { believerField, detectorMeasures } from "./detector.js";
 import { onOff, whole } from "./parameters.js";
-import { measure, sums } from "./measure.js";
+import { lastOf, measure, sums } from "./measure.js";
 import { shardField } from "./fields.js";
 
 const PROBE_WORDS = 4;
@@ -199,7 +199,7 @@ export const swimMeasures: Measures = (() => {
   return {
     ...detector,
     summary(series) {
-      const last = (name: string): number => series[name]?.at(-1) ?? 0;
+      const last = (name: string): number => lastOf(series[name]);
       const probes = last("probes");
       return {
         ...detector.summary(series),

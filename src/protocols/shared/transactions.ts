@@ -48,6 +48,7 @@ export const transactionParameters = {
   txBytes: whole("size of a transaction", [400, 60, 400_000], "bytes"),
   hostile: share("share of nodes that announce transactions and never deliver them"),
 };
+type Name = keyof typeof transactionParameters;
 
 export const transactionKinds = { inv: "ids on offer", getdata: "requests", tx: "transactions" };
 export const transactionTimers = ["dialledClock", "callersClock", "due", "checked"] as const;
@@ -63,7 +64,7 @@ const own: Measures["cells"] = [
 export const transactionCells: Measures["cells"] = [...itemCells, ...own];
 
 /** The first fields of such a protocol. */
-export function transactionFields(settings: ProtocolSettings): FieldSpec[] {
+export function transactionFields(settings: ProtocolSettings<Name>): FieldSpec[] {
   const count = settings.shards * own.length;
   const meaning = "messages at reachable and other nodes, the first inv";
   return [
@@ -116,9 +117,9 @@ export const transactionMeasures: Measures = {
  * Timers of a node (two clocks, some waits), and what links carry, more of it as clocks are faster: an inv for each time that
  * the clock of an end fires, a request and its answer for some. Few messages take the longest delay.
  */
-export function transactionTraffic(settings: ProtocolSettings): TrafficBounds {
+export function transactionTraffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, edges, parameters: given, ticksPerMs, delayTicksMax } = settings;
-  const { items = 1, activeItems = 64, dialledMs = 1, callersMs = 1 } = given;
+  const { items, activeItems, dialledMs, callersMs } = given;
   const perMs = (1 / dialledMs + 1 / callersMs) / 2;
   const busy = (ticks: number): number => 3 * edges * Math.min(1, (ticks / ticksPerMs) * perMs);
   return {
@@ -135,4 +136,4 @@ export const transactionRelay = {
   returns: { kind: "getdata", ms: 60_000 },
   timerTicks: ({ ticksPerMs }) => 60_000 * ticksPerMs,
   wireBytes: () => ({ rumor: FRAME_BYTES, control: FRAME_BYTES }),
-} satisfies Partial<Protocol>;
+} satisfies Partial<Protocol<Name>>;

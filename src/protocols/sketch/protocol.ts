@@ -36,8 +36,8 @@ export const sketch = defineProtocol({
     ]),
     initial,
   },
-  payloadWords: ({ variates = VARIATES_MAX }) => variates,
-  fields: ({ nodes, parameters: { variates = VARIATES_MAX } }) => [
+  payloadWords: ({ variates }) => variates,
+  fields: ({ nodes, parameters: { variates } }) => [
     {
       name: "inverses",
       type: "u32",
@@ -80,6 +80,6 @@ export const sketch = defineProtocol({
       errorRelativeRms: errorRelativeRms.at(-1) ?? null,
     }),
   },
-  wireBytes: ({ variates = VARIATES_MAX }) => vectorBytes(4 * variates),
+  wireBytes: ({ variates }) => vectorBytes(4 * variates),
   messages: { 1: "call", 2: "answer" },
 });

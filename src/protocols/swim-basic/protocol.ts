@@ -49,7 +49,7 @@ export const swimBasic = defineProtocol({
     backgroundLoad,
   },
   clocks: ["event"],
-  payloadWords: ({ subjects: count = 1, piggybackMax = 1 }) => swimWords(count, piggybackMax + 1),
+  payloadWords: ({ subjects: count, piggybackMax }) => swimWords(count, piggybackMax + 1),
   fields: swimFields,
   traffic: (settings) => swimTraffic(settings, 0),
   endless: true,
@@ -57,7 +57,7 @@ export const swimBasic = defineProtocol({
   // Whom a node probes and gossips with is the protocol itself.
   choosesPeers: false,
   timerTicks: swimTimerTicks,
-  periodMs: ({ probeInterval: ms = 1000 }) => ms,
+  periodMs: ({ probeInterval: ms }) => ms,
   outsideDomain: hastyProbe,
   measures: swimMeasures,
   wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),

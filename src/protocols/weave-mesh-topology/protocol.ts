@@ -3,7 +3,7 @@ import { defineProtocol } from "../define.js";
 import type { Measures, Parameters, ProtocolSettings, TrafficBounds } from "../protocol.js";
 import { delayQuantile } from "../shared/delays.js";
 import { onOff, whole } from "../shared/parameters.js";
-import { measure, numbered, sums } from "../shared/measure.js";
+import { lastOf, measure, numbered, sums } from "../shared/measure.js";
 import { field, shardField, sharedField } from "../shared/fields.js";
 
 /** mesh/peer.go, peerShortIDBits: 12 bits. */
@@ -31,9 +31,10 @@ const parameters = {
   ),
   broadcast: onOff("changes are sent after a second, not only in the next exchange", 1),
 };
+type Name = keyof typeof parameters;
 
 /** Versions are rows of whole words. */
-const rowBytes = ({ links = 1 }: Parameters): number => 4 * Math.ceil((2 * links) / 4);
+const rowBytes = ({ links }: Parameters<Name>): number => 4 * Math.ceil((2 * links) / 4);
 
 const named: Measures["named"] = {
   learnMsP50: measure("ms", "from a change of links until a peer knows, median", "lower"),
@@ -76,7 +77,7 @@ const measures: Measures = {
     };
   },
   summary(series) {
-    const last = (name: string): number => series[name]?.at(-1) ?? 0;
+    const last = (name: string): number => lastOf(series[name]);
     const seconds = last("elapsedSeconds");
     const learned = last("learnedPerPeer");
     const perSecond = (name: string): number | null => (seconds > 0 ? last(name) / seconds : null);
@@ -97,10 +98,10 @@ const measures: Measures = {
  * Every peer may pass all news on to its neighbours at once, each piece alone, and an exchange; over long delays, in each
  * period.
  */
-function traffic(settings: ProtocolSettings): TrafficBounds {
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, edges, periodTicks, delayTicksMax } = settings;
   const neighbours = Math.min(2 * Math.log2(nodes), edges / nodes) + 1;
-  const most = nodes * neighbours * (1 + 2 * (settings.parameters.atOnce ?? 1));
+  const most = nodes * neighbours * (1 + 2 * settings.parameters.atOnce);
   const periods = (delayTicksMax + 1) / periodTicks + 2;
   const share = nodes <= ROOMY_NODES ? 1 : 0.25;
   return {
@@ -126,7 +127,7 @@ export const weaveMeshTopology = defineProtocol({
   timerTicks: ({ periodTicks }) => Math.ceil(periodTicks / 10) + 1,
   payloadWords: (given) => rowBytes(given) / 4,
   fields: ({ nodes, parameters: given, shards }) => {
-    const records = 2 * (given.links ?? 1);
+    const records = 2 * given.links;
     return [
       {
         name: "versions",
