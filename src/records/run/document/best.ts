@@ -104,7 +104,8 @@ const meetsAll = (run: Run): boolean => statesOf(run).every((state) => state ===
 /** Where goals are given: the cheapest run that meets them all, or how many do where each is a case of its own. */
 export function judgedAnswer(runs: readonly Run[]): Answer {
   const [group = [], ...others] = alternativesOf(runs);
-  if (others.length === 0) return cheapestOf(group, answerNames(group[0]!));
+  const names = answerNames(group[0]!);
+  if (others.length === 0 && names.length > 0) return cheapestOf(group, names);
   const missing = (state: string): string[] => {
     const own = runs.filter((run) => statesOf(run).includes(state));
     return own.length === 0 ? [] : [`${state} in ${listed(own.map(({ label }) => label))}`];
