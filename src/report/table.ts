@@ -82,7 +82,8 @@ function renderLegend({ caption, columns, rows }: Table): string {
   const words = legendOf(
     columns.map(({ title }) => title),
     rows,
-  ).filter(([word, meaning]) => !caption.includes(`${word} ${meaning}`));
+    // A caption that contains this sign explains it, and may give it another meaning.
+  ).filter(([word]) => word !== "±" || !caption.includes("±"));
   if (words.length === 0) return "";
   const list = `<dl class="legend">${words
     .map(([word, meaning]) => `<div><dt>${escape(word)}</dt> <dd>${escape(meaning)}</dd></div>`)

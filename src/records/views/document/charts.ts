@@ -138,9 +138,9 @@ function lineOf(
   for (const trial of overlay.trials) {
     for (const [x, y] of points(trial)) values.set(x, [...(values.get(x) ?? []), y]);
   }
-  if (values.size === 0) return undefined;
   // A log scale has no place for zero.
   const shown = [...values].filter(([, all]) => scale !== "log" || all.some((value) => value > 0));
+  if (shown.length === 0) return undefined;
   const sorted = shown.sort(([a], [b]) => a - b);
   const count = overlay.trials.length;
   const mean = (all: readonly number[]): number =>

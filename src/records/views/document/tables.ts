@@ -22,7 +22,7 @@ export function labelledOverlays(records: readonly ViewsRecord[]): LabelledOverl
 
 export function overlaysTable(overlays: readonly LabelledOverlay[]): Table {
   return {
-    caption: "Overlays before the crash and at the end; means over trials",
+    caption: "Overlays before the crash and at the end; means over trials ± standard deviation",
     columns: figureColumns(
       ...(["Overlay", "Trials", "In-degree sd", "Clustering", "Path length"] as const),
       ...([
@@ -51,7 +51,7 @@ export function overlaysTable(overlays: readonly LabelledOverlay[]): Table {
 
 export function overlayTimesTable(overlays: readonly LabelledOverlay[]): Table {
   return {
-    caption: "Time of a node's round, before the crash; means over trials",
+    caption: "Time of a node's round, before the crash; means over trials ± standard deviation",
     columns: figureColumns("Overlay", "WASM", "TypeScript", "TypeScript over WASM", "Digests"),
     rows: overlays.map(({ label, overlay: { trials, digestsEqual } }) => {
       const mean = meanOf(trials);
