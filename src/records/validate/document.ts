@@ -63,10 +63,11 @@ function answerOf(cases: readonly ValidatedCase[], within: string): string {
     const good = judged.filter(({ verdict }) => verdict === "pass").length;
     return judged.length === 0 ? [] : `${good} of ${plural(judged.length, `${acceptance} case`)}`;
   });
-  const rest = [
-    ...(count("open") === 0 ? [] : [`${count("open")} are open`]),
-    ...(count("skipped") === 0 ? [] : [`${count("skipped")} were skipped`]),
-  ];
+  const counted = (verdict: ValidatedCase["verdict"], one: string, many: string): string[] =>
+    count(verdict) === 0
+      ? []
+      : [`${count(verdict)} ${count(verdict) === 1 ? one : many} ${verdict}`];
+  const rest = [...counted("open", "is", "are"), ...counted("skipped", "was", "were")];
   const first =
     passed.length === 0 ? "No case was measured" : `${passed.join(" and ")} lie within ${within}`;
   return `${[first, rest.join(", ")].filter((part) => part !== "").join("; ")}.`;

@@ -7,6 +7,7 @@ const WHOLE = { integer: true } as const;
 const RANGES = {
   nodes: { min: 2, max: 2 ** 22, ...WHOLE },
   rounds: { min: 0, max: 10_000, ...WHOLE },
+  heal: { min: 0, max: 10_000, ...WHOLE },
   trials: { min: 1, max: 1000, ...WHOLE },
   seed: { min: 0, max: 2 ** 32 - 1, ...WHOLE },
   crash: { min: 0, max: 0.99 },
@@ -42,7 +43,7 @@ export function addViewsCommand(
     .option("--nodes <count>", "nodes of each overlay", number("nodes"), 10_000)
     .option("--rounds <count>", "rounds before the crash", number("rounds"), 50)
     .option("--crash <share>", "share of the nodes that crash; 0 = none", number("crash"), 0.5)
-    .option("--heal <count>", "rounds after the crash", number("rounds"), 30)
+    .option("--heal <count>", "rounds after the crash", number("heal"), 30)
     .option("--trials <count>", "trials, on seeds that follow each other", number("trials"), 3)
     .option("--seed <number>", "seed of the first trial", number("seed"), 1)
     .option("--backend <name>", "wasm, ts or both", "both")
