@@ -15,7 +15,6 @@ import type { SweepTask } from "../../../simulator/run/sweep.js";
 import { playTune, type TuneOptions } from "../../../simulator/run/tune.js";
 import { openSuite } from "../../../simulator/run/suite.js";
 import { RUN } from "../../../simulator/settings/table.js";
-import { formatCount } from "../../../shared/units.js";
 import { EXIT } from "../../../terminal/exit.js";
 import { checkFolderWritable, writeWhole } from "../../../terminal/files.js";
 import { noteInterrupt } from "../../../terminal/interrupt.js";
@@ -161,7 +160,7 @@ async function search(
 
 function stateText(race: Race): string {
   const found = race.choice() === undefined ? "no choice yet" : "a choice found";
-  return `settings decided, ${formatCount(race.trials)} trials, ${found}`;
+  return `settings decided, ${plural(race.trials, "trial")}, ${found}`;
 }
 
 function repeatOf(
