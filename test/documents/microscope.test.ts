@@ -1,0 +1,178 @@
+/** The microscope without a browser: words, courses, pages and strokes of generated recordings. See outputs.ts. */
+import { describe, expect, it, vi } from "vitest";
+import { causesOf, courseOf, Knowing } from "../../src/records/microscope/document/course.js";
+import type { Course } from "../../src/records/microscope/document/course.js";
+import { Drawing, firstFrom } from "../../src/records/microscope/document/drawing.js";
+import type { Colours, Shown, View } from "../../src/records/microscope/document/drawing.js";
+import { recordingLines } from "../../src/records/microscope/document/lines.js";
+import { renderMicroscope } from "../../src/records/microscope/document/page.js";
+import {
+  shortTime,
+  stepText,
+  storyOf,
+  timeText,
+} from "../../src/records/microscope/document/words.js";
+import { parseRecording } from "../../src/records/microscope/record.js";
+import { Dice, times } from "./dice.js";
+import { drawnRecording } from "./drawn-recordings.js";
+import { Outputs } from "./outputs.js";
+import { recordingPen } from "./pen.js";
+
+// Built files would change the digests with each build.
+vi.mock("../../src/report/document.js", () => ({
+  clientScript: (name: string) => name,
+  renderDocument: ({ body, ...parts }: { body: string }) => `${JSON.stringify(parts)}\n${body}`,
+}));
+
+const NAMES = "plain good doubt bad ink muted rule paper panel now font".split(" ");
+const COLOURS = Object.fromEntries(NAMES.map((name) => [name, name])) as unknown as Colours;
+
+function strokesOf(course: Course, view: View, shown: Shown): unknown[] {
+  const { pen, calls } = recordingPen();
+  return [new Drawing(pen, course, view, COLOURS).draw(shown), calls];
+}
+
+it.each([
+  [0, "ms", "0 ms", "0 s"],
+  [0.126, "ms", "0.13 ms", "0.13 ms"],
+  [99.5, "ms", "99.5 ms", "99.5 ms"],
+  [100.4, "ms", "100 ms", "100.4 ms"],
+  [999, "ms", "999 ms", "999 ms"],
+  [1000, "ms", "1,000 ms", "1 s"],
+  [12_345, "ms", "12,345 ms", "12.3 s"],
+  [0, "rounds", "the start", "the start"],
+  [1, "rounds", "1 round", "1 round"],
+  [2.5, "rounds", "2.5 rounds", "2.5 rounds"],
+] as const)("writes %d %s", (at, unit, long, short) => {
+  const texts = [timeText(at, unit), shortTime(at, unit)];
+  expect(texts.map((text) => text.replace("\u202f", " "))).toEqual([long, short]);
+});
+
+it("finds the first event from a time on, or after it", () => {
+  const list = [1, 2, 2, 2, 5];
+  const places = (isAfter: boolean): number[] =>
+    [0, 1, 2, 3, 5, 6].map((time) => firstFrom(list, time, (at) => at, isAfter));
+  expect(places(false)).toEqual([0, 0, 1, 4, 4, 5]);
+  expect(places(true)).toEqual([0, 1, 4, 4, 5, 5]);
+});
+
+it("answers in words", () => {
+  const stories = times(24, (seed) => storyOf(courseOf(drawnRecording(seed))));
+  expect(stories.map(({ answer, more }) => `${answer} | ${more}`).join("\n")).toMatchSnapshot();
+});
+
+it("courses, steps and pages", () => {
+  const outputs = new Outputs();
+  for (let seed = 0; seed < 300; seed++) {
+    const recording = drawnRecording(seed);
+    const course = courseOf(recording);
+    const { steps, heading: _, changes, marks, ...rest } = course;
+    outputs.add("story", storyOf(course));
+    outputs.add("course", [rest, steps.length, changes.length, marks.length]);
+    outputs.add("steps", steps.map((step) => stepText(course, step)).join("\n"));
+    outputs.add(
+      "causes",
+      steps.map((_, index) => [...causesOf(course, index)]),
+    );
+    if (seed < 30) outputs.add("page", renderMicroscope(recording, "2026-03-14T09:20:00.000Z"));
+  }
+  outputs.add("page", renderMicroscope(drawnRecording(1, { messages: 410 }), "2026"));
+  expect.soft(outputs.flaws()).toEqual([]);
+  expect(outputs.digests()).toMatchSnapshot();
+});
+
+it("knows the same at a step, whether it comes from the start or from the end", () => {
+  for (let seed = 0; seed < 30; seed++) {
+    const course = courseOf(drawnRecording(seed));
+    const back = new Knowing(course);
+    for (let index = course.steps.length - 1; index >= -1; index--) {
+      const now = course.first.map((knows) => ({ ...knows }));
+      const fates = now.map(() => "up");
+      for (const step of course.steps.slice(0, index + 1)) {
+        if ("knows" in step) Object.assign(now[step.node]!, step.knows);
+        if ("is" in step) fates[step.node] = step.is;
+      }
+      back.goTo(index);
+      expect([back.at, back.now, back.fates]).toEqual([index, now, fates]);
+    }
+  }
+});
+
+it("strokes", () => {
+  const outputs = new Outputs();
+  for (let seed = 0; seed < 400; seed++) {
+    const dice = new Dice(-seed);
+    const course = courseOf(drawnRecording(seed));
+    const { until, nodes } = course.heading;
+    const isTall = dice.chance(0.4);
+    // Pixels between two nodes, on both sides of each limit.
+    const across = (isTall ? 74 : 54) + (nodes - 1) * dice.pick(0, 4, 11, 12, 13, 14, 22, 40);
+    const scale = 2 ** Math.ceil(Math.log2(dice.pick(100, 400, 1500) / (until || 1)));
+    const place = (): number => (dice.pick(...course.steps)?.at ?? 0) * scale;
+    const offset = dice.pick(0, place() + (isTall ? 32 : 40) + dice.pick(0, 10, 11));
+    const along = Math.max(50, place() - offset + dice.pick(0, -10, -11, 129, 130, 300));
+    const [width, height] = isTall ? [across, along] : [along, across];
+    const step = dice.int(0, course.steps.length);
+    const shown = {
+      kinds: course.kinds.map(() => dice.chance(0.9)),
+      ...dice.maybe(0.2, { node: dice.int(0, nodes - 1) }),
+      ...dice.maybe(0.6, { step, causes: causesOf(course, step) }),
+    };
+    const view = { isTall, width, height, offset, scale };
+    outputs.add(isTall ? "tall" : "wide", strokesOf(course, view, shown));
+  }
+  for (const messages of [599, 600, 601]) {
+    const course = courseOf(drawnRecording(3, { messages, nodes: 5 }));
+    const view = { isTall: false, width: 900, height: 300, offset: 0 };
+    const scale = 800 / course.heading.until;
+    outputs.add("crowded", strokesOf(course, { ...view, scale }, { kinds: [true, true] }));
+  }
+  expect.soft(outputs.flaws()).toEqual([]);
+  expect(outputs.digests()).toMatchSnapshot();
+});
+
+describe("a file of messages", () => {
+  const { heading } = drawnRecording(0, { nodes: 3 });
+  const sent = { at: 1, message: 1, kind: "ping", from: 0, to: 2, arrives: 2 };
+  const read = (events: readonly unknown[], changes = {}) =>
+    parseRecording(
+      "f",
+      [{ ...heading, ...changes }, ...events].map((each) => JSON.stringify(each)).join("\n"),
+    );
+
+  it("is read as it was written", () => {
+    for (const recording of times(30, (seed) => drawnRecording(seed))) {
+      expect(parseRecording("f", [...recordingLines(recording)].join("\n"))).toEqual(recording);
+    }
+  });
+
+  it("may reach each limit", () => {
+    const events = [{ at: 0, node: 99, is: "up" }];
+    expect(read(events, { nodes: 100, title: "t".repeat(200), seed: 0 }).events).toEqual(events);
+  });
+
+  it.each([
+    [[], { nodes: 101 }, "line 1: nodes: Too big: expected number to be <=100"],
+    [[], { nodes: 0 }, "line 1: nodes: Too small: expected number to be >=1"],
+    [
+      [],
+      { title: "t".repeat(201) },
+      "line 1: title: Too big: expected string to have <=200 characters",
+    ],
+    [[{ ...sent, to: 100 }], {}, "line 2: to: Too big: expected number to be <=99"],
+    [[{ ...sent, message: 50_001 }], {}, "line 2: message: Too big: expected number to be <=50000"],
+    [[{ ...sent, more: 1 }], {}, 'line 2: it: Unrecognized key: "more"'],
+    [[null], {}, 'line 2 must be a JSON object, got "null"'],
+    [[7], {}, 'line 2 must be a JSON object, got "7"'],
+    [[{ ...sent, to: 3 }], {}, "line 2: there is no node 3"],
+    [[{ at: 1, apart: [0, 4, 3] }], {}, "line 2: there is no node 4"],
+    [[sent, { at: 0.5, node: 0, is: "up" }], {}, "line 3: at must not be before the line above"],
+    [[{ ...sent, after: 1 }], {}, "line 2: after must be an earlier message, got 1"],
+    [[sent, sent], {}, "line 3: message must be 2, got 1"],
+    [[{ ...sent, arrives: undefined }], {}, "line 2: a message needs arrives or lost"],
+  ])("is refused, case %#", (events, changes, message) => {
+    expect(() => read(events, changes)).toThrow(
+      expect.objectContaining({ message: `f: ${message}` }),
+    );
+  });
+});

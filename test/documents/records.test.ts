@@ -1,0 +1,105 @@
+/** Reports and terminal texts of generated sweeps, validations and overlays. See outputs.ts. */
+import { expect, it, vi } from "vitest";
+import { renderSweep } from "../../src/records/sweep/command/summary.js";
+import { sweepContent } from "../../src/records/sweep/document.js";
+import { sweepRecordSchema } from "../../src/records/sweep/record.js";
+import { renderValidation } from "../../src/records/validate/command/summary.js";
+import { validateContent } from "../../src/records/validate/document.js";
+import { validateRecordSchema } from "../../src/records/validate/record.js";
+import { renderViewsSummary } from "../../src/records/views/command/summary.js";
+import { viewsContent, viewsSection } from "../../src/records/views/document.js";
+import { viewsRecordSchema } from "../../src/records/views/record.js";
+import { overlaysTable } from "../../src/records/views/document/tables.js";
+import { renderTable } from "../../src/report/table.js";
+import type { ReportContent } from "../../src/report/content.js";
+import { addContent, addFormats, PIPE } from "./content.js";
+import { times } from "./dice.js";
+import { drawnSweep, drawnValidations, drawnViews } from "./drawn-records.js";
+import { Outputs } from "./outputs.js";
+
+// Built files would change the digests with each build.
+vi.mock("../../src/report/document.js", () => ({
+  clientScript: (name: string) => name,
+  inlineScript: (text: string) => text,
+  renderDocument: ({ body, ...parts }: { body: string }) => `${JSON.stringify(parts)}\n${body}`,
+}));
+
+interface Kind {
+  readonly pages: number;
+  readonly make: (seed: number) => readonly [content: ReportContent, terminal: string];
+}
+
+const KINDS: Readonly<Record<string, Kind>> = {
+  sweeps: {
+    pages: 250,
+    make(seed) {
+      const record = sweepRecordSchema.parse(drawnSweep(seed));
+      return [sweepContent([record]), renderSweep(record)];
+    },
+  },
+  validations: {
+    pages: 100,
+    make(seed) {
+      const records = drawnValidations(seed).map((each) => validateRecordSchema.parse(each));
+      return [validateContent(records), renderValidation(records[0]!, PIPE)];
+    },
+  },
+  overlays: {
+    pages: 80,
+    make(seed) {
+      const records = drawnViews(seed).map((each) => viewsRecordSchema.parse(each));
+      const content = viewsContent(records);
+      const sections = seed % 4 === 0 ? viewsSection(records) : content.sections;
+      return [{ ...content, sections }, renderViewsSummary(records[0]!)];
+    },
+  },
+};
+
+it.each(Object.keys(KINDS))("answers of %s in words", (kind) => {
+  const contents = times(14, (seed) => KINDS[kind]!.make(seed)[0]);
+  const lines = contents.map(({ answer, notes }) => [answer, ...notes].join("\n  "));
+  expect(lines.join("\n")).toMatchSnapshot();
+});
+
+it.each(Object.keys(KINDS))("whole reports of %s", (kind) => {
+  const outputs = new Outputs();
+  const { pages, make } = KINDS[kind]!;
+  for (let seed = 0; seed < pages; seed++) {
+    const [content, terminal] = make(seed);
+    addContent(outputs, content);
+    outputs.add(
+      "headings",
+      content.tables.map(([heading]) => heading),
+    );
+    outputs.add("terminal", terminal);
+    if (seed % 8 === 1) addFormats(outputs, content);
+  }
+  expect.soft(outputs.flaws()).toEqual([]);
+  expect(outputs.digests()).toMatchSnapshot();
+});
+
+it("calls the spread of overlays a standard deviation, and no interval", () => {
+  const overlay = drawnViews(1)[0]!.overlays[0]!;
+  const first = overlay.trials[0]!;
+  const trials = [1, 2, 3].map((inDegreeSd) => ({
+    ...first,
+    points: [{ ...first.points[0]!, inDegreeSd }],
+  }));
+  const html = renderTable(
+    overlaysTable([{ label: "a", style: 0, overlay: { ...overlay, trials } }]),
+  );
+  expect(html).toContain(">2 ± 1<");
+  expect(html).toContain("± standard deviation");
+  expect(html).not.toContain("95 % interval");
+});
+
+it("has no chart of clustering when it is always 0, which a log scale cannot show", () => {
+  const record = drawnViews(1)[0]!;
+  for (const point of record.overlays.flatMap(({ trials }) =>
+    trials.flatMap(({ points }) => points),
+  )) {
+    point.clustering = 0;
+  }
+  const { sections } = viewsContent([record]);
+  expect(JSON.stringify(sections).match(/views-[a-z]+/g)).toEqual(["views-sd", "views-paths"]);
+});
