@@ -1,0 +1,109 @@
+/** Numbers as text, and ends of axes: values on both sides of each limit. */
+import { expect, it } from "vitest";
+import { formatMean, formatRounded, formatValue, type Format } from "./format.js";
+import { logBounds } from "./log-bounds.js";
+import { ratioFinding } from "./ratio-words.js";
+import { roundEnds } from "./round-ends.js";
+
+const plain = (text: string): string => text.replace(/\s/g, " ");
+
+it.each<[number, Format, string]>([
+  [99.46, "count", "99.5"],
+  [100.6, "count", "101"],
+  [-1234.4, "count", "-1,234"],
+  [999, "nanoseconds", "999 ns"],
+  [1000, "nanoseconds", "1 µs"],
+  [2.5e6, "nanoseconds", "2.5 ms"],
+  [0, "change", "0 %"],
+  [-0.00004, "change", "0 %"],
+  [0.00126, "change", "+0.13 %"],
+  [-0.09876, "change", "−9.88 %"],
+  [0.10456, "change", "+10.5 %"],
+])("writes %d as %s", (value, format, text) => {
+  expect(plain(formatValue(value, format))).toBe(text);
+});
+
+it.each<[number, number, Format, string]>([
+  [5, 0, "number", "5"],
+  [0.5, 0.123, "number", "0.5 ± 0.12"],
+  [0, 0.123, "number", "0 ± 0.123"],
+  [-2, 0.5, "number", "-2 ± 0.5"],
+  [10_400, 614, "duration", "10.4 ± 0.61 s"],
+  [5000, 99.4, "count", "5,000 ± 99"],
+  [5000, 100.6, "count", "5,000 ± 101"],
+])("writes the mean %d with %d as %s", (mean, half, format, text) => {
+  expect(plain(formatMean(mean, half, format))).toBe(text);
+});
+
+it.each<[number, number | null, Format, string, string]>([
+  [7930, 820, "duration", "7.9 s", "0.8"],
+  [7.934, null, "number", "7.93", ""],
+  [7.934, 0, "number", "7.93", ""],
+  [0, 1, "number", "0", ""],
+  [7.934, 0.194, "number", "7.93", "0.19"],
+  [7.934, 0.195, "number", "7.9", "0.2"],
+  [1234.5, 30, "number", "1,235", "30"],
+  [-7.934, 0.3, "number", "-7.9", "0.3"],
+  [1, 0.0001, "number", "1.00000", "0.00010"],
+  [1, 0.00009, "number", "1", ""],
+  [0.5, 0.00003, "percent", "50.000 %", "0.003"],
+  [0.5, 3e-17, "percent", "50.000000000000 %", "0.000000000000"],
+  [0.9996, 0.03, "percent", "99.96 %", "3"],
+  [1, 0.003, "percent", "100.0 %", "0.3"],
+  [0.2, 3, "number", "0.2", "3"],
+  [0.0025, 0.0003, "duration", "2.5 µs", "0.3"],
+  [2.5e6, 3e5, "nanoseconds", "2.5 ms", "0.3"],
+  [150_000, 3000, "duration", "2 min 30 s", ""],
+  ...["KiB", "MiB", "GiB", "TiB"].map((unit, index): [number, number, Format, string, string] => {
+    const bytes = 1024 ** (index + 1);
+    return [2.54 * bytes, 0.3 * bytes, "bytes", `2.5 ${unit}`, "0.3"];
+  }),
+])("rounds %d with %s as %s", (mean, half, format, value, reach) => {
+  expect(formatRounded(mean, half, format).map(plain)).toEqual([value, reach]);
+});
+
+it.each([
+  [[1.08, 4.6], 1, 5],
+  [[1.07, 4.7], 0.5, 10],
+  [[18, 2.2], 2, 20],
+  [[0.00055, 0.09], 0.0005, 0.1],
+])("has a log axis around %j", (values, min, max) => {
+  expect(logBounds(values)).toEqual({ min, max });
+});
+
+it.each([
+  [0, 10, -1, 11],
+  [0.25, 9.75, 0, 10],
+  [0.2, 9.8, -1, 11],
+  [0, 10.005, -1, 11],
+  [0, 10.02, -2, 12],
+  [100, 130, 95, 135],
+  [100, 170, 90, 180],
+  [-4, -4, -4.5, -3.5],
+  [0, 0, -1e-10, 1e-10],
+  [123_456.3, 123_461.2, 123_456, 123_462],
+])("has a linear axis around %d and %d", (low, high, from, to) => {
+  expect(roundEnds(low, high)).toEqual([from, to]);
+});
+
+it("counts only ratios whose interval does not include 1", () => {
+  const named = (ratio: number, low: number | null, high: number) => {
+    return { name: `b${ratio}`, ratio, ci95: [low, high] as [number | null, number] };
+  };
+  const open = [named(1.5, 1, 2), named(0.8, 0.5, 1), named(0.3, null, 0.5)];
+  const sure = [named(8, 7, 9), named(0.5, 0.4, 0.9), named(2, 1.1, 3)];
+  const groups = [
+    open,
+    open.slice(0, 1),
+    sure.slice(0, 1),
+    [sure[1]!, open[0]!],
+    [...sure, ...open],
+  ];
+  expect(groups.map((group) => ratioFinding(group, "benches"))).toEqual([
+    "Too few rounds to decide whether WebAssembly or TypeScript is faster in 3 benches.",
+    "Too few rounds to decide whether WebAssembly or TypeScript is faster in b1.5.",
+    "TypeScript takes 8× (b8) the time of WASM.",
+    "TypeScript takes 0.5× (b0.5) the time of WASM; 1 of 2 benches is undecided.",
+    "TypeScript takes 2× the time of WASM in the median of 3 benches. The range is 0.5× (b0.5) to 8× (b8); 3 of 6 benches are undecided.",
+  ]);
+});
