@@ -1,7 +1,10 @@
 /** Whole recordings of small trials: each message with its fate and its cause, and each change of knowledge. */
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import { digestOf } from "../../../test/made-up.js";
 import { RECORDED_MESSAGES_MAX, type Recording } from "../../records/microscope/record.js";
+import { packageRoot } from "../../shared/artifacts.js";
+import { loadProgram } from "../run/own-program.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
 import { checkRecordable, recordTrial } from "./record-trial.js";
@@ -95,6 +98,37 @@ it("ends a recording at its largest number of messages", async () => {
   const numbers = events.flatMap((event) => ("message" in event ? [event.message] : []));
   expect(heading.isWhole).toBe(false);
   expect(numbers.at(-1)).toBeLessThanOrEqual(RECORDED_MESSAGES_MAX);
+});
+
+it("names messages by their kind of traffic where a protocol has no names", async () => {
+  const layer = {
+    settings: { protocol: "swim-basic", nodes: 7, clock, crash: ["3@0"] },
+    label: String,
+  };
+  const { protocol, ...scenario } = await resolveScenario([layer]).build();
+  const unnamed = {
+    ...scenario,
+    protocol: { ...protocol, messages: {} },
+    stop: { coverage: 1, maxRounds: 3 },
+  };
+  const { events } = (await recordTrial(unnamed, 1)).recording;
+  const kinds = new Set(events.flatMap((event) => ("message" in event ? [event.kind] : [])));
+  expect([...kinds].sort().join(", ")).toMatchInlineSnapshot(`"request, request 3"`);
+});
+
+it("ends a recording at the time and the node at which a program breaks its law", async () => {
+  const { id } = await loadProgram(join(packageRoot, "test", "programs", "faults.wasm"));
+  const { heading, events } = await recordingOf({
+    protocol: id,
+    nodes: 5,
+    parameters: { fault: 4 },
+    clock,
+  });
+  const broken = expect.stringMatching(
+    /^node 3 reports that its law 7 is broken, after 2150 ms/,
+  ) as unknown;
+  expect(events.at(-1)).toEqual({ at: 2150, node: 3, broken });
+  expect(heading).toMatchObject({ until: 2150, isWhole: true });
 });
 
 it("records up to 100 nodes", () => {

@@ -109,7 +109,11 @@ function endingOf(
   const context = plan.fields.contexts!.at;
   const words = new Uint32Array(memory.buffer, context, CONTEXT_WORDS);
   const broken = error.message.replace(/^never: |; node .*$/g, "");
-  const [node, tick] = [words[CONTEXT.BROKEN_NODE]!, words[CONTEXT.BROKEN_TICK]!];
+  // Steps note a broken law in the context. A program ends the trial at once, and the error names its node.
+  const [node, tick] =
+    words[CONTEXT.BROKEN_LAW] === 0
+      ? [Number(/^node (\d+)/.exec(broken)![1]), words[CONTEXT.TICK]!]
+      : [words[CONTEXT.BROKEN_NODE]!, words[CONTEXT.BROKEN_TICK]!];
   return { broken: { at: clock.timeOf(tick), node, broken } };
 }
 
