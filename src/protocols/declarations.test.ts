@@ -46,7 +46,7 @@ function settingsOf(protocol: Protocol, count: number): ProtocolSettings[] {
 /** The first settings with each number of nodes that is near a limit. */
 function nearLimits(usual: ProtocolSettings): ProtocolSettings[] {
   const degree = usual.edges / usual.nodes;
-  const sizes = EDGES.flatMap((nodes) => [nodes, nodes + 1]);
+  const sizes = [...EDGES, 5000, 200_000].flatMap((nodes) => [nodes, nodes + 1]);
   return sizes.map((nodes) => ({ ...usual, nodes, edges: degree * nodes }));
 }
 

@@ -18,6 +18,10 @@ function noteOf(id: string, { nodes = 10, parameters = {}, ...cut }: Given): str
 const state = (nodes: number, stateLimit: number): Given => {
   return { nodes, parameters: { stateLimit } };
 };
+// A member has 70 bytes beside its name and its metadata.
+const bytes = (nodes: number): Given => {
+  return { nodes, parameters: { stateLimit: 1, nameBytes: 20, metaBytes: 38 } };
+};
 const probe = (probeTimeout: number, indirectChecks = 1): Given => {
   return { parameters: { probeInterval: 700, probeTimeout, indirectChecks } };
 };
@@ -32,6 +36,7 @@ it.each<[string, string, Given, Given, string]>([
   ["swim-basic", "a timeout", probe(699), probe(700), "probeTimeout (700 ms)"],
   ["swim-lifeguard", "helpers", probe(700, 0), probe(700), "probeInterval (700 ms)"],
   ["serf-event", "members", state(2 ** 20, 1000), state(2 ** 20 + 1, 1000), "1048576 members"],
+  ["swim-lifeguard", "bytes of state", bytes(8192), bytes(8193), "or 1 MiB"],
 ])("%s reports %s outside its domain", (id, _, inside, outside, note) => {
   expect(noteOf(id, inside)).toBeUndefined();
   expect(noteOf(id, outside)).toContain(note);
@@ -49,4 +54,22 @@ it("dpos-blocks accepts an offset of up to one turn", () => {
   expect(trafficAt(1501)).toBe(
     "offset must be at most a turn, 1500 ms (repetitions x slotTime), got 1501",
   );
+});
+
+it("redis-cluster keeps as much of a failure report as its memory allows", () => {
+  const reportsAt = (bytes: number): string => {
+    const given = { replicas: 0, reportMegabytes: bytes / 2 ** 20 };
+    const settings = settingsOf({ protocol: "redis-cluster", nodes: 16, parameters: given });
+    const time = { clock: "event", periodTicks: 1000, ticksPerMs: 1, delayTicksMax: 5 } as const;
+    const fields = settings.protocol.fields({ ...settings, ...time, shards: 1, edges: 0 });
+    const { count, type } = fields.find(({ name }) => name === "reports")!;
+    return `${count} ${type}`;
+  };
+  // Each of 256 cells has 32 bytes of times, 8 bytes of bits, or two counts.
+  expect([8192, 8191, 2048, 2047].map(reportsAt)).toEqual([
+    "4096 u16",
+    "512 u32",
+    "512 u32",
+    "512 u16",
+  ]);
 });

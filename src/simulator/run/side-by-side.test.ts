@@ -1,0 +1,18 @@
+/** The failures of trials that are played side by side. */
+import { expect, it } from "vitest";
+import { findProtocol } from "../../protocols/registry.js";
+import { smallScenario } from "./own-protocol.js";
+import { playSideBySide } from "./side-by-side.js";
+
+it("ends all lanes when a trial fails, and reports that failure", async () => {
+  const good = smallScenario(findProtocol("push")!, 10);
+  const unknown = { ...good, protocol: { ...good.protocol, id: "unknown" } };
+  let asked = 0;
+  const next = () => ({ scenario: ++asked === 2 ? unknown : good, trial: 0 });
+  await expect(
+    playSideBySide(1, { nodesMax: 10, next, keep: () => undefined }),
+  ).rejects.toMatchObject({
+    name: "TrialFailure",
+    message: "unknown protocol unknown",
+  });
+});
