@@ -1,0 +1,40 @@
+/**
+ * The steps of every protocol in its stored cases, which reach rare branches and limits. Both backends must agree with each
+ * other and with the snapshot. After a change on purpose: `npx vitest run test/cases -u`.
+ */
+import { expect, it } from "vitest";
+import { protocols } from "../../src/protocols/registry.js";
+import { watchedBackend } from "../../src/shared/kernels/ts.js";
+import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { prepareTrial } from "../../src/simulator/engine/prepare.js";
+import type { Scenario } from "../../src/simulator/scenario/scenario.js";
+import { MessageSum, outcomeOf, readCases, scenarioOf } from "./play.js";
+
+const release = compileWasm();
+
+async function playWatched(settings: Scenario): Promise<{ outcome: string; messages: string }> {
+  const { plan, memory } = prepareTrial(settings);
+  const { backend, bundle } = await watchedBackend(memory);
+  const messages = new MessageSum(memory);
+  bundle.listen(messages);
+  const outcome = outcomeOf({ settings, plan, memory, backend }, settings.seed);
+  return { outcome, messages: messages.toString() };
+}
+
+function playWasm(settings: Scenario): string {
+  const { plan, memory } = prepareTrial(settings);
+  const backend = wasmBackend(release, memory);
+  return outcomeOf({ settings, plan, memory, backend }, settings.seed);
+}
+
+it.each(protocols.map(({ id }) => id))("%s", async (protocol) => {
+  const lines: string[] = [];
+  for (const [index, each] of readCases(protocol).entries()) {
+    const scenario = await scenarioOf(protocol, each);
+    const { outcome, messages } = await playWatched(scenario);
+    expect(playWasm(scenario), `WASM, line ${index + 1}`).toBe(outcome);
+    lines.push(`${index + 1}: ${outcome}; ${messages}`);
+  }
+  expect(lines, `no cases: npm run cases -- ${protocol}`).not.toEqual([]);
+  expect(lines.join("\n")).toMatchSnapshot();
+});
