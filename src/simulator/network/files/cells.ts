@@ -44,14 +44,18 @@ export function cellsOf(line: string, separator: Separator): string[] {
   return cells;
 }
 
-/** The first separator that all of some lines contain. */
+/** The first separator that all lines with several cells contain. */
 export function separatorOf(lines: readonly string[]): Separator {
+  // A separator at the end of a line does not begin another cell.
+  const bare = (line: string): string => line.replace(/"[^"]*"|[\s;|,]+$/g, "");
+  // An empty row of a spreadsheet (";;") and a row with one cell ("a;;") show no separator.
+  const parted = lines.filter((line) => /[\s;|,]/.test(bare(line)));
+  if (parted.length === 0) return "";
   const found = SEPARATORS.find((separator) =>
-    // A separator at the end of a line does not begin another cell.
-    lines.every((line) => line.replace(/"[^"]*"|[\s;|,]+$/g, "").includes(separator)),
+    parted.every((line) => bare(line).includes(separator)),
   );
   // "1 2 0,5": blanks part the cells, and the comma is a decimal one.
-  return found === "," && lines.every((line) => /^\s*\d+\s+\d+\s/.test(line)) ? "" : (found ?? "");
+  return found === "," && parted.every((line) => /^\s*\d+\s+\d+\s/.test(line)) ? "" : (found ?? "");
 }
 
 /**
