@@ -30,7 +30,7 @@ export function benchContent(
     state: wrong.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
     status:
       wrong.length > 0
-        ? `WRONG OUTPUT in ${wrong.map(({ id }) => id).join(", ")}: those arms were not timed.`
+        ? `WRONG OUTPUT in ${[...new Set(wrong.map(({ id }) => id))].join(", ")}: those arms were not timed.`
         : `${plural(rows.length, "row")}${isPartial ? ", cut short" : ""}; ${comparedWords(rows)}.`,
     origins: records,
     chart: kernelRatioChart(rows),

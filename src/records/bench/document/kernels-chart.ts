@@ -121,7 +121,11 @@ export function headlineRows(rows: readonly BenchRow[]): readonly BenchRow[] {
 }
 
 function sizeSummary(row: BenchRow, series: readonly LineSeries[]): string {
-  const ends = series.map(({ label, points }) => ({ label, time: points.at(-1)![1] }));
+  const largest = Math.max(...series.map(({ points }) => points.at(-1)![0]));
+  // An arm may be wrong or missing at the largest size.
+  const ends = series
+    .filter(({ points }) => points.at(-1)![0] === largest)
+    .map(({ label, points }) => ({ label, time: points.at(-1)![1] }));
   ends.sort((a, b) => a.time - b.time);
   const [best] = ends;
   return `At the largest size ${best!.label} is fastest: ${formatValue(best!.time, "nanoseconds")} per ${row.operation} (${row.scope})`;
