@@ -148,7 +148,7 @@ async function readAgainst(file: string): Promise<ModuleSize> {
     throw new InputError(`--against must be a file that can be read, got ${shown(file)} (${code})`);
   }
   if (!/^\s*[[{]/.test(bytes.subarray(0, 64).toString("latin1"))) {
-    return moduleSize(`--against ${basename(file)}`, bytes);
+    return { ...moduleSize(`--against ${basename(file)}`, bytes), file: basename(file) };
   }
   const records = await readRecords(file);
   const found = records.flatMap(({ record, kind }) => (kind === "wasm" ? (record.size ?? []) : []));
