@@ -1,0 +1,214 @@
+/** Every number of the rule for drawn rounds. Stored records are judged again, so these numbers must not move. */
+import { describe, expect, it } from "vitest";
+import { drawnRound, rowOf } from "../../test/gate/drawn-rows.js";
+import { hashOf, lineOf } from "../../test/outcomes.js";
+import type { MeasureRow } from "../records/measure/record.js";
+import { explainLines } from "./explain.js";
+import { valueRound } from "./figures.js";
+import { judge, type Evidence } from "./judge.js";
+import { childSeed, shuffled, uniform } from "./random.js";
+import { drawRuns, simulate } from "./simulation.js";
+import { pairEstimate } from "./suites/estimate.js";
+import { armTime, varianceSplit } from "./variance.js";
+import { canariesOf, percent, plainVerdict, unstableReason, withVerdicts } from "./verdicts.js";
+
+it("a seed gives the same draws", () => {
+  const random = uniform(-5);
+  const draws = [
+    random() * 2 ** 32,
+    childSeed(-5, "né"),
+    childSeed(-5, ""),
+    shuffled([..."abcdefg"], random).join(""),
+  ];
+  expect(lineOf(draws)).toMatchSnapshot();
+  expect(shuffled([1, 2], () => 0)).toEqual([2, 1]);
+});
+
+describe("the rule", () => {
+  /** Changes near the floor, much and little noise, some wild rounds, and too few rounds. */
+  function family(seed: number, rounds: number): Evidence[] {
+    const random = uniform(seed);
+    return Array.from({ length: 12 }, (_, row) => {
+      const [centre, noise] = [0.16 * (random() - 0.45), 0.2 * random() ** 2];
+      const draw = (share: number) => (): number =>
+        share * centre + noise * (random() - 0.5) * (random() < 0.1 ? 6 : 1);
+      return {
+        id: `row ${row}`,
+        rounds: Array.from({ length: row === 0 ? seed % 5 : rounds }, draw(1)),
+        confirmRounds: Array.from({ length: row === 1 ? 7 : 8 }, draw(random())),
+        floor: [0.02, 0.02, 0.02, 0.01, 0.1, 0.11][row % 6]!,
+      };
+    });
+  }
+
+  it.each([
+    [[4, 8, 14, 20], 8, 12],
+    [[4, 8, 14, 20], 20, 2],
+    [[8, 10], 10, 6],
+    [[3, 5], 5, 6],
+    [[7, 9], 9, 3],
+  ])("with the looks %j judges %i rounds", (looks, rounds, count) => {
+    const lines = Array.from({ length: count }, (_, seed) => {
+      const judged = judge(family(seed, rounds), { looks, seed });
+      const states = judged.map(
+        ({ state, look, isOpen }) => `${state.slice(0, 3)}${look}${isOpen ? "?" : ""}`,
+      );
+      return `${states.join(" ")} ${hashOf(lineOf(judged))}`;
+    });
+    expect(lines.join("\n")).toMatchSnapshot();
+  });
+
+  it("gives the same shares in simulations of a seed", () => {
+    const noise = { sd: 0.01, noisyShare: 0.2, biasSd: 0.02 };
+    const cells = [0, 0.03].map((change) =>
+      simulate(noise, { runs: 11, rows: 3, change, seed: 2 }),
+    );
+    const recorded = [0, 0, 0.035].map((change, task) => ({
+      task: `task ${task}`,
+      change,
+      rounds: Array.from({ length: 5 }, (_, seed) =>
+        drawnRound(9 * task + seed, false, { change, drift: 0.04 + 0.2 * (task % 2) }),
+      ),
+    }));
+    expect(
+      lineOf([...cells, drawRuns(recorded, { runs: 13, rows: 3, seed: 4 })]),
+    ).toMatchSnapshot();
+  });
+});
+
+describe("a machine is unstable", () => {
+  const disturbed = (steal: number | null, throttled: number | null): MeasureRow => {
+    const none = { ms: 0, majorBlocks: [] };
+    const evidence = {
+      order: { blocks: 4, overlaps: 0 },
+      collections: { base: none, head: none },
+      steal,
+      throttled,
+    };
+    const round = drawnRound(1, false);
+    return {
+      ...rowOf("a", 0),
+      rounds: [
+        { ...round, costMs: 100, evidence },
+        { ...round, costMs: 300 },
+      ],
+    };
+  };
+
+  it("when more than 1 % of the time of all rounds was lost", () => {
+    const rows = [
+      disturbed(0.04, 0.04),
+      disturbed(0.044, null),
+      disturbed(null, 0.5),
+      rowOf("a", 0),
+    ];
+    expect(rows.map((row) => unstableReason([row]))).toEqual([
+      null,
+      "unstable: other machines took 1.1 % of the time",
+      "unstable: a quota held it 12.5 % of the time",
+      null,
+    ]);
+  });
+
+  it("when a canary moved by more than its floor and than the noise of all canaries", () => {
+    const lines = [0.002, 0.03, 0.1].map((drift) => {
+      const changes = Array.from({ length: 40 }, (_, step) => -step / 400);
+      const moved = changes.map((change) => {
+        const others = [
+          rowOf("canary/b", 5, { drift }),
+          rowOf("canary/c", 2),
+          rowOf("canary/d", 1),
+        ];
+        return canariesOf([rowOf("canary/a", 4, { change, drift: 0.02 }), ...others]);
+      });
+      const first = moved.find(([canary]) => !canary!.stable)!;
+      return `others drift by ${drift}: ${lineOf(first)}`;
+    });
+    expect(lines.join("\n")).toMatchSnapshot();
+  });
+});
+
+it("noise is split, and times have intervals", () => {
+  const draws = [
+    { noise: 0.05, drift: 0.06, quads: 9 },
+    { noise: 0.001, drift: 0.2, quads: 2 },
+    { noise: 0.2, drift: 0, quads: 5 },
+  ];
+  const lines = draws.flatMap((draw, index) => {
+    const row = rowOf("a", 6 - 2 * index, { ...draw, confirms: 1 });
+    const splits = [
+      { base: 700, head: 100 },
+      { base: 1, head: 1 },
+    ].map((calls) => varianceSplit(row.rounds, calls));
+    return [lineOf(splits), lineOf([armTime(row, "A", 3), pairEstimate(row)])];
+  });
+  const short = [rowOf("a", 0), rowOf("a", 1, { quads: 1 }), rowOf("a", 1, { quads: 2 })];
+  lines.push(lineOf(short.map(pairEstimate)), lineOf(armTime(short[2]!, "B", 3)));
+  expect(lines.join("\n")).toMatchSnapshot();
+});
+
+describe("an explanation", () => {
+  const rule = { looks: [4, 8], seed: 1 };
+  const explained = (row: MeasureRow): string => {
+    const rows = withVerdicts([row], rule);
+    return `${explainLines(rows, rows[0]!, rule).join("\n")}\n${lineOf(rows[0]!.verdict)}`;
+  };
+
+  it("has all evidence of a row that ended early", () => {
+    const row = rowOf("a", 4);
+    const collections = {
+      base: { ms: 1.25, majorBlocks: [1] },
+      head: { ms: 4, majorBlocks: [0, 2] },
+    };
+    const evidence = {
+      order: { blocks: 12, overlaps: 1 },
+      collections,
+      steal: null,
+      throttled: null,
+    };
+    const base = {
+      run: false,
+      loop: "unknown",
+      exports: { top: 2, all: 3 },
+      deopts: 4,
+      blocks: 9,
+    } as const;
+    const tiers = { base, head: { ...base, run: true, exports: { top: 0, all: 0 } } };
+    const whole = {
+      ...row,
+      rounds: row.rounds.map((round, index) => (index === 0 ? { ...round, evidence } : round)),
+      evidence: { allocated: { base: 7.6, head: 2.4 }, tiers },
+      blockCallsHead: 64,
+      halving: 0.52,
+      overhead: 0.0123,
+    };
+    expect(explained(whole)).toMatchSnapshot();
+  });
+
+  it("covers few rounds, confirmations, figures and rows without times", () => {
+    const exact = {
+      kind: "exact",
+      metric: "bytes",
+      unit: "bytes",
+      exact: { base: 5, head: 5 },
+    } as const;
+    const grown = Array.from({ length: 10 }, (_, seed) =>
+      valueRound(
+        { seed, confirms: seed >= 8 },
+        { base: 2 + (seed % 2) / 100, head: 2.2 + seed / 500 },
+      ),
+    );
+    const rows: MeasureRow[] = [
+      { ...rowOf("one", 1), halving: 0.5 },
+      rowOf("two", 2, { noise: 0.1 }),
+      { ...rowOf("slow", 0), rounds: grown, metric: "growth", unit: "x per doubling" },
+      { ...rowOf("failed", 0), status: "failed", note: "it ended" },
+      { ...rowOf("same", 0), ...exact },
+      { ...rowOf("one seed", 1), ...exact, note: "a note" },
+      { ...rowOf("seeds", 2, { change: -0.1 }), ...exact },
+    ];
+    expect(rows.map(explained).join("\n\n")).toMatchSnapshot();
+    expect(plainVerdict({ ...rowOf("timed", 2), exact: exact.exact }).state).toBe("inconclusive");
+    expect([0, Math.log(0.995)].map(percent)).toEqual(["+0.00 %", "-0.50 %"]);
+  });
+});

@@ -1,0 +1,352 @@
+/**
+ * The commands that measure commits, from their flags to their last line. Git, builds, sessions and the clock are
+ * simulated, so that each plan of a session and each text can be compared as a whole.
+ */
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { BuildFailure } from "../../src/gate/checkout.js";
+import { emptyRow, type SessionPlan } from "../../src/gate/session.js";
+import { withVerdicts } from "../../src/gate/verdicts.js";
+import type { MeasureRow } from "../../src/records/measure/record.js";
+import { hearsayHere } from "../cli/in-process.js";
+import { drawnRecord, withMessages } from "../cli/measured.js";
+import { hashOf, lineOf } from "../outcomes.js";
+import { rowOf } from "./drawn-rows.js";
+
+const root = mkdtempSync(join(tmpdir(), "hearsay-commands-"));
+afterAll(() => rmSync(root, { recursive: true }));
+
+/** Commit N is called by its number; from commit 5 on the bench "slow" takes a fifth longer, and a file is larger. */
+const START = {
+  ms: 1e6,
+  ids: 0,
+  benchFiles: [] as readonly string[],
+  broken: [] as readonly number[],
+  status: "measured",
+  change: 0.2,
+  stopsAt: 0,
+  sessions: 0,
+};
+const world = vi.hoisted(
+  () => ({}) as typeof START & { log: string[]; cwd: string; stop: AbortController },
+);
+const commit = (number: number | string): string => String(number).padStart(2, "0").padEnd(40, "c");
+const numberOf = (path: string): number => Number(/(\d\d)c{38}/.exec(path)?.[1] ?? 0);
+const note = (line: string): void =>
+  void world.log.push(line.replaceAll(root, "").replace(/c{38}/g, ""));
+
+function write(file: string, text: string): void {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text);
+}
+
+function session({
+  targets,
+  signal: _,
+  canaryFloor,
+  figureFloor,
+  ...plan
+}: SessionPlan): MeasureRow[] {
+  const floors = [canaryFloor!("canary/js-integer"), figureFloor!("k/slow/ts", "cpu", 0.03)];
+  note(
+    `session ${lineOf({ ...plan, floors, targets: targets.map(({ id, floor }) => `${id} ${lineOf(floor)}`) })}`,
+  );
+  note(
+    `  ${lineOf([targets[0]?.base, targets[0]?.head].map((side) => Object.values<unknown>({ ...side })))}`,
+  );
+  world.ms += 2000;
+  if (++world.sessions === world.stopsAt) world.stop.abort();
+  const rows = targets.map((target): MeasureRow => {
+    const isSlower =
+      target.id.includes("slow") &&
+      numberOf(target.base.root!) < 5 &&
+      numberOf(target.head.root!) >= 5;
+    const { rounds } = rowOf(
+      target.id,
+      plan.looks[0] === 2 ? 2 : 8,
+      isSlower ? { change: world.change, confirms: 8, quads: 1 } : { quads: 1 },
+    );
+    return { ...emptyRow(target), rounds, status: world.status as "failed", overhead: 0.0123 };
+  });
+  const canaries = ["js-integer", "b", "c", "d"].map((name) =>
+    rowOf(`canary/${name}`, 2, { quads: 1 }),
+  );
+  const figures = rows.flatMap((row) =>
+    plan.figures!.length === 0 ? [] : [{ ...row, metric: "growth" }],
+  );
+  return withVerdicts([...canaries, ...rows, ...figures], plan);
+}
+
+vi.useFakeTimers({ toFake: ["Date"], now: Date.UTC(2026, 2, 14) });
+vi.stubGlobal("performance", { now: () => world.ms });
+vi.mock("node:crypto", async (real) => ({
+  ...(await real<object>()),
+  randomUUID: () => `${++world.ids}`.padEnd(36, "a"),
+}));
+vi.mock(import("../../src/records/environment.js"), async (real) => ({
+  ...(await real()),
+  readEnvironment: () => drawnRecord([]).header.environment,
+}));
+vi.mock(import("../../src/terminal/interrupt.js"), () => {
+  const listen = () => ({ signal: world.stop.signal, release: () => note("released") });
+  return { catchInterrupt: listen, noteInterrupt: listen };
+});
+vi.mock(import("../../src/gate/session.js"), async (real) => ({
+  ...(await real()),
+  measureSession: (plan, hooks) => {
+    hooks.onRound("first", 3, 2);
+    return Promise.resolve(session(plan));
+  },
+}));
+vi.mock(import("../../src/gate/behaviour.js"), async (real) => ({
+  ...(await real()),
+  behaviourRows: (base, head, part, whose) => {
+    note(`behaviour of ${whose} with "${part}"`);
+    world.ms += 300;
+    const [before, after] = [base, head].map((side) => (numberOf(side) < 5 ? 40 : 43));
+    const row = withMessages(drawnRecord([]), "protocol/push", [before!, after!]).rows.at(-1)!;
+    return Promise.resolve(part.startsWith("protocol/") && row.id.includes(part) ? [row] : []);
+  },
+}));
+vi.mock(import("../../src/gate/suites/list.js"), async (real) => ({
+  ...(await real()),
+  declaredSuites: (_, __, patterns) =>
+    Promise.resolve(
+      patterns.map((suite) => ({
+        id: suite,
+        scope: "end-to-end",
+        arms: ["first", "slow"],
+        suites: { base: suite, head: suite },
+      })),
+    ),
+}));
+vi.mock(import("../../src/gate/checkout.js"), async (real) => ({
+  ...(await real()),
+  commitOf: (_, name) => Promise.resolve(commit(name === "HEAD" ? 9 : name)),
+  commitsTo: (_, tip, from = "") =>
+    Promise.resolve(
+      Array.from({ length: numberOf(tip) - numberOf(from) }, (__, at) =>
+        commit(numberOf(from) + 1 + at),
+      ),
+    ),
+  subjectOf: (_, name) =>
+    Promise.resolve(
+      `${name.slice(0, 2)} ${numberOf(name) === 9 ? "a long subject ".repeat(6) : "subject"}`,
+    ),
+  benchFiles: () => Promise.resolve(world.benchFiles),
+  buildCommit: (_, name, recipe) => {
+    if (world.broken.includes(numberOf(name)))
+      return Promise.reject(new BuildFailure(name, `does not build: ${"error ".repeat(12)}`));
+    const folder = join(root, name);
+    write(
+      join(folder, "dist/bench/kernels.js"),
+      'exports.kernelBenches = [{ id: "k/slow", scope: "call" }, { id: "k/same", scope: "call" }];',
+    );
+    write(
+      join(folder, "a.txt"),
+      "x".repeat(1000 + numberOf(name) + (numberOf(name) < 5 ? 0 : 100)),
+    );
+    note(`build ${name} ${lineOf(recipe)}`);
+    world.ms += 500;
+    return Promise.resolve({
+      root: folder,
+      commit: name,
+      remove: () => Promise.resolve(note(`remove ${name}`)),
+    });
+  },
+}));
+
+beforeEach(() => {
+  Object.assign(world, START, { cwd: mkdtempSync(join(root, "cwd-")) });
+});
+
+/** The command, its exit code, its sessions and its texts. Builds, removals and records count in a hash. */
+async function ran(
+  line: string,
+  changes: Partial<typeof START> = {},
+  isBrief = false,
+): Promise<string> {
+  Object.assign(world, START, { ids: world.ids, log: [], stop: new AbortController() }, changes);
+  const args = line.split(" ").map((word) => word.replace("_", " "));
+  const { code, stdout, stderr } = await hearsayHere(args, world.cwd, { GITHUB_STEP_SUMMARY: "" });
+  const files = readdirSync(world.cwd, { recursive: true, encoding: "utf8" })
+    .filter((name) => /\.jsonl?$/.test(name) && !name.includes("records"))
+    .sort();
+  // Compressed sizes depend on the version of zlib.
+  const texts = files.map((name) =>
+    readFileSync(join(world.cwd, name), "utf8")
+      .split("\n")
+      .filter((text) => !/gzip|brotli/.test(text)),
+  );
+  const kept = lineOf(texts).replace(/\d\.\d{10,}/g, (digits) => digits.slice(0, 9));
+  const sessions = world.log.filter((text) => /^session|^ {2}/.test(text)).slice(0, 2);
+  const said = `${stderr}${stdout}`.replace(/to \w{16} of|(?<=\.\d{6})\d+/g, "…").trimEnd();
+  const end = `exit ${code} after ${world.sessions} sessions #${hashOf([...world.log, kept].join())}`;
+  return [`$ ${line}`, ...(isBrief ? [] : sessions), ...(said === "" ? [] : [said]), end].join(
+    "\n",
+  );
+}
+
+async function ranAll(
+  lines: readonly (string | readonly [string, Partial<typeof START>])[],
+  flags: string,
+  isBrief = false,
+): Promise<string> {
+  const texts = [];
+  for (const each of lines) {
+    const [line, changes] = typeof each === "string" ? [each] : each;
+    texts.push(await ran(`${line}${flags}`, changes, isBrief));
+  }
+  return texts.join("\n\n");
+}
+
+describe("gate", () => {
+  it("plans its session from its flags", async () => {
+    write(join(world.cwd, "tools/build/build.mjs"), "");
+    const loud = await ran(
+      "gate --base 1 --only slow/ts --also growth,growth --budget 10s --no-report",
+    );
+    const quiet = await ranAll(
+      [
+        "gate --base 6 --rounds 2 --quads 400 --floor 10 --seed 0 --smallest --budget 1s",
+        "gate --base 9 --shard 1/2 --only k/ --size a.txt",
+        "gate --base 6 --shard 2/2 --size a.txt --past reports/gate-1aaaaaaa.jsonl",
+        "gate --base 1 --suite b --build make",
+        ["gate --base 1", { broken: [9] }],
+        ["gate --base 1", { stopsAt: 1 }],
+      ],
+      " --quiet --no-report",
+    );
+    expect(`${loud}\n\n${quiet}`).toMatchSnapshot();
+  });
+
+  it("finds the benches or the protocols of another repository", async () => {
+    const lines = [
+      ["gate --base 6", { benchFiles: ["a", "b", "c"] }],
+      "gate --base 6",
+      "gate --base 6 --build make --quiet",
+    ] as const;
+    const first = await ranAll(
+      [...lines, ["gate --base 6 --only first", { benchFiles: ["a"] }]],
+      " --no-report",
+    );
+    for (const name of ["protocol", "steps"]) write(join(world.cwd, `own/${name}.ts`), "");
+    const second = await ranAll(
+      ["gate --base 1", "gate --base 6 --only protocol/pu --quiet"],
+      " --no-report",
+    );
+    expect(`${first}\n\n${second}`).toMatchSnapshot();
+  });
+
+  it("refuses flags beyond their limits", async () => {
+    const flags = [
+      "--rounds 1",
+      "--quads 401",
+      "--floor 11",
+      "--seed -1",
+      "--size-limit -1",
+      "--also cpu",
+      "--past a",
+      "--suite a --also tails",
+    ];
+    const shards = ["0/1", "2/1", "1/1001", "1000/1000 --suite a --quiet"].map(
+      (text) => `--shard ${text}`,
+    );
+    const lines = [...flags, ...shards].map((each) => `gate --base 1 ${each}`);
+    write(join(world.cwd, "tools/build/build.mjs"), "");
+    const others = [
+      "gate --base 1 --build make",
+      "gate --base 1 --only none --quiet",
+      "gate --base 1 --only protocol/none --quiet",
+      "merge a -o b --split 1",
+    ];
+    expect(await ranAll([...lines, ...others], "", true)).toMatchSnapshot();
+  });
+});
+
+it("compare takes tasks or folders, and explain finds a row by a part of its name", async () => {
+  mkdirSync(join(world.cwd, "old"));
+  const compared = [
+    "compare slow first --suite b --quiet",
+    "compare first none --suite b",
+    "compare old first --suite b",
+    "compare first old --suite b",
+  ];
+  const first = await ranAll(
+    [
+      ...compared,
+      "compare old old --suite b --suite c --quiet --rounds 2",
+      "bench b.js --rounds 1",
+    ],
+    " --no-report",
+  );
+  const explained = await ranAll(
+    ["explain first", "explain none", "explain b/fi"],
+    " reports/compare-2aaaaaaa.jsonl",
+  );
+  expect(
+    `${first}\n\n${explained}`.replaceAll(world.cwd.slice(root.length), "").replace(/ #\w+/g, ""),
+  ).toMatchSnapshot();
+});
+
+it("calibrate adds the changes of whole runs to the floors, which later plans use", async () => {
+  const past = (width: number) => Array.from({ length: 9 }, (_, at) => (at - 4) * width);
+  const rows = {
+    "k/slow/ts": past(0.01),
+    "k/slow/ts cpu": [...past(0.02), 0],
+    "canary/js-integer": past(0.004),
+  };
+  write(join(world.cwd, "reports/floors.json"), JSON.stringify({ class: "0123456789ab", rows }));
+  expect(
+    await ranAll(
+      [["calibrate", { stopsAt: 1 }], "calibrate", "calibrate"],
+      " --only slow/ts --quiet --no-report",
+    ),
+  ).toMatchSnapshot();
+});
+
+it("bisect narrows times, sizes and behaviour to one commit, or says what is left", async () => {
+  const skipped = Array.from({ length: 22 }, (_, at) => at + 2);
+  const lines = [
+    ["bisect k/slow/ts --good 1 --bad 9 --budget 20s", { broken: [5 - 2] }],
+    ["bisect k/slow/ts_growth --good 3 --bad 5 --json", { change: 0.1 }],
+    "bisect size/a.txt_raw --good 1 --bad 7",
+    "bisect protocol/push_messages --good 3 --bad 6",
+    "bisect k/same/ts --good 1 --bad 6",
+    ["bisect k/slow/ts --good 1 --bad 6", { change: 0.02 }],
+    ["bisect k/slow/ts --good 1 --bad 6", { stopsAt: 2 }],
+    ["bisect k/slow/ts --good 1 --bad 6", { status: "missing-base" }],
+    ["bisect k/slow/ts --good 1 --bad 6", { broken: [1] }],
+    ["bisect k/slow/ts --good 1 --bad 24", { broken: skipped }],
+    ["bisect k/slow/ts --good 3 --bad 5 --quiet", { broken: [4] }],
+    ...["k/none", "protocol/push", "protocol/push_bytes"].map(
+      (row) => `bisect ${row} --good 1 --bad 6`,
+    ),
+  ] as const;
+  const text = await ranAll(lines, "", true);
+  const noise = /^ {2}(building|4\/4|ended).*\n|^(0[3-9]|1\d|2[0-2]) .*\n {4}skipped.*\n.*\n/gm;
+  expect(text.replace(noise, "")).toMatchSnapshot();
+});
+
+it("history measures beside its reference, and moves it", async () => {
+  const lines = [
+    "history measure --reference 1",
+    "history measure --reference 2",
+    ["history measure --quiet --rounds 2", { status: "failed" }],
+    ["history measure --quiet", { status: "incorrect" }],
+    ["history measure --quiet", { stopsAt: 1 }],
+    "history anchor 1",
+    "history anchor 6 --quiet",
+    "history anchor 7 --quiet",
+    "history measure --quiet",
+  ] as const;
+  const texts = [];
+  for (const [day, line] of lines.entries()) {
+    vi.setSystemTime(Date.UTC(2026, 3, day + 1));
+    texts.push(await ranAll([line], " --only slow/ts"));
+  }
+  vi.setSystemTime(Date.UTC(2026, 2, 14));
+  expect([...texts, await ran("history trend")].join("\n\n")).toMatchSnapshot();
+});

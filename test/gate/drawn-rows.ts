@@ -1,0 +1,56 @@
+/** Rows of measuring whose every number differs from the others, so that a value in the wrong place shows. */
+import { uniform } from "../../src/gate/random.js";
+import { emptyRow } from "../../src/gate/session.js";
+import type { MeasuredRound, MeasureRow, Quad } from "../../src/records/measure/record.js";
+
+export interface Draw {
+  /** Time of the head over time of the base, less 1. */
+  readonly change?: number;
+  /** Width of the noise of a block, and of a whole round. */
+  readonly noise?: number;
+  readonly drift?: number;
+  readonly quads?: number;
+}
+
+export function drawnRound(seed: number, confirms: boolean, draw: Draw = {}): MeasuredRound {
+  const { change = 0, noise = 0.004, drift = 0.004, quads = 3 } = draw;
+  const random = uniform(seed);
+  const head = 1 + change + drift * (random() - 0.5);
+  const time = (side: string): number =>
+    700 * (side === "A" ? 1 : head) * (1 + noise * (random() - 0.5));
+  const warmUp = (side: string, length: number): number[] =>
+    Array.from({ length }, (_, block) => time(side) * (1 + 1 / (1 + block)));
+  return {
+    seed,
+    confirms,
+    quads: Array.from({ length: quads }, (): Quad => {
+      const order = random() < 0.5 ? "ABBA" : "BAAB";
+      return { order, ns: [...order].map(time) as Quad["ns"] };
+    }),
+    warmUp: {
+      base: { state: "flat", ns: warmUp("A", 2) },
+      head: { state: "warm-up", ns: warmUp("B", 3) },
+    },
+    costMs: 300 + (seed % 7),
+  };
+}
+
+/** A row without a verdict. */
+export function rowOf(
+  id: string,
+  rounds: number,
+  draw: Draw & { readonly confirms?: number } = {},
+): MeasureRow {
+  const source = { root: null, bench: id, arm: "ts", smallest: false };
+  const scope = id.startsWith("canary") ? "canary" : "call";
+  const first = [...id].reduce((sum, letter) => sum + 31 * letter.charCodeAt(0), 0);
+  return {
+    ...emptyRow({ id, scope, floor: 0.02, base: source, head: source }),
+    size: 5,
+    digests: { base: "d", head: "d" },
+    blockCalls: 4096,
+    rounds: Array.from({ length: rounds + (draw.confirms ?? 0) }, (_, index) =>
+      drawnRound(first + index, index >= rounds, draw),
+    ),
+  };
+}

@@ -1,0 +1,167 @@
+/** What a round asks of its two processes, and what it keeps of their answers. The processes and the clock are simulated. */
+import { beforeEach, expect, it, vi } from "vitest";
+import type { Reply, Request } from "../../src/gate/messages.js";
+import { probePair } from "../../src/gate/probe.js";
+import { measureRound, type RoundPlan } from "../../src/gate/round.js";
+import { hashOf, lineOf } from "../outcomes.js";
+
+const world = vi.hoisted(() => ({
+  ms: 0,
+  cores: 2,
+  log: [] as string[],
+  /** Answers that differ from the usual ones. `count` is the number of the request to this process. */
+  reply: (_side: string, _request: Request, _count: number): Reply => ({}),
+}));
+
+vi.stubGlobal("performance", { now: () => world.ms });
+vi.mock(import("node:os"), async (real) => ({
+  ...(await real()),
+  availableParallelism: () => world.cores,
+}));
+vi.mock(import("../../src/gate/cores.js"), async (real) => ({
+  ...(await real()),
+  shareCore: (pids, choice) =>
+    Promise.resolve(void world.log.push(`share ${lineOf([pids, choice])}`)),
+  readDisturbance: () => ({
+    stealJiffies: world.ms / 50,
+    allJiffies: world.ms,
+    throttledMs: world.ms / 4,
+  }),
+}));
+vi.mock("../../src/gate/arm-process.js", () => ({
+  ArmProcess: class {
+    readonly pid: number;
+    #side = "";
+    #count = 0;
+    constructor(options: object) {
+      this.pid = world.log.push(`start ${lineOf(options)}`);
+    }
+    ask(request: Request): Promise<Reply> {
+      if (request.ask === "prepare") this.#side = request.source.root!;
+      const { ask, ...rest } = request;
+      world.log.push(
+        `${this.#side} ${ask} ${ask === "prepare" ? this.pid : lineOf(Object.values(rest))}`,
+      );
+      return Promise.resolve({
+        ...usual(this.#side, request),
+        ...world.reply(this.#side, request, this.#count++),
+      });
+    }
+    stop(): void {
+      world.log.push(`${this.#side} stop`);
+    }
+  },
+}));
+
+function usual(side: string, request: Request): Reply {
+  const own = side === "A" ? 2 : 3;
+  const from = `${world.ms}`;
+  world.ms += 10;
+  const figure = {
+    usage: { cpuNs: own, heapBytes: 1e6 * own },
+    latencies: { messages: 50, p50: own, p90: 0, p99: 0 },
+  };
+  const replies: Partial<Record<Request["ask"], Reply>> = {
+    prepare: { digest: "d", size: 7 },
+    calibrate: { calls: 8 ** (2 * own - 3) },
+    "warm-up": { warmUp: { state: "flat", ns: [own] } },
+    inspect: { halving: own / 5, overhead: 0.1 / own, allocated: own },
+    block: {
+      block: { ns: 1000 * own + world.ms / 1000, waited: own / 10, from, to: `${world.ms}` },
+    },
+    collections: { collections: { ms: own, majorBlocks: [] } },
+    figure: { figure },
+    tiers: { tiers: { run: true, loop: true, exports: null, deopts: 0, blocks: own } },
+  };
+  return replies[request.ask]!;
+}
+
+beforeEach(() => {
+  Object.assign(world, { ms: 5000, cores: 2, log: [], reply: () => ({}) });
+});
+
+const pair = (headArm = "ts") => ({
+  base: { root: "A", bench: "b", arm: "ts", smallest: false },
+  head: { root: "B", bench: "b", arm: headArm, smallest: false },
+});
+const round = (plan: Partial<RoundPlan> = {}, headArm?: string) =>
+  measureRound(pair(headArm), {
+    seed: 1,
+    confirms: false,
+    quads: 2,
+    calls: null,
+    probedBlocks: 0,
+    ...plan,
+  });
+const asked = (word: string): string[] => world.log.filter((line) => line.includes(word));
+
+it("a first round finds the size of blocks, inspects both sides, and asks for figures", async () => {
+  const result = await round({ figures: ["usage", "tails"] }, "wasm");
+  expect([...world.log, lineOf(result)].join("\n")).toMatchSnapshot();
+});
+
+it("a later round uses the known size, also on one core", async () => {
+  const outcomes = [];
+  for (const cores of [2, 1]) {
+    Object.assign(world, { ms: 5000, cores, log: [] });
+    const result = await round({ seed: 4, calls: { base: 4, head: 9 }, probedBlocks: 13 });
+    outcomes.push([...world.log.slice(0, 7), hashOf(lineOf([world.log, result]))].join("\n"));
+  }
+  expect(outcomes[0]).toMatchSnapshot();
+  expect(outcomes[1]).toBe(outcomes[0]);
+});
+
+it("the same task has the same blocks on both sides, and a warm-up has at most 200 blocks", async () => {
+  const result = await round({ probedBlocks: 150 });
+  expect(result).toMatchObject({ blockCalls: 512 });
+  expect(asked("warm-up")).toEqual(["A warm-up [512, 100, 200]", "B warm-up [512, 100, 200]"]);
+});
+
+it.each([
+  ["times are steady", 0, 0, 8],
+  ["times are noisy for a second", Infinity, 0, 26],
+  ["times are noisy for as long as the start took", Infinity, 1000, 53],
+  ["most quads agree after five noisy ones", 14, 0, 11],
+])("quads end when %s", async (_, noisyRequests, startMs, quads) => {
+  world.reply = (side, request, count) => {
+    if (request.ask === "prepare") world.ms += startMs;
+    const ns = side === "A" || count >= noisyRequests ? 1 : 1 + count;
+    return request.ask === "block" ? { block: { ns, waited: 0, from: "0", to: "0" } } : {};
+  };
+  expect((await round({ quads: 99 })).round!.quads).toHaveLength(quads);
+});
+
+it.each([
+  [0.8, 0.5, 2, null],
+  [0.81, 0.5, 4, "half a block takes as long as a block"],
+  [0.8, 0.51, 2, "a call takes hardly longer than an empty one"],
+])("halving %d and overhead %d need %i inspections", async (halving, overhead, count, note) => {
+  world.reply = (side, { ask }) => (side === "B" && ask === "inspect" ? { halving, overhead } : {});
+  expect(await round()).toMatchObject({ note, status: note === null ? "measured" : "dead-code" });
+  expect(asked("inspect")).toHaveLength(count);
+});
+
+it("sides of different sizes are not timed", async () => {
+  world.reply = (side) => (side === "B" ? { size: 9 } : {});
+  expect(await round()).toMatchObject({ status: "incorrect", size: 9, blockCalls: 0, round: null });
+  world.reply = () => ({ missing: true, size: undefined as never });
+  expect(await round()).toMatchObject({ status: "missing-base", size: 0 });
+  expect(asked("stop")).toHaveLength(4);
+});
+
+it("a signal stops both processes during a round, and not after it", async () => {
+  const [late, early] = [new AbortController(), new AbortController()];
+  await round({ signal: late.signal });
+  late.abort();
+  await round({ signal: early.signal, onBlock: () => early.abort() });
+  expect(asked("stop")).toHaveLength(2 + 4);
+});
+
+it("a probe gives the tiers of each side that has the arm", async () => {
+  world.reply = (side) => (side === "A" ? { missing: true } : {});
+  expect(await probePair(pair(), { base: 4, head: 9 })).toMatchObject({
+    base: null,
+    head: { blocks: 3 },
+  });
+  expect([...asked("tiers"), ...asked("stop")]).toEqual(["B tiers [9]", "A stop", "B stop"]);
+});

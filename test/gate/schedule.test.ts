@@ -1,0 +1,138 @@
+/** The whole order of rounds of a session, with and without a budget. Rounds and the clock are simulated. */
+import { expect, it, vi } from "vitest";
+import type { RoundPlan, RoundResult } from "../../src/gate/round.js";
+import {
+  measureSession,
+  withRound,
+  type SessionPlan,
+  type Target,
+} from "../../src/gate/session.js";
+import { hashOf, lineOf } from "../outcomes.js";
+import { drawnRound, rowOf, type Draw } from "./drawn-rows.js";
+
+const world = vi.hoisted(() => ({
+  ms: 0,
+  order: "",
+  log: [] as unknown[],
+  after: (_name: string): void => undefined,
+}));
+
+/** Each row is called by one letter: equal, slower, faster, noisy, near the floor, and missing. */
+const ROWS: Readonly<Record<string, Draw & { readonly ms: number }>> = {
+  e: { ms: 100 },
+  q: { ms: 35 },
+  s: { ms: 130, change: 0.1 },
+  f: { ms: 70, change: -0.1 },
+  n: { ms: 50, change: 0.004, drift: 0.15 },
+  o: { ms: 90, change: 0.018, drift: 0.03 },
+  p: { ms: 20, change: 0.016, drift: 0.05 },
+  m: { ms: 10 },
+};
+
+function measured(name: string, plan: RoundPlan): RoundResult {
+  const { ms, ...draw } = ROWS[name] ?? { ms: 30 };
+  const costMs = ms * (plan.calls === null ? 2 : 1);
+  world.ms += costMs;
+  world.order += name in ROWS ? (plan.confirms ? name.toUpperCase() : name) : ".";
+  world.log.push([name, plan]);
+  world.after(name);
+  plan.onBlock!("B", { ns: costMs, waited: 0, from: "", to: "" });
+  const found = {
+    note: null,
+    digests: { base: "d", head: "d" },
+    size: 1,
+    blockCalls: ms,
+    halving: 0.5,
+    overhead: 0,
+    allocated: null,
+  };
+  if (name === "m") return { ...found, status: "missing-base", round: null };
+  const figures = { cpu: { base: 100, head: name === "e" ? 110 + (plan.seed % 3) : 100 } };
+  return {
+    ...found,
+    status: "measured",
+    figures,
+    round: { ...drawnRound(plan.seed, plan.confirms, { ...draw, quads: 1 }), costMs },
+  };
+}
+
+vi.stubGlobal("performance", { now: () => world.ms });
+vi.spyOn(AbortSignal, "timeout").mockImplementation((ms) => ({ ms }) as unknown as AbortSignal);
+vi.mock(import("../../src/gate/round.js"), () => ({
+  measureRound: ({ base }, plan) => Promise.resolve(measured(base.bench, plan)),
+}));
+vi.mock(import("../../src/gate/probe.js"), () => ({
+  probePair: ({ base }, calls) => {
+    world.ms += calls.base;
+    world.order += `<${base.bench}>`;
+    const tiers = { run: true, loop: true, exports: null, deopts: 0 };
+    return Promise.resolve({ base: { ...tiers, blocks: 3 }, head: { ...tiers, blocks: 20 } });
+  },
+}));
+
+/** Canaries are dots, confirmations are capitals, and probes are in angle brackets. */
+async function session(names: string, plan: Partial<SessionPlan> = {}): Promise<string> {
+  Object.assign(world, { ms: 1e6, order: "", log: [] });
+  const targets = [...names].map((id): Target => {
+    const source = { root: "", bench: id, arm: "ts", smallest: false };
+    return { id, scope: "call", floor: 0.02, base: source, head: source };
+  });
+  const note = (...parts: unknown[]): void => void world.log.push(parts);
+  const { signal } = new AbortController();
+  const whole = { targets, looks: [4, 8, 11], quads: 9, seed: 3, budgetMs: null, signal, ...plan };
+  const rows = await measureSession(whole, {
+    onRound: note,
+    onBlock: note,
+    onRow: ({ rounds, id, metric, status }) => note(id, metric, status, rounds.length),
+  });
+  const states = rows.slice(4).map(({ verdict }) => verdict.state.slice(0, 3));
+  const kept = rows.map(({ rounds, ...row }) => [row, rounds.length]);
+  return `${world.order}\n  ${world.ms - 1e6} ms, ${states.join(" ")} ${hashOf(lineOf([world.log, kept]))}`;
+}
+
+it("without a budget all rows go to their last look", async () => {
+  const figures = { figures: ["usage"], looks: [8], quads: 2, canaryFloor: () => 0.03 } as const;
+  const lines = [
+    await session("esfnopm"),
+    await session("eq", figures),
+    await session("s", { probes: false, looks: [2] }),
+  ];
+  expect(lines.join("\n")).toMatchSnapshot();
+});
+
+it("with a budget the rows that seem changed come first", async () => {
+  const lines = [];
+  for (const budgetMs of [
+    200, 900, 1500.5, 2000, 2600, 3100, 3700, 4300, 5000, 5600, 6200, 6900, 7600,
+  ]) {
+    lines.push(`${budgetMs}: ${await session("eqsfnopm", { budgetMs })}`);
+  }
+  expect(lines.join("\n")).toMatchSnapshot();
+});
+
+it("a failure ends its row, and a signal ends the session", async () => {
+  const stop = new AbortController();
+  world.after = (name) => {
+    if (name === "f" && world.order.length > 5) throw new Error("it ended\nat line 1");
+    if (world.order.length > 24) stop.abort();
+  };
+  const text = await session("efs", { signal: stop.signal, figures: ["usage"] });
+  world.after = () => undefined;
+  expect(text).toMatchSnapshot();
+});
+
+it("a later round adds its times and its fault, but keeps the figures of the first", () => {
+  const row = rowOf("a", 1);
+  const later = measured("e", {
+    seed: 1,
+    confirms: false,
+    quads: 1,
+    calls: null,
+    probedBlocks: 0,
+    onBlock: () => undefined,
+  });
+  const rounds = [...row.rounds, later.round];
+  expect(withRound(row, later)).toEqual({ ...row, rounds });
+  const dead = { status: "dead-code", note: "idle" } as const;
+  expect(withRound(row, { ...later, ...dead })).toEqual({ ...row, ...dead, rounds });
+});

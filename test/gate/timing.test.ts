@@ -1,0 +1,258 @@
+/** Code that times calls within one process, on a simulated clock: each call moves the clock by a known time. */
+import { beforeEach, describe, expect, it, vi } from "vitest";
+import { callsOfBlock } from "../../src/gate/block-size.js";
+import { FigureSide } from "../../src/gate/figure-side.js";
+import type { Reply, Request } from "../../src/gate/messages.js";
+import { serveStream } from "../../src/gate/open-loop.js";
+import { warmUp } from "../../src/gate/steady.js";
+import { benchmarkProvider } from "../../src/gate/suites/provider.js";
+import type { SuiteTask, TaskOptions } from "../../src/gate/suites/task.js";
+import {
+  failedRow,
+  rowOfPair,
+  timeTogether,
+  type TimedTask,
+} from "../../src/gate/suites/together.js";
+import { LatencyHistogram } from "../../src/shared/statistics/latency-histogram.js";
+import { hashOf, lineOf } from "../outcomes.js";
+
+const world = vi.hoisted(() => ({ ms: 0, bytes: 0, calls: 0, collections: 0, order: "", arm: {} }));
+
+vi.stubGlobal("performance", { now: () => world.ms });
+vi.mock(import("../../src/gate/garbage.js"), () => ({
+  allocatedBytes: () => world.bytes,
+  collectGarbage: () => void world.collections++,
+}));
+// The thread waits for a processor for a quarter of the time.
+vi.mock(import("../../src/gate/waiting.js"), async (real) => ({
+  ...(await real()),
+  moment: () => ({ ms: world.ms, waitedNs: world.ms * 250_000 }),
+}));
+vi.mock("../../src/gate/canaries.js", () => ({
+  canaries: [
+    {
+      id: "b",
+      sizes: [2, 32],
+      headlineSize: 32,
+      prepare: (size: number) =>
+        Promise.resolve({
+          arms: [{ name: "ts", run: taking(size / 64), digest: () => `d${size}`, ...world.arm }],
+        }),
+    },
+  ],
+}));
+
+/** A function that takes `ms` and allocates 24 bytes. */
+const taking = (ms: number) => (): number => {
+  world.ms += ms;
+  world.bytes += 24;
+  return ++world.calls;
+};
+
+beforeEach(() => {
+  Object.assign(world, { ms: 1024, bytes: 999, calls: 0, collections: 0, order: "", arm: {} });
+});
+
+it.each([
+  ["steady after its blocks", 10, 0, 20, "flat"],
+  ["steady after its time", 2, 0, 50, "flat"],
+  ["rising for 200 blocks", 1, 1, 200, "no-steady-state"],
+  ["rising for a second", 10, 1, 100, "no-steady-state"],
+  ["rising for its blocks", 100, 1, 20, "no-steady-state"],
+  ["too slow for its blocks", 500, 0, 10, "no-steady-state"],
+])("a warm-up ends when it is %s", (_, ms, rise, blocks, state) => {
+  const found = warmUp(() => 1 + rise * taking(ms)(), { msMin: 100, blocksMin: 20 });
+  expect([found.ns.length, found.state]).toEqual([blocks, state]);
+});
+
+it("blocks with hooks stop growing when two of them take more than 40 ms", async () => {
+  const block = (calls: number): Promise<number> => Promise.resolve((taking(5 * calls)(), 1000));
+  expect([await callsOfBlock(block, true), await callsOfBlock(block, false)]).toEqual([8, 2048]);
+});
+
+it("a stream begins after one gap, and adds up its results", () => {
+  const histogram = new LatencyHistogram();
+  let ms = 0;
+  const served: number[] = [];
+  expect(
+    serveStream(
+      () => served.push(ms),
+      { messages: 3, gapNs: 4e6 },
+      histogram,
+      () => ++ms,
+    ),
+  ).toBe(6);
+  expect([served, Math.round(histogram.percentile(1) / 1e3)]).toEqual([[5, 9, 13], 1000]);
+});
+
+it("other figures are those of the calls", async () => {
+  const newLoop = () => (run: () => unknown, calls: number) =>
+    Array.from({ length: calls }, run).length;
+  const at = (size: number) => Promise.resolve({ run: taking(size / 8), digest: `d${size}` });
+  const side = new FigureSide({ run: taking(1), newLoop, sizes: [2, 32], headlineSize: 32, at });
+  const usage = vi.spyOn(process, "cpuUsage").mockReturnValue({ user: 30, system: 10 });
+  expect([await side.answer({ figure: "usage", calls: 5 }), world.calls]).toEqual([
+    { usage: { cpuNs: 8000, heapBytes: 24 } },
+    120,
+  ]);
+  usage.mockRestore();
+  const growth = [2, 4, 8, 16, 32].map((size) => ({
+    size,
+    digest: `d${size}`,
+    ns: size * 125_000,
+  }));
+  // Sizing takes 15 + 7 + 3 + 1 + 1 calls, the warm-ups 15 blocks or 8, and each answer 5 blocks of each size.
+  for (const calls of [120 + 27 + 233 + 80, 540]) {
+    expect([await side.answer({ figure: "growth" }), world.calls]).toEqual([{ growth }, calls]);
+  }
+  // All messages are due at once, so message k waits for k ms.
+  const { latencies } = await side.answer({ figure: "tails", stream: { messages: 100, gapNs: 0 } });
+  expect(Object.values(latencies!).map((value) => Number(value.toPrecision(2)))).toEqual([
+    100, 5e7, 9e7, 9.9e7,
+  ]);
+});
+
+describe("tasks of one process", () => {
+  /** Its calls take `ms`, and up to `noise` times as long in addition. */
+  const task = (name: string, ms: number, noise = 0, options: TaskOptions = {}): SuiteTask => ({
+    name,
+    options,
+    run: () => {
+      if (!world.order.endsWith(name)) world.order += name;
+      if (ms < 0) throw new Error("it fails");
+      return taking(ms * (1 + noise * ((world.calls * 0.618) % 1)))();
+    },
+  });
+  const hooks = { beforeAll: () => (world.order += "("), afterAll: () => (world.order += ")") };
+  const each = { beforeEach: taking(3), afterAll: () => (world.order += ")") };
+
+  it.each<[string, SuiteTask[], number]>([
+    ["steady ones", [task("a", 1), task("b", 3), task("c", 0.5)], 1000],
+    ["a noisy one beside a steady one", [task("a", 2), task("b", 3, 0.5), task("c", 2)], 1000],
+    ["noisy ones without time", [task("a", 2, 0.5), task("b", 3)], 120],
+    ["a steady one alone", [task("a", 2)], 1000],
+    ["a noisy one alone", [task("a", 2, 0.5)], 1000],
+    [
+      "ones with a preparation",
+      [task("a", 2, 0.1, hooks), task("b", 5), task("c", -1, 0, hooks)],
+      270,
+    ],
+    ["one with hooks around each call", [task("a", 1, 0, each)], 0],
+    ["a failing one", [task("a", -1)], 1000],
+  ])("take turns: %s", async (_, tasks, msMax) => {
+    const timed = await timeTogether(tasks, { seed: 2, quads: 12, msMax });
+    const lines = timed.map((one) =>
+      one instanceof Error
+        ? one.message
+        : `${one.calls} calls, ${one.warmUp.ns.length} + ${one.blocks.length} blocks, ${lineOf(one.blocks[0])} ${hashOf(lineOf(one))}`,
+    );
+    expect(
+      [world.order, `${world.collections} collections`, ...lines].join("\n"),
+    ).toMatchSnapshot();
+  });
+
+  it("make a row when their results do not differ", async () => {
+    const [a, b] = (await timeTogether([task("a", 1), task("b", 3)], {
+      seed: 2,
+      quads: 2,
+      msMax: 0,
+    })) as [TimedTask, TimedTask];
+    const row = (base: string | null, head: string | null) =>
+      rowOfPair("a/b", { ...a, digest: base }, { ...b, digest: head }, { seed: 2, costMs: 7 });
+    const rows = [row("d", "d"), row("d", null), row(null, "e"), row("d", "e")];
+    expect(rows.map(({ note }) => note)).toEqual([null, null, null, "results differ: d and e"]);
+    expect([rows[0], failedRow("a/b", "it fails")].map(lineOf).join("\n")).toMatchSnapshot();
+  });
+
+  it("have results for vitest", async () => {
+    const printed = vi.spyOn(console, "log").mockImplementation(() => undefined);
+    const file = { name: "", filepath: `${process.cwd()}/a.bench.js` };
+    const lines = [];
+    for (const tasks of [
+      [task("a", 2, 0.5)],
+      [task("a", 2, 0.1), task("b", 3), task("c", 70, 0.5)],
+    ]) {
+      const registrations = tasks.map(({ name, run }) => ({ name, fn: run }));
+      const results = await benchmarkProvider({ rounds: 0 }).run({
+        test: { name: "t", file },
+        registrations,
+      });
+      lines.push(
+        ...results.map(({ name, period, totalTime, paired }) =>
+          lineOf({ name, period, totalTime, paired }),
+        ),
+      );
+    }
+    expect([...lines, ...printed.mock.calls.flat()].join("\n")).toMatchSnapshot();
+  });
+});
+
+describe("the process of an arm", () => {
+  /** Loads the entry of the process here, with a channel that leads to the test. */
+  async function child(): Promise<(request: Request) => Promise<Reply>> {
+    const listeners = new Map<string, (request: Request) => void>();
+    const real = process;
+    let send: (reply: Reply) => void;
+    const own = {
+      on: (name: string, listener: () => void) => listeners.set(name, listener),
+      send: (reply: Reply) => (vi.stubGlobal("process", real), send(reply)),
+      hrtime: { bigint: () => BigInt(world.ms * 1e6) },
+    };
+    const inside = new Proxy(real, {
+      get: (_, name): unknown => Reflect.get(name in own ? own : real, name),
+    });
+    vi.resetModules();
+    vi.stubGlobal("process", inside);
+    await import("../../src/gate/child.js");
+    vi.stubGlobal("process", real);
+    return (request) =>
+      new Promise((resolve) => {
+        send = resolve;
+        vi.stubGlobal("process", inside);
+        listeners.get("message")!(request);
+      });
+  }
+  const source = { root: null, bench: "b", arm: "ts", smallest: false };
+
+  it("answers each request with the calls that it needs", async () => {
+    const ask = await child();
+    const requests: Request[] = [
+      { ask: "calibrate" },
+      { ask: "prepare", source: { ...source, bench: "other" } },
+      { ask: "prepare", source: { ...source, root: "", suite: null } },
+      { ask: "prepare", source: { ...source, arm: "other" } },
+      { ask: "prepare", source: { ...source, smallest: true } },
+      { ask: "prepare", source },
+      { ask: "calibrate" },
+      { ask: "warm-up", calls: 4, msMin: 0, blocksMin: 17 },
+      { ask: "block", calls: 7, collects: false },
+      { ask: "block", calls: 1, collects: true },
+      ...[1, 4, 26, 32, 256].map((calls) => ({ ask: "inspect", calls }) as const),
+      { ask: "figure", figure: "growth" },
+      { ask: "tiers", calls: 1 },
+    ];
+    const lines = [];
+    for (const request of requests) {
+      world.calls = 0;
+      lines.push(
+        `${request.ask}: ${lineOf(await ask(request))}, ${world.calls} calls, ${world.collections} collections`,
+      );
+    }
+    expect(lines.join("\n")).toMatchSnapshot();
+  });
+
+  it("uses the clock and the loop of an arm that has them, and refuses a wrong result", async () => {
+    const ask = await child();
+    const loop = () => (run: () => number, calls: number) =>
+      Promise.resolve(Array.from({ length: calls }, run).length);
+    world.arm = { loop, ownMs: () => 5 + world.calls / 8 };
+    await ask({ ask: "prepare", source });
+    expect([
+      (await ask({ ask: "block", calls: 3, collects: false })).block!.ns,
+      world.calls,
+    ]).toEqual([93_750, 3]);
+    expect(await ask({ ask: "calibrate" })).toEqual({ calls: 32 });
+    world.arm = { check: () => "a wrong sum" };
+    expect(await ask({ ask: "prepare", source })).toEqual({ failure: "a wrong sum" });
+  });
+});
