@@ -1,0 +1,55 @@
+/** `hearsay bench` with simulated kernels: the plan that each flag gives, and how the command ends. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it, vi } from "vitest";
+import type { BenchRecord } from "../../src/records/bench/record.js";
+import { hearsayHere } from "./in-process.js";
+
+const folder = mkdtempSync(join(tmpdir(), "hearsay-plans-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+// Each row has the plan as its title. Seed 7 gives a wrong result, and seed 8 an interrupt.
+writeFileSync(
+  join(folder, "kernels.mjs"),
+  `export const kernelBenches = ["bloom/add", "bloom/has", "reconcile/tree"].map((id) => ({ id }));
+  export const reconciliation = (seed) => [seed];
+  export async function runBenches({ ids, sizes, rounds, blockMs, seed, signal }, { onRow }) {
+    const arms = [{ name: "ts", status: seed === 7 ? "wrong" : "timed", note: "another sum" }];
+    onRow({ id: ids.join(), size: 1, title: [sizes, rounds, blockMs, seed].join(" "), arms });
+    signal.aborted = seed === 8;
+  }`,
+);
+vi.mock(import("../../src/shared/artifacts.js"), async (real) => ({
+  ...(await real()),
+  artifact: () => join(folder, "kernels.mjs"),
+}));
+vi.mock(import("../../src/terminal/interrupt.js"), () => ({
+  noteInterrupt: () => ({ signal: {} as AbortSignal, release: () => undefined }),
+}));
+
+it.each([
+  ["kernels", 0, "bloom/add,bloom/has,reconcile/tree: headline 5 15 1; curve 1"],
+  ["kernels/bloom --quick --seed 0", 0, "bloom/add,bloom/has: smallest 3 4 0; curve "],
+  ["has --full", 0, "bloom/has: all 9 40 1; curve "],
+  ["tree --rounds 1000 --seed 8", 130, "reconcile/tree: headline 1000 15 8; curve "],
+  ["add --seed 7", 4, "wrong results: bloom/add at 1: ts: another sum"],
+  ["add --rounds 0", 2, '--rounds must be a whole number from 1 to 1000, got "0"'],
+  ["add --seed -1", 2, '--seed must be a whole number from 0 to 4294967295, got "-1"'],
+  [
+    "blom",
+    2,
+    `FILTER must be kernels, one of bloom, reconcile, or part of a bench's name, got "blom"; did you mean bloom?`,
+  ],
+])("bench %s exits with %i", async (line, code, text) => {
+  const outcome = await hearsayHere(
+    ["bench", ...line.split(" "), "--json", "--quiet", "--no-report"],
+    folder,
+  );
+  const planOf = ({ rows: [row], reconciliation }: BenchRecord): string =>
+    `${row!.id}: ${row!.title}; curve ${JSON.stringify(reconciliation).slice(1, -1)}`;
+  const said =
+    outcome.stderr.replace("hearsay: ", "").trimEnd() ||
+    planOf(JSON.parse(outcome.stdout) as BenchRecord);
+  expect([outcome.code, said]).toEqual([code, text]);
+});
