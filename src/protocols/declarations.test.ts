@@ -11,7 +11,7 @@ import { protocols } from "./registry.js";
 const SETTINGS = 150;
 const CELLS = 48;
 const SERIES = 120;
-const ROWS = 24;
+const ROWS = 90;
 
 /** The first settings have the defaults and 1000 nodes. */
 function settingsOf(protocol: Protocol, count: number): ProtocolSettings[] {
@@ -96,7 +96,9 @@ function cellsOf({ cells }: Measures, draws: Draws, index: number): number[] {
 function derivedOf(protocol: Protocol, measures: Measures) {
   const draws = new Draws("cells");
   return settingsOf(protocol, CELLS).map(({ nodes, parameters }, index) => {
-    const [cells, first] = [cellsOf(measures, draws, index), cellsOf(measures, draws, index + 1)];
+    const cells = cellsOf(measures, draws, index);
+    // At the start of a trial both are the same array.
+    const first = index % 5 === 2 ? cells : cellsOf(measures, draws, index + 1);
     return measures.derive(cells, first, { nodes, parameters: Object.values(parameters) });
   });
 }
@@ -129,7 +131,7 @@ function statesOf(protocol: Protocol): NodeState[] {
   return settingsOf(protocol, ROWS).map((settings, index) => {
     const nodes = draws.pick([5, 7, 32, 33, 70]);
     const fields = protocol.fields({ ...settings, nodes });
-    const words = Array.from({ length: 251 }, () => draws.below([2, 4, 2 ** 32][index % 3]!));
+    const words = Array.from({ length: 251 }, () => draws.below([2, 3, 2 ** 32, 4, 2][index % 5]!));
     const value = (name: string, at: number): number => words[(name.length + at) % words.length]!;
     const row = (name: string): number[] => {
       const { count, type } = fields.find((field) => field.name === name)!;

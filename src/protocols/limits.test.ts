@@ -73,3 +73,15 @@ it("redis-cluster keeps as much of a failure report as its memory allows", () =>
     "512 u16",
   ]);
 });
+
+it.each(["flood", "gossip-p"])("%s sends to all nodes of a complete graph of up to 4096", (id) => {
+  const trafficAt = (nodes: number) => {
+    const settings = settingsOf({ protocol: id, nodes, parameters: { fanout: 0 } });
+    const time = { clock: "round", periodTicks: 1, ticksPerMs: 1, delayTicksMax: 1 } as const;
+    return orRefusal(() =>
+      settings.protocol.traffic({ ...settings, ...time, shards: 1, edges: 0 }),
+    );
+  };
+  expect(trafficAt(4096)).toHaveProperty("perTick");
+  expect(trafficAt(4097)).toContain("needs nodes up to 4096, got 4097");
+});

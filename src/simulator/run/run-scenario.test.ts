@@ -7,6 +7,7 @@ import { INSTANCES_MAX } from "../programs/instances.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
 import type { Scenario } from "../scenario/scenario.js";
+import { runScenario as runShortOrWhole } from "./run-protocol.js";
 import { lanesOf, runScenario, scenarioRecord } from "./run-scenario.js";
 import { lanesFor } from "./side-by-side.js";
 import type { RunHooks, TrialProgress } from "./types.js";
@@ -105,6 +106,25 @@ describe("a run", () => {
     });
     expect([record.arms[0]!.trials.length, failures]).toEqual([1, []]);
   });
+});
+
+it("runs the settings of a library call as it runs their whole scenario", async () => {
+  const settings = {
+    protocol: "pull",
+    nodes: 20,
+    trials: 1,
+    backend: "wasm",
+    observe: false,
+  } as const;
+  const records = [
+    await runShortOrWhole(settings),
+    await runShortOrWhole(await scenarioOf({ ...settings, seed: 1 })),
+  ];
+  const [short, whole] = records.map(({ scenario, arms }) => [
+    scenario,
+    arms[0]!.trials[0]!.digest,
+  ]);
+  expect(short).toEqual(whole);
 });
 
 it("stores a scenario with the parts that it has", async () => {

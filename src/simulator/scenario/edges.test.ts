@@ -93,6 +93,11 @@ it.each<[string, Settings, string]>([
     linked({ topology: "cyclon" }),
     "gossipsub keeps its links: the views of cyclon do not change",
   ],
+  [
+    "a model over links without links",
+    linked({ topology: "complete" }),
+    'network.topology must be one with links for gossipsub, such as k-out, got "complete"',
+  ],
   ["frozen views", linked({ topology: "cyclon", frozen: true }), ""],
   ["views that never change", linked({ topology: "scamp" }), ""],
   [
