@@ -212,7 +212,7 @@ const SEEN_SHARE = 0.001;
 function playedRange({ picture, counts }: Raster): { readonly from: number; readonly to: number } {
   let [step, informed] = [0, 0];
   while (step < picture.steps - 1 && informed < picture.nodes * SEEN_SHARE) {
-    informed += counts[++step] ?? 0;
+    informed += counts[++step]!;
   }
   return { from: Math.max(1, step), to: picture.steps };
 }
@@ -241,7 +241,7 @@ function showStep(panel: Panel, raster: Raster, step: number, layout: CellLayout
   strong.textContent = moment.charAt(0).toUpperCase() + moment.slice(1);
   panel.now.replaceChildren(
     strong,
-    ` ${share} informed: ${formatCount(informed)} nodes, ${formatCount(counts[step] ?? 0)} of them new`,
+    ` ${share} informed: ${formatCount(informed)} nodes, ${formatCount(counts[step]!)} of them new`,
   );
   panel.key.querySelectorAll("rect").forEach((bar, index) => {
     bar.setAttribute("opacity", index < step ? "1" : "0.25");

@@ -358,6 +358,6 @@ export function firstFrom<T>(
 /** The smallest of 1, 2, 5, 10, … that is no smaller than `least`, nor than `unit`. */
 function roundStep(least: number, unit: number): number {
   const power = 10 ** Math.floor(Math.log10(Math.max(least, unit)));
-  const found = [1, 2, 5, 10].find((factor) => factor * power >= least && factor * power >= unit);
+  const found = [1, 2, 5].find((factor) => factor * power >= least && factor * power >= unit);
   return (found ?? 10) * power;
 }

@@ -61,7 +61,6 @@ function scaleOf(values: readonly number[]): Pick<Axis, "scale" | "min" | "max">
   const positive = values.filter((value) => value > 0);
   const isWide =
     positive.length === values.length &&
-    positive.length > 0 &&
     Math.max(...positive) / Math.min(...positive) > LINEAR_FACTOR_MAX;
   return isWide
     ? { scale: "log", ...logBounds(positive) }
@@ -90,7 +89,7 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const [base] = shown[0]!;
   if (shown.length === 1) return curvesOfPair(shown[0]!) ?? rowsChart(shown[0]!);
   const baseMean = valueOf(base, name)?.mean ?? null;
-  if (shown.length > 1 && baseMean !== null && shown.every((pair) => pair[0] === base)) {
+  if (baseMean !== null && shown.every((pair) => pair[0] === base)) {
     const chart = dotsChart(name, {
       title: headOf(measure),
       summary: `The line is ${base.label}.`,

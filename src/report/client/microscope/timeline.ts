@@ -90,7 +90,7 @@ export class Timeline {
 
   resize(): void {
     const { clientWidth: width, clientHeight: height } = this.#window;
-    const ratio = devicePixelRatio || 1;
+    const ratio = devicePixelRatio;
     this.#canvas.width = width * ratio;
     this.#canvas.height = height * ratio;
     this.#canvas.style.width = `${width}px`;
@@ -136,7 +136,7 @@ export class Timeline {
     this.#shown = shown;
     const pen = this.#canvas.getContext("2d");
     if (pen === null) return;
-    const ratio = devicePixelRatio || 1;
+    const ratio = devicePixelRatio;
     const view = this.#view;
     pen.setTransform(ratio, 0, 0, ratio, 0, 0);
     pen.clearRect(0, 0, view.width, view.height);

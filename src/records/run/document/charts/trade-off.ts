@@ -112,8 +112,7 @@ function timeAxis({ clock, points }: TradeOff): Axis {
 function bytesAxis(values: readonly number[]): Axis {
   const label = "bytes sent per node";
   const positive = values.filter((value) => value > 0);
-  const isWide =
-    positive.length > 0 && Math.max(...positive) / Math.min(...positive) > LINEAR_FACTOR_MAX;
+  const isWide = Math.max(...positive) / Math.min(...positive) > LINEAR_FACTOR_MAX;
   return isWide && positive.length === values.length
     ? { label: `${label}, log scale`, format: "bytes", scale: "log", ...logBounds(positive) }
     : { label, format: "bytes", scale: "linear", min: 0, max: Math.max(1, ...values) * 1.08 };
