@@ -15,8 +15,9 @@ function headOf(dice: Dice) {
   };
 }
 
-function settingsOf(dice: Dice): SweptSetting[] {
-  const some = <T>(values: T[]): T[] => values.slice(0, dice.pick(1, 2, 2, 3, 4, 5, 8));
+function settingsOf(dice: Dice, isLarge: boolean): SweptSetting[] {
+  const some = <T>(values: T[]): T[] =>
+    values.slice(0, isLarge ? 8 : dice.pick(1, 2, 2, 3, 4, 5, 8));
   const all = [
     {
       field: "parameters.fanout",
@@ -34,12 +35,13 @@ function settingsOf(dice: Dice): SweptSetting[] {
     { field: "nodes", name: "nodes", unit: "nodes", values: some([100, 1e5]) },
     { field: "protocol", name: "protocol", unit: "", values: some(["push", "pull"]) },
   ];
-  return times(dice.pick(1, 1, 2, 2), () => all.splice(dice.int(0, all.length - 1), 1)[0]!);
+  if (isLarge) return all.slice(0, 2);
+  return times(dice.pick(1, 1, 2, 2, 3), () => all.splice(dice.int(0, all.length - 1), 1)[0]!);
 }
 
 export function drawnSweep(seed: number): SweepRecord {
   const dice = new Dice(seed);
-  const settings = settingsOf(dice);
+  const settings = settingsOf(dice, seed % 16 === 15);
   const clock = dice.pick("round", "event");
   const answer = dice.pick<string[] | undefined>(
     undefined,
@@ -63,7 +65,7 @@ export function drawnSweep(seed: number): SweepRecord {
       coverage: residue.map((share) => 1 - share!),
       residue,
       messagesPerNode: column(1),
-      bytesPerNode: column(64),
+      bytesPerNode: column(64, dice.chance(gaps / 8) ? 3 : 0),
       ...(clock === "event" ? { bytesPerNodeSecond: column(100) } : {}),
       elapsedMs: column(1),
     });
@@ -76,7 +78,7 @@ export function drawnSweep(seed: number): SweepRecord {
     (all, { values }) => all.flatMap((start) => values.map((value) => [...start, value])),
     [[]],
   );
-  const runs = combinations.slice(0, dice.pick(0, 24, 25, 40, 41, 41, 41, 41, 41, 41)).map(runOf);
+  const runs = combinations.slice(0, dice.pick(0, 24, 24, 25, 25, 40, 40, 41, 43, 43)).map(runOf);
   const choice = runs.findLast((run) => run.goals?.every(({ state }) => state === "met"));
   const least = dice.pick("bytesPerNode", "timeTo99", "coverage");
   const tune = { least, choice: choice?.key ?? null, undecided: [], budgetMs: 1, repeat: null };

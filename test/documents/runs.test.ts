@@ -73,6 +73,27 @@ it.each(["nodes", "loss", "fanout"] as const)("series of runs along %s", (varies
   expect(outputs.digests()).toMatchSnapshot();
 });
 
+it("answers for runs that are compared with the first, and for runs with faults", () => {
+  const outputs = new Outputs();
+  const answers = [
+    ["coverage", "residue"],
+    ["timeTo99", "residue", "bytesPerNode"],
+    ["bytesPerNode", "residue"],
+  ];
+  for (let seed = 3000; seed < 3240; seed++) {
+    const against = seed % 2 === 0 ? "first" : "none";
+    const varies = seed % 4 === 0 ? "loss" : "fanout";
+    const fixed = { family: "rumor", clock: "round", hasGoals: seed % 8 === 1, group: 8 } as const;
+    const asked = { answer: answers[seed % 3], count: 2 + (seed % 5) };
+    const runs = prepareRuns(drawnRuns(seed, { ...fixed, ...asked, against, varies }));
+    const { sentence, notes } = answerOf(runs);
+    outputs.add("answer", [sentence, ...notes].join("\n"));
+    outputs.add("first chart", answerChart(runs)?.model);
+  }
+  expect.soft(outputs.flaws()).toEqual([]);
+  expect(outputs.digests()).toMatchSnapshot();
+});
+
 it("counts the runs that meet their goals when no measure answers the question", () => {
   const fixed = { hasGoals: true, varies: "fanout", clock: "round" } as const;
   const records = drawnRuns(1, { ...fixed, answer: ["unknown"], count: 3 });

@@ -41,8 +41,9 @@ function toolsOf() {
       return !target.dispatchEvent(event);
     },
     saved: (button: HTMLElement): Promise<[name: string, blob: Blob]> => {
-      return new Promise((resolve) => {
+      return new Promise((resolve, reject) => {
         onSave = resolve;
+        setTimeout(() => reject(new Error("nothing was saved")), 20_000);
         button.click();
       });
     },

@@ -157,6 +157,14 @@ describe.skipIf(chromium === undefined)("the microscope", () => {
     expect(tops).toEqual([250, 250, 300, 330, 270, true]);
   });
 
+  it.each([
+    [{ at: 1, node: 0, is: "down" }, EVENTS[8]!, 1],
+    [EVENTS[1]!, EVENTS[2]!, 2],
+  ] as const)("starts at the weightiest step, case %#", async (first, second, step) => {
+    const page = await drive(pageOf([first, second]));
+    expect(page.url()).toMatch(new RegExp(`#step-${step}$`));
+  });
+
   it("says when nothing happened", async () => {
     const page = await drive(pageOf([], 40));
     const state = await page.evaluate(() => {

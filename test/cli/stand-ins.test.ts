@@ -1,0 +1,178 @@
+/** Commands whose surroundings are stand-ins: a queue without a database, a broken law, a bad machine, kept steps. */
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { inflateRawSync } from "node:zlib";
+import { afterAll, expect, it, vi } from "vitest";
+import { ownModules } from "../../src/records/own-modules.js";
+import { runContent } from "../../src/records/run/document.js";
+import { keptFolder } from "../../src/simulator/compile/folder.js";
+import type * as checking from "../../src/simulator/run/check-protocol.js";
+import { writeIndex, writePage } from "../../src/terminal/report-index.js";
+import { makeRecord, withMeasures } from "../report/fixture.js";
+import { hearsayHere } from "./in-process.js";
+
+const folder = mkdtempSync(join(tmpdir(), "hearsay-stand-ins-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** The name of the database says what it contains. */
+interface Database {
+  readonly url: string;
+}
+const told: unknown[] = [];
+
+vi.mock("../../src/simulator/queue/database.js", async (original) => ({
+  ...(await original()),
+  QueueDatabase: {
+    open(url: string, { name }: { name: string }) {
+      told.push(name);
+      const names = url === "empty" ? [] : ["viewer", "runner v 1024"];
+      const members = () => names.map((each) => ({ name: each, host: "a\u0007b" }));
+      return { url, members, close: () => told.push("closed") };
+    },
+  },
+}));
+vi.mock("../../src/simulator/queue/jobs.js", async (original) => ({
+  ...(await original()),
+  engineName: () => "v",
+}));
+vi.mock("../../src/simulator/queue/state.js", async (original) => ({
+  ...(await original()),
+  cancelAll: () => 2,
+  retryAll: () => 1,
+  failedTrials: ({ url }: Database) => (url === "empty" ? [] : [{ title: "t", reason: "r" }]),
+  versionStates({ url }: Database) {
+    const counts = (waiting: number) => ({
+      waiting,
+      running: 2,
+      done: 3000,
+      failed: 4,
+      cancelled: 5,
+    });
+    const own = { version: "v", counts: counts(url === "other" ? 0 : 1) };
+    return url === "empty" ? [] : [own, { version: "w", counts: counts(1) }];
+  },
+}));
+vi.mock("../../src/simulator/queue/runner.js", () => ({
+  playQueue(
+    _: Database,
+    options: Record<string, unknown> & { onEnd: (...given: unknown[]) => void },
+  ) {
+    told.push(options["lanes"], options["memoryMib"], options["untilEmpty"]);
+    options.onEnd("a", { trial: { seed: 7 } });
+    options.onEnd("b", { failure: "it died" });
+  },
+}));
+vi.mock("../../src/simulator/run/check-protocol.js", async (original) => {
+  const real = await original<typeof checking>();
+  const checkProtocol = (_: unknown, { seed }: { seed: number }) => {
+    if (seed === 1) throw new TypeError("a bug");
+    if (seed !== 0) return { faulty: 1 };
+    const settings = { protocol: "push", nodes: 3 } as checking.FailedCase["settings"];
+    throw new real.FailedCase("a law", 9, settings);
+  };
+  return { ...real, checkProtocol };
+});
+vi.mock("../../src/gate/observe.js", () => ({ observe: () => ({}) }));
+vi.mock("../../src/gate/doctor.js", () => ({
+  diagnose: () => ["ok", "bad"].map((level) => ({ name: "n", level, found: "f", advice: "" })),
+}));
+
+async function said(command: string, env = {}): Promise<string> {
+  told.length = 0;
+  const handlers = process.listenerCount("SIGINT");
+  const { code, stdout, stderr } = await hearsayHere(command.split(" "), folder, env);
+  expect(process.listenerCount("SIGINT")).toBe(handlers);
+  return `$ ${command}: exit ${code} ${told.join()}\n${stderr}${stdout}`;
+}
+
+it("queue and runner", async () => {
+  const texts: string[] = [];
+  for (const command of [
+    "queue --queue empty",
+    "queue --queue empty --json",
+    "queue --queue full --cancel --retry",
+    "runner --queue full --threads 2 --memory 256MiB --until-empty",
+    "runner --queue empty --threads 1 --memory 1073741823B --quiet",
+    "runner --queue full --memory 268435455B",
+    "runner --queue other --memory 4GiB",
+  ]) {
+    texts.push(await said(command));
+  }
+  expect(texts.join("")).not.toContain("unexpected");
+  expect(texts.join("")).toMatchSnapshot();
+});
+
+it("check", async () => {
+  const now = vi.spyOn(Date, "now").mockReturnValue((2 ** 31 + 5) * 1000 + 999);
+  const drawn = await said("check push --cases 1");
+  now.mockRestore();
+  expect(drawn).toMatch(/exit 0 \npush kept all laws in 1 case, 1 with faults \(--seed 5\)\n$/);
+  expect(await said("check push --seed 1")).toMatch(
+    /exit 70 \nhearsay: unexpected: TypeError: a bug .*\n$/,
+  );
+  expect(await said("check push --seed 1", { HEARSAY_DEBUG: "1" })).toMatch(
+    /\nTypeError: a bug\n +at /,
+  );
+  const broken =
+    'hearsay: push breaks a law: a law with {"nodes":3}; repeat: hearsay check push --seed 9 --cases 1';
+  expect(await said("check push --seed 0")).toContain(
+    `exit 4 \n${broken}; --microscope shows every message of it\n`,
+  );
+  expect(await said("check push --seed 0 --microscope -o case")).toContain(`${broken}\nwrote case`);
+  const files = ["index.html", "push-case-messages.jsonl", "push-case-microscope.html"];
+  expect(readdirSync(join(folder, "case")).sort()).toEqual(files);
+});
+
+it("doctor fails on a bad line only with --strict", async () => {
+  expect(await said("doctor")).toContain("exit 0");
+  expect(await said("doctor --strict --json")).toContain('exit 3 \n{\n "findings": [');
+});
+
+it("a page has the kept steps of users' protocols, and names those that are gone", () => {
+  vi.stubEnv("XDG_CACHE_HOME", folder);
+  const [kept, gone] = ["a".repeat(32), "b".repeat(32)];
+  mkdirSync(keptFolder(kept), { recursive: true });
+  writeFileSync(join(keptFolder(kept), "hearsay.wasm"), "\0asm");
+  writeFileSync(join(keptFolder(kept), "declaration.js"), "declared");
+  const record = makeRecord({ name: "push", mode: "push", nodes: 4, trials: 1 });
+  const records = [{ protocol: "mine", steps: kept }, { protocol: "old", steps: gone }, {}].map(
+    (scenario) => withMeasures(record, {}, scenario),
+  );
+  const { scripts, sections } = runContent(records, { own: ownModules(records) });
+  vi.unstubAllEnvs();
+  const { html } = sections.at(-1)!.blocks[0] as { html: string };
+  const packed = /id="try-module-mine">([^<]*)/.exec(html)![1]!;
+  expect([scripts, String(inflateRawSync(Buffer.from(packed, "base64")))]).toEqual([
+    ["declared"],
+    "\0asm",
+  ]);
+  expect(html).toContain("Not here: old. ");
+});
+
+it("keeps an earlier page that says something else, and an index of somebody else", () => {
+  const pages = join(folder, "pages");
+  const page = (question: string, answer: string, second: number): void => {
+    const about = {
+      kind: "run",
+      question,
+      answer,
+      createdAt: `2026-03-14T09:15:0${second}.5Z`,
+      state: "fine",
+    };
+    const content = JSON.stringify(about).replaceAll('"', "&quot;");
+    writePage(pages, join(pages, "a.html"), `<meta name="hearsay" content="${content}">`);
+  };
+  mkdirSync(join(pages, "folder.html"), { recursive: true });
+  writeFileSync(join(pages, "other.html"), "no report");
+  page("q", "a", 1);
+  page("q", "a", 2);
+  page("q", "b", 3);
+  page("r", "b", 4);
+  const kept = ["a-20260314T091502Z.html", "a-20260314T091503Z.html", "a.html"];
+  expect(readdirSync(pages).sort()).toEqual([...kept, "folder.html", "index.html", "other.html"]);
+  expect(readFileSync(join(pages, "index.html"), "utf8")).toContain(">3 reports.<");
+  writeFileSync(join(pages, "index.html"), "mine");
+  writeIndex(pages);
+  expect(readFileSync(join(pages, "index.html"), "utf8")).toBe("mine");
+});
