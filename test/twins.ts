@@ -81,6 +81,13 @@ export class Arena extends Draws {
   }
 }
 
+/** The values of an exported constant on both backends. */
+export function constantOfTwins(name: string): number[] {
+  return (["wasm", "ts"] as const).map((backend) =>
+    Number(Reflect.get(workspace(backend).kernels, name)),
+  );
+}
+
 /**
  * Plays `script` for each case, in a new arena with a new seed.
  * @returns the number of calls and a digest of the log, for a snapshot

@@ -1,7 +1,7 @@
 /** The twins of all kernels that draw leave the same bytes, also where a word is rejected and drawn again. */
 import { expect, it } from "vitest";
 import { grid, span } from "../../../test/draws.js";
-import { onTwins, type Arena } from "../../../test/twins.js";
+import { constantOfTwins, onTwins, type Arena } from "../../../test/twins.js";
 import { workspace } from "./workspace.js";
 
 const NO_PEER = 0xffffffff;
@@ -72,6 +72,10 @@ it("ordered neighbours", () => {
     a.kernels.orderedNeighbours(a.noise(24), 1, 6, ...graph, a.word(), index, NO_PEER);
   });
   expect(digest).toMatchSnapshot();
+});
+
+it("the largest number of peers", () => {
+  expect(constantOfTwins("SLOTS_MAX")).toEqual([256, 256]);
 });
 
 it("uniform peers", () => {

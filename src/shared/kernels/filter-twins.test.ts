@@ -1,7 +1,7 @@
 /** The twins of all filter kernels leave the same bytes: for empty and full tables, and for each length of a tail. */
 import { expect, it } from "vitest";
 import { grid, span } from "../../../test/draws.js";
-import { onTwins, type Arena } from "../../../test/twins.js";
+import { constantOfTwins, onTwins, type Arena } from "../../../test/twins.js";
 
 /** A loop is skipped, runs once, or runs often. */
 const COUNTS = [0, 1, 150];
@@ -19,6 +19,10 @@ it("hashes of keys", () => {
     a.kernels.hashKeyBytes(keys, a.put(span(1, count + 1).map((i) => 3 * i * i)), count, hashes);
   });
   expect(digest).toMatchSnapshot();
+});
+
+it("the bytes of a split block", () => {
+  expect(constantOfTwins("SPLIT_BLOCK_BYTES")).toEqual([32, 32]);
 });
 
 it("split-block filters", () => {
@@ -97,7 +101,7 @@ it("stable filters, with fading across the end", () => {
       const filter = a.put(Uint8Array.from(a.words(cells, () => a.below(most + 1))));
       a.kernels.stableAddUnseen(filter, cells, 3, most, fade, a.word(), 5, hashes, count, results);
       a.kernels.stableQuery(filter, cells, 3, hashes, count, results);
-      a.kernels.zeroCells(filter, cells);
+      for (const some of [0, 7, cells]) a.kernels.zeroCells(filter, some);
     }
   });
   expect(digest).toMatchSnapshot();

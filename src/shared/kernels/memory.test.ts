@@ -1,6 +1,6 @@
 /** The accessors and the integer operations of portable code in TypeScript, against DataView and BigInt. */
 import { expect, it } from "vitest";
-import { Draws, grid } from "../../../test/draws.js";
+import { Draws, grid, span } from "../../../test/draws.js";
 import * as memory from "./memory.js";
 
 /** 64 bytes of 0x11, bound to the accessors. */
@@ -59,7 +59,11 @@ it("raises words, and reports a change", () => {
 it("computes with unsigned words exactly", () => {
   const edges = [1, 2, 0xffff, 0x10000, 2 ** 21, 2 ** 21 + 1, 2 ** 22 - 1, 2 ** 31, 2 ** 32 - 1];
   const words = [...edges, ...new Draws(1).words(20)];
-  const pairs = grid(words, words);
+  // The low word of these products has all bits set, so a double rounds them up to the next high word.
+  const inverse = (odd: number): number =>
+    span(1, 5).reduce((x) => Math.imul(x, 2 - Math.imul(odd, x)), 1);
+  const odds = words.filter((word) => word % 2 === 1);
+  const pairs = [...grid(words, words), ...odds.map((b) => [-inverse(b) >>> 0, b] as const)];
   const { mul32, mulHigh, div32 } = memory;
   expect(
     pairs.map(([a, b]) => [mul32(a, b), mulHigh(a, b), mulHigh(a | 0, b), div32(a, b)]),

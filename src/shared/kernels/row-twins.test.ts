@@ -72,7 +72,7 @@ it("ids of views", () => {
     const ids = a.words(slots + 4, (slot) => 1024 * slot + (slot % 3));
     const row = a.put(ids);
     const some = [...ids.subarray(0, 4), ...ids.subarray(-8), 5, 6, 2 ** 31, a.oneOf([...ids])];
-    a.kernels.newItems(row, slots, a.put(a.words(32, () => a.oneOf(some))), count, 5);
+    a.kernels.newItems(row, slots, a.put(a.words(36, () => a.oneOf(some))), count, 5);
     for (const id of some) a.kernels.slotOf(row, slots, id);
   });
   expect(digest).toMatchSnapshot();

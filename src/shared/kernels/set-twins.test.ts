@@ -1,7 +1,7 @@
 /** The twins of hashes, Merkle trees, IBLTs and finite fields leave the same bytes, also for damaged tables. */
 import { expect, it } from "vitest";
 import { grid, span } from "../../../test/draws.js";
-import { onTwins, type Arena } from "../../../test/twins.js";
+import { constantOfTwins, onTwins, type Arena } from "../../../test/twins.js";
 
 const ONES = 0xffffffff;
 
@@ -51,6 +51,10 @@ function treeOf(a: Arena, leafBits: number, fanoutBits: number, width = 0): [num
   const form = [leafBits, fanoutBits, width % 2 ** 32, Math.floor(width / 2 ** 32), 8 * nodes];
   return [a.put(form), 2 * nodes];
 }
+
+it("Merkle trees: the words of a form", () => {
+  expect(constantOfTwins("FORM_WORDS")).toEqual([5, 5]);
+});
 
 it("Merkle trees: building and updating", () => {
   const cases = grid([1, 2, 3, 4, 5, 9], [1, 4], [0, 1, 3, 2 ** 33 + 5]);
