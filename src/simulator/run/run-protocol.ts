@@ -1,5 +1,6 @@
 /** One protocol with settings, from the library. */
 import type { RunRecord } from "../../records/run/record.js";
+import { resolveParameters } from "../scenario/parameters.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
 import { runScenario as runResolved } from "./run-scenario.js";
@@ -15,7 +16,11 @@ export function runScenario(
   scenario: Scenario | ShortScenario,
   hooks: RunHooks = {},
 ): Promise<RunRecord> {
-  if (!isShort(scenario)) return runResolved(scenario, hooks);
+  if (!isShort(scenario)) {
+    // A whole scenario may leave parameters out, too.
+    const defaults = resolveParameters(scenario.protocol, {}, (field) => field);
+    return runResolved({ ...scenario, parameters: { ...defaults, ...scenario.parameters } }, hooks);
+  }
   const { protocol, ...settings } = scenario;
   return runProtocol(protocol, settings, hooks);
 }
