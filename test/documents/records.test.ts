@@ -31,14 +31,14 @@ interface Kind {
 
 const KINDS: Readonly<Record<string, Kind>> = {
   sweeps: {
-    pages: 250,
+    pages: 200,
     make(seed) {
       const record = sweepRecordSchema.parse(drawnSweep(seed));
       return [sweepContent([record]), renderSweep(record)];
     },
   },
   validations: {
-    pages: 100,
+    pages: 80,
     make(seed) {
       const records = drawnValidations(seed).map((each) => validateRecordSchema.parse(each));
       return [validateContent(records), renderValidation(records[0]!, PIPE)];

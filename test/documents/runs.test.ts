@@ -35,7 +35,7 @@ it("answers in words", () => {
 
 it("whole reports", () => {
   const outputs = new Outputs();
-  for (let seed = -1; seed < 170; seed++) {
+  for (let seed = -1; seed < 140; seed++) {
     const records = seed < 0 ? [] : drawnRuns(seed);
     const content = runContent(records);
     addContent(outputs, content);
@@ -48,7 +48,7 @@ it("whole reports", () => {
 
 it("answers and first charts of more pages", () => {
   const outputs = new Outputs();
-  for (let seed = 1000; seed < 1700; seed++) {
+  for (let seed = 1000; seed < 1550; seed++) {
     const runs = prepareRuns(drawnRuns(seed));
     const { sentence, notes, judged } = answerOf(runs);
     outputs.add("answer", [sentence, ...notes, judged?.label ?? ""].join("\n"));

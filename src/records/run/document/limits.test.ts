@@ -1,23 +1,22 @@
 /** Limits of pages of runs that generated records do not reach: the last value that is taken, and the first that is not. */
 import { describe, expect, it } from "vitest";
-import { runContent } from "../../src/records/run/document.js";
-import { moreTrials } from "../../src/records/run/document/certainty.js";
-import { curveTable } from "../../src/records/run/document/charts/over-time.js";
-import { coverageCurve } from "../../src/records/run/document/curves.js";
-import { knownRounds } from "../../src/records/run/document/known-rounds.js";
-import { effectOf } from "../../src/records/run/document/pairs.js";
-import { readPictures, recordsWithin } from "../../src/records/run/document/picture-data.js";
-import { partsText, prepareRuns } from "../../src/records/run/document/runs.js";
-import { areSeriesLeftOut, withinPage } from "../../src/records/run/document/series.js";
-import type {
-  Losses,
-  Picture,
-  RunRecord,
-  Summary,
-  TrialRecord,
-} from "../../src/records/run/record.js";
-import { deflated, makeRecord, summarizeValues, withMeasures } from "../report/fixture.js";
-import { times } from "./dice.js";
+import { runContent } from "../document.js";
+import { moreTrials } from "./certainty.js";
+import { curveTable } from "./charts/over-time.js";
+import { coverageCurve } from "./curves.js";
+import { knownRounds } from "./known-rounds.js";
+import { effectOf } from "./pairs.js";
+import { readPictures, recordsWithin } from "./picture-data.js";
+import { partsText, prepareRuns } from "./runs.js";
+import { areSeriesLeftOut, withinPage } from "./series.js";
+import type { Losses, Picture, RunRecord, Summary, TrialRecord } from "../record.js";
+import {
+  deflated,
+  makeRecord,
+  summarizeValues,
+  withMeasures,
+} from "../../../../test/report/fixture.js";
+import { times } from "../../../../test/documents/dice.js";
 
 const RECORD = makeRecord({ name: "push", mode: "push", nodes: 4, trials: 3 });
 const TRIAL = RECORD.arms[0]!.trials[0]!;

@@ -1,10 +1,10 @@
 /** "Try it here" without a browser: its first settings, its command, and its words about a trial. */
 import { expect, it } from "vitest";
-import type { RunRecord, TrialRecord } from "../../src/records/run/record.js";
-import { commandOf, startSettings } from "../../src/simulator/panel/form.js";
-import { curveOf, factsOf, verdictOf } from "../../src/simulator/panel/outcome.js";
-import { panelProtocols, type PanelTrial } from "../../src/simulator/panel/trial.js";
-import { makeRecord } from "../report/fixture.js";
+import type { RunRecord, TrialRecord } from "../../records/run/record.js";
+import { commandOf, startSettings } from "./form.js";
+import { curveOf, factsOf, verdictOf } from "./outcome.js";
+import { panelProtocols, type PanelTrial } from "./trial.js";
+import { makeRecord } from "../../../test/report/fixture.js";
 
 const MADE = makeRecord({
   name: "pull",

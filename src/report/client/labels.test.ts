@@ -1,11 +1,11 @@
 /**
  * The plugins that write names into a plot, on stand-ins for charts. All places are whole pixels in a small plot, so
- * names often touch each other and its edges. See outputs.ts.
+ * names often touch each other and its edges. See test/documents/outputs.ts.
  */
 import type { Chart, Plugin } from "chart.js";
 import { expect, it } from "vitest";
-import type { ForestModel, ScatterModel } from "../../src/report/chart.js";
-import { forestConfig } from "../../src/report/client/forest.js";
+import type { ForestModel, ScatterModel } from "../chart.js";
+import { forestConfig } from "./forest.js";
 import {
   axisTitle,
   barTotals,
@@ -14,13 +14,13 @@ import {
   overlaps,
   rowLabels,
   rowRules,
-} from "../../src/report/client/labels.js";
-import { pointNames } from "../../src/report/client/names.js";
-import { shadeNames } from "../../src/report/client/shades.js";
-import { Dice, times } from "./dice.js";
-import { drawnChart, namesOf, THEME } from "./drawn-charts.js";
-import { Outputs } from "./outputs.js";
-import { recordingPen } from "./pen.js";
+} from "./labels.js";
+import { pointNames } from "./names.js";
+import { shadeNames } from "./shades.js";
+import { Dice, times } from "../../../test/documents/dice.js";
+import { drawnChart, namesOf, THEME } from "../../../test/documents/drawn-charts.js";
+import { Outputs } from "../../../test/documents/outputs.js";
+import { recordingPen } from "../../../test/documents/pen.js";
 
 interface Plot {
   readonly width: number;
