@@ -10,6 +10,9 @@ import { prepareTrial } from "../../src/simulator/engine/prepare.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { MessageSum, outcomeOf, readCases, scenarioOf } from "./play.js";
 
+/** Cases of each protocol that are played in a used memory. */
+const USED_CASES = 4;
+
 const release = compileWasm();
 
 async function playWatched(settings: Scenario): Promise<{ outcome: string; messages: string }> {
@@ -21,10 +24,12 @@ async function playWatched(settings: Scenario): Promise<{ outcome: string; messa
   return { outcome, messages: messages.toString() };
 }
 
-function playWasm(settings: Scenario): string {
+/** @param isUsed true: another trial uses the memory before, which must change nothing */
+function playWasm(settings: Scenario, isUsed: boolean): string {
   const { plan, memory } = prepareTrial(settings);
-  const backend = wasmBackend(release, memory);
-  return outcomeOf({ settings, plan, memory, backend }, settings.seed);
+  const stage = { settings, plan, memory, backend: wasmBackend(release, memory) };
+  if (isUsed) outcomeOf(stage, settings.seed + 1);
+  return outcomeOf(stage, settings.seed);
 }
 
 it.each(protocols.map(({ id }) => id))("%s", async (protocol) => {
@@ -32,7 +37,7 @@ it.each(protocols.map(({ id }) => id))("%s", async (protocol) => {
   for (const [index, each] of readCases(protocol).entries()) {
     const scenario = await scenarioOf(protocol, each);
     const { outcome, messages } = await playWatched(scenario);
-    expect(playWasm(scenario), `WASM, line ${index + 1}`).toBe(outcome);
+    expect(playWasm(scenario, index < USED_CASES), `WASM, line ${index + 1}`).toBe(outcome);
     lines.push(`${index + 1}: ${outcome}; ${messages}`);
   }
   expect(lines, `no cases: npm run cases -- ${protocol}`).not.toEqual([]);
