@@ -47,6 +47,9 @@ const FUNCTIONS: Readonly<Record<string, string>> = {
   find: "findLast",
 };
 
+/** Functions whose first two arguments can be swapped without any effect. */
+const COMMUTATIVE = /^(mul32|mulHigh|[gs]etU8|(Math\.)?(min|max|imul))$/;
+
 export function withError(source: string, { start, end, text }: SmallError): string {
   return source.slice(0, start) + text + source.slice(end);
 }
@@ -107,6 +110,7 @@ function alter(node: ts.Node, replace: Replace): void {
   }
   const [first, second] = given;
   if (first === undefined || second === undefined) return;
+  if (COMMUTATIVE.test(expression.getText())) return;
   // `c`, the context of portable code, is first everywhere: nobody swaps it.
   if (ts.isIdentifier(first) && ts.isIdentifier(second) && first.text !== "c") {
     replace(first, `${second.text}, ${first.text}`, second);
