@@ -58,6 +58,16 @@ describe("the rule", () => {
     expect(lines.join("\n")).toMatchSnapshot();
   });
 
+  it("counts a run once when rows of equal code are called slower", () => {
+    // Only the recorded change says whether code is equal; these rounds are all slower.
+    const rounds = [drawnRound(1, false, { change: 0.5 })];
+    const recorded = [-0.01, 0.5].map((change) => ({ task: `${change}`, change, rounds }));
+    expect(drawRuns(recorded, { runs: 2, rows: 2, seed: 1 })).toMatchObject({
+      falseRed: 1,
+      found: 1,
+    });
+  });
+
   it("gives the same shares in simulations of a seed", () => {
     const noise = { sd: 0.01, noisyShare: 0.2, biasSd: 0.02 };
     const cells = [0, 0.03].map((change) =>

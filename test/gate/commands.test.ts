@@ -30,7 +30,7 @@ const START = {
   sessions: 0,
 };
 const world = vi.hoisted(
-  () => ({}) as typeof START & { log: string[]; cwd: string; stop: AbortController },
+  () => ({}) as typeof START & { log: string[]; cwd: string; date: number; stop: AbortController },
 );
 const commit = (number: number | string): string => String(number).padStart(2, "0").padEnd(40, "c");
 const numberOf = (path: string): number => Number(/(\d\d)c{38}/.exec(path)?.[1] ?? 0);
@@ -79,7 +79,6 @@ function session({
   return withVerdicts([...canaries, ...rows, ...figures], plan);
 }
 
-vi.useFakeTimers({ toFake: ["Date"], now: Date.UTC(2026, 2, 14) });
 vi.stubGlobal("performance", { now: () => world.ms });
 vi.mock("node:crypto", async (real) => ({
   ...(await real<object>()),
@@ -159,7 +158,10 @@ vi.mock(import("../../src/gate/checkout.js"), async (real) => ({
 }));
 
 beforeEach(() => {
-  Object.assign(world, START, { cwd: mkdtempSync(join(root, "cwd-")) });
+  Object.assign(world, START, {
+    cwd: mkdtempSync(join(root, "cwd-")),
+    date: Date.UTC(2026, 2, 14),
+  });
 });
 
 /** The command, its exit code, its sessions and its texts. Builds, removals and records count in a hash. */
@@ -170,7 +172,9 @@ async function ran(
 ): Promise<string> {
   Object.assign(world, START, { ids: world.ids, log: [], stop: new AbortController() }, changes);
   const args = line.split(" ").map((word) => word.replace("_", " "));
+  vi.useFakeTimers({ toFake: ["Date"], now: world.date });
   const { code, stdout, stderr } = await hearsayHere(args, world.cwd, { GITHUB_STEP_SUMMARY: "" });
+  vi.useRealTimers();
   const files = readdirSync(world.cwd, { recursive: true, encoding: "utf8" })
     .filter((name) => /\.jsonl?$/.test(name) && !name.includes("records"))
     .sort();
@@ -344,9 +348,31 @@ it("history measures beside its reference, and moves it", async () => {
   ] as const;
   const texts = [];
   for (const [day, line] of lines.entries()) {
-    vi.setSystemTime(Date.UTC(2026, 3, day + 1));
+    world.date = Date.UTC(2026, 3, day + 1);
     texts.push(await ranAll([line], " --only slow/ts"));
   }
-  vi.setSystemTime(Date.UTC(2026, 2, 14));
   expect([...texts, await ran("history trend")].join("\n\n")).toMatchSnapshot();
+});
+
+it("--json prints the record alone, and commands say what they lack", async () => {
+  const refused = [
+    "history measure --store .",
+    "history anchor 2 --store .",
+    "bench b.js --full",
+    "compare first slow --suite b --size a",
+    "merge a b -o c --split 2",
+  ];
+  const lines = [await ranAll(refused, " --quiet", true)];
+  for (const line of [
+    "history measure --reference 1 --only slow/ts",
+    "gate --base 6 --suite b --only first",
+    "bench b.js",
+  ]) {
+    const printed = (await ran(`${line} --json --quiet --no-report`, {}, true)).split("\n");
+    lines.push([printed[0], ...printed.slice(1, -1).map((text) => text.slice(0, 16))].join(" "));
+  }
+  lines.push(
+    (await ran("bench b.js --quiet --no-report", { stopsAt: 1 }, true)).replace(/ #\w+/, ""),
+  );
+  expect(lines.join("\n\n")).toMatchSnapshot();
 });

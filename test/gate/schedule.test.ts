@@ -27,6 +27,9 @@ const ROWS: Readonly<Record<string, Draw & { readonly ms: number }>> = {
   o: { ms: 90, change: 0.018, drift: 0.03 },
   p: { ms: 20, change: 0.016, drift: 0.05 },
   m: { ms: 10 },
+  u: { ms: 60, change: 0.02, drift: 0.02 },
+  v: { ms: 40, change: 0.02, drift: 0.08 },
+  w: { ms: 45, change: -0.02, drift: 0.04 },
 };
 
 function measured(name: string, plan: RoundPlan): RoundResult {
@@ -135,4 +138,12 @@ it("a later round adds its times and its fault, but keeps the figures of the fir
   expect(withRound(row, later)).toEqual({ ...row, rounds });
   const dead = { status: "dead-code", note: "idle" } as const;
   expect(withRound(row, { ...later, ...dead })).toEqual({ ...row, ...dead, rounds });
+});
+
+it("rows that stay open go on by their uncertainty, as far as the budget allows", async () => {
+  const lines = [];
+  for (const budgetMs of [1700, 3200, 3500, 3800, 4200]) {
+    lines.push(`${budgetMs}: ${await session("uvw", { budgetMs, looks: [8, 20] })}`);
+  }
+  expect(lines.join("\n")).toMatchSnapshot();
 });

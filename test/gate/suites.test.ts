@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import type { RoundResult } from "../../src/gate/round.js";
+import { recordRounds } from "../../src/gate/simulation.js";
 import { pairsOfTasks } from "../../src/gate/suites/plan.js";
 import { benchmarkProvider } from "../../src/gate/suites/provider.js";
 import { quickRows } from "../../src/gate/suites/quick.js";
@@ -265,4 +266,10 @@ it.each([
   expect(
     found && [relative(top, found.root), relative(top, found.config ?? top), found.mode].join(" "),
   ).toBe(wanted);
+});
+
+it("rounds for a simulation are measured like those of a gate", async () => {
+  Object.assign(world, { log: [], round: () => ({}) });
+  expect(await recordRounds(root, ["a.bench.mjs", "b.bench.mjs"], "sum", 2, 3)).toHaveLength(2);
+  expect(world.log.join("\n")).toMatchSnapshot();
 });

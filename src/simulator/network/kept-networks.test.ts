@@ -111,6 +111,8 @@ describe("a network of a seed", () => {
       [14, { ...torus, rowNodes: 2 }],
       [14, { ...torus, rowNodes: 3 }],
       [62, torus],
+      [13, torus],
+      [74, torus],
       [17, torus],
       [1e9, { selection: "spatial" }],
     ];

@@ -289,3 +289,27 @@ describe("compiled programs", () => {
     expect(lines.join("\n")).toMatchSnapshot();
   });
 });
+
+it("a belief counts once, also in the second word of a node, and ends with its node", () => {
+  const environment = { outages: [{ from: 3, until: 4, first: 1 }] };
+  const reports = [
+    [3, 34],
+    [3, 34],
+    [3, 2],
+    [2, 5],
+    [3, 1],
+    [3, 33],
+    [2, 33],
+  ] as const;
+  const believed = (periods: number): number[] =>
+    scripted({ nodes: 35, periods, environment }, (event, node, api) => {
+      if (event !== "start" || node !== 1 || api.now() > 100_000) return;
+      for (const [kind, subject] of reports) api.report(kind, subject);
+    })
+      .words("downs")
+      .slice(0, 6);
+  expect([believed(2), believed(5)]).toEqual([
+    [0, 0, 4, 4, 0, 0],
+    [0, 0, 0, 0, 0, 0],
+  ]);
+});
