@@ -55,12 +55,12 @@ if (existsSync(${JSON.stringify(flag)}) && !("isForBoth" in WebAssembly)) {
 /** Writes a line at once when a test begins or ends: a process in an endless loop reports nothing later. */
 const noting = (log: string): string => `
 import { appendFileSync } from "node:fs";
-import { afterEach, beforeEach, expect } from "vitest";
+import { afterEach, beforeEach, expect, vi } from "vitest";
 const note = (state, task) => {
   const names = task ? [task.name] : [];
   for (let suite = task?.suite; suite; suite = suite.suite) names.unshift(suite.name);
   const file = expect.getState().testPath.slice(${log.lastIndexOf("/") + 1});
-  const noted = { state, file, name: names.join("${BETWEEN}"), at: Date.now() };
+  const noted = { state, file, name: names.join("${BETWEEN}"), at: vi.getRealSystemTime() };
   appendFileSync(${JSON.stringify(log)}, JSON.stringify(noted) + "\\n");
   globalThis.$hits?.fill(0);
 };
