@@ -122,11 +122,11 @@ function chosen(names) {
  * This build and another in turns, who is first changing: least processor time of a trial in ms, and how many times as
  * long the other one takes.
  */
-export function printModelsAgainst(folder, names) {
+export function printModelsAgainst(folder, names, nodes) {
   const out = mkdtempSync(join(tmpdir(), "hearsay-models-"));
   // Two trials run side by side, each in fresh memory; the third finds memory that was used before.
   const more = ["--backend", "wasm", "--trials", "3"];
-  const how = { before: ["--import", THREAD_CLOCK], more };
+  const how = { nodes, before: ["--import", THREAD_CLOCK], more };
   console.log(`${"protocol".padEnd(WIDTHS[0])}  this ms  other ms  other / this`);
   try {
     for (const name of chosen(names)) {

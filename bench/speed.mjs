@@ -6,6 +6,7 @@
  *   --full              adds 1e8 and 1e9 nodes (minutes); --large plays these alone
  *   --peers             overlays and DHTs of a million nodes instead; see peers.mjs
  *   --models [--against DIR] [NAME ...] every protocol, or those named, at a million nodes instead; see models.mjs
+ *   --nodes COUNT       before --models: so many nodes instead of a million
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
@@ -223,8 +224,10 @@ const other = otherBuild();
 const models = process.argv.indexOf("--models");
 if (models > 0) {
   const names = process.argv.slice(models + 1);
-  if (other === undefined) printModels(names);
-  else printModelsAgainst(other, names.slice(names[0] === "--against" ? 2 : 0));
+  const nodesAt = process.argv.indexOf("--nodes");
+  const nodes = nodesAt > 0 ? Number(process.argv[nodesAt + 1]) : undefined;
+  if (other === undefined) printModels(names, nodes);
+  else printModelsAgainst(other, names.slice(names[0] === "--against" ? 2 : 0), nodes);
   process.exit();
 }
 const library = await import("../dist/index.js");
