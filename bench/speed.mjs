@@ -4,6 +4,7 @@
  * when gcc or cc is there. Then a table has what a message costs in each protocol.
  *   --against DIR       plays another built copy of this project in turns with this one
  *   --full              adds 1e8 and 1e9 nodes (minutes); --large plays these alone
+ *   --workers           two workers beside one alone
  *   --peers             overlays and DHTs of a million nodes instead; see peers.mjs
  *   --models [--against DIR] [NAME ...] every protocol, or those named, at a million nodes instead; see models.mjs
  *   --nodes COUNT       before --models: so many nodes instead of a million
@@ -37,6 +38,18 @@ const CLOCKS = {
     },
   },
 };
+
+/** Name, turns and settings of the trials that two workers share. The models have a barrier in each tick. */
+const SHARED_TRIALS = [
+  ["push-pull, rounds", 15, { protocol: "push-pull", nodes: 1.2e7 }],
+  [
+    "push-pull, events",
+    41,
+    { protocol: "push-pull", nodes: 1e6, network: CLOCKS.events.network, clock: { periodMs: 200 } },
+  ],
+  ["cassandra-gossip", 5, { protocol: "cassandra-gossip", nodes: 1e6, stop: { maxRounds: 2 } }],
+  ["swim-lifeguard", 7, { protocol: "swim-lifeguard", nodes: 1e6, stop: { maxRounds: 4 } }],
+];
 
 /**
  * Push-pull until all know the rumor, by a built copy of the library. Trials take turns: both backends, two workers, or more
@@ -146,27 +159,15 @@ async function printClock(library, clock, { binary, figure, unit }) {
   }
 }
 
-/**
- * Two workers beside one. Two runs side by side share nothing, so they show the most that two cores of this machine give:
- * cores of a virtual machine are often two threads of one core.
- */
-async function printWorkers(library, clock, nodes) {
-  const times = { one: [], two: [], apart: [] };
-  // Trials take turns only on both backends, or when they are large.
-  const backends = nodes > 1e7 ? ["wasm"] : BOTH;
-  for (let seed = 1; seed <= ROUNDS; seed++) {
-    const playWith = async (workers) =>
-      (await play(library, { clock, nodes, workers, backends }, seed)).wasm;
-    const one = await playWith(1);
-    const two = await playWith(2);
-    const apart = await Promise.all([playWith(1), playWith(1)]);
-    if (one.digest !== two.digest) throw new Error(`two workers differ on seed ${seed}`);
-    times.one.push(one.wallMs);
-    times.two.push(two.wallMs);
-    times.apart.push(Math.max(...apart.map(({ wallMs }) => wallMs)) / 2);
+/** Cores of a virtual machine are often two threads of one core, so two trials side by side are measured too. */
+async function printWorkers() {
+  const { timeWorkers } = await import("../dist/bench/workers.js");
+  console.log("\none worker / two workers, WASM, wall time of trials in turns: median (range)");
+  for (const [name, turns, settings] of SHARED_TRIALS) {
+    const { one, two, apart } = await timeWorkers(settings, turns);
+    row(`${name}, ${settings.nodes.toExponential()} nodes, ${turns} turns`, ratios(one, two));
+    row("  two trials side by side instead", ratios(one, apart));
   }
-  row(`${nodes.toExponential()} nodes, one worker / two workers`, ratios(times.one, times.two));
-  row("  the limit of this machine: two runs side by side", ratios(times.one, times.apart));
 }
 
 /** The folder behind --against, of a built copy; undefined without that flag. */
@@ -239,6 +240,10 @@ if (process.argv.includes("--peers")) {
   await printPeers(await import("../dist/index.js"));
   process.exit();
 }
+if (process.argv.includes("--workers")) {
+  await printWorkers();
+  process.exit();
+}
 if (process.argv.includes("--large")) {
   await printLarge(library);
   process.exit();
@@ -250,13 +255,12 @@ try {
     figure: "ns",
     unit: "ns per node and round",
   });
-  await printWorkers(library, "rounds", 1.2e7);
   await printClock(library, "events", {
     binary: buildNative(folder, "push-pull-events"),
     figure: "cpuMs",
     unit: "ms of processor time a trial",
   });
-  await printWorkers(library, "events", 1e6);
+  await printWorkers();
   console.log("\nevery protocol, 1 worker: fastest of two trials on each backend");
   printModels([], FEWER_NODES);
   if (process.argv.includes("--full")) await printLarge(library);

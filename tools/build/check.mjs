@@ -18,6 +18,7 @@ const GATES = [
     "bench/kernels",
     "bench/published",
     "bench/inline-trial.ts",
+    "bench/workers.ts",
     "tools/cases",
     "tools/mutants",
     "--max-warnings",
