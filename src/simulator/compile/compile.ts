@@ -15,7 +15,7 @@ import { outsideSubset } from "./subset.js";
 
 /** The options of asconfig.json, with which the package's own module is compiled. */
 const FLAGS =
-  "--runtime stub --importMemory --initialMemory 2 --maximumMemory 65536 --sharedMemory --memoryBase 1024 " +
+  "--runtime stub --importMemory --initialMemory 2 --maximumMemory 65536 --sharedMemory " +
   "--enable simd --enable threads --bindings raw -O3 --noAssert --disableWarning";
 /** Name of the folder in which asc sees the user's files, beside assembly/. */
 const OWN = "own";
