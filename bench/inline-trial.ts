@@ -65,16 +65,13 @@ export function settingsOf(options: InlineOptions, workers = 1): TrialSettings {
   };
 }
 
-/** Compiled once: the next player finds the code that V8 has optimised for the ones before. */
-let release: WebAssembly.Module | undefined;
-
 export async function inlinePlayer(
   backendName: "wasm" | "ts",
   options: InlineOptions,
 ): Promise<InlinePlayer> {
   const settings = settingsOf(options);
   const { plan, memory } = prepareTrial(settings);
-  const module = options.module ?? (release ??= compileWasm());
+  const module = options.module ?? compileWasm();
   const backend = backendName === "wasm" ? wasmBackend(module, memory) : await tsBackend(memory);
   const { digestEachRound = false, untilQuiet = false } = options;
   const play = (seed: number, from?: number): TrialResult =>

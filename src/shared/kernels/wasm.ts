@@ -5,10 +5,15 @@ import { artifact } from "../artifacts.js";
 import type { Backend } from "./backend.js";
 import { instanceBackend, moduleImports, withSteps } from "./instance.js";
 
-/** Compiles the built module; `debug` is the asserting build that tests use. */
+/** V8 keeps optimized code as long as its module lives, so a second run of a program begins with it. */
+const compiled = new Map<string, WebAssembly.Module>();
+
+/** Compiles the built module, once; `debug` is the asserting build that tests use. */
 export function compileWasm(build: "release" | "debug" = "release"): WebAssembly.Module {
   const file = build === "debug" ? "hearsay.debug.wasm" : "hearsay.wasm";
-  return new WebAssembly.Module(readFileSync(artifact(file)));
+  const module = compiled.get(file) ?? new WebAssembly.Module(readFileSync(artifact(file)));
+  compiled.set(file, module);
+  return module;
 }
 
 /** Steps of users' protocols by their folders: one thread plays many trials of a protocol. */

@@ -6,7 +6,7 @@ import { Piscina } from "piscina";
 import { artifact } from "../../shared/artifacts.js";
 import { TrialAborted, abortTrial, resetControl } from "../engine/barrier.js";
 import { BrokenLaw, InputError, MailboxesFull, TrialFailure } from "../../shared/errors.js";
-import type { PlayedTrial, TrialJob, TrialOutcome } from "./jobs.js";
+import type { Ground, PlayedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
 
 /** Time in which the other workers of a trial must notice that one has died. */
 const ABORT_GRACE_MS = 500;
@@ -17,6 +17,8 @@ const FAILURES: Readonly<Record<string, typeof TrialFailure>> = { BrokenLaw, Mai
 export class WorkerPool {
   readonly threads: number;
   readonly #pool: Piscina;
+  readonly #grounds = new WeakMap<WebAssembly.Memory, Ground & { readonly id: number }>();
+  #groundCount = 0;
 
   constructor(threads: number) {
     this.threads = threads;
@@ -33,17 +35,19 @@ export class WorkerPool {
    * @throws TrialFailure within a second after a worker died; TrialAborted within a second after an abort. Workers that are still in a long step are left alone until the pool is closed.
    */
   async play(job: Omit<TrialJob, "worker">, signal?: AbortSignal): Promise<PlayedTrial> {
-    const { plan, memory } = job;
+    const { memory, module, built, ...rest } = job;
+    const { plan } = job;
     const controlAt = plan.fields.control?.at ?? 0;
     resetControl(memory.buffer, controlAt);
     const abort = (): void => {
       abortTrial(memory.buffer, controlAt);
     };
     signal?.addEventListener("abort", abort, { once: true });
+    const ground = { memory, module, built };
+    const groundId = this.#idOf(ground);
     const tasks = Array.from({ length: plan.workers }, async (_, worker) => {
       try {
-        const task: TrialJob = { ...job, worker };
-        return opened((await this.#pool.run(task, { name: "work" })) as TrialOutcome);
+        return await this.#run({ ...rest, groundId, worker }, ground);
       } catch (error) {
         abort();
         throw error;
@@ -58,6 +62,21 @@ export class WorkerPool {
 
   async close(): Promise<void> {
     await this.#pool.destroy();
+  }
+
+  #idOf(ground: Ground): number {
+    const known = this.#grounds.get(ground.memory);
+    if (known?.module === ground.module && known.built === ground.built) return known.id;
+    this.#grounds.set(ground.memory, { ...ground, id: ++this.#groundCount });
+    return this.#groundCount;
+  }
+
+  /** The pool chooses the thread. So a job is sent again, with its ground, when that thread has another. */
+  async #run(job: SentJob, ground: Ground): Promise<PlayedTrial> {
+    const outcome = (await this.#pool.run(job, { name: "work" })) as TrialOutcome;
+    if ("needsGround" in outcome) return this.#run({ ...job, ground }, ground);
+    if ("result" in outcome) return outcome.result;
+    throw failureOf(outcome.failure);
   }
 
   /**
@@ -94,12 +113,10 @@ function aborted(signal: AbortSignal | undefined, ended: AbortSignal): Promise<n
   });
 }
 
-function opened(outcome: TrialOutcome): PlayedTrial {
-  if ("result" in outcome) return outcome.result;
-  const { name, message } = outcome.failure;
-  if (name === "TrialAborted") throw new TrialAborted();
-  if (name === "InputError") throw new InputError(message);
-  throw new (FAILURES[name] ?? TrialFailure)(message);
+function failureOf({ name, message }: Pick<Error, "name" | "message">): Error {
+  if (name === "TrialAborted") return new TrialAborted();
+  if (name === "InputError") return new InputError(message);
+  return new (FAILURES[name] ?? TrialFailure)(message);
 }
 
 function asFailure(error: unknown): Error {

@@ -11,19 +11,29 @@ import { ProgramHost } from "../programs/host.js";
 import { programProtocol } from "../programs/protocol.js";
 import { readBuilt } from "../../protocols/built.js";
 import { findProtocol } from "../../protocols/registry.js";
-import type { PlayedTrial, TrialJob, TrialOutcome } from "./jobs.js";
+import type { Backend } from "../../shared/kernels/backend.js";
+import type { Ground, PlayedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
+
+interface Kept {
+  readonly id: number;
+  readonly ground: Ground;
+  wasm?: Backend;
+}
+let kept: Kept | undefined;
 
 /** Plays the job; errors come back as data. */
-export async function work(job: TrialJob): Promise<TrialOutcome> {
+export async function work({ groundId, ground, ...job }: SentJob): Promise<TrialOutcome> {
+  if (ground !== undefined) kept = { id: groundId, ground };
+  if (kept?.id !== groundId) return { needsGround: true };
   try {
-    return { result: await play(job) };
+    return { result: await play({ ...job, ...kept.ground }, kept) };
   } catch (error) {
     const { name, message } = error instanceof Error ? error : new Error(String(error));
     return { failure: { name, message } };
   }
 }
 
-async function play(job: TrialJob): Promise<PlayedTrial> {
+async function play(job: TrialJob, cache: Kept): Promise<PlayedTrial> {
   const { built, program } = job;
   const protocol =
     program !== undefined
@@ -34,7 +44,7 @@ async function play(job: TrialJob): Promise<PlayedTrial> {
   if (protocol === undefined) throw new TrialFailure(`unknown protocol ${job.plan.protocolId}`);
   const backend =
     job.backend === "wasm"
-      ? wasmBackend(job.module, job.memory, built)
+      ? (cache.wasm ??= wasmBackend(job.module, job.memory, built))
       : await tsBackend(job.memory, built);
   const task = { ...job, now: faultyClock(job.worker) ?? (() => performance.now()) };
   if (program === undefined) return playTrial(task, protocol, backend, job.memory);
