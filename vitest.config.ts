@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 
 /**
@@ -20,6 +21,8 @@ export default defineConfig({
       project("units", ["src/**/*.test.ts"], false),
     ],
     setupFiles: ["test/seed.ts"],
+    // Commands that tests start take a sixth less time with it.
+    env: { NODE_COMPILE_CACHE: resolve("node_modules/.cache/node-compile") },
     testTimeout: 180_000,
     hookTimeout: 60_000,
     // A page is as quick as its machine is quiet.

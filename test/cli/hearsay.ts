@@ -113,6 +113,6 @@ export function pressCtrlC(child: ChildProcess): void {
 
 /** What the test runner sets for itself would change colours and warnings. */
 function plainEnvironment(): NodeJS.ProcessEnv {
-  const { PATH, HOME } = process.env;
-  return { PATH, HOME };
+  const { PATH, HOME, NODE_COMPILE_CACHE } = process.env;
+  return { PATH, HOME, NODE_COMPILE_CACHE };
 }
