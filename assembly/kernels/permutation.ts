@@ -92,7 +92,58 @@ export function orderedPeers(
 }
 
 /**
- * The same over the rows of a graph: epoch and place follow from `index` and the node's degree.
+ * The same for nodes of a list, each at its own place, four at a time. The epoch follows from the place.
+ * @param placesAt u32[count rounded up to 4]: places of all epochs; each is replaced by the peer
+ * @param nodesAt  u32[count rounded up to 4]
+ */
+export function orderedPeersOf(placesAt: u32, nodesAt: u32, count: u32, bound: u32, seed: u32): void {
+  const lefts = leftsOf(bound);
+  const rights = (bound - 1) / lefts + 1;
+  for (let k: u32 = 0; k < count; k += 4) {
+    const at = placesAt + (k << 2);
+    const nodes = v128.load(nodesAt + (k << 2));
+    const ranks = rankLanes(at, nodes, bound, lefts, rights, seed);
+    if (bound >= FEW && i32x4.all_true(i32x4.lt_u(ranks, i32x4.splat(bound)))) {
+      v128.store(at, i32x4.sub(ranks, i32x4.ge_u(ranks, nodes)));
+      continue;
+    }
+    for (let i = k; i < min<u32>(count, k + 4); i++) {
+      const place = load<u32>(placesAt + (i << 2));
+      orderedPeers(placesAt + (i << 2), load<u32>(nodesAt + (i << 2)), 1, bound, seed, place / bound, place % bound);
+    }
+  }
+}
+
+/** The first step of walk for four nodes, each with its own key and place. A result may be no value. */
+function rankLanes(placesAt: u32, nodes: v128, bound: u32, lefts: u32, rights: u32, seed: u32): v128 {
+  const places = v128.load(placesAt);
+  const epochs = quotientLanes(places, bound);
+  const positions = i32x4.sub(places, i32x4.mul(epochs, i32x4.splat(bound)));
+  const allLefts = i32x4.splat(lefts);
+  const allRights = i32x4.splat(rights);
+  let left = quotientLanes(positions, rights);
+  let right = i32x4.sub(positions, i32x4.mul(left, allRights));
+  let key = threefryLanes(seed, ORDER, epochs, nodes);
+  const step = v128.or(seconds, i32x4.splat(1));
+  for (let round: u32 = 0; round < ROUNDS; round += 2) {
+    left = reducedLanes(i32x4.add(left, belowLanes(i32x4.add(right, key), allLefts)), allLefts);
+    key = i32x4.add(key, step);
+    right = reducedLanes(i32x4.add(right, belowLanes(i32x4.add(left, key), allRights)), allRights);
+    key = i32x4.add(key, step);
+  }
+  return i32x4.add(i32x4.mul(left, allRights), right);
+}
+
+function quotientLanes(words: v128, divisor: u32): v128 {
+  if (i32x4.all_true(i32x4.lt_u(words, i32x4.splat(divisor)))) return i32x4.splat(0);
+  return i32x4(
+    <u32>i32x4.extract_lane(words, 0) / divisor, <u32>i32x4.extract_lane(words, 1) / divisor,
+    <u32>i32x4.extract_lane(words, 2) / divisor, <u32>i32x4.extract_lane(words, 3) / divisor,
+  );
+}
+
+/**
+ * Peers over the rows of a graph: epoch and place follow from `index` and the node's degree.
  * @param outAt     u32[count]; receives `none` for a node without neighbours
  * @param offsetsAt u32[nodes + 1]
  * @param targetsAt u32[offsets[nodes]]
@@ -185,4 +236,40 @@ function below(word: u32, bound: u32): u32 {
   word = (word ^ (word >>> 16)) * 0x7feb352d;
   word = (word ^ (word >>> 15)) * 0x846ca68b;
   return <u32>((<u64>(word ^ (word >>> 16)) * <u64>bound) >>> 32);
+}
+
+/** Second output words of the last call of threefryLanes. */
+let seconds: v128 = i32x4.splat(0);
+
+/** threefry for four counters (counters0, counters1). */
+function threefryLanes(key0: u32, key1: u32, counters0: v128, counters1: v128): v128 {
+  const key2 = 0x1bd11bda ^ key0 ^ key1;
+  let x0 = plus(counters0, key0);
+  let x1 = plus(counters1, key1);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 13, x0);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 15, x0);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 26, x0);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 6, x0);
+  x0 = plus(x0, key1); x1 = plus(x1, key2 + 1);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 17, x0);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 29, x0);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 16, x0);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 24, x0);
+  x0 = plus(x0, key2); x1 = plus(x1, key0 + 2);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 13, x0);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 15, x0);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 26, x0);
+  x0 = i32x4.add(x0, x1); x1 = turned(x1, 6, x0);
+  x0 = plus(x0, key0); x1 = plus(x1, key1 + 3);
+  x0 = i32x4.add(x0, x1);
+  seconds = turned(x1, 17, x0);
+  return x0;
+}
+
+function plus(words: v128, word: u32): v128 {
+  return i32x4.add(words, i32x4.splat(word));
+}
+/** Rotates the words to the left, and mixes in the others. */
+function turned(words: v128, bits: i32, others: v128): v128 {
+  return v128.xor(v128.or(i32x4.shl(words, bits), i32x4.shr_u(words, 32 - bits)), others);
 }

@@ -5,10 +5,10 @@
  * full state carry the event buffer. The rest of it: steps/.
  */
 import {
-  ACTIVE, ARRIVED, ATTEMPTS, CONTROL, COPY, EDGES_AT, EXCHANGE, FIRST, MESSAGE_BYTES, NODES_AHEAD, NONE, PARTNERS,
+  ACTIVE, ARRIVED, ATTEMPTS, CONTROL, COPY, EDGES_AT, EXCHANGE, FIRST, MESSAGE_BYTES, NODES_AHEAD, PARTNERS,
   PEERS_AT, PERIOD, REDUNDANT, REQUESTS_ARRIVED, SCRATCH_AT, TICK, TIMER, TOUCHED, countArrived, countSent, drawnMember,
-  dueBits, firstLateUnread, getF64, getU32, isListed, lowestBit, messageFrom, messageKind, messageTo, mul32, nextLate, nextMessage,
-  openInbox, parameter, popcount, runEnd, setU32, setting, startTimers, timerFires, toF64,
+  dueBits, getF64, getU32, isListed, listLate, lowestBit, messageFrom, messageKind, messageTo, mul32, nextMessage,
+  openInbox, openLateList, parameter, popcount, runEnd, setU32, setting, startTimers, timerFires, toF64,
 } from "../../../assembly/steps";
 import { readRows } from "../../../assembly/kernels/read-ahead";
 import { sendDatagram, sendOverTcp } from "../shared/steps/datagrams";
@@ -105,15 +105,8 @@ export function act(c: u32): void {
   for (let event = bornBefore(c, tick); event < born; event++) giveBirth(c, r, event);
   if (goesOn(c, r)) countSent(c, ACTIVE);
   const list = getU32(c, SCRATCH_AT);
-  let node = firstLateUnread(c, 0);
-  while (node != NONE) {
-    let count: u32 = 0;
-    for (; node != NONE && count < NODES_AHEAD; node = nextLate(c, 0)) {
-      setU32(list, count, node);
-      count++;
-    }
-    beatAll(c, r, list, count);
-  }
+  openLateList(c, 0);
+  for (let count = listLate(c, list); count > 0; count = listLate(c, list)) beatAll(c, r, list, count);
 }
 /** The trial waits for queues; its first shard for births, and for what exchanges still repair. */
 function goesOn(c: u32, r: u32): bool {

@@ -65,6 +65,28 @@ describe.each(["wasm", "ts"] as const)("permute on %s", (backend) => {
     },
   );
 
+  it.each([1, 5, 63, 64, 65, 82, 999_999, 2 ** 32 - 2])(
+    "gives the nodes of a list their own peers among %i others",
+    (bound) => {
+      const owner = {};
+      const at = space.allocate(owner, 2 * 4 * 204) / 4;
+      const nodes = Array.from({ length: 201 }, (_, i) => (i * 7919) % (bound + 1));
+      // The first places lie in the first epoch, the others anywhere.
+      const places = nodes.map((_, i) => (i < 40 ? i % bound : Math.imul(i, 0x9e3779b1) >>> 0));
+      space.u32.set(places, at);
+      space.u32.set(nodes, at + 204);
+      kernels.orderedPeersOf(4 * at, 4 * (at + 204), nodes.length, bound, 9);
+      const expected = nodes.map((node, i) => {
+        const key = kernels.threefry(9, 0xd0000000, Math.floor(places[i]! / bound), node);
+        const rank =
+          kernels.permute(places[i]! % bound, bound, key, kernels.threefrySecond()) >>> 0;
+        return rank + Number(rank >= node);
+      });
+      expect([...space.u32.subarray(at, at + nodes.length)]).toEqual(expected);
+      space.release(owner);
+    },
+  );
+
   it.each([2, 3, 4, 5])("gives all orders of %i alike", (size) => {
     const counts = new Map<string, number>();
     let orders = 1;

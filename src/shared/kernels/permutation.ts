@@ -78,7 +78,26 @@ export function orderedPeers(
 }
 
 /**
- * The same over the rows of a graph: epoch and place follow from `index` and the node's degree.
+ * The same for nodes of a list, each at its own place. The epoch follows from the place.
+ * @param placesAt u32[count rounded up to 4]: places of all epochs; each is replaced by the peer
+ * @param nodesAt  u32[count rounded up to 4]
+ */
+export function orderedPeersOf(
+  placesAt: number,
+  nodesAt: number,
+  count: number,
+  bound: number,
+  seed: number,
+): void {
+  for (let i = 0; i < count; i++) {
+    const place = u32[(placesAt >>> 2) + i]!;
+    const node = u32[(nodesAt >>> 2) + i]!;
+    orderedPeers(placesAt + 4 * i, node, 1, bound, seed, (place / bound) >>> 0, place % bound);
+  }
+}
+
+/**
+ * Peers over the rows of a graph: epoch and place follow from `index` and the node's degree.
  * @param outAt     u32[count]; receives `none` for a node without neighbours
  * @param offsetsAt u32[nodes + 1]
  * @param targetsAt u32[offsets[nodes]]

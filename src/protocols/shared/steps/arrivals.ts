@@ -218,14 +218,21 @@ export function countBelievers(c: u32, subjects: u32): void {
   forgetBelievers(c, subjects);
   const words = (subjects + 31) >>> 5;
   const downs = field(c, ArrivalField.downs);
-  for (let node = getU32(c, FIRST); node < getU32(c, END); node++) {
-    const row = mul32(node, words);
-    for (let word: u32 = 0; word < words; word++) {
-      const bits = getU32(downs, row + word);
-      // Next to nobody believes anything.
-      if (bits != 0 && isUp(c, node) == 1) countBits(c, subjects, word << 5, bits);
-    }
+  const end = mul32(getU32(c, END), words);
+  // Next to nobody believes anything.
+  for (let at = nextSet(downs, mul32(getU32(c, FIRST), words), end); at < end; at = nextSet(downs, at + 1, end)) {
+    if (isUp(c, div32(at, words)) == 1) countBits(c, subjects, (at % words) << 5, getU32(downs, at));
   }
+}
+/** Index of the first word from `from` on that is not 0; `end` when there is none. */
+function nextSet(words: u32, from: u32, end: u32): u32 {
+  let at = from;
+  for (; at + 4 <= end; at += 4) {
+    const four = words + (at << 2);
+    if ((getU32(four, 0) | getU32(four, 1) | getU32(four, 2) | getU32(four, 3)) != 0) break;
+  }
+  while (at < end && getU32(words, at) == 0) at++;
+  return at;
 }
 function countBits(c: u32, subjects: u32, first: u32, bits: u32): void {
   for (let rest = bits; rest != 0; rest = rest & (rest - 1)) {

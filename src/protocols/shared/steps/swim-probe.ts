@@ -3,12 +3,12 @@
  * in a period: a ping; after a timeout indirect probes by helpers, and a ping over TCP; at the end of the period a
  * verdict. Nodes with news also gossip at intervals.
  */
-import { permute } from "../../../../assembly/kernels/permutation";
+import { orderedPeersOf, permute } from "../../../../assembly/kernels/permutation";
 import {
-  ARRIVED, ATTEMPTS, CONTROL, COPY, EXCHANGE, NODES, NONE, OUTAGE_HITS_AT, PARTNERS, PEERS_AT, PERIOD, REDUNDANT,
-  REQUESTS_ARRIVED, SEED, TICK, TIMER_KIND, countArrived, div32, drawnMember, firstLate, getF64, getU32, getU8,
-  isDownNow, isDue, isListed, isUp, messageFrom, messageKind, messagePayload, messageTo, mul32, nextLate, phaseWord,
-  send, setU32, setU8, subjectOf, threefry, threefrySecond, toF64,
+  ARRIVED, ATTEMPTS, CONTROL, COPY, EXCHANGE, NODES, OUTAGE_HITS_AT, PARTNERS, PEERS_AT, PERIOD, REDUNDANT,
+  REQUESTS_ARRIVED, SCRATCH_AT, SEED, TICK, TIMER_KIND, countArrived, div32, drawnMember, getF64, getU32, getU8,
+  isDownNow, isDue, isListed, isUp, listLate, messageFrom, messageKind, messagePayload, messageTo, mul32, openLateList,
+  phaseWord, send, setU32, setU8, subjectOf, threefry, threefrySecond, toF64,
 } from "../../../../assembly/steps";
 import { SUSPICION_TIMER, accuse, endSuspicions, tellOfLeaving, watchSuspects } from "./swim-news";
 import {
@@ -85,9 +85,12 @@ function timesOutByPhase(c: u32, r: u32): u32 {
 export function swimTimeouts(c: u32): void {
   const r = rulesAt(c);
   if (timesOutByPhase(c, r) == 0) return;
-  const lag = getU32(r, TIMEOUT);
-  for (let node = firstLate(c, lag); node != NONE; node = nextLate(c, lag)) {
-    if (isProbing(c, node) == 1) probeIndirectly(c, r, node);
+  const list = getU32(c, SCRATCH_AT);
+  openLateList(c, getU32(r, TIMEOUT));
+  for (let count = listLate(c, list); count > 0; count = listLate(c, list)) {
+    for (let i: u32 = 0; i < count; i++) {
+      if (isProbing(c, getU32(list, i)) == 1) probeIndirectly(c, r, getU32(list, i));
+    }
   }
 }
 
@@ -176,6 +179,13 @@ function startProbe(c: u32, r: u32, node: u32, probe: u32, first: u32): void {
 /** The next member that a node probes, unless it takes this member for dead. */
 export function firstTarget(c: u32, node: u32): u32 {
   return targetOf(c, rulesAt(c), node, getU32(probeOf(c, node), PROBE_COUNT), 0);
+}
+/** The same for the nodes of a list. Their probes are read first, so that the loads overlap. */
+export function firstTargets(c: u32, targets: u32, nodes: u32, count: u32): void {
+  const probes = probeOf(c, 0);
+  for (let i: u32 = 0; i < count; i++) setU32(targets, i, getU32(probes + (getU32(nodes, i) << 4), PROBE_COUNT));
+  if (getU32(rulesAt(c), ROUND_ROBIN) == 1) orderedPeersOf(targets, nodes, count, getU32(c, NODES) - 1, getU32(c, SEED));
+  else for (let i: u32 = 0; i < count; i++) setU32(targets, i, firstTarget(c, getU32(nodes, i)));
 }
 function targetOf(c: u32, r: u32, node: u32, count: u32, attempt: u32): u32 {
   if (getU32(r, ROUND_ROBIN) == 1) return orderedPeer(c, node, count);

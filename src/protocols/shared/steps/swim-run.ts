@@ -1,11 +1,11 @@
 /** Steps of every model of the SWIM family: what its Receive, Act and Measure do. */
 import {
-  CELLS_AT, END, FIRST, MORTAL, NODES_AHEAD, NONE, SCRATCH_AT, TICK, TIMER, TOUCHED, addF64, countBeliever,
-  firstActor, forgetBelievers, getU32, getU8, isUp, lowestBit, measureBeliefs, messageKind, messageTo, nextActor,
-  nextMessage, openInbox, setU32, startTimers, timerFires, toF64,
+  CELLS_AT, END, FIRST, MORTAL, NODES_AHEAD, SCRATCH_AT, TICK, TIMER, addF64, countBeliever, forgetBelievers, getU32,
+  getU8, isUp, listLate, lowestBit, measureBeliefs, messageKind, messageTo, nextMessage, openInbox, openLateList,
+  readAhead, startTimers, timerFires, toF64,
 } from "../../../../assembly/steps";
 import { SwimCell } from "../../../../assembly/runtime/names";
-import { firstTarget, swimPeriod, swimReceive, swimTimeouts } from "./swim-probe";
+import { firstTarget, firstTargets, swimPeriod, swimReceive, swimTimeouts } from "./swim-probe";
 import { DEAD_BITS, HEALTH, busyNodes, hasNews, probeOf, rowOf } from "./swim-rows";
 import { SUBJECTS, measureTallies, rulesAt, weighSubjects } from "./swim-rules";
 
@@ -26,17 +26,10 @@ export function actAll(c: u32): void {
   // What the next actors need is read, and whom they probe is found, side by side: one by one each would be waited for.
   const list = getU32(c, SCRATCH_AT);
   const targets = list + (NODES_AHEAD << 2);
-  let node = firstActor(c);
-  while (node != NONE) {
-    let count: u32 = 0;
-    let all = getU32(c, TOUCHED);
-    for (; node != NONE && count < NODES_AHEAD; node = nextActor(c, node)) {
-      all = all ^ getU32(probeOf(c, node), 0);
-      setU32(list, count, node);
-      count++;
-    }
-    setU32(c, TOUCHED, all);
-    for (let i: u32 = 0; i < count; i++) setU32(targets, i, firstTarget(c, getU32(list, i)));
+  openLateList(c, 0);
+  for (let count = listLate(c, list); count > 0; count = listLate(c, list)) {
+    readAhead(c, list, 4, count);
+    firstTargets(c, targets, list, count);
     for (let i: u32 = 0; i < count; i++) swimPeriod(c, getU32(list, i), getU32(targets, i));
   }
 }
