@@ -23,11 +23,19 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
   it.each([
     ["push-pull", 2, 5],
     ["push", 3, 3],
+    ["pull", 1, 9],
+    // Answers that nobody needs, beyond the ticks that have lists of their own.
+    ["push-pull", 7, 600],
   ])("%s with %i to %i ms takes one course on all paths", async (protocol, min, max) => {
-    const nodes = 130_000;
+    const nodes = max < 100 ? 130_000 : 40_000;
     const spec = { topology: "complete", latency: "uniform", lossRatio: 0 } as const;
     const network = await buildNetwork({ ...spec, latencyMsMin: min, latencyMsMax: max }, nodes, 1);
-    const options = { protocol, nodes, network, clock: clockOf(min === max ? 4 : 20) };
+    const options = {
+      protocol,
+      nodes,
+      network,
+      clock: clockOf(min === max ? 4 : max < 100 ? 20 : 200),
+    };
     const { digest } = (await inlinePlayer("wasm", { ...options, observe: true })).play(7);
     for (const workers of [1, 2, 3]) {
       const { plan, memory } = prepareTrial(settingsOf(options, workers));
@@ -36,6 +44,24 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
       const played = await pool.play({ ...job, backend: "wasm", ...drawOrigin(network, 7) });
       expect(played.digest, `${workers} workers`).toBe(digest);
     }
+  });
+
+  it("threads keep the memory of their last trial, and get another when they need it", async () => {
+    const plays = [3000, 5000].map((nodes) => {
+      const options = {
+        protocol: "pull",
+        nodes,
+        network: withLatency(nodes, 5),
+        clock: clockOf(20),
+      };
+      const { plan, memory } = prepareTrial(settingsOf(options, 2));
+      const job = { plan, memory, module, seed: 7, digestEachRound: false };
+      return async () =>
+        (await pool.play({ ...job, backend: "wasm", ...drawOrigin(options.network, 7) })).digest;
+    });
+    const digests: string[] = [];
+    for (const index of [0, 0, 1, 0, 1, 1]) digests.push(await plays[index]!());
+    expect(digests.map((digest) => digests.indexOf(digest))).toEqual([0, 0, 2, 0, 2, 2]);
   });
 });
 

@@ -4,8 +4,8 @@
  * loads overlap; without them each message would wait for its own.
  */
 import { readRows } from "../kernels/read-ahead";
-import { getU32, mul32, setU32 } from "../memory";
-import { ENDS_AT, LINKS_AT, LINK_WORDS, ROWS, ROWS_AT, TOUCHED } from "./context";
+import { div32, getU32, mul32, setU32 } from "../memory";
+import { ENDS_AT, KIND_WITHOUT_ROW, LINKS_AT, LINK_WORDS, MESSAGE_BYTES, PEERS_AT, ROWS, ROWS_AT, TOUCHED } from "./context";
 
 const LINE_BYTES: u32 = 64;
 /**
@@ -26,6 +26,28 @@ export function readAhead(c: u32, nodes: u32, step: u32, count: u32): void {
     all = all ^ readRows(getU32(entry, 0), getU32(entry, 1), nodes, step, count);
   }
   setU32(c, TOUCHED, all);
+}
+
+/** Reads the messages in [first, end), and the rows of their receivers. */
+export function readReceiversAhead(c: u32, first: u32, end: u32): void {
+  const bytes = getU32(c, MESSAGE_BYTES);
+  // A processor foresees the reading of small messages.
+  if (bytes > LINE_BYTES) readLinesAhead(c, first, end);
+  const without = getU32(c, KIND_WITHOUT_ROW);
+  if (without == 0) {
+    readAhead(c, first, bytes, div32(end - first, bytes));
+    return;
+  }
+  // Between two messages the list of peers is free.
+  const list = getU32(c, PEERS_AT);
+  for (let m = first; m < end;) {
+    let count: u32 = 0;
+    for (; m < end && count < NODES_AHEAD; m += bytes) {
+      setU32(list, count, getU32(m, 0));
+      count += (getU32(m, 2) & 0xff) == without ? 0 : 1;
+    }
+    readAhead(c, list, 4, count);
+  }
 }
 
 /** Reads all of the memory [first, end). */

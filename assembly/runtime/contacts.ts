@@ -1,83 +1,88 @@
 /**
  * A rumor that spreads by single calls, on an event clock where nothing is lost or observed (`contacts` in
- * src/simulator/engine/plan.ts). A message with CALL asks for an answer, and a node that knows the rumor answers. A message
- * with COPY carries the rumor.
+ * src/simulator/engine/plan.ts). Calls are answered from the state at the start of the tick. So the order of the contacts
+ * of a tick changes nothing, and any worker may play any shard.
  *
- * While the rumor spreads, nobody can predict who knows it, nor can a processor. So the loops over messages have no branch
+ * While the rumor spreads, nobody can predict who knows it, nor can a processor. So the loops over contacts have no branch
  * that depends on it. They play blocks, and each does one thing: first drafts of what is sent are listed, by receiver,
  * sender and kind, and then all get their delays.
  */
-import { getBit, getU16, getU32, mul32, mulHigh, setBit, setU32, toF64 } from "../memory";
+import { getBit, getU32, mul32, mulHigh, setBit, setU32, toF64 } from "../memory";
 import { mixWords } from "../kernels/random";
-import { addArrived, addSent, field } from "./access";
+import { addArrived, addSent, field, shardOf } from "./access";
 import {
-  DELAY_TABLE_AT, DELAY_TICKS, INFORMED, LISTS_AT, MESSAGE_BYTES, NEAR_END, NEAR_MASK, NODES, ORIGIN, PHASE_NODES_AT,
-  REDUNDANT, REQUESTED, REQUESTS_ARRIVED, SCRATCH_AT, SENT, SHARD, SHARDS, SHARD_SHIFT, TICK,
+  ASKS, BLOCK, BYTES, CARRIES, FROM, KIND, TO, WORDS, dueContacts, endOfChunk, post, senderShift,
+} from "./contact-lists";
+import {
+  CHUNK_BYTES, INFORMED, NODES, ORIGIN, PHASE_NODES_AT, REDUNDANT, REQUESTED, REQUESTS_ARRIVED, SCRATCH_AT, SENT, SHARD,
+  TICK,
 } from "./context";
-import { CALL, RUMOR } from "./gossip";
-import { CONTROL, COPY } from "./links";
-import { nextRun, openInbox, runEnd } from "./mailbox";
 import { EVENT_PEER } from "./peers";
 import { firstKey, mixedBelow, secondKey } from "./short-draws";
 import { lateRow } from "./timers";
-import { append, place } from "./wheel";
+import { CHUNK_HEADER_BYTES, giveBack } from "./wheel";
 
 const INFORMED_FIELD: u32 = 0;
-
-/** Places of the bits CALL, CONTROL and COPY. */
-const CALL_SHIFT: u32 = 1;
-const CONTROL_SHIFT: u32 = 6;
-const COPY_SHIFT: u32 = 7;
-
-/** Messages of a block, and four lists of so many words in the worker's scratch. */
-const BLOCK: u32 = 512;
-const TO: u32 = 0;
-const FROM: u32 = 2048;
-const KIND: u32 = 4096;
-const WORDS: u32 = 6144;
+/** Word in the header of a chunk: end of the nodes that get the rumor. They replace the chunk's contacts. */
+const NEWS_END: u32 = 1;
 
 /** Receives all that is due in this shard. */
 export function receiveContacts(c: u32): void {
-  const bytes = getU32(c, MESSAGE_BYTES);
-  const block = mul32(BLOCK, bytes);
-  openInbox(c);
-  for (let m = nextRun(c); m != 0; m = nextRun(c)) {
-    const end = runEnd(c);
-    for (; end - m > block; m += block) receiveBlock(c, m, m + block);
-    receiveBlock(c, m, end);
+  const list = dueContacts(c);
+  const first = getU32(list, 0);
+  if (first == 0) return;
+  for (let chunk = first; chunk != 0; chunk = getU32(chunk, 0)) {
+    const end = endOfChunk(c, list, chunk);
+    setU32(chunk, NEWS_END, chunk + CHUNK_HEADER_BYTES);
+    for (let m = chunk + CHUNK_HEADER_BYTES; m < end; m += BLOCK << 3) {
+      answerBlock(c, chunk, m, end - m > BLOCK << 3 ? m + (BLOCK << 3) : end);
+    }
   }
+  for (let chunk = first; chunk != 0; chunk = getU32(chunk, 0)) {
+    inform(c, chunk + CHUNK_HEADER_BYTES, getU32(chunk, NEWS_END));
+  }
+  giveBack(c, first, getU32(list, 2) - getU32(c, CHUNK_BYTES));
 }
 
-function receiveBlock(c: u32, start: u32, end: u32): void {
+/** Nodes that know the rumor answer. Other nodes that get a copy are listed in the chunk. */
+function answerBlock(c: u32, chunk: u32, start: u32, end: u32): void {
   const informed = field(c, INFORMED_FIELD);
-  const bytes = getU32(c, MESSAGE_BYTES);
+  const shift = senderShift(c);
   const drafts = getU32(c, SCRATCH_AT);
   let draft = drafts;
-  let calls: u32 = 0;
+  let news = getU32(chunk, NEWS_END);
   let copies: u32 = 0;
-  let news: u32 = 0;
-  for (let m = start; m < end; m += bytes) {
+  for (let m = start; m < end; m += BYTES) {
     const node = getU32(m, 0);
-    const word = getU32(m, 2);
-    const at = informed + ((node >>> 5) << 2);
-    const bits = getU32(at, 0);
-    const knows = (bits >>> (node & 31)) & 1;
-    const copy = (word >>> COPY_SHIFT) & 1;
-    setU32(at, 0, bits | (copy << (node & 31)));
-    setU32(draft + TO, 0, getU32(m, 1));
+    const word = getU32(m, 1);
+    const knows = getBit(informed, node);
+    const copy = (word >>> 1) & 1;
+    setU32(draft + TO, 0, word >>> shift);
     setU32(draft + FROM, 0, node);
-    setU32(draft + KIND, 0, RUMOR | COPY);
-    draft += (knows & (word >>> CALL_SHIFT)) << 2;
-    news += copy & (knows ^ 1);
-    calls += (word >>> CONTROL_SHIFT) & 1;
+    setU32(draft + KIND, 0, ~word & CARRIES);
+    draft += (knows & word) << 2;
+    setU32(news, 0, node);
+    news += (copy & ~knows) << 2;
     copies += copy;
   }
   const answers = (draft - drafts) >>> 2;
-  post(c, answers);
-  addArrived(c, REQUESTS_ARRIVED, toF64(calls));
-  addArrived(c, INFORMED, toF64(news));
-  addArrived(c, REDUNDANT, toF64(copies - news));
+  addArrived(c, REQUESTS_ARRIVED, toF64(((end - start) >>> 3) - copies));
+  addArrived(c, REDUNDANT, toF64(copies - ((news - getU32(chunk, NEWS_END)) >>> 2)));
   addSent(c, SENT, toF64(answers));
+  setU32(chunk, NEWS_END, news);
+  post(c, answers);
+}
+
+/** The nodes of a list get the rumor. A node may be in it twice. */
+function inform(c: u32, start: u32, end: u32): void {
+  const informed = field(c, INFORMED_FIELD);
+  let twice: u32 = 0;
+  for (let at = start; at < end; at += 4) {
+    twice += getBit(informed, getU32(at, 0));
+    setBit(informed, getU32(at, 0));
+  }
+  addArrived(c, INFORMED, toF64(((end - start) >>> 2) - twice));
+  addArrived(c, REDUNDANT, toF64(twice));
 }
 
 /**
@@ -86,12 +91,12 @@ function receiveBlock(c: u32, start: u32, end: u32): void {
  * @param pulls  1 when they ask for it
  */
 export function callPeers(c: u32, pushes: u32, pulls: u32): void {
-  if (getU32(c, TICK) == 0 && getU32(c, ORIGIN) >>> getU32(c, SHARD_SHIFT) == getU32(c, SHARD)) {
+  if (getU32(c, TICK) == 0 && shardOf(c, getU32(c, ORIGIN)) == getU32(c, SHARD)) {
     setBit(field(c, INFORMED_FIELD), getU32(c, ORIGIN));
   }
   // Messages of a node without the rumor, which calls only when the protocol pulls; then messages of a node with it.
-  const cold: u32 = pulls == 1 ? CALL | CONTROL : 0;
-  const hot: u32 = pushes == 0 ? cold : COPY | (pulls == 1 ? CALL : RUMOR);
+  const cold: u32 = pulls == 1 ? ASKS : 0;
+  const hot: u32 = pushes == 0 ? cold : cold | CARRIES;
   const row = lateRow(c, 0);
   const end = getU32(row, 1);
   const nodes = getU32(c, PHASE_NODES_AT);
@@ -100,65 +105,45 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
     known += callBlock(c, nodes + (index << 2), index + BLOCK < end ? BLOCK : end - index, cold, hot);
   }
   const unknowing = end - getU32(row, 0) - known;
-  const calls = ((hot & CONTROL) != 0 ? known : 0) + ((cold & CONTROL) != 0 ? unknowing : 0);
+  const calls = (hot == ASKS ? known : 0) + (cold == ASKS ? unknowing : 0);
   addSent(c, REQUESTED, toF64(calls));
-  addSent(c, SENT, toF64((hot & COPY) != 0 ? known : 0));
+  addSent(c, SENT, toF64((hot & CARRIES) != 0 ? known : 0));
 }
 
 /** The `count` nodes in the list at `nodes` call. @returns how many of them know the rumor */
 function callBlock(c: u32, nodes: u32, count: u32, cold: u32, hot: u32): u32 {
   const informed = field(c, INFORMED_FIELD);
-  const first = firstKey(c);
-  const second = secondKey(c);
-  const others = getU32(c, NODES) - 1;
   const drafts = getU32(c, SCRATCH_AT);
-  const end = drafts + (count << 2);
-  const sent: u32 = cold != 0 ? 1 : 0;
-  for (let at = drafts; at < end; at += 4) setU32(at + KIND, 0, EVENT_PEER);
-  mixWords(drafts + WORDS, nodes, drafts + KIND, count, first, second);
+  const end = nodes + (count << 2);
   let draft = drafts;
   let known: u32 = 0;
-  for (let at = drafts; at < end; at += 4) {
-    const node = getU32(nodes + (at - drafts), 0);
+  for (let at = nodes; at < end; at += 4) {
+    const node = getU32(at, 0);
     const knows = getBit(informed, node);
-    const word = getU32(at + WORDS, 0);
-    // As mixedBelow does: few words are so low that they may have to be drawn again.
-    const drawn = mul32(word, others) >= others ? mulHigh(word, others) : mixedBelow(first, second, node, EVENT_PEER, others);
-    setU32(draft + TO, 0, drawn + (drawn >= node ? 1 : 0));
     setU32(draft + FROM, 0, node);
-    setU32(draft + KIND, 0, cold + mul32(hot - cold, knows));
-    draft += (sent | knows) << 2;
+    setU32(draft + KIND, 0, hot & ((knows << 1) | ASKS));
+    setU32(draft + TO, 0, EVENT_PEER);
+    draft += (cold | knows) << 2;
     known += knows;
   }
-  post(c, (draft - drafts) >>> 2);
+  const calls = (draft - drafts) >>> 2;
+  mixWords(drafts + WORDS, drafts + FROM, drafts + TO, calls, firstKey(c), secondKey(c));
+  const others = getU32(c, NODES) - 1;
+  for (let at = takePeers(drafts, draft, others); at < draft; at = takePeers(at + 4, draft, others)) {
+    setPeer(at, mixedBelow(firstKey(c), secondKey(c), getU32(at + FROM, 0), EVENT_PEER, others));
+  }
+  post(c, calls);
   return known;
 }
-
-/** Puts the drafts into the wheel, each with a delay of its own. */
-function post(c: u32, count: u32): void {
-  const tick = getU32(c, TICK);
-  const lists = getU32(c, LISTS_AT);
-  const mask = getU32(c, NEAR_MASK);
-  const shards = getU32(c, SHARDS);
-  const shift = getU32(c, SHARD_SHIFT);
-  const near = getU32(c, NEAR_END);
-  const table = getU32(c, DELAY_TABLE_AT);
-  const constant = getU32(c, DELAY_TICKS);
-  const bytes = getU32(c, MESSAGE_BYTES);
-  const drafts = getU32(c, SCRATCH_AT);
-  const end = drafts + (count << 2);
-  if (table != 0) mixWords(drafts + WORDS, drafts + FROM, drafts + TO, count, firstKey(c), secondKey(c));
-  for (let draft = drafts; draft < end; draft += 4) {
-    const to = getU32(draft + TO, 0);
-    const delay = table == 0 ? constant : getU16(table, getU32(draft + WORDS, 0) >>> 22);
-    const due = tick + delay;
-    const list = lists + ((mul32(due & mask, shards) + (to >>> shift)) << 4);
-    let m = getU32(list, 1);
-    if (due >= near) m = place(c, to, delay);
-    else if (m == getU32(list, 2)) m = append(c, list, bytes);
-    else setU32(list, 1, m + bytes);
-    setU32(m, 0, to);
-    setU32(m, 1, getU32(draft + FROM, 0));
-    setU32(m, 2, getU32(draft + KIND, 0) | (delay << 8));
+/** Makes peers of random words, as mixedBelow does. @returns the first draft whose word may have to be drawn again */
+function takePeers(first: u32, end: u32, others: u32): u32 {
+  for (let draft = first; draft < end; draft += 4) {
+    const word = getU32(draft + WORDS, 0);
+    if (mul32(word, others) < others) return draft;
+    setPeer(draft, mulHigh(word, others));
   }
+  return end;
+}
+function setPeer(draft: u32, drawn: u32): void {
+  setU32(draft + TO, 0, drawn + (drawn >= getU32(draft + FROM, 0) ? 1 : 0));
 }

@@ -5,10 +5,10 @@
 import { getU32 } from "../memory";
 import { countArrived, countSent } from "./access";
 import {
-  ACTIVE, ARRIVAL_ROUND, END, FIRST, LOST, ORIGIN, REQUESTED, REQUESTS_ARRIVED, ROUND, SENT,
+  ACTIVE, ARRIVAL_ROUND, END, EVENT_CLOCK, FIRST, LOST, ORIGIN, REQUESTED, REQUESTS_ARRIVED, ROUND, SENT, TICK,
 } from "./context";
 import { delayOf, replyDelay } from "./delay";
-import { countLoadSent, hops, informOrigin, knewAt, receiveRumor } from "./infection";
+import { countLoadSent, hops, informOrigin, knewAt, receiveRumor, since } from "./infection";
 import { CONTROL, COPY } from "./links";
 import { messageFrom, messageKind, messagePayload, send } from "./mailbox";
 import { choosePeers, chosenEdge, chosenPeer, isPushLost, isReplyLost } from "./peers";
@@ -90,10 +90,11 @@ export function receive(c: u32, node: u32, m: u32): u32 {
   return receiveRumor(c, node, payload & 0xffff) == 1 ? NEWS : KNOWN;
 }
 
-/** Answers from the state before the call. */
+/** Answers from the state at the start of the round or tick, so the order of messages changes nothing. */
 function answer(c: u32, node: u32, m: u32): void {
   if ((messagePayload(m) & WITH_RUMOR) == 0) countArrived(c, REQUESTS_ARRIVED);
   if (!knewAt(c, node, getU32(c, ARRIVAL_ROUND))) return;
+  if (getU32(c, EVENT_CLOCK) == 1 && since(c, node) > getU32(c, TICK)) return;
   countSent(c, SENT);
   countLoadSent(c, node);
   const caller = messageFrom(m);

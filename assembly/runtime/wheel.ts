@@ -3,16 +3,19 @@
  * a list for each tick and shard of receivers in this block of 256 ticks and the next one, and a list for each later
  * block: its messages are dealt out as the block before it begins. So long waits need no list a tick. Lists are chains
  * of chunks from the worker's own pool.
- * List: first chunk, next free place, end of the last chunk, a spare word.
+ * List: first chunk, next free place, end of the last chunk, a count (contact-lists.ts).
  * Chunk: next u32, three spare words, then messages; in lists of blocks each after the tick at which it is due.
  */
 import { copy, getU32, mul32, setU32 } from "../memory";
+import { shardOf } from "./access";
 import {
   CHUNK_BYTES, FAR_AT, LISTS_AT, MESSAGE_BYTES, NEAR_END, NEAR_MASK, OVERFLOW, OWN_END, OWN_FIRST, POOL_END,
-  POOL_FREE, POOL_NEXT, SHARDS, SHARD_SHIFT, TICK, WORKERS,
+  POOL_FREE, POOL_NEXT, SHARDS, TICK, WORKERS,
 } from "./context";
 
 export const CHUNK_HEADER_BYTES: u32 = 16;
+/** Bytes that a worker has for its place in the lists of each worker. */
+export const CURSOR_BYTES: u32 = 32;
 /** Ticks of a block, as a power of two. */
 const BLOCK_SHIFT: u32 = 8;
 /** Lists of later blocks; what waits for more ticks than they have passes them again. */
@@ -41,7 +44,7 @@ export function place(c: u32, to: u32, ticks: u32): u32 {
 }
 
 function placeNear(c: u32, due: u32, to: u32): u32 {
-  const list = getU32(c, LISTS_AT) + listOffset(c, due, to >>> getU32(c, SHARD_SHIFT));
+  const list = getU32(c, LISTS_AT) + listOffset(c, due, shardOf(c, to));
   return append(c, list, getU32(c, MESSAGE_BYTES));
 }
 
@@ -165,6 +168,7 @@ export function clearList(list: u32): void {
   setU32(list, 0, 0);
   setU32(list, 1, 0);
   setU32(list, 2, 0);
+  setU32(list, 3, 0);
 }
 
 /**
@@ -178,8 +182,7 @@ function takeBack(c: u32, tick: u32): void {
     if (shard == getU32(c, OWN_FIRST)) shard = getU32(c, OWN_END);
     if (shard >= getU32(c, SHARDS)) return;
     const list = lists + (shard << 4);
-    if (getU32(list, 0) == 0) continue;
-    giveBack(c, getU32(list, 0), getU32(list, 2) - bytes);
-    clearList(list);
+    if (getU32(list, 0) != 0) giveBack(c, getU32(list, 0), getU32(list, 2) - bytes);
+    if ((getU32(list, 0) | getU32(list, 3)) != 0) clearList(list);
   }
 }

@@ -159,7 +159,7 @@ export const cassandraGossip = defineProtocol({
       name: "reach",
       type: "u32",
       count: 2 * settings.shards,
-      shared: true,
+      shared: "by shard",
       meaning: "for each shard: outages counted, nodes they hold down",
     },
   ],

@@ -7,7 +7,7 @@ import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
-import { sharedField, stateField } from "../shared/fields.js";
+import { shardField, stateField } from "../shared/fields.js";
 
 const WRITERS_MAX = 32;
 /** At most 64 seeds and 32 writers are called by chance: so many is beyond it. */
@@ -149,22 +149,22 @@ export const chitchatScuttlebutt = defineProtocol({
       : undefined,
   fields: ({ nodes, shards, parameters: { writers, deleteEvery }, ...settings }) => [
     ...arrivalFields({ ...settings, nodes, shards, parameters: { subjects: writers } }),
-    stateField("versions", "u32", nodes * writers, "the version of each writer that a node has", {
+    stateField("versions", "u16", nodes * writers, "the version of each writer that a node has", {
       ahead: true,
     }),
-    sharedField("work", "u32", shards * 2 * writers, "what the message at hand brings, by shard"),
+    shardField("work", "u32", shards * 2 * writers, "what the message at hand brings, by shard"),
     {
       name: "entryTallies",
       type: "f64",
       count: shards * TALLIES.length,
-      shared: true,
+      shared: "by shard",
       meaning: "entries sent, those already there, packets that could not hold all, resets",
     },
     {
       name: "zombies",
       type: "u16",
       count: deleteEvery > 1 ? nodes * writers : 1,
-      ...(deleteEvery > 1 ? { digest: true } : { shared: true }),
+      ...(deleteEvery > 1 ? { digest: true } : { shared: "by shard" as const }),
       meaning: "deleted keys of each writer that a node still has",
     },
   ],

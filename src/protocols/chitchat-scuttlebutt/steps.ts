@@ -10,11 +10,11 @@
 import { gapsBelow, widestGap, writeDigest, writeGaps } from "../../../assembly/kernels/version-gaps";
 import { laterBits, writeVersions } from "../../../assembly/kernels/versions";
 import {
-  ARRIVED, CONTROL, COPY, END, FIRST, LOST, NODES, OWN_CELLS, REDUNDANT, REQUESTED, REQUESTS_ARRIVED, REQUESTS_LOST,
-  SEED, SENT, SHARD, TICK, addCell, addF64, choosePeers, chosenEdge, chosenPeer, countArrived, countBytes, countSent,
-  delayOf, div32, drawBelow, field, getF64, getU16, getU32, isDownNow, isMessageLost, lowestBit, measureBeliefs,
-  messageFrom, messageKind, messagePayload, mul32, nextUp, parameter, raiseCell, replyDelay, sendSized, setU16, setU32,
-  setting, shardTallies, subjectNode, subjectOf, toF64, toU32,
+  ARRIVED, CONTROL, COPY, EDGES_AT, END, FIRST, KIND_WITHOUT_ROW, LOST, MORTAL, NODES, OWN_CELLS, REDUNDANT, REQUESTED,
+  REQUESTS_ARRIVED, REQUESTS_LOST, SEED, SENT, SHARD, TICK, addCell, addF64, choosePeers, chosenEdge, chosenPeer,
+  countArrived, countBytes, countSent, delayOf, div32, drawBelow, field, getF64, getU16, getU32, isDownNow, isMessageLost,
+  lowestBit, measureBeliefs, messageFrom, messageKind, messagePayload, mul32, nextUp, parameter, raiseCell, replyDelay,
+  sendSized, setU16, setU32, setting, shardTallies, subjectNode, subjectOf, toF64, toU32,
 } from "../../../assembly/steps";
 import {
   OWN_TALLIES, PERIOD_UNITS, VERSION_MASK as BEATS_MASK, beat, believeDown, believeUp, believesAnyDown, believesDown,
@@ -32,11 +32,8 @@ const ACK: u32 = 3;
 /** First word of a message's digest; heartbeats stand behind, then the versions it brings. Its payload counts these. */
 const DIGEST: u32 = 4;
 const VERSION_MASK: u32 = 0xffff;
-/** Parts of the result of gapsBelow. */
-const GAPS_SUM: u32 = 0x1fffff;
-const GAPS_NUMBER_SHIFT: u32 = 21;
-const GAPS_NUMBER: u32 = 0x3f;
-const GAPS_WIDER: u32 = 0x8000000;
+/** Neighbours whose versions are measured at once. */
+const MEASURED_NODES: u32 = 1024;
 /** Largest payload of a UDP packet over IPv4. */
 const UDP_BYTES: f64 = 65507.0;
 
@@ -58,6 +55,8 @@ const SEED_DRAW: u32 = 0xf3000002;
 
 /** Rows of zeros have heard of nobody: nothing to write. */
 export function start(c: u32): void {
+  // An ACK without entries.
+  setU32(c, KIND_WITHOUT_ROW, ACK | CONTROL);
   countBelievers(c, setting(c, Parameter.writers));
 }
 
@@ -69,21 +68,23 @@ export function measure(c: u32): void {
   measureBeliefs(c, writers);
   measureTallies(c, OWN_CELLS, OWN_TALLIES);
   const isOver = written == totalWrites(c);
-  const rows = field(c, Field.versions);
+  // Until the last write no node is covered. So only sums count, unless nodes may be down or keep deleted keys.
+  const together: u32 = isOver || getU32(c, MORTAL) == 1 || deletes(c) ? 1 : MEASURED_NODES;
+  const gaps = getU32(c, EDGES_AT);
   let live: u32 = 0;
   let covered: u32 = 0;
   let pairs: u32 = 0;
   let most: u32 = 0;
   let lacking: f64 = 0;
-  for (let node = nextUp(c, getU32(c, FIRST), end); node < end; node = nextUp(c, node + 1, end)) {
-    const row = rows + (mul32(node, writers) << 2);
+  for (let node = nextUp(c, getU32(c, FIRST), end); node < end; node = nextUp(c, node + together, end)) {
+    const nodes = end - node < together ? end - node : together;
     // A writer that is down has written less. Entries that it will write later are not missing yet.
-    const gaps = gapsBelow(row, writers, written, most);
-    if ((gaps & GAPS_WIDER) != 0) most = written - oldestIn(row, writers);
-    pairs += (gaps >>> GAPS_NUMBER_SHIFT) & GAPS_NUMBER;
-    lacking = lacking + toF64(gaps & GAPS_SUM);
-    live++;
-    if (isOver && gaps == 0) covered++;
+    gapsBelow(gaps, rowOf(c, node), mul32(nodes, writers), written);
+    lacking = lacking + toF64(getU32(gaps, 0));
+    pairs += getU32(gaps, 1);
+    if (getU32(gaps, 2) > most) most = getU32(gaps, 2);
+    live += nodes;
+    if (isOver && getU32(gaps, 0) == 0) covered++;
     if (deletes(c)) countZombies(c, writers, node);
   }
   addCell(c, Cell.pairsBehind, toF64(pairs));
@@ -92,12 +93,6 @@ export function measure(c: u32): void {
   addCell(c, Cell.behind, lacking);
   addCell(c, Cell.covered, toF64(covered));
   for (let i: u32 = 0; i < TALLY_COUNT; i++) addCell(c, Cell.entries + i, getF64(tallies(c), i));
-}
-
-function oldestIn(row: u32, writers: u32): u32 {
-  let oldest = getU32(row, 0);
-  for (let s: u32 = 1; s < writers; s++) if (getU32(row, s) < oldest) oldest = getU32(row, s);
-  return oldest;
 }
 
 function countZombies(c: u32, writers: u32, node: u32): void {
@@ -131,7 +126,7 @@ export function onTurn(c: u32, node: u32): void {
   const ownSubject = subjectOf(c, writers, node);
   const written = writtenBy(c, getU32(c, TICK));
   const now = clockUnits(c);
-  if (ownSubject < writers && getU32(row, ownSubject) < written) setU32(row, ownSubject, written);
+  if (ownSubject < writers && getU16(row, ownSubject) < written) setU16(row, ownSubject, written);
   countBeat(c, node, ownSubject);
   const dead = judge(c, node, writers, ownSubject, now);
   const peers = choosePeers(c, node);
@@ -318,14 +313,14 @@ function take(c: u32, node: u32, m: u32): bool {
     const word = getU32(brought, s);
     const version = word & VERSION_MASK;
     const first = version - (word >>> 16);
-    const ownVersion = getU32(row, s);
+    const ownVersion = getU16(row, s);
     const known = ownVersion < version ? ownVersion : version;
     // The entries of a writer arrive in order. After a gap the entries before it would be lost.
     const follows: u32 = first <= ownVersion ? 1 : 0;
     const gained = mul32(follows, version - known);
     wasted += mul32(follows, known - first);
     if (hasDeletions && gained > 0) missDeletions(c, mul32(node, writers) + s, ownVersion, version);
-    setU32(row, s, ownVersion + gained);
+    setU16(row, s, ownVersion + gained);
     news += gained;
   }
   tally(c, Cell.wasted, toF64(wasted));
@@ -400,7 +395,7 @@ function writeEntries(c: u32, writers: u32, asked: u32): u32 {
 }
 
 function rowOf(c: u32, node: u32): u32 {
-  return field(c, Field.versions) + (mul32(node, setting(c, Parameter.writers)) << 2);
+  return field(c, Field.versions) + (mul32(node, setting(c, Parameter.writers)) << 1);
 }
 /** Entries of each writer, then the words of a message that say so. */
 function workRow(c: u32): u32 {

@@ -7,7 +7,7 @@ import type { Measures, MeasureSettings, ParameterSpec, ProtocolSettings } from 
 import { believerField, detectorMeasures } from "./detector.js";
 import { whole } from "./parameters.js";
 import { lastOf, measure, numbered, sums } from "./measure.js";
-import { sharedField, stateField } from "./fields.js";
+import { shardField, stateField } from "./fields.js";
 
 type Parameters = ProtocolSettings["parameters"];
 
@@ -59,10 +59,10 @@ export function arrivalFields({
       name: "tallies",
       type: "f64",
       count: shards * SHARD_TALLIES,
-      shared: true,
+      shared: "by shard",
       meaning: "for each shard: phi of sampled pairs, and the model's own",
     },
-    sharedField("boots", "u8", subjects, "how often each subject was started, as its disk has it"),
+    shardField("boots", "u8", subjects, "how often each subject was started, as its disk has it"),
   ];
 }
 

@@ -1,6 +1,6 @@
 /** Gaps between versions on both backends, against plain arrays. */
 import { fc, test } from "@fast-check/vitest";
-import { afterAll, describe, expect } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import { workspace } from "./workspace.js";
 
 const UNTOUCHED = 0x7777;
@@ -17,9 +17,11 @@ describe.each(["wasm", "ts"] as const)("gaps of versions on %s", (backend) => {
   const halves = (count: number): number[] => [...new Uint16Array(space.u8.buffer, digest, count)];
   const sum = (values: readonly number[]): number => values.reduce((all, each) => all + each, 0);
 
+  const results = (): number[] => [...space.u32.subarray(gaps / 4, gaps / 4 + 3)];
+
   function write(versions: readonly number[]): void {
     space.u32.fill(UNTOUCHED * 0x10001, at / 4, at / 4 + 192);
-    space.u32.set(versions, row / 4);
+    new Uint16Array(space.u8.buffer, row).set(versions);
   }
 
   test.prop([pairs])("a digest has the versions of its row, and whole words", (all) => {
@@ -41,13 +43,17 @@ describe.each(["wasm", "ts"] as const)("gaps of versions on %s", (backend) => {
   });
 
   test.prop([pairs, version])("gaps to the newest version are counted", (all, newest) => {
-    write(all.map(([own]) => own));
-    space.u32[row / 4 + all.length] = 0;
+    write([...all.map(([own]) => own), 0]);
     const expected = all.map(([own]) => Math.max(0, newest - own));
-    const counted = sum(expected) + 2 ** 21 * expected.filter((gap) => gap > 0).length;
-    const widest = Math.max(...expected);
-    expect(kernels.gapsBelow(row, all.length, newest, widest)).toBe(counted);
-    if (widest === 0) return;
-    expect(kernels.gapsBelow(row, all.length, newest, widest - 1)).toBe(counted + 2 ** 27);
+    kernels.gapsBelow(gaps, row, all.length, newest);
+    const number = expected.filter((gap) => gap > 0).length;
+    expect(results()).toEqual([sum(expected), number, Math.max(...expected)]);
+  });
+
+  it("the widest gaps of the most versions are counted", () => {
+    const many = space.allocate(owner, 2 * 32_768);
+    space.u8.fill(0, many, many + 2 * 32_768);
+    kernels.gapsBelow(gaps, many, 32_768, 0xffff);
+    expect(results()).toEqual([32_768 * 0xffff, 32_768, 0xffff]);
   });
 });

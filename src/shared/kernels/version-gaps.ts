@@ -1,36 +1,37 @@
 /** Twin of assembly/kernels/version-gaps.ts: one version after the other. */
 import { u16, u32 } from "./memory.js";
 
-const NUMBER_SHIFT = 21;
-const WIDER_SHIFT = 27;
-
 export function writeDigest(digest: number, row: number, count: number): void {
-  const [to, from] = [digest >>> 1, row >>> 2];
-  for (let i = 0; i < count; i++) u16[to + i] = u32[from + i]!;
+  const [to, from] = [digest >>> 1, row >>> 1];
+  for (let i = 0; i < count; i++) u16[to + i] = u16[from + i]!;
   if ((count & 1) !== 0) u16[to + count] = 0;
 }
 
 export function writeGaps(gaps: number, row: number, digest: number, count: number): number {
-  const [to, own, theirs] = [gaps >>> 2, row >>> 2, digest >>> 1];
+  const [to, own, theirs] = [gaps >>> 2, row >>> 1, digest >>> 1];
   let sum = 0;
   for (let i = 0; i < count; i++) {
-    const gap = Math.max(0, u32[own + i]! - u16[theirs + i]!);
+    const gap = Math.max(0, u16[own + i]! - u16[theirs + i]!);
     u32[to + i] = gap;
     sum += gap;
   }
   return sum;
 }
 
-export function gapsBelow(row: number, count: number, newest: number, widest: number): number {
-  const own = row >>> 2;
-  let sum = 0;
-  let isWider = 0;
+export function gapsBelow(out: number, row: number, count: number, newest: number): void {
+  const versions = u16;
+  const first = row >>> 1;
+  let [sum, number, widest] = [0, 0, 0];
   for (let i = 0; i < count; i++) {
-    const gap = newest - u32[own + i]!;
-    if (gap > 0) sum += gap | (1 << NUMBER_SHIFT);
-    if (gap > widest) isWider = 1;
+    const gap = newest - versions[first + i]!;
+    if (gap <= 0) continue;
+    sum += gap;
+    number++;
+    if (gap > widest) widest = gap;
   }
-  return sum | (isWider << WIDER_SHIFT);
+  u32[out >>> 2] = sum;
+  u32[(out >>> 2) + 1] = number;
+  u32[(out >>> 2) + 2] = widest;
 }
 
 export function widestGap(gaps: number, count: number): number {

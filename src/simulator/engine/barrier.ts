@@ -12,13 +12,16 @@ export const CONTROL_WORDS = { arrived: 0, generation: 1, abort: 2, trials: 3 } 
 export const PROGRESS_ROUND = 2;
 export const PROGRESS_INFORMED = 3;
 /** Bytes of the control block: 4 words, 2 progress cells, then what follows here. */
-export const CONTROL_BYTES = 192;
+export const CONTROL_BYTES = 1280;
 /** u32[4] each: the digest that is made now, and that of the counts of all steps so far. */
 export const DIGEST_STATE_OFFSET = 32;
 export const COURSE_STATE_OFFSET = 48;
 /** f64[16]: counts on their way into the digest. */
 export const COUNTS_OFFSET = 64;
 export const COUNTS_LENGTH = 16;
+/** i32 for each part of shared work: the number of the last work in which a worker took it. */
+const TAKEN_OFFSET = 256;
+export const PARTS_MAX = 256;
 
 /**
  * How often a worker reads the barrier before it sleeps. All readings together take about half a millisecond, as long
@@ -36,11 +39,35 @@ export class TrialAborted extends Error {
 export class Barrier {
   readonly #control: Int32Array;
   readonly #workers: number;
+  readonly #taken: Int32Array;
   #spins = SPINS_MAX;
+  #works = 0;
 
   constructor(buffer: ArrayBufferLike, controlAt: number, workers: number) {
     this.#control = new Int32Array(buffer, controlAt, CONTROL_BYTES / 4);
+    this.#taken = new Int32Array(buffer, controlAt + TAKEN_OFFSET, PARTS_MAX);
     this.#workers = workers;
+  }
+
+  /**
+   * Shares work between workers: each part is played once. Cores differ in speed from moment to moment, so a worker
+   * that is done takes the last parts of the others. It plays at most twice its share, so that its memory is enough.
+   * All workers call this, and then wait.
+   * @param first the first of this worker's own parts, whose data may still be in its cache
+   */
+  share(parts: number, first: number, play: (part: number) => void): void {
+    const work = ++this.#works;
+    let left = 2 * Math.ceil(parts / this.#workers);
+    const plays = (part: number): boolean => {
+      if (left === 0 || Atomics.load(this.#taken, part) === work) return false;
+      if (Atomics.exchange(this.#taken, part, work) === work) return false;
+      left--;
+      play(part);
+      return true;
+    };
+    let next = first;
+    while (next < parts && plays(next)) next++;
+    for (let back = 1; back <= parts; back++) plays((first - back + parts) % parts);
   }
 
   /** Returns when all workers have called it; throws TrialAborted once the host aborts. */

@@ -1,13 +1,16 @@
 /**
- * The fast path: rounds of a rumor as bit operations. Each worker plays the callers of its own range
- * and writes its own `next` field; then each merges its own range of all of them.
+ * The fast path: rounds of a rumor as bit operations. The workers share the callers, and each
+ * writes its own `next` field; then each merges its own range of all of them.
  */
 import { BIT_PADDING } from "../../shared/memory/layout.js";
-import { ownRange } from "./plan.js";
+import { PARTS_MAX } from "./barrier.js";
+import { ownRange } from "./shards.js";
 import type { TrialResult, TrialRun } from "./trial-run.js";
 import { COUNTERS, bucketBytes, bucketCapacity, markWords } from "./bit-plan.js";
 
 const BLOCK_NODES = 1024;
+/** Fewest blocks of a part of a round, which takes about a tenth of a millisecond. */
+const PART_BLOCKS = 32;
 /** Marks are worth it while they are set for less than about this share of the groups (measured). */
 const MARKED_SHARE = 0.5;
 
@@ -81,19 +84,26 @@ function kernelOf(run: TrialRun, { push, pull }: { push: boolean; pull: boolean 
   const { plan, worker, seed } = run.task;
   const { kernels } = run.backend;
   const { nodes, fanout, lossBelow, bucketShift, workers } = plan;
-  const [first, end] = ownRange(Math.ceil(nodes / BLOCK_NODES), worker, workers);
+  const blocks = Math.ceil(nodes / BLOCK_NODES);
+  const small = Math.min(PARTS_MAX, Math.max(workers, Math.floor(blocks / PART_BLOCKS)));
   const nextAt = run.at("next") + worker * paddedBytes(nodes);
   const scratchAt = run.at("scratch") + worker * (fanout + 2) * 4096;
   const bucketsAt = bucketShift === 0 ? 0 : run.at("buckets") + worker * bucketBytes(nodes, fanout);
-  const range = [first * BLOCK_NODES, Math.min(nodes, end * BLOCK_NODES)] as const;
   const rule = [nodes, Number(push), Number(pull), fanout, seed] as const;
   return (round, resultAt, marksAt) => {
-    const common = [
-      ...([run.at("informed"), nextAt, ...range, ...rule] as const),
-      ...([round, lossBelow, scratchAt, resultAt] as const),
-    ] as const;
-    if (bucketShift === 0 || marksAt !== 0) kernels.rumorRound(...common, marksAt, 0);
-    else kernels.rumorRoundBucketed(...common, bucketShift, bucketCapacity(fanout), bucketsAt);
+    const isBucketed = bucketShift !== 0 && marksAt === 0;
+    // Buckets are only filled by many nodes.
+    const parts = isBucketed ? workers : small;
+    run.barrier.share(parts, ownRange(parts, worker, workers)[0], (part) => {
+      const [first, end] = ownRange(blocks, part, parts);
+      const range = [first * BLOCK_NODES, Math.min(nodes, end * BLOCK_NODES)] as const;
+      const common = [
+        ...([run.at("informed"), nextAt, ...range, ...rule] as const),
+        ...([round, lossBelow, scratchAt, resultAt] as const),
+      ] as const;
+      if (!isBucketed) kernels.rumorRound(...common, marksAt, 0);
+      else kernels.rumorRoundBucketed(...common, bucketShift, bucketCapacity(fanout), bucketsAt);
+    });
   };
 }
 

@@ -1,7 +1,9 @@
 /** Memory of the messages under way: lists of the timing wheel and a pool of chunks; see assembly/runtime/wheel.ts. */
+import { CHUNKS_OWED } from "../../../assembly/runtime/context.js";
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import type { Outage } from "../network/network.js";
 import type { ProtocolSettings, TrafficBounds } from "../../protocols/protocol.js";
+import { firstNodeOf, ownRange, type ShardCut } from "./shards.js";
 import { planResends } from "./tcp.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 
@@ -23,18 +25,24 @@ const CHUNK_ROOM_BYTES = 1024;
  */
 const PARTS_OF_LIST = 8;
 const LONG_ROOM_BYTES = 16_384;
+/** Larger messages belong to large rows. More of them than CHUNK_MESSAGES would not fit into the first cache with these. */
+const SMALL_MESSAGE_BYTES = 128;
+/** Contacts are sorted out of their chunks, which are written next while they are still in the cache (measured). */
+const SORTED_ROOM_BYTES = 4080;
+/** From here on the messages of shards differ little by chance. */
+const LARGE_SHARD_NODES = 2 ** 15;
 /** Messages one may follow from another in a tick's worth of traffic: call, answer, last word. */
 const DUPLICATED_STEPS = 3;
 
 export interface MessagePlan {
   readonly nearLists: number;
   readonly chunkBytes: number;
+  /** Bytes of each worker's part of the pool. */
+  readonly poolBytes: readonly number[];
   readonly fields: readonly FieldSpec[];
 }
 
-interface Wheel {
-  readonly shards: number;
-  readonly shardShift: number;
+interface Wheel extends ShardCut {
   readonly messageBytes: number;
   readonly edges: number;
   /** Longest delay in ticks, queues and pauses included; ticks between two barriers. */
@@ -42,6 +50,9 @@ interface Wheel {
   /** Of that what pauses add. */
   readonly paused: number;
   readonly stretch: number;
+  readonly windowTicks: number;
+  /** true: messages wait in one list for each stretch; see assembly/runtime/contact-lists.ts. */
+  readonly isByStretch: boolean;
 }
 
 /** @param asked what the protocol may look at */
@@ -54,20 +65,28 @@ export function planMessages(
   const { shards, messageBytes } = wheel;
   const isRound = clock.kind === "round";
   const nearLists = isRound ? ROUND_LISTS : NEAR_LISTS;
-  const messages = messagesMax(settings, asked, wheel);
+  const all = messagesMax(settings, asked, wheel);
+  const rooms = Array.from({ length: workers }, (_, worker) =>
+    Math.ceil(all * shareOf(settings, wheel, worker)),
+  );
   const used = listsMax(settings, asked, wheel);
-  const chunkMessages = chunkSize(messageBytes, messages / used);
+  const chunkMessages = chunkSize(messageBytes, Math.max(...rooms) / used, wheel.isByStretch);
   const chunkBytes = CHUNK_HEADER_BYTES + chunkMessages * messageBytes;
+  const owed = wheel.isByStretch && workers > 1 ? CHUNKS_OWED : 0;
   // A list needs a chunk for its first message: no more chunks than lists, nor than messages.
-  const chunks = Math.ceil(messages / chunkMessages) + Math.min(messages, used);
+  const poolBytes = rooms.map(
+    (room) => (Math.ceil(room / chunkMessages) + Math.min(room, used) + owed) * chunkBytes,
+  );
   const lists = (name: string, count: number, meaning: string): FieldSpec => {
     return { name, type: "u32", count: (count * LIST_BYTES) / 4, meaning };
   };
   return {
     nearLists,
     chunkBytes,
+    poolBytes,
     fields: [
       ...(isRound ? [] : [lists("farLists", FAR_LISTS * workers, "lists of later blocks")]),
+      ...(wheel.isByStretch ? [stretchPlaces(wheel)] : []),
       lists("wheels", shards * nearLists * workers, "lists by tick and shard"),
       {
         name: "cursors",
@@ -75,34 +94,55 @@ export function planMessages(
         count: (workers * workers * CURSOR_BYTES) / 4,
         meaning: "places in the lists that are read",
       },
-      { name: "messagePool", type: "u8", count: chunks * chunkBytes * workers, meaning: "chunks" },
+      {
+        name: "messagePool",
+        type: "u8",
+        count: poolBytes.reduce((sum, bytes) => sum + bytes),
+        meaning: "chunks",
+      },
     ],
   };
 }
 
-/** Messages of a chunk. @param length of a list, in messages */
-function chunkSize(messageBytes: number, length: number): number {
-  const few = Math.min(CHUNK_MESSAGES, Math.floor(CHUNK_ROOM_BYTES / messageBytes));
-  const many = Math.min(length / PARTS_OF_LIST, LONG_ROOM_BYTES / messageBytes);
-  return Math.max(CHUNK_MESSAGES_MIN, few, Math.floor(many));
+function stretchPlaces({ windowTicks, longest }: Wheel): FieldSpec {
+  const count = windowTicks + longest;
+  return { name: "stretchPlaces", type: "u8", count, meaning: "place of a tick in its stretch" };
 }
 
-/** Messages that one worker may have to store at once. */
+/** Messages of a chunk. @param length of a list, in messages */
+function chunkSize(messageBytes: number, length: number, isByStretch: boolean): number {
+  const few = Math.min(CHUNK_MESSAGES, Math.floor(CHUNK_ROOM_BYTES / messageBytes));
+  const room = isByStretch ? SORTED_ROOM_BYTES : LONG_ROOM_BYTES;
+  const many = Math.min(length / PARTS_OF_LIST, room / messageBytes);
+  const most = messageBytes > SMALL_MESSAGE_BYTES ? CHUNK_MESSAGES : Infinity;
+  return Math.max(CHUNK_MESSAGES_MIN, few, Math.floor(Math.min(many, most)));
+}
+
+/**
+ * Part of all messages for which a worker has room: the part of its shards, and more for chance. On a graph, or when peers
+ * are selected, one shard may contain all hubs. Then each worker with a shard has room for all messages.
+ */
+function shareOf(settings: TrialSettings, wheel: Wheel, worker: number): number {
+  const { protocol, nodes, workers, network } = settings;
+  const [first, end] = ownRange(wheel.shards, worker, workers);
+  const ownShards = wheel.isByStretch ? Math.ceil(wheel.shards / workers) : end - first;
+  const isSkewed = wheel.edges > 0 || network.selection !== undefined || protocol.hasHubs === true;
+  if (isSkewed) return Math.min(1, ownShards);
+  const size = firstNodeOf(wheel, nodes, 1);
+  return Math.min(1, ((size < LARGE_SHARD_NODES ? 1.5 : 1.25) * ownShards * size) / nodes);
+}
+
+/** Messages that may have to be stored at once. */
 function messagesMax(settings: TrialSettings, asked: ProtocolSettings, wheel: Wheel): number {
-  const { protocol, clock, nodes, workers, network, room = 1 } = settings;
-  const { shards, shardShift, stretch, edges } = wheel;
+  const { clock, nodes, workers, room = 1 } = settings;
+  const { stretch, shards } = wheel;
   const { perTick, inFlight } = trafficBounds(settings, asked, wheel.paused);
   const timers = clock.timer === "periodic" ? 0 : nodes;
-  // A worker sends for part of the shards. It has room for its share of the messages and half as many again. On a
-  // graph, or when peers are selected, one shard may contain all hubs. Then each worker has room for all messages.
-  const ownShards = Math.ceil(shards / workers);
-  const isSkewed = edges > 0 || network.selection !== undefined || protocol.hasHubs === true;
-  const share = isSkewed ? 1 : Math.min(1, (1.5 * ownShards * 2 ** shardShift) / nodes);
   // Under way, sent now, and read now: what other workers read is taken back when all have played the stretch. As that
   // began, all of it was under way.
-  const others = Math.min(perTick * stretch, inFlight) * (1 - 1 / workers);
+  const others = Math.min(perTick * stretch, inFlight) * (1 - 1 / Math.min(workers, shards));
   const read = clock.kind === "round" ? perTick : others;
-  return Math.ceil((inFlight + perTick + read + 2 * timers) * share * room);
+  return (inFlight + perTick + read + 2 * timers) * room;
 }
 
 /** Lists of one worker that may hold messages at once. */
@@ -113,7 +153,11 @@ function listsMax(settings: TrialSettings, asked: ProtocolSettings, wheel: Wheel
   const timer = clock.timer === "periodic" ? 0 : 4 * clock.periodTicks;
   const longest = Math.max(wheel.longest, timer, protocol.timerTicks?.(asked) ?? 0);
   const near = Math.min(NEAR_LISTS, longest + 1 + stretch);
-  return shards * near + Math.ceil(longest / BLOCK_TICKS);
+  const far = Math.ceil(longest / BLOCK_TICKS);
+  if (!wheel.isByStretch) return shards * near + far;
+  // The last stretch of a step may be short. The stretch that is played has a list for each tick.
+  const stretches = (near * Math.ceil(wheel.windowTicks / stretch)) / wheel.windowTicks;
+  return shards * (Math.ceil(stretches) + 1) + stretch + far;
 }
 
 /** A message that comes twice is answered twice, and answers are answered. */

@@ -8,8 +8,8 @@ import { digestOf, Draws, orRefusal } from "../../../test/made-up.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { Environment, Network, Outage } from "../network/network.js";
 import type { TrialSettings } from "../scenario/scenario.js";
-import { ownRange, planTrial, stepsPerRound, type TrialPlan } from "./plan.js";
-import { shardCut } from "./shards.js";
+import { planTrial, stepsPerRound, type TrialPlan } from "./plan.js";
+import { contactCut, firstNodeOf, ownRange, shardCut } from "./shards.js";
 
 const EVENTS = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
 const CASES = 24;
@@ -252,17 +252,55 @@ describe("a plan", () => {
 it.each([
   [1024, [10, 1], [10, 1]],
   [1025, [10, 2], [10, 2]],
-  [4097, [10, 5], [11, 3]],
+  [4097, [10, 5], [11, 4]],
   [16_384, [10, 16], [12, 4]],
-  [16_385, [11, 9], [13, 3]],
-  [2 ** 20 + 1, [16, 17], [19, 3]],
-  [2 ** 22 + 1, [16, 65], [20, 5]],
+  [16_385, [11, 9], [13, 4]],
+  [2 ** 20 + 1, [16, 17], [19, 4]],
+  [2 ** 22 + 1, [16, 65], [20, 8]],
   [2 ** 24, [16, 256], [20, 16]],
-  [2 ** 24 + 1, [17, 129], [21, 9]],
-  [1e9, [22, 239], [26, 15]],
+  [2 ** 24 + 1, [17, 129], [21, 16]],
+  [1e9, [22, 239], [26, 16]],
 ])("cuts %i nodes into shards", (nodes, rounds, events) => {
-  const cuts = (["round", "event"] as const).map((kind) => Object.values(shardCut(nodes, kind)));
-  expect(cuts).toEqual([rounds, events]);
+  const cuts = (["round", "event"] as const).map((kind) => shardCut(nodes, kind));
+  expect(cuts.map(({ shardShift, shards }) => [shardShift, shards])).toEqual([rounds, events]);
+});
+
+it.each([1, 3000, 5000, 800_000, 1e6, 2 ** 22 + 1, 1e9])(
+  "the shards of %i nodes on an event clock are of equal size, and contain their nodes",
+  (nodes) => {
+    for (const cut of [shardCut(nodes, "event"), contactCut(nodes, 1), contactCut(nodes, 64)]) {
+      const shardOf = (node: number): number => Math.imul(node >>> 10, cut.shardScale) >>> 22;
+      expect(firstNodeOf(cut, nodes, cut.shards)).toBe(nodes);
+      for (let shard = 0; shard < cut.shards; shard++) {
+        const [first, end] = [firstNodeOf(cut, nodes, shard), firstNodeOf(cut, nodes, shard + 1)];
+        expect([shardOf(first), shardOf(end - 1)]).toEqual([shard, shard]);
+        expect(end - first).toBeLessThanOrEqual(2 ** cut.shardShift);
+        expect(end - first).toBeLessThanOrEqual((1.02 * nodes) / cut.shards + 2048);
+      }
+    }
+  },
+);
+
+it.each([
+  [1000, 1, 1],
+  [40_000, 1, 3],
+  [40_000, 4, 4],
+  [1e6, 2, 8],
+  [1e6, 3, 16],
+  [1e8, 64, 256],
+])("contacts of %i nodes and %i workers have %i shards", (nodes, workers, shards) => {
+  expect(contactCut(nodes, workers).shards).toBe(shards);
+});
+
+it("gives each worker room for the messages of its own shards", () => {
+  const options = { protocol: "push-sum", nodes: 1e6, clock: EVENTS };
+  const [whole] = planOf(options).poolBytes;
+  const shares = (workers: number): number[] =>
+    planOf(options, workers).poolBytes.map((bytes, _, all) => Math.round(bytes / all.at(-1)!));
+  expect(shares(8)).toEqual([0, 1, 0, 1, 0, 1, 0, 1]);
+  const [first, second, third] = planOf(options, 3).poolBytes;
+  expect([second! / first!, Math.round(third! / first!)]).toEqual([1, 2]);
+  expect(planOf(options, 8).fields.messagePool!.count).toBeLessThan(2 * whole!);
 });
 
 it("shares items among workers, and has ten steps in a period", () => {

@@ -39,11 +39,11 @@ import { BLOCK_TICKS, planMessages } from "./message-memory.js";
 import { overlayFields, planOverlay, type OverlayPlan } from "./overlay-plan.js";
 import { findRemedies } from "./remedies.js";
 import { planSelection, type SelectionPlan } from "./selection.js";
-import { shardCut } from "./shards.js";
+import { contactCut, shardCut, type ShardCut } from "./shards.js";
 import { planResends } from "./tcp.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 
-export interface TrialPlan {
+export interface TrialPlan extends ShardCut {
   readonly protocolId: string;
   /**
    * bits: the bit-level round kernel. contacts: the same on an event clock, by whole shards. mailbox: portable steps over
@@ -78,11 +78,11 @@ export interface TrialPlan {
   readonly selection: SelectionPlan;
   /** Bytes on the wire of a copy and of a message without one. */
   readonly wireBytes: WireBytes;
-  readonly shardShift: number;
-  readonly shards: number;
   /** Ticks with lists of their own in the timing wheel; see assembly/runtime/wheel.ts. */
   readonly nearLists: number;
   readonly chunkBytes: number;
+  /** Bytes of each worker's part of the pool of chunks. */
+  readonly poolBytes: readonly number[];
   readonly messageBytes: number;
   readonly bucketShift: number;
   /** log2 of the nodes that share a mark; 0 = no marks. See assembly/kernels/rumor-marks.ts. */
@@ -117,8 +117,9 @@ export const COUNT_RING = 4;
 /** Drawn fanouts are cut here; the chance of more is below 1e-7 for the largest mean allowed. */
 const FANOUT_DRAWN_MAX = 64;
 const MESSAGE_HEADER_BYTES = 16;
-/** Contacts have no payload: a receiver, a sender, and the word of kind and delay. */
-const CONTACT_BYTES = 12;
+/** Contacts have a receiver, and a word of sender, place in the stretch and kind; see assembly/runtime/contact-lists.ts. */
+const CONTACT_BYTES = 8;
+const CONTACT_KIND_BITS = 2;
 const WINDOWS_PER_PERIOD = 10;
 /** Models keep times in words that they share with other things: 29 bits are left. */
 const TICKS_MAX = 2 ** 29;
@@ -196,6 +197,7 @@ function planAnySize(settings: TrialSettings): TrialPlan {
     wireBytes: protocol.wireBytes(parameters),
     nearLists: messages.nearLists,
     chunkBytes: messages.chunkBytes,
+    poolBytes: messages.poolBytes,
     bucketShift: bucketShiftOf(nodes),
     markShift: markShiftOf(nodes),
     memoryBytes: layout.end,
@@ -224,10 +226,10 @@ function placeTrial(settings: TrialSettings, environment: EnvironmentPlan) {
   const fanoutTable = poissonTable(parameters.fanoutMean ?? 0);
   const fanout =
     fanoutTable.length > 0 ? Math.min(fanoutTable.length, nodes - 1) : (parameters.fanout ?? 1);
-  const cut = shardCut(nodes, clock.kind);
   const edges = edgesOf(network.topology);
   const path = pathOf(settings, environment, tables.kind);
   const bits = path === "bits";
+  const cut = path === "contacts" ? contactCut(nodes, workers) : shardCut(nodes, clock.kind);
   const messageBytes = path === "contacts" ? CONTACT_BYTES : messageSize(settings);
   const asked = protocolSettings(settings, tables, { edges, shards: cut.shards });
   const model = bits ? bitFields(nodes, workers) : modelFields(protocol.fields(asked), path);
@@ -239,7 +241,8 @@ function placeTrial(settings: TrialSettings, environment: EnvironmentPlan) {
         ...environmentFields(environment, network, { nodes, halfLinks: redials ? edges : 0 }),
       ];
   const windowTicks = Math.max(1, Math.round(clock.periodTicks / WINDOWS_PER_PERIOD));
-  const stretch = stretchTicks(clock, model, tables.shortest, windowTicks);
+  const places = path === "contacts" ? 2 ** (Math.clz32(nodes - 1) - CONTACT_KIND_BITS) : Infinity;
+  const stretch = stretchTicks(clock, model, tables.shortest, Math.min(windowTicks, places));
   const delayTicksMax = tables.longest + planResends(settings).longest;
   const messages = planMessages(settings, asked, {
     ...cut,
@@ -248,6 +251,8 @@ function placeTrial(settings: TrialSettings, environment: EnvironmentPlan) {
     messageBytes,
     longest: delayTicksMax,
     paused: pauseTicksMax(environment),
+    windowTicks,
+    isByStretch: path === "contacts",
   });
   const [first, ...machine] = bits
     ? bitMachine(nodes, workers, fanout)
@@ -460,9 +465,4 @@ function tickMachine(settings: TrialSettings, machine: TickMachine): FieldSpec[]
     ...messages,
     ...lossFields(settings),
   ];
-}
-
-/** Range of items (shards, blocks) that worker `worker` owns. */
-export function ownRange(items: number, worker: number, workers: number): [number, number] {
-  return [Math.floor((items * worker) / workers), Math.floor((items * (worker + 1)) / workers)];
 }

@@ -5,7 +5,8 @@ import { fieldBytes } from "../../shared/memory/layout.js";
 import { environmentWords, fieldWidths } from "./environment-memory.js";
 import { CURSOR_BYTES, FAR_LISTS, LIST_BYTES } from "./message-memory.js";
 import { eachHit } from "./outage-hits.js";
-import { CONTEXT_WORDS, ownRange, stepTicksOf, type TrialPlan } from "./plan.js";
+import { CONTEXT_WORDS, stepTicksOf, type TrialPlan } from "./plan.js";
+import { ownRange } from "./shards.js";
 import { trackedNodes } from "./tracked.js";
 import type { TrialRun } from "./trial-run.js";
 
@@ -16,7 +17,7 @@ const KEYS_DRAW = 0x33000000;
 
 /** All workers call it. */
 export function clearState(run: TrialRun): void {
-  const others = ["contexts", "counts", "wheels", "farLists", "outageHits", "lives"];
+  const others = ["contexts", "counts", "wheels", "farLists", "cursors", "outageHits", "lives"];
   const kept = ["uplinks", "downlinks", "changes", "lostAt"];
   run.clear([...run.task.plan.protocolFields, ...others, ...kept]);
 }
@@ -31,6 +32,15 @@ export function prepareState(run: TrialRun): void {
   run.words.set(plan.fanoutTable, run.at("fanoutTable") / 4);
   if (plan.environment.mortal) run.words.set(fieldWidths(plan), run.at("fieldWidths") / 4);
   writeHits(run);
+  writeStretchPlaces(run);
+}
+
+/** Stretches begin anew with each step. */
+function writeStretchPlaces({ task: { plan }, memory }: TrialRun): void {
+  const field = plan.fields.stretchPlaces;
+  if (field === undefined) return;
+  const places = new Uint8Array(memory.buffer, field.at, field.count);
+  for (const tick of places.keys()) places[tick] = (tick % plan.windowTicks) % plan.stretchTicks;
 }
 
 /** Addresses of the protocol's fields; 0 for one that this trial does not keep. */
@@ -74,6 +84,7 @@ export function prepareContext(run: TrialRun): number {
     [CONTEXT.SEED, seed],
     [CONTEXT.SHARDS, plan.shards],
     [CONTEXT.SHARD_SHIFT, plan.shardShift],
+    [CONTEXT.SHARD_SCALE, plan.shardScale],
     [CONTEXT.ROUND_TICKS, plan.roundTicks],
     [CONTEXT.PERIOD, plan.clock.periodTicks],
     [CONTEXT.EVENT_CLOCK, Number(plan.clock.kind === "event")],
@@ -141,11 +152,13 @@ function linkWords(
 /** The timing wheel of this worker, and the keys of short draws. */
 function wheelWords(run: TrialRun): readonly (readonly [number, number])[] {
   const { plan, worker, seed } = run.task;
-  const pool = plan.fields.messagePool!;
-  const poolBytes = pool.count / plan.workers;
+  const before = plan.poolBytes.slice(0, worker);
+  const pool = before.reduce((at, bytes) => at + bytes, run.at("messagePool"));
   const listsBytes = plan.shards * plan.nearLists * LIST_BYTES;
   const far = plan.fields.farLists;
-  const [ownFirst, ownEnd] = ownRange(plan.shards, worker, plan.workers);
+  // Shards of contacts belong to no worker.
+  const [ownFirst, ownEnd] =
+    plan.path === "contacts" ? [0, 0] : ownRange(plan.shards, worker, plan.workers);
   return [
     [CONTEXT.MESSAGE_BYTES, plan.messageBytes],
     [CONTEXT.CHUNK_BYTES, plan.chunkBytes],
@@ -159,10 +172,11 @@ function wheelWords(run: TrialRun): readonly (readonly [number, number])[] {
     [CONTEXT.OWN_FIRST, ownFirst],
     [CONTEXT.OWN_END, ownEnd],
     [CONTEXT.CURSORS_AT, run.at("cursors") + worker * plan.workers * CURSOR_BYTES],
-    [CONTEXT.POOL_NEXT, pool.at + worker * poolBytes],
-    [CONTEXT.POOL_END, pool.at + (worker + 1) * poolBytes],
+    [CONTEXT.POOL_NEXT, pool],
+    [CONTEXT.POOL_END, pool + plan.poolBytes[worker]!],
     [CONTEXT.STRETCH_TICKS, plan.stretchTicks],
     [CONTEXT.STEP_TICKS, stepTicksOf(plan)],
+    [CONTEXT.STRETCH_PLACES_AT, plan.fields.stretchPlaces?.at ?? 0],
     [CONTEXT.FIRST_KEY, threefry(seed, KEYS_DRAW, 0, 0)],
     [CONTEXT.SECOND_KEY, threefry(seed, KEYS_DRAW, 0, 1)],
   ];

@@ -12,7 +12,8 @@ import { Cells } from "./cells.js";
 import { forgettingAt } from "./environment.js";
 import { BLOCK_TICKS } from "./message-memory.js";
 import { Overlay } from "./overlay.js";
-import { COUNT_RING, ownRange, stepTicksOf, type TrialPlan } from "./plan.js";
+import { COUNT_RING, stepTicksOf, type TrialPlan } from "./plan.js";
+import { firstNodeOf, ownRange } from "./shards.js";
 import { Surroundings } from "./surroundings.js";
 import { clearState, prepareContext, prepareState } from "./tick-memory.js";
 import { Totals } from "./totals.js";
@@ -28,6 +29,14 @@ interface Stage {
   readonly stepTicks: number;
   readonly cells: Cells | undefined;
   readonly surroundings: Surroundings;
+  /** The first of this worker's shards, and the end of them. */
+  readonly own: readonly [number, number];
+  /** First node of each shard, and the end of the last. */
+  readonly firstNodes: readonly number[];
+  /** Addresses of this worker's counters, and of its tables of nodes informed in each tick of a step. */
+  readonly counts: number;
+  readonly gains: number;
+  readonly mendsLinks: boolean;
 }
 
 /** Ticks that are played without a barrier; `closing` when the last of them ends a step. */
@@ -55,14 +64,14 @@ export function playTicks(
   barrier.wait();
   const context = prepareContext(run);
   barrier.wait();
-  const stepTicks = stepTicksOf(plan);
   const isRound = plan.clock.kind === "round";
   const cells = measures && new Cells(run, measures, measuredSettings(run));
-  const surroundings = new Surroundings(run, context);
-  const stage: Stage = { run, steps, context, stepTicks, cells, surroundings };
+  const stage = stageOf(run, steps, context, cells);
+  const { stepTicks } = stage;
   const totals = new Totals(run, stepTicks);
   const { kernels } = run.backend;
   if (plan.fields.phaseNodes !== undefined) eachShard(stage, () => kernels.sortPhases(context));
+  barrier.wait();
   if (plan.linkWords > 0) eachShard(stage, () => kernels.clearLinks(context));
   if (cells !== undefined) startMeasured(stage, cells);
   overlay?.note();
@@ -106,6 +115,27 @@ export function playTicks(
   };
 }
 
+/** Small trials have few messages in a tick, so all that can be is worked out once. */
+function stageOf(run: TrialRun, steps: Steps, context: number, cells: Cells | undefined): Stage {
+  const { plan, worker } = run.task;
+  const stepTicks = stepTicksOf(plan);
+  return {
+    run,
+    steps,
+    context,
+    stepTicks,
+    cells,
+    surroundings: new Surroundings(run, context),
+    own: ownRange(plan.shards, worker, plan.workers),
+    firstNodes: Array.from({ length: plan.shards + 1 }, (_, shard) =>
+      firstNodeOf(plan, plan.nodes, shard),
+    ),
+    counts: run.at("counts") + worker * COUNT_RING * COUNTERS * 8,
+    gains: run.at("gains") + worker * COUNT_RING * stepTicks * 8,
+    mendsLinks: plan.fields.firstLinks !== undefined,
+  };
+}
+
 /** true where a round, or a period of an event clock, ends with the step that ends at `tick`. */
 function endsRound({ clock, windowTicks }: TrialPlan, tick: number): boolean {
   const periods = (ticks: number): number => Math.floor(ticks / clock.periodTicks);
@@ -114,20 +144,18 @@ function endsRound({ clock, windowTicks }: TrialPlan, tick: number): boolean {
 
 /** Plays a stretch of all shards of this worker. @param last first tick of the stretch before */
 function playStretch(stage: Stage, stretch: Stretch, last: number): void {
-  const { run, context, stepTicks, surroundings } = stage;
+  const { run, context, stepTicks, surroundings, counts } = stage;
   const { words } = run;
-  const { plan, worker } = run.task;
+  const { plan } = run.task;
   const { from, until } = stretch;
   const c = context >>> 2;
   const step = Math.floor(from / stepTicks);
   const event = plan.clock.kind === "event";
   const arrival = event ? step : Math.max(0, Math.floor((from - 1) / stepTicks));
-  const counts = run.at("counts") + worker * COUNT_RING * COUNTERS * 8;
   if (from % stepTicks === 0) {
     const fresh = (counts + ((step + 1) % COUNT_RING) * COUNTERS * 8) / 8;
     run.doubles.fill(0, fresh, fresh + COUNTERS);
-    if (event)
-      run.doubles.fill(0, gainsOf(run, step, stepTicks), gainsOf(run, step, stepTicks) + stepTicks);
+    if (event) run.doubles.fill(0, gainsOf(stage, step), gainsOf(stage, step) + stepTicks);
   }
   words[c + CONTEXT.TICK] = from;
   words[c + CONTEXT.STRETCH_END] = until;
@@ -149,15 +177,14 @@ function playStretch(stage: Stage, stretch: Stretch, last: number): void {
 
 /** One shard through the ticks of a stretch. */
 function playShard(stage: Stage, { from, until, closing }: Stretch, shard: number): void {
-  const { run, steps, context, stepTicks, cells, surroundings } = stage;
+  const { run, steps, context, stepTicks, cells, surroundings, mendsLinks } = stage;
   const { words, doubles } = run;
   const { environment, clock, overlay } = run.task.plan;
   const { mortal } = environment;
-  const mendsLinks = run.task.plan.fields.firstLinks !== undefined;
   const c = context >>> 2;
   const step = Math.floor(from / stepTicks);
   const isEvent = clock.kind === "event";
-  const gains = isEvent ? gainsOf(run, step, stepTicks) : 0;
+  const gains = isEvent ? gainsOf(stage, step) : 0;
   const informed = words[c + CONTEXT.ARRIVED_COUNTS_AT]! / 8 + CONTEXT.INFORMED;
   for (let tick = from; tick < until; tick++) {
     words[c + CONTEXT.TICK] = tick;
@@ -184,25 +211,27 @@ function playShard(stage: Stage, { from, until, closing }: Stretch, shard: numbe
 }
 
 /** Index of this worker's table of nodes informed in each tick of a step. */
-function gainsOf(run: TrialRun, step: number, stepTicks: number): number {
-  return run.at("gains") / 8 + (run.task.worker * COUNT_RING + (step % COUNT_RING)) * stepTicks;
+function gainsOf({ gains, stepTicks }: Stage, step: number): number {
+  return gains / 8 + (step % COUNT_RING) * stepTicks;
 }
 
-function openShard({ task: { plan }, words }: TrialRun, c: number, shard: number): void {
+function openShard({ run: { words }, context, firstNodes }: Stage, shard: number): void {
+  const c = context >>> 2;
   words[c + CONTEXT.SHARD] = shard;
-  words[c + CONTEXT.FIRST] = shard * 2 ** plan.shardShift;
-  words[c + CONTEXT.END] = Math.min(plan.nodes, (shard + 1) * 2 ** plan.shardShift);
+  words[c + CONTEXT.FIRST] = firstNodes[shard]!;
+  words[c + CONTEXT.END] = firstNodes[shard + 1]!;
   words[c + CONTEXT.DRAWN_BLOCK] = 0xffffffff;
 }
 
-/** Opens each shard of this worker in turn. */
-function eachShard({ run, context }: Stage, visit: (shard: number) => void): void {
-  const { plan, worker } = run.task;
-  const [first, end] = ownRange(plan.shards, worker, plan.workers);
-  for (let shard = first; shard < end; shard++) {
-    openShard(run, context >>> 2, shard);
+/** Opens each shard of this worker in turn. Shards of contacts belong to no worker: all must wait after this. */
+function eachShard(stage: Stage, visit: (shard: number) => void): void {
+  const { run, own } = stage;
+  const play = (shard: number): void => {
+    openShard(stage, shard);
     visit(shard);
-  }
+  };
+  if (run.task.plan.path === "contacts") run.barrier.share(run.task.plan.shards, own[0], play);
+  else for (let shard = own[0]; shard < own[1]; shard++) play(shard);
 }
 
 /** Sets up the state of a model with measures and takes its first figures. */

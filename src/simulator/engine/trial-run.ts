@@ -10,7 +10,8 @@ import {
   PROGRESS_INFORMED,
   PROGRESS_ROUND,
 } from "./barrier.js";
-import { ownRange, type TrialPlan } from "./plan.js";
+import type { TrialPlan } from "./plan.js";
+import { ownRange } from "./shards.js";
 
 /** What a trial counts per round or window; arrays of equal length. */
 export interface TrialSeries {
