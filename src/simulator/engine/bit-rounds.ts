@@ -11,6 +11,8 @@ import { COUNTERS, bucketBytes, bucketCapacity, markWords } from "./bit-plan.js"
 const BLOCK_NODES = 1024;
 /** Fewest blocks of a part of a round, which takes about a tenth of a millisecond. */
 const PART_BLOCKS = 32;
+/** The contacts of such a part of the nodes nearly fill the buckets once. */
+const BUCKETED_PARTS = 34;
 /** Marks are worth it while they are set for less than about this share of the groups (measured). */
 const MARKED_SHARE = 0.5;
 
@@ -92,8 +94,7 @@ function kernelOf(run: TrialRun, { push, pull }: { push: boolean; pull: boolean 
   const rule = [nodes, Number(push), Number(pull), fanout, seed] as const;
   return (round, resultAt, marksAt) => {
     const isBucketed = bucketShift !== 0 && marksAt === 0;
-    // Buckets are only filled by many nodes.
-    const parts = isBucketed ? workers : small;
+    const parts = isBucketed ? workers * Math.ceil(BUCKETED_PARTS / workers) : small;
     run.barrier.share(parts, ownRange(parts, worker, workers)[0], (part) => {
       const [first, end] = ownRange(blocks, part, parts);
       const range = [first * BLOCK_NODES, Math.min(nodes, end * BLOCK_NODES)] as const;
