@@ -4,7 +4,7 @@
  * when gcc or cc is there. Then a table has what a message costs in each protocol.
  *   --against DIR       plays another built copy of this project in turns with this one
  *   --full              adds 1e8 and 1e9 nodes (minutes); --large plays these alone
- *   --workers           two workers beside one alone
+ *   --workers           only the times of two workers beside one
  *   --peers             overlays and DHTs of a million nodes instead; see peers.mjs
  *   --models [--against DIR] [NAME ...] every protocol, or those named, at a million nodes instead; see models.mjs
  *   --nodes COUNT       before --models: so many nodes instead of a million
@@ -20,6 +20,8 @@ import { printPeers } from "./peers.mjs";
 const ROUNDS = 5;
 /** Of one setting in one round; the first also waits for compilers and fresh memory, so the fastest counts. */
 const TRIALS = 3;
+/** A large trial takes seconds, in which the speed of the machine changes. So many small trials take about as long. */
+const SMALL_TRIALS = 201;
 const BOTH = ["wasm", "ts"];
 
 const CLOCKS = {
@@ -97,6 +99,7 @@ async function play(
     cpuMs: leastOf(arm, "cpuMs"),
     wallMs: leastOf(arm, "wallMs"),
     ns: Math.min(...arm.trials.map(({ nsPerNodeRound }) => nsPerNodeRound)),
+    nsMedian: median(arm.trials.map(({ nsPerNodeRound }) => nsPerNodeRound)),
     bytesPerNode: arm.bytesPerNode,
     digest: arm.trials[0].digest,
   }));
@@ -127,10 +130,13 @@ function buildNative(folder, name) {
   return undefined;
 }
 
+function median(values) {
+  return values.toSorted((a, b) => a - b)[values.length >> 1];
+}
+
 function spread(values, digits = 2) {
-  const sorted = values.toSorted((a, b) => a - b);
   const show = (value) => value.toFixed(digits);
-  return `${show(sorted[sorted.length >> 1])} (${show(sorted[0])} to ${show(sorted.at(-1))})`;
+  return `${show(median(values))} (${show(Math.min(...values))} to ${show(Math.max(...values))})`;
 }
 
 function row(name, value) {
@@ -209,12 +215,16 @@ async function printAgainst(library, folder) {
 async function printLarge(library) {
   console.log("\npush-pull on rounds, 2 workers, WASM");
   const setting = { clock: "rounds", workers: 2, backends: ["wasm"] };
-  const { wasm: small } = await play(library, { ...setting, nodes: 1e6 }, 1);
-  row("1e+6 nodes: ns per node and round", small.ns.toFixed(2));
+  const { wasm: small } = await play(library, { ...setting, nodes: 1e6, trials: SMALL_TRIALS }, 1);
+  row(
+    `1e+6 nodes: ns per node and round, median of ${SMALL_TRIALS} trials`,
+    small.nsMedian.toFixed(2),
+  );
+  row("  the fastest of them", small.ns.toFixed(2));
   for (const nodes of [1e8, 1e9]) {
     const { wasm: large } = await play(library, { ...setting, nodes, trials: 1 }, 1);
     row(`${nodes.toExponential()} nodes: ns per node and round`, large.ns.toFixed(2));
-    row("  times that of 1e+6 nodes", (large.ns / small.ns).toFixed(2));
+    row("  times that of 1e+6 nodes", (large.ns / small.nsMedian).toFixed(2));
     row("  model state, bits per node", (large.bytesPerNode * 8).toFixed(2));
     const peak = process.resourceUsage().maxRSS / 1024;
     row("  peak resident memory of the process, MB", peak.toFixed(0));
@@ -260,10 +270,11 @@ try {
     figure: "cpuMs",
     unit: "ms of processor time a trial",
   });
+  // Before other large trials, because it prints the peak memory of the process.
+  if (process.argv.includes("--full")) await printLarge(library);
   await printWorkers();
   console.log("\nevery protocol, 1 worker: fastest of two trials on each backend");
   printModels([], FEWER_NODES);
-  if (process.argv.includes("--full")) await printLarge(library);
 } finally {
   rmSync(folder, { recursive: true });
 }
