@@ -1,36 +1,19 @@
 /**
  * How contacts (contacts.ts) wait in the wheel. A contact is in the list of the first tick of its stretch, so that few
  * lists are written in turn. The receiver sorts the contacts of a stretch by tick, in its own cache.
- *
- * Contact: to u32, then a word of the sender, the place of the tick in its stretch, and two bits of kind. The sender has
- * as many bits as the last node needs.
  */
 import { clear, div32, getU16, getU32, getU8, leadingZeros, mul32, setU32, toF64 } from "../memory";
 import { mixWords } from "../kernels/random";
-import { addArrived, shardOf } from "./access";
+import { addArrived } from "./access";
 import { readLinesAhead } from "./ahead";
+import { ASKS, BYTES, CARRIES, FROM, KIND, NEEDLESS, SORTED, TO, WORDS } from "./contact-words";
 import {
-  CHUNKS_OWED, CHUNK_BYTES, CURSORS_AT, DELAY_TABLE_AT, DELAY_TICKS, LISTS_AT, LISTS_BYTES, NEAR_END, NODES, REDUNDANT,
-  SCRATCH_AT, SHARD, STEP_TICKS, STRETCH_PLACES_AT, STRETCH_TICKS, TICK, WHEELS_AT, WORKER, WORKERS,
+  CHUNKS_OWED, CHUNK_BYTES, CURSORS_AT, DELAY_TABLE_AT, DELAY_TICKS, LISTS_AT, LISTS_BYTES, NEAR_END, NEAR_MASK, NODES,
+  REDUNDANT, SCALE_SHIFT, SCRATCH_AT, SHARD, SHARDS, SHARD_BLOCK_SHIFT, SHARD_SCALE, STEP_TICKS, STRETCH_PLACES_AT,
+  STRETCH_TICKS, TICK, WHEELS_AT, WORKER, WORKERS,
 } from "./context";
 import { firstKey, secondKey } from "./short-draws";
 import { CHUNK_HEADER_BYTES, CURSOR_BYTES, append, clearList, giveBack, listOffset, place } from "./wheel";
-
-export const BYTES: u32 = 8;
-/** Bits of kind: the contact asks for an answer, it carries the rumor. */
-export const ASKS: u32 = 1;
-export const CARRIES: u32 = 2;
-
-/** Drafts of a block, and four lists of so many words in the worker's scratch. */
-export const BLOCK: u32 = 512;
-export const TO: u32 = 0;
-export const FROM: u32 = 2048;
-export const KIND: u32 = 4096;
-export const WORDS: u32 = 6144;
-/** Behind them a list for each tick of the stretch. */
-const SORTED: u32 = 8192;
-/** Word of a list: number of answers to callers that know the rumor. Such a draft has no kind, and is only counted. */
-const NEEDLESS: u32 = 3;
 
 /** Address of the list of all contacts that are due in this shard. The caller frees its chunks. */
 export function dueContacts(c: u32): u32 {
@@ -93,14 +76,14 @@ function keptAt(c: u32, worker: u32, from: u32): u32 {
 function sortRun(c: u32, start: u32, end: u32): void {
   const lists = getU32(c, SCRATCH_AT) + SORTED;
   const placeBits = (0xffffffff >>> (32 - senderShift(c))) & ~(ASKS | CARRIES);
-  for (let m = sortEasily(lists, placeBits, start, end); m < end; m = sortEasily(lists, placeBits, m + BYTES, end)) {
+  for (let m = sortUntilFull(lists, placeBits, start, end); m < end; m = sortUntilFull(lists, placeBits, m + BYTES, end)) {
     const sorted = append(c, lists + ((getU32(m, 1) & placeBits) << 2), BYTES);
     setU32(sorted, 0, getU32(m, 0));
     setU32(sorted, 1, getU32(m, 1));
   }
 }
 /** @returns the first contact that needs a new chunk */
-function sortEasily(lists: u32, placeBits: u32, start: u32, end: u32): u32 {
+function sortUntilFull(lists: u32, placeBits: u32, start: u32, end: u32): u32 {
   for (let m = start; m < end; m += BYTES) {
     const word = getU32(m, 1);
     const list = lists + ((word & placeBits) << 2);
@@ -149,12 +132,18 @@ function addDelays(c: u32, drafts: u32, end: u32): void {
 /** Does the work of `place` while it is easy. @returns the first draft that needs a new chunk or a later block */
 function appendNear(c: u32, first: u32, end: u32): u32 {
   const tick = getU32(c, TICK);
+  const near = getU32(c, NEAR_END);
+  const lists = getU32(c, LISTS_AT);
+  const mask = getU32(c, NEAR_MASK);
+  const shards = getU32(c, SHARDS);
+  const scale = getU32(c, SHARD_SCALE);
   for (let draft = first; draft < end; draft += 4) {
     const to = getU32(draft + TO, 0);
     const due = tick + getU32(draft + WORDS, 0);
-    const list = getU32(c, LISTS_AT) + listOffset(c, due, shardOf(c, to));
+    if (due >= near) return draft;
+    // As listOffset and shardOf do.
+    const list = lists + ((mul32(due & mask, shards) + (mul32(to >>> SHARD_BLOCK_SHIFT, scale) >>> SCALE_SHIFT)) << 4);
     const m = getU32(list, 1);
-    if (due >= getU32(c, NEAR_END)) return draft;
     const word = getU32(draft + KIND, 0);
     if ((word & (ASKS | CARRIES)) == 0) {
       setU32(list, NEEDLESS, getU32(list, NEEDLESS) + 1);

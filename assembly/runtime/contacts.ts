@@ -10,9 +10,8 @@
 import { getBit, getU32, mul32, mulHigh, setBit, setU32, toF64 } from "../memory";
 import { mixWords } from "../kernels/random";
 import { addArrived, addSent, field, shardOf } from "./access";
-import {
-  ASKS, BLOCK, BYTES, CARRIES, FROM, KIND, TO, WORDS, dueContacts, endOfChunk, post, senderShift,
-} from "./contact-lists";
+import { dueContacts, endOfChunk, post, senderShift } from "./contact-lists";
+import { ASKS, BLOCK, BYTES, CARRIES, FROM, KIND, TO, WORDS } from "./contact-words";
 import {
   CHUNK_BYTES, INFORMED, NODES, ORIGIN, PHASE_NODES_AT, REDUNDANT, REQUESTED, REQUESTS_ARRIVED, SCRATCH_AT, SENT, SHARD,
   TICK,
@@ -31,26 +30,21 @@ export function receiveContacts(c: u32): void {
   const list = dueContacts(c);
   const first = getU32(list, 0);
   if (first == 0) return;
-  for (let chunk = first; chunk != 0; chunk = getU32(chunk, 0)) {
-    const end = endOfChunk(c, list, chunk);
-    setU32(chunk, NEWS_END, chunk + CHUNK_HEADER_BYTES);
-    for (let m = chunk + CHUNK_HEADER_BYTES; m < end; m += BLOCK << 3) {
-      answerBlock(c, chunk, m, end - m > BLOCK << 3 ? m + (BLOCK << 3) : end);
-    }
-  }
+  for (let chunk = first; chunk != 0; chunk = getU32(chunk, 0)) answerChunk(c, chunk, endOfChunk(c, list, chunk));
   for (let chunk = first; chunk != 0; chunk = getU32(chunk, 0)) {
     inform(c, chunk + CHUNK_HEADER_BYTES, getU32(chunk, NEWS_END));
   }
   giveBack(c, first, getU32(list, 2) - getU32(c, CHUNK_BYTES));
 }
 
-/** Nodes that know the rumor answer. Other nodes that get a copy are listed in the chunk. */
-function answerBlock(c: u32, chunk: u32, start: u32, end: u32): void {
+/** Nodes that know the rumor answer. Other nodes that get a copy are listed in the chunk. It has at most a block. */
+function answerChunk(c: u32, chunk: u32, end: u32): void {
+  const start = chunk + CHUNK_HEADER_BYTES;
   const informed = field(c, INFORMED_FIELD);
   const shift = senderShift(c);
   const drafts = getU32(c, SCRATCH_AT);
   let draft = drafts;
-  let news = getU32(chunk, NEWS_END);
+  let news = start;
   let copies: u32 = 0;
   for (let m = start; m < end; m += BYTES) {
     const node = getU32(m, 0);
@@ -67,7 +61,7 @@ function answerBlock(c: u32, chunk: u32, start: u32, end: u32): void {
   }
   const answers = (draft - drafts) >>> 2;
   addArrived(c, REQUESTS_ARRIVED, toF64(((end - start) >>> 3) - copies));
-  addArrived(c, REDUNDANT, toF64(copies - ((news - getU32(chunk, NEWS_END)) >>> 2)));
+  addArrived(c, REDUNDANT, toF64(copies - ((news - start) >>> 2)));
   addSent(c, SENT, toF64(answers));
   setU32(chunk, NEWS_END, news);
   post(c, answers);
@@ -94,7 +88,7 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
   if (getU32(c, TICK) == 0 && shardOf(c, getU32(c, ORIGIN)) == getU32(c, SHARD)) {
     setBit(field(c, INFORMED_FIELD), getU32(c, ORIGIN));
   }
-  // Messages of a node without the rumor, which calls only when the protocol pulls; then messages of a node with it.
+  // Kind of the calls of a node without the rumor, which calls only when the protocol pulls; then of a node with it.
   const cold: u32 = pulls == 1 ? ASKS : 0;
   const hot: u32 = pushes == 0 ? cold : cold | CARRIES;
   const row = lateRow(c, 0);
@@ -112,27 +106,32 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
 
 /** The `count` nodes in the list at `nodes` call. @returns how many of them know the rumor */
 function callBlock(c: u32, nodes: u32, count: u32, cold: u32, hot: u32): u32 {
-  const informed = field(c, INFORMED_FIELD);
   const drafts = getU32(c, SCRATCH_AT);
-  const end = nodes + (count << 2);
+  const known = draftCalls(field(c, INFORMED_FIELD), drafts, nodes, count, cold, hot);
+  const calls = cold == 0 ? known : count;
+  const end = drafts + (calls << 2);
+  mixWords(drafts + WORDS, drafts + FROM, drafts + TO, calls, firstKey(c), secondKey(c));
+  const others = getU32(c, NODES) - 1;
+  for (let draft = takePeers(drafts, end, others); draft < end; draft = takePeers(draft + 4, end, others)) {
+    setPeer(draft, mixedBelow(firstKey(c), secondKey(c), getU32(draft + FROM, 0), EVENT_PEER, others));
+  }
+  post(c, calls);
+  return known;
+}
+/** Until its peer is drawn, a draft has the purpose of that draw in its place. @returns as callBlock */
+function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, cold: u32, hot: u32): u32 {
+  const purpose = EVENT_PEER;
   let draft = drafts;
   let known: u32 = 0;
-  for (let at = nodes; at < end; at += 4) {
-    const node = getU32(at, 0);
+  for (let index: u32 = 0; index < count; index++) {
+    const node = getU32(nodes, index);
     const knows = getBit(informed, node);
     setU32(draft + FROM, 0, node);
     setU32(draft + KIND, 0, hot & ((knows << 1) | ASKS));
-    setU32(draft + TO, 0, EVENT_PEER);
+    setU32(draft + TO, 0, purpose);
     draft += (cold | knows) << 2;
     known += knows;
   }
-  const calls = (draft - drafts) >>> 2;
-  mixWords(drafts + WORDS, drafts + FROM, drafts + TO, calls, firstKey(c), secondKey(c));
-  const others = getU32(c, NODES) - 1;
-  for (let at = takePeers(drafts, draft, others); at < draft; at = takePeers(at + 4, draft, others)) {
-    setPeer(at, mixedBelow(firstKey(c), secondKey(c), getU32(at + FROM, 0), EVENT_PEER, others));
-  }
-  post(c, calls);
   return known;
 }
 /** Makes peers of random words, as mixedBelow does. @returns the first draft whose word may have to be drawn again */
@@ -144,6 +143,7 @@ function takePeers(first: u32, end: u32, others: u32): u32 {
   }
   return end;
 }
+/** Numbers from the caller's own on mean the next node. The sign bit says so: V8 compiles a comparison to a branch. */
 function setPeer(draft: u32, drawn: u32): void {
-  setU32(draft + TO, 0, drawn + (drawn >= getU32(draft + FROM, 0) ? 1 : 0));
+  setU32(draft + TO, 0, drawn + ((getU32(draft + FROM, 0) - 1 - drawn) >>> 31));
 }

@@ -27,7 +27,7 @@ const PARTS_OF_LIST = 8;
 const LONG_ROOM_BYTES = 16_384;
 /** Larger messages belong to large rows. More of them than CHUNK_MESSAGES would not fit into the first cache with these. */
 const SMALL_MESSAGE_BYTES = 128;
-/** Contacts are sorted out of their chunks, which are written next while they are still in the cache (measured). */
+/** A chunk of contacts is played as one block of up to 512. It is written again while it is still in the cache. */
 const SORTED_ROOM_BYTES = 4080;
 /** From here on the messages of shards differ little by chance. */
 const LARGE_SHARD_NODES = 2 ** 15;

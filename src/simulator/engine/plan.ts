@@ -117,7 +117,7 @@ export const COUNT_RING = 4;
 /** Drawn fanouts are cut here; the chance of more is below 1e-7 for the largest mean allowed. */
 const FANOUT_DRAWN_MAX = 64;
 const MESSAGE_HEADER_BYTES = 16;
-/** Contacts have a receiver, and a word of sender, place in the stretch and kind; see assembly/runtime/contact-lists.ts. */
+/** Contacts have a receiver, and a word of sender, place in the stretch and kind; see assembly/runtime/contact-words.ts. */
 const CONTACT_BYTES = 8;
 const CONTACT_KIND_BITS = 2;
 const WINDOWS_PER_PERIOD = 10;
