@@ -39,25 +39,17 @@ export function permuteRun(
     }
     return;
   }
-  const step = key1 | 1;
+  const keys = i32x4.splat(key0);
+  const steps = i32x4.splat(key1 | 1);
   const allLefts = i32x4.splat(lefts);
   const allRights = i32x4.splat(rights);
   for (let k: u32 = 0; k < count; k += 4) {
     const row = (first + k) / rights;
     let right = i32x4.add(i32x4.splat(first + k - row * rights), i32x4(0, 1, 2, 3));
     // Of four indices in a row some may be in the next row of pairs.
-    let left = i32x4.sub(i32x4.splat(row), i32x4.ge_u(right, allRights));
+    const left = i32x4.sub(i32x4.splat(row), i32x4.ge_u(right, allRights));
     right = reducedLanes(right, allRights);
-    let key = key0;
-    for (let round: u32 = 0; round < ROUNDS; round += 2) {
-      const toLeft = belowLanes(i32x4.add(right, i32x4.splat(key)), allLefts);
-      left = reducedLanes(i32x4.add(left, toLeft), allLefts);
-      key += step;
-      const toRight = belowLanes(i32x4.add(left, i32x4.splat(key)), allRights);
-      right = reducedLanes(i32x4.add(right, toRight), allRights);
-      key += step;
-    }
-    v128.store(outAt + (k << 2), i32x4.add(i32x4.mul(left, allRights), right));
+    v128.store(outAt + (k << 2), walkLanes(left, right, allLefts, allRights, keys, steps));
   }
   for (let at = outAt, end = outAt + (count << 2); at < end; at += 4) {
     const image = load<u32>(at);
@@ -102,7 +94,7 @@ export function orderedPeersOf(placesAt: u32, nodesAt: u32, count: u32, bound: u
   for (let k: u32 = 0; k < count; k += 4) {
     const at = placesAt + (k << 2);
     const nodes = v128.load(nodesAt + (k << 2));
-    const ranks = rankLanes(at, nodes, bound, lefts, rights, seed);
+    const ranks = rankLanes(at, nodesAt + (k << 2), bound, lefts, rights, seed);
     if (bound >= FEW && i32x4.all_true(i32x4.lt_u(ranks, i32x4.splat(bound)))) {
       v128.store(at, i32x4.sub(ranks, i32x4.ge_u(ranks, nodes)));
       continue;
@@ -115,31 +107,24 @@ export function orderedPeersOf(placesAt: u32, nodesAt: u32, count: u32, bound: u
 }
 
 /** The first step of walk for four nodes, each with its own key and place. A result may be no value. */
-function rankLanes(placesAt: u32, nodes: v128, bound: u32, lefts: u32, rights: u32, seed: u32): v128 {
-  const places = v128.load(placesAt);
-  const epochs = quotientLanes(places, bound);
-  const positions = i32x4.sub(places, i32x4.mul(epochs, i32x4.splat(bound)));
-  const allLefts = i32x4.splat(lefts);
-  const allRights = i32x4.splat(rights);
-  let left = quotientLanes(positions, rights);
-  let right = i32x4.sub(positions, i32x4.mul(left, allRights));
-  let key = threefryLanes(seed, ORDER, epochs, nodes);
-  const step = v128.or(seconds, i32x4.splat(1));
-  for (let round: u32 = 0; round < ROUNDS; round += 2) {
-    left = reducedLanes(i32x4.add(left, belowLanes(i32x4.add(right, key), allLefts)), allLefts);
-    key = i32x4.add(key, step);
-    right = reducedLanes(i32x4.add(right, belowLanes(i32x4.add(left, key), allRights)), allRights);
-    key = i32x4.add(key, step);
+function rankLanes(placesAt: u32, nodesAt: u32, bound: u32, lefts: u32, rights: u32, seed: u32): v128 {
+  let left = i32x4.splat(0);
+  let right = left;
+  let keys = left;
+  let steps = left;
+  for (let lane: u32 = 0; lane < 16; lane += 4) {
+    const place = load<u32>(placesAt + lane);
+    left = pushed(left, (place % bound) / rights);
+    right = pushed(right, (place % bound) % rights);
+    keys = pushed(keys, threefry(seed, ORDER, place / bound, load<u32>(nodesAt + lane)));
+    steps = pushed(steps, threefrySecond() | 1);
   }
-  return i32x4.add(i32x4.mul(left, allRights), right);
+  return walkLanes(left, right, i32x4.splat(lefts), i32x4.splat(rights), keys, steps);
 }
 
-function quotientLanes(words: v128, divisor: u32): v128 {
-  if (i32x4.all_true(i32x4.lt_u(words, i32x4.splat(divisor)))) return i32x4.splat(0);
-  return i32x4(
-    <u32>i32x4.extract_lane(words, 0) / divisor, <u32>i32x4.extract_lane(words, 1) / divisor,
-    <u32>i32x4.extract_lane(words, 2) / divisor, <u32>i32x4.extract_lane(words, 3) / divisor,
-  );
+/** Drops the first lane, and appends a word. */
+function pushed(lanes: v128, word: u32): v128 {
+  return v128.shuffle<i32>(lanes, i32x4.splat(word), 1, 2, 3, 4);
 }
 
 /**
@@ -191,6 +176,17 @@ function walk(index: u32, size: u32, lefts: u32, rights: u32, key0: u32, key1: u
   return index;
 }
 
+/** One step of walk for four pairs, for sizes from FEW on. */
+function walkLanes(left: v128, right: v128, lefts: v128, rights: v128, keys: v128, steps: v128): v128 {
+  for (let round: u32 = 0; round < ROUNDS; round += 2) {
+    left = reducedLanes(i32x4.add(left, belowLanes(i32x4.add(right, keys), lefts)), lefts);
+    keys = i32x4.add(keys, steps);
+    right = reducedLanes(i32x4.add(right, belowLanes(i32x4.add(left, keys), rights)), rights);
+    keys = i32x4.add(keys, steps);
+  }
+  return i32x4.add(i32x4.mul(left, rights), right);
+}
+
 /** The steps of walk in reverse. */
 function walkBack(image: u32, size: u32, lefts: u32, rights: u32, key0: u32, key1: u32): u32 {
   const step = key1 | 1;
@@ -236,40 +232,4 @@ function below(word: u32, bound: u32): u32 {
   word = (word ^ (word >>> 16)) * 0x7feb352d;
   word = (word ^ (word >>> 15)) * 0x846ca68b;
   return <u32>((<u64>(word ^ (word >>> 16)) * <u64>bound) >>> 32);
-}
-
-/** Second output words of the last call of threefryLanes. */
-let seconds: v128 = i32x4.splat(0);
-
-/** threefry for four counters (counters0, counters1). */
-function threefryLanes(key0: u32, key1: u32, counters0: v128, counters1: v128): v128 {
-  const key2 = 0x1bd11bda ^ key0 ^ key1;
-  let x0 = plus(counters0, key0);
-  let x1 = plus(counters1, key1);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 13, x0);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 15, x0);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 26, x0);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 6, x0);
-  x0 = plus(x0, key1); x1 = plus(x1, key2 + 1);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 17, x0);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 29, x0);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 16, x0);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 24, x0);
-  x0 = plus(x0, key2); x1 = plus(x1, key0 + 2);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 13, x0);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 15, x0);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 26, x0);
-  x0 = i32x4.add(x0, x1); x1 = turned(x1, 6, x0);
-  x0 = plus(x0, key0); x1 = plus(x1, key1 + 3);
-  x0 = i32x4.add(x0, x1);
-  seconds = turned(x1, 17, x0);
-  return x0;
-}
-
-function plus(words: v128, word: u32): v128 {
-  return i32x4.add(words, i32x4.splat(word));
-}
-/** Rotates the words to the left, and mixes in the others. */
-function turned(words: v128, bits: i32, others: v128): v128 {
-  return v128.xor(v128.or(i32x4.shl(words, bits), i32x4.shr_u(words, 32 - bits)), others);
 }

@@ -182,8 +182,7 @@ export function firstTarget(c: u32, node: u32): u32 {
 }
 /** The same for the nodes of a list. Their probes are read first, so that the loads overlap. */
 export function firstTargets(c: u32, targets: u32, nodes: u32, count: u32): void {
-  const probes = probeOf(c, 0);
-  for (let i: u32 = 0; i < count; i++) setU32(targets, i, getU32(probes + (getU32(nodes, i) << 4), PROBE_COUNT));
+  for (let i: u32 = 0; i < count; i++) setU32(targets, i, getU32(probeOf(c, getU32(nodes, i)), PROBE_COUNT));
   if (getU32(rulesAt(c), ROUND_ROBIN) == 1) orderedPeersOf(targets, nodes, count, getU32(c, NODES) - 1, getU32(c, SEED));
   else for (let i: u32 = 0; i < count; i++) setU32(targets, i, firstTarget(c, getU32(nodes, i)));
 }
