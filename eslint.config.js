@@ -76,10 +76,9 @@ export default defineConfig(
   {
     files: ["src/**/*.ts"],
     ignores: [
-      "src/{cli,gate,terminal}/**",
-      "src/records/*/command*/**",
-      "src/records/*/command.ts",
-      "src/simulator/{panel,run,workers}/**",
+      "src/{cli,gate}/**",
+      "src/browser/panel/**",
+      "src/simulator/{run,workers}/**",
       "**/*.test.ts",
     ],
     rules: {

@@ -191,7 +191,7 @@ const TABLE: readonly Row[] = [
   { files: "src/records/environment.ts", may: READING, mayTypes: ["src/records/*/record*"] },
   { files: "src/records/record-text.ts", may: [], mayTypes: ["src/records/*/record*"] },
   {
-    files: "src/records/record-head.ts",
+    files: "src/cli/records/record-head.ts",
     may: ["src/report/*", "src/records/*/record*", ...COMMON],
   },
   { files: "src/records/history/store/*", may: [...COMMON, "src/records/*/record*"] },
@@ -237,14 +237,14 @@ const TABLE: readonly Row[] = [
     ],
   },
   {
-    files: "src/records/own-modules.ts",
+    files: "src/cli/records/own-modules.ts",
     may: ["src/simulator/compile/*"],
     mayTypes: ["src/records/*/record*", "src/records/*/document*"],
   },
   {
-    files: "src/records/kinds.ts",
+    files: "src/cli/records/kinds.ts",
     may: [
-      "src/records/own-modules.ts",
+      "src/cli/records/own-modules.ts",
       "src/records/*/document*",
       "src/records/*/record*",
       "src/report/*",
@@ -295,9 +295,9 @@ const TABLE: readonly Row[] = [
     ],
   },
   {
-    files: "src/records/read.ts",
+    files: "src/cli/records/read.ts",
     may: ["src/records/*/files.ts", "src/records/*/record*", ...COMMON],
-    mayTypes: ["src/records/kinds.ts"],
+    mayTypes: ["src/cli/records/kinds.ts"],
   },
   {
     files: "src/records/{id}/command*",
@@ -323,13 +323,13 @@ const TABLE: readonly Row[] = [
 
 /** Where each third-party package enters, so that it can be replaced there. */
 const PACKAGES: PackagePlaces = {
-  commander: ["src/cli/*", "src/terminal/exit.ts", "src/records/*/command*"],
+  commander: ["src/cli/*", "src/cli/terminal/exit.ts", "src/records/*/command*"],
   zod: ["src/records/*", "src/simulator/scenario/*"],
-  yaml: ["src/simulator/scenario/*", "src/records/measure/record/accept.ts"],
+  yaml: ["src/simulator/scenario/*", "src/records/timing/accept.ts"],
   piscina: ["src/simulator/workers/*"],
   sax: ["src/simulator/network/files/graph-xml.ts"],
   yauzl: ["src/simulator/network/files/zip.ts"],
-  pg: ["src/records/history/store/postgres.ts"],
+  pg: ["src/records/history/postgres.ts"],
   "pg-boss": ["src/simulator/queue/*"],
   "chart.js": ["src/report/*"],
   "chartjs-chart-error-bars": ["src/report/*"],
@@ -500,7 +500,7 @@ describe("the import law", () => {
       'import type { a } from "TARGET";',
     ],
     [
-      "src/records/run/document/page.ts",
+      "src/report/documents/run/page.ts",
       "src/simulator/engine/run.ts",
       'import type { a } from "TARGET";',
     ],
@@ -594,7 +594,7 @@ describe("the other laws", () => {
       PACKAGES,
     );
     expect(found).toEqual([
-      "src/simulator/run/run.ts:1: commander enters only in src/cli/*, src/terminal/exit.ts, src/records/*/command*",
+      "src/simulator/run/run.ts:1: commander enters only in src/cli/*, src/cli/terminal/exit.ts, src/records/*/command*",
       "src/report/page.ts:2: @scope/x has no place",
     ]);
   });

@@ -5,7 +5,7 @@ import { InputError } from "../src/shared/errors.js";
 import { buildNetwork, type NetworkSpec } from "../src/simulator/network/build.js";
 import { buildEnvironment, type EnvironmentSpec } from "../src/simulator/network/environment.js";
 import type { Network } from "../src/simulator/network/network.js";
-import { seededStream } from "../src/simulator/network/seeded.js";
+import { seededStream } from "../src/shared/seeded.js";
 import { findProtocol, protocols } from "../src/protocols/registry.js";
 
 /** Replay a failure with HEARSAY_TEST_SEED=<seed>. */

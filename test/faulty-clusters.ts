@@ -5,7 +5,7 @@
 import { completeGraph, type InlineOptions } from "../bench/inline-trial.js";
 import { buildEnvironment, type EnvironmentSpec } from "../src/simulator/network/environment.js";
 import { logNormalLatency, uniformLatency } from "../src/simulator/network/latency.js";
-import { seededStream } from "../src/simulator/network/seeded.js";
+import { seededStream } from "../src/shared/seeded.js";
 
 type Parameters = Readonly<Record<string, number>>;
 

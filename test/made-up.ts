@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { ParameterSpec, Protocol } from "../src/protocols/protocol.js";
 import { InputError } from "../src/shared/errors.js";
-import { seededStream, type SeededStream } from "../src/simulator/network/seeded.js";
+import { seededStream, type SeededStream } from "../src/shared/seeded.js";
 
 /** Values at which a rounding or a limit changes. Each is also drawn with 1 added and with 1 taken. */
 export const EDGES = [

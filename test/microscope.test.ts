@@ -10,8 +10,8 @@ import {
 import { recordTrial } from "../src/simulator/microscope/record-trial.js";
 import { resolveScenario } from "../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../src/simulator/scenario/schema.js";
-import { courseOf, Knowing } from "../src/records/microscope/document/course.js";
-import { recordingLines } from "../src/records/microscope/document/lines.js";
+import { courseOf, Knowing } from "../src/report/documents/microscope/course.js";
+import { recordingLines } from "../src/report/documents/microscope/lines.js";
 import { inlinePlayer } from "../bench/inline-trial.js";
 import { emptyFolder } from "./cli/hearsay.js";
 import { hearsayHere } from "./cli/in-process.js";

@@ -4,11 +4,11 @@
  */
 import { randomUUID } from "node:crypto";
 import { parseArgs } from "node:util";
-import { errorLine, EXIT, exitCodeOf } from "../../src/terminal/exit.js";
-import { catchInterrupt } from "../../src/terminal/interrupt.js";
-import { keepRecord, recordTargets } from "../../src/terminal/record-output.js";
-import { createStepProgress, type StepProgress } from "../../src/terminal/step-progress.js";
-import { renderValidation } from "../../src/records/validate/command/summary.js";
+import { errorLine, EXIT, exitCodeOf } from "../../src/cli/terminal/exit.js";
+import { catchInterrupt } from "../../src/cli/terminal/interrupt.js";
+import { keepRecord, recordTargets } from "../../src/cli/terminal/record-output.js";
+import { createStepProgress, type StepProgress } from "../../src/cli/terminal/step-progress.js";
+import { renderValidation } from "../../src/cli/validate/summary.js";
 import { InputError } from "../../src/shared/errors.js";
 import { readEnvironment } from "../../src/records/environment.js";
 import { RECORD_SCHEMA } from "../../src/records/run/record.js";
@@ -45,7 +45,7 @@ async function main(): Promise<number> {
   const record = recordOf(present, cases, failure === undefined);
   await keepRecord(record, targets, flags, {
     content: async () =>
-      (await import("../../src/records/validate/document.js")).validateContent([record]),
+      (await import("../../src/report/documents/validate/document.js")).validateContent([record]),
     summary: () => renderValidation(record, process.stdout),
   });
   if (interrupt.signal.aborted) return EXIT.interrupted;

@@ -6,7 +6,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import type { Effort } from "./source.js";
 import { validate } from "./suite.js";
 
-/** Written to the thread by src/records/validate/command/validation.ts. */
+/** Written to the thread by src/cli/validate/validation.ts. */
 interface Task {
   readonly ids: readonly string[];
   readonly effort: Effort;

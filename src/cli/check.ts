@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { checkNumber } from "../shared/check.js";
 import { TrialFailure } from "../shared/errors.js";
 import { commandText } from "../report/command-text.js";
-import { EXIT } from "../terminal/exit.js";
+import { EXIT } from "./terminal/exit.js";
 
 const SEED_MAX = 2 ** 31;
 const CASES = { min: 1, max: 100_000, integer: true };
@@ -61,7 +61,7 @@ export function addCheckCommand(program: Command, finish: (code: number) => void
         if (!(error instanceof FailedCase)) throw error;
         const again = ["check", name, "--seed", String(error.seed), "--cases", "1"];
         if (flags.microscope === true) {
-          const { showCase } = await import("../records/microscope/command.js");
+          const { showCase } = await import("./run/microscope.js");
           await showCase(error.settings, flags.out, commandText([...again, "--microscope"]));
         }
         const more = flags.microscope === true ? "" : "; --microscope shows every message of it";

@@ -6,7 +6,7 @@ import { SELECTION_NAMES } from "../simulator/network/selection.js";
 import { PRESET_NAMES } from "../simulator/scenario/presets.js";
 import { choicesOf } from "../simulator/settings/setting.js";
 import { CLOCK, RUN } from "../simulator/settings/table.js";
-import { EXIT } from "../terminal/exit.js";
+import { EXIT } from "./terminal/exit.js";
 import { TOPICS } from "./list.js";
 
 const SHELLS = ["bash", "zsh", "fish"] as const;

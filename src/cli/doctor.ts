@@ -2,8 +2,8 @@
 import type { Command } from "commander";
 import { packageRoot } from "../shared/artifacts.js";
 import type { Finding } from "../gate/doctor.js";
-import { EXIT } from "../terminal/exit.js";
-import { renderTable } from "../terminal/table.js";
+import { EXIT } from "./terminal/exit.js";
+import { renderTable } from "./terminal/table.js";
 
 const HELP = `
 Takes half a second. Exits: 0, or 3 with --strict when a line says bad.

@@ -2,11 +2,11 @@
 import { dirname, extname, join } from "node:path";
 import type { Command } from "commander";
 import { InputError } from "../shared/errors.js";
-import { EXIT } from "../terminal/exit.js";
-import { checkFileWritable, shownPath, writeWhole } from "../terminal/files.js";
-import { openFile } from "../terminal/open.js";
-import { readRecords } from "../records/read.js";
-import { isIndex, writeIndex } from "../terminal/report-index.js";
+import { EXIT } from "./terminal/exit.js";
+import { checkFileWritable, shownPath, writeWhole } from "./terminal/files.js";
+import { openFile } from "./terminal/open.js";
+import { readRecords } from "./records/read.js";
+import { isIndex, writeIndex } from "./terminal/report-index.js";
 import {
   FORMATS,
   formatsOf,
@@ -14,7 +14,7 @@ import {
   renderRunsWithViews,
   type Format,
   type Found,
-} from "../records/kinds.js";
+} from "./records/kinds.js";
 
 interface ReportFlags extends Partial<Record<Format, true>> {
   readonly output?: string;

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { measureRowSchema } from "../records/measure/record.js";
+import { measureRowSchema } from "../records/timing/record.js";
 import { behaviourRows } from "./behaviour.js";
 import { withVerdicts } from "./verdicts.js";
 

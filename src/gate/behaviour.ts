@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual, promisify } from "node:util";
 import { packageRoot } from "../shared/artifacts.js";
-import type { MeasuredRound, MeasureRow } from "../records/measure/record.js";
+import type { MeasuredRound, MeasureRow } from "../records/timing/record.js";
 import { valueRound } from "./figures.js";
 import { isProgram } from "./messages.js";
 import { plainVerdict } from "./verdicts.js";

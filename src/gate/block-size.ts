@@ -2,7 +2,7 @@
  * Finds the number of calls of a block. It is found once for each row. Both sides have the same number unless their
  * times differ widely.
  */
-import type { MeasureRow } from "../records/measure/record.js";
+import type { MeasureRow } from "../records/timing/record.js";
 
 export interface SideCalls {
   readonly base: number;

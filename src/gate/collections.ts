@@ -1,6 +1,6 @@
 /** Garbage collections during timed blocks. Times include them, and the record reports them. */
 import { constants, PerformanceObserver } from "node:perf_hooks";
-import type { Collections } from "../records/measure/record/round-evidence.js";
+import type { Collections } from "../records/timing/round-evidence.js";
 
 interface Span {
   readonly from: number;

@@ -1,8 +1,8 @@
 /** What a round tells about its own soundness, on made-up blocks, rounds and machines. */
 import { describe, expect, it } from "vitest";
 import { readMachine, type Machine } from "../records/machine.js";
-import type { MeasuredRound, Quad } from "../records/measure/record.js";
-import type { Collections } from "../records/measure/record/round-evidence.js";
+import type { MeasuredRound, Quad } from "../records/timing/record.js";
+import type { Collections } from "../records/timing/round-evidence.js";
 import { CollectionLog, collectionsIn } from "./collections.js";
 import { coresOf, disturbedShares } from "./cores.js";
 import { diagnose, type Observed } from "./doctor.js";

@@ -1,6 +1,6 @@
 /** Explains the computation of one verdict: times, evidence, noise and tests. All values come from the record. */
-import { rowName, type MeasureRow } from "../records/measure/record.js";
-import type { ArmTiers } from "../records/measure/record/round-evidence.js";
+import { rowName, type MeasureRow } from "../records/timing/record.js";
+import type { ArmTiers } from "../records/timing/round-evidence.js";
 import { intervalOf, trimmedEstimate } from "../shared/statistics/margin.js";
 import { callsOfRow } from "./block-size.js";
 import { growthLines, valuesOf } from "./figures.js";

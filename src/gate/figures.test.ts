@@ -1,6 +1,6 @@
 /** Figures besides time: a stall shows in the tails, an exponent is found, and each makes a row that is judged. */
 import { describe, expect, it } from "vitest";
-import type { MeasuredRound } from "../records/measure/record.js";
+import type { MeasuredRound } from "../records/timing/record.js";
 import { LatencyHistogram } from "../shared/statistics/latency-histogram.js";
 import type { FigureReply, FigureRequest } from "./figure-messages.js";
 import { growthSizes } from "./figure-side.js";

@@ -2,7 +2,7 @@
  * Other figures than the time of a call: CPU time and heap, latency under load, growth with size. Each round gives one
  * value for each side. Each figure has its own row, which is judged by the same rule as times.
  */
-import type { MeasuredRound, MeasureRow } from "../records/measure/record.js";
+import type { MeasuredRound, MeasureRow } from "../records/timing/record.js";
 import { meanInterval } from "../shared/statistics/interval.js";
 import { leastSquares } from "../shared/statistics/regression.js";
 import type { FigureReply, FigureRequest, SizedTime } from "./figure-messages.js";

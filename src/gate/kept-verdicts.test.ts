@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { drawnRound, rowOf } from "../../test/gate/drawn-rows.js";
 import { hashOf, lineOf } from "../../test/outcomes.js";
-import type { MeasureRow } from "../records/measure/record.js";
+import type { MeasureRow } from "../records/timing/record.js";
 import { explainLines } from "./explain.js";
 import { valueRound } from "./figures.js";
 import { judge, type Evidence } from "./judge.js";

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { rowOf } from "../../test/gate/drawn-rows.js";
 import { lineOf } from "../../test/outcomes.js";
 import { fromSamples, type ForeignRun } from "../records/foreign/record.js";
-import type { MeasureRecord } from "../records/measure/record.js";
+import type { MeasureRecord } from "../records/timing/record.js";
 import { callsOfBlock, callsOfSides } from "./block-size.js";
 import { canaries } from "./canaries.js";
 import { collectionsIn } from "./collections.js";

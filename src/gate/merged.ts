@@ -1,5 +1,5 @@
 /** Judges a merged record as a whole. All rows are one family, but canaries count only for their own shard. */
-import type { MeasureRecord, MeasureRow } from "../records/measure/record.js";
+import type { MeasureRecord, MeasureRow } from "../records/timing/record.js";
 import { canariesOf, withVerdicts } from "./verdicts.js";
 
 /** Judges the record again from its quads. A record that was measured in one run does not change. */

@@ -1,6 +1,6 @@
 /** Messages between parent and child: one request, one reply. */
-import type { MeasureRow, WarmUp } from "../records/measure/record.js";
-import type { ArmTiers, Collections } from "../records/measure/record/round-evidence.js";
+import type { MeasureRow, WarmUp } from "../records/timing/record.js";
+import type { ArmTiers, Collections } from "../records/timing/round-evidence.js";
 import type { FigureReply, FigureRequest } from "./figure-messages.js";
 import type { QuickSource, TogetherPlan } from "./suites/plan.js";
 

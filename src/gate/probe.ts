@@ -2,7 +2,7 @@
  * Runs both arms of a row in extra processes with V8's natives. They report which tiers the arms reach, and after how
  * many blocks.
  */
-import type { ArmTiers, RowEvidence } from "../records/measure/record/round-evidence.js";
+import type { ArmTiers, RowEvidence } from "../records/timing/round-evidence.js";
 import { ArmProcess } from "./arm-process.js";
 import type { SideCalls } from "./block-size.js";
 import type { ArmSource } from "./messages.js";

@@ -3,8 +3,8 @@
  * order. While anything is compared, the parent lets only one process run.
  */
 import { availableParallelism } from "node:os";
-import type { MeasuredRound, Quad } from "../records/measure/record.js";
-import type { RowEvidence } from "../records/measure/record/round-evidence.js";
+import type { MeasuredRound, Quad } from "../records/timing/record.js";
+import type { RowEvidence } from "../records/timing/round-evidence.js";
 import { quadLogRatio } from "../shared/statistics/quads.js";
 import { median, medianError } from "../shared/statistics/quantile.js";
 import { ArmProcess } from "./arm-process.js";

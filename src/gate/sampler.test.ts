@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { measureRowSchema, type MeasureRow } from "../records/measure/record.js";
+import { measureRowSchema, type MeasureRow } from "../records/timing/record.js";
 import { quadLogRatio } from "../shared/statistics/quads.js";
 import { explainLines } from "./explain.js";
 import type { Block } from "./messages.js";

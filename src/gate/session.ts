@@ -2,8 +2,8 @@
  * A whole run: measures all benchmarks in rounds, stops decided rows at each look, and confirms rows that seem slower,
  * within a budget of time if there is one.
  */
-import type { MeasuredRound, MeasureRow } from "../records/measure/record.js";
-import type { ArmTiers } from "../records/measure/record/round-evidence.js";
+import type { MeasuredRound, MeasureRow } from "../records/timing/record.js";
+import type { ArmTiers } from "../records/timing/round-evidence.js";
 import { callsOfRow } from "./block-size.js";
 import { canaries } from "./canaries.js";
 import { figureRows, withFigures, type FigureName } from "./figures.js";

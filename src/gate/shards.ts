@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { InputError } from "../shared/errors.js";
-import type { MeasureRecord } from "../records/measure/record.js";
+import type { MeasureRecord } from "../records/timing/record.js";
 
 export interface ShardChoice {
   /** From 1. */

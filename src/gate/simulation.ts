@@ -2,7 +2,7 @@
  * Applies the rule to drawn rounds: how often it calls one of 50 unchanged rows regressed, and how often it finds a
  * slowdown in one of them. For comparison, a naive gate applies a t test to the first ten rounds of each row.
  */
-import type { MeasuredRound } from "../records/measure/record.js";
+import type { MeasuredRound } from "../records/timing/record.js";
 import { normalQuantile } from "../shared/statistics/distributions.js";
 import { meanEstimate, pAbove, type MeanEstimate } from "../shared/statistics/margin.js";
 import { roundLogRatio } from "../shared/statistics/quads.js";

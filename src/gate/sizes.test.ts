@@ -3,12 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { endingOf } from "../records/measure/record/ending.js";
-import {
-  measureRowSchema,
-  type MeasureRecord,
-  type MeasureRow,
-} from "../records/measure/record.js";
+import { endingOf } from "../records/timing/ending.js";
+import { measureRowSchema, type MeasureRecord, type MeasureRow } from "../records/timing/record.js";
 import { sizeRows } from "./sizes.js";
 import { withVerdicts } from "./verdicts.js";
 

@@ -9,8 +9,8 @@ import { promisify } from "node:util";
 import { brotliCompress, gzip } from "node:zlib";
 import { shown } from "../shared/check.js";
 import { InputError } from "../shared/errors.js";
-import type { MeasureRow } from "../records/measure/record.js";
-import { moversOf } from "../records/wasm/record/movers.js";
+import type { MeasureRow } from "../records/timing/record.js";
+import { moversOf } from "../records/wasm/movers.js";
 import type { ModuleSize } from "../records/wasm/record.js";
 import { moduleSize } from "./wasm/module-size.js";
 

@@ -1,5 +1,5 @@
 /** Warms up until times are steady, and classifies the warm-up (classes of Barrett and others 2017). */
-import type { WarmUp } from "../records/measure/record.js";
+import type { WarmUp } from "../records/timing/record.js";
 import { median, medianError } from "../shared/statistics/quantile.js";
 import { mannKendall } from "../shared/statistics/rank-tests.js";
 import type { WarmUpPlan } from "./messages.js";

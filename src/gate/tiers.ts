@@ -2,7 +2,7 @@
  * Finds the tier of V8 on which an arm runs, block by block, in an extra process (--allow-natives-syntax). The bits of
  * a status differ between versions of V8, so their meaning is learnt from a small function first.
  */
-import type { ArmTiers } from "../records/measure/record/round-evidence.js";
+import type { ArmTiers } from "../records/timing/round-evidence.js";
 import { compileLogBytes } from "./compile-log.js";
 
 type Status = (of: unknown) => number;

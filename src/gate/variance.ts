@@ -1,5 +1,5 @@
 /** Finds the sources of a row's noise, the times of its arms, and the best number of quads in a round. */
-import type { MeasureRow, MeasuredRound, Quad } from "../records/measure/record.js";
+import type { MeasureRow, MeasuredRound, Quad } from "../records/timing/record.js";
 import { median } from "../shared/statistics/quantile.js";
 import { bcaInterval } from "../shared/statistics/bootstrap.js";
 import type { SideCalls } from "./block-size.js";

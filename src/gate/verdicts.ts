@@ -1,5 +1,5 @@
 /** Computes the verdicts of a record's rows, and their explanation. Both need only the raw quads. */
-import type { MeasuredRound, MeasureRow, Verdict } from "../records/measure/record.js";
+import type { MeasuredRound, MeasureRow, Verdict } from "../records/timing/record.js";
 import { studentTQuantile } from "../shared/statistics/distributions.js";
 import { meanInterval } from "../shared/statistics/interval.js";
 import { trimmedEstimate, type MeanEstimate } from "../shared/statistics/margin.js";

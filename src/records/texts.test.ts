@@ -6,8 +6,8 @@ import { z } from "zod";
 import { checkClasses } from "./classes.js";
 import { parseJson, textOf } from "./json-text.js";
 import { jiffiesOf, readMachine } from "./machine.js";
-import { unshared } from "./own-modules.js";
-import { schemasByKind } from "./read.js";
+import { unshared } from "../cli/records/own-modules.js";
+import { schemasByKind } from "../cli/records/read.js";
 import { numbersIn, recordText } from "./record-text.js";
 import type { TrialRecord } from "./run/record.js";
 

@@ -3,12 +3,12 @@
  * one (run/, sweep/), each format of output renders it.
  */
 import type { ChartWithTable } from "./chart.js";
-import type { Csv } from "./csv.js";
+import type { Csv } from "./formats/csv.js";
 import type { PageAbout } from "./document.js";
 import type { Goal } from "./goals.js";
 import type { Origin } from "./heading.js";
-import type { JunitCase } from "./junit.js";
-import type { Family } from "./openmetrics.js";
+import type { JunitCase } from "./formats/junit.js";
+import type { Family } from "./formats/openmetrics.js";
 import type { Table } from "./table.js";
 
 /** What a page shows. */

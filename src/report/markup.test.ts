@@ -3,11 +3,11 @@ import { expect, it } from "vitest";
 import { argumentsOf, flagsOf } from "./command-text.js";
 import type { PageContent } from "./content.js";
 import { inlineScript } from "./document.js";
-import { renderIndex } from "./index-page.js";
+import { renderIndex } from "./formats/index-page.js";
 import { describeMetric } from "./metrics.js";
-import { renderOpenMetrics } from "./openmetrics.js";
+import { renderOpenMetrics } from "./formats/openmetrics.js";
 import { readHeading } from "./read-heading.js";
-import { renderPage } from "./render-page.js";
+import { renderPage } from "./formats/render-page.js";
 import { figureColumns, renderTable } from "./table.js";
 
 it("moves equal columns into the caption from 8 columns and 2 rows on", () => {

@@ -8,8 +8,8 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { COMMENT_MARKER } from "../../src/records/measure/document/comment.js";
-import { parseMeasureRecord } from "../../src/records/measure/record.js";
+import { COMMENT_MARKER } from "../../src/report/documents/timing/comment.js";
+import { parseMeasureRecord } from "../../src/records/timing/record.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import {
   actionFaults,

@@ -24,7 +24,7 @@ vi.mock(import("../../src/shared/artifacts.js"), async (real) => ({
   ...(await real()),
   artifact: () => join(folder, "kernels.mjs"),
 }));
-vi.mock(import("../../src/terminal/interrupt.js"), () => ({
+vi.mock(import("../../src/cli/terminal/interrupt.js"), () => ({
   noteInterrupt: () => ({ signal: {} as AbortSignal, release: () => undefined }),
 }));
 

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { renderBencher } from "../../src/records/foreign/document/exchange.js";
-import { isForeign } from "../../src/records/foreign/files.js";
-import { renderMeasureRecord, type MeasureRow } from "../../src/records/measure/record.js";
+import { renderBencher } from "../../src/report/documents/foreign/exchange.js";
+import { isForeign } from "../../src/cli/import/files.js";
+import { renderMeasureRecord, type MeasureRow } from "../../src/records/timing/record.js";
 import { rowOf } from "../gate/drawn-rows.js";
 import { hearsayHere } from "./in-process.js";
 import { drawnRecord, withMessages } from "./measured.js";

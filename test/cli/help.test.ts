@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import { describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { flagLayer, type RunFlags } from "../../src/records/run/command/options.js";
+import { flagLayer, type RunFlags } from "../../src/cli/run/options.js";
 import { createProgram } from "../../src/cli/program.js";
 import { findSuite } from "../../src/simulator/scenario/find.js";
 import { resolveVariants } from "../../src/simulator/scenario/resolve.js";

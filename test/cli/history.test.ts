@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { createProgram } from "../../src/cli/program.js";
-import { renderMeasureRecord, type MeasureHeader } from "../../src/records/measure/record.js";
-import type { Trend } from "../../src/records/history/document/trend.js";
+import { renderMeasureRecord, type MeasureHeader } from "../../src/records/timing/record.js";
+import type { Trend } from "../../src/report/documents/history/trend.js";
 import { benchModule, gateRepository } from "./gate-repository.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";

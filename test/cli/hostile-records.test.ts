@@ -2,7 +2,7 @@
 import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { renderMeasureRecord, type MeasureRecord } from "../../src/records/measure/record.js";
+import { renderMeasureRecord, type MeasureRecord } from "../../src/records/timing/record.js";
 import { HOSTILE_TEXTS, hostileRecord, makeRecord } from "../report/fixture.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";

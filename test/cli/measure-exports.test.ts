@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { COMMENT_MARKER } from "../../src/records/measure/document/comment.js";
+import { COMMENT_MARKER } from "../../src/report/documents/timing/comment.js";
 import { gateRepository } from "./gate-repository.js";
 import { emptyFolder, type Outcome } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";

@@ -4,7 +4,7 @@ import {
   type MeasureHeader,
   type MeasureRecord,
   type MeasureRow,
-} from "../../src/records/measure/record.js";
+} from "../../src/records/timing/record.js";
 import { judgedAgain } from "../../src/gate/merged.js";
 import { plainVerdict } from "../../src/gate/verdicts.js";
 import { lcg } from "../report/fixture.js";

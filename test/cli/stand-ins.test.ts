@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { afterAll, expect, it, vi } from "vitest";
-import { ownModules } from "../../src/records/own-modules.js";
-import { runContent } from "../../src/records/run/document.js";
+import { ownModules } from "../../src/cli/records/own-modules.js";
+import { runContent } from "../../src/report/documents/run/document.js";
 import { keptFolder } from "../../src/simulator/compile/folder.js";
 import type * as checking from "../../src/simulator/run/check-protocol.js";
-import { writeIndex, writePage } from "../../src/terminal/report-index.js";
+import { writeIndex, writePage } from "../../src/cli/terminal/report-index.js";
 import { makeRecord, withMeasures } from "../report/fixture.js";
 import { hearsayHere } from "./in-process.js";
 

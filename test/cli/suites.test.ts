@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { TrialFailure } from "../../src/shared/errors.js";
-import { parseMeasureRecord, type MeasureRecord } from "../../src/records/measure/record.js";
+import { parseMeasureRecord, type MeasureRecord } from "../../src/records/timing/record.js";
 import { declaredSuites } from "../../src/gate/suites/list.js";
 import { emptyFolder, hearsay } from "./hearsay.js";
 

@@ -17,8 +17,8 @@ import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { artifact, packageRoot } from "../../src/shared/artifacts.js";
-import { splitRecord } from "../../src/records/measure/record/merge.js";
-import { readMeasureRecord, renderMeasureRecord } from "../../src/records/measure/record.js";
+import { splitRecord } from "../../src/records/timing/merge.js";
+import { readMeasureRecord, renderMeasureRecord } from "../../src/records/timing/record.js";
 import { recordSchema } from "../../src/records/run/record.js";
 import { validateRecordSchema } from "../../src/records/validate/record.js";
 import { lcg } from "../report/fixture.js";
@@ -44,7 +44,7 @@ const record = drawnRecord([
 function journalScript(cwd: string): string {
   const bundle = join(cwd, "journal.mjs");
   buildSync({
-    entryPoints: [join(packageRoot, "src/records/measure/record/journal.ts")],
+    entryPoints: [join(packageRoot, "src/records/timing/journal.ts")],
     bundle: true,
     platform: "node",
     format: "esm",

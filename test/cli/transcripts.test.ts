@@ -38,8 +38,8 @@ vi.mock("../../src/records/environment.js", async (original) => ({
   ...(await original()),
   readEnvironment: () => RECORD.environment,
 }));
-vi.mock("../../src/records/run/document/try-section.js", () => ({ trySection: () => [] }));
-vi.mock("../../src/terminal/open.js", () => ({
+vi.mock("../../src/report/documents/run/try-section.js", () => ({ trySection: () => [] }));
+vi.mock("../../src/cli/terminal/open.js", () => ({
   openFile: (file: string) => Promise.resolve(file !== "closed.html"),
 }));
 

@@ -2,11 +2,11 @@
 import { PassThrough } from "node:stream";
 import type { ChartWithTable } from "../../src/report/chart.js";
 import type { Block, ReportContent } from "../../src/report/content.js";
-import { csvText } from "../../src/report/csv.js";
-import { renderJunit } from "../../src/report/junit.js";
-import { renderMarkdown } from "../../src/report/markdown.js";
-import { renderOpenMetrics } from "../../src/report/openmetrics.js";
-import { renderPage } from "../../src/report/render-page.js";
+import { csvText } from "../../src/report/formats/csv.js";
+import { renderJunit } from "../../src/report/formats/junit.js";
+import { renderMarkdown } from "../../src/report/formats/markdown.js";
+import { renderOpenMetrics } from "../../src/report/formats/openmetrics.js";
+import { renderPage } from "../../src/report/formats/render-page.js";
 import type { Outputs } from "./outputs.js";
 
 export const AT = "2026-03-14T09:20:00.000Z";

@@ -1,6 +1,6 @@
 /** Models of charts with invented points, one of each kind for each seed. */
 import type { Axis, ChartModel, ScatterPoint, Shade } from "../../src/report/chart.js";
-import type { Theme } from "../../src/report/client/theme.js";
+import type { Theme } from "../../src/browser/theme.js";
 import { Dice, times } from "./dice.js";
 
 export const THEME: Theme = {

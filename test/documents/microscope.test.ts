@@ -1,17 +1,17 @@
 /** The microscope without a browser: words, courses, pages and strokes of generated recordings. See outputs.ts. */
 import { describe, expect, it, vi } from "vitest";
-import { causesOf, courseOf, Knowing } from "../../src/records/microscope/document/course.js";
-import type { Course } from "../../src/records/microscope/document/course.js";
-import { Drawing, firstFrom } from "../../src/records/microscope/document/drawing.js";
-import type { Colours, Shown, View } from "../../src/records/microscope/document/drawing.js";
-import { recordingLines } from "../../src/records/microscope/document/lines.js";
-import { renderMicroscope } from "../../src/records/microscope/document/page.js";
+import { causesOf, courseOf, Knowing } from "../../src/report/documents/microscope/course.js";
+import type { Course } from "../../src/report/documents/microscope/course.js";
+import { Drawing, firstFrom } from "../../src/report/documents/microscope/drawing.js";
+import type { Colours, Shown, View } from "../../src/report/documents/microscope/drawing.js";
+import { recordingLines } from "../../src/report/documents/microscope/lines.js";
+import { renderMicroscope } from "../../src/report/documents/microscope/page.js";
 import {
   shortTime,
   stepText,
   storyOf,
   timeText,
-} from "../../src/records/microscope/document/words.js";
+} from "../../src/report/documents/microscope/words.js";
 import { parseRecording } from "../../src/records/microscope/record.js";
 import { Dice, times } from "./dice.js";
 import { drawnRecording } from "./drawn-recordings.js";

@@ -1,7 +1,7 @@
 /** The pixels of pictures without a browser: colours, fates, places and the map of the world. */
 import { createHash } from "node:crypto";
 import { describe, expect, it, vi } from "vitest";
-import { gilbertCells } from "../../src/records/run/document/gilbert.js";
+import { gilbertCells } from "../../src/report/documents/run/gilbert.js";
 import {
   fatesAt,
   loadFates,
@@ -9,9 +9,9 @@ import {
   paintFates,
   paintLost,
   FATES,
-} from "../../src/report/client/fates.js";
-import { loadMap } from "../../src/report/client/map.js";
-import { byArrival, joined, loadPlaces, type Places } from "../../src/report/client/places.js";
+} from "../../src/browser/fates.js";
+import { loadMap } from "../../src/browser/map.js";
+import { byArrival, joined, loadPlaces, type Places } from "../../src/browser/places.js";
 import {
   GROUND,
   paint,
@@ -22,7 +22,7 @@ import {
   rasterOf,
   stepColour,
   type Raster,
-} from "../../src/report/client/raster.js";
+} from "../../src/browser/raster.js";
 import { deflated } from "../report/fixture.js";
 import { Dice, times } from "./dice.js";
 import { Outputs } from "./outputs.js";

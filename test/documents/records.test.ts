@@ -1,15 +1,15 @@
 /** Reports and terminal texts of generated sweeps, validations and overlays. See outputs.ts. */
 import { expect, it, vi } from "vitest";
-import { renderSweep } from "../../src/records/sweep/command/summary.js";
-import { sweepContent } from "../../src/records/sweep/document.js";
+import { renderSweep } from "../../src/cli/run/sweep/summary.js";
+import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
-import { renderValidation } from "../../src/records/validate/command/summary.js";
-import { validateContent } from "../../src/records/validate/document.js";
+import { renderValidation } from "../../src/cli/validate/summary.js";
+import { validateContent } from "../../src/report/documents/validate/document.js";
 import { validateRecordSchema } from "../../src/records/validate/record.js";
-import { renderViewsSummary } from "../../src/records/views/command/summary.js";
-import { viewsContent, viewsSection } from "../../src/records/views/document.js";
+import { renderViewsSummary } from "../../src/cli/views/summary.js";
+import { viewsContent, viewsSection } from "../../src/report/documents/views/document.js";
 import { viewsRecordSchema } from "../../src/records/views/record.js";
-import { overlaysTable } from "../../src/records/views/document/tables.js";
+import { overlaysTable } from "../../src/report/documents/views/tables.js";
 import { renderTable } from "../../src/report/table.js";
 import type { ReportContent } from "../../src/report/content.js";
 import { addContent, addFormats, PIPE } from "./content.js";

@@ -1,10 +1,10 @@
 /** Reports and terminal texts of generated runs: no text is broken, and none changes unnoticed. See outputs.ts. */
 import { expect, it, vi } from "vitest";
-import { renderSummary } from "../../src/records/run/command/summary.js";
-import { runContent } from "../../src/records/run/document.js";
-import { answerChart } from "../../src/records/run/document/answer-chart.js";
-import { answerOf } from "../../src/records/run/document/answer.js";
-import { prepareRuns } from "../../src/records/run/document/runs.js";
+import { renderSummary } from "../../src/cli/run/summary.js";
+import { runContent } from "../../src/report/documents/run/document.js";
+import { answerChart } from "../../src/report/documents/run/answer-chart.js";
+import { answerOf } from "../../src/report/documents/run/answer.js";
+import { prepareRuns } from "../../src/report/documents/run/runs.js";
 import { recordSchema } from "../../src/records/run/record.js";
 import { addContent, addFormats, PIPE } from "./content.js";
 import { times } from "./dice.js";
@@ -17,7 +17,7 @@ vi.mock("../../src/report/document.js", () => ({
   inlineScript: (text: string) => text,
   renderDocument: ({ body, ...parts }: { body: string }) => `${JSON.stringify(parts)}\n${body}`,
 }));
-vi.mock("../../src/records/run/document/try-section.js", () => ({
+vi.mock("../../src/report/documents/run/try-section.js", () => ({
   trySection: (_: unknown, gone: string[]) => [
     { id: "try", name: "", title: gone.join(), blocks: [] },
   ],

@@ -9,7 +9,7 @@ import { afterAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { BuildFailure } from "../../src/gate/checkout.js";
 import { emptyRow, type SessionPlan } from "../../src/gate/session.js";
 import { withVerdicts } from "../../src/gate/verdicts.js";
-import type { MeasureRow } from "../../src/records/measure/record.js";
+import type { MeasureRow } from "../../src/records/timing/record.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { drawnRecord, withMessages } from "../cli/measured.js";
 import { hashOf, lineOf } from "../outcomes.js";
@@ -88,7 +88,7 @@ vi.mock(import("../../src/records/environment.js"), async (real) => ({
   ...(await real()),
   readEnvironment: () => drawnRecord([]).header.environment,
 }));
-vi.mock(import("../../src/terminal/interrupt.js"), () => {
+vi.mock(import("../../src/cli/terminal/interrupt.js"), () => {
   const listen = () => ({ signal: world.stop.signal, release: () => note("released") });
   return { catchInterrupt: listen, noteInterrupt: listen };
 });

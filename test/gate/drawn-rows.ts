@@ -1,7 +1,7 @@
 /** Rows of measuring whose every number differs from the others, so that a value in the wrong place shows. */
 import { uniform } from "../../src/gate/random.js";
 import { emptyRow } from "../../src/gate/session.js";
-import type { MeasuredRound, MeasureRow, Quad } from "../../src/records/measure/record.js";
+import type { MeasuredRound, MeasureRow, Quad } from "../../src/records/timing/record.js";
 
 export interface Draw {
   /** Time of the head over time of the base, less 1. */

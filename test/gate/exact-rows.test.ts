@@ -8,7 +8,7 @@ import { behaviourRows, ownProtocols } from "../../src/gate/behaviour.js";
 import { installLine } from "../../src/gate/packages.js";
 import { sizeRows } from "../../src/gate/sizes.js";
 import { moduleSize } from "../../src/gate/wasm/module-size.js";
-import type { MeasureRow } from "../../src/records/measure/record.js";
+import type { MeasureRow } from "../../src/records/timing/record.js";
 import { hashOf, lineOf, outcomesOf } from "../outcomes.js";
 
 const root = mkdtempSync(join(tmpdir(), "hearsay-exact-"));

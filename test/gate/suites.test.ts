@@ -11,7 +11,7 @@ import { quickRows } from "../../src/gate/suites/quick.js";
 import type { SuiteTask } from "../../src/gate/suites/task.js";
 import { viteProjectOf } from "../../src/gate/suites/vite/project.js";
 import { VitestFile } from "../../src/gate/suites/vitest-file.js";
-import { parseMeasureRecord } from "../../src/records/measure/record.js";
+import { parseMeasureRecord } from "../../src/records/timing/record.js";
 import { lineOf } from "../outcomes.js";
 import { drawnRound } from "./drawn-rows.js";
 

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { crossing, fitBoundary } from "../../src/gate/wasm/boundary-fit.js";
 import type { Reply, Request, RowSource } from "../../src/gate/wasm/messages.js";
-import { renderWasmSummary } from "../../src/records/wasm/command/summary.js";
-import { wasmContent } from "../../src/records/wasm/document.js";
-import { boundaryCharts } from "../../src/records/wasm/document/charts.js";
-import { boundaryTable } from "../../src/records/wasm/document/tables.js";
+import { renderWasmSummary } from "../../src/cli/wasm/summary.js";
+import { wasmContent } from "../../src/report/documents/wasm/document.js";
+import { boundaryCharts } from "../../src/report/documents/wasm/charts.js";
+import { boundaryTable } from "../../src/report/documents/wasm/tables.js";
 import {
   WASM_PHASES,
   type Boundary,
@@ -107,14 +107,14 @@ vi.mock(import("../../src/gate/wasm/variants.js"), async (real) => {
 vi.mock(import("../../src/gate/wasm/module-size.js"), () => ({
   moduleSize: (file) => sizeOf(file, Number(file.startsWith("dist"))),
 }));
-vi.mock(import("../../src/terminal/interrupt.js"), async (real) => ({
+vi.mock(import("../../src/cli/terminal/interrupt.js"), async (real) => ({
   ...(await real()),
   noteInterrupt: () => ({
     signal: world.stop.signal,
     release: () => void world.steps.push("released"),
   }),
 }));
-vi.mock(import("../../src/terminal/step-progress.js"), () => {
+vi.mock(import("../../src/cli/terminal/step-progress.js"), () => {
   const note = (...parts: unknown[]): void => void world.steps.push(parts.join(" "));
   return {
     createStepProgress: (_, quiet) => ({ step: note, note, end: () => note("ended", quiet) }),

@@ -10,7 +10,7 @@ import { DatabaseSync } from "node:sqlite";
 import { buildSync } from "esbuild";
 import { describe, expect, it, beforeEach } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { openStore } from "../../src/records/history/store/open.js";
+import { openStore } from "../../src/records/history/open.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { drawnRecord, withMessages } from "../cli/measured.js";
 import { lcg } from "../report/fixture.js";
@@ -106,7 +106,7 @@ function appendScript(cwd: string): string {
   const script = join(cwd, "append.mjs");
   const source = `
     import { writeSync } from "node:fs";
-    import { openStore } from ${JSON.stringify(join(packageRoot, "src/records/history/store/open.ts"))};
+    import { openStore } from ${JSON.stringify(join(packageRoot, "src/records/history/open.ts"))};
     const record = ${JSON.stringify(record)};
     const store = await openStore(process.argv[2], "write");
     writeSync(1, "o");

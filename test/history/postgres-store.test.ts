@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { openStore } from "../../src/records/history/store/open.js";
+import { openStore } from "../../src/records/history/open.js";
 import { emptyFolder, hearsay } from "../cli/hearsay.js";
 import { drawnText } from "../cli/measured.js";
 import { hasPostgres, postgresServer, type PostgresServer } from "../postgres.js";

@@ -1,7 +1,7 @@
 /** What every store of records must do, whatever keeps it: run for the folder and for PostgreSQL. */
 import { expect, it } from "vitest";
-import type { HistoryStore } from "../../src/records/history/store/store.js";
-import { renderMeasureRecord } from "../../src/records/measure/record.js";
+import type { HistoryStore } from "../../src/records/history/store.js";
+import { renderMeasureRecord } from "../../src/records/timing/record.js";
 import { drawnRecord, withMessages } from "../cli/measured.js";
 
 const record = (id: string, day: number) =>

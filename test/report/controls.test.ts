@@ -1,10 +1,10 @@
 /** The controls of pictures, charts, the panel and the index: the state of the page after each action. */
 import { describe, expect, it } from "vitest";
-import { runContent } from "../../src/records/run/document.js";
+import { runContent } from "../../src/report/documents/run/document.js";
 import type { Observed, RunRecord } from "../../src/records/run/record.js";
 import { charts } from "../../src/report/content.js";
-import { renderIndex } from "../../src/report/index-page.js";
-import { renderPage } from "../../src/report/render-page.js";
+import { renderIndex } from "../../src/report/formats/index-page.js";
+import { renderPage } from "../../src/report/formats/render-page.js";
 import type { ChartModel } from "../../src/report/chart.js";
 import { figureColumns } from "../../src/report/table.js";
 import { times } from "../documents/dice.js";

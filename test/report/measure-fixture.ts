@@ -5,7 +5,7 @@ import {
   type MeasureRecord,
   type MeasureRow,
   type WarmUp,
-} from "../../src/records/measure/record.js";
+} from "../../src/records/timing/record.js";
 import { canariesOf, withVerdicts } from "../../src/gate/verdicts.js";
 import { uniform } from "../../src/gate/random.js";
 import { makeRecord } from "./fixture.js";

@@ -9,11 +9,11 @@ import {
   parseMeasureRecord,
   renderMeasureRecord,
   type MeasureRecord,
-} from "../../src/records/measure/record.js";
-import { packRaw } from "../../src/records/measure/document/pack.js";
-import { measureContent } from "../../src/records/measure/document.js";
-import { renderPage } from "../../src/report/render-page.js";
-import { decodeTimes, encodeTimes } from "../../src/records/measure/document/raw.js";
+} from "../../src/records/timing/record.js";
+import { packRaw } from "../../src/report/documents/timing/pack.js";
+import { measureContent } from "../../src/report/documents/timing/document.js";
+import { renderPage } from "../../src/report/formats/render-page.js";
+import { decodeTimes, encodeTimes } from "../../src/report/documents/timing/raw.js";
 import { readHeading } from "../../src/report/read-heading.js";
 import {
   axeViolations,

@@ -1,6 +1,6 @@
 /** The controls of the microscope: step, zoom, scrolling, table and strokes after each action, in a window of a fixed size. */
 import { describe, expect, it } from "vitest";
-import { renderMicroscope } from "../../src/records/microscope/document/page.js";
+import { renderMicroscope } from "../../src/report/documents/microscope/page.js";
 import type { Recording, SeenEvent } from "../../src/records/microscope/record.js";
 import { times } from "../documents/dice.js";
 import { drawnRecording } from "../documents/drawn-recordings.js";

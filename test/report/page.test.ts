@@ -7,9 +7,9 @@ import { HtmlValidate } from "html-validate";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Picture, RunRecord } from "../../src/records/run/record.js";
-import { gilbertCells } from "../../src/records/run/document/gilbert.js";
-import { renderIndex } from "../../src/report/index-page.js";
-import { renderReport } from "../../src/records/run/document/page.js";
+import { gilbertCells } from "../../src/report/documents/run/gilbert.js";
+import { renderIndex } from "../../src/report/formats/index-page.js";
+import { renderReport } from "../../src/report/documents/run/page.js";
 import { readHeading } from "../../src/report/read-heading.js";
 import {
   axeViolations,
@@ -32,8 +32,8 @@ import {
   suiteRecords,
   withLargePicture,
 } from "./fixture.js";
-import { csvText } from "../../src/report/csv.js";
-import { runCsv } from "../../src/records/run/document/csv.js";
+import { csvText } from "../../src/report/formats/csv.js";
+import { runCsv } from "../../src/report/documents/run/csv.js";
 
 const GENERATED_AT = "2026-03-14T09:20:00.000Z";
 const NARROW = { width: 360, height: 800 };

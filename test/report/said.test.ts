@@ -7,15 +7,15 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it } from "vitest";
-import { renderBenchSummary } from "../../src/records/bench/command/summary.js";
-import { renderMeasureSummary } from "../../src/records/measure/command/summary.js";
-import { readRecords } from "../../src/records/read.js";
-import { formatsOf, rendererOf, type Found, type Kind } from "../../src/records/kinds.js";
-import { renderSummary } from "../../src/records/run/command/summary.js";
-import { renderSweep } from "../../src/records/sweep/command/summary.js";
-import { renderValidation } from "../../src/records/validate/command/summary.js";
-import { renderViewsSummary } from "../../src/records/views/command/summary.js";
-import { renderWasmSummary } from "../../src/records/wasm/command/summary.js";
+import { renderBenchSummary } from "../../src/cli/bench/summary.js";
+import { renderMeasureSummary } from "../../src/cli/gate/summary.js";
+import { readRecords } from "../../src/cli/records/read.js";
+import { formatsOf, rendererOf, type Found, type Kind } from "../../src/cli/records/kinds.js";
+import { renderSummary } from "../../src/cli/run/summary.js";
+import { renderSweep } from "../../src/cli/run/sweep/summary.js";
+import { renderValidation } from "../../src/cli/validate/summary.js";
+import { renderViewsSummary } from "../../src/cli/views/summary.js";
+import { renderWasmSummary } from "../../src/cli/wasm/summary.js";
 import {
   comparedRecords,
   demoRecords,

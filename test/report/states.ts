@@ -1,9 +1,9 @@
 /** Pages in the states a reader may meet, for tools/states.mjs; the tests have their own. */
 import type { RunRecord } from "../../src/records/run/record.js";
-import type { MeasureRecord } from "../../src/records/measure/record.js";
-import { measureContent } from "../../src/records/measure/document.js";
-import { renderPage } from "../../src/report/render-page.js";
-import { renderReport } from "../../src/records/run/document/page.js";
+import type { MeasureRecord } from "../../src/records/timing/record.js";
+import { measureContent } from "../../src/report/documents/timing/document.js";
+import { renderPage } from "../../src/report/formats/render-page.js";
+import { renderReport } from "../../src/report/documents/run/page.js";
 import {
   demoRecords,
   HOSTILE_TEXTS,

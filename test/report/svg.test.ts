@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { renderReport } from "../../src/records/run/document/page.js";
+import { renderReport } from "../../src/report/documents/run/page.js";
 import { findChromium, launch, openFile } from "./browser.js";
 import { demoRecords, manyRecords, suiteRecords } from "./fixture.js";
 

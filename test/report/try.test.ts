@@ -5,8 +5,8 @@ import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunRecord, TrialRecord } from "../../src/records/run/record.js";
-import { panelProtocols } from "../../src/simulator/panel/trial.js";
-import { renderReport } from "../../src/records/run/document/page.js";
+import { panelProtocols } from "../../src/browser/panel/trial.js";
+import { renderReport } from "../../src/report/documents/run/page.js";
 import { trimmed } from "../../src/shared/units.js";
 import { hearsayHere } from "../cli/in-process.js";
 import {

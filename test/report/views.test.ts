@@ -6,11 +6,11 @@ import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { main } from "../../src/cli/program.js";
 import { viewsRecordSchema, type ViewsRecord } from "../../src/records/views/record.js";
-import { renderReport } from "../../src/records/run/document/page.js";
-import { viewsContent } from "../../src/records/views/document.js";
-import { csvText } from "../../src/report/csv.js";
-import { renderMarkdown } from "../../src/report/markdown.js";
-import { renderPage } from "../../src/report/render-page.js";
+import { renderReport } from "../../src/report/documents/run/page.js";
+import { viewsContent } from "../../src/report/documents/views/document.js";
+import { csvText } from "../../src/report/formats/csv.js";
+import { renderMarkdown } from "../../src/report/formats/markdown.js";
+import { renderPage } from "../../src/report/formats/render-page.js";
 import {
   axeViolations,
   drawnCanvases,

@@ -15,7 +15,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { scopeArm } from "../../bench/kernels/scopes.js";
 import { artifact } from "../../src/shared/artifacts.js";
 import { main } from "../../src/cli/program.js";
-import { moversOf } from "../../src/records/wasm/record/movers.js";
+import { moversOf } from "../../src/records/wasm/movers.js";
 import {
   WASM_PARTS,
   WASM_PHASES,
@@ -25,12 +25,12 @@ import {
 } from "../../src/records/wasm/record.js";
 import { untilStopped, WasmChild } from "../../src/gate/wasm/child-process.js";
 import { BOUNDARY_BYTES, KERNEL_CASES } from "../../src/gate/wasm/messages.js";
-import { wasmContent } from "../../src/records/wasm/document.js";
-import { csvText } from "../../src/report/csv.js";
-import { renderMarkdown } from "../../src/report/markdown.js";
-import { renderOpenMetrics } from "../../src/report/openmetrics.js";
-import { renderPage } from "../../src/report/render-page.js";
-import { partsOf } from "../../src/records/wasm/document/parts.js";
+import { wasmContent } from "../../src/report/documents/wasm/document.js";
+import { csvText } from "../../src/report/formats/csv.js";
+import { renderMarkdown } from "../../src/report/formats/markdown.js";
+import { renderOpenMetrics } from "../../src/report/formats/openmetrics.js";
+import { renderPage } from "../../src/report/formats/render-page.js";
+import { partsOf } from "../../src/report/documents/wasm/parts.js";
 import { axeViolations, drawnCanvases, findChromium, launch, openFile, sidewaysPixels } from "./browser.js"; // prettier-ignore
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-wasm-"));

@@ -1,6 +1,6 @@
 /** Draws small scenarios, and changes parts of them. Times are few ticks and limits are low, so that rare events happen. */
 import type { ParameterSpec, Protocol } from "../../src/protocols/protocol.js";
-import type { SeededStream } from "../../src/simulator/network/seeded.js";
+import type { SeededStream } from "../../src/shared/seeded.js";
 import type { Case } from "../../test/cases/play.js";
 import { isLinked } from "../../test/small-trial.js";
 

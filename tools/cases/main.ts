@@ -7,7 +7,7 @@ import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { findProtocol } from "../../src/protocols/registry.js";
-import { seededStream } from "../../src/simulator/network/seeded.js";
+import { seededStream } from "../../src/shared/seeded.js";
 import { fileOf, readCases } from "../../test/cases/play.js";
 import { buildScript } from "./bundle.ts";
 import { Search, type Found } from "./search.ts";

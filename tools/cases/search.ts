@@ -1,7 +1,7 @@
 /** Searches for cheap cases that reach the probes of the steps: it changes the cases that reach rare probes. */
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { InputError, TrialFailure } from "../../src/shared/errors.js";
-import type { SeededStream } from "../../src/simulator/network/seeded.js";
+import type { SeededStream } from "../../src/shared/seeded.js";
 import { stateBytes, type Case } from "../../test/cases/play.js";
 import { allProbes, withProbes } from "../mutants/probes.ts";
 import { Machine, TooLong, type Script } from "./bundle.ts";

@@ -1,5 +1,5 @@
 /** Estimates how much longer one side of a pair takes, without a verdict. */
-import type { MeasureRow } from "../../records/measure/record.js";
+import type { MeasureRow } from "../../records/timing/record.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { meanInterval } from "../../shared/statistics/interval.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";

@@ -5,7 +5,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { join, relative } from "node:path";
-import { renderMeasureRecord, type MeasureRow } from "../../records/measure/record.js";
+import { renderMeasureRecord, type MeasureRow } from "../../records/timing/record.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { callsOfRow } from "../block-size.js";

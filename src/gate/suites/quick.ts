@@ -1,5 +1,5 @@
 /** Times all tasks of one bench in this process. Each is compared with the first, in a row of one round. */
-import type { MeasureRow } from "../../records/measure/record.js";
+import type { MeasureRow } from "../../records/timing/record.js";
 import { suiteBenches } from "./file.js";
 import { pairId, pairsOfTasks, type QuickSource, type TogetherPlan } from "./plan.js";
 import type { SuiteTask } from "./task.js";

@@ -5,7 +5,7 @@ import {
   MEASURE_SCHEMA,
   type MeasureRecord,
   type MeasureRow,
-} from "../../records/measure/record.js";
+} from "../../records/timing/record.js";
 import { withVerdicts } from "../verdicts.js";
 
 export interface RecordOptions {

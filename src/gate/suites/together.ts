@@ -4,7 +4,7 @@
  * all blocks of one, then of the next, and back. One process is a single draw of V8's decisions and of the position of
  * code, so it counts as one round, and gives no verdict.
  */
-import type { MeasuredRound, MeasureRow, Quad, WarmUp } from "../../records/measure/record.js";
+import type { MeasuredRound, MeasureRow, Quad, WarmUp } from "../../records/timing/record.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";
 import { medianError } from "../../shared/statistics/quantile.js";
 import { callsOfBlock, storedCalls } from "../block-size.js";

@@ -8,7 +8,7 @@ import {
 } from "../../../bench/inline-trial.js";
 import { planTrial } from "../../simulator/engine/plan.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
-import { seededStream } from "../../simulator/network/seeded.js";
+import { seededStream } from "../../shared/seeded.js";
 import { binDelay, delayQuantile } from "../shared/delays.js";
 import { METHODS } from "./protocol.js";
 

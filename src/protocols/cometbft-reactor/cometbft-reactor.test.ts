@@ -5,7 +5,7 @@ import { withBrokenRule } from "../../../test/broken-rules.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
-import { seededStream } from "../../simulator/network/seeded.js";
+import { seededStream } from "../../shared/seeded.js";
 
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 

@@ -3,7 +3,7 @@
  * Lamport times in place of a comparison, queues that are sorted. For tests of the model's reductions: slow,
  * and with draws of its own, so that only distributions can agree.
  */
-import { seededStream } from "../../simulator/network/seeded.js";
+import { seededStream } from "../../shared/seeded.js";
 
 export interface ExactSettings {
   readonly nodes: number;

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { tsBackend } from "../../shared/kernels/ts.js";
 import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
 import { createMemory } from "../../shared/memory/memory.js";
-import { seededStream } from "../../simulator/network/seeded.js";
+import { seededStream } from "../../shared/seeded.js";
 
 const seed = Number(process.env.HEARSAY_TEST_SEED ?? Date.now() % 0xffffffff) >>> 0;
 const memory = createMemory(65_536);

@@ -4,7 +4,7 @@
  */
 import { invariant } from "../../shared/errors.js";
 import type { Csr } from "./network.js";
-import { seededStream } from "./seeded.js";
+import { seededStream } from "../../shared/seeded.js";
 
 /** Purpose of the draws of sources. topology.ts uses 1 .. 3. */
 const SOURCES_PURPOSE = 4;

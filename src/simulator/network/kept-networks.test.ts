@@ -14,7 +14,7 @@ import { placeVector } from "./geography.js";
 import { halfLinks } from "./half-links.js";
 import { measuredLatency } from "./latency.js";
 import type { Network } from "./network.js";
-import { SeededStream, seededStream } from "./seeded.js";
+import { SeededStream, seededStream } from "../../shared/seeded.js";
 import { weibullTables } from "./sessions.js";
 import { networkBuilder } from "./shared-networks.js";
 import { kOut, ring, scaleFree } from "./topology.js";

@@ -4,7 +4,7 @@
  */
 import { buildCsr, type Edges } from "./csr.js";
 import type { Csr } from "./network.js";
-import { seededStream } from "./seeded.js";
+import { seededStream } from "../../shared/seeded.js";
 
 /** Purposes of the draws, so that no two builders use the same stream. */
 const K_OUT_PURPOSE = 1;

@@ -5,7 +5,7 @@ import { smallScenario } from "./own-protocol.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { TrialResult } from "../engine/trial-run.js";
-import { seededStream } from "../network/seeded.js";
+import { seededStream } from "../../shared/seeded.js";
 import type { Scenario } from "../scenario/scenario.js";
 import { checkCounts, checkProtocol, drawSettings, FailedCase } from "./check-protocol.js";
 import { simplestCase, type BrokenCase } from "./simplest-case.js";

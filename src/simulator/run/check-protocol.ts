@@ -5,7 +5,7 @@
 import type { TrialResult } from "../engine/trial-run.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
-import { seededStream, type SeededStream } from "../network/seeded.js";
+import { seededStream, type SeededStream } from "../../shared/seeded.js";
 import type { ParameterSpec, Protocol } from "../../protocols/protocol.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";

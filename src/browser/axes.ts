@@ -1,0 +1,137 @@
+/** Scales of all charts: thin grid, few ticks, units in the title. */
+import type { Scale, ScaleOptions } from "chart.js";
+import type { Axis } from "../report/chart.js";
+import { formatValue } from "../report/format.js";
+import type { Theme } from "./theme.js";
+
+type Position = "x" | "y";
+
+const BYTE_TICKS_MAX = 6;
+
+/** Options of a value axis. The y title stands above the plot (see labels.ts), not sideways. */
+export function valueAxis(
+  axis: Axis,
+  position: Position,
+  theme: Theme,
+): ScaleOptions<"linear" | "logarithmic"> {
+  const isLog = axis.scale === "log";
+  return {
+    type: isLog ? "logarithmic" : "linear",
+    ...(axis.min === undefined ? {} : { min: axis.min }),
+    ...(axis.max === undefined ? {} : { max: axis.max }),
+    border: { display: position === "x", color: theme.rule },
+    grid: { color: theme.rule, lineWidth: 0.5, drawTicks: false },
+    ticks: {
+      color: theme.muted,
+      font: { family: theme.font, size: 11 },
+      padding: 6,
+      // A bound that is no round number gets no tick.
+      includeBounds: false,
+      maxRotation: 0,
+      autoSkipPadding: 14,
+      maxTicksLimit: position === "x" ? 9 : 6,
+      callback: (value: string | number) =>
+        isLog && axis.format !== "bytes" && !isRoundTick(Number(value), axis)
+          ? null
+          : tickText(Number(value), axis),
+    },
+    title: {
+      display: position === "x",
+      text: axis.label,
+      align: "end",
+      color: theme.muted,
+      font: { family: theme.font, size: 11 },
+      padding: { top: 2 },
+    },
+    ...ownTicks(axis),
+  };
+}
+
+/** Ticks where the chart library's decimal steps would read badly. */
+function ownTicks({ scale, format, gutter, min, max }: Axis): object {
+  if (gutter !== undefined) {
+    // Nearer to the lower end of a log axis: a place for "none", else one for "never".
+    const isLow =
+      scale === "log" && min !== undefined && max !== undefined && gutter.at ** 2 < min * max;
+    return {
+      afterBuildTicks: (axis: Scale) =>
+        void (axis.ticks = [
+          ...(scale === "log" ? logTicks(axis.min, axis.max) : axis.ticks).filter(({ value }) =>
+            isLow ? value > gutter.at * 2 : value < gutter.at * 0.94,
+          ),
+          { value: gutter.at },
+        ]),
+    };
+  }
+  if (scale === "log") {
+    const make = format === "bytes" ? byteLogTicks : logTicks;
+    return { afterBuildTicks: (axis: Scale) => void (axis.ticks = make(axis.min, axis.max)) };
+  }
+  if (format !== "bytes") return {};
+  return { afterBuildTicks: (axis: Scale) => void (axis.ticks = byteTicks(axis.max)) };
+}
+
+/** From zero in steps of a power of two: whole KiB, not 1.95. */
+function byteTicks(max: number): { value: number }[] {
+  const step = 2 ** Math.ceil(Math.log2(Math.max(1, max / BYTE_TICKS_MAX)));
+  return Array.from({ length: Math.floor(max / step) + 1 }, (_, index) => ({
+    value: index * step,
+  }));
+}
+
+/** Powers of two, so far apart that few are left: 1 KiB, 8 KiB, 64 KiB. */
+function byteLogTicks(min: number, max: number): { value: number }[] {
+  const [first, last] = [Math.ceil(Math.log2(min)), Math.floor(Math.log2(max))];
+  const stride = Math.ceil((last - first + 1) / BYTE_TICKS_MAX);
+  const start = Math.ceil(first / stride) * stride;
+  const ticks: { value: number }[] = [];
+  for (let power = start; power <= last; power += stride) ticks.push({ value: 2 ** power });
+  return ticks;
+}
+
+/** Powers of ten, with 2 and 5 between where there are few. */
+function logTicks(min: number, max: number): { value: number }[] {
+  const ticks: { value: number }[] = [];
+  const decades = Math.log10(max / min);
+  const steps = decades > 3 ? [1] : decades > 2.2 ? [1, 3] : [1, 2, 5];
+  for (let power = Math.floor(Math.log10(min)); 10 ** power <= max; power++) {
+    for (const step of steps) {
+      const value = Number((step * 10 ** power).toPrecision(3));
+      if (value >= min * 0.999 && value <= max * 1.001) ticks.push({ value });
+    }
+  }
+  // Sizes that lie close, as 3,000 and 4,096, have no round number between them.
+  return ticks.length > 0 ? ticks : [{ value: min }, { value: max }];
+}
+
+function isRoundTick(value: number, { gutter, min, max }: Axis): boolean {
+  if (gutter?.at === value || value === min || value === max) return true;
+  const mantissa = value / 10 ** Math.floor(Math.log10(value) + 1e-9);
+  return [1, 2, 3, 5].some((step) => Math.abs(mantissa - step) < 1e-6);
+}
+
+function tickText(value: number, axis: Axis): string {
+  if (axis.gutter?.at === value) return axis.gutter.label;
+  if (axis.names !== undefined) return axis.names[value - 1] ?? "";
+  if (axis.format === "duration") {
+    if (value === 0) return "0";
+    // Round numbers of seconds stay round.
+    if (value >= 60_000) return `${formatValue(value / 1000, "count")} s`;
+  }
+  const text = formatValue(value, axis.format);
+  return axis.format === "percent" ? text.replace("\u00a0%", "%") : text;
+}
+
+/**
+ * Options of an axis that only holds rows: names stand above the rows, see labels.ts.
+ * @param below free space under the last row, in rows
+ */
+export function rowAxis(rows: number, below = 0): ScaleOptions<"linear"> {
+  return {
+    type: "linear",
+    min: -0.6,
+    max: rows - 0.55 + below,
+    reverse: true,
+    display: false,
+  };
+}

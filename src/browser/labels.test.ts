@@ -1,0 +1,177 @@
+/**
+ * The plugins that write names into a plot, on stand-ins for charts. All places are whole pixels in a small plot, so
+ * names often touch each other and its edges. See test/documents/outputs.ts.
+ */
+import type { Chart, Plugin } from "chart.js";
+import { expect, it } from "vitest";
+import type { ForestModel, ScatterModel } from "../report/chart.js";
+import { forestConfig } from "./forest.js";
+import {
+  axisTitle,
+  barTotals,
+  lineLabels,
+  linePixels,
+  overlaps,
+  rowLabels,
+  rowRules,
+} from "./labels.js";
+import { pointNames } from "./names.js";
+import { shadeNames } from "./shades.js";
+import { Dice, times } from "../../test/documents/dice.js";
+import { drawnChart, namesOf, THEME } from "../../test/documents/drawn-charts.js";
+import { Outputs } from "../../test/documents/outputs.js";
+import { recordingPen } from "../../test/documents/pen.js";
+
+interface Plot {
+  readonly width: number;
+  readonly height?: number;
+  readonly left?: number;
+  /** Pixels from a row to the next. */
+  readonly pitch?: number;
+  /** Drawn points of each data set. */
+  readonly sets?: readonly (readonly object[])[];
+}
+
+function chartOf({ width, height = 100, left = 10, pitch = 40, sets = [] }: Plot) {
+  const { pen, calls } = recordingPen();
+  const right = width - 6;
+  const chart = {
+    ctx: pen,
+    width,
+    chartArea: { left, right, top: 8, bottom: height, width: right - left },
+    options: { font: { family: "Face" } },
+    data: { datasets: sets.map((_, order) => ({ order })) },
+    getDatasetMeta: (index: number) => ({ data: sets[index] }),
+    scales: {
+      x: { getPixelForValue: (value: number) => 100.5 + 20 * value },
+      y: { getPixelForValue: (row: number) => 20.25 + pitch * row, top: 8, bottom: height },
+    },
+  };
+  return { chart: chart as unknown as Chart, calls };
+}
+
+function strokesOf(plugins: readonly Plugin[], plot: Plot): unknown[][] {
+  const { chart, calls } = chartOf(plot);
+  for (const plugin of plugins as unknown as Record<string, (chart: Chart) => void>[]) {
+    for (const hook of ["beforeDatasetsDraw", "afterDatasetsDraw", "afterDraw"]) {
+      plugin[hook]?.(chart);
+    }
+  }
+  return calls;
+}
+
+function digestsOf(count: number, draw: (dice: Dice, seed: number) => unknown): string {
+  const outputs = new Outputs();
+  for (let seed = 0; seed < count; seed++) outputs.add("strokes", draw(new Dice(seed), seed));
+  expect(outputs.flaws()).toEqual([]);
+  return outputs.digests();
+}
+
+it("keeps 4 pixels between names side by side, and none between lines", () => {
+  const box = (left: number, top: number) => ({ left, top, right: left + 10, bottom: top + 10 });
+  const at = (left: number, top: number): boolean => overlaps(box(0, 0), box(left, top));
+  expect([at(13, 0), at(-13, 0), at(0, 9), at(0, -9)]).toEqual([true, true, true, true]);
+  expect([at(14, 0), at(-14, 0), at(0, 10), at(0, -10)]).toEqual([false, false, false, false]);
+});
+
+it("follows a line in steps of 8 pixels, 60 steps at most", () => {
+  const along = (x: number, y: number) => {
+    const points = [
+      { x: 1, y: 2 },
+      { x, y },
+    ];
+    return linePixels(chartOf({ width: 9, sets: [[], points] }).chart, 1);
+  };
+  expect(along(13, 18).flatMap(({ x, y }) => [x, y])).toEqual([1, 2, 7, 10, 13, 18]);
+  expect([along(32, 2), along(33, 2), along(1000, 2)].map(({ length }) => length)).toEqual([
+    4, 5, 61,
+  ]);
+});
+
+it("names of lines", () => {
+  const digests = digestsOf(500, (dice) => {
+    const [width, height] = [dice.pick(70, 120, 200), dice.pick(40, 70, 120)];
+    const count = dice.pick(1, 1, 2, 2, 2, 3, 3, 4, 7, 8);
+    const point = () => ({ x: dice.int(10, width - 6), y: dice.int(8, height) });
+    const sets = times(count + 1, () => times(dice.int(1, count > 4 ? 2 : 4), point));
+    const lines = times(count, (style) => ({
+      label: "n".repeat(dice.int(0, 5)),
+      style: 3 * style,
+    }));
+    const told: boolean[] = [];
+    const shades = times(dice.pick(0, 0, 1), () => ({
+      from: 0,
+      to: dice.pick(null, -2),
+      name: "cut",
+    }));
+    const taken = (chart: Chart) => shadeNames(chart, shades, dice.pick("start", "end"));
+    const plugin = lineLabels(lines, THEME, (isComplete) => told.push(isComplete), 1, taken);
+    return [strokesOf([plugin], { width, height, sets }), told];
+  });
+  expect(digests).toMatchSnapshot();
+});
+
+it("reserves the corner of a shade for its name", () => {
+  const { chart } = chartOf({ width: 206 });
+  const shades = [
+    { from: 0, to: 2, name: "four" },
+    { from: 0, to: null },
+  ];
+  expect(shadeNames(chart, shades, "start")).toEqual([
+    { left: 112.5, right: 140.5, top: 8, bottom: 30 },
+    { left: 192, right: 200, top: 8, bottom: 30 },
+  ]);
+  expect(shadeNames(chart, [{ from: 0, to: 9 }], "end")).toEqual([
+    { left: 192, right: 200, top: 78, bottom: 100 },
+  ]);
+});
+
+it("names of points", () => {
+  const digests = digestsOf(500, (dice) => {
+    const [width, height] = [dice.pick(50, 100, 160), dice.pick(30, 70, 120)];
+    const reach = dice.pick(3, 12, 200);
+    const near = (middle: number, low: number, high: number): number =>
+      dice.int(Math.max(low, middle - reach), Math.min(high, middle + reach));
+    const drawn = () => ({
+      x: near(width / 2, 10, width - 6),
+      y: near(height / 2, 8, height),
+      options: { radius: dice.pick(2, 5, 9) },
+    });
+    const marks = times(dice.int(1, 2), () => times(dice.int(1, 6), drawn));
+    const lines = times(dice.int(0, 2), () => times(2, drawn));
+    const series = marks.map((own) => ({
+      points: own.map(() => dice.maybe(0.9, { name: "n".repeat(dice.int(1, 6)) })),
+    }));
+    const told: boolean[] = [];
+    const model = { series, lines } as unknown as ScatterModel;
+    const plugin = pointNames(model, THEME, (isComplete) => told.push(isComplete));
+    return [strokesOf([plugin], { width, height, sets: [...marks, ...lines] }), told];
+  });
+  expect(digests).toMatchSnapshot();
+});
+
+it("names and figures of rows, and titles", () => {
+  const digests = digestsOf(500, (dice) => {
+    const rows = namesOf(dice, dice.int(1, 3));
+    const figures = rows.map(() => dice.pick("", "12", "3.5 ns"));
+    const plugins = [
+      rowRules(rows.length, THEME),
+      rowLabels(rows, THEME, figures.slice(dice.int(0, 1)), dice.pick("beside", "above")),
+      axisTitle(rows[0]!, THEME),
+    ];
+    const width = dice.pick(639, 640, 640, dice.int(8, 60), dice.int(60, 200), dice.int(60, 200));
+    const left = width < 639 ? 10 : dice.int(12, 120);
+    return strokesOf(plugins, { width, left, pitch: dice.pick(35, 36, -50) });
+  });
+  expect(digests).toMatchSnapshot();
+});
+
+it("totals of bars, and rows of a forest", () => {
+  const digests = digestsOf(200, (dice, seed) => {
+    const bars = drawnChart("bars", seed % 5);
+    const totals = bars.kind === "bars" ? [barTotals(bars, THEME)] : [];
+    const { plugins = [] } = forestConfig(drawnChart("forest", seed) as ForestModel, THEME);
+    return strokesOf([...totals, ...plugins], { width: dice.pick(30, 200, 400, 500, 1000) });
+  });
+  expect(digests).toMatchSnapshot();
+});

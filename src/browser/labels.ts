@@ -1,0 +1,335 @@
+/** Plugins that write names and values into the plot: beside lines, above rows, behind bars. */
+import type { Chart, Plugin } from "chart.js";
+import type { BarsModel } from "../report/chart.js";
+import { formatValue } from "../report/format.js";
+import type { Theme } from "./theme.js";
+
+export interface Box {
+  readonly left: number;
+  readonly top: number;
+  readonly right: number;
+  readonly bottom: number;
+}
+
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+export const LABEL_HEIGHT = 14;
+/** More names than this are no longer read in the plot; the key below lists them. */
+const LINE_LABELS_MAX = 7;
+
+/** Title of the y axis, above the plot at its left edge. */
+export function axisTitle(text: string, theme: Theme): Plugin {
+  return {
+    id: "axisTitle",
+    afterDraw({ ctx, width }) {
+      ctx.save();
+      ctx.font = `11px ${theme.font}`;
+      ctx.fillStyle = theme.muted;
+      ctx.textBaseline = "top";
+      ctx.fillText(fitted(ctx, text, width - 4), 0, 2);
+      ctx.restore();
+    },
+  };
+}
+
+/** What of a line its name needs. */
+interface Named {
+  /** Nothing is written where empty. */
+  readonly label: string;
+  readonly style: number;
+}
+
+/**
+ * Names beside their lines, where each crosses no other. `done` hears whether all found a place; the
+ * key is shown where not.
+ * @param first `order` of the data set that holds the first line
+ * @param taken places where something else is written
+ */
+export function lineLabels(
+  lines: readonly Named[],
+  theme: Theme,
+  done: (complete: boolean) => void,
+  first = 0,
+  taken: (chart: Chart) => readonly Box[] = () => [],
+): Plugin {
+  return {
+    id: "lineLabels",
+    afterDatasetsDraw(chart) {
+      if (lines.length > LINE_LABELS_MAX) return done(false);
+      const placed = placeLabels(chart, lines, first, taken(chart));
+      done(placed !== undefined);
+      const { ctx } = chart;
+      ctx.save();
+      ctx.font = `600 12px ${theme.font}`;
+      ctx.textBaseline = "middle";
+      ctx.lineWidth = 4;
+      ctx.lineJoin = "round";
+      ctx.strokeStyle = theme.paper;
+      placed?.forEach((box, index) => {
+        const { label, style } = lines[index]!;
+        const y = (box.top + box.bottom) / 2;
+        ctx.strokeText(label, box.left, y);
+        ctx.fillStyle = theme.series[style % theme.series.length]!;
+        ctx.fillText(label, box.left, y);
+      });
+      ctx.restore();
+    },
+  };
+}
+
+/** Overlaps nothing. */
+const NOWHERE: Box = { left: -1e6, top: -1e6, right: -1e6, bottom: -1e6 };
+
+/** One box per line; undefined where a name would lie on another name. */
+function placeLabels(
+  chart: Chart,
+  named: readonly Named[],
+  first: number,
+  taken: readonly Box[],
+): Box[] | undefined {
+  const { ctx, chartArea } = chart;
+  ctx.font = `600 12px ${String(chart.options.font?.family ?? "sans-serif")}`;
+  const lines = named.map((_, index) => linePixels(chart, first + index));
+  const placed: Box[] = [];
+  for (const [index, { label }] of named.entries()) {
+    if (label === "") {
+      placed.push(NOWHERE);
+      continue;
+    }
+    const width = ctx.measureText(label).width;
+    let best: Box | undefined;
+    let bestCost = Infinity;
+    const line = lines[index]!;
+    for (const [at, point] of line.entries()) {
+      // All else equal, near the end of the line, where a reader looks for its name.
+      const early = 2 * (1 - at / line.length);
+      for (const box of boxesBeside(point, width)) {
+        const inside =
+          box.left >= chartArea.left &&
+          box.right <= chartArea.right &&
+          box.top >= chartArea.top - 2 &&
+          box.bottom <= chartArea.bottom;
+        if (!inside || [...placed, ...taken].some((other) => overlaps(box, other))) continue;
+        const cost = costOf(box, index, lines) + early;
+        if (cost < bestCost) [best, bestCost] = [box, cost];
+      }
+    }
+    if (best === undefined) return undefined;
+    placed.push(best);
+  }
+  return placed;
+}
+
+/** Points along the drawn line, a few pixels apart, so that a crossing is seen between data points. */
+export function linePixels(chart: Chart, order: number): Point[] {
+  const index = chart.data.datasets.findIndex((dataset) => dataset.order === order);
+  const elements = chart.getDatasetMeta(index).data as unknown as Point[];
+  const pixels: Point[] = [];
+  elements.forEach(({ x, y }, at) => {
+    const before = elements[at - 1];
+    if (before !== undefined) {
+      const count = Math.min(60, Math.floor(Math.hypot(x - before.x, y - before.y) / 8));
+      for (let step = 1; step < count; step++) {
+        const share = step / count;
+        pixels.push({ x: before.x + share * (x - before.x), y: before.y + share * (y - before.y) });
+      }
+    }
+    pixels.push({ x, y });
+  });
+  return pixels;
+}
+
+function boxesBeside({ x, y }: Point, width: number): Box[] {
+  const half = LABEL_HEIGHT / 2;
+  const at = (left: number, top: number): Box => {
+    return { left, top, right: left + width, bottom: top + LABEL_HEIGHT };
+  };
+  return [
+    at(x + 9, y - half),
+    at(x - width - 9, y - half),
+    at(x + 6, y + 4),
+    at(x - width - 6, y - LABEL_HEIGHT - 4),
+    at(x - width / 2, y - LABEL_HEIGHT - 5),
+  ];
+}
+
+/** Pixels of any line under the name weigh most, the own line least; then nearness of other lines. */
+function costOf(box: Box, own: number, lines: readonly (readonly Point[])[]): number {
+  let cost = 0;
+  lines.forEach((line, index) => {
+    let nearest = Infinity;
+    for (const { x, y } of line) {
+      const dx = Math.max(box.left - x, 0, x - box.right);
+      const dy = Math.max(box.top - y, 0, y - box.bottom);
+      const distance = Math.hypot(dx, dy);
+      if (distance < 2) cost += 10;
+      nearest = Math.min(nearest, distance);
+    }
+    if (index !== own) cost += 40 / (1 + nearest);
+  });
+  return cost;
+}
+
+export function overlaps(a: Box, b: Box): boolean {
+  return a.left < b.right + 4 && b.left < a.right + 4 && a.top < b.bottom && b.top < a.bottom;
+}
+
+/** Rows closer than this, in pixels: names are smaller and stand higher, clear of the figures. */
+const DENSE_PITCH = 36;
+
+/** From this width of a chart on, in pixels, names of rows stand beside their rows and not above them. */
+const BESIDE_WIDTH = 640;
+/** Share of the width for those names, and for the figures at the right edge, in pixels. */
+const NAME_SHARE = 0.3;
+const FIGURES_WIDTH = 120;
+
+/** Padding that rowLabels needs, left and right of the plot. */
+export function rowLabelPadding({ width }: Chart): { left: number; right: number } {
+  return width < BESIDE_WIDTH
+    ? { left: 4, right: 14 }
+    : { left: Math.round(width * NAME_SHARE), right: FIGURES_WIDTH };
+}
+
+/**
+ * Names of rows at the left edge, figures at the right edge: beside the row where the chart is wide, else above what
+ * is drawn in it.
+ */
+export function rowLabels(
+  rows: readonly string[],
+  theme: Theme,
+  figures: readonly string[] = [],
+  place: "beside" | "above" = "above",
+): Plugin {
+  return {
+    id: "rowLabels",
+    afterDatasetsDraw(chart) {
+      const { ctx, chartArea, scales, width } = chart;
+      const axis = scales["y"];
+      if (axis === undefined) return;
+      const pitch = Math.abs(axis.getPixelForValue(1) - axis.getPixelForValue(0));
+      const isBeside = place === "beside" && width >= BESIDE_WIDTH;
+      const isDense = pitch < DENSE_PITCH;
+      const rise = isBeside ? 0 : pitch * (isDense ? 0.4 : 0.34);
+      const [left, right] = isBeside ? [0, width - 4] : [chartArea.left, chartArea.right];
+      ctx.save();
+      ctx.font = `${isDense ? 11 : 12}px ${theme.font}`;
+      ctx.textBaseline = "middle";
+      // Lines that pass below a name would strike it out.
+      ctx.lineWidth = 4;
+      ctx.lineJoin = "round";
+      ctx.strokeStyle = theme.paper;
+      const write = (text: string, x: number, y: number, colour: string): void => {
+        ctx.strokeText(text, x, y);
+        ctx.fillStyle = colour;
+        ctx.fillText(text, x, y);
+      };
+      const roomOf = (figure: string): number => {
+        if (isBeside) return chartArea.left - 12;
+        if (figure === "") return width - chartArea.left;
+        return chartArea.width - ctx.measureText(figure).width - 8;
+      };
+      const isCut = rows.some((row, index) => {
+        return ctx.measureText(row).width > roomOf(figures[index] ?? "");
+      });
+      const names = isCut ? withoutSharedStart(rows) : rows;
+      names.forEach((name, index) => {
+        const y = axis.getPixelForValue(index) - rise;
+        const figure = figures[index] ?? "";
+        ctx.textAlign = "left";
+        const lines = linesOf(ctx, name, roomOf(figure), isBeside && !isDense ? 2 : 1);
+        lines.forEach((line, at) => {
+          write(line, left, y + (at - (lines.length - 1) / 2) * LABEL_HEIGHT, theme.ink);
+        });
+        ctx.textAlign = "right";
+        write(figure, right, y, theme.muted);
+      });
+      ctx.restore();
+    },
+  };
+}
+
+/** Where a row ends below its marks, in rows: the next one's name stands just below. */
+const ROW_END = 0.42;
+
+/** Hairlines between rows whose names stand above them: of two marks the lower is near the next name. */
+export function rowRules(rows: number, theme: Theme): Plugin {
+  return {
+    id: "rowRules",
+    beforeDatasetsDraw({ ctx, chartArea, scales, width }) {
+      const axis = scales["y"];
+      if (axis === undefined || width >= BESIDE_WIDTH) return;
+      ctx.save();
+      ctx.fillStyle = theme.rule;
+      for (let row = 0; row < rows - 1; row++) {
+        const y = Math.round(axis.getPixelForValue(row + ROW_END));
+        ctx.fillRect(chartArea.left, y, chartArea.width, 1);
+      }
+      ctx.restore();
+    },
+  };
+}
+
+/** The sum of a row's parts, behind its bar. */
+export function barTotals(model: BarsModel, theme: Theme): Plugin {
+  return {
+    id: "barTotals",
+    afterDatasetsDraw({ ctx, scales }) {
+      const { x, y } = scales;
+      if (x === undefined || y === undefined) return;
+      ctx.save();
+      ctx.font = `600 12px ${theme.font}`;
+      ctx.fillStyle = theme.ink;
+      ctx.textBaseline = "middle";
+      model.rows.forEach((_, row) => {
+        const total = model.parts.reduce((sum, { values }) => sum + (values[row] ?? 0), 0);
+        const text = formatValue(total, model.x.format);
+        ctx.fillText(text, x.getPixelForValue(total) + 6, y.getPixelForValue(row));
+      });
+      ctx.restore();
+    },
+  };
+}
+
+/** Long names that begin alike would be cut to the same text: of "SWIM, a leave" and "SWIM, a crash" the ends are left. */
+function withoutSharedStart(names: readonly string[]): readonly string[] {
+  const [first = "", ...others] = names;
+  const isShared = (length: number): boolean =>
+    others.every((name) => name.startsWith(first.slice(0, length)));
+  const ends = [...first.matchAll(/, |\//g)].map(({ index, 0: sign }) => index + sign.length);
+  const length = others.length === 0 ? 0 : (ends.findLast(isShared) ?? 0);
+  const isSentence = first[length - 1] === " ";
+  return names.map((name) => {
+    const end = name.slice(length);
+    return isSentence ? `${end.charAt(0).toUpperCase()}${end.slice(1)}` : end;
+  });
+}
+
+/** Words in at most `most` lines of `width` pixels; the last one is cut. */
+function linesOf(
+  ctx: CanvasRenderingContext2D,
+  text: string,
+  width: number,
+  most: number,
+): readonly string[] {
+  const lines = [""];
+  for (const word of text.split(" ")) {
+    const longer = `${lines.at(-1)!} ${word}`.trimStart();
+    const isFull = ctx.measureText(longer).width > width && lines.at(-1) !== "";
+    if (isFull && lines.length < most) lines.push(word);
+    else lines[lines.length - 1] = longer;
+  }
+  return lines.map((line) => fitted(ctx, line, width));
+}
+
+/** Text cut with an ellipsis to `width` pixels. */
+function fitted(ctx: CanvasRenderingContext2D, text: string, width: number): string {
+  if (ctx.measureText(text).width <= width) return text;
+  const characters = [...text];
+  while (characters.length > 1 && ctx.measureText(`${characters.join("")}…`).width > width) {
+    characters.pop();
+  }
+  return `${characters.join("")}…`;
+}

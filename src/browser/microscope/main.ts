@@ -1,0 +1,178 @@
+/** The microscope in the page: buttons and keys move through the steps of a recording. */
+import type { Recording } from "../../records/microscope/record.js";
+import {
+  causesOf,
+  courseOf,
+  Knowing,
+  type Course,
+} from "../../report/documents/microscope/course.js";
+import type { Shown } from "../../report/documents/microscope/drawing.js";
+import { recordingLines } from "../../report/documents/microscope/lines.js";
+import { stepText, timeText } from "../../report/documents/microscope/words.js";
+import { saveBlob } from "../download.js";
+import { onThemeChange } from "../theme.js";
+import { KnownTable, mountMessages } from "./tables.js";
+import { Timeline } from "./timeline.js";
+
+const byId = <E extends HTMLElement = HTMLElement>(id: string): E =>
+  document.getElementById(id) as E;
+
+class Microscope {
+  readonly #course: Course;
+  readonly #timeline: Timeline;
+  readonly #knowing: Knowing;
+  readonly #table: KnownTable;
+  readonly #kinds: boolean[];
+  #node: number | undefined;
+  #step: number;
+
+  constructor(course: Course) {
+    this.#course = course;
+    this.#timeline = new Timeline(byId("timeline"), byId("space"), byId("lines"), course);
+    this.#knowing = new Knowing(course);
+    this.#table = new KnownTable(byId("known"), course);
+    this.#kinds = course.kinds.map(() => true);
+    this.#step = this.#firstStep();
+    this.#mount();
+    this.#show();
+  }
+
+  /** The step that the address names; or else what one wants to see: a broken law, a crash, the first news. */
+  #firstStep(): number {
+    const { steps } = this.#course;
+    const named = Number(/^#step-(\d+)$/.exec(location.hash)?.[1]) - 1;
+    if (named in steps) return named;
+    const broken = steps.findIndex((step) => "broken" in step);
+    if (broken >= 0) return broken;
+    const crash = steps.findIndex((step) => "is" in step);
+    return crash >= 0
+      ? crash
+      : Math.max(
+          0,
+          steps.findIndex((step) => "knows" in step),
+        );
+  }
+
+  #mount(): void {
+    byId("back").onclick = () => this.#move(-1);
+    byId("forward").onclick = () => this.#move(1);
+    byId("change").onclick = () => this.#move(1, true);
+    byId("more").onclick = () => this.#timeline.zoom(1.6, this.#now);
+    byId("less").onclick = () => this.#timeline.zoom(1 / 1.6, this.#now);
+    for (const button of document.querySelectorAll<HTMLElement>("[data-kind]")) {
+      button.onclick = () => {
+        const kind = Number(button.dataset["kind"]);
+        this.#kinds[kind] = !this.#kinds[kind];
+        button.ariaPressed = String(this.#kinds[kind]);
+        this.#timeline.draw(this.#shown);
+      };
+    }
+    const choice = byId<HTMLSelectElement>("node");
+    for (let node = 0; node < this.#course.heading.nodes; node++)
+      choice.add(new Option(`Node ${node}`, String(node)));
+    choice.onchange = () => {
+      this.#node = choice.value === "" ? undefined : Number(choice.value);
+      this.#timeline.draw(this.#shown);
+    };
+    addEventListener("keydown", (event) => this.#press(event));
+    this.#timeline.onPick = (time) => {
+      this.#step = this.#nearest(time);
+      this.#show();
+    };
+    onThemeChange(() => this.#timeline.resize());
+  }
+
+  #press(event: KeyboardEvent): void {
+    const target = event.target as HTMLElement;
+    if (
+      event.altKey ||
+      event.ctrlKey ||
+      event.metaKey ||
+      target.closest("input, select, summary") !== null
+    )
+      return;
+    const keys: Readonly<Record<string, () => void>> = {
+      ArrowRight: () => this.#move(1, event.shiftKey),
+      ArrowLeft: () => this.#move(-1, event.shiftKey),
+      Home: () => this.#go(0),
+      End: () => this.#go(this.#course.steps.length - 1),
+      "+": () => this.#timeline.zoom(1.6, this.#now),
+      "-": () => this.#timeline.zoom(1 / 1.6, this.#now),
+    };
+    const act = keys[event.key];
+    if (act === undefined) return;
+    event.preventDefault();
+    act();
+  }
+
+  get #now(): number {
+    return this.#course.steps[this.#step]?.at ?? 0;
+  }
+  get #shown(): Shown {
+    return {
+      kinds: this.#kinds,
+      step: this.#step,
+      causes: causesOf(this.#course, this.#step),
+      ...(this.#node === undefined ? {} : { node: this.#node }),
+    };
+  }
+
+  /** To the next step that is shown. @param isChange past all messages */
+  #move(by: 1 | -1, isChange = false): void {
+    const { steps, kinds } = this.#course;
+    let next = this.#step + by;
+    for (; next in steps; next += by) {
+      const step = steps[next]!;
+      if (!("message" in step)) break;
+      const isAside =
+        this.#node !== undefined && step.from !== this.#node && step.to !== this.#node;
+      if (!isChange && this.#kinds[kinds.indexOf(step.kind)] === true && !isAside) break;
+    }
+    if (next in steps) this.#go(next);
+  }
+  #go(step: number): void {
+    this.#step = step;
+    this.#show();
+  }
+  #nearest(time: number): number {
+    const { steps } = this.#course;
+    const distance = (index: number): number => Math.abs(steps[index]!.at - time);
+    return steps.reduce((best, _, index) => (distance(index) < distance(best) ? index : best), 0);
+  }
+
+  #show(): void {
+    const { steps, heading } = this.#course;
+    const step = steps[this.#step];
+    if (step === undefined) {
+      byId("now").textContent = "Nothing happened.";
+      this.#timeline.draw(this.#shown);
+      return;
+    }
+    history.replaceState(null, "", `#step-${this.#step + 1}`);
+    this.#knowing.goTo(this.#step);
+    const time = document.createElement("b");
+    time.textContent = timeText(step.at, heading.unit);
+    const place = ` · step ${(this.#step + 1).toLocaleString("en-US")} of ${steps.length.toLocaleString("en-US")}`;
+    byId("now").replaceChildren(
+      time,
+      place,
+      document.createElement("br"),
+      stepText(this.#course, step),
+    );
+    byId("known-title").textContent = `What each node knows at ${timeText(step.at, heading.unit)}`;
+    this.#table.show(this.#knowing, step);
+    this.#timeline.follow(step.at, this.#shown);
+  }
+}
+
+const recording = JSON.parse(byId("recording").textContent) as Recording;
+document.documentElement.classList.add("live");
+const course = courseOf(recording);
+const microscope = new Microscope(course);
+mountMessages(byId("messages"), course);
+byId("save-lines").onclick = () => {
+  const name = `${recording.heading.protocol}-messages.jsonl`;
+  saveBlob(new Blob([...recordingLines(recording)], { type: "application/jsonl" }), name);
+};
+document.documentElement.classList.add("ready");
+Object.assign(globalThis, { microscope });

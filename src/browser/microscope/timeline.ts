@@ -1,0 +1,187 @@
+/**
+ * The canvas of the timeline. It has the size of its window; an empty element behind it gives the length to scroll. Only what
+ * is in sight is drawn, so a step costs as much with ten thousand messages as with a hundred.
+ */
+import type { Course } from "../../report/documents/microscope/course.js";
+import {
+  Drawing,
+  END,
+  START,
+  type Colours,
+  type Shown,
+  type View,
+} from "../../report/documents/microscope/drawing.js";
+import { saveBlob } from "../download.js";
+import { SvgContext } from "../../report/svg-context.js";
+
+/** More in sight take longer than a frame. */
+const IN_SIGHT_MAX = 2000;
+/** Messages that a phone shows at first. */
+const IN_SIGHT_TALL = 40;
+const ZOOM_MAX = 400;
+/** From so many nodes on the window is higher. */
+const CROWDED_NODES = 40;
+
+export class Timeline {
+  /** Called with the time at which somebody clicks. */
+  onPick: (time: number) => void = () => undefined;
+  readonly #window: HTMLElement;
+  readonly #space: HTMLElement;
+  readonly #canvas: HTMLCanvasElement;
+  readonly #course: Course;
+  readonly #phone = matchMedia("(max-width: 40rem)");
+  #colours!: Colours;
+  #shown: Shown = { kinds: [] };
+  #zoom = 1;
+  #asked = 0;
+
+  constructor(frame: HTMLElement, space: HTMLElement, canvas: HTMLElement, course: Course) {
+    this.#window = frame;
+    this.#space = space;
+    this.#canvas = canvas as HTMLCanvasElement;
+    this.#course = course;
+    frame.classList.toggle("crowded", course.heading.nodes > CROWDED_NODES);
+    this.resize();
+    this.#zoom = this.#least();
+    this.#lay();
+    new ResizeObserver(() => this.resize()).observe(frame);
+    frame.onscroll = () => {
+      this.#asked ||= requestAnimationFrame(() => {
+        this.#asked = 0;
+        this.draw(this.#shown);
+      });
+    };
+    canvas.onclick = ({ offsetX, offsetY }) => {
+      const { isTall, offset, scale } = this.#view;
+      const place = (isTall ? offsetY - START.tall : offsetX - START.wide) + offset;
+      this.onPick(place / scale);
+    };
+    for (const [id, save] of [
+      ["save-png", this.#savePng],
+      ["save-svg", this.#saveSvg],
+    ] as const) {
+      document.getElementById(id)!.onclick = () => save.call(this);
+    }
+  }
+
+  get #view(): View {
+    const { clientWidth: width, clientHeight: height, scrollTop, scrollLeft } = this.#window;
+    const isTall = this.#phone.matches;
+    return {
+      isTall,
+      width,
+      height,
+      offset: isTall ? scrollTop : scrollLeft,
+      scale: this.#scale * this.#zoom,
+    };
+  }
+  /** Pixels of a unit of time when all of it is in sight. */
+  get #scale(): number {
+    const { clientWidth, clientHeight } = this.#window;
+    const isTall = this.#phone.matches;
+    const room = isTall ? clientHeight - START.tall : clientWidth - START.wide;
+    return Math.max(1, room - END) / (this.#course.heading.until || 1);
+  }
+  /** Messages in sight are few enough; on a phone fewer have room. */
+  #least(): number {
+    const { length } = this.#course.lines;
+    return Math.max(1, length / (this.#phone.matches ? IN_SIGHT_TALL : IN_SIGHT_MAX / 5));
+  }
+
+  resize(): void {
+    const { clientWidth: width, clientHeight: height } = this.#window;
+    const ratio = devicePixelRatio;
+    this.#canvas.width = width * ratio;
+    this.#canvas.height = height * ratio;
+    this.#canvas.style.width = `${width}px`;
+    this.#canvas.style.height = `${height}px`;
+    this.#colours = coloursOf(getComputedStyle(document.documentElement));
+    this.#lay();
+    this.draw(this.#shown);
+  }
+
+  /** @param time that stays in sight */
+  zoom(factor: number, time: number): void {
+    const least = Math.max(1, this.#course.lines.length / IN_SIGHT_MAX);
+    this.#zoom = Math.min(Math.max(ZOOM_MAX, least), Math.max(least, this.#zoom * factor));
+    this.#lay();
+    this.#scrollTo(time);
+    this.draw(this.#shown);
+  }
+
+  #lay(): void {
+    const { isTall, scale, width, height } = this.#view;
+    const length =
+      (this.#course.heading.until || 1) * scale + END + (isTall ? START.tall : START.wide);
+    this.#space.style.width = isTall ? "" : `${Math.max(width, length)}px`;
+    this.#space.style.height = isTall ? `${Math.max(height, length)}px` : "";
+  }
+
+  /** Draws, after it has moved there when the time is out of sight. */
+  follow(time: number, shown: Shown): void {
+    const { isTall, width, height, scale, offset } = this.#view;
+    const place = (isTall ? START.tall : START.wide) + time * scale - offset;
+    const end = isTall ? height : width;
+    if (place < (isTall ? 50 : 60) || place > end - 60) this.#scrollTo(time);
+    this.draw(shown);
+  }
+  #scrollTo(time: number): void {
+    const { isTall, width, height, scale } = this.#view;
+    const place = time * scale - (isTall ? height : width) * 0.35;
+    if (isTall) this.#window.scrollTop = place;
+    else this.#window.scrollLeft = place;
+  }
+
+  draw(shown: Shown): void {
+    this.#shown = shown;
+    const pen = this.#canvas.getContext("2d");
+    if (pen === null) return;
+    const ratio = devicePixelRatio;
+    const view = this.#view;
+    pen.setTransform(ratio, 0, 0, ratio, 0, 0);
+    pen.clearRect(0, 0, view.width, view.height);
+    this.#canvas.dataset["inSight"] = String(
+      new Drawing(pen, this.#course, view, this.#colours).draw(shown),
+    );
+  }
+
+  /** On the page's own ground: a canvas is transparent. */
+  #savePng(): void {
+    const copy = document.createElement("canvas");
+    [copy.width, copy.height] = [this.#canvas.width, this.#canvas.height];
+    const pen = copy.getContext("2d")!;
+    pen.fillStyle = this.#colours.paper;
+    pen.fillRect(0, 0, copy.width, copy.height);
+    pen.drawImage(this.#canvas, 0, 0);
+    copy.toBlob((blob) => {
+      if (blob !== null) saveBlob(blob, `${this.#course.heading.protocol}.png`);
+    });
+  }
+
+  #saveSvg(): void {
+    const view = this.#view;
+    const { width, height } = view;
+    const pen = new SvgContext({}, document.createElement("canvas").getContext("2d")!, "");
+    new Drawing(pen, this.#course, view, this.#colours).draw(this.#shown);
+    const ground = `<rect width="${width}" height="${height}" fill="${this.#colours.paper}"/>`;
+    const svg = `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">${ground}${pen.markup()}</svg>\n`;
+    saveBlob(new Blob([svg], { type: "image/svg+xml" }), `${this.#course.heading.protocol}.svg`);
+  }
+}
+
+function coloursOf(style: CSSStyleDeclaration): Colours {
+  const value = (name: string): string => style.getPropertyValue(`--${name}`).trim();
+  return {
+    plain: value("muted"),
+    good: value("series-2"),
+    doubt: value("caution"),
+    bad: value("wrong"),
+    ink: value("ink"),
+    muted: value("muted"),
+    rule: value("rule"),
+    paper: value("paper"),
+    panel: value("panel"),
+    now: value("accent"),
+    font: getComputedStyle(document.body).fontFamily,
+  };
+}

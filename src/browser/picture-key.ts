@@ -1,0 +1,80 @@
+/** The key of a picture: bars of the nodes informed per step, times under them, swatches. */
+import { formatValue } from "../report/format.js";
+import { stepText } from "../report/documents/run/picture-steps.js";
+import { GROUND, stepColour, type PictureShape, type Raster, type Rgb } from "./raster.js";
+
+/** Height of the key's drawing, in its own units. */
+const KEY_HEIGHT = 40;
+const KEY_LABELS = 5;
+/** Shares of the informed nodes whose colour and time the legend tells, between the first and the last. */
+const LEGEND_SHARES = [0.1, 0.5, 0.9] as const;
+
+/** Times under the key, evenly spaced; the first and the last with their unit. */
+export function momentLabels({ steps, stepUnit }: PictureShape): HTMLElement[] {
+  const count = Math.min(KEY_LABELS, steps);
+  return Array.from({ length: count }, (_, index) => {
+    const label = document.createElement("span");
+    const step = count === 1 ? 1 : 1 + Math.round((index * (steps - 1)) / (count - 1));
+    const text = stepText(step, stepUnit);
+    const isEnd = index === 0 || index === count - 1;
+    label.textContent = isEnd ? text : text.replace(/[^\d.,]/g, "");
+    return label;
+  });
+}
+
+export function swatch(colour: string): HTMLElement {
+  const mark = document.createElement("span");
+  mark.className = "swatch";
+  mark.style.backgroundColor = colour;
+  return mark;
+}
+
+/** Colours follow the order of arrival; so the legend says by when a share of the nodes had heard. */
+export function arrivalLegend(raster: Raster, waiting: Rgb = GROUND): HTMLElement[] {
+  const { counts, picture } = raster;
+  const informed = counts.subarray(1).reduce((sum, count) => sum + count, 0);
+  const texts = new Map<number, string>();
+  let sum = 0;
+  for (let step = 1, next = 0; step <= picture.steps; step++) {
+    sum += counts[step]!;
+    for (; next < LEGEND_SHARES.length && sum >= LEGEND_SHARES[next]! * informed; next++) {
+      const share = formatValue(LEGEND_SHARES[next], "percent");
+      texts.set(step, `${share} by ${stepText(step, picture.stepUnit)}`);
+    }
+  }
+  return [
+    legendEntry(stepColour(raster, 1), "first informed"),
+    ...[...texts].map(([step, text]) => legendEntry(stepColour(raster, step), text)),
+    legendEntry(stepColour(raster, 255), "last"),
+    legendEntry(
+      `rgb(${waiting.join(" ")})`,
+      counts[0]! > 0 ? "not informed, or not yet" : "not yet informed",
+    ),
+  ];
+}
+
+function legendEntry(colour: string, text: string): HTMLElement {
+  const entry = document.createElement("span");
+  entry.append(swatch(colour), ` ${text}`);
+  return entry;
+}
+
+/** Nodes informed per step as bars in their colours: key to the picture and curve of the epidemic. */
+export function drawKey(key: SVGElement, raster: Raster): void {
+  const { counts } = raster;
+  const { steps } = raster.picture;
+  const most = counts.subarray(1).reduce((max, count) => Math.max(max, count), 1);
+  key.setAttribute("viewBox", `0 0 ${steps} ${KEY_HEIGHT}`);
+  const bars = Array.from({ length: steps }, (_, index) => {
+    const step = index + 1;
+    const height = Math.max(1.5, (counts[step]! / most) * KEY_HEIGHT);
+    const bar = document.createElementNS("http://www.w3.org/2000/svg", "rect");
+    bar.setAttribute("x", String(index));
+    bar.setAttribute("width", "1");
+    bar.setAttribute("y", String(KEY_HEIGHT - height));
+    bar.setAttribute("height", String(height));
+    bar.setAttribute("fill", stepColour(raster, step));
+    return bar;
+  });
+  key.replaceChildren(...bars);
+}

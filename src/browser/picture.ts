@@ -1,0 +1,249 @@
+/** Pictures with their controls: which run, which moment, play and pause, save. */
+import type { RunRecord } from "../records/run/record.js";
+import { formatCount } from "../shared/units.js";
+import { formatValue } from "../report/format.js";
+import { stepText } from "../report/documents/run/picture-steps.js";
+import { saveBlob } from "./download.js";
+import { loadMap } from "./map.js";
+import { arrivalLegend, drawKey, momentLabels } from "./picture-key.js";
+import { loadRaster, paint, plainLayout, type CellLayout, type Raster } from "./raster.js";
+import { mountSecondPicture } from "./second-picture.js";
+
+/** A whole playback takes so long, or less where there are few steps. */
+const PLAY_MS = 7000;
+const STEP_MS_MAX = 450;
+
+interface Panel {
+  readonly canvas: HTMLCanvasElement;
+  readonly slider: HTMLInputElement;
+  readonly now: HTMLElement;
+  readonly key: SVGElement;
+  readonly ends: HTMLElement;
+  readonly legend: HTMLElement;
+  readonly play: HTMLButtonElement;
+  readonly save: HTMLButtonElement;
+}
+
+/** What is said of the picture that is shown. */
+export interface Caption {
+  /** File it is saved as, without its end. */
+  readonly name: string;
+  /** One sentence, for who does not see it. */
+  readonly summary: string;
+  /** Element with the same figures. */
+  readonly details?: string;
+}
+
+/** A picture with its slider: the controls that pictureControls(prefix) made. */
+export interface PictureView {
+  /** Shows the end of an epidemic. */
+  show(raster: Raster, caption: Caption): void;
+  /** Puts the nodes elsewhere; the moment stays. */
+  place(layout: CellLayout): void;
+  /** Lets nothing move any more. */
+  stop(): void;
+}
+
+/** Does nothing on a page without pictures. */
+export async function mountPicture(records: readonly RunRecord[]): Promise<void> {
+  const panel = document.getElementById("picture-panel");
+  if (panel === null) return;
+  const select = element("picture-run") as HTMLSelectElement;
+  const second = mountSecondPicture("losses", () => nameOf(records[Number(select.value)]));
+  const view = mountPictureView("picture", (layout, step) => second.show(layout, step));
+  const layouts = element("picture-layout") as HTMLSelectElement;
+  let raster: Raster | undefined;
+  const place = async (): Promise<void> => {
+    const [index, wanted] = [Number(select.value), layouts.value];
+    if (raster === undefined) return;
+    const places = wanted === "map" ? raster.places : undefined;
+    const isMap = places !== undefined;
+    const layout = isMap ? await loadMap(places, raster) : plainLayout(raster);
+    // Another run or layout was chosen while the map was made.
+    if (Number(select.value) !== index || layouts.value !== wanted) return;
+    panel.classList.toggle("as-map", isMap);
+    view.place(layout);
+  };
+  const choose = async (): Promise<void> => {
+    const index = Number(select.value);
+    const record = records[index];
+    const picture = record?.observed?.picture;
+    if (picture === undefined) return;
+    view.stop();
+    const loaded = await loadRaster(picture);
+    await second.load(loaded, record!.observed!.losses);
+    if (Number(select.value) !== index) return; // another run was chosen meanwhile
+    raster = loaded;
+    for (const details of document.querySelectorAll<HTMLElement>(".picture-table")) {
+      details.hidden = details.id !== `picture-table-${index}`;
+    }
+    const nothingLost = record!.observed!.losses === undefined && loaded.counts[0] === 0;
+    panel.classList.toggle("nothing-lost", nothingLost);
+    layouts.parentElement!.hidden = picture.places === undefined;
+    view.show(loaded, {
+      name: nameOf(record),
+      summary: element(`picture-summary-${index}`).textContent,
+      details: `picture-table-${index}`,
+    });
+    await place();
+  };
+  select.addEventListener("change", () => void choose());
+  layouts.addEventListener("change", () => void place());
+  await choose();
+}
+
+function nameOf(record: RunRecord | undefined): string {
+  return record?.scenario.name ?? "picture";
+}
+
+/** @param onStep hears what is painted, and where */
+export function mountPictureView(
+  prefix: string,
+  onStep: (layout: CellLayout, step: number) => void = () => undefined,
+): PictureView {
+  const part = (name: string): HTMLElement => element(`${prefix}-${name}`);
+  const panel: Panel = {
+    canvas: part("canvas") as HTMLCanvasElement,
+    slider: part("step") as HTMLInputElement,
+    now: part("now"),
+    key: part("key") as unknown as SVGElement,
+    ends: part("ends"),
+    legend: part("legend"),
+    play: part("play") as HTMLButtonElement,
+    save: part("save") as HTMLButtonElement,
+  };
+  let shown: { raster: Raster; caption: Caption; layout: CellLayout } | undefined;
+  const show = (step: number): void => {
+    if (shown === undefined) return;
+    showStep(panel, shown.raster, step, shown.layout);
+    onStep(shown.layout, step);
+  };
+  const player = createPlayer(
+    panel,
+    () => (shown === undefined ? { from: 1, to: 1 } : playedRange(shown.raster)),
+    show,
+  );
+  panel.slider.addEventListener("input", () => {
+    player.stop();
+    show(Number(panel.slider.value));
+  });
+  panel.play.addEventListener("click", () => player.toggle());
+  panel.save.addEventListener("click", () => {
+    panel.canvas.toBlob((blob) => {
+      if (blob !== null) saveBlob(blob, `${shown?.caption.name ?? prefix}.png`);
+    });
+  });
+  return {
+    show(raster, caption) {
+      player.stop();
+      shown = { raster, caption, layout: plainLayout(raster) };
+      showRun(panel, raster, caption);
+      show(raster.picture.steps);
+    },
+    place(layout) {
+      if (shown === undefined) return;
+      shown.layout = layout;
+      panel.canvas.classList.toggle("smooth", layout.background !== undefined);
+      panel.legend.replaceChildren(...arrivalLegend(shown.raster, layout.waiting));
+      show(Number(panel.slider.value));
+    },
+    stop: () => player.stop(),
+  };
+}
+
+function element(id: string): HTMLElement {
+  return document.getElementById(id)!;
+}
+
+interface Player {
+  toggle(): void;
+  stop(): void;
+}
+
+/** Where motion is to be reduced nothing moves by itself: each press goes one step on. */
+function createPlayer(
+  panel: Panel,
+  range: () => { readonly from: number; readonly to: number },
+  show: (step: number) => void,
+): Player {
+  const { slider, play } = panel;
+  const reduced = matchMedia("(prefers-reduced-motion: reduce)");
+  let frame: number | undefined;
+  const rest = (): void => {
+    play.textContent = reduced.matches ? "Next step" : "Play";
+  };
+  const stop = (): void => {
+    if (frame !== undefined) cancelAnimationFrame(frame);
+    frame = undefined;
+    rest();
+  };
+  /** The clock says which step is due: a slow picture skips some, and takes no longer. */
+  const start = (first: number, to: number): void => {
+    const stepMs = Math.min(STEP_MS_MAX, PLAY_MS / to);
+    let startedAt: number | undefined;
+    const advance = (now: number): void => {
+      startedAt ??= now;
+      const due = Math.min(to, first + Math.floor((now - startedAt) / stepMs));
+      if (due !== Number(slider.value)) show(due);
+      if (due >= to) return stop();
+      frame = requestAnimationFrame(advance);
+    };
+    frame = requestAnimationFrame(advance);
+  };
+  const toggle = (): void => {
+    const { from, to } = range();
+    const isAtEnd = Number(slider.value) >= to;
+    if (reduced.matches) return show(isAtEnd ? 1 : Number(slider.value) + 1);
+    if (frame !== undefined) return stop();
+    const first = isAtEnd ? from : Number(slider.value);
+    show(first);
+    play.textContent = "Pause";
+    start(first, to);
+  };
+  reduced.addEventListener("change", stop);
+  rest();
+  return { toggle, stop };
+}
+
+/** Before so many nodes know, nothing can be seen. */
+const SEEN_SHARE = 0.001;
+
+/** Steps that are worth playing. */
+function playedRange({ picture, counts }: Raster): { readonly from: number; readonly to: number } {
+  let [step, informed] = [0, 0];
+  while (step < picture.steps - 1 && informed < picture.nodes * SEEN_SHARE) {
+    informed += counts[++step]!;
+  }
+  return { from: Math.max(1, step), to: picture.steps };
+}
+
+/** What stays while a run is looked at: the key, the slider's range, the names. */
+function showRun(panel: Panel, raster: Raster, { summary, details }: Caption): void {
+  const { picture } = raster;
+  panel.canvas.setAttribute("aria-label", summary);
+  if (details !== undefined) panel.canvas.setAttribute("aria-details", details);
+  panel.slider.min = "1";
+  panel.slider.max = String(picture.steps);
+  panel.ends.replaceChildren(...momentLabels(picture));
+  drawKey(panel.key, raster);
+  panel.legend.replaceChildren(...arrivalLegend(raster));
+}
+
+function showStep(panel: Panel, raster: Raster, step: number, layout: CellLayout): void {
+  const { picture, counts } = raster;
+  paint(panel.canvas, raster, step, layout);
+  panel.slider.value = String(step);
+  const informed = counts.subarray(1, step + 1).reduce((sum, count) => sum + count, 0);
+  const moment = stepText(step, picture.stepUnit);
+  const share = formatValue(informed / picture.nodes, "percent");
+  panel.slider.setAttribute("aria-valuetext", `${moment}: ${share} informed`);
+  const strong = document.createElement("strong");
+  strong.textContent = moment.charAt(0).toUpperCase() + moment.slice(1);
+  panel.now.replaceChildren(
+    strong,
+    ` ${share} informed: ${formatCount(informed)} nodes, ${formatCount(counts[step]!)} of them new`,
+  );
+  panel.key.querySelectorAll("rect").forEach((bar, index) => {
+    bar.setAttribute("opacity", index < step ? "1" : "0.25");
+  });
+}

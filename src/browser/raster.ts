@@ -1,0 +1,167 @@
+/** The picture's pixels: which cell a node has, which colour a step has, and the painting itself. */
+import type { Picture } from "../records/run/record.js";
+import { gilbertCells } from "../report/documents/run/gilbert.js";
+import { inflate } from "./inflate.js";
+import { byArrival, loadPlaces, type Places } from "./places.js";
+
+/** A picture without its packed pixels. */
+export type PictureShape = Omit<Picture, "data" | "places">;
+
+/** Where nodes stand in a picture. */
+export interface CellLayout {
+  readonly width: number;
+  readonly height: number;
+  /** u32[nodes]: the cell of each position; undefined where it is the position's number. */
+  readonly cells: Uint32Array | undefined;
+  /** u32[nodes]: the node at each position; undefined where it is the position's number. */
+  readonly order: Uint32Array | undefined;
+  /** u32[width * height]: pixels beneath the nodes; transparent where undefined. */
+  readonly background?: Uint32Array;
+  /** Colour of what is not informed, where it is not the ground's. */
+  readonly waiting?: Rgb;
+}
+
+export interface Raster {
+  readonly picture: PictureShape;
+  /** u8[nodes]: the step that informed the node; 0 = never. */
+  readonly steps: Uint8Array;
+  /** As of CellLayout. */
+  readonly cells: Uint32Array | undefined;
+  readonly order: Uint32Array | undefined;
+  /** undefined where it is not known where nodes stand. */
+  readonly places: Places | undefined;
+  /** counts[step] = nodes with that step. */
+  readonly counts: Uint32Array;
+  /** u32[256]: pixel of each step once it has come. */
+  readonly palette: Uint32Array;
+}
+
+export type Rgb = readonly [red: number, green: number, blue: number];
+
+/** From the first informed to the last: each darker than the one before, the last well above the ground. */
+export const RAMP: readonly Rgb[] = [
+  [255, 246, 204],
+  [254, 214, 110],
+  [252, 172, 74],
+  [244, 128, 88],
+  [228, 92, 136],
+  [186, 84, 192],
+  [132, 88, 222],
+  [72, 96, 224],
+];
+/** Not informed, or not yet; the same in both themes, as a photograph is. */
+export const GROUND: Rgb = [16, 20, 28];
+
+export async function loadRaster(picture: Picture): Promise<Raster> {
+  const steps = await inflate(picture.data);
+  const places = picture.places === undefined ? undefined : await loadPlaces(picture.places);
+  return rasterOf(picture, steps, places);
+}
+
+/** @param steps u8[nodes] */
+export function rasterOf(picture: PictureShape, steps: Uint8Array, places?: Places): Raster {
+  const counts = new Uint32Array(256);
+  for (const step of steps) counts[step]!++;
+  return {
+    picture,
+    steps,
+    counts,
+    places,
+    palette: paletteOf(counts),
+    cells: picture.order === "hilbert" ? gilbertCells(picture.width, picture.height) : undefined,
+    order: places && byArrival(places, steps),
+  };
+}
+
+/**
+ * Colours follow the order in which nodes were informed, not the clock: most nodes share few rounds, and would
+ * share few colours. A step has the colour of its middle node.
+ */
+function paletteOf(counts: Uint32Array): Uint32Array {
+  const informed = counts.subarray(1).reduce((sum, count) => sum + count, 0);
+  const palette = new Uint32Array(256);
+  palette[0] = pixel(GROUND);
+  let before = 0;
+  for (let step = 1; step < 256; step++) {
+    const share = informed === 0 ? 0 : (before + counts[step]! / 2) / informed;
+    palette[step] = pixel(rampColour(share));
+    before += counts[step]!;
+  }
+  return palette;
+}
+
+function rampColour(share: number): Rgb {
+  const place = share * (RAMP.length - 1);
+  const low = RAMP[Math.floor(place)]!;
+  const high = RAMP[Math.ceil(place)]!;
+  const mix = (channel: 0 | 1 | 2): number =>
+    Math.round(low[channel] + (place - Math.floor(place)) * (high[channel] - low[channel]));
+  return [mix(0), mix(1), mix(2)];
+}
+
+/** RGBA in the byte order of ImageData on a little-endian machine, the only kind browsers run on. */
+export function pixel([red, green, blue]: Rgb): number {
+  return (0xff000000 | (blue << 16) | (green << 8) | red) >>> 0;
+}
+
+/** "#rrggbb" of a step, for the key. */
+export function stepColour({ palette }: Raster, step: number): string {
+  const value = palette[step]!;
+  const channels = [value & 255, (value >>> 8) & 255, (value >>> 16) & 255];
+  return `#${channels.map((channel) => channel.toString(16).padStart(2, "0")).join("")}`;
+}
+
+/** The plain layout of a picture: near-square, by number or along the curve. */
+export function plainLayout({ picture: { width, height }, cells, order }: Raster): CellLayout {
+  return { width, height, cells, order };
+}
+
+/** Paints what is informed by `step`; cells without a node stay transparent. */
+export function paint(
+  canvas: HTMLCanvasElement,
+  raster: Raster,
+  step: number,
+  layout = plainLayout(raster),
+): void {
+  const shown = raster.palette.slice();
+  if (layout.waiting !== undefined) shown[0] = pixel(layout.waiting);
+  shown.fill(shown[0]!, step + 1);
+  paintCells(canvas, layout, raster.steps, shown, "middle");
+}
+
+/**
+ * @param states u8[nodes]
+ * @param palette pixel of each state
+ * @param pick which state is shown where nodes share a cell
+ */
+export function paintCells(
+  canvas: HTMLCanvasElement,
+  { width, height, cells, order, background }: CellLayout,
+  states: Uint8Array,
+  palette: Uint32Array,
+  pick: "middle" | "highest",
+): void {
+  const ctx = canvas.getContext("2d");
+  if (ctx === null) return;
+  canvas.width = width;
+  canvas.height = height;
+  const image = ctx.createImageData(width, height);
+  const pixels = new Uint32Array(image.data.buffer);
+  if (background !== undefined) pixels.set(background);
+  const stateAt = (position: number): number => states[order?.[position] ?? position]!;
+  for (let first = 0; first < states.length;) {
+    const cell = cells?.[first] ?? first;
+    // Nodes that share a cell stand at positions that follow each other.
+    let end = first + 1;
+    while (cells !== undefined && cells[end] === cell) end++;
+    let state = stateAt((first + end - 1) >>> 1);
+    if (pick === "highest") {
+      for (let position = first; position < end; position++) {
+        state = Math.max(state, stateAt(position));
+      }
+    }
+    pixels[cell] = palette[state]!;
+    first = end;
+  }
+  ctx.putImageData(image, 0, 0);
+}

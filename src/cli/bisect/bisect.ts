@@ -1,0 +1,258 @@
+/** The work of bisect: one row, of time or exact, asked between two commits until the first slow one is left. */
+import { InputError } from "../../shared/errors.js";
+import { shown } from "../../shared/check.js";
+import { rowName, type MeasureRecord, type MeasureRow } from "../../records/timing/record.js";
+import { BEHAVIOUR_METRICS, BEHAVIOUR_PREFIX } from "../../gate/behaviour.js";
+import { BuildFailure, commitOf, commitsTo, subjectOf } from "../../gate/checkout.js";
+import { figureOfRow } from "../../gate/figures.js";
+import { LoadFailure } from "../../gate/suites/list.js";
+import { SIZE_METRICS, SIZE_PREFIX } from "../../gate/sizes.js";
+import { percent } from "../../gate/verdicts.js";
+import { printable } from "../../report/escape.js";
+import { EXIT } from "../terminal/exit.js";
+import { shownPath } from "../terminal/files.js";
+import { isExactName } from "../gate/sides.js";
+import { runCommits, type MeasureFlags } from "../gate/measure.js";
+
+export interface BisectFlags extends MeasureFlags {
+  readonly good: string;
+  readonly bad: string;
+}
+
+/** In %: a row whose floor is above 10 % is no more than advice. */
+const FLOOR_MAX = 9;
+
+/** Exact rows are always called by their metric. */
+const EXACT_ROW = new RegExp(
+  `^((?:${BEHAVIOUR_PREFIX}|${SIZE_PREFIX}).+) (?:${[...BEHAVIOUR_METRICS, ...SIZE_METRICS].join("|")})$`,
+);
+
+/** How a commit compares with the last good one; skipped: it could not be measured, unknown: nor decided. */
+export type Finding = "slow" | "good" | "unknown" | "skipped";
+
+export interface Step {
+  readonly commit: string;
+  /** The last good commit, which it was measured beside. */
+  readonly against: string;
+  readonly finding: Finding;
+  /** "regressed, +5.10 %", or why nothing is known. */
+  readonly told: string;
+  /** ln of its time over the last good one's; null where it was not measured. */
+  readonly delta: number | null;
+  /** Of the step's record. */
+  readonly file: string | null;
+}
+
+export interface Bisection {
+  readonly status: "found" | "open" | "not-slower" | "interrupted";
+  readonly lastGood: string;
+  /** Oldest first: the first slow commit is one of them; a single one where it was found. */
+  readonly suspects: readonly string[];
+  readonly steps: readonly Step[];
+}
+
+export async function runBisect(
+  row: string,
+  flags: BisectFlags,
+  args: readonly string[],
+): Promise<number> {
+  const repository = process.cwd();
+  const good = await commitOf(repository, flags.good);
+  const bad = await commitOf(repository, flags.bad);
+  const commits = await commitsTo(repository, bad, good);
+  if (commits.length === 0) {
+    throw new InputError(
+      `--bad ${shown(flags.bad)} does not come after --good ${shown(flags.good)}`,
+    );
+  }
+  const end = performance.now() + (flags.budget ?? Infinity);
+  const measured = { ...flags, ...targetOf(row, flags) };
+  let floor = flags.floor;
+  // Bytes have no noise: at first any growth counts.
+  let sizeLimit = 0;
+  const isQuiet = flags.quiet === true || flags.json === true;
+  const found = await bisect(good, commits, async (against, commit, stepsLeft) => {
+    const leftMs = end - performance.now();
+    const budget = flags.budget === undefined ? {} : { budget: Math.max(0, leftMs / stepsLeft) };
+    const stepFlags = { ...measured, ...budget, floor, ...(isSize(row) ? { sizeLimit } : {}) };
+    // Beside the first good one, a size passes half of the growth in one commit, however small the steps to it are.
+    const step = await measuredStep(row, [isSize(row) ? good : against, commit], stepFlags, args);
+    // The last one is asked first, and is slow by the user's word.
+    if (step !== "interrupted" && step.finding === "skipped" && commit === commits.at(-1)) {
+      const refs = `--good ${shown(flags.good)} and --bad ${shown(flags.bad)}`;
+      throw new InputError(`${shown(row)} cannot be compared between ${refs}: ${step.told}`);
+    }
+    // How much is sought is known now: half of it tells the commits apart, and sooner than a small floor.
+    if (step !== "interrupted" && step.delta !== null && commit === commits.at(-1)) {
+      sizeLimit = 50 * Math.expm1(step.delta);
+      floor = Math.max(floor, Math.min(FLOOR_MAX, sizeLimit));
+    }
+    if (!isQuiet && step !== "interrupted") {
+      const result = printable(step.finding === "skipped" ? `skipped: ${step.told}` : step.told);
+      process.stdout.write(`${await subjectLine(commit)}\n${indented(result)}`);
+    }
+    return step;
+  });
+  if (flags.json === true) process.stdout.write(`${JSON.stringify({ row, ...found }, null, 1)}\n`);
+  else if (flags.quiet !== true) process.stdout.write(await endingText(row, found));
+  const codes = { found: EXIT.fine, open: EXIT.undecided } as const;
+  if (found.status === "interrupted") return EXIT.interrupted;
+  return found.status === "not-slower" ? EXIT.failed : codes[found.status];
+}
+
+function isSize(row: string): boolean {
+  return row.startsWith(SIZE_PREFIX) && EXACT_ROW.test(row);
+}
+
+/** Figures besides time are told with the row that they belong to; tasks of a suite have times alone. */
+function targetOf(row: string, { suite, also = [] }: MeasureFlags): Partial<MeasureFlags> {
+  const id = EXACT_ROW.exec(row)?.[1];
+  if (id !== undefined) {
+    return { only: id, ...(isSize(row) ? { size: [id.slice(SIZE_PREFIX.length)] } : {}) };
+  }
+  if (suite === undefined && isExactName(row)) {
+    const names = '"protocol/NAME messages" or "size/FILE raw"';
+    throw new InputError(`${shown(row)} is not an exact row: exact rows are called ${names}`);
+  }
+  const figure = suite === undefined ? figureOfRow(row) : null;
+  return figure === null ? { row } : { row: figure.id, also: [...new Set([...also, figure.also])] };
+}
+
+type Measure = (
+  against: string,
+  commit: string,
+  /** Steps that may follow, this one too. */
+  stepsLeft: number,
+) => Promise<Step | "interrupted">;
+
+/**
+ * @param good a commit where the row is fast
+ * @param commits what leads from it to the slow one, oldest first, that one too
+ */
+export async function bisect(
+  good: string,
+  commits: readonly string[],
+  measure: Measure,
+): Promise<Bisection> {
+  const steps: Step[] = [];
+  let lastGood = good;
+  let suspects = [...commits];
+  const ended = (status: Bisection["status"]): Bisection => ({ status, lastGood, suspects, steps });
+  let commit = suspects.at(-1)!;
+  for (;;) {
+    const step = await measure(lastGood, commit, Math.ceil(Math.log2(suspects.length)) + 1);
+    if (step === "interrupted") return ended("interrupted");
+    steps.push(step);
+    const at = suspects.indexOf(commit);
+    const isFirst = steps.length === 1;
+    if (isFirst && step.finding === "good") return ended("not-slower");
+    if (isFirst && step.finding !== "slow") return ended("open");
+    if (step.finding === "slow") suspects = suspects.slice(0, at + 1);
+    if (step.finding === "good") {
+      lastGood = commit;
+      suspects = suspects.slice(at + 1);
+    }
+    if (suspects.length === 1) return ended("found");
+    // Those still among the suspects told nothing, but for the last, which is not asked again.
+    const tried = new Set(steps.map((one) => one.commit));
+    const next = middleOf(suspects, tried);
+    if (next === undefined) return ended("open");
+    commit = next;
+  }
+}
+
+/** The one nearest to the middle that was not tried in vain; the last is known to be slow. */
+function middleOf(suspects: readonly string[], tried: ReadonlySet<string>): string | undefined {
+  const middle = (suspects.length - 2) / 2;
+  return suspects
+    .slice(0, -1)
+    .map((commit, index) => ({ commit, far: Math.abs(index - middle) }))
+    .filter(({ commit }) => !tried.has(commit))
+    .sort((a, b) => a.far - b.far)[0]?.commit;
+}
+
+/** Exported for tests: one question of the search, asked of two commits of the repository here. */
+export async function measuredStep(
+  row: string,
+  [against, commit]: readonly [string, string],
+  flags: MeasureFlags,
+  args: readonly string[],
+): Promise<Step | "interrupted"> {
+  try {
+    const { record, file } = await runCommits("bisect", [against, commit], flags, args);
+    if (record.header.status === "partial") return "interrupted";
+    return { commit, against, ...findingOf(row, record), file: shownPath(file) };
+  } catch (error) {
+    const isOfCommit = error instanceof BuildFailure && error.commit === commit;
+    if (!isOfCommit && !(error instanceof LoadFailure)) throw error;
+    const told = error.message;
+    return { commit, against, finding: "skipped", told, delta: null, file: null };
+  }
+}
+
+function findingOf(row: string, { rows }: MeasureRecord): Pick<Step, "finding" | "told" | "delta"> {
+  const found = rows.find((one) => rowName(one) === row);
+  if (found === undefined) return { finding: "skipped", told: "it has no such row", delta: null };
+  const { status, verdict, note } = found;
+  if (status !== "measured") {
+    return { finding: "skipped", told: MISSING[status] ?? note ?? status, delta: null };
+  }
+  // Less than is sought, but no noise.
+  const isSmall = found.kind === "size" && verdict.state === "advisory";
+  const finding = isSmall ? "good" : (FINDINGS[verdict.state] ?? "unknown");
+  return { finding, told: toldOf(found), delta: verdict.delta };
+}
+
+/** A bisection knows no base and head. */
+const MISSING: Readonly<Partial<Record<MeasureRow["status"], string>>> = {
+  "missing-base": "the good commit does not declare it",
+  "missing-head": "it does not declare the row",
+};
+
+const FINDINGS: Readonly<Partial<Record<MeasureRow["verdict"]["state"], Finding>>> = {
+  regressed: "slow",
+  // Faster is not slow: what makes it slower comes later.
+  improved: "good",
+  equivalent: "good",
+  "behaviour-changed": "slow",
+  same: "good",
+};
+
+function toldOf({ note, verdict }: MeasureRow): string {
+  const { state, delta } = verdict;
+  const change = delta === null ? "" : `, ${percent(delta)}`;
+  const why = note ?? verdict.note;
+  return `${state}${change}${why === null ? "" : ` (${why})`}`;
+}
+
+/** Lines of at most 80 columns, broken between words: a reason may quote what a compiler says. */
+function indented(text: string): string {
+  const lines = text.match(/\S(?:.{0,74}\S)?(?=\s|$)|\S+/g) ?? [];
+  return lines.map((line) => `    ${line}\n`).join("");
+}
+
+async function subjectLine(commit: string): Promise<string> {
+  return printable(await subjectOf(process.cwd(), commit)).slice(0, 78);
+}
+
+async function endingText(row: string, found: Bisection): Promise<string> {
+  const { status, suspects, lastGood } = found;
+  const name = printable(row);
+  const word = isSize(row) ? "larger" : EXACT_ROW.test(row) ? "changed" : "slower";
+  if (status === "not-slower") return `${name} is not ${word} at --bad\n`;
+  if (status === "interrupted") return "stopped: what was measured is in the records\n";
+  if (status === "found") {
+    return `first commit where it is ${word}:\n${await subjectLine(suspects[0]!)}\n`;
+  }
+  if (found.steps.length === 1) {
+    return `${name}: not decided whether it is ${word} at --bad: nothing was searched\n`;
+  }
+  const lines = await Promise.all(suspects.slice(0, 20).map(subjectLine));
+  return [
+    `${name}: only commits that were skipped or not decided are left;`,
+    `where it is ${word} first is one of these ${suspects.length} after ${lastGood.slice(0, 12)}:`,
+    ...lines,
+    ...(suspects.length > lines.length ? [`and ${suspects.length - lines.length} more`] : []),
+    "",
+  ].join("\n");
+}

@@ -1,0 +1,60 @@
+/** Which exact rows the flags ask for: no size that somebody named or limited is left out unheard. */
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import type { MeasureRow } from "../../records/timing/record.js";
+import { packageRoot } from "../../shared/artifacts.js";
+import { exactRows, type ExactFlags } from "./exact.js";
+import { targetsOf, type Side } from "./sides.js";
+
+/** Two folders with an a.js of 100 and of `bytes` bytes, and no command line. */
+function asked(flags: ExactFlags, bytes = 100): Promise<readonly MeasureRow[]> {
+  const [base, head] = [100, bytes].map((length) => {
+    const root = mkdtempSync(join(tmpdir(), "hearsay-exact-"));
+    onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+    writeFileSync(join(root, "a.js"), "1".repeat(length));
+    return { root, arm: null, commit: "c" };
+  });
+  return exactRows("gate", { base: base!, head: head! }, flags);
+}
+
+it("compares files that are named beside any bench, but not beside other exact rows", async () => {
+  const size = ["a.js"];
+  expect(await asked({ only: "random", size })).toHaveLength(3);
+  expect(await asked({ only: "size/a", size })).toHaveLength(3);
+  await expect(asked({ only: "size/b", size })).rejects.toThrow('--only "size/b" names no row');
+});
+
+it("takes a limit in percent: growth by as much is within it", async () => {
+  const flags = { only: "", size: ["a.js"], sizeLimit: 5 };
+  const states = [105, 106].map(async (bytes) => (await asked(flags, bytes))[0]!.verdict.state);
+  expect(await Promise.all(states)).toEqual(["advisory", "regressed"]);
+});
+
+it("refuses a limit that holds for no file", async () => {
+  const flags = { only: "", suite: ["x.bench.js"], sizeLimit: 5 };
+  await expect(asked(flags)).rejects.toThrow("--size-limit needs a file");
+});
+
+it("times the messages of a program that a commit changed, on the side that has it", async () => {
+  const root = mkdtempSync(join(tmpdir(), "hearsay-exact-"));
+  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+  const programs = join(packageRoot, "test", "programs");
+  const side = (commit: string, files: Readonly<Record<string, string>>): Side => {
+    for (const [name, from] of Object.entries(files)) {
+      cpSync(join(programs, `${from}.wasm`), join(root, commit, `${name}.wasm`));
+    }
+    return { root: join(root, commit), arm: null, commit };
+  };
+  const base = side("a", { same: "node", changed: "node" });
+  const head = side("b", { same: "node", changed: "watch", fresh: "watch" });
+  const flags = { only: "protocol/", floor: 5, suite: [] };
+  const told = await targetsOf({ base, head }, flags, null);
+  expect(told.map((one) => [one.id, one.base.suite, one.head.suite])).toEqual([
+    ["protocol/changed.wasm/message", "changed.wasm", "changed.wasm"],
+    ["protocol/fresh.wasm/message", null, "fresh.wasm"],
+  ]);
+  // Equal code shows the noise.
+  expect(await targetsOf({ base, head: base }, flags, null)).toHaveLength(2);
+});

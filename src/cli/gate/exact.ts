@@ -1,0 +1,62 @@
+/** What is compared apart from speed: what protocols do on each side, and the sizes of what was built. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { shown } from "../../shared/check.js";
+import { InputError, Interrupted } from "../../shared/errors.js";
+import type { MeasureHeader, MeasureRow } from "../../records/timing/record.js";
+import { behaviourRows } from "../../gate/behaviour.js";
+import { OWN_FILES, sizeRows } from "../../gate/sizes.js";
+import { catchInterrupt } from "../terminal/interrupt.js";
+import { isExactName, type Sides } from "./sides.js";
+
+/** The flags that choose. */
+export interface ExactFlags {
+  /** Part of a name. */
+  readonly only: string;
+  /** Files of users' benches: what is measured is no build of ours. */
+  readonly suite?: readonly string[];
+  /** Built files whose sizes are compared, or patterns of them; left out: ours, where it is our build. */
+  readonly size?: readonly string[];
+  /** In %: a file that grew by more is a regression. */
+  readonly sizeLimit?: number;
+}
+
+/** Of two commits or folders that are compared, not of arms, nor of equal code; a bisection asks for them by name. */
+export async function exactRows(
+  purpose: MeasureHeader["purpose"],
+  { base, head }: Sides,
+  { only, suite, size, sizeLimit }: ExactFlags,
+): Promise<readonly MeasureRow[]> {
+  if (base.arm !== null) {
+    if (size === undefined) return [];
+    throw new InputError("--size compares built files of two folders or commits, not two arms");
+  }
+  const isAsked = purpose === "bisect" ? isExactName(only) : purpose !== "calibrate";
+  if (!isAsked || purpose === "anchor") return [];
+  const isOurs = suite === undefined;
+  const isBuilt = (file: string): boolean =>
+    [base, head].some(({ root }) => existsSync(join(root, file)));
+  const files = size ?? (isOurs ? OWN_FILES.filter(isBuilt) : []);
+  const limit = sizeLimit === undefined ? null : sizeLimit / 100;
+  // --only chooses among benches: a limit beside it must not go unheard.
+  const isWanted = (size !== undefined || limit !== null) && !isExactName(only);
+  // An end at once would leave temporary folders behind.
+  const interrupt = catchInterrupt(() => undefined);
+  try {
+    const part = isWanted ? "" : only;
+    const sizes = await sizeRows(base.root, head.root, { files, limit, part });
+    if (limit !== null && sizes.length === 0) {
+      throw new InputError("--size-limit needs a file: name it with --size FILE");
+    }
+    const whose = isOurs ? "ours" : "a user's";
+    const behaviours = await behaviourRows(base.root, head.root, only, whose);
+    if (interrupt.signal.aborted) throw new Interrupted("stopped before anything was measured");
+    const rows = [...behaviours, ...sizes];
+    if (rows.length === 0 && isOurs && isExactName(only)) {
+      throw new InputError(`--only ${shown(only)} names no row`);
+    }
+    return rows;
+  } finally {
+    interrupt.release();
+  }
+}

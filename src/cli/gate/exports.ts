@@ -1,0 +1,97 @@
+/** A measured record as files for CI: --markdown, --junit, --openmetrics, --csv, and the summary of a GitHub step. */
+import { appendFileSync } from "node:fs";
+import { resolve } from "node:path";
+import type { Command } from "commander";
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import type { Accepted } from "../../records/timing/accept.js";
+import type { EndingFlags } from "../../records/timing/ending.js";
+import type { MeasureRecord } from "../../records/timing/record.js";
+import { rendererOf } from "../records/kinds.js";
+import { checkFileWritable, writeWhole } from "../terminal/files.js";
+
+export interface ExportFlags {
+  readonly markdown?: string;
+  readonly junit?: string;
+  readonly openmetrics?: string;
+  readonly csv?: string;
+}
+
+const FORMATS = { markdown: "md", junit: "junit", openmetrics: "openmetrics", csv: "csv" } as const;
+const KEYS = Object.keys(FORMATS) as (keyof ExportFlags)[];
+
+export function exportFlags(command: Command): Command {
+  return command
+    .option("--markdown <file>", "a comment for a pull request, under 60 000 characters")
+    .option("--junit <file>", "JUnit XML: what regressed is a failure")
+    .option("--openmetrics <file>", "OpenMetrics text, for Prometheus and GitLab")
+    .option("--csv <file>", "comma-separated values, one line per row");
+}
+
+/** A command line without its exports, which say nothing of what is measured: their folders may be a job's own. */
+export function withoutExports(args: readonly string[]): string[] {
+  const flags = KEYS.map((key) => `--${key}`);
+  return args.filter((arg, index) => {
+    const isValue = index > 0 && flags.includes(args[index - 1]!);
+    return !isValue && !flags.some((flag) => arg === flag || arg.startsWith(`${flag}=`));
+  });
+}
+
+/** Before anything is measured: all of the files can be written, or none is. @throws InputError */
+export function checkExports(flags: ExportFlags): void {
+  const places = new Map<string, string>();
+  for (const key of KEYS) {
+    const file = flags[key];
+    if (file === undefined) continue;
+    checkFileWritable(`--${key}`, file);
+    const place = resolve(file);
+    const other = places.get(place);
+    if (other !== undefined) {
+      throw new InputError(`--${key} and --${other} must be two files, both got ${shown(file)}`);
+    }
+    places.set(place, key);
+  }
+}
+
+/** @param what has no record to export @throws InputError */
+export function refuseExports(flags: ExportFlags, what: string): void {
+  const key = KEYS.find((each) => flags[each] !== undefined);
+  if (key !== undefined) throw new InputError(`--${key} needs a record, ${what} makes none`);
+}
+
+export interface ExportPlan {
+  readonly accepted: readonly Accepted[];
+  readonly flags: ExportFlags & EndingFlags;
+  /** true: the comment goes to the page of a GitHub step as well, where there is one. */
+  readonly toSummary: boolean;
+}
+
+/** @returns files that were written, in the order of the flags */
+export async function writeExports(
+  record: MeasureRecord,
+  { accepted, flags, toSummary }: ExportPlan,
+): Promise<string[]> {
+  const options = { ...flags, accepted, generatedAt: record.header.createdAt };
+  const textOf = async (key: keyof ExportFlags): Promise<string> =>
+    (await rendererOf("measure", FORMATS[key])!([{ kind: "measure", record }], options)) as string;
+  const keys = KEYS.filter((key) => flags[key] !== undefined);
+  // All are made before one is written.
+  const texts = await Promise.all(keys.map(textOf));
+  const files = keys.map((key) => flags[key]!);
+  for (const [index, file] of files.entries()) writeWhole(file, texts[index]!);
+  if (toSummary) await appendStepSummary(() => textOf("markdown"));
+  return files;
+}
+
+/** A summary decides nothing: a failure has a message and no more. */
+async function appendStepSummary(comment: () => Promise<string>): Promise<void> {
+  const file = process.env["GITHUB_STEP_SUMMARY"];
+  if (file === undefined || file === "") return;
+  const text = await comment();
+  try {
+    appendFileSync(file, `${text}\n`);
+  } catch (error) {
+    const { code = "an error" } = error as NodeJS.ErrnoException;
+    process.stderr.write(`GITHUB_STEP_SUMMARY ${shown(file)} was not written (${code})\n`);
+  }
+}

@@ -1,0 +1,61 @@
+/** How a measured record ends a command: accepted slowdowns, the exit code, and what is said of both. */
+import { existsSync, readFileSync } from "node:fs";
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import {
+  ACCEPT_FILE,
+  acceptedText,
+  applyAccept,
+  parseAccept,
+  type Accepted,
+  type AcceptEntry,
+} from "../../records/timing/accept.js";
+import { endingOf, type Ending, type MeasureOptions } from "../../records/timing/ending.js";
+import type { MeasureRecord } from "../../records/timing/record.js";
+import { isAncestor } from "../../gate/checkout.js";
+import { printable } from "../../report/escape.js";
+import { EXIT } from "../terminal/exit.js";
+
+/**
+ * Read before anything is measured: an expired entry must not cost a run.
+ * @param file of --accept; without it the usual name is read where it is there
+ * @throws InputError
+ */
+export function loadAccept(file: string | undefined): readonly AcceptEntry[] {
+  const named = file ?? ACCEPT_FILE;
+  if (!existsSync(named)) {
+    if (file === undefined) return [];
+    throw new InputError(`--accept: there is no file ${shown(file)}`);
+  }
+  const today = new Date().toISOString().slice(0, 10);
+  return parseAccept(shown(named), readFileSync(named, "utf8"), today);
+}
+
+export function acceptedOf(
+  entries: readonly AcceptEntry[],
+  { header, rows }: MeasureRecord,
+): Promise<readonly Accepted[]> {
+  const { head } = header.commits;
+  const commit = head !== null && /^[0-9a-f]{40,64}$/.test(head) ? head : null;
+  return applyAccept(entries, rows, commit, (earlier, later) =>
+    isAncestor(process.cwd(), earlier, later),
+  );
+}
+
+/** A line for each entry, for the summary. */
+export function acceptLines(accepted: readonly Accepted[]): string[] {
+  return accepted.map((one) => printable(`  ${acceptedText(one)}`));
+}
+
+const CODES: Readonly<Record<Ending, number>> = {
+  passed: EXIT.fine,
+  regressed: EXIT.failed,
+  undecided: EXIT.undecided,
+  wrong: EXIT.wrong,
+  missing: EXIT.missing,
+  interrupted: EXIT.interrupted,
+};
+
+export function outcomeOf(record: MeasureRecord, options: MeasureOptions): number {
+  return CODES[endingOf(record, options)];
+}

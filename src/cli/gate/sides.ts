@@ -1,0 +1,224 @@
+/** What compare, gate and calibrate measure: sides, targets, the part of them that a shard has, their floors. */
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { packageRoot } from "../../shared/artifacts.js";
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import { floorOf, parseFloors, type Floors } from "../../records/timing/floors.js";
+import { BEHAVIOUR_PREFIX, ownProtocols } from "../../gate/behaviour.js";
+import { isProgram } from "../../gate/messages.js";
+import { SIZE_PREFIX } from "../../gate/sizes.js";
+import { pastTimes, shardOf, type ShardChoice } from "../../gate/shards.js";
+import type { Target } from "../../gate/session.js";
+import { declaredSuites, LoadFailure } from "../../gate/suites/list.js";
+import { pairId, pairsOfTasks } from "../../gate/suites/plan.js";
+import { loadMeasure } from "./files.js";
+
+export interface Side {
+  readonly root: string;
+  /** Only this arm; null: each arm against its own. */
+  readonly arm: string | null;
+  readonly commit: string;
+}
+
+export interface Sides {
+  readonly base: Side;
+  readonly head: Side;
+}
+
+interface Declared {
+  readonly id: string;
+  readonly scope: "compute" | "call" | "end-to-end";
+  readonly arms: readonly string[];
+  /** Of users' suites: the file that declares it, on each side. */
+  readonly suites?: Readonly<Record<keyof Sides, string | null>>;
+}
+
+/** The flags that choose. */
+export interface TargetFlags {
+  /** Part of a name. */
+  readonly only: string;
+  /** One row, by its whole name. */
+  readonly row?: string;
+  readonly floor: number;
+  readonly smallest?: true;
+  /** Files of users' benches below each side, or patterns of them; left out: ours. */
+  readonly suite?: readonly string[];
+  /** Tasks beside the first of their bench, not beside themselves on the other side. */
+  readonly beside?: true;
+}
+
+export interface BenchTarget extends Target {
+  /** Without the arm. */
+  readonly bench: string;
+}
+
+/** Our arms: the others are other people's code, which no commit of ours changes. */
+const ARMS = ["wasm", "ts"] as const;
+
+export function sideOf(text: string): Side {
+  if ((ARMS as readonly string[]).includes(text)) {
+    return { root: packageRoot, arm: text, commit: text };
+  }
+  const root = resolve(text);
+  if (!existsSync(join(root, "dist", "bench", "kernels.js"))) {
+    throw new InputError(
+      `${shown(text)} is not an arm (wasm, ts) and has no built dist/bench/kernels.js`,
+    );
+  }
+  return { root, arm: null, commit: text };
+}
+
+/** Two folders, or two tasks of the suites in this one. */
+export function suiteSides(a: string, b: string): Sides {
+  const isFolder = (text: string): boolean =>
+    statSync(text, { throwIfNoEntry: false })?.isDirectory() === true;
+  if (isFolder(a) !== isFolder(b)) {
+    const [folder, other] = isFolder(a) ? [a, b] : [b, a];
+    throw new InputError(
+      `--suite compares two folders or two tasks; ${shown(folder)} is a folder, ${shown(other)} is not`,
+    );
+  }
+  const side = (text: string): Side =>
+    isFolder(text)
+      ? { root: resolve(text), arm: null, commit: text }
+      : { root: process.cwd(), arm: text, commit: text };
+  return { base: side(a), head: side(b) };
+}
+
+/** Every arm of ours, or every task of users' suites, that either side declares. */
+export async function targetsOf(
+  { base, head }: Sides,
+  flags: TargetFlags,
+  floors: Floors | null,
+): Promise<readonly BenchTarget[]> {
+  const declared: readonly Declared[] =
+    flags.suite === undefined
+      ? await declaredKernels(base.root, head.root)
+      : [
+          ...(await declaredSuites(base.root, head.root, flags.suite, (line) =>
+            process.stderr.write(`  ${line}\n`),
+          )),
+          ...declaredPrograms(base, head),
+        ];
+  const targets = declared.flatMap(({ id, scope, arms, suites }) =>
+    pairsOf(arms, [base.arm, head.arm], flags.beside === true).map(([first, second]) => {
+      const source = (name: keyof Sides, side: Side, arm: string) => ({
+        root: side.root,
+        bench: id,
+        arm,
+        smallest: flags.smallest === true,
+        ...(suites === undefined ? {} : { suite: suites[name] }),
+      });
+      const name = base.arm === null ? pairId(id, first, second) : `${id}/${second}-over-${first}`;
+      const floor = floorOf(floors, name, flags.floor / 100);
+      const pair = { base: source("base", base, first), head: source("head", head, second) };
+      return { id: name, bench: id, scope, floor, ...pair };
+    }),
+  );
+  if (targets.length === 0 && base.arm !== null) {
+    const tasks = [...new Set(declared.flatMap(({ arms }) => arms))].map(shown).join(", ");
+    throw new InputError(
+      `no bench has both ${shown(base.arm)} and ${shown(head.arm ?? "")}; tasks are ${tasks}`,
+    );
+  }
+  const { row } = flags;
+  const chosen = targets.filter(({ id }) =>
+    row === undefined ? id.includes(flags.only) : id === row,
+  );
+  if (chosen.length === 0 && row !== undefined) throw new InputError(`${shown(row)} names no row`);
+  if (chosen.length === 0 && !isExactName(flags.only)) {
+    throw new InputError(`--only ${shown(flags.only)} names no bench`);
+  }
+  return chosen;
+}
+
+/** Of rows that are compared apart from speed: they are chosen by the same words. */
+export function isExactName(name: string): boolean {
+  return name.startsWith(BEHAVIOUR_PREFIX) || name.startsWith(SIZE_PREFIX);
+}
+
+/** Programs that are nodes: the time of a message, where the commit changed the module. */
+function declaredPrograms(base: Side, head: Side): readonly Declared[] {
+  if (base.arm !== null) return [];
+  const [old, young] = [base, head].map(({ root }) => ownProtocols(root).filter(isProgram));
+  return [...new Set([...old!, ...young!])].flatMap((file) => {
+    const [before, after] = [old!, young!].map((files) => (files.includes(file) ? file : null));
+    const bytes = (root: string): Buffer => readFileSync(join(root, file));
+    const isSame = !!before && !!after && bytes(base.root).equals(bytes(head.root));
+    // One commit beside itself shows the noise.
+    if (isSame && base.commit !== head.commit) return [];
+    const suites = { base: before!, head: after! };
+    return [{ id: `${BEHAVIOUR_PREFIX}${file}`, scope: "end-to-end", arms: ["message"], suites }];
+  });
+}
+
+async function declaredKernels(base: string, head: string): Promise<readonly Declared[]> {
+  const declared = new Map<string, Declared>();
+  for (const [side, root] of Object.entries({ base, head })) {
+    for (const { id, scope } of await kernelsOf(root, side)) {
+      declared.set(id, { id, scope, arms: ARMS });
+    }
+  }
+  return [...declared.values()];
+}
+
+async function kernelsOf(root: string, side: string): Promise<readonly Omit<Declared, "arms">[]> {
+  const url = pathToFileURL(join(root, "dist", "bench", "kernels.js")).href;
+  try {
+    const { kernelBenches } = (await import(url)) as {
+      kernelBenches?: readonly Omit<Declared, "arms">[];
+    };
+    if (kernelBenches !== undefined) return kernelBenches;
+    throw new Error("it exports no kernelBenches");
+  } catch (error) {
+    const reason = String((error as Error).message).split("\n")[0];
+    const Failure = side === "head" ? LoadFailure : InputError;
+    throw new Failure(`dist/bench/kernels.js of the ${side} cannot be loaded: ${reason}`);
+  }
+}
+
+/** What is measured side by side: each arm and itself, the two that are named, or the first and each other. */
+function pairsOf(
+  arms: readonly string[],
+  [base, head]: readonly [string | null, string | null],
+  isBeside: boolean,
+): readonly (readonly [string, string])[] {
+  if (base !== null && head !== null) {
+    return arms.includes(base) && arms.includes(head) ? [[base, head]] : [];
+  }
+  return isBeside ? pairsOfTasks(arms) : arms.map((arm) => [arm, arm]);
+}
+
+/** Those of a shard: whole benchmarks. @param past records that tell how long each takes */
+export function targetsOfShard(
+  targets: readonly BenchTarget[],
+  shard: ShardChoice,
+  past: readonly string[],
+): readonly BenchTarget[] {
+  if (shard.count === 1) return targets;
+  const records = past.map((file) => loadMeasure(file).record);
+  const names = shardOf(
+    targets.map(({ bench }) => bench),
+    pastTimes(records),
+    shard,
+  );
+  return targets.filter(({ bench }) => names.has(bench));
+}
+
+/** Where the floors of one class of machine stand: each has a file of its own. */
+export function floorsFile(folder: string, environmentClass: string): string {
+  return join(folder, `floors-${environmentClass}.json`);
+}
+
+/** Past A/A values of this class of machine; null where there are none. */
+export function readFloors(folder: string, environmentClass: string): Floors | null {
+  // floors.json held the one class that was measured last.
+  for (const file of [floorsFile(folder, environmentClass), join(folder, "floors.json")]) {
+    if (!existsSync(file)) continue;
+    const floors = parseFloors(shown(file), readFileSync(file, "utf8"));
+    if (floors.class === environmentClass) return floors;
+  }
+  return null;
+}

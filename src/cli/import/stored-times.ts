@@ -1,0 +1,101 @@
+/** Times of one program as a file has them: another tool's result, a bench, or the head of a paired record. */
+import { statSync } from "node:fs";
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import { benchRecordSchema, type BenchRecord } from "../../records/bench/record.js";
+import { fromSamples, type ForeignRun } from "../../records/foreign/record.js";
+import { rowName, type MeasureRecord } from "../../records/timing/record.js";
+import { RECORD_SCHEMA } from "../../records/run/record.js";
+import { median } from "../../shared/statistics/quantile.js";
+import { loadForeign } from "./files.js";
+import { loadWholeMeasure, readRecordText } from "../gate/files.js";
+
+export interface StoredTimes extends ForeignRun {
+  /** Of the environment; left out where the tool does not tell it. */
+  readonly class?: string;
+}
+
+/** @throws InputError, one line */
+export function loadTimes(path: string): StoredTimes {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return loadForeign(path);
+  const kind = kindOf(readRecordText(path));
+  if (kind === "measure") return ofMeasure(path, loadWholeMeasure(path));
+  if (kind === "bench") return ofBench(path, parsedBench(path));
+  if (kind === "run") {
+    throw new InputError(
+      `${shown(path)} is a record of run: hearsay report A B shows two runs on one page`,
+    );
+  }
+  return loadForeign(path);
+}
+
+/** What a record of ours says it is; undefined for anything else. */
+function kindOf(text: string): unknown {
+  // A measured record is one line of JSON for each row, the others are one value.
+  const end = text.startsWith('{"') ? text.indexOf("\n") : -1;
+  try {
+    const value = JSON.parse(end < 0 ? text : text.slice(0, end)) as { kind?: unknown } | null;
+    return value?.kind;
+  } catch {
+    return undefined;
+  }
+}
+
+function parsedBench(path: string): BenchRecord {
+  const found = benchRecordSchema.safeParse(JSON.parse(readRecordText(path)));
+  if (found.success) return found.data;
+  const { path: field, message } = found.error.issues[0]!;
+  throw new InputError(`${shown(path)}: ${field.join(".")}: ${message}`);
+}
+
+/** One sample a round; a bench at several sizes has a row of each. */
+function ofBench(path: string, { createdAt, environment, rows }: BenchRecord): StoredTimes {
+  const isLone = (id: string): boolean => rows.filter((row) => row.id === id).length === 1;
+  const benches = rows.flatMap(({ id, size, arms }) =>
+    arms
+      .filter(({ nsPerOperation }) => nsPerOperation.length > 0)
+      .map(({ name, nsPerOperation }) =>
+        fromSamples(`${id}/${name}${isLone(id) ? "" : ` ${size}`}`, nsPerOperation),
+      ),
+  );
+  return timesOf(path, "hearsay bench", { createdAt, environment, benches });
+}
+
+/** Canaries too: they tell how the machines differ. */
+function ofMeasure(path: string, { header, rows }: MeasureRecord): StoredTimes {
+  const benches = rows
+    .filter(({ unit, rounds }) => unit.startsWith("ns") && rounds.length > 0)
+    .map((row) => {
+      const rounds = row.rounds.filter(({ confirms }) => !confirms);
+      const samples = rounds.map(({ quads }) =>
+        median(
+          quads.flatMap(({ order, ns }) => (order === "ABBA" ? [ns[1], ns[2]] : [ns[0], ns[3]])),
+        ),
+      );
+      return fromSamples(rowName(row), samples);
+    });
+  return timesOf(path, "paired measuring", { ...header, benches });
+}
+
+function timesOf(
+  path: string,
+  tool: string,
+  {
+    createdAt,
+    environment,
+    benches,
+  }: Pick<BenchRecord, "createdAt" | "environment"> & Pick<ForeignRun, "benches">,
+): StoredTimes {
+  if (benches.length === 0) throw new InputError(`${shown(path)} has no times`);
+  return {
+    schema: RECORD_SCHEMA,
+    kind: "import",
+    source: path,
+    tool,
+    createdAt,
+    benches,
+    machine: environment.cpu,
+    quality: "low: order lost",
+    class: environment.class,
+  };
+}

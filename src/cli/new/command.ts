@@ -1,0 +1,58 @@
+/** `hearsay new`: flags and help; the files are written by new-protocol.ts, new-program.ts and new-ci.ts. */
+import type { Command } from "commander";
+import { checkChoice } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+
+const HELP = `
+NAME is a folder that does not exist yet, such as my-gossip. It gets a
+protocol that runs as it is, with a test that checks a figure; or a program that
+runs as the nodes, with the calls that it may make and the line that builds it.
+--from names its language (c, rust, go or typescript), or a library that then
+runs as the nodes: foca, memberlist or pittacus.
+With ci it is github or gitlab: the project gets a job that runs hearsay gate.
+
+Examples:
+  hearsay new protocol my-gossip
+  hearsay new program my-node --from rust
+  hearsay run ./my-gossip --nodes 1e6
+  hearsay check ./my-gossip
+  hearsay new ci github
+`;
+
+interface NewFlags {
+  readonly from?: string;
+  readonly action?: string;
+}
+
+export function addNewCommand(program: Command, finish: (code: number) => void): void {
+  program
+    .command("new")
+    .summary("write a protocol, a program or a job for CI to start from")
+    .description("Write the folder of a new protocol or program, or a job that measures changes.")
+    .argument("<kind>", "protocol, program, ci")
+    .argument("<name>", "its folder; of ci: github, gitlab")
+    .option("--from <start>", "of a program: a language or a library")
+    .option("--action <owner/repo@ref>", "of ci github: an action that measures")
+    .addHelpText("after", HELP)
+    .action(async (kind: string, name: string, flags: NewFlags) => {
+      process.stdout.write(await written(kind, name, flags));
+      finish(0);
+    });
+}
+
+async function written(kind: string, name: string, { from, action }: NewFlags): Promise<string> {
+  const chosen = checkChoice("new", kind, ["protocol", "program", "ci"]);
+  if (from !== undefined && chosen !== "program") {
+    throw new InputError(
+      `--from can only be used for a program, got ${chosen === "ci" ? "ci" : "a protocol"}`,
+    );
+  }
+  if (action !== undefined && chosen !== "ci")
+    throw new InputError("--action can only be used with ci github");
+  if (chosen === "program") {
+    return (await import("./program.js")).writeProgram(name, from);
+  }
+  if (chosen === "protocol") return (await import("./protocol.js")).writeProtocol(name);
+  const { SERVICES, writeCi } = await import("./ci.js");
+  return writeCi(checkChoice("new ci", name, SERVICES), action);
+}

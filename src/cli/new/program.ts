@@ -1,0 +1,73 @@
+/**
+ * The folder that `hearsay new program` writes: a node that spreads a rumor, or the adapter of a library, and the calls that
+ * it may make. A library itself is fetched by the compiler.
+ */
+import { cpSync, existsSync } from "node:fs";
+import { join } from "node:path";
+import { packageRoot } from "../../shared/artifacts.js";
+import { checkChoice } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+
+interface Start {
+  /** The language whose calls an adapter of a library needs beside it, in the folder `hearsay`. */
+  readonly calls?: string;
+  /** Builds the module, within the folder. */
+  readonly build: string;
+  readonly module: string;
+}
+
+const CARGO = "cargo build --release --target wasm32-unknown-unknown";
+const RELEASE = "target/wasm32-unknown-unknown/release";
+
+const STARTS: Readonly<Record<string, Start>> = {
+  c: {
+    build:
+      "clang --target=wasm32 -mbulk-memory -O2 -nostdlib " +
+      "-Wl,--no-entry,--export=__global_base,--export=__data_end -o node.wasm node.c",
+    module: "node.wasm",
+  },
+  rust: {
+    build: `${CARGO} --example node`,
+    module: `${RELEASE}/examples/node.wasm`,
+  },
+  go: { build: "GOOS=js GOARCH=wasm go build -o node.wasm .", module: "node.wasm" },
+  typescript: {
+    build: "npx --package assemblyscript asc node.ts -O --runtime incremental -o node.wasm",
+    module: "node.wasm",
+  },
+  foca: { calls: "rust", build: CARGO, module: `${RELEASE}/foca_node.wasm` },
+  memberlist: {
+    calls: "go/hearsay",
+    build: "go mod tidy && GOOS=js GOARCH=wasm go build -tags hashicorpmetrics -o node.wasm .",
+    module: "node.wasm",
+  },
+  pittacus: {
+    calls: "c",
+    build:
+      "git clone --depth 1 https://github.com/izeigerman/pittacus && cd pittacus/src && " +
+      "clang --target=wasm32-wasi -mexec-model=reactor -O2 -I . -I ../../hearsay -o ../../node.wasm " +
+      "../../node.c gossip.c member.c messages.c utils.c vector_clock.c; cd ../..",
+    module: "node.wasm",
+  },
+};
+
+/** @returns what to type next. @throws InputError for a folder that exists */
+export function writeProgram(folder: string, from: string | undefined): string {
+  const names = Object.keys(STARTS);
+  if (from === undefined) {
+    throw new InputError(`--from must name what the program starts from: ${names.join(", ")}`);
+  }
+  const name = checkChoice("--from", from, names);
+  const { calls, build, module } = STARTS[name]!;
+  if (existsSync(folder)) throw new InputError(`NAME must be new, got ${folder}, which exists`);
+  const copy = (from: string, to: string): void => {
+    cpSync(join(packageRoot, "assembly", "programs", from), to, { recursive: true });
+  };
+  copy(name, folder);
+  if (calls !== undefined) copy(calls, join(folder, "hearsay"));
+  return `wrote ${folder}
+
+Build it: cd ${folder} && ${build}
+Then, there: hearsay run ./${module} --nodes 200
+`;
+}

@@ -1,0 +1,169 @@
+/** What becomes of records: one table of kinds and formats; each renderer is loaded when it is asked for. */
+import type { BenchRecord } from "../../records/bench/record.js";
+import type { ForeignRun } from "../../records/foreign/record.js";
+import type { MeasureOptions } from "../../records/timing/ending.js";
+import type { MeasureRecord } from "../../records/timing/record.js";
+import type { RunRecord } from "../../records/run/record.js";
+import type { Recording } from "../../records/microscope/record.js";
+import type { SweepRecord } from "../../records/sweep/record.js";
+import type { ValidateRecord } from "../../records/validate/record.js";
+import type { ViewsRecord } from "../../records/views/record.js";
+import type { WasmRecord } from "../../records/wasm/record.js";
+import type { ReportContent } from "../../report/content.js";
+import { ownModules } from "./own-modules.js";
+
+export const FORMATS = ["html", "md", "csv", "json", "junit", "openmetrics"] as const;
+
+export type Format = (typeof FORMATS)[number];
+
+/** A title, and what records of measuring do not contain: accepted slowdowns and how strict a run is. */
+export interface RenderOptions extends MeasureOptions {
+  /** ISO 8601. */
+  readonly generatedAt: string;
+}
+
+/** Text, or its pieces where it may be longer than a string can be. */
+type Renderer<R> = (
+  records: readonly R[],
+  options: RenderOptions,
+) => Promise<string | Iterable<string>>;
+
+interface Records {
+  readonly run: RunRecord;
+  readonly sweep: SweepRecord;
+  readonly bench: BenchRecord;
+  readonly validate: ValidateRecord;
+  readonly measure: MeasureRecord;
+  readonly views: ViewsRecord;
+  readonly wasm: WasmRecord;
+  readonly import: ForeignRun;
+  readonly messages: Recording;
+}
+
+export type Kind = keyof Records;
+
+/** A record with the row of the table that it belongs to. */
+export type Found = { [K in Kind]: { readonly kind: K; readonly record: Records[K] } }[Kind];
+
+type Renderers = { readonly [K in Kind]: Readonly<Partial<Record<Format, Renderer<Records[K]>>>> };
+
+const json: Renderer<object> = async (records) =>
+  (await import("../../records/record-text.js")).recordText(records);
+
+/** A kind that makes its content once has every format. */
+function byContent<R extends object>(
+  make: (records: readonly R[], options: RenderOptions) => Promise<ReportContent>,
+): Record<Format, Renderer<R>> {
+  return {
+    html: async (records, options) =>
+      (await import("../../report/formats/render-page.js")).renderPage(
+        await make(records, options),
+        options.generatedAt,
+      ),
+    md: async (records, options) =>
+      (await import("../../report/formats/markdown.js")).renderMarkdown(
+        await make(records, options),
+      ),
+    csv: async (records, options) =>
+      (await import("../../report/formats/csv.js")).csvText((await make(records, options)).csv()),
+    json,
+    junit: async (records, options) => {
+      const content = await make(records, options);
+      const { renderJunit } = await import("../../report/formats/junit.js");
+      return renderJunit(`hearsay ${content.kind}`, content.cases());
+    },
+    openmetrics: async (records, options) =>
+      (await import("../../report/formats/openmetrics.js")).renderOpenMetrics(
+        (await make(records, options)).families(),
+      ),
+  };
+}
+
+const RENDERERS: Renderers = {
+  run: byContent(async (records, options) => {
+    const { runContent } = await import("../../report/documents/run/document.js");
+    return runContent(records, { own: ownModules(records), ...options });
+  }),
+  sweep: byContent(async (records, options) =>
+    (await import("../../report/documents/sweep/document.js")).sweepContent(records, options),
+  ),
+  bench: byContent(async (records, options) =>
+    (await import("../../report/documents/bench/document.js")).benchContent(records, options),
+  ),
+  validate: byContent(async (records, options) =>
+    (await import("../../report/documents/validate/document.js")).validateContent(records, options),
+  ),
+  views: byContent(async (records, options) =>
+    (await import("../../report/documents/views/document.js")).viewsContent(records, options),
+  ),
+  wasm: byContent(async (records, options) =>
+    (await import("../../report/documents/wasm/document.js")).wasmContent(records, options),
+  ),
+  import: byContent(async (records, options) =>
+    (await import("../../report/documents/foreign/document.js")).importContent(records, options),
+  ),
+  messages: {
+    // A page goes through one recording at a time.
+    html: async ([recording], { generatedAt }) =>
+      (await import("../../report/documents/microscope/page.js")).renderMicroscope(
+        recording!,
+        generatedAt,
+      ),
+    json: async (recordings) => {
+      const { recordingLines } = await import("../../report/documents/microscope/lines.js");
+      return recordings.flatMap((recording) => [...recordingLines(recording)]);
+    },
+  },
+  measure: {
+    ...byContent(async (records, options) =>
+      (await import("../../report/documents/timing/document.js")).measureContent(records, options),
+    ),
+    // A comment for a pull request, which has to fit.
+    md: async (records, options) =>
+      (await import("../../report/documents/timing/comment.js")).renderMeasureComment(
+        records,
+        options,
+      ),
+    // JSON Lines, as the commands write them: what report and explain read again.
+    json: async (records) => {
+      const { renderMeasureRecord } = await import("../../records/timing/record.js");
+      return records.map(renderMeasureRecord).join("");
+    },
+  },
+};
+
+export function formatsOf(kind: Kind): Format[] {
+  return FORMATS.filter((format) => RENDERERS[kind][format] !== undefined);
+}
+
+/**
+ * @param found records of one kind
+ * @returns undefined for a format that this kind does not have
+ */
+export function rendererOf(
+  kind: Kind,
+  format: Format,
+):
+  | ((found: readonly Found[], options: RenderOptions) => Promise<string | Iterable<string>>)
+  | undefined {
+  const renderer = RENDERERS[kind][format] as Renderer<unknown> | undefined;
+  return (
+    renderer &&
+    ((found, options) =>
+      renderer(
+        found.map(({ record }) => record),
+        options,
+      ))
+  );
+}
+
+/** The one page that shows two kinds: runs, and the overlays that such runs may draw their peers from. */
+export async function renderRunsWithViews(
+  found: readonly Found[],
+  options: RenderOptions,
+): Promise<string> {
+  const { renderReport } = await import("../../report/documents/run/page.js");
+  const runs = found.flatMap((each) => (each.kind === "run" ? [each.record] : []));
+  const views = found.flatMap((each) => (each.kind === "views" ? [each.record] : []));
+  return renderReport(runs, { ...options, views, own: ownModules(runs) });
+}

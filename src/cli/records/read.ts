@@ -1,0 +1,96 @@
+/** The records of a file or of stdin, each checked against the schema of its kind. */
+import { statSync } from "node:fs";
+import { buffer } from "node:stream/consumers";
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import { parseJson, textOf } from "../../records/json-text.js";
+import { readRecordText } from "../gate/files.js";
+import type { Found } from "./kinds.js";
+
+/** @throws InputError, one line, for what is no record */
+export async function readRecords(file: string): Promise<Found[]> {
+  const name = file === "-" ? "stdin" : file;
+  const { loadForeign } = await import("../import/files.js");
+  if (statSync(name, { throwIfNoEntry: false })?.isDirectory() === true) {
+    return [{ kind: "import", record: loadForeign(file) }];
+  }
+  // A pipe whose writer still works has nothing to read yet, so it is awaited.
+  const text = file === "-" ? textOf(await buffer(process.stdin)) : readRecordText(file);
+  const first = firstKind(text);
+  if (first === "measure") return readMeasured(name, text);
+  if (first === "messages") {
+    const { parseRecording } = await import("../../records/microscope/record.js");
+    return [{ kind: "messages", record: parseRecording(name, text) }];
+  }
+  const { readForeign } = await import("../../records/foreign/read.js");
+  const content = parseJson(name, text);
+  const schemas = await schemasByKind();
+  const many = Array.isArray(content) ? (content as unknown[]) : [content];
+  // Records of ours say what they are; anything else may be another tool's.
+  const isOurs = (value: unknown): boolean =>
+    typeof value === "object" && value !== null && ("schema" in value || "scenario" in value);
+  if (many.length > 0 && !many.some(isOurs)) {
+    return [{ kind: "import", record: readForeign(name, text) }];
+  }
+  return many.map((value) => {
+    const kind = (value as { kind?: unknown } | null)?.kind;
+    const isKnown = typeof kind === "string" && Object.hasOwn(schemas, kind);
+    const { parse, as } = schemas[isKnown ? (kind as keyof typeof schemas) : "run"];
+    const result = parse.safeParse(value);
+    if (result.success) return { kind: as, record: result.data } as Found;
+    const { path, message } = result.error.issues[0]!;
+    const field = path.length === 0 ? "the file" : path.map(String).join(".");
+    throw new InputError(`${name}: ${field} is not as a record of hearsay has it: ${message}`);
+  });
+}
+
+/** What a record of each kind must be, and the kind that commands treat it as. */
+export async function schemasByKind() {
+  const { recordSchema } = await import("../../records/run/record.js");
+  const { sweepRecordSchema } = await import("../../records/sweep/record.js");
+  const { benchRecordSchema } = await import("../../records/bench/record.js");
+  const { foreignRunSchema } = await import("../../records/foreign/record.js");
+  const { viewsRecordSchema } = await import("../../records/views/record.js");
+  const { validateRecordSchema } = await import("../../records/validate/record.js");
+  const { wasmRecordSchema } = await import("../../records/wasm/record.js");
+  return {
+    run: { parse: recordSchema, as: "run" },
+    sweep: { parse: sweepRecordSchema, as: "sweep" },
+    bench: { parse: benchRecordSchema, as: "bench" },
+    validate: { parse: validateRecordSchema, as: "validate" },
+    views: { parse: viewsRecordSchema, as: "views" },
+    wasm: { parse: wasmRecordSchema, as: "wasm" },
+    import: { parse: foreignRunSchema, as: "import" },
+    fidelity: { parse: validateRecordSchema, as: "validate" },
+  } as const;
+}
+
+/** Of JSON Lines, whose first line says what follows. */
+function firstKind(text: string): unknown {
+  try {
+    return headerKind(text.slice(0, Math.max(0, text.indexOf("\n"))));
+  } catch {
+    return undefined;
+  }
+}
+
+function headerKind(line: string): unknown {
+  return (JSON.parse(line) as { kind?: unknown } | null)?.kind;
+}
+
+/** One record, or several, one after another. */
+async function readMeasured(name: string, text: string): Promise<Found[]> {
+  const { parseMeasureRecord } = await import("../../records/timing/record.js");
+  const starts: string[][] = [];
+  for (const line of text.split("\n").filter((each) => each.trim() !== "")) {
+    if (starts.length === 0 || line.includes('"kind":"measure"')) starts.push([line]);
+    else starts.at(-1)!.push(line);
+  }
+  return starts.map((lines, index) => ({
+    kind: "measure",
+    record: parseMeasureRecord(
+      starts.length === 1 ? shown(name) : `${shown(name)}, record ${index + 1}`,
+      lines.join("\n"),
+    ),
+  }));
+}

@@ -1,0 +1,60 @@
+/** `hearsay run`: flags and help; the work is in run-suite.ts, loaded when it is needed. */
+import { QUEUE_FLAG } from "./options.js";
+import type { Command } from "commander";
+import { addScenarioFlags, collected, type RunFlags } from "./options.js";
+
+const HELP = `
+SCENARIO is a built-in scenario (hearsay list scenarios), a protocol with its
+defaults (hearsay list protocols), the folder of a protocol of your own
+(hearsay new protocol NAME), a program of your own that runs as the nodes
+(node.wasm; see docs/your-code.md), or a scenario file (.yaml, .json, .ts, .js).
+
+--latency takes a time (50ms), uniform:MIN:MAX, lognormal:MS:SIGMA, edge,
+zones:MS:ACROSS, cities, cities:PRESET or round. All but round need the
+event clock, and get it.
+
+Times, sizes, rates and shares may have a unit: 2s, 10kB, 5Mbit/s, 1%.
+
+Examples:
+  hearsay run demo
+  hearsay run push-pull --nodes 1e6 --workers 2
+  hearsay run push --nodes 1e5 --set fanout=4 --trials 20
+  hearsay run push-pull --nodes 1e5 --network k-out --degree 8
+  hearsay run push-pull --nodes 1e5 --latency cities
+  hearsay run flood --nodes 1e4 --network small-world --json --quiet
+  hearsay run swim-basic --nodes 8 --crash 5@2.4s --microscope
+`;
+
+/** @param args the command line, which enters the record */
+export function addRunCommand(
+  program: Command,
+  args: readonly string[],
+  finish: (code: number) => void,
+): void {
+  const command = program
+    .command("run")
+    .summary("run a scenario, write its record and a report")
+    .description("Run a scenario on one or both backends; write its record and an HTML report.")
+    .argument("<scenario>", "built-in scenario, protocol, its folder, program, or scenario file");
+  addScenarioFlags(command)
+    .option("-o, --out <folder>", "where records and the report go", "reports")
+    .option(QUEUE_FLAG, "play on the runners of this queue: postgres://USER@HOST/DB")
+    .option("--no-report", "write no HTML report")
+    .option("--dry-run", "print runs, memory and a forecast of the time, and end")
+    .option("--microscope", "play one trial of up to 100 nodes, and show every message")
+    .option("--strict", "exit 3 when the trials leave a goal undecided")
+    .option("--mix <part>", "nodes with another program: old.wasm:30%; repeatable", collected)
+    .option("--log", "print what programs log")
+    .option("--json", "print the record as JSON, and nothing else, on stdout")
+    .option("--quiet", "no progress, no summary")
+    .addHelpText("after", HELP)
+    .action(async (scenario: string, flags: RunFlags) => {
+      if (flags.microscope === true) {
+        const { runMicroscope } = await import("./microscope.js");
+        finish(await runMicroscope(scenario, flags, args));
+        return;
+      }
+      const { runSuite } = await import("./suite.js");
+      finish(await runSuite(scenario, flags, args));
+    });
+}

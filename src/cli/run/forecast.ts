@@ -1,0 +1,103 @@
+/** `--dry-run`: how many trials a run has, the memory of the largest one, and about how long all of them take. */
+import { planTrial } from "../../simulator/engine/plan.js";
+import { memoryOfNodes } from "../../simulator/programs/instances.js";
+import { plural } from "../../report/format.js";
+import { playSideBySide } from "../../simulator/run/side-by-side.js";
+import { formatBytes, formatCount, formatDuration } from "../../shared/units.js";
+import type { Scenario } from "../../simulator/scenario/scenario.js";
+
+/** Trials that are played for the forecast, spread over the sizes. */
+const SAMPLES = 5;
+const BUDGET_MS = 20_000;
+
+interface Sized {
+  readonly scenario: Scenario;
+  readonly bytes: number;
+}
+
+/** @param lanes trials that are played at the same time */
+export async function forecast(
+  tasks: readonly { readonly scenario: Scenario }[],
+  lanes: number,
+): Promise<string> {
+  const sized = tasks
+    .map(({ scenario }) => ({ scenario, bytes: memoryOf(scenario) }))
+    .sort((a, b) => a.bytes - b.bytes);
+  const trials = sized.reduce((sum, { scenario }) => sum + scenario.trials, 0);
+  const largest = sized.at(-1)!;
+  const lines = [
+    `${plural(sized.length, "run")}, ${plural(trials, "trial")} in all`,
+    `memory: up to ${formatBytes(largest.bytes)} a trial, ${formatCount(lanes)} at a time on this machine`,
+  ];
+  const wanted = chosen(sized);
+  const samples = await timed(wanted);
+  const played = samples.reduce((sum, { ms }) => sum + ms, 0);
+  const total = sized.reduce((sum, each) => sum + each.scenario.trials * timeOf(each, samples), 0);
+  const isWhole = samples.length === wanted.length;
+  lines.push(
+    samples.length === 0
+      ? `time: a trial takes more than ${formatDuration(BUDGET_MS)}`
+      : `time: ${isWhole ? "about" : "more than"} ${formatDuration(total / lanes)} on this machine, ` +
+          `from ${plural(samples.length, "trial")} that took ${formatDuration(played)}`,
+  );
+  return lines.join("\n");
+}
+
+function memoryOf(scenario: Scenario): number {
+  const { protocol, nodes } = scenario;
+  return planTrial(scenario).memoryBytes + memoryOfNodes(protocol.program, nodes);
+}
+
+/** The smallest, the largest, and some between. */
+function chosen(sized: readonly Sized[]): readonly Sized[] {
+  const last = sized.length - 1;
+  const places = Array.from({ length: SAMPLES }, (_, at) =>
+    Math.round((at * last) / (SAMPLES - 1)),
+  );
+  return [...new Set(places)].map((place) => sized[place]!);
+}
+
+interface Sample {
+  readonly bytes: number;
+  readonly ms: number;
+}
+
+/** Two trials of each, the smallest first, until the time is over. The first one also starts the threads. */
+async function timed(sized: readonly Sized[]): Promise<readonly Sample[]> {
+  const signal = AbortSignal.timeout(BUDGET_MS);
+  const samples: Sample[] = [];
+  for (const { scenario, bytes } of sized) {
+    let trial = 0;
+    let startedAt = performance.now();
+    let ms: number | undefined;
+    try {
+      await playSideBySide(scenario.workers, {
+        // One after the other.
+        nodesMax: Infinity,
+        next: () => (trial < 2 ? { scenario, trial: trial++ } : undefined),
+        keep: () => {
+          ms = performance.now() - startedAt;
+          startedAt = performance.now();
+        },
+        signal,
+      });
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+    if (ms !== undefined) samples.push({ bytes, ms });
+    if (signal.aborted) break;
+  }
+  return samples;
+}
+
+/** Between two samples by memory, which grows with the nodes; beyond the last in proportion. */
+function timeOf({ bytes }: Sized, samples: readonly Sample[]): number {
+  const above = samples.findIndex((sample) => sample.bytes >= bytes);
+  const last = samples.at(-1);
+  if (last === undefined) return 0;
+  if (above < 0) return (last.ms * bytes) / last.bytes;
+  const high = samples[above]!;
+  const low = samples[above - 1];
+  if (low === undefined || high.bytes === low.bytes) return high.ms;
+  return low.ms + ((high.ms - low.ms) * (bytes - low.bytes)) / (high.bytes - low.bytes);
+}

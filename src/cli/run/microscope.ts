@@ -1,0 +1,124 @@
+/** `hearsay run --microscope`: plays one trial of each scenario, and writes every message, as a page and as JSON lines. */
+import { join } from "node:path";
+import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
+import type { Recording } from "../../records/microscope/record.js";
+import { compileWasm } from "../../shared/kernels/wasm.js";
+import { checkRecordable, recordTrial } from "../../simulator/microscope/record-trial.js";
+import { commandText } from "../../report/command-text.js";
+import { courseOf } from "../../report/documents/microscope/course.js";
+import { recordingLines } from "../../report/documents/microscope/lines.js";
+import { renderMicroscope } from "../../report/documents/microscope/page.js";
+import { storyOf } from "../../report/documents/microscope/words.js";
+import { playUntried } from "../../simulator/run/endless.js";
+import { openSuite } from "../../simulator/run/suite.js";
+import { TrialPlayer } from "../../simulator/run/trials.js";
+import { resolveScenario } from "../../simulator/scenario/resolve.js";
+import type { ScenarioSettings } from "../../simulator/scenario/schema.js";
+import { WorkerPool } from "../../simulator/workers/pool.js";
+import { EXIT } from "../terminal/exit.js";
+import { checkFolderWritable, writeWhole, wroteText } from "../terminal/files.js";
+import { flagLayer, type RunFlags } from "./options.js";
+import { writePage } from "../terminal/report-index.js";
+import { sweepOf } from "./sweep/tasks.js";
+import type { Scenario } from "../../simulator/scenario/scenario.js";
+
+/** @returns the exit code. @throws InputError for too many nodes, TrialFailure for a broken law, when all is written */
+export async function runMicroscope(
+  name: string,
+  flags: RunFlags,
+  args: readonly string[],
+): Promise<number> {
+  checkAlone(flags);
+  const suite = await openSuite(name, flags.mix);
+  const flagged = flagLayer(flags);
+  if (sweepOf(suite, flagged) !== undefined) {
+    throw new InputError("--microscope shows one trial: give each setting one value");
+  }
+  const resolved = suite.scenarios.map((layer) => resolveScenario([layer, flagged]));
+  const scenarios: Scenario[] = [];
+  for (const scenario of resolved) scenarios.push(await scenario.build());
+  for (const { nodes } of scenarios) checkRecordable(nodes);
+  checkFolderWritable("--out", flags.out);
+  const broken: string[] = [];
+  for (const scenario of scenarios) {
+    const recording = await recordOnce(scenario, commandText(args));
+    const files = keepRecording(recording, join(flags.out, scenario.name), flags.report);
+    tell(recording, files, flags);
+    const last = recording.events.at(-1);
+    if (last !== undefined && "broken" in last) broken.push(`${scenario.name}: ${last.broken}`);
+  }
+  if (broken.length > 0) throw new TrialFailure(`a law is broken in ${broken.join("; ")}`);
+  return EXIT.fine;
+}
+
+/** One trial is played here and now; nothing is judged by it. */
+function checkAlone({ queue, dryRun, goal, strict }: RunFlags): void {
+  const others = { "--queue": queue, "--dry-run": dryRun, "--goal": goal, "--strict": strict };
+  const [other] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
+  if (other !== undefined)
+    throw new InputError(`--microscope does not work with ${other}: leave it out`);
+}
+
+/** The smallest case that breaks a law, as `hearsay check` found it. */
+export async function showCase(
+  settings: Partial<ScenarioSettings>,
+  out: string,
+  command: string,
+): Promise<void> {
+  const layer = { settings, label: (field: string) => field };
+  const scenario = await resolveScenario([layer]).build();
+  checkFolderWritable("--out", out);
+  const { recording } = await recordTrial(scenario, scenario.seed);
+  const heading = { ...recording.heading, command };
+  const files = keepRecording(
+    { ...recording, heading },
+    join(out, `${scenario.protocol.id}-case`),
+    true,
+  );
+  process.stdout.write(`${wroteText(files)}\n`);
+}
+
+/** The trial as the ordinary run plays it ends in the same state: what is shown is what happens. */
+async function recordOnce(scenario: Scenario, command: string): Promise<Recording> {
+  const digest = await digestOf(scenario);
+  const { recording, digest: seen } = await recordTrial(scenario, scenario.seed);
+  if (digest !== undefined && seen !== undefined && digest !== seen) {
+    throw new TrialFailure(`the backends disagree: digests differ in ${scenario.name}`);
+  }
+  return { ...recording, heading: { ...recording.heading, command } };
+}
+
+/** undefined for a trial that breaks a law. */
+async function digestOf(scenario: Scenario): Promise<string | undefined> {
+  const pool = new WorkerPool(1);
+  try {
+    const module = compileWasm();
+    const player = new TrialPlayer(scenario, pool, module, { workers: 1, observe: false });
+    return (await playUntried(player, "wasm", scenario.seed)).digest;
+  } catch (error) {
+    if (error instanceof BrokenLaw) return undefined;
+    throw error;
+  } finally {
+    await pool.close();
+  }
+}
+
+/** @param stem of both files' names. @returns the files */
+function keepRecording(recording: Recording, stem: string, hasPage: boolean): string[] {
+  const lines = `${stem}-messages.jsonl`;
+  writeWhole(lines, recordingLines(recording));
+  if (!hasPage) return [lines];
+  const page = `${stem}-microscope.html`;
+  writePage(join(stem, ".."), page, renderMicroscope(recording, new Date().toISOString()));
+  return [page, lines];
+}
+
+function tell(recording: Recording, files: readonly string[], flags: RunFlags): void {
+  if (flags.json === true) {
+    for (const line of recordingLines(recording)) process.stdout.write(line);
+    if (flags.quiet !== true) process.stderr.write(`${wroteText(files)}\n`);
+  } else if (flags.quiet !== true) {
+    const { answer, more } = storyOf(courseOf(recording));
+    process.stdout.write(`${answer}\n${more}\n\n${wroteText(files)}\n`);
+  }
+}

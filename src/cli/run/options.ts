@@ -1,0 +1,267 @@
+/**
+ * Flags of `run`, made from the table of settings: parsed and range-checked here, handed on as the top layer
+ * of a scenario. Several values, 1..8 or 0,0.05,0.2, make a list.
+ */
+import { existsSync } from "node:fs";
+import type { Command } from "commander";
+import {
+  checkChoice,
+  checkNumber,
+  meantName,
+  type NumberRange,
+  shown,
+} from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import { LATENCY_NAMES, TOPOLOGY_NAMES } from "../../simulator/network/build.js";
+import { PRESET_NAMES } from "../../simulator/scenario/presets.js";
+import { checkVariants, type Value } from "../../simulator/scenario/ranges.js";
+import type { SettingsLayer } from "../../simulator/scenario/resolve.js";
+import type { NetworkSettings } from "../../simulator/scenario/schema.js";
+import {
+  choicesOf,
+  readersOf,
+  type OrList,
+  type Setting,
+  type Settings,
+} from "../../simulator/settings/setting.js";
+import { CLOCK, NETWORK, RUN, STOP } from "../../simulator/settings/table.js";
+import type { RecordFlags } from "../terminal/record-output.js";
+
+export const QUEUE_FLAG = "--queue <url>";
+
+/** What commander hands over; a flag that was not typed is absent. */
+export interface ScenarioFlags {
+  readonly set?: Readonly<Record<string, OrList<number | string>>>;
+  readonly preset?: OrList<string>;
+  readonly crash?: string[];
+  readonly goal?: string[];
+  /** Always there: commander's default of a --no- flag is true. */
+  readonly observe: boolean;
+}
+
+/** Flags of run beyond those that change the scenario. */
+export interface RunFlags extends ScenarioFlags, RecordFlags {
+  /** One trial, with every message. */
+  readonly microscope?: true;
+  /** Programs that some nodes run: "old.wasm:30%", "new.wasm@60s". */
+  readonly mix?: readonly string[];
+  /** Programs log to stderr. */
+  readonly log?: true;
+  /** An undecided goal is a failure. */
+  readonly strict?: true;
+  /** Address of the database whose runners play the trials. */
+  readonly queue?: string;
+  /** Print runs, memory and time, and play nothing. */
+  readonly dryRun?: true;
+}
+
+/** Flags of tune beyond those of run. */
+export interface TuneFlags extends RunFlags {
+  readonly least: string;
+  /** Milliseconds. */
+  readonly budget: number;
+}
+
+/** Settings by dotted field, in the order of help. */
+const FIELDS: Readonly<Record<string, Setting>> = {
+  ...RUN,
+  ...within("network", NETWORK),
+  ...within("clock", CLOCK),
+  ...within("stop", STOP),
+};
+
+/** Flags whose text says more than one value; all others are as the table has them. */
+const SPECIAL: Readonly<Record<string, (text: string) => NetworkSettings>> = {
+  "network.topology": networkFlag,
+  "network.latency": latencyFlag,
+};
+
+export function addScenarioFlags(command: Command): Command {
+  for (const [field, setting] of Object.entries(FIELDS)) {
+    const { flag, sentence } = setting;
+    // A flag without <...> is part of another one's text.
+    if (flag?.includes("<") !== true) continue;
+    const parse: (text: string) => unknown = SPECIAL[field] ?? parserOf(nameOf(flag), setting);
+    command.option(flag, sentence, parse);
+  }
+  return command
+    .option("--set <name=value>", "set a parameter of the protocol; repeatable", assignment)
+    .option("--crash <who@time>", "17@60s, 10%@60s or dc:3@60s; repeatable", collected)
+    .option("--goal <text>", '"allKnow <= 20 s"; repeatable, exit 1 if missed', collected)
+    .option("--preset <name>", "surroundings: latency, loss, links, churn", presetFlag)
+    .option("--no-observe", "skip the traced trial (hops, load, picture)");
+}
+
+/** The flags as the layer above a scenario file. */
+export function flagLayer(flags: ScenarioFlags): SettingsLayer {
+  const { set, preset, observe, crash, goal } = flags;
+  const typed = flags as unknown as Readonly<Record<string, unknown>>;
+  const valuesOf = (table: Settings): Record<string, unknown> => {
+    const values: Record<string, unknown> = {};
+    for (const [name, { flag }] of Object.entries(table)) {
+      const value = flag?.includes("<") === true ? typed[keyOf(flag)] : undefined;
+      // --network and --latency say several settings at once.
+      if (typeof value === "object" && !Array.isArray(value)) Object.assign(values, value);
+      else if (value !== undefined) values[name] = value;
+    }
+    return values;
+  };
+  const settings: SettingsLayer["settings"] = {
+    ...valuesOf(RUN),
+    network: valuesOf(NETWORK),
+    clock: valuesOf(CLOCK),
+    stop: valuesOf(STOP),
+    ...(set === undefined ? {} : { parameters: set }),
+    ...(preset === undefined ? {} : { preset }),
+    ...(crash === undefined ? {} : { crash }),
+    ...(goal === undefined ? {} : { goals: goal }),
+    ...(observe ? {} : { observe }),
+  };
+  return { settings, label: flagOf };
+}
+
+/** How messages name a field that a flag sets. */
+export function flagOf(field: string): string {
+  const parameter = /^parameters\.(.*)$/.exec(field)?.[1];
+  if (parameter !== undefined) return `--set ${parameter}`;
+  const listFlag = { preset: "--preset", crash: "--crash", goals: "--goal" }[field];
+  if (listFlag !== undefined) return listFlag;
+  const flag = FIELDS[field]?.flag;
+  return flag === undefined ? field : nameOf(flag);
+}
+
+function within(
+  group: string,
+  table: Readonly<Record<string, Setting>>,
+): Readonly<Record<string, Setting>> {
+  return Object.fromEntries(
+    Object.entries(table).map(([name, each]) => [`${group}.${name}`, each]),
+  );
+}
+
+/** "--max-rounds <count>" -> "--max-rounds". */
+function nameOf(flag: string): string {
+  return flag.replace(/ <.*/, "");
+}
+
+/** "--max-rounds <count>" -> "maxRounds", as commander names it. */
+function keyOf(flag: string): string {
+  return nameOf(flag)
+    .slice(2)
+    .replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+}
+
+/** A number as people write it: 1e6, 1_000_000, 0.5. Throws InputError naming the flag. */
+export function parseNumber(flag: string, text: string, range: NumberRange): number {
+  // 100 to some, a hundred thousand to others.
+  if (range.integer === true && /^\d{1,3}(\.\d{3})+$/.test(text)) {
+    throw new InputError(`${flag} must be a whole number without a point, got ${shown(text)}`);
+  }
+  return checkNumber(flag, withoutGroups(text), range);
+}
+
+function withoutGroups(text: string): string {
+  return text.replace(/(?<=\d)_(?=\d)/g, "");
+}
+
+function parserOf(flag: string, setting: Setting): (text: string) => OrList<Value> {
+  const parse = (text: string): Value => {
+    if (setting.kind === "number") return parseNumber(flag, text, setting.range);
+    if (setting.kind === "choice") return checkChoice(flag, text, choicesOf(setting));
+    throw new Error(`hearsay bug: ${flag} has no parser`);
+  };
+  if (setting.single !== true) return (text) => listOf(flag, text, parse);
+  return (text) => {
+    if (text.includes(",")) throw new InputError(`${flag} takes one value, got ${shown(text)}`);
+    return parse(text);
+  };
+}
+
+/** The values of A..B and of a,b,c; a value alone is no list. */
+function listOf<V extends Value>(
+  flag: string,
+  text: string,
+  parse: (text: string) => V,
+): OrList<V> {
+  const values = text
+    .split(",")
+    .flatMap((part) => wholeNumbers(flag, part)?.map(parse) ?? parse(part));
+  return values.length === 1 ? values[0]! : values;
+}
+
+/** "1..8" -> 1 to 8, as text; undefined for what is no such range. */
+function wholeNumbers(flag: string, text: string): string[] | undefined {
+  const [, first, last] = /^([^.]+|\d*\.\d+)\.\.(.+)$/.exec(withoutGroups(text)) ?? [];
+  if (first === undefined || last === undefined) return undefined;
+  const [from, to] = [Number(first), Number(last)];
+  if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to) || from > to) {
+    throw new InputError(
+      `${flag}: A..B must be two whole numbers, the smaller first, got ${shown(text)}`,
+    );
+  }
+  checkVariants(to - from + 1);
+  return Array.from({ length: to - from + 1 }, (_, index) => String(from + index));
+}
+
+export function collected(text: string, earlier: readonly string[] = []): string[] {
+  return [...earlier, text];
+}
+
+function presetFlag(text: string): OrList<string> {
+  return listOf("--preset", text, (name) => checkChoice("--preset", name, PRESET_NAMES));
+}
+
+/** --set fanout=4, collected over its repetitions; a value that is no number names a choice. */
+function assignment(
+  text: string,
+  earlier: Readonly<Record<string, OrList<number | string>>> = {},
+): Record<string, OrList<number | string>> {
+  const [, name, value] = /^([A-Za-z]\w*)=(.+)$/.exec(text) ?? [];
+  if (name === undefined || value === undefined) {
+    throw new InputError(`--set must be NAME=VALUE, such as fanout=4, got ${shown(text)}`);
+  }
+  const parse = (each: string): number | string => {
+    const number = Number(withoutGroups(each));
+    return Number.isNaN(number) || each.trim() === "" ? each : number;
+  };
+  return { ...earlier, [name]: listOf(`--set ${name}`, value, parse) };
+}
+
+/** Topologies by name, or else the path of an edge list. */
+function networkFlag(text: string): NetworkSettings {
+  const names = TOPOLOGY_NAMES.filter((name) => name !== "file");
+  const isTopology = (name: string): boolean => (names as readonly string[]).includes(name);
+  if (text.split(",").every(isTopology)) {
+    return { topology: listOf("--network", text, (name) => name as (typeof names)[number]) };
+  }
+  const [overlay = "", mode] = text.split(":");
+  if (mode === "frozen" && isTopology(overlay)) {
+    return { topology: overlay as (typeof names)[number], frozen: true };
+  }
+  if (existsSync(text)) return { topology: "file", file: text };
+  const frozen = names
+    .filter((name) => readersOf(NETWORK, "topology", name).includes("frozen"))
+    .map((name) => `${name}:frozen`);
+  throw new InputError(
+    `--network must be one of ${names.join(", ")} or a file that exists, got ${shown(text)}${meantName(text, [...names, ...frozen])}`,
+  );
+}
+
+/** KIND[:VALUE[:VALUE]], or milliseconds alone for a constant: 50, uniform:10:100, cities. */
+function latencyFlag(text: string): NetworkSettings {
+  if (/^[-+.\d]/.test(text)) return latencyFlag(`constant:${text}`);
+  const [kind = "", ...values] = text.split(":");
+  const latency = checkChoice("--latency", kind, LATENCY_NAMES);
+  const fields = readersOf(NETWORK, "latency", latency);
+  const flags = fields.map((field) => nameOf((NETWORK[field] as Setting).flag ?? field));
+  const needed = fields.filter((field) => (NETWORK[field] as Setting).needed === true).length;
+  if (values.length < needed || values.length > fields.length) {
+    const form = [latency, ...flags.map((flag) => flag.replace("--latency ", ""))].join(":");
+    throw new InputError(`--latency must be ${form}, got ${shown(text)}`);
+  }
+  const details = values.map((value, index) => {
+    const field = fields[index]!;
+    return [field, parserOf(flags[index]!, NETWORK[field])(value)] as const;
+  });
+  return { latency, ...(Object.fromEntries(details) as NetworkSettings) };
+}

@@ -1,0 +1,17 @@
+/** What nodes that are programs said in a trial, for a person: who died of what, and their logs. */
+import type { Said } from "../../simulator/programs/host.js";
+
+/** More deaths of one trial have the same few causes. */
+const DEATHS_MAX = 3;
+
+export function saidLines(seed: number, { crashes, log }: Said, isLogged: boolean): string[] {
+  const deaths = crashes.slice(0, DEATHS_MAX).map(({ node, ms, cause }) => {
+    return `seed ${seed}: node ${node} died after ${(ms / 1000).toFixed(3)} s: ${cause}`;
+  });
+  const more = crashes.length - deaths.length;
+  return [
+    ...(isLogged ? log.map((line) => `seed ${seed}: ${line}`) : []),
+    ...deaths,
+    ...(more > 0 ? [`seed ${seed}: ${more} more nodes died`] : []),
+  ];
+}

@@ -1,0 +1,60 @@
+/** The notes on a scenario before it runs. */
+import { expect, it } from "vitest";
+import { resolveScenario, type ResolvedScenario } from "../../simulator/scenario/resolve.js";
+import type { Scenario } from "../../simulator/scenario/scenario.js";
+import { noteAll } from "./sweep/tasks.js";
+import { scenarioNotes, settingNotes } from "./scenario-notes.js";
+
+const settings = { protocol: "push", nodes: 100 };
+const PUSH = await resolveScenario([{ settings, label: (field) => field }]).build();
+const resolved = (...notes: string[]) => ({ notes }) as unknown as ResolvedScenario;
+
+it("of a built-in scenario are only those on flags", () => {
+  const given = [resolved("--a is b", "c is d"), resolved("c is d")];
+  expect([...settingNotes("demo", given)]).toEqual(["--a is b"]);
+  expect([...settingNotes("mine.yaml", given)]).toEqual(["--a is b", "c is d"]);
+});
+
+it.each([
+  [[], 0],
+  [
+    [
+      { from: { ms: 100 }, until: { ms: 400 } },
+      { from: { rounds: 1 }, until: { rounds: 3 } },
+    ],
+    700,
+  ],
+  [[{ from: { ms: 100 }, until: null }], Infinity],
+])("give the protocol the longest partition, case %#", (partitions, ms) => {
+  const scenario = {
+    ...PUSH,
+    clock: { ...PUSH.clock, tickMs: 50, periodTicks: 7 },
+    network: { ...PUSH.network, environment: { partitions } },
+    protocol: {
+      ...PUSH.protocol,
+      outsideDomain: ({ cutMs }: { cutMs: number }) => `cut for ${cutMs}`,
+    },
+  };
+  expect(scenarioNotes(scenario as unknown as Scenario)).toEqual([
+    `push: outside the domain: cut for ${ms}`,
+  ]);
+});
+
+it("name the parts of a network", () => {
+  const description = { meanNeighbours: 2.5, parts: 2, largestComponent: 60 };
+  const network = { ...PUSH.network, description, notes: ["read from a file"] };
+  expect(scenarioNotes({ ...PUSH, network })).toEqual([
+    "read from a file",
+    "network: 2.5 neighbours a node on average; in 2 parts, the largest with 60 % of the nodes",
+  ]);
+});
+
+it.each([
+  [10, "0 1 2 3 4 5 6 7 8 9"],
+  [12, "0 1 2 3 4 5 6 7 8 9 2 more notes like these"],
+])("of a sweep are ten of %d", (count, text) => {
+  const lines: string[] = [];
+  const scenario = resolved(...Array.from({ length: count }, (_, at) => String(at)));
+  noteAll("mine", [{ scenario, values: [], settings }], [], { note: (line) => lines.push(line) });
+  expect(lines.join(" ")).toBe(text);
+});

@@ -1,0 +1,45 @@
+/** What a person is told of a scenario before it runs: what was understood, what the network is like, what to doubt. */
+import type { Duration } from "../../simulator/network/network.js";
+import { partsText } from "../../report/documents/run/runs.js";
+import { builtinNames } from "../../simulator/scenario/find.js";
+import type { ResolvedScenario } from "../../simulator/scenario/resolve.js";
+import { tickCaution } from "../../simulator/scenario/tick.js";
+import { trimmed } from "../../shared/units.js";
+import type { Scenario } from "../../simulator/scenario/scenario.js";
+
+/** A built-in scenario means what its file says: then only notes on what was typed are for the user. */
+export function settingNotes(name: string, scenarios: readonly ResolvedScenario[]): Set<string> {
+  const notes = scenarios.flatMap((scenario) => scenario.notes);
+  const isBuiltin = builtinNames().includes(name);
+  return new Set(notes.filter((note) => !isBuiltin || note.startsWith("--")));
+}
+
+export function scenarioNotes(scenario: Scenario): string[] {
+  const caution = scenario.protocol.outsideDomain?.({ ...scenario, cutMs: longestCut(scenario) });
+  const coarse = tickCaution(scenario);
+  return [
+    ...networkLines(scenario),
+    ...(caution === undefined ? [] : [`${scenario.name}: outside the domain: ${caution}`]),
+    // Without the name, so that a suite says it once.
+    ...(coarse === undefined ? [] : [coarse]),
+  ];
+}
+
+/** In ms; 0 without a partition. */
+function longestCut({ network, clock }: Scenario): number {
+  const ms = (time: Duration): number =>
+    "ms" in time ? time.ms : time.rounds * clock.tickMs * clock.periodTicks;
+  const cuts = (network.environment?.partitions ?? []).map(({ from, until }) =>
+    until === null ? Infinity : ms(until) - ms(from),
+  );
+  return Math.max(0, ...cuts);
+}
+
+/** What was assumed of a file, how many neighbours nodes have, and whether all can be reached. */
+function networkLines({ nodes, network: { description, notes = [] } }: Scenario): string[] {
+  const { meanNeighbours, parts, largestComponent } = description;
+  if (typeof meanNeighbours !== "number") return [...notes];
+  const split = partsText({ nodes, network: { parts, largestComponent } });
+  const neighbours = `network: ${trimmed(meanNeighbours)} neighbours a node on average`;
+  return [...notes, split === undefined ? neighbours : `${neighbours}; ${split}`];
+}

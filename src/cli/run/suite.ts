@@ -1,0 +1,216 @@
+/**
+ * The work of `hearsay run`: resolve everything, prove the target writable, then run scenario by
+ * scenario. Each record is on disk before the next scenario starts.
+ */
+import { join } from "node:path";
+import { planTrial } from "../../simulator/engine/plan.js";
+import { InputError, TrialFailure } from "../../shared/errors.js";
+import type { RunRecord } from "../../records/run/record.js";
+import { recordText } from "../../records/record-text.js";
+import { ownModules } from "../records/own-modules.js";
+import { checkRecordSize } from "../../simulator/run/record-size.js";
+import { lanesOf, runScenario } from "../../simulator/run/run-scenario.js";
+import { openSuite } from "../../simulator/run/suite.js";
+import type { TrialProgress } from "../../simulator/run/types.js";
+import {
+  resolveScenario,
+  sizedTitle,
+  type ResolvedScenario,
+} from "../../simulator/scenario/resolve.js";
+import { commandText } from "../../report/command-text.js";
+import { errorLine, EXIT } from "../terminal/exit.js";
+import {
+  checkFileWritable,
+  checkFolderWritable,
+  writeWhole,
+  wroteText,
+} from "../terminal/files.js";
+import { goalExit } from "../terminal/goal-lines.js";
+import { forecast } from "./forecast.js";
+import { noteInterrupt } from "../terminal/interrupt.js";
+import { flagLayer, type RunFlags } from "./options.js";
+import type { Said } from "../../simulator/programs/host.js";
+import { saidLines } from "./program-notes.js";
+import { createStepProgress } from "../terminal/step-progress.js";
+import { buildNetwork } from "../../simulator/network/build.js";
+import type { OnRound } from "../../library/views/overlay.js";
+import { createProgress, type Progress } from "../terminal/progress.js";
+import { writePage } from "../terminal/report-index.js";
+import { runSweep } from "./sweep/sweep.js";
+import { scenarioNotes, settingNotes } from "./scenario-notes.js";
+import { renderSummary } from "./summary.js";
+import { sweepOf } from "./sweep/tasks.js";
+import type { Scenario } from "../../simulator/scenario/scenario.js";
+
+/** Runs a suite of one or more scenarios; returns the exit code. Throws InputError before it writes. */
+export async function runSuite(
+  name: string,
+  flags: RunFlags,
+  args: readonly string[],
+): Promise<number> {
+  const suite = await openSuite(name, flags.mix);
+  const flagged = flagLayer(flags);
+  const sweep = sweepOf(suite, flagged);
+  if (sweep !== undefined) return runSweep(suite, sweep, flags, args);
+  if (flags.queue !== undefined) {
+    throw new InputError(
+      "--queue needs a setting with a range, such as --set fanout=1..8, got none",
+    );
+  }
+  const resolved = suite.scenarios.map((layer) => resolveScenario([layer, flagged]));
+  const scenarios = await buildAll(resolved, flags.quiet === true);
+  if (flags.dryRun === true) {
+    const tasks = scenarios.map((scenario) => ({ scenario }));
+    const lanes = Math.min(...scenarios.map(lanesOf));
+    process.stdout.write(`${await forecast(tasks, lanes)}\n`);
+    return EXIT.fine;
+  }
+  const page = join(flags.out, `${suite.name}.html`);
+  checkFolderWritable("--out", flags.out);
+  if (flags.report) checkFileWritable("--out", page);
+
+  const progress = createProgress(process.stderr, flags.quiet === true);
+  for (const note of settingNotes(name, resolved)) progress.note(note);
+  const interrupt = noteInterrupt(progress);
+  const records: RunRecord[] = [];
+  const files: string[] = [];
+  // What is finished is still true, and is printed, whatever else fails: the first failure is told at the end.
+  const failures = await runAll(
+    scenarios,
+    { signal: interrupt.signal, command: commandText(args), isLogged: flags.log === true },
+    progress,
+    (record) => {
+      records.push(record);
+      const file = join(flags.out, `${record.scenario.name}-${record.id}.json`);
+      writeWhole(file, recordText(record));
+      files.push(file);
+    },
+  );
+  interrupt.release();
+  if (flags.report && records.length > 0) {
+    try {
+      const { renderReport } = await import("../../report/documents/run/page.js");
+      const generatedAt = new Date().toISOString();
+      const title = sizedTitle(
+        suite.title,
+        scenarios.map(({ nodes }) => nodes),
+      );
+      const own = ownModules(records);
+      writePage(flags.out, page, renderReport(records, { generatedAt, title, own }));
+      files.push(page);
+    } catch (error) {
+      failures.push(error as Error);
+    }
+  }
+  tell(records, files, flags, suite.scenarios.length > 1);
+  if (failures[0] !== undefined) throw failures[0];
+  return outcome(records, interrupt.signal.aborted, flags.strict === true);
+}
+
+async function buildAll(
+  resolved: readonly ResolvedScenario[],
+  isQuiet: boolean,
+): Promise<Scenario[]> {
+  const scenarios: Scenario[] = [];
+  for (const scenario of resolved) {
+    const { preparing } = scenario;
+    if (preparing === undefined) {
+      scenarios.push(await scenario.build());
+      continue;
+    }
+    const progress = createStepProgress(process.stderr, isQuiet);
+    progress.note(preparing);
+    const onRound: OnRound = (round, rounds) => progress.step("rounds", round, rounds);
+    scenarios.push(
+      await scenario.build((spec, nodes, seed) => buildNetwork(spec, nodes, seed, onRound)),
+    );
+    progress.end();
+  }
+  for (const scenario of scenarios) checkFits(scenario, scenarios.length > 1);
+  return scenarios;
+}
+
+/** Plans every trial, so that a suite whose last scenario does not fit is refused at its start. */
+function checkFits(scenario: Scenario, isOneOfMany: boolean): void {
+  try {
+    // The traced trial needs more: what is advised must be enough for it, too.
+    planTrial(scenario);
+    if (scenario.observe) planTrial({ ...scenario, observe: false });
+    checkRecordSize(scenario);
+  } catch (error) {
+    if (!isOneOfMany || !(error instanceof InputError)) throw error;
+    throw new InputError(`${scenario.name}: ${error.message}`);
+  }
+}
+
+/**
+ * One scenario after the other; one that fails costs the others nothing. Where a record cannot be written, the next ones
+ * cannot either, and are not run. @returns the failures
+ */
+async function runAll(
+  scenarios: readonly Scenario[],
+  { signal, command, isLogged }: { signal: AbortSignal; command: string; isLogged: boolean },
+  progress: Progress,
+  keep: (record: RunRecord) => void,
+): Promise<Error[]> {
+  const printedNotes = new Set<string>();
+  const failures: Error[] = [];
+  for (const [index, scenario] of scenarios.entries()) {
+    if (signal.aborted || failures.some((each) => each instanceof InputError)) break;
+    progress.begin(scenario, index, scenarios.length);
+    for (const line of scenarioNotes(scenario)) {
+      if (!printedNotes.has(line)) progress.note(line);
+      printedNotes.add(line);
+    }
+    const onProgress = (at: TrialProgress): void => progress.update(at);
+    const onFailure = (cause: string): void => {
+      const text = `${scenario.name}: ${cause}; the record holds the trials before it`;
+      failures.push(new TrialFailure(text));
+    };
+    const before = failures.length;
+    const onSaid = (seed: number, said: Said): void => {
+      for (const line of saidLines(seed, said, isLogged)) progress.note(line);
+    };
+    try {
+      keep(await runScenario(scenario, { onProgress, onFailure, onSaid, signal, command }));
+    } catch (error) {
+      failures.push(error as Error);
+    } finally {
+      progress.end();
+    }
+    if (index + 1 < scenarios.length)
+      failures.slice(before).forEach((each) => progress.note(errorLine(each)));
+  }
+  return failures;
+}
+
+/** JSON alone on stdout for a machine; for a person the table and where the files are. */
+function tell(
+  records: readonly RunRecord[],
+  files: readonly string[],
+  flags: RunFlags,
+  isSuite: boolean,
+): void {
+  const wrote = wroteText(files);
+  if (flags.json === true) {
+    for (const piece of recordText(isSuite ? records : (records[0] ?? null)))
+      process.stdout.write(piece);
+    if (flags.quiet !== true) process.stderr.write(`${wrote}\n`);
+  } else if (flags.quiet !== true && records.length > 0) {
+    process.stdout.write(`${renderSummary(records, process.stdout)}\n\n${wrote}\n`);
+  }
+}
+
+/** Exit code of what was run; throws TrialFailure for wrong or missing output. */
+function outcome(records: readonly RunRecord[], interrupted: boolean, isStrict: boolean): number {
+  const differing = records.filter(({ agreement }) => agreement.digestsEqual === false);
+  if (differing.length > 0) {
+    const names = differing.map(({ scenario }) => scenario.name).join(", ");
+    throw new TrialFailure(`the backends disagree: digests differ in ${names}`);
+  }
+  if (interrupted) return EXIT.interrupted;
+  return goalExit(
+    records.flatMap(({ goals = [] }) => goals),
+    isStrict,
+  );
+}

@@ -1,0 +1,139 @@
+/** From settings with ranges to the scenarios of all combinations, for `run` and `tune`. */
+import { packageVersion } from "../../../shared/artifacts.js";
+import { planTrial } from "../../../simulator/engine/plan.js";
+import { InputError } from "../../../shared/errors.js";
+import { networkBuilder } from "../../../simulator/network/shared-networks.js";
+import type { SweptRun } from "../../../records/sweep/record.js";
+import { findProtocol } from "../../../protocols/registry.js";
+import { valueWords } from "../../../report/documents/sweep/combinations.js";
+import type { SweepTask } from "../../../simulator/run/sweep.js";
+import { jobOf } from "../../../simulator/scenario/job.js";
+import type { LoadedSuite } from "../../../simulator/scenario/load.js";
+import {
+  checkVariants,
+  rangeTitle,
+  valuesText,
+  type Range,
+} from "../../../simulator/scenario/ranges.js";
+import {
+  resolveVariants,
+  type ResolvedVariant,
+  type SettingsLayer,
+} from "../../../simulator/scenario/resolve.js";
+import { formatCount } from "../../../shared/units.js";
+import { scenarioNotes, settingNotes } from "../scenario-notes.js";
+import type { StepProgress } from "../../terminal/step-progress.js";
+import type { Scenario } from "../../../simulator/scenario/scenario.js";
+
+/** Summaries need one backend; both are played where they are asked for. */
+const BELOW: SettingsLayer = {
+  settings: { backend: "wasm", observe: false },
+  label: (field) => field,
+};
+
+export interface Sweep {
+  readonly ranges: readonly Range[];
+  readonly variants: readonly ResolvedVariant[];
+}
+
+/** @returns undefined where no setting has more than one value */
+export function sweepOf(
+  suite: LoadedSuite,
+  flags: SettingsLayer,
+  below: readonly SettingsLayer[] = [BELOW],
+): Sweep | undefined {
+  const parts = suite.scenarios.map((layer) => resolveVariants([...below, layer, flags]));
+  const ranges = parts[0]?.ranges ?? [];
+  const fields = (part: Sweep): string => part.ranges.map(({ field }) => field).join(", ");
+  if (parts.every((part) => part.ranges.length === 0)) return undefined;
+  if (parts.some((part) => fields(part) !== fields(parts[0]!))) {
+    throw new InputError(
+      `${suite.name}: all scenarios of a suite must have ranges of the same settings, got ` +
+        parts.map((part) => fields(part) || "none").join("; "),
+    );
+  }
+  if (parts.length === 1) return parts[0];
+  checkVariants(parts.reduce((sum, { variants }) => sum + variants.length, 0));
+  const names = suite.scenarios.map(({ settings }) => settings.name ?? "");
+  const variants = parts.flatMap((part, index) =>
+    part.variants.map((each) => ({ ...each, values: [names[index]!, ...each.values] })),
+  );
+  return { ranges: [{ field: "scenario", values: names }, ...ranges], variants };
+}
+
+/** "fanout: 1 to 8; nodes: 1,000 and 100,000 (16 combinations of 5 trials)". @param played " of 5 trials" */
+export function rangesText({ ranges, variants }: Sweep, played: string): string {
+  const texts = ranges.map(
+    ({ field, values }) => `${rangeTitle(field, {}).name}: ${valuesText(values)}`,
+  );
+  return `${texts.join("; ")} (${formatCount(variants.length)} combinations${played})`;
+}
+
+/** "fanout 3, 5 % loss": one combination, as progress names it. */
+export function combinationText({ ranges }: Sweep, values: SweptRun["values"]): string {
+  return ranges
+    .flatMap(({ field, values: { length } }, index) =>
+      length > 1 ? [valueWords({ field, name: rangeTitle(field, {}).name }, values[index]!)] : [],
+    )
+    .join(", ");
+}
+
+/** Parameters for which the protocol knows good values, where no setting has a range. */
+export function tunableSweep(suite: LoadedSuite, flags: SettingsLayer): Sweep | undefined {
+  const [layer] = suite.scenarios;
+  const { settings } = resolveVariants([BELOW, layer!, flags]).variants[0]!;
+  const { parameters = {} } = findProtocol(settings.protocol ?? "") ?? {};
+  const values = Object.entries(parameters).flatMap(([name, { tunable, default: byDefault }]) => {
+    if (tunable === undefined) return [];
+    const current = Number(settings.parameters?.[name] ?? byDefault);
+    return [[name, [...new Set([...tunable, current])].sort((a, b) => a - b)] as const];
+  });
+  const searched: SettingsLayer = {
+    settings: { parameters: Object.fromEntries(values) },
+    label: (field) => field,
+  };
+  return sweepOf(suite, flags, [BELOW, searched]);
+}
+
+/** Builds and plans every scenario, so that a sweep whose last one does not fit is refused at its start. */
+export async function buildTasks(
+  variants: readonly ResolvedVariant[],
+  wasmHash: string,
+): Promise<SweepTask[]> {
+  const build = networkBuilder();
+  const tasks: SweepTask[] = [];
+  for (const { values, settings, scenario } of variants) {
+    const built = await scenario.build(build);
+    planTrial({ ...built, observe: false });
+    const { key } = jobOf(settings, engineOf(built, wasmHash));
+    tasks.push({ key, values: [...values], settings, scenario: built });
+  }
+  return tasks;
+}
+
+/** All that another version may change: the modules, defaults, and what is made of the trials. */
+function engineOf({ protocol, parameters, clock, stop }: Scenario, wasmHash: string): string {
+  const stepsKey = protocol.built ?? protocol.program?.key;
+  return JSON.stringify([packageVersion(), wasmHash, stepsKey, parameters, clock, stop]);
+}
+
+/** Notes on many scenarios: beyond these the same is said of each. */
+const NOTES_MAX = 10;
+
+/** What a person is told of the combinations, each line once. */
+export function noteAll(
+  name: string,
+  variants: readonly ResolvedVariant[],
+  tasks: readonly SweepTask[],
+  { note }: Pick<StepProgress, "note">,
+): void {
+  const notes = new Set([
+    ...settingNotes(
+      name,
+      variants.map(({ scenario }) => scenario),
+    ),
+    ...tasks.flatMap(({ scenario }) => scenarioNotes(scenario)),
+  ]);
+  for (const line of [...notes].slice(0, NOTES_MAX)) note(line);
+  if (notes.size > NOTES_MAX) note(`${notes.size - NOTES_MAX} more notes like these`);
+}

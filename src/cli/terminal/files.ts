@@ -1,0 +1,61 @@
+/** Output files: proven writable before a run starts; and never half-written. */
+import { existsSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import { replaceWhole } from "../../records/whole-file.js";
+import { TERMINAL_COLUMNS } from "./table.js";
+
+/**
+ * Proves that files can be made in `folder`, or in what there is of its path, by making one there.
+ * Nothing stays behind: a run that is refused later has created no folder.
+ * @param flag how a message names the folder
+ */
+export function checkFolderWritable(flag: string, folder: string): void {
+  // An unset variable of a shell: it would mean the current folder.
+  if (folder === "") throw new InputError(`${flag} must be a folder, got ""`);
+  let there = resolve(folder);
+  while (!existsSync(there)) there = dirname(there);
+  const probe = join(there, `.hearsay-${process.pid}.probe`);
+  try {
+    writeFileSync(probe, "");
+    rmSync(probe);
+  } catch (error) {
+    const { code = "an error" } = error as NodeJS.ErrnoException;
+    throw new InputError(
+      `${flag} must be a folder that can be written, got ${shown(folder)} (${code})`,
+    );
+  }
+}
+
+/** Proves that `file` can be written: its folder can, and it is no folder itself. */
+export function checkFileWritable(flag: string, file: string): void {
+  checkFolderWritable(`${flag}: its folder`, dirname(file));
+  if (statSync(file, { throwIfNoEntry: false })?.isDirectory() === true) {
+    throw new InputError(`${flag} must be a file, got the folder ${shown(file)}`);
+  }
+}
+
+/** A reader sees the old file or the whole new one. @throws InputError when it cannot be written */
+export function writeWhole(file: string, text: string | Iterable<string>): void {
+  replaceWhole(file, text);
+}
+
+/** A path as a person would type it here. */
+export function shownPath(file: string): string {
+  const path = relative(process.cwd(), file);
+  return path === "" ? "." : path.startsWith("..") ? file : path;
+}
+
+/** A terminal gets one line, so that the results above it stay in sight. A pipe gets a line for each file. */
+export function wroteText(files: readonly string[], isTerminal = process.stdout.isTTY): string {
+  const lines = files.map((file) => `wrote ${shownPath(file)}`);
+  if (!isTerminal || files.length < 2) return lines.join("\n");
+  const together = `wrote ${files.map(shownPath).join(" and ")}`;
+  if (files.length === 2 && together.length <= TERMINAL_COLUMNS) return together;
+  const [pages, others] = [true, false].map((isPage) =>
+    files.filter((file) => file.endsWith(".html") === isPage),
+  );
+  const records = others!.length === 1 ? "the record" : `${others!.length} records`;
+  return `wrote ${[records, ...pages!.map(shownPath)].join(" and ")}`;
+}

@@ -1,0 +1,186 @@
+/** The work of `hearsay tune`: a race between all combinations, its record, and the choice in plain words. */
+import { join } from "node:path";
+import { firstNames, meantName, shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import { readEnvironment } from "../../records/environment.js";
+import type { SweepRecord } from "../../records/sweep/record.js";
+import { measuresOf, type Measure } from "../../simulator/metrics/measures.js";
+import { commandText } from "../../report/command-text.js";
+import { plural } from "../../report/format.js";
+import type { Submission } from "../../simulator/queue/submit.js";
+import type { Race } from "../../simulator/run/race.js";
+import type { PlayTrials } from "../../simulator/run/side-by-side.js";
+import { sweepId, sweepRecord } from "../../simulator/run/sweep-record.js";
+import type { SweepTask } from "../../simulator/run/sweep.js";
+import { playTune, type TuneOptions } from "../../simulator/run/tune.js";
+import { openSuite } from "../../simulator/run/suite.js";
+import { RUN } from "../../simulator/settings/table.js";
+import { EXIT } from "../terminal/exit.js";
+import { checkFolderWritable, writeWhole } from "../terminal/files.js";
+import { noteInterrupt } from "../terminal/interrupt.js";
+import { flagLayer, type TuneFlags } from "../run/options.js";
+import { repeatCommand } from "../run/sweep/repeat.js";
+import { createStepProgress, type StepProgress } from "../terminal/step-progress.js";
+import {
+  buildTasks,
+  combinationText,
+  noteAll,
+  rangesText,
+  sweepOf,
+  tunableSweep,
+  type Sweep,
+} from "../run/sweep/tasks.js";
+import { writeSweepPage } from "../run/sweep/page.js";
+import { renderTuned } from "./summary.js";
+
+/** A setting that is not decided by then is too close to a goal for its difference to matter. */
+const TRIALS_MAX = 200;
+/** Without --trials the choice has so many: a failure in 1 of 10 trials stays unseen in 4 % of all cases. */
+const TRIALS_MIN = 30;
+
+export async function runTune(
+  name: string,
+  flags: TuneFlags,
+  args: readonly string[],
+): Promise<number> {
+  const suite = await openSuite(name);
+  const layer = flagLayer(flags);
+  const sweep = sweepOf(suite, layer) ?? tunableSweep(suite, layer);
+  if (sweep === undefined) {
+    throw new InputError("tune needs settings with a range, such as --set fanout=1..8, got none");
+  }
+  const progress = createStepProgress(process.stderr, flags.quiet === true);
+  const trialsMin =
+    layer.settings.trials ?? Math.max(TRIALS_MIN, sweep.variants[0]!.scenario.trials);
+  progress.note(rangesText(sweep, `; the choice has at least ${plural(trialsMin, "trial")}`));
+  checkFolderWritable("--out", flags.out);
+  const environment = readEnvironment();
+  const tasks = await buildTasks(sweep.variants, environment.wasmHash);
+  const least = leastOf(flags.least, tasks);
+  noteAll(suite.name, sweep.variants, tasks, progress);
+  const { race, runs, interrupted } = await search(
+    { tasks, least, trialsMin, trialsMax: Math.max(TRIALS_MAX, trialsMin) },
+    flags,
+    {
+      progress,
+      wasmHash: environment.wasmHash,
+      titleOf: ({ values }) => combinationText(sweep, values),
+    },
+  );
+  const command = commandText(args);
+  const played = sweepRecord({
+    title: suite.title,
+    command,
+    environment,
+    tasks,
+    runs,
+    ranges: sweep.ranges,
+  });
+  const choice = race.choice();
+  const undecided = race.rivals().map(({ setting }) => tasks[setting]!.key);
+  const record: SweepRecord = {
+    ...played,
+    status: interrupted ? "partial" : "complete",
+    tune: {
+      least: least.name,
+      choice: choice === undefined ? null : tasks[choice.setting]!.key,
+      undecided,
+      budgetMs: flags.budget,
+      repeat: choice === undefined ? null : (repeatOf(args, sweep, choice) ?? null),
+    },
+  };
+  const file = join(flags.out, `tune-${suite.name}-${sweepId(tasks)}.json`);
+  writeWhole(file, `${JSON.stringify(record)}\n`);
+  tell(
+    record,
+    renderTuned(
+      record,
+      race,
+      least,
+      tasks.map(({ key }) => key),
+    ),
+    await writeSweepPage(record, file, flags),
+    flags,
+  );
+  if (interrupted) return EXIT.interrupted;
+  if (choice === undefined) return undecided.length > 0 ? EXIT.undecided : EXIT.failed;
+  return undecided.length > 0 && flags.strict === true ? EXIT.undecided : EXIT.fine;
+}
+
+/** @throws InputError when a combination cannot have the measure, or neither direction of it is good */
+function leastOf(name: string, tasks: readonly SweepTask[]): Measure {
+  const { scenario } = tasks[0]!;
+  const measures = measuresOf(scenario).filter(({ better }) => better !== undefined);
+  const found = measures.find((measure) => measure.name === name);
+  if (found !== undefined) return found;
+  const names = measures.map((measure) => measure.name);
+  throw new InputError(
+    `--least must be one of ${firstNames(names)}, got ${shown(name)}${meantName(name, names)}`,
+  );
+}
+
+async function search(
+  race: Pick<TuneOptions, "tasks" | "least" | "trialsMin" | "trialsMax">,
+  { budget, queue }: Pick<TuneFlags, "budget" | "queue">,
+  {
+    progress,
+    ...names
+  }: Pick<Submission, "wasmHash" | "titleOf"> & { readonly progress: StepProgress },
+): Promise<Awaited<ReturnType<typeof playTune>> & { readonly interrupted: boolean }> {
+  const interrupt = noteInterrupt(progress);
+  const { tasks } = race;
+  const signal = AbortSignal.any([interrupt.signal, AbortSignal.timeout(budget)]);
+  const play = (playTrials?: PlayTrials): ReturnType<typeof playTune> =>
+    playTune({
+      ...race,
+      signal,
+      onTrial: (now) => {
+        const decided = tasks.length - now.rivals().length;
+        progress.step(stateText(now), Math.min(decided, tasks.length - 1), tasks.length);
+      },
+      ...(playTrials === undefined ? {} : { playTrials }),
+    });
+  try {
+    let tuned: Awaited<ReturnType<typeof playTune>>;
+    if (queue === undefined) tuned = await play();
+    else {
+      const { withRunners } = await import("../queue/queue.js");
+      tuned = await withRunners(
+        queue,
+        { ...names, tasks, signal, note: (line) => progress.note(line) },
+        play,
+      );
+    }
+    return { ...tuned, interrupted: interrupt.signal.aborted };
+  } finally {
+    interrupt.release();
+    progress.end();
+  }
+}
+
+function stateText(race: Race): string {
+  const found = race.choice() === undefined ? "no choice yet" : "a choice found";
+  return `settings decided, ${plural(race.trials, "trial")}, ${found}`;
+}
+
+function repeatOf(
+  args: readonly string[],
+  { ranges, variants }: Sweep,
+  { setting, trials }: { readonly setting: number; readonly trials: number },
+): string | undefined {
+  const { values, settings } = variants[setting]!;
+  return repeatCommand(args, ranges, {
+    values,
+    settings,
+    trials: Math.min(trials, RUN.trials.range.max),
+  });
+}
+
+function tell(record: SweepRecord, summary: string, wrote: string, flags: TuneFlags): void {
+  if (flags.json === true) {
+    process.stdout.write(`${JSON.stringify(record, null, 1)}\n`);
+    if (flags.quiet !== true) process.stderr.write(`${wrote}\n`);
+  } else if (flags.quiet !== true) {
+    process.stdout.write(`${summary}\n\n${wrote}\n`);
+  }
+}

@@ -1,0 +1,81 @@
+/** The thread that plays the trials of `hearsay views`; meanwhile the command shows progress and hears Ctrl-C. */
+import { parentPort, workerData } from "node:worker_threads";
+import { InputError } from "../../shared/errors.js";
+import { OVERLAYS, type OverlayName } from "../../library/views/presets.js";
+import { playOverlay, type OverlayPlan, type OverlayTrial } from "../../library/views/trial.js";
+import type { ViewTrial } from "../../records/views/record.js";
+
+/** All trials of a command. */
+export interface ViewsWork extends Pick<
+  OverlayPlan,
+  "nodes" | "seed" | "rounds" | "crash" | "backends"
+> {
+  readonly names: readonly OverlayName[];
+  readonly heal: number;
+  readonly trials: number;
+}
+
+/** A step begins, a trial has ended, or the settings are refused. */
+export type ViewsMessage =
+  | { readonly step: string; readonly overlay: number }
+  | { readonly overlay: number; readonly trial: ViewTrial; readonly bytesPerNode: number }
+  | { readonly refused: string };
+
+const NS_PER_MS = 1e6;
+
+function playAll({ names, trials, seed, backends, heal, ...plan }: ViewsWork): void {
+  const say = (message: ViewsMessage): void => parentPort!.postMessage(message);
+  for (const [overlay, name] of names.entries()) {
+    for (let trial = 0; trial < trials; trial++) {
+      const at = (seed + trial) >>> 0;
+      const result = playOverlay({
+        ...plan,
+        settings: OVERLAYS[name],
+        seed: at,
+        healRounds: heal,
+        // A B, B A, …: a drift of the machine's speed falls on both alike.
+        backends: trial % 2 === 0 ? backends : backends.toReversed(),
+        now: () => performance.now(),
+        onStep: (on, step) => say({ overlay, step: `${name}: trial ${trial + 1}, ${on}, ${step}` }),
+      });
+      const { bytesPerNode } = result;
+      say({ overlay, trial: trialOf(result, at, plan.nodes * plan.rounds), bytesPerNode });
+    }
+  }
+}
+
+function trialOf(played: OverlayTrial, seed: number, work: number): ViewTrial {
+  const { arms, looks, healing, survivors } = played;
+  return {
+    seed,
+    arms: arms
+      .map(({ backend, digests, elapsedMs }) => ({
+        backend,
+        digests: [...digests] as [string, string],
+        elapsedMs,
+        nsPerNodeRound: (elapsedMs * NS_PER_MS) / Math.max(1, work),
+      }))
+      .sort((a, b) => b.backend.localeCompare(a.backend)),
+    points: looks.map(([round, measures]) => ({
+      round,
+      inDegreeSd: measures.inDegree.sd,
+      clustering: measures.clustering.mean,
+      pathLength: measures.pathLength.mean,
+      components: measures.components.count,
+    })),
+    inDegree: [...looks.at(-1)![1].inDegree.histogram],
+    healing: healing.map(({ round, deadLinksPerNode, components }) => ({
+      round,
+      deadLinksPerNode,
+      components: components.count,
+      largestShare: components.largest / survivors,
+    })),
+  };
+}
+
+try {
+  playAll(workerData as ViewsWork);
+} catch (error) {
+  if (!(error instanceof InputError)) throw error;
+  parentPort!.postMessage({ refused: error.message } satisfies ViewsMessage);
+}

@@ -1,0 +1,101 @@
+/** The work of `hearsay views`: play the overlays in a thread, on every backend, write the record and its page. */
+import { artifact } from "../../shared/artifacts.js";
+import { checkChoice } from "../../shared/check.js";
+import { InputError, TrialFailure } from "../../shared/errors.js";
+import type { Overlay, ViewsRecord, ViewTrial } from "../../records/views/record.js";
+import type { BackendName } from "../../shared/kernels/backend.js";
+import { OVERLAY_NAMES, OVERLAYS } from "../../library/views/presets.js";
+import { pathSourcesOf } from "../../library/views/trial.js";
+import { EXIT } from "../terminal/exit.js";
+import { noteInterrupt } from "../terminal/interrupt.js";
+import { recordHead } from "../records/record-head.js";
+import { keepRecord, recordTargets, type RecordFlags } from "../terminal/record-output.js";
+import { createStepProgress, type StepProgress } from "../terminal/step-progress.js";
+import { runThread } from "../terminal/thread.js";
+import { renderViewsSummary } from "./summary.js";
+import type { ViewsMessage, ViewsWork } from "./thread.js";
+
+/** What commander hands over. */
+export interface ViewsFlags extends RecordFlags, Omit<ViewsWork, "names" | "backends"> {
+  readonly backend: string;
+}
+
+export async function runViews(
+  names: readonly string[],
+  flags: ViewsFlags,
+  args: readonly string[],
+): Promise<number> {
+  const chosen = names.map((name) => checkChoice("OVERLAY", name, OVERLAY_NAMES));
+  const wanted = chosen.length === 0 ? OVERLAY_NAMES : [...new Set(chosen)];
+  const backend = checkChoice("--backend", flags.backend, ["both", "wasm", "ts"] as const);
+  const backends: readonly BackendName[] = backend === "both" ? ["wasm", "ts"] : [backend];
+  const subject = chosen.length === 0 ? "all" : wanted.join("-");
+  const targets = recordTargets("views", subject, flags);
+  const progress = createStepProgress(process.stderr, flags.quiet === true);
+  const interrupt = noteInterrupt(progress);
+  const { nodes, rounds, crash, heal, trials, seed } = flags;
+  const work = { names: wanted, nodes, rounds, crash, heal, trials, seed, backends };
+  let overlays: Overlay[] = [];
+  try {
+    overlays = await playInThread(work, interrupt.signal, progress);
+  } finally {
+    progress.end();
+    interrupt.release();
+  }
+  const record: ViewsRecord = {
+    ...recordHead("views", !interrupt.signal.aborted, args, new Date()),
+    nodes,
+    rounds,
+    crash,
+    healRounds: heal,
+    trials,
+    seed,
+    pathSources: Math.min(nodes, pathSourcesOf(nodes)),
+    overlays,
+  };
+  await keepRecord(record, targets, flags, {
+    content: async () =>
+      (await import("../../report/documents/views/document.js")).viewsContent([record]),
+    summary: () => renderViewsSummary(record),
+  });
+  const wrong = overlays.filter(({ digestsEqual }) => digestsEqual === false);
+  if (wrong.length > 0) {
+    throw new TrialFailure(`backends differ in ${wrong.map(({ name }) => name).join(", ")}`);
+  }
+  return record.status === "partial" ? EXIT.interrupted : EXIT.fine;
+}
+
+/**
+ * @returns overlays with the trials that have ended, when the signal ends the thread
+ * @throws InputError for settings that the service refuses
+ */
+async function playInThread(
+  work: ViewsWork,
+  signal: AbortSignal,
+  progress: StepProgress,
+): Promise<Overlay[]> {
+  const { names, backends } = work;
+  const played = names.map(() => ({ bytesPerNode: 0, trials: [] as ViewTrial[] }));
+  let refused: string | undefined;
+  const onMessage = (message: ViewsMessage): void => {
+    if ("refused" in message) refused = message.refused;
+    else if ("step" in message) progress.step(message.step, message.overlay, names.length);
+    else {
+      const overlay = played[message.overlay]!;
+      overlay.trials.push(message.trial);
+      overlay.bytesPerNode = message.bytesPerNode;
+    }
+  };
+  await runThread(artifact("workers", "views.js"), { data: work, signal, onMessage });
+  if (refused !== undefined) throw new InputError(refused);
+  const overlays = names.map((name, index): Overlay => {
+    const { protocol, ...parameters } = OVERLAYS[name];
+    const digestsEqual = backends.length === 1 ? null : played[index]!.trials.every(isAgreed);
+    return { name, protocol, parameters, ...played[index]!, digestsEqual };
+  });
+  return overlays.filter(({ trials }) => trials.length > 0);
+}
+
+function isAgreed({ arms }: ViewTrial): boolean {
+  return new Set(arms.map(({ digests }) => digests.join(" "))).size === 1;
+}

@@ -1,0 +1,161 @@
+/** The work of `hearsay wasm`: measure the parts that were asked for, write the record and its page. */
+import { existsSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
+import { artifact, packageRoot } from "../../shared/artifacts.js";
+import { checkChoice, shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import {
+  WASM_PARTS,
+  wasmRecordSchema,
+  type ModuleSize,
+  type WasmPart,
+  type WasmRecord,
+} from "../../records/wasm/record.js";
+import { measureMemory } from "../../gate/wasm/memory.js";
+import { moduleSize } from "../../gate/wasm/module-size.js";
+import {
+  boundarySteps,
+  measureBoundary,
+  measureScopes,
+  scopesSteps,
+  type RowsPlan,
+} from "../../gate/wasm/rows.js";
+import { measureStarts, startsSteps } from "../../gate/wasm/starts.js";
+import { readVariants } from "../../gate/wasm/variants.js";
+import { EXIT } from "../terminal/exit.js";
+import { noteInterrupt } from "../terminal/interrupt.js";
+import { readRecords } from "../records/read.js";
+import { recordHead } from "../records/record-head.js";
+import { keepRecord, recordTargets, type RecordFlags } from "../terminal/record-output.js";
+import { createStepProgress } from "../terminal/step-progress.js";
+import { renderWasmSummary } from "./summary.js";
+
+/** What commander hands over. */
+export interface WasmFlags extends RecordFlags {
+  readonly only?: string;
+  readonly quick?: true;
+  readonly samples?: number;
+  readonly rounds?: number;
+  readonly against?: string;
+  readonly seed: number;
+}
+
+const EFFORTS = {
+  quick: { samples: 3, rounds: 2, startMs: 20, coldMs: 40, warmMs: 5, quads: 2, blockMs: 0.3 },
+  normal: { samples: 20, rounds: 8, startMs: 60, coldMs: 150, warmMs: 15, quads: 5, blockMs: 0.7 },
+} as const;
+/** A process of its own for each: more would tell nothing new of counts that do not change. */
+const MEMORY_ROUNDS_MAX = 5;
+
+export async function runWasm(flags: WasmFlags, args: readonly string[]): Promise<number> {
+  const parts: readonly WasmPart[] =
+    flags.only === undefined ? WASM_PARTS : [checkChoice("--only", flags.only, WASM_PARTS)];
+  if (flags.against !== undefined && !parts.includes("size")) {
+    throw new InputError(`--against compares sizes: it cannot be used with --only ${flags.only}`);
+  }
+  const targets = recordTargets("wasm", flags.only ?? "all", flags);
+  const size = parts.includes("size") ? await sizes(flags.against) : null;
+  const effort = EFFORTS[flags.quick === true ? "quick" : "normal"];
+  const { seed, samples = effort.samples, rounds = effort.rounds } = flags;
+  const measured = await measure(parts, { ...effort, samples, rounds, seed }, flags);
+  // Parsed as it will be read: with its keys in the order of the schema a page of it is the same page.
+  const record: WasmRecord = wasmRecordSchema.parse({
+    ...recordHead("wasm", measured.status === "complete", args, new Date()),
+    seed,
+    samples,
+    rounds,
+    parts: [...parts],
+    ...measured,
+    size,
+  });
+  await keepRecord(record, targets, flags, {
+    content: async () =>
+      (await import("../../report/documents/wasm/document.js")).wasmContent([record]),
+    summary: () => renderWasmSummary(record),
+  });
+  return record.status === "partial" ? EXIT.interrupted : EXIT.fine;
+}
+
+interface Effort extends Pick<RowsPlan, "rounds" | "quads" | "blockMs" | "coldMs" | "seed"> {
+  readonly samples: number;
+  /** Shortest warm-up of a start, and of a later row in the same process. */
+  readonly startMs: number;
+  readonly warmMs: number;
+}
+
+type Measured = Pick<
+  WasmRecord,
+  "status" | "variants" | "starts" | "scopes" | "boundary" | "memory"
+>;
+
+async function measure(
+  parts: readonly WasmPart[],
+  effort: Effort,
+  flags: WasmFlags,
+): Promise<Measured> {
+  const { samples, rounds, seed, startMs, coldMs, warmMs, quads, blockMs } = effort;
+  const progress = createStepProgress(process.stderr, flags.quiet === true);
+  const interrupt = noteInterrupt(progress, "stopping after this process");
+  const { signal } = interrupt;
+  const memoryRounds = Math.min(rounds, MEMORY_ROUNDS_MAX);
+  const steps =
+    (parts.includes("phases") ? startsSteps({ samples }) : 0) +
+    (parts.includes("scopes") ? scopesSteps({ rounds }) : 0) +
+    (parts.includes("boundary") ? boundarySteps({ rounds }) : 0) +
+    (parts.includes("memory") ? memoryRounds : 0);
+  let done = 0;
+  const onStep = (name: string): void => progress.step(name, done++, steps);
+  const plan = { seed, signal, onStep };
+  const rowsPlan = { ...plan, rounds, quads, blockMs, coldMs, warmUpMs: warmMs };
+  const of = async <T>(part: WasmPart, work: () => Promise<T[]>): Promise<T[]> =>
+    parts.includes(part) && !signal.aborted ? work() : [];
+  try {
+    const variants = parts.includes("phases") ? readVariants() : [];
+    const starts = await of("phases", () =>
+      measureStarts({ ...plan, variants, samples, warmUpMs: startMs }),
+    );
+    const scopes = await of("scopes", () => measureScopes(rowsPlan));
+    const boundary = await of("boundary", () => measureBoundary(rowsPlan));
+    const memory = await of("memory", () => measureMemory({ ...plan, rounds: memoryRounds }));
+    const status = signal.aborted ? "partial" : "complete";
+    return { status, variants, starts, scopes, boundary, memory };
+  } finally {
+    if (steps > 0) progress.end();
+    interrupt.release();
+  }
+}
+
+async function sizes(against: string | undefined): Promise<NonNullable<WasmRecord["size"]>> {
+  const file = artifact("hearsay.wasm");
+  const named = `${packageRoot}/dist/hearsay.named.wasm`;
+  return {
+    // Made by the same build; a package that leaves it out still tells the names of exports.
+    module: moduleSize(
+      "dist/hearsay.wasm",
+      readFileSync(file),
+      existsSync(named) ? readFileSync(named) : undefined,
+    ),
+    against: against === undefined ? null : await readAgainst(against),
+  };
+}
+
+/** A module by its first bytes, else a record of this command with sizes in it. */
+async function readAgainst(file: string): Promise<ModuleSize> {
+  let bytes: Buffer;
+  try {
+    bytes = readFileSync(file);
+  } catch (error) {
+    const { code = "an error" } = error as NodeJS.ErrnoException;
+    throw new InputError(`--against must be a file that can be read, got ${shown(file)} (${code})`);
+  }
+  if (!/^\s*[[{]/.test(bytes.subarray(0, 64).toString("latin1"))) {
+    return { ...moduleSize(`--against ${basename(file)}`, bytes), file: basename(file) };
+  }
+  const records = await readRecords(file);
+  const found = records.flatMap(({ record, kind }) => (kind === "wasm" ? (record.size ?? []) : []));
+  const last = found.at(-1);
+  if (last === undefined) {
+    throw new InputError(`--against must be a module or a record of sizes, got ${shown(file)}`);
+  }
+  return { ...last.module, file: basename(file) };
+}

@@ -1,0 +1,25 @@
+/** github-action-benchmark's own format, which `hearsay export` writes, too: a list of name, unit and value. */
+import { z } from "zod";
+import { InputError } from "../../shared/errors.js";
+import { checked, nsOf, type Found } from "./record.js";
+
+const TOOL = "github-action-benchmark";
+
+const entry = z.object({ name: z.string().min(1), unit: z.string(), value: z.number().positive() });
+
+export function isGithubAction(value: readonly unknown[]): boolean {
+  const [first] = value;
+  return typeof first === "object" && first !== null && "unit" in first && "value" in first;
+}
+
+/** @throws InputError for what is no time: rates and sizes are not compared as times */
+export function readGithubAction(name: string, value: unknown): Found {
+  const entries = checked(`${name} of ${TOOL}`, z.array(entry).min(1), value);
+  const benches = entries.map(({ name: id, unit, value: time }) => {
+    const meanNs = time * nsOf(`${name} of ${TOOL}: ${id}`, unit.replace(/\/(?:iter|op)$/, ""));
+    if (!Number.isFinite(meanNs)) throw new InputError(`${name} of ${TOOL}: ${id} is no time`);
+    const none = { stddevNs: null, medianNs: null, minNs: null, maxNs: null };
+    return { id, samplesNs: [], count: 1, meanNs, ...none };
+  });
+  return { tool: TOOL, benches };
+}

@@ -1,0 +1,101 @@
+/**
+ * Google Benchmark, `--benchmark_format=json` (google/benchmark docs/user_guide.md, "Output Formats"): repetitions of
+ * a benchmark are its samples; where only aggregates were kept, those stand.
+ */
+import { z } from "zod";
+import { InputError } from "../../shared/errors.js";
+import { checked, fromSamples, nsOf, type ForeignBench, type Found } from "./record.js";
+
+const entry = z.object({
+  name: z.string(),
+  run_name: z.string().optional(),
+  run_type: z.enum(["iteration", "aggregate"]).default("iteration"),
+  aggregate_name: z.string().optional(),
+  repetitions: z.int().min(0).optional(),
+  error_occurred: z.boolean().optional(),
+  skipped: z.boolean().optional(),
+  /** NaN is not valid JSON: it is read as null. */
+  real_time: z.number().nullish(),
+  time_unit: z.string().default("ns"),
+});
+
+const file = z.object({
+  context: z.object({
+    date: z.string().optional(),
+    host_name: z.string().optional(),
+    num_cpus: z.number().optional(),
+    mhz_per_cpu: z.number().optional(),
+  }),
+  benchmarks: z.array(entry).min(1),
+});
+
+type Entry = z.infer<typeof entry>;
+
+/** What follows a benchmark's name in that of an aggregate; the last two are of its complexity, and no times. */
+const AGGREGATE = /^(.+)_(mean|median|stddev|cv|min|max|BigO|RMS)$/;
+const COMPLEXITY = ["BigO", "RMS"];
+
+/** Files from before 2019 do not say which entries are aggregates: their names do. */
+function dated(benchmarks: readonly Entry[]): Entry[] {
+  const names = new Set(benchmarks.map((each) => each.name));
+  return benchmarks.map((each) => {
+    const [, base = "", kind = ""] =
+      (each.run_name === undefined && AGGREGATE.exec(each.name)) || [];
+    const isOne = names.has(base) || (names.has(`${base}_mean`) && names.has(`${base}_stddev`));
+    if (!isOne && !COMPLEXITY.includes(kind)) return each;
+    return { ...each, run_name: base, run_type: "aggregate", aggregate_name: kind };
+  });
+}
+
+export function readGoogle(name: string, value: unknown): Found {
+  const { context, benchmarks } = checked(name, file, value);
+  const times = dated(benchmarks).filter(
+    ({ aggregate_name: kind = "" }) => !COMPLEXITY.includes(kind),
+  );
+  const isEmpty = (each: Entry): boolean =>
+    each.skipped === true || each.error_occurred === true || each.real_time === null;
+  const groups = Map.groupBy(
+    times.filter((each) => !isEmpty(each)),
+    (each) => each.run_name ?? each.name,
+  );
+  const empty = new Set(times.filter(isEmpty).map((each) => each.run_name ?? each.name));
+  const { num_cpus: cores, mhz_per_cpu: mhz } = context;
+  return {
+    tool: "Google Benchmark",
+    createdAt: context.date,
+    machine: cores === undefined || mhz === undefined ? null : `${cores} CPUs of ${mhz} MHz`,
+    benches: [...groups].map(([id, entries]) => benchOf(name, id, entries)),
+    empty: [...empty].filter((id) => !groups.has(id)),
+  };
+}
+
+function benchOf(name: string, id: string, entries: readonly Entry[]): ForeignBench {
+  const place = `${name}: ${id}`;
+  const runs = entries.filter((each) => each.run_type === "iteration");
+  if (runs.length > 0)
+    return fromSamples(
+      id,
+      runs.map((each) => timeOf(place, each)),
+    );
+  const aggregate = (kind: string): number | null => {
+    const found = entries.find((each) => each.aggregate_name === kind);
+    return found === undefined ? null : timeOf(place, found);
+  };
+  const meanNs = aggregate("mean");
+  if (meanNs === null) throw new InputError(`${place} has neither runs nor a mean`);
+  return {
+    id,
+    samplesNs: [],
+    count: Math.max(1, entries[0]!.repetitions ?? 1),
+    meanNs,
+    stddevNs: aggregate("stddev"),
+    medianNs: aggregate("median"),
+    minNs: null,
+    maxNs: null,
+  };
+}
+
+function timeOf(place: string, { real_time: time, time_unit: unit }: Entry): number {
+  if (time === undefined || time === null) throw new InputError(`${place} has no real_time`);
+  return time * nsOf(place, unit);
+}

@@ -1,0 +1,109 @@
+/** Which tool a result comes from is told by what stands in it, not by its name. */
+import { InputError } from "../../shared/errors.js";
+import { JSON_CHARS_MAX, parseJson } from "../json-text.js";
+import { RECORD_SCHEMA } from "../run/record.js";
+import { checked, foreignRunSchema, type ForeignRun, type Found } from "./record.js";
+import { readCriterionFolder, readCriterionMessages, type CriterionFiles } from "./criterion.js";
+import { isGithubAction, readGithubAction } from "./github-action.js";
+import { readGoogle } from "./google.js";
+import { readHyperfine } from "./hyperfine.js";
+import { readPytest } from "./pytest.js";
+import { isTinybenchTable, printedRows, readTinybenchTable } from "./tinybench-table.js";
+import { readTinybench, readVitestOutput, readVitestReport } from "./tinybench.js";
+
+/** Fields that only this tool's files have together, and one that the entries of the last field have. */
+const READERS: readonly {
+  readonly fields: readonly string[];
+  readonly inner: string;
+  read(name: string, value: unknown): Found;
+}[] = [
+  { fields: ["machine_info", "benchmarks"], inner: "stats", read: readPytest },
+  { fields: ["context", "benchmarks"], inner: "name", read: readGoogle },
+  { fields: ["results"], inner: "command", read: readHyperfine },
+  { fields: ["files"], inner: "groups", read: readVitestOutput },
+  { fields: ["testResults"], inner: "assertionResults", read: readVitestReport },
+];
+
+export const FOREIGN_TOOLS =
+  "Google Benchmark, Criterion.rs, hyperfine, pytest-benchmark, github-action-benchmark, tinybench or vitest";
+
+/**
+ * @param name names the file in messages
+ * @param tell is told, in a line, of benchmarks that the file has without a result
+ * @throws InputError, one line
+ */
+export function readForeign(
+  name: string,
+  text: string,
+  tell: (line: string) => void = () => undefined,
+): ForeignRun {
+  const lines = text.trim().split("\n", 2);
+  if (lines[0]!.startsWith('{"reason"') || /^\{\s*"reason"/.test(text)) {
+    return checkedRun(name, readCriterionMessages(name, messagesOf(name, text)), tell);
+  }
+  if (lines[0]!.includes('"kind":"measure"')) {
+    throw new InputError(
+      `${name} is a measured record, which contains both sides: read it with hearsay explain`,
+    );
+  }
+  const printed = text.includes("│ (index) │") ? printedRows(text) : null;
+  if (printed !== null) return checkedRun(name, readTinybenchTable(name, printed), tell);
+  // Google Benchmark writes numbers that JSON does not have.
+  const value = parseJson(name, text.replace(/("real_time": ?)-?(?:nan|inf\w*)\b/gi, "$1null"));
+  const isObject = typeof value === "object" && value !== null;
+  if (isObject && (value as { kind?: unknown }).kind === "import") {
+    return checked(name, foreignRunSchema, value);
+  }
+  if (Array.isArray(value)) return checkedRun(name, readList(name, value), tell);
+  const reader = READERS.find(({ fields, inner }) => {
+    if (!isObject || !fields.every((field) => Object.hasOwn(value, field))) return false;
+    const entries = (value as Record<string, unknown>)[fields.at(-1)!];
+    const first: unknown = Array.isArray(entries) ? entries[0] : null;
+    return typeof first === "object" && first !== null && Object.hasOwn(first, inner);
+  });
+  if (reader === undefined) throw new InputError(`${name} is not a result of ${FOREIGN_TOOLS}`);
+  return checkedRun(name, reader.read(name, value), tell);
+}
+
+function readList(name: string, value: readonly unknown[]): Found {
+  if (isGithubAction(value)) return readGithubAction(name, value);
+  return isTinybenchTable(value) ? readTinybenchTable(name, value) : readTinybench(name, value);
+}
+
+export function readForeignFolder(name: string, files: readonly CriterionFiles[]): ForeignRun {
+  return checkedRun(name, readCriterionFolder(files));
+}
+
+function messagesOf(name: string, text: string): unknown[] {
+  if (text.length > JSON_CHARS_MAX) throw new InputError(`${name} is too long to be read`);
+  const lines = text.split("\n").filter((line) => line.trim() !== "");
+  return lines.map((line, index) => parseJson(`${name} line ${index + 1}`, line));
+}
+
+function checkedRun(
+  name: string,
+  { tool, createdAt, machine, benches, empty = [] }: Found,
+  tell: (line: string) => void = () => undefined,
+): ForeignRun {
+  const names = empty.slice(0, 3).join(", ") + (empty.length > 3 ? `, ${empty.length} in all` : "");
+  if (benches.length === 0) {
+    const why = empty.length === 0 ? "no benchmark in it" : `no result: ${names}`;
+    throw new InputError(`${name} of ${tool} has ${why}`);
+  }
+  if (empty.length > 0) tell(`${name} of ${tool} has no result of ${names}`);
+  const seen = new Set<string>();
+  for (const { id } of benches) {
+    if (seen.has(id)) throw new InputError(`${name} of ${tool} names ${JSON.stringify(id)} twice`);
+    seen.add(id);
+  }
+  return checked(name, foreignRunSchema, {
+    schema: RECORD_SCHEMA,
+    kind: "import",
+    source: name,
+    tool,
+    createdAt: createdAt ?? null,
+    machine: machine ?? null,
+    quality: "low: order lost",
+    benches,
+  });
+}

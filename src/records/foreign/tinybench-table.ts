@@ -1,0 +1,85 @@
+/**
+ * `bench.table()` of tinybench 2 to 6: as JSON, or as console.table prints it. Its texts are rounded, such as "1327.5 ± 0.92%".
+ */
+import { InputError } from "../../shared/errors.js";
+import type { ForeignBench, Found } from "./record.js";
+
+type Row = Readonly<Record<string, unknown>>;
+
+/** Columns by the start of their title, which differs between versions. */
+const TASK = /^task name$/i;
+const MEAN = /^(latency av|average time \(ns\))/i;
+const MEDIAN = /^latency med/i;
+const MARGIN = /^margin$/i;
+
+export function isTinybenchTable(rows: readonly unknown[]): rows is readonly Row[] {
+  const hasTask = (row: unknown): boolean =>
+    typeof row === "object" && row !== null && Object.keys(row).some((key) => TASK.test(key));
+  return rows.length > 0 && rows.every(hasTask);
+}
+
+export function readTinybenchTable(name: string, rows: readonly Row[]): Found {
+  const benches: ForeignBench[] = [];
+  const empty: string[] = [];
+  for (const row of rows) {
+    const id = cellOf(row, TASK);
+    // A task that threw has an error in place of its figures.
+    if (Number.isFinite(numberIn(cellOf(row, MEAN)))) benches.push(benchOf(name, id, row));
+    else empty.push(id);
+  }
+  return { tool: "tinybench", benches, empty };
+}
+
+/** The tables in the output of a program; null where it has none of tinybench. */
+export function printedRows(text: string): readonly Row[] | null {
+  const rows: Row[] = [];
+  let titles: readonly string[] = [];
+  for (const line of text.split(/\r?\n/)) {
+    if (!line.trimStart().startsWith("│")) continue;
+    const cells = line.trim().slice(1, -1).split(/ │ ?/).map(unquoted);
+    if (cells[0] === "(index)") titles = cells;
+    else rows.push(Object.fromEntries(titles.map((title, index) => [title, cells[index] ?? ""])));
+  }
+  return isTinybenchTable(rows) ? rows : null;
+}
+
+/** console.table puts texts between quotes, and escapes what ends them. */
+function unquoted(cell: string): string {
+  const text = cell.trim();
+  const [, , inner] = /^(['"`])(.*)\1$/.exec(text) ?? [];
+  return inner === undefined ? text : inner.replace(/\\(.)/g, "$1");
+}
+
+function benchOf(name: string, id: string, row: Row): ForeignBench {
+  const meanText = cellOf(row, MEAN);
+  const meanNs = numberIn(meanText);
+  const count = numberIn(cellOf(row, /^samples$/i));
+  if (!(count >= 1)) throw new InputError(`${name}: ${id} has no number of samples`);
+  const medianNs = numberIn(cellOf(row, MEDIAN));
+  const margin = numberIn(/±(.*)%/.exec(cellOf(row, MARGIN) || meanText)?.[1] ?? "");
+  return {
+    id,
+    samplesNs: [],
+    count,
+    meanNs,
+    stddevNs: deviationOf((meanNs * margin) / 100, count),
+    medianNs: medianNs > 0 ? medianNs : null,
+    minNs: null,
+    maxNs: null,
+  };
+}
+
+/** Null for few samples, where tinybench has other factors than 1.96. @param marginNs half of the mean's interval of 95 % */
+function deviationOf(marginNs: number, count: number): number | null {
+  return count > 31 && Number.isFinite(marginNs) ? (marginNs * Math.sqrt(count)) / 1.96 : null;
+}
+
+function cellOf(row: Row, title: RegExp): string {
+  const [, value = ""] = Object.entries(row).find(([key]) => title.test(key)) ?? [];
+  return typeof value === "string" || typeof value === "number" ? String(value) : "";
+}
+
+/** The number at the start of a text; NaN without one. */
+function numberIn(text: string): number {
+  return Number.parseFloat(text.replaceAll(",", ""));
+}

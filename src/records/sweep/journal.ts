@@ -1,0 +1,50 @@
+/**
+ * The runs of a sweep while it goes on: a line for each as it ends. What an interrupted sweep left is read when the
+ * same sweep begins again; its runs are known by their keys.
+ */
+import { appendFileSync, existsSync, readFileSync, rmSync } from "node:fs";
+import { dirname } from "node:path";
+import { sweptRunSchema, type SweptRun } from "./record.js";
+import { cannotWrite, makeFolder } from "../whole-file.js";
+
+export interface SweepJournal {
+  /** By key. */
+  readonly done: ReadonlyMap<string, SweptRun>;
+  /** @throws InputError when it cannot be written */
+  append(run: SweptRun): void;
+  /** The whole record takes its place. */
+  remove(): void;
+}
+
+export function openSweepJournal(file: string): SweepJournal {
+  return {
+    done: existsSync(file) ? readRuns(readFileSync(file, "utf8")) : new Map(),
+    append(run) {
+      try {
+        makeFolder(dirname(file));
+        appendFileSync(file, `${JSON.stringify(run)}\n`);
+      } catch (error) {
+        throw cannotWrite(file, error);
+      }
+    },
+    remove: () => rmSync(file, { force: true }),
+  };
+}
+
+/** A line that was cut off as the process ended, or is of an older format, is played again. */
+function readRuns(text: string): Map<string, SweptRun> {
+  const runs = new Map<string, SweptRun>();
+  for (const line of text.split("\n")) {
+    const run = sweptRunSchema.safeParse(parsed(line));
+    if (run.success) runs.set(run.data.key, run.data);
+  }
+  return runs;
+}
+
+function parsed(line: string): unknown {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,50 @@
+/** How a run of paired measuring ended, in a word: one rule for exit codes, comments and outputs of CI. */
+import type { Accepted } from "./accept.js";
+import type { MeasureRecord, MeasureRow } from "./record.js";
+
+/** The exit code of each word is in src/cli/gate/outcome.ts. */
+export type Ending = "passed" | "regressed" | "undecided" | "wrong" | "missing" | "interrupted";
+
+export interface EndingFlags {
+  /** A row that stays open, or a canary that moved, ends the run as undecided. */
+  readonly strict?: true;
+  /** A benchmark that the head lacks ends the run as missing. */
+  readonly requireAll?: true;
+}
+
+/** What a record does not contain, and reports of it need. */
+export interface MeasureOptions extends EndingFlags {
+  readonly title?: string;
+  /** Of the accept file. */
+  readonly accepted?: readonly Accepted[];
+}
+
+/** The worst of what happened decides: a fault of the harness never looks like no regression. */
+export function endingOf(
+  { header, rows }: MeasureRecord,
+  { accepted = [], strict, requireAll }: MeasureOptions = {},
+): Ending {
+  const judged = rows.filter(({ scope }) => scope !== "canary");
+  const has = (test: (row: MeasureRow) => boolean): boolean => rows.some(test);
+  if (has(({ status }) => status === "incorrect" || status === "failed")) return "wrong";
+  if (header.status === "partial") return "interrupted";
+  // Fewer rows than were planned, or none: the harness failed, whatever the others say.
+  if (rows.length !== header.rows || judged.length === 0) return "wrong";
+  const excused = new Set(
+    accepted.filter(({ outcome }) => outcome === "accepted").map(({ row }) => row),
+  );
+  if (has((row) => row.verdict.state === "regressed" && !excused.has(row))) return "regressed";
+  if (requireAll === true && has(({ status }) => status === "missing-head")) {
+    return "missing";
+  }
+  // Nothing that both sides have was timed, or what was timed does nothing.
+  const walls = judged.filter(({ kind }) => kind === "wall");
+  const timed = walls.filter(({ status }) => status === "measured");
+  const isNew = walls.every(({ status }) => status === "missing-base");
+  if (timed.length === 0 && !isNew) return "wrong";
+  const isOpen = judged.some(
+    ({ status, verdict }) => verdict.state === "inconclusive" && status !== "missing-base",
+  );
+  const isStable = header.canaries.every(({ stable }) => stable);
+  return strict === true && (isOpen || !isStable) ? "undecided" : "passed";
+}

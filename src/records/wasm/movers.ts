@@ -1,0 +1,27 @@
+/** What two sizes of a module differ in. */
+import type { ModuleSize } from "./record.js";
+
+export interface Mover {
+  readonly name: string;
+  readonly before: number;
+  readonly after: number;
+}
+
+const UNNAMED = "(functions without a name)";
+
+/** Functions whose size changed, the largest change first; those without a name count together. */
+export function moversOf(before: ModuleSize, after: ModuleSize): Mover[] {
+  const sums = [before, after].map(({ functions }) => {
+    const found = new Map<string, number>();
+    for (const { name, bytes } of functions) {
+      const key = name ?? UNNAMED;
+      found.set(key, (found.get(key) ?? 0) + bytes);
+    }
+    return found;
+  });
+  const names = new Set(sums.flatMap((sum) => [...sum.keys()]));
+  return [...names]
+    .map((name) => ({ name, before: sums[0]!.get(name) ?? 0, after: sums[1]!.get(name) ?? 0 }))
+    .filter((mover) => mover.before !== mover.after)
+    .sort((a, b) => Math.abs(b.after - b.before) - Math.abs(a.after - a.before));
+}

@@ -1,0 +1,187 @@
+/** Benches of kernels -> what a report of them says: ratios first, times against size, method. */
+import { charts, section, table, tablesOf, text } from "../../content.js";
+import { quickNotes } from "../../heading.js";
+import type { Block, ReportContent, Section } from "../../content.js";
+import type { Csv } from "../../formats/csv.js";
+import { formatValue, plural } from "../../format.js";
+import type { JunitCase } from "../../formats/junit.js";
+import type { Family } from "../../formats/openmetrics.js";
+import { ratioFinding } from "../../ratio-words.js";
+import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
+import { headlineRows, kernelRatioChart, kernelSizeChart } from "./kernels-chart.js";
+import { reconciliationChart } from "./reconciliation-chart.js";
+import { benchTable, isCompared } from "./tables.js";
+
+/** @param records benches of one or more runs; later ones replace rows of the same bench and size */
+export function benchContent(
+  records: readonly BenchRecord[],
+  { title }: { readonly title?: string } = {},
+): ReportContent {
+  const rows = latestRows(records);
+  const wrong = rows.filter(({ arms }) => arms.some(({ status }) => status === "wrong"));
+  const isPartial = records.some(({ status }) => status === "partial");
+  const sections = sectionsOf(records, rows);
+  return {
+    kind: "bench",
+    question: title ?? "How fast are the kernels in WASM, beside TypeScript, C and packages?",
+    answer: answerOf(rows),
+    notes: quickNotes(records),
+    goals: [],
+    state: wrong.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
+    status:
+      wrong.length > 0
+        ? `WRONG OUTPUT in ${[...new Set(wrong.map(({ id }) => id))].join(", ")}: those arms were not timed.`
+        : `${plural(rows.length, "row")}${isPartial ? ", cut short" : ""}; ${comparedWords(rows)}.`,
+    origins: records,
+    chart: kernelRatioChart(rows),
+    sections,
+    tables: tablesOf(sections),
+    data: { records, labels: records.map(({ id }) => `bench-${id}`) },
+    client: "client",
+    records,
+    csv: () => csvOf(records),
+    cases: () => casesOf(records),
+    families: () => familiesOf(records),
+  };
+}
+
+function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
+  const latest = new Map<string, BenchRow>();
+  for (const { rows } of records) for (const row of rows) latest.set(`${row.id} ${row.size}`, row);
+  return [...latest.values()];
+}
+
+/** One sentence from the numbers. */
+function answerOf(rows: readonly BenchRow[]): string {
+  const ratios = headlineRows(rows).flatMap(({ id, arms }) => {
+    const over = arms.find(({ name }) => name === "ts")?.overWasm;
+    return over === undefined || over === null ? [] : [{ name: id, ...over }];
+  });
+  return ratios.length === 0
+    ? "TypeScript was not timed beside WASM."
+    : ratioFinding(ratios, "benches");
+}
+
+/** A result alone has nothing to be compared with. */
+function comparedWords(rows: readonly BenchRow[]): string {
+  const compared = rows.filter(isCompared);
+  if (compared.length === rows.length) return "all results were compared before times were taken";
+  if (compared.length === 0) return "one arm ran, so no results were compared";
+  return `results were compared in ${compared.length} of them before times were taken`;
+}
+
+function sectionsOf(records: readonly BenchRecord[], rows: readonly BenchRow[]): Section[] {
+  const families = Map.groupBy(rows, ({ id }) => id.split("/")[0]!);
+  const curve = reconciliationChart(records.flatMap(({ reconciliation }) => reconciliation));
+  return [
+    ...section(
+      "sets",
+      ["Differences of sets", "Finding the difference of two sets"],
+      [...charts("wide", [curve])],
+    ),
+    ...[...families].flatMap(([family, own]) => {
+      const ids = [...new Set(own.map(({ id }) => id))];
+      const drawn = ids.map((id) => kernelSizeChart(id, own));
+      return section(
+        family,
+        [family, family],
+        [
+          ...charts(drawn.length === 1 ? "wide" : "narrow", drawn),
+          ...table(benchTable(family, own)),
+        ],
+      );
+    }),
+    ...section("method", ["Data and method", "Data and method"], methodOf(records)),
+  ];
+}
+
+function methodOf([first]: readonly BenchRecord[]): Block[] {
+  if (first === undefined) return [];
+  const { rounds, blockMs } = first;
+  return [
+    { kind: "downloads" },
+    text(
+      `Each arm ran once before timing, and the results of a bench's arms were compared. Then ${plural(rounds, "round")} ran all arms in a drawn order; a block repeats an arm for at least ${formatValue(blockMs, "duration")}, and its median counts. Ratios are geometric means over rounds, intervals by Student's t.`,
+    ),
+  ];
+}
+
+const COLUMNS = [
+  "record",
+  "created_at",
+  "bench",
+  "scope",
+  "size",
+  "arm",
+  "status",
+  "digest",
+  "round",
+  "ns_per_operation",
+];
+
+/** One row per round. */
+function csvOf(records: readonly BenchRecord[]): Csv {
+  const rows = records.flatMap(({ id, createdAt, rows: all }) =>
+    all.flatMap((row) =>
+      row.arms.flatMap(({ name, status, digest, nsPerOperation }) => {
+        const arm = [id, createdAt, row.id, row.scope, row.size, name, status, digest];
+        return nsPerOperation.length === 0
+          ? [[...arm, null, null]]
+          : nsPerOperation.map((time, round) => [...arm, round + 1, time]);
+      }),
+    ),
+  );
+  return { columns: COLUMNS, rows };
+}
+
+const OUTCOMES = { wrong: "failure", timed: "passed", missing: "skipped" } as const;
+
+function casesOf(records: readonly BenchRecord[]): JunitCase[] {
+  return records.flatMap(({ rows }) =>
+    rows.flatMap((row) =>
+      row.arms.map((arm): JunitCase => ({
+        suite: row.id,
+        name: `${arm.name}, size ${row.size}`,
+        // Time of one operation: a bench has no other that means anything.
+        seconds: (arm.summary?.p50 ?? 0) / 1e9,
+        outcome: OUTCOMES[arm.status],
+        message: arm.status === "timed" ? "" : (arm.note ?? arm.status),
+      })),
+    ),
+  );
+}
+
+function familiesOf(records: readonly BenchRecord[]): Family[] {
+  const arms = records.flatMap(({ id: record, rows }) =>
+    rows.flatMap((row) =>
+      row.arms.map((arm) => {
+        const { id: bench, scope, size } = row;
+        const labels = { record, bench, scope, size: String(size), arm: arm.name };
+        return { labels, arm, isKnown: isCompared(row) && arm.status !== "missing" };
+      }),
+    ),
+  );
+  return [
+    {
+      name: "hearsay_bench_operation_seconds",
+      unit: "seconds",
+      help: "Time of one operation, median over rounds.",
+      samples: arms.map(({ labels, arm: { summary } }) => {
+        return { labels, value: summary === null ? null : summary.p50 / 1e9 };
+      }),
+    },
+    {
+      name: "hearsay_bench_over_wasm_ratio",
+      unit: "ratio",
+      help: "Time over the time of WASM, paired by round.",
+      samples: arms.map(({ labels, arm }) => ({ labels, value: arm.overWasm?.ratio ?? null })),
+    },
+    {
+      name: "hearsay_bench_correct",
+      help: "1 for an arm whose result was right, 0 for one whose result was not.",
+      samples: arms.map(({ labels, arm, isKnown }) => {
+        return { labels, value: isKnown ? Number(arm.status !== "wrong") : null };
+      }),
+    },
+  ];
+}

@@ -1,0 +1,148 @@
+/** Charts of a bench: ratios to WASM at the headline sizes, times against size. */
+import type { BenchRow } from "../../../records/bench/record.js";
+import { armLabel, INTERVAL_SPAN_MAX } from "./tables.js";
+import { CHART_ROWS_MAX, type ChartWithTable, type LineSeries } from "../../chart.js";
+import { formatValue } from "../../format.js";
+import { DECIDED_BY } from "../../ratio-words.js";
+import { figureColumns } from "../../table.js";
+import { logBounds } from "../../log-bounds.js";
+
+/** Forest plot: TypeScript and C over WASM, one row per bench at its headline size. */
+export function kernelRatioChart(rows: readonly BenchRow[]): ChartWithTable | undefined {
+  const judged = headlineRows(rows);
+  // Of many benches those in which TypeScript and WASM differ most.
+  const effect = (row: BenchRow): number => Math.abs(Math.log(ratioOf(row, "ts")?.[0] ?? 1));
+  const shown =
+    judged.length <= CHART_ROWS_MAX
+      ? judged
+      : judged.toSorted((a, b) => effect(b) - effect(a)).slice(0, CHART_ROWS_MAX);
+  const series = ["ts", "c"].map((name, style) => ({
+    label: armLabel(name),
+    style,
+    values: shown.map((row) => ratioOf(row, name)),
+  }));
+  // An interval that says nothing would leave the others no room; it reaches out of the plot.
+  const values = series.flatMap(({ values: all }) =>
+    all.flatMap((value) =>
+      value === null ? [] : value[2] > INTERVAL_SPAN_MAX * value[1] ? value[0] : value,
+    ),
+  );
+  if (values.length === 0) return undefined;
+  const ts = judged.map((row) => ratioOf(row, "ts")).filter((value) => value !== null);
+  const faster = ts.filter(([, low]) => low > 1).length;
+  return {
+    model: {
+      id: "kernel-ratios",
+      title: "How many times as long as WASM",
+      summary: `WASM is faster than TypeScript in ${faster} of ${ts.length} benches. ${DECIDED_BY}${judged.length > shown.length ? ` The chart shows the ${shown.length} with the largest difference, the tables show all.` : ""}`,
+      kind: "dots",
+      x: {
+        label: "time ÷ time of WASM, log scale",
+        format: "ratio",
+        scale: "log",
+        ...logBounds([1, ...values]),
+      },
+      rows: shown.map(({ id }) => id),
+      series: series.filter(({ values: all }) => all.some((value) => value !== null)),
+      reference: { at: 1, label: "equal" },
+    },
+    table: {
+      caption: "Time over time of WASM at the headline size, with 95 % intervals",
+      columns: figureColumns("Bench", ...series.map(({ label }) => label)),
+      rows: shown.map((row, index) => [
+        row.id,
+        ...series.map(({ values: all }) => ratioCell(all[index] ?? null)),
+      ]),
+    },
+  };
+}
+
+/** Times of one bench against its size, all arms; undefined where only one size was measured. */
+export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWithTable | undefined {
+  const own = rows.filter((row) => row.id === id);
+  const first = own[0];
+  if (first === undefined || own.length < 2) return undefined;
+  const names = [...new Set(own.flatMap(({ arms }) => arms.map(({ name }) => name)))];
+  const series: LineSeries[] = names
+    .map((name, style) => ({
+      label: armLabel(name),
+      style,
+      points: own.flatMap(({ size, arms }): [number, number][] => {
+        const summary = arms.find((arm) => arm.name === name)?.summary;
+        return summary === undefined || summary === null ? [] : [[size, summary.p50]];
+      }),
+    }))
+    .filter(({ points }) => points.length > 0);
+  if (series.length === 0) return undefined;
+  const times = series.flatMap(({ points }) => points.map(([, time]) => time));
+  return {
+    model: {
+      id: `size-${id.replaceAll(/[^a-z0-9]+/gi, "-")}`,
+      title: first.title,
+      summary: sizeSummary(first, series),
+      kind: "lines",
+      x: {
+        label: "size",
+        format: "count",
+        scale: "log",
+        min: own[0]!.size,
+        max: own.at(-1)!.size,
+      },
+      y: {
+        label: `ns per ${first.operation}, log scale`,
+        format: "number",
+        scale: "log",
+        ...logBounds(times),
+      },
+      series,
+    },
+    table: {
+      caption: `${id}: ns per ${first.operation} (${first.scope})`,
+      columns: figureColumns("Size", ...series.map(({ label }) => label)),
+      rows: own.map(({ size }) => [
+        formatValue(size, "count"),
+        ...series.map(({ points }) =>
+          formatValue(points.find(([at]) => at === size)?.[1], "number"),
+        ),
+      ]),
+    },
+  };
+}
+
+/** Each bench at its headline size; where that was not measured (--quick), at the largest there is. */
+export function headlineRows(rows: readonly BenchRow[]): readonly BenchRow[] {
+  const best = new Map<string, BenchRow>();
+  for (const row of rows) {
+    const other = best.get(row.id);
+    const isBetter = other === undefined || (!other.headline && row.size > other.size);
+    if (row.headline || isBetter) best.set(row.id, row);
+  }
+  return [...best.values()];
+}
+
+function sizeSummary(row: BenchRow, series: readonly LineSeries[]): string {
+  const largest = Math.max(...series.map(({ points }) => points.at(-1)![0]));
+  // An arm may be wrong or missing at the largest size.
+  const ends = series
+    .filter(({ points }) => points.at(-1)![0] === largest)
+    .map(({ label, points }) => ({ label, time: points.at(-1)![1] }));
+  ends.sort((a, b) => a.time - b.time);
+  const [best] = ends;
+  return `At the largest size ${best!.label} is fastest: ${formatValue(best!.time, "nanoseconds")} per ${row.operation} (${row.scope})`;
+}
+
+type Interval = readonly [value: number, low: number, high: number];
+
+function ratioOf({ arms }: BenchRow, name: string): Interval | null {
+  const over = arms.find((arm) => arm.name === name)?.overWasm;
+  if (over === undefined || over === null) return null;
+  const [low, high] = over.ci95;
+  return [over.ratio, low ?? over.ratio, high ?? over.ratio];
+}
+
+function ratioCell(value: Interval | null): string {
+  if (value === null) return "–";
+  const [ratio, low, high] = value;
+  if (low === high) return formatValue(ratio, "ratio");
+  return `${formatValue(ratio, "ratio")} (${formatValue(low, "number")} to ${formatValue(high, "number")})`;
+}

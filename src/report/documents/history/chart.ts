@@ -1,0 +1,116 @@
+/** One row's trend: points with whiskers in the order of commits, the level of each stretch, breaks by their range. */
+import { SERIES_POINTS_MAX } from "../../../shared/statistics/change-points.js";
+import { quantile } from "../../../shared/statistics/quantile.js";
+import type { ChartWithTable, ScatterLine } from "../../chart.js";
+import { formatValue, plural } from "../../format.js";
+import { tableOf, type Table } from "../../table.js";
+import { changeText } from "../timing/rows.js";
+import type { TrendPoint, TrendSeries } from "./trend.js";
+
+/** Whiskers of more points than this hide the points. */
+const WHISKERS_MAX = 60;
+
+/** @param id unique within the page */
+export function trendChart(series: TrendSeries, id: string, name: string): ChartWithTable {
+  const { points } = series;
+  const isFine = points.length > WHISKERS_MAX;
+  return {
+    model: {
+      id,
+      title: name,
+      summary: trendSummary(series),
+      kind: "scatter",
+      isFine,
+      x: {
+        label: "measured commits, oldest first",
+        format: "count",
+        scale: "linear",
+        names: points.map(({ commit }) => shortCommit(commit).slice(0, 7)),
+        min: 0,
+        max: points.length + 1,
+      },
+      y: { label: "time against the reference", format: "change", scale: "linear" },
+      series: [
+        {
+          label: "measured commit",
+          style: 0,
+          points: points.map((point, index) => ({
+            x: index + 1,
+            y: Math.expm1(point.value),
+            ...(isFine ? {} : { low: Math.expm1(point.low), high: Math.expm1(point.high) }),
+            words: [
+              `${shortCommit(point.commit)}, ${point.createdAt.slice(0, 10)}`,
+              `${changeText(point.value)}, 95 % interval ${changeText(point.low)} to ${changeText(point.high)}`,
+            ],
+          })),
+        },
+      ],
+      lines: levels(series),
+    },
+    table: pointsTable(series, name),
+  };
+}
+
+/** Levels between breaks, each named by what it is. */
+function levels({ points, breaks }: TrendSeries): ScatterLine[] {
+  // What is older than the points that are fitted has no level: there may be breaks in it.
+  const first = Math.max(0, points.length - SERIES_POINTS_MAX);
+  const starts = [first, ...breaks.map(({ index }) => index)];
+  return starts.map((start, at) => {
+    const end = starts[at + 1] ?? points.length;
+    const level = Math.expm1(levelOf(points.slice(start, end)));
+    return {
+      label: breaks.length === 0 ? "" : formatValue(level, "change"),
+      style: at === 0 ? 6 : 1,
+      points: [
+        [start + 0.5, level],
+        [end + 0.5, level],
+      ],
+    };
+  });
+}
+
+/** Where a row is now: since its last break, and never further back than breaks are looked for. */
+export function presentLevel({ points, breaks }: Pick<TrendSeries, "points" | "breaks">): number {
+  const first = Math.max(breaks.at(-1)?.index ?? 0, points.length - SERIES_POINTS_MAX);
+  return levelOf(points.slice(first));
+}
+
+function levelOf(points: readonly TrendPoint[]): number {
+  return quantile(
+    points.map(({ value }) => value).sort((a, b) => a - b),
+    0.5,
+  );
+}
+
+export function trendSummary({ points, breaks, floor }: TrendSeries): string {
+  const count = `${plural(points.length, "point")}; smallest change that counts ±${formatValue(Math.expm1(floor), "percent")}`;
+  if (breaks.length === 0) return `No change of level in ${count}.`;
+  const changes = breaks.map(
+    ({ size, lastGood, firstBad }) => `${changeText(size)} ${rangeText(lastGood, firstBad)}`,
+  );
+  return `Changes of level: ${changes.join("; ")}. ${count}.`;
+}
+
+/** Where a level changed: a range of commits, or the machine when the commit is the same. */
+export function rangeText(lastGood: string, firstBad: string): string {
+  return lastGood === firstBad
+    ? `within ${shortCommit(firstBad)}: the machine or its packages, not the code`
+    : `after ${shortCommit(lastGood)}, by ${shortCommit(firstBad)}`;
+}
+
+export function shortCommit(name: string): string {
+  return /^[0-9a-f]{40,64}$/.test(name) ? name.slice(0, 12) : name;
+}
+
+function pointsTable({ points, breaks }: TrendSeries, name: string): Table {
+  const starts = new Set(breaks.map(({ index }) => index));
+  return tableOf(`${name}: time against the reference, by commit`, points, [
+    ["Commit", ({ commit }) => shortCommit(commit)],
+    ["Measured", ({ createdAt }) => createdAt.slice(0, 16).replace("T", " ")],
+    ["Change", ({ value }) => changeText(value)],
+    ["95 % from", ({ low }) => changeText(low)],
+    ["95 % to", ({ high }) => changeText(high)],
+    ["New level", (_, index) => (starts.has(index) ? "yes" : "")],
+  ]);
+}

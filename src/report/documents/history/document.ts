@@ -1,0 +1,208 @@
+/** A history -> what a report of it says: which rows changed, after which commit, and the trend of each row. */
+import type { HistoryEntry } from "../../../records/history/store.js";
+import { CHART_ROWS_MAX } from "../../chart.js";
+import { commandText } from "../../command-text.js";
+import {
+  charts,
+  section,
+  table,
+  text,
+  type Block,
+  type PageContent,
+  type Section,
+} from "../../content.js";
+import { plural } from "../../format.js";
+import { tableOf } from "../../table.js";
+import { POINTS_MIN } from "../../../shared/statistics/change-points.js";
+import { changeText } from "../timing/rows.js";
+import { rangeText, shortCommit, trendChart } from "./chart.js";
+import { figureChart, isDigest } from "./figure-chart.js";
+import { figuresTable, RECORD_CELLS, rowsTable, timeText } from "./tables.js";
+import { namedSeries, type NamedSeries, type Trend, type TrendBreak } from "./trend.js";
+
+export interface TrendOptions {
+  readonly title?: string;
+  /** Flags without which a bisection would not find the rows of a record: of users' suites. */
+  readonly suiteFlags?: (key: string) => readonly string[];
+}
+
+/** @param entries of the history, oldest first */
+export function trendContent(
+  trend: Trend,
+  entries: readonly HistoryEntry[],
+  options: TrendOptions = {},
+): PageContent {
+  const named = namedSeries(trend.series);
+  // Rows that changed first.
+  const drawn = named
+    .filter(({ series }) => series.points.length > 1)
+    .toSorted((a, b) => largestChange(b) - largestChange(a));
+  const trends = drawn
+    .slice(0, CHART_ROWS_MAX)
+    .map(({ name, series }, index) => trendChart(series, `trend-${index + 1}`, name));
+  const sections = [
+    ...section("changes", ["Changes", "Changes of level"], changeBlocks(named, options)),
+    ...section("trends", ["Trends", "Trends"], charts("narrow", trends.slice(1))),
+    ...section("rows", ["Every row", "Every row"], table(rowsTable(named))),
+    ...figureSection(trend),
+    ...section("references", ["References", "References"], referenceBlocks(trend)),
+    ...section("kept", ["Records", "Records"], recordBlocks(entries)),
+    ...section("method", ["Data and method", "Data and method"], methodBlocks(trend)),
+  ];
+  return {
+    kind: "history",
+    question: options.title ?? "Which benchmarks became slower, and after which commit?",
+    answer: answerOf(named),
+    notes: [],
+    goals: [],
+    state: "fine",
+    status: statusOf(trend, entries),
+    origins: [],
+    chart: trends[0],
+    sections,
+    data: { records: [trend], labels: ["trend"] },
+    client: "client",
+  };
+}
+
+interface Change extends NamedSeries {
+  readonly change: TrendBreak;
+}
+
+/** Largest first, slower before faster. */
+function changesOf(named: readonly NamedSeries[]): readonly Change[] {
+  return named
+    .flatMap((each) => each.series.breaks.map((change) => ({ ...each, change })))
+    .sort((a, b) => b.change.size - a.change.size);
+}
+
+function largestChange({ series }: NamedSeries): number {
+  return Math.max(0, ...series.breaks.map(({ size }) => Math.abs(size)));
+}
+
+function answerOf(named: readonly NamedSeries[]): string {
+  const [first, ...others] = changesOf(named);
+  if (named.length === 0) return "Nothing was measured against a reference yet.";
+  if (first === undefined) return levelText(named);
+  const { size, lastGood, firstBad } = first.change;
+  const word = size > 0 ? "Slower" : "Faster";
+  const rest = others.length === 0 ? "" : `; ${plural(others.length, "more change")} of level`;
+  return `${word}: ${first.name}, ${changeText(size)} ${rangeText(lastGood, firstBad)}${rest}.`;
+}
+
+/** Rows without a change. A row with too few points could not show one. */
+function levelText(named: readonly NamedSeries[]): string {
+  const counts = named.map(({ series }) => series.points.length);
+  const judged = counts.filter((count) => count >= POINTS_MIN).length;
+  const needed = `a change can be seen from ${POINTS_MIN} points on`;
+  if (judged === 0) {
+    return named.length === 1
+      ? `${named[0]!.name} has ${plural(counts[0]!, "point")}: ${needed}.`
+      : `All ${named.length} rows have too few points: ${needed}.`;
+  }
+  if (judged < named.length) {
+    return `The times of ${plural(judged, "row")} have not changed. ${plural(named.length - judged, "row")} have too few points: ${needed}.`;
+  }
+  return judged === 1
+    ? `The time of ${named[0]!.name} has not changed in ${plural(counts[0]!, "point")}.`
+    : `The times of all ${judged} rows have not changed.`;
+}
+
+function statusOf({ references, series }: Trend, entries: readonly HistoryEntry[]): string {
+  const points = series.reduce((sum, each) => sum + each.points.length, 0);
+  const last = references.at(-1);
+  const against = last === undefined ? "" : `; reference ${shortCommit(last.commit)}`;
+  return `${plural(entries.length, "record")}, ${plural(series.length, "row")}, ${plural(points, "point")}${against}.`;
+}
+
+function changeBlocks(
+  named: readonly NamedSeries[],
+  { suiteFlags = () => [] }: TrendOptions,
+): readonly Block[] {
+  const changes = tableOf("Changes of level, slower first", changesOf(named), [
+    ["Row", ({ name }) => name],
+    ["Change", ({ change }) => changeText(change.size)],
+    ["p (Welch)", ({ change }) => (change.p < 1e-4 ? "< 0.0001" : change.p.toFixed(4))],
+    ["Where", ({ change }) => rangeText(change.lastGood, change.firstBad), "text"],
+    [
+      "Find the commit",
+      ({ series, change }) =>
+        bisectCommand(series.row, change, suiteFlags(series.points[change.index]!.key)),
+      "text",
+    ],
+  ]);
+  return table(changes);
+}
+
+/**
+ * What made a row faster is not searched for, and within one commit there is nothing to search.
+ * Names of rows come from records, and of users' own benches: a shell must take each as one word.
+ */
+function bisectCommand(
+  row: string,
+  { size, lastGood, firstBad }: TrendBreak,
+  suite: readonly string[],
+): string {
+  if (size <= 0 || lastGood === firstBad) return "–";
+  const range = ["--good", shortCommit(lastGood), "--bad", shortCommit(firstBad)];
+  return commandText(["bisect", row, ...range, ...suite]);
+}
+
+function figureSection({ figures }: Trend): readonly Section[] {
+  const changed = figures.filter(({ changes }) => changes.length > 0);
+  const drawn = changed.filter((series) => !isDigest(series)).slice(0, CHART_ROWS_MAX);
+  return section(
+    "figures",
+    ["Sizes and behaviour", "Sizes and behaviour"],
+    [
+      text(
+        `${plural(figures.length, "figure")} of built files and of protocols under a fixed seed, ${changed.length} of them changed. They are exact: every difference counts.`,
+        "lead",
+      ),
+      ...charts(
+        "narrow",
+        drawn.map((series, index) => figureChart(series, `figure-${index + 1}`)),
+      ),
+      ...table(figuresTable([...changed, ...figures.filter((each) => !changed.includes(each))])),
+    ],
+  );
+}
+
+function referenceBlocks({ references }: Trend): readonly Block[] {
+  return table(
+    tableOf("Pinned reference builds, the last one in use", references, [
+      ["Commit", ({ commit }) => shortCommit(commit)],
+      ["Since", ({ since }) => timeText(since)],
+    ]),
+  );
+}
+
+function recordBlocks(entries: readonly HistoryEntry[]): readonly Block[] {
+  const records = tableOf("Records, newest first", entries.toReversed(), [
+    ...RECORD_CELLS,
+    ["Machine", (entry) => entry.class],
+  ]);
+  const title = plural(entries.length, "record");
+  return entries.length === 0
+    ? []
+    : [{ kind: "folded", title, isOpen: false, blocks: table(records) }];
+}
+
+function methodBlocks({ others }: Trend): readonly Block[] {
+  return [
+    { kind: "downloads" },
+    text(
+      "Each commit was measured in one session beside the pinned reference build, in rounds of fresh processes that take turns block by block; a point is the mean log ratio of its rounds with its 95 % interval. A new reference goes on from the old by a session that measured both. Rows of different classes of machine are never mixed.",
+    ),
+    text(
+      "Levels are an exact piecewise-constant fit under weighted L1 cost to the last 400 points. A change counts when Welch's test gives p of at most 0.001, both sides have at least three points, and it is larger than the row's floor and than one and a half standard deviations of the noise.",
+    ),
+    ...(others === 0
+      ? []
+      : [
+          text(
+            `${plural(others, "record")} measured against something else than a reference: listed above, in no trend.`,
+          ),
+        ]),
+  ];
+}

@@ -1,0 +1,55 @@
+/** One exact figure over commits: a line, as nothing about it is uncertain. */
+import type { ChartWithTable } from "../../chart.js";
+import type { FigurePoint, FigureSeries } from "./figures.js";
+import { formatValue, plural } from "../../format.js";
+import { tableOf } from "../../table.js";
+import { rangeText, shortCommit } from "./chart.js";
+
+/** First bits of a trial's digest: whether they changed means something, by how much does not. */
+export function isDigest({ row }: FigureSeries): boolean {
+  return row.endsWith(" digest");
+}
+
+export function figureText(series: FigureSeries, { value }: FigurePoint): string {
+  return isDigest(series) ? value.toString(16).padStart(8, "0") : formatValue(value, "count");
+}
+
+/** @param id unique within the page */
+export function figureChart(series: FigureSeries, id: string): ChartWithTable {
+  const { row, unit, points, changes } = series;
+  const starts = new Set(changes);
+  return {
+    model: {
+      id,
+      title: row,
+      summary: figureSummary(series),
+      kind: "lines",
+      x: {
+        label: "measured commits, oldest first",
+        format: "count",
+        scale: "linear",
+        names: points.map(({ commit }) => shortCommit(commit).slice(0, 7)),
+      },
+      y: { label: unit, format: "count", scale: "linear" },
+      series: [
+        { label: "", style: 0, points: points.map(({ value }, index) => [index + 1, value]) },
+      ],
+    },
+    table: tableOf(`${row}, by commit`, points, [
+      ["Commit", ({ commit }) => shortCommit(commit)],
+      ["Since", ({ createdAt }) => createdAt.slice(0, 16).replace("T", " ")],
+      [unit, (point) => figureText(series, point)],
+      ["Changed", (_, index) => (starts.has(index) ? "yes" : "")],
+    ]),
+  };
+}
+
+export function figureSummary(series: FigureSeries): string {
+  const { points, changes } = series;
+  const last = changes.at(-1);
+  if (last === undefined) return `The same at ${plural(points.length, "commit")}.`;
+  const [before, after] = [points[last - 1]!, points[last]!];
+  const step = [before, after].map((point) => figureText(series, point)).join(" → ");
+  const count = changes.length === 1 ? "One change" : `${changes.length} changes, the last`;
+  return `${count}: ${step} ${rangeText(before.commit, after.commit)}.`;
+}

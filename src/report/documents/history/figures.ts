@@ -1,0 +1,76 @@
+/** What a protocol did and how large a built file was, commit by commit: exact, so that every difference counts. */
+import { rowName } from "../../../records/timing/record.js";
+import type { HistoryEntry, HistoryFigure } from "../../../records/history/store.js";
+import { inOrder, type OrderOf } from "./commit-order.js";
+import { isPartOfFile } from "../timing/listings.js";
+
+export interface FigureSeries {
+  /** "size/dist/hearsay.wasm raw". */
+  readonly row: string;
+  readonly unit: string;
+  /** One a commit. */
+  readonly points: readonly FigurePoint[];
+  /** Indices of points that differ from the one before. */
+  readonly changes: readonly number[];
+}
+
+export interface FigurePoint {
+  readonly commit: string;
+  /** ISO 8601: of the first record that has it. */
+  readonly createdAt: string;
+  readonly value: number;
+}
+
+interface Growing {
+  readonly row: string;
+  readonly unit: string;
+  readonly points: Map<string, FigurePoint>;
+}
+
+/** @param entries oldest first; both of their sides are commits */
+export function figureTrends(
+  entries: readonly HistoryEntry[],
+  figures: readonly HistoryFigure[],
+  orderOf: OrderOf,
+): readonly FigureSeries[] {
+  // A module's sections and functions stand in a record only where they moved: they make no series.
+  const whole = figures.filter((figure) => !isPartOfFile(figure));
+  const byKey = Map.groupBy(whole, ({ key }) => key);
+  const found = new Map<string, Growing>();
+  for (const entry of entries) {
+    for (const figure of byKey.get(entry.key) ?? []) {
+      const { unit } = figure;
+      const row = rowName(figure);
+      // Values of two units, as digests of two kinds have, are two series.
+      const series = JSON.stringify([row, unit]);
+      const growing: Growing = found.get(series) ?? { row, unit, points: new Map() };
+      found.set(series, growing);
+      keep(growing.points, entry.base!, entry.createdAt, figure.base);
+      keep(growing.points, entry.head!, entry.createdAt, figure.head);
+    }
+  }
+  return [...found.values()]
+    .map(({ row, unit, points }) => ({ row, unit, ...changesOf([...points.values()], orderOf) }))
+    .sort((a, b) => a.row.localeCompare(b.row));
+}
+
+/** Two values of one commit differ only where its packages or its Node did: the last counts. */
+function keep(
+  points: Map<string, FigurePoint>,
+  commit: string,
+  createdAt: string,
+  value: number,
+): void {
+  points.set(commit, { commit, createdAt: points.get(commit)?.createdAt ?? createdAt, value });
+}
+
+function changesOf(
+  unordered: readonly FigurePoint[],
+  orderOf: OrderOf,
+): Pick<FigureSeries, "points" | "changes"> {
+  const points = inOrder(unordered, orderOf);
+  const changes = points.flatMap(({ value }, index) =>
+    index > 0 && value !== points[index - 1]!.value ? [index] : [],
+  );
+  return { points, changes };
+}

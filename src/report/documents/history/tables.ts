@@ -1,0 +1,55 @@
+/** The tables of a history, for its page and for the terminal. */
+import type { HistoryEntry } from "../../../records/history/store.js";
+import { formatValue } from "../../format.js";
+import { tableOf, type Cell, type Table } from "../../table.js";
+import { changeText } from "../timing/rows.js";
+import { presentLevel, shortCommit } from "./chart.js";
+import { figureText } from "./figure-chart.js";
+import type { FigureSeries } from "./figures.js";
+import type { NamedSeries } from "./trend.js";
+
+/** To the minute. */
+export function timeText(iso: string): string {
+  return iso.slice(0, 16).replace("T", " ");
+}
+
+const commitText = (commit: string | null): string =>
+  commit === null ? "–" : shortCommit(commit).slice(0, 12);
+
+export const RECORD_CELLS: readonly Cell<HistoryEntry>[] = [
+  ["Record", ({ key }) => key],
+  ["When", ({ createdAt }) => timeText(createdAt)],
+  ["Purpose", ({ purpose }) => purpose, "text"],
+  ["Base", ({ base }) => commitText(base), "text"],
+  ["Head", ({ head }) => commitText(head), "text"],
+  ["Rows", ({ rows }) => formatValue(rows, "count")],
+];
+
+export function rowsTable(named: readonly NamedSeries[]): Table {
+  return tableOf("Every row: its level now, against the reference", named, [
+    ["Row", ({ name }) => name],
+    ["Level now", ({ series }) => changeText(presentLevel(series))],
+    ["Changes", ({ series }) => String(series.breaks.length)],
+    ["Counts from", ({ series }) => `±${formatValue(Math.expm1(series.floor), "percent")}`],
+    ["Points", ({ series }) => formatValue(series.points.length, "count")],
+    ["Machine", ({ series }) => series.class],
+  ]);
+}
+
+/** Sizes and what protocols do: the value before the last change, and the one now. */
+export function figuresTable(figures: readonly FigureSeries[]): Table {
+  const pointAt = ({ points, changes }: FigureSeries, before: number) =>
+    changes.length === 0 ? undefined : points[changes.at(-1)! - before];
+  return tableOf("Every figure, changed ones first", figures, [
+    ["Exact figure", ({ row }) => row],
+    [
+      "Before",
+      (series) => {
+        const point = pointAt(series, 1);
+        return point === undefined ? "" : figureText(series, point);
+      },
+    ],
+    ["Now", (series) => figureText(series, series.points.at(-1)!)],
+    ["Last change by", (series) => shortCommit(pointAt(series, 0)?.commit ?? "")],
+  ]);
+}

@@ -1,0 +1,188 @@
+/**
+ * The trend of each row: its time relative to a pinned reference build, commit by commit. What was measured in one
+ * session against the same build survives a change of runner; a new reference goes on from the old by the session
+ * that measured both together.
+ */
+import type { HistoryEntry, HistoryFigure, HistoryPoint } from "../../../records/history/store.js";
+import { changePoints } from "../../../shared/statistics/change-points.js";
+import { inOrder, type OrderOf } from "./commit-order.js";
+import { figureTrends, type FigureSeries } from "./figures.js";
+
+/** What a history holds. */
+export interface Findings {
+  /** Oldest first. */
+  readonly entries: readonly HistoryEntry[];
+  readonly points: readonly HistoryPoint[];
+  readonly figures: readonly HistoryFigure[];
+}
+
+export interface TrendPoint {
+  /** Commit that was measured. */
+  readonly commit: string;
+  readonly createdAt: string;
+  /** Of the record. */
+  readonly key: string;
+  /** ln(time / time of the first reference) and its 95 % interval. */
+  readonly value: number;
+  readonly low: number;
+  readonly high: number;
+}
+
+export interface TrendBreak {
+  /** First point of the new level. */
+  readonly index: number;
+  /** ln of new level over old. */
+  readonly size: number;
+  /** Of Welch's test. */
+  readonly p: number;
+  readonly lastGood: string;
+  readonly firstBad: string;
+}
+
+export interface TrendSeries {
+  readonly row: string;
+  /** Of the environment. */
+  readonly class: string;
+  readonly points: readonly TrendPoint[];
+  /** Smallest break that counts, as ln: the rows' own floor, or more where the series is noisier. */
+  readonly floor: number;
+  readonly breaks: readonly TrendBreak[];
+}
+
+export interface Reference {
+  readonly commit: string;
+  /** ISO 8601: of the first record that measured against it. */
+  readonly since: string;
+}
+
+export interface Trend {
+  /** Oldest first; the last is the one in use. */
+  readonly references: readonly Reference[];
+  readonly series: readonly TrendSeries[];
+  readonly figures: readonly FigureSeries[];
+  /** Records that measured against something else than a reference: they are listed and in no trend. */
+  readonly others: number;
+}
+
+export interface NamedSeries {
+  /** The row, with the class of machine where the row has several. */
+  readonly name: string;
+  readonly series: TrendSeries;
+}
+
+export function namedSeries(all: readonly TrendSeries[]): readonly NamedSeries[] {
+  const byRow = Map.groupBy(all, ({ row }) => row);
+  return all.map((series) => {
+    const isOnly = byRow.get(series.row)!.length === 1;
+    return { series, name: isOnly ? series.row : `${series.row} · ${series.class}` };
+  });
+}
+
+/** Breaks smaller than this many standard deviations of the noise come up by chance in long series. */
+const NOISE_FLOOR = 1.5;
+
+/**
+ * The chain of pinned references.
+ * @param entries oldest first
+ */
+export function referencesOf(entries: readonly HistoryEntry[]): readonly Reference[] {
+  const chain: Reference[] = [];
+  for (const { purpose, base, head, createdAt } of entries) {
+    if (base === null || head === null) continue;
+    if (purpose !== "history" && purpose !== "anchor") continue;
+    if (chain.length === 0) chain.push({ commit: base, since: createdAt });
+    const isNext = purpose === "anchor" && chain.at(-1)!.commit === base && head !== base;
+    if (isNext) chain.push({ commit: head, since: createdAt });
+  }
+  return chain;
+}
+
+export function trendOf({ entries, points, figures }: Findings, orderOf: OrderOf): Trend {
+  const references = referencesOf(entries);
+  const pinned = new Set(references.map(({ commit }) => commit));
+  const used = entries.filter(
+    ({ purpose, base }) => purpose !== "calibrate" && base !== null && pinned.has(base),
+  );
+  const byKey = Map.groupBy(points, ({ key }) => key);
+  const found = new Map<string, Growing>();
+  for (const entry of used) {
+    for (const point of byKey.get(entry.key) ?? []) grow(found, entry, point);
+  }
+  const series = [...found.values()]
+    .filter((one) => one.points.length > 0)
+    .map((one) => finished(one, orderOf))
+    .sort((a, b) => a.row.localeCompare(b.row) || a.class.localeCompare(b.class));
+  return {
+    references,
+    series,
+    figures: figureTrends(used, figures, orderOf),
+    others: entries.length - used.length,
+  };
+}
+
+/** A series while its points come in, oldest first. */
+interface Growing {
+  readonly row: string;
+  readonly class: string;
+  readonly points: TrendPoint[];
+  /** ln(reference / first reference), as far as this class of machine has measured the step between them. */
+  readonly offsets: Map<string, number>;
+  floor: number;
+}
+
+function grow(found: Map<string, Growing>, entry: HistoryEntry, point: HistoryPoint): void {
+  const { base, head, key, createdAt, class: environmentClass, purpose } = entry;
+  if (base === null || head === null) return;
+  const name = JSON.stringify([point.row, environmentClass]);
+  const growing: Growing = found.get(name) ?? {
+    row: point.row,
+    class: environmentClass,
+    points: [],
+    // Where a class of machine begins, its first reference is its zero.
+    offsets: new Map([[base, 0]]),
+    floor: 0,
+  };
+  found.set(name, growing);
+  const offset = growing.offsets.get(base);
+  // The step to this reference was never measured here: its points have no common scale with the others.
+  if (offset === undefined) return;
+  const [value, low, high] = [point.delta, point.low, point.high].map((each) => each + offset) as [
+    number,
+    number,
+    number,
+  ];
+  if (purpose === "anchor") growing.offsets.set(head, value);
+  growing.points.push({ commit: head, createdAt, key, value, low, high });
+  growing.floor = Math.max(growing.floor, Math.log1p(point.floor));
+}
+
+function finished(
+  { row, class: environmentClass, points, floor }: Growing,
+  orderOf: OrderOf,
+): TrendSeries {
+  const ordered = inOrder(points, orderOf);
+  const least = Math.max(floor, NOISE_FLOOR * noiseOf(ordered.map(({ value }) => value)));
+  const weighted = ordered.map(({ value, low, high }) => ({
+    value,
+    weight: 1 / Math.max(high - low, 1e-6),
+  }));
+  const breaks = changePoints(weighted, least).map(({ index, size, p }) => ({
+    index,
+    size,
+    p,
+    lastGood: ordered[index - 1]!.commit,
+    firstBad: ordered[index]!.commit,
+  }));
+  return { row, class: environmentClass, points: ordered, floor: least, breaks };
+}
+
+/** Standard deviation of a point, from the median step between neighbours: a change of level moves one step. */
+function noiseOf(values: readonly number[]): number {
+  if (values.length < 3) return 0;
+  const steps = values
+    .slice(1)
+    .map((value, index) => Math.abs(value - values[index]!))
+    .sort((a, b) => a - b);
+  const middle = steps[(steps.length - 1) >> 1]!;
+  return (1.4826 * middle) / Math.SQRT2;
+}

@@ -1,0 +1,152 @@
+/** All that the page and the terminal say of a history, for short, long and changing series. */
+import { expect, it } from "vitest";
+import { contentLines } from "../../../../test/content-lines.js";
+import { hashOf, lineOf } from "../../../../test/outcomes.js";
+import { renderTrendSummary } from "../../../cli/history/summary.js";
+import { trendContent } from "./document.js";
+import type { HistoryEntry } from "../../../records/history/store.js";
+import { inOrder } from "./commit-order.js";
+import { referencesOf, trendOf, type Trend } from "./trend.js";
+
+const commit = (at: number): string => `${at}a`.padEnd(40, "f");
+const entryAt = (at: number, more: Partial<HistoryEntry> = {}): HistoryEntry => ({
+  key: `key${at}`,
+  id: `id${at}`,
+  createdAt: new Date(Date.UTC(2026, 0, 1 + at, 9, 26, 53)).toISOString(),
+  purpose: "history",
+  base: "a long name of a reference",
+  head: commit(at),
+  class: "m",
+  rows: 1000 + at,
+  ...more,
+});
+
+/** @param rows the level of each row at each commit; a row has no point where it is undefined */
+function history(
+  count: number,
+  rows: Record<string, (at: number) => number | undefined>,
+  figures: Record<string, (at: number) => number> = {},
+) {
+  const entries = Array.from({ length: count }, (_, at) =>
+    entryAt(at, at === 10 ? { head: commit(9) } : {}),
+  );
+  const points = entries.flatMap(({ key }, at) =>
+    Object.entries(rows).flatMap(([row, level]) => {
+      const delta = (level(at) ?? NaN) + ((at * 0.618) % 1) / 100;
+      return Number.isNaN(delta)
+        ? []
+        : [
+            {
+              key,
+              row,
+              delta,
+              low: delta - 0.01 * (1 + (at % 3)),
+              high: delta + 0.01,
+              floor: at === 1 ? 0.005 : 0.002,
+            },
+          ];
+    }),
+  );
+  const exact = entries.flatMap(({ key }, at) =>
+    Object.entries(figures).map(([metric, value]) => ({
+      key,
+      id: "size/a",
+      metric,
+      unit: "bytes",
+      base: value(-1),
+      head: value(at),
+    })),
+  );
+  return { entries, trend: trendOf({ entries, points, figures: exact }, () => undefined) };
+}
+
+const summary = (trend: Trend, isChosen = false): string =>
+  renderTrendSummary(trend, { isChosen, output: isChosen ? "a.html" : undefined });
+
+it("changes of times and of exact figures", () => {
+  const { entries, trend } = history(
+    14,
+    {
+      flat: () => 0,
+      small: (at) => (at < 5 ? 0 : 0.05),
+      twice: (at) => (at < 3 ? 0 : at < 10 ? -0.3 : -0.2),
+      once: (at) => (at === 0 ? 0 : undefined),
+      two: (at) => (at < 2 ? at : undefined),
+    },
+    {
+      raw: (at) => 1000 + Math.floor((at + 1) / 6),
+      gzip: () => 5,
+      brotli: (at) => Number(at > 1),
+      digest: (at) => (at < 4 ? 255 : 4096),
+    },
+  );
+  const others = [entryAt(20, { purpose: "gate", base: null })];
+  const whole = {
+    ...trend,
+    others: 1,
+    references: [{ commit: commit(99), since: entries[0]!.createdAt }, ...trend.references],
+  };
+  expect(
+    contentLines(
+      trendContent(whole, [...entries, ...others], { suiteFlags: (key) => ["--suite", key] }),
+    ),
+  ).toMatchSnapshot();
+  expect(
+    `${summary(whole)}\n${hashOf(summary(trend, true))} ${hashOf(lineOf(trend))}`,
+  ).toMatchSnapshot();
+});
+
+it("answers without a change say which rows could show one", () => {
+  const short = (at: number): number | undefined => (at < 5 ? 0 : undefined);
+  const flat = (): number => 0;
+  const cases = [
+    history(0, {}),
+    history(3, { a: flat }),
+    history(6, { a: short, b: short }),
+    history(6, { a: flat, b: short, c: short }),
+  ];
+  cases.push(
+    history(6, { a: flat }),
+    history(6, { a: flat, b: flat }),
+    history(6, { a: (at) => (at < 3 ? 1 : 0) }),
+    history(1, {}, { raw: flat }),
+  );
+  const texts = cases.map(
+    ({ entries, trend }) =>
+      `${contentLines(trendContent(trend, entries), true)} ${hashOf(summary(trend))}`,
+  );
+  expect(texts.join("\n\n")).toMatchSnapshot();
+});
+
+it("long series lose their whiskers, and have a level for their last 400 points", () => {
+  const { trend } = history(1, { a: () => 0 });
+  const [series] = trend.series;
+  const texts = [60, 61, 403].map((count) => {
+    const points = Array.from({ length: count }, (_, at) => ({
+      ...series!.points[0]!,
+      value: at / 1000,
+    }));
+    const breaks =
+      count === 60 ? [{ index: 9, size: 0.1, p: 1e-4, lastGood: "a", firstBad: "b" }] : [];
+    return contentLines(
+      trendContent({ ...trend, series: [{ ...series!, points, breaks }] }, []),
+      true,
+    );
+  });
+  expect(texts.join("\n\n")).toMatchSnapshot();
+});
+
+it("points of one commit go by time, and only an anchor to another commit is a new reference", () => {
+  const points = [
+    { commit: "b", createdAt: "1" },
+    { commit: "a", createdAt: "3" },
+    { commit: "a", createdAt: "2" },
+  ];
+  expect(inOrder(points, (name) => "ab".indexOf(name))).toEqual(points.toReversed());
+  const entries = [
+    entryAt(0, { head: null }),
+    entryAt(1, { base: "r" }),
+    entryAt(2, { purpose: "anchor", base: "r", head: "r" }),
+  ];
+  expect(referencesOf(entries).map((each) => each.commit)).toEqual(["r"]);
+});

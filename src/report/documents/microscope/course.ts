@@ -1,0 +1,241 @@
+/** A recording as the microscope goes through it: steps in order of time, messages to draw, what nodes know at any step. */
+import type {
+  Known,
+  Recording,
+  RecordingHeading,
+  SeenChange,
+  SeenEvent,
+  SeenMessage,
+} from "../../../records/microscope/record.js";
+
+/** What a value says of the node that it is about, or of the node that has it: colour and sign follow from it. */
+export type Tone = "plain" | "good" | "doubt" | "bad";
+
+const WORDS: Readonly<Record<string, Tone>> = {
+  true: "good",
+  leader: "good",
+  suspected: "doubt",
+  candidate: "doubt",
+  asking: "doubt",
+  dead: "bad",
+  down: "bad",
+};
+/** How it was before anything happened: only worth a colour as news. */
+const USUAL = new Set(["alive", "up"]);
+const ORDER: readonly Tone[] = ["plain", "good", "doubt", "bad"];
+
+export function toneOf(value: Known[string] | undefined): Tone {
+  return WORDS[String(value)] ?? "plain";
+}
+/** The weightiest of what a node has come to know. */
+export function toneOfNews(knows: Known): Tone {
+  const tones = Object.values(knows).map((value) =>
+    USUAL.has(String(value)) ? "good" : toneOf(value),
+  );
+  return tones.reduce(
+    (most, tone) => (ORDER.indexOf(tone) > ORDER.indexOf(most) ? tone : most),
+    "good",
+  );
+}
+/** The same for all that it knows at a time. */
+export function toneOfState(knows: Known): Tone {
+  const tones = Object.values(knows).map(toneOf);
+  return tones.reduce(
+    (most, tone) => (ORDER.indexOf(tone) > ORDER.indexOf(most) ? tone : most),
+    "plain",
+  );
+}
+
+/** A message as a line: it ends where it is received, or where it is lost. */
+export interface Line {
+  readonly seen: SeenMessage;
+  readonly kind: number;
+  readonly end: number;
+  /** Where it ends, in nodes: between two of them when it is lost on its way. */
+  readonly target: number;
+  /** Of what it brought its receiver; undefined where that is nothing new. */
+  readonly news?: Tone;
+}
+
+/** A time in which a node's state has one colour. */
+export interface Span {
+  readonly node: number;
+  readonly from: number;
+  readonly until: number;
+  readonly tone: Tone;
+  readonly fate: Fate;
+}
+type Fate = "up" | "down" | "paused";
+type Mark = Exclude<SeenEvent, SeenMessage | SeenChange>;
+
+export interface Course {
+  readonly heading: RecordingHeading;
+  /** In the order in which they first appear. */
+  readonly kinds: readonly string[];
+  /** In order of sending. */
+  readonly lines: readonly Line[];
+  readonly slowest: number;
+  /** What each node knows before the first step. */
+  readonly first: readonly Known[];
+  readonly steps: readonly SeenEvent[];
+  readonly changes: readonly SeenChange[];
+  /** Steps of the whole cluster or of a node's fate: crashes, pauses, cuts, a broken law. */
+  readonly marks: readonly Mark[];
+  readonly spans: readonly Span[];
+  /** Names of what nodes know, those of nodes last and in their order. */
+  readonly names: readonly string[];
+}
+
+export function courseOf({ heading, events }: Recording): Course {
+  const first: Known[] = Array.from({ length: heading.nodes }, () => ({}));
+  const isFirst = (event: SeenEvent): event is SeenChange =>
+    "knows" in event &&
+    event.at === 0 &&
+    event.after === undefined &&
+    Object.keys(first[event.node]!).length === 0;
+  const steps: SeenEvent[] = [];
+  for (const event of events) {
+    if (isFirst(event)) first[event.node] = event.knows;
+    else steps.push(event);
+  }
+  const messages = steps.filter((step) => "message" in step);
+  const kinds = [...new Set(messages.map(({ kind }) => kind))];
+  const lines = linesOf(messages, steps, kinds);
+  const names = new Set(
+    events.flatMap((event) => ("knows" in event ? Object.keys(event.knows) : [])),
+  );
+  return {
+    heading,
+    kinds,
+    lines,
+    slowest: lines.reduce((most, { seen, end }) => Math.max(most, end - seen.at), 0),
+    first,
+    steps,
+    changes: steps.filter((step) => "knows" in step),
+    marks: steps.filter((step): step is Mark => !("knows" in step || "message" in step)),
+    spans: spansOf(first, steps, heading.until),
+    names: [...names].sort(
+      (a, b) => Number(isNode(a)) - Number(isNode(b)) || Number(a) - Number(b) || 0,
+    ),
+  };
+}
+
+/** true for a name that stands for a node. */
+export function isNode(name: string): boolean {
+  return /^\d+$/.test(name);
+}
+
+function linesOf(
+  messages: readonly SeenMessage[],
+  steps: readonly SeenEvent[],
+  kinds: readonly string[],
+): Line[] {
+  const news = new Map<number, Tone>();
+  for (const step of steps) {
+    if ("knows" in step && step.after !== undefined) news.set(step.after, toneOfNews(step.knows));
+  }
+  const delays = messages.flatMap(({ at, arrives }) =>
+    arrives === undefined ? [] : [arrives - at],
+  );
+  const usual = delays.sort((a, b) => a - b)[delays.length >>> 1] ?? 1;
+  return messages.map((seen) => {
+    const { at, arrives, from, to, message } = seen;
+    const tone = news.get(message);
+    return {
+      seen,
+      kind: kinds.indexOf(seen.kind),
+      end: arrives ?? at + usual / 2,
+      target: arrives === undefined ? (from + to) / 2 : to,
+      ...(tone === undefined ? {} : { news: tone }),
+    };
+  });
+}
+
+function spansOf(first: readonly Known[], steps: readonly SeenEvent[], end: number): Span[] {
+  const spans: Span[] = [];
+  const known = first.map((knows) => ({ ...knows }));
+  const open = first.map((knows, node): Span => {
+    return { node, from: 0, until: end, tone: toneOfState(knows), fate: "up" };
+  });
+  const change = (node: number, until: number, news: Partial<Span>): void => {
+    const span = open[node]!;
+    if (until > span.from) spans.push({ ...span, until });
+    open[node] = { ...span, from: until, ...news };
+  };
+  for (const step of steps) {
+    if ("is" in step) change(step.node, step.at, { fate: step.is });
+    if (!("knows" in step)) continue;
+    Object.assign(known[step.node]!, step.knows);
+    const tone = toneOfState(known[step.node]!);
+    if (tone !== open[step.node]!.tone) change(step.node, step.at, { tone });
+  }
+  return [...spans, ...open];
+}
+
+/** Steps that led to a step, the latest first: the message that brought it, what its sender had learned before, and so on. */
+export function causesOf({ steps, lines }: Course, index: number): ReadonlySet<number> {
+  const causes = new Set<number>();
+  let step = steps[index];
+  let before = index;
+  while (step !== undefined) {
+    const cause: number | undefined =
+      "after" in step ? step.after : learnedFrom(steps, before, step);
+    if (cause === undefined || causes.has(cause)) return causes;
+    causes.add(cause);
+    step = lines[cause - 1]?.seen;
+    before = steps.indexOf(step!);
+  }
+  return causes;
+}
+
+/** Who sends on its own turn tells what it last learned. */
+function learnedFrom(
+  steps: readonly SeenEvent[],
+  before: number,
+  step: SeenEvent,
+): number | undefined {
+  if (!("message" in step)) return undefined;
+  for (let index = before - 1; index >= 0; index--) {
+    const earlier = steps[index]!;
+    if ("knows" in earlier && earlier.node === step.from) return earlier.after;
+  }
+  return undefined;
+}
+
+/** What all nodes know, at one step after the other in either direction. */
+export class Knowing {
+  /** The step up to which it counts. */
+  at = -1;
+  readonly now: Known[];
+  readonly fates: Fate[];
+  readonly #steps: readonly SeenEvent[];
+  /** What a step replaced, to go back. */
+  readonly #before: (Known | Fate | undefined)[] = [];
+
+  constructor({ first, steps }: Course) {
+    this.now = [...first];
+    this.fates = first.map(() => "up");
+    this.#steps = steps;
+  }
+
+  goTo(index: number): void {
+    while (this.at < index) this.#forward(this.#steps[++this.at]!);
+    while (this.at > index) this.#back(this.#steps[this.at--]!);
+  }
+
+  #forward(step: SeenEvent): void {
+    if ("knows" in step) {
+      this.#before[this.at] = this.now[step.node]!;
+      this.now[step.node] = { ...this.now[step.node], ...step.knows };
+    } else if ("is" in step) {
+      this.#before[this.at] = this.fates[step.node]!;
+      this.fates[step.node] = step.is;
+    }
+  }
+
+  #back(step: SeenEvent): void {
+    const before = this.#before[this.at + 1];
+    if ("knows" in step) this.now[step.node] = before as Known;
+    else if ("is" in step) this.fates[step.node] = before as Fate;
+  }
+}

@@ -1,0 +1,363 @@
+/**
+ * Draws a part of a course: a line for each node, an arrow for each message, a dot where a node comes to know something. Time
+ * runs to the right, or down where there is no room. It draws on a canvas, and for a page without scripts into SVG.
+ */
+import type { SeenEvent } from "../../../records/microscope/record.js";
+import { isNode, toneOfNews, type Course, type Line, type Tone } from "./course.js";
+import { shortTime } from "./words.js";
+
+/** What is used of a canvas's context. */
+export type Pen = Pick<
+  CanvasRenderingContext2D,
+  | "arc"
+  | "beginPath"
+  | "closePath"
+  | "fill"
+  | "fillRect"
+  | "fillText"
+  | "globalAlpha"
+  | "lineTo"
+  | "lineWidth"
+  | "moveTo"
+  | "setLineDash"
+  | "stroke"
+> & { fillStyle: unknown; strokeStyle: unknown; font: string; textAlign: string };
+
+export interface Colours extends Readonly<Record<Tone, string>> {
+  readonly ink: string;
+  readonly muted: string;
+  readonly rule: string;
+  readonly paper: string;
+  readonly panel: string;
+  /** Of the step that is shown. */
+  readonly now: string;
+  readonly font: string;
+}
+
+export interface View {
+  /** true: time runs down. */
+  readonly isTall: boolean;
+  /** Pixels of the picture. */
+  readonly width: number;
+  readonly height: number;
+  /** Pixels by which it is moved along time, and of a unit of time. */
+  readonly offset: number;
+  readonly scale: number;
+}
+
+export interface Shown {
+  /** By kind: whether its messages are drawn. */
+  readonly kinds: readonly boolean[];
+  /** Only messages from or to this node. */
+  readonly node?: number;
+  /** Index of the step that is looked at. */
+  readonly step?: number;
+  /** Numbers of the messages that led to it. */
+  readonly causes?: ReadonlySet<number>;
+}
+
+/** Room before the start of time, and behind its end. */
+export const START = { wide: 40, tall: 32 } as const;
+export const END = 16;
+/** From so many messages in sight on, heads of arrows and crosses would cover the lines. */
+const DETAILED = 600;
+const TONES: readonly Tone[] = ["plain", "good", "doubt", "bad"];
+
+type Point = readonly [x: number, y: number];
+
+export class Drawing {
+  readonly #pen: Pen;
+  readonly #course: Course;
+  readonly #view: View;
+  readonly #colours: Colours;
+  readonly #from: number;
+  readonly #until: number;
+  #isDetailed = true;
+
+  constructor(pen: Pen, course: Course, view: View, colours: Colours) {
+    this.#pen = pen;
+    this.#course = course;
+    this.#view = view;
+    this.#colours = colours;
+    const { isTall, offset, scale, width, height } = view;
+    const start = isTall ? START.tall : START.wide;
+    this.#from = Math.max(0, (offset - start) / scale);
+    this.#until = Math.min(course.heading.until, (offset + (isTall ? height : width)) / scale);
+  }
+
+  /** @returns messages in sight */
+  draw(shown: Shown): number {
+    const lines = this.#inSight(shown);
+    this.#isDetailed = lines.length < DETAILED;
+    this.#times();
+    this.#cuts();
+    this.#nodes();
+    this.#messages(lines);
+    this.#changes();
+    this.#fates();
+    this.#current(shown);
+    this.#names();
+    return lines.length;
+  }
+
+  #inSight({ kinds, node }: Shown): Line[] {
+    const { lines, slowest } = this.#course;
+    const first = firstFrom(lines, this.#from - slowest, ({ seen }) => seen.at);
+    const end = firstFrom(lines, this.#until, ({ seen }) => seen.at, true);
+    return lines.slice(first, end).filter(({ seen, kind, end: last }) => {
+      if (kinds[kind] !== true || last < this.#from) return false;
+      return node === undefined || seen.from === node || seen.to === node;
+    });
+  }
+
+  // --- Places
+
+  #along(time: number): number {
+    const { isTall, scale, offset } = this.#view;
+    return (isTall ? START.tall : START.wide) + time * scale - offset;
+  }
+  #across(node: number): number {
+    const { isTall, width, height } = this.#view;
+    const [first, last] = isTall ? [56, width - 18] : [38, height - 16];
+    const { nodes } = this.#course.heading;
+    return nodes === 1 ? (first + last) / 2 : first + ((last - first) * node) / (nodes - 1);
+  }
+  #at(time: number, node: number): Point {
+    return this.#view.isTall
+      ? [this.#across(node), this.#along(time)]
+      : [this.#along(time), this.#across(node)];
+  }
+  /** Pixels between the lines of two nodes. */
+  get #gap(): number {
+    // A window may have no room for a moment, while the page is laid out.
+    return Math.max(1, this.#across(1) - this.#across(0));
+  }
+
+  // --- Parts
+
+  #begin(colour: string, width: number, opacity = 1): void {
+    const pen = this.#pen;
+    pen.strokeStyle = colour;
+    pen.fillStyle = colour;
+    pen.lineWidth = width;
+    pen.globalAlpha = opacity;
+    pen.beginPath();
+  }
+  #line(from: Point, to: Point): void {
+    this.#pen.moveTo(...from);
+    this.#pen.lineTo(...to);
+  }
+
+  #times(): void {
+    const { isTall, scale, width } = this.#view;
+    const { unit, nodes } = this.#course.heading;
+    const room = isTall ? 40 : 68;
+    const every = roundStep(room / scale, unit === "rounds" ? 1 : 0.001);
+    const pen = this.#pen;
+    pen.font = `12px ${this.#colours.font}`;
+    pen.textAlign = "left";
+    for (let step = Math.ceil(this.#from / every); step * every <= this.#until; step++) {
+      const time = step * every;
+      this.#begin(this.#colours.rule, 1);
+      this.#line(this.#at(time, -0.4), this.#at(time, nodes - 0.6));
+      pen.stroke();
+      pen.fillStyle = this.#colours.muted;
+      const text = unit === "rounds" ? String(step * every) : shortTime(time, unit);
+      const place = this.#along(time);
+      if (isTall) pen.fillText(text, 4, place + 4);
+      else if (place < width - 40) pen.fillText(text, place + 3, 14);
+    }
+  }
+
+  /** While the network is cut, the nodes of one side stand on a ground of their own. */
+  #cuts(): void {
+    const { marks, heading } = this.#course;
+    const cuts = marks.filter((mark) => "apart" in mark);
+    for (const [index, { at, apart }] of cuts.entries()) {
+      if (apart.length === 0) continue;
+      const [x, y] = this.#at(at, apart[0]! - 0.45);
+      const [right, bottom] = this.#at(cuts[index + 1]?.at ?? heading.until, apart.at(-1)! + 0.45);
+      this.#begin(this.#colours.doubt, 1, 0.13);
+      this.#pen.fillRect(x, y, right - x, bottom - y);
+    }
+  }
+
+  /** A node's line has the colour of what it knows; it has a gap while the node is down. */
+  #nodes(): void {
+    for (const { node, from, until, tone, fate } of this.#course.spans) {
+      if (fate === "down" || until < this.#from || from > this.#until) continue;
+      const first = this.#at(Math.max(from, this.#from), node);
+      const last = this.#at(Math.min(until, this.#until), node);
+      if (tone !== "plain") {
+        this.#begin(this.#colours[tone], Math.min(5, this.#gap / 2), 0.3);
+        this.#line(first, last);
+        this.#pen.stroke();
+      }
+      this.#pen.setLineDash(fate === "paused" ? [2, 4] : []);
+      this.#begin(this.#colours.muted, 1);
+      this.#line(first, last);
+      this.#pen.stroke();
+      this.#pen.setLineDash([]);
+    }
+  }
+
+  /** One path for each colour. */
+  #messages(lines: readonly Line[]): void {
+    const { bad } = this.#colours;
+    const ordinary = lines.filter(({ news }) => news === undefined);
+    this.#arrows(ordinary, this.#colours.muted, [1, lines.length > DETAILED ? 0.3 : 0.5]);
+    for (const tone of TONES) {
+      this.#arrows(
+        lines.filter(({ news }) => news === tone),
+        this.#colours[tone === "plain" ? "good" : tone],
+        [this.#isDetailed ? 1.8 : 1.2, 1],
+      );
+    }
+    if (!this.#isDetailed) return;
+    this.#begin(bad, 1.6);
+    for (const { seen, end, target } of lines) {
+      if (seen.lost !== undefined) this.#cross(this.#at(end, target), 3);
+    }
+    this.#pen.stroke();
+  }
+
+  #arrows(lines: readonly Line[], colour: string, [width, opacity]: Point, head = 5): void {
+    if (lines.length === 0) return;
+    this.#begin(colour, width, opacity);
+    for (const { seen, end, target } of lines) {
+      this.#line(this.#at(seen.at, seen.from), this.#at(end, target));
+    }
+    this.#pen.stroke();
+    if (!this.#isDetailed) return;
+    this.#pen.beginPath();
+    for (const { seen, end, target } of lines) {
+      if (seen.lost === undefined)
+        this.#head(this.#at(seen.at, seen.from), this.#at(end, target), head);
+    }
+    this.#pen.fill();
+  }
+  #head([x0, y0]: Point, [x, y]: Point, size: number): void {
+    const angle = Math.atan2(y - y0, x - x0);
+    const corner = (turn: number): Point => [
+      x - 1.4 * size * Math.cos(angle + turn),
+      y - 1.4 * size * Math.sin(angle + turn),
+    ];
+    this.#pen.moveTo(x, y);
+    this.#pen.lineTo(...corner(0.4));
+    this.#pen.lineTo(...corner(-0.4));
+  }
+  #cross([x, y]: Point, size: number): void {
+    this.#line([x - size, y - size], [x + size, y + size]);
+    this.#line([x + size, y - size], [x - size, y + size]);
+  }
+
+  /** A dot has the number of the node that the news is about, where it is about one. */
+  #changes(): void {
+    const { changes } = this.#course;
+    const pen = this.#pen;
+    const margin = 10 / this.#view.scale;
+    const large = Math.min(7.5, this.#gap / 2);
+    for (let i = firstFrom(changes, this.#from - margin, ({ at }) => at); i < changes.length; i++) {
+      const step = changes[i]!;
+      if (step.at > this.#until + margin) return;
+      const tone = toneOfNews(step.knows);
+      const about = Object.keys(step.knows).find(isNode);
+      const isNumbered = about !== undefined && this.#isDetailed && large > 6;
+      const [x, y] = this.#at(step.at, step.node);
+      this.#begin(this.#colours[tone], 1);
+      pen.arc(x, y, isNumbered ? large : Math.min(3.5, large), 0, 7);
+      pen.fill();
+      if (!isNumbered) continue;
+      this.#text(about, [x, y + 4], {
+        colour: this.#colours.paper,
+        size: about.length > 1 ? 9 : 11,
+      });
+    }
+  }
+  #text(text: string, [x, y]: Point, look: { colour: string; size: number; align?: string }): void {
+    const pen = this.#pen;
+    pen.globalAlpha = 1;
+    pen.fillStyle = look.colour;
+    pen.font = `600 ${look.size}px ${this.#colours.font}`;
+    pen.textAlign = look.align ?? "center";
+    pen.fillText(text, x, y);
+  }
+
+  /** Nodes that go down, and a broken law. */
+  #fates(): void {
+    const colour = this.#colours.bad;
+    for (const step of this.#course.marks) {
+      const isBad = "broken" in step || ("is" in step && step.is === "down");
+      if (!isBad || step.at < this.#from || step.at > this.#until) continue;
+      const [x, y] = this.#at(step.at, step.node);
+      this.#begin(colour, 3);
+      this.#cross([x, y], Math.min(6, this.#gap / 2));
+      this.#pen.stroke();
+      if (this.#gap < 12) continue;
+      const isLast = !this.#view.isTall && x > this.#view.width - 90;
+      const place: Point = [isLast ? x - 10 : x + 10, y + (this.#view.isTall ? 4 : -7)];
+      const look = { colour, size: 12, align: isLast ? "right" : "left" };
+      this.#text("broken" in step ? "law broken" : "down", place, look);
+    }
+  }
+
+  /** The step that is looked at, and what led to it. */
+  #current({ step: index, causes }: Shown): void {
+    const { steps, lines, heading } = this.#course;
+    const step = index === undefined ? undefined : steps[index];
+    if (step === undefined) return;
+    const { now } = this.#colours;
+    const led = [...(causes ?? [])].map((message) => lines[message - 1]!);
+    this.#arrows(led, now, [2.2, 0.75]);
+    this.#begin(now, 1.5, 0.7);
+    this.#line(this.#at(step.at, -0.5), this.#at(step.at, heading.nodes - 0.5));
+    this.#pen.stroke();
+    this.#ring(step, now);
+  }
+  #ring(step: SeenEvent, colour: string): void {
+    if ("message" in step)
+      this.#arrows([this.#course.lines[step.message - 1]!], colour, [3.5, 1], 8);
+    if (!("node" in step)) return;
+    this.#begin(colour, 2.5);
+    this.#pen.arc(...this.#at(step.at, step.node), 11, 0, 7);
+    this.#pen.stroke();
+  }
+
+  /** Numbers of the nodes stay in place. */
+  #names(): void {
+    const { width, height, isTall } = this.#view;
+    const { nodes } = this.#course.heading;
+    this.#begin(this.#colours.paper, 1);
+    if (isTall) this.#pen.fillRect(0, 0, width, 22);
+    else this.#pen.fillRect(0, 22, 26, height);
+    const every = Math.ceil((isTall ? 22 : 14) / (nodes === 1 ? 99 : this.#gap));
+    for (let node = 0; node < nodes; node += every) {
+      const place: Point = isTall ? [this.#across(node), 16] : [13, this.#across(node) + 5];
+      this.#text(String(node), place, { colour: this.#colours.ink, size: 13 });
+    }
+  }
+}
+
+/** Index of the first that is not before a time. @param isAfter the first that is after it */
+export function firstFrom<T>(
+  list: readonly T[],
+  time: number,
+  of: (each: T) => number,
+  isAfter = false,
+): number {
+  let [low, high] = [0, list.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const at = of(list[middle]!);
+    if (at < time || (isAfter && at === time)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** The smallest of 1, 2, 5, 10, … that is no smaller than `least`, nor than `unit`. */
+function roundStep(least: number, unit: number): number {
+  const power = 10 ** Math.floor(Math.log10(Math.max(least, unit)));
+  const found = [1, 2, 5].find((factor) => factor * power >= least && factor * power >= unit);
+  return (found ?? 10) * power;
+}

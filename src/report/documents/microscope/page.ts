@@ -1,0 +1,120 @@
+/** A recording -> one offline page: the timeline, what each node knows at a step, all messages. */
+import type { Recording } from "../../../records/microscope/record.js";
+import { formatCount } from "../../../shared/units.js";
+import { clientScript, renderDocument } from "../../document.js";
+import { escape, escapeJson } from "../../escape.js";
+import { MARKS } from "../../heading.js";
+import { SvgContext } from "../../svg-context.js";
+import { courseOf, type Course } from "./course.js";
+import { Drawing, END, START, type Colours } from "./drawing.js";
+import { storyOf, timeText } from "./words.js";
+
+/** Without scripts a page shows so many messages from the start. */
+const STILL_MESSAGES = 400;
+const STILL = { width: 1152, height: 460 } as const;
+
+export function renderMicroscope(recording: Recording, generatedAt: string): string {
+  const course = courseOf(recording);
+  const { question, answer, more } = storyOf(course);
+  const { heading, steps } = course;
+  const isBroken = steps.some((step) => "broken" in step);
+  const body = `<header>
+<p class="brand">hearsay <span>microscope · <time datetime="${escape(generatedAt)}">${escape(generatedAt.slice(0, 16).replace("T", " "))}</time></span></p>
+<p class="ask">${escape(question)}</p>
+<h1 class="answer">${isBroken ? `<span class="broken" aria-hidden="true">${MARKS.wrong}</span> ` : ""}${escape(answer)}</h1>
+<p class="but">${escape(more)}</p>
+</header>
+<main>
+${toolsOf()}
+<div id="timeline" class="live-only" tabindex="0" role="group" aria-label="Timeline. Arrow keys step through all that happened."><div id="space"><canvas id="lines" role="img" aria-label="A line for each of ${heading.nodes} nodes, and an arrow for each of ${formatCount(course.lines.length)} messages"></canvas></div></div>
+<div class="scripts-only still">${stillOf(course)}</div>
+<div class="beside">
+<div>
+<p id="now" class="live-only" aria-live="polite"></p>
+${kindsOf(course)}
+${keyOf(course)}
+<p class="keys live-only"><kbd>←</kbd> <kbd>→</kbd> step <kbd>Shift</kbd> <kbd>→</kbd> next change <kbd>Home</kbd> <kbd>End</kbd> <kbd>+</kbd> <kbd>−</kbd> more or less time</p>
+</div>
+<div class="live-only"><h2 id="known-title">What each node knows</h2><div class="known" tabindex="0" role="group" aria-labelledby="known-title"><table id="known"></table></div><p class="key-line"><span>· up</span><span>? suspected</span><span>✕ down</span><span>– left</span></p></div>
+</div>
+<section id="files">
+<details><summary>All messages as a table</summary><div class="all-messages" tabindex="0" role="group" aria-label="All messages"><table id="messages"></table></div></details>
+<p class="downloads"><button type="button" id="save-png">Save picture as PNG</button> <button type="button" id="save-svg">Save picture as SVG</button> <button type="button" id="save-lines">Save messages (JSON lines)</button></p>
+${heading.command === undefined ? "" : `<p class="about">See it again:</p>\n<pre class="command" tabindex="0"><code>${escape(heading.command)}</code></pre>`}
+</section>
+</main>
+<script type="application/json" id="recording">${escapeJson(recording)}</script>`;
+  const state = isBroken ? "wrong" : heading.isWhole ? "fine" : "partial";
+  return renderDocument({
+    title: `${answer} · hearsay`,
+    body,
+    script: clientScript("microscope"),
+    look: "microscope",
+    about: { kind: "microscope", question, answer, createdAt: generatedAt, state },
+  });
+}
+
+function toolsOf(): string {
+  return `<div class="tools live-only"><button type="button" id="back" aria-label="Step back">◀</button><button type="button" id="forward" aria-label="Step forward">▶</button><button type="button" id="change">Next change</button><span class="gap"></span><select id="node" aria-label="Messages of which node"><option value="">All nodes</option></select><button type="button" id="less" aria-label="Show more time">−</button><button type="button" id="more" aria-label="Show less time">+</button></div>`;
+}
+
+function kindsOf({ kinds, lines, heading }: Course): string {
+  const buttons = kinds.map((kind, index) => {
+    const count = lines.filter((line) => line.kind === index).length;
+    const meaning = heading.kinds?.[kind];
+    const title = meaning === undefined ? "" : ` title="${escape(meaning)}"`;
+    return `<button type="button" aria-pressed="true" data-kind="${index}"${title}>${escape(kind)} <b>${formatCount(count)}</b></button>`;
+  });
+  return `<div class="kinds live-only" role="group" aria-label="Kinds of messages">${buttons.join("")}</div>`;
+}
+
+/** Only colours that the picture has. */
+function keyOf({ lines, changes, marks, spans }: Course): string {
+  const tones = new Set(lines.map(({ news }) => news));
+  const texts = [
+    ["plain", "no news", tones.has(undefined)],
+    ["good", "brought news", tones.has("good")],
+    ["doubt", "brought a suspicion", tones.has("doubt")],
+    ["bad", "brought news of a failure", tones.has("bad")],
+  ] as const;
+  const keys = texts
+    .filter(([, , isThere]) => isThere)
+    .map(([tone, text]) => `<span class="tone-${tone}"><i></i>${text}</span>`);
+  if (changes.length > 0) keys.push("<span>● a node comes to know something</span>");
+  if (lines.some(({ seen }) => seen.lost !== undefined)) keys.push("<span>✕ lost</span>");
+  if (marks.some((mark) => "apart" in mark)) keys.push("<span>▒ cut off from the others</span>");
+  if (spans.some(({ fate }) => fate === "paused")) keys.push("<span>┈ is paused</span>");
+  return `<p class="key-line">${keys.join("")}</p>`;
+}
+
+/** The beginning as a picture that needs no script; its colours are those of the page. */
+function stillOf(course: Course): string {
+  const { lines, heading } = course;
+  const last = lines[STILL_MESSAGES]?.seen.at ?? heading.until;
+  const until = last > 0 ? last : heading.until;
+  const shown = { ...course, heading: { ...heading, until } };
+  const measure = { measureText: () => ({ fontBoundingBoxAscent: 0, fontBoundingBoxDescent: 0 }) };
+  const pen = new SvgContext({}, measure as unknown as CanvasRenderingContext2D, "");
+  const scale = (STILL.width - START.wide - END) / (until || 1);
+  const view = { isTall: false, ...STILL, offset: 0, scale };
+  new Drawing(pen, shown, view, PAGE_COLOURS).draw({ kinds: course.kinds.map(() => true) });
+  const rest =
+    until < heading.until
+      ? `<p class="about">Up to ${escape(timeText(until, heading.unit))}; scripts show the rest.</p>`
+      : "";
+  return `<svg viewBox="0 0 ${STILL.width} ${STILL.height}" role="img" aria-label="Messages between nodes">${pen.markup()}</svg>${rest}`;
+}
+
+const PAGE_COLOURS: Colours = {
+  plain: "var(--muted)",
+  good: "var(--good)",
+  doubt: "var(--caution)",
+  bad: "var(--wrong)",
+  ink: "var(--ink)",
+  muted: "var(--muted)",
+  rule: "var(--rule)",
+  paper: "var(--paper)",
+  panel: "var(--panel)",
+  now: "var(--accent)",
+  font: "inherit",
+};

@@ -1,0 +1,159 @@
+/** What happened, in sentences: a step, and the whole recording. */
+import type { Known, SeenEvent } from "../../../records/microscope/record.js";
+import { formatCount } from "../../../shared/units.js";
+import { plural } from "../../format.js";
+import { isNode, Knowing, type Course } from "./course.js";
+
+type Unit = "ms" | "rounds";
+
+/** "4,115 ms", "2.4 s" where that is exact enough, "after 3 rounds". */
+export function timeText(at: number, unit: Unit): string {
+  if (unit === "rounds")
+    return at === 0 ? "the start" : `${rounded(at)} ${at === 1 ? "round" : "rounds"}`;
+  return `${at >= 100 ? formatCount(at) : rounded(at)}\u202fms`;
+}
+/** For headlines: three digits at most. */
+export function shortTime(at: number, unit: Unit): string {
+  if (unit === "rounds") return timeText(at, unit);
+  if (at === 0) return "0\u202fs";
+  return at < 1000 ? `${rounded(at)}\u202fms` : `${Number((at / 1000).toPrecision(3))}\u202fs`;
+}
+function rounded(value: number): string {
+  return String(Math.round(value * 100) / 100);
+}
+
+export function stepText({ heading, lines }: Course, step: SeenEvent): string {
+  if ("message" in step) {
+    const { from, to, kind, arrives, lost, at } = step;
+    const sent = `Node ${from} sends ${kind} to node ${to}.`;
+    if (lost === "on its way") return `${sent} It is lost on its way.`;
+    if (lost !== undefined) return `${sent} It is lost there: node ${to} is down or full.`;
+    const news = lines[step.message - 1]?.news === undefined ? "" : " and brings news";
+    return `${sent} It arrives after ${timeText(arrives! - at, heading.unit)}${news}.`;
+  }
+  if ("knows" in step) {
+    if (step.after === undefined)
+      return `Node ${step.node} comes to it by itself: ${knownText(step.knows)}.`;
+    const { from } = lines[step.after - 1]!.seen;
+    return `Node ${step.node} learns from node ${from}: ${knownText(step.knows)}.`;
+  }
+  if ("is" in step) {
+    const fate = { down: "goes down", paused: "is paused", up: "is up again" }[step.is];
+    return `Node ${step.node} ${fate}.`;
+  }
+  if ("apart" in step) {
+    if (step.apart.length === 0) return "The network is whole again.";
+    return `The network is cut: ${nodesText(step.apart)} and all others do not reach each other.`;
+  }
+  return `Node ${step.node} breaks a law: ${step.broken}.`;
+}
+
+/** "node 5 is suspected", "role leader, term 3". */
+export function knownText(knows: Known): string {
+  const parts = Object.entries(knows).map(([name, value]) =>
+    isNode(name) ? `node ${name} is ${String(value)}` : `${name} ${valueText(value)}`,
+  );
+  return parts.join(", ");
+}
+
+export function valueText(value: Known[string] | undefined): string {
+  if (value === undefined || value === "") return "–";
+  if (typeof value === "boolean") return value ? "yes" : "no";
+  return typeof value === "number" ? String(Number(value.toPrecision(4))) : value;
+}
+
+function nodesText(nodes: readonly number[]): string {
+  if (nodes.length === 1) return `node ${nodes[0]}`;
+  return `nodes ${nodes[0]} to ${nodes.at(-1)}`;
+}
+
+export interface Story {
+  /** What the page is about. */
+  readonly question: string;
+  readonly answer: string;
+  readonly more: string;
+}
+
+export function storyOf(course: Course): Story {
+  const { heading, lines } = course;
+  const { title, nodes, isWhole, until, unit } = heading;
+  const onWay = lines.filter(({ seen }) => seen.lost === "on its way").length;
+  const there = lines.filter(({ seen }) => seen.lost === "at its receiver").length;
+  const news = lines.filter((line) => line.news !== undefined).length;
+  const parts = [
+    `${plural(lines.length, "message")} in ${shortTime(until, unit)}`,
+    `${formatCount(news)} brought news`,
+    ...(onWay === 0 ? [] : [`${formatCount(onWay)} lost on the way`]),
+    ...(there === 0 ? [] : [`${formatCount(there)} lost at nodes that were down or full`]),
+  ];
+  const cut = isWhole ? "" : " The run went on: a page has no room for more messages.";
+  return {
+    question: `${title}: which messages do ${plural(nodes, "node")} send?`,
+    answer: brokenText(course) ?? crashText(course) ?? spreadText(course) ?? busyText(course),
+    more: `${parts.join(", ")}.${cut}`,
+  };
+}
+
+function brokenText({ steps, heading }: Course): string | undefined {
+  const last = steps.at(-1);
+  if (last === undefined || !("broken" in last)) return undefined;
+  return `Node ${last.node} breaks a law after ${shortTime(last.at, heading.unit)}: ${last.broken}.`;
+}
+
+/** The first crash, and who came to know of it. */
+function crashText({ steps, heading: { unit, nodes } }: Course): string | undefined {
+  const crash = steps.find((step) => "is" in step && step.is === "down");
+  if (crash === undefined || !("is" in crash)) return undefined;
+  const name = String(crash.node);
+  const fell = `Node ${name} goes down at ${shortTime(crash.at, unit)}.`;
+  const knowing = new Map<number, number>();
+  for (const step of steps) {
+    if (step.at < crash.at || !("knows" in step) || !(name in step.knows)) continue;
+    const isGone = ["dead", "down"].includes(String(step.knows[name]));
+    if (isGone) knowing.set(step.node, step.at);
+    else knowing.delete(step.node);
+  }
+  const isTold = steps.some((step) => "knows" in step && name in step.knows);
+  if (!isTold) return successorText(fell, steps.slice(steps.indexOf(crash)), unit);
+  const down = new Set(
+    steps.flatMap((step) => ("is" in step && step.is === "down" ? [step.node] : [])),
+  );
+  if (knowing.size === 0) return `${fell} No node takes it for dead.`;
+  const last = shortTime(Math.max(...knowing.values()), unit);
+  if (knowing.size >= nodes - down.size) return `${fell} The last node knows it at ${last}.`;
+  return `${fell} ${knowing.size} of ${nodes - down.size} others know it in the end.`;
+}
+
+/** Who leads after a crash. */
+function successorText(fell: string, after: readonly SeenEvent[], unit: Unit): string | undefined {
+  const next = after.find((step) => "knows" in step && step.knows.role === "leader");
+  if (next === undefined || !("knows" in next)) return undefined;
+  return `${fell} Node ${next.node} leads from ${shortTime(next.at, unit)} on.`;
+}
+
+/** A rumor, or entries that are decided. */
+function spreadText(course: Course): string | undefined {
+  const { steps, heading } = course;
+  const { nodes, unit } = heading;
+  const end = new Knowing(course);
+  end.goTo(steps.length - 1);
+  const lastTime = (name: string, value: unknown): string => {
+    const last = steps.findLast((step) => "knows" in step && step.knows[name] === value);
+    return shortTime(last?.at ?? 0, unit);
+  };
+  if (end.now.some((knows) => "informed" in knows)) {
+    const know = end.now.filter(({ informed }) => informed === true).length;
+    const who = know === nodes ? `All ${nodes}` : `${know} of ${nodes}`;
+    return `${who} nodes know the rumor after ${lastTime("informed", true)}.`;
+  }
+  const most = Math.max(...end.now.map(({ decided = 0 }) => Number(decided)));
+  if (!(most > 0)) return undefined;
+  const know = end.now.filter(({ decided }) => decided === most).length;
+  const who = know === nodes ? `all ${nodes} nodes know` : `${know} of ${nodes} nodes know`;
+  const what = most === 1 ? "1 entry is" : `${formatCount(most)} entries are`;
+  return `After ${lastTime("decided", most)} ${who} that ${what} decided.`;
+}
+
+function busyText({ lines, heading: { nodes, until, unit } }: Course): string {
+  return `${plural(nodes, "node")} send ${plural(lines.length, "message")} in ${shortTime(until, unit)}.`;
+}

@@ -1,0 +1,288 @@
+/** The chart that shows why the answer is what it is: one for each way in which runs can be compared. */
+import {
+  CHART_ROWS_MAX,
+  type Axis,
+  type ChartWithTable,
+  type DotsModel,
+  type ScatterPoint,
+} from "../../chart.js";
+import { possibleInterval } from "../../../simulator/metrics/summary.js";
+import { coverageChart } from "./charts/coverage.js";
+import { timeChart } from "./charts/over-time.js";
+import { growthChart } from "./charts/growth.js";
+import { logBounds } from "../../log-bounds.js";
+import { reliabilityChart } from "./charts/reliability.js";
+import { measureCurve } from "./curves.js";
+import { growthOf } from "./growth.js";
+import { spreadsNothing, type Run } from "./runs.js";
+import { sweepsOf } from "./sweeps.js";
+import { figureColumns } from "../../table.js";
+import { pairsOf } from "./pairs.js";
+import { answerNames, cellText, headOf, isCost, saying, textOf, valueOf } from "./values.js";
+import { formatOf } from "../../measure-words.js";
+
+/** So many points are worth a plane. */
+const POINTS_MIN = 4;
+/** Values further apart than this factor need a log scale. */
+const LINEAR_FACTOR_MAX = 20;
+const CURVES_MAX = 7;
+
+export function answerChart(all: readonly Run[]): ChartWithTable | undefined {
+  const runs = all.filter((run) => run.trials.length > 0 && answerNames(run).length > 0);
+  const first = runs[0];
+  if (first === undefined) return undefined;
+  // Where most runs are compared with none, a chart of the pairs would leave them out.
+  const isCompared = isAgainst(runs) && pairsOf(runs).length > runs.length / 3;
+  return (
+    (isCompared ? pairsChart(runs) : undefined) ??
+    sweptChart(runs) ??
+    (runs.length >= POINTS_MIN ? planeChart(runs) : undefined) ??
+    curvesChart(runs) ??
+    rowsChart(runs)
+  );
+}
+
+function isAgainst(runs: readonly Run[]): boolean {
+  return runs.some(({ record }) => record.scenario.against !== undefined);
+}
+
+/** What the answer reads off runs that differ in one number. */
+function sweptChart(runs: readonly Run[]): ChartWithTable | undefined {
+  const rumors = runs.filter((run) => !spreadsNothing(run));
+  const sweeps = sweepsOf(rumors);
+  const isAsked = rumors.some(({ record }) => record.scenario.answer?.[0] === "residue");
+  const growth = (["round", "event"] as const).flatMap((clock) => {
+    return growthChart(growthOf(sweeps, clock)) ?? [];
+  });
+  return growth[0] ?? (isAsked ? reliabilityChart(sweeps) : undefined);
+}
+
+function scaleOf(values: readonly number[]): Pick<Axis, "scale" | "min" | "max"> {
+  const positive = values.filter((value) => value > 0);
+  const isWide =
+    positive.length === values.length &&
+    Math.max(...positive) / Math.min(...positive) > LINEAR_FACTOR_MAX;
+  return isWide
+    ? { scale: "log", ...logBounds(positive) }
+    : { scale: "linear", min: 0, max: Math.max(1e-9, ...values) * 1.08 };
+}
+
+/** The answer's value of each run, with its interval; beside it that of the run that it is compared with. */
+function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
+  const pairs = pairsOf(runs);
+  const name = answerNames(pairs[0]?.[1] ?? runs[0]!)[0]!;
+  // A pair that is judged by something else is told in words, and shown in the table.
+  const own = pairs.filter(
+    (pair) =>
+      answerNames(pair[1])[0] === name &&
+      pair.some((run) => (valueOf(run, name)?.mean ?? null) !== null),
+  );
+  if (own.length === 0) return undefined;
+  const shown = own.slice(0, CHART_ROWS_MAX);
+  const protocols = [0, 1].map((side) => [
+    ...new Set(shown.map((pair) => pair[side]!.record.scenario.protocol)),
+  ]);
+  const isNamed =
+    protocols.every(({ length }) => length === 1) && protocols[0]![0] !== protocols[1]![0];
+  const [before, after] = isNamed ? protocols.map(([id]) => id!) : ["compared with", "this run"];
+  const measure = textOf(shown[0]![1].record, name);
+  const [base] = shown[0]!;
+  if (shown.length === 1) return curvesOfPair(shown[0]!) ?? rowsChart(shown[0]!);
+  const baseMean = valueOf(base, name)?.mean ?? null;
+  if (baseMean !== null && shown.every((pair) => pair[0] === base)) {
+    const chart = dotsChart(name, {
+      title: headOf(measure),
+      summary: `The line is ${base.label}.`,
+      runs: shown.map(([, run]) => run),
+      series: [{ label: headOf(measure), style: 0, runs: shown.map(([, run]) => run) }],
+      least: baseMean,
+    });
+    const reference = { at: baseMean, label: base.label };
+    return { ...chart, model: { ...chart.model, reference } as DotsModel };
+  }
+  return dotsChart(name, {
+    title: headOf(measure),
+    summary: `${measure.better === "higher" ? "Further right" : "Further left"} is better. Where a mark is missing the table below says why.`,
+    runs: shown.map(([, run]) => run),
+    series: [
+      { label: after!, style: 0, runs: shown.map(([, run]) => run) },
+      { label: before!, style: 1, runs: shown.map(([base]) => base) },
+    ],
+  });
+}
+
+/** Of two runs with a rumor the curves show more than one value each, and what happened on the way. */
+function curvesOfPair(pair: readonly Run[]): ChartWithTable | undefined {
+  const [clock, ...others] = new Set(pair.map(({ record }) => record.scenario.clock.kind));
+  const isSpread = others.length === 0 && !pair.some(spreadsNothing);
+  return isSpread ? coverageChart(pair, clock!) : undefined;
+}
+
+function rowsChart(runs: readonly Run[]): ChartWithTable | undefined {
+  const name = answerNames(runs[0]!)[0]!;
+  const own = runs
+    .filter((run) => (valueOf(run, name)?.mean ?? null) !== null)
+    .slice(0, CHART_ROWS_MAX);
+  if (own.length === 0) return undefined;
+  const measure = textOf(own[0]!.record, name);
+  return dotsChart(name, {
+    title: headOf(measure),
+    summary: "Means over the trials, with their 95 % intervals.",
+    runs: own,
+    series: [{ label: headOf(measure), style: 0, runs: own }],
+  });
+}
+
+function dotsChart(
+  name: string,
+  given: {
+    readonly title: string;
+    readonly summary: string;
+    readonly runs: readonly Run[];
+    readonly series: readonly { label: string; style: number; runs: readonly Run[] }[];
+    /** A value that the axis shows too. */
+    readonly least?: number;
+  },
+): ChartWithTable {
+  const { runs, series, title, summary } = given;
+  const { record } = runs[0]!;
+  const clock = record.scenario.clock.kind;
+  const measure = textOf(record, name);
+  const values: DotsModel["series"] = series.map(({ label, style, runs: own }) => ({
+    label,
+    style,
+    values: own.map((run) => {
+      const value = valueOf(run, name);
+      if (value === undefined || value.mean === null) return null;
+      const [low, high] = possibleInterval(value, measure.unit === "share");
+      return [value.mean, low ?? value.mean, high ?? value.mean] as const;
+    }),
+  }));
+  const all = [
+    ...values.flatMap((each) => each.values.flatMap((value) => value ?? [])),
+    ...(given.least === undefined ? [] : [given.least]),
+  ];
+  const rounds = clock === "round" && measure.unit === "time" ? ", rounds" : "";
+  return {
+    model: {
+      id: "answer",
+      title,
+      summary,
+      kind: "dots",
+      rows: runs.map(({ label }) => label),
+      x: {
+        label: `${headOf(measure)}${rounds}`,
+        format: formatOf(measure, clock),
+        ...scaleOf(all),
+      },
+      series: values,
+    },
+    table: {
+      caption: title,
+      columns: figureColumns("Run", ...series.map(({ label }) => label)),
+      rows: runs.map((run, row) => [
+        run.label,
+        ...series.map(({ runs: own }) => cellText(own[row]!, name)),
+      ]),
+    },
+  };
+}
+
+/** What the answer asks for against what it costs; a ring for a run with faults. */
+function planeChart(runs: readonly Run[]): ChartWithTable | undefined {
+  const [first] = runs;
+  const names = answerNames(first!);
+  const { record } = first!;
+  const cost = names.slice(1).find((name) => isCost(name, textOf(record, name)));
+  const main = names[0]!;
+  if (cost === undefined) return undefined;
+  const clock = record.scenario.clock.kind;
+  const fault = names.find((name) => textOf(record, name).none !== undefined);
+  const own = runs.filter(
+    (run) =>
+      run.record.scenario.clock.kind === clock && (valueOf(run, cost)?.mean ?? null) !== null,
+  );
+  const mean = (run: Run, name: string): number | null => valueOf(run, name)?.mean ?? null;
+  const times = own.flatMap((run) => mean(run, main) ?? []);
+  if (own.length < POINTS_MIN || times.length === 0) return undefined;
+  const measure = textOf(record, main);
+  const shared = { label: axisLabel(main, record, clock), format: formatOf(measure, clock) };
+  const scale = scaleOf(times);
+  const never = Math.max(...times) * (scale.scale === "log" ? 1.6 : 1.16);
+  const x: Axis =
+    times.length === own.length
+      ? { ...shared, ...scale }
+      : { ...shared, ...scale, max: never * 1.08, gutter: { at: never, label: "never" } };
+  const most = fault === undefined ? 0 : Math.max(...own.map((run) => mean(run, fault) ?? 0));
+  const points = own.map((run): ScatterPoint => {
+    const faults = fault === undefined ? 0 : (mean(run, fault) ?? 0);
+    return {
+      x: mean(run, main) ?? never,
+      y: mean(run, cost)!,
+      name: run.label,
+      ...(faults > 0 ? { ring: 0.2 + 0.8 * (Math.log1p(faults) / Math.log1p(most)) } : {}),
+      words: [run.label, ...names.map((name) => saying(run, name))],
+    };
+  });
+  const costs = own.map((run) => mean(run, cost)!);
+  const none = fault === undefined ? "" : textOf(record, fault).none;
+  return {
+    model: {
+      id: "answer",
+      kind: "scatter",
+      title: `${headOf(measure)}, and what it costs`,
+      summary: `Further left is ${measure.better === "higher" ? "worse" : "better"}, further down is cheaper.`,
+      x,
+      y: {
+        label: axisLabel(cost, record, clock),
+        format: formatOf(textOf(record, cost), clock),
+        ...scaleOf(costs),
+      },
+      series: [
+        {
+          label: fault === undefined ? "a run" : `dot: ${none}; ring: the larger, the more`,
+          style: 0,
+          points,
+        },
+      ],
+      lines: [],
+    },
+    table: {
+      caption: "The runs of this chart",
+      columns: figureColumns("Run", ...names.map((name) => headOf(textOf(record, name)))),
+      rows: own.map((run) => [run.label, ...names.map((name) => cellText(run, name))]),
+    },
+  };
+}
+
+function axisLabel(name: string, record: Run["record"], clock: "round" | "event"): string {
+  const measure = textOf(record, name);
+  return `${headOf(measure)}${clock === "round" && measure.unit === "time" ? ", rounds" : ""}`;
+}
+
+/** How few runs came to their answer: who knows, over time. */
+function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
+  const clocks = (["round", "event"] as const).map((clock) =>
+    runs.filter(({ record }) => record.scenario.clock.kind === clock),
+  );
+  const own = clocks.toSorted((a, b) => b.length - a.length)[0]!;
+  const clock = own[0]!.record.scenario.clock.kind;
+  if (own.length > CURVES_MAX) return undefined;
+  const isSpread = own.every((run) => answerNames(run)[0]?.startsWith("timeTo") === true);
+  if (isSpread) return coverageChart(own, clock);
+  const series = own.flatMap((run) => {
+    const { points, band } = measureCurve(run.trials, "awareShare");
+    const isSeen = points.some(([, share]) => share > 0);
+    return isSeen
+      ? [{ label: run.label, style: run.index, points, ...(band ? { band } : {}) }]
+      : [];
+  });
+  if (series.length === 0) return undefined;
+  return timeChart(own, clock, series, {
+    id: "answer",
+    title: "Nodes that know of a crash, over time",
+    summary: "After a crash the share rises from none to all nodes.",
+    y: { label: "share of nodes that know", format: "percent", scale: "linear", min: 0, max: 1 },
+    caption: "Share of nodes that know of a crash, over time",
+  });
+}

@@ -1,0 +1,51 @@
+/** What an answer is, and what two means with their intervals allow it to say. */
+import type { Summary } from "../../../records/run/record.js";
+import { ratioOfMeans } from "../../../shared/statistics/interval.js";
+import { formatCount } from "../../../shared/units.js";
+import type { Run } from "./runs.js";
+
+export interface Answer {
+  /** One sentence. */
+  readonly sentence: string;
+  /** The doubt, the next best choice, what would make it certain: a sentence each, the weightiest first. */
+  readonly notes: readonly string[];
+  /** What the answer does not speak of: the last of all notes. */
+  readonly left?: string;
+  /** Of several runs the one whose goals the answer speaks of. */
+  readonly judged?: Run;
+}
+
+/** Whether the means differ by more than chance; equal values never do. */
+export function isApart(a: Summary & { mean: number }, b: Summary & { mean: number }): boolean {
+  if (a.mean === b.mean) return false;
+  if (a.mean > 0 && b.mean > 0) {
+    const [low, high] = ratioOfMeans(b, a).ci95;
+    return low !== null && high !== null && (low > 1 || high < 1);
+  }
+  const [zero, other] = a.mean === 0 ? [a, b] : [b, a];
+  const [low, high] = other.ci95;
+  return zero.mean === 0 && low !== null && high !== null && (low > 0 || high < 0);
+}
+
+const NAMES_MAX = 3;
+
+export function listed(names: readonly string[]): string {
+  const shown = names.slice(0, NAMES_MAX);
+  if (names.length > NAMES_MAX) shown.push(`${names.length - NAMES_MAX} more`);
+  return shown.length < 2
+    ? shown.join("")
+    : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1)!}`;
+}
+
+const TRIALS_MAX = 1000;
+
+/** What would separate two means: their intervals shrink with the root of the trials. */
+export function moreTrials(a: Summary & { mean: number }, b: Summary & { mean: number }): string {
+  const half = ({ ci95: [low, high] }: Summary): number =>
+    low === null || high === null ? NaN : (high - low) / 2;
+  const reach = Math.hypot(half(a), half(b));
+  const trials = Math.ceil(a.count * (reach / Math.abs(a.mean - b.mean)) ** 2);
+  if (!Number.isFinite(trials)) return "more trials would decide";
+  if (trials > TRIALS_MAX) return "the difference is too small to matter";
+  return `about ${formatCount(Math.max(trials, a.count + 1))} trials of each would decide`;
+}

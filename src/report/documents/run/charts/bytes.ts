@@ -1,0 +1,50 @@
+/** Bytes a node sends, rumor copies and requests together. */
+import { CHART_ROWS_MAX, type ChartWithTable } from "../../../chart.js";
+import { formatValue } from "../../../format.js";
+import { comparableCosts, meanOf, type Run } from "../runs.js";
+import { figureColumns } from "../../../table.js";
+
+/** Such runs end when their time is over, not when all know: only rates compare them. */
+function lastsSetTime({ record, trials }: Run): boolean {
+  const isTimed = record.scenario.clock.kind === "event";
+  return isTimed && trials.length > 0 && trials.every(({ stopped }) => stopped === "round-limit");
+}
+
+export function bytesChart(runs: readonly Run[]): ChartWithTable | undefined {
+  const isTimed = runs.every(lastsSetTime);
+  const per = isTimed ? "per node and second" : "per node";
+  const rows = runs.flatMap((run) => {
+    const value = meanOf(run, isTimed ? "bytesPerNodeSecond" : "bytesPerNode");
+    return value === null ? [] : [{ run, label: run.label, value, all: meanOf(run, "bytes") }];
+  });
+  if (rows.length === 0) return undefined;
+  const shown = rows.slice(0, CHART_ROWS_MAX);
+  const { ranked, lead } = comparableCosts(rows);
+  const least = ranked.reduce((best, row) => (row.value < best.value ? row : best));
+  const most = ranked.reduce((worst, row) => (row.value > worst.value ? row : worst));
+  const bytes = (value: number): string => formatValue(value, "bytes");
+  const factor = least.value > 0 ? most.value / least.value : 0;
+  const rest =
+    most === least
+      ? ""
+      : `; ${most.label} sends ${bytes(most.value)}${factor > 0 ? `, ${formatValue(factor, "number")} times as much` : ""}`;
+  const views = runs.some((run) => meanOf(run, "viewBytesPerNode") !== null)
+    ? ", exchanges of views do not"
+    : "";
+  return {
+    model: {
+      id: "bytes",
+      title: "Bytes sent",
+      summary: `${lead}${least.label} sends ${bytes(least.value)} ${per}${rest}. Requests count too${views}.`,
+      kind: "bars",
+      x: { label: `bytes sent ${per}`, format: "bytes", scale: "linear", min: 0 },
+      rows: shown.map(({ label }) => label),
+      parts: [{ label: "rumor copies and requests", values: shown.map(({ value }) => value) }],
+    },
+    table: {
+      caption: "Bytes sent: means over trials",
+      columns: figureColumns("Run", isTimed ? "Per node and second" : "Per node", "By all nodes"),
+      rows: rows.map(({ label, value, all }) => [label, bytes(value), formatValue(all, "bytes")]),
+    },
+  };
+}

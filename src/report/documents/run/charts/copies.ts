@@ -1,0 +1,68 @@
+/** Where the copies went: the one that informed a node, the redundant ones, the lost ones. */
+import { CHART_ROWS_MAX, type ChartWithTable } from "../../../chart.js";
+import { formatValue } from "../../../format.js";
+import { comparableCosts, meanOf, type Run } from "../runs.js";
+import { figureColumns } from "../../../table.js";
+
+export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
+  const rows = runs.flatMap((run) => {
+    const total = meanOf(run, "messagesPerNode");
+    const redundant = meanOf(run, "redundancy");
+    const lost = meanOf(run, "lost");
+    // A model with its own measure of this name counts one broadcast of many.
+    const isOwn = Object.hasOwn(run.record.measures ?? {}, "redundancy");
+    if (total === null || redundant === null || isOwn) return [];
+    const lostPerNode = (lost ?? 0) / run.record.scenario.nodes;
+    const rest = Math.max(0, total - redundant - lostPerNode);
+    // One copy informs a node: what is left was on its way as the trial ended, or informed a node that had forgotten.
+    const useful = Math.min(rest, meanOf(run, "coverage") ?? 1);
+    return [
+      { run, label: run.label, useful, redundant, lost: lostPerNode, open: rest - useful, total },
+    ];
+  });
+  if (rows.length === 0) return undefined;
+  const shown = rows.slice(0, CHART_ROWS_MAX);
+  const isOpen = rows.some(({ open }) => open > 0.005);
+  const anyLost = isOpen || rows.some(({ lost }) => lost > 0);
+  const lostWords = isOpen ? "lost, or under way at the end" : "lost";
+  const { ranked, lead } = comparableCosts(rows);
+  const least = ranked.reduce((best, row) => (row.total < best.total ? row : best));
+  const most = ranked.reduce((worst, row) => (row.total > worst.total ? row : worst));
+  const number = (value: number): string => formatValue(value, "number");
+  const copies =
+    most === least
+      ? number(least.total)
+      : `between ${number(least.total)} (${least.label}) and ${number(most.total)} (${most.label})`;
+  return {
+    model: {
+      id: "copies",
+      title: "Where the copies went",
+      summary: `${lead}${lead === "" ? "A" : "a"} node sends ${copies} copies; one would be enough.`,
+      kind: "bars",
+      x: { label: "copies sent per node", format: "number", scale: "linear", min: 0 },
+      rows: shown.map(({ label }) => label),
+      parts: [
+        { label: "informed a node", values: shown.map(({ useful }) => useful) },
+        { label: "redundant", values: shown.map(({ redundant }) => redundant) },
+        ...(anyLost
+          ? [{ label: lostWords, values: shown.map(({ lost, open }) => lost + open) }]
+          : []),
+      ],
+    },
+    table: {
+      caption: "Copies sent per node, by what became of them: means over trials",
+      columns: figureColumns(
+        "Run",
+        "Informed a node",
+        "Redundant",
+        "Lost",
+        "Under way at the end",
+        "All",
+      ),
+      rows: rows.map(({ label, useful, redundant, lost, open, total }) => [
+        label,
+        ...[useful, redundant, lost, open, total].map(number),
+      ]),
+    },
+  };
+}

@@ -1,0 +1,54 @@
+/** S-curves: share of nodes informed over rounds or simulated time. */
+import type { ChartWithTable, LineSeries } from "../../../chart.js";
+import { formatValue } from "../../../format.js";
+import { milestoneName } from "../../../metrics.js";
+import { coverageCurve } from "../curves.js";
+import { hasStream, meanOf, quoted, type Run } from "../runs.js";
+import { playedRuns, timeChart, type Clock } from "./over-time.js";
+
+export function coverageChart(runs: readonly Run[], clock: Clock): ChartWithTable | undefined {
+  const own = playedRuns(runs, clock);
+  if (own.length === 0) return undefined;
+  const series: LineSeries[] = own.map((run) => ({
+    label: run.label,
+    style: run.index,
+    ...coverageCurve(run.trials),
+  }));
+  const isRound = clock === "round";
+  return timeChart(own, clock, series, {
+    id: `coverage-${clock}`,
+    title: `Nodes informed, by ${isRound ? "round" : "simulated time"}`,
+    summary: coverageSummary(own, clock),
+    y: { label: "share of nodes informed", format: "percent", scale: "linear", min: 0, max: 1 },
+    caption: `Share of nodes informed ${isRound ? "after each round" : "over time"}`,
+  });
+}
+
+function coverageSummary(runs: readonly Run[], clock: Clock): string {
+  const reached = runs
+    .flatMap((run) => {
+      const at = meanOf(run, milestoneName(clock, 99));
+      return at === null ? [] : [{ label: run.label, at }];
+    })
+    .sort((a, b) => a.at - b.at);
+  const band = runs.some(({ trials }) => trials.length > 1)
+    ? " Lines are medians over the trials; bands reach from the 10th to the 90th percentile."
+    : "";
+  const first = reached[0];
+  if (first === undefined) return `No run informed 99 % of its nodes.${band}`;
+  const say = (at: number): string =>
+    clock === "round" ? `round ${formatValue(at, "number")}` : formatValue(at, "duration");
+  const last = reached.at(-1)!;
+  if (runs.some(hasStream)) {
+    const slowest = last === first ? "" : `, in ${quoted(last.label)} within ${say(last.at)}`;
+    return `Each node counts with its share of the items. In ${quoted(first.label)} 99 % of the deliveries arrive within ${say(first.at)} of the birth of their item${slowest}.${band}`;
+  }
+  if (reached.length === 1)
+    return `${quoted(first.label)} reaches 99 % at ${say(first.at)}.${band}`;
+  if (say(first.at) === say(last.at)) {
+    const all = runs.length === 2 ? "Both" : "All";
+    const who = reached.length === runs.length ? all : `${reached.length} of ${runs.length} runs`;
+    return `${who} reach 99 % at ${say(first.at)}.${band}`;
+  }
+  return `On average, 99 % know between ${say(first.at)} (${quoted(first.label)}) and ${say(last.at)} (${quoted(last.label)}).${band}`;
+}

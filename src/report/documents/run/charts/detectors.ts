@@ -1,0 +1,110 @@
+/** Failure detectors: how soon a crash is known against how often one is believed that never was. */
+import { CHART_ROWS_MAX, type Axis, type ChartWithTable } from "../../../chart.js";
+import { detectionsOf, detectionTime, type Detection } from "../detections.js";
+import { formatValue } from "../../../format.js";
+import type { Run } from "../runs.js";
+import { figureColumns } from "../../../table.js";
+import { logBounds } from "../../../log-bounds.js";
+
+/** Of runs of detectors on an event clock; undefined where there is none. */
+export function detectorsChart(runs: readonly Run[]): ChartWithTable | undefined {
+  const detections = detectionsOf(runs);
+  if (detections.length === 0) return undefined;
+  const shown = detections.slice(0, CHART_ROWS_MAX);
+  const x = timeAxis(shown);
+  const y = alarmAxis(shown);
+  const points = (ms: (detection: Detection) => number | null, isNamed: boolean) =>
+    shown.map((detection) => ({
+      x: ms(detection) ?? x.gutter!.at,
+      y: detection.alarmRate || (y.gutter?.at ?? 0),
+      ...(isNamed ? { name: detection.label } : {}),
+      words: wordsOf(detection),
+    }));
+  return {
+    model: {
+      id: "detectors",
+      title: "Detection time against false alarms",
+      summary: "Low and left is better. Rates are scaled from tracked nodes to all.",
+      kind: "scatter",
+      x,
+      y,
+      series: [
+        { label: "until all nodes know", style: 0, points: points(({ allMs }) => allMs, true) },
+        {
+          label: "until the first node knows",
+          style: 1,
+          points: points(({ firstMs }) => firstMs, false),
+        },
+      ],
+      lines: [],
+    },
+    table: {
+      caption: "Failure detectors: means over trials",
+      columns: figureColumns(
+        "Run",
+        "First node knows after",
+        "All know after",
+        "False alarms about tracked nodes in a trial",
+        "per node and hour",
+        "of these by slow nodes",
+        "Taken back per node and hour",
+        "Bytes per node and second",
+      ),
+      rows: detections.map((detection) => [
+        detection.label,
+        detectionTime(detection, "firstMs"),
+        detectionTime(detection, "allMs"),
+        formatValue(detection.alarms, "count"),
+        formatValue(detection.alarmRate, "number"),
+        formatValue(detection.slowAlarmRate, "number"),
+        formatValue(detection.flapRate, "number"),
+        formatValue(detection.bytesPerNodeSecond, "bytes"),
+      ]),
+    },
+  };
+}
+
+/** Rates lie powers of ten apart. A detector without a false alarm has its place below them. */
+function alarmAxis(detections: readonly Detection[]): Axis {
+  const rates = detections.map(({ alarmRate }) => alarmRate).filter((rate) => rate > 0);
+  const shared = { label: "false alarms per node and hour", format: "number" } as const;
+  if (rates.length === 0) return { ...shared, scale: "linear", min: 0, max: 0.1 };
+  const { min, max } = logBounds(rates);
+  const label = `${shared.label}, log scale`;
+  if (rates.length === detections.length) return { ...shared, label, scale: "log", min, max };
+  const gutter = { at: min / 3, label: "none" };
+  return { ...shared, label, scale: "log", min: min / 5, max, gutter };
+}
+
+/** Times further apart than this factor need a log scale. */
+const LINEAR_FACTOR_MAX = 20;
+
+function timeAxis(detections: readonly Detection[]): Axis {
+  const times = detections.flatMap(({ firstMs, allMs }) => [firstMs, allMs]);
+  const known = times.filter((ms) => ms !== null);
+  const last = Math.max(1, ...known);
+  const label = "simulated time from a crash until it is known";
+  const format = "duration";
+  const first = Math.min(...known);
+  const isLog = first > 0 && last / first > LINEAR_FACTOR_MAX;
+  const shared: Axis = isLog
+    ? { label: `${label}, log scale`, format, scale: "log", ...logBounds(known) }
+    : { label, format, scale: "linear", min: 0 };
+  if (known.length === times.length) return shared;
+  const isCalm = detections.some(({ outage }) => outage !== "lasting");
+  const span = isLog ? last / first : 1;
+  const gutter = {
+    at: last * 1.16 * span ** 0.1,
+    label: isCalm ? "never, or none down" : "never",
+  };
+  return { ...shared, max: gutter.at * 1.09 * span ** 0.05, gutter };
+}
+
+function wordsOf(detection: Detection): string[] {
+  return [
+    detection.label,
+    `first node knows: ${detectionTime(detection, "firstMs")}`,
+    `all know: ${detectionTime(detection, "allMs")}`,
+    `${formatValue(detection.alarmRate, "number")} false alarms per node and hour`,
+  ];
+}

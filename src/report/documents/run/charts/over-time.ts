@@ -1,0 +1,94 @@
+/** What charts over rounds or simulated time share: the axis of time, the lines in focus, outages, and the table. */
+import type { Axis, ChartWithTable, LineSeries } from "../../../chart.js";
+import { formatValue } from "../../../format.js";
+import { figureColumns } from "../../../table.js";
+import { percentile } from "../curves.js";
+import { eventsIn } from "../events.js";
+import { focused, focusOf, focusText } from "../focus.js";
+import type { Run } from "../runs.js";
+
+/** Rows of the data table: the curve read at this many evenly spaced points. */
+const TABLE_ROWS = 24;
+
+export type Clock = "round" | "event";
+
+interface TimeChart {
+  readonly id: string;
+  readonly title: string;
+  readonly summary: string;
+  readonly y: Axis;
+  /** Of the table. */
+  readonly caption: string;
+}
+
+export function playedRuns(runs: readonly Run[], clock: Clock): readonly Run[] {
+  return runs.filter(
+    ({ record, trials }) => record.scenario.clock.kind === clock && trials.length > 0,
+  );
+}
+
+/** @param series a line for each run */
+export function timeChart(
+  runs: readonly Run[],
+  clock: Clock,
+  series: readonly LineSeries[],
+  { summary, caption, ...texts }: TimeChart,
+): ChartWithTable {
+  const focus = focusOf(runs);
+  const { text, ...shades } = eventsIn(runs);
+  const isRound = clock === "round";
+  return {
+    model: {
+      ...texts,
+      summary: `${summary}${text}${focusText(series, focus)}`,
+      kind: "lines",
+      x: {
+        label: isRound ? "round" : "simulated time",
+        format: isRound ? "number" : "duration",
+        scale: "linear",
+        min: 0,
+      },
+      series: focused(series, focus),
+      ...shades,
+    },
+    table: curveTable(caption, isRound ? "Round" : "Time, ms", series, (value) =>
+      formatValue(value, texts.y.format),
+    ),
+  };
+}
+
+/** Medians of all curves on one grid of x, decimated. */
+export function curveTable(
+  caption: string,
+  xTitle: string,
+  series: readonly LineSeries[],
+  format: (value: number) => string,
+): ChartWithTable["table"] {
+  const grid = [...new Set(series.flatMap(({ points }) => points.map(([x]) => x)))];
+  grid.sort((a, b) => a - b);
+  const rows = Math.min(grid.length, Math.max(TABLE_ROWS, grid.length <= 60 ? grid.length : 0));
+  const shown = Array.from({ length: rows }, (_, row) =>
+    rows === 1 ? grid[0]! : grid[Math.round((row * (grid.length - 1)) / (rows - 1))]!,
+  );
+  return {
+    caption,
+    columns: figureColumns(xTitle, ...series.map(({ label }) => label)),
+    rows: shown.map((x) => [
+      formatValue(x, "milliseconds"),
+      ...series.map(({ points }) => {
+        const value = readAt(points, x);
+        return value === undefined ? "–" : format(value);
+      }),
+    ]),
+  };
+}
+
+function readAt(points: LineSeries["points"], x: number): number | undefined {
+  const after = points.findIndex(([at]) => at >= x);
+  if (after < 0) return undefined;
+  const [x1, y1] = points[after]!;
+  if (x1 === x) return y1;
+  if (after === 0) return undefined;
+  const [x0, y0] = points[after - 1]!;
+  return percentile([y0, y1], (x - x0) / (x1 - x0));
+}

@@ -1,0 +1,43 @@
+/** Copies sent per node in each round, or per second of simulated time. */
+import type { ChartWithTable, LineSeries } from "../../../chart.js";
+import { formatValue } from "../../../format.js";
+import { trafficCurve } from "../curves.js";
+import { quoted, type Run } from "../runs.js";
+import { playedRuns, timeChart, type Clock } from "./over-time.js";
+
+export function trafficChart(runs: readonly Run[], clock: Clock): ChartWithTable | undefined {
+  const own = playedRuns(runs, clock);
+  if (own.length === 0) return undefined;
+  const isRound = clock === "round";
+  const series: LineSeries[] = own.map((run) => ({
+    label: run.label,
+    style: run.index,
+    ...trafficCurve(run.trials, { nodes: run.record.scenario.nodes, perSecond: !isRound }),
+  }));
+  const unit = `per node and ${isRound ? "round" : "second"}`;
+  return timeChart(own, clock, series, {
+    id: `traffic-${clock}`,
+    title: `Copies sent, by ${isRound ? "round" : "simulated time"}`,
+    summary: trafficSummary(series, isRound),
+    y: { label: `copies ${unit}`, format: "number", scale: "linear", min: 0 },
+    caption: `Copies ${unit}, median over trials`,
+  });
+}
+
+function trafficSummary(series: readonly LineSeries[], isRound: boolean): string {
+  const peaks = series.flatMap(({ label, points }) => {
+    const peak = points.reduce((best, point) => (point[1] > best[1] ? point : best), [0, 0]);
+    return points.length === 0 ? [] : [{ label, at: peak[0], value: peak[1] }];
+  });
+  peaks.sort((a, b) => b.value - a.value);
+  const top = peaks[0];
+  if (top === undefined) return "No copies were sent.";
+  const place = isRound
+    ? `round ${formatValue(top.at, "number")}`
+    : formatValue(top.at, "duration");
+  const copies = formatValue(top.value, "number");
+  const rate = `${copies} ${copies === "1" ? "copy" : "copies"} per node and ${isRound ? "round" : "second"}`;
+  const lead =
+    peaks.length === 1 ? "Traffic is highest" : `Traffic is highest in ${quoted(top.label)}`;
+  return `${lead} at ${place}: ${rate}.`;
+}

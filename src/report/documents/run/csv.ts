@@ -1,0 +1,44 @@
+/** Runs as CSV: one row per trial and metric. */
+import type { Csv } from "../../formats/csv.js";
+import type { RunRecord, TrialRecord } from "../../../records/run/record.js";
+
+const COLUMNS = [
+  "record",
+  "created_at",
+  "status",
+  "scenario",
+  "protocol",
+  "nodes",
+  "backend",
+  "workers",
+  "trial",
+  "seed",
+  "digest",
+  "stopped",
+  "metric",
+  "value",
+] as const;
+
+export function runCsv(records: readonly RunRecord[]): Csv {
+  const rows = records.flatMap(({ id, createdAt, status, scenario, arms }) =>
+    arms.flatMap(({ backend, workers, trials }) =>
+      trials.flatMap((trial, index) => {
+        const { name, protocol, nodes } = scenario;
+        const run = [id, createdAt, status, name, protocol, nodes, backend, workers, index];
+        const { seed, digest, stopped } = trial;
+        return measures(trial).map((measure) => [...run, seed, digest, stopped, ...measure]);
+      }),
+    ),
+  );
+  return { columns: COLUMNS, rows };
+}
+
+/** What was measured besides the metrics comes first. */
+function measures({
+  rounds,
+  elapsedMs,
+  nsPerNodeRound,
+  metrics,
+}: TrialRecord): [name: string, value: number | null][] {
+  return [...Object.entries({ rounds, elapsedMs, nsPerNodeRound }), ...Object.entries(metrics)];
+}

@@ -1,0 +1,62 @@
+/** What runs of failure detectors came to: how soon a crash was known, how often none had been. */
+import { formatValue } from "../../format.js";
+import { detects, meanOf, type Run } from "./runs.js";
+import { valueOf } from "./values.js";
+
+export interface Detection {
+  readonly label: string;
+  /** In files and flags. */
+  readonly name: string;
+  /** Ms from a crash until one node knows, until all do; null where that did not come in any trial. */
+  readonly firstMs: number | null;
+  readonly allMs: number | null;
+  /** Whether crashed nodes stayed down; if not, there are no times: none crashed, or all came back. */
+  readonly outage: "lasting" | "returned" | "none";
+  /** Beliefs that a live node is down, per node and hour: all, and those of observers that are slow themselves. */
+  readonly alarmRate: number;
+  readonly slowAlarmRate: number;
+  readonly alarms: number;
+  /** Verdicts taken back while the node was up all along: flaps, per node and hour. */
+  readonly flapRate: number;
+  readonly bytesPerNodeSecond: number | null;
+}
+
+/** Of the runs of detectors on an event clock, in their order. */
+export function detectionsOf(runs: readonly Run[]): Detection[] {
+  return runs.flatMap((run) => detectionOf(run) ?? []);
+}
+
+export function detectionOf(run: Run): Detection | undefined {
+  const { clock, name } = run.record.scenario;
+  const alarms = meanOf(run, "falseAlarms");
+  if (!detects(run) || clock.kind !== "event" || alarms === null) return undefined;
+  const mean = (measure: string): number | null => valueOf(run, measure)?.mean ?? null;
+  return {
+    label: run.label,
+    name,
+    firstMs: mean("firstKnows"),
+    allMs: mean("allKnow"),
+    outage: outageOf(run),
+    alarms,
+    alarmRate: mean("falseAlarmsPerNodeHour") ?? 0,
+    slowAlarmRate: mean("slowAlarmsPerNodeHour") ?? 0,
+    flapRate: mean("flapsPerNodeHour") ?? 0,
+    bytesPerNodeSecond: meanOf(run, "bytesPerNodeSecond"),
+  };
+}
+
+/** Of few nodes that crash a trial may track none: one trial that has some is enough. */
+function outageOf({ trials }: Run): Detection["outage"] {
+  const down = trials.map(({ series }) => series.measures?.["subjectsDown"] ?? []);
+  // Records that do not tell count as lasting.
+  if (down.some((counts) => counts.at(-1) !== 0)) return "lasting";
+  return down.some((counts) => counts.some((count) => (count ?? 0) > 0)) ? "returned" : "none";
+}
+
+/** A time of a detection as text, or why there is none. */
+export function detectionTime(detection: Detection, which: "firstMs" | "allMs"): string {
+  if (detection.outage === "none") return "no crash";
+  if (detection.outage === "returned") return "returned";
+  const ms = detection[which];
+  return ms === null ? "never" : formatValue(ms, "duration");
+}

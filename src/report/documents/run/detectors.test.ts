@@ -1,0 +1,91 @@
+/** The chart of detectors: times and rates as the measures have them, and what never came. */
+import { describe, expect, it } from "vitest";
+import type { RunRecord } from "../../../records/run/record.js";
+import { makeRecord, withMeasures } from "../../../../test/report/fixture.js";
+import { detectorsChart } from "./charts/detectors.js";
+import { detectionsOf, detectionTime } from "./detections.js";
+import { prepareRuns, spreadsNothing } from "./runs.js";
+
+/** A run of 36 simulated seconds in windows of 100 ms with the given figures of a detector of 25 subjects. */
+function detecting(name: string, figures: Readonly<Record<string, number | null>>): RunRecord {
+  const settings = { name, mode: "push", nodes: 100, trials: 2, clock: "event" } as const;
+  const record = withMeasures(makeRecord({ ...settings, observe: false }), figures, {
+    parameters: { subjects: 25 },
+  });
+  const time = Array.from({ length: 361 }, (_, step) => step * 100);
+  const arms = record.arms.map((arm) => ({
+    ...arm,
+    trials: arm.trials.map((trial) => ({ ...trial, series: { ...trial.series, time } })),
+  }));
+  return { ...record, arms };
+}
+
+describe("detectors", () => {
+  const quick = { firstDetectionSteps: 20, allKnowSteps: 35, falseAlarms: 8 };
+  const blind = { firstDetectionSteps: 50, allKnowSteps: null, falseAlarms: 0 };
+  const runs = prepareRuns([detecting("quick", quick), detecting("blind", blind)]);
+  const { model, table } = detectorsChart(runs)!;
+  if (model.kind !== "scatter") throw new Error("not a scatter chart");
+
+  it("stand at their time and their rate; what never came stands beyond the axis", () => {
+    const [all, first] = model.series.map(({ points }) => points.map(({ x, y }) => [x, y]));
+    const never = model.x.gutter!.at;
+    // A detector without a false alarm lies below all rates.
+    const none = model.y.gutter!.at;
+    expect(none).toBeLessThan(32);
+    // 8 alarms about 25 nodes in a hundredth of an hour.
+    expect(all).toEqual([
+      [3500, 32],
+      [never, none],
+    ]);
+    expect(first).toEqual([
+      [2000, 32],
+      [5000, none],
+    ]);
+    expect(never).toBeGreaterThan(5000);
+    expect(table.rows.map((row) => row.slice(0, 3))).toEqual([
+      ["quick", "2 s", "3.5 s"],
+      ["blind", "5 s", "never"],
+    ]);
+  });
+
+  it("had a crash to find when one trial had, even if another tracked none of those that crashed", () => {
+    const [run] = prepareRuns([detecting("some", quick)]);
+    const down = (values: readonly number[][]) =>
+      detectionsOf([
+        {
+          ...run!,
+          trials: run!.trials.map((trial, index) => ({
+            ...trial,
+            series: { ...trial.series, measures: { subjectsDown: [...values[index]!] } },
+          })),
+        },
+      ])[0]!;
+    expect(down([[0], [0, 2]]).outage).toBe("lasting");
+    expect(detectionTime(down([[0], [0, 0]]), "allMs")).toBe("no crash");
+    expect(detectionTime(down([[0], [2, 0]]), "allMs")).toBe("returned");
+  });
+
+  it("and stores spread nothing: all nodes are covered at once, where a rumor begins with one", () => {
+    const [run] = prepareRuns([detecting("some", quick)]);
+    const starting = (coverage: number[]): boolean => {
+      const trials = run!.trials.map((trial) => ({
+        ...trial,
+        series: { ...trial.series, coverage },
+      }));
+      return spreadsNothing({ ...run!, trials });
+    };
+    expect(starting([1, 1, 0.9])).toBe(true);
+    expect(starting([0, 1, 0.4])).toBe(true);
+    expect(starting([0.5, 1])).toBe(false);
+    expect(starting([0, 0, 1])).toBe(false);
+  });
+
+  it("are no chart of rumors, nor of models on a round clock", () => {
+    expect(detectorsChart(prepareRuns([detecting("rumor", {})]))).toBeUndefined();
+    const round = detecting("round", quick);
+    const clock = { ...round.scenario.clock, kind: "round" } as const;
+    const scenario = { ...round.scenario, clock };
+    expect(detectorsChart(prepareRuns([{ ...round, scenario }]))).toBeUndefined();
+  });
+});

@@ -1,0 +1,117 @@
+/** Records of runs -> what a report of them says, in every format. */
+import type { RunRecord } from "../../../records/run/record.js";
+import type { ViewsRecord } from "../../../records/views/record.js";
+import { slopeTable } from "./charts/growth.js";
+import { lossCharts } from "./charts/loss.js";
+import { reliabilityChart } from "./charts/reliability.js";
+import { tradeOffTable } from "./charts/trade-off.js";
+import type { ReportContent } from "../../content.js";
+import { goalsOf, type Goal } from "../../goals.js";
+import { growthOf } from "./growth.js";
+import { readPictures, recordsWithin } from "./picture-data.js";
+import { prepareRuns, spreadsNothing, type Run } from "./runs.js";
+import { sweepsOf } from "./sweeps.js";
+import type { Table } from "../../table.js";
+import { backendTable, costTable, spreadTable } from "./tables.js";
+import { shownTradeOffs } from "./trade-off.js";
+import { answerChart } from "./answer-chart.js";
+import { answerOf } from "./answer.js";
+import { rankingTable } from "./ranking.js";
+import type { OwnModule } from "./try-section.js";
+import { sectionsOf } from "./sections.js";
+import { withinPage } from "./series.js";
+import { statusText } from "./status.js";
+import { runCsv } from "./csv.js";
+import { runCases } from "./cases.js";
+import { runFamilies } from "./families.js";
+
+export interface RunContentOptions {
+  /** The question; without it the title of the run. */
+  readonly title?: string;
+  /** Overlays to be shown on the same page, in a section of their own. */
+  readonly views?: readonly ViewsRecord[];
+  /** Protocols of users that the page can run. */
+  readonly own?: readonly OwnModule[];
+}
+
+/**
+ * @param records every kind of run, in the order in which they are to be shown
+ * @throws InputError for a picture that is not what its record says
+ */
+export function runContent(
+  records: readonly RunRecord[],
+  { title, views = [], own = [] }: RunContentOptions = {},
+): ReportContent {
+  const runs = prepareRuns(records);
+  const pictures = readPictures(runs);
+  const { sentence, notes, judged } = answerOf(runs);
+  const isWrong = runs.some(({ record }) => record.agreement.digestsEqual === false);
+  const isPartial = runs.length === 0 || runs.some(({ record }) => record.status === "partial");
+  const sections = sectionsOf(runs, pictures, views, own);
+  return {
+    kind: "run",
+    question: title ?? titleOf(runs),
+    answer: sentence,
+    notes,
+    goals: judgedGoals(runs, judged),
+    state: isWrong ? "wrong" : isPartial ? "partial" : "fine",
+    status: statusText(runs),
+    origins: [...records, ...views],
+    chart: answerChart(runs),
+    sections,
+    tables: textTables(runs),
+    data: {
+      records: withinPage(recordsWithin(runs, pictures)),
+      ...(views.length === 0 ? {} : { "views-records": views }),
+      labels: runs.map(({ label }) => label),
+    },
+    scripts: own.map(({ declaration }) => declaration),
+    client: sections.some(({ id }) => id === "try") ? "panel" : "client",
+    records,
+    csv: () => runCsv(records),
+    cases: () => runCases(runs),
+    families: () => runFamilies(records),
+  };
+}
+
+/** Of several runs those of the one that the answer speaks of. */
+function judgedGoals(runs: readonly Run[], judged: Run | undefined): Goal[] {
+  if (runs.length === 1) return [...goalsOf(runs[0]!.record)];
+  return judged === undefined
+    ? []
+    : goalsOf(judged.record).map((goal) => ({ ...goal, at: judged.label }));
+}
+
+function titleOf(runs: readonly Run[]): string {
+  const first = runs[0];
+  if (first === undefined) return "No runs";
+  return runs.length === 1 ? first.record.scenario.title : `${runs.length} gossip runs compared`;
+}
+
+/** For formats without charts. */
+function textTables(runs: readonly Run[]): ReportContent["tables"] {
+  const rumors = runs.filter((run) => !spreadsNothing(run));
+  const sweeps = sweepsOf(rumors);
+  const clocks = ["round", "event"] as const;
+  const named = (heading: string, tables: readonly (Table | undefined)[]) =>
+    tables.flatMap((each) =>
+      each === undefined || each.rows.length === 0 ? [] : [[heading, each] as const],
+    );
+  return [
+    ...named("Results", [rankingTable(runs)]),
+    ...named(
+      "Growth",
+      clocks.map((clock) => slopeTable(growthOf(sweeps, clock))),
+    ),
+    ...named("Reliability", [reliabilityChart(sweeps)?.table]),
+    ...named(
+      "Loss",
+      clocks.map((clock) => lossCharts(sweeps, clock)[0]?.table),
+    ),
+    ...named("Speed against cost", shownTradeOffs(rumors).map(tradeOffTable)),
+    ...named("Spread, by rounds", [spreadTable(rumors, "round")]),
+    ...named("Spread, by simulated time", [spreadTable(rumors, "event")]),
+    ...named("Cost", [costTable(runs)]),
+    ...named("WASM and TypeScript", [backendTable(runs)]),
+  ];
+}

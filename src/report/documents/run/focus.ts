@@ -1,0 +1,51 @@
+/** Which lines of a crowded chart are drawn in colour: few enough that each bears its name. */
+import type { LineSeries } from "../../chart.js";
+import { milestoneName } from "../../metrics.js";
+import { meanOf, type Run } from "./runs.js";
+
+/** With more lines than this nobody tells them apart. */
+const CROWD = 8;
+/** As many names as find room beside their lines. */
+const FOCUS = 6;
+
+/** The fastest run, the slowest, and some evenly between them; undefined where all lines can be told apart. */
+export function focusOf(runs: readonly Run[]): ReadonlySet<string> | undefined {
+  if (runs.length <= CROWD) return undefined;
+  const ranked = runs
+    .map((run) => ({
+      label: run.label,
+      at: meanOf(run, milestoneName(run.record.scenario.clock.kind, 99)) ?? Infinity,
+    }))
+    .sort((a, b) => (a.at === b.at ? 0 : a.at - b.at));
+  const step = (ranked.length - 1) / (FOCUS - 1);
+  return new Set(
+    Array.from({ length: FOCUS }, (_, index) => ranked[Math.round(index * step)]!.label),
+  );
+}
+
+/** The lines in focus first, each with a look of its own; the others are faint. */
+export function focused(
+  series: readonly LineSeries[],
+  focus: ReadonlySet<string> | undefined,
+): readonly LineSeries[] {
+  if (focus === undefined) return series;
+  const order = [...focus];
+  const chosen = order.flatMap((label, style) => {
+    const found = series.find((each) => each.label === label);
+    return found === undefined ? [] : [{ ...found, style }];
+  });
+  const others = series
+    .filter(({ label }) => !focus.has(label))
+    .map(({ band: _, ...each }) => ({ ...each, isFaint: true }));
+  return [...chosen, ...others];
+}
+
+/** What is said of the faint lines, to follow the summary. */
+export function focusText(
+  series: readonly LineSeries[],
+  focus: ReadonlySet<string> | undefined,
+): string {
+  if (focus === undefined) return "";
+  const faint = series.filter(({ label }) => !focus.has(label)).length;
+  return ` ${faint} of ${series.length} runs are faint: point at a line for its name.`;
+}

@@ -1,0 +1,260 @@
+/** Runs compared two by two: what was changed, and what that did to the measures that count. */
+import { ratioOfMeans } from "../../../shared/statistics/interval.js";
+import type { Summary } from "../../../records/run/record.js";
+import { trimmed } from "../../../shared/units.js";
+import { differencesOf, type Difference, type Pair } from "./comparison.js";
+import { formatValue } from "../../format.js";
+import type { Run } from "./runs.js";
+import { isApart, listed, moreTrials, type Answer } from "./certainty.js";
+import { isOtherCondition } from "./conditions.js";
+import {
+  answerNames,
+  isCost,
+  plainText,
+  saying,
+  someTrials,
+  textOf,
+  valueOf,
+  valueText,
+} from "./values.js";
+
+/** Each run that names another one to be compared with; of two runs alone the second with the first. */
+export function pairsOf(runs: readonly Run[]): Pair[] {
+  const named = runs.flatMap((run): Pair[] => {
+    const { against } = run.record.scenario;
+    const base = runs.find(({ record }) => record.scenario.name === against);
+    return base === undefined || base === run ? [] : [[base, run]];
+  });
+  const [first, second, ...more] = runs;
+  if (named.length > 0 || first === undefined || second === undefined || more.length > 0) {
+    return named;
+  }
+  const isOneClock = first.record.scenario.clock.kind === second.record.scenario.clock.kind;
+  return isOneClock ? [[first, second]] : [];
+}
+
+/** Values that differ by less, and not for certain, are about the same. */
+const SMALL = 0.05;
+
+export interface Effect {
+  readonly name: string;
+  readonly text: string;
+  /** Behind another effect, where the trials do not tell the values apart. */
+  readonly short?: string;
+  readonly state: "better" | "worse" | "changed" | "same" | "open";
+  /** Factor between the means, for the choice among effects; 0 where there is none. */
+  readonly size: number;
+}
+
+/** What a change did to one measure; undefined where neither run has it. */
+export function effectOf([base, run]: Pair, name: string): Effect | undefined {
+  const [before, after] = [valueOf(base, name), valueOf(run, name)];
+  if (before === undefined || after === undefined) return undefined;
+  if (before.mean === null && after.mean === null) return undefined;
+  const measure = textOf(run.record, name);
+  const [was, is] = [valueText(base, name), valueText(run, name)];
+  const direction = (isHigher: boolean): Effect["state"] =>
+    measure.better === undefined
+      ? "changed"
+      : isHigher === (measure.better === "higher")
+        ? "better"
+        : "worse";
+  if (before.mean === null || after.mean === null) {
+    const state = direction(
+      measure.better === "higher" ? before.mean === null : after.mean === null,
+    );
+    const text =
+      after.mean === null
+        ? `${saying(run, name, "never")}, instead of after ${was}`
+        : `${saying(run, name, is)} instead of never`;
+    return { name, text, state, size: Infinity };
+  }
+  const [a, b] = [
+    { ...before, mean: before.mean },
+    { ...after, mean: after.mean },
+  ];
+  if (a.mean === b.mean)
+    return { name, text: `${saying(run, name)} in both`, state: "same", size: 0 };
+  if (!isApart(a, b)) return openEffect([base, run], name, [a, b]);
+  const ratio = a.mean > 0 && b.mean > 0 ? ratioOfMeans(b, a).ratio : null;
+  // Percent of a share would be misread.
+  const times = ratio === null || measure.unit === "share" ? "" : ` (${factorText(ratio)})`;
+  // A mean without the trials that never came to it is said to be one.
+  const [less, more] = [run, base].map((side) => {
+    const some = someTrials(side, name);
+    return `${plainText(side, name)}${some && ` (${some})`}`;
+  });
+  return {
+    name,
+    text: `${saying(run, name, `${less} instead of ${more}`)}${times}`,
+    state: direction(b.mean > a.mean),
+    size: ratio === null ? Infinity : Math.max(ratio, 1 / ratio),
+  };
+}
+
+/** Values that the trials do not tell apart: how far apart they can be, where that is little; else what would tell. */
+function openEffect([base, run]: Pair, name: string, [a, b]: readonly [Known, Known]): Effect {
+  const [was, is] = [valueText(base, name), valueText(run, name)];
+  const shared = { name, state: "open", size: 0 } as const;
+  const most = mostApart(a, b);
+  if (most <= CLOSE) {
+    const about = saying(run, name, `about ${is}`);
+    const percent = Math.max(1, Math.ceil(100 * most));
+    return {
+      ...shared,
+      text: `${about} in both (at most ${percent} % apart)`,
+      short: `${about} in both`,
+    };
+  }
+  const both = saying(run, name, `${is} or ${was}`);
+  const isSmall = Math.abs(b.mean - a.mean) <= SMALL * Math.abs(a.mean);
+  const short = isSmall
+    ? `${saying(run, name, `about ${is}`)} in both`
+    : `${saying(run, name, `${is} instead of ${was}`)} (may be chance)`;
+  return { ...shared, text: `${both}, the difference may be chance (${moreTrials(a, b)})`, short };
+}
+
+type Known = Summary & { readonly mean: number };
+
+/** Who asks whether a change matters is answered by a difference below this. */
+const CLOSE = 0.15;
+
+/** The larger end of the interval of their ratio, as a share; Infinity where it is open. */
+function mostApart(a: Known, b: Known): number {
+  if (!(a.mean > 0 && b.mean > 0)) return Infinity;
+  const [low, high] = ratioOfMeans(b, a).ci95;
+  return low === null || high === null || low <= 0 ? Infinity : Math.max(high, 1 / low) - 1;
+}
+
+/** "1.7 times" is said of factors from 1.5 on, "25 times less" from 10 on, else percent: "45 % more". */
+function factorText(ratio: number): string {
+  const digits = (value: number): string => trimmed(Number(value.toPrecision(2)));
+  if (ratio >= 1.5) return `${digits(ratio)} times`;
+  if (ratio <= 0.1) return `${digits(1 / ratio)} times less`;
+  return `${digits(100 * Math.abs(ratio - 1))} % ${ratio > 1 ? "more" : "less"}`;
+}
+
+/** Notes below the headline; all changes stand in the chart and the table. */
+const NOTES_MAX = 4;
+
+interface Told {
+  readonly pair: Pair;
+  readonly effects: readonly Effect[];
+}
+
+export function pairsAnswer(runs: readonly Run[]): Answer | undefined {
+  const pairs = pairsOf(runs);
+  const told = pairs.flatMap((pair): Told[] => {
+    const effects = answerNames(pair[1]).flatMap((name) => effectOf(pair, name) ?? []);
+    return effects.length === 0 ? [] : [{ pair, effects }];
+  });
+  if (told.length === 0) return undefined;
+  // Changes to one run that are judged by one measure are told together.
+  const alike = Map.groupBy(told, ({ pair: [base], effects: [main] }) => {
+    return `${runs.indexOf(base)} ${main!.name}`;
+  });
+  const isNamed = pairs.some(([, run]) => run.record.scenario.against !== undefined);
+  // A change that did something answers more than a change that did nothing.
+  const hasEffect = (group: readonly Told[]): boolean =>
+    group.some(({ effects: [main] }) => main!.size > 0);
+  const groups = [...alike.values()].sort((a, b) => Number(hasEffect(b)) - Number(hasEffect(a)));
+  const [first, ...others] = groups.map((group, index) => {
+    return (
+      seriesText(group[0]!.pair[0], group) ?? changeOf(group, { isNamed, isFirst: index === 0 })
+    );
+  });
+  return {
+    sentence: first!.sentence,
+    notes: [...first!.notes, ...others.map(({ sentence }) => sentence)].slice(0, NOTES_MAX),
+  };
+}
+
+/** Of changes to one run the one that did most is told in full, of the others the value. */
+function changeOf(
+  group: readonly Told[],
+  { isNamed, isFirst }: { readonly isNamed: boolean; readonly isFirst: boolean },
+): Answer {
+  // Whoever asks can choose a setting, and not what fails.
+  const chosen = group.filter(({ pair }) => !isOtherCondition(pair));
+  // What helps is told before what harms.
+  const gain = ({ effects: [main] }: Told): number => Number(main!.state === "better");
+  const weight = ({ effects: [main] }: Told): number => main!.size;
+  const most = (chosen.length > 0 ? chosen : group).reduce((best, each) =>
+    (gain(each) - gain(best) || weight(each) - weight(best)) > 0 ? each : best,
+  );
+  const { pair, effects } = most;
+  const lead = isNamed ? pair[1].label : changedText(pair);
+  const shown = isFirst ? effects : effects.slice(0, 1);
+  const name = effects[0]!.name;
+  const others = group.filter((each) => each !== most).map((each) => each.pair[1]);
+  const rest = others.slice(0, SERIES_MAX).map((run) => `${valueText(run, name)} (${run.label})`);
+  const sentence = `${lead}: ${shown.map((effect, at) => withCost(pair[1], effect, at)).join(", ")}`;
+  if (rest.length === 0) return { sentence, notes: [] };
+  return isFirst
+    ? { sentence, notes: [`In the other runs: ${rest.join(", ")}`] }
+    : { sentence: [sentence, ...rest].join("; "), notes: [] };
+}
+
+/** More values than this belong into the chart. */
+const SERIES_MAX = 4;
+
+/** Where only conditions differ, such as the loss, each of them has its value. Undefined elsewhere. */
+function seriesText(base: Run, group: readonly Told[]): Answer | undefined {
+  const isSeries = group.length > 1 && group.length <= SERIES_MAX;
+  if (!isSeries || !group.every(({ pair }) => isOtherCondition(pair))) return undefined;
+  const runs = [base, ...group.map(({ pair }) => pair[1])];
+  const name = answerNames(base)[0] ?? group[0]!.effects[0]!.name;
+  const [lead, places] = withoutShared(runs.map(({ label }) => label));
+  if (runs.every((run) => (valueOf(run, name)?.mean ?? null) === null)) {
+    return {
+      sentence: `${lead}${saying(base, name, "never")} in any of ${runs.length} runs`,
+      notes: [],
+    };
+  }
+  const [first, ...others] = runs.map((run, index) => {
+    const value = valueOf(run, name)?.mean === null ? "never" : valueText(run, name);
+    return `${index === 0 ? saying(run, name) : value} (${places[index]})`;
+  });
+  return { sentence: `${lead}${[first, ...others].join(", ")}`, notes: [] };
+}
+
+/** "Push: " and "0 % loss", "5 % loss" of "Push, 0 % loss" and "Push, 5 % loss". */
+function withoutShared(labels: readonly string[]): [lead: string, rests: string[]] {
+  const parts = labels.map((label) => label.split(", "));
+  const [first, ...others] = parts;
+  const isShared = first!.length > 1 && others.every(([word]) => word === first![0]);
+  return isShared
+    ? [`${first![0]}: `, parts.map((words) => words.slice(1).join(", "))]
+    : ["", [...labels]];
+}
+
+function withCost(run: Run, { name, text, short = text }: Effect, at: number): string {
+  if (at === 0) return text;
+  return isCost(name, textOf(run.record, name)) ? `for ${short}` : short;
+}
+
+/** What counts trials or names a run, and changes no outcome. */
+const UNTOLD = new Set(["status", "first seed", "trials asked for", "tick"]);
+const CHANGES_MAX = 2;
+
+/** "with 20 % loss instead of 0 %", "with fanout 3 instead of 1"; with more changes the names of both. */
+export function changedText([base, other]: Pair): string {
+  const changes = differencesOf([base, other]).filter(
+    ({ where, name }) => where === "scenario" && !UNTOLD.has(name),
+  );
+  const protocol = changes.find(({ name }) => name === "protocol");
+  if (protocol !== undefined) return `${protocol.values[1]} instead of ${protocol.values[0]}`;
+  if (changes.length === 0) return "with the same settings";
+  if (changes.length > CHANGES_MAX) return `${other.label} instead of ${base.label}`;
+  return `with ${listed(changes.map(changeText))}`;
+}
+
+function changeText({ name, values: [from, to] }: Difference): string {
+  const word = name.replace(/^(?:parameter|network) /, "");
+  if (word === "lossRatio") {
+    const [less, more] = [from, to].map((ratio) => formatValue(Number(ratio), "percent"));
+    return `${more} loss instead of ${less}`;
+  }
+  if (word === "nodes") return `${to} nodes instead of ${from}`;
+  return `${word} ${to} instead of ${from}`;
+}

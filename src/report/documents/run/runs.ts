@@ -1,0 +1,189 @@
+/** Records as the report speaks of them: each with a label that no other has, and its trials. */
+import type {
+  Arm,
+  RunRecord,
+  ScenarioRecord,
+  Summary,
+  TrialRecord,
+} from "../../../records/run/record.js";
+import { formatCount, formatNodes, trimmed } from "../../../shared/units.js";
+import { printable } from "../../escape.js";
+import { formatValue } from "../../format.js";
+
+export interface Run {
+  readonly record: RunRecord;
+  /** Place in the report; decides colour, dash and marker in every chart. */
+  readonly index: number;
+  /** Unique within the report, printable, at most LABEL_MAX characters. */
+  readonly label: string;
+  /** The arm that tells the spread: both backends leave the same bytes, so the first with trials. */
+  readonly arm: Arm | undefined;
+  readonly trials: readonly TrialRecord[];
+}
+
+const LABEL_MAX = 72;
+
+export function prepareRuns(given: readonly RunRecord[]): Run[] {
+  const records = inOrderOfSize(given);
+  const labels = uniqueLabels(records.map(({ scenario }) => scenario));
+  return records.map((record, index) => {
+    const arm = record.arms.find(({ trials }) => trials.length > 0);
+    return { record, index, label: labels[index]!, arm, trials: arm?.trials ?? [] };
+  });
+}
+
+/**
+ * Runs of one name by their number of nodes, where the first of them stands: names of files end in drawn ids, so a
+ * shell's order of sizes means nothing. Two records stay as before and after.
+ */
+function inOrderOfSize(records: readonly RunRecord[]): readonly RunRecord[] {
+  if (records.length <= 2) return records;
+  const names = [...new Set(records.map(({ scenario }) => scenario.name))];
+  return names.flatMap((name) =>
+    records
+      .filter(({ scenario }) => scenario.name === name)
+      .sort((a, b) => a.scenario.nodes - b.scenario.nodes),
+  );
+}
+
+/** Summary of a metric over the trials of the run; undefined where the metric is not known. */
+export function summaryOf(run: Run, metric: string): Summary | undefined {
+  const summaries = run.arm?.summary;
+  return summaries !== undefined && Object.hasOwn(summaries, metric)
+    ? summaries[metric]
+    : undefined;
+}
+
+export function meanOf(run: Run, metric: string): number | null {
+  return summaryOf(run, metric)?.mean ?? null;
+}
+
+/** WASM's speed-up; null where none was measured, or the backends disagree: a faster wrong answer is no gain. */
+export function speedupOf({ record }: Run): RunRecord["comparison"]["speedup"] {
+  return record.agreement.digestsEqual === false ? null : record.comparison.speedup;
+}
+
+/** Simulated time of a step of an event clock's series; null where no trial has two steps. */
+export function stepMsOf({ trials }: Run): number | null {
+  const [from, to] = trials[0]?.series.time ?? [];
+  return from === undefined || to === undefined ? null : to - from;
+}
+
+/** What a rumor that reached few cost is no bargain. */
+const WHOLE_COVERAGE = 0.99;
+
+/** Runs whose costs may be ranked: those that informed 99 % of the nodes, or all where none did; and what to call them. */
+export function comparableCosts<T extends { readonly run: Run }>(
+  rows: readonly T[],
+): { readonly ranked: readonly T[]; readonly lead: string } {
+  const whole = rows.filter(
+    ({ run }) => spreadsNothing(run) || (meanOf(run, "coverage") ?? 1) >= WHOLE_COVERAGE,
+  );
+  return whole.length === 0 || whole.length === rows.length
+    ? { ranked: rows, lead: "" }
+    : { ranked: whole, lead: "Of the runs that informed 99 % of the nodes: " };
+}
+
+/** true for a model that tells who is down. */
+export function detects(run: Run): boolean {
+  return summaryOf(run, "falseAlarms") !== undefined;
+}
+
+/** true for a model that watches or serves and spreads no rumor: all nodes are "covered" at once, which says nothing. */
+export function spreadsNothing({ trials }: Run): boolean {
+  // A rumor has one informed node at its start; here there are all, or none until the first step has been counted.
+  return (
+    trials.length > 0 &&
+    trials.every(({ series: { coverage } }) =>
+      coverage[0] === 0 ? coverage[1] === 1 : coverage[0] === 1,
+    )
+  );
+}
+
+/** What people call a run; the name is for files and flags. */
+function titleOf({ title, name }: ScenarioRecord): string {
+  return title === "" ? name : title;
+}
+
+/** Title; where it repeats, with the settings that differ; where that repeats too, with a number. */
+function uniqueLabels(scenarios: readonly ScenarioRecord[]): string[] {
+  const detailed = scenarios.map((scenario) => {
+    const namesakes = scenarios.filter((other) => titleOf(other) === titleOf(scenario));
+    const differing = settings(scenario).filter(
+      ([key, value]) => !namesakes.every((other) => valueOf(other, key) === value),
+    );
+    const detail = differing.map(([key, value]) => settingText(key, value)).join(", ");
+    return shortened(
+      printable(detail === "" ? titleOf(scenario) : `${titleOf(scenario)}, ${detail}`),
+    );
+  });
+  const seen = new Map<string, number>();
+  return detailed.map((label) => {
+    const count = (seen.get(label) ?? 0) + 1;
+    seen.set(label, count);
+    const isRepeated = detailed.indexOf(label) !== detailed.lastIndexOf(label);
+    return isRepeated ? `${label} (${count})` : label;
+  });
+}
+
+/** As a reader says it: "1e6 nodes", "5 % lost", "fanout 3". */
+function settingText(key: string, value: string): string {
+  if (key === "nodes") return `${formatNodes(Number(value))} nodes`;
+  if (key === "lossRatio") return `${formatValue(Number(value), "percent")} lost`;
+  return `${key} ${value}`;
+}
+
+/** What a network came to; no one sets it. */
+const OUTCOMES = ["edges", "largestComponent", "parts", "meanNeighbours", "read"];
+
+/** What was set of a network, by name: runs of many sizes agree in it. */
+export function networkSettings({
+  network,
+}: ScenarioRecord): [string, string | number | boolean][] {
+  return Object.entries(network).filter(([name]) => !OUTCOMES.includes(name));
+}
+
+function settings(scenario: ScenarioRecord): [string, string][] {
+  const { protocol, nodes, parameters, seed } = scenario;
+  const network = Object.fromEntries(networkSettings(scenario));
+  const all = { protocol, nodes, ...parameters, ...network, seed };
+  return Object.entries(all).map(([key, value]) => [key, String(value)]);
+}
+
+function valueOf(scenario: ScenarioRecord, key: string): string | undefined {
+  return settings(scenario).find(([name]) => name === key)?.[1];
+}
+
+function shortened(text: string): string {
+  const characters = [...text];
+  return characters.length <= LABEL_MAX
+    ? text
+    : `${characters
+        .slice(0, LABEL_MAX - 1)
+        .join("")
+        .trimEnd()}…`;
+}
+
+/** "in 12 parts, the largest with 99.96 % of the nodes"; undefined where every node can reach every other. */
+export function partsText(scenario: {
+  readonly nodes: number;
+  readonly network: Readonly<Record<string, number | string | boolean | undefined>>;
+}): string | undefined {
+  const { parts, largestComponent } = scenario.network;
+  if (typeof parts !== "number" || parts < 2) return undefined;
+  const share = (100 * Number(largestComponent)) / scenario.nodes;
+  // Rounded up it would claim all.
+  const shown = share > 99 ? Math.floor(share * 100) / 100 : trimmed(share);
+  return `in ${formatCount(parts)} parts, the largest with ${shown} % of the nodes`;
+}
+
+/** A label within a sentence: a title of several words needs quotes. */
+export function quoted(label: string): string {
+  return label.includes(" ") ? `“${label}”` : label;
+}
+
+/** true where many items spread: times until nodes know then count from the birth of each (protocols/shared/items.ts). */
+export function hasStream(run: Run): boolean {
+  const delivered = meanOf(run, "deliveredMsTo99");
+  return delivered !== null && delivered === meanOf(run, "latencyMsTo99");
+}

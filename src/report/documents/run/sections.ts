@@ -1,0 +1,336 @@
+/** The sections of a page of runs behind its answer; a new one is one more function and one line in SECTIONS. */
+import type { ViewsRecord } from "../../../records/views/record.js";
+import { backendTimeCharts } from "./charts/backend-time.js";
+import { bytesChart } from "./charts/bytes.js";
+import { changesChart } from "./charts/changes.js";
+import { copiesChart } from "./charts/copies.js";
+import { coverageChart } from "./charts/coverage.js";
+import { detectorsChart } from "./charts/detectors.js";
+import { growthChart, slopeTable } from "./charts/growth.js";
+import { degreesChart, hopsChart, lookupHopsChart } from "./charts/hops.js";
+import { loadChart } from "./charts/load.js";
+import { lossCharts } from "./charts/loss.js";
+import { reliabilityChart } from "./charts/reliability.js";
+import { remainingChart } from "./charts/remaining.js";
+import { scalingChart } from "./charts/scaling.js";
+import { speedupChart } from "./charts/speedup.js";
+import { tradeOffChart } from "./charts/trade-off.js";
+import { trafficChart } from "./charts/traffic.js";
+import { changesOf, differencesOf, type Difference, type Pair } from "./comparison.js";
+import { charts, folded, section, table, text, type Block, type Section } from "../../content.js";
+import { type Facts } from "../../facts.js";
+import { growthOf } from "./growth.js";
+import { byLength, ofGroup } from "./lengths.js";
+import type { Pictures } from "./picture-data.js";
+import { spreadsNothing, type Run } from "./runs.js";
+import { networkSection } from "./network-section.js";
+import { pictureSection } from "./picture-section.js";
+import { trySection, type OwnModule } from "./try-section.js";
+import { viewsSection } from "../views/document.js";
+import { sweepsOf } from "./sweeps.js";
+import type { Table } from "../../table.js";
+import { backendTable, costTable, metricsTable, spreadTable } from "./tables.js";
+import { shownTradeOffs } from "./trade-off.js";
+import { isOrdered, rankingTable } from "./ranking.js";
+import { areSeriesLeftOut } from "./series.js";
+import { hasBothBackends } from "./status.js";
+import { environmentOf, settingsOf } from "./facts.js";
+
+const CLOCKS = ["round", "event"] as const;
+/** Charts of more runs than this take the page's width each. */
+const CROWD = 7;
+/** So few sizes make a line of times. */
+const SIZES_MIN = 2;
+
+/** Users' protocols whose steps the page does not have. */
+function protocolsGone(runs: readonly Run[], own: readonly OwnModule[]): string[] {
+  const ids = runs.flatMap(({ record: { scenario } }) =>
+    scenario.steps === undefined ? [] : [scenario.protocol],
+  );
+  return [...new Set(ids)].filter((id) => own.every((each) => each.id !== id));
+}
+
+export function sectionsOf(
+  runs: readonly Run[],
+  pictures: Pictures,
+  views: readonly ViewsRecord[],
+  own: readonly OwnModule[],
+): Section[] {
+  if (runs.length === 0) return [];
+  const isWatching = runs.some(spreadsNothing);
+  const rumors = runs.filter(
+    (run) => !spreadsNothing(run) && !(isWatching && run.trials.length === 0),
+  );
+  return [
+    ...section(
+      "ranking",
+      ["Results", isOrdered(runs) ? "Results, best first" : "Results"],
+      table(rankingTable(runs)),
+    ),
+    ...changesSection(runs),
+    // The next two answer questions about many runs, and are empty for few.
+    ...growthSection(rumors),
+    ...tradeOffsSection(rumors),
+    ...section(
+      "detection",
+      ["Detection", "Failure detection"],
+      charts("wide", [detectorsChart(runs)]),
+    ),
+    ...networkSection(rumors),
+    ...pictureSection(pictures),
+    ...spreadSection(rumors),
+    ...costSection(runs),
+    ...viewsSection(views),
+    ...metricsSection(runs),
+    ...backendsSection(runs),
+    ...dataSection(runs),
+    ...(rumors.length > 0 ? trySection(own, protocolsGone(rumors, own)) : []),
+  ];
+}
+
+/** Two runs compared: first what is not the same in scenario and environment, then every measure. */
+function changesSection(runs: readonly Run[]): Section[] {
+  const [base, other, ...more] = runs;
+  if (base === undefined || other === undefined || more.length > 0) return [];
+  if (base.record.scenario.clock.kind !== other.record.scenario.clock.kind) return [];
+  const pair: Pair = [base, other];
+  const labels = [base.label, other.label] as const;
+  const differences = differencesOf(pair);
+  return section(
+    "changes",
+    ["What changed", "What changed"],
+    [
+      text(differencesText(differences), "lead"),
+      ...table({
+        caption: "Differences between the two runs",
+        columns: ["Setting", ...labels].map((title) => ({ title, align: "left" })),
+        rows: differences.map(({ name, values }) => [name, ...values]),
+      }),
+      ...charts("wide", [changesChart(changesOf(pair), labels)]),
+    ],
+  );
+}
+
+function differencesText(differences: readonly Difference[]): string {
+  const names = (where: Difference["where"]): string[] =>
+    differences.filter((each) => each.where === where).map(({ name }) => name);
+  const [scenario, environment] = [names("scenario"), names("environment")];
+  const settings =
+    scenario.length === 0
+      ? "Both runs have the same settings."
+      : `The scenarios differ in ${scenario.join(", ")}.`;
+  const isOtherClass = environment.includes("class");
+  const machines =
+    environment.length === 0
+      ? " Machine and build are the same."
+      : ` Machine or build differ in ${environment.join(", ")}${isOtherClass ? ", so wall times are not compared" : ""}.`;
+  return `${settings}${machines}`;
+}
+
+/** How the spread grows with the number of nodes; only where one protocol ran on enough sizes. */
+function growthSection(runs: readonly Run[]): Section[] {
+  const sweeps = sweepsOf(runs);
+  const blocks = CLOCKS.flatMap((clock) => {
+    const growths = growthOf(sweeps, clock);
+    const slopes = slopeTable(growths);
+    if (slopes === undefined) return [];
+    return [...charts("wide", [growthChart(growths)]), ...table(slopes)];
+  });
+  return section("growth", ["Growth", "Growth"], blocks);
+}
+
+/** What is paid for what: speed, bytes, reliability, loss; only where enough runs can be compared. */
+function tradeOffsSection(runs: readonly Run[]): Section[] {
+  const sweeps = sweepsOf(runs);
+  const wide = [reliabilityChart(sweeps), ...shownTradeOffs(runs).map(tradeOffChart)];
+  return section(
+    "trade-offs",
+    ["Trade-offs", "Trade-offs"],
+    [
+      ...charts(
+        "narrow",
+        CLOCKS.flatMap((clock) => lossCharts(sweeps, clock)),
+      ),
+      ...wide.flatMap((chart) => charts("wide", [chart])),
+    ],
+  );
+}
+
+/** How fast the rumor spreads: S-curves, traffic over time, times to shares of the nodes. */
+function spreadSection(runs: readonly Run[]): Section[] {
+  const blocks = CLOCKS.flatMap((clock): Block[] => {
+    const times = spreadTable(runs, clock);
+    if (times.rows.length === 0) return [];
+    const groups = byLength(runs, clock);
+    const drawn = groups.flatMap((own, index) => {
+      const made = [coverageChart, remainingChart, trafficChart].map((make) => make(own, clock));
+      const titled = groups.length > 1 ? made.map((chart) => ofGroup(chart, own, index)) : made;
+      return charts(own.length > CROWD ? "crowded" : "narrow", titled);
+    });
+    return [...drawn, ...table(times)];
+  });
+  const lead =
+    "In a round every node acts once. While few nodes know the rumor, each round multiplies their number. Near the end few nodes are left to reach. This gives the curve its S shape.";
+  return section("spread", ["Spread", "Spread"], [text(lead, "lead"), ...blocks]);
+}
+
+/** What the spreading costs: copies, bytes, load per node, length of the way. */
+function costSection(runs: readonly Run[]): Section[] {
+  const drawn = [copiesChart, bytesChart, loadChart, hopsChart, lookupHopsChart, degreesChart].map(
+    (make) => make(runs),
+  );
+  return section("cost", ["Cost", "Cost"], [...charts("", drawn), ...table(costTable(runs))]);
+}
+
+/** WASM beside TypeScript: the same trials, the same final state, the time each took. */
+function backendsSection(runs: readonly Run[]): Section[] {
+  const differing = runs.filter(({ record }) => record.agreement.digestsEqual === false);
+  const names = differing.map(({ label }) => label).join(", ");
+  const isCompared = runs.some(({ record }) => record.arms.length > 1);
+  const title = isCompared ? "WASM beside TypeScript" : "How long this machine simulated";
+  return section(
+    "backends",
+    ["Speed", title],
+    [
+      text("These are times of the simulator, not of the protocol.", "lead"),
+      ...(names === ""
+        ? []
+        : [
+            text(
+              `The backends did not end in the same state in ${names}: these times say nothing about speed.`,
+              "wrong",
+            ),
+          ]),
+      ...charts("narrow", [speedupChart(runs), ...backendTimeCharts(runs)]),
+      ...charts("wide", [scalingChart(sweepsOf(runs, SIZES_MIN))]),
+      ...table(backendTable(runs)),
+    ],
+  );
+}
+
+/** Every metric of every run; folded where there are several, for the other tables say the main things. */
+function metricsSection(runs: readonly Run[]): Section[] {
+  const blocks = runs.map((run): Block => {
+    const metrics = table(metricsTable(run));
+    return {
+      kind: "folded",
+      title: run.label,
+      isOpen: runs.length === 1,
+      blocks: metrics.length === 0 ? [text("No trial was finished.")] : metrics,
+    };
+  });
+  return section("metrics", ["Metrics", "Every metric"], blocks);
+}
+
+/** How these runs were made: nothing is said of a backend, an interval or a traced trial that they do not have. */
+function methodOf(runs: readonly Run[]): string[] {
+  const isCompared = runs.some(({ record }) => hasBothBackends(record));
+  const isRepeated = runs.some(({ trials }) => trials.length > 1);
+  const isTraced = runs.some(({ record }) => record.observed !== null);
+  const compared =
+    " Both backends run the same seeds, and times are compared only when their digests are equal. So the backend changes the times, but not spread and cost.";
+  const parts = [
+    isRepeated
+      ? "The 95 % interval of a mean is Student's over the trials. It shows how much the mean would vary with other seeds."
+      : "",
+    isCompared ? "The speed-up compares the trials of both backends with the same seed." : "",
+    isTraced
+      ? "Load, hops and picture come from one more trial, which is traced and not timed. Its digest equals that of the timed trial with the same seed."
+      : "",
+    "Times can be compared only within one class of environment.",
+  ];
+  return [
+    `A trial depends only on protocol, parameters, network, number of nodes and seed. Trial k has the seed + k.${isCompared ? compared : ""}`,
+    parts.filter((part) => part !== "").join(" "),
+  ];
+}
+
+/** Raw data to take away, the settings of each run, the machine, and how it was measured. */
+function dataSection(runs: readonly Run[]): Section[] {
+  return section(
+    "data",
+    ["Data and method", "Data and method"],
+    [
+      { kind: "downloads", hasCsv: true },
+      ...(areSeriesLeftOut(runs.map(({ record }) => record))
+        ? [
+            text(
+              "To keep this page small, its records leave out the series of their trials. The record files have them.",
+            ),
+          ]
+        : []),
+      folded("Settings", factTables("Settings", runs, runs.map(settingsOf)).flatMap(table)),
+      folded("Machine", factTables("Machine", runs, runs.map(environmentOf)).flatMap(table)),
+      folded(
+        "Method",
+        methodOf(runs).map((each) => text(each)),
+      ),
+    ],
+  );
+}
+
+/** Runs that stand side by side on a page; more have a row each. */
+const COLUMNS_MAX = 3;
+
+/** What differs stands at each run; what all runs share stands once. */
+function factTables(name: string, runs: readonly Run[], values: readonly Facts[]): Table[] {
+  const keys = [...new Set(values.flatMap((map) => [...map.keys()]))];
+  const isShared = (key: string): boolean => new Set(values.map((map) => map.get(key))).size === 1;
+  const differing = keys.filter((key) => runs.length === 1 || !isShared(key));
+  const labels = runs.map(({ label }) => label);
+  const own = `${name} of each run`;
+  return [
+    runs.length > COLUMNS_MAX
+      ? rowForEach(own, labels, values, differing)
+      : factTable([own, name], labels, values, differing),
+    factTable(
+      [`${name} of all runs`, name],
+      ["All runs"],
+      values,
+      runs.length === 1 ? [] : keys.filter(isShared),
+    ),
+  ];
+}
+
+function factTable(
+  [caption, name]: readonly [caption: string, name: string],
+  titles: readonly string[],
+  values: readonly Facts[],
+  keys: readonly string[],
+): Table {
+  return {
+    caption,
+    columns: [name, ...titles].map((title) => ({ title, align: "left" })),
+    rows: keys.map((key) => [
+      key,
+      ...values.slice(0, titles.length).map((map) => String(map.get(key) ?? "–")),
+    ]),
+  };
+}
+
+/** What names a run stands in its row already, or says nothing of it. */
+const NAMES = new Set(["record", "created", "title"]);
+
+/** "threshold 8, fanout 1": protocols have different parameters, and each run lists its own. */
+function rowForEach(
+  caption: string,
+  labels: readonly string[],
+  values: readonly Facts[],
+  keys: readonly string[],
+): Table {
+  const shown = keys.filter((key) => !NAMES.has(key));
+  const textOf = (facts: Facts): string =>
+    shown
+      .flatMap((key) => {
+        const value = facts.get(key);
+        return value === undefined
+          ? []
+          : [`${key.replace(/^(?:parameter|network) /, "")} ${value}`];
+      })
+      .join(", ");
+  return {
+    caption,
+    columns: ["Run", "Its own settings"].map((title) => ({ title, align: "left" })),
+    rows: shown.length === 0 ? [] : labels.map((label, index) => [label, textOf(values[index]!)]),
+  };
+}

@@ -1,0 +1,26 @@
+/** The series of trials in the records that a page carries for its downloads: left out where a browser would choke on them. */
+import type { RunRecord } from "../../../records/run/record.js";
+import { numbersIn } from "../../../records/record-text.js";
+
+/** Numbers on a page, some 3 MB. Its charts are drawn from the whole records. */
+const NUMBERS_MAX = 500_000;
+
+/** Whether the page's records come without their series. */
+export function areSeriesLeftOut(records: readonly RunRecord[]): boolean {
+  const numbers = records
+    .flatMap(({ arms }) => arms.flatMap(({ trials }) => trials))
+    .reduce((sum, trial) => sum + numbersIn(trial), 0);
+  return numbers > NUMBERS_MAX;
+}
+
+export function withinPage(records: readonly RunRecord[]): readonly RunRecord[] {
+  if (!areSeriesLeftOut(records)) return records;
+  const series = { time: [], coverage: [], messages: [] };
+  return records.map((record) => ({
+    ...record,
+    arms: record.arms.map((arm) => ({
+      ...arm,
+      trials: arm.trials.map((trial) => ({ ...trial, series })),
+    })),
+  }));
+}

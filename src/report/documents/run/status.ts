@@ -1,0 +1,41 @@
+/** What a report says of the state of its runs. */
+import type { RunRecord } from "../../../records/run/record.js";
+import { plural } from "../../format.js";
+import type { Run } from "./runs.js";
+
+/** "4 runs, all complete; both backends ended every trial in the same state." */
+export function statusText(runs: readonly Run[]): string {
+  if (runs.length === 0) return "No record of a run was given; hearsay run demo writes four.";
+  const partial = runs.filter(({ record }) => record.status === "partial");
+  const differing = runs.filter(({ record }) => record.agreement.digestsEqual === false);
+  const compared = runs.filter(
+    ({ record }) => record.agreement.digestsEqual === true && hasBothBackends(record),
+  );
+  const parts = [plural(runs.length, "run")];
+  parts.push(
+    partial.length === 0
+      ? runs.length === 1
+        ? "complete"
+        : "all complete"
+      : `${partial.length} cut short (${names(partial)}): what is shown is true, but trials are missing`,
+  );
+  const state =
+    differing.length > 0
+      ? `; WRONG OUTPUT: the backends' digests differ in ${names(differing)}`
+      : compared.length > 0
+        ? `; both backends ended every trial${compared.length < runs.length ? ` of ${names(compared)}` : ""} in the same state (equal digests)`
+        : runs.every(({ record }) => !hasBothBackends(record))
+          ? "; one backend ran, so there was nothing to compare"
+          : "";
+  return `${parts.join(", ")}${state}.`;
+}
+
+/** Records from before it was checked say "equal" of one backend, too. */
+export function hasBothBackends({ arms }: Pick<RunRecord, "arms">): boolean {
+  return arms.filter(({ trials }) => trials.length > 0).length > 1;
+}
+
+function names(runs: readonly Run[]): string {
+  const shown = runs.slice(0, 3).map(({ label }) => label);
+  return runs.length > 3 ? `${shown.join(", ")} and ${runs.length - 3} more` : shown.join(", ");
+}

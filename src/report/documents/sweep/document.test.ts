@@ -1,0 +1,112 @@
+/** The answer of a sweep: the cheapest combination that meets the goal in each condition, or that none is known to. */
+import { expect, it } from "vitest";
+import { makeRecord, summarizeValues } from "../../../../test/report/fixture.js";
+import type { SweepRecord, SweptRun } from "../../../records/sweep/record.js";
+import { renderMarkdown } from "../../formats/markdown.js";
+import { renderPage } from "../../formats/render-page.js";
+import { sweepContent } from "./document.js";
+
+const { scenario, environment } = makeRecord({ name: "push", mode: "push", nodes: 64, trials: 2 });
+
+/** Each further peer leaves out a tenth of the nodes and costs 100 bytes more; loss takes a peer's worth. */
+function swept(fanouts: readonly number[], losses: readonly number[]): SweepRecord {
+  const runs = fanouts.flatMap((fanout) =>
+    losses.map((loss): SweptRun => {
+      const residue = 10 ** -(fanout - 10 * loss);
+      const state = residue < 1e-3 ? "met" : residue === 1e-3 ? "undecided" : "missed";
+      return {
+        key: `${fanout}/${loss}`,
+        values: [fanout, loss],
+        nodes: 64,
+        trials: 2,
+        elapsedMs: 1,
+        atRoundLimit: 0,
+        summary: {
+          coverage: summarizeValues([1 - residue, 1 - residue]),
+          residue: summarizeValues([residue, residue]),
+          bytesPerNode: summarizeValues([100 * fanout, 100 * fanout]),
+        },
+        goals: [
+          {
+            text: "coverage >= 99.9%",
+            measure: "coverage",
+            of: "mean",
+            comparison: ">=",
+            limit: 0.999,
+            unit: "share",
+            state,
+            value: 1 - residue,
+            ci95: [null, null],
+            trials: 2,
+            trialsMissed: 0,
+          },
+        ],
+      };
+    }),
+  );
+  return {
+    schema: "hearsay.sweep/1",
+    kind: "sweep",
+    id: "s",
+    createdAt: "2026-03-14T09:15:00.000Z",
+    status: "complete",
+    command: "hearsay run push --set fanout=1..6",
+    title: "Push",
+    settings: [
+      { field: "parameters.fanout", name: "fanout", unit: "peers", values: [...fanouts] },
+      { field: "network.lossRatio", name: "loss", unit: "", values: [...losses] },
+    ],
+    scenario,
+    backend: "wasm",
+    environment,
+    runs,
+  };
+}
+
+const plain = (text: string): string => text.replaceAll("\u00a0", " ");
+
+it("names the cheapest combination for each condition", () => {
+  const { answer, notes } = sweepContent([swept([2, 3, 4, 5, 6], [0, 0.1, 0.4])]);
+  expect(plain(answer)).toBe(
+    "The cheapest that meets the goal is fanout 4 at 0 % loss, fanout 5 at 10 % loss and none at 40 % loss.",
+  );
+  expect(plain(notes[0]!)).toMatch(
+    /^Fanout 3, 0 % loss .* may meet them for less, and .* undecided after 2 trials/,
+  );
+});
+
+it("lets choices compete under one condition at a time, and conditions not at all", () => {
+  const withoutGoals = (record: SweepRecord): SweepRecord => ({
+    ...record,
+    runs: record.runs.map(({ goals: _, ...run }) => run),
+  });
+  const mixed = sweepContent([withoutGoals(swept([2, 3], [0, 0.1]))]);
+  expect(plain(mixed.answer)).toMatch(/^Fanout 3 is the best at 0 % loss: /);
+  expect(plain(mixed.notes[0]!)).toMatch(/^Fanout 3 is the best at 10 % loss: /);
+  const { answer } = sweepContent([withoutGoals(swept([4], [0, 0.1]))]);
+  expect(plain(answer)).toBe(
+    "99.99 % of the nodes know at 0 % loss; 99.9 % of the nodes know at 10 % loss.",
+  );
+});
+
+it("has the parameters as columns, and a page and Markdown with them", () => {
+  const content = sweepContent([swept([2, 3, 4], [0])]);
+  expect(plain(content.answer)).toBe(
+    "Fanout 4 is the cheapest that meets the goal: 99.99 % of the nodes know, for 400 B per node.",
+  );
+  expect(content.goals).toEqual([expect.objectContaining({ state: "met", at: "fanout 4" })]);
+  const [, table] = content.tables[0]!;
+  expect(table.columns.slice(0, 2).map(({ title }) => title)).toEqual(["fanout, peers", "loss"]);
+  expect(table.rows.map(([fanout]) => fanout)).toEqual(["2", "3", "4"]);
+  expect(renderMarkdown(content)).toContain("| 4 | 0");
+  expect(renderPage(content, "2026-03-14T09:20:00.000Z")).toContain('data-chart="answer"');
+});
+
+it("names the choice of a search, and none where the search has none", () => {
+  const record = swept([3, 4, 5], [0, 0.1]);
+  const search = { least: "bytesPerNode", undecided: [], budgetMs: 1, repeat: null };
+  const answerOf = (choice: string | null): string =>
+    plain(sweepContent([{ ...record, tune: { ...search, choice } }]).answer);
+  expect(answerOf("5/0")).toMatch(/^Fanout 5, 0 % loss is the cheapest that meets the goal/);
+  expect(answerOf(null)).toBe("No combination is known to meet the goals.");
+});

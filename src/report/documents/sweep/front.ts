@@ -1,0 +1,88 @@
+/** The front of a sweep: what the first measure is worth against what it costs, a point for each combination. */
+import type { Axis, ChartWithTable } from "../../chart.js";
+import { headOf, isCost, saying, textOf, valueOf, type Measured } from "../run/values.js";
+import { figureColumns } from "../../table.js";
+import { formatOf } from "../../measure-words.js";
+
+interface Priced {
+  readonly each: Measured;
+  readonly value: number;
+  readonly cost: number;
+}
+
+/** More points need small marks without names. */
+const NAMED_MAX = 24;
+
+export function frontChart(
+  all: readonly Measured[],
+  names: readonly string[],
+): ChartWithTable | undefined {
+  const { record } = all[0] ?? {};
+  const main = names[0];
+  if (record === undefined || main === undefined) return undefined;
+  const cost = names.slice(1).find((name) => isCost(name, textOf(record, name)));
+  if (cost === undefined) return undefined;
+  const points = all.flatMap((each): Priced[] => {
+    const [value, price] = [main, cost].map((name) => valueOf(each, name)?.mean ?? null);
+    return typeof value !== "number" || typeof price !== "number"
+      ? []
+      : [{ each, value, cost: price }];
+  });
+  const isHigher = textOf(record, main).better === "higher";
+  const front = frontOf(points, isHigher);
+  if (front.length < 2) return undefined;
+  const clock = record.scenario.clock.kind;
+  const axis = (name: string): Axis => ({
+    label: headOf(textOf(record, name)),
+    format: formatOf(textOf(record, name), clock),
+    scale: "linear",
+  });
+  const isFine = points.length > NAMED_MAX;
+  return {
+    model: {
+      id: "front-of-sweep",
+      kind: "scatter",
+      title: `${headOf(textOf(record, main))}, and what it costs`,
+      summary: `Nothing is both better and cheaper than the ${front.length} combinations on the line.`,
+      x: axis(cost),
+      y: axis(main),
+      series: [
+        {
+          label: "a combination",
+          style: 0,
+          points: points.map(({ each, value, cost: price }) => ({
+            x: price,
+            y: value,
+            ...(isFine ? {} : { name: each.label }),
+            words: [each.label, ...names.map((name) => saying(each, name))],
+          })),
+        },
+      ],
+      lines: [
+        {
+          label: "the front",
+          style: 4,
+          points: front.map(({ value, cost: price }) => [price, value] as const),
+        },
+      ],
+      ...(isFine ? { isFine } : {}),
+    },
+    table: {
+      caption: "Combinations on the front, cheapest first",
+      columns: figureColumns("Combination", ...names.map((name) => headOf(textOf(record, name)))),
+      rows: front.map(({ each }) => [each.label, ...names.map((name) => saying(each, name))]),
+    },
+  };
+}
+
+/** Cheapest first, each better than the one before. */
+function frontOf(points: readonly Priced[], isHigher: boolean): Priced[] {
+  const sign = isHigher ? -1 : 1;
+  const order = points.toSorted((a, b) => a.cost - b.cost || sign * (a.value - b.value));
+  const front: Priced[] = [];
+  for (const point of order) {
+    const last = front.at(-1);
+    if (last === undefined || sign * (point.value - last.value) < 0) front.push(point);
+  }
+  return front;
+}

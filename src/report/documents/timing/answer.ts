@@ -1,0 +1,152 @@
+/** Records of paired measuring in sentences: what was asked, what came out, and how far it can be trusted. */
+import type { MeasureHeader, MeasureRecord } from "../../../records/timing/record.js";
+import { asSentence, plural } from "../../format.js";
+import { growthWords, listingsOf } from "./listings.js";
+import {
+  changeText,
+  intervalText,
+  isSteady,
+  stateOf,
+  timedRows,
+  type Measured,
+  type RowState,
+} from "./rows.js";
+
+/** What every format says first. */
+export function wordsOf(
+  records: readonly MeasureRecord[],
+  all: readonly Measured[],
+  title?: string,
+): { readonly question: string; readonly answer: string; readonly notes: readonly string[] } {
+  const headers = records.map(({ header }) => header);
+  return {
+    question: title ?? questionOf(headers),
+    answer: answerOf(records, all),
+    notes: [
+      ...decidingWords(timedRows(all)),
+      canaryWords(headers.flatMap(({ canaries }) => canaries)),
+    ],
+  };
+}
+
+function questionOf(headers: readonly MeasureHeader[]): string {
+  const [first, ...others] = headers;
+  if (first === undefined) return "Nothing measured";
+  if (others.length > 0) return plural(headers.length, "measurement");
+  const { purpose, commits } = first;
+  return `${asSentence(purpose)}: ${shortName(commits.head)} against ${shortName(commits.base)}`;
+}
+
+function shortName(name: string | null): string {
+  if (name === null) return "nothing";
+  return /^[0-9a-f]{40}$/.test(name) ? name.slice(0, 12) : name;
+}
+
+/** One sentence from the verdicts. */
+export function answerOf(records: readonly MeasureRecord[], all: readonly Measured[]): string {
+  const rows = timedRows(all);
+  const inState = (state: RowState): readonly Measured[] =>
+    rows.filter(({ row }) => stateOf(row) === state);
+  if (all.length === 0) return "Nothing was measured.";
+  const wrong = all.filter(({ row }) => stateOf(row) === "wrong");
+  if (wrong.length > 0) {
+    return `Base and head do not give the same results in ${wrong[0]!.name}${andMore(wrong)}: their times are not compared.`;
+  }
+  const apart = `${growthWords(all.map(({ row }) => row))}${behaviourWords(all)}`;
+  if (rows.length === 0) return asSentence(`no row was timed${apart}.`);
+  const moved = records.flatMap(({ header }) => header.canaries).find(({ stable }) => !stable);
+  if (moved !== undefined) {
+    return `This run cannot judge times: ${moved.id}, which compares equal code, changed by ${changeText(moved.delta)}${apart}.`;
+  }
+  const [slower, faster] = [inState("regressed"), inState("improved").toReversed()];
+  const open = rows.length - slower.length - faster.length - inState("equivalent").length;
+  const none =
+    open === 0
+      ? `No benchmark became slower (${rows.length} compared)`
+      : "No benchmark is known to be slower";
+  const changes = [
+    slower.length === 0 ? none : changeWords(slower, "slower"),
+    ...(faster.length === 0 ? [] : [changeWords(faster, "faster")]),
+    ...(open === 0 ? [] : [`${open} of ${rows.length} stayed undecided`]),
+  ];
+  return asSentence(`${changes.join("; ")}${apart}.`);
+}
+
+function changeWords(rows: readonly Measured[], word: "slower" | "faster"): string {
+  const { name, row } = rows[0]!;
+  const { delta, ci95 } = row.verdict;
+  return `row ${name} is ${word}: ${changeText(delta)} time (95 % interval ${intervalText(ci95)})${andMore(rows)}`;
+}
+
+function andMore(rows: readonly Measured[]): string {
+  return rows.length === 1 ? "" : ` and ${plural(rows.length - 1, "more row")}`;
+}
+
+/** Who reads one sentence must not miss that a protocol behaves otherwise. */
+function behaviourWords(all: readonly Measured[]): string {
+  const changed = all.filter(({ row }) => row.verdict.state === "behaviour-changed");
+  const [first, ...others] = new Set(changed.map(({ row }) => row.id));
+  if (first === undefined) return "";
+  return `; the behaviour of ${first}${others.length === 0 ? "" : ` and ${others.length} more`} changed`;
+}
+
+const VERDICTS = ["regressed", "improved", "equivalent", "inconclusive", "advisory"] as const;
+
+/** "1 regressed", "0 improved" ..., and how many rows were not timed, by the reason. */
+export function countsOf(rows: readonly Measured[]): readonly string[] {
+  const byStatus = Map.groupBy(rows, ({ row }) => row.status);
+  const timed = byStatus.get("measured") ?? [];
+  byStatus.delete("measured");
+  return [
+    ...VERDICTS.map(
+      (state) => `${timed.filter(({ row }) => row.verdict.state === state).length} ${state}`,
+    ),
+    ...[...byStatus].map(([status, { length }]) => `${length} ${status}`),
+  ];
+}
+
+/** "12 rows: 1 regressed, 2 improved, 9 equivalent", and whether anything is missing. */
+export function statusOf(all: readonly Measured[], isPartial: boolean): string {
+  const rows = timedRows(all);
+  const counts = countsOf(rows).filter((count) => !count.startsWith("0 "));
+  return `${[
+    `${plural(rows.length, "row")}${counts.length === 0 ? "" : `: ${counts.join(", ")}`}`,
+    ...listingsOf(all.map(({ row }) => row)).map(({ summary }) => summary),
+    ...(isPartial ? ["cut short: what is shown is true, but rounds are missing"] : []),
+  ].join("; ")}.`;
+}
+
+/** Whether the machine was steady: equal code, measured against itself. */
+export function canaryWords(canaries: MeasureHeader["canaries"]): string {
+  if (canaries.length === 0) return "No canary has two rounds: nothing is known of the machine.";
+  const moved = canaries.filter(({ stable }) => !stable);
+  if (moved.length > 0) {
+    const changes = moved.map(({ id, delta }) => `${id} ${changeText(delta)}`);
+    return `Canaries: ${moved.length} of ${canaries.length} moved (${changes.join(", ")}).`;
+  }
+  return isSteady(canaries)
+    ? `Canaries: ${canaries.length} of ${canaries.length} held.`
+    : "Canaries: too noisy to tell whether the machine was steady.";
+}
+
+/** Rounds beyond which a quieter machine is the better way. */
+const ROUNDS_WORTH = 60;
+
+/** What would decide the rows that stayed open: more time, more rounds, or a quieter machine. */
+export function decidingWords(rows: readonly Measured[]): string[] {
+  const open = rows.flatMap(({ row: { status, verdict } }) =>
+    status === "measured" && verdict.state === "inconclusive" ? [verdict] : [],
+  );
+  if (open.length === 0) return [];
+  const quieter = "a quieter machine (hearsay doctor), or longer benches";
+  const sentence = (way: string): string[] => [`To decide ${plural(open.length, "row")}: ${way}.`];
+  if (open.some(({ note }) => note?.startsWith("unstable") === true)) return sentence(quieter);
+  if (open.some(({ look }) => look === 0)) return sentence("more time, or fewer benches");
+  // The error falls with the root of the rounds; half the way to the nearer edge of the floor is enough.
+  const needed = open.map(({ delta, standardError, floor, rounds }) => {
+    const distance = Math.abs(Math.abs(delta ?? 0) - Math.log1p(floor));
+    return rounds * ((2.5 * (standardError ?? Infinity)) / Math.max(distance, 1e-4)) ** 2;
+  });
+  const most = 2 * Math.ceil(Math.max(...needed) / 2);
+  return sentence(most <= ROUNDS_WORTH ? `about ${most} rounds (--rounds ${most})` : quieter);
+}

@@ -1,0 +1,97 @@
+/**
+ * Measured rows as test cases. A confirmed slowdown that nobody accepts is a failure, other results and crashes are
+ * errors, what was not decided is skipped with its reason: red exactly where the exit code is.
+ */
+import type { JunitCase } from "../../formats/junit.js";
+import { formatValue } from "../../format.js";
+import { acceptedText } from "../../../records/timing/accept.js";
+import { endingOf, type Ending, type MeasureOptions } from "../../../records/timing/ending.js";
+import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
+import { isPartOfFile } from "./listings.js";
+import { changeText, intervalText } from "./rows.js";
+
+export function casesOf(records: readonly MeasureRecord[], options: MeasureOptions): JunitCase[] {
+  return records.flatMap((record) => {
+    const prefix = records.length === 1 ? "" : `${record.header.id} `;
+    const cases = record.rows
+      .filter((row) => row.scope !== "canary" && !isPartOfFile(row))
+      .map((row) => caseOf(row, options));
+    return [...cases, wholeCase(record, cases, options)].map((each) => ({
+      ...each,
+      suite: `${prefix}${each.suite}`,
+    }));
+  });
+}
+
+/** "random/raw-words/ts" is the case "ts" of the suite "random/raw-words". */
+function caseOf(row: MeasureRow, options: MeasureOptions): JunitCase {
+  const slash = row.id.lastIndexOf("/");
+  const [outcome, message] = judged(row, options);
+  return {
+    suite: slash > 0 ? row.id.slice(0, slash) : "rows",
+    name: `${row.id.slice(slash + 1)} (${row.metric})`,
+    // What measuring it took: a row has no other time that adds up.
+    seconds: row.rounds.reduce((sum, { costMs }) => sum + costMs, 0) / 1000,
+    outcome,
+    message,
+  };
+}
+
+function judged(
+  row: MeasureRow,
+  { accepted = [], requireAll }: MeasureOptions,
+): readonly [outcome: JunitCase["outcome"], message: string] {
+  const { status, note, verdict, exact, unit } = row;
+  const reason = verdict.note ?? note ?? "";
+  const values = `${exact?.base} → ${exact?.head} ${unit}`;
+  if (status !== "measured") {
+    const isError = status === "incorrect" || status === "failed";
+    const isFailure = status === "missing-head" && requireAll === true;
+    return [isError ? "error" : isFailure ? "failure" : "skipped", `${status}: ${reason}`];
+  }
+  switch (verdict.state) {
+    case "improved":
+    case "equivalent":
+    case "same":
+      return ["passed", ""];
+    case "regressed": {
+      const excuse = accepted.find((one) => one.row === row && one.outcome === "accepted");
+      const change = changeText(verdict.delta);
+      const message =
+        row.kind === "size"
+          ? `${values}, ${change}, ${reason}`
+          : `${change} time, 95 % interval ${intervalText(verdict.ci95)}, floor ±${formatValue(verdict.floor, "percent")}`;
+      return excuse === undefined
+        ? ["failure", message]
+        : ["skipped", `${message}; ${acceptedText(excuse)}`];
+    }
+    case "behaviour-changed":
+      return ["skipped", `behaviour changed: ${values}`];
+    case "inconclusive":
+    case "advisory": {
+      const { detectable } = verdict;
+      const finds = detectable === null ? "" : `finds ${formatValue(detectable, "percent")}`;
+      return ["skipped", [verdict.state, reason, finds].filter((text) => text !== "").join(": ")];
+    }
+  }
+}
+
+/** Endings that no case of a row shows. */
+const WHOLE: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], string]>>> = {
+  interrupted: ["error", "cut short: rows or rounds are missing"],
+  wrong: ["error", "rows are missing, or nothing could be timed"],
+  undecided: ["failure", "a row stayed inconclusive or a canary moved (--strict)"],
+  missing: ["failure", "the head lacks a benchmark (--require-all)"],
+};
+
+/** Red where the run as a whole is, and no case of a row says so. */
+function wholeCase(
+  record: MeasureRecord,
+  cases: readonly JunitCase[],
+  options: MeasureOptions,
+): JunitCase {
+  const isRed = cases.some(({ outcome }) => outcome === "failure" || outcome === "error");
+  const ending = endingOf(record, options);
+  const [outcome, message] = (isRed ? undefined : WHOLE[ending]) ?? ["passed", ""];
+  return { suite: "run", name: record.header.purpose, seconds: 0, outcome, message };
+}

@@ -1,0 +1,166 @@
+/**
+ * Records of paired measuring as one Markdown comment for a pull request. It always fits: GitHub refuses a
+ * comment of more than 65 536 characters, so each text has a limit, and the full table takes what is left.
+ */
+import { escapeMarkdown, printable } from "../../escape.js";
+import { plural } from "../../format.js";
+import { machineLine } from "../../heading.js";
+import { codeBlock, renderMarkdownTable } from "../../formats/markdown.js";
+import { tableOf, type Table } from "../../table.js";
+import { acceptedText } from "../../../records/timing/accept.js";
+import { endingOf, type Ending, type MeasureOptions } from "../../../records/timing/ending.js";
+import type { MeasureRecord } from "../../../records/timing/record.js";
+import { countsOf, wordsOf } from "./answer.js";
+import { listingsOf } from "./listings.js";
+import { isUndecided, measuredRows, rank, timedRows, type Measured } from "./rows.js";
+import { cellsOf } from "./tables.js";
+
+/** First line of a comment: a bot finds its own by it. No text of a record can contain it: `<` is escaped. */
+export const COMMENT_MARKER = "<!-- hearsay: paired measuring -->";
+
+/** Below GitHub's 65 536, so that a bot may add a line. */
+export const COMMENT_CHARS_MAX = 60_000;
+
+/** Rows of the table that is always seen, and entries of each list. */
+const ROWS_MAX = 20;
+const ENTRIES_MAX = 10;
+const COMMANDS_MAX = 3;
+/** Characters of a cell, a sentence and a command before they are escaped, which makes them 5 times as long at most. */
+const CELL_CHARS_MAX = 80;
+const LINE_CHARS_MAX = 220;
+const COMMAND_CHARS_MAX = 1500;
+
+/** The worst first, as exit codes go. */
+const ENDINGS: Readonly<Record<Ending, string>> = {
+  wrong: "✗ Wrong results, or nothing measured",
+  interrupted: "△ Cut short",
+  regressed: "▲ Regression",
+  missing: "✗ The head lacks a benchmark",
+  undecided: "? Undecided",
+  passed: "✓ No regression found",
+};
+
+/** @returns fewer than COMMENT_CHARS_MAX characters, whatever the records contain */
+export function renderMeasureComment(
+  records: readonly MeasureRecord[],
+  options: MeasureOptions = {},
+): string {
+  const { accepted = [] } = options;
+  const all = measuredRows(records, accepted);
+  const { question, answer, notes } = wordsOf(records, all, options.title);
+  const rows = timedRows(all);
+  const headers = records.map(({ header }) => header);
+  const machines = new Set(
+    headers.flatMap((header) =>
+      [header, ...(header.parts ?? [])].map(({ environment }) => machineLine(environment)),
+    ),
+  );
+  const above = [
+    COMMENT_MARKER,
+    `### ${endingText(records, rows, options)} · ${line(question)}`,
+    `**${line(answer)}**`,
+    countsOf(rows).join(" · "),
+    ...(rows.length === 0 ? [] : [renderMarkdownTable(verdictTable(mostMoved(rows)))]),
+  ];
+  const below = [
+    ...listingsOf(all.map(({ row }) => row)).map(({ name, summary, changes }) =>
+      changes.length === 0 ? `${name}: ${summary}.` : list(`${name}: ${summary}`, changes),
+    ),
+    ...(accepted.length === 0 ? [] : [list("Accept file", accepted.map(acceptedText))]),
+    [...limited([...machines], "machines", 3), ...notes].map(line).join("  \n"),
+    ...commandBlocks(headers.map(({ command }) => printable(command))),
+  ];
+  const room =
+    COMMENT_CHARS_MAX - [...above, ...below].reduce((sum, part) => sum + part.length + 2, 0);
+  return `${[...above, ...foldedTable(rows, room), ...below].join("\n\n")}\n`;
+}
+
+function endingText(
+  records: readonly MeasureRecord[],
+  rows: readonly Measured[],
+  options: MeasureOptions,
+): string {
+  const endings = records.map((record) => endingOf(record, options));
+  const worst = (Object.keys(ENDINGS) as Ending[]).find((ending) => endings.includes(ending));
+  // A run also passes when no row was decided.
+  if (worst === "passed" && isUndecided(rows)) return "? Nothing decided";
+  return ENDINGS[worst ?? "wrong"];
+}
+
+/** Those furthest from no change, in the order of the table. */
+function mostMoved(rows: readonly Measured[]): readonly Measured[] {
+  const distance = ({ row }: Measured): number => {
+    const place = rank(row);
+    return place === -Infinity ? -1 : Math.abs(place);
+  };
+  const chosen = new Set(rows.toSorted((a, b) => distance(b) - distance(a)).slice(0, ROWS_MAX));
+  return rows.filter((row) => chosen.has(row));
+}
+
+function verdictTable(rows: readonly Measured[]): Table {
+  const table = tableOf(
+    "Rows by their change in units of their floor. Finds: the change that would have been found with 80 % power",
+    rows,
+    cellsOf("Row", "Base", "Head", "Change", "95 % interval", "Finds", "Verdict"),
+  );
+  const short = table.rows.map((cells) => cells.map((cell) => cut(cell, CELL_CHARS_MAX)));
+  return { ...table, rows: short };
+}
+
+/** Every row where they fit, else as many as do; empty where all stand above already. */
+function foldedTable(rows: readonly Measured[], room: number): string[] {
+  if (rows.length <= ROWS_MAX) return [];
+  const table = verdictTable(rows);
+  const render = (count: number): string => {
+    const missing = rows.length - count;
+    const rest =
+      missing === 0
+        ? ""
+        : `\n\n${plural(missing, "row")} left out to keep this short: the record has them.`;
+    const shown = renderMarkdownTable({ ...table, rows: table.rows.slice(0, count) });
+    return `<details><summary>All ${rows.length} rows</summary>\n\n${shown}${rest}\n\n</details>`;
+  };
+  // Halving finds the most rows that fit.
+  let [fits, tooMany] = [0, rows.length + 1];
+  while (tooMany - fits > 1) {
+    const count = (fits + tooMany) >> 1;
+    if (render(count).length + 2 < room) fits = count;
+    else tooMany = count;
+  }
+  return [render(fits)];
+}
+
+function list(heading: string, entries: readonly string[]): string {
+  const items = limited(entries).map((entry) => `- ${line(entry)}`);
+  return `#### ${heading}\n\n${items.join("\n")}`;
+}
+
+function commandBlocks(all: readonly string[]): string[] {
+  const commands = [...new Set(all)];
+  if (commands.length === 0) return [];
+  // A command that was cut would repeat something else.
+  const blocks = commands
+    .slice(0, COMMANDS_MAX)
+    .map((command) =>
+      command.length > COMMAND_CHARS_MAX
+        ? `The command has ${command.length} characters: the record has it.`
+        : codeBlock(command),
+    );
+  const others = commands.length - blocks.length;
+  return ["Repeat it:", ...blocks, ...(others === 0 ? [] : [`and ${others} more commands`])];
+}
+
+/** The first ones, and how many follow. */
+function limited(texts: readonly string[], nouns = "", max = ENTRIES_MAX): readonly string[] {
+  const others = texts.length - max;
+  return others <= 0 ? texts : [...texts.slice(0, max), `and ${others} more ${nouns}`.trimEnd()];
+}
+
+/** One line of text within its limit, escaped. */
+function line(text: string): string {
+  return escapeMarkdown(cut(text, LINE_CHARS_MAX));
+}
+
+function cut(text: string, max: number): string {
+  return text.length > max ? `${text.slice(0, max - 1)}…` : text;
+}

@@ -1,0 +1,181 @@
+/** Records of paired measuring -> what a report of them says: the rows that changed, and how sure that is. */
+import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
+import type { MeasureOptions } from "../../../records/timing/ending.js";
+import {
+  charts,
+  folded,
+  section,
+  table,
+  text,
+  type Block,
+  type ReportContent,
+  type Section,
+} from "../../content.js";
+import { escape } from "../../escape.js";
+import { statusOf, wordsOf } from "./answer.js";
+import { casesOf } from "./cases.js";
+import { csvOf, familiesOf } from "./figures.js";
+import { forestCharts } from "./forest.js";
+import { listingsOf } from "./listings.js";
+import { packRaw, type PackedRaw } from "./pack.js";
+import { roundsTable } from "./row-charts.js";
+import { byWeight, isUndecided, measuredRows, stateOf, timedRows, type Measured } from "./rows.js";
+import { canaryTable, differencesTable, exactTable, factsTable, verdictTable } from "./tables.js";
+
+export function measureContent(
+  records: readonly MeasureRecord[],
+  options: MeasureOptions = {},
+): ReportContent {
+  const headers = records.map(({ header }) => header);
+  const all = measuredRows(records, options.accepted);
+  const timed = timedRows(all);
+  const { question, answer, notes } = wordsOf(records, all, options.title);
+  const isPartial = headers.some(({ status }) => status === "partial");
+  const [first, ...others] = forestCharts(timed);
+  // Only a page has the raw quads, and packing them takes a while.
+  let packed: PackedRaw | undefined;
+  const raw = (): PackedRaw => (packed ??= packRaw(records));
+  return {
+    kind: "measure",
+    question,
+    answer,
+    notes,
+    goals: [],
+    state: stateOfRun(all, isPartial),
+    status: statusOf(all, isPartial),
+    origins: headers,
+    chart: first,
+    get sections() {
+      return [
+        ...section(
+          "differences",
+          ["What differs", "What differs"],
+          table(differencesTable(records)),
+        ),
+        ...section("changes", ["Changes", "Further rows"], charts("wide", others)),
+        ...section("verdicts", ["Every row", "Every row"], table(verdictTable(timed))),
+        ...rowSection(records, timed, raw()),
+        ...exactSections(all),
+        ...section("canaries", ["Canaries", "Canaries"], table(canaryTable(records))),
+        ...section(
+          "environment",
+          ["Environment", "Base, head, environment"],
+          [
+            text(
+              "Base and head of a row took turns. Both had the same machine, Node and flags.",
+              "lead",
+            ),
+            folded("Commits, settings and machine", table(factsTable(records))),
+          ],
+        ),
+        ...section("data", ["Data and method", "Data and method"], dataBlocks(raw())),
+      ];
+    },
+    tables: [["Every row", verdictTable(timed)]],
+    get data() {
+      return { measured: raw().packed };
+    },
+    client: "measure",
+    records,
+    csv: () => csvOf(records),
+    cases: () => casesOf(records, options),
+    families: () => familiesOf(records),
+  };
+}
+
+function stateOfRun(all: readonly Measured[], isPartial: boolean): ReportContent["state"] {
+  const has = (state: "wrong" | "regressed"): boolean =>
+    all.some(({ row, isAccepted }) => stateOf(row) === state && !isAccepted);
+  if (has("wrong")) return "wrong";
+  if (has("regressed")) return "missed";
+  if (isPartial) return "partial";
+  return isUndecided(timedRows(all)) ? "undecided" : "fine";
+}
+
+/** Rows whose rounds have a table, which is read without scripts too. */
+const ROUND_TABLES = 8;
+
+/** The client fills the charts of the chosen row. */
+function rowSection(
+  records: readonly MeasureRecord[],
+  rows: readonly Measured[],
+  { packed }: PackedRaw,
+): readonly Section[] {
+  const hasQuads = ({ rounds }: MeasureRow): boolean =>
+    rounds.some(({ quads }) => quads.length > 0);
+  const options = packed.rows.flatMap(({ name, quads, record, place }, index) => {
+    const row = records[record]!.rows[place]!;
+    const isShown = quads !== null && row.scope !== "canary" && hasQuads(row);
+    return isShown ? [`<option value="${index}">${escape(name)}</option>`] : [];
+  });
+  if (options.length === 0) return [];
+  const tables = byWeight(rows)
+    .filter(({ row }) => hasQuads(row))
+    .slice(0, ROUND_TABLES)
+    .map(({ row, name }): Block => ({
+      kind: "folded",
+      title: `Rounds of ${name}`,
+      isOpen: false,
+      blocks: table(roundsTable(row, name)),
+    }));
+  const choice = `<p class="row-choice live-only"><label for="row-name">Row</label> <select id="row-name">${options.join("")}</select> <button type="button" id="row-before">Previous</button> <button type="button" id="row-next">Next</button></p>
+<div class="charts live-only" id="row-charts"></div>
+<p class="note" id="row-note"></p>`;
+  return section(
+    "row",
+    ["One row closely", "One row closely"],
+    [
+      text(
+        "Base and head take turns, four blocks at a time, each of many calls: such a quad gives one change. Every round does this in two fresh processes.",
+        "lead",
+      ),
+      { kind: "html", html: choice },
+      ...tables,
+    ],
+  );
+}
+
+/** What protocols do and how large files are: changes first, all else folded. */
+function exactSections(all: readonly Measured[]): readonly Section[] {
+  return listingsOf(all.map(({ row }) => row)).flatMap(({ name, summary }) => {
+    const rows = all.filter(({ row }) => row.kind === (name === "Sizes" ? "size" : "exact"));
+    const [same, changed] = [true, false].map((isSame) =>
+      rows.filter(({ row }) => (row.verdict.state === "same") === isSame),
+    ) as [Measured[], Measured[]];
+    return section(
+      name.toLowerCase(),
+      [name, name],
+      [
+        text(`${summary}. This is exact, and apart from speed.`, "lead"),
+        ...table(exactTable(`${name}: what changed`, changed)),
+        {
+          kind: "folded",
+          title: `${same.length} the same`,
+          isOpen: false,
+          blocks: table(exactTable(`${name}: what is the same`, same)),
+        },
+      ],
+    );
+  });
+}
+
+function dataBlocks({ packed, quads, warmUps }: PackedRaw): readonly Block[] {
+  const count = packed.rows.length;
+  const extent =
+    warmUps === count
+      ? `The raw quads and warm-ups of all ${count} rows are in this page`
+      : `Of ${count} rows the page has the raw quads of ${quads} and the warm-ups of ${warmUps}, the most important first; the rest is in the record`;
+  const precision = packed.isExact
+    ? "as the record has them"
+    : "times of a block rounded to the nanosecond";
+  return [
+    {
+      kind: "html",
+      html: '<p class="downloads"><button type="button" id="download-record">Download records (JSON Lines)</button> <button type="button" id="download-quads">Download every quad (CSV)</button></p>',
+    },
+    text(`${extent}, ${precision}.`),
+    text(
+      "A round starts a fresh process for base and head, warms both up and times quads of four blocks, ABBA or BAAB. A quad's change is half the difference of the logarithms of its blocks; the median of a round's quads is one sample, and the mean of the rounds with Student's interval is the change of the row. A row regresses when it is slower than its floor at a false discovery rate of 5 % over all rows, and again in new rounds.",
+    ),
+  ];
+}

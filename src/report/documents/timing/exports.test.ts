@@ -1,0 +1,300 @@
+/** Comment, CSV, JUnit and OpenMetrics of paired measuring: what they say, what fits, what names cannot do. */
+import { describe, expect, it } from "vitest";
+import { drawnRecord } from "../../../../test/cli/measured.js";
+import { HOSTILE_TEXTS } from "../../../../test/report/fixture.js";
+import type { Accepted } from "../../../records/timing/accept.js";
+import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
+import { csvText } from "../../formats/csv.js";
+import { renderJunit } from "../../formats/junit.js";
+import { renderOpenMetrics } from "../../formats/openmetrics.js";
+import { measureContent } from "./document.js";
+import type { MeasureOptions } from "../../../records/timing/ending.js";
+import { COMMENT_CHARS_MAX, COMMENT_MARKER, renderMeasureComment } from "./comment.js";
+
+const junit = (records: readonly MeasureRecord[], options?: MeasureOptions): string =>
+  renderJunit("hearsay measure", measureContent(records, options).cases());
+const csv = (records: readonly MeasureRecord[]): string => csvText(measureContent(records).csv());
+const openMetrics = (records: readonly MeasureRecord[]): string =>
+  renderOpenMetrics(measureContent(records).families());
+
+const record = drawnRecord([
+  { id: "a/slow/ts", percent: 5 },
+  { id: "a/same/ts", percent: 0 },
+  { id: "a/fast/ts", percent: -6 },
+]);
+const withRow = (row: Partial<MeasureRow>): MeasureRecord => {
+  const rows = [...record.rows, { ...record.rows[2]!, id: "a/new/ts", ...row }];
+  return { header: { ...record.header, rows: rows.length }, rows };
+};
+const verdict = (more: Partial<MeasureRow["verdict"]>): MeasureRow["verdict"] => ({
+  ...record.rows[2]!.verdict,
+  note: null,
+  ...more,
+});
+const failed = withRow({ status: "failed", note: "its process ended", digests: bare() });
+const open = withRow({ verdict: verdict({ state: "inconclusive", note: "budget" }) });
+const changed = withRow({
+  kind: "exact",
+  metric: "sent",
+  unit: "messages",
+  exact: { base: 41, head: 43 },
+  verdict: verdict({ state: "behaviour-changed", delta: null, ci95: null }),
+});
+
+function bare() {
+  return { base: null, head: null };
+}
+
+function accepting(outcome: Accepted["outcome"]): readonly Accepted[] {
+  const entry = {
+    benchmark: "a/slow/ts",
+    commits: { from: "abc" },
+    limit: 8,
+    reason: "checks its input",
+    owner: "ana",
+    expires: "2999-12-31",
+  };
+  return [{ entry, outcome, row: record.rows[1]! }];
+}
+
+/** Lines of the table that is always seen. */
+function shownRows(comment: string): string[] {
+  return comment
+    .split("<details>")[0]!
+    .split("\n")
+    .filter((line) => line.startsWith("| "))
+    .slice(2);
+}
+
+describe("the comment", () => {
+  it("has marker, verdict, counts, rows by change over floor, environment, canaries and command", () => {
+    const text = renderMeasureComment([record]);
+    expect(text.startsWith(`${COMMENT_MARKER}\n\n### ▲ Regression · Compare: b against a\n`)).toBe(
+      true,
+    );
+    expect(text).toContain(
+      "\n1 regressed · 1 improved · 1 equivalent · 0 inconclusive · 0 advisory\n",
+    );
+    const names = shownRows(text).map((line) => line.split(" | ")[0]);
+    expect(names).toEqual(["| a/slow/ts", "| a/same/ts", "| a/fast/ts"]);
+    expect(shownRows(text)[0]).toMatch(
+      /^\| a\/slow\/ts \| [\d.]+ ns \| [\d.]+ ns \| \+[45]\.\d+.% \| \+\S+.% to \+\S+.% \| [\d.]+.% \| ▲ regressed \|$/,
+    );
+    expect(text).toContain("Node 26.0.0 (V8 14) · Linux x64");
+    expect(text).toContain("\nCanaries: 1 of 1 held.");
+    expect(text).toMatch(/Repeat it:\n\n```sh\nhearsay compare a b\n```\n$/);
+    expect(text).not.toContain("<details>");
+    const canaries = [{ id: "canary/x", delta: 0.05, stable: false }];
+    const moved = { ...record, header: { ...record.header, canaries } };
+    expect(renderMeasureComment([moved])).toContain("Canaries: 1 of 1 moved (canary/x +5.13");
+    // Off by a fifth, in rounds that scatter as widely: that is no steady machine.
+    const noisy = { ...record.header, canaries: [{ id: "canary/x", delta: -0.2, stable: true }] };
+    const unsure = renderMeasureComment([{ ...record, header: noisy }]);
+    expect(unsure).not.toContain("held");
+    expect(unsure).toContain("Canaries: too noisy to tell whether the machine was steady.");
+  });
+
+  it("says how a run ended, by the rule of the exit codes", () => {
+    expect(renderMeasureComment([failed])).toContain("### ✗ Wrong results");
+    expect(renderMeasureComment([failed])).toContain("✗ failed: its process ended");
+    expect(renderMeasureComment([failed])).toContain("0 advisory · 1 failed\n");
+    const header = { ...record.header, status: "partial" as const };
+    expect(renderMeasureComment([{ ...record, header }])).toContain("### △ Cut short");
+    expect(renderMeasureComment([])).toContain("### ✗ Wrong results, or nothing measured");
+    const accepted = accepting("accepted");
+    const excused = renderMeasureComment([record], { accepted });
+    expect(excused).toContain("### ✓ No regression found");
+    expect(excused).toContain("▲ regressed, accepted |");
+    expect(excused).toContain(
+      "#### Accept file\n\n- a/slow/ts: accepted up to +8 %: checks its input (ana",
+    );
+    const strict = { strict: true, accepted } as const;
+    const unsure = { header: open.header, rows: [...record.rows, open.rows.at(-1)!] };
+    expect(renderMeasureComment([unsure], strict)).toContain("### ? Undecided");
+    const over = renderMeasureComment([record], { accepted: accepting("over its limit") });
+    expect(over).toContain("### ▲ Regression");
+    expect(over).not.toContain("regressed, accepted");
+  });
+
+  it("tells what behaves otherwise apart from speed", () => {
+    const text = renderMeasureComment([changed]);
+    expect(text).toContain(
+      "#### Behaviour: 0 protocol metrics the same, 1 changed\n\n- a/new/ts: sent 41 → 43 messages\n",
+    );
+    expect(renderMeasureComment([record])).not.toContain("Behaviour");
+  });
+
+  it("shows the 20 of 200 rows that moved most, and all of them folded", () => {
+    const many = drawnRecord(
+      Array.from({ length: 200 }, (_, index) => ({ id: `b/${index}/ts`, percent: index % 2 })),
+    );
+    const fast = drawnRecord([{ id: "far/ts", percent: -30 }]).rows[1]!;
+    const rows = [...many.rows, fast];
+    const text = renderMeasureComment([{ header: { ...many.header, rows: rows.length }, rows }]);
+    expect(text.length).toBeLessThan(COMMENT_CHARS_MAX);
+    expect(shownRows(text)).toHaveLength(20);
+    // The far one is an improvement: it stands last, and is not crowded out.
+    expect(shownRows(text).at(-1)).toContain("far/ts");
+    const [, folded] = text.split("<details><summary>All 201 rows</summary>\n\n");
+    for (let index = 0; index < 200; index++) expect(folded).toContain(`| b/${index}/ts |`);
+    expect(folded).not.toContain("left out");
+  });
+
+  it("stays below its limit, and says what it left out, whatever 200 rows are called", () => {
+    for (const character of ["&", "|", "@", "x", "\u0007", "😀", "\ud800"]) {
+      const long = character.repeat(5000);
+      const drawn = Array.from({ length: 200 }, (_, index) => ({
+        id: `${index}${long}`,
+        percent: index % 3,
+      }));
+      const made = drawnRecord(drawn, { command: long, commits: { base: long, head: long } });
+      const note = (row: MeasureRow): MeasureRow => ({
+        ...row,
+        unit: long,
+        metric: long,
+        exact: { base: 1, head: 2 },
+        verdict: { ...row.verdict, state: "behaviour-changed", note: long },
+      });
+      const rows = made.rows.map((row, index) => (index % 2 === 0 ? note(row) : row));
+      const entry = { ...accepting("accepted")[0]!.entry, benchmark: long, reason: long };
+      const accepted = Array.from({ length: 50 }, () => ({
+        entry,
+        outcome: "over its limit" as const,
+        row: null,
+      }));
+      const environment = { ...made.header.environment, cpu: long };
+      const canaries = Array.from({ length: 9 }, () => ({ id: long, delta: 1, stable: false }));
+      const header = { ...made.header, environment, canaries };
+      const others = [1, 2, 3, 4].map((index) => ({
+        header: { ...header, command: `${index}${"`".repeat(1400)}`, id: String(index) },
+        rows: [],
+      }));
+      const text = renderMeasureComment([{ header, rows }, ...others], { accepted });
+      expect(text.length, character).toBeLessThan(COMMENT_CHARS_MAX);
+      expect(text.match(/<details>/g)).toHaveLength(1);
+      expect(text.match(/<\/details>/g)).toHaveLength(1);
+      expect(text).toContain("- and 40 more\n");
+      const [, folded] = text.split("<details>");
+      const kept = folded!.split("</details>")[0]!.match(/^\| \d/gm)?.length ?? 0;
+      const told = Number(
+        /\n\n(\d+) rows left out to keep this short: the record/.exec(text)?.[1] ?? 0,
+      );
+      expect(told, character).toBe(200 - kept);
+      if (character === "&") expect(told).toBeGreaterThan(0);
+    }
+  });
+});
+
+const TEXTS = [
+  ...HOSTILE_TEXTS,
+  "a | b ` c ``` d\n| e |\r\n</details></script><!-- hearsay: paired measuring -->",
+  "\u001b]8;;http://x\u0007link\u001b[2J @everyone #1 [x](javascript:alert(1))",
+  '=HYPERLINK("x") \\ " \\n',
+];
+
+describe.each(TEXTS)("a name like %j", (text) => {
+  const made = drawnRecord([{ id: text, percent: 5 }], {
+    command: text,
+    commits: { base: text, head: text },
+    id: text,
+    canaries: [{ id: text, delta: 1, stable: true }],
+  });
+  const rows = made.rows.map((row) => ({
+    ...row,
+    note: text,
+    unit: text,
+    metric: row.scope === "canary" ? "wall" : text,
+    verdict: { ...row.verdict, note: text },
+  }));
+  const hostile = { header: made.header, rows };
+
+  it("adds no line, no markup and no marker to a comment", () => {
+    const comment = renderMeasureComment([hostile]);
+    expect(comment.split(COMMENT_MARKER).length).toBe(
+      // In the fence of the command it is text; the first line alone is read as the marker.
+      text.includes(COMMENT_MARKER) ? 3 : 2,
+    );
+    const fence = /^(`{3,})sh\n(.*)\n\1$/m.exec(comment)!;
+    expect(fence[2]).not.toContain(fence[1]);
+    const rest = comment.replace(fence[0], "").replace(COMMENT_MARKER, "");
+    expect(rest).not.toMatch(/<(?!\/?(?:details|summary)>)/);
+    expect(rest).not.toMatch(/(?<!\\)\]\(/);
+    expect(comment).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202a-\u202e]/);
+    const lines = shownRows(comment);
+    expect(lines).toHaveLength(1);
+    expect(lines[0]!.replaceAll("\\|", "").split("|")).toHaveLength(9);
+  });
+
+  it("stays in its attribute, its label and its cell", () => {
+    const cases = junit([hostile]);
+    expect(cases).not.toMatch(/<(?!\/?(?:testsuites?|testcase|failure|error|skipped)\b|\?xml )/);
+    expect(cases).not.toMatch(/[\u0000-\u0008\u000b-\u001f]/);
+    expect(cases.match(/<testcase /g)).toHaveLength(2);
+    const metrics = openMetrics([hostile]);
+    expect(metrics.endsWith("\n# EOF\n")).toBe(true);
+    for (const line of metrics.trimEnd().split("\n")) {
+      expect(line).toMatch(
+        /^(?:# (?:TYPE|UNIT|HELP) hearsay_measure_\w+ .*|# EOF|hearsay_measure_[a-z_]+\{(?:[a-z]+="(?:[^"\\\n]|\\[\\"n])*",?)+\} \S+)$/,
+      );
+    }
+    const lines = csv([hostile]);
+    expect(lines.replace(/"(?:[^"]|"")*"/g, "Q").split("\r\n")).toHaveLength(2 + rows.length);
+    expect(lines).not.toMatch(/(?:^|,)"?=/m);
+  });
+});
+
+describe("JUnit", () => {
+  it("fails what regressed, errs on wrong results and crashes, skips what is open with its reason", () => {
+    const text = junit([open]);
+    expect(text).toMatch(/<testsuites .*tests="5" failures="1" errors="0" skipped="1"/);
+    expect(text).toMatch(/<failure message="\+[45]\.\d+.% time, 95 % interval .*, floor ±2.%"\/>/);
+    expect(text).toContain('<testsuite name="a/slow" tests="1"');
+    expect(text).toMatch(/<skipped message="inconclusive: budget: finds [\d.]+.%"\/>/);
+    expect(junit([failed])).toContain('<error message="failed: its process ended"/>');
+    expect(junit([changed])).toContain('<skipped message="behaviour changed: 41 → 43 messages"/>');
+  });
+
+  it("is green where a slowdown is accepted, and red where only the whole run is", () => {
+    const accepted = accepting("accepted");
+    const excused = junit([record], { accepted });
+    expect(excused).toMatch(/failures="0" errors="0" skipped="1"/);
+    expect(excused).toContain("accepted up to +8 %: checks its input (ana, until 2999-12-31)");
+    const header = { ...record.header, status: "partial" as const };
+    const cut = { header, rows: record.rows.filter(({ id }) => id !== "a/slow/ts") };
+    expect(junit([cut])).toContain('<error message="cut short');
+    const missing = { ...record, rows: cut.rows };
+    expect(junit([missing])).toContain('<error message="rows are missing');
+    const rows = [...record.rows, open.rows.at(-1)!];
+    const strict = junit([{ header: open.header, rows }], { accepted, strict: true });
+    expect(strict).toContain('<failure message="a row stayed inconclusive');
+    const gone = withRow({ status: "missing-head", note: "not there" });
+    expect(junit([gone])).toContain('<skipped message="missing-head: not there"/>');
+    const wanted = junit([gone], { requireAll: true });
+    expect(wanted).toContain('<failure message="missing-head: not there"/>');
+  });
+});
+
+describe("CSV and OpenMetrics", () => {
+  it("hold each row's figures, and nothing that was not measured", () => {
+    const [head, canary, slow] = csv([record]).split("\r\n");
+    const columns = head!.split(",");
+    const cells = slow!.split(",");
+    expect(cells).toHaveLength(columns.length);
+    const of = (column: string): string => cells[columns.indexOf(column)]!;
+    expect([of("row"), of("state"), of("floor")]).toEqual(["a/slow/ts", "regressed", "0.02"]);
+    expect(Number(of("change"))).toBeCloseTo(0.05, 2);
+    expect(Number(of("head")) / Number(of("base"))).toBeCloseTo(1.05, 2);
+    expect(canary).toContain(",canary,");
+    const metrics = openMetrics([record, changed]);
+    expect(metrics).toContain('hearsay_measure_rows{record="a",state="regressed"} 1\n');
+    expect(metrics).toMatch(
+      /hearsay_measure_change_ratio\{record="a",row="a\/slow\/ts",metric="wall",scope="call"\} 0\.0[45]\d+\n/,
+    );
+    const sent = 'row="a/new/ts",metric="sent",scope="call"';
+    expect(metrics).toContain(`hearsay_measure_exact{record="a",${sent},side="head"} 43\n`);
+    expect(metrics).not.toContain(`hearsay_measure_operation_seconds{record="a",${sent}`);
+    // One run has no id in its series: the next run continues them.
+    expect(openMetrics([record])).toContain('hearsay_measure_rows{state="regressed"} 1');
+    expect(openMetrics([])).toBe("# EOF\n");
+  });
+});

@@ -1,0 +1,199 @@
+/** Measured rows for machines: a line of CSV each, and gauges of OpenMetrics. */
+import {
+  verdictStateSchema,
+  type MeasureHeader,
+  type MeasureRecord,
+  type MeasureRow,
+  type Verdict,
+} from "../../../records/timing/record.js";
+import type { Csv } from "../../formats/csv.js";
+import type { Family, Sample } from "../../formats/openmetrics.js";
+import { isPartOfFile } from "./listings.js";
+import { changeOf, sideTime } from "./rows.js";
+
+type Value = string | number | null;
+type Side = "base" | "head";
+
+/** Ratios of a row: their column, the name of their gauge, and what they are. Changes are shares: 0.02 is 2 % slower. */
+const RATIOS: readonly (readonly [
+  column: string,
+  gauge: string,
+  help: string,
+  of: (verdict: Verdict) => number | null,
+])[] = [
+  [
+    "change",
+    "change",
+    "Time of the head over time of the base, less 1: 0.02 is 2 % slower.",
+    ({ delta }) => share(delta),
+  ],
+  [
+    "ci95_low",
+    "change_low",
+    "Lower end of the change's 95 % interval.",
+    ({ ci95 }) => share(ci95?.[0]),
+  ],
+  [
+    "ci95_high",
+    "change_high",
+    "Upper end of the change's 95 % interval.",
+    ({ ci95 }) => share(ci95?.[1]),
+  ],
+  ["floor", "floor", "Smallest change that counts.", ({ floor }) => floor],
+  [
+    "detectable",
+    "detectable",
+    "Change that would have been found with 80 % power.",
+    ({ detectable }) => detectable,
+  ],
+];
+
+function share(logRatio: number | null | undefined): number | null {
+  return logRatio === null || logRatio === undefined ? null : changeOf(logRatio);
+}
+
+const HEADER_COLUMNS: Readonly<Record<string, (header: MeasureHeader) => Value>> = {
+  record: ({ id }) => id,
+  created_at: ({ createdAt }) => createdAt,
+  purpose: ({ purpose }) => purpose,
+  base_commit: ({ commits }) => commits.base,
+  head_commit: ({ commits }) => commits.head,
+};
+
+const ROW_COLUMNS: Readonly<Record<string, (row: MeasureRow) => Value>> = {
+  row: ({ id }) => id,
+  metric: ({ metric }) => metric,
+  unit: ({ unit }) => unit,
+  scope: ({ scope }) => scope,
+  size: ({ size }) => size,
+  status: ({ status }) => status,
+  state: ({ verdict }) => verdict.state,
+  note: ({ verdict, note }) => verdict.note ?? note,
+  base: (row) => valueOf(row, "base"),
+  head: (row) => valueOf(row, "head"),
+  ...Object.fromEntries(
+    RATIOS.map(([column, , , of]) => [column, ({ verdict }: MeasureRow) => of(verdict)]),
+  ),
+  p_regressed: ({ verdict }) => verdict.pRegressed,
+  p_improved: ({ verdict }) => verdict.pImproved,
+  p_equivalent: ({ verdict }) => verdict.pEquivalent,
+  rounds: ({ verdict }) => verdict.rounds,
+  look: ({ verdict }) => verdict.look,
+};
+
+function valueOf(row: MeasureRow, side: Side): number | null {
+  return row.exact === null ? sideTime(row, side) : row.exact[side];
+}
+
+/** One line per row and metric, canaries too; the raw quads are in the record. */
+export function csvOf(records: readonly MeasureRecord[]): Csv {
+  return {
+    columns: [...Object.keys(HEADER_COLUMNS), ...Object.keys(ROW_COLUMNS)],
+    rows: records.flatMap(({ header, rows }) => {
+      const shared = Object.values(HEADER_COLUMNS).map((of) => of(header));
+      return rows.map((row) => [...shared, ...Object.values(ROW_COLUMNS).map((of) => of(row))]);
+    }),
+  };
+}
+
+interface Labelled {
+  readonly header: MeasureHeader;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly rows: readonly MeasureRow[];
+}
+
+/** Samples of a lone record do not carry its id, so that runs are one series; several records are told apart by it. */
+export function familiesOf(records: readonly MeasureRecord[]): readonly Family[] {
+  const labelled = records.map(({ header, rows }) => ({
+    header,
+    labels: records.length === 1 ? {} : { record: header.id },
+    // Parts of a module come and go: no series can follow them.
+    rows: rows.filter((row) => row.scope !== "canary" && !isPartOfFile(row)),
+  }));
+  return [...runFamilies(labelled), ...rowFamilies(labelled)];
+}
+
+function runFamilies(records: readonly Labelled[]): Family[] {
+  return [
+    {
+      name: "hearsay_measure_run",
+      help: "1 for a whole run, 0 for one that was cut short; its labels say what was measured.",
+      samples: records.map(({ header: { id, purpose, environment, commits, status } }) => ({
+        labels: {
+          record: id,
+          purpose,
+          class: environment.class,
+          base: commits.base ?? "",
+          head: commits.head ?? "",
+        },
+        value: status === "complete" ? 1 : 0,
+      })),
+    },
+    {
+      name: "hearsay_measure_rows",
+      help: "Rows in each state.",
+      samples: records.flatMap(({ labels, rows }) =>
+        verdictStateSchema.options.map((state) => ({
+          labels: { ...labels, state },
+          value: rows.filter(
+            ({ status, verdict }) => status === "measured" && verdict.state === state,
+          ).length,
+        })),
+      ),
+    },
+    {
+      name: "hearsay_measure_canary_change_ratio",
+      unit: "ratio",
+      help: "What a kernel moved by against itself.",
+      samples: records.flatMap(({ header, labels }) =>
+        header.canaries.map(({ id, delta, stable }) => ({
+          labels: { ...labels, canary: id, stable: String(stable) },
+          value: changeOf(delta),
+        })),
+      ),
+    },
+  ];
+}
+
+function rowFamilies(records: readonly Labelled[]): Family[] {
+  const rows = records.flatMap((record) =>
+    record.rows.map((row) => {
+      const { id, metric, scope } = row;
+      return { row, labels: { ...record.labels, row: id, metric, scope } };
+    }),
+  );
+  const ofSides = (value: (row: MeasureRow, side: Side) => number | null): Sample[] =>
+    (["base", "head"] as const).flatMap((side) =>
+      rows.map(({ row, labels }) => ({ labels: { ...labels, side }, value: value(row, side) })),
+    );
+  return [
+    ...RATIOS.map(([, gauge, help, of]) => ({
+      name: `hearsay_measure_${gauge}_ratio`,
+      unit: "ratio",
+      help,
+      samples: rows.map(({ row, labels }) => ({ labels, value: of(row.verdict) })),
+    })),
+    {
+      name: "hearsay_measure_verdict",
+      help: "1, with the verdict and the status of a row as labels.",
+      samples: rows.map(({ row, labels }) => ({
+        labels: { ...labels, state: row.verdict.state, status: row.status },
+        value: 1,
+      })),
+    },
+    {
+      name: "hearsay_measure_operation_seconds",
+      unit: "seconds",
+      help: "Time of one call, median over all blocks of a side.",
+      samples: ofSides((row, side) => {
+        const ns = row.kind === "wall" && row.unit.startsWith("ns") ? sideTime(row, side) : null;
+        return ns === null ? null : ns / 1e9;
+      }),
+    },
+    {
+      name: "hearsay_measure_exact",
+      help: "Value of an exact metric, in the unit of its row.",
+      samples: ofSides((row, side) => row.exact?.[side] ?? null),
+    },
+  ];
+}

@@ -1,0 +1,111 @@
+/** Forest plots of measured changes: a row a bench, those that changed most in the first one. */
+import type { ChartWithTable, ForestRow } from "../../chart.js";
+import { formatValue, plural } from "../../format.js";
+import { tableOf } from "../../table.js";
+import { quantile } from "../../../shared/statistics/quantile.js";
+import { countsOf } from "./answer.js";
+import { byWeight, changeOf, intervalText, rank, stateOf, type Measured } from "./rows.js";
+import { cellsOf } from "./tables.js";
+
+/** Rows of the first chart, which stands on the first screen, and of each other one, which fits a page of paper. */
+const FIRST_ROWS = 16;
+const NEXT_ROWS = 40;
+/** Beyond this quantile of all ends, and beyond tenfold, the axis stops, and marks stand at its edge. */
+const AXIS_QUANTILE = 0.95;
+const REACH_MAX = 9;
+
+/** Rows without a change are left out; in each chart the slowest stands first. */
+export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[] {
+  const rows = byWeight(all).filter(
+    ({ row }) => row.verdict.delta !== null && stateOf(row) !== "wrong",
+  );
+  const reach = axisReach(rows);
+  const charts: ChartWithTable[] = [];
+  for (let from = 0; from < rows.length;) {
+    const to = Math.min(rows.length, from + (from === 0 ? FIRST_ROWS : NEXT_ROWS));
+    const title =
+      to === rows.length && from === 0
+        ? "Change of every row"
+        : from === 0
+          ? `The ${to} of ${rows.length} rows that changed most`
+          : `Rows ${from + 1} to ${to} of ${rows.length}`;
+    const shown = rows.slice(from, to).toSorted((a, b) => rank(b.row) - rank(a.row));
+    charts.push(forestChart(`forest-${charts.length + 1}`, title, shown, reach));
+    from = to;
+  }
+  return charts;
+}
+
+function forestChart(
+  id: string,
+  title: string,
+  rows: readonly Measured[],
+  reach: number,
+): ChartWithTable {
+  const beyond = rows.filter(({ row }) => Math.abs(changeOf(row.verdict.delta!)) > reach).length;
+  return {
+    model: {
+      id,
+      title,
+      summary: [
+        countsOf(rows)
+          .filter((count) => !count.startsWith("0 "))
+          .join(", "),
+        "the band is the smallest change that counts",
+        ...(beyond === 0 ? [] : [`${plural(beyond, "mark")} at the edge lie beyond it`]),
+      ].join("; "),
+      kind: "forest",
+      x: {
+        label: "change of time, head over base; right is slower",
+        format: "change",
+        scale: "linear",
+        min: -reach,
+        max: reach,
+      },
+      rows: rows.map(forestRow),
+    },
+    table: tableOf(
+      `${title}: change and floor`,
+      rows,
+      cellsOf("Row", "Change", "95 % interval", "Floor", "Verdict"),
+    ),
+  };
+}
+
+function forestRow(measured: Measured): ForestRow {
+  const { delta, ci95, floor, state } = measured.row.verdict;
+  const [value, low, high] = [delta!, ...(ci95 ?? [delta!, delta!])].map(changeOf);
+  const [verdict = ""] = cellsOf("Verdict").map(([, text]) => text(measured, 0));
+  return {
+    name: measured.name,
+    state,
+    value: value!,
+    low: low!,
+    high: high!,
+    // Within a factor of 1 + floor either way.
+    band: [1 / (1 + floor) - 1, floor],
+    words: [
+      measured.name,
+      verdict,
+      `${formatValue(value, "change")}, 95 % interval ${intervalText(ci95)}`,
+      `floor ±${formatValue(floor, "percent")}`,
+    ],
+  };
+}
+
+/** Wide enough for most ends and every usual floor, the same to both sides. */
+function axisReach(rows: readonly Measured[]): number {
+  const ends = rows.flatMap(({ row }) => (row.verdict.ci95 ?? []).map(changeOf).map(Math.abs));
+  const far =
+    ends.length === 0
+      ? 0
+      : quantile(
+          ends.toSorted((a, b) => a - b),
+          AXIS_QUANTILE,
+        );
+  return Math.max(
+    0.01,
+    2 * Math.max(0, ...rows.map(({ row }) => row.verdict.floor)),
+    Math.min(REACH_MAX, far * 1.1),
+  );
+}

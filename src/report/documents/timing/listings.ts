@@ -1,0 +1,112 @@
+/** What a record compares apart from speed, in words: the behaviour of protocols and the sizes of built files. */
+import type { MeasureRow } from "../../../records/timing/record.js";
+import { formatCount } from "../../../shared/units.js";
+import { plural } from "../../format.js";
+import { changeText, intervalText, STATE_WORDS, stateOf } from "./rows.js";
+
+export interface Listing {
+  readonly name: "Behaviour" | "Sizes";
+  /** "12 protocol metrics the same, 1 changed". */
+  readonly summary: string;
+  /** What changed, an entry for each protocol or file. */
+  readonly changes: readonly string[];
+}
+
+/** Functions that are named beside their file. */
+const FUNCTIONS = 3;
+
+/** Sections and functions of a module: rows for the reader, not for services that follow files. */
+export function isPartOfFile({ metric }: Pick<MeasureRow, "metric">): boolean {
+  return /^(section|function) /.test(metric);
+}
+
+export function listingsOf(rows: readonly MeasureRow[]): readonly Listing[] {
+  return [...behaviourOf(rows), ...sizesOf(rows)];
+}
+
+function behaviourOf(all: readonly MeasureRow[]): Listing[] {
+  const rows = all.filter(({ kind }) => kind === "exact");
+  if (rows.length === 0) return [];
+  const byState = Map.groupBy(rows, ({ status, verdict }) =>
+    status === "measured" ? verdict.state : "missing",
+  );
+  const changed = byState.get("behaviour-changed") ?? [];
+  const missing = byState.get("missing") ?? [];
+  const rest = missing.length === 0 ? "" : `, ${missing.length} on one side only`;
+  const changes = [...Map.groupBy(changed, ({ id }) => id)].map(([id, metrics]) => {
+    // Another digest says no more than that it is another.
+    const values = metrics.filter(({ metric }) => metric !== "digest").map(metricText);
+    return `${id}: ${values.length === 0 ? "only its digest" : values.join(", ")}`;
+  });
+  return [
+    {
+      name: "Behaviour",
+      summary: `${plural(byState.get("same")?.length ?? 0, "protocol metric")} the same, ${changed.length} changed${rest}`,
+      changes: [...changes, ...new Set(missing.flatMap(({ note }) => note ?? []))],
+    },
+  ];
+}
+
+/** "messages 41 → 43", and the mean change where several seeds were compared. */
+function metricText({ metric, unit, exact, rounds, verdict: { delta, ci95 } }: MeasureRow): string {
+  const mean =
+    delta === null || ci95 === null
+      ? ""
+      : ` (${changeText(delta)} over ${rounds.length} seeds, ${intervalText(ci95)})`;
+  return `${metric} ${valuesText(exact)}${unit === metric ? "" : ` ${unit}`}${mean}`;
+}
+
+function valuesText(exact: MeasureRow["exact"]): string {
+  return exact === null ? "–" : `${formatCount(exact.base)} → ${formatCount(exact.head)}`;
+}
+
+function sizesOf(all: readonly MeasureRow[]): Listing[] {
+  const files = wholeFiles(all);
+  if (files.length === 0) return [];
+  const changed = files.filter(({ verdict }) => verdict.state !== "same");
+  const summary = `${plural(files.length, "built file")}: ${files.length - changed.length} of the same size, ${changed.length} changed`;
+  return [{ name: "Sizes", summary, changes: changed.map((file) => fileText(file, all)) }];
+}
+
+/** "▲ dist/x.wasm: 192,648 → 231,100 bytes, +20 %, over the limit of 5 %; gzip +18 %; function run: 10 → 90 bytes". */
+function fileText(file: MeasureRow, all: readonly MeasureRow[]): string {
+  const sign = STATE_WORDS[stateOf(file)].slice(0, 1);
+  if (file.status !== "measured") {
+    const side = file.status === "missing-head" ? "base" : "head";
+    return `${sign} ${fileName(file)}: only the ${side} has it`;
+  }
+  const parts = all.filter(({ kind, id }) => kind === "size" && id === file.id);
+  const compressed = parts.filter(({ metric }) => metric === "gzip" || metric === "brotli");
+  const functions = parts.filter(({ metric }) => metric.startsWith("function "));
+  return [
+    `${sign} ${fileName(file)}: ${valuesText(file.exact)} bytes, ${changeText(file.verdict.delta)}${noteText(file)}`,
+    ...compressed.map(({ metric, verdict }) => `${metric} ${changeText(verdict.delta)}`),
+    ...functions
+      .slice(0, FUNCTIONS)
+      .map(({ metric, exact }) => `${metric}: ${valuesText(exact)} bytes`),
+  ].join("; ");
+}
+
+/** "; dist/hearsay.wasm grew by 20 %", for the one sentence above all; "" where no file grew. */
+export function growthWords(rows: readonly MeasureRow[]): string {
+  const [first, ...others] = wholeFiles(rows)
+    .filter(({ verdict }) => verdict.state === "regressed" || verdict.state === "advisory")
+    .toSorted((a, b) => (b.verdict.delta ?? 0) - (a.verdict.delta ?? 0));
+  if (first === undefined) return "";
+  const rest = others.length === 0 ? "" : ` and ${others.length} more`;
+  const change = changeText(first.verdict.delta).replace("+", "");
+  return `; ${fileName(first)}${rest} grew by ${change}${noteText(first)}`;
+}
+
+function wholeFiles(rows: readonly MeasureRow[]): readonly MeasureRow[] {
+  return rows.filter(({ kind, metric }) => kind === "size" && metric === "raw");
+}
+
+/** "size/dist/x.wasm" is a row, "dist/x.wasm" a file. */
+export function fileName({ id }: MeasureRow): string {
+  return id.slice(id.indexOf("/") + 1);
+}
+
+function noteText({ verdict: { note } }: MeasureRow): string {
+  return note === null ? "" : `, ${note}`;
+}

@@ -1,0 +1,167 @@
+/** Charts of one measured row from its raw quads: how they are distributed, round by round, block by block. */
+import type { MeasureRow } from "../../../records/timing/record.js";
+import { quantile } from "../../../shared/statistics/quantile.js";
+import { quadLogRatio, roundLogRatio } from "../../../shared/statistics/quads.js";
+import type { Axis, ChartWithTable, ScatterPoint } from "../../chart.js";
+import { formatValue, plural } from "../../format.js";
+import { changeOf, changeText } from "./rows.js";
+import { tableOf, type Cell, type Table } from "../../table.js";
+import { roundEnds } from "../../round-ends.js";
+
+/** Share of a round's width over which its quads are spread. */
+const SPREAD = 0.6;
+const SHOWN_QUANTILES = [0.05, 0.25, 0.5, 0.75, 0.95] as const;
+
+/** Cumulative distribution of the quads' changes, and of the rounds'. */
+export function distributionChart({ rounds, verdict, id }: MeasureRow): ChartWithTable {
+  const quads = ascending(rounds.flatMap(({ quads: all }) => all.map(quadLogRatio)));
+  const medians = ascending(rounds.map(roundLogRatio));
+  const slower = quads.filter((change) => change > 0).length / quads.length;
+  const [low, high] = middleOf(quads);
+  // Where a floor is far away, it says nothing of the shape.
+  const floors = floorsOf(verdict).filter((at) => at > low && at < high);
+  return {
+    model: {
+      id: "row-distribution",
+      title: "Distribution of quads",
+      summary: `${formatValue(slower, "percent")} of ${plural(quads.length, "quad")} of ${id} found the head slower`,
+      kind: "lines",
+      x: changeAxis(low, high),
+      y: {
+        label: "share of quads at or below",
+        format: "percent",
+        scale: "linear",
+        min: 0,
+        max: 1,
+      },
+      series: [
+        { label: "quads", style: 0, points: steps(quads, low, high) },
+        { label: "medians of rounds", style: 1, points: steps(medians, low, high) },
+        ...floors.map((at) => ({ label: "floor", style: 6, points: vertical(at) })),
+      ],
+    },
+    table: tableOf(
+      "Quantiles of the changes",
+      [
+        { name: "quads", values: quads },
+        { name: "medians of rounds", values: medians },
+      ],
+      [
+        ["Of", ({ name }) => name],
+        ...SHOWN_QUANTILES.map((at): Cell<{ readonly values: readonly number[] }> => [
+          formatValue(at, "percent"),
+          ({ values }) => formatValue(quantile(values, at), "change"),
+        ]),
+      ],
+    ),
+  };
+}
+
+function changeAxis(min: number, max: number): Axis {
+  return { label: "change, head over base", format: "change", scale: "linear", min, max };
+}
+
+function vertical(x: number): [number, number][] {
+  return [
+    [x, 0],
+    [x, 1],
+  ];
+}
+
+/** Ends of the changes that do not count. */
+function floorsOf({ floor }: MeasureRow["verdict"]): readonly number[] {
+  return [1 / (1 + floor) - 1, floor];
+}
+
+/** Every quad's change in time order, with the median of each round and the floor. */
+export function differencesChart(row: MeasureRow): ChartWithTable {
+  const { rounds, verdict } = row;
+  const changes = rounds.flatMap(({ quads }) => quads.map(quadLogRatio));
+  const [low, high] = centre(ascending(changes), verdict.floor);
+  const pointOf = (x: number, logRatio: number, name: string): ScatterPoint => {
+    const change = changeOf(logRatio);
+    const y = Math.min(high, Math.max(low, change));
+    return { x, y, words: [name, formatValue(change, "change")] };
+  };
+  const points = (confirms: boolean): ScatterPoint[] =>
+    rounds.flatMap((round, index) =>
+      round.quads.flatMap((quad, place) => {
+        if (round.confirms !== confirms) return [];
+        const shift = ((place + 0.5) / round.quads.length - 0.5) * SPREAD;
+        const name = `round ${index + 1}, quad ${place + 1} (${quad.order})`;
+        return [pointOf(index + 1 + shift, quadLogRatio(quad), name)];
+      }),
+    );
+  const medians = rounds.map((round, index) =>
+    pointOf(index + 1, roundLogRatio(round), `round ${index + 1}: median`),
+  );
+  const slower = rounds.filter((round) => roundLogRatio(round) > 0).length;
+  const confirming = points(true);
+  const ends = [0.5, rounds.length + 0.5] as const;
+  return {
+    model: {
+      id: "row-differences",
+      title: "Every quad in time order",
+      summary: `The head was slower in ${slower} of ${plural(rounds.length, "round")}`,
+      kind: "scatter",
+      isFine: true,
+      x: { label: "round", format: "count", scale: "linear", min: ends[0], max: ends[1] },
+      y: changeAxis(low, high),
+      series: [
+        { label: "quads", style: 0, points: points(false) },
+        ...(confirming.length === 0
+          ? []
+          : [{ label: "quads of the confirmation", style: 2, points: confirming }]),
+        { label: "medians of rounds", style: 1, points: medians, isLarge: true },
+      ],
+      lines: [0, ...floorsOf(verdict)].map((y) => ({
+        label: "no change, and the floor",
+        style: 6,
+        isReference: true,
+        points: ends.map((x): [number, number] => [x, y]),
+      })),
+    },
+    table: roundsTable(row),
+  };
+}
+
+/** One line a round; stands in the page whether scripts run or not. */
+export function roundsTable({ rounds }: MeasureRow, name = "this row"): Table {
+  return tableOf(`Rounds of ${name}`, rounds, [
+    ["Round", (_, index) => String(index + 1)],
+    ["Quads", ({ quads }) => String(quads.length)],
+    ["Change", (round) => changeText(roundLogRatio(round))],
+    ["For", ({ confirms }) => (confirms ? "confirmation" : "verdict"), "text"],
+    ["Warm-up, base", ({ warmUp }) => warmUp.base.state, "text"],
+    ["Warm-up, head", ({ warmUp }) => warmUp.head.state, "text"],
+    ["Took", ({ costMs }) => formatValue(costMs, "duration")],
+  ]);
+}
+
+/** Steps of an empirical distribution, drawn between `low` and `high`. */
+function steps(values: readonly number[], low: number, high: number): [number, number][] {
+  const path: [number, number][] = [[low, 0]];
+  values.forEach((value, index) => {
+    const x = Math.min(high, Math.max(low, changeOf(value)));
+    path.push([x, index / values.length], [x, (index + 1) / values.length]);
+  });
+  return [...path, [high, 1]];
+}
+
+function ascending(values: number[]): number[] {
+  return values.sort((a, b) => a - b);
+}
+
+/** The middle 96 % with air: the shape of the distribution, wherever it lies. */
+function middleOf(logs: readonly number[]): [number, number] {
+  const ends = [quantile(logs, 0.02), quantile(logs, 0.98)].map(changeOf) as [number, number];
+  const air = (ends[1] - ends[0]) / 2;
+  return roundEnds(ends[0] - air, ends[1] + air);
+}
+
+/** The middle 96 % and the floor, with air; a lone wild quad stands at the edge. */
+function centre(logs: readonly number[], floor: number): [number, number] {
+  const low = Math.min(changeOf(quantile(logs, 0.02)), -floor);
+  const high = Math.max(changeOf(quantile(logs, 0.98)), floor);
+  return roundEnds(low, high);
+}

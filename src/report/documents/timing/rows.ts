@@ -1,0 +1,133 @@
+/** What a page says of measured rows: their states in words and shapes, their order, their times. */
+import type { MeasureRecord, MeasureRow, VerdictState } from "../../../records/timing/record.js";
+import type { Accepted } from "../../../records/timing/accept.js";
+import { median } from "../../../shared/statistics/quantile.js";
+import { formatValue, type Format } from "../../format.js";
+
+/** A row with the record that it stands in. */
+export interface Measured {
+  readonly row: MeasureRow;
+  readonly record: MeasureRecord;
+  /** Unique in the page: its id, with metric and record where these are needed. */
+  readonly name: string;
+  /** Slower, and somebody answers for it in the accept file. */
+  readonly isAccepted: boolean;
+}
+
+export type RowState = VerdictState | "wrong";
+
+/** Each with a shape of its own, so that no state rests on colour alone. */
+export const STATE_WORDS: Readonly<Record<RowState, string>> = {
+  wrong: "✗ other results",
+  regressed: "▲ regressed",
+  improved: "▼ improved",
+  equivalent: "= equivalent",
+  inconclusive: "? inconclusive",
+  advisory: "◇ advisory",
+  "behaviour-changed": "≠ behaviour changed",
+  same: "= the same",
+};
+
+/** A row whose results differ, or that crashed, has no verdict by time. */
+export function stateOf({ status, verdict }: MeasureRow): RowState {
+  return status === "incorrect" || status === "failed" ? "wrong" : verdict.state;
+}
+
+/** Rows that are judged: canaries are shown apart. Worst first: slowest in units of its floor. */
+export function measuredRows(
+  records: readonly MeasureRecord[],
+  accepted: readonly Accepted[] = [],
+): readonly Measured[] {
+  const excused = new Set(
+    accepted.flatMap(({ row, outcome }) => (outcome === "accepted" && row !== null ? [row] : [])),
+  );
+  const all = records.flatMap((record) =>
+    record.rows.filter(({ scope }) => scope !== "canary").map((row) => ({ row, record })),
+  );
+  const byId = Map.groupBy(all, ({ row }) => row.id);
+  const named = all.map(({ row, record }): Measured => {
+    const sameId = byId.get(row.id)!;
+    const parts = [
+      row.id,
+      ...(sameId.length > 1 ? [row.metric] : []),
+      ...(sameId.some((other) => other.record !== record) ? [record.header.id] : []),
+    ];
+    return { row, record, name: parts.join(" · "), isAccepted: excused.has(row) };
+  });
+  return named.sort((a, b) => rank(b.row) - rank(a.row));
+}
+
+/**
+ * Change in units of the floor: what rows are sorted by. Wrong results stand above all, rows without a
+ * finding below all.
+ */
+export function rank(row: MeasureRow): number {
+  if (stateOf(row) === "wrong") return Infinity;
+  if (row.verdict.state === "behaviour-changed") return 1e300;
+  const { delta, floor } = row.verdict;
+  return delta === null ? -Infinity : delta / Math.log1p(Math.max(floor, 1e-4));
+}
+
+/** Those that were timed; the others are exact metrics, which are told apart from speed. */
+export function timedRows(rows: readonly Measured[]): readonly Measured[] {
+  return rows.filter(({ row }) => row.kind === "wall");
+}
+
+/** Whether rows were timed and none of them got a verdict that compares base and head. */
+export function isUndecided(timed: readonly Measured[]): boolean {
+  const decided = new Set<RowState>(["wrong", "regressed", "improved", "equivalent"]);
+  return timed.length > 0 && timed.every(({ row }) => !decided.has(stateOf(row)));
+}
+
+/** Rows that a reader should look at, the most important first: changes, then what is far from zero. */
+export function byWeight(rows: readonly Measured[]): readonly Measured[] {
+  const weight = ({ row }: Measured): number => {
+    const moved = Math.abs(rank(row));
+    const isChange = ["regressed", "improved"].includes(row.verdict.state);
+    return (isChange ? 1e9 : 0) + (Number.isFinite(moved) ? Math.min(moved, 1e8) : 0);
+  };
+  return [...rows].sort((a, b) => weight(b) - weight(a));
+}
+
+/** Median over all blocks of a side, in the row's unit: mostly ns of a call; null where nothing was timed. */
+export function sideTime(
+  { rounds }: Pick<MeasureRow, "rounds">,
+  side: "base" | "head",
+): number | null {
+  const letter = side === "base" ? "A" : "B";
+  const times = rounds.flatMap(({ quads }) =>
+    quads.flatMap(({ order, ns }) => ns.filter((_, place) => order[place] === letter)),
+  );
+  return times.length === 0 ? null : median(times);
+}
+
+/** Blocks hold times, but for the rows that `--also` adds. */
+export function formatOf({ unit }: MeasureRow): Format {
+  if (unit.startsWith("bytes")) return "bytes";
+  return unit.startsWith("ns") ? "nanoseconds" : "number";
+}
+
+/** ln of a ratio as a change: 0.03 for 3 % slower. */
+export function changeOf(logRatio: number): number {
+  return Math.expm1(logRatio);
+}
+
+/** @param logRatio null where nothing was compared */
+export function changeText(logRatio: number | null): string {
+  return formatValue(logRatio === null ? null : changeOf(logRatio), "change");
+}
+
+/** Two rounds of a busy machine may span twenty powers of ten, and such ends say nothing. */
+export function intervalText(ci95: readonly [number, number] | null): string {
+  if (ci95 === null) return "–";
+  if (Math.max(-ci95[0], ci95[1]) > Math.log(10)) return "beyond tenfold";
+  return ci95.map(changeText).join(" to ");
+}
+
+/** Two builds that are equal differ by less on a machine of which something can be said. */
+const CANARY_DELTA_MAX = 0.05;
+
+/** Whether canaries that did not surely move held: rounds that scatter widely prove neither. */
+export function isSteady(canaries: readonly { readonly delta: number }[]): boolean {
+  return canaries.every(({ delta }) => Math.abs(delta) <= CANARY_DELTA_MAX);
+}

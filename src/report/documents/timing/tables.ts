@@ -1,0 +1,167 @@
+/** The tables of paired measuring, as data. */
+import type { MeasureRecord, Verdict } from "../../../records/timing/record.js";
+import { environmentFacts } from "../../facts.js";
+import { formatValue } from "../../format.js";
+import { tableOf, type Cell, type Table } from "../../table.js";
+import { fileName } from "./listings.js";
+import {
+  changeText,
+  formatOf,
+  intervalText,
+  isSteady,
+  sideTime,
+  STATE_WORDS,
+  stateOf,
+  type Measured,
+  type RowState,
+} from "./rows.js";
+
+const timeText = ({ row }: Measured, side: "base" | "head"): string =>
+  formatValue(sideTime(row, side), formatOf(row));
+
+/** All that is said of a row that was timed. Each format takes the columns that it has room for. */
+const CELLS: readonly Cell<Measured>[] = [
+  ["Row", ({ name }) => name],
+  ["Base", (measured) => timeText(measured, "base")],
+  ["Head", (measured) => timeText(measured, "head")],
+  ["Change", ({ row }) => changeText(row.verdict.delta)],
+  ["95 % interval", ({ row }) => intervalText(row.verdict.ci95)],
+  ["Finds", ({ row }) => findsText(row.verdict)],
+  ["Verdict", verdictText, "text"],
+  ["Floor", ({ row }) => `±${formatValue(row.verdict.floor, "percent")}`],
+  ["p slower", ({ row }) => probability(row.verdict.pRegressed)],
+  ["p faster", ({ row }) => probability(row.verdict.pImproved)],
+  ["p equal", ({ row }) => probability(row.verdict.pEquivalent)],
+  ["Rounds", ({ row }) => String(row.verdict.rounds)],
+  ["Scope", ({ row }) => row.scope, "text"],
+];
+
+/** Columns by their titles, in this order. */
+export function cellsOf(...titles: readonly string[]): readonly Cell<Measured>[] {
+  return titles.map((title) => CELLS.find(([name]) => name === title)!);
+}
+
+/** Larger changes that would have been found say no more than that there were too few rounds. */
+function findsText({ detectable }: Verdict): string {
+  return detectable !== null && detectable >= 10 ? "> 999 %" : formatValue(detectable, "percent");
+}
+
+/** "▲ regressed, accepted", "? inconclusive: budget", "✗ failed: its process ended". */
+function verdictText({ row, isAccepted }: Measured): string {
+  const { status, note, verdict } = row;
+  const reason = verdict.note ?? note;
+  const word = status === "measured" ? STATE_WORDS[stateOf(row)] : `✗ ${status}`;
+  return `${word}${isAccepted ? ", accepted" : ""}${reason === null ? "" : `: ${reason}`}`;
+}
+
+export function verdictTable(rows: readonly Measured[]): Table {
+  return tableOf(
+    "Every row, the slowest in units of its floor first: time of one call, change with its 95 % interval, the change that would have been found with 80 % power, one-sided p-values",
+    rows,
+    CELLS,
+  );
+}
+
+/** Four decimals; what is smaller says so. */
+function probability(p: number | null): string {
+  if (p === null) return "–";
+  return p < 1e-4 ? "< 0.0001" : String(Number(p.toFixed(4)));
+}
+
+/** Exact metrics, of protocols or of files: one value a side. */
+export function exactTable(caption: string, rows: readonly Measured[]): Table {
+  return tableOf(caption, rows, [
+    ["Of", ({ row }) => (row.kind === "size" ? fileName(row) : row.id)],
+    ["Metric", ({ row }) => row.metric, "text"],
+    ["Base", ({ row }) => formatValue(row.exact?.base, "count")],
+    ["Head", ({ row }) => formatValue(row.exact?.head, "count")],
+    ["Change", ({ row }) => changeText(row.verdict.delta)],
+    ["95 % interval over seeds", ({ row }) => intervalText(row.verdict.ci95)],
+    ["State", exactState, "text"],
+  ]);
+}
+
+/** The states of a size: a verdict on speed has other words. */
+const SIZE_WORDS: Readonly<Partial<Record<RowState, string>>> = {
+  regressed: "▲ larger",
+  advisory: "◇ larger",
+  improved: "▼ smaller",
+  equivalent: "= within 0.5 %",
+};
+
+function exactState({ row }: Measured): string {
+  if (row.status !== "measured") return row.status;
+  const state = stateOf(row);
+  const word = (row.kind === "size" ? SIZE_WORDS[state] : undefined) ?? STATE_WORDS[state];
+  return row.verdict.note === null ? word : `${word}, ${row.verdict.note}`;
+}
+
+export function canaryTable(records: readonly MeasureRecord[]): Table {
+  const canaries = records.flatMap(({ header }) =>
+    header.canaries.map((canary) => ({ ...canary, record: header.id })),
+  );
+  return tableOf("Canaries: kernels measured against themselves", canaries, [
+    ["Canary", ({ id }) => id],
+    ["Record", ({ record }) => record, "text"],
+    ["Moved by", ({ delta }) => changeText(delta)],
+    [
+      "State",
+      (canary) =>
+        !canary.stable ? "✗ moved: times decide nothing" : isSteady([canary]) ? "= held" : "? open",
+      "text",
+    ],
+  ]);
+}
+
+/** Base, head and machine of each record: a row a fact, a column a record. */
+export function factsTable(records: readonly MeasureRecord[]): Table {
+  const facts = records.map(({ header }) => factsOf(header));
+  return tableOf(
+    "What was measured, and where",
+    [...(facts[0]?.keys() ?? [])],
+    [
+      ["Setting", (key) => key],
+      ...records.map(({ header }, index): Cell<string> => [
+        `${header.purpose} ${header.id}`,
+        (key) => facts[index]!.get(key) ?? "–",
+        "text",
+      ]),
+    ],
+  );
+}
+
+function factsOf(header: MeasureRecord["header"]): ReadonlyMap<string, string> {
+  const { id, createdAt, status, purpose, commits, looks, quads, seed, shard } = header;
+  return new Map([
+    ["record", id],
+    ["created", createdAt],
+    ["status", status],
+    ["purpose", purpose],
+    ["base", commits.base ?? "–"],
+    ["head", commits.head ?? "–"],
+    ["looks after rounds", looks.join(", ")],
+    ["quads a round", String(quads)],
+    ["seed", String(seed)],
+    ["shard", `${shard.index} of ${shard.count}`],
+    ["settings", header.configHash],
+    ...[...environmentFacts(header.environment)].map(([key, value]): [string, string] => [
+      key,
+      String(value),
+    ]),
+  ]);
+}
+
+/** Facts that are another in each record by their nature. */
+const ALWAYS_DIFFERENT = new Set(["record", "created", "class"]);
+
+/** What the records do not share; no rows for one record. */
+export function differencesTable(records: readonly MeasureRecord[]): Table {
+  const { columns, rows } = factsTable(records);
+  return {
+    caption: "What is not the same in these records",
+    columns,
+    rows: rows.filter(
+      ([key = "", ...values]) => !ALWAYS_DIFFERENT.has(key) && new Set(values).size > 1,
+    ),
+  };
+}

@@ -1,0 +1,65 @@
+/** Marks among the blocks of a measured row: each stands on the block it speaks of. */
+import { describe, expect, it } from "vitest";
+import { measureRecord } from "../../../../test/report/measure-fixture.js";
+import type { MeasureRow } from "../../../records/timing/record.js";
+import type { ScatterModel } from "../../chart.js";
+import { timeLineChart } from "./time-line.js";
+
+const [plain] = measureRecord({ names: ["a/b/ts"], rounds: 3, quads: 4, changes: [] }).rows;
+
+function seriesOf(row: MeasureRow): ScatterModel["series"] {
+  return (timeLineChart(row).model as ScatterModel).series;
+}
+
+describe("the time line of blocks", () => {
+  it("has no marks where nothing is known of V8", () => {
+    expect(seriesOf(plain!).map(({ label }) => label)).toEqual(["base", "head"]);
+  });
+
+  it("speaks in the unit of the row", () => {
+    const { model, table } = timeLineChart({ ...plain!, metric: "heap", unit: "bytes/call" });
+    expect((model as ScatterModel).y.label).toBe("bytes of one call");
+    expect(seriesOf({ ...plain!, unit: "bytes/call" })[0]!.points[0]!.words[1]).toMatch(/B$/);
+    expect(table.rows[0]!.at(-1)).toMatch(/B$/);
+  });
+
+  it("marks the head's third block of each round, and where a probe saw the last compilation", () => {
+    const none = { ms: 0, majorBlocks: [] };
+    const evidence = {
+      order: { blocks: 16, overlaps: 0 },
+      steal: null,
+      throttled: null,
+      collections: { base: none, head: { ms: 1, majorBlocks: [2] } },
+    };
+    const tiers = {
+      run: true,
+      loop: true,
+      exports: null,
+      deopts: 0,
+      blocks: 10,
+    };
+    const series = seriesOf({
+      ...plain!,
+      rounds: plain!.rounds.map((round) => ({ ...round, evidence })),
+      evidence: { allocated: null, tiers: { base: tiers, head: null } },
+    });
+    const [base, head, collected, settled] = series;
+    expect(collected!.points.map(({ words }) => words.at(-1))).toEqual(
+      [1, 2, 3].map(() => "a full garbage collection ran in it"),
+    );
+    for (const [index, { x }] of collected!.points.entries()) {
+      const block = head!.points.find((point) => point.x === x)!;
+      expect(block.words[1]).toBe(collected!.points[index]!.words[1]);
+      const timed = head!.points.filter(({ words }) =>
+        words[0]!.startsWith(`round ${index + 1}, q`),
+      );
+      expect(timed.indexOf(block)).toBe(2);
+    }
+    expect(settled!.points).toHaveLength(3);
+    for (const { x, words } of settled!.points) {
+      expect(base!.points.some((point) => point.x === x)).toBe(true);
+      // The first drawn block from the tenth on, counted from 1 in the words.
+      expect(Number(/warm-up block (\d+)/.exec(words[0]!)![1])).toBe(11);
+    }
+  });
+});

@@ -1,0 +1,156 @@
+/** Blocks of one measured row in time order, round after round, with each round's warm-up shaded, and what V8 did. */
+import type { MeasuredRound, MeasureRow, WarmUp } from "../../../records/timing/record.js";
+import { quantile } from "../../../shared/statistics/quantile.js";
+import type { ChartWithTable, ScatterPoint, Shade } from "../../chart.js";
+import { formatValue, plural } from "../../format.js";
+import { formatOf, sideTime } from "./rows.js";
+import { tableOf, type Table } from "../../table.js";
+import { roundEnds } from "../../round-ends.js";
+
+/** Blocks of a warm-up that are drawn: of more, evenly spaced ones. */
+const WARM_UP_BLOCKS = 24;
+/** Space between rounds, in blocks. */
+const GAP = 6;
+
+const SIDES = ["base", "head"] as const;
+
+interface Block extends ScatterPoint {
+  readonly side: (typeof SIDES)[number];
+  /** What V8 did in this block, or had done before it. */
+  readonly event?: keyof typeof EVENTS;
+}
+
+const EVENTS = {
+  collected: {
+    label: "full garbage collection",
+    style: 4,
+    words: "a full garbage collection ran in it",
+  },
+  settled: {
+    label: "compiling has ended here (seen in a trial process)",
+    style: 2,
+    words: "a probe saw no compiling from here on",
+  },
+} as const;
+
+export function timeLineChart(row: MeasureRow): ChartWithTable {
+  const blocks: Block[] = [];
+  const shades: Shade[] = [];
+  let end = 0;
+  row.rounds.forEach((round, index) => {
+    const name = `round ${index + 1}${round.confirms ? " (confirmation)" : ""}`;
+    const warmUp = SIDES.flatMap((side) => warmUpBlocks(row, round, side));
+    const all = [...warmUp, ...timedBlocks(round)].map(({ ns, words, ...block }, place) => ({
+      ...block,
+      x: end + place,
+      y: ns,
+      words: [
+        `${name}, ${words}`,
+        `${block.side}: ${formatValue(ns, formatOf(row))}`,
+        ...(block.event === undefined ? [] : [EVENTS[block.event].words]),
+      ],
+    }));
+    blocks.push(...all);
+    if (warmUp.length > 0) shades.push({ from: end - 0.5, to: end + warmUp.length - 0.5 });
+    end += all.length + GAP;
+  });
+  const [min, max] = scaleOf(row);
+  const beyond = blocks.filter(({ y }) => y > max || y < min).length;
+  const edge = beyond === 0 ? "" : `; ${plural(beyond, "block")} beyond the scale at its edge`;
+  const pointsOf = (isShown: (block: Block) => boolean): ScatterPoint[] =>
+    blocks
+      .filter(isShown)
+      .map(({ x, y, words }) => ({ x, y: Math.min(max, Math.max(min, y)), words }));
+  const label = row.unit.replace("/call", " of one call");
+  return {
+    model: {
+      id: "row-blocks",
+      title: "Every block in time order",
+      summary: `${plural(row.rounds.length, "round")} of two fresh processes; warm-up is shaded${edge}`,
+      kind: "scatter",
+      isFine: true,
+      x: { label: "block", format: "count", scale: "linear", min: 0, max: end },
+      y: { label, format: "number", scale: "linear", min, max },
+      series: [
+        ...SIDES.map((side, style) => ({
+          label: side,
+          style,
+          points: pointsOf((block) => block.side === side),
+        })),
+        ...Object.entries(EVENTS).flatMap(([event, { label: name, style }]) => {
+          const points = pointsOf((block) => block.event === event);
+          return points.length === 0 ? [] : [{ label: name, style, points, isLarge: true }];
+        }),
+      ],
+      lines: [],
+      shades,
+    },
+    table: mediansTable(row),
+  };
+}
+
+interface Drawn extends Pick<Block, "side" | "event"> {
+  readonly ns: number;
+  readonly words: string;
+}
+
+function warmUpBlocks(
+  { evidence }: MeasureRow,
+  { warmUp }: MeasuredRound,
+  side: Block["side"],
+): Drawn[] {
+  const shown = thinned(warmUp[side]);
+  const settledAt = evidence?.tiers[side]?.blocks ?? Infinity;
+  const settled = shown.find(({ block }) => block >= settledAt);
+  return shown.map((each) => ({
+    side,
+    ns: each.ns,
+    words: `warm-up block ${each.block + 1}`,
+    ...(each === settled ? { event: "settled" as const } : {}),
+  }));
+}
+
+function timedBlocks({ quads, evidence }: MeasuredRound): Drawn[] {
+  const count = { base: 0, head: 0 };
+  return quads.flatMap(({ order, ns }, quad) =>
+    ns.map((time, place) => {
+      const side = order[place] === "A" ? "base" : "head";
+      const isCollected = evidence?.collections[side].majorBlocks.includes(count[side]++) === true;
+      return {
+        side,
+        ns: time,
+        words: `quad ${quad + 1}`,
+        ...(isCollected ? { event: "collected" as const } : {}),
+      };
+    }),
+  );
+}
+
+function thinned({ ns }: WarmUp): { readonly ns: number; readonly block: number }[] {
+  const stride = Math.max(1, ns.length / WARM_UP_BLOCKS);
+  return Array.from({ length: Math.min(ns.length, WARM_UP_BLOCKS) }, (_, index) => {
+    const block = Math.floor(index * stride);
+    return { ns: ns[block]!, block };
+  });
+}
+
+/** The middle 96 % of the timed blocks, with air: a few that are far off stand at the edge. */
+function scaleOf({ rounds }: MeasureRow): readonly [min: number, max: number] {
+  const times = rounds.flatMap(({ quads }) => quads.flatMap(({ ns }) => ns)).sort((a, b) => a - b);
+  const [low, high] = [quantile(times, 0.02), quantile(times, 0.98)];
+  const spread = Math.max(quantile(times, 0.5) * 0.02, high - low);
+  const [min, max] = roundEnds(low - spread / 2, high + spread);
+  return [Math.max(0, min), max];
+}
+
+function mediansTable(row: MeasureRow): Table {
+  const medianOf = (round: MeasuredRound, side: Block["side"]): string =>
+    formatValue(sideTime({ rounds: [round] }, side), formatOf(row));
+  return tableOf("Median of the blocks by round", row.rounds, [
+    ["Round", (_, index) => String(index + 1)],
+    ["Warm-up blocks, base", ({ warmUp }) => String(warmUp.base.ns.length)],
+    ["Warm-up blocks, head", ({ warmUp }) => String(warmUp.head.ns.length)],
+    ["Base", (round) => medianOf(round, "base")],
+    ["Head", (round) => medianOf(round, "head")],
+  ]);
+}

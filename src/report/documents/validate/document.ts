@@ -1,0 +1,219 @@
+/** Validations -> what a report of them says: verdicts, how far each figure is off, the curves. */
+import { charts, section, table, tablesOf, text } from "../../content.js";
+import { quickNotes } from "../../heading.js";
+import type { ReportContent, Section } from "../../content.js";
+import type { Csv } from "../../formats/csv.js";
+import { formatValue, plural } from "../../format.js";
+import type { JunitCase } from "../../formats/junit.js";
+import type { Family } from "../../formats/openmetrics.js";
+import {
+  areExactRuns,
+  type ValidatedCase,
+  type ValidateRecord,
+} from "../../../records/validate/record.js";
+import { deviationChart, publishedCharts } from "./charts.js";
+import { caseTable, sourceTable } from "./tables.js";
+import { inWords, sourceTitle, wordsOf, type Words } from "./words.js";
+
+/** With more sources than this the tables of those that passed are folded. */
+const SOURCES_OPEN = 3;
+
+export function validateContent(
+  records: readonly ValidateRecord[],
+  { title }: { readonly title?: string } = {},
+): ReportContent {
+  const words = wordsOf(records);
+  const cases = records.flatMap((record) => record.cases);
+  const failed = cases.filter(({ verdict }) => verdict === "fail");
+  const isPartial = records.some(({ status }) => status === "partial");
+  const shown = cases.map(inWords);
+  const sections = sectionsOf(records, shown, words);
+  return {
+    kind: records[0]?.kind ?? "validate",
+    question: title ?? words.title,
+    answer: answerOf(cases, words.within),
+    notes: quickNotes(records),
+    goals: [],
+    state: failed.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
+    status:
+      failed.length > 0
+        ? `${plural(failed.length, "case")} failed: ${failed.map(({ source, label }) => `${source} (${label})`).join("; ")}.`
+        : `No case failed${isPartial ? "; cut short" : ""}.`,
+    origins: records,
+    chart: deviationChart("all", shown, words),
+    sections,
+    tables: tablesOf(sections).map(([source, each]) => {
+      const citation = records
+        .flatMap((record) => Object.entries(record.sources))
+        .find(([id]) => sourceTitle(id) === source)?.[1];
+      return [citation === undefined ? source : `${source}: ${citation}`, each];
+    }),
+    data: { records, labels: records.map(({ kind, id }) => `${kind}-${id}`) },
+    client: "client",
+    records,
+    csv: () => csvOf(records),
+    cases: () => cases.map(junitOf),
+    families: () => familiesOf(records),
+  };
+}
+
+function answerOf(cases: readonly ValidatedCase[], within: string): string {
+  const count = (wanted: ValidatedCase["verdict"]): number =>
+    cases.filter(({ verdict }) => verdict === wanted).length;
+  const passed = (["hard", "soft"] as const).flatMap((acceptance) => {
+    const judged = cases.filter(
+      (each) => each.acceptance === acceptance && each.verdict !== "skipped",
+    );
+    const good = judged.filter(({ verdict }) => verdict === "pass").length;
+    return judged.length === 0 ? [] : `${good} of ${plural(judged.length, `${acceptance} case`)}`;
+  });
+  const counted = (verdict: ValidatedCase["verdict"], one: string, many: string): string[] =>
+    count(verdict) === 0
+      ? []
+      : [`${count(verdict)} ${count(verdict) === 1 ? one : many} ${verdict}`];
+  const rest = [...counted("open", "is", "are"), ...counted("skipped", "was", "were")];
+  const first =
+    passed.length === 0 ? "No case was measured" : `${passed.join(" and ")} lie within ${within}`;
+  return `${[first, rest.join(", ")].filter((part) => part !== "").join("; ")}.`;
+}
+
+function sectionsOf(
+  records: readonly ValidateRecord[],
+  cases: readonly ValidatedCase[],
+  words: Words,
+): Section[] {
+  const sources = Map.groupBy(cases, ({ source }) => source);
+  const ids = [...sources.keys()];
+  const kind = records[0]?.kind ?? "validate";
+  return [
+    ...(ids.length < 2
+      ? []
+      : section("overview", ["Sources", "Sources"], table(sourceTable(ids, cases)))),
+    ...[...sources].flatMap(([id, own]) => {
+      const title = sourceTitle(id);
+      const citation = records.map((record) => record.sources[id]).find((each) => each);
+      const sides = areExactRuns(kind, own)
+        ? { ...words, expected: "Exact run", measured: "Reduced" }
+        : words;
+      const hasMissed = own.some(({ verdict }) => verdict === "fail" || verdict === "off");
+      return section(
+        id,
+        [title, title],
+        [
+          text(citation ?? ""),
+          ...charts("narrow", publishedCharts(title, own)),
+          ...(ids.length < 2 ? [] : charts("wide", [deviationChart(title, own, sides)])),
+          {
+            kind: "folded",
+            title: plural(own.length, "case"),
+            isOpen: ids.length <= SOURCES_OPEN || hasMissed,
+            blocks: table(caseTable(title, own, sides)),
+          },
+        ],
+      );
+    }),
+    ...section(
+      "method",
+      ["Data and method", "Data and method"],
+      [{ kind: "downloads" }, text(words.method)],
+    ),
+  ];
+}
+
+const COLUMNS = [
+  "record",
+  "created_at",
+  "source",
+  "case",
+  "label",
+  "acceptance",
+  "measure",
+  "expected",
+  "measured",
+  "standard_error",
+  "reach",
+  "runs",
+  "verdict",
+  "note",
+];
+
+/** One row per measure. */
+function csvOf(records: readonly ValidateRecord[]): Csv {
+  const rows = records.flatMap(({ id, createdAt, cases }) =>
+    cases.flatMap(({ source, index, label, acceptance, measures, verdict, note }) => {
+      const place = [id, createdAt, source, index, label, acceptance];
+      return measures.length === 0
+        ? [[...place, null, null, null, null, null, null, verdict, note]]
+        : measures.map((measure) => {
+            const { name, expected, measured, standardError, reach, runs } = measure;
+            const figures = [name, expected, measured, standardError, reach, runs];
+            return [...place, ...figures, measure.verdict, note];
+          });
+    }),
+  );
+  return { columns: COLUMNS, rows };
+}
+
+function junitOf({ source, label, elapsedMs, verdict, note, measures }: ValidatedCase): JunitCase {
+  const isSkipped = verdict === "skipped" || verdict === "open";
+  const missed = measures
+    .filter((measure) => measure.verdict === "fail")
+    .map(({ name, expected, measured, reach }) => {
+      const [want, got, within] = [expected, measured, reach].map((value) =>
+        formatValue(value, "number"),
+      );
+      return `${name} is ${got}, not ${want} within ${within}`;
+    });
+  const reasons = {
+    fail: measures.length === 0 ? (note ?? "failed") : missed.join("; "),
+    open: "open: more trials decide",
+    skipped: note ?? "skipped",
+  };
+  return {
+    suite: source,
+    name: label,
+    seconds: elapsedMs / 1000,
+    outcome: verdict === "fail" ? "failure" : isSkipped ? "skipped" : "passed",
+    message: verdict === "fail" || isSkipped ? reasons[verdict] : "",
+  };
+}
+
+function familiesOf(records: readonly ValidateRecord[]): Family[] {
+  const cases = records.flatMap(({ id, cases: all }) =>
+    all.map((each) => {
+      const { source, index, label } = each;
+      return { labels: { record: id, source, index: String(index), case: label }, each };
+    }),
+  );
+  const measures = cases.flatMap(({ labels, each }) =>
+    each.measures.map((measure) => {
+      return { labels: { ...labels, measure: measure.name }, measure };
+    }),
+  );
+  return [
+    {
+      name: "hearsay_validate_passed",
+      help: "1 for a case within its tolerance, 0 for a failed one; skipped and shown ones are left out.",
+      samples: cases.map(({ labels, each: { verdict } }) => ({
+        labels: { ...labels, verdict },
+        value: verdict === "fail" ? 0 : ["pass", "off"].includes(verdict) ? 1 : null,
+      })),
+    },
+    {
+      name: "hearsay_validate_expected",
+      help: "The published figure.",
+      samples: measures.map(({ labels, measure }) => ({ labels, value: measure.expected })),
+    },
+    {
+      name: "hearsay_validate_measured",
+      help: "Our figure.",
+      samples: measures.map(({ labels, measure }) => ({ labels, value: measure.measured })),
+    },
+    {
+      name: "hearsay_validate_case_seconds",
+      unit: "seconds",
+      help: "Wall time of a case.",
+      samples: cases.map(({ labels, each }) => ({ labels, value: each.elapsedMs / 1000 })),
+    },
+  ];
+}

@@ -1,0 +1,76 @@
+/** The table of a validation, as data. */
+import { CASE_VERDICTS, type ValidatedCase } from "../../../records/validate/record.js";
+import { figureColumns, type Table } from "../../table.js";
+import type { Words } from "./words.js";
+
+const VERDICTS = {
+  pass: "✓ pass",
+  open: "? open",
+  off: "△ off",
+  fail: "✗ FAIL",
+  shown: "shown",
+} as const;
+
+/** How many cases of each source ended how. */
+export function sourceTable(ids: readonly string[], cases: readonly ValidatedCase[]): Table {
+  const count = (id: string, verdict: ValidatedCase["verdict"]): number =>
+    cases.filter((each) => each.source === id && each.verdict === verdict).length;
+  return {
+    caption: "Cases of each source by their verdict",
+    columns: figureColumns("Source", "Pass", "Open", "Off", "Fail", "Shown only", "Skipped"),
+    rows: ids.map((id) => [
+      id,
+      ...CASE_VERDICTS.map((verdict) => String(count(id, verdict) || "–")),
+    ]),
+  };
+}
+
+/** One row per measure; a case that was not measured has one with its reason. */
+export function caseTable(id: string, cases: readonly ValidatedCase[], words: Words): Table {
+  const { expected, measured } = words;
+  const both = cases.some(({ measures }) =>
+    measures.some(({ expectedError }) => expectedError !== undefined),
+  );
+  return {
+    caption: `${id}: ${expected.toLowerCase()} and ${measured.toLowerCase()}`,
+    columns: [
+      { title: "Case", align: "left" },
+      { title: "Kind", align: "left" },
+      { title: "Measure", align: "left" },
+      ...[
+        expected,
+        ...(both ? ["± standard error"] : []),
+        measured,
+        "± standard error",
+        "May differ by",
+        "Runs",
+      ].map((title) => ({ title, align: "right" as const })),
+      { title: "Verdict", align: "left" },
+    ],
+    rows: cases.flatMap(({ label, acceptance, measures, verdict, note }) =>
+      note !== null && measures.length === 0
+        ? [
+            [
+              label,
+              acceptance,
+              `${verdict === "skipped" ? "skipped" : "failed"}: ${note}`,
+              ...Array<string>(both ? 7 : 6).fill("–"),
+            ],
+          ]
+        : measures.map((measure) => [
+            label,
+            acceptance,
+            measure.name,
+            figure(measure.expected),
+            ...(both ? [figure(measure.expectedError ?? null)] : []),
+            ...[measure.measured, measure.standardError, measure.reach].map(figure),
+            String(measure.runs),
+            VERDICTS[measure.verdict],
+          ]),
+    ),
+  };
+}
+
+function figure(value: number | null): string {
+  return value === null ? "–" : String(Number(value.toPrecision(5)));
+}

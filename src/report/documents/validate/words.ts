@@ -1,0 +1,62 @@
+/** What the two kinds of validation call their sides: figures from papers, or from systems that ran here. */
+import type { ValidatedCase, ValidateRecord } from "../../../records/validate/record.js";
+
+interface Words {
+  readonly title: string;
+  readonly expected: string;
+  readonly measured: string;
+  /** Where a case is expected to lie. */
+  readonly within: string;
+  readonly method: string;
+}
+
+const WORDS: Readonly<Record<ValidateRecord["kind"], Words>> = {
+  validate: {
+    title: "Published figures, reproduced",
+    expected: "Published",
+    measured: "Measured",
+    within: "the published tolerance",
+    method:
+      "A measure passes when its difference from the published figure is within the tolerance: that of the source, and some standard errors of our own mean. When half of the published figure would pass too, the measure is open, and more trials decide it. A hard case must pass. A soft case that does not pass is off; beyond three times its tolerance it fails.",
+  },
+  fidelity: {
+    title: "Real systems beside their models",
+    expected: "Real",
+    measured: "Modelled",
+    within: "a tenth of the real figure and three standard errors",
+    method:
+      "The real systems ran on this machine, on loopback, with as many processes as the model has nodes. A measure passes when the two means differ by at most a tenth of the real mean and three standard errors of both. It is open when half of the real mean would pass too, and fails beyond three times this tolerance.",
+  },
+};
+
+/** Words of the records of one page, which are of one kind or are called published. */
+export function wordsOf(records: readonly Pick<ValidateRecord, "kind">[]): Words {
+  return WORDS[records.every(({ kind }) => kind === "fidelity") ? "fidelity" : "validate"];
+}
+
+/** "pittel-1987-push" -> "Pittel 1987, push": who reads a page need not know the names of files. */
+export function sourceTitle(id: string): string {
+  const [, authors, year, rest] = /^(.+?)-(\d{4})(?:-(.+))?$/.exec(id) ?? [];
+  const text =
+    year === undefined ? id : `${authors} ${year}${rest === undefined ? "" : `, ${rest}`}`;
+  return text.charAt(0).toUpperCase() + text.slice(1).replaceAll("-", " ");
+}
+
+/** The case with its names in words: "mean_rounds" is a key of the published file. */
+export function inWords(given: ValidatedCase): ValidatedCase {
+  const words = (text: string): string =>
+    text
+      .replaceAll("_", " ")
+      .replace(/^sd\b/, "standard deviation,")
+      .replace(/\bfpr\b/, "false positives, share");
+  return {
+    ...given,
+    label: words(given.label),
+    parameters: Object.fromEntries(
+      Object.entries(given.parameters).map(([name, value]) => [words(name), value]),
+    ),
+    measures: given.measures.map((measure) => ({ ...measure, name: words(measure.name) })),
+  };
+}
+
+export type { Words };

@@ -1,0 +1,209 @@
+/** Overlays of peer sampling -> what a report of them says: degrees, clustering, paths, healing, times. */
+import { charts, section, table, tablesOf, text } from "../../content.js";
+import type { Block, ReportContent, Section } from "../../content.js";
+import type { Csv } from "../../formats/csv.js";
+import { formatValue, plural } from "../../format.js";
+import type { ViewsRecord } from "../../../records/views/record.js";
+import { listed, viewCharts, type LabelledOverlay } from "./charts.js";
+import { labelledOverlays, overlaysTable, overlayTimesTable } from "./tables.js";
+
+export function viewsContent(
+  records: readonly ViewsRecord[],
+  { title }: { readonly title?: string } = {},
+): ReportContent {
+  const overlays = labelledOverlays(records);
+  const [first, ...others] = viewCharts(overlays);
+  const sections = [
+    ...section(
+      "views",
+      ["Views", "Views"],
+      [
+        text(
+          "Every node knows a few other nodes: its view. In each round it exchanges entries of its view with another node. A good overlay is like a random graph: similar in-degrees, little clustering, short paths. It soon forgets crashed nodes.",
+          "lead",
+        ),
+        ...charts("narrow", others),
+        ...table(overlaysTable(overlays)),
+      ],
+    ),
+    ...section(
+      "backends",
+      ["WASM beside TypeScript", "WASM beside TypeScript"],
+      [...table(overlayTimesTable(overlays))],
+    ),
+    ...section("method", ["Data and method", "Data and method"], methodOf(records)),
+  ];
+  return {
+    kind: "views",
+    question: title ?? "How good are the views of peer sampling?",
+    answer: answerOf(overlays),
+    notes: [],
+    goals: [],
+    ...stateOf(records, overlays),
+    origins: records,
+    chart: first,
+    sections,
+    tables: tablesOf(sections),
+    data: { records, labels: records.map(({ id }) => `views-${id}`) },
+    client: "client",
+    records,
+    csv: () => csvOf(records),
+    cases: () =>
+      overlays.map(({ label, overlay: { protocol, trials, digestsEqual } }) => ({
+        suite: protocol,
+        name: label,
+        seconds:
+          trials.flatMap(({ arms }) => arms).reduce((sum, { elapsedMs }) => sum + elapsedMs, 0) /
+          1000,
+        outcome: digestsEqual === false ? "failure" : "passed",
+        message: digestsEqual === false ? "the digests of the backends differ" : "",
+      })),
+    families: () => [
+      {
+        name: "hearsay_views_in_degree_sd",
+        help: "Standard deviation of the in-degree before the crash, of each trial.",
+        samples: records.flatMap(({ id, overlays: all }) =>
+          all.flatMap(({ name, trials }) =>
+            trials.map(({ seed, points }) => {
+              const labels = { record: id, overlay: name, seed: String(seed) };
+              return { labels, value: points.at(-1)!.inDegreeSd };
+            }),
+          ),
+        ),
+      },
+    ],
+  };
+}
+
+/** Whether all is there, and whether the backends agree. */
+function stateOf(
+  records: readonly ViewsRecord[],
+  overlays: readonly LabelledOverlay[],
+): Pick<ReportContent, "state" | "status"> {
+  const isWrong = overlays.some(({ overlay: { digestsEqual } }) => digestsEqual === false);
+  const compared = overlays.filter(({ overlay: { digestsEqual } }) => digestsEqual !== null);
+  const isPartial = records.some(({ status }) => status === "partial");
+  const agreement = isWrong
+    ? "the backends did NOT end in the same views"
+    : compared.length === 0
+      ? "one backend ran"
+      : `both backends ended in the same views${compared.length < overlays.length ? " where both ran" : ""}`;
+  return {
+    state: isWrong ? "wrong" : isPartial ? "partial" : "fine",
+    status: `${plural(overlays.length, "overlay")}${isPartial ? ", cut short" : ""}; ${agreement}.`,
+  };
+}
+
+/** One sentence: which overlay forgets crashed nodes first. Without a crash, whose in-degrees are the most even. */
+function answerOf(overlays: readonly LabelledOverlay[]): string {
+  if (overlays.length === 0) return "No overlay was run.";
+  const healed = overlays
+    .map(({ label, overlay: { trials } }) => ({ label, rounds: healingRounds(trials) }))
+    .sort((a, b) => a.rounds - b.rounds);
+  if (healed.some(({ rounds }) => Number.isNaN(rounds))) return evenText(overlays);
+  const whole = healed.filter(({ rounds }) => rounds < Infinity);
+  const others = healed.slice(whole.length).map(({ label }) => label);
+  const times = whole.map(
+    ({ label, rounds }) =>
+      `${label} in ${formatValue(rounds, "number")} ${rounds === 1 ? "round" : "rounds"}`,
+  );
+  const some = others.length === 0 ? "" : `${listed(others)} still had some at the end`;
+  if (whole.length === 0) return `After the crash no overlay removed all dead links.`;
+  return `After the crash all dead links were removed by ${listed(times)}${some === "" ? "" : `; ${some}`}.`;
+}
+
+/** Rounds after a crash until no dead link is left, mean over trials: Infinity if one trial keeps some, NaN without a crash. */
+function healingRounds(trials: LabelledOverlay["overlay"]["trials"]): number {
+  const rounds = trials.map(({ healing }) =>
+    healing.length === 0
+      ? Number.NaN
+      : (healing.find(({ deadLinksPerNode }) => deadLinksPerNode === 0)?.round ?? Infinity),
+  );
+  return rounds.reduce((sum, each) => sum + each, 0) / rounds.length;
+}
+
+function evenText(overlays: readonly LabelledOverlay[]): string {
+  const [even] = overlays
+    .map(({ label, overlay: { trials } }) => ({
+      label,
+      sd: trials.reduce((sum, { points }) => sum + points.at(-1)!.inDegreeSd, 0) / trials.length,
+    }))
+    .sort((a, b) => a.sd - b.sd);
+  const lead = overlays.length === 1 ? "The in-degrees of" : "In-degrees are the most even in";
+  const verb = overlays.length === 1 ? " have" : ", with";
+  return `${lead} ${even!.label}${verb} a standard deviation of ${formatValue(even!.sd, "number")}.`;
+}
+
+function methodOf(records: readonly ViewsRecord[]): Block[] {
+  return [
+    { kind: "downloads" },
+    ...records.map(({ nodes, rounds, crash, healRounds, trials, seed }) =>
+      text(
+        `${formatValue(nodes, "count")} nodes, ${rounds} rounds, ${crash === 0 ? "no crash" : `then ${formatValue(crash, "percent")} crash at once and ${healRounds} rounds follow`}; ${plural(trials, "trial")} from seed ${seed} on.`,
+      ),
+    ),
+    text(
+      `In-degree counts links of live nodes; clustering, paths and components take links as undirected. Clustering is the mean of 1,000 drawn nodes, paths lead from ${sourcesText(records)} drawn nodes to all others. Bands show the range of the trials. Times are those of the rounds, without the measuring.`,
+    ),
+  ];
+}
+
+function sourcesText(records: readonly ViewsRecord[]): string {
+  const counts = records.map(({ pathSources = 20 }) => pathSources);
+  return [...new Set(counts)].sort((a, b) => a - b).join(" or ");
+}
+
+const COLUMNS = [
+  "record",
+  "created_at",
+  "overlay",
+  "nodes",
+  "seed",
+  "phase",
+  "round",
+  "in_degree_sd",
+  "clustering",
+  "path_length",
+  "dead_links_per_node",
+  "components",
+  "largest_share",
+];
+
+/** One row per trial and round. */
+function csvOf(records: readonly ViewsRecord[]): Csv {
+  const rows = records.flatMap(({ id, createdAt, nodes, overlays }) =>
+    overlays.flatMap(({ name, trials }) =>
+      trials.flatMap(({ seed, points, healing }) => {
+        const trial = [id, createdAt, name, nodes, seed];
+        return [
+          ...points.map((point) => {
+            const { round, inDegreeSd, clustering, pathLength, components } = point;
+            const figures = [inDegreeSd, clustering, pathLength, null, components, null];
+            return [...trial, "running", round, ...figures];
+          }),
+          ...healing.map(({ round, deadLinksPerNode, components, largestShare }) => {
+            const figures = [null, null, null, deadLinksPerNode, components, largestShare];
+            return [...trial, "healing", round, ...figures];
+          }),
+        ];
+      }),
+    ),
+  );
+  return { columns: COLUMNS, rows };
+}
+
+/** The overlays as one section of the page of runs; none without records. */
+export function viewsSection(records: readonly ViewsRecord[]): Section[] {
+  if (records.length === 0) return [];
+  const { answer, status, state, chart, sections } = viewsContent(records);
+  return section(
+    "views",
+    ["Views", "Views of peer sampling"],
+    [
+      text(answer, "lead"),
+      text(status, state === "wrong" ? "wrong" : "note"),
+      ...charts("narrow", [chart]),
+      ...sections.flatMap(({ blocks }) => blocks).filter(({ kind }) => kind !== "downloads"),
+    ],
+  );
+}

@@ -1,0 +1,261 @@
+/** Charts of WASM beside TypeScript: what a start takes, ratios by scope, time against bytes. */
+import {
+  WASM_SCOPES,
+  type Boundary,
+  type BoundaryLine,
+  type ScopeRow,
+  type WasmPhase,
+  type WasmStart,
+} from "../../../records/wasm/record.js";
+import { formatBytes } from "../../../shared/units.js";
+import type { ChartWithTable, ScatterLine, ScatterModel } from "../../chart.js";
+import { formatValue } from "../../format.js";
+import { DECIDED_BY } from "../../ratio-words.js";
+import { figureColumns } from "../../table.js";
+import { headlineScopes } from "./parts.js";
+import { breakEvenText, SCOPE_LABELS, startLabel, timeText } from "./tables.js";
+import { logBounds } from "../../log-bounds.js";
+
+/** Three parts: what a look can tell apart. The table of phases has each alone. */
+const START_PARTS: readonly { label: string; phases: readonly WasmPhase[] }[] = [
+  { label: "read bytes", phases: ["read"] },
+  { label: "compile and instantiate", phases: ["compile", "instantiate"] },
+  { label: "first call", phases: ["first-call"] },
+];
+
+/** One chart a kernel: from bytes on the disk to the first result, by how V8 was started. */
+export function startCharts(starts: readonly WasmStart[]): ChartWithTable[] {
+  const kernels = [...new Set(starts.map(({ kernel }) => kernel))];
+  return kernels.map((kernel) => {
+    const own = starts.filter((start) => start.kernel === kernel);
+    const rows = own.map(startLabel);
+    const medianMs = (start: WasmStart, wanted: readonly WasmPhase[]): number =>
+      start.phases
+        .filter(({ phase }) => wanted.includes(phase))
+        .reduce((sum, { median }) => sum + median / 1e6, 0);
+    const totals = own.map((start) =>
+      START_PARTS.reduce((sum, { phases }) => sum + medianMs(start, phases), 0),
+    );
+    const of = (arm: "wasm" | "ts"): number | undefined =>
+      totals[own.findIndex((start) => start.arm === arm && start.variant === "default")];
+    const [wasm, ts] = [of("wasm"), of("ts")];
+    const compared =
+      wasm === undefined || ts === undefined
+        ? ""
+        : `WASM gives its first result after ${formatValue(wasm, "duration")}, TypeScript after ${formatValue(ts, "duration")}`;
+    return {
+      model: {
+        id: `start-${kernel}`,
+        title: `From bytes to the first result: ${kernel}`,
+        summary: `${compared}. Medians of cold processes; a warm call is in the table.`,
+        kind: "bars",
+        x: { label: "time, medians added", format: "duration", scale: "linear", min: 0 },
+        rows,
+        parts: START_PARTS.map(({ label, phases }) => ({
+          label,
+          values: own.map((start) => medianMs(start, phases)),
+        })),
+      },
+      table: {
+        caption: `${kernel}: medians of the steps to the first result`,
+        columns: figureColumns("Start", ...START_PARTS.map(({ label }) => label), "Sum"),
+        rows: own.map((start, row) => [
+          rows[row]!,
+          ...START_PARTS.map(({ phases }) => formatValue(medianMs(start, phases), "duration")),
+          formatValue(totals[row], "duration"),
+        ]),
+      },
+    };
+  });
+}
+
+export function scopesChart(scopes: readonly ScopeRow[]): ChartWithTable | undefined {
+  if (scopes.length === 0) return undefined;
+  const kernels = [...new Set(scopes.map(({ kernel }) => kernel))];
+  const series = WASM_SCOPES.map((scope, style) => ({
+    label: SCOPE_LABELS[scope],
+    style,
+    values: kernels.map((kernel): [number, number, number] | null => {
+      const found = scopes.find((row) => row.kernel === kernel && row.scope === scope);
+      if (found === undefined) return null;
+      const { ratio, ci95 } = found.tsOverWasm;
+      return [ratio, ci95[0] ?? ratio, ci95[1] ?? ratio];
+    }),
+  }));
+  const all = series.flatMap(({ values }) => values.flatMap((value) => value ?? []));
+  const whole = headlineScopes(scopes);
+  const faster = whole.filter(({ tsOverWasm: { ci95 } }) => ci95[0] !== null && ci95[0] > 1).length;
+  return {
+    model: {
+      id: "scopes-ratios",
+      title: "How many times as long as WASM, by scope",
+      summary: `End to end, WASM is faster in ${faster} of ${whole.length} kernels. ${DECIDED_BY}`,
+      kind: "dots",
+      x: {
+        label: "time of TypeScript ÷ time of WASM, log scale",
+        format: "ratio",
+        scale: "log",
+        ...logBounds([1, ...all]),
+      },
+      rows: kernels,
+      series,
+      reference: { at: 1, label: "equal" },
+    },
+    table: {
+      caption: "Time of TypeScript over time of WASM, with 95 % intervals",
+      columns: figureColumns("Kernel", ...series.map(({ label }) => label)),
+      rows: kernels.map((kernel, row) => [
+        kernel,
+        ...series.map(({ values }) => {
+          const value = values[row];
+          if (value === null || value === undefined) return "–";
+          const [ratio, low, high] = value.map((each) => formatValue(each, "ratio"));
+          return value[1] === value[2] ? ratio! : `${ratio} (${low} to ${high})`;
+        }),
+      ]),
+    },
+  };
+}
+
+/** Places at which a fitted line is drawn: on log axes it bends. */
+const CURVE_POINTS = 41;
+
+/** One chart a kernel: medians, both fitted lines, and where they cross. */
+export function boundaryCharts(boundary: readonly Boundary[]): ChartWithTable[] {
+  return boundary.flatMap((each) => boundaryChart(each) ?? []);
+}
+
+function boundaryChart(each: Boundary): ChartWithTable | undefined {
+  const { kernel, points, breakEven } = each;
+  // A log axis has no place for 0 bytes; the table has it.
+  const drawn = points.filter(
+    ({ bytes, arms }) => bytes > 0 && arms.every(({ median }) => median > 0),
+  );
+  const first = drawn[0];
+  if (first === undefined) return undefined;
+  const [from, to] = [first.bytes, drawn.at(-1)!.bytes];
+  const times = drawn.flatMap(({ arms }) => arms.map(({ median }) => median));
+  const bounds = logBounds(times);
+  const at = breakEven?.bytes ?? null;
+  const isMarked = at !== null && at >= from / 1.3 && at <= to * 1.3;
+  const mark: ScatterLine[] = isMarked
+    ? [
+        {
+          label: `break-even, ${formatBytes(Math.ceil(at))}`,
+          style: 6,
+          points: [
+            [at, bounds.min],
+            [at, bounds.max],
+          ],
+        },
+      ]
+    : [];
+  const model: ScatterModel = {
+    id: `boundary-${kernel}`,
+    title: `Time against bytes: ${kernel}`,
+    summary: `${boundarySummary(each)}. Lines are c0 + c1 × bytes; 0 bytes stands in the table.`,
+    kind: "scatter",
+    x: {
+      label: "bytes of a batch, log scale",
+      format: "count",
+      scale: "log",
+      min: from / 1.3,
+      max: to * 1.3,
+    },
+    y: { label: "time of a call, log scale", format: "nanoseconds", scale: "log", ...bounds },
+    series: ARMS.map(({ arm, label }, style) => ({
+      label,
+      style,
+      points: drawn.map(({ bytes, arms }) => {
+        const { median, ci95 } = arms.find(({ name }) => name === arm)!;
+        const [low, high] = ci95;
+        return {
+          x: bytes,
+          y: median,
+          ...(low === null || high === null || !(low > 0) ? {} : { low, high }),
+          words: [`${label}, ${formatBytes(bytes)}`, timeText(median)],
+        };
+      }),
+    })),
+    lines: [
+      ...ARMS.flatMap(({ arm, label }, style) =>
+        curveOf(each[arm], label, style, from, to, bounds),
+      ),
+      ...mark,
+    ],
+  };
+  return { model, table: pointsTable(each) };
+}
+
+const ARMS = [
+  { arm: "wasm", label: "WASM" },
+  { arm: "ts", label: "TypeScript" },
+] as const;
+
+function curveOf(
+  line: BoundaryLine | null,
+  label: string,
+  style: number,
+  from: number,
+  to: number,
+  { min, max }: { min: number; max: number },
+): ScatterLine[] {
+  if (line === null) return [];
+  const points = Array.from({ length: CURVE_POINTS }, (_, index): [number, number] => {
+    const bytes = from * (to / from) ** (index / (CURVE_POINTS - 1));
+    return [bytes, line.c0 + line.c1 * bytes];
+  });
+  return [
+    { label: `${label}, fitted`, style, points: points.filter(([, ns]) => ns >= min && ns <= max) },
+  ];
+}
+
+function boundarySummary(each: Boundary): string {
+  const { wasm, ts, breakEven, points } = each;
+  if (wasm === null || ts === null || breakEven === null) return "Too few sizes for a line";
+  const line = ({ c0, c1 }: BoundaryLine): string =>
+    `${timeText(Math.max(0, c0))} a call and ${formatValue(c1, "nanoseconds")} a byte`;
+  const where = {
+    always: "WASM is faster at every size",
+    never: "TypeScript is faster at every size",
+    above: `WASM is faster ${breakEvenText(each)}`,
+    below: `WASM is faster ${breakEvenText(each)} only`,
+  }[breakEven.wasmFaster];
+  // Lines may cross where no measured size tells the arms apart.
+  const isOpen =
+    breakEven.wasmFaster === "never"
+      ? !points.some(({ tsOverWasm: { ci95 } }) => ci95[1] !== null && ci95[1] < 1)
+      : each.surelyFasterFrom === null;
+  const open = isOpen ? ", by the lines alone: measured ratios leave it open" : "";
+  return `${where}${open}. WASM costs ${line(wasm)}, TypeScript ${line(ts)}`;
+}
+
+function pointsTable({ kernel, points, wasm, ts }: Boundary): ChartWithTable["table"] {
+  const fitted = (line: BoundaryLine | null, bytes: number): string =>
+    line === null ? "–" : timeText(line.c0 + line.c1 * bytes);
+  return {
+    caption: `${kernel}: median over rounds and the fitted line`,
+    columns: figureColumns(
+      ...([
+        "Bytes",
+        "WASM",
+        "WASM fitted",
+        "TypeScript",
+        "TypeScript fitted",
+        "TypeScript over WASM",
+      ] as const),
+      "95 % interval",
+    ),
+    rows: points.map(({ bytes, arms, tsOverWasm: { ratio, ci95 } }) => [
+      formatBytes(bytes),
+      timeText(arms[0].median),
+      fitted(wasm, bytes),
+      timeText(arms[1].median),
+      fitted(ts, bytes),
+      formatValue(ratio, "ratio"),
+      ci95[0] === null || ci95[1] === null
+        ? "–"
+        : `${formatValue(ci95[0], "ratio")} to ${formatValue(ci95[1], "ratio")}`,
+    ]),
+  };
+}

@@ -1,0 +1,199 @@
+/** WASM beside TypeScript -> what a report says of it: scopes, phases, tiers, boundary, memory, size. */
+import { charts, section, table, tablesOf, text } from "../../content.js";
+import { quickNotes } from "../../heading.js";
+import type { Block, ReportContent, Section } from "../../content.js";
+import { asSentence, formatValue, plural } from "../../format.js";
+import { ratioFinding } from "../../ratio-words.js";
+import type { WasmRecord } from "../../../records/wasm/record.js";
+import { boundaryCharts, scopesChart, startCharts } from "./charts.js";
+import { csvOf, familiesOf } from "./figures.js";
+import { headlineScopes, partsOf, type WasmParts } from "./parts.js";
+import {
+  boundaryTable,
+  functionsTable,
+  memoryTable,
+  moversTable,
+  phasesTable,
+  scopesTable,
+  sizeTable,
+  tiersTable,
+} from "./tables.js";
+
+/** @param records of one or more runs; of each part the latest is shown, sizes are compared */
+export function wasmContent(
+  records: readonly WasmRecord[],
+  { title }: { readonly title?: string } = {},
+): ReportContent {
+  const parts = partsOf(records);
+  const isPartial = records.some(({ status }) => status === "partial");
+  const timed = parts.scopes.length + parts.starts.length + parts.boundary.length;
+  const compared =
+    timed === 0 ? "no times were taken" : "all results were equal before times were taken";
+  const sections = sectionsOf(parts);
+  return {
+    kind: "wasm",
+    question: title ?? "What does WASM gain over TypeScript, and what does it cost?",
+    answer: answerOf(parts),
+    notes: quickNotes(records),
+    goals: [],
+    state: isPartial ? "partial" : "fine",
+    status: `${plural(records.length, "record")}${isPartial ? ", cut short: what is shown is true, but rows are missing" : ""}; ${compared}.`,
+    origins: records,
+    chart:
+      scopesChart(parts.scopes) ??
+      startCharts(parts.starts)[0] ??
+      boundaryCharts(parts.boundary)[0],
+    sections,
+    tables: tablesOf(sections),
+    data: { records, labels: records.map(({ id }) => `wasm-${id}`) },
+    client: "client",
+    records,
+    csv: () => csvOf(records),
+    // A record is written only where the results of both sides were equal.
+    cases: () =>
+      records.flatMap(({ scopes }) =>
+        scopes.map(({ kernel, scope, arms }) => ({
+          suite: kernel,
+          name: scope,
+          seconds: arms.reduce((sum, { median }) => sum + median, 0) / 1e9,
+          outcome: "passed",
+          message: "",
+        })),
+      ),
+    families: () => familiesOf(records),
+  };
+}
+
+/** One sentence from the figures: end to end first. */
+function answerOf({ scopes, size, starts, boundary }: WasmParts): string {
+  const ends = headlineScopes(scopes);
+  if (ends.length > 0) {
+    const ratios = ends.map(({ kernel, tsOverWasm }) => ({ name: kernel, ...tsOverWasm }));
+    return `End to end: ${ratioFinding(ratios, "kernels")}`;
+  }
+  if (size !== null) {
+    return `The module has ${formatValue(size.rawBytes, "bytes")}, ${formatValue(size.brotliBytes, "bytes")} with brotli.`;
+  }
+  const [first] = starts.length > 0 ? startCharts(starts) : boundaryCharts(boundary);
+  if (first === undefined) return "Nothing was timed.";
+  return asSentence(`${first.model.summary.split(". ")[0]!}.`);
+}
+
+type Part = readonly [id: string, name: string, blocks: Block[]];
+
+function sectionsOf(parts: WasmParts): Section[] {
+  const { samples, rounds } = parts;
+  return [
+    ...batchParts(parts),
+    ...startParts(parts),
+    ...spaceParts(parts),
+    ["method", "Data and method", methodOf(samples, rounds)] as const,
+  ].flatMap(([id, name, blocks]) => section(id, [name, name], blocks));
+}
+
+function batchParts({ scopes, boundary }: WasmParts): Part[] {
+  return [
+    [
+      "scopes",
+      "Scopes",
+      [
+        text(
+          "The same batch three times: the kernel over data that is in linear memory already; with its data copied in and out; and as the class that a user calls, with its checks. The last is the headline.",
+          "lead",
+        ),
+        ...charts("wide", [scopesChart(scopes)]),
+        ...table(scopesTable(scopes)),
+      ],
+    ],
+    [
+      "boundary",
+      "The boundary",
+      [
+        text(
+          "What a call costs before its first byte, what each byte adds, and from which batch on WASM pays.",
+          "lead",
+        ),
+        ...charts("", boundaryCharts(boundary)),
+        ...table(boundaryTable(boundary)),
+        ...boundary.map(({ kernel, title }) => text(`${kernel}: ${title}.`)),
+      ],
+    ],
+  ];
+}
+
+function startParts({ starts, variants, samples }: WasmParts): Part[] {
+  return [
+    [
+      "phases",
+      "Phases of a start",
+      [
+        text(
+          `${samples} fresh ${samples === 1 ? "process" : "processes"} for every start. Cold and warm times are shown beside each other and are never averaged.`,
+          "lead",
+        ),
+        ...charts("", startCharts(starts)),
+        ...table(phasesTable(starts)),
+        text(
+          "Bytes are compiled synchronously by new WebAssembly.Module. For TypeScript, compile means to load and run the bundle (which reads it once more), and instantiate means to bind a memory. By default V8 compiles a function of WASM at its first call, so that the first call pays for it; lazy-off pays for all functions at once.",
+        ),
+      ],
+    ],
+    [
+      "tiers",
+      "Tiers",
+      [
+        ...table(tiersTable(starts, variants)),
+        ...variants.map(({ name, note }) => text(`${name}: ${note}.`)),
+        text(
+          "Flags that change the tiers of WASM do not change those of JavaScript: a ratio of such a start to TypeScript would compare a V8 that nobody runs, so there is none. The tier was asked in a process of its own, with V8's natives on.",
+        ),
+      ],
+    ],
+  ];
+}
+
+function spaceParts({ memory, size, against }: WasmParts): Part[] {
+  return [
+    [
+      "memory",
+      "Memory",
+      [
+        ...table(memoryTable(memory)),
+        text(
+          "Both backends work on a shared WebAssembly memory, which grows in place and detaches no view; V8 does not count it as external. It grows by half at least, and never shrinks. After dispose the allocator keeps the buffers that all objects share.",
+        ),
+      ],
+    ],
+    [
+      "size",
+      "Size of the module",
+      size === null
+        ? []
+        : [
+            ...table(sizeTable(size, against)),
+            ...(against === null ? [] : table(moversTable(against, size))),
+            ...table(functionsTable(size)),
+          ],
+    ],
+  ];
+}
+
+function methodOf(samples: number, rounds: number): Block[] {
+  return [
+    { kind: "downloads" },
+    ...(samples === 0
+      ? []
+      : [
+          text(
+            `A start is a process of its own; in each of ${plural(samples, "round")} all starts of a kernel ran once, in drawn order. Intervals of medians are BCa bootstraps at 95 %, ratios are paired by round.`,
+          ),
+        ]),
+    ...(rounds === 0
+      ? []
+      : [
+          text(
+            `Scopes and sizes: in each of ${plural(rounds, "round")} either arm had a fresh process, and blocks took turns, ABBA or BAAB as drawn. A ratio is the mean over rounds of the median log ratio of a round's quads, with Student's interval. Lines are least squares with weights 1 / variance; their intervals widen where points do not lie on a line.`,
+          ),
+        ]),
+  ];
+}

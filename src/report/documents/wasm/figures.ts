@@ -1,0 +1,173 @@
+/** The figures of WASM beside TypeScript for machines: one row per sample, and medians as metrics. */
+import type { Csv } from "../../formats/csv.js";
+import type { Family } from "../../formats/openmetrics.js";
+import type { Sampled, WasmRecord } from "../../../records/wasm/record.js";
+
+interface Value {
+  readonly part: string;
+  readonly kernel: string;
+  readonly arm: string;
+  /** Variant, scope, or what the size is of. */
+  readonly of: string;
+  readonly measure: string;
+  readonly bytes: number | null;
+  readonly unit: "ns" | "bytes";
+  readonly samples: readonly number[];
+}
+
+/** Everything that was measured, one value per quantity. */
+function valuesOf({ starts, scopes, boundary, memory, size }: WasmRecord): Value[] {
+  const time = { measure: "time", unit: "ns" } as const;
+  return [
+    ...starts.flatMap(({ kernel, arm, variant, phases }) =>
+      phases.map(({ phase, ns }): Value => ({
+        part: "phases",
+        kernel,
+        arm,
+        of: variant,
+        bytes: null,
+        measure: phase,
+        unit: "ns",
+        samples: ns,
+      })),
+    ),
+    ...scopes.flatMap(({ kernel, scope, bytes, arms }) =>
+      arms.map(({ name, ns }): Value => ({
+        part: "scopes",
+        kernel,
+        arm: name,
+        of: scope,
+        bytes,
+        samples: ns,
+        ...time,
+      })),
+    ),
+    ...boundary.flatMap(({ kernel, points }) =>
+      points.flatMap(({ bytes, arms }) =>
+        arms.map(({ name, ns }): Value => ({
+          part: "boundary",
+          kernel,
+          arm: name,
+          of: "",
+          bytes,
+          samples: ns,
+          ...time,
+        })),
+      ),
+    ),
+    ...memory.flatMap(({ kernel, backend, grow, ...counts }) => {
+      const shared = { part: "memory", kernel, arm: backend, of: "", bytes: counts.workBytes };
+      const bytes = ["liveBytes", "liveBytesEnd", "externalBefore", "externalAfter"] as const;
+      return [
+        { ...shared, measure: "grow", unit: "ns" as const, samples: grow.ns },
+        ...bytes.map((name): Value => ({
+          ...shared,
+          measure: name,
+          unit: "bytes",
+          samples: [counts[name]],
+        })),
+      ];
+    }),
+    ...(size === null ? [] : sizeValues(size.module)),
+  ];
+}
+
+function sizeValues(module: NonNullable<WasmRecord["size"]>["module"]): Value[] {
+  const { rawBytes, gzipBytes, brotliBytes, sections, functions } = module;
+  const of = (what: string, measure: string, bytes: number): Value => ({
+    part: "size",
+    kernel: "",
+    arm: "wasm",
+    of: what,
+    measure,
+    bytes: null,
+    unit: "bytes",
+    samples: [bytes],
+  });
+  return [
+    of("module", "raw", rawBytes),
+    of("module", "gzip", gzipBytes),
+    of("module", "brotli", brotliBytes),
+    ...sections.map(({ name, bytes }) => of("section", name, bytes)),
+    ...functions.map(({ name, bytes }) => of("function", name ?? "", bytes)),
+  ];
+}
+
+const COLUMNS = [
+  "record",
+  "created_at",
+  "part",
+  "kernel",
+  "arm",
+  "of",
+  "measure",
+  "batch_bytes",
+  "sample",
+  "value",
+  "unit",
+];
+
+export function csvOf(records: readonly WasmRecord[]): Csv {
+  const rows = records.flatMap((record) =>
+    valuesOf(record).flatMap(({ part, kernel, arm, of, measure, bytes, unit, samples }) => {
+      const place = [record.id, record.createdAt, part, kernel, arm, of, measure, bytes];
+      return samples.map((value, index) => [...place, index + 1, value, unit]);
+    }),
+  );
+  return { columns: COLUMNS, rows };
+}
+
+/** Medians and sizes. */
+export function familiesOf(records: readonly WasmRecord[]): Family[] {
+  const timed = records.flatMap(({ id, starts, scopes, boundary }) => [
+    ...starts.flatMap(({ kernel, arm, variant, phases }) =>
+      phases.map(({ phase, median }) => ({
+        labels: { record: id, part: "phases", kernel, arm, variant, phase },
+        ns: median,
+      })),
+    ),
+    ...[...scopes.map((row) => ({ part: "scopes", ...row })), ...boundary.flatMap(rowsOf)].flatMap(
+      ({ part, kernel, scope, bytes, arms }) =>
+        arms.map(({ name, median }: Sampled & { name: string }) => ({
+          labels: { record: id, part, kernel, arm: name, scope, bytes: String(bytes) },
+          ns: median,
+        })),
+    ),
+  ]);
+  return [
+    {
+      name: "hearsay_wasm_time_seconds",
+      unit: "seconds",
+      help: "Median time of a phase, or of one call of a batch.",
+      samples: timed.map(({ labels, ns }) => ({ labels, value: ns / 1e9 })),
+    },
+    {
+      name: "hearsay_wasm_ts_over_wasm_ratio",
+      unit: "ratio",
+      help: "Time of TypeScript over time of WASM, paired block by block.",
+      samples: records.flatMap(({ id, scopes }) =>
+        scopes.map(({ kernel, scope, tsOverWasm }) => ({
+          labels: { record: id, kernel, scope },
+          value: tsOverWasm.ratio,
+        })),
+      ),
+    },
+    {
+      name: "hearsay_wasm_module_bytes",
+      unit: "bytes",
+      help: "Size of the module and of each of its sections.",
+      samples: records.flatMap(({ id, size }) =>
+        (size === null ? [] : sizeValues(size.module))
+          .filter(({ of }) => of !== "function")
+          .map(({ of, measure, samples }) => ({
+            labels: { record: id, of, measure },
+            value: samples[0]!,
+          })),
+      ),
+    },
+  ];
+}
+
+function rowsOf({ kernel, points }: WasmRecord["boundary"][number]) {
+  return points.map((point) => ({ part: "boundary", kernel, scope: "", ...point }));
+}

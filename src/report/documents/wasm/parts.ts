@@ -1,0 +1,40 @@
+/** What the page of WASM beside TypeScript shows of its records: the latest of each part, and what moved. */
+import type { ModuleSize, ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
+
+export type WasmParts = Pick<
+  WasmRecord,
+  "variants" | "starts" | "scopes" | "boundary" | "memory"
+> & {
+  readonly size: ModuleSize | null;
+  /** What `size` is compared with. */
+  readonly against: ModuleSize | null;
+  /** Rounds and processes behind the parts, as text needs them. */
+  readonly samples: number;
+  readonly rounds: number;
+};
+
+/** Parts may come from several records (--only); two records with sizes are compared with each other. */
+export function partsOf(records: readonly WasmRecord[]): WasmParts {
+  const last = <K extends "starts" | "scopes" | "boundary" | "memory">(part: K): WasmRecord[K] =>
+    records.findLast((record) => record[part].length > 0)?.[part] ?? [];
+  const sized = records.flatMap(({ size }) => size ?? []);
+  const now = sized.at(-1);
+  const before = now?.against ?? (sized.length > 1 ? sized[0]!.module : null);
+  return {
+    variants: records.findLast(({ starts }) => starts.length > 0)?.variants ?? [],
+    starts: last("starts"),
+    scopes: last("scopes"),
+    boundary: last("boundary"),
+    memory: last("memory"),
+    size: now?.module ?? null,
+    against: before,
+    samples: records.findLast(({ starts }) => starts.length > 0)?.samples ?? 0,
+    rounds:
+      records.findLast(({ scopes, boundary }) => scopes.length + boundary.length > 0)?.rounds ?? 0,
+  };
+}
+
+/** The rows that the headline is made of: what a user calls. */
+export function headlineScopes(scopes: readonly ScopeRow[]): ScopeRow[] {
+  return scopes.filter(({ scope }) => scope === "end-to-end");
+}

@@ -1,0 +1,24 @@
+/**
+ * Cells of CSV (RFC 4180). A text that a spreadsheet would take for a formula gets an apostrophe in front.
+ */
+import { printable } from "../escape.js";
+
+export interface Csv {
+  readonly columns: readonly string[];
+  readonly rows: Iterable<readonly (string | number | null)[]>;
+}
+
+export function csvText({ columns, rows }: Csv): string {
+  const lines = [columns, ...rows].map((cells) => cells.map(csvCell).join(","));
+  return `${lines.join("\r\n")}\r\n`;
+}
+
+/** null (never reached) is an empty cell. */
+export function csvCell(value: string | number | null): string {
+  if (value === null) return "";
+  if (typeof value === "number") return String(value);
+  // Shown on a terminal, codes in a name would act on it; in a cell they are nothing.
+  const plain = value.replace(/[^\r\n\t]+/g, printable);
+  const text = /^\s*[=+\-@]|^[\t\r]/.test(value) ? `'${plain}` : plain;
+  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}

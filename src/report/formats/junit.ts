@@ -1,0 +1,42 @@
+/** Records as JUnit XML: wrong results and failed validations are failures; nothing is judged by time. */
+import { escape } from "../escape.js";
+
+export interface JunitCase {
+  readonly suite: string;
+  readonly name: string;
+  readonly seconds: number;
+  readonly outcome: "passed" | "failure" | "error" | "skipped";
+  /** Why, in one line; empty for what passed. */
+  readonly message: string;
+}
+
+/** Suites in the order of their first case. */
+export function renderJunit(name: string, cases: readonly JunitCase[]): string {
+  const suites = [...new Set(cases.map(({ suite }) => suite))];
+  const body = suites.map((suite) => {
+    const own = cases.filter((each) => each.suite === suite);
+    return `  <testsuite name="${escape(suite)}" ${countsOf(own)}>\n${own.map(caseOf).join("")}  </testsuite>\n`;
+  });
+  return `<?xml version="1.0" encoding="UTF-8"?>
+<testsuites name="${escape(name)}" ${countsOf(cases)}>
+${body.join("")}</testsuites>
+`;
+}
+
+function countsOf(cases: readonly JunitCase[]): string {
+  const count = (outcome: JunitCase["outcome"]): number =>
+    cases.filter((each) => each.outcome === outcome).length;
+  const seconds = cases.reduce((sum, each) => sum + each.seconds, 0);
+  return `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}" time="${decimal(seconds)}"`;
+}
+
+function caseOf({ suite, name, seconds, outcome, message }: JunitCase): string {
+  const open = `    <testcase classname="${escape(suite)}" name="${escape(name)}" time="${decimal(seconds)}"`;
+  if (outcome === "passed") return `${open}/>\n`;
+  return `${open}>\n      <${outcome} message="${escape(message)}"/>\n    </testcase>\n`;
+}
+
+/** Never with an exponent: readers of JUnit do not agree about those. */
+function decimal(seconds: number): string {
+  return seconds.toFixed(9).replace(/\.?0+$/, "");
+}

@@ -1,0 +1,126 @@
+/** A report as one offline HTML page: question, answer, goals and first chart, then everything else. */
+import { renderChart, renderFirstChart } from "../chart.js";
+import type { Block, PageContent, Section } from "../content.js";
+import { clientScript, inlineScript, renderDocument, type PageAbout } from "../document.js";
+import { escape, escapeJson } from "../escape.js";
+import { goalItems } from "../goals.js";
+import { machineLines, MARKS, renderCommands } from "../heading.js";
+import { renderTable } from "../table.js";
+
+/** Of several notes the first stands under the answer, the others beside the chart. */
+const NOTES_ABOVE = 1;
+
+/** A longer answer is set smaller, so that the chart stays on the first screen. */
+const LONG_ANSWER = 110;
+
+export function renderPage(content: PageContent, generatedAt: string): string {
+  const { kind, question, answer, sections, data, client } = content;
+  const links = sections.map(
+    ({ id, name }) => `<li><a href="#${escape(id)}">${escape(name)}</a></li>`,
+  );
+  const scripts = Object.entries(data).map(
+    ([id, value]) => `<script type="application/json" id="${id}">${escapeJson(value)}</script>`,
+  );
+  const body = `${renderTop(content, generatedAt)}
+<main>
+${renderFirst(content)}
+${links.length === 0 ? "" : `<nav aria-label="Sections"><ul>${links.join("")}</ul></nav>`}
+${sections.map((each) => renderSection(each, content.chart?.model.id)).join("\n")}
+${renderOrigin(content)}
+</main>
+${scripts.join("\n")}`;
+  return renderDocument({
+    title: `${question} · hearsay`,
+    body,
+    script: [...(content.scripts ?? []).map(inlineScript), clientScript(client)].join("\n"),
+    runsWasm: client === "panel",
+    about: { kind, question, answer, createdAt: generatedAt, state: stateOf(content) },
+  });
+}
+
+/** What went wrong comes before goals, a missed goal before an open one. */
+function stateOf({ state, goals }: PageContent): PageAbout["state"] {
+  if (state !== "fine" || goals.length === 0) return state;
+  const worst = (["missed", "undecided"] as const).find((each) =>
+    goals.some((goal) => goal.state === each),
+  );
+  return worst ?? "met";
+}
+
+/** All that a reader with ten seconds needs, but for the chart. */
+function renderTop(content: PageContent, generatedAt: string): string {
+  const { question, answer, notes, state, status } = content;
+  const above = notes.slice(0, NOTES_ABOVE).map((note) => `<p class="but">${escape(note)}</p>`);
+  const warning =
+    state === "fine"
+      ? ""
+      : `<p class="status ${state}"><span aria-hidden="true">${MARKS[state]}</span> ${escape(status)}</p>`;
+  return `<header>
+<p class="brand">hearsay <span><time datetime="${escape(generatedAt)}">${escape(generatedAt.slice(0, 16).replace("T", " "))}</time></span></p>
+<p class="ask">${escape(question)}</p>
+<h1 class="answer${answer.length > LONG_ANSWER ? " long" : ""}">${escape(answer)}</h1>
+${above.join("\n")}
+${warning}
+</header>`;
+}
+
+/** Goals, and the chart that shows why; command and further notes beside it. */
+function renderFirst({ notes, chart, goals, origins }: PageContent): string {
+  const beside = notes.slice(NOTES_ABOVE).map((note) => `<li>${escape(note)}</li>`);
+  return `<div class="first${chart === undefined ? " alone" : ""}">
+${goals.length === 0 ? "" : `<ul class="goals">${goalItems(goals)}</ul>`}
+${chart === undefined ? "" : `<div class="charts why">${renderFirstChart(chart)}</div>`}
+<div class="side">
+${renderCommands(origins)}
+${beside.length === 0 ? "" : `<ul class="also">${beside.join("")}</ul>`}
+</div>
+</div>`;
+}
+
+function renderSection({ id, title, blocks }: Section, shown: string | undefined): string {
+  return `<section id="${escape(id)}">
+<h2>${escape(title)}</h2>
+${blocks.map((block) => renderBlock(block, shown)).join("\n")}
+</section>`;
+}
+
+/** @param shown id of a chart that stands at the top already */
+function renderBlock(block: Block, shown: string | undefined): string {
+  switch (block.kind) {
+    case "text":
+      return renderText(block.text, block.look);
+    case "table":
+      return renderTable(block.table);
+    case "charts": {
+      const left = block.charts.filter(({ model }) => model.id !== shown);
+      if (left.length === 0) return "";
+      return `<div class="charts ${block.layout}">${left.map(renderChart).join("\n")}</div>`;
+    }
+    case "folded": {
+      const inner = block.blocks.map((each) => renderBlock(each, shown)).join("\n");
+      return `<details${block.isOpen ? " open" : ""}><summary>${escape(block.title)}</summary>\n${inner}\n</details>`;
+    }
+    case "downloads":
+      return `<p class="downloads"><button type="button" id="download-json">Download records (JSON)</button>${block.hasCsv === true ? ' <button type="button" id="download-csv">Download every trial (CSV)</button>' : ""}</p>`;
+    case "html":
+      return block.html;
+  }
+}
+
+function renderText(words: string, look: "lead" | "note" | "wrong" | undefined): string {
+  if (look === undefined) return `<p>${escape(words)}</p>`;
+  if (look !== "wrong") return `<p class="${look}">${escape(words)}</p>`;
+  return `<p class="status wrong"><span aria-hidden="true">${MARKS.wrong}</span> ${escape(words)}</p>`;
+}
+
+/** How the page was made: nobody needs it first. */
+function renderOrigin({ origins, status }: PageContent): string {
+  return `<section id="made">
+<details><summary>How this page was made</summary>
+<p>${escape(status)}</p>
+${machineLines(origins)
+  .map((line) => `<p class="note">${escape(line)}</p>`)
+  .join("\n")}
+</details>
+</section>`;
+}
