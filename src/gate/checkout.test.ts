@@ -5,6 +5,7 @@ import {
   mkdtempSync,
   readFileSync,
   realpathSync,
+  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -20,7 +21,10 @@ it("builds commits side by side, while others are taken away", async () => {
   onTestFinished(() => rmSync(repository, { recursive: true, force: true }));
   const { commits, git } = gateRepository(repository, { digest: "head" });
   // What a killed run left behind; no system has so high an id.
-  const killed = join(tmpdir(), `hearsay-tree-999999999-${process.pid}`);
+  const killed = join(
+    tmpdir(),
+    `hearsay-tree-999999999-${String(process.pid).padStart(6, "0").slice(-6)}`,
+  );
   git("worktree", "add", "--detach", join(killed, "tree"));
   // git fails at a worktree that another git is adding: without turns, one of three runs of this failed.
   const roots = await Promise.all(
@@ -39,6 +43,26 @@ it("builds commits side by side, while others are taken away", async () => {
   expect(await isAncestor(repository, first, second)).toBe(true);
   expect(await isAncestor(repository, second, first)).toBe(false);
   expect(await isAncestor(repository, first, "gone")).toBe(false);
+});
+
+it("leaves the user's worktrees alone: moved ones, and those with a name like ours", async () => {
+  const top = realpathSync(mkdtempSync(join(tmpdir(), "hearsay-test-")));
+  onTestFinished(() => rmSync(top, { recursive: true, force: true }));
+  const repository = join(top, "main");
+  mkdirSync(repository);
+  const { commits, git } = gateRepository(repository);
+  const [usb, away] = [join(top, "usb", "tree"), join(top, "away")];
+  const similar = join(top, "hearsay-tree-999999999-backup", "tree");
+  git("worktree", "add", "--detach", usb);
+  git("worktree", "add", "-b", "mine", similar);
+  const before = git("worktree", "list");
+  renameSync(usb, away);
+  await (await buildCommit(repository, commits[0], { build: null })).remove();
+  await expect(buildCommit(repository, commits[0], { build: "exit 1" })).rejects.toThrow("build");
+  renameSync(away, usb);
+  expect(git("worktree", "list")).toBe(before);
+  expect(git("-C", usb, "rev-parse", "HEAD")).toBe(git("rev-parse", "HEAD"));
+  expect(existsSync(similar)).toBe(true);
 });
 
 it("tells a compiler's complaint, on whatever stream it comes", async () => {

@@ -6,7 +6,7 @@ import { execFile, execFileSync, spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { InputError } from "../shared/errors.js";
 import { isRunning } from "../records/whole-file.js";
@@ -102,10 +102,29 @@ const FOLDERS = "hearsay-tree-";
 async function sweepKilled(repository: string): Promise<void> {
   const { stdout } = await inTurn(() => git(repository, ["worktree", "list", "--porcelain"]));
   for (const [, folder = "", pid] of stdout.matchAll(TREE)) {
-    if (!isRunning(Number(pid))) await rm(folder, REMOVE);
+    if (!isRunning(Number(pid))) await removeTree(repository, folder);
   }
 }
-const TREE = new RegExp(`^worktree (.*/${FOLDERS}(\\d+)-[^/]+)/tree$`, "gm");
+/** An entry of `git worktree list` as buildCommit() makes it: a name from mkdtemp, and no branch. */
+const TREE = new RegExp(
+  `^worktree (.*/${FOLDERS}(\\d+)-[A-Za-z0-9]{6})/tree\\nHEAD \\w+\\ndetached$`,
+  "gm",
+);
+
+/**
+ * Arguments of git that remove the entry of one worktree. `git worktree prune` would also remove the entries of the
+ * user's worktrees that are moved, or on a disk that is not mounted. The second `--force` is for an entry that a killed
+ * `git worktree add` left locked. Git finds the entry by the end of its path, also when the folder is gone.
+ */
+function forgetArgs(folder: string): string[] {
+  return ["worktree", "remove", "--force", "--force", `${basename(folder)}/tree`];
+}
+
+async function removeTree(repository: string, folder: string): Promise<void> {
+  await rm(folder, REMOVE);
+  // There is no entry when git failed to add the worktree.
+  await inTurn(() => git(repository, forgetArgs(folder))).catch(() => undefined);
+}
 
 /** Folders that have not been removed yet, with their repository. */
 const openFolders = new Map<string, string>();
@@ -118,7 +137,7 @@ function sweep(): void {
   for (const [folder, repository] of openFolders) {
     rmSync(folder, REMOVE);
     try {
-      execFileSync("git", ["worktree", "prune"], { cwd: repository, stdio: "ignore" });
+      execFileSync("git", forgetArgs(folder), { cwd: repository, stdio: "ignore" });
     } catch {
       // The folder has been removed. Git removes its entry at the next garbage collection.
     }
@@ -144,8 +163,7 @@ export async function buildCommit(
   openFolders.set(folder, repository);
   const root = join(folder, "tree");
   const remove = async (): Promise<void> => {
-    await rm(folder, REMOVE);
-    await inTurn(() => git(repository, ["worktree", "prune"])).catch(() => undefined);
+    await removeTree(repository, folder);
     openFolders.delete(folder);
     if (openFolders.size === 0) process.off("exit", sweep);
   };
