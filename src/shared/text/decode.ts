@@ -1,0 +1,64 @@
+/**
+ * Bytes of a text file as text: UTF-8, UTF-16 or Windows-1252, with or without a byte-order mark, with any line ends.
+ * Every reader of users' files decodes here.
+ */
+import { isUtf8 } from "node:buffer";
+
+const NEWLINE = 10;
+const WINDOWS = new TextDecoder("windows-1252");
+
+/** UTF-16 begins with a byte-order mark, or has a zero in one of the two bytes of its first letter. */
+export function utf16Of([first, second]: Uint8Array): "utf-16le" | "utf-16be" | undefined {
+  if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
+  return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : undefined;
+}
+
+/** The text without byte-order marks. Lines end in "\n". */
+export function textOf(bytes: Uint8Array): string {
+  const encoding = utf16Of(bytes);
+  const decoded =
+    encoding === undefined
+      ? singleBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
+      : new TextDecoder(encoding).decode(bytes);
+  // Python's csv module writes "\r\r\n" on Windows. Files that were joined have a mark at the start of each part.
+  const text = decoded.includes("\r") ? decoded.replace(/\r{0,2}\n|\r/g, "\n") : decoded;
+  return text.includes("\ufeff") ? text.replace(/^\ufeff+/gm, "") : text;
+}
+
+/** One line: UTF-8, or Windows-1252 where the bytes are not UTF-8. */
+export function lineText(bytes: Buffer): string {
+  return isUtf8(bytes) ? bytes.toString("utf8") : WINDOWS.decode(bytes);
+}
+
+/** Decides line by line, so a file that ends within a letter, or has one line from another editor, keeps its text. */
+function singleBytes(bytes: Buffer): string {
+  if (isUtf8(bytes)) return bytes.toString("utf8");
+  const middle = bytes.length >> 1;
+  const cut = bytes.lastIndexOf(NEWLINE, middle - 1) + 1 || bytes.indexOf(NEWLINE, middle) + 1;
+  if (cut === 0 || cut === bytes.length) return WINDOWS.decode(bytes);
+  return singleBytes(bytes.subarray(0, cut)) + singleBytes(bytes.subarray(cut));
+}
+
+/** One spelling for names that look the same: macOS writes "ü" as "u" and a combining accent. */
+export function normalName(name: string): string {
+  return name.normalize("NFC");
+}
+
+/**
+ * What a file is, if it is not text.
+ * @param head its first bytes, unpacked
+ * @returns the end of a sentence that begins with the name of the file
+ */
+export function binaryKind(head: Buffer): string | undefined {
+  if (head.toString("latin1", 257, 262) === "ustar") return "is a tar archive: unpack it";
+  const start = head.toString("latin1", 0, 10);
+  if (/^BZh\d1AY&SY/.test(start)) return "is packed with bzip2: unpack it with bunzip2";
+  if (start.startsWith("\xfd7zXZ")) return "is packed with xz: unpack it with unxz";
+  if (start.startsWith("PK\x03\x04"))
+    return "is a zip archive or a workbook: unpack it, or save it as text";
+  if (start.startsWith("\xff\xfe\0\0") || start.startsWith("\0\0\xfe\xff")) {
+    return "is UTF-32: save it as UTF-8";
+  }
+  if (start.startsWith("\0asm")) return "is a WebAssembly module, not text";
+  return textOf(head).includes("\0") ? "is not text" : undefined;
+}

@@ -1,0 +1,121 @@
+/** Reads a user's text file, or stdin, as a whole: within a limit, unpacked, and decoded. Each failure is one line. */
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import zlib from "node:zlib";
+import { InputError } from "../errors.js";
+import { binaryKind, textOf } from "./decode.js";
+import { expandsTooFar, packingOf, unpackedBytesMax } from "./packed.js";
+
+export interface TextLimits {
+  /** Name of the file in messages; its path by default. */
+  readonly label?: string;
+  /** Of the file, and of its content when it is packed. */
+  readonly bytesMax?: number;
+}
+
+/** Half of the longest string of V8. */
+export const TEXT_BYTES_MAX = 2 ** 28;
+const CHUNK_BYTES = 2 ** 16;
+/** Only the start decides whether a file is text: after a loss of power a journal may end in zeros. */
+const HEAD_BYTES = 512;
+const PATH_CHARS_MAX = 200;
+
+/** @throws InputError when the file is missing, too large, or not text */
+export function readTextFile(file: string, limits: TextLimits = {}): string {
+  const { label = pathLabel(file), bytesMax = TEXT_BYTES_MAX } = limits;
+  try {
+    return contentOf(readBytes(file, label, bytesMax), label, bytesMax);
+  } catch (error) {
+    throw readFailure(error, label);
+  }
+}
+
+/** Like readTextFile. It waits for a pipe whose writer is still running. */
+export async function readTextStream(
+  stream: AsyncIterable<Buffer | string>,
+  { label = "stdin", bytesMax = TEXT_BYTES_MAX }: TextLimits = {},
+): Promise<string> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  try {
+    for await (const chunk of stream) {
+      chunks.push(typeof chunk === "string" ? Buffer.from(chunk) : chunk);
+      bytes += chunks.at(-1)!.length;
+      if (bytes > bytesMax) throw tooLarge(label, bytesMax);
+    }
+    return contentOf(Buffer.concat(chunks), label, bytesMax);
+  } catch (error) {
+    throw readFailure(error, label);
+  }
+}
+
+/** A pipe, as in `<(command)`, has no size, so bytes are counted while they arrive. */
+function readBytes(file: string, label: string, bytesMax: number): Buffer {
+  const handle = openSync(file, "r");
+  try {
+    const { size } = fstatSync(handle);
+    if (size > bytesMax) throw tooLarge(label, bytesMax, size);
+    const chunks: Buffer[] = [];
+    for (let bytes = 0; bytes <= bytesMax;) {
+      const chunk = Buffer.allocUnsafe(Math.max(size - bytes, CHUNK_BYTES));
+      const length = readSync(handle, chunk);
+      if (length === 0) return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
+      chunks.push(chunk.subarray(0, length));
+      bytes += length;
+    }
+    throw tooLarge(label, bytesMax);
+  } finally {
+    closeSync(handle);
+  }
+}
+
+function contentOf(stored: Buffer, label: string, bytesMax: number): string {
+  const bytes = unpacked(stored, label, bytesMax);
+  const binary = binaryKind(bytes.subarray(0, HEAD_BYTES));
+  if (binary !== undefined) throw new InputError(`${label} ${binary}`);
+  return textOf(bytes);
+}
+
+function unpacked(bytes: Buffer, label: string, bytesMax: number): Buffer {
+  const packing = packingOf(bytes);
+  if (packing !== "gzip" && packing !== "zstd") return bytes;
+  const maxOutputLength = Math.min(bytesMax, unpackedBytesMax(bytes.length));
+  const unpack = packing === "gzip" ? zlib.gunzipSync : zlib.zstdDecompressSync;
+  try {
+    return unpack(bytes, { maxOutputLength, chunkSize: 2 ** 20 });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ERR_BUFFER_TOO_LARGE") throw error;
+    throw maxOutputLength < bytesMax
+      ? expandsTooFar(label)
+      : tooLarge(`${label}, unpacked,`, bytesMax);
+  }
+}
+
+function tooLarge(label: string, bytesMax: number, size?: number): InputError {
+  const has = size === undefined ? "more bytes" : `${size} bytes`;
+  return new InputError(`${label} has ${has}, ${bytesMax} is the limit`);
+}
+
+/** A path for a message of one line. A very long one loses its start, never the name of the file. */
+export function pathLabel(path: string): string {
+  const text = path.replace(/\p{C}/gu, "?");
+  return text.length > PATH_CHARS_MAX ? `...${text.slice(3 - PATH_CHARS_MAX)}` : text;
+}
+
+const CAUSES: Readonly<Record<string, string>> = {
+  ENOENT: "no such file",
+  ENOTDIR: "no such file",
+  EISDIR: "it is a folder",
+  EACCES: "permission denied",
+  EPERM: "permission denied",
+  ELOOP: "its links form a loop",
+  ENAMETOOLONG: "its name is too long",
+  Z_BUF_ERROR: "the packed file is truncated; fetch or pack it again",
+  Z_DATA_ERROR: "it is not a valid gzip file",
+};
+
+/** An error of the system or of zlib as one line. Other errors stay what they are. */
+export function readFailure(error: unknown, label: string): unknown {
+  const code = error instanceof Error && "code" in error ? String(error.code) : undefined;
+  if (code === undefined) return error;
+  return new InputError(`${label} cannot be read: ${CAUSES[code] ?? code}`, { cause: error });
+}
