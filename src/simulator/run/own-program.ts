@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { basename, extname } from "node:path";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
+import { pathLabel, readFailure } from "../../shared/text/file.js";
 import { checkInterface, spreadsRumor } from "../programs/interface.js";
 import { programProtocol, SETTINGS_MAX } from "../programs/protocol.js";
 import type { MixPart, Program, Protocol } from "../../protocols/protocol.js";
@@ -98,12 +99,7 @@ function readModule(file: string): Buffer<ArrayBuffer> {
   try {
     return readFileSync(file);
   } catch (error) {
-    const { code = "" } = error as NodeJS.ErrnoException;
-    const causes: Readonly<Record<string, string>> = {
-      ENOENT: "no such file",
-      EISDIR: "it is a folder",
-    };
-    throw new InputError(`${file} cannot be read: ${causes[code] ?? code}`);
+    throw readFailure(error, pathLabel(file));
   }
 }
 

@@ -42,6 +42,29 @@ it("gives a file's programs their mix, and an id that no other protocol has", as
   expect([key.length, others]).toMatchObject([32, [{ file: old, when: ":30%", share: 0.3 }]]);
 });
 
+it.each(["swim", "raft", "demo", "mimir"])(
+  "runs the program %s.wasm, not what the package calls so",
+  async (name) => {
+    const path = program(`${name}.wasm`, "node");
+    const { scenarios } = await openSuite(path);
+    expect(scenarios).toHaveLength(1);
+    expect(findProtocol(scenarios[0]!.settings.protocol as string)!.program!.file).toBe(path);
+  },
+);
+
+it("says that a script cannot be a node, and what else a path is not", async () => {
+  const script = file("node.mjs", "export function onMessage() {}");
+  const withDefault = file("class.mjs", "export default class Node {}");
+  const naming = file("script.json", { name: "a", protocol: "node.mjs" });
+  for (const open of [openSuite, openProtocol]) {
+    for (const path of [script, withDefault])
+      await expect(open(path)).rejects.toThrow("cannot be a node");
+    await expect(open("./push")).rejects.toThrow("./push cannot be read: no such file");
+  }
+  await expect(openSuite(naming)).rejects.toThrow("cannot be a node");
+  await expect(openProtocol(naming)).rejects.toThrow("is neither the folder of a protocol nor");
+});
+
 it("refuses a mix of a rumor and a detector, and names the field of the file", async () => {
   program("rumor.wasm", "node");
   program("watch.wasm", "watch");
@@ -81,6 +104,6 @@ it("reads a scenario file of up to 16 MiB, and finds a trace beside it", async (
   expect(join(process.cwd(), settings.environment!.churn!.file!)).toBe(join(folder, "hosts.csv"));
   expect(settings.answer).toEqual(["rounds"]);
   await expect(loadSuite(file("long.json", text.padEnd(2 ** 24 + 1)))).rejects.toThrow(
-    "must have at most 16777216 bytes to be a scenario, got 16777217",
+    "long.json has 16777217 bytes, 16777216 is the limit",
   );
 });

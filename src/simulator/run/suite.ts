@@ -1,33 +1,46 @@
 /** The scenarios that `hearsay run` was asked for. Protocols in folders of users are compiled and get an id. */
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { pathLabel, readFailure } from "../../shared/text/file.js";
 import { isProtocolFolder } from "../compile/folder.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol, protocols } from "../../protocols/registry.js";
-import { findSuite, isShipped } from "../scenario/find.js";
-import type { LoadedSuite } from "../scenario/load.js";
+import { builtinNames, findSuite, isShipped, suiteOf } from "../scenario/find.js";
+import { isPath, isScript, SCRIPT_IS_NO_NODE, type LoadedSuite } from "../scenario/load.js";
 import type { SettingsLayer } from "../scenario/resolve.js";
 import { isProgramFile, loadProgram } from "./own-program.js";
 import { loadProtocol } from "./own-protocol.js";
 
+/** The user's protocols of one suite by their ids, each with the path that named it. */
+type Opened = Map<string, { readonly path: string; readonly protocol: Protocol }>;
+
 /**
+ * A path runs what it names, also where a built-in scenario has the name of that file or folder.
  * @param name a built-in scenario, a protocol, the folder of a protocol, a program, or a scenario file
  * @param mix other programs that some nodes of a program run; see loadProgram
  */
 export async function openSuite(name: string, mix: readonly string[] = []): Promise<LoadedSuite> {
-  if (isProgramFile(name)) return findSuite((await loadProgram(name, mix)).id);
-  if (isOwnFolder(name) && mix.length === 0) return findSuite((await openProtocol(name)).id);
-  const suite = isOwnFolder(name) ? undefined : await findSuite(name);
+  if (isProgramFile(name)) return suiteOf(await loadProgram(name, mix));
+  const isFolder = isOwnFolder(name) && !builtinNames().includes(name);
+  if (isFolder && mix.length === 0) return suiteOf(await loadProtocol(name));
+  const suite = isFolder ? undefined : await findSuite(name);
   const isMixable = ({ settings }: SettingsLayer): boolean => programsOf(settings).length > 0;
   if (suite === undefined || (mix.length > 0 && !suite.scenarios.some(isMixable)))
     throw new InputError(`--mix needs a program (node.wasm) to mix it with, got ${name}`);
   const scenarios: SettingsLayer[] = [];
+  const opened: Opened = new Map();
   for (const layer of suite.scenarios) {
-    scenarios.push(await withOwnProtocol(layer, isMixable(layer) ? mix : []));
+    scenarios.push(await withOwnProtocol(layer, isMixable(layer) ? mix : [], opened));
   }
   return { ...suite, scenarios };
+}
+
+/** A line for a user whose protocol has the name of a built-in scenario, and who typed that name without "./". */
+export function sameNameNote(name: string): string | undefined {
+  if (!builtinNames().includes(name) || !isOwnFolder(name)) return undefined;
+  return `${name} is the built-in scenario; ./${name} runs the protocol in your folder`;
 }
 
 function programsOf({ protocol = [] }: SettingsLayer["settings"]): string[] {
@@ -38,6 +51,7 @@ function programsOf({ protocol = [] }: SettingsLayer["settings"]): string[] {
 async function withOwnProtocol(
   { settings, label }: SettingsLayer,
   typed: readonly string[],
+  opened: Opened,
 ): Promise<SettingsLayer> {
   const { protocol, mix = [], ...others } = settings;
   if (protocol === undefined) return { settings, label };
@@ -47,8 +61,19 @@ async function withOwnProtocol(
     );
   const field = mix.length > 0 ? label("mix") : "--mix";
   const idOf = async (name: string): Promise<string> => {
-    if (isProgramFile(name)) return (await loadProgram(name, [...mix, ...typed], field)).id;
-    return /[/\\]/.test(name) ? (await loadProtocol(name)).id : name;
+    if (!isProgramFile(name) && !isPath(name)) return name;
+    const own = isProgramFile(name)
+      ? await loadProgram(name, [...mix, ...typed], field)
+      : await openProtocol(name);
+    const other = opened.get(own.id);
+    // Runs find their protocol by its id, so the later one would replace the earlier one.
+    if (other !== undefined && contentOf(other.protocol) !== contentOf(own)) {
+      throw new InputError(
+        `${label("protocol")}: ${name} and ${other.path} are both called ${own.id}; rename one of them`,
+      );
+    }
+    opened.set(own.id, { path: name, protocol: own });
+    return own.id;
   };
   if (typeof protocol === "string") {
     return { settings: { ...others, protocol: await idOf(protocol) }, label };
@@ -56,6 +81,10 @@ async function withOwnProtocol(
   const ids: string[] = [];
   for (const name of protocol) ids.push(await idOf(name));
   return { settings: { ...others, protocol: ids }, label };
+}
+
+function contentOf({ program, built }: Protocol): string | undefined {
+  return program?.key ?? built;
 }
 
 /** `hearsay run bitcoin --out bitcoin` leaves a folder of results, which is no protocol. */
@@ -68,6 +97,19 @@ function isOwnFolder(name: string): boolean {
 export async function openProtocol(name: string): Promise<Protocol> {
   if (isProgramFile(name)) return loadProgram(name);
   if (isOwnFolder(name)) return loadProtocol(name);
+  if (isScript(name)) throw new InputError(`${pathLabel(name)}: ${SCRIPT_IS_NO_NODE}`);
+  if (isPath(name) || (existsSync(name) && !isShipped(name))) throw noProtocol(name);
   const ids = protocols.map(({ id }) => id);
   return findProtocol(checkChoice("PROTOCOL", name, ids))!;
+}
+
+function noProtocol(path: string): unknown {
+  try {
+    statSync(path);
+  } catch (error) {
+    return readFailure(error, pathLabel(path));
+  }
+  return new InputError(
+    `${pathLabel(path)} is neither the folder of a protocol nor a program (node.wasm)`,
+  );
 }

@@ -7,10 +7,11 @@ import { basename, extname, join } from "node:path";
 import { packageRoot } from "../../shared/artifacts.js";
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { findProtocol, protocols } from "../../protocols/registry.js";
+import type { Protocol } from "../../protocols/protocol.js";
+import { protocols } from "../../protocols/registry.js";
 import { OVERLAY_TOPOLOGIES } from "../settings/table.js";
 import { PRESETS, SYSTEM_PRESETS } from "./presets.js";
-import { loadSuite, SCENARIO_EXTENSIONS, type LoadedSuite } from "./load.js";
+import { isPath, isScript, loadSuite, SCENARIO_EXTENSIONS, type LoadedSuite } from "./load.js";
 
 /** Folder of the scenarios that ship with the package. */
 const builtinFolder = join(packageRoot, "bench", "scenarios");
@@ -32,9 +33,15 @@ export function loadBuiltin(name: string): Promise<LoadedSuite> {
 export function isShipped(name: string): boolean {
   return (
     builtinNames().includes(name) ||
-    findProtocol(name) !== undefined ||
+    protocols.some(({ id }) => id === name) ||
     SYSTEM_PRESETS.includes(name)
   );
+}
+
+/** One run of a protocol with its defaults. */
+export function suiteOf({ id, title }: Protocol): LoadedSuite {
+  const settings = { name: id, protocol: id, title };
+  return { name: id, title, scenarios: [{ settings, label: (field) => field }] };
 }
 
 function sentence(text: string): string {
@@ -48,12 +55,8 @@ function sentence(text: string): string {
 export async function findSuite(name: string): Promise<LoadedSuite> {
   const builtins = builtinNames();
   if (builtins.includes(name)) return loadBuiltin(name);
-  const protocol = findProtocol(name);
-  if (protocol !== undefined) {
-    const { id, title } = protocol;
-    const settings = { name: id, protocol: id, title };
-    return { name: id, title, scenarios: [{ settings, label: (field) => field }] };
-  }
+  const protocol = protocols.find(({ id }) => id === name);
+  if (protocol !== undefined) return suiteOf(protocol);
   // The preset of a system also contains its protocol.
   const system = SYSTEM_PRESETS.includes(name) ? PRESETS[name] : undefined;
   if (system !== undefined) {
@@ -65,7 +68,9 @@ export async function findSuite(name: string): Promise<LoadedSuite> {
     };
   }
   const looksLikeFile =
-    /[/\\]/.test(name) || (SCENARIO_EXTENSIONS as readonly string[]).includes(extname(name));
+    isPath(name) ||
+    isScript(name) ||
+    (SCENARIO_EXTENSIONS as readonly string[]).includes(extname(name));
   if (looksLikeFile || (existsSync(name) && statSync(name).isFile())) return loadSuite(name);
   if ((OVERLAY_TOPOLOGIES as readonly string[]).includes(name)) {
     throw new InputError(`${name} is a network: hearsay run push-pull --network ${name}`);

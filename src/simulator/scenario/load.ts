@@ -2,11 +2,12 @@
  * Reads a scenario or a suite from YAML, JSON, TypeScript or JavaScript. Each error is one line with the file, the line
  * number where it is known, the field, the allowed values and the value that was found.
  */
-import { readFileSync } from "node:fs";
-import { basename, dirname, extname, relative, resolve } from "node:path";
+import { statSync } from "node:fs";
+import { basename, dirname, extname, isAbsolute, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { pathLabel, readFailure, readTextFile } from "../../shared/text/file.js";
 import type { OrList } from "../settings/setting.js";
 import type { SettingsLayer } from "./resolve.js";
 import type { FieldPath, ScenarioSettings } from "./schema.js";
@@ -33,6 +34,20 @@ export const SCENARIO_EXTENSIONS = [
   ".js",
   ".mjs",
 ] as const;
+
+/** For a user who gives a script where a node is expected. */
+export const SCRIPT_IS_NO_NODE =
+  "JavaScript and TypeScript cannot be a node, only a WebAssembly module can (docs/your-code.md)";
+
+/** true for the name of a JavaScript or TypeScript file. */
+export function isScript(name: string): boolean {
+  return /\.[cm]?[jt]sx?$/i.test(name);
+}
+
+/** true for a name with a folder in it. It means that file or folder, never something of the package. */
+export function isPath(name: string): boolean {
+  return /[/\\]|^\.\.?$/.test(name);
+}
 
 /** Largest scenario file, 16 MiB. A larger file is probably no scenario. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
@@ -87,28 +102,15 @@ function fieldPath(field: string): FieldPath {
 
 async function readContent(file: string): Promise<Content> {
   const extension = extname(file).toLowerCase();
-  if (/^\.m?[tj]s$/.test(extension)) return readModule(file);
-  const text = readText(file);
-  if (extension === ".json") return { value: parseJson(file, text), lineOf: () => "" };
-  if (extension === ".yaml" || extension === ".yml") return parseYaml(file, text);
+  if (isScript(file)) return readModule(file);
+  const text = readTextFile(file, { bytesMax: FILE_BYTES_MAX });
+  if (extension === ".json") {
+    return { value: withoutKeys(parseJson(file, text), ["$schema"]), lineOf: () => "" };
+  }
+  if (extension === ".yaml" || extension === ".yml") return readYaml(file, text);
   throw new InputError(
     `${file} must be a scenario file ending in ${SCENARIO_EXTENSIONS.join(", ")}`,
   );
-}
-
-function readText(file: string): string {
-  let bytes: Buffer;
-  try {
-    bytes = readFileSync(file);
-  } catch (error) {
-    throw new InputError(`${file} cannot be read: ${reason(error)}`);
-  }
-  if (bytes.length > FILE_BYTES_MAX) {
-    throw new InputError(
-      `${file} must have at most ${FILE_BYTES_MAX} bytes to be a scenario, got ${bytes.length}`,
-    );
-  }
-  return bytes.toString("utf8");
 }
 
 function parseJson(file: string, text: string): unknown {
@@ -119,31 +121,37 @@ function parseJson(file: string, text: string): unknown {
   }
 }
 
-async function parseYaml(file: string, text: string): Promise<Content> {
-  const { LineCounter, parseDocument, isNode } = await import("yaml");
-  const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
-  const broken = document.errors[0];
-  if (broken !== undefined) {
-    const { line, col } = lines.linePos(broken.pos[0]);
-    throw new InputError(`${file}:${line}:${col}: ${firstLine(broken)}`);
-  }
-  const lineOf = (path: FieldPath): string => {
-    // A missing field has no line, so the line of the mapping that lacks it is used.
-    for (let length = path.length; length > 0; length--) {
-      const node = document.getIn(path.slice(0, length), true);
-      if (isNode(node) && node.range) return `:${lines.linePos(node.range[0]).line}`;
-    }
-    return "";
+/** A top-level key that is no field may hold the anchors of a file, as in `defaults: &defaults`. */
+async function readYaml(file: string, text: string): Promise<Content> {
+  const { parseYaml } = await import("../../shared/text/yaml.js");
+  const { scenarioSettingsSchema } = await import("./schema.js");
+  const { value, lineOf, templates } = parseYaml(pathLabel(file), text);
+  const isField = (key: string): boolean =>
+    key === "scenarios" || Object.hasOwn(scenarioSettingsSchema.shape, key);
+  return {
+    value: withoutKeys(
+      value,
+      templates.filter((key) => !isField(key)),
+    ),
+    lineOf: (path) => {
+      const line = lineOf(path);
+      return line === undefined ? "" : `:${line}`;
+    },
   };
-  try {
-    return { value: document.toJS({ maxAliasCount: 100 }), lineOf };
-  } catch (error) {
-    throw new InputError(`${file} is not valid YAML: ${firstLine(error)}`);
-  }
+}
+
+function withoutKeys(value: unknown, keys: readonly string[]): unknown {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+  const unwanted = new Set(keys);
+  return Object.fromEntries(Object.entries(value).filter(([key]) => !unwanted.has(key)));
 }
 
 async function readModule(file: string): Promise<Content> {
+  try {
+    statSync(file);
+  } catch (error) {
+    throw readFailure(error, pathLabel(file));
+  }
   let module: { readonly default?: unknown };
   try {
     module = (await import(pathToFileURL(resolve(file)).href)) as typeof module;
@@ -157,10 +165,17 @@ async function readModule(file: string): Promise<Content> {
     }
     throw new InputError(`${file} cannot be loaded: ${firstLine(error)}`);
   }
-  if (module.default === undefined) {
-    throw new InputError(`${file} must have a default export: a scenario or { scenarios: [...] }`);
+  const content: unknown = module.default;
+  const isSettings =
+    typeof content === "object" &&
+    content !== null &&
+    ["name", "protocol", "scenarios"].some((field) => field in content);
+  if (!isSettings) {
+    throw new InputError(
+      `${file} must have a default export: a scenario or { scenarios: [...] }. ${SCRIPT_IS_NO_NODE}`,
+    );
   }
-  return { value: module.default, lineOf: () => "" };
+  return { value: content, lineOf: () => "" };
 }
 
 /**
@@ -172,8 +187,11 @@ function withFileFrom(folder: string, settings: ScenarioSettings): ScenarioSetti
   const beside = (file: string): string => relative(process.cwd(), resolve(folder, file));
   const churn = environment?.churn;
   const { protocol, mix } = settings;
-  const place = (name: string): string =>
-    /[/\\]|\.wasm$/i.test(name) ? `./${beside(name)}` : name;
+  const place = (name: string): string => {
+    if (!isPath(name) && !isScript(name) && !/\.wasm$/i.test(name)) return name;
+    // On Windows a path on another drive stays absolute.
+    return isAbsolute(beside(name)) ? beside(name) : `./${beside(name)}`;
+  };
   const placed = (name: OrList<string>): OrList<string> =>
     typeof name === "string" ? place(name) : name.map(place);
   return {
@@ -203,14 +221,6 @@ function stem(file: string): string {
   return basename(file, extname(file))
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, "-");
-}
-
-function reason(error: unknown): string {
-  const code = (error as NodeJS.ErrnoException).code;
-  if (code === "ENOENT") return "no such file";
-  if (code === "EISDIR") return "it is a folder";
-  if (code === "EACCES") return "permission denied";
-  return firstLine(error);
 }
 
 function firstLine(error: unknown): string {
