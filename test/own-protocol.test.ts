@@ -17,7 +17,7 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { packageRoot } from "../src/shared/artifacts.js";
 import { writeProtocol } from "../src/cli/new/protocol.js";
-import { unshared } from "../src/cli/records/own-modules.js";
+import { unshared } from "../src/shared/unshared.js";
 import { buildTasks } from "../src/cli/run/sweep/tasks.js";
 import { compileFolder } from "../src/simulator/compile/folder.js";
 import { outsideSubset } from "../src/simulator/compile/subset.js";

@@ -6,7 +6,7 @@ import { z } from "zod";
 import { checkClasses } from "./classes.js";
 import { parseJson, textOf } from "./json-text.js";
 import { jiffiesOf, readMachine } from "./machine.js";
-import { unshared } from "../cli/records/own-modules.js";
+import { unshared } from "../shared/unshared.js";
 import { schemasByKind } from "../cli/records/read.js";
 import { numbersIn, recordText } from "./record-text.js";
 import type { TrialRecord } from "./run/record.js";

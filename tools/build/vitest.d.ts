@@ -1,7 +1,7 @@
 /** Types of hearsay/vitest: a provider as vitest's `benchmark.provider` wants it, and how to make another. */
-import type { benchmarkProvider, PairedResult } from "./types/src/measure/suites/provider.js";
+import type { benchmarkProvider, PairedResult } from "./types/src/gate/suites/provider.js";
 
-export { benchmarkProvider } from "./types/src/measure/suites/provider.js";
+export { benchmarkProvider } from "./types/src/gate/suites/provider.js";
 
 declare const provider: ReturnType<typeof benchmarkProvider>;
 export default provider;

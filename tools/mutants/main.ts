@@ -92,7 +92,7 @@ function stop(code: number): void {
 
 /** The shell between npm and this process keeps a signal to itself, and ends. */
 const shell = process.ppid;
-execFileSync(process.execPath, ["tools/build/build.mjs"], { stdio: "inherit" });
+execFileSync(process.execPath, ["tools/build/build.mjs", "--all"], { stdio: "inherit" });
 const files = execFileSync("git", ["ls-files", "-co", "--exclude-standard"], { encoding: "utf8" })
   .trim()
   .split("\n")

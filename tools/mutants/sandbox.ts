@@ -121,7 +121,7 @@ export class Sandbox {
     cpSync("dist", join(this.#root, "dist"), { recursive: true, preserveTimestamps: true });
     symlinkSync(resolve("node_modules"), join(this.#root, "node_modules"));
     // Sources that the build writes are in no list of git's.
-    execFileSync(process.execPath, ["tools/build/generate.mjs"], { cwd: this.#root });
+    execFileSync(process.execPath, ["tools/build/build.mjs", "--quick"], { cwd: this.#root });
     // Some tests ask git for the files or the commit of the project.
     const git = "git init -q && git add -A && git -c user.name=- -c user.email=- commit -qm copy";
     execFileSync("sh", ["-c", git], { cwd: this.#root });

@@ -1,0 +1,194 @@
+/** What esbuild makes: the bundles for Node, and the scripts of pages. */
+import { chmodSync, cpSync, existsSync, writeFileSync } from "node:fs";
+import { relative, resolve } from "node:path";
+import { build, type BuildOptions, type Plugin } from "esbuild";
+import { keyOf, listSources, type Part } from "./part.ts";
+
+/** Paths in dist/ and their sources. `hearsay gate` loads them from builds of other commits, so the paths stay. */
+const ENTRIES = {
+  "cli/main": "src/cli/main.ts",
+  "workers/worker": "src/simulator/workers/worker.ts",
+  "workers/views": "src/cli/views/thread.ts",
+  "measure/child": "src/gate/child.ts",
+  "measure/vite-server": "src/gate/suites/vite/server.ts",
+  "measure/simulation": "src/gate/simulation.ts",
+  "measure/program": "src/simulator/run/message-time.ts",
+  "statistics/quads": "src/shared/statistics/quads.ts",
+  "measure/provider": "src/gate/suites/provider.ts",
+  index: "src/index.ts",
+  "bench/kernels": "bench/kernels/suite.ts",
+  "bench/published": "bench/published/suite.ts",
+  "bench/published-worker": "bench/published/worker.ts",
+  "bench/wasm-child": "bench/wasm/child.ts",
+  "bench/workers": "bench/workers.ts",
+  "bench/fidelity": "bench/fidelity/main.ts",
+};
+
+const EXTERNAL = [
+  "piscina",
+  "tinybench",
+  // Who writes protocols installs them.
+  "assemblyscript",
+  "esbuild",
+  "yaml",
+  "yauzl",
+  "sax",
+  // Who keeps a history in PostgreSQL installs it.
+  "pg",
+  // Peers of the kernels' benches, which stand in the repository only.
+  "bloomfilter",
+  "bloom-filters",
+  "pure-rand",
+  "pure-rand/*",
+  "xxhash-wasm",
+  "merkletreejs",
+];
+
+/** Scripts in dist/report. */
+const PAGE_ENTRIES = {
+  client: "src/browser/main.ts",
+  measure: "src/browser/measure.ts",
+  index: "src/browser/find-reports.ts",
+  microscope: "src/browser/microscope/main.ts",
+  panel: "src/browser/panel/main.ts",
+};
+
+const STYLES = {
+  "style.css": "src/browser/style.css",
+  "microscope.css": "src/browser/microscope/style.css",
+};
+
+let key: string | undefined;
+
+/** One key for all parts that take only seconds to build. */
+export function sourcesKey(): string {
+  const sources = ["assembly", "src", "bench", "tools/build"].flatMap(listSources);
+  const settings = ["package.json", "package-lock.json", "tsconfig.json"];
+  return (key ??= keyOf([...sources, ...settings.filter((file) => existsSync(file))]));
+}
+
+export const BUNDLES: Part = {
+  outputs: [...Object.keys(ENTRIES), "backend-ts", "library-ts", "backend-watched", "protocol"].map(
+    (name) => `${name}.js`,
+  ),
+  isCached: false,
+  key: sourcesKey,
+  async build() {
+    await Promise.all([bundleBackends(), bundleHost(), bundleProtocolApi()]);
+  },
+};
+
+export const PAGES: Part = {
+  outputs: [...Object.keys(PAGE_ENTRIES).map((name) => `${name}.js`), ...Object.keys(STYLES)].map(
+    (name) => `report/${name}`,
+  ),
+  isCached: false,
+  key: sourcesKey,
+  async build() {
+    await build({
+      ...COMMON,
+      platform: "browser",
+      format: "iife",
+      minify: true,
+      target: "es2022",
+      entryPoints: PAGE_ENTRIES,
+      outdir: "dist/report",
+    });
+    for (const [name, source] of Object.entries(STYLES)) cpSync(source, `dist/report/${name}`);
+  },
+};
+
+// esbuild remembers the working directory from before the build changes it.
+const absWorkingDir = resolve(import.meta.dirname, "../..");
+const COMMON: BuildOptions = {
+  absWorkingDir,
+  bundle: true,
+  format: "esm",
+  logLevel: "warning",
+  legalComments: "none",
+};
+const FOR_NODE: BuildOptions = {
+  ...COMMON,
+  platform: "node",
+  target: "node22",
+  sourcemap: "linked",
+};
+
+/** Portable code imports `../memory` and `../kernels/X`. Where such a file has a twin in TypeScript, the twin is taken. */
+const twins: Plugin = {
+  name: "twins",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\.\.?\// }, ({ resolveDir, path }) => {
+      const target = relative(".", resolve(resolveDir, path)).replaceAll("\\", "/");
+      if (!target.startsWith("assembly/")) return undefined;
+      const name = target.replace(/^assembly\/(kernels\/)?/, "");
+      const twin = resolve("src/shared/kernels", `${name}.ts`);
+      return existsSync(twin) ? { path: twin } : undefined;
+    });
+  },
+};
+
+/** One bundle reports every message. The others have functions that do nothing in its place. */
+const witness: Plugin = {
+  name: "witness",
+  setup(bundler) {
+    bundler.onResolve({ filter: /\/witness$/ }, () => ({
+      path: resolve("src/shared/kernels/witness.ts"),
+    }));
+  },
+};
+
+/** The TypeScript backend, from the same portable sources as the module. */
+async function bundleBackends(): Promise<void> {
+  const contents = 'export * from "./index"; export { bindMemory } from "./memory";';
+  const stdin = { contents, resolveDir: resolve("assembly"), loader: "ts" } as const;
+  // Without minifySyntax a bundle's constants become variables, which V8 cannot fold: 20-40 % slower.
+  const portable = { ...FOR_NODE, stdin, minifySyntax: true, plugins: [twins] };
+  await Promise.all([
+    // Twice the same: a module is bound to one memory, and library objects have one of their own.
+    build({ ...portable, outfile: "dist/backend-ts.js" }),
+    build({ ...portable, outfile: "dist/library-ts.js" }),
+    build({
+      ...portable,
+      stdin: { ...stdin, contents: `${contents} export { listen } from "./runtime/witness";` },
+      minify: true,
+      sourcemap: false,
+      outfile: "dist/backend-watched.js",
+      plugins: [witness, twins],
+    }),
+  ]);
+}
+
+/** The command line, the entries of threads and child processes, and the library. */
+async function bundleHost(): Promise<void> {
+  await build({
+    ...FOR_NODE,
+    entryPoints: ENTRIES,
+    outdir: "dist",
+    splitting: true,
+    chunkNames: "chunks/[name]-[hash]",
+    external: EXTERNAL,
+    // Bundled CommonJS packages call require().
+    banner: {
+      js: 'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url);',
+    },
+  });
+  chmodSync("dist/cli/main.js", 0o755);
+  // hearsay/vitest: vitest needs a default export, and src/ has none.
+  writeFileSync(
+    "dist/vitest.js",
+    'import { benchmarkProvider } from "./measure/provider.js";\n' +
+      "export { benchmarkProvider };\nexport default benchmarkProvider();\n",
+  );
+}
+
+/** Users' declarations of protocols are bundled with it, also for pages. So it contains nothing of Node. */
+async function bundleProtocolApi(): Promise<void> {
+  await build({
+    ...COMMON,
+    platform: "neutral",
+    target: "es2022",
+    entryPoints: ["src/protocol.ts"],
+    outfile: "dist/protocol.js",
+  });
+}

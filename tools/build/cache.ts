@@ -1,0 +1,54 @@
+/** Compiled modules, in one folder for each key. Several builds may use the cache at the same time. */
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
+import { packageFolder } from "./part.ts";
+
+/** Beside the real packages, so the worktrees of `hearsay gate` share the cache of the checkout. */
+const CACHE = join(dirname(packageFolder("assemblyscript")), ".cache", "hearsay-build");
+/** An entry has up to 3 MB. */
+const ENTRIES_MAX = 64;
+
+export type Files = Readonly<Record<string, Uint8Array>>;
+
+/** Copies the files of a key to dist/. @returns false when the cache does not have them */
+export function restore(key: string, cache = CACHE, target = "dist"): boolean {
+  try {
+    const entry = join(cache, key);
+    const names = readdirSync(entry);
+    for (const name of names) cpSync(join(entry, name), join(target, name));
+    utimesSync(entry, new Date(), new Date());
+    return names.length > 0;
+  } catch {
+    return false;
+  }
+}
+
+/** Adds an entry, whole or not at all, and removes the entries that were unused for longest. */
+export function store(key: string, files: Files, cache = CACHE): void {
+  try {
+    mkdirSync(cache, { recursive: true });
+    const draft = mkdtempSync(join(cache, "draft-"));
+    for (const [name, bytes] of Object.entries(files)) writeFileSync(join(draft, name), bytes);
+    renameSync(draft, join(cache, key));
+    const newestFirst = readdirSync(cache)
+      .map((name) => ({ path: join(cache, name), usedMs: statSync(join(cache, name)).mtimeMs }))
+      .sort((a, b) => b.usedMs - a.usedMs);
+    for (const { path } of newestFirst.slice(ENTRIES_MAX)) {
+      // Renamed first: no build may find half an entry under its key.
+      renameSync(path, `${path}.old`);
+      rmSync(`${path}.old`, { recursive: true });
+    }
+  } catch {
+    // The cache is read-only, or another build has stored the same key. dist/ is complete either way.
+  }
+}

@@ -1,0 +1,32 @@
+/** Declarations of types for the package's exports. */
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { sourcesKey } from "./bundles.ts";
+import { runTool, type Part } from "./part.ts";
+
+export const DECLARATIONS: Part = {
+  outputs: ["types/src/index.d.ts", "types/assembly/steps.d.ts", "steps.d.ts", "vitest.d.ts"],
+  isCached: false,
+  key: sourcesKey,
+  async build() {
+    rmSync("dist/types", { recursive: true, force: true });
+    // Two projects, because TypeScript and AssemblyScript have different global types.
+    for (const project of ["library", "steps"]) {
+      await runTool("typescript-7", "bin/tsc", ["-p", `tools/build/tsconfig.${project}.json`]);
+    }
+    addImportExtensions("dist/types/assembly");
+    for (const name of ["steps.d.ts", "vitest.d.ts"]) {
+      cpSync(join("tools/build", name), join("dist", name));
+    }
+  },
+};
+
+/** Portable files import each other without the extension that Node's rules require. */
+function addImportExtensions(folder: string): void {
+  for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" })) {
+    if (!name.endsWith(".d.ts")) continue;
+    const file = join(folder, name);
+    const text = readFileSync(file, "utf8");
+    writeFileSync(file, text.replace(/(from "\.[^"]+?)(?:\.js)?"/g, '$1.js"'));
+  }
+}

@@ -1,0 +1,145 @@
+/**
+ * Writes the sources that follow from others: the list of all protocols, the names of their parameters, fields and
+ * measures, and the types of the module's functions. Files that would not change are left alone.
+ */
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { build } from "esbuild";
+import type * as All from "../../src/protocols/all.js";
+import type { Measures } from "../../src/protocols/protocol.js";
+import type * as Families from "../../src/protocols/shared/families.js";
+import type * as Entry from "../../src/simulator/compile/entry.js";
+import type * as Names from "../../src/simulator/compile/names.js";
+import { BuildError } from "./part.ts";
+
+type Declarations = typeof All & typeof Families & typeof Entry & typeof Names;
+
+const FOLDER = "src/protocols";
+const NOTE =
+  "/** Written by the build: one line for each folder with a protocol; do not edit. */\n";
+
+/** Paths are relative to the working directory, which must be the top of the repository. */
+export async function generate(): Promise<void> {
+  writeProtocolList();
+  const declarations = await loadDeclarations();
+  writeEntries(declarations);
+  writeNames(declarations);
+  writeKernelTypes();
+}
+
+function write(path: string, text: string): void {
+  if (!existsSync(path) || readFileSync(path, "utf8") !== text) writeFileSync(path, text);
+}
+
+function writeProtocolList(): void {
+  const camel = (id: string) => id.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+  const ids = readdirSync(FOLDER).filter((id) => existsSync(join(FOLDER, id, "protocol.ts")));
+  write(
+    join(FOLDER, "all.ts"),
+    NOTE +
+      'import { completeProtocol } from "./define.js";\n' +
+      ids.map((id) => `import { ${camel(id)} } from "./${id}/protocol.js";\n`).join("") +
+      `\nexport const all = [\n${ids.map((id) => `  completeProtocol(${camel(id)}, "${id}"),\n`).join("")}];\n`,
+  );
+}
+
+async function loadDeclarations(): Promise<Declarations> {
+  mkdirSync("dist", { recursive: true });
+  // One file for each process: tests and checks may start at the same time.
+  const bundle = resolve(`dist/declarations-${process.pid}.mjs`);
+  await build({
+    stdin: {
+      contents: `
+        export { entryImports, entryText } from "../simulator/compile/entry.js";
+        export { declaredNames, enumerations } from "../simulator/compile/names.js";
+        export { all } from "./all.js";
+        export { families } from "./shared/families.js";
+      `,
+      resolveDir: resolve(FOLDER),
+    },
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    outfile: bundle,
+    logLevel: "warning",
+  });
+  try {
+    return (await import(pathToFileURL(bundle).href)) as Declarations;
+  } finally {
+    rmSync(bundle);
+  }
+}
+
+/** The loops that call each protocol's steps. */
+function writeEntries({ all, entryImports, entryText }: Declarations): void {
+  const entries = all.map((protocol) => {
+    const steps = `${FOLDER}/${protocol.id}/steps`;
+    const entry = entryText(protocol, readFileSync(`${steps}.ts`, "utf8"), `../${steps}`);
+    if (entry !== "") return entry;
+    throw new BuildError(
+      `${steps}.ts must export onTurn(c, node) and onMessage(c, node, m), or receive(c) and act(c)`,
+    );
+  });
+  write("assembly/protocols.ts", `${NOTE}${entryImports(".")}${entries.join("")}`);
+}
+
+function writeNames({ all, families, declaredNames, enumerations }: Declarations): void {
+  for (const protocol of all) {
+    const names = enumerations(declaredNames(protocol), "protocol.ts");
+    write(join(FOLDER, protocol.id, "names.ts"), names);
+  }
+  const shared = Object.entries(families).flatMap(
+    ([id, { parameters = {}, fields = () => [], cells = [], ...messages }]) => {
+      // Of measures, only the names of the cells are read.
+      const measures = { cells } as unknown as Measures;
+      const family = { ...messages, id, parameters, fields, measures };
+      return Object.entries(declaredNames(family)).map(
+        ([title, names]) => [`${id}${title}`, names] as const,
+      );
+    },
+  );
+  write(
+    "assembly/runtime/names.ts",
+    enumerations(Object.fromEntries(shared), "src/protocols/shared/families.ts"),
+  );
+}
+
+/** Name and type of each function that a file exports, functions of other files included. */
+function readExportedFunctions(file: string): { name: string; type: string }[] {
+  const source = readFileSync(file, "utf8");
+  const own = source.matchAll(/^export function (\w+)(\([^)]*\): \w+)/gm);
+  const others = source.matchAll(/^export (?:\*|\{(.*)\}) from "(.+)"/gm);
+  return [...own]
+    .map(([, name, type]) => ({ name: name!, type: type! }))
+    .concat(
+      [...others].flatMap(([, names, path]) => {
+        const found = readExportedFunctions(join(dirname(file), `${path!}.ts`));
+        const chosen = names?.split(",").map((name) => name.trim());
+        return chosen === undefined ? found : found.filter(({ name }) => chosen.includes(name));
+      }),
+    );
+}
+
+const TYPES: Readonly<Record<string, string>> = {
+  u32: "number",
+  i32: "number",
+  f64: "number",
+  bool: "boolean",
+  void: "void",
+};
+
+function writeKernelTypes(): void {
+  const functions = readExportedFunctions("assembly/index.ts").map(({ name, type }) => {
+    const typed = type.replace(/\s+/g, " ").replace(/: (\w+)/g, (_, word: string) => {
+      if (Object.hasOwn(TYPES, word)) return `: ${TYPES[word]!}`;
+      throw new BuildError(`${name} is exported by assembly/index.ts, so it cannot use ${word}`);
+    });
+    return `  readonly ${name}: ${typed.replace(/: (\w+)$/, " => $1")};\n`;
+  });
+  write(
+    "src/shared/kernels/functions.ts",
+    "/** Written by the build: the functions of assembly/index.ts, where their comments are; do not edit. */\n" +
+      `export interface Kernels {\n${functions.join("")}}\n`,
+  );
+}

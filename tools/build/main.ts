@@ -1,0 +1,99 @@
+/** Builds dist/. A part is built only when the content of its sources has changed. */
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { BUNDLES, PAGES } from "./bundles.ts";
+import { restore } from "./cache.ts";
+import { DECLARATIONS } from "./declarations.ts";
+import { generate } from "./generate.ts";
+import { DEBUG, RELEASE } from "./modules.ts";
+import { BuildError, forgetAll, isCurrent, markBuilt, markStale, type Part } from "./part.ts";
+
+const PARTS: Readonly<Record<string, Part>> = {
+  wasm: RELEASE,
+  debug: DEBUG,
+  bundles: BUNDLES,
+  pages: PAGES,
+  types: DECLARATIONS,
+};
+
+const USAGE = `Usage: node tools/build/build.mjs [PART...] [FLAG...]
+
+Parts: ${Object.keys(PARTS).join(", ")}. Default: wasm, bundles and pages.
+
+  --all            every part, as the tests need them
+  --package        what a package contains: all but debug
+  --for-measuring  wasm and bundles
+  --quick          bundles and pages; modules only when the cache has them
+  --force          do not trust dist/; the cache of modules is still used`;
+
+const flag = { type: "boolean" } as const;
+const options = {
+  all: flag,
+  package: flag,
+  "for-measuring": flag,
+  quick: flag,
+  force: flag,
+  help: flag,
+};
+type Flags = Partial<Record<keyof typeof options, boolean>>;
+
+function chooseParts(names: readonly string[], flags: Flags): readonly string[] {
+  const unknown = names.find((name) => !Object.hasOwn(PARTS, name));
+  if (unknown !== undefined) throw new BuildError(`there is no part "${unknown}"\n${USAGE}`);
+  if (names.length > 0) return names;
+  if (flags.all) return Object.keys(PARTS);
+  if (flags["for-measuring"]) return ["wasm", "bundles"];
+  if (flags.quick) return ["bundles", "pages"];
+  // npm runs `prepare` after `npm ci` in a clone, and before it packs a clone from a git URL.
+  const isPackage = flags.package && process.env["npm_command"] !== "ci";
+  return ["wasm", "bundles", "pages", ...(isPackage ? ["types"] : [])];
+}
+
+async function update(name: string, part: Part): Promise<void> {
+  const key = part.key();
+  if (isCurrent(name, key, part.outputs)) return;
+  const start = performance.now();
+  markStale(name);
+  if (!(part.isCached && restore(key))) await part.build(key);
+  if (part.key() === key) markBuilt(name, key);
+  console.error(`build: ${name} (${((performance.now() - start) / 1000).toFixed(1)} s)`);
+}
+
+/** A module that was not asked for is taken from the cache, because this costs nothing. */
+function updateFromCache(name: string, part: Part, isQuick: boolean): void {
+  const key = part.key();
+  if (isCurrent(name, key, part.outputs)) return;
+  markStale(name);
+  if (restore(key)) markBuilt(name, key);
+  else if (part === RELEASE) console.error("build: dist/hearsay.wasm is older than its sources");
+  // Tests must not pass with a module of other sources.
+  else if (!isQuick) for (const file of part.outputs) rmSync(join("dist", file), { force: true });
+}
+
+async function main(): Promise<void> {
+  const { values: flags, positionals } = parseArgs({ options, allowPositionals: true });
+  if (flags.help) return console.log(USAGE);
+  const chosen = chooseParts(positionals, flags);
+  process.chdir(join(import.meta.dirname, "../.."));
+  if (flags.force) forgetAll();
+  await generate();
+  const updates = Object.entries(PARTS).map(async ([name, part]) => {
+    if (chosen.includes(name)) await update(name, part);
+    else if (part.isCached) updateFromCache(name, part, flags.quick === true);
+  });
+  // The other parts finish when one fails: the next build then has less to do.
+  for (const result of await Promise.allSettled(updates)) {
+    if (result.status === "rejected") throw result.reason;
+  }
+}
+
+try {
+  await main();
+} catch (error) {
+  // esbuild has printed its errors.
+  const isReported = error instanceof Error && "errors" in error;
+  if (!isReported && !(error instanceof BuildError)) throw error;
+  console.error(`build: ${isReported ? "esbuild failed" : error.message}`);
+  process.exitCode = 1;
+}
