@@ -2,8 +2,8 @@
  * Lists the benches that users' suite files declare in two folders. Processes of their own run the files, because these
  * may do anything.
  */
-import { globSync } from "node:fs";
-import { isAbsolute } from "node:path";
+import { globSync, statSync } from "node:fs";
+import { isAbsolute, join, normalize } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import { ArmProcess } from "../arm-process.js";
@@ -21,7 +21,6 @@ export interface DeclaredSuite {
 }
 
 interface Listed {
-  readonly files: number;
   readonly benches: ReadonlyMap<
     string,
     { readonly suite: string; readonly arms: readonly string[] }
@@ -47,6 +46,10 @@ export async function declaredSuites(
   if (rooted !== undefined) {
     throw new InputError(`--suite must be a path below each side's folder, got ${shown(rooted)}`);
   }
+  const unmatched = patterns.find((pattern) =>
+    [head, base].every((root) => suiteFiles(root, [pattern]).length === 0),
+  );
+  if (unmatched !== undefined) throw new InputError(`${shown(unmatched)} names no file`);
   const young = await list(head, patterns);
   const old = base === head ? young : await list(base, patterns);
   for (const [suite, reason] of young.failures) {
@@ -66,7 +69,6 @@ export async function declaredSuites(
     };
   });
   const named = patterns.map(shown).join(", ");
-  if (young.files + old.files === 0) throw new InputError(`${named} names no file`);
   if (declared.length === 0) {
     throw new InputError(
       `${named} declares no bench: it has to add tasks to a Bench of tinybench that it imports, or to use vitest's bench`,
@@ -75,13 +77,22 @@ export async function declaredSuites(
   return declared;
 }
 
+/** Paths below `root`, sorted. The name of a file is that file, even if it looks like a pattern: app/[id]/a.bench.js. */
+export function suiteFiles(root: string, patterns: readonly string[]): string[] {
+  const isFile = (path: string): boolean =>
+    statSync(join(root, path), { throwIfNoEntry: false })?.isFile() === true;
+  const files = patterns.flatMap((pattern) =>
+    isFile(pattern)
+      ? [normalize(pattern)]
+      : globSync(pattern, { cwd: root, exclude: ["**/node_modules/**"] }).filter(isFile),
+  );
+  return [...new Set(files.map((file) => file.replaceAll("\\", "/")))].sort();
+}
+
 async function list(root: string, patterns: readonly string[]): Promise<Listed> {
-  const files = globSync([...patterns], { cwd: root, exclude: ["**/node_modules/**"] })
-    .map((file) => file.replaceAll("\\", "/"))
-    .sort();
   const benches = new Map<string, { suite: string; arms: readonly string[] }>();
   const failures = new Map<string, string>();
-  for (const suite of files) {
+  for (const suite of suiteFiles(root, patterns)) {
     const process = new ArmProcess();
     try {
       const found = (await process.ask({ ask: "benches", root, suite })).benches!;
@@ -96,5 +107,5 @@ async function list(root: string, patterns: readonly string[]): Promise<Listed> 
       process.stop();
     }
   }
-  return { benches, failures, files: files.length };
+  return { benches, failures };
 }
