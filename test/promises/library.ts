@@ -1,14 +1,33 @@
 /** What the built package exports, read from its declarations: names, members, and what a caller has to give. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import ts from "typescript";
-import { artifact } from "../../src/shared/artifacts.js";
+import { artifact, packageRoot } from "../../src/shared/artifacts.js";
+
+/** The entries of the package, such as "hearsay/protocol", with the file that package.json names for this condition. */
+function entries(condition: "types" | "default"): { name: string; file: string }[] {
+  const { exports } = JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8")) as {
+    exports: Record<string, { types?: string; default?: string }>;
+  };
+  return Object.entries(exports).flatMap(([path, { [condition]: file }]) =>
+    file === undefined ? [] : [{ name: `hearsay${path.slice(1)}`, file: join(packageRoot, file) }],
+  );
+}
+
+/** One line for each value that a program can import. A declaration alone does not prove that it is there. */
+export async function valueLines(): Promise<string[]> {
+  const lines: string[] = [];
+  for (const { name, file } of entries("default")) {
+    const module = (await import(pathToFileURL(file).href)) as Record<string, unknown>;
+    lines.push(...Object.keys(module).map((key) => `${name} ${key} is ${typeof module[key]}`));
+  }
+  return lines;
+}
 
 /** One line for each export and member; those with "needs" name what no call can leave out. */
 export function libraryLines(): string[] {
-  const entries = { hearsay: "types/src/index.d.ts", "hearsay/vitest": "vitest.d.ts" };
-  const files = Object.entries(entries).map(([name, path]) => ({
-    name,
-    file: artifact(...path.split("/")),
-  }));
+  const files = entries("types");
   const program = ts.createProgram({
     rootNames: files.map(({ file }) => file),
     options: {

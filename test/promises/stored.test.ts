@@ -15,6 +15,12 @@ const stored = (name: string): string => join(FOLDER, name);
 const records = readdirSync(FOLDER).filter((name) => /\.jsonl?$/.test(name));
 const MEASURE = "measure-1.jsonl";
 
+const jsonLines = (text: string): unknown[] =>
+  text
+    .trimEnd()
+    .split("\n")
+    .map((line): unknown => JSON.parse(line));
+
 /** What a command prints when all is well. */
 async function said(args: readonly string[], cwd: string): Promise<string> {
   const { code, stdout, stderr } = await hearsayHere(args, cwd);
@@ -27,8 +33,11 @@ it("there is one of each", () => {
     "bench-1.json",
     "import-1.json",
     MEASURE,
+    "messages-1.jsonl",
     "run-1.json",
     "run-2.json",
+    "sweep-1.json",
+    "tune-1.json",
     "validate-1.json",
     "views-2.json",
     "wasm-2.json",
@@ -44,6 +53,7 @@ it.each(records)("%s becomes a report in every format, and the same record again
     const made = readFileSync(join(cwd, `made.${format}`), "utf8");
     if (format !== "json") expect(made.length, format).toBeGreaterThan(100);
     else if (kind === "measure") expect(made).toBe(text);
+    else if (kind === "messages") expect(jsonLines(made)).toEqual(jsonLines(text));
     else expect(JSON.parse(made)).toEqual([JSON.parse(text)]);
   }
 });

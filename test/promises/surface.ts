@@ -22,8 +22,7 @@ import {
   scenarioSettingsSchema,
   suiteSettingsSchema,
 } from "../../src/simulator/scenario/schema.js";
-import { answerLines } from "./answers.js";
-import { libraryLines } from "./library.js";
+import { libraryLines, valueLines } from "./library.js";
 
 export async function surface(): Promise<string[]> {
   const kinds = Object.entries(await schemasByKind());
@@ -39,20 +38,21 @@ export async function surface(): Promise<string[]> {
   };
   return [
     ...libraryLines(),
+    ...(await valueLines()),
     ...contractLines(),
     ...commandLines(createProgram([], () => undefined)),
     ...Object.entries(EXIT).flatMap(([name, code]) =>
       // Whatever a bug of ours ends in is no promise.
       name === "bug" ? [] : [`exit ${code} ${name}`],
     ),
-    ...(await answerLines()),
     ...Object.entries(files).flatMap(([name, schema]) =>
       fieldLines(z.toJSONSchema(schema, { io: "input" }) as Field, name),
     ),
     ...Object.keys(suiteSettingsSchema.shape).map((name) => `suite.${name}`),
     ...builtinNames().map((name) => `built-in scenario ${name}`),
-    ...protocols.flatMap(({ id, parameters }) => [
+    ...protocols.flatMap(({ id, parameters, measures }) => [
       `protocol ${id}`,
+      ...Object.keys(measures?.named ?? {}).map((name) => `protocol ${id} measures ${name}`),
       ...Object.entries(parameters).flatMap(([name, { choices = [] }]) => [
         `protocol ${id} ${name}`,
         ...choices.map((choice) => `protocol ${id} ${name} = ${choice}`),

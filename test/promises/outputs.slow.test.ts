@@ -1,0 +1,65 @@
+/** What commands print with --json, for those that measure times or need a database. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, it, onTestFinished } from "vitest";
+import { QueueDatabase } from "../../src/simulator/queue/database.js";
+import { queueName, runnerName } from "../../src/simulator/queue/jobs.js";
+import { gateRepository } from "../cli/gate-repository.js";
+import { hasPostgres, postgresServer } from "../postgres.js";
+import { expectPromisedOutput, type Output } from "./outputs.js";
+
+const QUIET = "--no-report --quiet";
+/** An exact row needs no timing. */
+const SIZES = `--size kernels.js --only size/ ${QUIET}`;
+/** The times say nothing here, so every verdict is allowed. */
+const timed = (name: string, ...more: string[]): Output => ({
+  name,
+  command: [name, ...more, "--only b/one/ts --rounds 2 --quads 1", QUIET].join(" "),
+  isLines: true,
+  depth: 1,
+  codes: [0, 1, 3],
+});
+
+const OUTPUTS: readonly Output[] = [
+  { name: "bench", command: `bench random/raw-words --quick --rounds 1 ${QUIET}`, depth: 2 },
+  { name: "validate", command: `validate pittel --quick ${QUIET}`, depth: 3 },
+  { name: "wasm", command: `wasm --only size ${QUIET}`, depth: 2 },
+  { name: "gate", command: `gate --base HEAD~1 ${SIZES}`, isLines: true, depth: 2 },
+  timed("calibrate"),
+  timed("history measure", "--reference HEAD~1"),
+  timed("history anchor", "HEAD"),
+  { name: "bisect", command: `bisect "size/kernels.js raw" --good HEAD~1 --bad HEAD ${QUIET}` },
+];
+
+let cwd = "";
+beforeAll(() => {
+  cwd = mkdtempSync(join(tmpdir(), "hearsay-promises-"));
+  gateRepository(cwd, { digest: "same", prepare: "void 0" });
+});
+afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+
+it.each(OUTPUTS)("$name --json keeps its fields", (output) => expectPromisedOutput(output, cwd));
+
+it.skipIf(!hasPostgres("queue --json"))("queue --json keeps its fields", async () => {
+  const server = await postgresServer();
+  onTestFinished(() => server.remove());
+  const url = await server.database();
+  const engine = "1.0.0-00000000";
+  const database = await QueueDatabase.open(url, {
+    name: runnerName({ engine, memoryMib: 256 }),
+    engine,
+    note: () => undefined,
+    signal: new AbortController().signal,
+  });
+  try {
+    await database.use(async (boss) => {
+      const queue = queueName(engine, 256);
+      const id = await boss.send(queue, { title: "a trial" });
+      await boss.complete(queue, id!, { failure: "a reason" }, { includeQueued: true });
+    });
+    await expectPromisedOutput({ name: "queue", command: `queue --queue ${url}` }, cwd);
+  } finally {
+    await database.close();
+  }
+});

@@ -1,0 +1,57 @@
+/** Checks that what a command prints with --json still has every field that a release printed, with the same type. */
+import { expect } from "vitest";
+import { hearsayHere } from "../cli/in-process.js";
+import { promisedLines, recordRelease } from "./releases.js";
+
+export interface Output {
+  /** Begins its lines in releases/: "history list". */
+  readonly name: string;
+  /** Without --json. An argument with a blank is in double quotes. */
+  readonly command: string;
+  /** JSON Lines: a header, then entries. */
+  readonly isLines?: true;
+  /** Levels of fields that are compared, where another command prints the same kind of record. */
+  readonly depth?: number;
+  /** Exit codes that depend on measured times. */
+  readonly codes?: readonly number[];
+}
+
+/** The content of these fields depends on the machine. The schemas of records guard it. */
+const OPAQUE = /\.(observed|environment|machine)$/;
+
+export async function expectPromisedOutput(output: Output, cwd: string): Promise<void> {
+  const { name, command, isLines, depth = Infinity, codes = [0] } = output;
+  const args = [...command.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word);
+  const { code, stdout, stderr } = await hearsayHere([...args, "--json"], cwd);
+  expect(codes, stderr).toContain(code);
+  const prefix = `${name} --json`;
+  const texts = isLines ? stdout.trimEnd().split("\n") : [stdout];
+  const printed = texts.flatMap((text, index) => {
+    const place = isLines ? ` ${index === 0 ? "header" : "entry"}` : "";
+    return fieldLines(JSON.parse(text), prefix + place, depth);
+  });
+  recordRelease(printed);
+  const promised = [...promisedLines()].filter((line) => line.startsWith(prefix));
+  expect(promised.length, `no release has ${prefix}`).toBeGreaterThan(0);
+  // The first release lists fields without their types.
+  const offered = new Set(printed.flatMap((line) => [line, line.replace(/: \w+$/, "")]));
+  expect(
+    promised.filter((line) => !offered.has(line)),
+    "taken away",
+  ).toEqual([]);
+}
+
+/** A line for each field. A field that is null has no type. */
+function fieldLines(value: unknown, path: string, depth: number): string[] {
+  if (value === null) return [path];
+  if (Array.isArray(value)) {
+    return [`${path}: array`, ...value.flatMap((each) => fieldLines(each, `${path}[]`, depth))];
+  }
+  const line = `${path}: ${typeof value}`;
+  if (typeof value !== "object" || depth === 0 || OPAQUE.test(path)) return [line];
+  const fields = Object.entries(value);
+  return [
+    line,
+    ...fields.flatMap(([name, each]) => fieldLines(each, `${path}.${name}`, depth - 1)),
+  ];
+}

@@ -1,0 +1,31 @@
+/**
+ * What the releases offered, a line each. A file in releases/ is named by its commit, and has the lines that this release
+ * added. With HEARSAY_RELEASE=COMMIT the tests write the file of a new release. Existing lines never change.
+ */
+import { appendFileSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+const FOLDER = join(import.meta.dirname, "releases");
+
+/** The lines of all releases. */
+export function promisedLines(): Set<string> {
+  return new Set(
+    readdirSync(FOLDER).flatMap((name) =>
+      readFileSync(join(FOLDER, name), "utf8").trimEnd().split("\n"),
+    ),
+  );
+}
+
+/** Adds the lines that no release has yet to the release that HEARSAY_RELEASE names. Does nothing without it. */
+export function recordRelease(offered: Iterable<string>): void {
+  const release = process.env["HEARSAY_RELEASE"];
+  if (release === undefined) return;
+  const promised = promisedLines();
+  const added = [...new Set(offered)].filter((line) => !promised.has(line));
+  appendFileSync(join(FOLDER, `${release}.txt`), added.map((line) => `${line}\n`).join(""));
+}
+
+/** True for a line such as "list --json.scenarios[].name: string". outputs.ts checks these. */
+export function isOutputLine(line: string): boolean {
+  return !line.startsWith("$ ") && line.includes(" --json");
+}
