@@ -5,16 +5,18 @@
 import { randomUUID } from "node:crypto";
 import { parseArgs } from "node:util";
 import { errorLine, EXIT, exitCodeOf } from "../../src/cli/terminal/exit.js";
-import { catchInterrupt } from "../../src/cli/terminal/interrupt.js";
-import { keepRecord, recordTargets } from "../../src/cli/terminal/record-output.js";
-import { createStepProgress, type StepProgress } from "../../src/cli/terminal/step-progress.js";
+import { recordTargets, recordResult } from "../../src/cli/frame/record.js";
 import { renderValidation } from "../../src/cli/validate/summary.js";
 import { InputError } from "../../src/shared/errors.js";
 import { readEnvironment } from "../../src/records/environment.js";
-import { RECORD_SCHEMA } from "../../src/records/run/record.js";
+import { RECORD_SCHEMA } from "../../src/records/head.js";
 import type { ValidatedCase, ValidateRecord } from "../../src/records/validate/record.js";
 import type { FidelitySystem } from "./system.js";
 import { systems } from "./systems.js";
+import { createContext } from "../../src/cli/frame/context.js";
+import { SYSTEM } from "../../src/cli/frame/host.js";
+import { deliver } from "../../src/cli/frame/result.js";
+import type { Progress } from "../../src/cli/terminal/progress.js";
 
 const USAGE = `Usage: npm run fidelity [-- SYSTEM ... --minutes M --out FOLDER]
 SYSTEM is one of ${systems.map(({ id }) => id).join(", ")}; without one all that can start.`;
@@ -37,20 +39,20 @@ async function main(): Promise<number> {
   if (present.length === 0) throw new InputError("none of the systems can start");
   const flags = { out: values.out, report: true };
   const targets = recordTargets("fidelity", "real", flags);
-  const progress = createStepProgress(process.stderr, false);
-  const interrupt = catchInterrupt(() => progress.note("stopping the real systems"));
-  const bound = AbortSignal.any([interrupt.signal, AbortSignal.timeout(minutes * 60_000)]);
-  const { cases, failure } = await compare(present, bound, progress);
-  interrupt.release();
+  const context = createContext(SYSTEM, [], false);
+  const { cases, failure, isInterrupted } = await context.watch(async ({ progress, signal }) => {
+    const bound = AbortSignal.any([signal, AbortSignal.timeout(minutes * 60_000)]);
+    return { ...(await compare(present, bound, progress)), isInterrupted: signal.aborted };
+  }, "stopping the real systems");
   const record = recordOf(present, cases, failure === undefined);
-  await keepRecord(record, targets, flags, {
+  const result = recordResult(record, targets, {
     content: async () =>
       (await import("../../src/report/documents/validate/document.js")).validateContent([record]),
     summary: () => renderValidation(record, process.stdout),
   });
-  if (interrupt.signal.aborted) return EXIT.interrupted;
-  const isMissed = cases.some(({ verdict }) => verdict === "fail");
-  return failure !== undefined || isMissed ? EXIT.failed : EXIT.fine;
+  const isFailed = failure !== undefined || cases.some(({ verdict }) => verdict === "fail");
+  const exit = isInterrupted ? EXIT.interrupted : isFailed ? EXIT.failed : EXIT.fine;
+  return deliver({ ...result, exit }, flags, context);
 }
 
 function readArguments() {
@@ -72,7 +74,7 @@ function readArguments() {
 async function compare(
   present: readonly FidelitySystem[],
   bound: AbortSignal,
-  progress: StepProgress,
+  progress: Progress,
 ): Promise<{ cases: ValidatedCase[]; failure?: unknown }> {
   const cases: ValidatedCase[] = [];
   try {
@@ -85,8 +87,6 @@ async function compare(
   } catch (failure) {
     progress.note(failure instanceof Error ? failure.message : String(failure));
     return { cases, failure };
-  } finally {
-    progress.end();
   }
 }
 

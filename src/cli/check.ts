@@ -1,9 +1,10 @@
 /** `hearsay check`: the laws of all protocols, tried on one of the user's. */
-import type { Command } from "commander";
 import { checkNumber } from "../shared/check.js";
 import { TrialFailure } from "../shared/errors.js";
 import { commandText } from "../report/command-text.js";
-import { EXIT } from "./terminal/exit.js";
+import { defineCommand } from "./frame/command.js";
+import type { Context } from "./frame/context.js";
+import type { Result } from "./frame/result.js";
 
 const SEED_MAX = 2 ** 31;
 const CASES = { min: 1, max: 100_000, integer: true };
@@ -30,44 +31,46 @@ interface CheckFlags {
   readonly out: string;
 }
 
-export function addCheckCommand(program: Command, finish: (code: number) => void): void {
-  program
-    .command("check")
-    .summary("try the laws of all protocols on one of your own")
-    .description("Try a protocol in random settings and faults: does it keep the laws?")
-    .argument("<protocol>", "folder of a protocol, program, or a protocol of the package")
-    .option("--cases <count>", "random cases to try", "40")
-    .option("--seed <number>", "seed of the first case; another each time if not given")
-    .option("--microscope", "write a page with every message of the case that breaks a law")
-    .option("-o, --out <folder>", "where that page goes", "reports")
-    .addHelpText("after", HELP)
-    .action(async (name: string, flags: CheckFlags) => {
-      const cases = checkNumber("--cases", flags.cases, CASES);
-      const drawn = Math.floor(Date.now() / 1000) % SEED_MAX;
-      const seed = checkNumber("--seed", flags.seed ?? drawn, {
-        min: 0,
-        max: SEED_MAX,
-        integer: true,
-      });
-      const { openProtocol } = await import("../simulator/run/suite.js");
-      const { FailedCase, checkProtocol } = await import("../simulator/run/check-protocol.js");
-      const protocol = await openProtocol(name);
-      try {
-        const { faulty } = await checkProtocol(protocol, { seed, cases });
-        const counted = `${cases} ${cases === 1 ? "case" : "cases"}, ${faulty} with faults`;
-        process.stdout.write(`${protocol.id} kept all laws in ${counted} (--seed ${seed})\n`);
-        finish(EXIT.fine);
-      } catch (error) {
-        if (!(error instanceof FailedCase)) throw error;
-        const again = ["check", name, "--seed", String(error.seed), "--cases", "1"];
-        if (flags.microscope === true) {
-          const { showCase } = await import("./run/microscope.js");
-          await showCase(error.settings, flags.out, commandText([...again, "--microscope"]));
-        }
-        const more = flags.microscope === true ? "" : "; --microscope shows every message of it";
-        throw new TrialFailure(
-          `${protocol.id} breaks a law: ${error.message}; repeat: ${commandText(again)}${more}`,
-        );
-      }
-    });
+export const checkCommand = defineCommand({
+  name: "check",
+  summary: "try the laws of all protocols on one of your own",
+  description: "Try a protocol in random settings and faults: does it keep the laws?",
+  flags: (command) =>
+    command
+      .argument("<protocol>", "folder of a protocol, program, or a protocol of the package")
+      .option("--cases <count>", "random cases to try", "40")
+      .option("--seed <number>", "seed of the first case; another each time if not given")
+      .option("--microscope", "write a page with every message of the case that breaks a law"),
+  common: ["out"],
+  help: HELP,
+  run: (context, name: string, flags: CheckFlags) => runCheck(name, flags, context),
+});
+
+async function runCheck(name: string, flags: CheckFlags, context: Context): Promise<Result> {
+  const cases = checkNumber("--cases", flags.cases, CASES);
+  const byTime = Math.floor(context.now().getTime() / 1000) % SEED_MAX;
+  const seed = checkNumber("--seed", flags.seed ?? byTime, {
+    min: 0,
+    max: SEED_MAX,
+    integer: true,
+  });
+  const { openProtocol } = await import("../simulator/run/suite.js");
+  const { FailedCase, checkProtocol } = await import("../simulator/run/check-protocol.js");
+  const protocol = await openProtocol(name);
+  try {
+    const { faulty } = await checkProtocol(protocol, { seed, cases });
+    const counted = `${cases} ${cases === 1 ? "case" : "cases"}, ${faulty} with faults`;
+    return { summary: () => `${protocol.id} kept all laws in ${counted} (--seed ${seed})` };
+  } catch (error) {
+    if (!(error instanceof FailedCase)) throw error;
+    const again = ["check", name, "--seed", String(error.seed), "--cases", "1"];
+    const more = flags.microscope === true ? "" : "; --microscope shows every message of it";
+    const exit = new TrialFailure(
+      `${protocol.id} breaks a law: ${error.message}; repeat: ${commandText(again)}${more}`,
+    );
+    if (flags.microscope !== true) return { exit };
+    const { caseResult } = await import("./run/microscope.js");
+    const command = commandText([...again, "--microscope"]);
+    return { ...(await caseResult(error.settings, flags.out, command, context)), exit };
+  }
 }

@@ -6,8 +6,8 @@ import { SELECTION_NAMES } from "../simulator/network/selection.js";
 import { PRESET_NAMES } from "../simulator/scenario/presets.js";
 import { choicesOf } from "../simulator/settings/setting.js";
 import { CLOCK, RUN } from "../simulator/settings/table.js";
-import { EXIT } from "./terminal/exit.js";
 import { TOPICS } from "./list.js";
+import { defineCommand } from "./frame/command.js";
 
 const SHELLS = ["bash", "zsh", "fish"] as const;
 
@@ -18,20 +18,18 @@ Examples:
   hearsay completion fish | source
 `;
 
-export function addCompletionCommand(program: Command, finish: (code: number) => void): void {
-  program
-    .command("completion")
-    .summary("print a completion script for your shell")
-    .description("Print a script that completes commands, flags and names in your shell.")
-    .argument("<shell>", SHELLS.join(", "))
-    .addHelpText("after", HELP)
-    .action(async (shell: string) => {
-      const chosen = checkChoice("completion", shell, SHELLS);
-      const words = await wordsOf(program);
-      process.stdout.write(chosen === "fish" ? fishScript(words) : shellScript(words, chosen));
-      finish(EXIT.fine);
-    });
-}
+export const completionCommand = defineCommand({
+  name: "completion",
+  summary: "print a completion script for your shell",
+  description: "Print a script that completes commands, flags and names in your shell.",
+  flags: (command) => command.argument("<shell>", SHELLS.join(", ")),
+  help: HELP,
+  run: async (_context, shell: string, _flags: unknown, command: Command) => {
+    const chosen = checkChoice("completion", shell, SHELLS);
+    const words = await wordsOf(command.parent!);
+    return { output: chosen === "fish" ? fishScript(words) : shellScript(words, chosen) };
+  },
+});
 
 interface Flag {
   readonly name: string;

@@ -1,10 +1,7 @@
 /** `hearsay report`: a page, or another format, from stored records alone. */
 import { dirname, extname, join } from "node:path";
-import type { Command } from "commander";
 import { InputError } from "../shared/errors.js";
-import { EXIT } from "./terminal/exit.js";
 import { checkFileWritable, shownPath, writeWhole } from "./terminal/files.js";
-import { openFile } from "./terminal/open.js";
 import { readRecords } from "./records/read.js";
 import { isIndex, writeIndex } from "./terminal/report-index.js";
 import {
@@ -15,12 +12,14 @@ import {
   type Format,
   type Found,
 } from "./records/kinds.js";
+import { defineCommand } from "./frame/command.js";
+import type { Context } from "./frame/context.js";
+import type { Result } from "./frame/result.js";
 
 interface ReportFlags extends Partial<Record<Format, true>> {
   readonly output?: string;
   readonly title?: string;
   readonly open?: true;
-  readonly quiet?: true;
 }
 
 const HELP = `
@@ -40,50 +39,48 @@ Examples:
   hearsay run push --nodes 1e4 --json --quiet | hearsay report - --junit
 `;
 
-export function addReportCommand(program: Command, finish: (code: number) => void): void {
-  program
-    .command("report")
-    .summary("make a report from stored records")
-    .description("Make one offline HTML page, or another format, from stored records.")
-    .argument("<record...>", "record files, or - for stdin")
-    .option("-o, --output <file>", "where the report goes")
-    .option("--title <text>", "title of the page")
-    .option("--html", "one self-contained HTML page")
-    .option("--md", "Markdown")
-    .option("--csv", "comma-separated values, one row per trial")
-    .option("--json", "JSON")
-    .option("--junit", "JUnit XML: wrong results are failures")
-    .option("--openmetrics", "OpenMetrics text, for Prometheus")
-    .option("--open", "show the page in the browser")
-    .option("--quiet", "say nothing of what was written")
-    .addHelpText("after", HELP)
-    .action(async (files: string[], flags: ReportFlags) => {
-      await report(files, flags);
-      finish(EXIT.fine);
-    });
-}
+export const reportCommand = defineCommand({
+  name: "report",
+  summary: "make a report from stored records",
+  description: "Make one offline HTML page, or another format, from stored records.",
+  flags: (command) =>
+    command
+      .argument("<record...>", "record files, or - for stdin")
+      .option("-o, --output <file>", "where the report goes")
+      .option("--title <text>", "title of the page")
+      .option("--html", "one self-contained HTML page")
+      .option("--md", "Markdown")
+      .option("--csv", "comma-separated values, one row per trial")
+      .option("--json", "JSON")
+      .option("--junit", "JUnit XML: wrong results are failures")
+      .option("--openmetrics", "OpenMetrics text, for Prometheus")
+      .option("--open", "show the page in the browser"),
+  common: ["quiet"],
+  help: HELP,
+  run: (context, files: string[], flags: ReportFlags) => report(files, flags, context),
+});
 
-async function report(files: readonly string[], flags: ReportFlags): Promise<void> {
+async function report(
+  files: readonly string[],
+  flags: ReportFlags,
+  context: Context,
+): Promise<Result> {
   const format = formatOf(flags);
   const found = (await Promise.all(files.map((file) => readRecords(file)))).flat();
   if (found.length === 0) throw new InputError(`${files.join(", ")} has no record`);
   const target = flags.output ?? (format === "html" ? join("reports", "report.html") : undefined);
   if (target !== undefined) checkFileWritable("--output", target);
-  const text = await render(found, format, flags.title);
+  const text = await render(found, format, flags.title, context.now());
   if (target === undefined) {
-    for (const piece of typeof text === "string" ? [text.replace(/\n?$/, "\n")] : text) {
-      process.stdout.write(piece);
-    }
-    return;
+    return { output: typeof text === "string" ? text.replace(/\n?$/, "\n") : text };
   }
   writeWhole(target, text);
   const folder = dirname(target);
   const isListed = flags.output === undefined || isIndex(join(folder, "index.html"));
   if (format === "html" && isListed) writeIndex(folder);
-  if (flags.quiet !== true) process.stdout.write(`wrote ${shownPath(target)}\n`);
-  if (flags.open === true && !(await openFile(target))) {
-    throw new InputError(`--open: nothing here opens pages; open ${shownPath(target)} yourself`);
-  }
+  if (flags.open !== true || (await context.openFile(target))) return { written: [target] };
+  const advice = `--open: nothing here opens pages; open ${shownPath(target)} yourself`;
+  return { written: [target], exit: new InputError(advice) };
 }
 
 function formatOf(flags: ReportFlags): Format {
@@ -101,11 +98,12 @@ async function render(
   found: readonly Found[],
   format: Format,
   title: string | undefined,
+  now: Date,
 ): Promise<string | Iterable<string>> {
   const kinds = [...new Set(found.map(({ kind }) => kind))];
   const kind = kinds[0] ?? "run";
   const options = {
-    generatedAt: new Date().toISOString(),
+    generatedAt: now.toISOString(),
     ...(title === undefined ? {} : { title }),
   };
   if (format === "html" && kinds.length === 2 && kinds.includes("run") && kinds.includes("views")) {

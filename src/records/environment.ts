@@ -8,7 +8,7 @@ import { readFileSync } from "node:fs";
 import os from "node:os";
 import { artifact, packageRoot } from "../shared/artifacts.js";
 import { readMachine } from "./machine.js";
-import type { Environment } from "./run/record.js";
+import type { Environment } from "./head.js";
 
 export function readEnvironment(): Environment {
   const cpu = os.cpus()[0]?.model.trim() ?? "unknown";

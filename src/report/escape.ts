@@ -43,3 +43,8 @@ export function escapeMarkdown(text: string | number): string {
     .replace(/[&<>]/g, (character) => ENTITIES[character] ?? "")
     .replaceAll("@", "@\u200b");
 }
+
+/** Several lines for a terminal: each control character other than a line break becomes "?". */
+export function printableLines(text: string): string {
+  return text.replace(/[^\P{C}\n]/gu, "?");
+}

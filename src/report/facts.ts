@@ -1,5 +1,5 @@
 /** The machine of a record, by name; for tables and for what differs. */
-import type { Environment } from "../records/run/record.js";
+import type { Environment } from "../records/head.js";
 import { formatValue } from "./format.js";
 
 export type Facts = ReadonlyMap<string, string | number | boolean>;

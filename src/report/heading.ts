@@ -1,5 +1,5 @@
 /** Where a report comes from: machines, commands, and the signs of its state. */
-import type { Environment } from "../records/run/record.js";
+import type { Environment } from "../records/head.js";
 import { formatBytes } from "../shared/units.js";
 import { escape, printable } from "./escape.js";
 import { plural } from "./format.js";

@@ -24,9 +24,7 @@ vi.mock(import("../../src/shared/artifacts.js"), async (real) => ({
   ...(await real()),
   artifact: () => join(folder, "kernels.mjs"),
 }));
-vi.mock(import("../../src/cli/terminal/interrupt.js"), () => ({
-  noteInterrupt: () => ({ signal: {} as AbortSignal, release: () => undefined }),
-}));
+const host = { catchInterrupt: () => ({ signal: {} as AbortSignal, release: () => undefined }) };
 
 it.each([
   ["kernels", 0, "bloom/add,bloom/has,reconcile/tree: headline 5 15 1; curve 1"],
@@ -45,6 +43,9 @@ it.each([
   const outcome = await hearsayHere(
     ["bench", ...line.split(" "), "--json", "--quiet", "--no-report"],
     folder,
+    {},
+    undefined,
+    host,
   );
   const planOf = ({ rows: [row], reconciliation }: BenchRecord): string =>
     `${row!.id}: ${row!.title}; curve ${JSON.stringify(reconciliation).slice(1, -1)}`;

@@ -5,17 +5,20 @@
 import { vi } from "vitest";
 import { main } from "../../src/cli/program.js";
 import type { Outcome } from "./hearsay.js";
+import type { Host } from "../../src/cli/frame/host.js";
 
 /**
  * Runs one command in `cwd`; nothing else may run or print meanwhile.
  * @param env beside that of the tests
  * @param columns width of the terminal that stdout is; without it stdout is a pipe
+ * @param host replaces the clock, git, Ctrl-C and the like
  */
 export async function hearsayHere(
   args: readonly string[],
   cwd?: string,
   env: Readonly<Record<string, string>> = {},
   columns?: number,
+  host: Partial<Host> = {},
 ): Promise<Outcome> {
   const texts = { stdout: "", stderr: "" };
   const spies = (["stdout", "stderr"] as const).map((stream) =>
@@ -32,7 +35,7 @@ export async function hearsayHere(
   if (cwd !== undefined) process.chdir(cwd);
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
   try {
-    const code = await main(args);
+    const code = await main(args, host);
     return { code, ...texts };
   } finally {
     Object.assign(process.stdout, { isTTY, columns: width });

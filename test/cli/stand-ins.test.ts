@@ -104,9 +104,9 @@ it("queue and runner", async () => {
 });
 
 it("check", async () => {
-  const now = vi.spyOn(Date, "now").mockReturnValue((2 ** 31 + 5) * 1000 + 999);
+  vi.useFakeTimers({ toFake: ["Date"], now: (2 ** 31 + 5) * 1000 + 999 });
   const drawn = await said("check push --cases 1");
-  now.mockRestore();
+  vi.useRealTimers();
   expect(drawn).toMatch(/exit 0 \npush kept all laws in 1 case, 1 with faults \(--seed 5\)\n$/);
   expect(await said("check push --seed 1")).toMatch(
     /exit 70 \nhearsay: unexpected: TypeError: a bug .*\n$/,

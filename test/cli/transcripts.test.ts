@@ -8,12 +8,13 @@ import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { InputError, TrialFailure } from "../../src/shared/errors.js";
-import type * as plan from "../../src/simulator/engine/plan.js";
 import type { Said } from "../../src/simulator/programs/host.js";
 import type { runScenario } from "../../src/simulator/run/run-scenario.js";
 import type { PlayTrials } from "../../src/simulator/run/side-by-side.js";
 import { goalRecords, makeRecord } from "../report/fixture.js";
 import { hearsayHere } from "./in-process.js";
+import type { Host } from "../../src/cli/frame/host.js";
+import type * as plan from "../../src/simulator/engine/plan.js";
 
 const RECORD = makeRecord({ name: "push", mode: "push", nodes: 16, trials: 2, observe: false });
 let clockMs = 0;
@@ -39,9 +40,7 @@ vi.mock("../../src/records/environment.js", async (original) => ({
   readEnvironment: () => RECORD.environment,
 }));
 vi.mock("../../src/report/documents/run/try-section.js", () => ({ trySection: () => [] }));
-vi.mock("../../src/cli/terminal/open.js", () => ({
-  openFile: (file: string) => Promise.resolve(file !== "closed.html"),
-}));
+const host: Partial<Host> = { openFile: (file) => Promise.resolve(file !== "closed.html") };
 
 /** A trial takes 1 ms for each node. A higher fanout is faster and costs more. Seed 13 presses Ctrl-C at fanout 3. */
 const playSideBySide: PlayTrials = async (_, { next, keep, signal }) => {
@@ -121,7 +120,13 @@ async function transcript(
   const lines: string[] = [];
   for (const command of commands) {
     const before = listed();
-    const { code, stdout, stderr } = await hearsayHere(command.split(" "), cwd, { NO_COLOR: "1" });
+    const { code, stdout, stderr } = await hearsayHere(
+      command.split(" "),
+      cwd,
+      { NO_COLOR: "1" },
+      undefined,
+      host,
+    );
     const made = listed().filter((name) => !before.includes(name) && /\.\w+$/.test(name));
     const gone = before.filter((name) => !listed().includes(name));
     lines.push(`$ ${command}: exit ${code}`, ...shortened(stderr).map((line) => `! ${line}`));

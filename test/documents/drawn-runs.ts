@@ -1,7 +1,7 @@
 /** Records of runs with invented figures: a page for each seed. Nothing is simulated, so any combination can occur. */
+import type { Environment } from "../../src/records/head.js";
 import type {
   Arm,
-  Environment,
   GoalRecord,
   Observed,
   RunRecord,

@@ -6,7 +6,6 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeEach, describe, expect, it, vi } from "vitest";
-import { BuildFailure } from "../../src/gate/checkout.js";
 import { emptyRow, type SessionPlan } from "../../src/gate/session.js";
 import { withVerdicts } from "../../src/gate/verdicts.js";
 import type { MeasureRow } from "../../src/records/timing/record.js";
@@ -14,6 +13,8 @@ import { hearsayHere } from "../cli/in-process.js";
 import { drawnRecord, withMessages } from "../cli/measured.js";
 import { hashOf, lineOf } from "../outcomes.js";
 import { rowOf } from "./drawn-rows.js";
+import type { Host } from "../../src/cli/frame/host.js";
+import * as checkout from "../../src/gate/checkout.js";
 
 const root = mkdtempSync(join(tmpdir(), "hearsay-commands-"));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -79,26 +80,6 @@ function session({
   return withVerdicts([...canaries, ...rows, ...figures], plan);
 }
 
-vi.stubGlobal("performance", { now: () => world.ms });
-vi.mock("node:crypto", async (real) => ({
-  ...(await real<object>()),
-  randomUUID: () => `${++world.ids}`.padEnd(36, "a"),
-}));
-vi.mock(import("../../src/records/environment.js"), async (real) => ({
-  ...(await real()),
-  readEnvironment: () => drawnRecord([]).header.environment,
-}));
-vi.mock(import("../../src/cli/terminal/interrupt.js"), () => {
-  const listen = () => ({ signal: world.stop.signal, release: () => note("released") });
-  return { catchInterrupt: listen, noteInterrupt: listen };
-});
-vi.mock(import("../../src/gate/session.js"), async (real) => ({
-  ...(await real()),
-  measureSession: (plan, hooks) => {
-    hooks.onRound("first", 3, 2);
-    return Promise.resolve(session(plan));
-  },
-}));
 vi.mock(import("../../src/gate/behaviour.js"), async (real) => ({
   ...(await real()),
   behaviourRows: (base, head, part, whose) => {
@@ -121,8 +102,8 @@ vi.mock(import("../../src/gate/suites/list.js"), async (real) => ({
       })),
     ),
 }));
-vi.mock(import("../../src/gate/checkout.js"), async (real) => ({
-  ...(await real()),
+const git: typeof checkout = {
+  ...checkout,
   commitOf: (_, name) => Promise.resolve(commit(name === "HEAD" ? 9 : name)),
   commitsTo: (_, tip, from = "") =>
     Promise.resolve(
@@ -137,7 +118,9 @@ vi.mock(import("../../src/gate/checkout.js"), async (real) => ({
   benchFiles: () => Promise.resolve(world.benchFiles),
   buildCommit: (_, name, recipe) => {
     if (world.broken.includes(numberOf(name)))
-      return Promise.reject(new BuildFailure(name, `does not build: ${"error ".repeat(12)}`));
+      return Promise.reject(
+        new checkout.BuildFailure(name, `does not build: ${"error ".repeat(12)}`),
+      );
     const folder = join(root, name);
     write(
       join(folder, "dist/bench/kernels.js"),
@@ -155,7 +138,21 @@ vi.mock(import("../../src/gate/checkout.js"), async (real) => ({
       remove: () => Promise.resolve(note(`remove ${name}`)),
     });
   },
-}));
+};
+const host: Partial<Host> = {
+  clock: () => world.ms,
+  newId: () => `${++world.ids}`.padEnd(8, "a"),
+  environment: () => Promise.resolve(drawnRecord([]).header.environment),
+  catchInterrupt: () => ({ signal: world.stop.signal, release: () => note("released") }),
+  git: () => Promise.resolve(git),
+  sampler: () =>
+    Promise.resolve({
+      measureSession: (plan, hooks) => {
+        hooks.onRound("first", 3, 2);
+        return Promise.resolve(session(plan));
+      },
+    }),
+};
 
 beforeEach(() => {
   Object.assign(world, START, {
@@ -173,7 +170,13 @@ async function ran(
   Object.assign(world, START, { ids: world.ids, log: [], stop: new AbortController() }, changes);
   const args = line.split(" ").map((word) => word.replace("_", " "));
   vi.useFakeTimers({ toFake: ["Date"], now: world.date });
-  const { code, stdout, stderr } = await hearsayHere(args, world.cwd, { GITHUB_STEP_SUMMARY: "" });
+  const { code, stdout, stderr } = await hearsayHere(
+    args,
+    world.cwd,
+    { GITHUB_STEP_SUMMARY: "" },
+    undefined,
+    host,
+  );
   vi.useRealTimers();
   const files = readdirSync(world.cwd, { recursive: true, encoding: "utf8" })
     .filter((name) => /\.jsonl?$/.test(name) && !name.includes("records"))

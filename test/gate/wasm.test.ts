@@ -18,6 +18,7 @@ import {
 import { hearsayHere } from "../cli/in-process.js";
 import { contentLines, partLines } from "../content-lines.js";
 import { hashOf, lineOf } from "../outcomes.js";
+import type { Host } from "../../src/cli/frame/host.js";
 
 const world = vi.hoisted(() => ({
   log: [] as string[],
@@ -107,25 +108,30 @@ vi.mock(import("../../src/gate/wasm/variants.js"), async (real) => {
 vi.mock(import("../../src/gate/wasm/module-size.js"), () => ({
   moduleSize: (file) => sizeOf(file, Number(file.startsWith("dist"))),
 }));
-vi.mock(import("../../src/cli/terminal/interrupt.js"), async (real) => ({
-  ...(await real()),
-  noteInterrupt: () => ({
+const host: Partial<Host> = {
+  catchInterrupt: () => ({
     signal: world.stop.signal,
     release: () => void world.steps.push("released"),
   }),
-}));
-vi.mock(import("../../src/cli/terminal/step-progress.js"), () => {
-  const note = (...parts: unknown[]): void => void world.steps.push(parts.join(" "));
-  return {
-    createStepProgress: (_, quiet) => ({ step: note, note, end: () => note("ended", quiet) }),
-  };
-});
+  // A terminal shows every step. Of the other lines only errors are kept.
+  stderr: {
+    isTTY: true,
+    write: (text: string) => {
+      if (text.startsWith("hearsay:")) process.stderr.write(text);
+      if (text.startsWith("\r"))
+        world.steps.push(text.replace(/^\r.{3}|, [^,]* left| after .*/g, "").trim());
+    },
+  } as unknown as NodeJS.WriteStream,
+};
 
 async function measured(flags: string, stopsAt = Infinity, wrongAt = Infinity) {
   Object.assign(world, { log: [], steps: [], stopsAt, wrongAt, stop: new AbortController() });
   const { code, stdout, stderr } = await hearsayHere(
-    ["wasm", "--json", "--quiet", "--no-report", ...flags.split(" ")],
+    ["wasm", "--json", "--no-report", ...flags.split(" ")],
     folder,
+    { TERM: "xterm" },
+    undefined,
+    host,
   );
   const record = {
     ...(JSON.parse(stdout || "{}") as WasmRecord),

@@ -3,7 +3,8 @@
  * pictures, histograms and sums agree with each other. Only times are invented.
  */
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import { RECORD_SCHEMA, recordSchema } from "../../src/records/run/record.js";
+import { RECORD_SCHEMA } from "../../src/records/head.js";
+import { recordSchema } from "../../src/records/run/record.js";
 import type {
   Arm,
   Observed,

@@ -119,7 +119,7 @@ function terminal(found: readonly Found[]): string {
     case "wasm":
       return renderWasmSummary(record);
     case "measure":
-      return renderMeasureSummary(record, ["record.jsonl"], [], PIPE);
+      return renderMeasureSummary(record, "record.jsonl", [], PIPE);
     case "import":
     case "messages":
       return "";

@@ -8,11 +8,11 @@ import { meantName, shown } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import type { BenchRecord, BenchRow, ReconcileRow } from "../../records/bench/record.js";
 import { renderBenchSummary } from "./summary.js";
-import { EXIT } from "../terminal/exit.js";
-import { noteInterrupt } from "../terminal/interrupt.js";
-import { recordHead } from "../records/record-head.js";
-import { keepRecord, recordTargets, type RecordFlags } from "../terminal/record-output.js";
-import { createStepProgress } from "../terminal/step-progress.js";
+import { recordHead, recordTargets, recordResult } from "../frame/record.js";
+import type { RecordFlags } from "../frame/command.js";
+import type { Context } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+import { effortOf } from "../frame/flags.js";
 
 /** What commander hands over. */
 export interface BenchFlags extends RecordFlags {
@@ -55,52 +55,45 @@ const EFFORTS = {
 export async function runKernelBenches(
   filter: string,
   flags: BenchFlags,
-  args: readonly string[],
-): Promise<number> {
-  if (flags.quick === true && flags.full === true) {
-    throw new InputError("--quick and --full cannot be used together");
-  }
+  context: Context,
+): Promise<Result> {
+  const effort = EFFORTS[effortOf(flags)];
   const suite = (await import(pathToFileURL(artifact("bench", "kernels.js")).href)) as Suite;
   const ids = chosenIds(
     filter,
     suite.kernelBenches.map(({ id }) => id),
   );
-  const effort = EFFORTS[flags.quick === true ? "quick" : flags.full === true ? "full" : "normal"];
   const { sizes, blockMs } = effort;
   const { seed } = flags;
   const rounds = flags.rounds ?? effort.rounds;
   const targets = recordTargets("bench", filter, flags);
-  const progress = createStepProgress(process.stderr, flags.quiet === true);
-  const interrupt = noteInterrupt(progress, "stopping after this round");
   const rows: BenchRow[] = [];
-  try {
+  const isWhole = await context.watch(async ({ progress, signal }) => {
     await suite.runBenches(
-      { ids, sizes, rounds, blockMs, seed, signal: interrupt.signal },
+      { ids, sizes, rounds, blockMs, seed, signal },
       {
         onStart: (id, size, index, count) => progress.step(`${id} ${size}`, index, count),
         onRow: (row) => rows.push(row),
       },
     );
-  } finally {
-    progress.end();
-    interrupt.release();
-  }
-  const isWhole = !interrupt.signal.aborted;
+    return !signal.aborted;
+  }, "stopping after this round");
   const withCurve = isWhole && ids.some((id) => id.startsWith("reconcile/"));
   const record: BenchRecord = {
-    ...recordHead("bench", isWhole, args, new Date()),
+    ...(await recordHead("bench", isWhole, context)),
     rounds,
     blockMs,
     seed,
     rows,
     reconciliation: withCurve ? [...suite.reconciliation(seed)] : [],
   };
-  await keepRecord(record, targets, flags, {
+  const result = recordResult(record, targets, {
     content: async () =>
       (await import("../../report/documents/bench/document.js")).benchContent([record]),
     summary: () => renderBenchSummary(record, process.stdout),
   });
-  return outcome(record);
+  const failure = wrongResults(record);
+  return failure === undefined ? result : { ...result, exit: failure };
 }
 
 /** Ids that the filter means: all, a family, or those it is part of. */
@@ -117,13 +110,12 @@ function chosenIds(filter: string, ids: readonly string[]): readonly string[] {
   );
 }
 
-/** Throws TrialFailure when any arm of ours or C gave another result. */
-function outcome(record: BenchRecord): number {
+/** A failure when any arm of ours or C gave another result. */
+function wrongResults(record: BenchRecord): TrialFailure | undefined {
   const wrong = record.rows.flatMap(({ id, size, arms }) =>
     arms
       .filter(({ status }) => status === "wrong")
       .map(({ name, note }) => `${id} at ${size}: ${name}: ${note ?? ""}`),
   );
-  if (wrong.length > 0) throw new TrialFailure(`wrong results: ${wrong.join("; ")}`);
-  return record.status === "partial" ? EXIT.interrupted : EXIT.fine;
+  return wrong.length === 0 ? undefined : new TrialFailure(`wrong results: ${wrong.join("; ")}`);
 }

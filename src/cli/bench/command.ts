@@ -1,10 +1,9 @@
-/** `hearsay bench`: flags and help; the work is in run-benches.ts, loaded when it is needed. */
-import type { Command } from "commander";
-import { parseNumber } from "../run/options.js";
+/** `hearsay bench`: flags and help. The work is in benches.ts for kernels, and in tasks.ts for a user's file. */
 import type { BenchFlags } from "./benches.js";
+import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
+import { numberFlag, seedFlag } from "../frame/flags.js";
 
 const ROUNDS = { min: 1, max: 1000, integer: true };
-const SEED = { min: 0, max: 2 ** 32 - 1, integer: true };
 
 const HELP = `
 FILTER is kernels (all of them, the default), a family (bloom, merkle ...) or
@@ -24,36 +23,21 @@ Examples:
   hearsay bench bench/parse.bench.js --quick
 `;
 
-export function addBenchCommand(
-  program: Command,
-  args: readonly string[],
-  finish: (code: number) => void,
-): void {
-  program
-    .command("bench")
-    .summary("time the kernels: WASM, TypeScript, packages, C")
-    .description("Time kernels on WASM and TypeScript beside npm packages and C twins.")
-    .argument("[filter]", "kernels, a family, part of a name, or a file of yours", "kernels")
-    .option("--quick", "smallest size of each bench, 3 short rounds")
-    .option("--full", "all sizes, 9 long rounds; takes an hour")
-    .option("--rounds <count>", "rounds per bench", (text) => parseNumber("--rounds", text, ROUNDS))
-    .option("--seed <number>", "draws the order of the arms", seedOf, 1)
-    .option("-o, --out <folder>", "where the record and the report go", "reports")
-    .option("--no-report", "write no HTML report")
-    .option("--json", "print the record as JSON, and nothing else, on stdout")
-    .option("--quiet", "no progress, no summary")
-    .addHelpText("after", HELP)
-    .action(async (filter: string, flags: BenchFlags) => {
-      if (/\.[cm]?[jt]sx?$/.test(filter)) {
-        const { runTasks } = await import("./tasks.js");
-        finish(await runTasks(filter, flags, args));
-        return;
-      }
-      const { runKernelBenches } = await import("./benches.js");
-      finish(await runKernelBenches(filter, flags, args));
-    });
-}
-
-function seedOf(text: string): number {
-  return parseNumber("--seed", text, SEED);
-}
+export const benchCommand = defineCommand({
+  name: "bench",
+  summary: "time the kernels: WASM, TypeScript, packages, C",
+  description: "Time kernels on WASM and TypeScript beside npm packages and C twins.",
+  flags: (command) =>
+    command
+      .argument("[filter]", "kernels, a family, part of a name, or a file of yours", "kernels")
+      .option("--quick", "smallest size of each bench, 3 short rounds")
+      .option("--full", "all sizes, 9 long rounds; takes an hour")
+      .option("--rounds <count>", "rounds per bench", numberFlag("--rounds", ROUNDS))
+      .option("--seed <number>", "draws the order of the arms", seedFlag, 1),
+  common: RECORD_FLAGS,
+  help: HELP,
+  run: async (context, filter: string, flags: BenchFlags) =>
+    /\.[cm]?[jt]sx?$/.test(filter)
+      ? (await import("./tasks.js")).runTasks(filter, flags, context)
+      : (await import("./benches.js")).runKernelBenches(filter, flags, context),
+});

@@ -1,8 +1,11 @@
 /** `hearsay bench FILE`: the tasks of a user's suite, each beside the first of its bench. No verdict hangs on them. */
 import { join, relative, resolve } from "node:path";
 import { InputError } from "../../shared/errors.js";
-import type { MeasureRecord, MeasureRow } from "../../records/timing/record.js";
-import { renderMeasureRecord } from "../../records/timing/record.js";
+import {
+  type MeasureRecord,
+  type MeasureRow,
+  renderMeasureRecord,
+} from "../../records/timing/record.js";
 import { ArmProcess } from "../../gate/arm-process.js";
 import { pairEstimate } from "../../gate/suites/estimate.js";
 import { declaredSuites, type DeclaredSuite } from "../../gate/suites/list.js";
@@ -14,65 +17,57 @@ import { printable } from "../../report/escape.js";
 import { formatValue } from "../../report/format.js";
 import { commandText } from "../../report/command-text.js";
 import { EXIT } from "../terminal/exit.js";
-import { checkFolderWritable, writeWhole, wroteText } from "../terminal/files.js";
-import { noteInterrupt } from "../terminal/interrupt.js";
+import { checkFolderWritable, writeWhole } from "../terminal/files.js";
 import type { BenchFlags } from "./benches.js";
 import { digestLines } from "../gate/summary.js";
-import { measureSides, writePage, type Kept } from "../gate/measure.js";
-import { createStepProgress } from "../terminal/step-progress.js";
+import { measureSides, type Kept, timingResult } from "../gate/measure.js";
 import { renderTable } from "../terminal/table.js";
+import type { Context } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
 
-export async function runTasks(
-  file: string,
-  flags: BenchFlags,
-  args: readonly string[],
-): Promise<number> {
+export async function runTasks(file: string, flags: BenchFlags, context: Context): Promise<Result> {
   if (flags.full === true)
     throw new InputError("--full can only be used for kernels, not for a suite");
   checkFolderWritable("--out", flags.out);
   // From here, wherever it was named from: rows are called by it.
   const suite = relative(process.cwd(), resolve(file));
-  const kept = await (flags.quick === true ? quickly : thoroughly)(suite, flags, args);
+  const kept = await (flags.quick === true ? timeInOneProcess : timeInRounds)(
+    suite,
+    flags,
+    context,
+  );
   const { record } = kept;
-  const files = [kept.file, ...(await writePage(kept, flags))];
-  if (flags.json === true) process.stdout.write(renderMeasureRecord(record));
-  else if (flags.quiet !== true) process.stdout.write(tasksText(record, files));
-  if (record.header.status === "partial") return EXIT.interrupted;
   const isSound = record.rows.every(({ status }) => status !== "failed" && status !== "incorrect");
-  return isSound ? EXIT.fine : EXIT.wrong;
+  const exit =
+    record.header.status === "partial" ? EXIT.interrupted : isSound ? EXIT.fine : EXIT.wrong;
+  return { ...timingResult(kept), summary: () => tasksText(record), exit };
 }
 
 /** In rounds of fresh processes, as compare does. */
-function thoroughly(file: string, flags: BenchFlags, args: readonly string[]): Promise<Kept> {
+function timeInRounds(file: string, flags: BenchFlags, context: Context): Promise<Kept> {
   const head = { root: process.cwd(), arm: null, commit: file };
   const sides = { base: { ...head, commit: FIRST_TASK }, head };
-  const { rounds = ROUNDS, seed, out, report, quiet } = flags;
+  const { rounds = ROUNDS, seed, out, report } = flags;
   const plan = { only: "", quads: QUADS, floor: 2, suite: [file], beside: true } as const;
   const settings = { ...plan, rounds: Math.max(2, rounds), seed, out, report };
-  const quieter = quiet === true ? { ...settings, quiet } : settings;
-  return measureSides("compare", sides, quieter, args);
+  return measureSides("compare", sides, settings, context);
 }
 
 /** All tasks of a bench in one process. */
-async function quickly(file: string, flags: BenchFlags, args: readonly string[]): Promise<Kept> {
+async function timeInOneProcess(file: string, flags: BenchFlags, context: Context): Promise<Kept> {
   const root = process.cwd();
   const benches = await declaredSuites(root, root, [file], () => undefined);
   const { seed } = flags;
-  const progress = createStepProgress(process.stderr, flags.quiet === true);
-  const interrupt = noteInterrupt(progress, "stopping after this bench");
   const rows: MeasureRow[] = [];
-  try {
+  const status = await context.watch(async ({ progress, signal }) => {
     for (const [index, bench] of benches.entries()) {
-      if (interrupt.signal.aborted) break;
+      if (signal.aborted) break;
       progress.step(bench.id, index, benches.length);
-      rows.push(...(await together(bench, root, seed)));
+      rows.push(...(await timeBench(bench, root, seed)));
     }
-  } finally {
-    progress.end();
-    interrupt.release();
-  }
-  const command = commandText(args);
-  const status = interrupt.signal.aborted ? "partial" : "complete";
+    return signal.aborted ? "partial" : "complete";
+  }, "stopping after this bench");
+  const command = commandText(context.args);
   const plan = { seed, quads: QUADS, look: ROUNDS };
   const record = recordOfRows(rows, { command, name: file, status, ...plan });
   const written = join(flags.out, `quick-${record.header.id}.jsonl`);
@@ -81,7 +76,7 @@ async function quickly(file: string, flags: BenchFlags, args: readonly string[])
 }
 
 /** Tasks that throw, or end their process, have rows that say so, as they have in rounds. */
-async function together(
+async function timeBench(
   { id, arms, suites }: DeclaredSuite,
   root: string,
   seed: number,
@@ -99,7 +94,7 @@ async function together(
   }
 }
 
-function tasksText({ header, rows }: MeasureRecord, files: readonly string[]): string {
+function tasksText({ header, rows }: MeasureRecord): string {
   const shown = rows.filter(({ scope }) => scope !== "canary");
   const isQuick = shown.every(({ rounds }) => rounds.length < 2);
   const table = renderTable(
@@ -117,8 +112,6 @@ function tasksText({ header, rows }: MeasureRecord, files: readonly string[]): s
       ? "quick: one process, no basis for a verdict; the interval is over its quads alone"
       : "medians over rounds of fresh processes, ratios paired",
     ...digestLines(shown),
-    wroteText(files),
-    "",
   ].join("\n");
 }
 

@@ -7,6 +7,8 @@ import { join } from "node:path";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { packageRoot } from "../../shared/artifacts.js";
 import { bisect, measuredStep, type Finding, type Step } from "./bisect.js";
+import { createContext } from "../frame/context.js";
+import { SYSTEM } from "../frame/host.js";
 
 function names(count: number): string[] {
   return Array.from({ length: count }, (_, index) => `c${index}`);
@@ -128,7 +130,7 @@ describe("a commit of a bisection", () => {
     const flags = { only: "", row: "bench/x/a", quads: 1, floor: 2, seed: 1, out: "reports" };
     const all = { ...flags, ...suite, report: false, quiet: true } as const;
     const step = (...commits: [string, string]): ReturnType<typeof measuredStep> =>
-      measuredStep("bench/x/a", commits, all, []);
+      measuredStep("bench/x/a", commits, all, createContext(SYSTEM, [], true));
     expect(await step(good, unloadable)).toMatchObject({
       finding: "skipped",
       told: expect.stringMatching(/^"bench\/x.bench.js" cannot be loaded: .*work/) as string,

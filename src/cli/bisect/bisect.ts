@@ -3,7 +3,7 @@ import { InputError } from "../../shared/errors.js";
 import { shown } from "../../shared/check.js";
 import { rowName, type MeasureRecord, type MeasureRow } from "../../records/timing/record.js";
 import { BEHAVIOUR_METRICS, BEHAVIOUR_PREFIX } from "../../gate/behaviour.js";
-import { BuildFailure, commitOf, commitsTo, subjectOf } from "../../gate/checkout.js";
+import { BuildFailure } from "../../gate/checkout.js";
 import { figureOfRow } from "../../gate/figures.js";
 import { LoadFailure } from "../../gate/suites/list.js";
 import { SIZE_METRICS, SIZE_PREFIX } from "../../gate/sizes.js";
@@ -13,6 +13,8 @@ import { EXIT } from "../terminal/exit.js";
 import { shownPath } from "../terminal/files.js";
 import { isExactName } from "../gate/sides.js";
 import { runCommits, type MeasureFlags } from "../gate/measure.js";
+import type { Context } from "../frame/context.js";
+import { type Result, jsonText } from "../frame/result.js";
 
 export interface BisectFlags extends MeasureFlags {
   readonly good: string;
@@ -54,9 +56,10 @@ export interface Bisection {
 export async function runBisect(
   row: string,
   flags: BisectFlags,
-  args: readonly string[],
-): Promise<number> {
+  context: Context,
+): Promise<Result> {
   const repository = process.cwd();
+  const { commitOf, commitsTo } = await context.git();
   const good = await commitOf(repository, flags.good);
   const bad = await commitOf(repository, flags.bad);
   const commits = await commitsTo(repository, bad, good);
@@ -65,18 +68,23 @@ export async function runBisect(
       `--bad ${shown(flags.bad)} does not come after --good ${shown(flags.good)}`,
     );
   }
-  const end = performance.now() + (flags.budget ?? Infinity);
+  const end = context.clock() + (flags.budget ?? Infinity);
   const measured = { ...flags, ...targetOf(row, flags) };
   let floor = flags.floor;
   // Bytes have no noise: at first any growth counts.
   let sizeLimit = 0;
   const isQuiet = flags.quiet === true || flags.json === true;
   const found = await bisect(good, commits, async (against, commit, stepsLeft) => {
-    const leftMs = end - performance.now();
+    const leftMs = end - context.clock();
     const budget = flags.budget === undefined ? {} : { budget: Math.max(0, leftMs / stepsLeft) };
     const stepFlags = { ...measured, ...budget, floor, ...(isSize(row) ? { sizeLimit } : {}) };
     // Beside the first good one, a size passes half of the growth in one commit, however small the steps to it are.
-    const step = await measuredStep(row, [isSize(row) ? good : against, commit], stepFlags, args);
+    const step = await measuredStep(
+      row,
+      [isSize(row) ? good : against, commit],
+      stepFlags,
+      context,
+    );
     // The last one is asked first, and is slow by the user's word.
     if (step !== "interrupted" && step.finding === "skipped" && commit === commits.at(-1)) {
       const refs = `--good ${shown(flags.good)} and --bad ${shown(flags.bad)}`;
@@ -89,16 +97,23 @@ export async function runBisect(
     }
     if (!isQuiet && step !== "interrupted") {
       const result = printable(step.finding === "skipped" ? `skipped: ${step.told}` : step.told);
-      process.stdout.write(`${await subjectLine(commit)}\n${indented(result)}`);
+      context.stdout.write(`${await subjectLine(commit, context)}\n${indented(result)}`);
     }
     return step;
   });
-  if (flags.json === true) process.stdout.write(`${JSON.stringify({ row, ...found }, null, 1)}\n`);
-  else if (flags.quiet !== true) process.stdout.write(await endingText(row, found));
-  const codes = { found: EXIT.fine, open: EXIT.undecided } as const;
-  if (found.status === "interrupted") return EXIT.interrupted;
-  return found.status === "not-slower" ? EXIT.failed : codes[found.status];
+  return {
+    json: () => jsonText({ row, ...found }),
+    summary: () => endingText(row, found, context),
+    exit: EXIT_CODES[found.status],
+  };
 }
+
+const EXIT_CODES: Readonly<Record<Bisection["status"], number>> = {
+  found: EXIT.fine,
+  open: EXIT.undecided,
+  "not-slower": EXIT.failed,
+  interrupted: EXIT.interrupted,
+};
 
 function isSize(row: string): boolean {
   return row.startsWith(SIZE_PREFIX) && EXACT_ROW.test(row);
@@ -176,10 +191,10 @@ export async function measuredStep(
   row: string,
   [against, commit]: readonly [string, string],
   flags: MeasureFlags,
-  args: readonly string[],
+  context: Context,
 ): Promise<Step | "interrupted"> {
   try {
-    const { record, file } = await runCommits("bisect", [against, commit], flags, args);
+    const { record, file } = await runCommits("bisect", [against, commit], flags, context);
     if (record.header.status === "partial") return "interrupted";
     return { commit, against, ...findingOf(row, record), file: shownPath(file) };
   } catch (error) {
@@ -231,28 +246,28 @@ function indented(text: string): string {
   return lines.map((line) => `    ${line}\n`).join("");
 }
 
-async function subjectLine(commit: string): Promise<string> {
+async function subjectLine(commit: string, { git }: Context): Promise<string> {
+  const { subjectOf } = await git();
   return printable(await subjectOf(process.cwd(), commit)).slice(0, 78);
 }
 
-async function endingText(row: string, found: Bisection): Promise<string> {
+async function endingText(row: string, found: Bisection, context: Context): Promise<string> {
   const { status, suspects, lastGood } = found;
   const name = printable(row);
   const word = isSize(row) ? "larger" : EXACT_ROW.test(row) ? "changed" : "slower";
-  if (status === "not-slower") return `${name} is not ${word} at --bad\n`;
-  if (status === "interrupted") return "stopped: what was measured is in the records\n";
+  if (status === "not-slower") return `${name} is not ${word} at --bad`;
+  if (status === "interrupted") return "stopped: what was measured is in the records";
   if (status === "found") {
-    return `first commit where it is ${word}:\n${await subjectLine(suspects[0]!)}\n`;
+    return `first commit where it is ${word}:\n${await subjectLine(suspects[0]!, context)}`;
   }
   if (found.steps.length === 1) {
-    return `${name}: not decided whether it is ${word} at --bad: nothing was searched\n`;
+    return `${name}: not decided whether it is ${word} at --bad: nothing was searched`;
   }
-  const lines = await Promise.all(suspects.slice(0, 20).map(subjectLine));
+  const lines = await Promise.all(suspects.slice(0, 20).map((each) => subjectLine(each, context)));
   return [
     `${name}: only commits that were skipped or not decided are left;`,
     `where it is ${word} first is one of these ${suspects.length} after ${lastGood.slice(0, 12)}:`,
     ...lines,
     ...(suspects.length > lines.length ? [`and ${suspects.length - lines.length} more`] : []),
-    "",
   ].join("\n");
 }

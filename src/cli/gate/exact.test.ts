@@ -7,6 +7,7 @@ import type { MeasureRow } from "../../records/timing/record.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { exactRows, type ExactFlags } from "./exact.js";
 import { targetsOf, type Side } from "./sides.js";
+import { SYSTEM } from "../frame/host.js";
 
 /** Two folders with an a.js of 100 and of `bytes` bytes, and no command line. */
 function asked(flags: ExactFlags, bytes = 100): Promise<readonly MeasureRow[]> {
@@ -16,7 +17,7 @@ function asked(flags: ExactFlags, bytes = 100): Promise<readonly MeasureRow[]> {
     writeFileSync(join(root, "a.js"), "1".repeat(length));
     return { root, arm: null, commit: "c" };
   });
-  return exactRows("gate", { base: base!, head: head! }, flags);
+  return exactRows("gate", { base: base!, head: head! }, flags, SYSTEM);
 }
 
 it("compares files that are named beside any bench, but not beside other exact rows", async () => {

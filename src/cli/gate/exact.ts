@@ -6,8 +6,8 @@ import { InputError, Interrupted } from "../../shared/errors.js";
 import type { MeasureHeader, MeasureRow } from "../../records/timing/record.js";
 import { behaviourRows } from "../../gate/behaviour.js";
 import { OWN_FILES, sizeRows } from "../../gate/sizes.js";
-import { catchInterrupt } from "../terminal/interrupt.js";
 import { isExactName, type Sides } from "./sides.js";
+import type { Host } from "../frame/host.js";
 
 /** The flags that choose. */
 export interface ExactFlags {
@@ -26,6 +26,7 @@ export async function exactRows(
   purpose: MeasureHeader["purpose"],
   { base, head }: Sides,
   { only, suite, size, sizeLimit }: ExactFlags,
+  host: Pick<Host, "catchInterrupt">,
 ): Promise<readonly MeasureRow[]> {
   if (base.arm !== null) {
     if (size === undefined) return [];
@@ -41,7 +42,7 @@ export async function exactRows(
   // --only chooses among benches: a limit beside it must not go unheard.
   const isWanted = (size !== undefined || limit !== null) && !isExactName(only);
   // An end at once would leave temporary folders behind.
-  const interrupt = catchInterrupt(() => undefined);
+  const interrupt = host.catchInterrupt(() => undefined);
   try {
     const part = isWanted ? "" : only;
     const sizes = await sizeRows(base.root, head.root, { files, limit, part });

@@ -1,12 +1,9 @@
-/** The work of compare, gate, calibrate and explain: sides, targets, the run, its record and exit code. */
-import { createHash, randomUUID } from "node:crypto";
-import { existsSync } from "node:fs";
+/** What compare, gate, calibrate, history and bisect share: two sides are measured, and the record is stored. */
+import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { shown } from "../../shared/check.js";
 import { InputError, Interrupted } from "../../shared/errors.js";
 import type { AcceptEntry } from "../../records/timing/accept.js";
-import { readEnvironment } from "../../records/environment.js";
-import { floorOf, withRun } from "../../records/timing/floors.js";
+import { floorOf } from "../../records/timing/floors.js";
 import { openJournal } from "../../records/timing/journal.js";
 import {
   MEASURE_SCHEMA,
@@ -16,40 +13,25 @@ import {
   type MeasureRecord,
   type MeasureRow,
 } from "../../records/timing/record.js";
-import { replaceWhole } from "../../records/whole-file.js";
-import { BEHAVIOUR_PREFIX, ownProtocols } from "../../gate/behaviour.js";
-import { benchFiles, buildCommit, commitOf, type Checkout } from "../../gate/checkout.js";
-import { explainLines } from "../../gate/explain.js";
+import type { Checkout } from "../../gate/checkout.js";
 import { figureCount, type FigureName } from "../../gate/figures.js";
-import { canaryTargets, measureSession } from "../../gate/session.js";
+import { canaryTargets, type SessionPlan } from "../../gate/session.js";
 import type { ShardChoice } from "../../gate/shards.js";
-import { canariesOf, isJudged } from "../../gate/verdicts.js";
+import { canariesOf } from "../../gate/verdicts.js";
 import { LoadFailure } from "../../gate/suites/list.js";
 import { commandText } from "../../report/command-text.js";
-import { printable } from "../../report/escape.js";
-import { EXIT } from "../terminal/exit.js";
-import { checkFolderWritable, writeWhole } from "../terminal/files.js";
-import { catchInterrupt, noteInterrupt } from "../terminal/interrupt.js";
+import { checkFolderWritable } from "../terminal/files.js";
 import { measureContent } from "../../report/documents/timing/document.js";
 import type { MeasureOptions } from "../../records/timing/ending.js";
 import { exactRows, type ExactFlags } from "./exact.js";
-import { checkExports, withoutExports, writeExports, type ExportFlags } from "./exports.js";
-import { loadMeasure } from "./files.js";
-import { acceptedOf, acceptLines, loadAccept, outcomeOf } from "./outcome.js";
-import {
-  floorsFile,
-  readFloors,
-  sideOf,
-  suiteSides,
-  targetsOf,
-  targetsOfShard,
-  type Sides,
-  type TargetFlags,
-} from "./sides.js";
+import { withoutExports, writeExports, type ExportFlags } from "./exports.js";
+import { acceptedOf, acceptLines, outcomeOf } from "./outcome.js";
+import { readFloors, targetsOf, targetsOfShard, type Sides, type TargetFlags } from "./sides.js";
 import { renderMeasureSummary } from "./summary.js";
-import { writeIndex } from "../terminal/report-index.js";
-import type { RecordFlags } from "../terminal/record-output.js";
-import { createStepProgress } from "../terminal/step-progress.js";
+import type { RecordFlags } from "../frame/command.js";
+import type { Context } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+import type { ReportContent } from "../../report/content.js";
 
 /** What commander hands over. */
 export interface MeasureFlags extends ExportFlags, ExactFlags, TargetFlags, RecordFlags {
@@ -68,10 +50,6 @@ export interface MeasureFlags extends ExportFlags, ExactFlags, TargetFlags, Reco
   readonly build?: string;
 }
 
-export interface GateFlags extends MeasureFlags {
-  readonly base: string;
-}
-
 const LOOKS = [8, 14, 20];
 /** Verdicts may be had early for most rows; floors and trends are made of estimates, which want their rounds. */
 const LOOKS_OF: Readonly<Partial<Record<MeasureHeader["purpose"], readonly number[]>>> = {
@@ -82,107 +60,8 @@ const LOOKS_OF: Readonly<Partial<Record<MeasureHeader["purpose"], readonly numbe
 const idOf = ({ id }: { readonly id: string }): string => id;
 const CANARY_IDS = canaryTargets().map(idOf);
 
-export async function runCompare(
-  a: string,
-  b: string,
-  flags: MeasureFlags,
-  args: readonly string[],
-): Promise<number> {
-  checkExports(flags);
-  checkMeasure(flags);
-  const accept = loadAccept(flags.accept);
-  const sides = flags.suite === undefined ? { base: sideOf(a), head: sideOf(b) } : suiteSides(a, b);
-  if ((sides.base.arm === null) !== (sides.head.arm === null)) {
-    throw new InputError(
-      `compare takes two built folders or two arms, got one of each: ${shown(a)} and ${shown(b)}`,
-    );
-  }
-  return ended(await measureSides("compare", sides, flags, args), accept, flags);
-}
-
-export async function runGate(flags: GateFlags, args: readonly string[]): Promise<number> {
-  checkExports(flags);
-  const accept = loadAccept(flags.accept);
-  const repository = process.cwd();
-  const base = await commitOf(repository, flags.base);
-  const head = await commitOf(repository, "HEAD");
-  if (base === head) {
-    process.stderr.write(
-      `  ${shown(flags.base)} is HEAD: commit ${head.slice(0, 12)} is compared with itself; what is not committed is not measured\n`,
-    );
-  }
-  const chosen = { ...flags, ...(await foreignFlags(repository, head, flags)) };
-  return ended(await runCommits("gate", [base, head], chosen, args), accept, chosen);
-}
-
-/** What a repository that is not ours has to be measured: its protocols, or the benches that it has. */
-async function foreignFlags(
-  repository: string,
-  head: string,
-  { suite, only, quiet, build }: GateFlags,
-): Promise<Partial<GateFlags>> {
-  if (suite !== undefined || existsSync(join("tools", "build", "build.mjs"))) return {};
-  if (ownProtocols(repository).length > 0) {
-    return { suite: [], only: only === "" ? BEHAVIOUR_PREFIX : only };
-  }
-  const found = await benchFiles(repository, head);
-  // What a build makes is there only after it.
-  if (found.length === 0 && build !== undefined)
-    return { suite: [], only: only || BEHAVIOUR_PREFIX };
-  if (found.length === 0) {
-    throw new InputError(
-      `commit ${head.slice(0, 12)} has no file like *.bench.ts: name your benches with --suite FILE, and how they are built with --build "npm run build"`,
-    );
-  }
-  const others = found.length === 1 ? "" : ` and ${found.length - 1} more`;
-  if (quiet !== true) process.stderr.write(`  benches: ${printable(found[0]!)}${others}\n`);
-  return { suite: found };
-}
-
-export async function runCalibrate(flags: MeasureFlags, args: readonly string[]): Promise<number> {
-  checkExports(flags);
-  const head = await commitOf(process.cwd(), "HEAD");
-  const kept = await runCommits("calibrate", [head, head], flags, args);
-  const { header, rows } = kept.record;
-  const deltas = [
-    ...rows.filter(isJudged).flatMap((row) => {
-      const { delta } = row.verdict;
-      return delta === null ? [] : [[rowName(row), delta] as const];
-    }),
-    // Canaries have a past too: what they may move by follows from it.
-    ...header.canaries.map(({ id, delta }) => [id, delta] as const),
-  ];
-  // Floors are made of whole runs.
-  if (header.status === "partial") return ended(kept, [], flags);
-  const machineClass = header.environment.class;
-  // Read again: another run may have ended meanwhile.
-  const floors = withRun(readFloors(flags.out, machineClass), machineClass, deltas);
-  replaceWhole(floorsFile(flags.out, machineClass), `${JSON.stringify(floors, null, 1)}\n`);
-  return ended(kept, [], flags);
-}
-
-export function runExplain(id: string, file: string): Promise<number> {
-  const { record, partial } = loadMeasure(file);
-  if (partial !== null) process.stderr.write(`${partial}\n`);
-  const { header, rows } = record;
-  const meant = rowsMeant(rows, id);
-  if (meant.length !== 1) {
-    // Canaries stand first in a record, and nobody looks for them first.
-    const others = rows.toSorted(
-      (a, b) => Number(a.scope === "canary") - Number(b.scope === "canary"),
-    );
-    const names = (meant.length === 0 ? others : meant).map(rowName).slice(0, 5);
-    throw new InputError(
-      `${shown(id)} matches ${meant.length} rows of the record; its rows are ${names.map(shown).join(", ")} ...`,
-    );
-  }
-  const lines = explainLines(rows, meant[0]!, { looks: header.looks, seed: header.seed });
-  process.stdout.write(`${lines.join("\n").replace(/[^\P{C}\n]/gu, "?")}\n`);
-  return Promise.resolve(EXIT.fine);
-}
-
 /** What would come to light only after minutes of building and measuring. */
-function checkMeasure({ out, past, shard, suite, also }: MeasureFlags): void {
+export function checkMeasure({ out, past, shard, suite, also }: MeasureFlags): void {
   checkFolderWritable("--out", out);
   if (suite !== undefined && (also?.length ?? 0) > 0) {
     throw new InputError("--also cannot be used with --suite: tasks of a suite have only times");
@@ -192,42 +71,33 @@ function checkMeasure({ out, past, shard, suite, also }: MeasureFlags): void {
   }
 }
 
-/** By the whole name, else by a part of it; of a row's times and other figures the times are meant. */
-function rowsMeant(rows: readonly MeasureRow[], id: string): readonly MeasureRow[] {
-  const found = rows.filter((row) => rowName(row) === id);
-  if (found.length > 0) return found;
-  const parts = rows.filter((row) => rowName(row).includes(id));
-  const times = parts.filter(({ metric }) => metric === "wall");
-  return times.length === 1 ? times : parts;
-}
-
 /** Two commits, built beside each other and taken away afterwards. */
 export async function runCommits(
   purpose: Exclude<MeasureHeader["purpose"], "compare">,
   [base, head]: readonly [string, string],
   flags: MeasureFlags,
-  args: readonly string[],
+  context: Context,
 ): Promise<Kept> {
   checkMeasure(flags);
   if (flags.build !== undefined && flags.suite === undefined) {
     throw new InputError("--build can only be used with --suite");
   }
-  const start = performance.now();
+  const start = context.clock();
   const built: Checkout[] = [];
   // Until the folders are gone again: while rows are measured, the run itself listens as well.
-  const interrupt = catchInterrupt(() => undefined);
+  const interrupt = context.catchInterrupt(() => undefined);
   try {
-    built.push(...(await buildBoth([base, head], flags, interrupt.signal)));
+    built.push(...(await buildBoth([base, head], flags, context, interrupt.signal)));
     interrupt.signal.throwIfAborted();
     const sides = {
       base: { root: built[0]!.root, arm: null, commit: base },
       head: { root: built[1]!.root, arm: null, commit: head },
     };
     // Building is part of what a job takes.
-    const spentMs = performance.now() - start;
+    const spentMs = context.clock() - start;
     const budget =
       flags.budget === undefined ? {} : { budget: Math.max(0, flags.budget - spentMs) };
-    return await measureSides(purpose, sides, { ...flags, ...budget }, args, interrupt.signal);
+    return await measureSides(purpose, sides, { ...flags, ...budget }, context, interrupt.signal);
   } catch (error) {
     if (error === interrupt.signal.reason) {
       throw new Interrupted("stopped before anything was measured");
@@ -246,12 +116,14 @@ export async function runCommits(
 /** Both at once; when one fails, the other's folder goes too. */
 async function buildBoth(
   commits: readonly string[],
-  { quiet, suite, build }: MeasureFlags,
+  { suite, build }: MeasureFlags,
+  context: Context,
   signal: AbortSignal,
 ): Promise<readonly Checkout[]> {
   const recipe = suite === undefined ? {} : { build: build ?? null };
   const names = commits.map((commit) => commit.slice(0, 12)).join(" and ");
-  if (quiet !== true) process.stderr.write(`  building ${names}\n`);
+  context.note(`  building ${names}`);
+  const { buildCommit } = await context.git();
   const tries = await Promise.allSettled(
     commits.map((commit) => buildCommit(process.cwd(), commit, recipe, signal)),
   );
@@ -268,36 +140,36 @@ export interface Kept {
   readonly file: string;
 }
 
-/** Measures, judges and keeps the record; says nothing of it yet. */
+/** Measures, judges and keeps the record; prints no result. */
 export async function measureSides(
   purpose: MeasureHeader["purpose"],
   sides: Sides,
   flags: MeasureFlags,
-  args: readonly string[],
+  context: Context,
   signal?: AbortSignal,
 ): Promise<Kept> {
-  const environment = readEnvironment();
+  const environment = await context.environment();
   const floors = readFloors(flags.out, environment.class);
   const all = await targetsOf(sides, flags, floors);
   const shard = flags.shard ?? { index: 1, count: 1 };
   const targets = targetsOfShard(all, shard, flags.past ?? []);
   const looks = flags.rounds === undefined ? [...(LOOKS_OF[purpose] ?? LOOKS)] : [flags.rounds];
   const { seed, quads, also: figures = [] } = flags;
-  const start = performance.now();
-  const exact = await exactRows(purpose, sides, flags);
+  const start = context.clock();
+  const exact = await exactRows(purpose, sides, flags, context);
   signal?.throwIfAborted();
-  const budgetMs = flags.budget === undefined ? null : flags.budget - (performance.now() - start);
+  const budgetMs = flags.budget === undefined ? null : flags.budget - (context.clock() - start);
   // Exact rows are no share of the work: the first shard has them.
   const exactHere = shard.index === 1 ? exact : [];
   const config = { targets: all.map(({ id, floor }) => [id, floor]), looks, quads, figures };
   const planned: MeasureHeader = {
     schema: MEASURE_SCHEMA,
     kind: "measure",
-    id: randomUUID().slice(0, 8),
-    createdAt: new Date().toISOString(),
+    id: context.newId(),
+    createdAt: context.now().toISOString(),
     purpose,
     status: "partial",
-    command: commandText(withoutExports(args)),
+    command: commandText(withoutExports(context.args)),
     configHash: createHash("sha256").update(JSON.stringify(config)).digest("hex").slice(0, 16),
     commits: { base: sides.base.commit, head: sides.head.commit },
     seed,
@@ -320,69 +192,65 @@ export async function measureSides(
     figureFloor: (id: string, metric: string, least: number) =>
       floorOf(floors, rowName({ id, metric }), least),
   };
-  return keepSession(planned, exactHere, session, flags);
+  return keepSession(planned, exactHere, session, flags, context);
 }
 
 /** Writes each round as it ends, and the whole record at the end. */
 async function keepSession(
   planned: MeasureHeader,
   exact: readonly MeasureRow[],
-  session: Omit<Parameters<typeof measureSession>[0], "signal">,
-  { out, quiet }: MeasureFlags,
+  session: Omit<SessionPlan, "signal">,
+  { out }: MeasureFlags,
+  context: Context,
 ): Promise<Kept> {
   const file = join(out, `${planned.purpose}-${planned.id}.jsonl`);
+  const { measureSession } = await context.sampler();
   const journal = openJournal(file, planned);
-  const progress = createStepProgress(process.stderr, quiet === true);
-  const interrupt = noteInterrupt(progress, "stopping after this round");
-  try {
-    for (const row of exact) journal.append(row);
-    const timed = await measureSession(
-      { ...session, signal: interrupt.signal },
-      {
-        onRound: (id, done, count) => progress.step(id, done, Math.max(count, done + 1)),
-        onRow: (row) => journal.append(row),
-      },
-    );
-    const rows = [...timed, ...exact];
-    const status = interrupt.signal.aborted ? "partial" : "complete";
-    const record = { header: { ...planned, status, canaries: canariesOf(rows) }, rows } as const;
-    journal.finish(renderMeasureRecord(record));
-    return { record, file };
-  } finally {
-    journal.close();
-    interrupt.release();
-    progress.end();
-  }
+  return context.watch(async ({ progress, signal }) => {
+    try {
+      for (const row of exact) journal.append(row);
+      const timed = await measureSession(
+        { ...session, signal },
+        {
+          onRound: (id, done, count) => progress.step(id, done, Math.max(count, done + 1)),
+          onRow: (row) => journal.append(row),
+        },
+      );
+      const rows = [...timed, ...exact];
+      const status = signal.aborted ? "partial" : "complete";
+      const record = { header: { ...planned, status, canaries: canariesOf(rows) }, rows } as const;
+      journal.finish(renderMeasureRecord(record));
+      return { record, file };
+    } finally {
+      journal.close();
+    }
+  }, "stopping after this round");
 }
 
-/** The page beside a record, and the folder's index; none where it is not wanted. */
-export async function writePage(
-  { record, file }: Kept,
-  { out, report }: Pick<MeasureFlags, "out" | "report">,
-  options: MeasureOptions = {},
-): Promise<readonly string[]> {
-  if (!report) return [];
+/** A stored record with its page. */
+export function timingResult({ record, file }: Kept, options: MeasureOptions = {}): Result {
   const page = file.replace(/\.jsonl$/, ".html");
-  const { renderPage } = await import("../../report/formats/render-page.js");
-  writeWhole(page, renderPage(measureContent([record], options), record.header.createdAt));
-  writeIndex(out);
-  return [page];
+  const content = (): ReportContent => measureContent([record], options);
+  return {
+    written: [file],
+    pages: [{ file: page, content, createdAt: record.header.createdAt }],
+    json: () => renderMeasureRecord(record),
+  };
 }
 
-/** Says what came out, and with which code. */
-async function ended(
-  { record, file }: Kept,
+/** The result of a command that judges: page, exports, summary and exit code. */
+export async function reportOutcome(
+  kept: Kept,
   accept: readonly AcceptEntry[],
   flags: MeasureFlags,
-): Promise<number> {
+): Promise<Result> {
+  const { record, file } = kept;
   const accepted = await acceptedOf(accept, record);
-  // After the record, and after floors: a page that cannot be made costs no measurement.
-  const files = [file, ...(await writePage({ record, file }, flags, { accepted }))];
   const toSummary = record.header.purpose === "gate";
-  files.push(...(await writeExports(record, { accepted, flags, toSummary })));
-  if (flags.json === true) process.stdout.write(renderMeasureRecord(record));
-  else if (flags.quiet !== true) {
-    process.stdout.write(renderMeasureSummary(record, files, acceptLines(accepted)));
-  }
-  return outcomeOf(record, { ...flags, accepted });
+  return {
+    ...timingResult(kept, { accepted }),
+    exports: () => writeExports(record, { accepted, flags, toSummary }),
+    summary: () => renderMeasureSummary(record, file, acceptLines(accepted)),
+    exit: outcomeOf(record, { ...flags, accepted }),
+  };
 }

@@ -4,7 +4,7 @@ import { growthLines } from "../../gate/figures.js";
 import { printable } from "../../report/escape.js";
 import { plural } from "../../report/format.js";
 import { tableOf } from "../../report/table.js";
-import { shownPath, wroteText } from "../terminal/files.js";
+import { shownPath } from "../terminal/files.js";
 import { folded, renderTable, TERMINAL_COLUMNS, wrapped } from "../terminal/table.js";
 import { countsOf, wordsOf } from "../../report/documents/timing/answer.js";
 import { listingsOf } from "../../report/documents/timing/listings.js";
@@ -23,10 +23,10 @@ const CHANGES_MAX = 10;
 /** Colours go where the stream shows them: NO_COLOR, FORCE_COLOR and pipes are respected. */
 const COLOURS = { "▲ regressed": "red", "▼ improved": "green", "✗": "red" } as const;
 
-/** @param files that were written, the record first @param accepted lines of the accept file's entries */
+/** @param file of the record, where it has one @param accepted lines of the accept file's entries */
 export function renderMeasureSummary(
   record: MeasureRecord,
-  files: readonly string[],
+  file: string | undefined,
   accepted: readonly string[] = [],
   stream: NodeJS.WriteStream = process.stdout,
 ): string {
@@ -51,12 +51,11 @@ export function renderMeasureSummary(
       ? []
       : [...notes, `A block's empty loop took at most ${(100 * overhead).toFixed(2)} % of it.`]),
     wrapped(answer),
-    wroteText(files, stream.isTTY),
-    ...(rows.length === 0
+    ...(rows.length === 0 || file === undefined
       ? []
-      : [`arithmetic of a row: hearsay explain ID ${shownPath(files[0]!)}`]),
+      : [`arithmetic of a row: hearsay explain ID ${shownPath(file)}`]),
   ];
-  return `${lines.join("\n").replaceAll("\u00a0", " ")}\n`;
+  return lines.join("\n").replaceAll("\u00a0", " ");
 }
 
 function verdictTable(rows: readonly Measured[], stream: NodeJS.WriteStream): string {

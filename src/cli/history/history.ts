@@ -4,7 +4,6 @@ import { shown } from "../../shared/check.js";
 import { renderMeasureRecord, rowName, type MeasureRecord } from "../../records/timing/record.js";
 import { openStore } from "../../records/history/open.js";
 import type { HistoryStore } from "../../records/history/store.js";
-import { commitOf, commitsTo } from "../../gate/checkout.js";
 import { shortCommit } from "../../report/documents/history/chart.js";
 import { argumentsOf, flagsOf } from "../../report/command-text.js";
 import { tableOf } from "../../report/table.js";
@@ -17,10 +16,11 @@ import { loadWholeMeasure } from "../gate/files.js";
 import { renderMeasureSummary } from "../gate/summary.js";
 import { runCommits, type MeasureFlags } from "../gate/measure.js";
 import { renderTrendSummary, tableLines } from "./summary.js";
+import type { Context } from "../frame/context.js";
+import { type Result, jsonText } from "../frame/result.js";
 
 export interface StoreFlags {
   readonly store: string;
-  readonly json?: true;
   readonly quiet?: true;
 }
 
@@ -39,64 +39,63 @@ const ROUNDS = 8;
 export async function runHistoryAdd(
   files: readonly string[],
   { store, quiet }: StoreFlags,
-): Promise<number> {
+  { stdout }: Context,
+): Promise<Result> {
   // All are read before one is added.
   const records = files.map(loadWholeMeasure);
   return withStore(store, "write", async (history) => {
     for (const [index, record] of records.entries()) {
       const { entry, isNew } = await history.add(record);
       if (quiet === true) continue;
-      process.stdout.write(
+      stdout.write(
         `${isNew ? "added" : "already there:"} ${entry.key} ${shownPath(files[index]!)}\n`,
       );
     }
-    return EXIT.fine;
+    return {};
   });
 }
 
-export function runHistoryList({ store, json }: StoreFlags): Promise<number> {
+export function runHistoryList({ store }: StoreFlags): Promise<Result> {
   return withStore(store, "read", async (history) => {
     const entries = (await history.entries()).toReversed();
-    if (json === true) print(`${JSON.stringify(entries, null, 1)}\n`);
-    else {
-      const [text = "no records yet"] = tableLines(tableOf("", entries, RECORD_CELLS));
-      print(`${text}\n`);
-    }
-    return EXIT.fine;
+    const [text = "no records yet"] = tableLines(tableOf("", entries, RECORD_CELLS));
+    return { json: () => jsonText(entries), summary: () => text };
   });
 }
 
-export function runHistoryShow(prefix: string, { store, json }: StoreFlags): Promise<number> {
+export function runHistoryShow(prefix: string, { store }: StoreFlags): Promise<Result> {
   return withStore(store, "read", async (history) => {
     const { key } = await history.find(prefix);
     const record = await history.read(key);
-    const text =
-      json === true
-        ? renderMeasureRecord(record)
-        : renderMeasureSummary(record, [`history ${key}`]).replace(/^wrote .*\n/m, "");
-    print(text);
-    return EXIT.fine;
+    return {
+      json: () => renderMeasureRecord(record),
+      summary: () => renderMeasureSummary(record, undefined),
+    };
   });
 }
 
-export function runHistoryExport({ store }: StoreFlags): Promise<number> {
+export function runHistoryExport({ store }: StoreFlags, { stdout }: Context): Promise<Result> {
   return withStore(store, "read", async (history) => {
     for (const { key } of await history.entries()) {
-      print(renderMeasureRecord(await history.read(key)));
+      stdout.write(renderMeasureRecord(await history.read(key)));
     }
-    return EXIT.fine;
+    return {};
   });
 }
 
-export function runHistoryRebuild({ store }: StoreFlags): Promise<number> {
+export function runHistoryRebuild({ store }: StoreFlags): Promise<Result> {
   return withStore(store, "rebuild", async (history) => {
-    print(`${(await history.entries()).length} records indexed\n`);
-    return EXIT.fine;
+    const { length } = await history.entries();
+    return { summary: () => `${length} records indexed` };
   });
 }
 
-export async function runHistoryTrend(part: string, flags: TrendFlags): Promise<number> {
-  const { store, output, json } = flags;
+export async function runHistoryTrend(
+  part: string,
+  flags: TrendFlags,
+  context: Context,
+): Promise<Result> {
+  const { store, output } = flags;
   if (output !== undefined) checkFileWritable("--output", output);
   return withStore(store, "read", async (history) => {
     const entries = await history.entries();
@@ -105,16 +104,18 @@ export async function runHistoryTrend(part: string, flags: TrendFlags): Promise<
     if (part !== "" && points.length + figures.length === 0) {
       throw new InputError(`${shown(part)} names no row of ${shown(store)}`);
     }
-    const trend = trendOf({ entries, points, figures }, await placesOfCommits());
+    const trend = trendOf({ entries, points, figures }, await placesOfCommits(context));
     if (output !== undefined) {
       const { renderPage } = await import("../../report/formats/render-page.js");
       const byKey = await suiteFlagsOf(history, trend);
       const content = trendContent(trend, entries, { suiteFlags: (key) => byKey.get(key) ?? [] });
-      writeWhole(output, renderPage(content, new Date().toISOString()));
+      writeWhole(output, renderPage(content, context.now().toISOString()));
     }
-    if (json === true) print(`${JSON.stringify(trend, null, 1)}\n`);
-    else print(renderTrendSummary(trend, { isChosen: part !== "", output }));
-    return EXIT.fine;
+    return {
+      written: output === undefined ? [] : [output],
+      json: () => jsonText(trend),
+      summary: () => renderTrendSummary(trend, { isChosen: part !== "" }),
+    };
   });
 }
 
@@ -137,8 +138,9 @@ async function suiteFlagsOf(
 /** HEAD beside the pinned reference: a point of every row's trend. */
 export async function runHistoryMeasure(
   flags: HistoryMeasureFlags,
-  args: readonly string[],
-): Promise<number> {
+  context: Context,
+): Promise<Result> {
+  const { commitOf } = await context.git();
   const wanted = flags.reference && (await commitOf(process.cwd(), flags.reference));
   const mode = wanted === undefined ? "read" : "write";
   return withStore(flags.store, mode, async (history) => {
@@ -153,23 +155,24 @@ export async function runHistoryMeasure(
       );
     }
     const head = await commitOf(process.cwd(), "HEAD");
-    return measured("history", [reference, head], history, flags, args);
+    return measured("history", [reference, head], history, flags, context);
   });
 }
 
 export async function runHistoryAnchor(
   reference: string,
   flags: HistoryMeasureFlags,
-  args: readonly string[],
-): Promise<number> {
+  context: Context,
+): Promise<Result> {
   return withStore(flags.store, "read", async (history) => {
     const old = referencesOf(await history.entries()).at(-1)?.commit;
     if (old === undefined) {
       throw new InputError("the history has no reference yet: hearsay history measure pins one");
     }
+    const { commitOf } = await context.git();
     const next = await commitOf(process.cwd(), reference);
     if (next === old) throw new InputError(`${shown(reference)} is already the reference`);
-    return measured("anchor", [old, next], history, flags, args);
+    return measured("anchor", [old, next], history, flags, context);
   });
 }
 
@@ -178,17 +181,18 @@ async function measured(
   commits: readonly [string, string],
   history: HistoryStore,
   flags: HistoryMeasureFlags,
-  args: readonly string[],
-): Promise<number> {
+  context: Context,
+): Promise<Result> {
   const measureFlags = { ...flags, rounds: flags.rounds ?? ROUNDS };
-  const { record, file } = await runCommits(purpose, commits, measureFlags, args);
-  if (record.header.status === "partial") return EXIT.interrupted;
+  const { record, file } = await runCommits(purpose, commits, measureFlags, context);
+  if (record.header.status === "partial") return { exit: EXIT.interrupted };
   const { entry } = await history.add(record);
-  if (flags.json === true) print(renderMeasureRecord(record));
-  else if (flags.quiet !== true) {
-    print(`${renderMeasureSummary(record, [file])}added to ${entry.key} of the history\n`);
-  }
-  return isSound(record) ? EXIT.fine : EXIT.wrong;
+  return {
+    written: [file],
+    json: () => renderMeasureRecord(record),
+    summary: () => `${renderMeasureSummary(record, file)}\nadded to ${entry.key} of the history`,
+    exit: isSound(record) ? EXIT.fine : EXIT.wrong,
+  };
 }
 
 function isSound({ rows }: MeasureRecord): boolean {
@@ -196,7 +200,8 @@ function isSound({ rows }: MeasureRecord): boolean {
 }
 
 /** Where each commit stands on the way to HEAD; outside a repository nothing is known. */
-async function placesOfCommits(): Promise<(commit: string) => number | undefined> {
+async function placesOfCommits({ git }: Context): Promise<(commit: string) => number | undefined> {
+  const { commitsTo } = await git();
   const commits = await commitsTo(process.cwd(), "HEAD").catch(() => []);
   const places = new Map(commits.map((commit, place) => [commit, place]));
   return (commit) => places.get(commit);
@@ -205,16 +210,12 @@ async function placesOfCommits(): Promise<(commit: string) => number | undefined
 async function withStore(
   where: string,
   mode: Parameters<typeof openStore>[1],
-  work: (history: HistoryStore) => Promise<number>,
-): Promise<number> {
+  work: (history: HistoryStore) => Promise<Result>,
+): Promise<Result> {
   const history = await openStore(where, mode);
   try {
     return await work(history);
   } finally {
     await history.close();
   }
-}
-
-function print(text: string): void {
-  process.stdout.write(text);
 }

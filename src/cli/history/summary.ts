@@ -6,22 +6,19 @@ import { changeText } from "../../report/documents/timing/rows.js";
 import { printable } from "../../report/escape.js";
 import { plural } from "../../report/format.js";
 import type { Table } from "../../report/table.js";
-import { shownPath } from "../terminal/files.js";
 import { renderTable } from "../terminal/table.js";
 
 export interface TrendSummaryOptions {
   /** Rows were asked for by name: then also exact figures that never changed have a line. */
   readonly isChosen: boolean;
-  /** File of the page that was written. */
-  readonly output: string | undefined;
 }
 
 export function renderTrendSummary(
   { references, series, figures, others }: Trend,
-  { isChosen, output }: TrendSummaryOptions,
+  { isChosen }: TrendSummaryOptions,
 ): string {
   if (series.length + figures.length === 0) {
-    return "no record measured against a pinned reference yet\n";
+    return "no record measured against a pinned reference yet";
   }
   const steady = figures.filter(({ changes }) => changes.length === 0);
   const shown = isChosen ? figures : figures.filter((each) => !steady.includes(each));
@@ -32,9 +29,8 @@ export function renderTrendSummary(
     ...tableLines(figuresTable(shown)),
     ...(steady.length === 0 ? [] : [`${plural(steady.length, "exact figure")} never changed`]),
     ...(others === 0 ? [] : [`${others} records measured against something else`]),
-    ...(output === undefined ? [] : [`wrote ${shownPath(output)}`]),
   ];
-  return `${lines.join("\n")}\n`;
+  return lines.join("\n");
 }
 
 /** Nothing for a table without rows. */

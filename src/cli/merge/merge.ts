@@ -5,55 +5,49 @@ import { mergeParts, splitRecord } from "../../records/timing/merge.js";
 import { renderMeasureRecord } from "../../records/timing/record.js";
 import { judgedAgain } from "../../gate/merged.js";
 import { InputError } from "../../shared/errors.js";
-import { EXIT } from "../terminal/exit.js";
-import { checkFileWritable, shownPath, writeWhole } from "../terminal/files.js";
+import { checkFileWritable } from "../terminal/files.js";
 import { checkExports, refuseExports, writeExports, type ExportFlags } from "../gate/exports.js";
 import { loadWholeMeasure } from "../gate/files.js";
 import { acceptedOf, acceptLines, loadAccept, outcomeOf } from "../gate/outcome.js";
 import { renderMeasureSummary } from "../gate/summary.js";
+import type { Result } from "../frame/result.js";
 
 export interface MergeFlags extends EndingFlags, ExportFlags {
   readonly output: string;
   readonly split?: number;
   readonly accept?: string;
-  readonly quiet?: true;
 }
 
-export async function runMerge(files: readonly string[], flags: MergeFlags): Promise<number> {
+export async function runMerge(files: readonly string[], flags: MergeFlags): Promise<Result> {
   if (flags.split !== undefined) return runSplit(files, flags.split, flags);
   const accept = loadAccept(flags.accept);
   checkFileWritable("--output", flags.output);
   checkExports(flags);
   const parts = files.map((file) => ({ name: shown(file), record: loadWholeMeasure(file) }));
   const record = judgedAgain(mergeParts(parts));
-  writeWhole(flags.output, renderMeasureRecord(record));
   const accepted = await acceptedOf(accept, record);
-  const exported = await writeExports(record, { accepted, flags, toSummary: true });
-  if (flags.quiet !== true) {
-    const classes = new Set(parts.map((part) => part.record.header.environment.class)).size;
-    process.stdout.write(
-      renderMeasureSummary(
-        record,
-        [flags.output, ...exported],
-        [
-          ...acceptLines(accepted),
-          ...(classes > 1 ? [`  shards ran on ${classes} classes of machine`] : []),
-        ],
-      ),
-    );
-  }
-  return outcomeOf(record, { ...flags, accepted });
+  const classes = new Set(parts.map((part) => part.record.header.environment.class)).size;
+  const notes = [
+    ...acceptLines(accepted),
+    ...(classes > 1 ? [`  shards ran on ${classes} classes of machine`] : []),
+  ];
+  return {
+    files: [{ file: flags.output, text: renderMeasureRecord(record) }],
+    exports: () => writeExports(record, { accepted, flags, toSummary: true }),
+    summary: () => renderMeasureSummary(record, flags.output, notes),
+    exit: outcomeOf(record, { ...flags, accepted }),
+  };
 }
 
 /** NAME.jsonl becomes NAME-1-of-3.jsonl and so on. */
-function runSplit(files: readonly string[], count: number, flags: MergeFlags): number {
+function runSplit(files: readonly string[], count: number, flags: MergeFlags): Result {
   refuseExports(flags, "--split");
   if (files.length !== 1) throw new InputError(`--split takes one record, got ${files.length}`);
   const parts = splitRecord(loadWholeMeasure(files[0]!), count);
-  for (const [index, part] of parts.entries()) {
-    const file = flags.output.replace(/(\.jsonl)?$/, `-${index + 1}-of-${count}.jsonl`);
-    writeWhole(file, renderMeasureRecord(part));
-    if (flags.quiet !== true) process.stdout.write(`wrote ${shownPath(file)}\n`);
-  }
-  return EXIT.fine;
+  return {
+    files: parts.map((part, index) => ({
+      file: flags.output.replace(/(\.jsonl)?$/, `-${index + 1}-of-${count}.jsonl`),
+      text: renderMeasureRecord(part),
+    })),
+  };
 }

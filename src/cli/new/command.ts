@@ -1,7 +1,7 @@
-/** `hearsay new`: flags and help; the files are written by new-protocol.ts, new-program.ts and new-ci.ts. */
-import type { Command } from "commander";
+/** `hearsay new`: flags and help. The work is in protocol.ts, program.ts and ci.ts. */
 import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { defineCommand } from "../frame/command.js";
 
 const HELP = `
 NAME is a folder that does not exist yet, such as my-gossip. It gets a
@@ -24,21 +24,21 @@ interface NewFlags {
   readonly action?: string;
 }
 
-export function addNewCommand(program: Command, finish: (code: number) => void): void {
-  program
-    .command("new")
-    .summary("write a protocol, a program or a job for CI to start from")
-    .description("Write the folder of a new protocol or program, or a job that measures changes.")
-    .argument("<kind>", "protocol, program, ci")
-    .argument("<name>", "its folder; of ci: github, gitlab")
-    .option("--from <start>", "of a program: a language or a library")
-    .option("--action <owner/repo@ref>", "of ci github: an action that measures")
-    .addHelpText("after", HELP)
-    .action(async (kind: string, name: string, flags: NewFlags) => {
-      process.stdout.write(await written(kind, name, flags));
-      finish(0);
-    });
-}
+export const newCommand = defineCommand({
+  name: "new",
+  summary: "write a protocol, a program or a job for CI to start from",
+  description: "Write the folder of a new protocol or program, or a job that measures changes.",
+  flags: (command) =>
+    command
+      .argument("<kind>", "protocol, program, ci")
+      .argument("<name>", "its folder; of ci: github, gitlab")
+      .option("--from <start>", "of a program: a language or a library")
+      .option("--action <owner/repo@ref>", "of ci github: an action that measures"),
+  help: HELP,
+  run: async (_, kind: string, name: string, flags: NewFlags) => ({
+    output: await written(kind, name, flags),
+  }),
+});
 
 async function written(kind: string, name: string, { from, action }: NewFlags): Promise<string> {
   const chosen = checkChoice("new", kind, ["protocol", "program", "ci"]);

@@ -1,7 +1,7 @@
-/** `hearsay run`: flags and help; the work is in run-suite.ts, loaded when it is needed. */
-import { QUEUE_FLAG } from "./options.js";
-import type { Command } from "commander";
-import { addScenarioFlags, collected, type RunFlags } from "./options.js";
+/** `hearsay run`: flags and help. The work is in suite.ts, sweep/ and microscope.ts. */
+import { QUEUE_FLAG, appendFlag } from "../frame/flags.js";
+import { addScenarioFlags, type RunFlags } from "./options.js";
+import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 
 const HELP = `
 SCENARIO is a built-in scenario (hearsay list scenarios), a protocol with its
@@ -25,36 +25,27 @@ Examples:
   hearsay run swim-basic --nodes 8 --crash 5@2.4s --microscope
 `;
 
-/** @param args the command line, which enters the record */
-export function addRunCommand(
-  program: Command,
-  args: readonly string[],
-  finish: (code: number) => void,
-): void {
-  const command = program
-    .command("run")
-    .summary("run a scenario, write its record and a report")
-    .description("Run a scenario on one or both backends; write its record and an HTML report.")
-    .argument("<scenario>", "built-in scenario, protocol, its folder, program, or scenario file");
-  addScenarioFlags(command)
-    .option("-o, --out <folder>", "where records and the report go", "reports")
-    .option(QUEUE_FLAG, "play on the runners of this queue: postgres://USER@HOST/DB")
-    .option("--no-report", "write no HTML report")
-    .option("--dry-run", "print runs, memory and a forecast of the time, and end")
-    .option("--microscope", "play one trial of up to 100 nodes, and show every message")
-    .option("--strict", "exit 3 when the trials leave a goal undecided")
-    .option("--mix <part>", "nodes with another program: old.wasm:30%; repeatable", collected)
-    .option("--log", "print what programs log")
-    .option("--json", "print the record as JSON, and nothing else, on stdout")
-    .option("--quiet", "no progress, no summary")
-    .addHelpText("after", HELP)
-    .action(async (scenario: string, flags: RunFlags) => {
-      if (flags.microscope === true) {
-        const { runMicroscope } = await import("./microscope.js");
-        finish(await runMicroscope(scenario, flags, args));
-        return;
-      }
-      const { runSuite } = await import("./suite.js");
-      finish(await runSuite(scenario, flags, args));
-    });
-}
+export const runCommand = defineCommand({
+  name: "run",
+  summary: "run a scenario, write its record and a report",
+  description: "Run a scenario on one or both backends; write its record and an HTML report.",
+  flags: (command) =>
+    addScenarioFlags(
+      command.argument(
+        "<scenario>",
+        "built-in scenario, protocol, its folder, program, or scenario file",
+      ),
+    )
+      .option(QUEUE_FLAG, "run on the runners of this queue: postgres://USER@HOST/DB")
+      .option("--dry-run", "print runs, memory and a forecast of the time, and end")
+      .option("--microscope", "run one trial of up to 100 nodes, and show every message")
+      .option("--strict", "exit 3 when the trials leave a goal undecided")
+      .option("--mix <part>", "nodes with another program: old.wasm:30%; repeatable", appendFlag)
+      .option("--log", "print what programs log"),
+  common: RECORD_FLAGS,
+  help: HELP,
+  run: async (context, scenario: string, flags: RunFlags) =>
+    flags.microscope === true
+      ? (await import("./microscope.js")).runMicroscope(scenario, flags, context)
+      : (await import("./suite.js")).runSuite(scenario, flags, context),
+});

@@ -1,4 +1,4 @@
-/** `hearsay run --microscope`: plays one trial of each scenario, and writes every message, as a page and as JSON lines. */
+/** `hearsay run --microscope`: runs one trial of each scenario, and writes every message, as a page and as JSON lines. */
 import { join } from "node:path";
 import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
 import type { Recording } from "../../records/microscope/record.js";
@@ -16,18 +16,19 @@ import { resolveScenario } from "../../simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../simulator/scenario/schema.js";
 import { WorkerPool } from "../../simulator/workers/pool.js";
 import { EXIT } from "../terminal/exit.js";
-import { checkFolderWritable, writeWhole, wroteText } from "../terminal/files.js";
+import { checkFolderWritable, writeWhole } from "../terminal/files.js";
 import { flagLayer, type RunFlags } from "./options.js";
-import { writePage } from "../terminal/report-index.js";
 import { sweepOf } from "./sweep/tasks.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
+import type { Context } from "../frame/context.js";
+import type { Result, Page } from "../frame/result.js";
 
-/** @returns the exit code. @throws InputError for too many nodes, TrialFailure for a broken law, when all is written */
+/** A broken law fails the command when all is written. @throws InputError for too many nodes */
 export async function runMicroscope(
   name: string,
   flags: RunFlags,
-  args: readonly string[],
-): Promise<number> {
+  context: Context,
+): Promise<Result> {
   checkAlone(flags);
   const suite = await openSuite(name, flags.mix);
   const flagged = flagLayer(flags);
@@ -40,15 +41,26 @@ export async function runMicroscope(
   for (const { nodes } of scenarios) checkRecordable(nodes);
   checkFolderWritable("--out", flags.out);
   const broken: string[] = [];
+  const stored: Stored[] = [];
   for (const scenario of scenarios) {
-    const recording = await recordOnce(scenario, commandText(args));
-    const files = keepRecording(recording, join(flags.out, scenario.name), flags.report);
-    tell(recording, files, flags);
+    const recording = await recordOnce(scenario, commandText(context.args));
+    stored.push(storeRecording(recording, join(flags.out, scenario.name), context));
     const last = recording.events.at(-1);
     if (last !== undefined && "broken" in last) broken.push(`${scenario.name}: ${last.broken}`);
   }
-  if (broken.length > 0) throw new TrialFailure(`a law is broken in ${broken.join("; ")}`);
-  return EXIT.fine;
+  const stories = (): string[] =>
+    stored.map(({ recording }) => {
+      const { answer, more } = storyOf(courseOf(recording));
+      return `${answer}\n${more}`;
+    });
+  return {
+    written: stored.map(({ file }) => file),
+    pages: stored.map(({ page }) => page),
+    json: () => stored.flatMap(({ recording }) => [...recordingLines(recording)]),
+    summary: () => stories().join("\n\n"),
+    exit:
+      broken.length === 0 ? EXIT.fine : new TrialFailure(`a law is broken in ${broken.join("; ")}`),
+  };
 }
 
 /** One trial is played here and now; nothing is judged by it. */
@@ -60,22 +72,20 @@ function checkAlone({ queue, dryRun, goal, strict }: RunFlags): void {
 }
 
 /** The smallest case that breaks a law, as `hearsay check` found it. */
-export async function showCase(
+export async function caseResult(
   settings: Partial<ScenarioSettings>,
   out: string,
   command: string,
-): Promise<void> {
+  context: Context,
+): Promise<Result> {
   const layer = { settings, label: (field: string) => field };
   const scenario = await resolveScenario([layer]).build();
   checkFolderWritable("--out", out);
   const { recording } = await recordTrial(scenario, scenario.seed);
   const heading = { ...recording.heading, command };
-  const files = keepRecording(
-    { ...recording, heading },
-    join(out, `${scenario.protocol.id}-case`),
-    true,
-  );
-  process.stdout.write(`${wroteText(files)}\n`);
+  const stem = join(out, `${scenario.protocol.id}-case`);
+  const { file, page } = storeRecording({ ...recording, heading }, stem, context);
+  return { written: [file], pages: [page] };
 }
 
 /** The trial as the ordinary run plays it ends in the same state: what is shown is what happens. */
@@ -103,22 +113,16 @@ async function digestOf(scenario: Scenario): Promise<string | undefined> {
   }
 }
 
-/** @param stem of both files' names. @returns the files */
-function keepRecording(recording: Recording, stem: string, hasPage: boolean): string[] {
-  const lines = `${stem}-messages.jsonl`;
-  writeWhole(lines, recordingLines(recording));
-  if (!hasPage) return [lines];
-  const page = `${stem}-microscope.html`;
-  writePage(join(stem, ".."), page, renderMicroscope(recording, new Date().toISOString()));
-  return [page, lines];
+interface Stored {
+  readonly recording: Recording;
+  readonly file: string;
+  readonly page: Page;
 }
 
-function tell(recording: Recording, files: readonly string[], flags: RunFlags): void {
-  if (flags.json === true) {
-    for (const line of recordingLines(recording)) process.stdout.write(line);
-    if (flags.quiet !== true) process.stderr.write(`${wroteText(files)}\n`);
-  } else if (flags.quiet !== true) {
-    const { answer, more } = storyOf(courseOf(recording));
-    process.stdout.write(`${answer}\n${more}\n\n${wroteText(files)}\n`);
-  }
+/** Writes the messages at once, so that a later scenario that fails does not lose them. @param stem of both files' names */
+function storeRecording(recording: Recording, stem: string, { now }: Context): Stored {
+  const file = `${stem}-messages.jsonl`;
+  writeWhole(file, recordingLines(recording));
+  const html = (): string => renderMicroscope(recording, now().toISOString());
+  return { recording, file, page: { file: `${stem}-microscope.html`, html } };
 }

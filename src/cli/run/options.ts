@@ -4,13 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
-import {
-  checkChoice,
-  checkNumber,
-  meantName,
-  type NumberRange,
-  shown,
-} from "../../shared/check.js";
+import { checkChoice, meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { LATENCY_NAMES, TOPOLOGY_NAMES } from "../../simulator/network/build.js";
 import { PRESET_NAMES } from "../../simulator/scenario/presets.js";
@@ -25,9 +19,8 @@ import {
   type Settings,
 } from "../../simulator/settings/setting.js";
 import { CLOCK, NETWORK, RUN, STOP } from "../../simulator/settings/table.js";
-import type { RecordFlags } from "../terminal/record-output.js";
-
-export const QUEUE_FLAG = "--queue <url>";
+import type { RecordFlags } from "../frame/command.js";
+import { parseNumber, withoutGroups, appendFlag } from "../frame/flags.js";
 
 /** What commander hands over; a flag that was not typed is absent. */
 export interface ScenarioFlags {
@@ -86,8 +79,8 @@ export function addScenarioFlags(command: Command): Command {
   }
   return command
     .option("--set <name=value>", "set a parameter of the protocol; repeatable", assignment)
-    .option("--crash <who@time>", "17@60s, 10%@60s or dc:3@60s; repeatable", collected)
-    .option("--goal <text>", '"allKnow <= 20 s"; repeatable, exit 1 if missed', collected)
+    .option("--crash <who@time>", "17@60s, 10%@60s or dc:3@60s; repeatable", appendFlag)
+    .option("--goal <text>", '"allKnow <= 20 s"; repeatable, exit 1 if missed', appendFlag)
     .option("--preset <name>", "surroundings: latency, loss, links, churn", presetFlag)
     .option("--no-observe", "skip the traced trial (hops, load, picture)");
 }
@@ -151,19 +144,6 @@ function keyOf(flag: string): string {
     .replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
 }
 
-/** A number as people write it: 1e6, 1_000_000, 0.5. Throws InputError naming the flag. */
-export function parseNumber(flag: string, text: string, range: NumberRange): number {
-  // 100 to some, a hundred thousand to others.
-  if (range.integer === true && /^\d{1,3}(\.\d{3})+$/.test(text)) {
-    throw new InputError(`${flag} must be a whole number without a point, got ${shown(text)}`);
-  }
-  return checkNumber(flag, withoutGroups(text), range);
-}
-
-function withoutGroups(text: string): string {
-  return text.replace(/(?<=\d)_(?=\d)/g, "");
-}
-
 function parserOf(flag: string, setting: Setting): (text: string) => OrList<Value> {
   const parse = (text: string): Value => {
     if (setting.kind === "number") return parseNumber(flag, text, setting.range);
@@ -201,10 +181,6 @@ function wholeNumbers(flag: string, text: string): string[] | undefined {
   }
   checkVariants(to - from + 1);
   return Array.from({ length: to - from + 1 }, (_, index) => String(from + index));
-}
-
-export function collected(text: string, earlier: readonly string[] = []): string[] {
-  return [...earlier, text];
 }
 
 function presetFlag(text: string): OrList<string> {

@@ -19,97 +19,86 @@ import {
 } from "../../simulator/scenario/resolve.js";
 import { commandText } from "../../report/command-text.js";
 import { errorLine, EXIT } from "../terminal/exit.js";
-import {
-  checkFileWritable,
-  checkFolderWritable,
-  writeWhole,
-  wroteText,
-} from "../terminal/files.js";
+import { checkFileWritable, checkFolderWritable, writeWhole } from "../terminal/files.js";
 import { goalExit } from "../terminal/goal-lines.js";
 import { forecast } from "./forecast.js";
-import { noteInterrupt } from "../terminal/interrupt.js";
 import { flagLayer, type RunFlags } from "./options.js";
 import type { Said } from "../../simulator/programs/host.js";
 import { saidLines } from "./program-notes.js";
-import { createStepProgress } from "../terminal/step-progress.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 import type { OnRound } from "../../library/views/overlay.js";
-import { createProgress, type Progress } from "../terminal/progress.js";
-import { writePage } from "../terminal/report-index.js";
+import type { Progress } from "../terminal/progress.js";
 import { runSweep } from "./sweep/sweep.js";
 import { scenarioNotes, settingNotes } from "./scenario-notes.js";
 import { renderSummary } from "./summary.js";
 import { sweepOf } from "./sweep/tasks.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
+import type { Context } from "../frame/context.js";
+import type { Result, Text } from "../frame/result.js";
 
-/** Runs a suite of one or more scenarios; returns the exit code. Throws InputError before it writes. */
-export async function runSuite(
-  name: string,
-  flags: RunFlags,
-  args: readonly string[],
-): Promise<number> {
+/** Runs a suite of one or more scenarios. Throws InputError before it writes. */
+export async function runSuite(name: string, flags: RunFlags, context: Context): Promise<Result> {
   const suite = await openSuite(name, flags.mix);
   const flagged = flagLayer(flags);
   const sweep = sweepOf(suite, flagged);
-  if (sweep !== undefined) return runSweep(suite, sweep, flags, args);
+  if (sweep !== undefined) return runSweep(suite, sweep, flags, context);
   if (flags.queue !== undefined) {
     throw new InputError(
       "--queue needs a setting with a range, such as --set fanout=1..8, got none",
     );
   }
   const resolved = suite.scenarios.map((layer) => resolveScenario([layer, flagged]));
-  const scenarios = await buildAll(resolved, flags.quiet === true);
+  const scenarios = await buildAll(resolved, context);
   if (flags.dryRun === true) {
     const tasks = scenarios.map((scenario) => ({ scenario }));
     const lanes = Math.min(...scenarios.map(lanesOf));
-    process.stdout.write(`${await forecast(tasks, lanes)}\n`);
-    return EXIT.fine;
+    return { output: `${await forecast(tasks, lanes)}\n` };
   }
   const page = join(flags.out, `${suite.name}.html`);
   checkFolderWritable("--out", flags.out);
   if (flags.report) checkFileWritable("--out", page);
 
-  const progress = createProgress(process.stderr, flags.quiet === true);
-  for (const note of settingNotes(name, resolved)) progress.note(note);
-  const interrupt = noteInterrupt(progress);
+  for (const note of settingNotes(name, resolved)) context.note(note);
   const records: RunRecord[] = [];
-  const files: string[] = [];
-  // What is finished is still true, and is printed, whatever else fails: the first failure is told at the end.
-  const failures = await runAll(
-    scenarios,
-    { signal: interrupt.signal, command: commandText(args), isLogged: flags.log === true },
-    progress,
-    (record) => {
-      records.push(record);
-      const file = join(flags.out, `${record.scenario.name}-${record.id}.json`);
-      writeWhole(file, recordText(record));
-      files.push(file);
-    },
-  );
-  interrupt.release();
-  if (flags.report && records.length > 0) {
-    try {
-      const { renderReport } = await import("../../report/documents/run/page.js");
-      const generatedAt = new Date().toISOString();
-      const title = sizedTitle(
-        suite.title,
-        scenarios.map(({ nodes }) => nodes),
-      );
-      const own = ownModules(records);
-      writePage(flags.out, page, renderReport(records, { generatedAt, title, own }));
-      files.push(page);
-    } catch (error) {
-      failures.push(error as Error);
-    }
-  }
-  tell(records, files, flags, suite.scenarios.length > 1);
-  if (failures[0] !== undefined) throw failures[0];
-  return outcome(records, interrupt.signal.aborted, flags.strict === true);
+  const written: string[] = [];
+  const keep = (record: RunRecord): void => {
+    records.push(record);
+    const file = join(flags.out, `${record.scenario.name}-${record.id}.json`);
+    writeWhole(file, recordText(record));
+    written.push(file);
+  };
+  // Finished scenarios are printed whatever else fails. The first failure is reported at the end.
+  const exit = await context.watch(async ({ progress, signal }) => {
+    const options = { signal, command: commandText(context.args), isLogged: flags.log === true };
+    const [failure] = await runAll(scenarios, options, progress, keep);
+    return failure ?? outcome(records, signal.aborted, flags.strict === true);
+  });
+  const json = (): Text => recordText(suite.scenarios.length > 1 ? records : (records[0] ?? null));
+  if (records.length === 0) return { json, exit };
+  const html = async (): Promise<string> => {
+    const { renderReport } = await import("../../report/documents/run/page.js");
+    const title = sizedTitle(
+      suite.title,
+      scenarios.map(({ nodes }) => nodes),
+    );
+    return renderReport(records, {
+      generatedAt: context.now().toISOString(),
+      title,
+      own: ownModules(records),
+    });
+  };
+  return {
+    written,
+    pages: [{ file: page, html }],
+    json,
+    summary: () => renderSummary(records, context.stdout),
+    exit,
+  };
 }
 
 async function buildAll(
   resolved: readonly ResolvedScenario[],
-  isQuiet: boolean,
+  context: Context,
 ): Promise<Scenario[]> {
   const scenarios: Scenario[] = [];
   for (const scenario of resolved) {
@@ -118,7 +107,7 @@ async function buildAll(
       scenarios.push(await scenario.build());
       continue;
     }
-    const progress = createStepProgress(process.stderr, isQuiet);
+    const progress = context.progress();
     progress.note(preparing);
     const onRound: OnRound = (round, rounds) => progress.step("rounds", round, rounds);
     scenarios.push(
@@ -184,29 +173,16 @@ async function runAll(
   return failures;
 }
 
-/** JSON alone on stdout for a machine; for a person the table and where the files are. */
-function tell(
+/** Exit code of what was run, or the failure when the backends differ. */
+function outcome(
   records: readonly RunRecord[],
-  files: readonly string[],
-  flags: RunFlags,
-  isSuite: boolean,
-): void {
-  const wrote = wroteText(files);
-  if (flags.json === true) {
-    for (const piece of recordText(isSuite ? records : (records[0] ?? null)))
-      process.stdout.write(piece);
-    if (flags.quiet !== true) process.stderr.write(`${wrote}\n`);
-  } else if (flags.quiet !== true && records.length > 0) {
-    process.stdout.write(`${renderSummary(records, process.stdout)}\n\n${wrote}\n`);
-  }
-}
-
-/** Exit code of what was run; throws TrialFailure for wrong or missing output. */
-function outcome(records: readonly RunRecord[], interrupted: boolean, isStrict: boolean): number {
+  interrupted: boolean,
+  isStrict: boolean,
+): number | Error {
   const differing = records.filter(({ agreement }) => agreement.digestsEqual === false);
   if (differing.length > 0) {
     const names = differing.map(({ scenario }) => scenario.name).join(", ");
-    throw new TrialFailure(`the backends disagree: digests differ in ${names}`);
+    return new TrialFailure(`the backends disagree: digests differ in ${names}`);
   }
   if (interrupted) return EXIT.interrupted;
   return goalExit(

@@ -53,6 +53,8 @@ export function wroteText(files: readonly string[], isTerminal = process.stdout.
   if (!isTerminal || files.length < 2) return lines.join("\n");
   const together = `wrote ${files.map(shownPath).join(" and ")}`;
   if (files.length === 2 && together.length <= TERMINAL_COLUMNS) return together;
+  // Other files, such as exports, keep their names.
+  if (!files.every((file) => /\.(json|html)$/.test(file))) return lines.join("\n");
   const [pages, others] = [true, false].map((isPage) =>
     files.filter((file) => file.endsWith(".html") === isPage),
   );

@@ -9,9 +9,8 @@ import { errorLine } from "./exit.js";
 import { shownPath, wroteText } from "./files.js";
 import { goalExit } from "./goal-lines.js";
 import { createProgress } from "./progress.js";
-import { createStepProgress } from "./step-progress.js";
 import { folded, renderTable } from "./table.js";
-import { timeOf } from "./time-flag.js";
+import { timeFlag } from "../frame/flags.js";
 
 /** A stream and a clock. In the text ^ clears the line. */
 function watched(look: { isTTY?: boolean; columns?: number }) {
@@ -136,7 +135,7 @@ it.each([
   [false, "xterm", "  3/9 a\n  5/9 c, 12.5 s left\nnote\n  ended after 9 s\n"],
 ])("shows steps that go on from the third, terminal %s %s", (isTTY, name, text) => {
   const { seen, stream, now } = watched({ isTTY });
-  const progress = onTerminal(name, () => createStepProgress(stream, false, now));
+  const progress = onTerminal(name, () => createProgress(stream, false, now));
   for (const [index, ms] of [0, 4999, 5000, 9000].entries()) {
     seen.ms = 1000 + ms;
     progress.step(["a", "b", "c", "n".repeat(99)][index]!, 2 + index, 9);
@@ -160,13 +159,21 @@ it("cuts the line of an error after 1000 characters", () => {
 
 it("names written files in one line on a terminal", () => {
   const long = (length: number): string => `${"a".repeat(length - 5)}.json`;
-  const lists = [["a.json"], [long(63), "b.html"], [long(64), "b.html"], ["a", "b.html", "c"]];
+  const lists = [
+    ["a.json"],
+    [long(63), "b.html"],
+    [long(64), "b.html"],
+    ["a.json", "b.html", "c.json"],
+  ];
   expect(lists.map((files) => wroteText(files, true))).toEqual([
     "wrote a.json",
     `wrote ${long(63)} and b.html`,
     "wrote the record and b.html",
     "wrote 2 records and b.html",
   ]);
+  expect(wroteText(["a.json", "b.html", "c.md"], true)).toBe(
+    "wrote a.json\nwrote b.html\nwrote c.md",
+  );
   expect(wroteText(["a", "b"], false)).toBe("wrote a\nwrote b");
   const above = join(process.cwd(), "..", "a");
   expect([process.cwd(), join(process.cwd(), "a"), above].map(shownPath)).toEqual([
@@ -191,9 +198,9 @@ it("has an exit code for the worst goal", () => {
 });
 
 it("takes times from a second to a day", () => {
-  expect(["1s", "24h"].map(timeOf("--budget"))).toEqual([1000, 86_400_000]);
+  expect(["1s", "24h"].map(timeFlag("--budget"))).toEqual([1000, 86_400_000]);
   for (const text of ["999ms", "86400001ms", "soon"]) {
-    expect(() => timeOf("--budget")(text)).toThrow(`from 1s to 24h, e.g. 5m, got "${text}"`);
+    expect(() => timeFlag("--budget")(text)).toThrow(`from 1s to 24h, e.g. 5m, got "${text}"`);
   }
 });
 

@@ -1,6 +1,6 @@
 /**
- * Progress on stderr: a gauge with rate, time left and the curve of coverage on a terminal, plain
- * lines elsewhere, nothing when quiet. Time left assumes that trials take equally long.
+ * Progress on stderr, of named steps or of a scenario's trials. A terminal gets one line that is rewritten, a log
+ * gets plain lines, --quiet gets nothing. Time left assumes that steps, and trials, take equally long.
  */
 import { styleText } from "node:util";
 import type { TrialProgress } from "../../simulator/run/types.js";
@@ -9,10 +9,12 @@ import { TERMINAL_COLUMNS } from "./table.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
 export interface Progress {
+  /** A step begins. @param index of `count`, from zero */
+  step(name: string, index: number, count: number): void;
   /** A scenario of the suite begins. */
   begin(scenario: Scenario, index: number, count: number): void;
   update(progress: TrialProgress): void;
-  /** The scenario is over, complete or not. */
+  /** The steps or the scenario are over. Prints how long they took, if any of them began. */
   end(): void;
   /** A line for the person who watches. */
   note(line: string): void;
@@ -38,34 +40,51 @@ export function createProgress(
   quiet: boolean,
   now: () => number = () => performance.now(),
 ): Progress {
-  if (quiet) {
-    const silent = (): void => undefined;
-    return { begin: silent, update: silent, end: silent, note: silent };
-  }
+  const silent = (): void => undefined;
+  if (quiet) return { step: silent, begin: silent, update: silent, end: silent, note: silent };
   const isTerminal = stream.isTTY === true && process.env["TERM"] !== "dumb";
-  return isTerminal ? terminalProgress(stream, now) : plainProgress(stream, now);
-}
-
-function terminalProgress(stream: ProgressStream, now: () => number): Progress {
+  const clear = isTerminal ? "\r\x1b[K" : "";
+  const note = (line: string): void => void stream.write(`${clear}${line}\n`);
+  let startedAt = now();
+  let shownAt = -Infinity;
+  let hasBegun = false;
   let pace: Pace | undefined;
-  const clear = "\r\x1b[K";
+  // Steps that an interrupted run did before took none of this time.
+  let firstStep: number | undefined;
+  const show = (lineAt: (at: number) => string): void => {
+    hasBegun = true;
+    if (!isTerminal && now() - shownAt < PLAIN_INTERVAL_MS) return;
+    shownAt = now();
+    stream.write(isTerminal ? clear + lineAt(shownAt) : `${lineAt(shownAt)}\n`);
+  };
   return {
+    note,
+    step(name, index, count) {
+      const done = index - (firstStep ??= index);
+      show((at) => {
+        const leftMs = ((at - startedAt) * (count - index)) / done;
+        const left = done > 0 ? `, ${formatDuration(leftMs)} left` : "";
+        return `  ${index + 1}/${count} ${name}${left}`.slice(0, TERMINAL_COLUMNS - 1);
+      });
+    },
     begin(scenario, index, count) {
-      pace = createPace(scenario, headline(scenario, index, count), now());
+      startedAt = shownAt = now();
+      pace = createPace(scenario, headline(scenario, index, count), startedAt);
     },
     update(progress) {
       if (pace === undefined) return;
-      const first = pace.update(progress);
-      if (first !== undefined) stream.write(`${clear}${first}\n`);
-      const line = gaugeLine(pace.parts(progress, now()), lineWidth(stream));
-      stream.write(`${clear}${colored(line, stream)}`);
+      const { update, parts } = pace;
+      const first = update(progress);
+      if (first !== undefined) note(first);
+      show((at) =>
+        isTerminal
+          ? colored(gaugeLine(parts(progress, at), lineWidth(stream)), stream)
+          : plainLine(parts(progress, at)),
+      );
     },
     end() {
-      const last = pace?.ending(now());
-      if (last !== undefined) stream.write(`${clear}${last}\n`);
-    },
-    note(line) {
-      stream.write(`${clear}${line}\n`);
+      if (hasBegun) note(`  ended after ${formatDuration(now() - startedAt)}`);
+      hasBegun = false;
     },
   };
 }
@@ -75,32 +94,9 @@ function lineWidth({ columns = 0 }: ProgressStream): number {
   return Math.min(columns > 0 ? columns : TERMINAL_COLUMNS, GAUGE_LINE_MAX) - 1;
 }
 
-function plainProgress(stream: ProgressStream, now: () => number): Progress {
-  let pace: Pace | undefined;
-  let shownAt = 0;
-  return {
-    begin(scenario, index, count) {
-      shownAt = now();
-      pace = createPace(scenario, headline(scenario, index, count), shownAt);
-    },
-    update(progress) {
-      if (pace === undefined) return;
-      const first = pace.update(progress);
-      if (first !== undefined) stream.write(`${first}\n`);
-      if (now() - shownAt < PLAIN_INTERVAL_MS) return;
-      shownAt = now();
-      const { place, backend, course, rate, left } = pace.parts(progress, shownAt);
-      const done = [`${backend} trial ${place}`, ...course, rate, left];
-      stream.write(`  ${done.filter((part) => part !== "").join(", ")}\n`);
-    },
-    end() {
-      const last = pace?.ending(now());
-      if (last !== undefined) stream.write(`${last}\n`);
-    },
-    note(line) {
-      stream.write(`${line}\n`);
-    },
-  };
+function plainLine({ place, backend, course, rate, left }: GaugeParts): string {
+  const parts = [`${backend} trial ${place}`, ...course, rate, left];
+  return `  ${parts.filter((part) => part !== "").join(", ")}`;
 }
 
 function headline(scenario: Scenario, index: number, count: number): string {
@@ -127,10 +123,8 @@ interface GaugeParts {
 
 interface Pace {
   /** Returns the headline the first time: a run that is refused at once prints none. */
-  update(progress: TrialProgress): string | undefined;
-  parts(progress: TrialProgress, at: number): GaugeParts;
-  /** The last line, if there was a first one. */
-  ending(at: number): string | undefined;
+  readonly update: (progress: TrialProgress) => string | undefined;
+  readonly parts: (progress: TrialProgress, at: number) => GaugeParts;
 }
 
 /**
@@ -182,9 +176,6 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
         rate: perSecond > 0 && elapsedMs > 0 ? `${shortRate(perSecond)} node-rounds/s` : "",
         left: done > 0.02 && leftMs > 500 ? `${formatDuration(leftMs)} left` : "",
       };
-    },
-    ending(at) {
-      return begun.size === 0 ? undefined : `  ended after ${formatDuration(at - startedAt)}`;
     },
   };
 }

@@ -2,7 +2,6 @@
 import { join } from "node:path";
 import { firstNames, meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { readEnvironment } from "../../records/environment.js";
 import type { SweepRecord } from "../../records/sweep/record.js";
 import { measuresOf, type Measure } from "../../simulator/metrics/measures.js";
 import { commandText } from "../../report/command-text.js";
@@ -17,10 +16,8 @@ import { openSuite } from "../../simulator/run/suite.js";
 import { RUN } from "../../simulator/settings/table.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFolderWritable, writeWhole } from "../terminal/files.js";
-import { noteInterrupt } from "../terminal/interrupt.js";
 import { flagLayer, type TuneFlags } from "../run/options.js";
 import { repeatCommand } from "../run/sweep/repeat.js";
-import { createStepProgress, type StepProgress } from "../terminal/step-progress.js";
 import {
   buildTasks,
   combinationText,
@@ -30,44 +27,39 @@ import {
   tunableSweep,
   type Sweep,
 } from "../run/sweep/tasks.js";
-import { writeSweepPage } from "../run/sweep/page.js";
 import { renderTuned } from "./summary.js";
+import type { Context, Watched } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+import { sweepResult } from "../run/sweep/result.js";
 
 /** A setting that is not decided by then is too close to a goal for its difference to matter. */
 const TRIALS_MAX = 200;
 /** Without --trials the choice has so many: a failure in 1 of 10 trials stays unseen in 4 % of all cases. */
 const TRIALS_MIN = 30;
 
-export async function runTune(
-  name: string,
-  flags: TuneFlags,
-  args: readonly string[],
-): Promise<number> {
+export async function runTune(name: string, flags: TuneFlags, context: Context): Promise<Result> {
   const suite = await openSuite(name);
   const layer = flagLayer(flags);
   const sweep = sweepOf(suite, layer) ?? tunableSweep(suite, layer);
   if (sweep === undefined) {
     throw new InputError("tune needs settings with a range, such as --set fanout=1..8, got none");
   }
-  const progress = createStepProgress(process.stderr, flags.quiet === true);
   const trialsMin =
     layer.settings.trials ?? Math.max(TRIALS_MIN, sweep.variants[0]!.scenario.trials);
-  progress.note(rangesText(sweep, `; the choice has at least ${plural(trialsMin, "trial")}`));
+  context.note(rangesText(sweep, `; the choice has at least ${plural(trialsMin, "trial")}`));
   checkFolderWritable("--out", flags.out);
-  const environment = readEnvironment();
+  const environment = await context.environment();
   const tasks = await buildTasks(sweep.variants, environment.wasmHash);
   const least = leastOf(flags.least, tasks);
-  noteAll(suite.name, sweep.variants, tasks, progress);
-  const { race, runs, interrupted } = await search(
-    { tasks, least, trialsMin, trialsMax: Math.max(TRIALS_MAX, trialsMin) },
-    flags,
-    {
-      progress,
+  noteAll(suite.name, sweep.variants, tasks, context);
+  const { race, runs, interrupted } = await context.watch((watched) =>
+    search({ tasks, least, trialsMin, trialsMax: Math.max(TRIALS_MAX, trialsMin) }, flags, {
+      ...watched,
       wasmHash: environment.wasmHash,
       titleOf: ({ values }) => combinationText(sweep, values),
-    },
+    }),
   );
-  const command = commandText(args);
+  const command = commandText(context.args);
   const played = sweepRecord({
     title: suite.title,
     command,
@@ -86,25 +78,23 @@ export async function runTune(
       choice: choice === undefined ? null : tasks[choice.setting]!.key,
       undecided,
       budgetMs: flags.budget,
-      repeat: choice === undefined ? null : (repeatOf(args, sweep, choice) ?? null),
+      repeat: choice === undefined ? null : (repeatOf(context.args, sweep, choice) ?? null),
     },
   };
   const file = join(flags.out, `tune-${suite.name}-${sweepId(tasks)}.json`);
   writeWhole(file, `${JSON.stringify(record)}\n`);
-  tell(
-    record,
-    renderTuned(
-      record,
-      race,
-      least,
-      tasks.map(({ key }) => key),
-    ),
-    await writeSweepPage(record, file, flags),
-    flags,
-  );
-  if (interrupted) return EXIT.interrupted;
-  if (choice === undefined) return undecided.length > 0 ? EXIT.undecided : EXIT.failed;
-  return undecided.length > 0 && flags.strict === true ? EXIT.undecided : EXIT.fine;
+  const keys = tasks.map(({ key }) => key);
+  return {
+    ...sweepResult(record, file, context),
+    summary: () => renderTuned(record, race, least, keys),
+    exit: interrupted ? EXIT.interrupted : exitOf(choice !== undefined, undecided.length, flags),
+  };
+}
+
+/** @param undecided settings that may still be better than the choice */
+function exitOf(hasChoice: boolean, undecided: number, { strict }: TuneFlags): number {
+  if (!hasChoice) return undecided > 0 ? EXIT.undecided : EXIT.failed;
+  return undecided > 0 && strict === true ? EXIT.undecided : EXIT.fine;
 }
 
 /** @throws InputError when a combination cannot have the measure, or neither direction of it is good */
@@ -122,14 +112,10 @@ function leastOf(name: string, tasks: readonly SweepTask[]): Measure {
 async function search(
   race: Pick<TuneOptions, "tasks" | "least" | "trialsMin" | "trialsMax">,
   { budget, queue }: Pick<TuneFlags, "budget" | "queue">,
-  {
-    progress,
-    ...names
-  }: Pick<Submission, "wasmHash" | "titleOf"> & { readonly progress: StepProgress },
+  { progress, signal: interrupt, ...names }: Pick<Submission, "wasmHash" | "titleOf"> & Watched,
 ): Promise<Awaited<ReturnType<typeof playTune>> & { readonly interrupted: boolean }> {
-  const interrupt = noteInterrupt(progress);
   const { tasks } = race;
-  const signal = AbortSignal.any([interrupt.signal, AbortSignal.timeout(budget)]);
+  const signal = AbortSignal.any([interrupt, AbortSignal.timeout(budget)]);
   const play = (playTrials?: PlayTrials): ReturnType<typeof playTune> =>
     playTune({
       ...race,
@@ -140,22 +126,17 @@ async function search(
       },
       ...(playTrials === undefined ? {} : { playTrials }),
     });
-  try {
-    let tuned: Awaited<ReturnType<typeof playTune>>;
-    if (queue === undefined) tuned = await play();
-    else {
-      const { withRunners } = await import("../queue/queue.js");
-      tuned = await withRunners(
-        queue,
-        { ...names, tasks, signal, note: (line) => progress.note(line) },
-        play,
-      );
-    }
-    return { ...tuned, interrupted: interrupt.signal.aborted };
-  } finally {
-    interrupt.release();
-    progress.end();
+  let tuned: Awaited<ReturnType<typeof playTune>>;
+  if (queue === undefined) tuned = await play();
+  else {
+    const { withRunners } = await import("../queue/queue.js");
+    tuned = await withRunners(
+      queue,
+      { ...names, tasks, signal, note: (line) => progress.note(line) },
+      play,
+    );
   }
+  return { ...tuned, interrupted: interrupt.aborted };
 }
 
 function stateText(race: Race): string {
@@ -174,13 +155,4 @@ function repeatOf(
     settings,
     trials: Math.min(trials, RUN.trials.range.max),
   });
-}
-
-function tell(record: SweepRecord, summary: string, wrote: string, flags: TuneFlags): void {
-  if (flags.json === true) {
-    process.stdout.write(`${JSON.stringify(record, null, 1)}\n`);
-    if (flags.quiet !== true) process.stderr.write(`${wrote}\n`);
-  } else if (flags.quiet !== true) {
-    process.stdout.write(`${summary}\n\n${wrote}\n`);
-  }
 }

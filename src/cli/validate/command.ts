@@ -1,6 +1,6 @@
-/** `hearsay validate`: flags and help; the work is in run-validation.ts, loaded when it is needed. */
-import type { Command } from "commander";
+/** `hearsay validate`: flags and help. The work is in validation.ts. */
 import type { ValidateFlags } from "./validation.js";
+import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 
 const HELP = `
 SOURCE is the name of a source or part of it; without one all are run. A hard
@@ -17,25 +17,17 @@ Examples:
   hearsay validate bloom --full --json > bloom.json
 `;
 
-export function addValidateCommand(
-  program: Command,
-  args: readonly string[],
-  finish: (code: number) => void,
-): void {
-  program
-    .command("validate")
-    .summary("reproduce published figures")
-    .description("Run published figures as cases: expected, measured, tolerance, verdict.")
-    .argument("[source]", "a source or part of its name; without it all", "")
-    .option("--quick", "few runs, small sizes: under a minute")
-    .option("--full", "as many runs as the tolerances ask, sizes up to 1e8")
-    .option("-o, --out <folder>", "where the record and the report go", "reports")
-    .option("--no-report", "write no HTML report")
-    .option("--json", "print the record as JSON, and nothing else, on stdout")
-    .option("--quiet", "no progress, no table")
-    .addHelpText("after", HELP)
-    .action(async (source: string, flags: ValidateFlags) => {
-      const { runValidation } = await import("./validation.js");
-      finish(await runValidation(source, flags, args));
-    });
-}
+export const validateCommand = defineCommand({
+  name: "validate",
+  summary: "reproduce published figures",
+  description: "Run published figures as cases: expected, measured, tolerance, verdict.",
+  flags: (command) =>
+    command
+      .argument("[source]", "a source or part of its name; without it all", "")
+      .option("--quick", "few runs, small sizes: under a minute")
+      .option("--full", "as many runs as the tolerances ask, sizes up to 1e8"),
+  common: RECORD_FLAGS,
+  help: HELP,
+  run: async (context, source: string, flags: ValidateFlags) =>
+    (await import("./validation.js")).runValidation(source, flags, context),
+});

@@ -8,12 +8,13 @@ import { firstNames, meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { ValidatedCase, ValidateRecord } from "../../records/validate/record.js";
 import { EXIT } from "../terminal/exit.js";
-import { noteInterrupt } from "../terminal/interrupt.js";
-import { recordHead } from "../records/record-head.js";
-import { keepRecord, recordTargets, type RecordFlags } from "../terminal/record-output.js";
-import { createStepProgress, type StepProgress } from "../terminal/step-progress.js";
+import { recordHead, recordTargets, recordResult } from "../frame/record.js";
+import type { RecordFlags } from "../frame/command.js";
 import { runThread } from "../terminal/thread.js";
 import { renderValidation } from "./summary.js";
+import type { Context, Watched } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+import { effortOf } from "../frame/flags.js";
 
 /** What commander hands over. */
 export interface ValidateFlags extends RecordFlags {
@@ -34,16 +35,11 @@ type Message =
   | { readonly start: readonly [source: string, label: string, index: number, count: number] }
   | { readonly result: ValidatedCase };
 
-interface Playing {
-  readonly signal: AbortSignal;
-  readonly progress: StepProgress;
-}
-
 /** @returns results so far, when the signal ends the thread in the middle of a case */
-async function playCases(
+async function runCases(
   ids: readonly string[],
   effort: Effort,
-  { signal, progress }: Playing,
+  { signal, progress }: Watched,
 ): Promise<ValidatedCase[]> {
   const cases: ValidatedCase[] = [];
   const onMessage = (message: Message): void => {
@@ -61,40 +57,33 @@ async function playCases(
 export async function runValidation(
   source: string,
   flags: ValidateFlags,
-  args: readonly string[],
-): Promise<number> {
-  if (flags.quick === true && flags.full === true) {
-    throw new InputError("--quick and --full cannot be used together");
-  }
-  const effort: Effort = flags.quick === true ? "quick" : flags.full === true ? "full" : "normal";
+  context: Context,
+): Promise<Result> {
+  const effort = effortOf(flags);
   const suite = (await import(pathToFileURL(artifact("bench", "published.js")).href)) as Suite;
   const ids = chosenSources(
     source,
     suite.publishedSources.map(({ id }) => id),
   );
   const targets = recordTargets("validate", source === "" ? "all" : source, flags);
-  const progress = createStepProgress(process.stderr, flags.quiet === true);
-  const interrupt = noteInterrupt(progress);
-  let cases: ValidatedCase[] = [];
-  try {
-    cases = await playCases(ids, effort, { signal: interrupt.signal, progress });
-  } finally {
-    progress.end();
-    interrupt.release();
-  }
+  const { cases, isWhole } = await context.watch(async (watched) => ({
+    cases: await runCases(ids, effort, watched),
+    isWhole: !watched.signal.aborted,
+  }));
   const record: ValidateRecord = {
-    ...recordHead("validate", !interrupt.signal.aborted, args, new Date()),
+    ...(await recordHead("validate", isWhole, context)),
     effort,
     sources: suite.citations(ids),
     cases,
   };
-  await keepRecord(record, targets, flags, {
+  const result = recordResult(record, targets, {
     content: async () =>
       (await import("../../report/documents/validate/document.js")).validateContent([record]),
     summary: () => renderValidation(record, process.stdout),
   });
-  if (cases.some(({ verdict }) => verdict === "fail")) return EXIT.failed;
-  return record.status === "partial" ? EXIT.interrupted : EXIT.fine;
+  return cases.some(({ verdict }) => verdict === "fail")
+    ? { ...result, exit: EXIT.failed }
+    : result;
 }
 
 function chosenSources(source: string, ids: readonly string[]): readonly string[] {

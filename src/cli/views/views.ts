@@ -1,4 +1,4 @@
-/** The work of `hearsay views`: play the overlays in a thread, on every backend, write the record and its page. */
+/** The work of `hearsay views`: run the overlays in a thread, on every backend, write the record and its page. */
 import { artifact } from "../../shared/artifacts.js";
 import { checkChoice } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
@@ -6,14 +6,13 @@ import type { Overlay, ViewsRecord, ViewTrial } from "../../records/views/record
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { OVERLAY_NAMES, OVERLAYS } from "../../library/views/presets.js";
 import { pathSourcesOf } from "../../library/views/trial.js";
-import { EXIT } from "../terminal/exit.js";
-import { noteInterrupt } from "../terminal/interrupt.js";
-import { recordHead } from "../records/record-head.js";
-import { keepRecord, recordTargets, type RecordFlags } from "../terminal/record-output.js";
-import { createStepProgress, type StepProgress } from "../terminal/step-progress.js";
+import { recordHead, recordTargets, recordResult } from "../frame/record.js";
+import type { RecordFlags } from "../frame/command.js";
 import { runThread } from "../terminal/thread.js";
 import { renderViewsSummary } from "./summary.js";
 import type { ViewsMessage, ViewsWork } from "./thread.js";
+import type { Context, Watched } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
 
 /** What commander hands over. */
 export interface ViewsFlags extends RecordFlags, Omit<ViewsWork, "names" | "backends"> {
@@ -23,27 +22,22 @@ export interface ViewsFlags extends RecordFlags, Omit<ViewsWork, "names" | "back
 export async function runViews(
   names: readonly string[],
   flags: ViewsFlags,
-  args: readonly string[],
-): Promise<number> {
+  context: Context,
+): Promise<Result> {
   const chosen = names.map((name) => checkChoice("OVERLAY", name, OVERLAY_NAMES));
   const wanted = chosen.length === 0 ? OVERLAY_NAMES : [...new Set(chosen)];
   const backend = checkChoice("--backend", flags.backend, ["both", "wasm", "ts"] as const);
   const backends: readonly BackendName[] = backend === "both" ? ["wasm", "ts"] : [backend];
   const subject = chosen.length === 0 ? "all" : wanted.join("-");
   const targets = recordTargets("views", subject, flags);
-  const progress = createStepProgress(process.stderr, flags.quiet === true);
-  const interrupt = noteInterrupt(progress);
   const { nodes, rounds, crash, heal, trials, seed } = flags;
   const work = { names: wanted, nodes, rounds, crash, heal, trials, seed, backends };
-  let overlays: Overlay[] = [];
-  try {
-    overlays = await playInThread(work, interrupt.signal, progress);
-  } finally {
-    progress.end();
-    interrupt.release();
-  }
+  const { overlays, isWhole } = await context.watch(async (watched) => ({
+    overlays: await runInThread(work, watched),
+    isWhole: !watched.signal.aborted,
+  }));
   const record: ViewsRecord = {
-    ...recordHead("views", !interrupt.signal.aborted, args, new Date()),
+    ...(await recordHead("views", isWhole, context)),
     nodes,
     rounds,
     crash,
@@ -53,35 +47,32 @@ export async function runViews(
     pathSources: Math.min(nodes, pathSourcesOf(nodes)),
     overlays,
   };
-  await keepRecord(record, targets, flags, {
+  const result = recordResult(record, targets, {
     content: async () =>
       (await import("../../report/documents/views/document.js")).viewsContent([record]),
     summary: () => renderViewsSummary(record),
   });
   const wrong = overlays.filter(({ digestsEqual }) => digestsEqual === false);
-  if (wrong.length > 0) {
-    throw new TrialFailure(`backends differ in ${wrong.map(({ name }) => name).join(", ")}`);
-  }
-  return record.status === "partial" ? EXIT.interrupted : EXIT.fine;
+  if (wrong.length === 0) return result;
+  return {
+    ...result,
+    exit: new TrialFailure(`backends differ in ${wrong.map(({ name }) => name).join(", ")}`),
+  };
 }
 
 /**
  * @returns overlays with the trials that have ended, when the signal ends the thread
  * @throws InputError for settings that the service refuses
  */
-async function playInThread(
-  work: ViewsWork,
-  signal: AbortSignal,
-  progress: StepProgress,
-): Promise<Overlay[]> {
+async function runInThread(work: ViewsWork, { signal, progress }: Watched): Promise<Overlay[]> {
   const { names, backends } = work;
-  const played = names.map(() => ({ bytesPerNode: 0, trials: [] as ViewTrial[] }));
+  const results = names.map(() => ({ bytesPerNode: 0, trials: [] as ViewTrial[] }));
   let refused: string | undefined;
   const onMessage = (message: ViewsMessage): void => {
     if ("refused" in message) refused = message.refused;
     else if ("step" in message) progress.step(message.step, message.overlay, names.length);
     else {
-      const overlay = played[message.overlay]!;
+      const overlay = results[message.overlay]!;
       overlay.trials.push(message.trial);
       overlay.bytesPerNode = message.bytesPerNode;
     }
@@ -90,8 +81,8 @@ async function playInThread(
   if (refused !== undefined) throw new InputError(refused);
   const overlays = names.map((name, index): Overlay => {
     const { protocol, ...parameters } = OVERLAYS[name];
-    const digestsEqual = backends.length === 1 ? null : played[index]!.trials.every(isAgreed);
-    return { name, protocol, parameters, ...played[index]!, digestsEqual };
+    const digestsEqual = backends.length === 1 ? null : results[index]!.trials.every(isAgreed);
+    return { name, protocol, parameters, ...results[index]!, digestsEqual };
   });
   return overlays.filter(({ trials }) => trials.length > 0);
 }

@@ -22,13 +22,12 @@ import {
 } from "../../gate/wasm/rows.js";
 import { measureStarts, startsSteps } from "../../gate/wasm/starts.js";
 import { readVariants } from "../../gate/wasm/variants.js";
-import { EXIT } from "../terminal/exit.js";
-import { noteInterrupt } from "../terminal/interrupt.js";
 import { readRecords } from "../records/read.js";
-import { recordHead } from "../records/record-head.js";
-import { keepRecord, recordTargets, type RecordFlags } from "../terminal/record-output.js";
-import { createStepProgress } from "../terminal/step-progress.js";
+import { recordHead, recordTargets, recordResult } from "../frame/record.js";
+import type { RecordFlags } from "../frame/command.js";
 import { renderWasmSummary } from "./summary.js";
+import type { Context, Watched } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
 
 /** What commander hands over. */
 export interface WasmFlags extends RecordFlags {
@@ -47,7 +46,7 @@ const EFFORTS = {
 /** A process of its own for each: more would tell nothing new of counts that do not change. */
 const MEMORY_ROUNDS_MAX = 5;
 
-export async function runWasm(flags: WasmFlags, args: readonly string[]): Promise<number> {
+export async function runWasm(flags: WasmFlags, context: Context): Promise<Result> {
   const parts: readonly WasmPart[] =
     flags.only === undefined ? WASM_PARTS : [checkChoice("--only", flags.only, WASM_PARTS)];
   if (flags.against !== undefined && !parts.includes("size")) {
@@ -57,10 +56,13 @@ export async function runWasm(flags: WasmFlags, args: readonly string[]): Promis
   const size = parts.includes("size") ? await sizes(flags.against) : null;
   const effort = EFFORTS[flags.quick === true ? "quick" : "normal"];
   const { seed, samples = effort.samples, rounds = effort.rounds } = flags;
-  const measured = await measure(parts, { ...effort, samples, rounds, seed }, flags);
+  const measured = await context.watch(
+    (watched) => measure(parts, { ...effort, samples, rounds, seed }, watched),
+    "stopping after this process",
+  );
   // Parsed as it will be read: with its keys in the order of the schema a page of it is the same page.
   const record: WasmRecord = wasmRecordSchema.parse({
-    ...recordHead("wasm", measured.status === "complete", args, new Date()),
+    ...(await recordHead("wasm", measured.status === "complete", context)),
     seed,
     samples,
     rounds,
@@ -68,12 +70,11 @@ export async function runWasm(flags: WasmFlags, args: readonly string[]): Promis
     ...measured,
     size,
   });
-  await keepRecord(record, targets, flags, {
+  return recordResult(record, targets, {
     content: async () =>
       (await import("../../report/documents/wasm/document.js")).wasmContent([record]),
     summary: () => renderWasmSummary(record),
   });
-  return record.status === "partial" ? EXIT.interrupted : EXIT.fine;
 }
 
 interface Effort extends Pick<RowsPlan, "rounds" | "quads" | "blockMs" | "coldMs" | "seed"> {
@@ -91,12 +92,9 @@ type Measured = Pick<
 async function measure(
   parts: readonly WasmPart[],
   effort: Effort,
-  flags: WasmFlags,
+  { progress, signal }: Watched,
 ): Promise<Measured> {
   const { samples, rounds, seed, startMs, coldMs, warmMs, quads, blockMs } = effort;
-  const progress = createStepProgress(process.stderr, flags.quiet === true);
-  const interrupt = noteInterrupt(progress, "stopping after this process");
-  const { signal } = interrupt;
   const memoryRounds = Math.min(rounds, MEMORY_ROUNDS_MAX);
   const steps =
     (parts.includes("phases") ? startsSteps({ samples }) : 0) +
@@ -109,20 +107,15 @@ async function measure(
   const rowsPlan = { ...plan, rounds, quads, blockMs, coldMs, warmUpMs: warmMs };
   const of = async <T>(part: WasmPart, work: () => Promise<T[]>): Promise<T[]> =>
     parts.includes(part) && !signal.aborted ? work() : [];
-  try {
-    const variants = parts.includes("phases") ? readVariants() : [];
-    const starts = await of("phases", () =>
-      measureStarts({ ...plan, variants, samples, warmUpMs: startMs }),
-    );
-    const scopes = await of("scopes", () => measureScopes(rowsPlan));
-    const boundary = await of("boundary", () => measureBoundary(rowsPlan));
-    const memory = await of("memory", () => measureMemory({ ...plan, rounds: memoryRounds }));
-    const status = signal.aborted ? "partial" : "complete";
-    return { status, variants, starts, scopes, boundary, memory };
-  } finally {
-    if (steps > 0) progress.end();
-    interrupt.release();
-  }
+  const variants = parts.includes("phases") ? readVariants() : [];
+  const starts = await of("phases", () =>
+    measureStarts({ ...plan, variants, samples, warmUpMs: startMs }),
+  );
+  const scopes = await of("scopes", () => measureScopes(rowsPlan));
+  const boundary = await of("boundary", () => measureBoundary(rowsPlan));
+  const memory = await of("memory", () => measureMemory({ ...plan, rounds: memoryRounds }));
+  const status = signal.aborted ? "partial" : "complete";
+  return { status, variants, starts, scopes, boundary, memory };
 }
 
 async function sizes(against: string | undefined): Promise<NonNullable<WasmRecord["size"]>> {

@@ -3,7 +3,7 @@
  * against. Times are nanoseconds of one operation; ratios are time of an arm over time of WASM.
  */
 import { z } from "zod";
-import { environmentSchema, RECORD_SCHEMAS } from "../run/record.js";
+import { environmentSchema, RECORD_SCHEMAS } from "../head.js";
 
 const time = z.number().positive();
 

@@ -1,7 +1,7 @@
 /** Which tool a result comes from is told by what stands in it, not by its name. */
 import { InputError } from "../../shared/errors.js";
 import { JSON_CHARS_MAX, parseJson } from "../json-text.js";
-import { RECORD_SCHEMA } from "../run/record.js";
+import { RECORD_SCHEMA } from "../head.js";
 import { checked, foreignRunSchema, type ForeignRun, type Found } from "./record.js";
 import { readCriterionFolder, readCriterionMessages, type CriterionFiles } from "./criterion.js";
 import { isGithubAction, readGithubAction } from "./github-action.js";

@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
-import { RECORD_SCHEMAS } from "../run/record.js";
+import { RECORD_SCHEMAS } from "../head.js";
 
 const time = z.number().positive();
 

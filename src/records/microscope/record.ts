@@ -6,7 +6,7 @@
 import { z } from "zod";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { RECORD_SCHEMA } from "../run/record.js";
+import { RECORD_SCHEMA } from "../head.js";
 
 /** More nodes leave no room between their lines. */
 export const RECORDED_NODES_MAX = 100;

@@ -4,11 +4,7 @@
  * Durations are in milliseconds, sizes in bytes, shares from 0 to 1.
  */
 import { z } from "zod";
-import { machineSchema } from "../machine.js";
-
-export const RECORD_SCHEMA = "hearsay.record/2";
-/** Records that are read. 1 knew neither what was lost nor the places of nodes. */
-export const RECORD_SCHEMAS = ["hearsay.record/1", RECORD_SCHEMA] as const;
+import { RECORD_SCHEMAS, environmentSchema } from "../head.js";
 
 /**
  * What digests of trials cover. "course": the counts of every step and the state at the end. Records from before
@@ -193,24 +189,6 @@ export const scenarioSchema = z.strictObject({
     .optional(),
 });
 
-export const environmentSchema = z.strictObject({
-  node: z.string(),
-  v8: z.string(),
-  os: z.string(),
-  arch: z.string(),
-  cpu: z.string(),
-  cores: z.int(),
-  memoryBytes: z.number(),
-  commit: z.string().nullable(),
-  dirty: z.boolean().nullable(),
-  wasmHash: z.string(),
-  flags: z.array(z.string()),
-  /** Hash of CPU model, Node major.minor, V8 and flags: times compare only within a class. */
-  class: z.string(),
-  /** Left out by records from before it was asked. */
-  machine: machineSchema.optional(),
-});
-
 export const speedupSchema = z.strictObject({
   /** Time of TypeScript divided by time of WASM: above 1, WASM is faster. */
   ratio: z.number(),
@@ -260,5 +238,4 @@ export type Losses = z.infer<typeof lossesSchema>;
 export type Observed = z.infer<typeof observedSchema>;
 export type Arm = z.infer<typeof armSchema>;
 export type ScenarioRecord = z.infer<typeof scenarioSchema>;
-export type Environment = z.infer<typeof environmentSchema>;
 export type RunRecord = z.infer<typeof recordSchema>;

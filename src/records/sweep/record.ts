@@ -4,7 +4,8 @@
  * be played anywhere and put into place here.
  */
 import { z } from "zod";
-import { environmentSchema, goalSchema, scenarioSchema, summarySchema } from "../run/record.js";
+import { environmentSchema } from "../head.js";
+import { goalSchema, scenarioSchema, summarySchema } from "../run/record.js";
 
 export const SWEEP_SCHEMA = "hearsay.sweep/1";
 

@@ -6,7 +6,7 @@
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
 import { parseJson } from "../json-text.js";
-import { environmentSchema } from "../run/record.js";
+import { environmentSchema } from "../head.js";
 import { roundEvidenceSchema, rowEvidenceSchema } from "./round-evidence.js";
 
 /** Raised when a reader of the version before would misread the file. */

@@ -3,7 +3,7 @@
  * was judged. A measure passes when |measured - expected| <= reach, and reach is less than half of what is expected.
  */
 import { z } from "zod";
-import { environmentSchema, RECORD_SCHEMAS } from "../run/record.js";
+import { environmentSchema, RECORD_SCHEMAS } from "../head.js";
 
 /** Of a case, from the best on; a measure has all but the last. */
 export const CASE_VERDICTS = ["pass", "open", "off", "fail", "shown", "skipped"] as const;

@@ -3,7 +3,7 @@
  * heal after a crash. Figures are of live nodes; times are milliseconds of the rounds alone.
  */
 import { z } from "zod";
-import { environmentSchema, RECORD_SCHEMA } from "../run/record.js";
+import { environmentSchema, RECORD_SCHEMA } from "../head.js";
 
 const digest = z.string().regex(/^[0-9a-f]{16}$/);
 

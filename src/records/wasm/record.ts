@@ -3,7 +3,7 @@
  * the module's size. Times are nanoseconds, sizes bytes; raw samples stand beside every figure made of them.
  */
 import { z } from "zod";
-import { environmentSchema, RECORD_SCHEMA } from "../run/record.js";
+import { environmentSchema, RECORD_SCHEMA } from "../head.js";
 
 const time = z.number().min(0);
 /** Of a kernel or a way to start: it becomes part of ids in the page. */

@@ -4,7 +4,7 @@ import { InputError, TrialFailure } from "../../shared/errors.js";
 import { playInline } from "../engine/inline.js";
 import { CONTEXT_WORDS, type TrialPlan } from "../engine/plan.js";
 import { prepareTrial, withRoom } from "../engine/prepare.js";
-import { RECORD_SCHEMA } from "../../records/run/record.js";
+import { RECORD_SCHEMA } from "../../records/head.js";
 import {
   RECORDED_NODES_MAX,
   type Recording,

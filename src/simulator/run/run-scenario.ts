@@ -8,9 +8,9 @@ import { availableParallelism } from "node:os";
 import { basename } from "node:path";
 import { TrialFailure } from "../../shared/errors.js";
 import { readEnvironment } from "../../records/environment.js";
+import { RECORD_SCHEMA } from "../../records/head.js";
 import {
   DIGEST_KIND,
-  RECORD_SCHEMA,
   type Arm,
   type GoalRecord,
   type Observed,

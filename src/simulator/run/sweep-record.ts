@@ -1,6 +1,6 @@
 /** Makes the record of a sweep from the combinations that were played. */
 import { createHash } from "node:crypto";
-import type { Environment } from "../../records/run/record.js";
+import type { Environment } from "../../records/head.js";
 import { SWEEP_SCHEMA, type SweepRecord, type SweptRun } from "../../records/sweep/record.js";
 import { rangeTitle, type Range } from "../scenario/ranges.js";
 import { sizedTitle } from "../scenario/resolve.js";

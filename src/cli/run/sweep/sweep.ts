@@ -4,9 +4,8 @@
  */
 import { join } from "node:path";
 import { Interrupted } from "../../../shared/errors.js";
-import { readEnvironment } from "../../../records/environment.js";
 import { openSweepJournal } from "../../../records/sweep/journal.js";
-import type { SweepRecord, SweptRun } from "../../../records/sweep/record.js";
+import type { SweptRun } from "../../../records/sweep/record.js";
 import { commandText } from "../../../report/command-text.js";
 import { plural } from "../../../report/format.js";
 import { lanesFor, type PlayTrials } from "../../../simulator/run/side-by-side.js";
@@ -17,33 +16,31 @@ import { EXIT } from "../../terminal/exit.js";
 import { checkFolderWritable, writeWhole } from "../../terminal/files.js";
 import { forecast } from "../forecast.js";
 import { goalExit } from "../../terminal/goal-lines.js";
-import { catchInterrupt } from "../../terminal/interrupt.js";
 import type { RunFlags } from "../options.js";
-import { createStepProgress, type StepProgress } from "../../terminal/step-progress.js";
-import { writeSweepPage } from "./page.js";
 import { renderSweep } from "./summary.js";
 import { buildTasks, combinationText, noteAll, rangesText, type Sweep } from "./tasks.js";
+import type { Context, Watched } from "../../frame/context.js";
+import type { Result } from "../../frame/result.js";
+import { sweepResult } from "./result.js";
 
-/** Runs a sweep; returns the exit code. Throws InputError before it plays or writes anything. */
+/** Runs a sweep. Throws InputError before it plays or writes anything. */
 export async function runSweep(
   suite: LoadedSuite,
   sweep: Sweep,
   flags: RunFlags,
-  args: readonly string[],
-): Promise<number> {
-  const progress = createStepProgress(process.stderr, flags.quiet === true);
+  context: Context,
+): Promise<Result> {
   const { ranges, variants } = sweep;
-  progress.note(rangesText(sweep, ` of ${plural(variants[0]!.scenario.trials, "trial")}`));
+  context.note(rangesText(sweep, ` of ${plural(variants[0]!.scenario.trials, "trial")}`));
   checkFolderWritable("--out", flags.out);
-  const environment = readEnvironment();
+  const environment = await context.environment();
   const tasks = await buildTasks(variants, environment.wasmHash);
   if (flags.dryRun === true) {
     const nodesMax = Math.max(...tasks.map(({ scenario }) => scenario.nodes));
     const lanes = lanesFor(tasks[0]!.scenario.workers, nodesMax);
-    process.stdout.write(`${await forecast(tasks, lanes)}\n`);
-    return EXIT.fine;
+    return { output: `${await forecast(tasks, lanes)}\n` };
   }
-  noteAll(suite.name, variants, tasks, progress);
+  noteAll(suite.name, variants, tasks, context);
   const stem = join(flags.out, `${suite.name}-${sweepId(tasks)}`);
   const journal = openSweepJournal(`${stem}.part.jsonl`);
   const runs = new Map<string, SweptRun>();
@@ -52,31 +49,34 @@ export async function runSweep(
     if (run !== undefined) runs.set(key, run);
   }
   if (runs.size > 0) {
-    progress.note(`goes on: ${runs.size} of ${tasks.length} combinations were played before`);
+    context.note(`goes on: ${runs.size} of ${tasks.length} combinations were played before`);
   }
-  const isWhole = await play(sweep, tasks, runs, {
-    progress,
-    keep: (run) => {
-      journal.append(run);
-    },
-    queue: flags.queue,
-    wasmHash: environment.wasmHash,
-  });
-  const command = commandText(args);
+  const isWhole = await context.watch(
+    (watched) =>
+      runRemaining(sweep, tasks, runs, {
+        ...watched,
+        keep: (run) => {
+          journal.append(run);
+        },
+        queue: flags.queue,
+        wasmHash: environment.wasmHash,
+      }),
+    "stopping; the same command goes on from here",
+  );
+  const command = commandText(context.args);
   const { title } = suite;
   const record = sweepRecord({ title, command, environment, ranges, tasks, runs });
   writeWhole(`${stem}.json`, `${JSON.stringify(record)}\n`);
   if (isWhole) journal.remove();
-  tell(record, await writeSweepPage(record, `${stem}.json`, flags), flags);
-  if (!isWhole) return EXIT.interrupted;
-  return goalExit(
-    record.runs.flatMap(({ goals = [] }) => goals),
-    flags.strict === true,
-  );
+  const goals = record.runs.flatMap(({ goals = [] }) => goals);
+  return {
+    ...sweepResult(record, `${stem}.json`, context),
+    summary: () => renderSweep(record),
+    exit: isWhole ? goalExit(goals, flags.strict === true) : EXIT.interrupted,
+  };
 }
 
-interface Playing {
-  readonly progress: StepProgress;
+interface Running extends Watched {
   readonly keep: (run: SweptRun) => void;
   /** Address of a queue; undefined: the cores of this machine play. */
   readonly queue: string | undefined;
@@ -84,16 +84,12 @@ interface Playing {
 }
 
 /** @returns false when it was interrupted */
-async function play(
+async function runRemaining(
   sweep: Sweep,
   tasks: readonly SweepTask[],
   done: Map<string, SweptRun>,
-  { progress, keep, queue, wasmHash }: Playing,
+  { progress, signal, keep, queue, wasmHash }: Running,
 ): Promise<boolean> {
-  const interrupt = catchInterrupt(() => {
-    progress.note("stopping; the same command goes on from here. Ctrl-C again to quit at once");
-  });
-  const { signal } = interrupt;
   const unplayed = tasks.filter(({ key }) => !done.has(key));
   const titleOf = ({ values }: Pick<SweepTask, "values">): string => combinationText(sweep, values);
   const playAll = (playTrials?: PlayTrials): Promise<void> =>
@@ -123,17 +119,5 @@ async function play(
     if (error instanceof Interrupted) progress.note(error.message);
     else if (!signal.aborted) throw error;
     return false;
-  } finally {
-    interrupt.release();
-    progress.end();
-  }
-}
-
-function tell(record: SweepRecord, wrote: string, flags: RunFlags): void {
-  if (flags.json === true) {
-    process.stdout.write(`${JSON.stringify(record, null, 1)}\n`);
-    if (flags.quiet !== true) process.stderr.write(`${wrote}\n`);
-  } else if (flags.quiet !== true) {
-    process.stdout.write(`${renderSweep(record)}\n\n${wrote}\n`);
   }
 }

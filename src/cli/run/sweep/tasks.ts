@@ -22,8 +22,8 @@ import {
 } from "../../../simulator/scenario/resolve.js";
 import { formatCount } from "../../../shared/units.js";
 import { scenarioNotes, settingNotes } from "../scenario-notes.js";
-import type { StepProgress } from "../../terminal/step-progress.js";
 import type { Scenario } from "../../../simulator/scenario/scenario.js";
+import type { Context } from "../../frame/context.js";
 
 /** Summaries need one backend; both are played where they are asked for. */
 const BELOW: SettingsLayer = {
@@ -125,7 +125,7 @@ export function noteAll(
   name: string,
   variants: readonly ResolvedVariant[],
   tasks: readonly SweepTask[],
-  { note }: Pick<StepProgress, "note">,
+  { note }: Pick<Context, "note">,
 ): void {
   const notes = new Set([
     ...settingNotes(

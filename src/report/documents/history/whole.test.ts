@@ -61,7 +61,7 @@ function history(
 }
 
 const summary = (trend: Trend, isChosen = false): string =>
-  renderTrendSummary(trend, { isChosen, output: isChosen ? "a.html" : undefined });
+  renderTrendSummary(trend, { isChosen });
 
 it("changes of times and of exact figures", () => {
   const { entries, trend } = history(

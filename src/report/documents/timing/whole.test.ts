@@ -139,9 +139,7 @@ describe("a report", () => {
       requireAll: true,
     } as const;
     expect(contentLines(measureContent([record], options))).toMatchSnapshot();
-    expect(
-      renderMeasureSummary(record, ["a.jsonl", "a.html"], ["  accepted"], PIPE),
-    ).toMatchSnapshot();
+    expect(renderMeasureSummary(record, "a.jsonl", ["  accepted"], PIPE)).toMatchSnapshot();
     expect(hashOf(renderMeasureComment([record], options))).toMatchSnapshot();
   });
 
@@ -252,7 +250,7 @@ describe("long lists", () => {
     const lines = cases.map((records) => {
       const texts = [
         renderMeasureComment(records),
-        renderMeasureSummary(records[0]!, ["a"], [], PIPE),
+        renderMeasureSummary(records[0]!, "a", [], PIPE),
       ];
       expect(texts[0]!.length).toBeLessThan(COMMENT_CHARS_MAX);
       return texts

@@ -5,9 +5,9 @@ import { InputError } from "../../shared/errors.js";
 import { benchRecordSchema, type BenchRecord } from "../../records/bench/record.js";
 import { fromSamples, type ForeignRun } from "../../records/foreign/record.js";
 import { rowName, type MeasureRecord } from "../../records/timing/record.js";
-import { RECORD_SCHEMA } from "../../records/run/record.js";
+import { RECORD_SCHEMA } from "../../records/head.js";
 import { median } from "../../shared/statistics/quantile.js";
-import { loadForeign } from "./files.js";
+import { loadForeign } from "../import/files.js";
 import { loadWholeMeasure, readRecordText } from "../gate/files.js";
 
 export interface StoredTimes extends ForeignRun {

@@ -1,5 +1,5 @@
 /** Ctrl-C or SIGTERM: the first asks for an end with a valid partial record, the second ends at once. */
-import { EXIT } from "./exit.js";
+import { EXIT } from "../terminal/exit.js";
 
 export interface Interrupt {
   readonly signal: AbortSignal;
@@ -7,7 +7,7 @@ export interface Interrupt {
   release(): void;
 }
 
-/** @param onFirst is told when the first Ctrl-C arrives */
+/** @param onFirst is called when the first Ctrl-C arrives */
 export function catchInterrupt(onFirst: () => void): Interrupt {
   const controller = new AbortController();
   const handler = (): void => {
@@ -22,12 +22,4 @@ export function catchInterrupt(onFirst: () => void): Interrupt {
     for (const name of signals) process.off(name, handler);
   };
   return { signal: controller.signal, release };
-}
-
-/** @param ending what the command does after the first Ctrl-C */
-export function noteInterrupt(
-  progress: { note(line: string): void },
-  ending = "stopping",
-): Interrupt {
-  return catchInterrupt(() => progress.note(`${ending}; Ctrl-C again to quit at once`));
 }

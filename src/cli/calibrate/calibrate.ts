@@ -1,0 +1,33 @@
+/** The work of `hearsay calibrate`: HEAD is measured against itself, and the differences become floors. */
+import { withRun } from "../../records/timing/floors.js";
+import { rowName } from "../../records/timing/record.js";
+import { replaceWhole } from "../../records/whole-file.js";
+import { isJudged } from "../../gate/verdicts.js";
+import { checkExports } from "../gate/exports.js";
+import { floorsFile, readFloors } from "../gate/sides.js";
+import type { Context } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+import { type MeasureFlags, reportOutcome, runCommits } from "../gate/measure.js";
+
+export async function runCalibrate(flags: MeasureFlags, context: Context): Promise<Result> {
+  checkExports(flags);
+  const { commitOf } = await context.git();
+  const head = await commitOf(process.cwd(), "HEAD");
+  const kept = await runCommits("calibrate", [head, head], flags, context);
+  const { header, rows } = kept.record;
+  const deltas = [
+    ...rows.filter(isJudged).flatMap((row) => {
+      const { delta } = row.verdict;
+      return delta === null ? [] : [[rowName(row), delta] as const];
+    }),
+    // Canaries have a past too: what they may move by follows from it.
+    ...header.canaries.map(({ id, delta }) => [id, delta] as const),
+  ];
+  // Floors are made of whole runs.
+  if (header.status === "partial") return reportOutcome(kept, [], flags);
+  const machineClass = header.environment.class;
+  // Read again: another run may have ended meanwhile.
+  const floors = withRun(readFloors(flags.out, machineClass), machineClass, deltas);
+  replaceWhole(floorsFile(flags.out, machineClass), `${JSON.stringify(floors, null, 1)}\n`);
+  return reportOutcome(kept, [], flags);
+}

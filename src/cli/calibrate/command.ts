@@ -1,0 +1,22 @@
+/** `hearsay calibrate`: flags and help. The work is in calibrate.ts. */
+import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
+import { judgeFlags, buildFlag } from "../gate/flags.js";
+import type { MeasureFlags } from "../gate/measure.js";
+
+const HELP = `
+Floors count from the tenth run on, on one class of machine.
+
+Examples:
+  hearsay calibrate --budget 10m
+`;
+
+export const calibrateCommand = defineCommand({
+  name: "calibrate",
+  summary: "measure HEAD against itself; write floors",
+  description: "Build HEAD twice, in two folders, and keep how far equal code differs here.",
+  flags: (command) => buildFlag(judgeFlags(command)),
+  common: RECORD_FLAGS,
+  help: HELP,
+  run: async (context, flags: MeasureFlags) =>
+    (await import("./calibrate.js")).runCalibrate(flags, context),
+});

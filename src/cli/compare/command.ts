@@ -1,0 +1,42 @@
+/** `hearsay compare`: flags and help. The work is in compare.ts, and in stored.ts for stored results. */
+import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
+import { VERDICT_HELP, judgeFlags } from "../gate/flags.js";
+import { refuseExports } from "../gate/exports.js";
+import type { MeasureFlags } from "../gate/measure.js";
+
+const EXAMPLES = `
+--also adds rows: usage (cpu, heap), tails (p50, p90, p99 from when a message
+was due, at half load), growth (of time as the size doubles).
+
+Examples:
+  hearsay compare ts wasm --only random
+  hearsay compare ../before . --only merkle --also tails
+  hearsay compare split scan --suite bench/parse.bench.js
+  hearsay compare last-week.jsonl today.jsonl
+`;
+
+export const compareCommand = defineCommand({
+  name: "compare",
+  summary: "measure two built folders, or two arms, side by side",
+  description:
+    "Compare two built checkouts (A the base, B the head), two arms, or two stored results.",
+  flags: (command) =>
+    judgeFlags(command)
+      .argument(
+        "<A>",
+        "built folder, an arm (wasm, ts), a task of --suite, a record, or results of another tool",
+      )
+      .argument("<B>", "the same")
+      .option("--cross-class", "compare stored times of two classes of machine"),
+  common: RECORD_FLAGS,
+  help: `${VERDICT_HELP}${EXAMPLES}`,
+  run: async (context, a: string, b: string, flags: MeasureFlags & { crossClass?: true }) => {
+    const { isForeign } = await import("../import/files.js");
+    // With --suite a name is a folder or a task, whatever else stands there.
+    if (flags.suite === undefined && (isForeign(a) || isForeign(b))) {
+      refuseExports(flags, "comparing results of other tools");
+      return (await import("./stored.js")).runForeignCompare(a, b, flags);
+    }
+    return (await import("./compare.js")).runCompare(a, b, flags, context);
+  },
+});

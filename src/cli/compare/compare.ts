@@ -1,0 +1,27 @@
+/** The work of `hearsay compare`: two built folders, two arms, or two tasks of a suite. */
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import { checkExports } from "../gate/exports.js";
+import { loadAccept } from "../gate/outcome.js";
+import { sideOf, suiteSides } from "../gate/sides.js";
+import type { Context } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+import { type MeasureFlags, reportOutcome, measureSides, checkMeasure } from "../gate/measure.js";
+
+export async function runCompare(
+  a: string,
+  b: string,
+  flags: MeasureFlags,
+  context: Context,
+): Promise<Result> {
+  checkExports(flags);
+  checkMeasure(flags);
+  const accept = loadAccept(flags.accept);
+  const sides = flags.suite === undefined ? { base: sideOf(a), head: sideOf(b) } : suiteSides(a, b);
+  if ((sides.base.arm === null) !== (sides.head.arm === null)) {
+    throw new InputError(
+      `compare takes two built folders or two arms, got one of each: ${shown(a)} and ${shown(b)}`,
+    );
+  }
+  return reportOutcome(await measureSides("compare", sides, flags, context), accept, flags);
+}

@@ -1,0 +1,15 @@
+/** `hearsay explain`: flags and help. The work is in explain.ts. */
+import { defineCommand } from "../frame/command.js";
+
+export const explainCommand = defineCommand({
+  name: "explain",
+  summary: "the arithmetic of one verdict, from its record",
+  description: "Print how a row's verdict follows from its raw quads.",
+  flags: (command) =>
+    command
+      .argument("<id>", "row, or part of its name")
+      .argument("<record>", "file written by compare, gate or calibrate"),
+  help: "\nExamples:\n  hearsay explain raw-words reports/gate-1234abcd.jsonl\n",
+  run: async (context, id: string, file: string) =>
+    (await import("./explain.js")).runExplain(id, file, context),
+});

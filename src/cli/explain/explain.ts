@@ -1,0 +1,37 @@
+/** The work of `hearsay explain`: how the verdict of one row follows from its record. */
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import { rowName, type MeasureRow } from "../../records/timing/record.js";
+import { explainLines } from "../../gate/explain.js";
+import { loadMeasure } from "../gate/files.js";
+import type { Context } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+import { printableLines } from "../../report/escape.js";
+
+export function runExplain(id: string, file: string, context: Context): Result {
+  const { record, partial } = loadMeasure(file);
+  if (partial !== null) context.note(partial);
+  const { header, rows } = record;
+  const meant = rowsMeant(rows, id);
+  if (meant.length !== 1) {
+    // Canaries stand first in a record, and nobody looks for them first.
+    const others = rows.toSorted(
+      (a, b) => Number(a.scope === "canary") - Number(b.scope === "canary"),
+    );
+    const names = (meant.length === 0 ? others : meant).map(rowName).slice(0, 5);
+    throw new InputError(
+      `${shown(id)} matches ${meant.length} rows of the record; its rows are ${names.map(shown).join(", ")} ...`,
+    );
+  }
+  const lines = explainLines(rows, meant[0]!, { looks: header.looks, seed: header.seed });
+  return { summary: () => printableLines(lines.join("\n")) };
+}
+
+/** By the whole name, else by a part of it; of a row's times and other figures the times are meant. */
+function rowsMeant(rows: readonly MeasureRow[], id: string): readonly MeasureRow[] {
+  const found = rows.filter((row) => rowName(row) === id);
+  if (found.length > 0) return found;
+  const parts = rows.filter((row) => rowName(row).includes(id));
+  const times = parts.filter(({ metric }) => metric === "wall");
+  return times.length === 1 ? times : parts;
+}

@@ -1,0 +1,19 @@
+/** `hearsay export`: flags and help. The work is in export.ts. */
+import type { ExportFlags } from "./export.js";
+import { defineCommand } from "../frame/command.js";
+
+export const exportCommand = defineCommand({
+  name: "export",
+  summary: "times of a measured record for Bencher or github-action-benchmark",
+  description: "Print the head's times in the format of a service that keeps time lines.",
+  flags: (command) =>
+    command
+      .argument("<record>", "file written by compare, gate, calibrate or merge")
+      .option("--bencher", "Bencher Metric Format")
+      .option("--github-action-benchmark", "customSmallerIsBetter of github-action-benchmark")
+      .option("-o, --output <file>", "where it goes, else stdout"),
+  common: ["quiet"],
+  help: "\nExamples:\n  hearsay export reports/gate-1234abcd.jsonl --bencher\n",
+  run: async (context, file: string, flags: ExportFlags) =>
+    (await import("./export.js")).runExport(file, flags, context),
+});

@@ -1,0 +1,32 @@
+/** The work of `hearsay export`: the times of a record in the format of another service. */
+import { InputError } from "../../shared/errors.js";
+import { renderBencher, renderGithubAction } from "../../report/documents/foreign/exchange.js";
+import { checkFileWritable } from "../terminal/files.js";
+import { loadMeasure } from "../gate/files.js";
+import type { Context } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+
+const FORMATS = { bencher: renderBencher, githubActionBenchmark: renderGithubAction } as const;
+
+export interface ExportFlags {
+  readonly bencher?: true;
+  readonly githubActionBenchmark?: true;
+  readonly output?: string;
+}
+
+export function runExport(file: string, flags: ExportFlags, context: Context): Result {
+  const chosen = (Object.keys(FORMATS) as (keyof typeof FORMATS)[]).filter(
+    (key) => flags[key] === true,
+  );
+  if (chosen.length !== 1) {
+    throw new InputError(
+      `the format must be one of --bencher, --github-action-benchmark, got ${chosen.length} of them`,
+    );
+  }
+  if (flags.output !== undefined) checkFileWritable("--output", flags.output);
+  const { record, partial } = loadMeasure(file);
+  if (partial !== null) throw new InputError(`${partial}: export needs a complete record`);
+  const { text, omitted } = FORMATS[chosen[0]!](record);
+  if (omitted > 0) context.note(`${omitted} rows have no time of the head and are left out`);
+  return flags.output === undefined ? { output: text } : { files: [{ file: flags.output, text }] };
+}

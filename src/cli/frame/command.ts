@@ -1,0 +1,94 @@
+/**
+ * The frame of every command. A command declares its own flags and returns a result. The frame adds the common
+ * flags, passes the context in, stores and prints the result, and sets the exit code.
+ */
+import type { Command } from "commander";
+import { checkChoice } from "../../shared/check.js";
+import { createContext, type Context } from "./context.js";
+import type { Host } from "./host.js";
+import { deliver, type OutputFlags, type Result } from "./result.js";
+
+const COMMON_FLAGS = {
+  out: ["-o, --out <folder>", "where records and pages go", "reports"],
+  report: ["--no-report", "write no HTML page"],
+  json: ["--json", "print JSON, and nothing else, on stdout"],
+  quiet: ["--quiet", "no progress, no summary"],
+} as const satisfies Record<string, readonly [flag: string, help: string, byDefault?: string]>;
+
+type CommonFlag = keyof typeof COMMON_FLAGS;
+
+/** The common flags of a command that writes a record and a page. */
+export const RECORD_FLAGS: readonly CommonFlag[] = ["out", "report", "json", "quiet"];
+
+/** The values of RECORD_FLAGS. */
+export interface RecordFlags extends OutputFlags {
+  readonly out: string;
+  /** false: no HTML page. */
+  readonly report: boolean;
+}
+
+export interface CommandDefinition {
+  readonly name: string;
+  /** One line in the list of commands. */
+  readonly summary: string;
+  readonly description: string;
+  /** Text below the flags, with examples. */
+  readonly help?: string;
+  /** Declares the arguments and the command's own flags. */
+  readonly flags?: (command: Command) => Command;
+  readonly common?: readonly CommonFlag[];
+  /** Subcommands, of a command without `run`. */
+  readonly commands?: readonly CommandDefinition[];
+  /** Gets the arguments in their order, then the flags. It imports its work when called, so that help starts fast. */
+  readonly run?: (context: Context, ...given: never[]) => Result | Promise<Result>;
+}
+
+export function defineCommand(definition: CommandDefinition): CommandDefinition {
+  return definition;
+}
+
+/** One start of the program. */
+export interface Invocation {
+  /** The command line, without node and script. */
+  readonly args: readonly string[];
+  readonly host: Host;
+  readonly setExitCode: (code: number) => void;
+}
+
+export function addCommand(
+  parent: Command,
+  definition: CommandDefinition,
+  invocation: Invocation,
+): void {
+  const { name, summary, description, help, common = [], commands = [], run } = definition;
+  const command = parent.command(name).summary(summary).description(description);
+  definition.flags?.(command);
+  for (const flag of common) {
+    const [usage, text, byDefault] = COMMON_FLAGS[flag] as readonly [string, string, string?];
+    command.option(usage, text, byDefault);
+  }
+  if (help !== undefined) command.addHelpText("after", help);
+  for (const each of commands) addCommand(command, each, invocation);
+  if (run === undefined) {
+    requireSubcommand(command);
+    return;
+  }
+  command.action(async (...given: unknown[]) => {
+    const flags = command.opts<OutputFlags>();
+    const context = createContext(invocation.host, invocation.args, flags.quiet === true);
+    const result = await run(context, ...(given as never[]));
+    invocation.setExitCode(await deliver(result, flags, context));
+  });
+}
+
+function requireSubcommand(command: Command): void {
+  command
+    .helpCommand(false)
+    .allowExcessArguments()
+    .action(() => {
+      const [word] = command.args;
+      const names = command.commands.map((each) => each.name());
+      if (word === undefined) command.outputHelp();
+      else checkChoice(command.name(), word, names);
+    });
+}

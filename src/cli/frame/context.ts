@@ -1,0 +1,46 @@
+/** What the frame passes to a command: the host, the command line, progress and Ctrl-C. */
+import { createProgress, type Progress } from "../terminal/progress.js";
+import type { Host } from "./host.js";
+
+export interface Context extends Host {
+  /** The command line, without node and script. Records store it. */
+  readonly args: readonly string[];
+  /** Prints a line on stderr, unless --quiet is given. */
+  readonly note: (line: string) => void;
+  /** A new display of progress, for work that Ctrl-C may end at once. */
+  readonly progress: () => Progress;
+  /**
+   * Runs long work with a display of progress. The first Ctrl-C aborts `signal`, the second ends the process.
+   * @param stopping printed at the first Ctrl-C
+   */
+  readonly watch: <T>(work: (watched: Watched) => Promise<T>, stopping?: string) => Promise<T>;
+}
+
+export interface Watched {
+  readonly progress: Progress;
+  readonly signal: AbortSignal;
+}
+
+export function createContext(host: Host, args: readonly string[], isQuiet: boolean): Context {
+  const newProgress = (): Progress => createProgress(host.stderr, isQuiet, host.clock);
+  return {
+    ...host,
+    args,
+    note: (line) => {
+      if (!isQuiet) host.stderr.write(`${line}\n`);
+    },
+    progress: newProgress,
+    watch: async (work, stopping = "stopping") => {
+      const progress = newProgress();
+      const interrupt = host.catchInterrupt(() => {
+        progress.note(`${stopping}; Ctrl-C again to quit at once`);
+      });
+      try {
+        return await work({ progress, signal: interrupt.signal });
+      } finally {
+        progress.end();
+        interrupt.release();
+      }
+    },
+  };
+}

@@ -1,0 +1,41 @@
+/** What commands take from the world around them. A test replaces parts of it: `main(args, { now, git })`. */
+import { randomUUID } from "node:crypto";
+import type { Environment } from "../../records/head.js";
+import { openFile } from "../terminal/open.js";
+import { catchInterrupt, type Interrupt } from "./interrupt.js";
+import type * as checkout from "../../gate/checkout.js";
+import type * as session from "../../gate/session.js";
+
+export interface Host {
+  readonly stdout: NodeJS.WriteStream;
+  readonly stderr: NodeJS.WriteStream;
+  /** The date for records and pages. */
+  readonly now: () => Date;
+  /** Milliseconds that never go back, for budgets and progress. */
+  readonly clock: () => number;
+  /** Eight hex digits for a new record. */
+  readonly newId: () => string;
+  readonly environment: () => Promise<Environment>;
+  /** Listens for Ctrl-C until it is released. */
+  readonly catchInterrupt: (onFirst: () => void) => Interrupt;
+  /** Shows a file on the desktop. false: no program is there for it. */
+  readonly openFile: (file: string) => Promise<boolean>;
+  /** Reads and builds commits. */
+  readonly git: () => Promise<typeof checkout>;
+  /** Times code in pairs of processes. */
+  readonly sampler: () => Promise<Pick<typeof session, "measureSession">>;
+}
+
+/** This process on this machine. Large modules are loaded at their first use. */
+export const SYSTEM: Host = {
+  stdout: process.stdout,
+  stderr: process.stderr,
+  now: () => new Date(),
+  clock: () => performance.now(),
+  newId: () => randomUUID().slice(0, 8),
+  environment: async () => (await import("../../records/environment.js")).readEnvironment(),
+  catchInterrupt,
+  openFile,
+  git: () => import("../../gate/checkout.js"),
+  sampler: () => import("../../gate/session.js"),
+};

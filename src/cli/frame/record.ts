@@ -1,0 +1,75 @@
+/** For commands that make one record and one page: the first fields, the files, and the result. */
+import { join } from "node:path";
+import { type Environment, RECORD_SCHEMA } from "../../records/head.js";
+import type { RecordFlags } from "./command.js";
+import type { Context } from "./context.js";
+import type { Result } from "./result.js";
+import type { ReportContent } from "../../report/content.js";
+import { commandText } from "../../report/command-text.js";
+import { recordText } from "../../records/record-text.js";
+import { EXIT } from "../terminal/exit.js";
+import { checkFileWritable, checkFolderWritable } from "../terminal/files.js";
+
+export interface RecordHead<Kind extends string> {
+  readonly schema: typeof RECORD_SCHEMA;
+  readonly kind: Kind;
+  readonly id: string;
+  readonly createdAt: string;
+  readonly status: "complete" | "partial";
+  readonly command: string;
+  readonly environment: Environment;
+}
+
+/** @param isWhole false when the command was interrupted */
+export async function recordHead<Kind extends string>(
+  kind: Kind,
+  isWhole: boolean,
+  context: Context,
+): Promise<RecordHead<Kind>> {
+  return {
+    schema: RECORD_SCHEMA,
+    kind,
+    id: context.newId(),
+    createdAt: context.now().toISOString(),
+    status: isWhole ? "complete" : "partial",
+    command: commandText(context.args),
+    environment: await context.environment(),
+  };
+}
+
+export interface RecordTargets {
+  /** Without the record's id, which is not known yet. */
+  readonly stem: string;
+  readonly page: string;
+}
+
+/**
+ * @param kind first part of the files' names
+ * @param subject what was chosen: the second part of the page's name
+ * @throws InputError when --out cannot be written
+ */
+export function recordTargets(kind: string, subject: string, flags: RecordFlags): RecordTargets {
+  const name = subject.replaceAll(/[^\w.-]+/g, "-");
+  const page = join(flags.out, `${kind}-${name}.html`);
+  checkFolderWritable("--out", flags.out);
+  if (flags.report) checkFileWritable("--out", page);
+  return { stem: join(flags.out, kind), page };
+}
+
+/** Stores and prints a record. The exit code is 130 for a partial record, else 0. */
+export function recordResult(
+  record: Pick<RecordHead<string>, "id" | "createdAt" | "status">,
+  { stem, page }: RecordTargets,
+  {
+    content,
+    summary,
+  }: { readonly content: () => Promise<ReportContent>; readonly summary: () => string },
+): Result {
+  return {
+    files: [{ file: `${stem}-${record.id}.json`, text: recordText(record) }],
+    pages: [{ file: page, content, createdAt: record.createdAt }],
+    json: () => recordText(record),
+    summary,
+    exit: record.status === "partial" ? EXIT.interrupted : EXIT.fine,
+  };
+}

@@ -1,0 +1,102 @@
+/** What a command returns, and how it reaches files, stdout and the exit code. */
+import { dirname } from "node:path";
+import type { ReportContent } from "../../report/content.js";
+import { EXIT } from "../terminal/exit.js";
+import { writeWhole, wroteText } from "../terminal/files.js";
+import type { Host } from "./host.js";
+
+/** Text, or its pieces where it may be longer than a string can be. */
+export type Text = string | Iterable<string>;
+
+export interface OutputFlags {
+  readonly json?: true;
+  readonly quiet?: true;
+  /** false: no HTML page. */
+  readonly report?: boolean;
+}
+
+/** A document with the date that its page shows, or finished HTML. */
+export type Page = { readonly file: string } & (
+  | { readonly content: () => ReportContent | Promise<ReportContent>; readonly createdAt: string }
+  | { readonly html: () => string | Promise<string> }
+);
+
+export interface Result {
+  /** Files that the command wrote while it worked. */
+  readonly written?: readonly string[];
+  /** Files that the frame writes, such as the record. */
+  readonly files?: readonly { readonly file: string; readonly text: Text }[];
+  /** Written and listed in their folder's index, unless --no-report is given. */
+  readonly pages?: readonly Page[];
+  /** Writes more files, after record and pages. @returns their names */
+  readonly exports?: () => Promise<readonly string[]>;
+  /** Printed as it is, also with --quiet: the data that was asked for. */
+  readonly output?: Text;
+  /** Printed with --json, instead of the summary. It ends with a line break. */
+  readonly json?: () => Text;
+  /** Printed unless --quiet or --json is given. It has no line break at its end. */
+  readonly summary?: () => string | Promise<string>;
+  /** The exit code, 0 by default. An error is thrown when all is written and printed. */
+  readonly exit?: number | Error;
+}
+
+/** A small value as --json prints it. */
+export function jsonText(value: unknown): string {
+  return `${JSON.stringify(value, null, 1)}\n`;
+}
+
+/**
+ * Writes the files first, so that a closed pipe loses none. Prints also when a file cannot be written, so that a
+ * full disk loses no result.
+ * @returns the exit code
+ * @throws the result's error, or else that of the first file that failed
+ */
+export async function deliver(
+  result: Result,
+  flags: OutputFlags,
+  { stdout, stderr }: Host,
+): Promise<number> {
+  const written = [...(result.written ?? [])];
+  let failure: Error | undefined;
+  try {
+    await store(result, flags, written);
+  } catch (error) {
+    failure = error as Error;
+  }
+  const print = (text: Text): void => {
+    for (const piece of typeof text === "string" ? [text] : text) stdout.write(piece);
+  };
+  if (result.output !== undefined) print(result.output);
+  const wrote = wroteText(written, stdout.isTTY);
+  if (flags.json === true && result.json !== undefined) {
+    print(result.json());
+    if (flags.quiet !== true && wrote !== "") stderr.write(`${wrote}\n`);
+  } else if (flags.quiet !== true) {
+    const parts = [(await result.summary?.()) ?? "", wrote].filter((part) => part !== "");
+    if (parts.length > 0) print(`${parts.join("\n\n")}\n`);
+  }
+  const { exit = EXIT.fine } = result;
+  if (typeof exit !== "number") throw exit;
+  if (failure !== undefined) throw failure;
+  return exit;
+}
+
+/** @param written gets the name of each file when it is complete */
+async function store(result: Result, { report }: OutputFlags, written: string[]): Promise<void> {
+  for (const { file, text } of result.files ?? []) {
+    writeWhole(file, text);
+    written.push(file);
+  }
+  for (const page of report === false ? [] : (result.pages ?? [])) {
+    const { writePage } = await import("../terminal/report-index.js");
+    writePage(dirname(page.file), page.file, await htmlOf(page));
+    written.push(page.file);
+  }
+  written.push(...((await result.exports?.()) ?? []));
+}
+
+async function htmlOf(page: Page): Promise<string> {
+  if ("html" in page) return page.html();
+  const { renderPage } = await import("../../report/formats/render-page.js");
+  return renderPage(await page.content(), page.createdAt);
+}

@@ -1,0 +1,76 @@
+/** The work of `hearsay runner`: takes trials from a queue until Ctrl-C. */
+import { availableParallelism } from "node:os";
+import { InputError } from "../../shared/errors.js";
+import { plural } from "../../report/format.js";
+import { QueueDatabase } from "../../simulator/queue/database.js";
+import { engineName, runnerName, SIZES_MIB } from "../../simulator/queue/jobs.js";
+import { playQueue } from "../../simulator/queue/runner.js";
+import { versionStates, type VersionState } from "../../simulator/queue/state.js";
+import { formatBytes } from "../../shared/units.js";
+import { EXIT } from "../terminal/exit.js";
+import type { Context } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+
+export interface RunnerFlags {
+  readonly queue: string;
+  /** Bytes. */
+  readonly memory?: number;
+  readonly threads?: number;
+  readonly untilEmpty?: true;
+}
+
+const MIB = 2 ** 20;
+/** The rest is for the program itself, and for others. */
+const MEMORY_SHARE = 0.8;
+
+export async function runRunner(flags: RunnerFlags, context: Context): Promise<Result> {
+  const { note } = context;
+  const engine = engineName((await context.environment()).wasmHash);
+  const lanes = flags.threads ?? availableParallelism();
+  const bytes = flags.memory ?? process.availableMemory() * MEMORY_SHARE;
+  const memoryMib = Math.floor(bytes / MIB);
+  if (memoryMib < SIZES_MIB[0]) {
+    throw new InputError(`a runner needs ${SIZES_MIB[0]} MiB of memory, got ${formatBytes(bytes)}`);
+  }
+  const name = runnerName({ engine, memoryMib: largestOf(memoryMib) });
+  return context.watch(async ({ signal }) => {
+    const database = await QueueDatabase.open(flags.queue, { name, engine, note, signal });
+    try {
+      checkVersion(engine, await versionStates(database));
+      note(
+        `plays runs of version ${engine}: ${plural(lanes, "trial")} at a time, ${formatBytes(bytes)}`,
+      );
+      let count = 0;
+      await playQueue(database, {
+        engine,
+        lanes,
+        memoryMib,
+        untilEmpty: flags.untilEmpty === true,
+        signal,
+        onEnd(title, outcome) {
+          count++;
+          if ("failure" in outcome) note(`${title}: ${outcome.failure}`);
+          else note(`${title}, seed ${outcome.trial.seed}`);
+        },
+      });
+      note(`played ${plural(count, "trial")}`);
+      return { exit: signal.aborted ? EXIT.interrupted : EXIT.fine };
+    } finally {
+      await database.close();
+    }
+  }, "gives back what has not ended");
+}
+
+function largestOf(memoryMib: number): number {
+  return SIZES_MIB.findLast((size) => size <= memoryMib)!;
+}
+
+/** @throws InputError when only runs of other versions wait: they would wait for ever */
+function checkVersion(engine: string, states: readonly VersionState[]): void {
+  const waiting = states.filter(({ counts }) => counts.waiting > 0).map(({ version }) => version);
+  if (waiting.length === 0 || waiting.includes(engine)) return;
+  throw new InputError(
+    `the runs in the queue are for version ${waiting.join(", ")}, and this is ${engine}: ` +
+      "install the version that put them there",
+  );
+}

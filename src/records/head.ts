@@ -1,0 +1,27 @@
+/** What records of all kinds share: the name of their format, and the machine that they were made on. */
+import { z } from "zod";
+import { machineSchema } from "./machine.js";
+
+export const RECORD_SCHEMA = "hearsay.record/2";
+/** Records that are read. 1 knew neither what was lost nor the places of nodes. */
+export const RECORD_SCHEMAS = ["hearsay.record/1", RECORD_SCHEMA] as const;
+
+export const environmentSchema = z.strictObject({
+  node: z.string(),
+  v8: z.string(),
+  os: z.string(),
+  arch: z.string(),
+  cpu: z.string(),
+  cores: z.int(),
+  memoryBytes: z.number(),
+  commit: z.string().nullable(),
+  dirty: z.boolean().nullable(),
+  wasmHash: z.string(),
+  flags: z.array(z.string()),
+  /** Hash of CPU model, Node major.minor, V8 and flags: times compare only within a class. */
+  class: z.string(),
+  /** Left out by records from before it was asked. */
+  machine: machineSchema.optional(),
+});
+
+export type Environment = z.infer<typeof environmentSchema>;
