@@ -1,34 +1,60 @@
-/** The content of a report as a short text: its sentences, and a line with a hash for each chart and table. */
+/** The content of reports as text, for snapshots. */
+import type { ChartWithTable } from "../src/report/chart.js";
 import type { PageContent, ReportContent } from "../src/report/content.js";
-import { hashOf, lineOf } from "./outcomes.js";
+import type { Table } from "../src/report/table.js";
+import { addContent, addExports, tableLines } from "./documents/content.js";
+import { numbersOf, Outputs } from "./documents/outputs.js";
 
-const TEXT_CHARS = 70;
+const TABLE_ROWS_MAX = 20;
+/** The table of a chart repeats its points. */
+const CHART_ROWS_MAX = 2;
+
+function firstRows(table: Table, most: number): string[] {
+  const left = table.rows.length - most;
+  const lines = tableLines({ ...table, rows: table.rows.slice(0, most) });
+  return [...lines, ...(left > 0 ? [`… ${left} more rows`] : [])].map((line) => `  ${line}`);
+}
 
 /** Charts, tables and texts within a value, at any depth. */
 export function partLines(value: unknown): string[] {
   if (typeof value !== "object" || value === null) return [];
-  const { model, rows, caption, kind, text } = value as Record<string, unknown>;
-  const hash = (): string => `#${hashOf(lineOf(value))}`;
-  if (model !== undefined) {
-    const { id, summary } = model as Record<string, string>;
-    return [`chart ${id}: ${summary} ${hash()}`];
+  if ("model" in value) {
+    const { model, table } = value as ChartWithTable;
+    const head = `chart ${model.id} (points: ${numbersOf(model)}): ${model.title}`;
+    return [head, `  ${model.summary}`, ...firstRows(table, CHART_ROWS_MAX)];
   }
-  if (caption !== undefined && Array.isArray(rows)) {
-    return [`table of ${rows.length}: ${(rows as string[][]).at(-1)?.join(" | ")} ${hash()}`];
-  }
-  if (kind === "text") return [`${String(text).slice(0, TEXT_CHARS)} ${hash()}`];
-  return Object.values(value).flatMap(partLines);
+  if ("caption" in value) return ["table", ...firstRows(value as Table, TABLE_ROWS_MAX)];
+  if ("text" in value) return [String(value.text)];
+  const title = "title" in value ? [`== ${String(value.title)}`] : [];
+  return [...title, ...Object.values(value).flatMap(partLines)];
 }
 
-/** @param isBrief without the lines of the sections, which then count only in the hash */
-export function contentLines(content: PageContent | ReportContent, isBrief = false): string {
-  const { question, answer, state, status, notes, chart, sections, data } = content;
-  const exported = "csv" in content ? [content.csv(), content.cases(), content.families()] : [];
-  const labels = "labels" in data ? data.labels : [];
-  // Packed times depend on the version of zlib, so only the labels of the data count.
-  const hashes = [[question, chart, sections, labels], ...exported].map((part) =>
-    hashOf(lineOf(part)),
-  );
-  const parts = isBrief ? [] : partLines([chart, sections]);
-  return [answer, `${state}: ${status}`, ...notes, ...parts, hashes.join(" ")].join("\n");
+function headLines({ answer, state, status, notes }: PageContent): string[] {
+  return [answer, `${state}: ${status}`, ...notes];
+}
+
+/** One report, whole. */
+export function contentLines(content: PageContent | ReportContent): string {
+  const exported = new Outputs();
+  if ("csv" in content) addExports(exported, content);
+  const parts = partLines([content.chart, content.sections]);
+  return [content.question, ...headLines(content), ...parts, "", exported.text()].join("\n");
+}
+
+/**
+ * Several reports: the answer of each, then one example of each wording in the rest.
+ * @param texts other outputs for the same records
+ */
+export function briefLines(
+  contents: readonly (PageContent | ReportContent)[],
+  texts: readonly string[] = [],
+): string {
+  const outputs = new Outputs();
+  const heads = contents.map((content) => headLines(content).join("\n  "));
+  for (const content of contents) {
+    addContent(outputs, { ...content, answer: "", notes: [], status: "" });
+    if ("csv" in content) addExports(outputs, content);
+  }
+  for (const text of texts) outputs.add("texts", text);
+  return [...heads, "", outputs.text()].join("\n");
 }

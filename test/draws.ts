@@ -1,11 +1,18 @@
-/** Inputs for tests with stored results: the same on every machine, and independent of the kernels. */
+/** Random inputs for tests: the same on every machine, and independent of the kernels. */
+import { crc32 } from "node:zlib";
+
+/** Values at which a rounding or a limit changes. */
+export const EDGES = [
+  2, 4, 8, 10, 16, 32, 64, 100, 128, 256, 512, 1000, 1024, 2048, 4096, 10_000, 65_536,
+];
 
 /** SplitMix32. */
 export class Draws {
   #state: number;
 
-  constructor(seed: number) {
-    this.#state = Math.imul(seed, 0x2545f491);
+  /** @param seed equal seeds, or equal names, give equal numbers */
+  constructor(seed: number | string) {
+    this.#state = Math.imul(typeof seed === "string" ? crc32(seed) : seed, 0x2545f491);
   }
 
   word(): number {
@@ -19,8 +26,34 @@ export class Draws {
     return this.word() % bound;
   }
 
-  oneOf<T>(values: readonly T[]): T {
+  /** From `low` to `high`, both included. */
+  int(low: number, high: number): number {
+    return low + Math.floor((this.word() / 2 ** 32) * (high - low + 1));
+  }
+
+  /** A whole number from `min` to `max`. Each magnitude is as likely, and a third of the numbers are near an edge. */
+  size(min: number, max: number): number {
+    const edge = this.oneOf(EDGES) + this.below(3) - 1;
+    if (this.below(3) === 0 && edge >= min && edge <= max) return edge;
+    const bits = 1 + this.below(32 - Math.clz32(max - min + 1));
+    return min + this.below(Math.min(2 ** bits, max - min + 1));
+  }
+
+  oneOf<const T>(values: readonly T[]): T {
     return values[this.below(values.length)]!;
+  }
+
+  pick<const T>(...choices: readonly T[]): T {
+    return this.oneOf(choices);
+  }
+
+  chance(probability: number): boolean {
+    return this.word() / 2 ** 32 < probability;
+  }
+
+  /** The fields with this probability, else no fields. */
+  maybe<T extends object>(probability: number, fields: T): Partial<T> {
+    return this.chance(probability) ? fields : {};
   }
 
   /** Random words, or the results of `make`. */
@@ -32,6 +65,10 @@ export class Draws {
   longs(count: number): BigUint64Array {
     return new BigUint64Array(this.words(2 * count).buffer);
   }
+}
+
+export function times<T>(count: number, make: (index: number) => T): T[] {
+  return Array.from({ length: count }, (_, index) => make(index));
 }
 
 /** first, first + 1, ..., last. */

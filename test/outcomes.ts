@@ -7,7 +7,16 @@ const LIST_MAX = 24;
 /** The last digits of logarithms and powers may differ between machines. */
 const DIGITS = 9;
 
-export function hashOf(text: string): string {
+/** JSON has no typed arrays, NaN or Infinity. */
+function plain(_: string, value: unknown): unknown {
+  if (ArrayBuffer.isView(value)) return Array.from(value as Uint8Array);
+  if (typeof value !== "number" || Number.isInteger(value)) return value;
+  return value.toPrecision(DIGITS);
+}
+
+/** Ten hex digits of numbers or bytes that are too many to read. Never of words: a snapshot of a text is the text. */
+export function hashOf(value: unknown): string {
+  const text = typeof value === "string" ? value : JSON.stringify([value], plain);
   return createHash("sha256").update(text).digest("hex").slice(0, 10);
 }
 

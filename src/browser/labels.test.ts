@@ -17,7 +17,7 @@ import {
 } from "./labels.js";
 import { pointNames } from "./names.js";
 import { shadeNames } from "./shades.js";
-import { Dice, times } from "../../test/documents/dice.js";
+import { Draws, times } from "../../test/draws.js";
 import { drawnChart, namesOf, THEME } from "../../test/documents/drawn-charts.js";
 import { Outputs } from "../../test/documents/outputs.js";
 import { recordingPen } from "../../test/documents/pen.js";
@@ -60,11 +60,12 @@ function strokesOf(plugins: readonly Plugin[], plot: Plot): unknown[][] {
   return calls;
 }
 
-function digestsOf(count: number, draw: (dice: Dice, seed: number) => unknown): string {
+function strokeSums(count: number, draw: (draws: Draws, seed: number) => unknown): string {
   const outputs = new Outputs();
-  for (let seed = 0; seed < count; seed++) outputs.add("strokes", draw(new Dice(seed), seed));
+  for (let seed = 0; seed < count; seed++)
+    outputs.addDrawing("strokes", draw(new Draws(seed), seed));
   expect(outputs.flaws()).toEqual([]);
-  return outputs.digests();
+  return outputs.text();
 }
 
 it("keeps 4 pixels between names side by side, and none between lines", () => {
@@ -89,26 +90,26 @@ it("follows a line in steps of 8 pixels, 60 steps at most", () => {
 });
 
 it("names of lines", () => {
-  const digests = digestsOf(500, (dice) => {
-    const [width, height] = [dice.pick(70, 120, 200), dice.pick(40, 70, 120)];
-    const count = dice.pick(1, 1, 2, 2, 2, 3, 3, 4, 7, 8);
-    const point = () => ({ x: dice.int(10, width - 6), y: dice.int(8, height) });
-    const sets = times(count + 1, () => times(dice.int(1, count > 4 ? 2 : 4), point));
+  const sums = strokeSums(500, (draws) => {
+    const [width, height] = [draws.pick(70, 120, 200), draws.pick(40, 70, 120)];
+    const count = draws.pick(1, 1, 2, 2, 2, 3, 3, 4, 7, 8);
+    const point = () => ({ x: draws.int(10, width - 6), y: draws.int(8, height) });
+    const sets = times(count + 1, () => times(draws.int(1, count > 4 ? 2 : 4), point));
     const lines = times(count, (style) => ({
-      label: "n".repeat(dice.int(0, 5)),
+      label: "n".repeat(draws.int(0, 5)),
       style: 3 * style,
     }));
     const told: boolean[] = [];
-    const shades = times(dice.pick(0, 0, 1), () => ({
+    const shades = times(draws.pick(0, 0, 1), () => ({
       from: 0,
-      to: dice.pick(null, -2),
+      to: draws.pick(null, -2),
       name: "cut",
     }));
-    const taken = (chart: Chart) => shadeNames(chart, shades, dice.pick("start", "end"));
+    const taken = (chart: Chart) => shadeNames(chart, shades, draws.pick("start", "end"));
     const plugin = lineLabels(lines, THEME, (isComplete) => told.push(isComplete), 1, taken);
     return [strokesOf([plugin], { width, height, sets }), told];
   });
-  expect(digests).toMatchSnapshot();
+  expect(sums).toMatchSnapshot();
 });
 
 it("reserves the corner of a shade for its name", () => {
@@ -127,51 +128,58 @@ it("reserves the corner of a shade for its name", () => {
 });
 
 it("names of points", () => {
-  const digests = digestsOf(500, (dice) => {
-    const [width, height] = [dice.pick(50, 100, 160), dice.pick(30, 70, 120)];
-    const reach = dice.pick(3, 12, 200);
+  const sums = strokeSums(500, (draws) => {
+    const [width, height] = [draws.pick(50, 100, 160), draws.pick(30, 70, 120)];
+    const reach = draws.pick(3, 12, 200);
     const near = (middle: number, low: number, high: number): number =>
-      dice.int(Math.max(low, middle - reach), Math.min(high, middle + reach));
+      draws.int(Math.max(low, middle - reach), Math.min(high, middle + reach));
     const drawn = () => ({
       x: near(width / 2, 10, width - 6),
       y: near(height / 2, 8, height),
-      options: { radius: dice.pick(2, 5, 9) },
+      options: { radius: draws.pick(2, 5, 9) },
     });
-    const marks = times(dice.int(1, 2), () => times(dice.int(1, 6), drawn));
-    const lines = times(dice.int(0, 2), () => times(2, drawn));
+    const marks = times(draws.int(1, 2), () => times(draws.int(1, 6), drawn));
+    const lines = times(draws.int(0, 2), () => times(2, drawn));
     const series = marks.map((own) => ({
-      points: own.map(() => dice.maybe(0.9, { name: "n".repeat(dice.int(1, 6)) })),
+      points: own.map(() => draws.maybe(0.9, { name: "n".repeat(draws.int(1, 6)) })),
     }));
     const told: boolean[] = [];
     const model = { series, lines } as unknown as ScatterModel;
     const plugin = pointNames(model, THEME, (isComplete) => told.push(isComplete));
     return [strokesOf([plugin], { width, height, sets: [...marks, ...lines] }), told];
   });
-  expect(digests).toMatchSnapshot();
+  expect(sums).toMatchSnapshot();
 });
 
 it("names and figures of rows, and titles", () => {
-  const digests = digestsOf(500, (dice) => {
-    const rows = namesOf(dice, dice.int(1, 3));
-    const figures = rows.map(() => dice.pick("", "12", "3.5 ns"));
+  const sums = strokeSums(500, (draws) => {
+    const rows = namesOf(draws, draws.int(1, 3));
+    const figures = rows.map(() => draws.pick("", "12", "3.5 ns"));
     const plugins = [
       rowRules(rows.length, THEME),
-      rowLabels(rows, THEME, figures.slice(dice.int(0, 1)), dice.pick("beside", "above")),
+      rowLabels(rows, THEME, figures.slice(draws.int(0, 1)), draws.pick("beside", "above")),
       axisTitle(rows[0]!, THEME),
     ];
-    const width = dice.pick(639, 640, 640, dice.int(8, 60), dice.int(60, 200), dice.int(60, 200));
-    const left = width < 639 ? 10 : dice.int(12, 120);
-    return strokesOf(plugins, { width, left, pitch: dice.pick(35, 36, -50) });
+    const width = draws.pick(
+      639,
+      640,
+      640,
+      draws.int(8, 60),
+      draws.int(60, 200),
+      draws.int(60, 200),
+    );
+    const left = width < 639 ? 10 : draws.int(12, 120);
+    return strokesOf(plugins, { width, left, pitch: draws.pick(35, 36, -50) });
   });
-  expect(digests).toMatchSnapshot();
+  expect(sums).toMatchSnapshot();
 });
 
 it("totals of bars, and rows of a forest", () => {
-  const digests = digestsOf(200, (dice, seed) => {
+  const sums = strokeSums(200, (draws, seed) => {
     const bars = drawnChart("bars", seed % 5);
     const totals = bars.kind === "bars" ? [barTotals(bars, THEME)] : [];
     const { plugins = [] } = forestConfig(drawnChart("forest", seed) as ForestModel, THEME);
-    return strokesOf([...totals, ...plugins], { width: dice.pick(30, 200, 400, 500, 1000) });
+    return strokesOf([...totals, ...plugins], { width: draws.pick(30, 200, 400, 500, 1000) });
   });
-  expect(digests).toMatchSnapshot();
+  expect(sums).toMatchSnapshot();
 });

@@ -3,7 +3,9 @@
  * snapshot has the values for the defaults, and a digest for each function. After a change on purpose, run it with -u.
  */
 import { describe, expect, it } from "vitest";
-import { digestOf, Draws, EDGES, madeUpParameters, orRefusal } from "../../test/made-up.js";
+import { Draws, EDGES } from "../../test/draws.js";
+import { hashOf } from "../../test/outcomes.js";
+import { madeUpParameters, orRefusal } from "../../test/made-up.js";
 import { fieldBytes } from "../shared/memory/layout.js";
 import type { Measures, NodeState, Protocol, ProtocolSettings } from "./protocol.js";
 import { protocols } from "./registry.js";
@@ -20,12 +22,12 @@ function settingsOf(protocol: Protocol, count: number): ProtocolSettings[] {
     const isUsual = index === 0;
     const clock = protocol.clocks[index % protocol.clocks.length]!;
     // Limits often compare the number of nodes with a parameter.
-    const near = Math.round(draws.pick([2, ...Object.values(parameters)])) + draws.below(3) - 1;
+    const near = Math.round(draws.oneOf([2, ...Object.values(parameters)])) + draws.below(3) - 1;
     const sizes = [draws.size(2, 100), draws.size(2, 100_000), draws.size(2, 1e9), near];
-    const nodes = isUsual ? 1000 : Math.min(1e9, Math.max(2, draws.pick(sizes)));
+    const nodes = isUsual ? 1000 : Math.min(1e9, Math.max(2, draws.oneOf(sizes)));
     const events = {
       periodTicks: isUsual ? 1000 : draws.size(1, 100_000),
-      ticksPerMs: isUsual ? 1 : draws.pick([1, 1, 0.1, 2, 10]),
+      ticksPerMs: isUsual ? 1 : draws.oneOf([1, 1, 0.1, 2, 10]),
       delayTicksMax: isUsual ? 50 : draws.size(1, 100_000),
     };
     const rounds = { periodTicks: protocol.roundTicks, ticksPerMs: 1, delayTicksMax: 1 };
@@ -84,7 +86,7 @@ function cellsOf({ cells }: Measures, draws: Draws, index: number): number[] {
   const value = [
     () => (index < 8 ? 0 : draws.below(2)),
     () => draws.below(4),
-    () => draws.pick([0, 1, 2, 5, 10, 50, 99, 100, 1000]),
+    () => draws.oneOf([0, 1, 2, 5, 10, 50, 99, 100, 1000]),
     () => (draws.below(20) === 0 ? draws.size(1, 10_000) : 0),
     () => draws.size(0, 1e6),
     () => 1 + draws.below(1000),
@@ -107,7 +109,7 @@ function derivedOf(protocol: Protocol, measures: Measures) {
 function seriesOf(name: string, draws: Draws, index: number): number[] {
   const length = [1, 2, 3, 6, 11, 24, 41][index % 7]!;
   const isShare = /share/i.test(name);
-  const end = draws.pick([0, 1, 1, 3, 3, 3, 3, 17.5]);
+  const end = draws.oneOf([0, 1, 1, 3, 3, 3, 3, 17.5]);
   const last = isShare ? Math.min(1, end) : end;
   const small = (): number => (isShare ? draws.below(5) / 4 : draws.below(4));
   const wide = (): number => draws.size(0, 1e6) / 10 ** draws.below(13);
@@ -129,7 +131,7 @@ function summariesOf(measures: Measures, names: readonly string[]) {
 function statesOf(protocol: Protocol): NodeState[] {
   const draws = new Draws("rows");
   return settingsOf(protocol, ROWS).map((settings, index) => {
-    const nodes = draws.pick([5, 7, 32, 33, 70]);
+    const nodes = draws.oneOf([5, 7, 32, 33, 70]);
     const fields = protocol.fields({ ...settings, nodes });
     const words = Array.from({ length: 251 }, () => draws.below([2, 3, 2 ** 32, 4, 2][index % 5]!));
     const value = (name: string, at: number): number => words[(name.length + at) % words.length]!;
@@ -172,13 +174,13 @@ describe.each(protocols)("the declaration of $id", (protocol) => {
     const usual = all[0]!;
     const bytes = usual.fields.reduce((sum, each) => sum + fieldBytes({ ...each, meaning: "" }), 0);
     const lines = (Object.keys(usual) as (keyof typeof usual)[]).flatMap((name) => {
-      const digest = digestOf(all.map((values) => values[name]));
+      const digest = hashOf(all.map((values) => values[name]));
       const value = name === "fields" ? `${bytes} bytes` : JSON.stringify(usual[name] ?? null);
-      const isConstant = digest === digestOf(all.map(() => usual[name]));
+      const isConstant = digest === hashOf(all.map(() => usual[name]));
       if (isConstant && usual[name] === undefined) return [];
       return `${name} ${value.replaceAll('"', "")}${isConstant ? "" : ` ${digest}`}`;
     });
-    expect([`data ${digestOf(dataOf(protocol))}`, ...lines].join("; ")).toMatchSnapshot();
+    expect([`data ${hashOf(dataOf(protocol))}`, ...lines].join("; ")).toMatchSnapshot();
   });
 
   const { measures, knows } = protocol;
@@ -192,9 +194,9 @@ describe.each(protocols)("the declaration of $id", (protocol) => {
       const reported = new Set(summaries.flatMap(Object.keys));
       const named = Object.entries(measures.named ?? {}).map(([name, { from = name }]) => from);
       expect(named.filter((name) => !reported.has(name))).toEqual([]);
-      digests.push(`derive ${digestOf(derived)}`, `summary ${digestOf(summaries)}`);
+      digests.push(`derive ${hashOf(derived)}`, `summary ${hashOf(summaries)}`);
     }
-    if (knows !== undefined) digests.push(`knows ${digestOf(statesOf(protocol).map(knows))}`);
+    if (knows !== undefined) digests.push(`knows ${hashOf(statesOf(protocol).map(knows))}`);
     expect(digests.join("; ")).toMatchSnapshot();
   });
 });

@@ -77,19 +77,22 @@ it.each(KINDS)("%s", (kind) => {
     const model = drawnChart(kind, seed);
     const told: unknown[] = [];
     const config = configOf(model, told);
-    outputs.add("configuration", config);
+    outputs.addDrawing("configuration", config);
     outputs.add("words", wordsOf(model, config));
-    outputs.add("markup", renderChart({ model, table: { caption: "", columns: [], rows: [] } }));
+    outputs.addMarkup(
+      "markup",
+      renderChart({ model, table: { caption: "", columns: [], rows: [] } }),
+    );
     if (seed >= 18) continue;
     const size = { width: WIDTHS[seed % WIDTHS.length]!, height: 240 };
-    outputs.add(
+    outputs.addDrawing(
       "svg",
       chartSvg(model, config, THEME, size, () => seed % 4 > 0),
     );
     outputs.add("names", told);
   }
   expect.soft(outputs.flaws()).toEqual([]);
-  expect(outputs.digests()).toMatchSnapshot();
+  expect(outputs.text()).toMatchSnapshot();
 });
 
 /** The labels that an axis shows from `min` to `max`, when the chart library proposes these ticks. */

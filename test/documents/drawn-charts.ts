@@ -1,7 +1,7 @@
 /** Models of charts with invented points, one of each kind for each seed. */
 import type { Axis, ChartModel, ScatterPoint, Shade } from "../../src/report/chart.js";
 import type { Theme } from "../../src/browser/theme.js";
-import { Dice, times } from "./dice.js";
+import { Draws, times } from "../draws.js";
 
 export const THEME: Theme = {
   ink: "#000001",
@@ -17,110 +17,110 @@ export const THEME: Theme = {
 const LINEAR: Axis = { label: "a linear axis", format: "number", scale: "linear", min: 0 };
 
 /** Names of rows: short, long, with a shared start, with a shared end. */
-export function namesOf(dice: Dice, count: number): string[] {
-  const [start, end] = dice.pick(
+export function namesOf(draws: Draws, count: number): string[] {
+  const [start, end] = draws.pick(
     ["", ""],
     ["SWIM, slow, ", ""],
     ["merkle/build/", "/wasm"],
     ["", "/ts"],
   );
-  const words = dice.pick(1, 3, 14);
-  const word = (): string => dice.pick("a", "of", "run", "crash", "w".repeat(words * 2));
+  const words = draws.pick(1, 3, 14);
+  const word = (): string => draws.pick("a", "of", "run", "crash", "w".repeat(words * 2));
   return times(count, () => {
-    const own = times(dice.int(1, words), word).join(" ");
-    return dice.chance(0.1) ? own : `${start}${own}${end}`;
+    const own = times(draws.int(1, words), word).join(" ");
+    return draws.chance(0.1) ? own : `${start}${own}${end}`;
   });
 }
 
-function shadesOf(dice: Dice): { shades?: Shade[] } {
+function shadesOf(draws: Draws): { shades?: Shade[] } {
   const shade = (): Shade => ({
     from: 1,
-    to: dice.pick(null, 3, 99),
-    ...dice.maybe(0.7, { name: "outage" }),
+    to: draws.pick(null, 3, 99),
+    ...draws.maybe(0.7, { name: "outage" }),
   });
-  return dice.maybe(0.4, { shades: times(dice.int(1, 2), shade) });
+  return draws.maybe(0.4, { shades: times(draws.int(1, 2), shade) });
 }
 
-function linesOf(dice: Dice) {
-  const faint = dice.pick(0, 0, 2);
-  const count = dice.pick(1, 2, 2, 3, 7, 8, 12, 13) + faint;
+function linesOf(draws: Draws) {
+  const faint = draws.pick(0, 0, 2);
+  const count = draws.pick(1, 2, 2, 3, 7, 8, 12, 13) + faint;
   const series = times(count, (index) => {
-    const length = count > 6 ? 2 : dice.pick(0, 1, 4, 7, 8, 15, 22);
-    const points = times(length, (x) => [x, index * 3 + dice.int(0, 2)] as const);
+    const length = count > 6 ? 2 : draws.pick(0, 1, 4, 7, 8, 15, 22);
+    const points = times(length, (x) => [x, index * 3 + draws.int(0, 2)] as const);
     return {
-      label: dice.chance(0.1) ? "" : `l${index}`,
-      style: dice.int(0, 9),
+      label: draws.chance(0.1) ? "" : `l${index}`,
+      style: draws.int(0, 9),
       points,
-      ...dice.maybe(0.5, { band: points.map(([x, y]) => [x, y - 1, y + 2] as const) }),
+      ...draws.maybe(0.5, { band: points.map(([x, y]) => [x, y - 1, y + 2] as const) }),
       ...(index >= count - faint ? { isFaint: true } : {}),
     };
   });
-  const y = { ...LINEAR, label: dice.pick("y", "a long title ".repeat(12)) };
-  return { kind: "lines", x: LINEAR, y, series, ...shadesOf(dice) } as const;
+  const y = { ...LINEAR, label: draws.pick("y", "a long title ".repeat(12)) };
+  return { kind: "lines", x: LINEAR, y, series, ...shadesOf(draws) } as const;
 }
 
-function barsOf(dice: Dice) {
-  const rows = namesOf(dice, dice.pick(1, 2, 3, 12, 13));
-  const parts = times(dice.int(1, 4), (part) => ({
+function barsOf(draws: Draws) {
+  const rows = namesOf(draws, draws.pick(1, 2, 3, 12, 13));
+  const parts = times(draws.int(1, 4), (part) => ({
     label: `part ${part}`,
-    values: rows.map(() => dice.pick(null, 1, 2.5, 7)),
+    values: rows.map(() => draws.pick(null, 1, 2.5, 7)),
   }));
   return { kind: "bars", x: LINEAR, rows, parts } as const;
 }
 
-function dotsOf(dice: Dice) {
-  const rows = namesOf(dice, dice.pick(1, 2, 3, 9));
-  const series = times(dice.int(1, 3), (index) => ({
+function dotsOf(draws: Draws) {
+  const rows = namesOf(draws, draws.pick(1, 2, 3, 9));
+  const series = times(draws.int(1, 3), (index) => ({
     label: `s${index}`,
-    style: dice.int(0, 9),
-    values: rows.map(() => dice.pick(null, [2, 2, 2], [3, 1, 4], [7.5, 7, 9])),
+    style: draws.int(0, 9),
+    values: rows.map(() => draws.pick(null, [2, 2, 2], [3, 1, 4], [7.5, 7, 9])),
   }));
-  const reference = dice.maybe(0.5, { reference: { at: 1, label: "equal" } });
+  const reference = draws.maybe(0.5, { reference: { at: 1, label: "equal" } });
   return { kind: "dots", x: LINEAR, rows, series, ...reference } as const;
 }
 
-function scatterOf(dice: Dice) {
-  const named = dice.pick(0, 0, 0.8);
+function scatterOf(draws: Draws) {
+  const named = draws.pick(0, 0, 0.8);
   const point = (index: number): ScatterPoint => ({
-    x: dice.pick(0, 0.5, 2, 5, 9),
-    y: dice.int(1, 5),
-    ...dice.pick({}, { low: 0.5, high: 6 }, { low: 1 }),
-    ...dice.maybe(named, { name: `point ${index}` }),
-    ...dice.maybe(0.3, { ring: 0.5 }),
+    x: draws.pick(0, 0.5, 2, 5, 9),
+    y: draws.int(1, 5),
+    ...draws.pick({}, { low: 0.5, high: 6 }, { low: 1 }),
+    ...draws.maybe(named, { name: `point ${index}` }),
+    ...draws.maybe(0.3, { ring: 0.5 }),
     words: ["title", "one", "two"],
   });
-  const series = times(dice.int(1, 3), (index) => ({
-    label: dice.pick("", `s${index}`),
-    style: dice.int(0, 9),
-    points: times(dice.int(1, 3), point),
-    ...dice.maybe(0.3, { isLarge: true }),
+  const series = times(draws.int(1, 3), (index) => ({
+    label: draws.pick("", `s${index}`),
+    style: draws.int(0, 9),
+    points: times(draws.int(1, 3), point),
+    ...draws.maybe(0.3, { isLarge: true }),
   }));
-  const lines = times(dice.int(0, 3), (index) => ({
-    label: dice.pick("", `l${index}`, `l${index}`),
-    style: dice.int(0, 9),
-    points: times(2, (at) => [1 + 7 * at, dice.int(1, 5)] as const),
-    ...dice.maybe(0.3, { isReference: true }),
+  const lines = times(draws.int(0, 3), (index) => ({
+    label: draws.pick("", `l${index}`, `l${index}`),
+    style: draws.int(0, 9),
+    points: times(2, (at) => [1 + 7 * at, draws.int(1, 5)] as const),
+    ...draws.maybe(0.3, { isReference: true }),
   }));
-  const x = { ...LINEAR, ...dice.maybe(0.4, { max: 10, gutter: { at: 9, label: "never" } }) };
-  const fine = dice.maybe(0.4, { isFine: true });
-  return { kind: "scatter", x, y: LINEAR, series, lines, ...fine, ...shadesOf(dice) } as const;
+  const x = { ...LINEAR, ...draws.maybe(0.4, { max: 10, gutter: { at: 9, label: "never" } }) };
+  const fine = draws.maybe(0.4, { isFine: true });
+  return { kind: "scatter", x, y: LINEAR, series, lines, ...fine, ...shadesOf(draws) } as const;
 }
 
-function forestOf(dice: Dice) {
-  const max = dice.pick(0.1, 0.15, 0.2, 0.45, 0.5);
-  const rows = namesOf(dice, dice.pick(1, 2, 2, 4)).map((name) => {
-    const value = dice.pick(0, 0.03, max, -max, 0.7, -0.7);
+function forestOf(draws: Draws) {
+  const max = draws.pick(0.1, 0.15, 0.2, 0.45, 0.5);
+  const rows = namesOf(draws, draws.pick(1, 2, 2, 4)).map((name) => {
+    const value = draws.pick(0, 0.03, max, -max, 0.7, -0.7);
     return {
       name,
-      state: dice.pick("regressed", "improved", "equivalent", "inconclusive", "advisory", "other"),
+      state: draws.pick("regressed", "improved", "equivalent", "inconclusive", "advisory", "other"),
       value,
       low: value - 0.02,
       high: value + 0.04,
-      band: dice.pick([-0.02, 0.03], [-0.6, 0.6]),
+      band: draws.pick([-0.02, 0.03], [-0.6, 0.6]),
       words: [name, "words"],
     };
   });
-  const label = dice.pick("change", "change of a time in a log", "a change of time");
+  const label = draws.pick("change", "change of a time in a log", "a change of time");
   const x = { label, format: "change", scale: "linear", min: -max, max } as const;
   return { kind: "forest", x, rows } as const;
 }
@@ -134,5 +134,5 @@ export const MAKERS = {
 };
 
 export function drawnChart(kind: ChartModel["kind"], seed: number): ChartModel {
-  return { id: kind, title: `A <${kind}>`, summary: "a & b", ...MAKERS[kind](new Dice(seed)) };
+  return { id: kind, title: `A <${kind}>`, summary: "a & b", ...MAKERS[kind](new Draws(seed)) };
 }

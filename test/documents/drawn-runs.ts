@@ -10,13 +10,13 @@ import type {
   TrialRecord,
 } from "../../src/records/run/record.js";
 import { deflated, summarizeValues } from "../report/fixture.js";
-import { Dice, times } from "./dice.js";
+import { Draws, times } from "../draws.js";
 
 type Family = "rumor" | "detector" | "model";
 
 /** The choices that all runs of a page share. */
 interface Page {
-  readonly dice: Dice;
+  readonly draws: Draws;
   readonly family: Family;
   readonly clock: "round" | "event" | "both";
   readonly varies: "nodes" | "loss" | "fanout" | "protocol" | "all" | "nothing";
@@ -83,33 +83,33 @@ export function drawnRuns(
   seed: number,
   fixed: Partial<Page> & { readonly count?: number } = {},
 ): RunRecord[] {
-  const dice = new Dice(seed);
-  const family = fixed.family ?? dice.pick("rumor", "rumor", "rumor", "detector", "model");
+  const draws = new Draws(seed);
+  const family = fixed.family ?? draws.pick("rumor", "rumor", "rumor", "detector", "model");
   const page: Page = {
-    dice,
+    draws,
     family,
-    clock: family === "detector" ? "event" : dice.pick("round", "round", "event", "event", "both"),
-    varies: dice.pick("nodes", "loss", "fanout", "fanout", "protocol", "all", "nothing"),
-    group: dice.pick(2, 4, 4, 5, 8),
-    against: dice.pick("none", "none", "none", "none", "none", "first", "first", "before", "one"),
-    answer: dice.pick(...ANSWERS[family]),
-    hasGoals: dice.chance(0.2),
-    trials: dice.pick(1, 2, 3, 3),
-    levels: dice.pick(...LEVELS),
-    noise: dice.pick(0, 0.002, 0.03, 0.3),
-    gaps: dice.pick(0, 0, 0, 0.15, 0.5, 1),
+    clock: family === "detector" ? "event" : draws.pick("round", "round", "event", "event", "both"),
+    varies: draws.pick("nodes", "loss", "fanout", "fanout", "protocol", "all", "nothing"),
+    group: draws.pick(2, 4, 4, 5, 8),
+    against: draws.pick("none", "none", "none", "none", "none", "first", "first", "before", "one"),
+    answer: draws.pick(...ANSWERS[family]),
+    hasGoals: draws.chance(0.2),
+    trials: draws.pick(1, 2, 3, 3),
+    levels: draws.pick(...LEVELS),
+    noise: draws.pick(0, 0.002, 0.03, 0.3),
+    gaps: draws.pick(0, 0, 0, 0.15, 0.5, 1),
     extras: {
-      ...dice.maybe(0.1, { voters: dice.pick(5, 5000) }),
-      ...dice.maybe(family === "detector" ? 0.8 : 0, { subjects: dice.pick(16, 1000) }),
+      ...draws.maybe(0.1, { voters: draws.pick(5, 5000) }),
+      ...draws.maybe(family === "detector" ? 0.8 : 0, { subjects: draws.pick(16, 1000) }),
     },
     ...fixed,
   };
-  const count = seed % 150 === 7 ? 41 : dice.pick(1, 1, 2, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8, 9);
+  const count = seed % 150 === 7 ? 41 : draws.pick(1, 1, 2, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8, 9);
   return times(fixed.count ?? count, (index) => recordOf(page, index));
 }
 
-export function environmentOf(dice: Dice): Environment {
-  const isOther = dice.chance(0.1);
+export function environmentOf(draws: Draws): Environment {
+  const isOther = draws.chance(0.1);
   return {
     node: isOther ? "26.11.0" : "26.10.0",
     v8: "14.6",
@@ -118,44 +118,44 @@ export function environmentOf(dice: Dice): Environment {
     cpu: "A CPU",
     cores: 2,
     memoryBytes: 2 ** 33,
-    commit: isOther ? dice.pick(null, "fedcba9876543210") : "0123456789abcdef",
-    dirty: isOther ? dice.pick(null, true) : false,
+    commit: isOther ? draws.pick(null, "fedcba9876543210") : "0123456789abcdef",
+    dirty: isOther ? draws.pick(null, true) : false,
     wasmHash: "0011",
     flags: isOther ? ["--one", "--two"] : [],
-    class: isOther && dice.chance(0.6) ? "other" : "usual",
+    class: isOther && draws.chance(0.6) ? "other" : "usual",
   };
 }
 
-export function goalOf(dice: Dice, measure: string, unit: string): GoalRecord {
-  const state = dice.pick("met", "met", "met", "missed", "undecided");
-  const value = dice.pick(null, 0.5, 12, 12, 1500);
-  const half = dice.pick(null, 0, 0.25);
+export function goalOf(draws: Draws, measure: string, unit: string): GoalRecord {
+  const state = draws.pick("met", "met", "met", "missed", "undecided");
+  const value = draws.pick(null, 0.5, 12, 12, 1500);
+  const half = draws.pick(null, 0, 0.25);
   return {
     text: `${measure} <= 12`,
     measure,
-    of: dice.pick("mean", "mean", "p90"),
+    of: draws.pick("mean", "mean", "p90"),
     comparison: "<=",
-    limit: dice.pick(0, 0.5, 12),
+    limit: draws.pick(0, 0.5, 12),
     unit,
     state,
     value,
     ci95: value === null || half === null ? [null, null] : [value - half, value + half],
     trials: 3,
-    trialsMissed: dice.int(0, 2),
+    trialsMissed: draws.int(0, 2),
   };
 }
 
 function recordOf(page: Page, index: number): RunRecord {
-  const { dice, family } = page;
+  const { draws, family } = page;
   const scenario = scenarioOf(page, index);
-  const isOdd = dice.chance(0.12);
-  const trials = trialsOf(page, scenario, isOdd ? dice.int(0, 2) : page.trials);
-  const backends = dice.pick<Arm["backend"][]>(["wasm", "ts"], ["wasm", "ts"], ["wasm"], ["ts"]);
-  const ratio = dice.pick(0.5, 1, 1.25, 3);
-  const ends = dice.pick([null, null], [0.8, 1.1], [1, 2], [0.5, 1], [0, 2]);
+  const isOdd = draws.chance(0.12);
+  const trials = trialsOf(page, scenario, isOdd ? draws.int(0, 2) : page.trials);
+  const backends = draws.pick<Arm["backend"][]>(["wasm", "ts"], ["wasm", "ts"], ["wasm"], ["ts"]);
+  const ratio = draws.pick(0.5, 1, 1.25, 3);
+  const ends = draws.pick([null, null], [0.8, 1.1], [1, 2], [0.5, 1], [0, 2]);
   const [low, high] = ends.map((end) => (end === null ? null : end * ratio));
   const isPaired = backends.length > 1 && trials.length > 0;
-  const goals = times(dice.pick(1, 1, 2), (at) => goalOf(dice, `goal${at}`, "ms"));
+  const goals = times(draws.pick(1, 1, 2), (at) => goalOf(draws, `goal${at}`, "ms"));
   return {
     schema: "hearsay.record/2",
     kind: "run",
@@ -164,38 +164,38 @@ function recordOf(page: Page, index: number): RunRecord {
     status: isOdd ? "partial" : "complete",
     command: `hearsay run ${page.varies === "all" ? scenario.name : "suite"}`,
     scenario,
-    environment: environmentOf(dice),
+    environment: environmentOf(draws),
     arms: backends.map((backend, at) =>
       armOf(page, backend, isOdd && at > 0 ? trials.slice(1) : trials),
     ),
     ...(family === "model" && page.group !== 5 ? { measures: OWN_MEASURES } : {}),
-    observed: trials.length > 0 && dice.chance(0.4) ? observedOf(dice) : null,
-    agreement: { digestsEqual: isPaired ? !dice.chance(0.04) : dice.pick(null, null, true) },
+    observed: trials.length > 0 && draws.chance(0.4) ? observedOf(draws) : null,
+    agreement: { digestsEqual: isPaired ? !draws.chance(0.04) : draws.pick(null, null, true) },
     comparison: { speedup: isPaired ? { ratio, ci95: [low!, high!], rounds: page.trials } : null },
     ...(page.hasGoals ? { goals } : {}),
   };
 }
 
 export function scenarioOf(
-  page: Pick<Page, "dice" | "varies" | "group" | "clock" | "against" | "answer" | "extras">,
+  page: Pick<Page, "draws" | "varies" | "group" | "clock" | "against" | "answer" | "extras">,
   index: number,
 ): ScenarioRecord {
-  const { dice, varies, group, answer } = page;
+  const { draws, varies, group, answer } = page;
   const step = (what: Page["varies"]): number =>
-    varies === what ? index % group : varies === "all" ? dice.pick(0, 0, 0, 1) : 0;
+    varies === what ? index % group : varies === "all" ? draws.pick(0, 0, 0, 1) : 0;
   const turn = varies === "protocol" ? index : Math.floor(index / group) + (group % 3);
   const protocol = ["push", "pull", "push-pull", "flood"][varies === "nothing" ? 0 : turn % 4]!;
-  const kind = page.clock === "both" ? dice.pick("round", "event") : page.clock;
+  const kind = page.clock === "both" ? draws.pick("round", "event") : page.clock;
   const base = { none: -1, first: 0, before: index - (index % 2), one: index === 1 ? 0 : -1 };
   const titles = [`Gossip, case ${index}`, `${protocol} with ${index}`, "", "Alike", `t${index}`];
   const latency = [{}, { latencyMs: 2.5 }, { latencyMsMin: 10, latencyMsMax: 90 }][group % 3];
-  const event = { name: dice.pick("outage", "outage", "outage", ""), from: 1, until: null };
+  const event = { name: draws.pick("outage", "outage", "outage", ""), from: 1, until: null };
   return {
     name: varies === "nodes" && group === 5 ? protocol : `${protocol}-${index}`,
     ...(answer === undefined ? {} : { answer }),
     ...(base[page.against] < 0 ? {} : { against: `${protocol}-${base[page.against]}` }),
     protocol,
-    ...dice.maybe(0.03, { steps: "0".repeat(32) }),
+    ...draws.maybe(0.03, { steps: "0".repeat(32) }),
     title: titles[(group + varies.length) % titles.length]!,
     parameters: { fanout: 1 + step("fanout"), ...page.extras },
     nodes: 1000 * 4 ** (group === 5 ? (step("nodes") * 3) % 5 : step("nodes")),
@@ -206,31 +206,31 @@ export function scenarioOf(
       ...(group === 8 ? { dcs: 2, edges: index } : {}),
     },
     clock: { kind, tickMs: kind === "event" ? 10 : 0, periodTicks: 100 },
-    seed: varies === "all" ? dice.int(1, 2) : 1,
+    seed: varies === "all" ? draws.int(1, 2) : 1,
     trials: 3,
-    ...dice.maybe(0.05, { endless: true }),
-    ...dice.maybe(group === 2 ? 0.7 : 0, { events: [event, { name: "cut", from: 2, until: 3 }] }),
+    ...draws.maybe(0.05, { endless: true }),
+    ...draws.maybe(group === 2 ? 0.7 : 0, { events: [event, { name: "cut", from: 2, until: 3 }] }),
   };
 }
 
 /** A value for each trial. */
-function columnOf({ dice, levels, noise, gaps }: Page, count: number, unit: number): number[] {
-  const mean = dice.pick(...levels) * unit;
-  const spread = dice.chance(gaps / 4) ? 0 : noise;
+function columnOf({ draws, levels, noise, gaps }: Page, count: number, unit: number): number[] {
+  const mean = draws.pick(...levels) * unit;
+  const spread = draws.chance(gaps / 4) ? 0 : noise;
   return times(count, (trial) => mean * (1 + spread * [-1, 1, 0][trial]!));
 }
 
 function metricsOf(page: Page, scenario: ScenarioRecord, count: number) {
-  const { dice, family, gaps } = page;
+  const { draws, family, gaps } = page;
   const isEvent = scenario.clock.kind === "event";
   const plain = (unit = 1): number[] => columnOf(page, count, unit);
   const gappy = (unit: number): (number | null)[] => {
-    const missing = dice.chance(gaps) ? dice.pick(1, count, count) : 0;
+    const missing = draws.chance(gaps) ? draws.pick(1, count, count) : 0;
     return plain(unit).map((value, trial) => (trial < missing ? null : value));
   };
-  const fault = (unit: number): number[] => plain(dice.pick(0, unit));
+  const fault = (unit: number): number[] => plain(draws.pick(0, unit));
   const [to, unit] = isEvent ? ["latencyMsTo", 500] : ["roundsTo", 1];
-  const residue = fault(dice.pick(1e-8, 1e-5, 1e-3));
+  const residue = fault(draws.pick(1e-8, 1e-5, 1e-3));
   const to99 = gappy(unit);
   const own = {
     rumor: {
@@ -264,23 +264,23 @@ function metricsOf(page: Page, scenario: ScenarioRecord, count: number) {
     messagesPerNode: plain(),
     messages: plain(1000),
     requests: fault(500),
-    lost: fault(dice.pick(2, 100)),
+    lost: fault(draws.pick(2, 100)),
     bytesPerNode: plain(64),
     ...(isEvent ? { bytesPerNodeSecond: plain(100) } : {}),
     ...(page.group === 8 ? { crossDcBytes: plain(900), crossDcShare: plain(0.001) } : {}),
-    ...dice.maybe(0.03, { viewBytesPerNode: plain() }),
+    ...draws.maybe(0.03, { viewBytesPerNode: plain() }),
   } satisfies Record<string, (number | null)[]>;
 }
 
 function trialsOf(page: Page, scenario: ScenarioRecord, count: number): TrialRecord[] {
-  const { dice, family } = page;
+  const { draws, family } = page;
   const columns = Object.entries(metricsOf(page, scenario, count));
-  const unit = (scenario.clock.kind === "event" ? 500 : 1) * (dice.chance(0.08) ? 10 : 1);
-  const end = dice.pick(1, 1, 1, 0.75, 0.5, 0.25);
-  const down = dice.pick([0, 2, 2], [0, 2, 2], [0, 1, 0], [0, 0, 0], [0, null, 0]);
-  const isTimed = family !== "rumor" || dice.chance(0.1);
+  const unit = (scenario.clock.kind === "event" ? 500 : 1) * (draws.chance(0.08) ? 10 : 1);
+  const end = draws.pick(1, 1, 1, 0.75, 0.5, 0.25);
+  const down = draws.pick([0, 2, 2], [0, 2, 2], [0, 1, 0], [0, 0, 0], [0, null, 0]);
+  const isTimed = family !== "rumor" || draws.chance(0.1);
   return times(count, (trial) => {
-    const length = dice.int(3, 4);
+    const length = draws.int(3, 4);
     const time = times(length, (at) => at * unit);
     const share = (at: number): number => end * (at === length - 1 ? 1 : 4 ** (at - length));
     const measures = {
@@ -291,23 +291,23 @@ function trialsOf(page: Page, scenario: ScenarioRecord, count: number): TrialRec
     return {
       seed: trial + 1,
       digest: "0123456789abcdef",
-      rounds: length - dice.pick(1, 1.25, 1.5),
-      stopped: isTimed ? "round-limit" : dice.pick("coverage", "quiescent", ...rarely(dice)),
+      rounds: length - draws.pick(1, 1.25, 1.5),
+      stopped: isTimed ? "round-limit" : draws.pick("coverage", "quiescent", ...rarely(draws)),
       elapsedMs: 0,
       nsPerNodeRound: 0,
       metrics: Object.fromEntries(columns.map(([name, values]) => [name, values[trial] ?? null])),
       series: {
         time,
         coverage: times(length, (at) => (family === "rumor" ? share(at) : at > 0 ? 1 : trial % 2)),
-        messages: times(length, (at) => (at === 0 ? 0 : dice.pick(0, 500, 1000, 3000))),
+        messages: times(length, (at) => (at === 0 ? 0 : draws.pick(0, 500, 1000, 3000))),
         measures: measures as Record<string, (number | null)[]>,
       },
     };
   });
 }
 
-function rarely(dice: Dice): TrialRecord["stopped"][] {
-  return dice.chance(0.1) ? ["round-limit", "interrupted"] : [];
+function rarely(draws: Draws): TrialRecord["stopped"][] {
+  return draws.chance(0.1) ? ["round-limit", "interrupted"] : [];
 }
 
 export function summariesOf(
@@ -318,7 +318,7 @@ export function summariesOf(
 }
 
 function armOf(page: Page, backend: Arm["backend"], given: readonly TrialRecord[]): Arm {
-  const noise = page.dice.pick(page.noise, page.noise, 0.9);
+  const noise = page.draws.pick(page.noise, page.noise, 0.9);
   const elapsedMs = columnOf({ ...page, noise }, given.length, 40);
   const nsPerNodeRound = columnOf({ ...page, noise }, given.length, 0.5);
   const trials = given.map((trial, at) => {
@@ -329,62 +329,62 @@ function armOf(page: Page, backend: Arm["backend"], given: readonly TrialRecord[
   );
   const all = { ...Object.fromEntries(columns), elapsedMs, nsPerNodeRound };
   const summary = trials.length === 0 ? {} : summariesOf(all);
-  const memoryBytes = page.dice.pick(2 ** 16, 2 ** 22);
-  return { backend, workers: page.dice.int(1, 2), bytesPerNode: 12, memoryBytes, trials, summary };
+  const memoryBytes = page.draws.pick(2 ** 16, 2 ** 22);
+  return { backend, workers: page.draws.int(1, 2), bytesPerNode: 12, memoryBytes, trials, summary };
 }
 
-function observedOf(dice: Dice): Observed {
-  const counts = (): number[] => times(dice.int(0, 5), () => dice.pick(0, 0, 1, 2, 7));
+function observedOf(draws: Draws): Observed {
+  const counts = (): number[] => times(draws.int(0, 5), () => draws.pick(0, 0, 1, 2, 7));
   const bins = counts();
-  const nodes = dice.pick(4, 5, 60, 170);
-  const links = times(2 * dice.pick(3, 3, 300, 301), (at) => (at * at) % nodes);
+  const nodes = draws.pick(4, 5, 60, 170);
+  const links = times(2 * draws.pick(3, 3, 300, 301), (at) => (at * at) % nodes);
   return {
     seed: 1,
     digest: "0123456789abcdef",
     hopHistogram: counts(),
     load: {
       mean: 2.5,
-      p50: dice.int(0, 2),
+      p50: draws.int(0, 2),
       p99: 9,
-      max: dice.pick(12, 12, 12, 50, 51, 100),
-      ...dice.maybe(0.3, { topShare: 0.125 }),
+      max: draws.pick(12, 12, 12, 50, 51, 100),
+      ...draws.maybe(0.3, { topShare: 0.125 }),
       edges: times(bins.length + 1, (at) => at * at),
       bins,
     },
-    ...dice.maybe(0.3, { degreeHistogram: counts() }),
-    ...dice.maybe(0.06, { graph: { links, informed: times(nodes, () => dice.int(0, 3)) } }),
-    ...(dice.chance(0.3) ? pictureOf(dice) : {}),
+    ...draws.maybe(0.3, { degreeHistogram: counts() }),
+    ...draws.maybe(0.06, { graph: { links, informed: times(nodes, () => draws.int(0, 3)) } }),
+    ...(draws.chance(0.3) ? pictureOf(draws) : {}),
   };
 }
 
-function pictureOf(dice: Dice): Pick<Observed, "picture" | "losses"> {
+function pictureOf(draws: Draws): Pick<Observed, "picture" | "losses"> {
   const bytes = (values: number[]): string => deflated(Uint8Array.from(values));
-  const steps = dice.pick(1, 2, 4, 4, 4, 6, 60, 61, 121);
-  const last = dice.pick(0, 1, steps, steps);
+  const steps = draws.pick(1, 2, 4, 4, 4, 6, 60, 61, 121);
+  const last = draws.pick(0, 1, steps, steps);
   const picture = {
     width: 3,
     height: 2,
-    order: dice.pick("id", "id", "hilbert"),
+    order: draws.pick("id", "id", "hilbert"),
     nodes: 6,
     steps,
-    stepUnit: dice.pick("round", "2 rounds", "12.5 ms"),
-    data: bytes(times(6, () => dice.int(0, last))),
+    stepUnit: draws.pick("round", "2 rounds", "12.5 ms"),
+    data: bytes(times(6, () => draws.int(0, last))),
   };
-  if (dice.chance(0.5)) return { picture };
-  const changes = times(6, () => times(dice.int(0, 3), () => dice.int(1, steps)));
+  if (draws.chance(0.5)) return { picture };
+  const changes = times(6, () => times(draws.int(0, 3), () => draws.int(1, steps)));
   const cut = {
-    first: dice.int(0, 3),
-    end: dice.int(3, 6),
+    first: draws.int(0, 3),
+    end: draws.int(3, 6),
     from: 1,
-    until: dice.int(1, steps + 1),
+    until: draws.int(1, steps + 1),
   };
   const losses = {
-    ...dice.maybe(0.7, {
+    ...draws.maybe(0.7, {
       changes: bytes(changes.flatMap((own) => [...own.sort((a, b) => a - b), 0])),
     }),
-    ...dice.maybe(0.5, { cutNodes: dice.int(0, 2) }),
-    cuts: times(dice.int(0, 2), () => cut),
-    lost: bytes(times(6, () => dice.int(0, 2))),
+    ...draws.maybe(0.5, { cutNodes: draws.int(0, 2) }),
+    cuts: times(draws.int(0, 2), () => cut),
+    lost: bytes(times(6, () => draws.int(0, 2))),
     lostMax: 2,
   };
   return { picture, losses };

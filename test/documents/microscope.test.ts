@@ -1,5 +1,5 @@
 /** The microscope without a browser: words, courses, pages and strokes of generated recordings. See outputs.ts. */
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { causesOf, courseOf, Knowing } from "../../src/report/documents/microscope/course.js";
 import type { Course } from "../../src/report/documents/microscope/course.js";
 import { Drawing, firstFrom } from "../../src/report/documents/microscope/drawing.js";
@@ -13,16 +13,10 @@ import {
   timeText,
 } from "../../src/report/documents/microscope/words.js";
 import { parseRecording } from "../../src/records/microscope/record.js";
-import { Dice, times } from "./dice.js";
+import { Draws, times } from "../draws.js";
 import { drawnRecording } from "./drawn-recordings.js";
 import { Outputs } from "./outputs.js";
 import { recordingPen } from "./pen.js";
-
-// Built files would change the digests with each build.
-vi.mock("../../src/report/document.js", () => ({
-  clientScript: (name: string) => name,
-  renderDocument: ({ body, ...parts }: { body: string }) => `${JSON.stringify(parts)}\n${body}`,
-}));
 
 const NAMES = "plain good doubt bad ink muted rule paper panel now font".split(" ");
 const COLOURS = Object.fromEntries(NAMES.map((name) => [name, name])) as unknown as Colours;
@@ -74,11 +68,12 @@ it("courses, steps and pages", () => {
       "causes",
       steps.map((_, index) => [...causesOf(course, index)]),
     );
-    if (seed < 30) outputs.add("page", renderMicroscope(recording, "2026-03-14T09:20:00.000Z"));
+    if (seed < 30)
+      outputs.addMarkup("page", renderMicroscope(recording, "2026-03-14T09:20:00.000Z"));
   }
-  outputs.add("page", renderMicroscope(drawnRecording(1, { messages: 410 }), "2026"));
+  outputs.addMarkup("page", renderMicroscope(drawnRecording(1, { messages: 410 }), "2026"));
   expect.soft(outputs.flaws()).toEqual([]);
-  expect(outputs.digests()).toMatchSnapshot();
+  expect(outputs.text()).toMatchSnapshot();
 });
 
 it("knows the same at a step, whether it comes from the start or from the end", () => {
@@ -101,34 +96,34 @@ it("knows the same at a step, whether it comes from the start or from the end", 
 it("strokes", () => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 400; seed++) {
-    const dice = new Dice(-seed);
+    const draws = new Draws(-seed);
     const course = courseOf(drawnRecording(seed));
     const { until, nodes } = course.heading;
-    const isTall = dice.chance(0.4);
+    const isTall = draws.chance(0.4);
     // Pixels between two nodes, on both sides of each limit.
-    const across = (isTall ? 74 : 54) + (nodes - 1) * dice.pick(0, 4, 11, 12, 13, 14, 22, 40);
-    const scale = 2 ** Math.ceil(Math.log2(dice.pick(100, 400, 1500) / (until || 1)));
-    const place = (): number => (dice.pick(...course.steps)?.at ?? 0) * scale;
-    const offset = dice.pick(0, place() + (isTall ? 32 : 40) + dice.pick(0, 10, 11));
-    const along = Math.max(50, place() - offset + dice.pick(0, -10, -11, 129, 130, 300));
+    const across = (isTall ? 74 : 54) + (nodes - 1) * draws.pick(0, 4, 11, 12, 13, 14, 22, 40);
+    const scale = 2 ** Math.ceil(Math.log2(draws.pick(100, 400, 1500) / (until || 1)));
+    const place = (): number => (draws.pick(...course.steps)?.at ?? 0) * scale;
+    const offset = draws.pick(0, place() + (isTall ? 32 : 40) + draws.pick(0, 10, 11));
+    const along = Math.max(50, place() - offset + draws.pick(0, -10, -11, 129, 130, 300));
     const [width, height] = isTall ? [across, along] : [along, across];
-    const step = dice.int(0, course.steps.length);
+    const step = draws.int(0, course.steps.length);
     const shown = {
-      kinds: course.kinds.map(() => dice.chance(0.9)),
-      ...dice.maybe(0.2, { node: dice.int(0, nodes - 1) }),
-      ...dice.maybe(0.6, { step, causes: causesOf(course, step) }),
+      kinds: course.kinds.map(() => draws.chance(0.9)),
+      ...draws.maybe(0.2, { node: draws.int(0, nodes - 1) }),
+      ...draws.maybe(0.6, { step, causes: causesOf(course, step) }),
     };
     const view = { isTall, width, height, offset, scale };
-    outputs.add(isTall ? "tall" : "wide", strokesOf(course, view, shown));
+    outputs.addDrawing(isTall ? "tall" : "wide", strokesOf(course, view, shown));
   }
   for (const messages of [599, 600, 601]) {
     const course = courseOf(drawnRecording(3, { messages, nodes: 5 }));
     const view = { isTall: false, width: 900, height: 300, offset: 0 };
     const scale = 800 / course.heading.until;
-    outputs.add("crowded", strokesOf(course, { ...view, scale }, { kinds: [true, true] }));
+    outputs.addDrawing("crowded", strokesOf(course, { ...view, scale }, { kinds: [true, true] }));
   }
   expect.soft(outputs.flaws()).toEqual([]);
-  expect(outputs.digests()).toMatchSnapshot();
+  expect(outputs.text()).toMatchSnapshot();
 });
 
 describe("a file of messages", () => {

@@ -1,5 +1,4 @@
 /** The pixels of pictures without a browser: colours, fates, places and the map of the world. */
-import { createHash } from "node:crypto";
 import { describe, expect, it, vi } from "vitest";
 import { gilbertCells } from "../../src/report/documents/run/gilbert.js";
 import {
@@ -24,7 +23,8 @@ import {
   type Raster,
 } from "../../src/browser/raster.js";
 import { deflated } from "../report/fixture.js";
-import { Dice, times } from "./dice.js";
+import { Draws, times } from "../draws.js";
+import { hashOf } from "../outcomes.js";
 import { Outputs } from "./outputs.js";
 import { recordingPen } from "./pen.js";
 
@@ -45,7 +45,6 @@ vi.stubGlobal(
   },
 );
 
-const hashOf = (values: Uint32Array): string => createHash("sha256").update(values).digest("hex");
 const packed = (...bytes: number[]): string => deflated(Uint8Array.from(bytes));
 
 function rasterWith(steps: ArrayLike<number>): Raster {
@@ -198,10 +197,10 @@ describe("the map", () => {
 
   it("cells and strokes", async () => {
     const outputs = new Outputs();
-    const dice = new Dice(1);
+    const draws = new Draws(1);
     const cities = times(
       40,
-      () => [dice.int(1, 60), dice.int(-9000, 9000), dice.int(-18000, 18000)] as const,
+      () => [draws.int(1, 60), draws.int(-9000, 9000), draws.int(-18000, 18000)] as const,
     );
     const edges = [0, 1, 2, 3].map(
       (at) => [40, [9000, -9000, 0, 0][at]!, [0, 0, 18000, -18000][at]!] as const,
@@ -213,10 +212,10 @@ describe("the map", () => {
       outputs.add("cells", [rest, hashOf(cells!), [...background!]]);
       if (crowd === 0) outputs.add("strokes", strokes);
     }
-    outputs.add("cells", hashOf((await mapOf(placesOf(...cities), 500)).cells!));
+    outputs.add("cells", [hashOf((await mapOf(placesOf(...cities), 500)).cells!)]);
     outputs.add("cells", (await mapOf(placesOf([9000, 0, 0]))).width);
     expect.soft(outputs.flaws()).toEqual([]);
-    expect(outputs.digests()).toMatchSnapshot();
+    expect(outputs.text()).toMatchSnapshot();
   });
 });
 
@@ -227,5 +226,5 @@ it("keeps the Hilbert curve of each size, since records are drawn along it", () 
       outputs.add("cells", [...gilbertCells(width, height)]);
   }
   expect([...gilbertCells(4, 4)]).toEqual([0, 1, 5, 4, 8, 12, 13, 9, 10, 14, 15, 11, 7, 6, 2, 3]);
-  expect(outputs.digests()).toMatchSnapshot();
+  expect(outputs.text()).toMatchSnapshot();
 });

@@ -1,5 +1,5 @@
 /** Reports and terminal texts of generated sweeps, validations and overlays. See outputs.ts. */
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { renderSweep } from "../../src/cli/run/sweep/summary.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
@@ -13,16 +13,8 @@ import { overlaysTable } from "../../src/report/documents/views/tables.js";
 import { renderTable } from "../../src/report/table.js";
 import type { ReportContent } from "../../src/report/content.js";
 import { addContent, addFormats, PIPE } from "./content.js";
-import { times } from "./dice.js";
 import { drawnSweep, drawnValidations, drawnViews } from "./drawn-records.js";
 import { Outputs } from "./outputs.js";
-
-// Built files would change the digests with each build.
-vi.mock("../../src/report/document.js", () => ({
-  clientScript: (name: string) => name,
-  inlineScript: (text: string) => text,
-  renderDocument: ({ body, ...parts }: { body: string }) => `${JSON.stringify(parts)}\n${body}`,
-}));
 
 interface Kind {
   readonly pages: number;
@@ -30,21 +22,21 @@ interface Kind {
 }
 
 const KINDS: Readonly<Record<string, Kind>> = {
-  sweeps: {
+  sweep: {
     pages: 200,
     make(seed) {
       const record = sweepRecordSchema.parse(drawnSweep(seed));
       return [sweepContent([record]), renderSweep(record)];
     },
   },
-  validations: {
+  validate: {
     pages: 80,
     make(seed) {
       const records = drawnValidations(seed).map((each) => validateRecordSchema.parse(each));
       return [validateContent(records), renderValidation(records[0]!, PIPE)];
     },
   },
-  overlays: {
+  views: {
     pages: 80,
     make(seed) {
       const records = drawnViews(seed).map((each) => viewsRecordSchema.parse(each));
@@ -55,27 +47,17 @@ const KINDS: Readonly<Record<string, Kind>> = {
   },
 };
 
-it.each(Object.keys(KINDS))("answers of %s in words", (kind) => {
-  const contents = times(14, (seed) => KINDS[kind]!.make(seed)[0]);
-  const lines = contents.map(({ answer, notes }) => [answer, ...notes].join("\n  "));
-  expect(lines.join("\n")).toMatchSnapshot();
-});
-
-it.each(Object.keys(KINDS))("whole reports of %s", (kind) => {
+it.each(Object.keys(KINDS))("%s: no broken text, and the stored wordings", async (kind) => {
   const outputs = new Outputs();
   const { pages, make } = KINDS[kind]!;
   for (let seed = 0; seed < pages; seed++) {
     const [content, terminal] = make(seed);
     addContent(outputs, content);
-    outputs.add(
-      "headings",
-      content.tables.map(([heading]) => heading),
-    );
     outputs.add("terminal", terminal);
     if (seed % 8 === 1) addFormats(outputs, content);
   }
   expect.soft(outputs.flaws()).toEqual([]);
-  expect(outputs.digests()).toMatchSnapshot();
+  await expect(outputs.text()).toMatchFileSnapshot(`wordings/${kind}.txt`);
 });
 
 it("calls the spread of overlays a standard deviation, and no interval", () => {

@@ -16,7 +16,7 @@ import {
   type WasmRecord,
 } from "../../src/records/wasm/record.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { contentLines, partLines } from "../content-lines.js";
+import { briefLines, contentLines, partLines } from "../content-lines.js";
 import { hashOf, lineOf } from "../outcomes.js";
 import type { Host } from "../../src/cli/frame/host.js";
 
@@ -173,21 +173,27 @@ it("measures single parts, and reports the latest of each", async () => {
   ];
   const runs: Awaited<ReturnType<typeof measured>>[] = [];
   for (const each of flags) runs.push(await measured(`--only ${each}`));
-  const texts = runs.map(
-    ({ line, record }) =>
-      `${line} ${hashOf(renderWasmSummary(record))}\n${contentLines(wasmContent([record]), true)}`,
-  );
+  const texts = runs.map(({ line }) => line);
   const records = runs.map(({ record }) => record);
   const sized = (growth: number, against: ModuleSize | null = null): WasmRecord => ({
     ...records[2]!,
     size: { module: sizeOf("m", growth), against },
   });
   const more = { ...records[3]!, samples: 2, variants: [], starts: records[3]!.starts.slice(1, 2) };
-  texts.push(contentLines(wasmContent([sized(3), ...records, more, sized(0)]), true));
-  texts.push(contentLines(wasmContent([sized(3), sized(0)]), true));
+  const pages = [
+    ...records.map((record) => [record]),
+    [sized(3), ...records, more, sized(0)],
+    [sized(3), sized(0)],
+  ];
+  texts.push(
+    briefLines(
+      pages.map((page) => wasmContent(page)),
+      records.map((record) => renderWasmSummary(record)),
+    ),
+  );
   texts.push(
     renderWasmSummary(sized(2, sizeOf("same", 2))),
-    hashOf(renderWasmSummary(sized(0, sizeOf("larger", 2)))),
+    renderWasmSummary(sized(0, sizeOf("larger", 2))),
   );
   expect(texts.join("\n\n")).toMatchSnapshot();
 });

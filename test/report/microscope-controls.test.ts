@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { renderMicroscope } from "../../src/report/documents/microscope/page.js";
 import type { Recording, SeenEvent } from "../../src/records/microscope/record.js";
-import { times } from "../documents/dice.js";
+import { times } from "../draws.js";
 import { drawnRecording } from "../documents/drawn-recordings.js";
 import { Outputs } from "../documents/outputs.js";
 import { chromium, drive } from "./driven.js";
@@ -65,8 +65,8 @@ async function acted(actions: string): Promise<{ lines: string[]; strokes: unkno
 
 function kept({ lines, strokes }: Awaited<ReturnType<typeof acted>>): string {
   const outputs = new Outputs();
-  outputs.add("strokes", strokes);
-  return [...lines, outputs.digests()].join("\n");
+  outputs.addDrawing("strokes", strokes);
+  return [...lines, outputs.text()].join("\n");
 }
 
 const STEPS =

@@ -1,6 +1,6 @@
 /** The exact run is the yardstick of the model, so its own outcomes are kept: a change in it must be made on purpose. */
 import { expect, it } from "vitest";
-import { digestOf } from "../../../test/made-up.js";
+import { hashOf } from "../../../test/outcomes.js";
 import { playExactly, type ExactSettings } from "./exact-run.js";
 
 const base: ExactSettings = {
@@ -53,7 +53,7 @@ it("has the outcomes that it had", () => {
     const outcomes = [1, 2, 3].map((seed) => playExactly({ ...base, ...settings }, seed));
     const { spreadMs, deliveredShare, tooOld, queueDepthMax } = outcomes[0]!;
     const first = `${spreadMs[0]} ms, ${deliveredShare.toFixed(3)} delivered, ${tooOld} too old`;
-    return `${name}: ${first}, queue ${queueDepthMax}, ${digestOf(outcomes)}`;
+    return `${name}: ${first}, queue ${queueDepthMax}, ${hashOf(outcomes)}`;
   });
   expect(lines.join("\n")).toMatchSnapshot();
 });

@@ -1,7 +1,7 @@
 /** A small graph in the memory of a trial: its links as records, and the rounds of an overlay that changes. */
 import { expect, it } from "vitest";
 import { completeGraph, inlinePlayer, settingsOf } from "../../../bench/inline-trial.js";
-import { digestOf } from "../../../test/made-up.js";
+import { hashOf } from "../../../test/outcomes.js";
 import { buildNetwork } from "../network/build.js";
 import type { Environment, Network } from "../network/network.js";
 import { prepareTrial } from "./prepare.js";
@@ -56,12 +56,12 @@ it("plays a round of an overlay between two rounds, from the same views in each 
     expect(again).toEqual(first);
     const { viewMessagesPerNode = [], viewBytesPerNode } = first.series.measures;
     const messages = viewMessagesPerNode.map((count) => Math.round(count * nodes));
-    lines.push(`${topology}: ${messages.join(" ")}; ${digestOf(viewBytesPerNode)} ${first.digest}`);
+    lines.push(`${topology}: ${messages.join(" ")}; ${hashOf(viewBytesPerNode)} ${first.digest}`);
   }
   expect(lines).toMatchInlineSnapshot(`
     [
-      "cyclon: 0 0 110 226 366 506 646; 41f88851 4c0b33bd93c1d32f",
-      "newscast: 0 0 107 225 365 505 645; 33d738db 8ed642c1a197a151",
+      "cyclon: 0 0 110 226 366 506 646; 41f88851ea 4c0b33bd93c1d32f",
+      "newscast: 0 0 107 225 365 505 645; 33d738db3b 8ed642c1a197a151",
     ]
   `);
 });

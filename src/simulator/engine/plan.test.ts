@@ -4,7 +4,9 @@
  */
 import { describe, expect, it } from "vitest";
 import { completeGraph, settingsOf, type InlineOptions } from "../../../bench/inline-trial.js";
-import { digestOf, Draws, orRefusal } from "../../../test/made-up.js";
+import { Draws } from "../../../test/draws.js";
+import { hashOf } from "../../../test/outcomes.js";
+import { orRefusal } from "../../../test/made-up.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { Environment, Network, Outage } from "../network/network.js";
 import type { TrialSettings } from "../scenario/scenario.js";
@@ -99,13 +101,13 @@ function drawnSettings(name: string, draws: Draws, index: number): TrialSettings
   const model = MODELS[index % MODELS.length]!;
   const { clocks, needsLinks } = findProtocol(model.protocol)!;
   const isGraph = needsLinks === true || /graph|overlay/.test(name);
-  const nodes = draws.size(40, isGraph ? 20_000 : draws.pick([5000, 1e6, 3e6]));
+  const nodes = draws.size(40, isGraph ? 20_000 : draws.oneOf([5000, 1e6, 3e6]));
   const isEvent = !clocks.includes("round") || draws.below(3) > 0;
   const clock = {
     ...EVENTS,
-    tickMs: draws.pick([1, 0.25, 3]),
-    periodTicks: draws.pick([1, 7, 15, 200, 1000, 9000]),
-    timer: draws.pick(["periodic", "periodic", "poisson", "fresh"]),
+    tickMs: draws.oneOf([1, 0.25, 3]),
+    periodTicks: draws.oneOf([1, 7, 15, 200, 1000, 9000]),
+    timer: draws.oneOf(["periodic", "periodic", "poisson", "fresh"]),
   };
   const network: Network = {
     ...completeGraph(nodes),
@@ -114,9 +116,9 @@ function drawnSettings(name: string, draws: Draws, index: number): TrialSettings
     ...SURROUNDINGS[name]!(nodes),
   };
   const isTimed = isEvent || network.environment !== undefined;
-  const options = { observe: draws.below(4) === 0, room: draws.pick([1, 1, 4]) };
+  const options = { observe: draws.below(4) === 0, room: draws.oneOf([1, 1, 4]) };
   const given = { ...model, ...options, nodes, network, ...(isTimed ? { clock } : {}) };
-  return settingsOf(given, draws.pick([1, 1, 2, 3, 7]));
+  return settingsOf(given, draws.oneOf([1, 1, 2, 3, 7]));
 }
 
 /** Without texts for people. */
@@ -130,7 +132,7 @@ function lineOf(name: string, all: readonly TrialSettings[]): string {
   const counts = Object.entries(Object.groupBy(paths.sort(), String)).map(
     ([path, list]) => `${list!.length} ${path}`,
   );
-  return `${name}: ${counts.join(", ")}; ${digestOf(plans)}`;
+  return `${name}: ${counts.join(", ")}; ${hashOf(plans)}`;
 }
 
 const planOf = (options: Partial<InlineOptions>, workers = 1): TrialPlan =>

@@ -1,7 +1,7 @@
 /** Whole recordings of small trials: each message with its fate and its cause, and each change of knowledge. */
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { digestOf } from "../../../test/made-up.js";
+import { hashOf } from "../../../test/outcomes.js";
 import { RECORDED_MESSAGES_MAX, type Recording } from "../../records/microscope/record.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { loadProgram } from "../run/own-program.js";
@@ -79,7 +79,7 @@ it.each(Object.keys(CASES))("records %s", async (name) => {
   const counts = Object.entries(Object.groupBy(kinds.sort(), String)).map(
     ([kind, list]) => `${list!.length} ${kind}`,
   );
-  const digest = digestOf([Object.keys(heading.kinds ?? {}), heading.isWhole, events]);
+  const digest = hashOf([Object.keys(heading.kinds ?? {}), heading.isWhole, events]);
   expect(`${heading.until} ${heading.unit}: ${counts.join(", ")}; ${digest}`).toMatchSnapshot();
 });
 

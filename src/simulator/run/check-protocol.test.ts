@@ -1,6 +1,6 @@
 /** The cases that `hearsay check` draws for a seed, and the laws that it reads from the counts of a trial. */
 import { describe, expect, it } from "vitest";
-import { digestOf } from "../../../test/made-up.js";
+import { hashOf } from "../../../test/outcomes.js";
 import { smallScenario } from "./own-protocol.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol } from "../../protocols/registry.js";
@@ -27,15 +27,15 @@ describe("the drawn cases", () => {
       const cases = casesOf({ ...push, ...more }, 300);
       const nodes = cases.map((each) => Number(each.nodes));
       const timed = cases.filter(({ network }) => network?.latency !== undefined).length;
-      return `${name}: ${Math.min(...nodes)} to ${Math.max(...nodes)} nodes, ${timed} timed, ${digestOf(cases)}`;
+      return `${name}: ${Math.min(...nodes)} to ${Math.max(...nodes)} nodes, ${timed} timed, ${hashOf(cases)}`;
     });
     expect(lines).toMatchInlineSnapshot(`
       [
-        "both clocks: 12 to 4964 nodes, 112 timed, d984db44",
-        "only rounds: 12 to 4964 nodes, 0 timed, 2b5fd7fd",
-        "only events: 12 to 4964 nodes, 300 timed, 65a8f3cd",
-        "own laws: 5 to 3434 nodes, 114 timed, edf2b9e5",
-        "a program: 5 to 13 nodes, 107 timed, 02325cc1",
+        "both clocks: 12 to 4964 nodes, 112 timed, d984db4464",
+        "only rounds: 12 to 4964 nodes, 0 timed, 2b5fd7fd5f",
+        "only events: 12 to 4964 nodes, 300 timed, 65a8f3cd4b",
+        "own laws: 5 to 3434 nodes, 114 timed, edf2b9e53a",
+        "a program: 5 to 13 nodes, 107 timed, 02325cc110",
       ]
     `);
   });

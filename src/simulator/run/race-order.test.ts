@@ -1,6 +1,7 @@
 /** The order in which a race, a search and a sweep ask for trials, with made-up results. */
 import { describe, expect, it } from "vitest";
-import { digestOf, Draws } from "../../../test/made-up.js";
+import { Draws } from "../../../test/draws.js";
+import { hashOf } from "../../../test/outcomes.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { TrialRecord } from "../../records/run/record.js";
 import type { SweptRun } from "../../records/sweep/record.js";
@@ -27,15 +28,15 @@ describe("a race", () => {
     const draws = new Draws("race");
     const courses = Array.from({ length: 60 }, (_, index) => {
       const goals = [
-        goalOf(draws.pick(["mean", "max", "min", "p90"]), draws.pick(["<=", ">"]), 10),
+        goalOf(draws.oneOf(["mean", "max", "min", "p90"]), draws.oneOf(["<=", ">"]), 10),
       ];
-      const direction = draws.pick([1, -1]);
+      const direction = draws.oneOf([1, -1]);
       const race = raceOf({ settings: 6, goals, direction, trialsMin: 4, trialsMax: 9 });
       const means = Array.from({ length: 6 }, () => [
-        draws.pick([0, 20, 20, 21, 22, 30]),
+        draws.oneOf([0, 20, 20, 21, 22, 30]),
         5 + draws.below(9),
       ]);
-      const noise = draws.pick([1, 2, 8]);
+      const noise = draws.oneOf([1, 2, 8]);
       const running: number[] = [];
       let order = "";
       for (let next = race.next(); next !== undefined || running.length > 0; next = race.next()) {
@@ -50,9 +51,7 @@ describe("a race", () => {
       return { order, trials: race.trials, standings: race.standings() };
     });
     const trials = courses.reduce((sum, course) => sum + course.trials, 0);
-    expect(`${trials} trials, ${digestOf(courses)}`).toMatchInlineSnapshot(
-      `"1190 trials, 495ab740"`,
-    );
+    expect(`${trials} trials, ${hashOf(courses)}`).toMatchInlineSnapshot(`"1189 trials, f43187cf58"`);
   });
 
   it("has a rival within two standard errors of its choice", () => {

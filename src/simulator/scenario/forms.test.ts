@@ -1,6 +1,7 @@
 /** The short forms of settings: lists of values, crashes, mixes of programs, and the keys of jobs. */
 import { describe, expect, it } from "vitest";
-import { digestOf, orRefusal } from "../../../test/made-up.js";
+import { hashOf } from "../../../test/outcomes.js";
+import { orRefusal } from "../../../test/made-up.js";
 import { findProtocol } from "../../protocols/registry.js";
 import { parseCrash } from "./crash.js";
 import { looseZones, withFittingZones } from "./fitting-zones.js";
@@ -137,7 +138,7 @@ it("has a key for a job that only the deciding settings change", () => {
 
 it("has the presets that it had, with the values that a small scenario replaces", () => {
   const settings = Object.values(PRESETS).map(({ summary: _, ...preset }) => preset);
-  expect(digestOf(settings)).toMatchInlineSnapshot(`"281c8525"`);
+  expect(hashOf(settings)).toMatchInlineSnapshot(`"281c852507"`);
 });
 
 describe("the schema of a file", () => {

@@ -2,8 +2,8 @@
  * What shipped scenarios and presets come to at a small size: settings and notes. An error in how settings
  * become a trial shows here, and so does a number of a preset. Who changes one on purpose runs it with -u.
  */
-import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
+import { hashOf } from "../../../test/outcomes.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { InputError } from "../../shared/errors.js";
 import { builtinNames, loadBuiltin } from "./find.js";
@@ -14,9 +14,6 @@ import type { Scenario } from "./scenario.js";
 const label = (field: string): string => field;
 /** Some networks need more nodes. */
 const NODES = [60, 200];
-
-const hashOf = (value: unknown): string =>
-  createHash("sha256").update(JSON.stringify(value)).digest("hex").slice(0, 8);
 
 /** Notes name the file, whose place is another on each machine. */
 const placeless = (note: string): string => note.replaceAll(packageRoot, "");
@@ -41,24 +38,27 @@ async function lineAt(layer: SettingsLayer, count: number): Promise<string> {
   const { name, protocol, parameters, nodes, network, clock, goals, stop, trials } = built;
   const { description, environment } = network;
   const settings = hashOf([parameters, description, environment, clock, goals, stop, trials]);
-  const notes =
-    scenario.notes.length === 0 ? "" : `, notes ${hashOf(scenario.notes.map(placeless))}`;
+  const notes = scenario.notes.map((note) => `\n  ${placeless(note)}`).join("");
   return `${name}: ${variants.length} x ${protocol.id}, ${nodes} nodes, ${settings}${notes}`;
 }
 
-it.each(builtinNames())("%s is the scenario that it was", async (name) => {
+/** Each note once, below the first scenario that has it. */
+const withoutRepeats = (texts: readonly string[]): string =>
+  [...new Set(texts.flatMap((text) => text.split("\n")))].join("\n");
+
+it.each(builtinNames())("%s has the stored settings and notes", async (name) => {
   const { scenarios } = await loadBuiltin(name);
   const lines: string[] = [];
   for (const scenario of scenarios) lines.push(await lineOf(scenario));
-  expect(lines.join("\n")).toMatchSnapshot();
+  expect(withoutRepeats(lines)).toMatchSnapshot();
 });
 
-it("presets are the surroundings that they were", async () => {
+it("presets have the stored settings and notes", async () => {
   const lines: string[] = [];
   for (const preset of PRESET_NAMES) {
     const protocol = PRESETS[preset]!.protocol ?? "push-pull";
     const settings = { name: preset, protocol, preset };
     lines.push(await lineOf({ settings, label }));
   }
-  expect(lines.join("\n")).toMatchSnapshot();
+  expect(withoutRepeats(lines)).toMatchSnapshot();
 });

@@ -1,7 +1,7 @@
 /** All that the page and the terminal say of benches: arms that are timed, wrong or missing, and many rows. */
 import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
-import { contentLines } from "../../../../test/content-lines.js";
+import { briefLines, contentLines } from "../../../../test/content-lines.js";
 import { CHART_ROWS_MAX } from "../../chart.js";
 import { renderBenchSummary } from "../../../cli/bench/summary.js";
 import { benchContent } from "./document.js";
@@ -114,8 +114,6 @@ it("few, many and repeated rows", () => {
     [recordOf(many(CHART_ROWS_MAX))],
     [recordOf([...many(CHART_ROWS_MAX), alone])],
   ];
-  expect(
-    cases.map((records) => contentLines(benchContent(records), true)).join("\n\n"),
-  ).toMatchSnapshot();
+  expect(briefLines(cases.map((records) => benchContent(records)))).toMatchSnapshot();
   expect(renderBenchSummary(recordOf([alone]), new PassThrough())).not.toContain("chance");
 });

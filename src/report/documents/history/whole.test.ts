@@ -1,6 +1,6 @@
 /** All that the page and the terminal say of a history, for short, long and changing series. */
 import { expect, it } from "vitest";
-import { contentLines } from "../../../../test/content-lines.js";
+import { briefLines, contentLines } from "../../../../test/content-lines.js";
 import { hashOf, lineOf } from "../../../../test/outcomes.js";
 import { renderTrendSummary } from "../../../cli/history/summary.js";
 import { trendContent } from "./document.js";
@@ -60,8 +60,7 @@ function history(
   return { entries, trend: trendOf({ entries, points, figures: exact }, () => undefined) };
 }
 
-const summary = (trend: Trend, isChosen = false): string =>
-  renderTrendSummary(trend, { isChosen });
+const summary = (trend: Trend, isChosen = false): string => renderTrendSummary(trend, { isChosen });
 
 it("changes of times and of exact figures", () => {
   const { entries, trend } = history(
@@ -92,7 +91,7 @@ it("changes of times and of exact figures", () => {
     ),
   ).toMatchSnapshot();
   expect(
-    `${summary(whole)}\n${hashOf(summary(trend, true))} ${hashOf(lineOf(trend))}`,
+    `${summary(whole)}\n${summary(trend, true)}\nnumbers: ${hashOf(lineOf(trend))}`,
   ).toMatchSnapshot();
 });
 
@@ -111,29 +110,28 @@ it("answers without a change say which rows could show one", () => {
     history(6, { a: (at) => (at < 3 ? 1 : 0) }),
     history(1, {}, { raw: flat }),
   );
-  const texts = cases.map(
-    ({ entries, trend }) =>
-      `${contentLines(trendContent(trend, entries), true)} ${hashOf(summary(trend))}`,
-  );
-  expect(texts.join("\n\n")).toMatchSnapshot();
+  const contents = cases.map(({ entries, trend }) => trendContent(trend, entries));
+  expect(
+    briefLines(
+      contents,
+      cases.map(({ trend }) => summary(trend)),
+    ),
+  ).toMatchSnapshot();
 });
 
 it("long series lose their whiskers, and have a level for their last 400 points", () => {
   const { trend } = history(1, { a: () => 0 });
   const [series] = trend.series;
-  const texts = [60, 61, 403].map((count) => {
+  const contents = [60, 61, 403].map((count) => {
     const points = Array.from({ length: count }, (_, at) => ({
       ...series!.points[0]!,
       value: at / 1000,
     }));
     const breaks =
       count === 60 ? [{ index: 9, size: 0.1, p: 1e-4, lastGood: "a", firstBad: "b" }] : [];
-    return contentLines(
-      trendContent({ ...trend, series: [{ ...series!, points, breaks }] }, []),
-      true,
-    );
+    return trendContent({ ...trend, series: [{ ...series!, points, breaks }] }, []);
   });
-  expect(texts.join("\n\n")).toMatchSnapshot();
+  expect(briefLines(contents)).toMatchSnapshot();
 });
 
 it("points of one commit go by time, and only an anchor to another commit is a new reference", () => {

@@ -21,9 +21,12 @@ const packedScript = (id: string, wasm: Uint8Array): string => {
   return `<script type="application/octet-stream" id="${id}">${packed}</script>`;
 };
 
+/** Packed once: it takes longer than the rest of a page. */
+let builtIn: string | undefined;
+
 /** @param gone users' protocols in the page whose compiled steps could not be found */
 export function trySection(own: readonly OwnModule[], gone: readonly string[]): Section[] {
-  const wasm = readFileSync(artifact("hearsay.browser.wasm"));
+  builtIn ??= packedScript("try-module", readFileSync(artifact("hearsay.browser.wasm")));
   const modules = own.map((each) => packedScript(`try-module-${each.id}`, each.wasm));
   const html = `<p class="lead">This page carries the WebAssembly kernels that the command line runs. Choose settings and run a trial in this browser: nothing is fetched and nothing is sent. The same settings end in the same state everywhere; the digest of that state shows it.</p>
 ${
@@ -37,6 +40,6 @@ ${
 <p class="try-run"><button type="submit" class="primary" id="try-run">Run in this browser</button></p>
 </form>
 <div id="try-result"></div>
-${[packedScript("try-module", wasm), ...modules].join("\n")}`;
+${[builtIn, ...modules].join("\n")}`;
   return section("try", ["Try it here", "Try it here"], [{ kind: "html", html }]);
 }

@@ -3,9 +3,9 @@ import { PassThrough } from "node:stream";
 import { inflateRawSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { drawnRecord } from "../../../../test/cli/measured.js";
-import { contentLines, partLines } from "../../../../test/content-lines.js";
+import { briefLines, contentLines, partLines } from "../../../../test/content-lines.js";
 import { drawnRound, rowOf } from "../../../../test/gate/drawn-rows.js";
-import { hashOf, lineOf } from "../../../../test/outcomes.js";
+import { lineOf } from "../../../../test/outcomes.js";
 import { renderMeasureSummary } from "../../../cli/gate/summary.js";
 import { measureContent } from "./document.js";
 import type {
@@ -140,7 +140,7 @@ describe("a report", () => {
     } as const;
     expect(contentLines(measureContent([record], options))).toMatchSnapshot();
     expect(renderMeasureSummary(record, "a.jsonl", ["  accepted"], PIPE)).toMatchSnapshot();
-    expect(hashOf(renderMeasureComment([record], options))).toMatchSnapshot();
+    expect(renderMeasureComment([record], options)).toMatchSnapshot();
   });
 
   it("has one answer and one state for each kind of record", () => {
@@ -163,14 +163,19 @@ describe("a report", () => {
         recordOf(TIMES.slice(0, 3), { id: "b", seed: 2, createdAt: "2026-01-02" }),
       ],
     ];
-    const texts = cases.map((records) => {
-      const comment = renderMeasureComment(
+    const comments = cases.map((records) =>
+      renderMeasureComment(
         records,
         records[0]?.header.canaries.length === 2 ? { strict: true } : {},
-      );
-      return `${comment.split("\n")[2]} ${hashOf(comment)}\n${contentLines(measureContent(records), true)}`;
-    });
-    expect(texts.join("\n\n")).toMatchSnapshot();
+      ),
+    );
+    expect(comments.map((comment) => comment.split("\n")[2]).join("\n")).toMatchSnapshot();
+    expect(
+      briefLines(
+        cases.map((records) => measureContent(records)),
+        comments,
+      ),
+    ).toMatchSnapshot();
     expect(canaryWords(moved.slice(0, 1))).toMatch(/too noisy/);
   });
 
@@ -219,7 +224,7 @@ describe("long lists", () => {
     expect(
       lists.flatMap((rows) => partLines(forestCharts(measuredRows([recordOf(rows)])))).join("\n"),
     ).toMatchSnapshot();
-    expect(contentLines(measureContent([recordOf(many(10))]), true)).toMatchSnapshot();
+    expect(briefLines([measureContent([recordOf(many(10))])])).toMatchSnapshot();
   });
 
   it("of rows, changes, machines and commands are cut in a comment and in the terminal", () => {
@@ -256,7 +261,7 @@ describe("long lists", () => {
       return texts
         .map(
           (text) =>
-            `${text.length} characters, ${text.match(/and \d+ more.*|\d+ rows left out|All \d+ rows/g)?.join("; ")} ${hashOf(text)}`,
+            `${text.length} characters, ${text.match(/and \d+ more.*|\d+ rows left out|All \d+ rows/g)?.join("; ")}`,
         )
         .join("\n");
     });

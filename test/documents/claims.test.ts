@@ -21,8 +21,8 @@ import { renderReport } from "../../src/report/documents/run/page.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { viewsContent } from "../../src/report/documents/views/document.js";
 import { wasmContent } from "../../src/report/documents/wasm/document.js";
-import { demoRecords, makeRecord, partialRecord, suiteRecords } from "./fixture.js";
-import { measureRecord } from "./measure-fixture.js";
+import { demoRecords, makeRecord, partialRecord, suiteRecords } from "../report/fixture.js";
+import { measureRecord } from "../report/measure-fixture.js";
 import { renderOpenMetrics } from "../../src/report/formats/openmetrics.js";
 import { renderPage } from "../../src/report/formats/render-page.js";
 

@@ -1,8 +1,8 @@
 /** Colours and places of the picture: what must be seen of an epidemic that is over. */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
-import { byArrival, joined } from "../../src/browser/places.js";
-import { GROUND, RAMP, rasterOf, stepColour, type Rgb } from "../../src/browser/raster.js";
+import { byArrival, joined } from "./places.js";
+import { GROUND, RAMP, rasterOf, stepColour, type Rgb } from "./raster.js";
 
 /** Relative luminance, WCAG 2. */
 function luminance(rgb: Rgb): number {
