@@ -1,24 +1,40 @@
+import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 
-/**
- * Files of a project without isolation share their process and its modules: half a second less for each. A test that puts
- * something in place of a module belongs to test/.
- */
-const project = (name: string, include: string[], isolate: boolean, exclude: string[] = []) => ({
+/** Another seed for every commit, and the same one for the same commit: a failure can be repeated. */
+function commitSeed(): number {
+  const { status, stdout } = spawnSync("git", ["rev-parse", "HEAD"], { encoding: "utf8" });
+  return status === 0 ? parseInt(stdout.slice(0, 7), 16) : 1;
+}
+
+if (!process.env["HEARSAY_TEST_SEED"]) {
+  process.env["HEARSAY_TEST_SEED"] = String(commitSeed());
+  console.error(`Random tests use HEARSAY_TEST_SEED=${process.env["HEARSAY_TEST_SEED"]}`);
+}
+
+const SLOW = "**/*.slow.test.ts";
+/** All tests in these folders are slow. */
+const PAGES = "test/report/**/*.test.ts";
+const PUBLISHED = "test/published/**/*.test.ts";
+
+/** Files of a project without isolation share a process and its modules. This saves half a second for each file. */
+const project = (name: string, isolate: boolean, include: string[], exclude: string[] = []) => ({
   extends: true as const,
-  test: { name, include, exclude, isolate },
+  test: { name, include, exclude: ["**/node_modules/**", ...exclude], isolate },
 });
 
 export default defineConfig({
   test: {
-    // They run in the order of their names: what takes longest first, so that no core idles at the end.
+    // `npm test` runs fast-*, and `npm run test:slow` runs slow-*. Projects start in the order of their names.
     projects: [
-      project("commands", ["test/**/*.test.ts"], true, ["test/{published,report}/**"]),
+      project("fast-commands", true, ["test/**/*.test.ts"], [SLOW, PAGES, PUBLISHED]),
+      project("fast-units", false, ["src/**/*.test.ts", "tools/*/*.test.ts"], [SLOW]),
+      project("slow-commands", true, [`test/${SLOW}`], [PAGES, PUBLISHED]),
       // They share a browser and its pages.
-      project("pages", ["test/report/**/*.test.ts"], false),
-      project("published", ["test/published/**/*.test.ts"], false),
-      project("units", ["src/**/*.test.ts"], false),
+      project("slow-pages", false, [PAGES]),
+      project("slow-published", false, [PUBLISHED]),
+      project("slow-units", false, [`src/${SLOW}`]),
     ],
     setupFiles: ["test/seed.ts"],
     // Commands that tests start take a sixth less time with it.

@@ -23,7 +23,7 @@ const USES_DEPTH = 3;
 /** Tests that compare the declarations of all protocols with a stored text. */
 const OF_DECLARATIONS = ["test/reference.test.ts"];
 /** These sources are compiled by their test, without probes. */
-const PROGRAMS = { folder: "assembly/programs/", test: "test/programs/programs.test.ts" };
+const PROGRAMS = { folder: "assembly/programs/", test: "test/programs/programs.slow.test.ts" };
 
 export class Tests {
   readonly #sources: ReadonlyMap<string, Source>;

@@ -3,7 +3,7 @@
  * ticks, seeds, purposes and nodes. Every statistic becomes a normal deviate; chance passes 5.6
  * once in 5e7 (two-sided), so a sound generator fails one of the about 800 below for one in 6e4
  * choices of SEED. The same tests must find generators that are known to be weak. Both backends
- * give equal words (random.test.ts), so one is enough here.
+ * give equal words (random.slow.test.ts), so one is enough here.
  */
 import { describe, expect, it } from "vitest";
 import * as CONTEXT from "../../../assembly/runtime/context.js";

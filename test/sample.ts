@@ -1,0 +1,18 @@
+/** The seed of all random tests, and the part of a large check that one run takes. */
+import { Draws } from "./draws.js";
+
+/** From the commit, see vitest.config.ts. HEARSAY_TEST_SEED=<seed> repeats a run. */
+export const testSeed = Number(process.env["HEARSAY_TEST_SEED"] ?? 1) >>> 0;
+
+export const isFull = process.env["HEARSAY_FULL"] === "1";
+
+/**
+ * `count` of the cases, in their order, chosen by the seed. All cases with HEARSAY_FULL=1.
+ * Not for tests with a snapshot: -u would delete the snapshots of the other cases.
+ */
+export function sample<const T>(cases: readonly T[], count: number): T[] {
+  const chosen = [...cases];
+  const draws = new Draws(`${testSeed} ${cases.length} ${count}`);
+  while (!isFull && chosen.length > count) chosen.splice(draws.below(chosen.length), 1);
+  return chosen;
+}
