@@ -6,7 +6,6 @@ import { randomUUID } from "node:crypto";
 import { parseArgs } from "node:util";
 import { errorLine, EXIT, exitCodeOf } from "../../src/cli/terminal/exit.js";
 import { recordTargets, recordResult } from "../../src/cli/frame/record.js";
-import { renderValidation } from "../../src/cli/validate/summary.js";
 import { InputError } from "../../src/shared/errors.js";
 import { readEnvironment } from "../../src/records/environment.js";
 import { RECORD_SCHEMA } from "../../src/records/head.js";
@@ -17,6 +16,7 @@ import { createContext } from "../../src/cli/frame/context.js";
 import { SYSTEM } from "../../src/cli/frame/host.js";
 import { deliver } from "../../src/cli/frame/result.js";
 import type { Progress } from "../../src/cli/terminal/progress.js";
+import { validateContent } from "../../src/report/documents/validate/document.js";
 
 const USAGE = `Usage: npm run fidelity [-- SYSTEM ... --minutes M --out FOLDER]
 SYSTEM is one of ${systems.map(({ id }) => id).join(", ")}; without one all that can start.`;
@@ -45,11 +45,7 @@ async function main(): Promise<number> {
     return { ...(await compare(present, bound, progress)), isInterrupted: signal.aborted };
   }, "stopping the real systems");
   const record = recordOf(present, cases, failure === undefined);
-  const result = recordResult(record, targets, {
-    content: async () =>
-      (await import("../../src/report/documents/validate/document.js")).validateContent([record]),
-    summary: () => renderValidation(record, process.stdout),
-  });
+  const result = recordResult(record, targets, () => validateContent([record]), context.stdout);
   const isFailed = failure !== undefined || cases.some(({ verdict }) => verdict === "fail");
   const exit = isInterrupted ? EXIT.interrupted : isFailed ? EXIT.failed : EXIT.fine;
   return deliver({ ...result, exit }, flags, context);

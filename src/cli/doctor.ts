@@ -2,7 +2,7 @@
 import { packageRoot } from "../shared/artifacts.js";
 import type { Finding } from "../gate/doctor.js";
 import { EXIT } from "./terminal/exit.js";
-import { renderTable } from "./terminal/table.js";
+import { renderTable } from "../report/formats/text-table.js";
 import { defineCommand } from "./frame/command.js";
 import { jsonText } from "./frame/result.js";
 import { printableLines } from "../report/escape.js";

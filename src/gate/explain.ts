@@ -3,7 +3,7 @@ import { rowName, type MeasureRow } from "../records/timing/record.js";
 import type { ArmTiers } from "../records/timing/round-evidence.js";
 import { intervalOf, trimmedEstimate } from "../shared/statistics/margin.js";
 import { callsOfRow } from "./block-size.js";
-import { growthLines, valuesOf } from "./figures.js";
+import { growthLines, valuesOf } from "../records/timing/figure-values.js";
 import { confirmLow, detectable, judgingLooks, RATE, SETTLED_P, type JudgeRule } from "./judge.js";
 import { roundLogRatio } from "../shared/statistics/quads.js";
 import { armTime, varianceSplit } from "./variance.js";

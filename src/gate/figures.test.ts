@@ -4,14 +4,8 @@ import type { MeasuredRound } from "../records/timing/record.js";
 import { LatencyHistogram } from "../shared/statistics/latency-histogram.js";
 import type { FigureReply, FigureRequest } from "./figure-messages.js";
 import { growthSizes } from "./figure-side.js";
-import {
-  exponentOf,
-  figureRows,
-  growthLines,
-  measureFigures,
-  streamOf,
-  withFigures,
-} from "./figures.js";
+import { exponentOf, figureRows, measureFigures, streamOf, withFigures } from "./figures.js";
+import { growthLines } from "../records/timing/figure-values.js";
 import { serveStream } from "./open-loop.js";
 import { emptyRow } from "./session.js";
 import { withVerdicts } from "./verdicts.js";

@@ -3,7 +3,6 @@
  * value for each side. Each figure has its own row, which is judged by the same rule as times.
  */
 import type { MeasuredRound, MeasureRow } from "../records/timing/record.js";
-import { meanInterval } from "../shared/statistics/interval.js";
 import { leastSquares } from "../shared/statistics/regression.js";
 import type { FigureReply, FigureRequest, SizedTime } from "./figure-messages.js";
 import type { Stream } from "./open-loop.js";
@@ -231,19 +230,4 @@ export function valueRound(
     costMs: 0,
     quads: [{ order: "ABBA", ns: [base, head, head, base] }],
   };
-}
-
-/** Base and head of a round that `valueRound` made. */
-export function valuesOf({ quads: [quad] }: MeasuredRound): readonly [base: number, head: number] {
-  return [quad!.ns[0], quad!.ns[1]];
-}
-
-/** The exponents of a row of growth, with their 95 % intervals over rounds, in one line for each side. */
-export function growthLines({ rounds }: MeasureRow): readonly string[] {
-  const judged = rounds.filter(({ confirms }) => !confirms).map(valuesOf);
-  return ["base", "head"].map((name, side) => {
-    const { mean, ci95 } = meanInterval(judged.map((values) => Math.log2(values[side]!)));
-    const [low, high] = ci95.map((end) => (end === null ? "–" : end.toFixed(3)));
-    return `time of the ${name} grows as size^${mean.toFixed(3)} (${low} to ${high})`;
-  });
 }

@@ -27,6 +27,11 @@ export interface PageContent {
   /** Shows why the answer is what it is. */
   readonly chart?: ChartWithTable | undefined;
   readonly sections: readonly Section[];
+  /**
+   * What the terminal shows above the answer: tables of the page, or some of their rows, and text. Without it the
+   * terminal shows the tables that have short columns.
+   */
+  readonly terminal?: () => readonly Block[];
   /** Data that the page's scripts read, by the id of their element. */
   readonly data: Readonly<Record<string, unknown>>;
   /** Declarations of users' protocols, for the client to find. */

@@ -23,6 +23,16 @@ function valueOf({ value, ci95, unit }: Goal): string {
   return meanWords(measure, { mean: value, ci95: [...ci95] }, "event").join("");
 }
 
+/** "✓ allKnow <= 20 s: met, 17.5 s ± 0.4". */
+export function goalText(goal: Goal): string {
+  const { state, text, trials, trialsMissed, at = "" } = goal;
+  const place = at === "" ? "" : ` (${at})`;
+  const lone =
+    state === "met" && trialsMissed > 0 ? `; ${trialsMissed} of ${trials} trials miss it` : "";
+  const advice = state === "undecided" ? "; more trials would decide it" : "";
+  return `${SIGNS[state]} ${text}${place}: ${state}, ${valueOf(goal)}${lone}${advice}`;
+}
+
 export function goalItems(goals: readonly Goal[]): string {
   return goals
     .map((goal) => {

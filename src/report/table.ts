@@ -1,10 +1,22 @@
 /** A table as data, and as the markup that stands in the page whether scripts run or not. */
+import { invariant } from "../shared/errors.js";
 import { escape } from "./escape.js";
 import { legendOf } from "./legend.js";
 
 export interface Column {
   readonly title: string;
   readonly align: "left" | "right";
+  /** The terminal shows only the columns that have it, or all where none has. */
+  readonly short?: ShortColumn;
+}
+
+/** How a column appears in the terminal. Its cells are those of the page. */
+export interface ShortColumn {
+  readonly title: string;
+  /** Cells end before this text: ":" turns "? inconclusive: budget" into "? inconclusive". */
+  readonly upTo?: string;
+  /** The cell is a line above its rows, for long names that several rows share. */
+  readonly isHeading?: true;
 }
 
 export interface Table {
@@ -45,8 +57,23 @@ export function tableOf<Row>(
   };
 }
 
+/** Marks the short columns. @param short by the title on the page: the title in the terminal, or more */
+export function withShort(
+  table: Table,
+  short: Readonly<Record<string, string | ShortColumn>>,
+): Table {
+  const columns = table.columns.map((column): Column => {
+    if (!Object.hasOwn(short, column.title)) return column;
+    const mark = short[column.title]!;
+    return { ...column, short: typeof mark === "string" ? { title: mark } : mark };
+  });
+  const missing = Object.keys(short).filter((name) => columns.every(({ title }) => title !== name));
+  invariant(missing.length === 0, `a table has no column ${missing.join(", ")}`);
+  return { ...table, columns };
+}
+
 /** Without the columns of figures in which no row has one; a column of text, as of one run's settings, stays. */
-function withoutEmpty({ caption, columns, rows }: Table): Table {
+export function withoutEmpty({ caption, columns, rows }: Table): Table {
   const isFull = (index: number): boolean =>
     columns[index]!.align === "left" || rows.length === 0 || rows.some((row) => row[index] !== "–");
   return {

@@ -21,6 +21,7 @@ import { renderBencher, renderGithubAction } from "../../src/report/documents/fo
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
 import { drawnRecord, drawnText } from "./measured.js";
+import { stripVTControlCharacters } from "node:util";
 
 const FOLDER = join(packageRoot, "test", "foreign");
 const sample = (name: string): string => join(FOLDER, name);
@@ -332,7 +333,7 @@ describe("comparing", () => {
     writeFileSync(join(cwd, "there.jsonl"), renderMeasureRecord({ ...record, header: other }));
     const same = await hearsayHere(["compare", "here.jsonl", "here.jsonl"], cwd);
     expect(same).toMatchObject({ code: 0, stderr: "" });
-    expect(same.stdout).toMatch(/a\/ts .* \+0\.00 % .* within/);
+    expect(same.stdout).toMatch(/a\/ts .*  0 % .* within/);
     const refused = await hearsayHere(["compare", "here.jsonl", "there.jsonl"], cwd);
     expect(refused).toMatchObject({ code: 2, stdout: "" });
     expect(refused.stderr).toMatch(/^hearsay: .*two classes of machine .*--cross-class.*\n$/);
@@ -353,11 +354,17 @@ describe("comparing", () => {
     }
     const told = await hearsayHere(["compare", "a", "b"], cwd);
     expect(told).toMatchObject({ code: 0, stderr: "" });
-    expect(told.stdout).toMatch(/\+200\.00 % .* slower/);
+    expect(told.stdout).toMatch(/\+200 % .* slower/);
     expect(told.stdout).toContain("order lost");
     expect(told.stdout).not.toContain("\u001b");
     const { stdout } = await hearsayHere(["compare", "a", "b"], cwd, { NO_COLOR: "1" }, 80);
-    expect(Math.max(...stdout.split("\n").map(({ length }) => length))).toBeLessThan(81);
+    expect(
+      Math.max(
+        ...stripVTControlCharacters(stdout)
+          .split("\n")
+          .map(({ length }) => length),
+      ),
+    ).toBeLessThan(81);
     expect((await hearsayHere(["compare", "a", "b", "--strict"], cwd)).code).toBe(3);
     expect((await hearsayHere(["compare", "a", "b", "--require-all"], cwd)).code).toBe(5);
     expect((await hearsayHere(["compare", "a", sample("google.json")], cwd)).code).toBe(2);

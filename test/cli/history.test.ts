@@ -72,7 +72,7 @@ describe("history", () => {
     const { code, stdout } = await history(cwd, "trend", "-o", "trend.html");
     expect(code).toBe(0);
     expect(Math.max(...stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
-    expect(stdout).toMatch(/▲ a\/ts: \+(3\.[89]|4\.[01])\d? ?.?%\n {4}after c11, by c12\n/);
+    expect(stdout).toMatch(/\na\/ts +\+(3\.[89]|4\.[01])\d? % {2}after c11, by c12\n/);
     const page = readFileSync(join(cwd, "trend.html"), "utf8");
     expect(page).toContain("hearsay bisect a/ts --good c11 --bad c12");
     const trend = JSON.parse((await history(cwd, "trend", "a/", "--json")).stdout) as Trend;
@@ -106,7 +106,7 @@ describe("history", () => {
     await history(cwd, "add", ...files);
     const { stdout } = await history(cwd, "trend", "-o", "trend.html");
     expect(stdout).toMatch(
-      /\nprotocol\/swim messages +1,000 +1,200 +c2\n1 exact figure never changed\n/,
+      /\nprotocol\/swim messages +1,000 +1,200 +c2\n1 exact figure never changed\.\n/,
     );
     expect(stdout).not.toContain("plumtree");
     expect((await history(cwd, "trend", "plumtree")).stdout).toMatch(

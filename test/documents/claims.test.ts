@@ -3,10 +3,8 @@
  * where it does.
  */
 import { join } from "node:path";
-import { PassThrough } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { readRecords } from "../../src/cli/records/read.js";
-import { renderBenchSummary } from "../../src/cli/bench/summary.js";
 import type { ReportContent } from "../../src/report/content.js";
 import type { BenchRecord } from "../../src/records/bench/record.js";
 import type { MeasureRecord } from "../../src/records/timing/record.js";
@@ -25,6 +23,7 @@ import { demoRecords, makeRecord, partialRecord, suiteRecords } from "../report/
 import { measureRecord } from "../report/measure-fixture.js";
 import { renderOpenMetrics } from "../../src/report/formats/openmetrics.js";
 import { renderPage } from "../../src/report/formats/render-page.js";
+import { terminalText } from "../terminal.js";
 
 const AT = { generatedAt: "2026-03-14T09:20:00.000Z" };
 const pageOf = (content: ReportContent): string => renderPage(content, AT.generatedAt);
@@ -95,7 +94,6 @@ const withGoal = (state: string): RunRecord =>
   ({ ...demo[0]!, goals: [{ ...goal, state }] }) as unknown as RunRecord;
 const junit = (records: readonly RunRecord[]): string =>
   renderJunit("hearsay run", runContent(records).cases());
-const PIPE = new PassThrough() as unknown as NodeJS.WriteStream;
 
 describe("a claim stands only on evidence", () => {
   it.each<[claim: RegExp, without: () => string, withEvidence: () => string]>([
@@ -125,7 +123,11 @@ describe("a claim stands only on evidence", () => {
       () => renderOpenMetrics(benchContent([lone]).families()),
       () => renderOpenMetrics(benchContent([bench]).families()),
     ],
-    [/ 17\.1x /, () => renderBenchSummary(bench, PIPE), () => renderBenchSummary(sureBench, PIPE)],
+    [
+      / 17\.1× /,
+      () => terminalText(benchContent([bench])),
+      () => terminalText(benchContent([sureBench])),
+    ],
     [
       /End to end: TypeScript takes/,
       () => pageOf(wasmContent([wasm])),

@@ -3,18 +3,17 @@ import { expect, it } from "vitest";
 import { renderSweep } from "../../src/cli/run/sweep/summary.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
-import { renderValidation } from "../../src/cli/validate/summary.js";
 import { validateContent } from "../../src/report/documents/validate/document.js";
 import { validateRecordSchema } from "../../src/records/validate/record.js";
-import { renderViewsSummary } from "../../src/cli/views/summary.js";
 import { viewsContent, viewsSection } from "../../src/report/documents/views/document.js";
 import { viewsRecordSchema } from "../../src/records/views/record.js";
 import { overlaysTable } from "../../src/report/documents/views/tables.js";
 import { renderTable } from "../../src/report/table.js";
 import type { ReportContent } from "../../src/report/content.js";
-import { addContent, addFormats, PIPE } from "./content.js";
+import { addContent, addFormats } from "./content.js";
 import { drawnSweep, drawnValidations, drawnViews } from "./drawn-records.js";
 import { Outputs } from "./outputs.js";
+import { terminalText } from "../terminal.js";
 
 interface Kind {
   readonly pages: number;
@@ -33,7 +32,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
     pages: 80,
     make(seed) {
       const records = drawnValidations(seed).map((each) => validateRecordSchema.parse(each));
-      return [validateContent(records), renderValidation(records[0]!, PIPE)];
+      return [validateContent(records), terminalText(validateContent([records[0]!]))];
     },
   },
   views: {
@@ -42,7 +41,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
       const records = drawnViews(seed).map((each) => viewsRecordSchema.parse(each));
       const content = viewsContent(records);
       const sections = seed % 4 === 0 ? viewsSection(records) : content.sections;
-      return [{ ...content, sections }, renderViewsSummary(records[0]!)];
+      return [{ ...content, sections }, terminalText(viewsContent([records[0]!]))];
     },
   },
 };

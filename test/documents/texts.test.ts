@@ -6,15 +6,11 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
-import { renderBenchSummary } from "../../src/cli/bench/summary.js";
 import { renderMeasureSummary } from "../../src/cli/gate/summary.js";
 import { readRecords } from "../../src/cli/records/read.js";
 import { formatsOf, rendererOf, type Format, type Found } from "../../src/cli/records/kinds.js";
 import { renderSummary } from "../../src/cli/run/summary.js";
 import { renderSweep } from "../../src/cli/run/sweep/summary.js";
-import { renderValidation } from "../../src/cli/validate/summary.js";
-import { renderViewsSummary } from "../../src/cli/views/summary.js";
-import { renderWasmSummary } from "../../src/cli/wasm/summary.js";
 import {
   comparedRecords,
   demoRecords,
@@ -25,6 +21,11 @@ import {
   suiteRecords,
 } from "../report/fixture.js";
 import { measured } from "../report/states.js";
+import { terminalText } from "../terminal.js";
+import { benchContent } from "../../src/report/documents/bench/document.js";
+import { validateContent } from "../../src/report/documents/validate/document.js";
+import { viewsContent } from "../../src/report/documents/views/document.js";
+import { wasmContent } from "../../src/report/documents/wasm/document.js";
 
 const AT = { generatedAt: "2026-03-14T09:20:00.000Z" };
 /** Of a table in a page, and of CSV. The terminal and Markdown have whole tables. */
@@ -98,13 +99,13 @@ function terminal(found: readonly Found[]): string {
     case "sweep":
       return renderSweep(record);
     case "bench":
-      return renderBenchSummary(record, PIPE);
+      return terminalText(benchContent([record]));
     case "validate":
-      return renderValidation(record, PIPE);
+      return terminalText(validateContent([record]));
     case "views":
-      return renderViewsSummary(record);
+      return terminalText(viewsContent([record]));
     case "wasm":
-      return renderWasmSummary(record);
+      return terminalText(wasmContent([record]));
     case "measure":
       return renderMeasureSummary(record, "record.jsonl", [], PIPE);
     case "import":

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { crossing, fitBoundary } from "../../src/gate/wasm/boundary-fit.js";
 import type { Reply, Request, RowSource } from "../../src/gate/wasm/messages.js";
-import { renderWasmSummary } from "../../src/cli/wasm/summary.js";
 import { wasmContent } from "../../src/report/documents/wasm/document.js";
 import { boundaryCharts } from "../../src/report/documents/wasm/charts.js";
 import { boundaryTable } from "../../src/report/documents/wasm/tables.js";
@@ -19,6 +18,10 @@ import { hearsayHere } from "../cli/in-process.js";
 import { briefLines, contentLines, partLines } from "../content-lines.js";
 import { hashOf, lineOf } from "../outcomes.js";
 import type { Host } from "../../src/cli/frame/host.js";
+import { terminalText } from "../terminal.js";
+import { renderBlocks } from "../../src/report/formats/terminal.js";
+import { table } from "../../src/report/content.js";
+import { PassThrough } from "node:stream";
 
 const world = vi.hoisted(() => ({
   log: [] as string[],
@@ -124,6 +127,8 @@ const host: Partial<Host> = {
   } as unknown as NodeJS.WriteStream,
 };
 
+const summaryOf = (record: WasmRecord): string => terminalText(wasmContent([record]));
+
 async function measured(flags: string, stopsAt = Infinity, wrongAt = Infinity) {
   Object.assign(world, { log: [], steps: [], stopsAt, wrongAt, stop: new AbortController() });
   const { code, stdout, stderr } = await hearsayHere(
@@ -158,7 +163,7 @@ it("measures all parts, and reports them", async () => {
     line.replace(/ --against.*?:| \w+$/g, ""),
     hashOf(lineOf([world.log, world.steps, stable])),
   ]).toMatchSnapshot();
-  expect(renderWasmSummary(stable)).toMatchSnapshot();
+  expect(summaryOf(stable)).toMatchSnapshot();
   expect(contentLines(wasmContent([stable]))).toMatchSnapshot();
 });
 
@@ -188,13 +193,10 @@ it("measures single parts, and reports the latest of each", async () => {
   texts.push(
     briefLines(
       pages.map((page) => wasmContent(page)),
-      records.map((record) => renderWasmSummary(record)),
+      records.map((record) => summaryOf(record)),
     ),
   );
-  texts.push(
-    renderWasmSummary(sized(2, sizeOf("same", 2))),
-    renderWasmSummary(sized(0, sizeOf("larger", 2))),
-  );
+  texts.push(summaryOf(sized(2, sizeOf("same", 2))), summaryOf(sized(0, sizeOf("larger", 2))));
   expect(texts.join("\n\n")).toMatchSnapshot();
 });
 
@@ -288,13 +290,7 @@ describe("a boundary", () => {
       boundaryOf([64], flat, () => 0.5, 0.5),
       boundaryOf([0, 64], flat, (bytes) => 64 - bytes, null),
     ];
-    const summary = renderWasmSummary({
-      starts: [],
-      scopes: [],
-      memory: [],
-      size: null,
-      boundary: all,
-    } as unknown as WasmRecord);
+    const summary = renderBlocks(table(boundaryTable(all)), new PassThrough());
     expect(
       [...partLines([boundaryCharts(all), boundaryTable(all)]), summary].join("\n"),
     ).toMatchSnapshot();

@@ -7,12 +7,12 @@ import { artifact } from "../../shared/artifacts.js";
 import { meantName, shown } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import type { BenchRecord, BenchRow, ReconcileRow } from "../../records/bench/record.js";
-import { renderBenchSummary } from "./summary.js";
 import { recordHead, recordTargets, recordResult } from "../frame/record.js";
 import type { RecordFlags } from "../frame/command.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { effortOf } from "../frame/flags.js";
+import { benchContent } from "../../report/documents/bench/document.js";
 
 /** What commander hands over. */
 export interface BenchFlags extends RecordFlags {
@@ -87,11 +87,7 @@ export async function runKernelBenches(
     rows,
     reconciliation: withCurve ? [...suite.reconciliation(seed)] : [],
   };
-  const result = recordResult(record, targets, {
-    content: async () =>
-      (await import("../../report/documents/bench/document.js")).benchContent([record]),
-    summary: () => renderBenchSummary(record, process.stdout),
-  });
+  const result = recordResult(record, targets, () => benchContent([record]), context.stdout);
   const failure = wrongResults(record);
   return failure === undefined ? result : { ...result, exit: failure };
 }

@@ -19,7 +19,7 @@ import { commandText } from "../../report/command-text.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFolderWritable, writeWhole } from "../terminal/files.js";
 import type { BenchFlags } from "./benches.js";
-import { digestLines } from "../gate/summary.js";
+import { digestLines } from "../../report/documents/timing/remarks.js";
 import { measureSides, type Kept, timingResult } from "../gate/measure.js";
 import { renderTable } from "../terminal/table.js";
 import type { Context } from "../frame/context.js";

@@ -35,7 +35,7 @@ export const compareCommand = defineCommand({
     // With --suite a name is a folder or a task, whatever else stands there.
     if (flags.suite === undefined && (isForeign(a) || isForeign(b))) {
       refuseExports(flags, "comparing results of other tools");
-      return (await import("./stored.js")).runForeignCompare(a, b, flags);
+      return (await import("./stored.js")).runForeignCompare(a, b, flags, context);
     }
     return (await import("./compare.js")).runCompare(a, b, flags, context);
   },

@@ -3,14 +3,15 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { checkClasses, isSameClass } from "../../records/classes.js";
 import { compareForeign, type ForeignRow } from "../../gate/foreign-verdicts.js";
-import { percent } from "../../gate/verdicts.js";
-import { printable } from "../../report/escape.js";
-import { trimmed } from "../../shared/units.js";
 import { EXIT } from "../terminal/exit.js";
 import { loadTimes, type StoredTimes } from "./stored-times.js";
-import { renderTable } from "../terminal/table.js";
-import type { Column } from "../../report/table.js";
 import { type Result, jsonText } from "../frame/result.js";
+import { table, text, type Block } from "../../report/content.js";
+import { formatValue } from "../../report/format.js";
+import { changeText, intervalText } from "../../report/documents/timing/rows.js";
+import { tableOf } from "../../report/table.js";
+import { renderBlocks } from "../../report/formats/terminal.js";
+import type { Context } from "../frame/context.js";
 
 export interface ForeignCompareFlags {
   readonly floor: number;
@@ -21,7 +22,12 @@ export interface ForeignCompareFlags {
 }
 
 /** Nothing here can gate: 0, or with --strict 3, as nothing was decided. */
-export function runForeignCompare(a: string, b: string, flags: ForeignCompareFlags): Result {
+export function runForeignCompare(
+  a: string,
+  b: string,
+  flags: ForeignCompareFlags,
+  { stdout }: Context,
+): Result {
   const [base, head] = [loadTimes(a), loadTimes(b)];
   if (base.tool !== head.tool) {
     throw new InputError(
@@ -37,36 +43,29 @@ export function runForeignCompare(a: string, b: string, flags: ForeignCompareFla
   const isMissing = flags.requireAll === true && rows.some((row) => row.head === null);
   return {
     json: () => jsonText({ ...sides, floor: flags.floor / 100, rows }),
-    summary: () => foreignText(base, head, rows),
+    summary: () => renderBlocks(comparisonBlocks(base, head, rows), stdout),
     exit: isMissing ? EXIT.missing : flags.strict === true ? EXIT.undecided : EXIT.fine,
   };
 }
 
-const COLUMNS: readonly Column[] = [
-  { title: "benchmark", align: "left" },
-  { title: "base ns", align: "right" },
-  { title: "head ns", align: "right" },
-  { title: "change", align: "right" },
-  { title: "95 % interval", align: "left" },
-  { title: "advisory", align: "left" },
-];
-
-function foreignText(base: StoredTimes, head: StoredTimes, rows: readonly ForeignRow[]): string {
-  const table = renderTable(
-    COLUMNS,
-    rows.map(({ id, base, head, delta, ci95, reading }) => [
-      printable(id),
-      base === null ? "-" : trimmed(base.meanNs),
-      head === null ? "-" : trimmed(head.meanNs),
-      delta === null ? "-" : percent(delta),
-      ci95 === null ? "-" : `${percent(ci95[0]).slice(0, -2)} to ${percent(ci95[1])}`,
-      reading,
-    ]),
-  );
+function comparisonBlocks(
+  base: StoredTimes,
+  head: StoredTimes,
+  rows: readonly ForeignRow[],
+): Block[] {
+  const changes = tableOf("", rows, [
+    ["benchmark", ({ id }) => id],
+    ["base ns", (row) => formatValue(row.base?.meanNs, "number")],
+    ["head ns", (row) => formatValue(row.head?.meanNs, "number")],
+    ["change", ({ delta }) => changeText(delta)],
+    ["95 % interval", ({ ci95 }) => intervalText(ci95)],
+    ["advisory", ({ reading }) => reading, "text"],
+  ]);
   return [
-    table,
-    ...(isSameClass(base, head) ? [] : ["Two classes of machine: a change may be theirs."]),
-    `Low quality: order lost. One result of ${base.tool} came after the other,`,
-    "so a change holds what the machine did in between. No row can gate.",
-  ].join("\n");
+    ...table(changes),
+    ...(isSameClass(base, head) ? [] : [text("Two classes of machine: a change may be theirs.")]),
+    text(
+      `Low quality: order lost. One result of ${base.tool} came after the other, so a change holds what the machine did in between. No row can gate.`,
+    ),
+  ];
 }

@@ -9,6 +9,7 @@ import { commandText } from "../../report/command-text.js";
 import { recordText } from "../../records/record-text.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFileWritable, checkFolderWritable } from "../terminal/files.js";
+import { renderTerminal, type Screen } from "../../report/formats/terminal.js";
 
 export interface RecordHead<Kind extends string> {
   readonly schema: typeof RECORD_SCHEMA;
@@ -56,20 +57,18 @@ export function recordTargets(kind: string, subject: string, flags: RecordFlags)
   return { stem: join(flags.out, kind), page };
 }
 
-/** Stores and prints a record. The exit code is 130 for a partial record, else 0. */
+/** Stores a record, and renders its document as a page and for the terminal. The exit code is 130 for a partial record, else 0. */
 export function recordResult(
   record: Pick<RecordHead<string>, "id" | "createdAt" | "status">,
   { stem, page }: RecordTargets,
-  {
-    content,
-    summary,
-  }: { readonly content: () => Promise<ReportContent>; readonly summary: () => string },
+  content: () => ReportContent,
+  screen: Screen,
 ): Result {
   return {
     files: [{ file: `${stem}-${record.id}.json`, text: recordText(record) }],
     pages: [{ file: page, content, createdAt: record.createdAt }],
     json: () => recordText(record),
-    summary,
+    summary: () => renderTerminal(content(), screen),
     exit: record.status === "partial" ? EXIT.interrupted : EXIT.fine,
   };
 }

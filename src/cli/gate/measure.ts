@@ -25,7 +25,7 @@ import { measureContent } from "../../report/documents/timing/document.js";
 import type { MeasureOptions } from "../../records/timing/ending.js";
 import { exactRows, type ExactFlags } from "./exact.js";
 import { withoutExports, writeExports, type ExportFlags } from "./exports.js";
-import { acceptedOf, acceptLines, outcomeOf } from "./outcome.js";
+import { acceptedOf, outcomeOf } from "./outcome.js";
 import { readFloors, targetsOf, targetsOfShard, type Sides, type TargetFlags } from "./sides.js";
 import { renderMeasureSummary } from "./summary.js";
 import type { RecordFlags } from "../frame/command.js";
@@ -250,7 +250,7 @@ export async function reportOutcome(
   return {
     ...timingResult(kept, { accepted }),
     exports: () => writeExports(record, { accepted, flags, toSummary }),
-    summary: () => renderMeasureSummary(record, file, acceptLines(accepted)),
+    summary: () => renderMeasureSummary(record, file, accepted),
     exit: outcomeOf(record, { ...flags, accepted }),
   };
 }

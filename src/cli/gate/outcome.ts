@@ -4,7 +4,6 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import {
   ACCEPT_FILE,
-  acceptedText,
   applyAccept,
   parseAccept,
   type Accepted,
@@ -13,7 +12,6 @@ import {
 import { endingOf, type Ending, type MeasureOptions } from "../../records/timing/ending.js";
 import type { MeasureRecord } from "../../records/timing/record.js";
 import { isAncestor } from "../../gate/checkout.js";
-import { printable } from "../../report/escape.js";
 import { EXIT } from "../terminal/exit.js";
 
 /**
@@ -40,11 +38,6 @@ export function acceptedOf(
   return applyAccept(entries, rows, commit, (earlier, later) =>
     isAncestor(process.cwd(), earlier, later),
   );
-}
-
-/** A line for each entry, for the summary. */
-export function acceptLines(accepted: readonly Accepted[]): string[] {
-  return accepted.map((one) => printable(`  ${acceptedText(one)}`));
 }
 
 const CODES: Readonly<Record<Ending, number>> = {

@@ -11,13 +11,14 @@ import { trendContent } from "../../report/documents/history/document.js";
 import { RECORD_CELLS } from "../../report/documents/history/tables.js";
 import { referencesOf, trendOf, type Trend } from "../../report/documents/history/trend.js";
 import { EXIT } from "../terminal/exit.js";
-import { checkFileWritable, shownPath, writeWhole } from "../terminal/files.js";
+import { checkFileWritable, shownPath } from "../terminal/files.js";
 import { loadWholeMeasure } from "../gate/files.js";
 import { renderMeasureSummary } from "../gate/summary.js";
 import { runCommits, type MeasureFlags } from "../gate/measure.js";
-import { renderTrendSummary, tableLines } from "./summary.js";
 import type { Context } from "../frame/context.js";
 import { type Result, jsonText } from "../frame/result.js";
+import { table } from "../../report/content.js";
+import { renderTerminal, renderBlocks } from "../../report/formats/terminal.js";
 
 export interface StoreFlags {
   readonly store: string;
@@ -58,8 +59,11 @@ export async function runHistoryAdd(
 export function runHistoryList({ store }: StoreFlags): Promise<Result> {
   return withStore(store, "read", async (history) => {
     const entries = (await history.entries()).toReversed();
-    const [text = "no records yet"] = tableLines(tableOf("", entries, RECORD_CELLS));
-    return { json: () => jsonText(entries), summary: () => text };
+    const blocks = table(tableOf("", entries, RECORD_CELLS));
+    return {
+      json: () => jsonText(entries),
+      summary: () => renderBlocks(blocks, process.stdout) || "no records yet",
+    };
   });
 }
 
@@ -105,16 +109,20 @@ export async function runHistoryTrend(
       throw new InputError(`${shown(part)} names no row of ${shown(store)}`);
     }
     const trend = trendOf({ entries, points, figures }, await placesOfCommits(context));
-    if (output !== undefined) {
-      const { renderPage } = await import("../../report/formats/render-page.js");
-      const byKey = await suiteFlagsOf(history, trend);
-      const content = trendContent(trend, entries, { suiteFlags: (key) => byKey.get(key) ?? [] });
-      writeWhole(output, renderPage(content, context.now().toISOString()));
-    }
+    const byKey = output === undefined ? undefined : await suiteFlagsOf(history, trend);
+    const content = trendContent(trend, entries, {
+      isChosen: part !== "",
+      suiteFlags: (key) => byKey?.get(key) ?? [],
+    });
+    const page = async (): Promise<string> =>
+      (await import("../../report/formats/render-page.js")).renderPage(
+        content,
+        context.now().toISOString(),
+      );
     return {
-      written: output === undefined ? [] : [output],
+      files: output === undefined ? [] : [{ file: output, text: await page() }],
       json: () => jsonText(trend),
-      summary: () => renderTrendSummary(trend, { isChosen: part !== "" }),
+      summary: () => renderTerminal(content, context.stdout),
     };
   });
 }

@@ -21,6 +21,6 @@ export const importCommand = defineCommand({
       .option("-o, --output <file>", "where the record goes, else stdout"),
   common: ["quiet"],
   help: HELP,
-  run: async (_, files: string[], flags: ImportFlags) =>
-    (await import("./import.js")).runImport(files, flags),
+  run: async (context, files: string[], flags: ImportFlags) =>
+    (await import("./import.js")).runImport(files, flags, context),
 });

@@ -8,7 +8,7 @@ import { InputError } from "../../shared/errors.js";
 import { checkFileWritable } from "../terminal/files.js";
 import { checkExports, refuseExports, writeExports, type ExportFlags } from "../gate/exports.js";
 import { loadWholeMeasure } from "../gate/files.js";
-import { acceptedOf, acceptLines, loadAccept, outcomeOf } from "../gate/outcome.js";
+import { acceptedOf, loadAccept, outcomeOf } from "../gate/outcome.js";
 import { renderMeasureSummary } from "../gate/summary.js";
 import type { Result } from "../frame/result.js";
 
@@ -27,14 +27,11 @@ export async function runMerge(files: readonly string[], flags: MergeFlags): Pro
   const record = judgedAgain(mergeParts(parts));
   const accepted = await acceptedOf(accept, record);
   const classes = new Set(parts.map((part) => part.record.header.environment.class)).size;
-  const notes = [
-    ...acceptLines(accepted),
-    ...(classes > 1 ? [`  shards ran on ${classes} classes of machine`] : []),
-  ];
+  const note = classes > 1 ? `\nShards ran on ${classes} classes of machine.` : "";
   return {
     files: [{ file: flags.output, text: renderMeasureRecord(record) }],
     exports: () => writeExports(record, { accepted, flags, toSummary: true }),
-    summary: () => renderMeasureSummary(record, flags.output, notes),
+    summary: () => renderMeasureSummary(record, flags.output, accepted) + note,
     exit: outcomeOf(record, { ...flags, accepted }),
   };
 }

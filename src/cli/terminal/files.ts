@@ -4,7 +4,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { replaceWhole } from "../../records/whole-file.js";
-import { TERMINAL_COLUMNS } from "./table.js";
+import { TERMINAL_COLUMNS } from "../../report/formats/text-table.js";
 
 /**
  * Proves that files can be made in `folder`, or in what there is of its path, by making one there.

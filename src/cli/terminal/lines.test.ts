@@ -9,7 +9,7 @@ import { errorLine } from "./exit.js";
 import { shownPath, wroteText } from "./files.js";
 import { goalExit } from "./goal-lines.js";
 import { createProgress } from "./progress.js";
-import { folded, renderTable } from "./table.js";
+import { wrapLines, renderTable } from "../../report/formats/text-table.js";
 import { timeFlag } from "../frame/flags.js";
 
 /** A stream and a clock. In the text ^ clears the line. */
@@ -246,12 +246,12 @@ describe("a table", () => {
   });
 
   it("folds a text at blanks", () => {
-    expect(folded("abcdefgh ab cd ef g", 7, "- ")).toEqual([
+    expect(wrapLines("abcdefgh ab cd ef g", 7, "- ")).toEqual([
       "-",
       "  abcdefgh",
       "  ab cd",
       "  ef g",
     ]);
-    expect(folded("abcdefgh ab cd e", 5)).toEqual(["abcdefgh", "ab cd", "e"]);
+    expect(wrapLines("abcdefgh ab cd e", 5)).toEqual(["abcdefgh", "ab cd", "e"]);
   });
 });

@@ -5,7 +5,7 @@
 import { styleText } from "node:util";
 import type { TrialProgress } from "../../simulator/run/types.js";
 import { formatCount, formatDuration, trimmed } from "../../shared/units.js";
-import { TERMINAL_COLUMNS } from "./table.js";
+import { TERMINAL_COLUMNS } from "../../report/formats/text-table.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
 export interface Progress {

@@ -11,10 +11,10 @@ import { EXIT } from "../terminal/exit.js";
 import { recordHead, recordTargets, recordResult } from "../frame/record.js";
 import type { RecordFlags } from "../frame/command.js";
 import { runThread } from "../terminal/thread.js";
-import { renderValidation } from "./summary.js";
 import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { effortOf } from "../frame/flags.js";
+import { validateContent } from "../../report/documents/validate/document.js";
 
 /** What commander hands over. */
 export interface ValidateFlags extends RecordFlags {
@@ -76,11 +76,7 @@ export async function runValidation(
     sources: suite.citations(ids),
     cases,
   };
-  const result = recordResult(record, targets, {
-    content: async () =>
-      (await import("../../report/documents/validate/document.js")).validateContent([record]),
-    summary: () => renderValidation(record, process.stdout),
-  });
+  const result = recordResult(record, targets, () => validateContent([record]), context.stdout);
   return cases.some(({ verdict }) => verdict === "fail")
     ? { ...result, exit: EXIT.failed }
     : result;

@@ -9,10 +9,10 @@ import { pathSourcesOf } from "../../library/views/trial.js";
 import { recordHead, recordTargets, recordResult } from "../frame/record.js";
 import type { RecordFlags } from "../frame/command.js";
 import { runThread } from "../terminal/thread.js";
-import { renderViewsSummary } from "./summary.js";
 import type { ViewsMessage, ViewsWork } from "./thread.js";
 import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
+import { viewsContent } from "../../report/documents/views/document.js";
 
 /** What commander hands over. */
 export interface ViewsFlags extends RecordFlags, Omit<ViewsWork, "names" | "backends"> {
@@ -47,11 +47,7 @@ export async function runViews(
     pathSources: Math.min(nodes, pathSourcesOf(nodes)),
     overlays,
   };
-  const result = recordResult(record, targets, {
-    content: async () =>
-      (await import("../../report/documents/views/document.js")).viewsContent([record]),
-    summary: () => renderViewsSummary(record),
-  });
+  const result = recordResult(record, targets, () => viewsContent([record]), context.stdout);
   const wrong = overlays.filter(({ digestsEqual }) => digestsEqual === false);
   if (wrong.length === 0) return result;
   return {

@@ -25,9 +25,9 @@ import { readVariants } from "../../gate/wasm/variants.js";
 import { readRecords } from "../records/read.js";
 import { recordHead, recordTargets, recordResult } from "../frame/record.js";
 import type { RecordFlags } from "../frame/command.js";
-import { renderWasmSummary } from "./summary.js";
 import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
+import { wasmContent } from "../../report/documents/wasm/document.js";
 
 /** What commander hands over. */
 export interface WasmFlags extends RecordFlags {
@@ -70,11 +70,7 @@ export async function runWasm(flags: WasmFlags, context: Context): Promise<Resul
     ...measured,
     size,
   });
-  return recordResult(record, targets, {
-    content: async () =>
-      (await import("../../report/documents/wasm/document.js")).wasmContent([record]),
-    summary: () => renderWasmSummary(record),
-  });
+  return recordResult(record, targets, () => wasmContent([record]), context.stdout);
 }
 
 interface Effort extends Pick<RowsPlan, "rounds" | "quads" | "blockMs" | "coldMs" | "seed"> {

@@ -1,7 +1,15 @@
 /** Benches of kernels -> what a report of them says: ratios first, times against size, method. */
-import { charts, section, table, tablesOf, text } from "../../content.js";
+import {
+  charts,
+  section,
+  table,
+  tablesOf,
+  text,
+  type Block,
+  type ReportContent,
+  type Section,
+} from "../../content.js";
 import { quickNotes } from "../../heading.js";
-import type { Block, ReportContent, Section } from "../../content.js";
 import type { Csv } from "../../formats/csv.js";
 import { formatValue, plural } from "../../format.js";
 import type { JunitCase } from "../../formats/junit.js";
@@ -10,7 +18,7 @@ import { ratioFinding } from "../../ratio-words.js";
 import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
 import { headlineRows, kernelRatioChart, kernelSizeChart } from "./kernels-chart.js";
 import { reconciliationChart } from "./reconciliation-chart.js";
-import { benchTable, isCompared } from "./tables.js";
+import { benchTable, isCompared, overviewTable, CHANCE } from "./tables.js";
 
 /** @param records benches of one or more runs; later ones replace rows of the same bench and size */
 export function benchContent(
@@ -35,6 +43,7 @@ export function benchContent(
     origins: records,
     chart: kernelRatioChart(rows),
     sections,
+    terminal: () => terminalBlocks(rows),
     tables: tablesOf(sections),
     data: { records, labels: records.map(({ id }) => `bench-${id}`) },
     client: "client",
@@ -43,6 +52,21 @@ export function benchContent(
     cases: () => casesOf(records),
     families: () => familiesOf(records),
   };
+}
+
+function terminalBlocks(rows: readonly BenchRow[]): Block[] {
+  if (rows.length === 0) return [];
+  const overview = overviewTable(rows);
+  const mayBeChance = overview.rows.flat().some((cell) => cell.endsWith(`×${CHANCE}`));
+  const missing = rows.flatMap(({ arms }) =>
+    arms.filter(({ status }) => status === "missing").map(({ name, note }) => `${name}: ${note}`),
+  );
+  const lines = [
+    "ns: of one operation. ts, c, package: times as long as WASM, paired over rounds.",
+    ...(mayBeChance ? [`${CHANCE}: there are too few rounds, this may be chance.`] : []),
+    ...new Set(missing),
+  ];
+  return [...table(overview), ...lines.map((line) => text(line))];
 }
 
 function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
@@ -74,6 +98,7 @@ function sectionsOf(records: readonly BenchRecord[], rows: readonly BenchRow[]):
   const families = Map.groupBy(rows, ({ id }) => id.split("/")[0]!);
   const curve = reconciliationChart(records.flatMap(({ reconciliation }) => reconciliation));
   return [
+    ...section("overview", ["Overview", "Overview"], table(overviewTable(rows))),
     ...section(
       "sets",
       ["Differences of sets", "Finding the difference of two sets"],

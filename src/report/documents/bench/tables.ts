@@ -2,7 +2,8 @@
 import type { BenchArm, BenchRow, ReconcileRow } from "../../../records/bench/record.js";
 import { formatBytes, formatCount, formatNodes } from "../../../shared/units.js";
 import { formatValue } from "../../format.js";
-import { figureColumns, type Table } from "../../table.js";
+import { figureColumns, type Table, withShort, tableOf } from "../../table.js";
+import { isSure } from "../../ratio-words.js";
 
 /** An interval whose ends lie further apart says only that there were too few rounds. */
 export const INTERVAL_SPAN_MAX = 100;
@@ -15,6 +16,49 @@ export function armLabel(name: string): string {
 /** Whether several arms ran, so that each one's result was held against another's. */
 export function isCompared({ arms }: BenchRow): boolean {
   return arms.filter(({ status }) => status !== "missing").length > 1;
+}
+
+/** After a ratio whose interval includes 1. */
+export const CHANCE = "?";
+
+const OWN_ARMS = ["wasm", "ts", "c"];
+
+/** A row for each bench and size: the time of WASM, and how many times as long the others take. */
+export function overviewTable(rows: readonly BenchRow[]): Table {
+  const named = ({ arms }: BenchRow, name: string): BenchArm | undefined =>
+    arms.find((arm) => arm.name === name);
+  const bestPackage = ({ arms }: BenchRow): BenchArm | undefined =>
+    arms
+      .filter(({ name, overWasm }) => !OWN_ARMS.includes(name) && overWasm !== null)
+      .sort((a, b) => a.overWasm!.ratio - b.overWasm!.ratio)[0];
+  const table = tableOf(
+    `Nanoseconds of one operation in WASM, and how many times as long the others take. ${CHANCE} marks a ratio that may be chance`,
+    rows,
+    [
+      ["Bench", ({ id }) => id],
+      ["Size", ({ size }) => formatNodes(size)],
+      ["WASM, ns", (row) => formatValue(named(row, "wasm")?.summary?.p50, "number")],
+      ["TypeScript", (row) => ratioText(named(row, "ts"))],
+      ["C", (row) => ratioText(named(row, "c"))],
+      ["Fastest package", (row) => ratioText(bestPackage(row))],
+      ["Package", (row) => bestPackage(row)?.name ?? "–", "text"],
+    ],
+  );
+  return withShort(table, {
+    Bench: "bench",
+    Size: "size",
+    "WASM, ns": "wasm ns",
+    TypeScript: "ts",
+    C: "c",
+    "Fastest package": "package",
+    Package: "its name",
+  });
+}
+
+function ratioText(arm: BenchArm | undefined): string {
+  if (arm?.status === "wrong") return "WRONG";
+  if (arm === undefined || arm.overWasm === null) return "–";
+  return `${formatValue(arm.overWasm.ratio, "ratio")}${isSure(arm.overWasm) ? "" : CHANCE}`;
 }
 
 /** Every arm of every bench of one family. */

@@ -1,11 +1,10 @@
 /** All that the page and the terminal say of benches: arms that are timed, wrong or missing, and many rows. */
-import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
 import { briefLines, contentLines } from "../../../../test/content-lines.js";
 import { CHART_ROWS_MAX } from "../../chart.js";
-import { renderBenchSummary } from "../../../cli/bench/summary.js";
 import { benchContent } from "./document.js";
 import type { BenchArm, BenchRecord, BenchRow } from "../../../records/bench/record.js";
+import { terminalText } from "../../../../test/terminal.js";
 
 function timed(
   name: string,
@@ -95,7 +94,7 @@ it("benches of several sizes, arms and methods", () => {
   }));
   const record = recordOf(rows, { reconciliation });
   expect(contentLines(benchContent([record]))).toMatchSnapshot();
-  expect(renderBenchSummary(record, new PassThrough())).toMatchSnapshot();
+  expect(terminalText(benchContent([record]))).toMatchSnapshot();
 });
 
 it("few, many and repeated rows", () => {
@@ -115,5 +114,5 @@ it("few, many and repeated rows", () => {
     [recordOf([...many(CHART_ROWS_MAX), alone])],
   ];
   expect(briefLines(cases.map((records) => benchContent(records)))).toMatchSnapshot();
-  expect(renderBenchSummary(recordOf([alone]), new PassThrough())).not.toContain("chance");
+  expect(terminalText(benchContent([recordOf([alone])]))).not.toContain("chance");
 });

@@ -4,7 +4,7 @@ import { CHART_ROWS_MAX, type ChartWithTable } from "../../chart.js";
 import { logBounds } from "../../log-bounds.js";
 import { section, table, tablesOf, text, type ReportContent } from "../../content.js";
 import { formatValue, plural } from "../../format.js";
-import { tableOf, type Table } from "../../table.js";
+import { tableOf, type Table, withShort } from "../../table.js";
 
 const QUALITY =
   "Low quality: order lost. These tools measure one program after the other, so what the machine did in between is in the times. No row can gate.";
@@ -111,7 +111,7 @@ function timesChart(given: ForeignRun["benches"]): ChartWithTable | undefined {
 }
 
 function importTable({ tool, benches }: ForeignRun): Table {
-  return tableOf(`Time of one call, as ${tool} measured it`, benches, [
+  const table: Table = tableOf(`Time of one call, as ${tool} measured it`, benches, [
     ["Bench", ({ id }) => id],
     ["Samples", ({ count }) => String(count)],
     ["Mean", ({ meanNs }) => timeText(meanNs)],
@@ -120,4 +120,11 @@ function importTable({ tool, benches }: ForeignRun): Table {
     ["Least", ({ minNs }) => timeText(minNs)],
     ["Most", ({ maxNs }) => timeText(maxNs)],
   ]);
+  return withShort(table, {
+    Bench: "bench",
+    Samples: "samples",
+    Mean: "mean",
+    Deviation: "deviation",
+    Median: "median",
+  });
 }

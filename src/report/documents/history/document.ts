@@ -12,7 +12,7 @@ import {
   type Section,
 } from "../../content.js";
 import { plural } from "../../format.js";
-import { tableOf } from "../../table.js";
+import { tableOf, withShort } from "../../table.js";
 import { POINTS_MIN } from "../../../shared/statistics/change-points.js";
 import { changeText } from "../timing/rows.js";
 import { rangeText, shortCommit, trendChart } from "./chart.js";
@@ -22,6 +22,8 @@ import { namedSeries, type NamedSeries, type Trend, type TrendBreak } from "./tr
 
 export interface TrendOptions {
   readonly title?: string;
+  /** Rows were asked for by name: the terminal then shows also exact figures that never changed. */
+  readonly isChosen?: boolean;
   /** Flags without which a bisection would not find the rows of a record: of users' suites. */
   readonly suiteFlags?: (key: string) => readonly string[];
 }
@@ -60,9 +62,27 @@ export function trendContent(
     origins: [],
     chart: trends[0],
     sections,
+    terminal: () => terminalBlocks(trend, options),
     data: { records: [trend], labels: ["trend"] },
     client: "client",
   };
+}
+
+function terminalBlocks({ series, figures, others }: Trend, options: TrendOptions): Block[] {
+  const named = namedSeries(series);
+  const changed = figures.filter(({ changes }) => changes.length > 0);
+  const isWithin = changesOf(named).some(({ change }) => change.lastGood === change.firstBad);
+  const steady = figures.length - changed.length;
+  return [
+    ...table(rowsTable(named)),
+    ...changeBlocks(named, options),
+    ...(isWithin
+      ? [text("A change within one commit is of the machine or its packages, not the code.")]
+      : []),
+    ...table(figuresTable(options.isChosen === true ? figures : changed)),
+    ...(steady === 0 ? [] : [text(`${plural(steady, "exact figure")} never changed.`)]),
+    ...(others === 0 ? [] : [text(`${plural(others, "record")} measured against something else.`)]),
+  ];
 }
 
 interface Change extends NamedSeries {
@@ -131,7 +151,9 @@ function changeBlocks(
       "text",
     ],
   ]);
-  return table(changes);
+  return table(
+    withShort(changes, { Row: "Row", Change: "Change", Where: { title: "Where", upTo: ":" } }),
+  );
 }
 
 /**

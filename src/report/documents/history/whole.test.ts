@@ -2,11 +2,11 @@
 import { expect, it } from "vitest";
 import { briefLines, contentLines } from "../../../../test/content-lines.js";
 import { hashOf, lineOf } from "../../../../test/outcomes.js";
-import { renderTrendSummary } from "../../../cli/history/summary.js";
 import { trendContent } from "./document.js";
 import type { HistoryEntry } from "../../../records/history/store.js";
 import { inOrder } from "./commit-order.js";
 import { referencesOf, trendOf, type Trend } from "./trend.js";
+import { terminalText } from "../../../../test/terminal.js";
 
 const commit = (at: number): string => `${at}a`.padEnd(40, "f");
 const entryAt = (at: number, more: Partial<HistoryEntry> = {}): HistoryEntry => ({
@@ -60,7 +60,8 @@ function history(
   return { entries, trend: trendOf({ entries, points, figures: exact }, () => undefined) };
 }
 
-const summary = (trend: Trend, isChosen = false): string => renderTrendSummary(trend, { isChosen });
+const summary = (trend: Trend, isChosen = false): string =>
+  terminalText(trendContent(trend, [], { isChosen }));
 
 it("changes of times and of exact figures", () => {
   const { entries, trend } = history(

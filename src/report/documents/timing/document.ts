@@ -21,13 +21,15 @@ import { packRaw, type PackedRaw } from "./pack.js";
 import { roundsTable } from "./row-charts.js";
 import { byWeight, isUndecided, measuredRows, stateOf, timedRows, type Measured } from "./rows.js";
 import { canaryTable, differencesTable, exactTable, factsTable, verdictTable } from "./tables.js";
+import { remarkBlocks, terminalBlocks } from "./remarks.js";
 
 export function measureContent(
   records: readonly MeasureRecord[],
   options: MeasureOptions = {},
 ): ReportContent {
   const headers = records.map(({ header }) => header);
-  const all = measuredRows(records, options.accepted);
+  const { accepted = [] } = options;
+  const all = measuredRows(records, accepted);
   const timed = timedRows(all);
   const { question, answer, notes } = wordsOf(records, all, options.title);
   const isPartial = headers.some(({ status }) => status === "partial");
@@ -53,7 +55,11 @@ export function measureContent(
           table(differencesTable(records)),
         ),
         ...section("changes", ["Changes", "Further rows"], charts("wide", others)),
-        ...section("verdicts", ["Every row", "Every row"], table(verdictTable(timed))),
+        ...section(
+          "verdicts",
+          ["Every row", "Every row"],
+          [...table(verdictTable(timed)), ...remarkBlocks(timed, accepted)],
+        ),
         ...rowSection(records, timed, raw()),
         ...exactSections(all),
         ...section("canaries", ["Canaries", "Canaries"], table(canaryTable(records))),
@@ -71,6 +77,7 @@ export function measureContent(
         ...section("data", ["Data and method", "Data and method"], dataBlocks(raw())),
       ];
     },
+    terminal: () => terminalBlocks(records, all, accepted),
     tables: [["Every row", verdictTable(timed)]],
     get data() {
       return { measured: raw().packed };

@@ -2,7 +2,7 @@
 import type { MeasureRecord, Verdict } from "../../../records/timing/record.js";
 import { environmentFacts } from "../../facts.js";
 import { formatValue } from "../../format.js";
-import { tableOf, type Cell, type Table } from "../../table.js";
+import { tableOf, type Cell, type Table, withShort } from "../../table.js";
 import { fileName } from "./listings.js";
 import {
   changeText,
@@ -55,11 +55,18 @@ function verdictText({ row, isAccepted }: Measured): string {
 }
 
 export function verdictTable(rows: readonly Measured[]): Table {
-  return tableOf(
+  const table: Table = tableOf(
     "Every row, the slowest in units of its floor first: time of one call, change with its 95 % interval, the change that would have been found with 80 % power, one-sided p-values",
     rows,
     CELLS,
   );
+  return withShort(table, {
+    Row: "Row",
+    Change: "Change",
+    "95 % interval": "95 % interval",
+    Finds: "Finds",
+    Verdict: { title: "Verdict", upTo: ":" },
+  });
 }
 
 /** Four decimals; what is smaller says so. */

@@ -139,7 +139,7 @@ describe("a report", () => {
       requireAll: true,
     } as const;
     expect(contentLines(measureContent([record], options))).toMatchSnapshot();
-    expect(renderMeasureSummary(record, "a.jsonl", ["  accepted"], PIPE)).toMatchSnapshot();
+    expect(renderMeasureSummary(record, "a.jsonl", options.accepted, PIPE)).toMatchSnapshot();
     expect(renderMeasureComment([record], options)).toMatchSnapshot();
   });
 

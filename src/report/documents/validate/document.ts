@@ -1,7 +1,15 @@
 /** Validations -> what a report of them says: verdicts, how far each figure is off, the curves. */
-import { charts, section, table, tablesOf, text } from "../../content.js";
+import {
+  charts,
+  section,
+  table,
+  tablesOf,
+  text,
+  type Block,
+  type ReportContent,
+  type Section,
+} from "../../content.js";
 import { quickNotes } from "../../heading.js";
-import type { ReportContent, Section } from "../../content.js";
 import type { Csv } from "../../formats/csv.js";
 import { formatValue, plural } from "../../format.js";
 import type { JunitCase } from "../../formats/junit.js";
@@ -42,6 +50,7 @@ export function validateContent(
     origins: records,
     chart: deviationChart("all", shown, words),
     sections,
+    terminal: () => terminalBlocks(records, shown, words),
     tables: tablesOf(sections).map(([source, each]) => {
       const citation = records
         .flatMap((record) => Object.entries(record.sources))
@@ -77,6 +86,43 @@ function answerOf(cases: readonly ValidatedCase[], within: string): string {
   return `${[first, rest.join(", ")].filter((part) => part !== "").join("; ")}.`;
 }
 
+function isMissed({ verdict }: ValidatedCase): boolean {
+  return verdict === "fail" || verdict === "off";
+}
+
+/** The citation of a source, and what the two sides of its cases are called. */
+function sourceOf(
+  records: readonly ValidateRecord[],
+  id: string,
+  cases: readonly ValidatedCase[],
+  words: Words,
+): { readonly citation: string; readonly sides: Words } {
+  const isExact = areExactRuns(records[0]?.kind ?? "validate", cases);
+  return {
+    citation: records.map((record) => record.sources[id]).find((each) => each) ?? "",
+    sides: isExact ? { ...words, expected: "Exact run", measured: "Reduced" } : words,
+  };
+}
+
+/** Every case of a few sources. Of many sources the counts, and the cases that missed. */
+function terminalBlocks(
+  records: readonly ValidateRecord[],
+  cases: readonly ValidatedCase[],
+  words: Words,
+): Block[] {
+  const sources = Map.groupBy(cases, ({ source }) => source);
+  const isMany = sources.size > SOURCES_OPEN;
+  return [
+    ...(isMany ? table(sourceTable([...sources.keys()], cases)) : []),
+    ...[...sources].flatMap(([id, own]) => {
+      const shown = isMany ? own.filter(isMissed) : own;
+      if (shown.length === 0) return [];
+      const { citation, sides } = sourceOf(records, id, own, words);
+      return [text(`${id}: ${citation}`, "lead"), ...table(caseTable(id, shown, sides))];
+    }),
+  ];
+}
+
 function sectionsOf(
   records: readonly ValidateRecord[],
   cases: readonly ValidatedCase[],
@@ -84,29 +130,24 @@ function sectionsOf(
 ): Section[] {
   const sources = Map.groupBy(cases, ({ source }) => source);
   const ids = [...sources.keys()];
-  const kind = records[0]?.kind ?? "validate";
   return [
     ...(ids.length < 2
       ? []
       : section("overview", ["Sources", "Sources"], table(sourceTable(ids, cases)))),
     ...[...sources].flatMap(([id, own]) => {
       const title = sourceTitle(id);
-      const citation = records.map((record) => record.sources[id]).find((each) => each);
-      const sides = areExactRuns(kind, own)
-        ? { ...words, expected: "Exact run", measured: "Reduced" }
-        : words;
-      const hasMissed = own.some(({ verdict }) => verdict === "fail" || verdict === "off");
+      const { citation, sides } = sourceOf(records, id, own, words);
       return section(
         id,
         [title, title],
         [
-          text(citation ?? ""),
+          text(citation),
           ...charts("narrow", publishedCharts(title, own)),
           ...(ids.length < 2 ? [] : charts("wide", [deviationChart(title, own, sides)])),
           {
             kind: "folded",
             title: plural(own.length, "case"),
-            isOpen: ids.length <= SOURCES_OPEN || hasMissed,
+            isOpen: ids.length <= SOURCES_OPEN || own.some(isMissed),
             blocks: table(caseTable(title, own, sides)),
           },
         ],

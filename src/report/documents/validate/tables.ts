@@ -1,6 +1,6 @@
 /** The table of a validation, as data. */
 import { CASE_VERDICTS, type ValidatedCase } from "../../../records/validate/record.js";
-import { figureColumns, type Table } from "../../table.js";
+import { figureColumns, type Table, withShort } from "../../table.js";
 import type { Words } from "./words.js";
 
 const VERDICTS = {
@@ -15,7 +15,7 @@ const VERDICTS = {
 export function sourceTable(ids: readonly string[], cases: readonly ValidatedCase[]): Table {
   const count = (id: string, verdict: ValidatedCase["verdict"]): number =>
     cases.filter((each) => each.source === id && each.verdict === verdict).length;
-  return {
+  const table: Table = {
     caption: "Cases of each source by their verdict",
     columns: figureColumns("Source", "Pass", "Open", "Off", "Fail", "Shown only", "Skipped"),
     rows: ids.map((id) => [
@@ -23,6 +23,15 @@ export function sourceTable(ids: readonly string[], cases: readonly ValidatedCas
       ...CASE_VERDICTS.map((verdict) => String(count(id, verdict) || "–")),
     ]),
   };
+  return withShort(table, {
+    Source: "source",
+    Pass: "pass",
+    Open: "open",
+    Off: "off",
+    Fail: "fail",
+    "Shown only": "shown",
+    Skipped: "skipped",
+  });
 }
 
 /** One row per measure; a case that was not measured has one with its reason. */
@@ -31,7 +40,7 @@ export function caseTable(id: string, cases: readonly ValidatedCase[], words: Wo
   const both = cases.some(({ measures }) =>
     measures.some(({ expectedError }) => expectedError !== undefined),
   );
-  return {
+  const table: Table = {
     caption: `${id}: ${expected.toLowerCase()} and ${measured.toLowerCase()}`,
     columns: [
       { title: "Case", align: "left" },
@@ -69,6 +78,14 @@ export function caseTable(id: string, cases: readonly ValidatedCase[], words: Wo
           ]),
     ),
   };
+  return withShort(table, {
+    Case: { title: "case", isHeading: true },
+    Measure: "measure",
+    [expected]: expected.toLowerCase(),
+    [measured]: measured.toLowerCase(),
+    "May differ by": "may differ",
+    Verdict: "verdict",
+  });
 }
 
 function figure(value: number | null): string {

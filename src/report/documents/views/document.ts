@@ -1,6 +1,14 @@
 /** Overlays of peer sampling -> what a report of them says: degrees, clustering, paths, healing, times. */
-import { charts, section, table, tablesOf, text } from "../../content.js";
-import type { Block, ReportContent, Section } from "../../content.js";
+import {
+  charts,
+  section,
+  table,
+  tablesOf,
+  text,
+  type Block,
+  type ReportContent,
+  type Section,
+} from "../../content.js";
 import type { Csv } from "../../formats/csv.js";
 import { formatValue, plural } from "../../format.js";
 import type { ViewsRecord } from "../../../records/views/record.js";
@@ -43,6 +51,7 @@ export function viewsContent(
     origins: records,
     chart: first,
     sections,
+    terminal: () => terminalBlocks(records, overlays),
     tables: tablesOf(sections),
     data: { records, labels: records.map(({ id }) => `views-${id}`) },
     client: "client",
@@ -73,6 +82,25 @@ export function viewsContent(
       },
     ],
   };
+}
+
+function terminalBlocks(
+  records: readonly ViewsRecord[],
+  overlays: readonly LabelledOverlay[],
+): Block[] {
+  if (overlays.length === 0) return [];
+  const isSampled = records.some(({ pathSources = 20 }) => pathSources < 20);
+  return [
+    ...table(overlaysTable(overlays)),
+    text(
+      "Means over trials. Degree sd, clustering and path: before the crash. Dead links: per node at the end. Healed after: rounds until no link is dead.",
+    ),
+    ...(isSampled
+      ? [text(`Paths lead from ${sourcesText(records)} random nodes to all others.`)]
+      : []),
+    ...table(overlayTimesTable(overlays)),
+    text("Times are of one node and round."),
+  ];
 }
 
 /** Whether all is there, and whether the backends agree. */

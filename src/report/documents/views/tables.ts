@@ -2,7 +2,8 @@
 import type { Overlay, ViewsRecord, ViewTrial } from "../../../records/views/record.js";
 import type { LabelledOverlay } from "./charts.js";
 import { formatMean, formatValue, type Format } from "../../format.js";
-import { figureColumns, type Table } from "../../table.js";
+import { figureColumns, type Table, withShort, type ShortColumn } from "../../table.js";
+import { meanInterval } from "../../../shared/statistics/interval.js";
 
 /** Name, numbered where records repeat it. */
 export function labelledOverlays(records: readonly ViewsRecord[]): LabelledOverlay[] {
@@ -21,7 +22,7 @@ export function labelledOverlays(records: readonly ViewsRecord[]): LabelledOverl
 }
 
 export function overlaysTable(overlays: readonly LabelledOverlay[]): Table {
-  return {
+  const table: Table = {
     caption: "Overlays before the crash and at the end; means over trials ± standard deviation",
     columns: figureColumns(
       ...(["Overlay", "Trials", "In-degree sd", "Clustering", "Path length"] as const),
@@ -47,26 +48,66 @@ export function overlaysTable(overlays: readonly LabelledOverlay[]): Table {
       ];
     }),
   };
+  return withShort(table, {
+    Overlay: "overlay",
+    "In-degree sd": meanOnly("degree sd"),
+    Clustering: meanOnly("clustering"),
+    "Path length": meanOnly("path"),
+    "Dead links at the end": meanOnly("dead links"),
+    "Healed after rounds": meanOnly("healed after"),
+  });
 }
 
 export function overlayTimesTable(overlays: readonly LabelledOverlay[]): Table {
-  return {
-    caption: "Time of a node's round, before the crash; means over trials ± standard deviation",
-    columns: figureColumns("Overlay", "WASM", "TypeScript", "TypeScript over WASM", "Digests"),
+  const table: Table = {
+    caption:
+      "Time of a node's round, before the crash: means over trials ± standard deviation. The ratio is the geometric mean of the trials' ratios",
+    columns: figureColumns(
+      "Overlay",
+      "WASM",
+      "TypeScript",
+      "TypeScript over WASM",
+      "95 % interval",
+      "Digests",
+    ),
     rows: overlays.map(({ label, overlay: { trials, digestsEqual } }) => {
       const mean = meanOf(trials);
       return [
         label,
         mean(timeOf("wasm"), "nanoseconds"),
         mean(timeOf("ts"), "nanoseconds"),
-        mean((trial) => {
-          const [ts, wasm] = [timeOf("ts")(trial), timeOf("wasm")(trial)];
-          return ts === undefined || wasm === undefined || wasm === 0 ? undefined : ts / wasm;
-        }, "ratio"),
+        ...ratioCells(trials),
         digestsEqual === null ? "one backend" : digestsEqual ? "equal" : "DIFFER",
       ];
     }),
   };
+  return withShort(table, {
+    Overlay: "overlay",
+    WASM: "wasm",
+    TypeScript: "ts",
+    "TypeScript over WASM": "ts/wasm",
+    "95 % interval": "95 % interval",
+  });
+}
+
+/** The terminal has no room for the standard deviation. */
+function meanOnly(title: string): ShortColumn {
+  return { title, upTo: " ±" };
+}
+
+/** The geometric mean and its interval: in an arithmetic mean of ratios one disturbed trial would dominate. */
+function ratioCells(trials: Overlay["trials"]): [ratio: string, interval: string] {
+  const logs = trials.flatMap((trial) => {
+    const [ts = 0, wasm = 0] = [timeOf("ts")(trial), timeOf("wasm")(trial)];
+    return ts > 0 && wasm > 0 ? Math.log(ts / wasm) : [];
+  });
+  if (logs.length < trials.length || logs.length === 0) return ["–", "–"];
+  const {
+    mean,
+    ci95: [low, high],
+  } = meanInterval(logs);
+  const ratio = (log: number): string => formatValue(Math.exp(log), "ratio");
+  return [ratio(mean), low === null || high === null ? "–" : `${ratio(low)} to ${ratio(high)}`];
 }
 
 function timeOf(backend: "wasm" | "ts") {

@@ -1,7 +1,15 @@
 /** WASM beside TypeScript -> what a report says of it: scopes, phases, tiers, boundary, memory, size. */
-import { charts, section, table, tablesOf, text } from "../../content.js";
+import {
+  charts,
+  section,
+  table,
+  tablesOf,
+  text,
+  type Block,
+  type ReportContent,
+  type Section,
+} from "../../content.js";
 import { quickNotes } from "../../heading.js";
-import type { Block, ReportContent, Section } from "../../content.js";
 import { asSentence, formatValue, plural } from "../../format.js";
 import { ratioFinding } from "../../ratio-words.js";
 import type { WasmRecord } from "../../../records/wasm/record.js";
@@ -44,6 +52,7 @@ export function wasmContent(
       startCharts(parts.starts)[0] ??
       boundaryCharts(parts.boundary)[0],
     sections,
+    terminal: () => terminalBlocks(parts),
     tables: tablesOf(sections),
     data: { records, labels: records.map(({ id }) => `wasm-${id}`) },
     client: "client",
@@ -62,6 +71,33 @@ export function wasmContent(
       ),
     families: () => familiesOf(records),
   };
+}
+
+/** Rows of the module's size (whole, gzip, brotli), and functions, that the terminal shows. */
+const TERMINAL_SIZES = 3;
+const TERMINAL_FUNCTIONS = 8;
+
+function terminalBlocks(parts: WasmParts): Block[] {
+  const { starts, variants, scopes, boundary, memory, size, against } = parts;
+  const measured = [
+    phasesTable(starts),
+    tiersTable(starts, variants),
+    scopesTable(scopes),
+    boundaryTable(boundary),
+    memoryTable(memory),
+  ].flatMap(table);
+  if (size === null) return measured;
+  const sizes = sizeTable(size, against);
+  const functions = against === null ? functionsTable(size) : moversTable(against, size);
+  return [
+    ...measured,
+    text(`${sizes.caption}:`, "lead"),
+    ...table({ ...sizes, rows: sizes.rows.slice(0, TERMINAL_SIZES) }),
+    ...table({ ...functions, rows: functions.rows.slice(0, TERMINAL_FUNCTIONS) }),
+    ...(against !== null && functions.rows.length === 0
+      ? [text("No function changed its size.")]
+      : []),
+  ];
 }
 
 /** One sentence from the figures: end to end first. */

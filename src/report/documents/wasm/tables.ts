@@ -16,7 +16,7 @@ import {
 } from "../../../records/wasm/record.js";
 import { formatBytes, formatCount } from "../../../shared/units.js";
 import { formatValue } from "../../format.js";
-import { figureColumns, type Table } from "../../table.js";
+import { figureColumns, type Table, withShort, type ShortColumn } from "../../table.js";
 
 /** Functions and movers that a table tells. */
 const TOP = 20;
@@ -59,8 +59,13 @@ export function startLabel({ arm, variant }: Pick<WasmStart, "arm" | "variant">)
   return variant === "default" ? "WASM" : `WASM, ${variant}`;
 }
 
+/** The terminal has no room for the intervals. */
+function medianOnly(title: string): ShortColumn {
+  return { title, upTo: " (" };
+}
+
 export function phasesTable(starts: readonly WasmStart[]): Table {
-  return {
+  const table: Table = {
     caption:
       "Phases of a start: median over processes, 95 % interval (BCa). Steady is a warm batch of 16 KiB, the first call the same batch when cold",
     columns: [
@@ -78,11 +83,18 @@ export function phasesTable(starts: readonly WasmStart[]): Table {
       }),
     ]),
   };
+  return withShort(table, {
+    Kernel: "kernel",
+    Start: "start",
+    Compile: medianOnly("compile"),
+    "First call": medianOnly("first call"),
+    Steady: medianOnly("steady"),
+  });
 }
 
 export function tiersTable(starts: readonly WasmStart[], variants: readonly WasmVariant[]): Table {
   const own = starts.filter(({ arm }) => arm === "wasm");
-  return {
+  const table: Table = {
     caption:
       "Tiers of V8: steady time over that of default, paired by round. A ratio to TypeScript stands only beside the flags of production",
     columns: [
@@ -113,10 +125,16 @@ export function tiersTable(starts: readonly WasmStart[], variants: readonly Wasm
       ];
     }),
   };
+  return withShort(table, {
+    Kernel: "kernel",
+    Start: "start",
+    "Tier when warm": "tier when warm",
+    "Over default": "steady/default",
+  });
 }
 
 export function scopesTable(scopes: readonly ScopeRow[]): Table {
-  return {
+  const table: Table = {
     caption:
       "Three scopes of one batch: median block over rounds; the ratio is paired block by block. End to end decides",
     columns: [
@@ -140,6 +158,14 @@ export function scopesTable(scopes: readonly ScopeRow[]): Table {
       ...ratioCells(tsOverWasm),
     ]),
   };
+  return withShort(table, {
+    Kernel: "kernel",
+    Scope: { title: "scope", upTo: ":" },
+    WASM: "wasm",
+    TypeScript: "ts",
+    "TypeScript over WASM": "ts/wasm",
+    "95 % interval of the ratio": "95 % interval",
+  });
 }
 
 /** "from 312 B", "always", "below 4 KiB". */
@@ -166,7 +192,7 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
     found === undefined
       ? "–"
       : `${formatValue(found.b, "number")} (${intervalText(found.ci95, (value) => formatValue(value, "number"))})`;
-  return {
+  const table: Table = {
     caption:
       "Time of a call against its bytes, t = c0 + c1 × bytes: intervals at 95 %; misfit is about 1 where a line fits; exponent b of t ~ bytes^b from 1 KiB on",
     columns: [
@@ -192,10 +218,18 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
       ]),
     ),
   };
+  return withShort(table, {
+    Kernel: "kernel",
+    Arm: "backend",
+    "c0, a call": "a call",
+    "c1, a byte": "a byte",
+    "WASM is faster": "wasm is faster",
+    "Surely faster from": "surely from",
+  });
 }
 
 export function memoryTable(memory: readonly MemoryRow[]): Table {
-  return {
+  const table: Table = {
     caption:
       "Memory of one batch of 8 MiB through the class: pages of 64 KiB, what the allocator holds, buffers outside the JavaScript heap (linear memory is not among them)",
     columns: [
@@ -216,6 +250,16 @@ export function memoryTable(memory: readonly MemoryRow[]): Table {
       ...[row.externalBefore, row.externalAfter].map(formatBytes),
     ]),
   };
+  return withShort(table, {
+    Kernel: "kernel",
+    Backend: "backend",
+    "Pages before": "pages",
+    "Pages after": "after",
+    Growths: "grows",
+    "Time of all growths": "time",
+    "Allocator at work": "live",
+    "External at work": "external",
+  });
 }
 
 function signed(bytes: number): string {
@@ -243,7 +287,7 @@ export function sizeTable(size: ModuleSize, against: ModuleSize | null): Table {
   const before = new Map(against === null ? [] : rowsOf(against));
   const names = [...new Set([...now.map(([name]) => name), ...before.keys()])];
   const bytes = new Map(now);
-  return {
+  const table: Table = {
     caption: `Size of ${size.file} in bytes${against === null ? "" : `, against ${against.file}`}`,
     columns:
       against === null
@@ -257,11 +301,16 @@ export function sizeTable(size: ModuleSize, against: ModuleSize | null): Table {
         : [name, formatCount(was), formatCount(own), signed(own - was), share];
     }),
   };
+  return withShort(table, {
+    Part: "part",
+    Bytes: "bytes",
+    ...(against === null ? {} : { Before: "before", Change: "change" }),
+  });
 }
 
 export function functionsTable(size: ModuleSize): Table {
   const shown = size.functions.slice(0, TOP);
-  return {
+  const table: Table = {
     caption: `Largest ${shown.length} of ${formatCount(size.functions.length)} functions of ${size.file}`,
     columns: figureColumns("Function", "Bytes", "Share"),
     rows: shown.map(({ name, bytes }) => [
@@ -270,12 +319,13 @@ export function functionsTable(size: ModuleSize): Table {
       formatValue(bytes / size.rawBytes, "percent"),
     ]),
   };
+  return withShort(table, { Function: "largest functions", Bytes: "bytes" });
 }
 
 export function moversTable(before: ModuleSize, after: ModuleSize): Table {
   const movers = moversOf(before, after);
   const shown = movers.slice(0, TOP);
-  return {
+  const table: Table = {
     caption: `Functions that moved from ${before.file} to ${after.file}: the first ${shown.length} of ${formatCount(movers.length)}`,
     columns: figureColumns("Function", "Before", "After", "Change"),
     rows: shown.map(({ name, before: was, after: is }) => [
@@ -285,4 +335,10 @@ export function moversTable(before: ModuleSize, after: ModuleSize): Table {
       signed(is - was),
     ]),
   };
+  return withShort(table, {
+    Function: "function",
+    Before: "before",
+    After: "after",
+    Change: "change",
+  });
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { folded, renderTable, wrapped } from "./table.js";
-import type { Column } from "../../report/table.js";
+import { wrapLines, renderTable, wrapped } from "./text-table.js";
+import type { Column } from "../table.js";
 
 const columns: readonly Column[] = [
   { title: "name", align: "left" },
@@ -49,6 +49,6 @@ describe("texts for a terminal", () => {
     const lines = wrapped(text).split("\n");
     expect(lines.map((line) => line.length)).toEqual([76, 40]);
     expect(lines.join(" ")).toBe(text);
-    expect(folded("one two three four", 9, "- ")).toEqual(["- one two", "  three", "  four"]);
+    expect(wrapLines("one two three four", 9, "- ")).toEqual(["- one two", "  three", "  four"]);
   });
 });

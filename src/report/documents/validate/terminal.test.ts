@@ -1,9 +1,7 @@
-import { Writable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import type { ValidatedCase, ValidateRecord } from "../../records/validate/record.js";
-import { renderValidation } from "./summary.js";
-
-const stream = new Writable();
+import type { ValidatedCase, ValidateRecord } from "../../../records/validate/record.js";
+import { terminalText } from "../../../../test/terminal.js";
+import { validateContent } from "./document.js";
 
 function oneCase(source: string, verdict: ValidatedCase["verdict"]): ValidatedCase {
   const isSkipped = verdict === "skipped";
@@ -31,25 +29,32 @@ function oneCase(source: string, verdict: ValidatedCase["verdict"]): ValidatedCa
 
 function record(cases: readonly ValidatedCase[]): ValidateRecord {
   const sources = Object.fromEntries(cases.map(({ source }) => [source, `${source}, 1987`]));
-  return { kind: "validate", sources, cases } as unknown as ValidateRecord;
+  return {
+    kind: "validate",
+    sources,
+    cases,
+    command: "hearsay validate",
+  } as unknown as ValidateRecord;
 }
 
 describe("what a validation prints", () => {
-  it("tells every case of few sources by its whole name, and why one was skipped", () => {
-    const text = renderValidation(record([oneCase("a", "pass"), oneCase("b", "skipped")]), stream);
+  it("prints every case of few sources by its whole name, and why one was skipped", () => {
+    const text = terminalText(
+      validateContent([record([oneCase("a", "pass"), oneCase("b", "skipped")])]),
+    );
     expect(text).toContain("\na: a case of which a reader wants to know the whole name\n  rounds ");
-    expect(text).toMatch(/rounds +12\.25 +12\.5 +0\.5 +pass/);
+    expect(text).toMatch(/rounds +12\.25 +12\.5 +0\.5 +✓ pass/);
     expect(text).toContain("whole name\n  skipped: it takes a day");
-    expect(text).toContain("cases: 1 pass, 1 skipped; hard cases failed: 0");
+    expect(text).toContain("1 of 1 soft case lie within the published tolerance; 1 was skipped.");
   });
 
-  it("counts cases of many sources, and tells in full what did not pass", () => {
+  it("counts cases of many sources, and prints in full what did not pass", () => {
     const verdicts = ["pass", "pass", "skipped", "off", "fail"] as const;
     const cases = verdicts.map((verdict, index) => oneCase(`source-${index}`, verdict));
-    const text = renderValidation(record(cases), stream);
+    const text = terminalText(validateContent([record(cases)]));
     const [head, ...rows] = text.split("\n").slice(0, 6);
-    expect(head).toMatch(/^source, cases +pass +off +fail +skipped$/);
-    expect(rows[3]).toMatch(/^source-3 +- +1 +- +-$/);
+    expect(head).toMatch(/^source +pass +off +fail +skipped$/);
+    expect(rows[3]).toMatch(/^source-3 +– +1 +– +–$/);
     expect(text).not.toContain("source-0: a case");
     expect(text).toContain("source-3: a case of which");
     expect(text).toContain("source-4: a case of which");

@@ -1,0 +1,72 @@
+/** Lines below the table of verdicts: on the page, and with the reasons and exact changes in the terminal. */
+import { acceptedText, type Accepted } from "../../../records/timing/accept.js";
+import { growthLines } from "../../../records/timing/figure-values.js";
+import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
+import { table, text, type Block } from "../../content.js";
+import { plural } from "../../format.js";
+import { listingsOf } from "./listings.js";
+import { byWeight, timedRows, type Measured } from "./rows.js";
+import { verdictTable } from "./tables.js";
+
+/** Changed protocols and files that the terminal names; the page has the others. */
+const CHANGES_MAX = 10;
+
+/** A line for each row, those that changed most first. */
+export function terminalBlocks(
+  records: readonly MeasureRecord[],
+  all: readonly Measured[],
+  accepted: readonly Accepted[],
+): Block[] {
+  const rows = byWeight(timedRows(all));
+  const exact = listingsOf(records.flatMap((record) => record.rows)).flatMap(
+    ({ name, summary, changes }) => [
+      text(`${name}: ${summary}`),
+      ...changes.slice(0, CHANGES_MAX).map((change) => text(change, "note")),
+      ...(changes.length > CHANGES_MAX
+        ? [text(`and ${changes.length - CHANGES_MAX} more`, "note")]
+        : []),
+    ],
+  );
+  return [
+    ...table(verdictTable(rows)),
+    ...reasonLines(rows).map((line) => text(line)),
+    ...exact,
+    ...remarkBlocks(rows, accepted),
+  ];
+}
+
+/** What the table of verdicts does not show. */
+export function remarkBlocks(rows: readonly Measured[], accepted: readonly Accepted[]): Block[] {
+  const overhead = Math.max(0, ...rows.map(({ row }) => row.overhead ?? 0));
+  return [
+    ...rows.flatMap(growthOf),
+    ...digestLines(rows.map(({ row }) => row)),
+    ...accepted.map(acceptedText),
+    ...(rows.length === 0
+      ? []
+      : [`A block's empty loop took at most ${(100 * overhead).toFixed(2)} % of it.`]),
+  ].map((line) => text(line));
+}
+
+/** Each reason once, with the row that has it, or how many do. */
+function reasonLines(rows: readonly Measured[]): string[] {
+  // What is wrong with the row says more than that it has too few rounds.
+  const reasonOf = ({ row }: Measured): string | null => row.note ?? row.verdict.note;
+  const byReason = Map.groupBy(rows, reasonOf);
+  return [...byReason].flatMap(([reason, { length, 0: first }]) =>
+    reason === null ? [] : [`${length === 1 ? first!.name : `${length} rows`}: ${reason}`],
+  );
+}
+
+/** A change of growth says little without the exponents. */
+function growthOf({ row, name }: Measured): string[] {
+  if (row.metric !== "growth" || row.rounds.length < 2) return [];
+  return growthLines(row).map((line) => `${name}: ${line}`);
+}
+
+/** A suite of a user's may give no digest: a faster wrong answer would not be seen. */
+export function digestLines(rows: readonly MeasureRow[]): string[] {
+  const bare = rows.filter(({ rounds, digests }) => rounds.length > 0 && digests.head === null);
+  if (bare.length === 0) return [];
+  return [`results of ${plural(bare.length, "row")} were not compared: no digest is given`];
+}

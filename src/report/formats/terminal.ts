@@ -1,0 +1,153 @@
+/**
+ * A report as text for a terminal or a log: short tables, then goals, answer, notes and status. It computes no
+ * figure, so it cannot differ from the page.
+ */
+import { styleText } from "node:util";
+import { tablesOf, type Block, type PageContent } from "../content.js";
+import { printable } from "../escape.js";
+import { goalText } from "../goals.js";
+import { withoutEmpty, type Column, type Table } from "../table.js";
+import { alignedLines, GAP, TERMINAL_COLUMNS, widest, wrapLines, wrapped } from "./text-table.js";
+import { sum } from "../../shared/statistics/sum.js";
+
+/** Where the text goes. Only a terminal gets colours; NO_COLOR and FORCE_COLOR are respected. */
+export type Screen = NodeJS.WritableStream & {
+  readonly isTTY?: boolean;
+  readonly columns?: number;
+};
+
+export type TerminalContent = Pick<
+  PageContent,
+  "answer" | "notes" | "goals" | "status" | "sections" | "terminal"
+>;
+
+/** Without a line break at its end. */
+export function renderTerminal(content: TerminalContent, screen: Screen): string {
+  const { answer, notes, goals, status } = content;
+  const ending = [
+    styleText("bold", wrapped(answer), { stream: screen }),
+    ...[...notes, status].filter((line) => line !== "").map(wrapped),
+  ];
+  return [
+    renderBlocks(content.terminal?.() ?? shortTables(content), screen),
+    goals.map((goal) => wrapped(goalText(goal))).join("\n"),
+    ending.join("\n"),
+  ]
+    .filter((part) => part !== "")
+    .join("\n\n");
+}
+
+function shortTables({ sections }: TerminalContent): Block[] {
+  return tablesOf(sections).flatMap(([, table]): Block[] =>
+    table.columns.some(({ short }) => short !== undefined) ? [{ kind: "table", table }] : [],
+  );
+}
+
+function indented(text: string): string {
+  return wrapLines(printable(text), TERMINAL_COLUMNS, INDENT).join("\n").replaceAll("\u00a0", " ");
+}
+
+/** Tables and text. A note is indented. An empty line comes before each table, and before a lead, which belongs to the table after it. */
+export function renderBlocks(blocks: readonly Block[], screen: Screen): string {
+  const lines: string[] = [];
+  let isAfterLead = false;
+  for (const block of blocks) {
+    const isLead = block.kind === "text" && block.look === "lead";
+    if (lines.length > 0 && !isAfterLead && (isLead || block.kind === "table")) lines.push("");
+    if (block.kind === "table") lines.push(terminalTable(block.table, screen));
+    if (block.kind === "text")
+      lines.push(block.look === "note" ? indented(block.text) : wrapped(block.text));
+    isAfterLead = isLead;
+  }
+  return lines.join("\n");
+}
+
+/** The short columns of a table, with their short titles and cells. */
+interface ShortTable extends Pick<Table, "columns" | "rows"> {
+  /** Of each row; "" where the table has no such column. */
+  readonly headings: readonly string[];
+}
+
+function shortTable(table: Table): ShortTable {
+  const isMarked = table.columns.some(({ short }) => short !== undefined);
+  const { columns, rows } = withoutEmpty(table);
+  const cellOf = (row: readonly string[], index: number): string => {
+    const upTo = columns[index]?.short?.upTo;
+    const cell = printable(row[index] ?? "").replaceAll("\u00a0", " ");
+    return upTo === undefined ? cell : cell.split(upTo)[0]!;
+  };
+  const heading = columns.findIndex(({ short }) => short?.isHeading === true);
+  const kept = [...columns.keys()].filter(
+    (index) => index !== heading && (!isMarked || columns[index]!.short !== undefined),
+  );
+  return {
+    columns: kept.map((index) => {
+      const { title, align, short } = columns[index]!;
+      return { title: printable(short?.title ?? title), align };
+    }),
+    rows: rows.map((row) => kept.map((index) => cellOf(row, index))),
+    headings: rows.map((row) => cellOf(row, heading)),
+  };
+}
+
+/** Names may be shortened to this, before columns go to a second table. */
+const NAME_MIN = 16;
+const INDENT = "  ";
+const COLOURS = { "▲ regressed": "red", "▼ improved": "green", "✗": "red" } as const;
+
+/**
+ * Fits 80 columns, or a wider terminal. Columns that do not fit continue in another table below. A terminal shortens
+ * long names. A pipe keeps them whole and on their row, so that a search finds them: only such rows are wider.
+ */
+function terminalTable(table: Table, screen: Screen): string {
+  const { columns, rows, headings } = shortTable(table);
+  const indent = headings.some((heading) => heading !== "") ? INDENT : "";
+  const isTerminal = screen.isTTY === true;
+  const width = Math.max(TERMINAL_COLUMNS, isTerminal ? (screen.columns ?? 0) : 0) - indent.length;
+  // Below a heading, a row with text and no figure is a remark: it takes the whole line.
+  const isRemark = (row: readonly string[]): boolean =>
+    indent !== "" && row.slice(1).every((cell) => cell === "–");
+  const figures = rows.filter((row) => !isRemark(row));
+  const parts = splitColumns(columns, figures, width).map((indexes) => {
+    const cells = [columns.map(({ title }) => title), ...figures].map((row) =>
+      indexes.map((index) => row[index]!),
+    );
+    const [titles = "", ...aligned] = alignedLines(
+      indexes.map((index) => columns[index]!),
+      cells,
+      isTerminal ? width : Infinity,
+    );
+    let next = 0;
+    const body = rows.flatMap((row, at) => [
+      ...(headings[at] === (headings[at - 1] ?? "") ? [] : [wrapped(headings[at]!)]),
+      ...(isRemark(row) ? [indented(row[0]!)] : [indent + aligned[next++]!]),
+    ]);
+    const head =
+      figures.length === 0 ? [] : [styleText("bold", indent + titles, { stream: screen })];
+    return [...head, ...body].join("\n");
+  });
+  return parts
+    .join("\n\n")
+    .replace(/▲ regressed|▼ improved|✗/g, (word) =>
+      styleText(COLOURS[word as keyof typeof COLOURS], word, { stream: screen }),
+    );
+}
+
+/** The columns of each table. Each begins with the first column and the text columns right after it, which name a row. */
+function splitColumns(columns: readonly Column[], rows: Table["rows"], width: number): number[][] {
+  const needs = columns.map(({ title, align }, index) => {
+    const full = widest([title, ...rows.map((row) => row[index]!)]);
+    return GAP.length + (align === "left" ? Math.min(full, NAME_MIN) : full);
+  });
+  const firstFigure = columns.findIndex(({ align }, index) => index > 0 && align === "right");
+  const all = [...columns.keys()];
+  const names = firstFigure < 0 ? all : all.slice(0, firstFigure);
+  const parts = [[...names]];
+  for (const index of all.slice(names.length)) {
+    const part = parts.at(-1)!;
+    const needed = sum([...part, index], (each) => needs[each]!) - GAP.length;
+    if (needed <= width || part.length === names.length) part.push(index);
+    else parts.push([...names, index]);
+  }
+  return parts;
+}

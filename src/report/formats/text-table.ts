@@ -1,0 +1,125 @@
+/** Plain tables for the terminal: aligned columns without borders. */
+import { printable } from "../escape.js";
+import type { Column } from "../table.js";
+
+/** The narrowest terminal that every text fits into. */
+export const TERMINAL_COLUMNS = 80;
+
+/** Width that a table may take: that of the terminal. A pipe has none, so that no name is cut. */
+function tableWidth({ isTTY, columns }: NodeJS.WriteStream = process.stdout): number {
+  return isTTY ? Math.max(TERMINAL_COLUMNS, columns) : Infinity;
+}
+
+export const GAP = "  ";
+/** A shrunk column keeps at least this much. */
+const COLUMN_MIN = 8;
+
+/** Rows as text, the titles first. The widest left-aligned column is shortened until the table fits into `width`. */
+export function renderTable(
+  columns: readonly Column[],
+  rows: readonly (readonly string[])[],
+  width = tableWidth(),
+): string {
+  return alignedLines(columns, [columns.map(({ title }) => title), ...rows], width).join("\n");
+}
+
+/** A line for each row of cells. Left-aligned columns are shortened until the lines fit into `width`. */
+export function alignedLines(
+  columns: readonly Column[],
+  cells: readonly (readonly string[])[],
+  width: number,
+): string[] {
+  const widths = columns.map((_, column) => widest(cells.map((row) => row[column] ?? "")));
+  shrink(widths, columns, width);
+  const fitted = columns.map(({ align }, column) => {
+    const texts = shortened(
+      cells.map((row) => row[column] ?? ""),
+      widths[column]!,
+    );
+    return texts.map((text) => padded(text, widths[column]!, align));
+  });
+  const lines = cells.map((_, row) => fitted.map((texts) => texts[row]).join(GAP));
+  return lines.map((line) => line.trimEnd());
+}
+
+/** Characters of the longest text. */
+export function widest(texts: readonly string[]): number {
+  return texts.reduce((most, text) => Math.max(most, [...text].length), 0);
+}
+
+/** Rows and columns that have a value beside the name: a column of "-" takes room from the others. */
+export function filledOnly(
+  columns: readonly Column[],
+  rows: readonly (readonly string[])[],
+): [Column[], string[][]] {
+  const filled = rows.filter((row) => row.slice(1).some(isFilled));
+  const kept = columns.flatMap((_, index) =>
+    index === 0 || filled.some((row) => isFilled(row[index] ?? "")) ? [index] : [],
+  );
+  if (filled.length === 0) return [[], []];
+  return [
+    kept.map((index) => columns[index]!),
+    filled.map((row) => kept.map((at) => row[at] ?? "")),
+  ];
+}
+
+function isFilled(cell: string): boolean {
+  return cell !== "-" && cell !== "";
+}
+
+/** Takes characters from the widest left-aligned column until the table fits or nothing is left. */
+function shrink(widths: number[], columns: readonly Column[], width: number): void {
+  const total = (): number =>
+    widths.reduce((sum, each) => sum + each, GAP.length * (widths.length - 1));
+  while (total() > width) {
+    let chosen = -1;
+    columns.forEach(({ align }, column) => {
+      const canShrink = align === "left" && widths[column]! > COLUMN_MIN;
+      if (canShrink && (chosen < 0 || widths[column]! > widths[chosen]!)) chosen = column;
+    });
+    if (chosen < 0) return;
+    widths[chosen]!--;
+  }
+}
+
+/** Parts of the width that the beginning of a shortened text may take; its end takes the rest. */
+const BEGINNINGS = [1, 0.67, 0.5, 0.33, 0] as const;
+
+/** Texts of at most `width` characters. Different texts stay different: they lose their end, or else a part before it. */
+function shortened(texts: readonly string[], width: number): readonly string[] {
+  const different = new Set(texts).size;
+  const ways = BEGINNINGS.map((part) => texts.map((text) => cut(text, width, part)));
+  return ways.find((way) => new Set(way).size === different) ?? ways[0]!;
+}
+
+function cut(text: string, width: number, part: number): string {
+  const characters = [...text];
+  if (characters.length <= width) return text;
+  const beginning = Math.round((width - 1) * part);
+  const end = characters.slice(characters.length - (width - 1 - beginning));
+  return `${characters.slice(0, beginning).join("")}…${end.join("")}`;
+}
+
+function padded(text: string, width: number, align: Column["align"]): string {
+  const padding = " ".repeat(width - [...text].length);
+  return align === "right" ? padding + text : text + padding;
+}
+
+/** Broken at blanks, so that a terminal cuts no word. */
+export function wrapped(text: string): string {
+  return wrapLines(printable(text), TERMINAL_COLUMNS).join("\n").replaceAll("\u00a0", " ");
+}
+
+/** Breaks a text at blanks into lines of at most `width`. */
+export function wrapLines(text: string, width: number, mark = ""): string[] {
+  const lines: string[] = [];
+  let line = mark;
+  for (const word of text.split(" ")) {
+    if (line.length + word.length > width && line.trim() !== "") {
+      lines.push(line.trimEnd());
+      line = " ".repeat(mark.length);
+    }
+    line += `${word} `;
+  }
+  return [...lines, line.trimEnd()];
+}
