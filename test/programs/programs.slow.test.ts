@@ -220,3 +220,40 @@ describe("faults", () => {
     expect(code).toBe(2);
   });
 });
+
+describe("a program with the C library", () => {
+  it("prints to the log, reads simulated time, and dies by exit()", async () => {
+    const args = [
+      "run",
+      file("prints"),
+      "--nodes",
+      "4",
+      "--trials",
+      "1",
+      "--max-rounds",
+      "5",
+      "--log",
+    ];
+    const { code, stderr } = await hearsayHere(args, folder);
+    expect(code).toBe(0);
+    expect(stderr.split("\n").filter((line) => line.startsWith("seed"))).toEqual([
+      "seed 1: 2.000 s node 0: Zürich-0: one",
+      "seed 1: 2.000 s node 0: two, at 2 s, no path",
+      "seed 1: 2.000 s node 0: drew acad79f0",
+      expect.stringMatching(/^seed 1: node 2 died after 2.401 s: exit\(3\) in /),
+    ]);
+    const tables = readFileSync(join(folder, "reports", "prints.html"), "utf8")
+      .match(/<th .*?<\/th>/g)!
+      .join("");
+    expect(tables).toContain("Messages per node");
+    expect(tables).not.toMatch(/news|copies|requests/i);
+  });
+
+  it("is refused with the name of the function that replaces a missing call", async () => {
+    const text = readFileSync(file("prints"), "latin1").replace("fd_write", "fd_pread");
+    writeFileSync(join(folder, "reads.wasm"), text, "latin1");
+    await expect(loadProgram(join(folder, "reads.wasm"))).rejects.toThrow(
+      /imports fd_pread of .* __imported_wasi_snapshot_preview1_fd_pread$/,
+    );
+  });
+});

@@ -68,7 +68,13 @@ const changeSchema = z.strictObject({
   after: message.optional(),
 });
 
-const fateSchema = z.strictObject({ at: time, node, is: z.enum(["up", "down", "paused"]) });
+const fateSchema = z.strictObject({
+  at: time,
+  node,
+  is: z.enum(["up", "down", "paused"]),
+  /** The fault of a program by which the node died. */
+  cause: z.string().optional(),
+});
 
 /** From now on these nodes and all others do not reach each other; none: the network is whole again. */
 const cutSchema = z.strictObject({ at: time, apart: z.array(node) });

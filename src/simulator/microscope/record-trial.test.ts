@@ -131,6 +131,15 @@ it("ends a recording at the time and the node at which a program breaks its law"
   expect(heading).toMatchObject({ until: 2150, isWhole: true });
 });
 
+it("records why a node of a program died", async () => {
+  const { id } = await loadProgram(join(packageRoot, "test", "programs", "faults.wasm"));
+  const { events } = await recordingOf({ protocol: id, nodes: 5, parameters: { fault: 1 }, clock });
+  const cause = expect.stringMatching(/^unreachable in .*, in timer\(\)$/) as unknown;
+  expect(events.filter((event) => "is" in event)).toEqual([
+    { at: 2150, node: 3, is: "down", cause },
+  ]);
+});
+
 it("records up to 100 nodes", () => {
   expect(() => checkRecordable(100)).not.toThrow();
   expect(() => checkRecordable(101)).toThrow("up to 100 nodes, got 101");

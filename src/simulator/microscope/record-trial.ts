@@ -12,7 +12,7 @@ import {
 } from "../../records/microscope/record.js";
 import type { Backend, Steps } from "../../shared/kernels/backend.js";
 import { watchedBackend } from "../../shared/kernels/ts.js";
-import { withPrograms } from "../programs/host.js";
+import { withPrograms, type Crash } from "../programs/host.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { Knowledge } from "./knowledge.js";
 import { Recorder, RecordingFull, type Clock } from "./recorder.js";
@@ -77,7 +77,11 @@ async function record(settings: TrialSettings, seed: number): Promise<RecordedTr
       seed,
       ...(protocol.kinds === undefined ? {} : { kinds: { ...protocol.kinds } }),
     },
-    events: eventsUntil(recorder.finish(), until, broken),
+    events: eventsUntil(
+      withDeaths(recorder.finish(), backend.host?.said().crashes ?? []),
+      until,
+      broken,
+    ),
   };
   return { recording, ...(digest === undefined ? {} : { digest }) };
 }
@@ -86,6 +90,23 @@ interface Ending {
   readonly digest?: string;
   readonly isWhole?: boolean;
   readonly broken?: SeenEvent;
+}
+
+/** Adds the nodes that died by a fault of their program. Such a node stays down, whatever was planned for it. */
+function withDeaths(events: readonly SeenEvent[], crashes: readonly Crash[]): readonly SeenEvent[] {
+  if (crashes.length === 0) return events;
+  const deaths = crashes.map(({ node, ms, cause }): SeenEvent => ({
+    at: ms,
+    node,
+    is: "down",
+    cause,
+  }));
+  const diedAt = new Map(crashes.map(({ node, ms }) => [node, ms]));
+  const isLater = (event: SeenEvent): boolean =>
+    "is" in event && event.at >= (diedAt.get(event.node) ?? Infinity);
+  return [...events.filter((event) => !isLater(event)), ...deaths].sort(
+    (one, other) => one.at - other.at,
+  );
 }
 
 /** On a round clock a trial ends as the next round begins, and nobody receives what is sent in that one. */

@@ -1,6 +1,6 @@
 /** One node without a trial: whatever it sends goes nowhere. */
-import { goNode } from "./go.js";
-import { HOST_MODULE, isGo, type NodeExports } from "./interface.js";
+import { instantiate } from "./instantiate.js";
+import { HOST_MODULE, type NodeExports } from "./interface.js";
 
 /** What a node may ask of its host, and who it is. */
 export interface Surroundings {
@@ -30,10 +30,8 @@ export function nodeAlone(
     log: ignore,
   };
   const imports = { [HOST_MODULE]: calls, env: { abort: ignore } };
-  const instance = isGo(module)
-    ? goNode(module, { imports, note: ignore }, { seed, node })
-    : new WebAssembly.Instance(module, imports);
-  const exports = instance.exports as unknown as NodeExports;
+  const instance = instantiate(module, { imports, note: ignore, print: ignore }, { seed, node });
+  const exports = instance.exports as NodeExports;
   memory = exports.memory;
   return exports;
 }

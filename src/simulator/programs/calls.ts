@@ -52,6 +52,8 @@ export class Calls {
   readonly #isObserved: boolean;
   readonly #decoder = new TextDecoder();
   #turn = 0;
+  /** Printed text whose line has not ended yet. */
+  #printed = "";
 
   constructor(stage: Stage, values: ReadonlyMap<string, number>, parts: Parts) {
     this.#stage = stage;
@@ -158,6 +160,7 @@ export class Calls {
         throw new NodeFault(`report() of node ${subject} of ${plan.nodes}`);
       this.#parts.beliefs?.note(subject, event === REPORT.down);
     } else if (event === REPORT.broken) {
+      this.endLine();
       const last = this.log.at(-1);
       throw new BrokenLaw(
         `node ${self} reports that its law ${subject} is broken, after ${this.#stage.now / US_PER_MS} ms ` +
@@ -167,10 +170,22 @@ export class Calls {
   }
 
   /** Adds a line to the log. */
-  note(text: string): void {
+  readonly note = (text: string): void => {
     if (this.log.length === LOG_LINES_MAX) this.log.shift();
     const { now, self } = this.#stage;
     this.log.push(`${(now / US_PER_MS / US_PER_MS).toFixed(3)} s node ${self}: ${text}`);
+  };
+
+  /** Adds what a node writes to stdout or stderr. */
+  readonly print = (text: string): void => {
+    const lines = (this.#printed + text).split(/\r?\n/).map((line) => line.slice(0, LOG_BYTES_MAX));
+    this.#printed = lines.pop()!;
+    for (const line of lines) this.note(line);
+  };
+
+  /** A call to a node has ended: the next text belongs to another node, or another time. */
+  endLine(): void {
+    if (this.#printed !== "") this.print("\n");
   }
 
   #text(at: number, length: number): string {

@@ -10,9 +10,9 @@ import { Beliefs } from "./beliefs.js";
 import { CALL, CALL_NAMES } from "./deadline.js";
 import { Calls } from "./calls.js";
 import { faultOf, NodeFault } from "./fault.js";
-import { goNode } from "./go.js";
 import { SeparateInstances, SharedInstance, type Instances } from "./instances.js";
-import { DATAGRAM, isGo, STREAM } from "./interface.js";
+import { instantiate } from "./instantiate.js";
+import { DATAGRAM, STREAM } from "./interface.js";
 import { moduleOf, restartsMs } from "./mix.js";
 import { Payloads } from "./payloads.js";
 import { Stage } from "./stage.js";
@@ -111,11 +111,9 @@ export class ProgramHost {
     const { state } = program;
     const make = (node: number): { readonly exports: object } => {
       const module = moduleOf(program, seed, node, stage.now / US_PER_MS);
-      const { imports } = this.#calls;
+      const { imports, note, print } = this.#calls;
       const open = (own: WebAssembly.Imports): { readonly exports: object } =>
-        isGo(module)
-          ? goNode(module, { imports: own, note: (text) => this.#calls.note(text) }, { seed, node })
-          : new WebAssembly.Instance(module, own);
+        instantiate(module, { imports: own, note, print }, { seed, node });
       return tape === undefined ? open(imports) : tape.make(node, imports, open);
     };
     this.#instances =
@@ -325,6 +323,7 @@ export class ProgramHost {
     } catch (error) {
       this.#bury(node, kind, error);
     }
+    this.#calls.endLine();
     words[callAt + 3] = 0;
   }
 
@@ -343,7 +342,7 @@ export class ProgramHost {
   #bury(node: number, kind: number, error: unknown): void {
     const cause = faultOf(error);
     if (cause === undefined) throw error;
-    const ms = this.#stage.now / US_PER_MS;
+    const ms = this.#stage.tick * this.#stage.plan.clock.tickMs;
     this.#crashes.push({ node, ms, cause: `${cause}, in ${CALL_NAMES[kind]}()` });
     this.#end(node, STATE.dead);
     const { outages } = this.#stage.plan.environment;
@@ -364,8 +363,8 @@ export function withPrograms(
   protocol: Protocol,
   { plan, seed, memory }: { plan: TrialPlan; seed: number; memory: WebAssembly.Memory },
   tape?: Tape,
-): Backend {
+): Backend & { readonly host?: ProgramHost } {
   if (protocol.program === undefined) return backend;
   const host = new ProgramHost(protocol, { plan, seed }, backend, memory, tape);
-  return { ...backend, steps: () => host.steps };
+  return { ...backend, steps: () => host.steps, host };
 }

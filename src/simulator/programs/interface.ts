@@ -1,8 +1,9 @@
 /**
  * What a module must have to be a node, and what it may ask of its host. docs/your-code.md describes the calls; the headers
- * in examples/programs declare them.
+ * in assembly/programs declare them.
  */
 import { InputError } from "../../shared/errors.js";
+import { WASI_CALLS, WASI_MODULE } from "./wasi.js";
 
 /** Raised when a call is taken away or changes its meaning. The module that imports come from carries it. */
 export const INTERFACE_VERSION = 1;
@@ -52,18 +53,30 @@ export function checkInterface(file: string, module: WebAssembly.Module): void {
     const isKnown = from === HOST_MODULE && IMPORTS.includes(name);
     // AssemblyScript's word for a trap.
     const isAbort = from === "env" && name === "abort";
-    if (isKnown || isAbort || GO_MODULES.includes(from)) continue;
+    if (isKnown || isAbort || GO_MODULES.includes(from) || from === WASI_MODULE) continue;
     throw new InputError(
       `${file} imports ${from}.${name}, which a node does not have; it may import from ${HOST_MODULE}: ` +
         IMPORTS.join(", "),
     );
   }
+  checkSystemCalls(file, module);
   const exported = WebAssembly.Module.exports(module).map(({ name }) => name);
   const needed = isGo(module) ? GO_EXPORTS : EXPORTS;
   const missing = needed.filter((name) => !exported.includes(name));
   if (missing.length === 0) return;
   throw new InputError(
     `${file} does not export ${missing.join(", ")}; a node exports ${needed.join(", ")}`,
+  );
+}
+
+function checkSystemCalls(file: string, module: WebAssembly.Module): void {
+  const missing = WebAssembly.Module.imports(module)
+    .filter(({ module: from, name }) => from === WASI_MODULE && !WASI_CALLS.includes(name))
+    .map(({ name }) => name);
+  if (missing.length === 0) return;
+  throw new InputError(
+    `${file} imports ${missing.join(", ")} of ${WASI_MODULE}, but a node has no files or sockets and cannot wait; ` +
+      `remove the call, or in C define a function for each, such as __imported_${WASI_MODULE}_${missing.at(-1)!}`,
   );
 }
 

@@ -38,6 +38,7 @@ export function stepText({ heading, lines }: Course, step: SeenEvent): string {
     return `Node ${step.node} learns from node ${from}: ${knownText(step.knows)}.`;
   }
   if ("is" in step) {
+    if (step.cause !== undefined) return `Node ${step.node} dies: ${step.cause}.`;
     const fate = { down: "goes down", paused: "is paused", up: "is up again" }[step.is];
     return `Node ${step.node} ${fate}.`;
   }
@@ -89,7 +90,12 @@ export function storyOf(course: Course): Story {
   const cut = isWhole ? "" : " The run went on: a page has no room for more messages.";
   return {
     question: `${title}: which messages do ${plural(nodes, "node")} send?`,
-    answer: brokenText(course) ?? crashText(course) ?? spreadText(course) ?? busyText(course),
+    answer:
+      brokenText(course) ??
+      deathText(course) ??
+      crashText(course) ??
+      spreadText(course) ??
+      busyText(course),
     more: `${parts.join(", ")}.${cut}`,
   };
 }
@@ -98,6 +104,16 @@ function brokenText({ steps, heading }: Course): string | undefined {
   const last = steps.at(-1);
   if (last === undefined || !("broken" in last)) return undefined;
   return `Node ${last.node} breaks a law after ${shortTime(last.at, heading.unit)}: ${last.broken}.`;
+}
+
+/** The first node that died by a fault of its program. */
+function deathText({ steps, heading: { unit } }: Course): string | undefined {
+  const [first, ...others] = steps
+    .filter((step) => "is" in step)
+    .filter(({ cause }) => cause !== undefined);
+  if (first === undefined) return undefined;
+  const more = others.length === 0 ? "" : ` ${plural(others.length, "more node")} died.`;
+  return `Node ${first.node} died after ${shortTime(first.at, unit)}: ${first.cause}.${more}`;
 }
 
 /** The first crash, and who came to know of it. */

@@ -89,6 +89,11 @@ export function detects(run: Run): boolean {
   return summaryOf(run, "falseAlarms") !== undefined;
 }
 
+/** true when the nodes are a user's program. Its packets are messages: nobody knows which of them carry news. */
+export function isProgram(run: Run): boolean {
+  return summaryOf(run, "diedNodes") !== undefined;
+}
+
 /** true for a model that watches or serves and spreads no rumor: all nodes are "covered" at once, which says nothing. */
 export function spreadsNothing({ trials }: Run): boolean {
   // A rumor has one informed node at its start; here there are all, or none until the first step has been counted.

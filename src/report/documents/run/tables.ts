@@ -4,7 +4,7 @@ import { possibleInterval } from "../../../simulator/metrics/summary.js";
 import { formatCount } from "../../../shared/units.js";
 import { formatMean, formatValue, type Format } from "../../format.js";
 import { describeMetric, milestoneName, milestonesOf } from "../../metrics.js";
-import { meanOf, speedupOf, spreadsNothing, summaryOf, type Run } from "./runs.js";
+import { isProgram, meanOf, speedupOf, spreadsNothing, summaryOf, type Run } from "./runs.js";
 import { isReplaced, metricText } from "./values.js";
 import { figureColumns, type Table } from "../../table.js";
 import { hasBothBackends } from "./status.js";
@@ -54,20 +54,56 @@ function meanText(summary: Summary | undefined, format: Format, trials: number):
   return `${formatMean(summary.mean, half, format)}${summary.count < trials ? ` (${summary.count} of ${trials})` : ""}`;
 }
 
+type Cost = readonly [title: string, cell: (run: Run) => string];
+
+const metricCost = (title: string, name: string, format?: Format): Cost => [
+  title,
+  (run) => formatValue(meanOf(run, name), format ?? describeMetric(name).format),
+];
+
+const COPY_COSTS: readonly Cost[] = [
+  metricCost("Copies per node", "messagesPerNode"),
+  metricCost("Redundant per node", "redundancy"),
+  metricCost("Bytes per node", "bytesPerNode"),
+  metricCost("Copies sent", "messages", "count"),
+  metricCost("Requests", "requests", "count"),
+  metricCost("Lost", "lost", "count"),
+];
+
+/** Beside a program, the copies and requests of a model count together. */
+const MESSAGE_COSTS: readonly Cost[] = [
+  [
+    "Messages per node",
+    (run) => formatValue(allMessages(run, run.record.scenario.nodes), "number"),
+  ],
+  metricCost("Bytes per node", "bytesPerNode"),
+  ["Messages sent", (run) => formatValue(allMessages(run, 1), "count")],
+  metricCost("Lost", "lost", "count"),
+];
+
+function allMessages(run: Run, per: number): number | null {
+  const copies = meanOf(run, "messages");
+  return copies === null ? null : (copies + (meanOf(run, "requests") ?? 0)) / per;
+}
+
+/** Labels of a program's metrics; "" leaves one out. */
+const OF_PROGRAMS: Readonly<Record<string, string>> = {
+  messagesPerNode: "Messages that a node sends",
+  messages: "Messages, all nodes",
+  lost: "Messages lost on the way, all nodes",
+  requests: "",
+  redundancy: "",
+};
+
 export function costTable(runs: readonly Run[]): Table {
-  const metrics = ["messagesPerNode", "redundancy", "bytesPerNode"];
+  const costs = runs.some(isProgram) ? MESSAGE_COSTS : COPY_COSTS;
   const hasTop = runs.some(({ record }) => record.observed?.load.topShare !== undefined);
   const hasZones = runs.some((run) => meanOf(run, "crossDcBytes") !== null);
   return {
     caption: "What a node pays: means over trials and, where a trial was traced, its load",
     columns: figureColumns(
       "Run",
-      "Copies per node",
-      "Redundant per node",
-      "Bytes per node",
-      "Copies sent",
-      "Requests",
-      "Lost",
+      ...costs.map(([title]) => title),
       "Load p50",
       "Load p99",
       "Load max",
@@ -76,8 +112,7 @@ export function costTable(runs: readonly Run[]): Table {
     ),
     rows: runs.map((run) => [
       run.label,
-      ...metrics.map((name) => formatValue(meanOf(run, name), describeMetric(name).format)),
-      ...["messages", "requests", "lost"].map((name) => formatValue(meanOf(run, name), "count")),
+      ...costs.map(([, cell]) => cell(run)),
       ...(["p50", "p99", "max"] as const).map((name) =>
         formatValue(run.record.observed?.load[name], "count"),
       ),
@@ -150,7 +185,9 @@ export function metricsTable(run: Run): Table {
     for (const [name, summary] of Object.entries(arm.summary)) {
       const isTime = timed.has(name);
       if ((!isTime && arm !== run.arm) || isReplaced(run, name) || untold.has(name)) continue;
-      const { label, format } = metricText(run.record, name);
+      const { label: usual, format } = metricText(run.record, name);
+      const label = (isProgram(run) ? OF_PROGRAMS[name] : undefined) ?? usual;
+      if (label === "") continue;
       const suffix = isTime ? `, ${arm.backend === "wasm" ? "WASM" : "TypeScript"}` : "";
       const { count, mean, stddev, min, p50, p90, p99, max } = summary;
       const [low, high] = possibleInterval(summary, format === "percent");

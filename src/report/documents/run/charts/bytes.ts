@@ -1,7 +1,7 @@
 /** Bytes a node sends, rumor copies and requests together. */
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
-import { comparableCosts, meanOf, type Run } from "../runs.js";
+import { comparableCosts, isProgram, meanOf, type Run } from "../runs.js";
 import { figureColumns } from "../../../table.js";
 
 /** Such runs end when their time is over, not when all know: only rates compare them. */
@@ -31,15 +31,21 @@ export function bytesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const views = runs.some((run) => meanOf(run, "viewBytesPerNode") !== null)
     ? ", exchanges of views do not"
     : "";
+  const hasProgram = runs.some(isProgram);
   return {
     model: {
       id: "bytes",
       title: "Bytes sent",
-      summary: `${lead}${least.label} sends ${bytes(least.value)} ${per}${rest}. Requests count too${views}.`,
+      summary: `${lead}${least.label} sends ${bytes(least.value)} ${per}${rest}. ${hasProgram ? "All messages count" : "Requests count too"}${views}.`,
       kind: "bars",
       x: { label: `bytes sent ${per}`, format: "bytes", scale: "linear", min: 0 },
       rows: shown.map(({ label }) => label),
-      parts: [{ label: "rumor copies and requests", values: shown.map(({ value }) => value) }],
+      parts: [
+        {
+          label: hasProgram ? "messages" : "rumor copies and requests",
+          values: shown.map(({ value }) => value),
+        },
+      ],
     },
     table: {
       caption: "Bytes sent: means over trials",

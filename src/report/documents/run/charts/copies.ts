@@ -1,7 +1,7 @@
 /** Where the copies went: the one that informed a node, the redundant ones, the lost ones. */
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
-import { comparableCosts, meanOf, type Run } from "../runs.js";
+import { comparableCosts, isProgram, meanOf, type Run } from "../runs.js";
 import { figureColumns } from "../../../table.js";
 
 export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
@@ -11,7 +11,7 @@ export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
     const lost = meanOf(run, "lost");
     // A model with its own measure of this name counts one broadcast of many.
     const isOwn = Object.hasOwn(run.record.measures ?? {}, "redundancy");
-    if (total === null || redundant === null || isOwn) return [];
+    if (total === null || redundant === null || isOwn || isProgram(run)) return [];
     const lostPerNode = (lost ?? 0) / run.record.scenario.nodes;
     const rest = Math.max(0, total - redundant - lostPerNode);
     // One copy informs a node: what is left was on its way as the trial ended, or informed a node that had forgotten.

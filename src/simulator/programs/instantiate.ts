@@ -1,0 +1,38 @@
+/** Makes the instance of a node, with the runtime that its language needs. */
+import { goNode } from "./go.js";
+import { HOST_MODULE, isGo, type NodeExports } from "./interface.js";
+import { WASI_MODULE, wasiCalls } from "./wasi.js";
+
+export interface NodeHost {
+  /** The calls of the interface for nodes. */
+  readonly imports: WebAssembly.Imports;
+  /** Adds a line to the log. */
+  readonly note: (line: string) => void;
+  /** Adds text to the log; it may contain several lines, or a part of one. */
+  readonly print: (text: string) => void;
+}
+
+const usesWasi = new WeakMap<WebAssembly.Module, boolean>();
+
+export function instantiate(
+  module: WebAssembly.Module,
+  { imports, note, print }: NodeHost,
+  identity: { readonly seed: number; readonly node: number },
+): { readonly exports: object } {
+  if (isGo(module)) return goNode(module, { imports, note }, identity);
+  if (!usesWasi.has(module)) {
+    usesWasi.set(
+      module,
+      WebAssembly.Module.imports(module).some((each) => each.module === WASI_MODULE),
+    );
+  }
+  if (usesWasi.get(module) !== true) return new WebAssembly.Instance(module, imports);
+  const { now, random } = imports[HOST_MODULE] as Record<"now" | "random", () => number>;
+  const memory = (): WebAssembly.Memory => (instance.exports as unknown as NodeExports).memory;
+  const wasi = wasiCalls({ memory, print, now, random });
+  const instance: WebAssembly.Instance = new WebAssembly.Instance(module, {
+    ...imports,
+    [WASI_MODULE]: wasi,
+  });
+  return instance;
+}
