@@ -5,14 +5,17 @@ import type { Scenario } from "../../simulator/scenario/scenario.js";
 import { noteAll } from "./sweep/tasks.js";
 import { scenarioNotes, settingNotes } from "./scenario-notes.js";
 
+/** A file of the user's, with the name of a built-in scenario. */
+const own = { name: "demo", title: "", scenarios: [] };
+
 const settings = { protocol: "push", nodes: 100 };
 const PUSH = await resolveScenario([{ settings, label: (field) => field }]).build();
 const resolved = (...notes: string[]) => ({ notes }) as unknown as ResolvedScenario;
 
 it("of a built-in scenario are only those on flags", () => {
   const given = [resolved("--a is b", "c is d"), resolved("c is d")];
-  expect([...settingNotes("demo", given)]).toEqual(["--a is b"]);
-  expect([...settingNotes("mine.yaml", given)]).toEqual(["--a is b", "c is d"]);
+  expect([...settingNotes({ ...own, isBuiltin: true }, given)]).toEqual(["--a is b"]);
+  expect([...settingNotes(own, given)]).toEqual(["--a is b", "c is d"]);
 });
 
 it.each([
@@ -55,6 +58,6 @@ it.each([
 ])("of a sweep are ten of %d", (count, text) => {
   const lines: string[] = [];
   const scenario = resolved(...Array.from({ length: count }, (_, at) => String(at)));
-  noteAll("mine", [{ scenario, values: [], settings }], [], { note: (line) => lines.push(line) });
+  noteAll(own, [{ scenario, values: [], settings }], [], { note: (line) => lines.push(line) });
   expect(lines.join(" ")).toBe(text);
 });

@@ -1,17 +1,23 @@
 /** What a person is told of a scenario before it runs: what was understood, what the network is like, what to doubt. */
 import type { Duration } from "../../simulator/network/network.js";
 import { partsText } from "../../report/documents/run/runs.js";
-import { builtinNames } from "../../simulator/scenario/find.js";
+import { sameNameNote } from "../../simulator/run/suite.js";
+import type { LoadedSuite } from "../../simulator/scenario/load.js";
 import type { ResolvedScenario } from "../../simulator/scenario/resolve.js";
 import { tickCaution } from "../../simulator/scenario/tick.js";
 import { trimmed } from "../../shared/units.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
 /** A built-in scenario means what its file says: then only notes on what was typed are for the user. */
-export function settingNotes(name: string, scenarios: readonly ResolvedScenario[]): Set<string> {
+export function settingNotes(
+  suite: LoadedSuite,
+  scenarios: readonly ResolvedScenario[],
+): Set<string> {
   const notes = scenarios.flatMap((scenario) => scenario.notes);
-  const isBuiltin = builtinNames().includes(name);
-  return new Set(notes.filter((note) => !isBuiltin || note.startsWith("--")));
+  const isBuiltin = suite.isBuiltin === true;
+  const kept = notes.filter((note) => !isBuiltin || note.startsWith("--"));
+  const sameName = isBuiltin ? sameNameNote(suite.name) : undefined;
+  return new Set(sameName === undefined ? kept : [sameName, ...kept]);
 }
 
 export function scenarioNotes(scenario: Scenario): string[] {

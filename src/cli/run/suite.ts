@@ -58,7 +58,7 @@ export async function runSuite(name: string, flags: RunFlags, context: Context):
   checkFolderWritable("--out", flags.out);
   if (flags.report) checkFileWritable("--out", page);
 
-  for (const note of settingNotes(name, resolved)) context.note(note);
+  for (const note of settingNotes(suite, resolved)) context.note(note);
   const records: RunRecord[] = [];
   const written: string[] = [];
   const keep = (record: RunRecord): void => {

@@ -51,7 +51,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   const environment = await context.environment();
   const tasks = await buildTasks(sweep.variants, environment.wasmHash);
   const least = leastOf(flags.least, tasks);
-  noteAll(suite.name, sweep.variants, tasks, context);
+  noteAll(suite, sweep.variants, tasks, context);
   const { race, runs, interrupted } = await context.watch((watched) =>
     search({ tasks, least, trialsMin, trialsMax: Math.max(TRIALS_MAX, trialsMin) }, flags, {
       ...watched,

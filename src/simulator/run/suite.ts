@@ -39,7 +39,7 @@ export async function openSuite(name: string, mix: readonly string[] = []): Prom
 
 /** A line for a user whose protocol has the name of a built-in scenario, and who typed that name without "./". */
 export function sameNameNote(name: string): string | undefined {
-  if (!builtinNames().includes(name) || !isOwnFolder(name)) return undefined;
+  if (!isOwnFolder(name)) return undefined;
   return `${name} is the built-in scenario; ./${name} runs the protocol in your folder`;
 }
 

@@ -25,8 +25,8 @@ export function builtinNames(): string[] {
 }
 
 /** Loads a built-in; messages name it by its file name alone. */
-export function loadBuiltin(name: string): Promise<LoadedSuite> {
-  return loadSuite(join(builtinFolder, `${name}.yaml`));
+export async function loadBuiltin(name: string): Promise<LoadedSuite> {
+  return { ...(await loadSuite(join(builtinFolder, `${name}.yaml`))), isBuiltin: true };
 }
 
 /** true for a name that means something without any file of the user's. */

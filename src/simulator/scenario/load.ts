@@ -17,6 +17,8 @@ export interface LoadedSuite {
   readonly name: string;
   readonly title: string;
   readonly scenarios: readonly SettingsLayer[];
+  /** true for a scenario of the package. A user's file may have the same name. */
+  readonly isBuiltin?: true;
 }
 
 /** Content of a file, and a function that gives the line of a field ("" where it is unknown). */

@@ -40,7 +40,7 @@ export async function runSweep(
     const lanes = lanesFor(tasks[0]!.scenario.workers, nodesMax);
     return { output: `${await forecast(tasks, lanes)}\n` };
   }
-  noteAll(suite.name, variants, tasks, context);
+  noteAll(suite, variants, tasks, context);
   const stem = join(flags.out, `${suite.name}-${sweepId(tasks)}`);
   const journal = openSweepJournal(`${stem}.part.jsonl`);
   const runs = new Map<string, SweptRun>();

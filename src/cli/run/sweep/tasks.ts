@@ -122,14 +122,14 @@ const NOTES_MAX = 10;
 
 /** What a person is told of the combinations, each line once. */
 export function noteAll(
-  name: string,
+  suite: LoadedSuite,
   variants: readonly ResolvedVariant[],
   tasks: readonly SweepTask[],
   { note }: Pick<Context, "note">,
 ): void {
   const notes = new Set([
     ...settingNotes(
-      name,
+      suite,
       variants.map(({ scenario }) => scenario),
     ),
     ...tasks.flatMap(({ scenario }) => scenarioNotes(scenario)),
