@@ -21,10 +21,10 @@ inputs:
     description: Only benches with this in their name.
     default: ""
   suite:
-    description: Your own benches, a file or a pattern. Without it hearsay's are measured.
+    description: Your benches, a file or a pattern on each line. Without it, all files with names like parse.bench.ts.
     default: ""
   build:
-    description: "With suite: a line of the shell that builds a commit, such as npm run build."
+    description: A line of the shell that builds a commit, such as npm run build.
     default: ""
   size:
     description: Built files whose sizes are compared, or a pattern of them. Without it hearsay's own, if those are built.
@@ -74,6 +74,9 @@ inputs:
   out:
     description: Folder of records and floors, as hearsay calibrate wrote them.
     default: reports
+  working-directory:
+    description: Folder of the package that is measured. Other paths are relative to it.
+    default: .
   artifact:
     description: Name of the artifact. A shard adds its number.
     default: hearsay
@@ -146,12 +149,35 @@ runs:
 
     - name: Install packages
       shell: bash
+      working-directory: ${{ inputs.working-directory }}
       run: |
-        if [ ! -d node_modules ]; then npm ci; fi
+        # A package of a workspace has its lockfile in a folder above.
+        while [ ! -d node_modules ]; do
+          if [ -f pnpm-lock.yaml ]; then
+            command -v pnpm > /dev/null || corepack enable
+            pnpm install --frozen-lockfile
+          elif [ -f yarn.lock ]; then
+            corepack enable
+            if grep -q '^__metadata:' yarn.lock; then yarn install --immutable; else yarn install --frozen-lockfile; fi
+          elif [ -f bun.lock ]; then
+            command -v bun > /dev/null || npm install --global bun
+            bun install --frozen-lockfile
+          elif [ -f package-lock.json ] || [ -f npm-shrinkwrap.json ]; then
+            npm ci
+          elif [ -n "$(git rev-parse --show-prefix)" ]; then
+            cd ..
+            continue
+          else
+            echo "::error title=hearsay::There is no lockfile: install the packages in a step before this one."
+            exit 2
+          fi
+          break
+        done
 
     - name: Measure, or join the shards
       id: gate
       shell: bash
+      working-directory: ${{ inputs.working-directory }}
       env:
         FOLDER: ${{ steps.place.outputs.folder }}
         BASE: ${{ steps.base.outputs.commit }}
@@ -201,7 +227,7 @@ runs:
         else
           value --budget "$BUDGET"
           value --only "$ONLY"
-          value --suite "$SUITE"
+          while IFS= read -r suite; do value --suite "$suite"; done <<< "$SUITE"
           value --build "$BUILD"
           value --size "$SIZE"
           value --size-limit "$SIZE_LIMIT"

@@ -13,9 +13,10 @@ on:
 permissions:
   contents: read
 
-# A newer push makes an older measurement of the same pull request pointless; a history keeps every commit.
+# A newer push cancels the measurement of the same pull request. Each push to main has a group of its own: GitHub keeps
+# only one waiting run in a group.
 concurrency:
-  group: hearsay-${{ github.ref }}
+  group: hearsay-${{ github.event_name == 'pull_request' && github.ref || github.sha }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
@@ -81,8 +82,6 @@ jobs:
     permissions:
       # Records are kept in a branch of their own.
       contents: write
-    # One writer at a time.
-    concurrency: hearsay-history
     env:
       # A tag. Every commit is measured against the same build, in the same session, so the trend outlives
       # changes of runner and CPU. It moves only by a run that measures the old and the new reference.
@@ -129,9 +128,14 @@ jobs:
       - name: Keep them
         run: |
           cd "$STORE"
-          git add --all
+          # Each record is a file of its own, so the commits of two runs never conflict.
+          git add records
           # A job that is run again may bring nothing new.
           if git diff --cached --quiet; then exit 0; fi
-          git -c user.name=hearsay -c user.email=hearsay@users.noreply.github.com \
-            commit --quiet -m "history: ${GITHUB_SHA::12}"
-          git push origin "HEAD:refs/heads/$BRANCH"
+          author=(-c user.name=hearsay -c user.email=hearsay@users.noreply.github.com)
+          git "${author[@]}" commit --quiet -m "history: ${GITHUB_SHA::12}"
+          for _ in $(seq 20); do
+            if git push origin "HEAD:refs/heads/$BRANCH"; then exit 0; fi
+            git "${author[@]}" pull --rebase --autostash origin "$BRANCH"
+          done
+          exit 1

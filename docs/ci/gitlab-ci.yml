@@ -1,28 +1,38 @@
-# Copy into .gitlab-ci.yml, or include it. What each part is for: docs/ci/README.md.
-#
-# A merge request is measured against the commit it started from. The job shows its verdicts as tests, its
-# times as metrics, and keeps one note on the merge request.
-stages: [measure]
-
+# Written by `hearsay new ci gitlab`. Measures each change against what it would be merged into.
 hearsay:
-  stage: measure
-  image: node:22
+  # Every project has this stage, and GitLab creates no pipeline for it alone. In another stage the job could become
+  # the only job of a merge request pipeline, and "Pipelines must succeed" would then ignore your tests.
+  stage: .post
+  # It does not wait for other jobs.
+  needs: []
+  image: node:24
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
-  # A newer push makes this measurement pointless.
+    # For a project that has only branch pipelines.
+    - if: >-
+        $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
+        && $CI_COMMIT_REF_PROTECTED != "true"
   interruptible: true
   timeout: 30 minutes
   variables:
-    # The whole history: base and head are both built from this clone.
+    # Both commits are built from this clone.
     GIT_DEPTH: "0"
     HEARSAY_BUDGET: 10m
   before_script:
     - npm ci
   script:
-    # One script: what fails on the way ends the job, but the gate's own code waits for the note.
     - |
-      mkdir -p hearsay
-      base="$CI_MERGE_REQUEST_DIFF_BASE_SHA"
+      if [ -n "${CI_MERGE_REQUEST_IID:-}" ]; then
+        # With merged results HEAD contains newer commits of the target. They are not part of the change.
+        base="${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}"
+      else
+        git fetch --quiet origin "$CI_DEFAULT_BRANCH"
+        base=$(git merge-base FETCH_HEAD HEAD || git rev-parse FETCH_HEAD)
+        # "group/project!7,group/project!9": the note goes to the first, if it belongs to this project.
+        open="${CI_OPEN_MERGE_REQUESTS:-}"
+        open="${open%%,*}"
+        if [ "${open%!*}" = "$CI_PROJECT_PATH" ]; then export CI_MERGE_REQUEST_IID="${open##*!}"; fi
+      fi
       if ! git rev-parse --verify --quiet --end-of-options "$base^{commit}" > /dev/null; then
         echo "The base $base is not in this clone: set GIT_DEPTH to 0."
         exit 2
@@ -31,22 +41,28 @@ hearsay:
       npx --no-install hearsay gate --base="$base" --budget="$HEARSAY_BUDGET" --out=hearsay \
         --markdown=hearsay/comment.md --junit=hearsay/junit.xml \
         --openmetrics=hearsay/metrics.txt --csv=hearsay/rows.csv || code=$?
-      if [ ! -f hearsay/comment.md ]; then
-        printf '%s\n\n%s\n' '<!-- hearsay: paired measuring -->' \
-          "### ✗ Nothing was measured (exit $code): the log of the job says why" > hearsay/comment.md
-      fi
-      # HEARSAY_GITLAB_TOKEN: a project access token with the scope api, as a masked variable. Without it
-      # (as in merge requests from forks) there is no note; the artifact holds its text.
-      if [ -n "${HEARSAY_GITLAB_TOKEN:-}" ]; then
-        node tools/ci/comment.mjs hearsay/comment.md
+      mkdir -p hearsay && cd hearsay
+      {
+        echo '<!-- hearsay: paired measuring -->'
+        if [ -s comment.md ]; then
+          tail -n +2 comment.md
+        else
+          printf '\n%s\n' '### ✗ Nothing was measured: see the log of the job'
+        fi
+      } > post.md
+      # A project access token with the scope api, as a masked variable. Branches that are not protected get no
+      # protected variables.
+      if [ -z "${HEARSAY_GITLAB_TOKEN:-}" ]; then
+        echo "No note on the merge request: HEARSAY_GITLAB_TOKEN is not set, or is protected."
+      elif [ -n "${CI_MERGE_REQUEST_IID:-}" ]; then
+        node "$(dirname "$(node -p 'require.resolve("hearsay")')")/../tools/ci/comment.mjs" post.md
       fi
       exit "$code"
   artifacts:
     when: always
     expire_in: 30 days
-    paths: [hearsay/]
+    paths: ["hearsay/"]
     reports:
-      # The merge request's list of tests: regressed is a failure, undecided is skipped.
-      junit: hearsay/junit.xml
-      # Compared with the target branch in the merge request (GitLab Premium).
-      metrics: hearsay/metrics.txt
+      junit: "hearsay/junit.xml"
+      # Shown in merge requests by GitLab Premium.
+      metrics: "hearsay/metrics.txt"

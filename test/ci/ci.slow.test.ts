@@ -95,8 +95,8 @@ describe("the files", () => {
       "job job needs gone, which is no job",
       "job job: the action has no input bugdet",
     ]);
-    expect(gitlabFaults({ ...gitlab, stages: ["other"] })).toEqual([
-      "hearsay: measure is no stage",
+    expect(gitlabFaults({ job: { ...(gitlab["hearsay"] as object), stage: "test" } })).toEqual([
+      "job: in the stage test it could start a pipeline",
     ]);
   });
 });
@@ -419,7 +419,7 @@ describe("a merge request on GitLab", () => {
     const { world, commits } = makeWorld(service, { stubCode: 2 });
     const failed = await runGitlab(world, installed, variables(service, commits.base));
     expect(failed.code).toBe(2);
-    expect(service.comments[1]!.body).toContain("### ✗ Nothing was measured (exit 2)");
+    expect(service.comments[1]!.body).toContain("### ✗ Nothing was measured");
   });
 
   it("says what to do where the base is not in the clone, and needs no token", async () => {

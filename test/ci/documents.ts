@@ -12,6 +12,8 @@ export interface Step {
   readonly run?: string;
   readonly shell?: string;
   readonly uses?: string;
+  readonly "working-directory"?: string;
+  readonly "continue-on-error"?: boolean;
   readonly with?: Readonly<Record<string, string | number | boolean>>;
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -124,6 +126,10 @@ const KEYS = {
 /** Whose code runs with the job's token: these alone, each at a version. */
 const ACTIONS = /^actions\/(?:checkout|setup-node|upload-artifact|download-artifact)@v\d+$/;
 
+export function isOurAction({ uses }: Step): boolean {
+  return uses === "./" || uses === "owner/hearsay@v1";
+}
+
 export function actionFaults(action: Action): string[] {
   const faults = unknownKeys("action", action, KEYS.action);
   for (const [name, input] of Object.entries(action.inputs)) {
@@ -155,7 +161,7 @@ export function workflowFaults(workflow: Workflow, action: Action): string[] {
     }
     job.steps.forEach((step, index) => {
       faults.push(...stepFaults(step, job.steps.slice(0, index), KEYS.step, null));
-      if (step.uses !== "./") return;
+      if (!isOurAction(step)) return;
       for (const input of Object.keys(step.with ?? {})) {
         if (!(input in action.inputs)) faults.push(`job ${id}: the action has no input ${input}`);
       }
@@ -166,16 +172,15 @@ export function workflowFaults(workflow: Workflow, action: Action): string[] {
 
 export function gitlabFaults(file: Readonly<Record<string, unknown>>): string[] {
   const faults: string[] = [];
-  const stages = file["stages"] as readonly string[];
   for (const [name, job] of Object.entries(file)) {
-    if (name === "stages") continue;
     const { stage, artifacts, before_script, script } = job as GitlabJob & {
       readonly stage: string;
     };
     faults.push(...unknownKeys(name, job as object, KEYS.gitlabJob));
     faults.push(...unknownKeys(`${name}: artifacts`, artifacts, KEYS.gitlabArtifacts));
     faults.push(...unknownKeys(`${name}: reports`, artifacts.reports, KEYS.gitlabReports));
-    if (!stages.includes(stage)) faults.push(`${name}: ${stage} is no stage`);
+    // GitLab creates no pipeline for this stage alone, and every project has it.
+    if (stage !== ".post") faults.push(`${name}: in the stage ${stage} it could start a pipeline`);
     for (const line of [...before_script, ...script]) faults.push(...shellFaults(name, line));
   }
   return faults;
@@ -201,7 +206,7 @@ function stepFaults(
   const faults = unknownKeys(name, step, known);
   if ((step.run === undefined) === (step.uses === undefined))
     faults.push(`${name}: run or uses, one of them`);
-  if (step.uses !== undefined && step.uses !== "./" && !ACTIONS.test(step.uses)) {
+  if (step.uses !== undefined && !isOurAction(step) && !ACTIONS.test(step.uses)) {
     faults.push(`${name}: ${step.uses} is not one of the actions we take, at a version`);
   }
   const { run, ...rest } = step;

@@ -31,7 +31,7 @@ export async function runGitlab(
     ...variables,
   };
   const depth = env["GIT_DEPTH"] === "0" ? "" : `--depth ${Number(env["GIT_DEPTH"] ?? 20)}`;
-  const clone = `git init --quiet "$1" && cd "$1" && git fetch --quiet ${depth} "file://$2" "$3" && git checkout --quiet --detach FETCH_HEAD`;
+  const clone = `git init --quiet "$1" && cd "$1" && git remote add origin "file://$2" && git fetch --quiet ${depth} origin "$3" && git checkout --quiet --detach FETCH_HEAD`;
   const cloned = await execute(
     ["-ec", clone, "clone", workspace, world.origin, world.event.ref],
     folder,

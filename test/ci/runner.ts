@@ -13,8 +13,15 @@ import {
   readFileSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
-import { readYaml, type Action, type Job, type Step, type Workflow } from "./documents.js";
+import { join, resolve } from "node:path";
+import {
+  isOurAction,
+  readYaml,
+  type Action,
+  type Job,
+  type Step,
+  type Workflow,
+} from "./documents.js";
 import { holds, interpolate, type Scope, type Value } from "./expressions.js";
 
 export interface Event {
@@ -150,6 +157,7 @@ function makeMachine(world: World): Machine {
   const folder = mkdtempSync(join(world.folder, "machine-"));
   const temp = join(folder, "temp");
   mkdirSync(temp);
+  mkdirSync(join(folder, "workspace"));
   return {
     world,
     temp,
@@ -199,7 +207,7 @@ async function runSteps(machine: Machine, frame: Frame, steps: readonly Step[]):
       step.run === undefined
         ? await runUses(machine, frame, { step, outputs, scope: scope() })
         : await runShell(machine, frame, { step, outputs, scope: scope() });
-    if (!isFine) frame.status = "failure";
+    if (!isFine && step["continue-on-error"] !== true) frame.status = "failure";
     if (step.id !== undefined) frame.steps[step.id] = { outputs };
   }
 }
@@ -231,7 +239,7 @@ async function runShell(
       ...(step.shell === "bash" ? ["-eo", "pipefail"] : ["-e"]),
       file("script"),
     ],
-    workspace,
+    join(workspace, interpolate(step["working-directory"] ?? ".", scope)),
     {
       PATH,
       HOME,
@@ -292,7 +300,7 @@ export function execute(
 async function runUses(machine: Machine, frame: Frame, run: StepRun): Promise<boolean> {
   const { step, scope } = run;
   const given = filled(step.with ?? {}, scope);
-  const name = step.uses!.replace(/@.*/, "");
+  const name = isOurAction(step) ? "./" : step.uses!.replace(/@.*/, "");
   switch (name) {
     case "actions/checkout":
       return checkout(machine, given["fetch-depth"] ?? "1");
@@ -330,16 +338,24 @@ function artifactFolder({ world }: Machine, name: string): string {
   return join(world.folder, "artifacts", name);
 }
 
-function upload(machine: Machine, { name = "artifact", path = "" }: Outputs): boolean {
+function upload(machine: Machine, given: Outputs): boolean {
+  const { name = "artifact" } = given;
+  const path = resolve(machine.workspace, given["path"] ?? "");
   // What the service refuses, also on other systems than ours.
-  if (/["/\\:<>|*?\r\n]/.test(name) || !existsSync(path)) return false;
+  if (/["/\\:<>|*?\r\n]/.test(name)) return false;
+  if (!existsSync(path)) return given["if-no-files-found"] === "ignore";
   cpSync(path, artifactFolder(machine, name), { recursive: true });
   machine.log += `uploaded ${name}: ${readdirSync(path).sort().join(", ")}\n`;
   return true;
 }
 
-/** Each artifact in a folder of its name. */
-function download(machine: Machine, { pattern = "*", path = "" }: Outputs): boolean {
+/** One artifact by its name, or each that matches in a folder of its name. */
+function download(machine: Machine, { name: only, pattern = "*", path = "" }: Outputs): boolean {
+  if (only !== undefined) {
+    if (!existsSync(artifactFolder(machine, only))) return false;
+    cpSync(artifactFolder(machine, only), join(machine.workspace, path), { recursive: true });
+    return true;
+  }
   const all = artifactFolder(machine, "");
   const [start = "", end = ""] = pattern.split("*");
   const names = existsSync(all) ? readdirSync(all) : [];

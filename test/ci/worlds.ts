@@ -1,5 +1,5 @@
 /** Repositories with a pull request, and the hearsay that their jobs find: the built one, or a stub. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { artifact, packageRoot } from "../../src/shared/artifacts.js";
 import { gateRepository, type BenchText } from "../cli/gate-repository.js";
@@ -20,13 +20,13 @@ for arg in "$@"; do
   case "$arg" in --out=*) out="\${arg#--out=}" ;; esac
 done
 if [ "$STUB_CODE" != 2 ]; then
+  mkdir -p "$out"
   for arg in "$@"; do
     case "$arg" in
       --markdown=* | --junit=* | --openmetrics=* | --csv=*)
         printf '<!-- hearsay: paired measuring -->\\n\\nstub %s\\n' "$STUB_CODE" > "\${arg#*=}" ;;
     esac
   done
-  mkdir -p "$out"
   printf '{}\\n' > "$out/gate-$(printf %08x $$).jsonl"
 fi
 printf '::error::name of a bench\\n'
@@ -36,13 +36,18 @@ exit "$STUB_CODE"`;
  * What `npx --no-install` comes to where the package is there. npm's own takes a second each time: it is played
  * where hearsay itself is.
  */
-const NPX = `shift; name="$1"; shift; exec "node_modules/.bin/$name" "$@"`;
+const NPX = `shift; name="$1"; shift; exec "$(git rev-parse --show-toplevel)/node_modules/.bin/$name" "$@"`;
 
 /** history is built beside this test; here it stands in: it keeps what it is given where the workflow looks. */
 const HISTORY = `
+store=reports/history
+case "$3" in --store=*) store="\${3#--store=}" ;; esac
 case "$1 $2" in
-  "history add") shift 2; cp -- "$@" reports/history/ && exit 0 ;;
-  "history trend") echo "a trend of $(ls reports/history | wc -l) records"; exit 0 ;;
+  "history add")
+    for record in "$@"; do :; done
+    mkdir -p "$store/records" && echo $$ > "$store/index.sqlite" && cp -- "$record" "$store/records/"
+    exit ;;
+  "history trend") echo "a trend of $(ls "$store/records" | wc -l) records"; exit 0 ;;
 esac`;
 
 export interface PullRequest {
@@ -100,14 +105,19 @@ export function makeWorld(service: Service, settings: WorldSettings = {}): PullR
       PATH: `${ownPrograms}:${process.env["PATH"] ?? ""}`,
     },
     // Where npx finds it.
-    prepare: (workspace) =>
-      writeProgram(
-        join(workspace, "node_modules", ".bin"),
-        "hearsay",
-        `${HISTORY}\n${isReal ? REAL : STUB}`,
-      ),
+    prepare: (workspace) => installStub(workspace, isReal ? REAL : STUB),
   };
   return { world, commits: { base, head, merge }, argsFile };
+}
+
+/** The package hearsay below `folder`, with the script of comments, and `script` as its command. */
+export function installStub(folder: string, script = STUB): void {
+  const installed = join(folder, "node_modules", "hearsay");
+  writeProgram(join(folder, "node_modules", ".bin"), "hearsay", `${HISTORY}\n${script}`);
+  writeProgram(join(installed, "dist"), "index.js", "");
+  for (const name of ["package.json", "tools/ci"]) {
+    cpSync(join(packageRoot, name), join(installed, name), { recursive: true });
+  }
 }
 
 export function pushEvent(): Event {
@@ -115,11 +125,17 @@ export function pushEvent(): Event {
 }
 
 export function pullRequestEvent(base: string, head: string): Event {
-  const payload = { pull_request: { number: 1, base: { sha: base }, head: { sha: head } } };
+  const payload = {
+    pull_request: {
+      number: 1,
+      base: { sha: base },
+      head: { sha: head, repo: { full_name: "o/r" } },
+    },
+  };
   return { name: "pull_request", payload, ref: "refs/pull/1/merge" };
 }
 
-function writeProgram(folder: string, name: string, script: string): void {
+export function writeProgram(folder: string, name: string, script: string): void {
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 }

@@ -2,6 +2,8 @@
 import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { defineCommand } from "../frame/command.js";
+import { appendFlag } from "../frame/flags.js";
+import type { CiFlags } from "./ci.js";
 
 const HELP = `
 NAME is a folder that does not exist yet, such as my-gossip. It gets a
@@ -19,9 +21,8 @@ Examples:
   hearsay new ci github
 `;
 
-interface NewFlags {
+interface NewFlags extends CiFlags {
   readonly from?: string;
-  readonly action?: string;
 }
 
 export const newCommand = defineCommand({
@@ -33,26 +34,31 @@ export const newCommand = defineCommand({
       .argument("<kind>", "protocol, program, ci")
       .argument("<name>", "its folder; of ci: github, gitlab")
       .option("--from <start>", "of a program: a language or a library")
-      .option("--action <owner/repo@ref>", "of ci github: an action that measures"),
+      .option("--action <owner/repo@ref>", "of ci github: an action that measures")
+      .option("--suite <file>", "of ci: a file of benches, or a pattern in quotes", appendFlag)
+      .option("--history", "of ci github: also keep a history of the default branch")
+      .option("--forks", "of ci github: also comment on pull requests from forks"),
   help: HELP,
   run: async (_, kind: string, name: string, flags: NewFlags) => ({
     output: await written(kind, name, flags),
   }),
 });
 
-async function written(kind: string, name: string, { from, action }: NewFlags): Promise<string> {
+async function written(kind: string, name: string, { from, ...flags }: NewFlags): Promise<string> {
   const chosen = checkChoice("new", kind, ["protocol", "program", "ci"]);
   if (from !== undefined && chosen !== "program") {
     throw new InputError(
       `--from can only be used for a program, got ${chosen === "ci" ? "ci" : "a protocol"}`,
     );
   }
-  if (action !== undefined && chosen !== "ci")
-    throw new InputError("--action can only be used with ci github");
+  const ofCi = (["action", "suite", "history", "forks"] as const).find((flag) => flag in flags);
+  if (ofCi !== undefined && chosen !== "ci") {
+    throw new InputError(`--${ofCi} can only be used with ci${ofCi === "suite" ? "" : " github"}`);
+  }
   if (chosen === "program") {
     return (await import("./program.js")).writeProgram(name, from);
   }
   if (chosen === "protocol") return (await import("./protocol.js")).writeProtocol(name);
   const { SERVICES, writeCi } = await import("./ci.js");
-  return writeCi(checkChoice("new ci", name, SERVICES), action);
+  return writeCi(checkChoice("new ci", name, SERVICES), flags);
 }

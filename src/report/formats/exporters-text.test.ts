@@ -134,6 +134,13 @@ const SAMPLE =
   /^[a-z_]+\{(?:[a-z]+="(?:[^"\\\n]|\\[\\"n])*",?)+\} (?:-?\d+(?:\.\d+)?(?:e[+-]?\d+)?|NaN|[+-]Inf)$/;
 
 describe("OpenMetrics", () => {
+  it("has no # in a label, where GitLab would cut the line", () => {
+    const samples = [{ labels: { bench: "Array#map" }, value: 1 }];
+    expect(renderOpenMetrics([{ name: "a", help: "", samples }])).toContain(
+      '\na{bench="Array%23map"} 1\n',
+    );
+  });
+
   it.each([
     ["run", runOpenMetrics([demo!, wrong, ...HOSTILE_TEXTS.map(hostileRecord)])],
     ["bench", renderOpenMetrics(benchContent([bench]).families())],

@@ -1,0 +1,241 @@
+/** Workflows for GitHub: the measurement of pull requests, comments for forks, and a history of the default branch. */
+import { posix } from "node:path";
+import type { CiFile, Project } from "./project.js";
+import { commentScript, gateCommand, indented } from "./script.js";
+
+const FOLDER = ".github/workflows";
+/** What the change would be merged into: the end of the merge queue, or the first parent of GitHub's merge. */
+const BASE = "${{ github.event.merge_group.base_sha || 'HEAD^1' }}";
+const BOT_ADDRESS = "41898282+github-actions[bot]@users.noreply.github.com";
+const REFERENCE = "hearsay-reference";
+
+/** @param action OWNER/REPO@REF of an action that measures, instead of the command */
+export function pullRequestFile(project: Project, action: string | undefined): CiFile {
+  const { name } = project;
+  const text = `# Written by \`hearsay new ci github\`. Measures each pull request against what it would be merged into.
+name: ${name}
+on:
+  pull_request:
+  # A merge queue waits for required checks of its own.
+  merge_group:
+
+permissions:
+  contents: read
+
+# A newer push cancels the measurement of the same change.
+concurrency:
+  group: ${name}-\${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  ${jobId(project)}:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          # Both commits are built from this clone.
+          fetch-depth: 0
+          # Code of the pull request runs here, and must not find a token.
+          persist-credentials: false
+      ${indented(6, installSteps(project))}
+      ${indented(6, action === undefined ? commandSteps(project) : actionStep(project, action))}
+
+  comment:
+    # The token of a pull request from a fork cannot write: see \`hearsay new ci github --forks\`.
+    if: >-
+      \${{ !cancelled() && github.event_name == 'pull_request'
+      && github.event.pull_request.head.repo.full_name == github.repository }}
+    needs: ${jobId(project)}
+    runs-on: ubuntu-latest
+    # This job may write, so it runs no code of the pull request.
+    permissions:
+      pull-requests: write
+    env:
+      GH_TOKEN: \${{ github.token }}
+      NUMBER: \${{ github.event.pull_request.number }}
+    steps:
+      - uses: actions/download-artifact@v7
+        # There is no artifact when nothing was measured.
+        continue-on-error: true
+        with:
+          name: hearsay
+      - name: Keep one comment
+        run: |
+          ${indented(10, postScript(project))}
+`;
+  const next = `Commit it. To let it decide, require the check "${jobId(project)}" in the branch's rules.`;
+  return { path: `${FOLDER}/${name}.yml`, text, next };
+}
+
+/** A workflow on `workflow_run` comes from the default branch, and has a token that can write. */
+export function forksFile(project: Project): CiFile {
+  const { name } = project;
+  const text = `# Written by \`hearsay new ci github --forks\`. Comments on pull requests from forks.
+# It runs no code of the pull request. The text of the comment comes from that code, so trust it no more than the code.
+name: ${name}-forks
+on:
+  workflow_run:
+    workflows: [${name}]
+    types: [completed]
+
+permissions:
+  actions: read
+  pull-requests: write
+
+jobs:
+  comment:
+    if: >-
+      github.event.workflow_run.event == 'pull_request' && github.event.workflow_run.conclusion != 'cancelled'
+      && github.event.workflow_run.head_repository.full_name != github.repository
+    runs-on: ubuntu-latest
+    env:
+      GH_TOKEN: \${{ github.token }}
+      HEAD: \${{ github.event.workflow_run.head_repository.owner.login }}:\${{ github.event.workflow_run.head_branch }}
+      HEAD_SHA: \${{ github.event.workflow_run.head_sha }}
+    steps:
+      - uses: actions/download-artifact@v7
+        # There is no artifact when nothing was measured.
+        continue-on-error: true
+        with:
+          name: hearsay
+          run-id: \${{ github.event.workflow_run.id }}
+          github-token: \${{ github.token }}
+      - name: Keep one comment
+        run: |
+          # The number comes from GitHub, never from the artifact. A pull request with a newer commit is left alone.
+          NUMBER=$(gh api --method GET "repos/$GITHUB_REPOSITORY/pulls" --raw-field head="$HEAD" \\
+            --jq 'map(select(.head.sha == env.HEAD_SHA))[0].number // empty')
+          if [ -z "$NUMBER" ]; then exit 0; fi
+          ${indented(10, postScript(project))}
+`;
+  const next = "It starts to comment on forks when it is on the default branch.";
+  return { path: `${FOLDER}/${name}-forks.yml`, text, next };
+}
+
+export function historyFile(project: Project): CiFile {
+  const { name, branch } = project;
+  const gate = gateCommand(project, [
+    `--base=${REFERENCE} --budget=20m --out="$RUNNER_TEMP/hearsay"`,
+  ]);
+  const text = `# Written by \`hearsay new ci github --history\`. Measures each push against the tag ${REFERENCE}, and adds
+# the record to a branch. There is no concurrency group: GitHub would cancel runs that wait in it.
+name: ${name}-history
+on:
+  push:
+    branches: [${JSON.stringify(branch)}]
+
+permissions:
+  contents: write
+
+jobs:
+  history:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    env:
+      BRANCH: ${name}-history
+      GIT_AUTHOR_NAME: github-actions[bot]
+      GIT_AUTHOR_EMAIL: ${BOT_ADDRESS}
+      GIT_COMMITTER_NAME: github-actions[bot]
+      GIT_COMMITTER_EMAIL: ${BOT_ADDRESS}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
+      ${indented(6, installSteps(project))}
+      - name: Measure${workingDirectory(project.folder, 8)}
+        run: |
+          # A slowdown (exit code 1) is recorded. A fault fails the job.
+          ${indented(10, gate)} || [ $? = 1 ]
+      - name: Add the record to the history${workingDirectory(project.folder, 8)}
+        run: |
+          ${indented(10, KEEP_RECORD)}
+`;
+  const next = `Tag the commit that all others are compared with:
+git tag ${REFERENCE} && git push origin ${REFERENCE}`;
+  return { path: `${FOLDER}/${name}-history.yml`, text, next };
+}
+
+const KEEP_RECORD = `store="$RUNNER_TEMP/history"
+if git fetch origin "$BRANCH"; then
+  start=FETCH_HEAD
+else
+  start=$(git commit-tree -m "history: begins" "$(git hash-object -t tree -w --stdin < /dev/null)")
+fi
+git worktree add --detach "$store" "$start"
+npx --no-install hearsay history add --store="$store" "$RUNNER_TEMP"/hearsay/gate-*.jsonl
+{
+  echo '\`\`\`'
+  npx --no-install hearsay history trend --store="$store"
+  echo '\`\`\`'
+} >> "$GITHUB_STEP_SUMMARY"
+cd "$store"
+# Each record is a file of its own, so the commits of two runs never conflict. The project's hooks are not for them.
+git add --force records
+git -c core.hooksPath=/dev/null commit --quiet --allow-empty -m "history: \${GITHUB_SHA::12}"
+for _ in $(seq 20); do
+  if git push --no-verify origin "HEAD:refs/heads/$BRANCH"; then exit 0; fi
+  git pull --rebase --autostash origin "$BRANCH"
+done
+exit 1`;
+
+/** The id of a job may contain only ASCII. */
+function jobId({ name }: Project): string {
+  return name.replace(/[^\w-]/g, "_");
+}
+
+function workingDirectory(folder: string, blanks: number): string {
+  return folder === "" ? "" : `\n${" ".repeat(blanks)}working-directory: ${JSON.stringify(folder)}`;
+}
+
+function installSteps({ install, installFolder }: Project): string {
+  return `- uses: actions/setup-node@v6
+  with:
+    node-version: 24
+- run: ${install.join(" && ")}${workingDirectory(installFolder, 2)}`;
+}
+
+function commandSteps(project: Project): string {
+  const gate = gateCommand(project, [
+    '--base="$BASE" --budget=10m',
+    "--out=hearsay --markdown=hearsay/comment.md",
+  ]);
+  return `- name: Measure${workingDirectory(project.folder, 2)}
+  env:
+    BASE: ${BASE}
+  run: |
+    ${indented(4, gate)}
+- uses: actions/upload-artifact@v6
+  if: \${{ !cancelled() }}
+  with:
+    name: hearsay
+    path: ${JSON.stringify(posix.join(project.folder, "hearsay"))}
+    if-no-files-found: ignore
+    overwrite: true`;
+}
+
+function actionStep({ folder, build, suites }: Project, action: string): string {
+  const inputs = { "working-directory": folder, build: build ?? "", suite: suites.join("\n") };
+  const given = Object.entries(inputs).filter(([, value]) => value !== "");
+  return `- uses: ${action}
+  with:
+    base: ${BASE}
+    budget: 10m${given.map(([key, value]) => `\n    ${key}: ${JSON.stringify(value)}`).join("")}
+    # The next job writes the comment.
+    comment: "false"`;
+}
+
+/** Creates or updates the comment on pull request $NUMBER. Anybody can write the marker, so the author must match too. */
+function postScript(project: Project): string {
+  return `${commentScript(project)}
+MARKER=$(head -n 1 post.md)
+export MARKER
+issues="repos/$GITHUB_REPOSITORY/issues"
+mine='.[] | select(.user.login == "github-actions[bot]" and (.body | startswith(env.MARKER))) | .id'
+id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$mine" | head -n 1)
+if [ -n "$id" ]; then
+  gh api --silent --method PATCH "$issues/comments/$id" --field body=@post.md
+else
+  gh api --silent "$issues/$NUMBER/comments" --field body=@post.md
+fi`;
+}

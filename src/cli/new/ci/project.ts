@@ -1,0 +1,197 @@
+/** What a CI job must know of the project in a folder: its repository, package manager, build script and benches. */
+import { spawnSync } from "node:child_process";
+import { existsSync, globSync, realpathSync } from "node:fs";
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { z } from "zod";
+import { parseJson } from "../../../records/json-text.js";
+import { shown } from "../../../shared/check.js";
+import { InputError } from "../../../shared/errors.js";
+import { readTextFile } from "../../../shared/text/file.js";
+
+export interface Project {
+  /** Top of the repository. Both services read their files only there. */
+  readonly top: string;
+  /** Folder of the package below the top, with "/"; "" for the top itself. */
+  readonly folder: string;
+  /** Of the job, its file and its check: "hearsay", or "hearsay-packages-a" for a package of a workspace. */
+  readonly name: string;
+  /** Folder of the lockfile, like `folder`. */
+  readonly installFolder: string;
+  readonly install: readonly string[];
+  /** Command of the script "build", where there is one. */
+  readonly build: string | undefined;
+  readonly suites: readonly string[];
+  /** The default branch. */
+  readonly branch: string;
+  /** Reasons why the job would fail in a fresh clone, each with its remedy. */
+  readonly warnings: readonly string[];
+}
+
+/** A file to write below the top of the repository. */
+export interface CiFile {
+  readonly path: string;
+  readonly text: string;
+  /** What the user does next. */
+  readonly next: string;
+}
+
+interface Manager {
+  readonly name: string;
+  readonly lockfile: string;
+  readonly install: readonly string[];
+}
+
+const MANAGERS: readonly Manager[] = [
+  {
+    name: "pnpm",
+    lockfile: "pnpm-lock.yaml",
+    install: ["corepack enable", "pnpm install --frozen-lockfile"],
+  },
+  {
+    name: "yarn",
+    lockfile: "yarn.lock",
+    install: ["corepack enable", "yarn install --frozen-lockfile"],
+  },
+  {
+    name: "bun",
+    lockfile: "bun.lock",
+    install: ["npm install --global bun", "bun install --frozen-lockfile"],
+  },
+  { name: "npm", lockfile: "package-lock.json", install: ["npm ci"] },
+  { name: "npm", lockfile: "npm-shrinkwrap.json", install: ["npm ci"] },
+];
+
+const texts = z.record(z.string(), z.string()).catch({});
+const manifestSchema = z.object({
+  name: z.string().catch(""),
+  packageManager: z.string().catch(""),
+  scripts: texts,
+  dependencies: texts,
+  devDependencies: texts,
+});
+type Manifest = z.infer<typeof manifestSchema>;
+
+/** @param suites values of --suite. @throws InputError for a folder without package.json */
+export function readProject(cwd: string, suites: readonly string[]): Project {
+  const here = realpathSync.native(cwd);
+  if (!existsSync(join(here, "package.json"))) {
+    throw new InputError("new ci needs a project: this folder has no package.json");
+  }
+  const top = realpathSync.native(git(here, "rev-parse", "--show-toplevel") ?? here);
+  const below = (path: string): string => relative(top, path).split(sep).join("/");
+  const folder = checkPlain("the folder of the package", below(here));
+  const folders = [here];
+  while (below(folders.at(-1)!) !== "") folders.push(dirname(folders.at(-1)!));
+  const lockFolder = folders.find((each) => managerIn(each) !== undefined);
+  const manager = lockFolder === undefined ? undefined : managerIn(lockFolder);
+  const name = ["hearsay", ...(folder.toLowerCase().match(/[\p{L}\d]+/gu) ?? [])].join("-");
+  const hasBuild = manifestIn(here).scripts["build"] !== undefined;
+  const lockfile = lockFolder === undefined ? [] : [join(lockFolder, manager!.lockfile)];
+  return {
+    top,
+    folder,
+    name,
+    installFolder: below(lockFolder ?? here),
+    install: manager?.install ?? ["npm install"],
+    build: hasBuild ? `${manager?.name ?? "npm"} run build` : undefined,
+    suites: suites.map(checkSuite),
+    branch: defaultBranch(top),
+    warnings: [
+      ...packageWarnings(top, folders),
+      ...lockfile.filter((file) => isIgnored(top, file)).map((file) => ignoredWarning(below(file))),
+      ...(existsSync(join(lockFolder ?? here, ".pnp.cjs"))
+        ? ['hearsay needs node_modules: set "nodeLinker: node-modules" in .yarnrc.yml.']
+        : []),
+      ...suites
+        .filter(
+          (suite) => !existsSync(join(here, suite)) && globSync(suite, { cwd: here }).length === 0,
+        )
+        .map((suite) => `--suite ${shown(suite)} names no file yet.`),
+    ],
+  };
+}
+
+/** With two lockfiles, the field packageManager decides. */
+function managerIn(folder: string): Manager | undefined {
+  const found = MANAGERS.filter(({ lockfile }) => existsSync(join(folder, lockfile)));
+  const { packageManager } = manifestIn(folder);
+  const manager = found.find(({ name }) => packageManager.startsWith(`${name}@`)) ?? found[0];
+  const isYarn2 =
+    manager?.name === "yarn" && readTextFile(join(folder, "yarn.lock")).includes("__metadata:");
+  return isYarn2
+    ? { ...manager, install: ["corepack enable", "yarn install --immutable"] }
+    : manager;
+}
+
+function manifestIn(folder: string): Manifest {
+  const file = join(folder, "package.json");
+  const label = relative("", file);
+  const content = existsSync(file) ? parseJson(label, readTextFile(file, { label })) : {};
+  const { data } = manifestSchema.safeParse(content);
+  if (data === undefined) throw new InputError(`${label} must contain an object`);
+  return data;
+}
+
+/** The job has only what is committed, so hearsay must come from the repository, a registry or git. */
+function packageWarnings(top: string, folders: readonly string[]): string[] {
+  for (const folder of folders) {
+    const { name, dependencies, devDependencies } = manifestIn(folder);
+    if (name === "hearsay") return [];
+    const source = devDependencies["hearsay"] ?? dependencies["hearsay"];
+    if (source === undefined) continue;
+    const path = /^(?:git\+file:|file:|link:|portal:|(?=[./~]))(?!~\d)(.+)/.exec(source)?.[1];
+    if (path === undefined) return [];
+    const file = resolve(folder, path);
+    const place = relative(top, file);
+    if (path.startsWith("~") || isAbsolute(place) || place.split(sep)[0] === "..") {
+      return [
+        `The job cannot install hearsay from ${shown(source)}, which is outside the repository. ` +
+          "Put the packed file into the repository, install it from there, and commit it (docs/installing.md).",
+      ];
+    }
+    return isIgnored(top, file) ? [ignoredWarning(place)] : [];
+  }
+  return [
+    "The job runs the project's own hearsay, and package.json does not list it (docs/installing.md).",
+  ];
+}
+
+function ignoredWarning(path: string): string {
+  return `The job needs ${path}, which git ignores. Commit it: git add --force ${path}`;
+}
+
+function isIgnored(top: string, file: string): boolean {
+  return git(top, "check-ignore", "--", file) !== undefined;
+}
+
+function defaultBranch(top: string): string {
+  const remote = git(top, "symbolic-ref", "--short", "refs/remotes/origin/HEAD")?.replace(
+    /^origin\//,
+    "",
+  );
+  const usual = ["main", "master"].find(
+    (name) => git(top, "rev-parse", "--verify", `refs/heads/${name}`) !== undefined,
+  );
+  return remote ?? usual ?? git(top, "symbolic-ref", "--short", "HEAD") ?? "main";
+}
+
+/** Output of git; undefined when it fails or is not installed. */
+function git(cwd: string, ...args: string[]): string | undefined {
+  const { status, stdout } = spawnSync("git", args, { cwd, encoding: "utf8" });
+  return status === 0 ? stdout.trim() : undefined;
+}
+
+function checkSuite(suite: string): string {
+  if (suite === "" || isAbsolute(suite)) {
+    throw new InputError(`--suite must be a path below the package, got ${shown(suite)}`);
+  }
+  return checkPlain("--suite", suite.split(sep).join("/"));
+}
+
+/** GitHub evaluates "${{" everywhere in a workflow, and a line end would break out of a value. */
+function checkPlain(field: string, text: string): string {
+  if (!/\p{Cc}|\$\{\{/u.test(text)) return text;
+  throw new InputError(
+    `${field} must not contain "\${{" or control characters, got ${shown(text)}`,
+  );
+}

@@ -1,0 +1,41 @@
+/** Shell text that the jobs of both services share. */
+import type { Project } from "./project.js";
+
+/** Quoted for a POSIX shell where needed. */
+export function word(text: string): string {
+  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+/** The lines of `text`, each but the first after so many blanks. */
+export function indented(blanks: number, text: string): string {
+  return text.replaceAll("\n", `\n${" ".repeat(blanks)}`);
+}
+
+/** The project's `hearsay gate`. @param lines of flags, as shell text */
+export function gateCommand(
+  { build, suites }: Project,
+  [first, ...others]: readonly string[],
+): string {
+  const own = [
+    ...(build === undefined ? [] : [`--build=${word(build)}`]),
+    ...suites.map((suite) => `--suite=${word(suite)}`),
+  ];
+  return [`npx --no-install hearsay gate ${first}`, ...own, ...others].join(" \\\n  ");
+}
+
+/**
+ * Writes the text of the comment to `post.md`. Its first line identifies the comment, so each package of a workspace
+ * has its own. Without a verdict it says so: the verdict of an earlier run must not stay.
+ */
+export function commentScript({ folder, name }: Project): string {
+  const marker = folder === "" ? "hearsay: paired measuring" : `${name}: paired measuring`;
+  const title = folder === "" ? "" : `\n  printf '\\n%s\\n' ${word(`**${folder}**`)}`;
+  return `{
+  echo '<!-- ${marker} -->'${title}
+  if [ -s comment.md ]; then
+    tail -n +2 comment.md
+  else
+    printf '\\n%s\\n' '### ✗ Nothing was measured: see the log of the job'
+  fi
+} > post.md`;
+}

@@ -1,0 +1,244 @@
+/** The files of `hearsay new ci`, run step by step in fresh clones. hearsay, package managers and `gh` are stubs. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { writeCi, type CiFlags } from "../../src/cli/new/ci.js";
+import { COMMENT_MARKER } from "../../src/report/documents/timing/comment.js";
+import { emptyFolder } from "../cli/hearsay.js";
+import {
+  gitlabFaults,
+  readYaml,
+  workflowFaults,
+  type Action,
+  type GitlabJob,
+  type Workflow,
+} from "./documents.js";
+import { runGitlab } from "./gitlab.js";
+import { runWorkflow, type Event, type World } from "./runner.js";
+import { startService, TOKEN } from "./services.js";
+import { installStub, makeWorld, writeProgram, type WorldSettings } from "./worlds.js";
+
+type Files = Readonly<Record<string, string | object>>;
+
+const USES = { devDependencies: { hearsay: "0.1.0" } };
+const NPM: Files = { "package.json": USES, "package-lock.json": "{}" };
+const WORKSPACE: Files = {
+  "package.json": { ...USES, packageManager: "pnpm@10.0.0" },
+  "package-lock.json": "{}",
+  "pnpm-lock.yaml": "",
+  "packages/my lib/package.json": { scripts: { build: "tsc" } },
+  "packages/my lib/app/[id]/it's.js": "",
+};
+const PACKAGE = "packages/my lib";
+const SUITES = ["app/[id]/it's.js", "app/*/*.js"];
+
+function write(folder: string, files: Files): void {
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(
+      join(folder, name),
+      typeof content === "string" ? content : JSON.stringify(content),
+    );
+  }
+}
+
+function generate(service: "github" | "gitlab", files: Files, flags: CiFlags = {}, folder = "") {
+  const top = emptyFolder();
+  execFileSync("git", ["init", "--quiet", "--initial-branch=trunk", top]);
+  write(top, files);
+  const text = writeCi(service, flags, join(top, folder));
+  const read = (path: string): string => readFileSync(join(top, path), "utf8");
+  const workflow = (name: string) => parse(read(`.github/workflows/${name}.yml`)) as Workflow;
+  return { top, text, read, workflow };
+}
+
+/** A world whose clones contain `files`. Packages exist only after a package manager has run. */
+async function worldOf(files: Files, settings: WorldSettings) {
+  const service = await startService();
+  const made = makeWorld(service, settings);
+  const { folder } = made.world;
+  const log = join(folder, "calls");
+  writeFileSync(log, "");
+  installStub(join(folder, "packages"));
+  const note = `echo "$(basename "$0") $* in /$(git rev-parse --show-prefix)" >> "${log}"`;
+  for (const name of ["npm", "pnpm"]) {
+    writeProgram(join(folder, "bin"), name, `${note}; cp -R "${folder}/packages/node_modules" .`);
+  }
+  writeProgram(join(folder, "bin"), "corepack", "");
+  const gh = `echo "gh $*" >> "${log}"
+    case "$*" in *@post.md) cat post.md >> "${log}" ;; */pulls*) echo 7 ;; *--paginate*) echo "$OLD" ;; esac`;
+  writeProgram(join(folder, "bin"), "gh", gh);
+  const world: World = { ...made.world, prepare: (workspace) => write(workspace, files) };
+  const args = (): string[] => readFileSync(made.argsFile, "utf8").split("\0");
+  return { ...made, world, service, args, calls: () => readFileSync(log, "utf8") };
+}
+
+async function results(world: World, workflow: Workflow): Promise<Record<string, string>> {
+  expect(workflowFaults(workflow, readYaml("action.yml") as Action)).toEqual([]);
+  const runs = await runWorkflow(world, workflow);
+  return Object.fromEntries(runs.map(({ name, result }) => [name, result]));
+}
+
+describe("GitHub", () => {
+  it.each([{}, { action: "owner/hearsay@v1" }])(
+    "installs, builds and comments in a pnpm workspace: %j",
+    async (flags) => {
+      const name = "hearsay-packages-my-lib";
+      const { text, workflow } = generate(
+        "github",
+        WORKSPACE,
+        { ...flags, suite: SUITES },
+        PACKAGE,
+      );
+      expect(text).not.toContain("warning");
+      const { world, args, calls } = await worldOf(WORKSPACE, { stubCode: 1 });
+      expect(await results(world, workflow(name))).toEqual({
+        [name]: "failure",
+        comment: "success",
+      });
+      expect(args()).toEqual(
+        expect.arrayContaining([
+          "--build=pnpm run build",
+          ...SUITES.map((each) => `--suite=${each}`),
+        ]),
+      );
+      expect(calls()).toMatch(/^pnpm install --frozen-lockfile in \/\ngh /);
+      expect(calls()).toContain(`<!-- ${name}: paired measuring -->\n\n**${PACKAGE}**\n\nstub 1\n`);
+    },
+  );
+
+  it("replaces an old verdict when nothing was measured", async () => {
+    const { world, calls } = await worldOf(NPM, { stubCode: 2 });
+    const withComment = { ...world, env: { ...world.env, OLD: "41" } };
+    const ended = await results(withComment, generate("github", NPM).workflow("hearsay"));
+    expect(ended).toEqual({ hearsay: "failure", comment: "success" });
+    expect(calls()).toContain(
+      `PATCH repos/o/r/issues/comments/41 --field body=@post.md\n${COMMENT_MARKER}\n\n### ✗ Nothing was measured`,
+    );
+  });
+
+  it("comments on the pull request of a fork from a workflow without its code", async () => {
+    const { top, workflow } = generate("github", NPM);
+    expect(writeCi("github", { forks: true }, top)).toMatch(
+      /hearsay.yml exists: it was not changed\n\nwrote .*forks/,
+    );
+    expect(JSON.stringify(workflow("hearsay-forks"))).not.toContain("actions/checkout");
+    const { world, calls } = await worldOf(NPM, { stubCode: 0 });
+    const repo = { full_name: "fork/r", owner: { login: "fork" } };
+    const pull = { ...world.event, payload: { pull_request: { number: 7, head: { repo } } } };
+    expect(await results({ ...world, event: pull }, workflow("hearsay"))).toEqual({
+      hearsay: "success",
+      comment: "skipped",
+    });
+    const run = {
+      event: "pull_request",
+      conclusion: "success",
+      head_repository: repo,
+      head_branch: "$(x)",
+    };
+    const event: Event = { name: "workflow_run", ref: "", payload: { workflow_run: run } };
+    expect(await results({ ...world, event }, workflow("hearsay-forks"))).toEqual({
+      comment: "success",
+    });
+    expect(calls()).toContain("--raw-field head=fork:$(x) ");
+    expect(calls()).toContain(
+      `issues/7/comments --field body=@post.md\n${COMMENT_MARKER}\n\nstub 0\n`,
+    );
+  });
+
+  it("keeps a record of each of three pushes that are measured at once", async () => {
+    const history = generate("github", NPM, { history: true }).workflow("hearsay-history");
+    expect(history.on).toEqual({ push: { branches: ["trunk"] } });
+    expect(JSON.stringify(history)).not.toContain("concurrency");
+    const { world } = await worldOf(NPM, { stubCode: 1, event: "push" });
+    const ended = await Promise.all([1, 2, 3].map(() => results(world, history)));
+    expect(ended).toEqual(Array(3).fill({ history: "success" }));
+    const files = execFileSync("git", ["ls-tree", "-r", "--name-only", "hearsay-history"], {
+      cwd: world.origin,
+    });
+    expect(String(files)).toMatch(/^(records\/\S+\.jsonl\n){3}$/);
+  });
+});
+
+describe("GitLab", () => {
+  it("gets the job of the docs, which cannot be the only job of a pipeline", async () => {
+    const { read, text } = generate("gitlab", NPM);
+    await expect(read(".gitlab/hearsay.yml")).toMatchFileSnapshot("../../docs/ci/gitlab-ci.yml");
+    expect(parse(read(".gitlab/hearsay.yml"))).toEqual({
+      hearsay: expect.objectContaining({ stage: ".post", needs: [] }) as unknown,
+    });
+    expect(text).toContain("never starts a pipeline by itself");
+  });
+
+  it("measures a package in a branch pipeline against the default branch", async () => {
+    const name = "hearsay-packages-my-lib";
+    const { read } = generate("gitlab", WORKSPACE, { suite: SUITES }, PACKAGE);
+    const file = parse(read(`.gitlab/${name}.yml`)) as Record<string, GitlabJob>;
+    expect(gitlabFaults(file)).toEqual([]);
+    const { world, commits, service, args } = await worldOf(WORKSPACE, { stubCode: 1 });
+    const run = await runGitlab(world, file[name]!, {
+      CI_API_V4_URL: service.url,
+      CI_PROJECT_ID: "42",
+      CI_PROJECT_PATH: "o/r",
+      CI_DEFAULT_BRANCH: "main",
+      CI_OPEN_MERGE_REQUESTS: "o/r!1,o/r!9",
+      HEARSAY_GITLAB_TOKEN: TOKEN,
+    });
+    expect(run.code, run.log).toBe(1);
+    expect(args()).toEqual(
+      expect.arrayContaining([`--base=${commits.base}`, `--suite=${SUITES[0]!}`]),
+    );
+    expect(run.reports).toEqual([`${PACKAGE}/hearsay/junit.xml`, `${PACKAGE}/hearsay/metrics.txt`]);
+    expect(service.comments.map(({ body }) => body.split("\n")[0])).toEqual([
+      `<!-- ${name}: paired measuring -->`,
+    ]);
+  });
+});
+
+describe("a project", () => {
+  const from = (source: string): Files => ({
+    "package.json": { devDependencies: { hearsay: source } },
+  });
+
+  it.each<[string, Files]>([
+    ["outside the repository", from("file:../hearsay/hearsay-0.1.0.tgz")],
+    ["outside the repository", from("link:/opt/hearsay")],
+    [
+      "git add --force vendor/hearsay.tgz",
+      { ...from("file:vendor/hearsay.tgz"), ".gitignore": "*.tgz" },
+    ],
+    ["git add --force package-lock.json", { ...NPM, ".gitignore": "package-lock.json" }],
+    ["package.json does not list it", { "package.json": {} }],
+  ])("is warned: %s", (warning, files) => {
+    expect(generate("github", files).text).toContain(warning);
+  });
+
+  it.each(["file:vendor/hearsay.tgz", "~0.1.0", "github:owner/hearsay"])(
+    "is not warned of %s",
+    (source) => {
+      expect(generate("github", from(source)).text).not.toContain("warning");
+    },
+  );
+
+  it.each<[string, Files]>([
+    ["run: npm install\n", { "package.json": `\ufeff${JSON.stringify(USES)}` }],
+    ["yarn install --immutable", { "package.json": USES, "yarn.lock": "__metadata:\n" }],
+    ["bun install --frozen-lockfile", { "package.json": USES, "bun.lock": "" }],
+  ])("is installed with %j", (line, files) => {
+    expect(generate("github", files).read(".github/workflows/hearsay.yml")).toContain(line);
+  });
+
+  it("is refused with a broken package.json, or a suite that a workflow would evaluate", () => {
+    expect(() => generate("github", { "package.json": "{" })).toThrow(
+      "package.json is not valid JSON",
+    );
+    expect(() => generate("github", NPM, { suite: ["${{ x }}"] })).toThrow(
+      "--suite must not contain",
+    );
+    expect(() => generate("gitlab", NPM, { history: true })).toThrow(
+      "--history can only be used with github",
+    );
+  });
+});
