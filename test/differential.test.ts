@@ -11,7 +11,9 @@ import { buildEnvironment } from "../src/simulator/network/environment.js";
 import { compileWasm } from "../src/shared/kernels/wasm.js";
 import { WorkerPool } from "../src/simulator/workers/pool.js";
 import { inlinePlayer, settingsOf } from "../bench/inline-trial.js";
-import { caseLabel, drawCase, testSeed, type DrawnCase } from "./drawn-case.js";
+import { caseLabel, drawCase, type DrawnCase } from "./drawn-case.js";
+import { sample, testSeed } from "./sample.js";
+import { span } from "./draws.js";
 
 const CASES = 40;
 /** What must agree; times of day must not. */
@@ -48,7 +50,7 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
     expect(facts(await gang(drawn, "ts")), `ts gang: ${label}`).toEqual(reference);
   }
 
-  for (let index = 0; index < CASES; index++) {
+  for (const index of sample(span(0, CASES - 1), 8)) {
     it(`case ${index}`, async () => {
       const drawn = await drawCase(index);
       await withRoom((room) => compare({ ...drawn, room }));

@@ -7,9 +7,8 @@ import { buildEnvironment, type EnvironmentSpec } from "../src/simulator/network
 import type { Network } from "../src/simulator/network/network.js";
 import { seededStream } from "../src/shared/seeded.js";
 import { findProtocol, protocols } from "../src/protocols/registry.js";
+import { testSeed } from "./sample.js";
 
-/** Replay a failure with HEARSAY_TEST_SEED=<seed>. */
-export const testSeed = Number(process.env.HEARSAY_TEST_SEED ?? Date.now() % 0xffffffff) >>> 0;
 /** Each case has its own stream, so that one alone draws what it drew among all. */
 let stream = seededStream(testSeed, 0);
 const pick = <T>(values: readonly T[]): T => values[stream.below(values.length)]!;

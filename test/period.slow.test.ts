@@ -3,12 +3,13 @@ import { expect, it } from "vitest";
 import { protocols } from "../src/protocols/registry.js";
 import { ranParameters } from "../src/simulator/scenario/clock.js";
 import { playerOf, smallScenario } from "./small-trial.js";
+import { sample } from "./sample.js";
 
 const timed = protocols.filter(
   ({ periodMs, clocks }) => periodMs !== undefined && clocks.includes("event"),
 );
 
-it.each(timed.map((protocol) => [protocol.id, protocol] as const))(
+it.each(sample(timed, 10).map((protocol) => [protocol.id, protocol] as const))(
   "%s plays the same with the times that its record has",
   async (_, protocol) => {
     const own = await smallScenario(protocol, { clock: { kind: "event" } });

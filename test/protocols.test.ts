@@ -9,7 +9,6 @@ import { loadDistribution, loadOfNodes } from "../src/simulator/metrics/load.js"
 import { protocols } from "../src/protocols/registry.js";
 import { trialRecord } from "../src/simulator/run/trial-record.js";
 import type { ScenarioSettings } from "../src/simulator/scenario/schema.js";
-import { drawnSettings } from "./drawn-settings.js";
 import { playerOf, smallPlayer, smallScenario } from "./small-trial.js";
 
 /** Two data centres: what crosses them is counted where messages are carried. */
@@ -68,7 +67,7 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
     if (loads !== undefined) expect(sum(loads)).toBe(2 * messages - inFlight.at(-1)!);
   });
 
-  it("does what it did", async () => {
+  it("has the stored digest and measures", async () => {
     const scenario = await smallScenario(protocol, { ...ROUGH, clock: { kind } });
     // Both backends leave the same; test/differential.test.ts sees to it.
     const player = await playerOf(scenario, "ts");
@@ -88,27 +87,11 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
 });
 
 /** Fields and bounds on traffic: too little room ends large trials alone, and too much is never seen. */
-it.each(protocols)("$id takes the memory that it took", async (protocol) => {
+it.each(protocols)("$id needs the stored amount of memory", async (protocol) => {
   const bytes = protocol.clocks.map(async (kind) => {
     const { plan } = await smallPlayer(protocol, { clock: { kind } });
     const cells = sum(Object.values(plan.fields).map(({ count }) => count));
     return `by ${kind}s ${plan.memoryBytes} bytes, ${cells} cells`;
   });
   expect((await Promise.all(bytes)).join(", ")).toMatchSnapshot();
-});
-
-/** Each surroundings on each clock. */
-const DRAWN = 8;
-
-describe.each(protocols)("$id in drawn settings", (protocol) => {
-  it("does what it did", async () => {
-    const lines: string[] = [];
-    for (let index = 0; index < DRAWN; index++) {
-      const settings = drawnSettings(protocol, index);
-      const player = await playerOf(await smallScenario(protocol, settings), "ts");
-      const { stopped, rounds, digest } = player.play(1);
-      lines.push(`${index}: ${stopped} after ${rounds} rounds, ${digest}`);
-    }
-    expect(lines.join("\n")).toMatchSnapshot();
-  });
 });

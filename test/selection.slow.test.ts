@@ -14,8 +14,8 @@ import type { Csr, Environment, Network } from "../src/simulator/network/network
 import { selectionOf } from "../src/simulator/network/selection.js";
 import { binomialZ } from "./chi-square.js";
 import type { NetworkValues } from "../src/simulator/settings/table.js";
+import { sample, testSeed } from "./sample.js";
 
-const testSeed = Number(process.env.HEARSAY_TEST_SEED ?? Date.now() % 0xffffffff) >>> 0;
 /** Deviates of rare peers have long tails: this one is passed by a sound draw in all but 1 in 1e6 runs. */
 const LIMIT = 6.5;
 const ROUNDS: NetworkSpec = { topology: "complete", latency: "round", lossRatio: 0 };
@@ -110,7 +110,7 @@ function onGraph(csr: Csr, spec: NetworkValues): Network {
 
 describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
   it("degree: neighbours by degree^alpha, one and two of them", async () => {
-    for (const alpha of [-1.5, 2]) {
+    for (const alpha of sample([-1.5, 2], 1)) {
       const spec: NetworkSpec = { ...ROUNDS, topology: "scale-free", degree: 3 };
       const network = await buildNetwork({ ...spec, selection: "degree", alpha }, 40, 3);
       const { csr } = network.topology as { csr: Csr };

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { intervalOf } from "../shared/statistics/margin.js";
 import { judge, type Evidence } from "./judge.js";
 import { simulate } from "./simulation.js";
+import { sample } from "../../test/sample.js";
 
 const rule = { looks: [8, 14, 20], seed: 1 };
 const wobble = [0.001, -0.002, 0.0015, 0, -0.0005, 0.002, -0.001, 0.0005];
@@ -94,16 +95,21 @@ describe("simulation of the rule", () => {
   const heavy = { sd: 0.02, noisyShare: 0.1, biasSd: 0 };
   const biased = { sd: 0.01, noisyShare: 0.1, biasSd: 0.01 };
   const runs = 100;
-  it.each([
-    ["SD 1 %, +3 %", quiet, 0.03, 0, 0, 0.63],
-    ["SD 1 %, +5 %", quiet, 0.05, 0, 0, 1],
-    ["SD 2 %, +3 %", loud, 0.03, 0, 0.04, 0.06],
-    ["SD 2 %, +5 %", loud, 0.05, 0, 0.04, 0.98],
-    ["noisy rounds, +5 %", heavy, 0.05, 0, 0.15, 0.82],
-    ["noisy rounds, +8 %", heavy, 0.08, 0, 0.15, 0.93],
-    ["bias, +3 %", biased, 0.03, 0.065, 0.85, 0.35],
-    ["bias, +5 %", biased, 0.05, 0.065, 0.85, 0.87],
-  ])("%s", (_, noise, change, falseRed, naive, found) => {
+  it.each(
+    sample(
+      [
+        ["SD 1 %, +3 %", quiet, 0.03, 0, 0, 0.63],
+        ["SD 1 %, +5 %", quiet, 0.05, 0, 0, 1],
+        ["SD 2 %, +3 %", loud, 0.03, 0, 0.04, 0.06],
+        ["SD 2 %, +5 %", loud, 0.05, 0, 0.04, 0.98],
+        ["noisy rounds, +5 %", heavy, 0.05, 0, 0.15, 0.82],
+        ["noisy rounds, +8 %", heavy, 0.08, 0, 0.15, 0.93],
+        ["bias, +3 %", biased, 0.03, 0.065, 0.85, 0.35],
+        ["bias, +5 %", biased, 0.05, 0.065, 0.85, 0.87],
+      ],
+      2,
+    ),
+  )("%s", (_, noise, change, falseRed, naive, found) => {
     const cell = simulate(noise, { runs, rows: 50, change, seed: 11 });
     // Four standard errors of 100 runs, at least one run in 25.
     const near = (share: number): number =>

@@ -26,6 +26,7 @@ import { runGitlab } from "./gitlab.js";
 import { execute, runAction, runWorkflow, type JobRun, type World } from "./runner.js";
 import { BOT, startService, TOKEN, type Service } from "./services.js";
 import { makeWorld, pullRequestEvent } from "./worlds.js";
+import { isFull } from "../sample.js";
 
 const action = readYaml("action.yml") as Action;
 const workflow = readYaml("docs/ci/github-workflow.yml") as Workflow;
@@ -437,7 +438,7 @@ describe("a merge request on GitLab", () => {
   });
 });
 
-describe.skipIf(process.env["HEARSAY_FULL"] !== "1")("this repository itself", () => {
+describe.skipIf(!isFull)("this repository itself", () => {
   it("goes through the workflow and the GitLab job as its pull request would", async () => {
     const service = await startService();
     const folder = emptyFolder();

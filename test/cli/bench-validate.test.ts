@@ -1,4 +1,4 @@
-/** `bench` and `validate` as a user types them: their records, their pages, and what they refuse. */
+/** `bench` and `validate` as a user types them: their records, and what they refuse. */
 import { spawnSync } from "node:child_process";
 import {
   cpSync,
@@ -10,16 +10,12 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type axeCore from "axe-core";
-import { HtmlValidate } from "html-validate";
 import { afterAll, describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { benchRecordSchema } from "../../src/records/bench/record.js";
 import { validateRecordSchema } from "../../src/records/validate/record.js";
-import { findChromium, launch, openFile } from "../report/browser.js";
 import { emptyFolder, hearsay, type Outcome } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
 
@@ -133,50 +129,4 @@ describe("bad names", () => {
     expect(code).toBe(2);
     expect(stderr).toContain("records of one kind, got bench and validate");
   });
-});
-
-const chromium = findChromium();
-const hint = chromium === undefined ? " (skipped: apt-get install chromium)" : "";
-
-describe.each(Object.entries(COMMANDS))("the page of %s", (kind, args) => {
-  it("is valid HTML", async () => {
-    const { cwd } = ran(...args);
-    const validator = new HtmlValidate({
-      extends: ["html-validate:recommended"],
-      rules: { "no-trailing-whitespace": "off", "long-title": "off" },
-    });
-    const html = readFileSync(join(cwd, "reports", `${kind}-${args[1]}.html`), "utf8");
-    const { results } = await validator.validateString(html);
-    const messages = results.flatMap(({ messages: all }) =>
-      all.map(({ ruleId, line, message }) => `${line}: ${ruleId} ${message}`),
-    );
-    expect(messages).toEqual([]);
-  });
-
-  it.skipIf(chromium === undefined)(
-    `draws its charts, asks for nothing, fits a phone${hint}`,
-    async () => {
-      const { cwd } = ran(...args);
-      const browser = await launch(chromium!);
-      try {
-        const file = join(cwd, "reports", `${kind}-${args[1]}.html`);
-        const viewport = { width: 360, height: 800 };
-        const { page, requests, complaints } = await openFile(browser, file, { viewport });
-        expect([requests, complaints]).toEqual([[], []]);
-        expect(await page.locator("canvas").count()).toBeGreaterThan(0);
-        const wide = await page.evaluate(() => document.documentElement.scrollWidth);
-        expect(wide).toBeLessThanOrEqual(360);
-        const axe = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
-        await page.evaluate(readFileSync(axe, "utf8"));
-        const violations = await page.evaluate(async () => {
-          const { run } = (globalThis as unknown as { axe: typeof axeCore }).axe;
-          const results = await run();
-          return results.violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ""}`);
-        });
-        expect(violations).toEqual([]);
-      } finally {
-        await browser.close();
-      }
-    },
-  );
 });

@@ -1,5 +1,5 @@
 /**
- * Ctrl-C in every long command but run (cli.test.ts): it says so, leaves a valid record of what is done that report
+ * Ctrl-C in every long command but run (run.slow.test.ts): it says so, leaves a valid record of what is done that report
  * reads, ends with 130.
  */
 import { readdirSync } from "node:fs";

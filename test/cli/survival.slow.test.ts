@@ -3,7 +3,6 @@
  * HEARSAY_TEST_SEED replays the moments. What a run has told stays; the next command works.
  */
 import { spawn, spawnSync } from "node:child_process";
-import { randomInt } from "node:crypto";
 import {
   cpSync,
   existsSync,
@@ -26,13 +25,12 @@ import { builtFolder } from "./built-folder.js";
 import { emptyFolder, startHearsay } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
 import { drawnRecord } from "./measured.js";
+import { testSeed as seed } from "../sample.js";
 
 const MOMENTS = 10;
 const ROUNDS = 30;
 /** A round of a real run takes longer; with less, a busy machine could miss all of the writing. */
 const ROUND_MS = 5;
-const seed = Number(process.env["HEARSAY_TEST_SEED"] ?? randomInt(2 ** 32));
-console.log(`kills at moments of HEARSAY_TEST_SEED=${seed}`);
 
 const record = drawnRecord([
   { id: "a/ts", percent: 5 },

@@ -3,7 +3,6 @@
  * HEARSAY_TEST_SEED replays the moments.
  */
 import { spawn } from "node:child_process";
-import { randomInt } from "node:crypto";
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
@@ -15,9 +14,8 @@ import { emptyFolder } from "../cli/hearsay.js";
 import { drawnRecord, withMessages } from "../cli/measured.js";
 import { lcg } from "../report/fixture.js";
 import { storeLaws } from "./stores.js";
+import { testSeed as seed } from "../sample.js";
 
-const seed = Number(process.env["HEARSAY_TEST_SEED"] ?? randomInt(2 ** 32));
-console.log(`kills at moments of HEARSAY_TEST_SEED=${seed}`);
 const MOMENTS = 10;
 const APPENDS = 25;
 

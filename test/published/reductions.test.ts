@@ -1,3 +1,3 @@
 import { reproduces } from "./reproduces.js";
 
-reproduces("reductions", "quick");
+reproduces("reductions", "quick", 10);

@@ -5,18 +5,22 @@
 import { describe, expect, it } from "vitest";
 import { measureCase, publishedSources } from "../../bench/published/suite.js";
 import { caseLabel, judge, readPublished, type Effort } from "../../bench/published/source.js";
+import { isFull, sample } from "../sample.js";
 
-const FULL = process.env.HEARSAY_FULL === "1";
-
-/** One test per case; a case that is for reference only has none, unless its source shows them. */
-export function reproduces(id: string, usual: Effort = "normal"): void {
-  const effort = FULL ? "full" : usual;
+/**
+ * One test per case; a case that is for reference only has none, unless its source shows them.
+ * @param count size of the sample, for a source whose cases take seconds each
+ */
+export function reproduces(id: string, usual: Effort = "normal", count = Infinity): void {
+  const effort = isFull ? "full" : usual;
   const source = publishedSources.find((each) => each.id === id)!;
   const file = readPublished(id);
+  const cases = [...file.cases.entries()].filter(
+    ([, { acceptance }]) => acceptance !== "reference-only" || source.showsReferences === true,
+  );
   describe(id, () => {
-    file.cases.forEach((published, index) => {
+    sample(cases, count).forEach(([index, published]) => {
       const { acceptance } = published;
-      if (acceptance === "reference-only" && source.showsReferences !== true) return;
       it(`${index}: ${caseLabel(file.cases, published)}`, async ({ skip }) => {
         const outcome = await measureCase(source, published, effort);
         const { verdict, measures, note } = judge(id, file, index, outcome, 0);

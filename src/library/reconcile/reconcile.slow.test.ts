@@ -9,6 +9,7 @@ import {
   type ReconcileMethod,
   type ReconcileSettings,
 } from "./reconcile.js";
+import { sample } from "../../../test/sample.js";
 
 const BACKENDS = ["wasm", "ts"] as const;
 
@@ -67,7 +68,12 @@ function costs({ bytes, messages, roundTrips, fellBack }: Reconciliation): unkno
   return { bytes, messages, roundTrips, fellBack };
 }
 
-describe.each(VARIANTS)("%s %j", (method, settings) => {
+/** A sketch of hundreds of differences takes seconds to decode. */
+const [sketches, others] = [true, false].map((isSketch) =>
+  VARIANTS.filter(([method]) => (method === "pinsketch") === isSketch),
+);
+
+describe.each([...others!, ...sample(sketches!, 1)])("%s %j", (method, settings) => {
   test.prop([anySets], { numRuns: method === "pinsketch" ? 8 : 25 })(
     "finds the difference of any sets, the same on both backends",
     ({ a, b }) => {

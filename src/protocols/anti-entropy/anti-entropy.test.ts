@@ -11,10 +11,10 @@ import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { seededStream } from "../../shared/seeded.js";
 import { binDelay, delayQuantile } from "../shared/delays.js";
 import { METHODS } from "./protocol.js";
+import { testSeed } from "../../../test/sample.js";
 
 const [PUSH, PULL, BOTH] = [0, 1, 2];
 const [SHARE, SIDES] = [1, 2];
-const testSeed = Number(process.env.HEARSAY_TEST_SEED ?? Date.now() % 0xffffffff) >>> 0;
 
 type Rule = Readonly<Record<string, number>>;
 type Options = Partial<InlineOptions> & { readonly seed?: number };

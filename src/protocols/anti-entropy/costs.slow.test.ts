@@ -5,6 +5,7 @@ import { expectedCosts } from "../../../bench/published/merkle.js";
 import { differingSets } from "../../library/reconcile/curve.js";
 import { reconcile, type ReconcileOptions } from "../../library/reconcile/reconcile.js";
 import { METHODS } from "./protocol.js";
+import { sample } from "../../../test/sample.js";
 
 interface Cost {
   readonly bytes: number;
@@ -103,7 +104,7 @@ const RATELESS_TOLERANCE = 0.05;
 
 describe.each(SETTINGS)("%s %j", (method, options, parameters) => {
   it.each(KEYS)("costs what the real one does, with %i keys", async (keys) => {
-    for (const difference of DIFFERENCES) {
+    for (const difference of sample(DIFFERENCES, keys > 2000 ? 1 : 3)) {
       // Sketches of many elements take long to decode.
       if (method === "pinsketch" && difference > 100) continue;
       const isRateless = method === "rateless-iblt";

@@ -6,6 +6,8 @@ import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
 import { seededStream } from "../../shared/seeded.js";
+import { sample } from "../../../test/sample.js";
+import { span } from "../../../test/draws.js";
 
 type Parameters = Readonly<Record<string, number>>;
 
@@ -135,7 +137,7 @@ describe("one final block for each height", () => {
     ["legacy", 0],
     ["savanna", 1],
   ])("holds under crashes, restarts and partitions: %s", async (_, finality) => {
-    for (let index = 0; index < 25; index++) {
+    for (const index of sample(span(0, 24), 5)) {
       const setting = await faulty(index, finality);
       const trial = (await inlinePlayer("wasm", setting)).play(index + 1);
       expect(last(trial, "finalityLagMax"), `chain ${index}`).toBeGreaterThan(0);

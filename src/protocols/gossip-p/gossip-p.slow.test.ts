@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { completeGraph, inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
+import { sample } from "../../../test/sample.js";
 
 const NODES = 4000;
 type Rule = Readonly<Record<string, number>>;
@@ -58,7 +59,7 @@ describe("constant probability on the complete graph", () => {
     { fanout: 4, p0: 0.75 },
     { fanout: 8, p0: 0.2 },
   ];
-  it.each(rules)("%j: coverage given survival, chance of dying early", async (rule) => {
+  it.each(sample(rules, 1))("%j: coverage given survival, chance of dying early", async (rule) => {
     const runs = await play(rule, 300);
     const share = survivingShare(rule.fanout * rule.p0);
     const survived = runs.map(reached).filter((count) => count > (share * NODES) / 2);

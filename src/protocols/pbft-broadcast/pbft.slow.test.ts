@@ -4,6 +4,8 @@ import { completeGraph, inlinePlayer } from "../../../bench/inline-trial.js";
 import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
 import { faultyCluster, type Choices } from "../../../test/faulty-clusters.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
+import { sample } from "../../../test/sample.js";
+import { span } from "../../../test/draws.js";
 
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 
@@ -54,7 +56,7 @@ const models: Readonly<Record<string, Choices>> = {
 
 describe.each(Object.entries(models))("the law of %s under faults and lies", (name, choices) => {
   it("holds", async () => {
-    for (let index = 0; index < 40; index++) {
+    for (const index of sample(span(0, 39), 12)) {
       const { options, seed } = faultyCluster(name, index, choices);
       const trial = (await inlinePlayer("wasm", options)).play(seed);
       // Gossip may need longer than the trial lasts.

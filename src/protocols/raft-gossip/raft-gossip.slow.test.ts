@@ -8,6 +8,8 @@ import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
 import { faultyCluster } from "../../../test/faulty-clusters.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
+import { sample } from "../../../test/sample.js";
+import { span } from "../../../test/draws.js";
 
 const rules = (): Readonly<Record<string, readonly number[]>> => ({
   voters: [255],
@@ -92,7 +94,7 @@ describe("gossip", () => {
 
 describe("laws under crashes, restarts, partitions, pauses and losses", () => {
   it("hold, and all entries are decided in the end", async () => {
-    for (let index = 0; index < 60; index++) {
+    for (const index of sample(span(0, 59), 20)) {
       const { options, seed } = faultyCluster("raft-gossip", index, rules);
       const trial = (await inlinePlayer("wasm", options)).play(seed);
       expect(trial.stopped, `cluster ${index}`).toBe("coverage");

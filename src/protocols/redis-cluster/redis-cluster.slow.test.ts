@@ -8,6 +8,7 @@ import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 import { ksDistance, ksDistanceMax } from "../../shared/statistics/rank-tests.js";
 import { redisCluster } from "./protocol.js";
+import { sample } from "../../../test/sample.js";
 
 /** Steps of the series in a second, and of the default node_timeout. */
 const STEPS = 10;
@@ -71,7 +72,7 @@ describe("a crash of a master", () => {
   it("is PFAIL after one timeout, FAIL within two, and ends with one new master", async () => {
     for (const nodes of [6, 60, 300]) {
       const trial = await player({ nodes, seconds: 80, environment: crash });
-      for (const seed of [1, 2, 3]) {
+      for (const seed of sample([1, 2, 3], 1)) {
         const summary = summaryOf(trial.play(seed));
         const fail = summary.firstDetectionSteps!;
         // The ping that is not answered may be as old as the crash.
@@ -234,7 +235,7 @@ describe("failure reports", () => {
 
 describe("tracked subjects", () => {
   it("are found as fast as with a cell for every node, by as many pings", async () => {
-    const sample = async (columns: number): Promise<{ times: number[]; rate: number }> => {
+    const trialsWith = async (columns: number): Promise<{ times: number[]; rate: number }> => {
       const parameters = { subjects: 16, columns };
       const trial = await player({ nodes: 64, seconds: 80, environment: crash, parameters });
       const results = Array.from({ length: 40 }, (_, seed) => trial.play(1 + seed));
@@ -243,7 +244,7 @@ describe("tracked subjects", () => {
         rate: mean(results.map((result) => pingRate(result, 64, 15))),
       };
     };
-    const [tracked, exact] = [await sample(32), await sample(64)];
+    const [tracked, exact] = [await trialsWith(32), await trialsWith(64)];
     expect(ksDistance(tracked.times, exact.times)).toBeLessThan(ksDistanceMax(0.001, 40, 40));
     expect(tracked.rate / exact.rate).toBeGreaterThan(0.85);
     expect(tracked.rate / exact.rate).toBeLessThan(1.25);
@@ -251,13 +252,13 @@ describe("tracked subjects", () => {
 
   it("are suspected as often when they only stop", async () => {
     const outages = [{ from: 30, until: 50, share: 0.2, effect: "paused" }] as const;
-    const sample = async (columns: number): Promise<number[]> => {
+    const trialsWith = async (columns: number): Promise<number[]> => {
       const parameters = { subjects: 16, columns };
       const environment = { outages };
       const trial = await player({ nodes: 64, seconds: 60, parameters, environment });
       return Array.from({ length: 24 }, (_, seed) => summaryOf(trial.play(1 + seed)).falsePfails!);
     };
-    const [tracked, exact] = [await sample(32), await sample(64)];
+    const [tracked, exact] = [await trialsWith(32), await trialsWith(64)];
     expect(mean(exact)).toBeGreaterThan(10);
     const apart = Math.abs(mean(tracked) - mean(exact));
     expect(apart).toBeLessThan(3 * Math.hypot(errorOf(tracked), errorOf(exact)));

@@ -14,6 +14,7 @@ import { falsePositiveRate, type BloomShape } from "../../library/filters/sizing
 import { compileWasm } from "../../shared/kernels/wasm.js";
 import { createMemory } from "../../shared/memory/memory.js";
 import { WorkerPool } from "../../simulator/workers/pool.js";
+import { sample } from "../../../test/sample.js";
 
 const [EXACT, SPLIT_BLOCK, CLASSIC, ROTATING] = [0, 1, 2, 3];
 const NODES = 2000;
@@ -271,7 +272,7 @@ describe("both backends", () => {
     { filter, activeRounds: 3, rumors: 50, rumorsPerRound: 5.5, filterBits: 256, rotateRounds: 3 },
     { filter, activeRounds: 255, rumors: 3, rumorsPerRound: 0.1, salt: 1, probes: 13 },
   ]);
-  it.each(rules)("agree on %j", async (rule) => {
+  it.each(sample(rules, 2))("agree on %j", async (rule) => {
     for (const options of [{ network: completeGraph(NODES, 0.1) }, eventClock]) {
       const base = { ...options, protocol: "rumor-stream", nodes: NODES, parameters: rule };
       const [wasm, ts] = await Promise.all(

@@ -7,8 +7,8 @@ import { tsBackend } from "../../shared/kernels/ts.js";
 import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
 import { createMemory } from "../../shared/memory/memory.js";
 import { seededStream } from "../../shared/seeded.js";
+import { testSeed as seed } from "../../../test/sample.js";
 
-const seed = Number(process.env.HEARSAY_TEST_SEED ?? Date.now() % 0xffffffff) >>> 0;
 const memory = createMemory(65_536);
 const wasm = wasmBackend(compileWasm(), memory).kernels;
 const ts = (await tsBackend(memory)).kernels;

@@ -51,18 +51,19 @@ describe.each(builders)("%s", (_name, build) => {
     expect(csr.offsets.length).toBe(n + 1);
     expect(csr.offsets[n]).toBe(csr.targets.length);
     const pairs = new Set<number>();
+    const wrong: string[] = [];
     for (let node = 0; node < n; node++) {
       const row = rowOf(csr, node);
       row.forEach((target, index) => {
-        expect(target).not.toBe(node);
-        expect(target).toBeLessThan(n);
-        if (index > 0) expect(target).toBeGreaterThan(row[index - 1]!);
+        const isAscending = index === 0 || target > row[index - 1]!;
+        if (target === node || target >= n || !isAscending) wrong.push(`${node} to ${target}`);
         pairs.add(node * n + target);
       });
     }
-    for (const pair of pairs) {
-      expect(pairs.has((pair % n) * n + Math.floor(pair / n))).toBe(true);
-    }
+    expect(wrong).toEqual([]);
+    expect([...pairs].filter((pair) => !pairs.has((pair % n) * n + Math.floor(pair / n)))).toEqual(
+      [],
+    );
   });
 
   it("gives the same bytes for the same seed", () => {

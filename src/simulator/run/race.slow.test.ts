@@ -12,6 +12,7 @@ import { Race, type RaceTrial } from "./race.js";
 import { trialRecord } from "./trial-record.js";
 import { raceTrial } from "./tune.js";
 import type { Scenario } from "../scenario/scenario.js";
+import { sample } from "../../../test/sample.js";
 
 const TRIALS = 40;
 
@@ -77,7 +78,7 @@ const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
 describe("the race finds the choice of the full grid", () => {
-  it.each(Object.keys(QUESTIONS))("%s", async (name) => {
+  it.each(sample(Object.keys(QUESTIONS), 1))("%s", async (name) => {
     const { trials, goals } = await gridOf(QUESTIONS[name]!);
     expect(trials.length).toBeGreaterThanOrEqual(100);
     const costs = trials.map((each) => mean(each.map(({ cost }) => cost ?? Infinity)));

@@ -1,0 +1,21 @@
+/** The digest of every protocol in eight fixed, random settings. After a change on purpose, run this test with -u. */
+import { describe, expect, it } from "vitest";
+import { protocols } from "../src/protocols/registry.js";
+import { drawnSettings } from "./drawn-settings.js";
+import { playerOf, smallScenario } from "./small-trial.js";
+
+/** Each surroundings on each clock. */
+const DRAWN = 8;
+
+describe.each(protocols)("$id in random settings", (protocol) => {
+  it("has the stored digests", async () => {
+    const lines: string[] = [];
+    for (let index = 0; index < DRAWN; index++) {
+      const settings = drawnSettings(protocol, index);
+      const player = await playerOf(await smallScenario(protocol, settings), "ts");
+      const { stopped, rounds, digest } = player.play(1);
+      lines.push(`${index}: ${stopped} after ${rounds} rounds, ${digest}`);
+    }
+    expect(lines.join("\n")).toMatchSnapshot();
+  });
+});
