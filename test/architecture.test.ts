@@ -329,7 +329,7 @@ const PACKAGES: PackagePlaces = {
   piscina: ["src/simulator/workers/*"],
   sax: ["src/simulator/network/files/graph-xml.ts"],
   yauzl: ["src/simulator/network/files/zip.ts"],
-  pg: ["src/records/history/postgres.ts"],
+  pg: ["src/shared/postgres/*", "src/records/history/postgres.ts", "src/simulator/queue/*"],
   "pg-boss": ["src/simulator/queue/*"],
   "chart.js": ["src/report/*"],
   "chartjs-chart-error-bars": ["src/report/*"],

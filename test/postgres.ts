@@ -1,6 +1,14 @@
 /** A PostgreSQL server of a test's own on loopback, from Debian's package. */
 import { execFileSync } from "node:child_process";
-import { chmodSync, chownSync, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -25,6 +33,8 @@ export function hasPostgres(what: string): boolean {
 export interface PostgresServer {
   /** A new empty database. @returns its address, with a password that nothing may print */
   database(): Promise<string>;
+  /** Folder of its socket and its data. */
+  readonly folder: string;
   start(): void;
   /** At once, as a machine that fails. */
   stop(): void;
@@ -32,6 +42,19 @@ export interface PostgresServer {
 }
 
 export const PASSWORD = "secret";
+/** The only user whose password the server checks. A test creates it. */
+export const CHECKED_USER = "ci@team";
+
+/** Runs statements on a connection of their own. @returns the rows of a single statement */
+export async function query(url: string, sql: string): Promise<Record<string, unknown>[]> {
+  const client = new pg.Client(url);
+  await client.connect();
+  try {
+    return (await client.query<Record<string, unknown>>(sql)).rows;
+  } finally {
+    await client.end();
+  }
+}
 
 export async function postgresServer(): Promise<PostgresServer> {
   const isRoot = process.getuid?.() === 0;
@@ -48,9 +71,15 @@ export async function postgresServer(): Promise<PostgresServer> {
     });
   };
   run("initdb", "-D", data, "-U", "tester", "--auth=trust", "--no-sync");
+  const rules = [
+    `host all "${CHECKED_USER}" 127.0.0.1/32 scram-sha-256`,
+    "host all all 127.0.0.1/32 trust",
+    "local all all trust",
+  ];
+  writeFileSync(join(data, "pg_hba.conf"), `${rules.join("\n")}\n`);
   const port = await freePort();
   const server = `postgres://tester:${PASSWORD}@127.0.0.1:${port}`;
-  const options = `-p ${port} -c listen_addresses=127.0.0.1 -c unix_socket_directories='' -c fsync=off`;
+  const options = `-p ${port} -c listen_addresses=127.0.0.1 -c unix_socket_directories='${folder}' -c fsync=off`;
   const start = (): void =>
     run("pg_ctl", "-D", data, "-w", "-o", options, "-l", join(folder, "log"), "start");
   const stop = (): void => run("pg_ctl", "-D", data, "-m", "immediate", "stop");
@@ -58,12 +87,10 @@ export async function postgresServer(): Promise<PostgresServer> {
   let count = 0;
   return {
     async database() {
-      const client = new pg.Client(`${server}/postgres`);
-      await client.connect();
-      await client.query(`CREATE DATABASE test${++count}`);
-      await client.end();
+      await query(`${server}/postgres`, `CREATE DATABASE test${++count}`);
       return `${server}/test${count}`;
     },
+    folder,
     start,
     stop,
     remove() {

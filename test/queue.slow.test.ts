@@ -6,7 +6,14 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import type { SweepRecord } from "../src/records/sweep/record.js";
 import { QueueDatabase } from "../src/simulator/queue/database.js";
 import { emptyFolder, hearsay, startHearsay } from "./cli/hearsay.js";
-import { hasPostgres, PASSWORD, postgresServer, type PostgresServer } from "./postgres.js";
+import { hearsayHere } from "./cli/in-process.js";
+import {
+  hasPostgres,
+  PASSWORD,
+  postgresServer,
+  query as queryAt,
+  type PostgresServer,
+} from "./postgres.js";
 
 const isThere = hasPostgres("tests of the queue");
 const LINKS = Array.from(
@@ -28,13 +35,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     folder = emptyFolder();
   });
 
-  const query = async (sql: string): Promise<Record<string, unknown>[]> => {
-    const client = new pg.Client(url);
-    await client.connect();
-    const { rows } = await client.query<Record<string, unknown>>(sql);
-    await client.end();
-    return rows;
-  };
+  const query = (sql: string) => queryAt(url, sql);
   const run = (...args: string[]) => hearsay(args, { cwd: folder });
   /** Resolves as the process ends, with its exit code and all that it printed. */
   const start = (...args: string[]) => {
@@ -104,7 +105,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     const rows: unknown[] = [];
     for (const { name } of tables) rows.push(await query(`SELECT * FROM ${String(name)}`));
     const all = [...files, text, JSON.stringify(rows)].join("\n");
-    expect(all).toContain("tester:…@127.0.0.1");
+    expect(all).not.toContain("127.0.0.1");
     expect(all).not.toContain(PASSWORD);
   });
 
@@ -162,7 +163,9 @@ describe.skipIf(!isThere)("a queue of runs", () => {
   });
 
   it("says what it waits for, makes a queue again that is gone, and ends when its trials are cancelled", async () => {
-    const queued = start("run", "push", "--set", "fanout=1,2", "--queue", url);
+    writeFileSync(join(folder, "links.txt"), LINKS.join("\n"));
+    const sweep = ["run", "push", "--network", "links.txt", "--set", "fanout=1,2"];
+    const queued = start(...sweep, "--queue", url);
     await queued.said("waits for a runner of this version");
     const [, place = "", name = ""] = /^(.*\/)(\w+)$/.exec(url)!;
     const admin = new pg.Client(`${place}postgres`);
@@ -175,9 +178,53 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     // The trials are put into it once more.
     const waiting = () => run("queue", "--queue", url).stdout;
     await expect.poll(waiting).toMatch(/ 10 +0 +0 +0 +0\n/);
+    expect(await query("SELECT id FROM hearsay_queue.job WHERE name = 'parcels'")).toHaveLength(1);
     expect(run("queue", "--queue", url, "--cancel").stderr).toBe("cancelled 10 trials\n");
     const { code, text } = await queued.end;
     expect([code, text]).toEqual([130, expect.stringContaining("cancelled in the queue")]);
+  });
+
+  it("puts back files that the queue has lost while their trials wait", async () => {
+    writeFileSync(join(folder, "links.txt"), LINKS.join("\n"));
+    const queued = start(
+      "run",
+      "push",
+      "--network",
+      "links.txt",
+      "--set",
+      "fanout=1,2",
+      "--queue",
+      url,
+    );
+    const count = "SELECT count(*)::int AS jobs FROM hearsay_queue.job";
+    await expect.poll(() => query(count).catch(() => [])).toEqual([{ jobs: 11 }]);
+    await query("DELETE FROM hearsay_queue.job WHERE name = 'parcels'");
+    start("runner", "--queue", url, "--threads", "1");
+    expect((await queued.end).code).toBe(0);
+  });
+
+  it("is shown without a write, and a schema of somebody else is left alone", async () => {
+    const show = (address = url, ...more: string[]) =>
+      hearsayHere(["queue", "--queue", address, ...more]);
+    const schemas = "SELECT nspname FROM pg_namespace WHERE nspname LIKE 'hearsay%'";
+    expect((await show()).stdout).toBe("the queue is empty\nno runner is connected\n");
+    expect(await query(schemas)).toEqual([]);
+    expect((await show(url, "--retry")).code).toBe(0);
+    const readOnly = `${url}?options=-c default_transaction_read_only=on`;
+    expect(await show(readOnly)).toMatchObject({ code: 0, stderr: "" });
+    const refusal = {
+      code: 2,
+      stderr:
+        "hearsay: --queue: hearsay did not make the schema hearsay_queue: use another database\n",
+    };
+    await query("SELECT hearsay_queue.create_queue('mail/out', '{\"policy\": \"standard\"}')");
+    expect(await show(url, "--cancel")).toMatchObject(refusal);
+    await query(
+      "DROP SCHEMA hearsay_queue CASCADE; CREATE SCHEMA hearsay_queue; " +
+        "CREATE TABLE hearsay_queue.version AS SELECT 30 AS version",
+    );
+    expect(await show(url, "--cancel")).toMatchObject(refusal);
+    expect(await query("SELECT * FROM hearsay_queue.version")).toEqual([{ version: 30 }]);
   });
 
   it("refuses what has no queue in one line", () => {
@@ -186,10 +233,10 @@ describe.skipIf(!isThere)("a queue of runs", () => {
       /^hearsay: --queue needs a setting with a range, such as /,
     );
     refused("queue", "--queue", "redis://u:secret@h/1").toBe(
-      "hearsay: --queue must be postgres://USER@HOST/DATABASE, got redis://u:…@h/1\n",
+      "hearsay: --queue must be postgres://USER@HOST/DATABASE\n",
     );
-    refused("queue", "--queue", "postgres://u:secret@127.0.0.1:1/x").toMatch(
-      /^hearsay: --queue postgres:\/\/u:…@127.0.0.1:1\/x cannot be used: .*\n$/,
+    refused("queue", "--queue", `postgres://u:secret@/x?host=${folder}`).toMatch(
+      /^hearsay: --queue cannot be reached: no server has a socket in this folder\n$/,
     );
   });
 });

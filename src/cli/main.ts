@@ -4,6 +4,7 @@
  * the rest still says what is needed.
  */
 const NODE_MIN = [22, 18] as const;
+const LINGER_MS = 1000;
 
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 if (major < NODE_MIN[0] || (major === NODE_MIN[0] && minor < NODE_MIN[1])) {
@@ -16,6 +17,10 @@ if (major < NODE_MIN[0] || (major === NODE_MIN[0] && minor < NODE_MIN[1])) {
 } else {
   const { main } = await import("./program.js");
   process.exitCode = await main(process.argv.slice(2));
+  // A library or a user's file may have left a timer or a socket open. The process ends anyway, once all is printed.
+  const printed = (stream: NodeJS.WriteStream) => new Promise((done) => stream.write("", done));
+  await Promise.all([printed(process.stdout), printed(process.stderr)]);
+  setTimeout(() => process.exit(), LINGER_MS).unref();
 }
 
 export {};

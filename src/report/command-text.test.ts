@@ -3,8 +3,19 @@ import { fc, test } from "@fast-check/vitest";
 import { expect, it } from "vitest";
 import { argumentsOf, commandText, flagsOf } from "./command-text.js";
 
-test.prop([fc.array(fc.string())])("gives back the arguments that made it", (args) => {
-  expect(argumentsOf(commandText(args))).toEqual(args);
+test.prop([fc.array(fc.string().filter((text) => !text.includes("://")))])(
+  "gives back the arguments that made it",
+  (args) => {
+    expect(argumentsOf(commandText(args))).toEqual(args);
+  },
+);
+
+it("leaves out a queue, and every value that may contain a password", () => {
+  const build = "DATABASE_URL='postgres://u:a b@h/d' npm run build";
+  expect(commandText(["run", "--queue", "x", "push", "--queue=y"])).toBe("hearsay run push");
+  expect(commandText(["gate", "--build", build, "--build=PGPASSWORD=a make", "-o", "a@b"])).toBe(
+    "hearsay gate --build '…' '--build=…' -o a@b",
+  );
 });
 
 it("tells the named flags in either form", () => {

@@ -1,11 +1,15 @@
 /** Command lines to repeat: a run's own, as its record keeps it, and those that a page proposes. */
 
-import { withoutPassword } from "../shared/check.js";
+import { mayHavePassword } from "../shared/postgres/address.js";
 
-/** Quoted for a POSIX shell where needed; a password in an address is left out. */
+/**
+ * Quoted for a POSIX shell where needed. A queue is left out: one machine gives the same results. So is the text of any
+ * value that may contain a password, such as a line for --build.
+ */
 export function commandText(args: readonly string[]): string {
   const quoted = args
-    .map(withoutPassword)
+    .filter((arg, index) => !/^--queue(=|$)/.test(arg) && args[index - 1] !== "--queue")
+    .map((arg) => (mayHavePassword(arg) ? `${/^--[\w-]+=/.exec(arg)?.[0] ?? ""}…` : arg))
     .map((arg) => (/^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", "'\\''")}'`));
   return ["hearsay", ...quoted].join(" ");
 }

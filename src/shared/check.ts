@@ -3,6 +3,7 @@
  * They run once, at the edge; below it nothing is checked again.
  */
 import { InputError } from "./errors.js";
+import { mayHavePassword } from "./postgres/address.js";
 import { quantityIn } from "./units.js";
 
 /** Allowed range of a number a user may set. Both ends are included. */
@@ -103,16 +104,10 @@ function slipsBetween(name: string, candidate: string): number {
 
 /** A user's value as it may stand in a one-line message: no control codes, at most 60 characters. */
 export function shown(value: unknown): string {
-  const text = typeof value === "string" ? JSON.stringify(withoutPassword(value)) : String(value);
+  if (typeof value === "string" && mayHavePassword(value)) return "an address";
+  const text = typeof value === "string" ? JSON.stringify(value) : String(value);
   const printable = text.replace(/\p{C}/gu, "?");
   return printable.length > 60 ? `${printable.slice(0, 57)}...` : printable;
-}
-
-/** An address of a server as messages and records may show it: postgres://user:…@host/database. */
-export function withoutPassword(text: string): string {
-  return text
-    .replace(/(\b[a-z][\w+.-]*:\/\/[^:/@\s]*):\S*@/gi, "$1:…@")
-    .replace(/([?&]password=)[^&\s]*/gi, "$1…");
 }
 
 /**

@@ -119,9 +119,12 @@ describe("history", () => {
   it.each([
     [
       ["list"],
-      'there is no history in "reports/history": hearsay history measure --reference REF makes one',
+      "there is no history in reports/history: hearsay history measure --reference REF makes one",
     ],
-    [["list", "--store", "mysql://x"], '--store must be a folder or postgres://…, got "mysql://x"'],
+    [
+      ["list", "--store", "mysql://x"],
+      "--store must be a folder or postgres://USER@HOST/DATABASE, got another kind",
+    ],
     [["add", "gone.jsonl"], 'there is no record "gone.jsonl"'],
     [["measure"], "there is no history in"],
     [["anchor", "HEAD"], "there is no history in"],

@@ -3,7 +3,7 @@
  * HEARSAY_TEST_SEED replays the moments.
  */
 import { spawn } from "node:child_process";
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { buildSync } from "esbuild";
@@ -13,7 +13,7 @@ import { openStore } from "../../src/records/history/open.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { drawnRecord, withMessages } from "../cli/measured.js";
 import { lcg } from "../report/fixture.js";
-import { storeLaws } from "./stores.js";
+import { OLD, storeLaws } from "./stores.js";
 import { testSeed as seed } from "../sample.js";
 
 const MOMENTS = 10;
@@ -25,6 +25,15 @@ beforeEach(() => {
 });
 
 const record = drawnRecord([{ id: "a/ts", percent: 5 }]);
+
+function runSql(sql: string): void {
+  const database = new DatabaseSync(join(folder, "index.sqlite"));
+  database.exec(sql);
+  database.close();
+}
+
+/** The names in the folder, and the bytes of the index. */
+const snapshot = () => [readdirSync(folder), readFileSync(join(folder, "index.sqlite"), "base64")];
 
 describe("the store in a folder", () => {
   storeLaws(() => openStore(folder, "write"));
@@ -55,11 +64,14 @@ describe("the store in a folder", () => {
       join(folder, "index.sqlite"),
       "no database at all, but long enough to be one".repeat(99),
     );
-    await expect(openStore(folder, "read")).rejects.toThrow(
+    const reader = await openStore(folder, "read");
+    expect(await reader.entries()).toEqual([entry]);
+    await expect(openStore(folder, "write")).rejects.toThrow(
       /cannot be used: file is not a database \(hearsay history rebuild makes it anew\)/,
     );
     const made = await openStore(folder, "rebuild");
     expect(await made.entries()).toEqual([entry]);
+    expect(readdirSync(folder).filter((name) => name.includes(".damaged-"))).toHaveLength(1);
     const file = join(folder, "records", `${entry.key}.jsonl`);
     writeFileSync(file, readFileSync(file, "utf8").replace("a/ts", "b/ts"));
     await expect(made.read(entry.key)).rejects.toThrow(
@@ -87,9 +99,47 @@ describe("the store in a folder", () => {
     const database = new DatabaseSync(join(folder, "index.sqlite"));
     database.exec("INSERT INTO versions (version) VALUES (99)");
     database.close();
-    await expect(openStore(folder, "read")).rejects.toThrow(
-      /was written by a newer version of hearsay: update hearsay/,
+    const refusal = /was written by a newer version of hearsay: update hearsay/;
+    await expect((await openStore(folder, "read")).entries()).rejects.toThrow(refusal);
+    await expect(openStore(folder, "write")).rejects.toThrow(refusal);
+  });
+
+  it.each([1, 2])(
+    "reads an index of version %i without a write, and migrates it at the first one",
+    async (version) => {
+      mkdirSync(join(folder, "records"), { recursive: true });
+      writeFileSync(join(folder, "records", `${OLD.key}.jsonl`), OLD.text);
+      runSql(`PRAGMA journal_mode = WAL; ${OLD.index(version)}`);
+      const before = snapshot();
+      const store = await openStore(folder, "read");
+      const points = await store.points();
+      expect(points).toMatchObject([{ key: OLD.key, delta: -0.5962715 }]);
+      expect(snapshot()).toEqual(before);
+      await store.add(record);
+      await store.close();
+      const again = await openStore(folder, "read");
+      expect((await again.points()).filter(({ key }) => key === OLD.key)).toEqual(points);
+      expect(await again.entries()).toHaveLength(2);
+    },
+  );
+
+  it.each([
+    "CREATE TABLE records (name TEXT); INSERT INTO records VALUES ('mine')",
+    "CREATE TABLE versions (version INTEGER PRIMARY KEY); CREATE TABLE points (x); INSERT INTO points VALUES (1)",
+    "CREATE TABLE notes (text)",
+    undefined,
+  ])("leaves an index.sqlite of somebody else as it is: %s", async (sql) => {
+    mkdirSync(folder);
+    if (sql === undefined)
+      writeFileSync(join(folder, "index.sqlite"), "an encrypted database ".repeat(99));
+    else runSql(sql);
+    const before = snapshot();
+    expect(await (await openStore(folder, "read")).entries()).toEqual([]);
+    await expect(openStore(folder, "write")).rejects.toThrow(
+      /index.sqlite (is not an index of hearsay|cannot be used)/,
     );
+    await expect(openStore(folder, "rebuild")).rejects.toThrow(/is not an index of hearsay/);
+    expect(snapshot()).toEqual(before);
   });
 
   it("where no folder can be made says so in one line", async () => {

@@ -1,8 +1,20 @@
 /** What every store of records must do, whatever keeps it: run for the folder and for PostgreSQL. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { HistoryStore } from "../../src/records/history/store.js";
 import { renderMeasureRecord } from "../../src/records/timing/record.js";
 import { drawnRecord, withMessages } from "../cli/measured.js";
+
+const stored = (name: string): string =>
+  readFileSync(join(import.meta.dirname, "..", "promises", "stored", name), "utf8");
+
+/** A record, and the statements with which earlier versions indexed it in SQLite. */
+export const OLD = {
+  key: "f947963127dffd6a",
+  text: stored("measure-1.jsonl"),
+  index: (version: number): string => stored(`history-${version}.sql`),
+};
 
 const record = (id: string, day: number) =>
   drawnRecord(

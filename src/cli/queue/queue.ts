@@ -1,9 +1,10 @@
 /** The work of `hearsay queue`, and the queue behind `--queue` of run and tune. */
 import { plural } from "../../report/format.js";
-import { QueueDatabase } from "../../simulator/queue/database.js";
-import { engineName, runnerOf } from "../../simulator/queue/jobs.js";
+import { QueueDatabase, readQueue } from "../../simulator/queue/database.js";
+import { engineName } from "../../simulator/queue/jobs.js";
 import {
   cancelAll,
+  connectedRunners,
   failedTrials,
   retryAll,
   STATES,
@@ -38,41 +39,46 @@ export async function withRunners<T>(
     signal,
   });
   try {
-    return await work(await submitTo(database, submission));
+    return await work(submitTo(database, submission));
   } finally {
     await database.close();
   }
 }
 
 export async function runQueue(flags: QueueFlags, context: Context): Promise<Result> {
-  const { note } = context;
+  if (flags.cancel === true || flags.retry === true) await changeQueue(flags, context);
+  const content = await readQueue(flags.queue, async (queue) => ({
+    versions: await versionStates(queue),
+    runners: (await connectedRunners(queue)).map(({ host, engine, memoryMib }) => ({
+      host,
+      version: engine,
+      memoryMib,
+    })),
+    failed: await failedTrials(queue),
+  }));
+  const { versions, runners, failed } = content ?? { versions: [], runners: [], failed: [] };
+  const lines = [
+    renderVersions(versions),
+    ...failed.map(({ title, reason }) => `failed: ${title}: ${reason}`),
+    ...runners.map(
+      ({ host, version, memoryMib }) =>
+        `runner on ${host}: version ${version}, trials of up to ${formatCount(memoryMib)} MiB`,
+    ),
+    ...(runners.length === 0 ? ["no runner is connected"] : []),
+  ];
+  return {
+    json: () => printableLines(jsonText({ versions, runners, failed })),
+    summary: () => printableLines(lines.join("\n")),
+  };
+}
+
+async function changeQueue(flags: QueueFlags, { note, environment }: Context): Promise<void> {
   const { signal } = new AbortController();
-  const engine = engineName((await context.environment()).wasmHash);
+  const engine = engineName((await environment()).wasmHash);
   const database = await QueueDatabase.open(flags.queue, { name: "viewer", engine, note, signal });
   try {
     if (flags.cancel === true) note(`cancelled ${plural(await cancelAll(database), "trial")}`);
     if (flags.retry === true) note(`put back ${plural(await retryAll(database), "trial")}`);
-    const versions = await versionStates(database);
-    const failed = await failedTrials(database);
-    const runners = (await database.members()).flatMap(({ name, host }) => {
-      const runner = runnerOf(name);
-      return runner === undefined
-        ? []
-        : [{ host, version: runner.engine, memoryMib: runner.memoryMib }];
-    });
-    const lines = [
-      renderVersions(versions),
-      ...failed.map(({ title, reason }) => `failed: ${title}: ${reason}`),
-      ...runners.map(
-        ({ host, version, memoryMib }) =>
-          `runner on ${host}: version ${version}, trials of up to ${formatCount(memoryMib)} MiB`,
-      ),
-      ...(runners.length === 0 ? ["no runner is connected"] : []),
-    ];
-    return {
-      json: () => printableLines(jsonText({ versions, runners, failed })),
-      summary: () => printableLines(lines.join("\n")),
-    };
   } finally {
     await database.close();
   }

@@ -5,8 +5,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { pathLabel } from "../../shared/text/file.js";
 import { replaceWhole } from "../whole-file.js";
 
 export interface Archive {
@@ -28,22 +28,33 @@ const FILE = /^([0-9a-f]{16})\.jsonl$/;
 export function folderArchive(folder: string): Archive {
   const fileOf = (key: string): string => join(folder, `${key}.jsonl`);
   return {
-    keys: () =>
-      Promise.resolve(
-        existsSync(folder) ? readdirSync(folder).flatMap((name) => FILE.exec(name)?.[1] ?? []) : [],
-      ),
+    keys: () => {
+      const names = existsSync(folder) ? attempt(folder, () => readdirSync(folder)) : [];
+      return Promise.resolve(names.flatMap((name) => FILE.exec(name)?.[1] ?? []));
+    },
     put: (key, text) => {
       if (!existsSync(fileOf(key))) replaceWhole(fileOf(key), text);
       return Promise.resolve();
     },
     get: (key) => {
-      const text = readFileSync(fileOf(key), "utf8");
-      if (keyOf(text) !== key) {
-        throw new InputError(
-          `${shown(fileOf(key))} is damaged: its content does not match its name`,
-        );
-      }
-      return Promise.resolve(text);
+      const file = fileOf(key);
+      const text = attempt(file, () => readFileSync(file, "utf8"));
+      return Promise.resolve(checkedText(pathLabel(file), key, text));
     },
   };
+}
+
+/** @throws InputError when the text is not the one that the key names */
+export function checkedText(name: string, key: string, text: string): string {
+  if (keyOf(text) === key) return text;
+  throw new InputError(`${name} is damaged: its content does not match its name`);
+}
+
+function attempt<T>(path: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new InputError(`${pathLabel(path)} cannot be read (${code})`);
+  }
 }

@@ -8,8 +8,6 @@ export type SqlValue = string | number | null;
 export type SqlRow = Readonly<Record<string, SqlValue>>;
 
 export interface Database {
-  /** How the engine calls a 64-bit float; SQLite's strict tables know no other name than REAL. */
-  readonly floatType: "REAL" | "DOUBLE PRECISION";
   all(sql: string, values?: readonly SqlValue[]): Promise<readonly SqlRow[]>;
   run(sql: string, values?: readonly SqlValue[]): Promise<void>;
   /** All statements of `work` or none; what returned is on the disk. Not nested. */

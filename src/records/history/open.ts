@@ -1,51 +1,53 @@
-/** Where a history is: a folder, which holds the records and an SQLite file, or a PostgreSQL database. */
-import { existsSync, rmSync, statSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { shown, withoutPassword } from "../../shared/check.js";
+/** Opens the history that --store names: a folder, or a PostgreSQL database. */
+import { statSync } from "node:fs";
 import { InputError } from "../../shared/errors.js";
-import { cannotWrite, makeFolder } from "../whole-file.js";
-import { folderArchive } from "./archive.js";
-import { openHistory, type HistoryStore } from "./store.js";
+import { isAddress, isServer } from "../../shared/postgres/address.js";
+import { pathLabel } from "../../shared/text/file.js";
+import { History, type HistoryStore, type Place } from "./store.js";
+
+type Mode = "read" | "write" | "rebuild";
+
+const ALLOWED = "--store must be a folder or postgres://USER@HOST/DATABASE";
 
 /**
- * @param where a folder, or postgres://user@host/database
- * @param mode "read": a folder that is not there is an error and is not made; "rebuild": an index is not looked at,
- *   but made anew
- * @throws InputError, one line
+ * @param where a folder, or an address of PostgreSQL
+ * @param mode "read": nothing is written before the first `add`, and a folder must exist; "write": the store is created
+ *   or migrated at once; "rebuild": also, the index is filled again
+ * @throws InputError, one line; nothing stays open
  */
-export async function openStore(
-  where: string,
-  mode: "read" | "write" | "rebuild",
-): Promise<HistoryStore> {
-  if (/^postgres(ql)?:\/\//.test(where)) {
-    const { openPostgres, tableArchive } = await import("./postgres.js");
-    const database = await openPostgres(where);
-    const store = await openHistory(withoutPassword(where), await tableArchive(database), database);
-    if (mode === "rebuild") await store.rebuild();
-    return store;
+export async function openStore(where: string, mode: Mode): Promise<HistoryStore> {
+  const history = new History(await placeOf(where, mode));
+  try {
+    if (mode === "write") await history.prepare();
+    if (mode === "rebuild") await history.rebuild();
+    return history;
+  } catch (error) {
+    await history.close();
+    throw error;
   }
-  if (/^\w{2,}:\/\//.test(where)) {
-    throw new InputError(`--store must be a folder or postgres://…, got ${shown(where)}`);
+}
+
+async function placeOf(where: string, mode: Mode): Promise<Place> {
+  if (isAddress(where)) return (await import("./postgres.js")).postgresPlace(where);
+  if (isServer(where)) throw new InputError(`${ALLOWED}, got another kind of address`);
+  if (where === "") throw new InputError(`${ALLOWED}, got ""`);
+  const isFolder = isDirectory(where);
+  if (isFolder === false) throw new InputError(`${ALLOWED}, got the file ${pathLabel(where)}`);
+  if (isFolder === undefined && mode !== "write") {
+    throw new InputError(
+      `there is no history in ${pathLabel(where)}: hearsay history measure --reference REF makes one`,
+    );
   }
-  if (!existsSync(where)) {
-    if (mode !== "write") {
-      throw new InputError(
-        `there is no history in ${shown(where)}: hearsay history measure --reference REF makes one`,
-      );
-    }
-    try {
-      makeFolder(resolve(where));
-    } catch (error) {
-      throw cannotWrite(where, error);
-    }
-  } else if (!statSync(where).isDirectory()) {
-    throw new InputError(`--store must be a folder or postgres://…, got the file ${shown(where)}`);
+  const { folderPlace, setDamagedIndexAside } = await import("./folder.js");
+  if (mode === "rebuild") await setDamagedIndexAside(where);
+  return folderPlace(where);
+}
+
+/** @returns undefined when the path leads nowhere */
+function isDirectory(path: string): boolean | undefined {
+  try {
+    return statSync(path).isDirectory();
+  } catch {
+    return undefined;
   }
-  const { openSqlite } = await import("./sqlite.js");
-  const file = join(where, "index.sqlite");
-  // A damaged index cannot be opened: it goes, and the records fill a new one.
-  if (mode === "rebuild")
-    for (const end of ["", "-wal", "-shm"]) rmSync(file + end, { force: true });
-  const database = openSqlite(file);
-  return openHistory(where, folderArchive(join(where, "records")), database);
 }

@@ -1,26 +1,50 @@
-/** PostgreSQL for a team: the same statements over the `pg` package, which its users install themselves. */
+/** A history in PostgreSQL. postgres-schema.ts finds, creates and migrates its tables. */
 import type { Client } from "pg";
-import { withoutPassword } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import type { Archive } from "./archive.js";
+import { connect } from "../../shared/postgres/connect.js";
+import { statementFailure } from "../../shared/postgres/failure.js";
+import { checkedText, type Archive } from "./archive.js";
 import type { Database, SqlRow, SqlValue } from "./database.js";
+import { IndexTables } from "./index-tables.js";
+import { findLayout, prepareLayout, STORE_NAME, type Layout } from "./postgres-schema.js";
+import type { Place } from "./store.js";
 
-const CONNECT_MS = 10_000;
+/** @throws InputError, one line without the address */
+export async function postgresPlace(address: string): Promise<Place> {
+  const database = databaseOf((await connect("--store", address)).client);
+  let layout: Layout;
+  try {
+    layout = await findLayout(database);
+  } catch (error) {
+    await database.close();
+    throw error;
+  }
+  return {
+    name: STORE_NAME,
+    archive: tableArchive(database, () => layout.archives),
+    indexed: async () =>
+      layout.index === undefined ? [] : new IndexTables(database, layout.index).all(),
+    prepare: async () => {
+      const at = await prepareLayout(database);
+      layout = { archives: [at], index: at };
+      return new IndexTables(database, at);
+    },
+    close: () => database.close(),
+  };
+}
 
-/** @param url postgres://user@host:port/database @throws InputError, one line without the password */
-export async function openPostgres(url: string): Promise<Database> {
-  const client = await connected(url);
+function databaseOf(client: Client): Database {
   const query = async (sql: string, values: readonly SqlValue[] = []): Promise<SqlRow[]> => {
     let count = 0;
-    const numbered = sql.replace(/\?/g, () => `$${++count}`);
+    // A quoted name may contain a question mark.
+    const numbered = sql.replace(/"[^"]*"|\?/g, (found) => (found === "?" ? `$${++count}` : found));
     try {
       return (await client.query<Record<string, SqlValue>>(numbered, [...values])).rows;
     } catch (error) {
-      throw new InputError(`--store ${withoutPassword(url)}: ${reasonOf(error)}`);
+      throw new InputError(`--store: ${statementFailure(error)}`);
     }
   };
   return {
-    floatType: "DOUBLE PRECISION",
     all: query,
     run: async (sql, values) => {
       await query(sql, values);
@@ -40,40 +64,25 @@ export async function openPostgres(url: string): Promise<Database> {
   };
 }
 
-/** Records as rows of a table: what the folder of files is beside SQLite. */
-export async function tableArchive(database: Database): Promise<Archive> {
-  await database.run(
-    "CREATE TABLE IF NOT EXISTS archive (key TEXT PRIMARY KEY NOT NULL, text TEXT NOT NULL)",
-  );
+/** Records as rows of the tables `archive`. @param places see Layout; a writer has one */
+function tableArchive(database: Database, places: () => readonly string[]): Archive {
+  const select = async (column: string, where = "", ...values: string[]): Promise<string[]> => {
+    const found: SqlRow[][] = [];
+    for (const at of places()) {
+      found.push([...(await database.all(`SELECT ${column} FROM ${at}archive ${where}`, values))]);
+    }
+    return found.flat().map((row) => String(row[column]));
+  };
   return {
-    keys: async () => (await database.all("SELECT key FROM archive")).map(({ key }) => String(key)),
+    keys: async () => [...new Set(await select("key"))],
     put: (key, text) =>
-      database.run("INSERT INTO archive (key, text) VALUES (?, ?) ON CONFLICT DO NOTHING", [
+      database.run(`INSERT INTO ${places()[0]!}archive VALUES (?, ?) ON CONFLICT DO NOTHING`, [
         key,
         text,
       ]),
-    get: async (key) =>
-      String((await database.all("SELECT text FROM archive WHERE key = ?", [key]))[0]?.["text"]),
+    get: async (key) => {
+      const [text = ""] = await select("text", "WHERE key = ?", key);
+      return checkedText(`record ${key} of ${STORE_NAME}`, key, text);
+    },
   };
-}
-
-async function connected(url: string): Promise<Client> {
-  const { default: pg } = await import("pg").catch(() => {
-    throw new InputError("--store postgres:// needs the package pg: npm install pg");
-  });
-  const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: CONNECT_MS });
-  try {
-    await client.connect();
-  } catch (error) {
-    throw new InputError(`--store ${withoutPassword(url)} cannot be reached: ${reasonOf(error)}`);
-  }
-  // A server that goes away says so at the next statement.
-  client.on("error", () => undefined);
-  return client;
-}
-
-/** Node puts several tries, one an address, into one error without a message. */
-function reasonOf(error: unknown): string {
-  const { message, code } = error as { message?: string; code?: string };
-  return message !== undefined && message !== "" ? message : (code ?? "no answer");
 }

@@ -1,15 +1,28 @@
-/** SQLite as it comes with Node: one file, write-ahead log, every commit on the disk before it returns. */
+/** SQLite as it comes with Node: one file, and every commit on the disk before it returns. */
+import { existsSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
-import { shown } from "../../shared/check.js";
+import { pathToFileURL } from "node:url";
 import { InputError } from "../../shared/errors.js";
+import { pathLabel } from "../../shared/text/file.js";
 import type { Database, SqlRow, SqlValue } from "./database.js";
 
 /** A writer waits so long for another: a transaction here takes milliseconds. */
-const BUSY_MS = 10_000;
+export const BUSY_MS = 10_000;
 
-/** @throws InputError, one line, when the file cannot be opened or is no database */
-export function openSqlite(file: string): Database {
-  const database = told(file, () => opened(file));
+/** The file is no database, or a broken one. */
+export class DamagedIndex extends InputError {}
+
+/**
+ * @param mode "read": no file is made or changed. Without a write-ahead log beside the file this also takes no lock: the
+ *   caller must check that the file has not changed while it was read.
+ * @throws InputError, one line, when the file cannot be opened
+ */
+export function openSqlite(file: string, mode: "read" | "write"): Database {
+  // Even a read-only connection creates a log, and leaves it behind. An immutable one does not.
+  const isImmutable = mode === "read" && !existsSync(`${file}-wal`);
+  const path = isImmutable ? `${pathToFileURL(file).href}?immutable=1` : file;
+  const options = { readOnly: mode === "read", timeout: BUSY_MS };
+  const database = told(file, () => new DatabaseSync(path, options));
   const prepared = new Map<string, ReturnType<DatabaseSync["prepare"]>>();
   const statement = (sql: string): ReturnType<DatabaseSync["prepare"]> => {
     const known = prepared.get(sql) ?? database.prepare(sql);
@@ -20,7 +33,6 @@ export function openSqlite(file: string): Database {
     told(file, () => statement(sql).run(...values));
   };
   return {
-    floatType: "REAL",
     all: async (sql, values = []) =>
       Promise.resolve(told(file, () => statement(sql).all(...values) as SqlRow[])),
     run: async (sql, values) => Promise.resolve(run(sql, values)),
@@ -42,13 +54,6 @@ export function openSqlite(file: string): Database {
   };
 }
 
-function opened(file: string): DatabaseSync {
-  const database = new DatabaseSync(file, { timeout: BUSY_MS });
-  database.exec("PRAGMA journal_mode = WAL");
-  database.exec("PRAGMA synchronous = FULL");
-  return database;
-}
-
 /** What SQLite says of a file, a full disk or a folder that cannot be written, as one line. */
 function told<T>(file: string, work: () => T): T {
   try {
@@ -56,8 +61,8 @@ function told<T>(file: string, work: () => T): T {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code !== "ERR_SQLITE_ERROR") throw error;
-    const isDamaged = /not a database|malformed/.test(message);
-    const hint = isDamaged ? " (hearsay history rebuild makes it anew)" : "";
-    throw new InputError(`the index ${shown(file)} cannot be used: ${message}${hint}`);
+    const text = `the index ${pathLabel(file)} cannot be used: ${message}`;
+    if (!/not a database|malformed/.test(message)) throw new InputError(text);
+    throw new DamagedIndex(`${text} (hearsay history rebuild makes it anew)`);
   }
 }

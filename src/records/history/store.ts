@@ -1,63 +1,26 @@
 /**
- * The history: an archive of records and an index of their findings. The index is made from the records alone, can be
- * thrown away, and takes in what it lacks whenever the store is opened; so a process killed between the two writes
- * of an append leaves nothing to mend.
+ * The history: an archive of records, and an index of their findings. The index only saves time. Findings that it lacks
+ * are read from the records, so a reader writes nothing, and a process that is killed while it adds leaves nothing to repair.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import {
-  parseMeasureRecord,
-  renderMeasureRecord,
-  rowName,
-  type MeasureRecord,
-} from "../timing/record.js";
+import { parseMeasureRecord, renderMeasureRecord, type MeasureRecord } from "../timing/record.js";
 import { keyOf, type Archive } from "./archive.js";
-import type { Database } from "./database.js";
+import {
+  findingsOf,
+  type Findings,
+  type HistoryEntry,
+  type HistoryFigure,
+  type HistoryPoint,
+  type Placed,
+} from "./findings.js";
+import type { IndexTables } from "./index-tables.js";
 
-/** Raised when the tables change: an older index is made anew. */
-const INDEX_VERSION = 2;
-
-/** A record as the history lists it. */
-export interface HistoryEntry {
-  /** First 16 hex digits of the SHA-256 of its text. */
-  readonly key: string;
-  readonly id: string;
-  readonly createdAt: string;
-  readonly purpose: string;
-  readonly base: string | null;
-  readonly head: string | null;
-  /** Class of its environment. */
-  readonly class: string;
-  /** Without canaries. */
-  readonly rows: number;
-}
-
-/** One row of one record, with a finding. */
-export interface HistoryPoint {
-  readonly key: string;
-  /** Of the row: "random/raw-words/wasm". */
-  readonly row: string;
-  /** ln(head / base) and its 95 % interval. */
-  readonly delta: number;
-  readonly low: number;
-  readonly high: number;
-  /** Smallest change that counts, as a ratio above 1. */
-  readonly floor: number;
-}
-
-/** One exact row of one record: what a protocol did, or how large a built file was. */
-export interface HistoryFigure {
-  readonly key: string;
-  /** Of the row: "size/dist/hearsay.wasm". */
-  readonly id: string;
-  /** Of the row: "raw". */
-  readonly metric: string;
-  readonly unit: string;
-  readonly base: number;
-  readonly head: number;
-}
+export type { HistoryEntry, HistoryFigure, HistoryPoint };
 
 export interface HistoryStore {
+  /** For messages. It contains no address. */
+  readonly name: string;
   /** @returns its entry, and whether it was there before. @throws InputError for a partial record or a shard */
   add(record: MeasureRecord): Promise<{ readonly entry: HistoryEntry; readonly isNew: boolean }>;
   /** Oldest first. */
@@ -72,97 +35,58 @@ export interface HistoryStore {
   close(): Promise<void>;
 }
 
-/** @param name of the store, for messages */
-export async function openHistory(
-  name: string,
-  archive: Archive,
-  database: Database,
-): Promise<HistoryStore> {
-  const index = new Index(name, archive, database);
-  await index.prepare();
-  return {
-    add: (record) => index.add(record),
-    entries: () => index.entries(),
-    find: (prefix) => index.find(prefix),
-    read: async (key) =>
-      parseMeasureRecord(`${shown(name)}, record ${key}`, await archive.get(key)),
-    points: () => index.points(),
-    figures: () => index.figures(),
-    rebuild: () => index.rebuild(),
-    close: () => database.close(),
-  };
+/** Where a history is kept: a folder, or PostgreSQL. */
+export interface Place {
+  /** For messages. */
+  readonly name: string;
+  /** `put` needs `prepare` first. */
+  readonly archive: Archive;
+  /** The content of the index; nothing when it is missing or older. Writes nothing. */
+  indexed(): Promise<readonly Findings[]>;
+  /** Creates or migrates what a writer needs. @throws InputError when that would change what hearsay did not make */
+  prepare(): Promise<IndexTables>;
+  close(): Promise<void>;
 }
 
-class Index {
-  readonly #name: string;
-  readonly #archive: Archive;
-  readonly #database: Database;
+export class History implements HistoryStore {
+  readonly name: string;
+  readonly #place: Place;
+  #findings: Map<string, Findings> | undefined;
+  #index: IndexTables | undefined;
 
-  constructor(name: string, archive: Archive, database: Database) {
-    this.#name = name;
-    this.#archive = archive;
-    this.#database = database;
+  constructor(place: Place) {
+    this.name = place.name;
+    this.#place = place;
   }
 
-  async prepare(): Promise<void> {
-    const { floatType } = this.#database;
-    const strict = floatType === "REAL" ? " STRICT" : "";
-    // PostgreSQL's "if not exists" may still collide with another session's; then it exists.
-    const create = (table: string): Promise<void> =>
-      this.#database.run(`CREATE TABLE IF NOT EXISTS ${table}${strict}`);
-    await create("versions (version INTEGER PRIMARY KEY NOT NULL)");
-    const versions = await this.#database.all("SELECT version FROM versions");
-    if (versions.some(({ version }) => Number(version) > INDEX_VERSION)) {
-      throw new InputError(
-        `${shown(this.#name)} was written by a newer version of hearsay: update hearsay`,
-      );
+  /** Makes the place ready for writing, and adds to the index what it lacks. */
+  async prepare(): Promise<IndexTables> {
+    if (this.#index !== undefined) return this.#index;
+    const index = await this.#place.prepare();
+    const known = new Set(await index.keys());
+    for (const key of await this.#place.archive.keys()) {
+      if (!known.has(key)) await index.add(findingsOf(key, await this.read(key)));
     }
-    await create(
-      "records (key TEXT PRIMARY KEY NOT NULL, id TEXT NOT NULL, created_at TEXT NOT NULL, purpose TEXT NOT NULL, " +
-        "base TEXT, head TEXT, class TEXT NOT NULL, row_count INTEGER NOT NULL)",
-    );
-    await create(
-      `points (key TEXT NOT NULL, position INTEGER NOT NULL, row_id TEXT NOT NULL, delta ${floatType} NOT NULL, ` +
-        `low ${floatType} NOT NULL, high ${floatType} NOT NULL, floor ${floatType} NOT NULL, ` +
-        "PRIMARY KEY (key, position))",
-    );
-    await create(
-      "figures (key TEXT NOT NULL, position INTEGER NOT NULL, row_id TEXT NOT NULL, metric TEXT NOT NULL, " +
-        `unit TEXT NOT NULL, base ${floatType} NOT NULL, head ${floatType} NOT NULL, PRIMARY KEY (key, position))`,
-    );
-    if (versions.every(({ version }) => Number(version) < INDEX_VERSION)) await this.#clear();
-    await this.#database.run("INSERT INTO versions (version) VALUES (?) ON CONFLICT DO NOTHING", [
-      INDEX_VERSION,
-    ]);
-    await this.#catchUp();
+    return (this.#index = index);
   }
 
   async add(record: MeasureRecord): Promise<{ entry: HistoryEntry; isNew: boolean }> {
-    const { header } = record;
-    if (header.status === "partial") {
-      throw new InputError(
-        `the record ${shown(header.id)} is partial: a history stores complete records only`,
-      );
-    }
-    if (header.shard.count > 1) {
-      const { index, count } = header.shard;
-      throw new InputError(
-        `the record ${shown(header.id)} is shard ${index} of ${count}: merge the shards first`,
-      );
-    }
+    checkWhole(record);
+    const index = await this.prepare();
     const text = renderMeasureRecord(record);
-    const key = keyOf(text);
-    const isNew = !(await this.#archive.keys()).includes(key);
-    // The record first: an index without it would promise what is not there.
-    await this.#archive.put(key, text);
-    await this.#index(key, record);
-    return { entry: entryOf(key, record), isNew };
+    const findings = findingsOf(keyOf(text), record);
+    const { entry } = findings;
+    const isNew = !(await this.#place.archive.keys()).includes(entry.key);
+    await this.#place.archive.put(entry.key, text);
+    await index.add(findings);
+    this.#findings = undefined;
+    return { entry, isNew };
   }
 
-  entries(): Promise<readonly HistoryEntry[]> {
-    return this.#select<HistoryEntry>(
-      'SELECT key, id, created_at AS "createdAt", purpose, base, head, class, row_count AS "rows" ' +
-        "FROM records ORDER BY created_at, key",
+  async entries(): Promise<readonly HistoryEntry[]> {
+    const entries = (await this.#all()).map(({ entry }) => entry);
+    return entries.sort(
+      (a, b) => Number(a.createdAt > b.createdAt) - Number(a.createdAt < b.createdAt),
     );
   }
 
@@ -172,91 +96,62 @@ class Index {
     );
     if (found.length === 1) return found[0]!;
     const count = found.length === 0 ? "no record" : `${found.length} records`;
-    throw new InputError(`${shown(prefix)} means ${count} of ${shown(this.#name)}`);
+    throw new InputError(`${shown(prefix)} means ${count} of ${this.name}`);
   }
 
-  points(): Promise<readonly HistoryPoint[]> {
-    return this.#select<HistoryPoint>(
-      'SELECT key, row_id AS "row", delta, low, high, floor FROM points ORDER BY key, position',
-    );
+  async read(key: string): Promise<MeasureRecord> {
+    return parseMeasureRecord(`${this.name}, record ${key}`, await this.#place.archive.get(key));
   }
 
-  figures(): Promise<readonly HistoryFigure[]> {
-    return this.#select<HistoryFigure>(
-      "SELECT key, row_id AS id, metric, unit, base, head FROM figures ORDER BY key, position",
-    );
+  async points(): Promise<readonly HistoryPoint[]> {
+    return (await this.#all()).flatMap(({ points }) => points.map(withoutPosition));
   }
 
-  /** Columns have the names and types of the fields, as both engines give them. */
-  async #select<Row>(sql: string): Promise<readonly Row[]> {
-    return (await this.#database.all(sql)).map((row) => ({ ...row }) as Row);
+  async figures(): Promise<readonly HistoryFigure[]> {
+    return (await this.#all()).flatMap(({ figures }) => figures.map(withoutPosition));
   }
 
   async rebuild(): Promise<number> {
-    await this.#clear();
-    await this.#catchUp();
-    return (await this.entries()).length;
+    const index = (this.#index ??= await this.#place.prepare());
+    const all = await this.#collect([]);
+    await index.replace([...all.values()]);
+    return (this.#findings = all).size;
   }
 
-  async #clear(): Promise<void> {
-    await this.#database.transaction(async () => {
-      for (const table of ["points", "figures", "records"]) {
-        await this.#database.run(`DELETE FROM ${table}`);
-      }
-    });
+  close(): Promise<void> {
+    return this.#place.close();
   }
 
-  /** Records that the index lacks: of a killed append, of another machine's files, of a rebuild. */
-  async #catchUp(): Promise<void> {
-    const known = new Set(
-      (await this.#database.all("SELECT key FROM records")).map(({ key }) => key),
-    );
-    for (const key of (await this.#archive.keys()).toSorted()) {
-      if (known.has(key)) continue;
-      const name = `${shown(this.#name)}, record ${key}`;
-      await this.#index(key, parseMeasureRecord(name, await this.#archive.get(key)));
+  async #all(): Promise<Findings[]> {
+    this.#findings ??= await this.#collect(await this.#place.indexed());
+    return [...this.#findings.values()];
+  }
+
+  /** The findings of every record in the archive, in the order of the keys. */
+  async #collect(indexed: readonly Findings[]): Promise<Map<string, Findings>> {
+    const known = new Map(indexed.map((findings) => [findings.entry.key, findings]));
+    const all = new Map<string, Findings>();
+    for (const key of (await this.#place.archive.keys()).toSorted()) {
+      all.set(key, known.get(key) ?? findingsOf(key, await this.read(key)));
     }
-  }
-
-  /** A record and its points, or nothing; again is the same as once. */
-  async #index(key: string, record: MeasureRecord): Promise<void> {
-    const {
-      id,
-      createdAt,
-      purpose,
-      base,
-      head,
-      class: environmentClass,
-      rows,
-    } = entryOf(key, record);
-    await this.#database.transaction(async () => {
-      await this.#database.run(
-        "INSERT INTO records (key, id, created_at, purpose, base, head, class, row_count) " +
-          "VALUES (?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
-        [key, id, createdAt, purpose, base, head, environmentClass, rows],
-      );
-      for (const [position, row] of record.rows.entries()) {
-        const { verdict, exact, id: rowId, metric, unit } = row;
-        if (exact !== null) {
-          await this.#database.run(
-            "INSERT INTO figures (key, position, row_id, metric, unit, base, head) " +
-              "VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
-            [key, position, rowId, metric, unit, exact.base, exact.head],
-          );
-        }
-        if (exact !== null || verdict.delta === null || verdict.ci95 === null) continue;
-        await this.#database.run(
-          "INSERT INTO points (key, position, row_id, delta, low, high, floor) " +
-            "VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
-          [key, position, rowName(row), verdict.delta, ...verdict.ci95, verdict.floor],
-        );
-      }
-    });
+    return all;
   }
 }
 
-function entryOf(key: string, { header, rows }: MeasureRecord): HistoryEntry {
-  const { id, createdAt, purpose, commits, environment } = header;
-  const count = rows.filter(({ scope }) => scope !== "canary").length;
-  return { key, id, createdAt, purpose, ...commits, class: environment.class, rows: count };
+function withoutPosition<Result>({ position: _, ...result }: Placed<Result>): Result {
+  return result as Result;
+}
+
+function checkWhole({ header }: MeasureRecord): void {
+  if (header.status === "partial") {
+    throw new InputError(
+      `the record ${shown(header.id)} is partial: a history stores complete records only`,
+    );
+  }
+  if (header.shard.count > 1) {
+    const { index, count } = header.shard;
+    throw new InputError(
+      `the record ${shown(header.id)} is shard ${index} of ${count}: merge the shards first`,
+    );
+  }
 }

@@ -3,13 +3,13 @@
  * comes back without the queue, the queue is created again.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import type { PgBoss } from "pg-boss";
-import { withoutPassword } from "../../shared/check.js";
+import type { ClientConfig } from "pg";
+import type { ConstructorOptions, PgBoss } from "pg-boss";
 import { InputError } from "../../shared/errors.js";
+import { connect } from "../../shared/postgres/connect.js";
+import { statementFailure } from "../../shared/postgres/failure.js";
 import { PARCEL_QUEUE, PARCEL_QUEUE_OPTIONS, queueName, SIZES_MIB, TRIAL_QUEUE } from "./jobs.js";
-
-/** Schema of the queue's tables, beside other schemas of the database. */
-export const SCHEMA = "hearsay_queue";
+import { hasQueue, SCHEMA } from "./schema.js";
 
 /** Time between two searches for lost runners. */
 const WATCH_S = 5;
@@ -18,7 +18,7 @@ const RETRY_MS = 1000;
 const CONNECTIONS = 3;
 
 export interface QueueUser {
-  /** Name of this program for others; see `members`. */
+  /** Name of this program for others; see `connectedRunners`. */
   readonly name: string;
   /** Its version; see engineName. */
   readonly engine: string;
@@ -28,14 +28,34 @@ export interface QueueUser {
   readonly signal: AbortSignal;
 }
 
-/** A program that is connected to the queue. */
-export interface Member {
-  readonly name: string;
-  readonly host: string;
+/** Runs statements on the queue. */
+export interface QueueAccess {
+  use<T>(work: (boss: PgBoss) => Promise<T>): Promise<T>;
 }
 
-export class QueueDatabase {
-  readonly #url: string;
+/**
+ * Reads a queue without writing to the database, so a user who may only read can call it.
+ * @returns undefined when the database has no queue
+ */
+export async function readQueue<T>(
+  address: string,
+  read: (queue: QueueAccess) => Promise<T>,
+): Promise<T | undefined> {
+  const { client } = await connect("--queue", address);
+  try {
+    if (!(await hasQueue(client))) return undefined;
+    // pg-boss is not started: that would migrate its tables and register this program.
+    const boss = await newBoss({ db: { executeSql: (sql, values) => client.query(sql, values) } });
+    return await read({ use: (work) => work(boss) });
+  } catch (error) {
+    throw failureOf(error);
+  } finally {
+    await client.end();
+  }
+}
+
+export class QueueDatabase implements QueueAccess {
+  readonly #config: ClientConfig;
   readonly #user: QueueUser;
   #boss: PgBoss;
   /** true while the queue is missing: the database has answered without it, and it has not been created again. */
@@ -43,24 +63,22 @@ export class QueueDatabase {
   /** The creation of the queue while it runs. Several lanes may find at once that it is missing. */
   #installing: Promise<boolean> | undefined;
 
-  private constructor(url: string, user: QueueUser, boss: PgBoss) {
-    this.#url = url;
+  private constructor(config: ClientConfig, user: QueueUser, boss: PgBoss) {
+    this.#config = config;
     this.#user = user;
     this.#boss = boss;
   }
 
-  /** @throws InputError, one line without the password, when the database cannot be reached */
-  static async open(url: string, user: QueueUser): Promise<QueueDatabase> {
-    if (!/^postgres(ql)?:\/\//.test(url)) {
-      throw new InputError(
-        `--queue must be postgres://USER@HOST/DATABASE, got ${withoutPassword(url)}`,
-      );
-    }
+  /** Creates the queue when the database has none. @throws InputError, one line without the address */
+  static async open(address: string, user: QueueUser): Promise<QueueDatabase> {
+    const { client, config } = await connect("--queue", address);
     try {
-      return new QueueDatabase(url, user, await started(url, user));
+      await hasQueue(client);
+      return new QueueDatabase(config, user, await started(config, user));
     } catch (error) {
-      if (error instanceof InputError) throw error;
-      throw new InputError(`--queue ${withoutPassword(url)} cannot be used: ${reasonOf(error)}`);
+      throw failureOf(error);
+    } finally {
+      await client.end();
     }
   }
 
@@ -78,11 +96,9 @@ export class QueueDatabase {
         return result;
       } catch (error) {
         const kind = kindOf(error);
-        if (kind === "other") {
-          throw new InputError(`--queue ${withoutPassword(this.#url)}: ${reasonOf(error)}`);
-        }
+        if (kind === "other") throw failureOf(error);
         signal.throwIfAborted();
-        if (!isLost) note(lostText(kind, reasonOf(error)));
+        if (!isLost) note(lostText(kind, statementFailure(error)));
         isLost = true;
         this.#isMissing ||= kind === "empty";
         if (this.#isMissing) {
@@ -95,14 +111,6 @@ export class QueueDatabase {
     }
   }
 
-  /** Programs that are connected now. */
-  async members(): Promise<readonly Member[]> {
-    const instances = await this.use((boss) => boss.getInstances());
-    return instances.flatMap(({ name, host, live }) =>
-      live ? [{ name: name ?? "", host: host ?? "" }] : [],
-    );
-  }
-
   async close(): Promise<void> {
     await this.#boss.stop({ graceful: false }).catch(() => undefined);
   }
@@ -111,11 +119,11 @@ export class QueueDatabase {
   async #installAgain(): Promise<boolean> {
     await this.close();
     try {
-      this.#boss = await started(this.#url, this.#user);
+      this.#boss = await started(this.#config, this.#user);
       this.#isMissing = false;
       return true;
     } catch (error) {
-      if (kindOf(error) === "other") throw error;
+      if (kindOf(error) === "other") throw failureOf(error);
       return false;
     }
   }
@@ -127,13 +135,16 @@ function lostText(kind: "away" | "empty", reason: string): string {
     : "the queue's database came back empty: the queue is made again";
 }
 
-async function started(url: string, { name, engine }: QueueUser): Promise<PgBoss> {
+async function newBoss(options: ConstructorOptions): Promise<PgBoss> {
   const { PgBoss: Boss } = await import("pg-boss").catch(() => {
     throw new InputError("--queue needs the packages pg-boss and pg: npm install pg-boss pg");
   });
-  const boss = new Boss({
-    connectionString: url,
-    schema: SCHEMA,
+  return new Boss({ ...options, schema: SCHEMA });
+}
+
+async function started(config: ClientConfig, { name, engine }: QueueUser): Promise<PgBoss> {
+  const boss = await newBoss({
+    ...(config as ConstructorOptions),
     application_name: "hearsay",
     max: CONNECTIONS,
     schedule: false,
@@ -144,10 +155,16 @@ async function started(url: string, { name, engine }: QueueUser): Promise<PgBoss
   });
   // pg-boss has its own connection, which also continues when the database is back.
   boss.on("error", () => undefined);
-  await boss.start();
-  await boss.createQueue(PARCEL_QUEUE, PARCEL_QUEUE_OPTIONS);
-  for (const size of SIZES_MIB) await boss.createQueue(queueName(engine, size), TRIAL_QUEUE);
-  return boss;
+  try {
+    await boss.start();
+    await boss.createQueue(PARCEL_QUEUE, PARCEL_QUEUE_OPTIONS);
+    for (const size of SIZES_MIB) await boss.createQueue(queueName(engine, size), TRIAL_QUEUE);
+    return boss;
+  } catch (error) {
+    // Its timers and connections would keep the process alive.
+    await boss.stop({ graceful: false }).catch(() => undefined);
+    throw error;
+  }
 }
 
 /** Away: the database does not answer, and may come back. Empty: it answers, but has no queue. */
@@ -161,8 +178,8 @@ function kindOf(error: unknown): "away" | "empty" | "other" {
   return /queue .* (does not exist|not found)/i.test(message) ? "empty" : "other";
 }
 
-/** Node combines failed connections to several addresses into one error without a message. */
-function reasonOf(error: unknown): string {
-  const { message, code } = error as { message?: string; code?: string };
-  return message !== undefined && message !== "" ? message : (code ?? "no answer");
+function failureOf(error: unknown): InputError {
+  return error instanceof InputError
+    ? error
+    : new InputError(`--queue: ${statementFailure(error)}`);
 }

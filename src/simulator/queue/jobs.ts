@@ -34,6 +34,10 @@ export interface TrialJob {
 /** The reason, for a trial that can never succeed. */
 export type TrialOutcome = { readonly trial: TrialRecord } | { readonly failure: string };
 
+/** The failure of a trial whose files are not in the queue. A sender that waits for it puts both back. */
+export const FILES_MISSING =
+  "the queue no longer has the files of this run: give its command again";
+
 /** Memory in MiB that a runner must have. Each size has its own queue. */
 export const SIZES_MIB = [256, 1024, 4096] as const;
 /** Trials of a lost runner return to the queue. A trial that has lost this many runners is not given to another one. */

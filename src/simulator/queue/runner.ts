@@ -16,6 +16,7 @@ import { WorkerPool } from "../workers/pool.js";
 import { Claims, type Claim } from "./claims.js";
 import type { QueueDatabase } from "./database.js";
 import {
+  FILES_MISSING,
   PARCEL_QUEUE,
   uuidOf,
   withoutCourse,
@@ -169,9 +170,7 @@ class JobPlayer {
     const [job] = await this.#database.use((boss) =>
       boss.findJobs<Parcel>(PARCEL_QUEUE, { id: uuidOf(id) }),
     );
-    if (job === undefined) {
-      throw new InputError("the queue no longer has the files of this run: give its command again");
-    }
+    if (job === undefined) throw new InputError(FILES_MISSING);
     return unpack(job.data);
   }
 }

@@ -1,9 +1,12 @@
 /** Statements of the program that gives trials to runners: add trials, look for results, remove trials. */
+import type { PgBoss } from "pg-boss";
 import type { MixedProgram } from "../../protocols/protocol.js";
 import { formatCount } from "../../shared/units.js";
-import { SCHEMA, type QueueDatabase } from "./database.js";
-import { PARCEL_QUEUE, runnerOf, uuidOf, type Parcels, type TrialJob } from "./jobs.js";
-import { packFiles, packFolder } from "./parcels.js";
+import type { QueueDatabase } from "./database.js";
+import { PARCEL_QUEUE, uuidOf, type Parcels, type TrialJob } from "./jobs.js";
+import { packFiles, packFolder, type Parcel } from "./parcels.js";
+import { SCHEMA } from "./schema.js";
+import { connectedRunners } from "./state.js";
 
 const INSERT_MAX = 1000;
 
@@ -24,8 +27,8 @@ export class Sender {
   readonly engine: string;
   readonly #database: QueueDatabase;
   readonly #note: (line: string) => void;
-  /** Ids of the files that are in the queue, by path. */
-  readonly #parcels = new Map<string, string>();
+  /** By path. They are kept, because the database may lose them and the files may change. */
+  readonly #parcels = new Map<string, Parcel>();
 
   constructor(database: QueueDatabase, engine: string, note: (line: string) => void) {
     this.engine = engine;
@@ -37,25 +40,30 @@ export class Sender {
     };
   }
 
-  /** Puts a file, or a folder of files, into the queue once. */
-  async parcel(kind: Exclude<keyof Parcels, "mixed">, path: string | undefined): Promise<Parcels> {
-    return path === undefined ? {} : { [kind]: await this.#put(path, kind === "protocol") };
+  /** Packs a file, or a folder of files, once. It goes into the queue with the first trials. */
+  parcel(kind: Exclude<keyof Parcels, "mixed">, path: string | undefined): Parcels {
+    return path === undefined ? {} : { [kind]: this.#pack(path, kind === "protocol") };
   }
 
-  async mixed(programs: readonly MixedProgram[] = []): Promise<Parcels> {
-    const mixed: { id: string; when: string }[] = [];
-    for (const { file, when } of programs) mixed.push({ id: await this.#put(file, false), when });
+  mixed(programs: readonly MixedProgram[] = []): Parcels {
+    const mixed = programs.map(({ file, when }) => ({ id: this.#pack(file, false), when }));
     return mixed.length === 0 ? {} : { mixed };
   }
 
-  async #put(path: string, isFolder: boolean): Promise<string> {
-    const known = this.#parcels.get(path);
-    if (known !== undefined) return known;
-    const parcel = isFolder ? packFolder(path) : packFiles([path]);
-    const id = uuidOf(parcel.id);
-    await this.#database.use((boss) => boss.insert(PARCEL_QUEUE, [{ id, data: parcel }]));
-    this.#parcels.set(path, parcel.id);
+  #pack(path: string, isFolder: boolean): string {
+    const parcel = this.#parcels.get(path) ?? (isFolder ? packFolder(path) : packFiles([path]));
+    this.#parcels.set(path, parcel);
     return parcel.id;
+  }
+
+  /** Adds the parcels that the queue lacks. */
+  async #putParcels(boss: PgBoss): Promise<void> {
+    for (const data of this.#parcels.values()) {
+      const id = uuidOf(data.id);
+      const sql = `SELECT 1 FROM ${SCHEMA}.job WHERE name = $1 AND id = $2`;
+      const { rows } = await boss.getDb().executeSql(sql, [PARCEL_QUEUE, id]);
+      if (rows.length === 0) await boss.insert(PARCEL_QUEUE, [{ id, data }]);
+    }
   }
 
   /** Trials with a result keep it. Cancelled and failed trials are played again. */
@@ -68,6 +76,7 @@ export class Sender {
           ({ state, output }) => state !== "completed" || output?.failure !== undefined,
         );
         await this.#database.use(async (boss) => {
+          await this.#putParcels(boss);
           if (lost.length > 0)
             await boss.deleteJob(
               queue,
@@ -112,7 +121,7 @@ export class Sender {
     await this.put(jobs);
     const sizes = [...byQueue(jobs).keys()].map((name) => Number(name.split("/")[1]));
     const needed = Math.max(...sizes);
-    const runners = (await this.#database.members()).flatMap(({ name }) => runnerOf(name) ?? []);
+    const runners = await connectedRunners(this.#database);
     const fitting = runners.filter(({ engine }) => engine === this.engine);
     const largest = Math.max(0, ...fitting.map(({ memoryMib }) => memoryMib));
     if (fitting.length === 0) {

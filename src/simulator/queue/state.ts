@@ -1,6 +1,7 @@
 /** Content of the queue, for a user who looks at trials, cancels them or retries them. */
-import { SCHEMA, type QueueDatabase } from "./database.js";
-import type { TrialJob } from "./jobs.js";
+import type { QueueAccess } from "./database.js";
+import { runnerOf, type RunnerName, type TrialJob } from "./jobs.js";
+import { SCHEMA } from "./schema.js";
 
 export const STATES = ["waiting", "running", "done", "failed", "cancelled"] as const;
 export type QueueState = (typeof STATES)[number];
@@ -26,7 +27,7 @@ const STATE = `CASE
   ELSE 'done' END`;
 const TRIALS = `${SCHEMA}.job WHERE name LIKE '%/%'`;
 
-export async function versionStates(database: QueueDatabase): Promise<readonly VersionState[]> {
+export async function versionStates(database: QueueAccess): Promise<readonly VersionState[]> {
   const rows = await read<{ version: string; state: QueueState; count: number }>(
     database,
     `SELECT split_part(name, '/', 1) AS version, ${STATE} AS state, count(*)::int AS count
@@ -41,7 +42,7 @@ export async function versionStates(database: QueueDatabase): Promise<readonly V
 }
 
 /** The reasons of the latest trials that failed. */
-export async function failedTrials(database: QueueDatabase): Promise<readonly FailedTrial[]> {
+export async function failedTrials(database: QueueAccess): Promise<readonly FailedTrial[]> {
   return read<FailedTrial>(
     database,
     `SELECT DISTINCT data->>'title' AS title, coalesce(output->>'failure', 'its runners were lost') AS reason
@@ -49,8 +50,19 @@ export async function failedTrials(database: QueueDatabase): Promise<readonly Fa
   );
 }
 
+/** The runners that are connected now. */
+export async function connectedRunners(
+  database: QueueAccess,
+): Promise<readonly (RunnerName & { readonly host: string })[]> {
+  const instances = await database.use((boss) => boss.getInstances());
+  return instances.flatMap(({ name, host, live }) => {
+    const runner = live ? runnerOf(name ?? "") : undefined;
+    return runner === undefined ? [] : [{ ...runner, host: host ?? "" }];
+  });
+}
+
 /** Cancels all trials that wait or run. @returns number of these trials */
-export async function cancelAll(database: QueueDatabase): Promise<number> {
+export async function cancelAll(database: QueueAccess): Promise<number> {
   return each(database, ["waiting", "running"], async (name, jobs) => {
     const ids = jobs.map(({ id }) => id);
     await database.use((boss) => boss.cancel(name, ids));
@@ -58,7 +70,7 @@ export async function cancelAll(database: QueueDatabase): Promise<number> {
 }
 
 /** Adds all failed and cancelled trials to the queue again. @returns number of these trials */
-export async function retryAll(database: QueueDatabase): Promise<number> {
+export async function retryAll(database: QueueAccess): Promise<number> {
   return each(database, ["failed", "cancelled"], async (name, jobs) => {
     const ids = jobs.map(({ id }) => id);
     await database.use((boss) => boss.deleteJob(name, ids));
@@ -72,7 +84,7 @@ interface StoredJob {
 }
 
 async function each(
-  database: QueueDatabase,
+  database: QueueAccess,
   states: readonly QueueState[],
   work: (queue: string, jobs: readonly StoredJob[]) => Promise<void>,
 ): Promise<number> {
@@ -89,7 +101,7 @@ async function each(
   return rows.length;
 }
 
-async function read<Row>(database: QueueDatabase, sql: string): Promise<readonly Row[]> {
+async function read<Row>(database: QueueAccess, sql: string): Promise<readonly Row[]> {
   const { rows } = await database.use((boss) => boss.getDb().executeSql(sql));
   return rows as Row[];
 }

@@ -8,7 +8,15 @@ import type { PlayTrials } from "../run/side-by-side.js";
 import type { SweepTask } from "../run/sweep.js";
 import { formatBytes } from "../../shared/units.js";
 import type { QueueDatabase } from "./database.js";
-import { engineName, jobId, queueName, RUNNERS_LOST_MAX, sizeOf, type Parcels } from "./jobs.js";
+import {
+  engineName,
+  FILES_MISSING,
+  jobId,
+  queueName,
+  RUNNERS_LOST_MAX,
+  sizeOf,
+  type Parcels,
+} from "./jobs.js";
 import { Sender, type Ended, type Queued } from "./sender.js";
 
 /** Trials in the queue at once: enough for any number of runners. */
@@ -26,13 +34,10 @@ export interface Submission {
 }
 
 /** @throws InputError when a run needs files or memory that no runner can have */
-export async function submitTo(
-  database: QueueDatabase,
-  submission: Submission,
-): Promise<PlayTrials> {
+export function submitTo(database: QueueDatabase, submission: Submission): PlayTrials {
   const engine = engineName(submission.wasmHash);
   const sender = new Sender(database, engine, submission.note);
-  const jobs = await jobsOf(submission, sender);
+  const jobs = jobsOf(submission, sender);
   return async (_workers, { next, keep, ahead = AHEAD_MAX, signal }) => {
     type Wanted = NonNullable<ReturnType<typeof next>>;
     const pending = new Map<string, { readonly wanted: Wanted; readonly job: Queued }>();
@@ -55,9 +60,12 @@ export async function submitTo(
         signal?.throwIfAborted();
         const ended = await sender.ended([...pending.keys()]);
         for (const each of ended) {
-          const { wanted } = pending.get(each.id)!;
-          pending.delete(each.id);
-          keep(wanted, trialOf(each, wanted.scenario.name));
+          const { wanted, job } = pending.get(each.id)!;
+          if (each.output?.failure === FILES_MISSING) await sender.put([job]);
+          else {
+            pending.delete(each.id);
+            keep(wanted, trialOf(each, wanted.scenario.name));
+          }
         }
         if (ended.length > 0) {
           silent = 0;
@@ -75,10 +83,10 @@ export async function submitTo(
 }
 
 /** A function for each scenario that makes the job of a trial. */
-async function jobsOf(
+function jobsOf(
   { tasks, titleOf }: Submission,
   sender: Sender,
-): Promise<Map<SweepTask["scenario"], (trial: number) => Queued>> {
+): Map<SweepTask["scenario"], (trial: number) => Queued> {
   const jobs = new Map<SweepTask["scenario"], (trial: number) => Queued>();
   for (const task of tasks) {
     const { key, scenario, settings } = task;
@@ -93,11 +101,11 @@ async function jobsOf(
     }
     const queue = queueName(sender.engine, size);
     const parcels: Parcels = {
-      ...(await sender.parcel("network", settings.network?.file)),
-      ...(await sender.parcel("churn", settings.environment?.churn?.file)),
-      ...(await sender.parcel("protocol", built)),
-      ...(await sender.parcel("program", program?.file)),
-      ...(await sender.mixed(program?.mixed)),
+      ...sender.parcel("network", settings.network?.file),
+      ...sender.parcel("churn", settings.environment?.churn?.file),
+      ...sender.parcel("protocol", built),
+      ...sender.parcel("program", program?.file),
+      ...sender.mixed(program?.mixed),
     };
     const title = titleOf(task);
     jobs.set(scenario, (trial) => ({

@@ -1,0 +1,46 @@
+/**
+ * Takes the addresses of databases out of a command line before anything reads it. Messages, stacks and records are made
+ * from the rest, so they cannot contain a password, whatever is wrong with the line.
+ */
+import type { Command } from "commander";
+import {
+  HIDDEN_ADDRESS,
+  isAddress,
+  isServer,
+  mayHavePassword,
+} from "../../shared/postgres/address.js";
+
+export interface HiddenAddresses {
+  /** With a placeholder for each address. */
+  readonly args: readonly string[];
+  /** Gives a command the real values of its --queue and --store, after its line is parsed. */
+  readonly restore: (command: Command) => void;
+}
+
+export function hideAddresses(given: readonly string[]): HiddenAddresses {
+  const addresses = new Map<string, string>();
+  const args = given.map((arg, index) => {
+    const inline = /^--[\w-]+=/.exec(arg)?.[0] ?? "";
+    const flag = inline === "" ? (given[index - 1] ?? "") : inline.slice(0, -1);
+    const value = arg.slice(inline.length);
+    if (!isHidden(flag, value)) return arg;
+    addresses.set(flag, value);
+    return inline + HIDDEN_ADDRESS;
+  });
+  const restore = (command: Command): void => {
+    for (const name of ["queue", "store"]) {
+      const address = addresses.get(`--${name}`);
+      if (command.getOptionValue(name) === HIDDEN_ADDRESS) command.setOptionValue(name, address);
+    }
+  };
+  return { args, restore };
+}
+
+function isHidden(flag: string, value: string): boolean {
+  if (flag === "--queue") return true;
+  if (flag === "--store") return isServer(value);
+  // These have the user's own words, such as a variable for the build. commandText() keeps them out of records.
+  if (flag === "--build" || flag === "--set") return false;
+  // A mistyped flag, or none.
+  return isAddress(value) && mayHavePassword(value);
+}

@@ -1,0 +1,70 @@
+/** What a history knows of a record without reading it again: its entry, and the result of each row. */
+import { rowName, type MeasureRecord } from "../timing/record.js";
+
+/** A record as the history lists it. */
+export interface HistoryEntry {
+  /** First 16 hex digits of the SHA-256 of its text. */
+  readonly key: string;
+  readonly id: string;
+  readonly createdAt: string;
+  readonly purpose: string;
+  readonly base: string | null;
+  readonly head: string | null;
+  /** Class of its environment. */
+  readonly class: string;
+  /** Without canaries. */
+  readonly rows: number;
+}
+
+/** One row of one record, with a finding. */
+export interface HistoryPoint {
+  readonly key: string;
+  /** Of the row: "random/raw-words/wasm". */
+  readonly row: string;
+  /** ln(head / base) and its 95 % interval. */
+  readonly delta: number;
+  readonly low: number;
+  readonly high: number;
+  /** Smallest change that counts, as a ratio above 1. */
+  readonly floor: number;
+}
+
+/** One exact row of one record: what a protocol did, or how large a built file was. */
+export interface HistoryFigure {
+  readonly key: string;
+  /** Of the row: "size/dist/hearsay.wasm". */
+  readonly id: string;
+  /** Of the row: "raw". */
+  readonly metric: string;
+  readonly unit: string;
+  readonly base: number;
+  readonly head: number;
+}
+
+/** A result with the position of its row in the record. */
+export type Placed<Result> = Result & { readonly position: number };
+
+export interface Findings {
+  readonly entry: HistoryEntry;
+  /** In the order of the rows. */
+  readonly points: readonly Placed<HistoryPoint>[];
+  readonly figures: readonly Placed<HistoryFigure>[];
+}
+
+export function findingsOf(key: string, { header, rows }: MeasureRecord): Findings {
+  const { id, createdAt, purpose, commits, environment } = header;
+  const count = rows.filter(({ scope }) => scope !== "canary").length;
+  return {
+    entry: { key, id, createdAt, purpose, ...commits, class: environment.class, rows: count },
+    points: rows.flatMap((row, position) => {
+      const { delta, ci95, floor } = row.verdict;
+      if (row.exact !== null || delta === null || ci95 === null) return [];
+      return [{ key, position, row: rowName(row), delta, low: ci95[0], high: ci95[1], floor }];
+    }),
+    figures: rows.flatMap(({ id, metric, unit, exact }, position) =>
+      exact === null
+        ? []
+        : [{ key, position, id, metric, unit, base: exact.base, head: exact.head }],
+    ),
+  };
+}

@@ -1,0 +1,162 @@
+/** A history in a folder: the records in records/, and the index in index.sqlite. */
+import { existsSync, renameSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { InputError } from "../../shared/errors.js";
+import { pathLabel } from "../../shared/text/file.js";
+import { cannotWrite, makeFolder } from "../whole-file.js";
+import { folderArchive } from "./archive.js";
+import type { Database } from "./database.js";
+import type { Findings } from "./findings.js";
+import {
+  checkVersion,
+  FIRST_TABLES,
+  INDEX_TABLES,
+  INDEX_VERSION,
+  IndexTables,
+} from "./index-tables.js";
+import { BUSY_MS, DamagedIndex, openSqlite } from "./sqlite.js";
+import type { Place } from "./store.js";
+
+const INDEX = "index.sqlite";
+
+/** As SQLite keeps them. All versions have created the tables with this text. */
+const STATEMENTS = new Map(
+  Object.entries(INDEX_TABLES).map(([table, columns]) => [
+    table,
+    `CREATE TABLE ${table} (${columns}) STRICT`,
+  ]),
+);
+
+export function folderPlace(folder: string): Place {
+  const name = pathLabel(folder);
+  const file = join(folder, INDEX);
+  let database: Database | undefined;
+  return {
+    name,
+    archive: folderArchive(join(folder, "records")),
+    indexed: () => readIndex(name, file),
+    prepare: async () => {
+      try {
+        makeFolder(resolve(folder));
+      } catch (error) {
+        throw cannotWrite(folder, error);
+      }
+      return createIndex(name, file, (database ??= openSqlite(file, "write")));
+    },
+    close: async () => database?.close(),
+  };
+}
+
+/**
+ * Gives an index that cannot be used another name, so that a new one can be made. Nothing proves that a damaged file is
+ * hearsay's, so it is not deleted, and it is moved only when records are beside it.
+ */
+export async function setDamagedIndexAside(folder: string): Promise<void> {
+  const file = join(folder, INDEX);
+  if (!existsSync(file) || !(await isDamaged(file))) return;
+  if ((await folderArchive(join(folder, "records")).keys()).length === 0) throw notOurs(file);
+  const aside = `${file}.damaged-${Date.now()}`;
+  try {
+    for (const end of ["-wal", "-shm", ""])
+      if (existsSync(file + end)) renameSync(file + end, aside + end);
+  } catch (error) {
+    throw cannotWrite(file, error);
+  }
+}
+
+async function isDamaged(file: string): Promise<boolean> {
+  const database = openSqlite(file, "write");
+  try {
+    const [first] = await database.all("PRAGMA quick_check");
+    return first?.["quick_check"] !== "ok";
+  } catch (error) {
+    if (error instanceof DamagedIndex) return true;
+    throw error;
+  } finally {
+    await database.close();
+  }
+}
+
+async function readIndex(name: string, file: string): Promise<readonly Findings[]> {
+  const changedAt = (): number | undefined => statSync(file, { throwIfNoEntry: false })?.mtimeMs;
+  let database: Database | undefined;
+  let version = 0;
+  try {
+    const before = changedAt();
+    if (before === undefined) return [];
+    database = openSqlite(file, "read");
+    if (!(await ownTables(database)).includes("versions")) return [];
+    const index = new IndexTables(database);
+    version = await index.version();
+    const isOurs = version === INDEX_VERSION && (await isIndex(database));
+    const all = isOurs ? await index.all() : [];
+    // A writer may have changed the file meanwhile.
+    if (version <= INDEX_VERSION) return changedAt() === before ? all : [];
+  } catch (error) {
+    // The records have everything that an unreadable index has.
+    if (!(error instanceof InputError)) throw error;
+  } finally {
+    await database?.close();
+  }
+  checkVersion(name, version);
+  return [];
+}
+
+async function createIndex(name: string, file: string, database: Database): Promise<IndexTables> {
+  const index = new IndexTables(database);
+  if ((await ownTables(database)).includes("versions")) checkVersion(name, await index.version());
+  if (!(await isIndex(database))) throw notOurs(file);
+  await useLog(database);
+  await database.transaction(async () => {
+    const there = await ownTables(database);
+    for (const [table, statement] of STATEMENTS) {
+      if (!there.includes(table)) await database.run(statement);
+    }
+    await index.upgrade();
+  });
+  return index;
+}
+
+/** SQLite does not wait for another process when it changes the kind of its log. */
+async function useLog(database: Database): Promise<void> {
+  const stepMs = 50;
+  for (let waitedMs = 0; ; waitedMs += stepMs) {
+    try {
+      await database.all("PRAGMA journal_mode = WAL");
+      return await database.run("PRAGMA synchronous = FULL");
+    } catch (error) {
+      if (waitedMs >= BUSY_MS || !(error as Error).message.includes("locked")) throw error;
+      await delay(stepMs);
+    }
+  }
+}
+
+/** The tables and views of a database, and whether hearsay made each. */
+async function tablesOf(database: Database): Promise<{ table: string; isOwn: boolean }[]> {
+  const rows = await database.all(
+    "SELECT name, sql FROM sqlite_schema WHERE type IN ('table', 'view')",
+  );
+  return rows.map(({ name, sql }) => ({
+    table: String(name).toLowerCase(),
+    isOwn: STATEMENTS.get(String(name)) === sql,
+  }));
+}
+
+async function ownTables(database: Database): Promise<string[]> {
+  return (await tablesOf(database)).flatMap(({ table, isOwn }) => (isOwn ? [table] : []));
+}
+
+/** True for a database with nothing but tables of hearsay, and for a whole index to which a user has added tables. */
+async function isIndex(database: Database): Promise<boolean> {
+  const tables = await tablesOf(database);
+  const others = tables.filter(({ isOwn }) => !isOwn);
+  const isWhole = FIRST_TABLES.every((name) => tables.some(({ table }) => table === name));
+  return others.length === 0 || (isWhole && !others.some(({ table }) => STATEMENTS.has(table)));
+}
+
+function notOurs(file: string): InputError {
+  return new InputError(
+    `${pathLabel(file)} is not an index of hearsay: give --store another folder`,
+  );
+}

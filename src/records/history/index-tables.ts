@@ -1,0 +1,134 @@
+/** The tables of the index, the same in SQLite and PostgreSQL: their columns, and all statements on them. */
+import { InputError } from "../../shared/errors.js";
+import type { Database, SqlValue } from "./database.js";
+import type { Findings, HistoryEntry, HistoryFigure, HistoryPoint, Placed } from "./findings.js";
+
+/** Raised when the tables change: an older index is filled again. Version 1 has no table of figures. */
+export const INDEX_VERSION = 2;
+
+/** A table is recognised by this text, so a change needs a migration. PostgreSQL has DOUBLE PRECISION for REAL. */
+export const INDEX_TABLES = {
+  versions: "version INTEGER PRIMARY KEY NOT NULL",
+  records:
+    "key TEXT PRIMARY KEY NOT NULL, id TEXT NOT NULL, created_at TEXT NOT NULL, purpose TEXT NOT NULL, " +
+    "base TEXT, head TEXT, class TEXT NOT NULL, row_count INTEGER NOT NULL",
+  points:
+    "key TEXT NOT NULL, position INTEGER NOT NULL, row_id TEXT NOT NULL, delta REAL NOT NULL, " +
+    "low REAL NOT NULL, high REAL NOT NULL, floor REAL NOT NULL, PRIMARY KEY (key, position)",
+  figures:
+    "key TEXT NOT NULL, position INTEGER NOT NULL, row_id TEXT NOT NULL, metric TEXT NOT NULL, " +
+    "unit TEXT NOT NULL, base REAL NOT NULL, head REAL NOT NULL, PRIMARY KEY (key, position)",
+} as const;
+
+/** The tables that every version of the index has. */
+export const FIRST_TABLES = ["versions", "records", "points"] as const;
+
+/** @param name of the store @throws InputError for the index of a later version */
+export function checkVersion(name: string, version: number): void {
+  if (version <= INDEX_VERSION) return;
+  throw new InputError(`${name} was written by a newer version of hearsay: update hearsay`);
+}
+
+/** Only for tables that were recognised as hearsay's own. */
+export class IndexTables {
+  readonly #database: Database;
+  readonly #at: string;
+
+  /** @param at stands before the name of each table: a quoted schema and a dot, or nothing */
+  constructor(database: Database, at = "") {
+    this.#database = database;
+    this.#at = at;
+  }
+
+  /** 0 for an index whose creation did not end. */
+  async version(): Promise<number> {
+    const [row] = await this.#database.all(`SELECT max(version) AS top FROM ${this.#at}versions`);
+    return Number(row?.["top"]);
+  }
+
+  /** Empties an older index. Call it within a transaction, when all tables exist. */
+  async upgrade(): Promise<void> {
+    if ((await this.version()) === INDEX_VERSION) return;
+    await this.#clear();
+    await this.#insert("versions", [INDEX_VERSION]);
+  }
+
+  async keys(): Promise<string[]> {
+    return (await this.#select<{ key: string }>("key", "records")).map(({ key }) => key);
+  }
+
+  async all(): Promise<Findings[]> {
+    // The entries come first: each is added in one transaction with its rows.
+    const entries = await this.#select<HistoryEntry>(
+      'key, id, created_at AS "createdAt", purpose, base, head, class, row_count AS "rows"',
+      "records",
+    );
+    const byKey = async <Row extends { key: string }>(columns: string, table: string) =>
+      Map.groupBy(
+        await this.#select<Placed<Row>>(`position, ${columns}`, `${table} ORDER BY position`),
+        ({ key }) => key,
+      );
+    const points = await byKey<HistoryPoint>(
+      'key, row_id AS "row", delta, low, high, floor',
+      "points",
+    );
+    const figures = await byKey<HistoryFigure>(
+      "key, row_id AS id, metric, unit, base, head",
+      "figures",
+    );
+    return entries.map((entry) => ({
+      entry,
+      points: points.get(entry.key) ?? [],
+      figures: figures.get(entry.key) ?? [],
+    }));
+  }
+
+  /** All of a record or nothing. Adding it again changes nothing. */
+  add(findings: Findings): Promise<void> {
+    return this.#database.transaction(() => this.#add(findings));
+  }
+
+  replace(all: readonly Findings[]): Promise<void> {
+    return this.#database.transaction(async () => {
+      await this.#clear();
+      for (const findings of all) await this.#add(findings);
+    });
+  }
+
+  async #add({ entry, points, figures }: Findings): Promise<void> {
+    const { key, id, createdAt, purpose, base, head, rows } = entry;
+    await this.#insert("records", [key, id, createdAt, purpose, base, head, entry.class, rows]);
+    for (const { position, row, delta, low, high, floor } of points) {
+      await this.#insert("points", [key, position, row, delta, low, high, floor]);
+    }
+    for (const { position, ...each } of figures) {
+      await this.#insert("figures", [
+        key,
+        position,
+        each.id,
+        each.metric,
+        each.unit,
+        each.base,
+        each.head,
+      ]);
+    }
+  }
+
+  #insert(table: string, values: readonly SqlValue[]): Promise<void> {
+    const marks = values.map(() => "?").join(", ");
+    const sql = `INSERT INTO ${this.#at}${table} VALUES (${marks}) ON CONFLICT DO NOTHING`;
+    return this.#database.run(sql, values);
+  }
+
+  async #clear(): Promise<void> {
+    for (const table of ["points", "figures", "records"]) {
+      await this.#database.run(`DELETE FROM ${this.#at}${table}`);
+    }
+  }
+
+  /** The columns have the names and types of the fields. */
+  async #select<Row>(columns: string, from: string): Promise<Row[]> {
+    const rows = await this.#database.all(`SELECT ${columns} FROM ${this.#at}${from}`);
+    return rows.map((row) => ({ ...row }) as Row);
+  }
+}

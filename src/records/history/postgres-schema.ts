@@ -1,0 +1,267 @@
+/**
+ * Where the tables of a history are in PostgreSQL. They have a schema of their own. Earlier versions put them into the
+ * current schema, beside the user's tables; there they are recognised by their columns and by the hashes of the records.
+ * No table is ever dropped.
+ */
+import { InputError } from "../../shared/errors.js";
+import { keyOf } from "./archive.js";
+import type { Database } from "./database.js";
+import {
+  checkVersion,
+  FIRST_TABLES,
+  INDEX_TABLES,
+  INDEX_VERSION,
+  IndexTables,
+} from "./index-tables.js";
+
+export const STORE_NAME = "the history in PostgreSQL";
+
+const SCHEMA = "hearsay_history";
+/** PostgreSQL cuts longer names. */
+const NAME_BYTES_MAX = 63;
+
+const TABLES = new Map(
+  Object.entries({
+    archive: "key TEXT PRIMARY KEY NOT NULL, text TEXT NOT NULL",
+    ...INDEX_TABLES,
+  }).map(([table, columns]) => [table, columns.replaceAll("REAL", "DOUBLE PRECISION")]),
+);
+
+/** What a reader uses. Each place is a quoted schema and a dot. */
+export interface Layout {
+  /** An earlier version that is still in use adds its records to the old place. */
+  readonly archives: readonly string[];
+  /** Undefined when there is no current index that this user may read. */
+  readonly index: string | undefined;
+}
+
+interface Table {
+  /** It has exactly the columns and the key that hearsay gives a table of this name. */
+  readonly isOwn: boolean;
+  readonly mayRead: boolean;
+  readonly mayMove: boolean;
+}
+
+interface Schema {
+  readonly name: string;
+  /** Stands before the name of a table. */
+  readonly at: string;
+  /** Those with one of hearsay's names. */
+  readonly tables: ReadonlyMap<string, Table>;
+}
+
+interface Found {
+  readonly own: Schema;
+  /** The store of an earlier version. */
+  readonly old: Schema | undefined;
+  /** The first schema of the search path. */
+  readonly current: string;
+}
+
+/** Writes nothing. @throws InputError for a store of a later version, and when the schema has tables of others */
+export async function findLayout(database: Database): Promise<Layout> {
+  const { own, old } = await find(database);
+  const stores = [own, old].filter((schema): schema is Schema => has(schema, "archive"));
+  const [first] = stores;
+  const isReadable = (table: string): boolean =>
+    has(first, table) && first!.tables.get(table)!.mayRead;
+  const isCurrent =
+    Object.keys(INDEX_TABLES).every(isReadable) &&
+    (await new IndexTables(database, first!.at).version()) === INDEX_VERSION;
+  return { archives: stores.map(({ at }) => at), index: isCurrent ? first!.at : undefined };
+}
+
+/**
+ * Creates the store, or moves an old one, in one transaction. A user who may not move an old store writes to it in place.
+ * @returns the place of all tables
+ */
+export async function prepareLayout(database: Database): Promise<string> {
+  let at = "";
+  await database.transaction(async () => {
+    // Two first writers would both create the tables.
+    await database.all("SELECT pg_advisory_xact_lock(hashtext(?))", [SCHEMA]);
+    const found = await find(database);
+    const { name, at: place } = has(found.own, "archive")
+      ? found.own
+      : await settle(database, found);
+    at = place;
+    await createMissing(database, name);
+    // Records that an earlier version has added since the move, or those of a store that could not be moved.
+    const { old } = await find(database);
+    if (old !== undefined && old.at !== at) {
+      await database.run(
+        `INSERT INTO ${at}archive SELECT * FROM ${old.at}archive ` +
+          `WHERE key NOT IN (SELECT key FROM ${at}archive) ON CONFLICT DO NOTHING`,
+      );
+    }
+    await new IndexTables(database, at).upgrade();
+  });
+  return at;
+}
+
+/** The first write. @returns the schema of the store from now on */
+async function settle(database: Database, { own, old, current }: Found): Promise<Schema> {
+  const rights = await rightsIn(database, own.name);
+  const tables = [...(old?.tables.values() ?? [])];
+  const mayMove = rights.mayCreate && tables.every((table) => !table.isOwn || table.mayMove);
+  if (old !== undefined && !mayMove && tables.every(({ isOwn }) => isOwn)) return old;
+  await createSchema(database, own.name, current, rights);
+  if (old !== undefined && mayMove) await move(database, old, own);
+  return own;
+}
+
+async function find(database: Database): Promise<Found> {
+  const [row] = await database.all("SELECT coalesce(current_schema(), 'public') AS name");
+  const current = String(row!["name"]);
+  const own = await inspect(database, ownName(current));
+  if (has(own, "versions") && own.tables.get("versions")!.mayRead) {
+    checkVersion(STORE_NAME, await new IndexTables(database, own.at).version());
+  }
+  const other = [...own.tables].find(([, { isOwn }]) => !isOwn);
+  if (other !== undefined) {
+    throw new InputError(
+      `--store: hearsay did not make ${own.name}.${other[0]}: use another database`,
+    );
+  }
+  const old =
+    own.name === current ? undefined : await oldStore(database, await inspect(database, current));
+  return { own, old, current };
+}
+
+/** Each search path has its own history, as it had when the tables were in the current schema. */
+function ownName(current: string): string {
+  if (current === "public") return SCHEMA;
+  if (current.startsWith(SCHEMA)) return current;
+  const name = `${SCHEMA}_${current}`;
+  return Buffer.byteLength(name) <= NAME_BYTES_MAX ? name : `${SCHEMA}_${keyOf(current)}`;
+}
+
+/** @returns undefined unless an earlier version has made the archive in this schema */
+async function oldStore(database: Database, schema: Schema): Promise<Schema | undefined> {
+  if (!has(schema, "archive")) return undefined;
+  const hasIndex = FIRST_TABLES.every((table) => has(schema, table));
+  if (!hasIndex && !schema.tables.get("archive")!.mayRead) return undefined;
+  // A few records: one may be damaged.
+  const rows = await database.all(`SELECT key, text FROM ${schema.at}archive LIMIT 3`);
+  const isOurs =
+    rows.length === 0 ? hasIndex : rows.some(({ key, text }) => keyOf(String(text)) === key);
+  if (!isOurs) return undefined;
+  const versions = schema.tables.get("versions");
+  if (versions?.isOwn !== true || !versions.mayRead) return schema;
+  // A table with one column of numbers proves little. Earlier versions wrote only 1 and 2 into it.
+  const others = await database.all(
+    `SELECT 1 FROM ${schema.at}versions WHERE version NOT IN (1, 2)`,
+  );
+  const tables = new Map(schema.tables).set("versions", {
+    ...versions,
+    isOwn: others.length === 0,
+  });
+  return { ...schema, tables };
+}
+
+/** The columns of each relation in the form of CREATE TABLE, and whether it has hearsay's primary key. */
+const RELATIONS = `
+  SELECT c.relname AS name, c.relkind = 'r' AND k.conkey = CASE WHEN c.relname IN ('points', 'figures')
+      THEN '{1,2}'::int2[] ELSE '{1}'::int2[] END AS "hasKey",
+    has_table_privilege(c.oid, 'SELECT') AS "mayRead", pg_has_role(c.relowner, 'USAGE') AS "mayMove",
+    (SELECT string_agg(attname || ' ' || upper(format_type(atttypid, atttypmod)) ||
+        CASE WHEN attnotnull THEN ' NOT NULL' ELSE '' END, ', ' ORDER BY attnum)
+      FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns
+  FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+    LEFT JOIN pg_constraint k ON k.conrelid = c.oid AND k.contype = 'p'
+  WHERE n.nspname = ? AND c.relname = ANY (string_to_array(?, ','))`;
+
+async function inspect(database: Database, name: string): Promise<Schema> {
+  const rows = await database.all(RELATIONS, [name, [...TABLES.keys()].join()]);
+  const tables = rows.map((row): [string, Table] => {
+    const table = String(row["name"]);
+    const columns = TABLES.get(table)!.replace(/, PRIMARY KEY \(.*\)| PRIMARY KEY/, "");
+    const isOwn = Boolean(row["hasKey"]) && row["columns"] === columns;
+    return [table, { isOwn, mayRead: Boolean(row["mayRead"]), mayMove: Boolean(row["mayMove"]) }];
+  });
+  return { name, at: `${quoted(name)}.`, tables: new Map(tables) };
+}
+
+interface Rights {
+  readonly exists: boolean;
+  /** The schema, or tables in it when it exists. */
+  readonly mayCreate: boolean;
+}
+
+async function rightsIn(database: Database, schema: string): Promise<Rights> {
+  const [row] = await database.all(
+    "SELECT (SELECT has_schema_privilege(oid, 'CREATE') FROM pg_namespace WHERE nspname = ?) AS inside, " +
+      "has_database_privilege(current_database(), 'CREATE') AS beside",
+    [schema],
+  );
+  return { exists: row!["inside"] !== null, mayCreate: Boolean(row!["inside"] ?? row!["beside"]) };
+}
+
+/** Whoever may use the current schema may use the new one. The rights on the tables decide what they can read. */
+async function createSchema(
+  database: Database,
+  name: string,
+  current: string,
+  rights: Rights,
+): Promise<void> {
+  if (!rights.mayCreate) {
+    throw new InputError(
+      `--store: this user may not create the history; an owner of the database can allow it with ` +
+        (rights.exists
+          ? `GRANT ALL ON SCHEMA ${quoted(name)} TO`
+          : `CREATE SCHEMA ${quoted(name)} AUTHORIZATION`) +
+        " the user",
+    );
+  }
+  if (!rights.exists) await database.run(`CREATE SCHEMA ${quoted(name)}`);
+  const acl =
+    "SELECT coalesce(nspacl, acldefault('n', nspowner)) FROM pg_namespace WHERE nspname = ?";
+  for (const { right, role } of await grants(database, acl, current)) {
+    if (right === "USAGE") await database.run(`GRANT USAGE ON SCHEMA ${quoted(name)} TO ${role}`);
+  }
+}
+
+/** A table keeps its rows, its rights and the views on it. */
+async function move(database: Database, old: Schema, own: Schema): Promise<void> {
+  for (const [table, { isOwn }] of old.tables) {
+    if (isOwn && !own.tables.has(table)) {
+      await database.run(`ALTER TABLE ${old.at}${table} SET SCHEMA ${quoted(own.name)}`);
+    }
+  }
+}
+
+/** A new table gets the rights that users have on the archive. */
+async function createMissing(database: Database, schema: string): Promise<void> {
+  const { at, tables } = await inspect(database, schema);
+  const acl =
+    "SELECT coalesce(relacl, acldefault('r', relowner)) FROM pg_class WHERE oid = ?::regclass";
+  for (const [table, columns] of TABLES) {
+    if (tables.has(table)) continue;
+    await database.run(`CREATE TABLE ${at}${table} (${columns})`);
+    for (const { right, role } of await grants(database, acl, `${at}archive`)) {
+      await database.run(`GRANT ${right} ON ${at}${table} TO ${role}`);
+    }
+  }
+}
+
+/** @param acl a query for a list of rights, with one value */
+async function grants(
+  database: Database,
+  acl: string,
+  value: string,
+): Promise<{ right: string; role: string }[]> {
+  const rows = await database.all(
+    "SELECT privilege_type, CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END AS role " +
+      `FROM aclexplode((${acl}))`,
+    [value],
+  );
+  return rows.map((row) => ({ right: String(row["privilege_type"]), role: String(row["role"]) }));
+}
+
+function has(schema: Schema | undefined, table: string): boolean {
+  return schema?.tables.get(table)?.isOwn === true;
+}
+
+function quoted(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
+}

@@ -1,0 +1,57 @@
+/**
+ * Addresses of PostgreSQL. An address may contain a password in many spellings, and a mistyped one may turn a part of it
+ * into the host or the database. So no record, page or message contains an address, or any part of one.
+ */
+
+/** Stands for an address in messages and commands. */
+export const HIDDEN_ADDRESS = "postgres://…";
+
+const URL_FORM = /^\s*(postgres(ql)?:\/\/|pg:\/\/|socket:\/)/i;
+const PAIRS_FORM = /^\s*(host|hostaddr|port|dbname|user|password|sslmode)\s*=/;
+
+/** True for a URL of PostgreSQL, and for pairs such as "host=db user=ci". */
+export function isAddress(text: string): boolean {
+  return URL_FORM.test(text) || PAIRS_FORM.test(text);
+}
+
+/** True for a text that is or contains an address with room for a password. Such a text is left out whole. */
+export function mayHavePassword(text: string): boolean {
+  const scheme = text.indexOf("://");
+  if (scheme >= 0 && text.includes("@", scheme)) return true;
+  return /\b(postgres(ql)?|pg):\/\/(?!…)|\bsocket:\/|password\s*=/i.test(text);
+}
+
+/** True for a value of --store that is meant as a server, also a mistyped one such as "ci:word@db/app". */
+export function isServer(text: string): boolean {
+  return (
+    isAddress(text) || mayHavePassword(text) || /:\/\/|^(?![a-z]:[/\\])[^/\\]+:.*@/is.test(text)
+  );
+}
+
+/**
+ * An address as a URL for pg.
+ * @param address a URL, pairs, or the folder of a socket and a database: "/run/postgresql app"
+ * @returns undefined for any other text
+ */
+export function urlOf(address: string): string | undefined {
+  if (URL_FORM.test(address)) return address.trim();
+  if (address.startsWith("/")) {
+    const [host = "", dbname = ""] = address.split(" ");
+    return urlOfPairs({ host, dbname });
+  }
+  if (!PAIRS_FORM.test(address)) return undefined;
+  // The syntax of libpq: a value is a word or is in single quotes, and a backslash escapes the next character.
+  const pair = /\s*(\w+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|((?:\\.|[^\s'\\])(?:\\.|[^\s\\])*))/gsy;
+  const found = [...address.matchAll(pair)];
+  if (found.map(([text]) => text).join("") !== address.trimEnd()) return undefined;
+  const pairs = found.map(([, key, quoted, word]) => [
+    key,
+    (quoted ?? word)!.replace(/\\(.)/gs, "$1"),
+  ]);
+  return urlOfPairs(Object.fromEntries(pairs) as Record<string, string>);
+}
+
+function urlOfPairs({ dbname = "", hostaddr, ...others }: Record<string, string>): string {
+  const query = new URLSearchParams({ ...others, ...(hostaddr ? { host: hostaddr } : {}) });
+  return `postgres:///${encodeURI(dbname)}?${query.toString()}`;
+}

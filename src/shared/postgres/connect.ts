@@ -1,0 +1,96 @@
+/** Connects to PostgreSQL through the package pg, which users install themselves. Addresses mean what they mean to psql. */
+import type { Client, ClientConfig } from "pg";
+import { InputError } from "../errors.js";
+import { urlOf } from "./address.js";
+import { connectionFailure, NO_PASSWORD, NO_TLS } from "./failure.js";
+import { storedPassword, type Login } from "./password-file.js";
+
+const CONNECT_MS = 10_000;
+const TLS_MODES = [
+  "disable",
+  "allow",
+  "prefer",
+  "require",
+  "verify-ca",
+  "verify-full",
+  "no-verify",
+];
+
+export interface Connection {
+  /** The caller ends it. */
+  readonly client: Client;
+  /** Settings that worked, for further connections. */
+  readonly config: ClientConfig;
+}
+
+/**
+ * @param flag names the address in messages
+ * @throws InputError, one line without the address; no socket stays open
+ */
+export async function connect(flag: string, address: string): Promise<Connection> {
+  const url = urlOf(address);
+  if (url === undefined) throw new InputError(`${flag} must be postgres://USER@HOST/DATABASE`);
+  const { default: pg } = await import("pg").catch(() => {
+    throw new InputError(`${flag} postgres:// needs the package pg: npm install pg`);
+  });
+  const tls = withTls(flag, url);
+  const config = configOf(flag, () => new pg.Client(tls.url));
+  const attempt = async (settings: ClientConfig): Promise<Connection> => {
+    const client = new pg.Client(settings);
+    // A server that goes away is reported by the next statement.
+    client.on("error", () => undefined);
+    try {
+      await client.connect();
+      return { client, config: settings };
+    } catch (error) {
+      client.connection.stream.destroy();
+      if (tls.isOptional && (error as Error).message === NO_TLS) {
+        return attempt({ ...settings, ssl: false });
+      }
+      throw new InputError(`${flag} cannot be reached: ${connectionFailure(error)}`);
+    }
+  };
+  return attempt(config);
+}
+
+/** Makes pg read sslmode as libpq does. By itself it takes every mode for verify-full, and prints a warning. */
+function withTls(flag: string, url: string): { url: string; isOptional: boolean } {
+  const query = new URLSearchParams(/\?(.*)/s.exec(url)?.[1]);
+  const { PGSSLMODE, PGSSLROOTCERT } = process.env;
+  const mode = query.get("sslmode") ?? (query.has("ssl") ? undefined : PGSSLMODE) ?? "";
+  if (mode === "") return { url, isOptional: false };
+  if (!TLS_MODES.includes(mode)) {
+    throw new InputError(`${flag}: sslmode must be one of ${TLS_MODES.join(", ")}`);
+  }
+  const authority = query.get("sslrootcert") ?? PGSSLROOTCERT ?? "";
+  const isOptional = mode === "allow" || mode === "prefer";
+  // Without an authority of its own any public one would pass, so the name of the host must be checked.
+  const isFull = mode === "verify-ca" && authority === "";
+  const added = new URLSearchParams({
+    sslmode: isOptional || mode === "no-verify" ? "prefer" : isFull ? "verify-full" : mode,
+    sslrootcert: authority,
+    uselibpqcompat: "true",
+  });
+  return { url: `${url}${url.includes("?") ? "&" : "?"}${added.toString()}`, isOptional };
+}
+
+/** @param parse makes a client that is never connected: pg reads the address and the environment for it */
+function configOf(flag: string, parse: () => Client): ClientConfig {
+  let parsed: Login & { readonly password: string | null };
+  try {
+    parsed = (parse() as unknown as { connectionParameters: typeof parsed }).connectionParameters;
+  } catch (error) {
+    const { syscall, code } = error as NodeJS.ErrnoException;
+    throw new InputError(
+      syscall === undefined
+        ? `${flag} is not a valid address: put the password into PGPASSWORD, or write its # / ? % as %23 %2F %3F %25`
+        : `${flag}: a file of sslcert, sslkey or sslrootcert cannot be read (${code})`,
+    );
+  }
+  const password = (): string => {
+    const found = parsed.password ?? storedPassword(parsed);
+    if (found === undefined) throw Object.assign(new Error("no password"), { code: NO_PASSWORD });
+    return found;
+  };
+  return { ...parsed, password, connectionTimeoutMillis: CONNECT_MS };
+}

@@ -1,0 +1,49 @@
+/** The password file of PostgreSQL's clients. pg reads it only with a warning that it will stop doing so. */
+import { readFileSync, statSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+
+export interface Login {
+  readonly host: string;
+  readonly port: number;
+  readonly database: string;
+  readonly user: string;
+}
+
+/**
+ * The password of the first line HOST:PORT:DATABASE:USER:PASSWORD that matches; `*` matches anything.
+ * @returns undefined too when the file is missing or others may read it, as psql does
+ */
+export function storedPassword({ host, port, database, user }: Login): string | undefined {
+  const wanted = [
+    [host, ...(host.startsWith("/") ? ["localhost"] : [])],
+    [`${port}`],
+    [database],
+    [user],
+  ];
+  for (const line of privateText().split(/\r?\n/)) {
+    if (line.startsWith("#")) continue;
+    const fields = [...`${line}:`.matchAll(/((?:\\.|[^:\\])*):/gy)].map(([, field]) => field!);
+    const isMatch =
+      fields.length >= 5 &&
+      wanted.every((names, at) => fields[at] === "*" || names.includes(unescaped(fields[at]!)));
+    if (isMatch) return unescaped(fields[4]!);
+  }
+  return undefined;
+}
+
+const unescaped = (field: string): string => field.replace(/\\(.)/g, "$1");
+
+function privateText(): string {
+  const isWindows = process.platform === "win32";
+  const { PGPASSFILE, APPDATA = "" } = process.env;
+  try {
+    const file =
+      PGPASSFILE ??
+      (isWindows ? join(APPDATA, "postgresql", "pgpass.conf") : join(homedir(), ".pgpass"));
+    return isWindows || (statSync(file).mode & 0o077) === 0 ? readFileSync(file, "utf8") : "";
+  } catch {
+    // Most users have no such file. A server that needs a password says so.
+    return "";
+  }
+}

@@ -1,0 +1,41 @@
+/** The schema of the queue. pg-boss migrates tables and deletes old jobs in it, so it must be hearsay's own. */
+import type { Client } from "pg";
+import { InputError } from "../../shared/errors.js";
+import { statementFailure } from "../../shared/postgres/failure.js";
+import { PARCEL_QUEUE, SIZES_MIB } from "./jobs.js";
+
+export const SCHEMA = "hearsay_queue";
+
+/** Columns that every version of pg-boss has. */
+const MARKS = ["version.cron_on", "queue.policy", "job.singleton_key"];
+
+/**
+ * Writes nothing.
+ * @returns false when there is no queue yet
+ * @throws InputError when the schema has tables or queues that hearsay did not make
+ */
+export async function hasQueue(client: Client): Promise<boolean> {
+  const names = async (sql: string): Promise<string[]> => {
+    try {
+      return (await client.query<{ name: string }>(sql)).rows.map(({ name }) => name);
+    } catch (error) {
+      throw new InputError(`--queue: ${statementFailure(error)}`);
+    }
+  };
+  const columns = await names(
+    `SELECT relname || '.' || attname AS name FROM pg_attribute
+     JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = '${SCHEMA}'`,
+  );
+  if (columns.length === 0) return false;
+  const isOwn = (queue: string): boolean =>
+    queue === PARCEL_QUEUE ||
+    queue.startsWith("__pgboss__") ||
+    SIZES_MIB.some((size) => queue.endsWith(`/${size}`));
+  if (
+    MARKS.every((mark) => columns.includes(mark)) &&
+    (await names(`SELECT name FROM ${SCHEMA}.queue`)).every(isOwn)
+  ) {
+    return true;
+  }
+  throw new InputError(`--queue: hearsay did not make the schema ${SCHEMA}: use another database`);
+}
