@@ -1,108 +1,16 @@
-/** The laws of the house: each takes modules and tables and returns one line per violation. */
+/** Rules for the source: each takes modules and tables and returns one line per violation. */
 import { builtinModules } from "node:module";
 import type { Module } from "./modules.js";
-
-/**
- * A row of the import table. Patterns are paths in which `*` stands for any rest and `{id}` for one
- * folder name, the same on both sides. The first row that fits a file is the file's row.
- */
-export interface Row {
-  readonly files: string;
-  /** Rows' `files`, or narrower patterns, that may be imported. Files of the row itself always may. */
-  readonly may: readonly string[];
-  /** What may be imported by `import type` alone. */
-  readonly mayTypes?: readonly string[];
-}
 
 /** Which files a third-party package may be imported from. */
 export type PackagePlaces = Readonly<Record<string, readonly string[]>>;
 
 export const FILE_LINES_MAX = 500;
 
-/** Imports that point up, sideways or to nothing, and files that the table does not know. */
-export function importViolations(modules: readonly Module[], rows: readonly Row[]): string[] {
-  const known = new Set(modules.map(({ path }) => path));
-  return modules.filter(isProduct).flatMap((module) => {
-    const row = rows.find(({ files }) => match(files, module.path) !== undefined);
-    if (row === undefined) return [`${module.path}: no row of the import table covers this file`];
-    return module.imports.flatMap(({ target, line, typeOnly, specifier }) => {
-      if (target === undefined) return [];
-      const place = `${module.path}:${line}`;
-      if (!known.has(target)) return [`${place}: ${specifier} leads to no module`];
-      if (!isProduct({ path: target })) return [`${place}: imports the test ${target}`];
-      if (mayImport(row, module.path, target, typeOnly)) return [];
-      return [`${place}: ${row.files} may not import ${target}${typeOnly ? " (types)" : ""}`];
-    });
-  });
-}
-
-function mayImport(row: Row, from: string, target: string, typeOnly: boolean): boolean {
-  const id = match(row.files, from);
-  const allowed = [row.files, ...row.may, ...(typeOnly ? (row.mayTypes ?? []) : [])];
-  return allowed.some(
-    (pattern) => match(pattern.replace("{id}", id || "{id}"), target) !== undefined,
-  );
-}
-
-/** undefined: no fit. Otherwise what `{id}` stood for, or "" where the pattern has none. */
-function match(pattern: string, path: string): string | undefined {
-  const source = pattern
-    .replace(/[.+?^$()|[\]\\]/g, "\\$&")
-    .replaceAll("*", ".*")
-    .replace("{id}", "([^/]+)");
-  const found = new RegExp(`^${source}$`).exec(path);
-  return found === null ? undefined : (found[1] ?? "");
-}
-
-/** Import cycles, type-only imports included: one line per knot of modules that reach each other. */
-export function cycleViolations(modules: readonly Module[]): string[] {
-  const edges = new Map(
-    modules.map(({ path, imports }) => [path, imports.flatMap(({ target }) => target ?? [])]),
-  );
-  return knots(edges).map((knot) => `cycle: ${knot.join(" -> ")} -> ${knot[0]}`);
-}
-
-/** Import table that is itself no order: row A may import B and B may import A. */
-export function tableViolations(rows: readonly Row[]): string[] {
-  const edges = new Map(
-    rows.map(({ files, may, mayTypes = [] }) => {
-      const targets = [...may, ...mayTypes].flatMap((pattern) => rowsOf(pattern, rows));
-      return [files, targets.filter((target) => target !== files)];
-    }),
-  );
-  return knots(edges).map((knot) => `table cycle: ${knot.join(" -> ")} -> ${knot[0]}`);
-}
-
-/** Rows whose files a pattern of the table means: itself a row, or narrower than the row it falls in. */
-function rowsOf(pattern: string, rows: readonly Row[]): string[] {
-  const exact = rows.filter(({ files }) => files === pattern);
-  if (exact.length > 0) return exact.map(({ files }) => files);
-  const example = pattern.replaceAll("*", "any").replace("{id}", "any");
-  const wider = rows.find(({ files }) => match(files, example) !== undefined);
-  const inside = rows.filter(
-    ({ files }) => match(pattern, files.replace("{id}", "any")) !== undefined,
-  );
-  return [...new Set([...(wider === undefined ? [] : [wider]), ...inside])].map(
-    ({ files }) => files,
-  );
-}
-
-/** Cycles of a graph, at most one through any node, each as a path without its repeated end. */
-function knots(edges: ReadonlyMap<string, readonly string[]>): string[][] {
-  const found: string[][] = [];
-  const finished = new Set<string>();
-  const path: string[] = [];
-  const visit = (node: string): void => {
-    const start = path.indexOf(node);
-    if (start >= 0) found.push(path.slice(start));
-    if (start >= 0 || finished.has(node)) return;
-    path.push(node);
-    for (const next of edges.get(node) ?? []) visit(next);
-    path.pop();
-    finished.add(node);
-  };
-  for (const node of edges.keys()) visit(node);
-  return found;
+/** @param pattern a path in which `*` stands for any rest */
+function matches(pattern: string, path: string): boolean {
+  const source = pattern.replace(/[.+?^$()|[\]\\]/g, "\\$&").replaceAll("*", ".*");
+  return new RegExp(`^${source}$`).test(path);
 }
 
 /** Packages that enter outside their place, and packages that have none. Tests may import any. */
@@ -113,7 +21,7 @@ export function packageViolations(modules: readonly Module[], places: PackagePla
       if (target !== undefined || isBuiltin) return [];
       const name = specifier.split("/", specifier.startsWith("@") ? 2 : 1).join("/");
       const allowed = places[name];
-      if (allowed?.some((pattern) => match(pattern, module.path) !== undefined)) return [];
+      if (allowed?.some((pattern) => matches(pattern, module.path))) return [];
       const rule = allowed === undefined ? "has no place" : `enters only in ${allowed.join(", ")}`;
       return [`${module.path}:${line}: ${name} ${rule}`];
     }),
@@ -172,7 +80,7 @@ export function mirrorViolations(modules: readonly Module[], pairs: readonly Twi
   });
 }
 
-/** Tests and their tools are read for cycles and shape, but stand outside the layers. */
+/** Tests and their tools are checked only for their exports. */
 export function isProduct({ path }: Pick<Module, "path">): boolean {
   return !path.startsWith("test/") && !path.endsWith(".test.ts");
 }

@@ -1,0 +1,159 @@
+/** The layers of the source: for each folder, what it may import. docs/architecture.md explains them. */
+
+/** Paths are prefixes. NAME stands for the folder of one protocol, the same one on both sides; * for that of any. */
+export interface Layer {
+  /** A file belongs to the layer with the longest path that fits it. */
+  readonly folder: string;
+  /** Besides its own files. All of it is further down in the list. */
+  readonly may: readonly string[];
+}
+
+const SHARED = "src/shared/";
+const RECORDS = "src/records/";
+const LIBRARY = "src/library/";
+/** What a protocol is, and what several protocols use; no protocol itself. */
+const CONTRACT = ["src/protocols/protocol.ts", "src/protocols/shared/"];
+/** Also the list of all protocols, and the loader of a user's. */
+const PROTOCOLS = [...CONTRACT, "src/protocols/registry.ts", "src/protocols/built.ts"];
+/** Constants that both TypeScript and WebAssembly read. */
+const CONTEXTS = ["assembly/runtime/context.ts", "assembly/views/context.ts"];
+/** The type of a scenario, without the readers of its files. */
+const SCENARIO = "src/simulator/scenario/scenario.ts";
+/** All that the portable subset has: no Node, no src/shared. */
+const PORTABLE = [
+  "assembly/steps.ts",
+  "assembly/runtime/",
+  "assembly/kernels/",
+  "assembly/memory.ts",
+];
+
+const simulator = (...folders: readonly string[]): string[] =>
+  folders.map((folder) => `src/simulator/${folder}/`);
+
+/** Top first. */
+export const LAYERS: readonly Layer[] = [
+  { folder: "bench/", may: ["src/"] },
+  { folder: "src/index.ts", may: ["src/simulator/", "src/protocols/", LIBRARY, RECORDS, SHARED] },
+  { folder: "src/protocol.ts", may: ["src/protocols/"] },
+  {
+    folder: "src/cli/",
+    may: [
+      "src/cli/",
+      "src/report/",
+      "src/simulator/",
+      "src/gate/",
+      ...PROTOCOLS,
+      LIBRARY,
+      RECORDS,
+      SHARED,
+    ],
+  },
+  // The frame and the terminal know no command.
+  {
+    folder: "src/cli/frame/",
+    may: ["src/cli/terminal/", "src/report/", "src/gate/", RECORDS, SHARED],
+  },
+  {
+    folder: "src/cli/terminal/",
+    may: [
+      "src/report/",
+      "src/simulator/run/types.ts",
+      SCENARIO,
+      ...simulator("metrics"),
+      RECORDS,
+      SHARED,
+    ],
+  },
+  // A page can run small trials.
+  {
+    folder: "src/browser/",
+    may: [
+      "src/report/",
+      "src/simulator/run/raster.ts",
+      "src/simulator/run/trial-record.ts",
+      ...simulator("engine", "network", "metrics"),
+      SCENARIO,
+      ...PROTOCOLS,
+      RECORDS,
+      SHARED,
+    ],
+  },
+  // A report is made from records alone. Of the simulator it uses only the descriptions of measures.
+  { folder: "src/report/", may: [...simulator("metrics"), RECORDS, SHARED] },
+  { folder: "src/gate/", may: [RECORDS, SHARED] },
+  {
+    folder: "src/simulator/queue/",
+    may: [
+      ...simulator("run", "workers", "programs", "engine", "scenario", "compile"),
+      ...PROTOCOLS,
+      RECORDS,
+      SHARED,
+    ],
+  },
+  {
+    folder: "src/simulator/run/",
+    may: [
+      ...simulator("workers", "programs", "engine", "scenario", "compile", "metrics", "network"),
+      ...PROTOCOLS,
+      RECORDS,
+      SHARED,
+    ],
+  },
+  {
+    folder: "src/simulator/microscope/",
+    may: [...simulator("programs", "engine"), SCENARIO, ...CONTRACT, RECORDS, SHARED, ...CONTEXTS],
+  },
+  {
+    folder: "src/simulator/workers/",
+    may: [...simulator("programs", "engine", "metrics"), ...PROTOCOLS, SHARED],
+  },
+  {
+    folder: "src/simulator/programs/",
+    may: [...simulator("engine"), ...CONTRACT, SHARED, ...CONTEXTS],
+  },
+  {
+    folder: "src/simulator/engine/",
+    may: [SCENARIO, ...simulator("metrics", "network"), ...CONTRACT, LIBRARY, SHARED, ...CONTEXTS],
+  },
+  {
+    folder: "src/simulator/scenario/",
+    may: [...simulator("metrics", "network", "settings"), ...PROTOCOLS, SHARED],
+  },
+  { folder: "src/simulator/compile/", may: [...PROTOCOLS, SHARED] },
+  { folder: "src/simulator/metrics/", may: [...CONTRACT, SHARED] },
+  { folder: "src/simulator/network/", may: [...simulator("settings"), LIBRARY, SHARED] },
+  { folder: "src/simulator/settings/", may: [SHARED] },
+  // The entries of the WebAssembly module, and the lists of all protocols.
+  { folder: "assembly/", may: ["src/protocols/*/steps", "assembly/"] },
+  { folder: "src/protocols/registry.ts", may: ["src/protocols/all.ts", ...CONTRACT, SHARED] },
+  {
+    folder: "src/protocols/all.ts",
+    may: ["src/protocols/*/protocol.ts", "src/protocols/define.ts"],
+  },
+  {
+    folder: "src/protocols/NAME/",
+    may: ["src/protocols/NAME/", "src/protocols/define.ts", ...CONTRACT, SHARED],
+  },
+  {
+    folder: "src/protocols/NAME/steps",
+    may: ["src/protocols/NAME/names.ts", "src/protocols/shared/steps/", ...PORTABLE],
+  },
+  { folder: "src/protocols/NAME/names.ts", may: [] },
+  { folder: "src/protocols/", may: [...CONTRACT, SHARED] },
+  {
+    folder: "src/protocols/shared/",
+    may: ["src/protocols/shared/", "src/protocols/protocol.ts", SHARED],
+  },
+  { folder: "src/protocols/shared/steps/", may: PORTABLE },
+  { folder: "src/protocols/protocol.ts", may: [SHARED] },
+  { folder: LIBRARY, may: [SHARED, ...CONTEXTS] },
+  { folder: RECORDS, may: [SHARED] },
+  { folder: SHARED, may: [] },
+  // What users' programs start from; their compiler sees nothing else.
+  { folder: "assembly/programs/", may: [] },
+  { folder: "assembly/steps.ts", may: PORTABLE },
+  { folder: "assembly/views/", may: ["assembly/kernels/", "assembly/memory.ts"] },
+  { folder: "assembly/runtime/", may: ["assembly/kernels/", "assembly/memory.ts"] },
+  { folder: "assembly/kernels/", may: ["assembly/memory.ts"] },
+  { folder: "assembly/memory.ts", may: [] },
+];
