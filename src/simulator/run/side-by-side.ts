@@ -7,6 +7,7 @@ import { TrialFailure } from "../../shared/errors.js";
 import type { TrialRecord } from "../../records/run/record.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
 import { WorkerPool } from "../workers/pool.js";
+import { runInSlots } from "./slots.js";
 import { trialRecord } from "./trial-record.js";
 import { TrialPlayer } from "./trials.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -57,36 +58,18 @@ export async function playSideBySide<W extends WantedTrial>(
   const lanes = lanesFor(workers, nodesMax);
   const pool = new WorkerPool(lanes * workers);
   const module = compileWasm();
-  const stop = new AbortController();
-  const signals = signal === undefined ? stop.signal : AbortSignal.any([signal, stop.signal]);
-  const lane = async (): Promise<void> => {
-    let last: W | undefined;
-    let player: TrialPlayer | undefined;
-    for (let wanted = next(last); wanted !== undefined; wanted = next(last)) {
-      signals.throwIfAborted();
-      const { scenario, trial } = wanted;
-      if (player === undefined || last?.scenario !== scenario) {
-        player = new TrialPlayer(scenario, pool, module, { workers, observe: false });
-      }
-      keep(wanted, await playOne(player, scenario, trial, signals));
-      last = wanted;
+  const players: { readonly scenario: Scenario; readonly player: TrialPlayer }[] = [];
+  const run = async (wanted: W, slot: number): Promise<void> => {
+    signal?.throwIfAborted();
+    const { scenario, trial } = wanted;
+    if (players[slot]?.scenario !== scenario) {
+      const player = new TrialPlayer(scenario, pool, module, { workers, observe: false });
+      players[slot] = { scenario, player };
     }
+    keep(wanted, await playOne(players[slot].player, scenario, trial, signal));
   };
   try {
-    const outcomes = await Promise.allSettled(
-      Array.from({ length: lanes }, () =>
-        lane().catch((error: unknown) => {
-          stop.abort();
-          throw error;
-        }),
-      ),
-    );
-    // The other lanes ended because of the first failure, so only the first is reported.
-    const failures = outcomes.flatMap((each) =>
-      each.status === "rejected" ? [each.reason as Error] : [],
-    );
-    const cause = failures.find((error) => error instanceof TrialFailure) ?? failures[0];
-    if (cause !== undefined) throw cause;
+    await runInSlots(lanes, { next, run });
   } finally {
     await pool.close();
   }
@@ -97,7 +80,7 @@ export async function playOne(
   player: TrialPlayer,
   scenario: Scenario,
   trial: number,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
 ): Promise<TrialRecord> {
   const seed = (scenario.seed + trial) >>> 0;
   const records: TrialRecord[] = [];
