@@ -79,29 +79,51 @@ function byContent<R extends object>(
   };
 }
 
-const RENDERERS: Renderers = {
-  run: byContent(async (records, options) => {
+type Documents = {
+  readonly [K in Exclude<Kind, "messages">]: (
+    records: readonly Records[K][],
+    options: RenderOptions,
+  ) => Promise<ReportContent>;
+};
+
+const DOCUMENTS: Documents = {
+  run: async (records, options) => {
     const { runContent } = await import("../../report/documents/run/document.js");
     return runContent(records, { own: ownModules(records), ...options });
-  }),
-  sweep: byContent(async (records, options) =>
+  },
+  sweep: async (records, options) =>
     (await import("../../report/documents/sweep/document.js")).sweepContent(records, options),
-  ),
-  bench: byContent(async (records, options) =>
+  bench: async (records, options) =>
     (await import("../../report/documents/bench/document.js")).benchContent(records, options),
-  ),
-  validate: byContent(async (records, options) =>
+  validate: async (records, options) =>
     (await import("../../report/documents/validate/document.js")).validateContent(records, options),
-  ),
-  views: byContent(async (records, options) =>
+  views: async (records, options) =>
     (await import("../../report/documents/views/document.js")).viewsContent(records, options),
-  ),
-  wasm: byContent(async (records, options) =>
+  wasm: async (records, options) =>
     (await import("../../report/documents/wasm/document.js")).wasmContent(records, options),
-  ),
-  import: byContent(async (records, options) =>
+  import: async (records, options) =>
     (await import("../../report/documents/foreign/document.js")).importContent(records, options),
-  ),
+  measure: async (records, options) =>
+    (await import("../../report/documents/timing/document.js")).measureContent(records, options),
+};
+
+/** The document that all formats render. @param found records of one kind, other than messages */
+export function contentOf(found: readonly Found[], options: RenderOptions): Promise<ReportContent> {
+  const make = DOCUMENTS[found[0]!.kind as keyof Documents];
+  return make(
+    found.map(({ record }) => record as never),
+    options,
+  );
+}
+
+const RENDERERS: Renderers = {
+  run: byContent(DOCUMENTS.run),
+  sweep: byContent(DOCUMENTS.sweep),
+  bench: byContent(DOCUMENTS.bench),
+  validate: byContent(DOCUMENTS.validate),
+  views: byContent(DOCUMENTS.views),
+  wasm: byContent(DOCUMENTS.wasm),
+  import: byContent(DOCUMENTS.import),
   messages: {
     // A page goes through one recording at a time.
     html: async ([recording], { generatedAt }) =>
@@ -115,9 +137,7 @@ const RENDERERS: Renderers = {
     },
   },
   measure: {
-    ...byContent(async (records, options) =>
-      (await import("../../report/documents/timing/document.js")).measureContent(records, options),
-    ),
+    ...byContent(DOCUMENTS.measure),
     // A comment for a pull request, which has to fit.
     md: async (records, options) =>
       (await import("../../report/documents/timing/comment.js")).renderMeasureComment(
