@@ -19,8 +19,8 @@ import { readModules, readSources, type Module } from "./architecture/modules.js
 /** Where each third-party package enters, so that it can be replaced there. */
 const PACKAGES: PackagePlaces = {
   commander: ["src/cli/*"],
-  zod: ["src/records/*", "src/simulator/scenario/*"],
-  yaml: ["src/shared/text/yaml.ts"],
+  zod: ["src/records/*", "src/simulator/scenario/*", "src/cli/new/ci/*"],
+  yaml: ["src/shared/text/yaml.ts", "src/records/timing/accept.ts"],
   piscina: ["src/simulator/workers/*"],
   sax: ["src/simulator/network/files/graph-xml.ts"],
   yauzl: ["src/simulator/network/files/zip.ts"],
