@@ -1,5 +1,15 @@
 /** Files that are whole or not there, and JSON that is longer than a string. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
@@ -10,12 +20,32 @@ it("takes away what killed processes left half-written, and nothing else", () =>
   const folder = mkdtempSync(join(tmpdir(), "hearsay-test-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   // No system has so high an id.
-  const [left, young, own] = [".a.json.999999999.tmp", ".b.json.999999999.tmp", ".c.txt"];
+  const [left, young, own] = [
+    ".hearsay-999999999-0000000a.tmp",
+    ".hearsay-999999999-0000000b.tmp",
+    ".notes.999999999.tmp",
+  ];
   for (const name of [left, young, own]) writeFileSync(join(folder, name), "half");
   for (const name of [left, own]) utimesSync(join(folder, name), 0, 0);
   replaceWhole(join(folder, "a.json"), ["who", "le"]);
   expect(readdirSync(folder).sort()).toEqual([young, own, "a.json"]);
   expect(readFileSync(join(folder, "a.json"), "utf8")).toBe("whole");
+});
+
+it("writes through a link, and keeps a private file private", () => {
+  const folder = mkdtempSync(join(tmpdir(), "hearsay-test-"));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const at = (name: string): string => join(folder, name);
+  writeFileSync(at("private"), "old", { mode: 0o600 });
+  for (const target of ["private", "missing"]) {
+    symlinkSync(target, at(`to-${target}`));
+    replaceWhole(at(`to-${target}`), "new");
+    expect(lstatSync(at(`to-${target}`)).isSymbolicLink()).toBe(true);
+    expect(readFileSync(at(target), "utf8")).toBe("new");
+  }
+  expect(statSync(at("private")).mode & 0o777).toBe(0o600);
+  symlinkSync("loop", at("loop"));
+  expect(() => replaceWhole(at("loop"), "new")).toThrow("cannot be written (ELOOP)");
 });
 
 it("writes a record in pieces, and each list of numbers on one line", () => {

@@ -1,46 +1,102 @@
 /** Files that are whole or not there, also after a killed process, a full disk or a lost power supply. */
+import { randomBytes } from "node:crypto";
 import {
   closeSync,
   existsSync,
   fstatSync,
   fsyncSync,
+  lstatSync,
   mkdirSync,
   openSync,
   readdirSync,
+  readlinkSync,
+  realpathSync,
   renameSync,
   rmSync,
   statSync,
   writeSync,
 } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { shown } from "../shared/check.js";
 import { InputError } from "../shared/errors.js";
 
 /**
  * Writes beside the target, puts it on the disk and renames: a reader, and a machine that lost its power,
- * has the old file or the whole new one.
+ * has the old file or the whole new one. A link stays a link, and a file keeps its permissions. A device or a pipe is
+ * written to, not replaced.
  * @param text or its pieces, where it is longer than a string can be
  * @throws InputError, one line; the old file stays
  */
 export function replaceWhole(file: string, text: string | Iterable<string>): void {
-  const folder = dirname(resolve(file));
-  const unfinished = join(folder, `.${basename(file)}.${process.pid}.tmp`);
+  const pieces = typeof text === "string" ? [text] : text;
   try {
-    makeFolder(folder);
-    const handle = openSync(unfinished, "w");
-    try {
-      sweepUnfinished(folder, fstatSync(handle).mtimeMs);
-      for (const piece of typeof text === "string" ? [text] : text) writeBytes(handle, piece);
-      fsyncSync(handle);
-    } finally {
-      closeSync(handle);
-    }
-    renameSync(unfinished, file);
-    syncFolder(folder);
+    if (isStream(file)) withFile(file, "a", (handle) => writePieces(handle, pieces));
+    else replaceFile(linkTarget(resolve(file)), pieces);
   } catch (error) {
-    rmSync(unfinished, { force: true });
     throw cannotWrite(file, error);
   }
+}
+
+/** True for a device or a pipe. /dev/stdout is one also when the shell has redirected it to a file. */
+export function isStream(file: string): boolean {
+  if (/^\/dev\/(std(out|err)|fd\/\d+)$/.test(file)) return true;
+  const found = existsSync(file) ? statSync(file) : undefined;
+  return found !== undefined && !found.isFile() && !found.isDirectory();
+}
+
+/** Where a link leads, also when nothing is there yet. @throws ELOOP for a loop of links */
+function linkTarget(file: string): string {
+  if (statSync(file, { throwIfNoEntry: false }) !== undefined) return realpathSync(file);
+  const isLink = lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  return isLink ? linkTarget(resolve(realpathSync(dirname(file)), readlinkSync(file))) : file;
+}
+
+function replaceFile(file: string, pieces: Iterable<string>): void {
+  const folder = dirname(file);
+  makeFolder(folder);
+  const unfinished = unfinishedName(folder);
+  const before = statSync(file, { throwIfNoEntry: false });
+  try {
+    withFile(
+      unfinished,
+      "wx",
+      (handle) => {
+        sweepUnfinished(folder, fstatSync(handle).mtimeMs);
+        writePieces(handle, pieces);
+        fsyncSync(handle);
+      },
+      before?.mode,
+    );
+    renameSync(unfinished, file);
+  } catch (error) {
+    rmSync(unfinished, { force: true });
+    throw error;
+  }
+  // A name is on the disk when its folder is. Windows opens no folder.
+  if (process.platform !== "win32") withFile(folder, "r", fsyncSync);
+}
+
+/** A new name for a temporary file. Processes in different containers may have the same id. */
+export function unfinishedName(folder: string): string {
+  return join(folder, `.hearsay-${process.pid}-${randomBytes(4).toString("hex")}.tmp`);
+}
+
+function withFile(
+  file: string,
+  flags: string,
+  work: (handle: number) => void,
+  mode?: number,
+): void {
+  const handle = openSync(file, flags, mode);
+  try {
+    work(handle);
+  } finally {
+    closeSync(handle);
+  }
+}
+
+function writePieces(handle: number, pieces: Iterable<string>): void {
+  for (const piece of pieces) writeBytes(handle, piece);
 }
 
 const swept = new Set<string>();
@@ -52,7 +108,7 @@ function sweepUnfinished(folder: string, now: number): void {
   if (swept.has(folder)) return;
   swept.add(folder);
   for (const name of readdirSync(folder)) {
-    const pid = /^\..+\.(\d+)\.tmp$/.exec(name)?.[1];
+    const pid = /^\.hearsay-(\d+)-[0-9a-f]{8}\.tmp$/.exec(name)?.[1];
     if (pid === undefined || isRunning(Number(pid))) continue;
     const file = join(folder, name);
     const { mtimeMs = Infinity } = statSync(file, { throwIfNoEntry: false }) ?? {};
@@ -79,22 +135,16 @@ function writeBytes(handle: number, text: string): void {
   for (let done = 0; done < bytes.length;) done += writeSync(handle, bytes, done);
 }
 
-/** A name is on the disk when its folder is. Windows opens no folder: there the file alone has to do. */
-function syncFolder(folder: string): void {
-  if (process.platform === "win32") return;
-  const handle = openSync(folder, "r");
-  try {
-    fsyncSync(handle);
-  } finally {
-    closeSync(handle);
-  }
-}
-
 /** Like mkdir -p. Node's own recursive mkdir never returns where the system says ENOENT (/proc). */
 export function makeFolder(folder: string): void {
   if (existsSync(folder)) return;
   makeFolder(dirname(folder));
-  mkdirSync(folder);
+  try {
+    mkdirSync(folder);
+  } catch (error) {
+    // Another process may have made it meanwhile.
+    if (!existsSync(folder)) throw error;
+  }
 }
 
 /** What the system said, as a line; other errors are bugs and stay what they are. */

@@ -1,7 +1,7 @@
 /** The one door through which a record's text enters a page, a script block or a Markdown file. */
 
-/** Control codes, overrides of the writing direction, and halves of surrogate pairs. */
-const UNPRINTABLE = /[\p{Cc}\p{Cs}\u202a-\u202e\u2066-\u2069\ufeff]/gu;
+/** Control codes, overrides of the writing direction, halves of surrogate pairs, and the two characters that XML forbids. */
+const UNPRINTABLE = /[\p{Cc}\p{Cs}\u202a-\u202e\u2066-\u2069\ufeff\ufffe\uffff]/gu;
 
 /** Text in which characters that act on a terminal, or turn the text around, are visible dots. */
 export function printable(text: string): string {

@@ -1,5 +1,4 @@
 /** What a command returns, and how it reaches files, stdout and the exit code. */
-import { dirname } from "node:path";
 import type { ReportContent } from "../../report/content.js";
 import { EXIT } from "../terminal/exit.js";
 import { writeWhole, wroteText } from "../terminal/files.js";
@@ -89,8 +88,7 @@ async function store(result: Result, { report }: OutputFlags, written: string[])
   }
   for (const page of report === false ? [] : (result.pages ?? [])) {
     const { writePage } = await import("../terminal/report-index.js");
-    writePage(dirname(page.file), page.file, await htmlOf(page));
-    written.push(page.file);
+    written.push(writePage(page.file, await htmlOf(page)));
   }
   written.push(...((await result.exports?.()) ?? []));
 }

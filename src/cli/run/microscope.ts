@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
 import type { Recording } from "../../records/microscope/record.js";
+import { isRecordFile, ownName } from "../../records/own-name.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
 import { checkRecordable, recordTrial } from "../../simulator/microscope/record-trial.js";
 import { commandText } from "../../report/command-text.js";
@@ -121,7 +122,7 @@ interface Stored {
 
 /** Writes the messages at once, so that a later scenario that fails does not lose them. @param stem of both files' names */
 function storeRecording(recording: Recording, stem: string, { now }: Context): Stored {
-  const file = `${stem}-messages.jsonl`;
+  const file = ownName(`${stem}-messages.jsonl`, isRecordFile);
   writeWhole(file, recordingLines(recording));
   const html = (): string => renderMicroscope(recording, now().toISOString());
   return { recording, file, page: { file: `${stem}-microscope.html`, html } };

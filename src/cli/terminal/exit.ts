@@ -1,6 +1,8 @@
 /** Exit codes and the one line an error prints: the only place that maps failures to numbers. */
+import { getSystemErrorMap } from "node:util";
 import { CommanderError } from "commander";
 import { InputError, Interrupted, TrialFailure } from "../../shared/errors.js";
+import { pathLabel } from "../../shared/text/file.js";
 import { printable } from "../../report/escape.js";
 
 export const EXIT = {
@@ -22,7 +24,7 @@ export const EXIT = {
 
 export function exitCodeOf(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.fine : EXIT.input;
-  if (error instanceof InputError) return EXIT.input;
+  if (error instanceof InputError || systemText(error) !== undefined) return EXIT.input;
   if (error instanceof TrialFailure) return EXIT.wrong;
   if (error instanceof Interrupted) return EXIT.interrupted;
   return EXIT.bug;
@@ -36,8 +38,18 @@ export function errorLine(error: unknown): string {
   if ([InputError, TrialFailure, Interrupted].some((known) => error instanceof known)) {
     return `hearsay: ${oneLine((error as Error).message)}`;
   }
+  const refused = systemText(error);
+  if (refused !== undefined) return `hearsay: ${oneLine(refused)}`;
   const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   return `hearsay: unexpected: ${oneLine(text)} (HEARSAY_DEBUG=1 shows where)`;
+}
+
+/** What the operating system refused, such as a write to a full disk. That is no bug. Undefined for other errors. */
+function systemText(error: unknown): string | undefined {
+  const { code, errno, syscall, path } = (error ?? {}) as NodeJS.ErrnoException;
+  if (syscall === undefined || errno === undefined) return undefined;
+  const [, cause = "it failed"] = getSystemErrorMap().get(errno) ?? [];
+  return `${path === undefined ? syscall : pathLabel(path)}: ${cause} (${code})`;
 }
 
 /** A message may carry text of a stranger's file: names of any length, codes that act on a terminal. */

@@ -1,9 +1,9 @@
 /** Output files: proven writable before a run starts; and never half-written. */
-import { existsSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { existsSync, readlinkSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname, relative, resolve } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { replaceWhole } from "../../records/whole-file.js";
+import { isStream, replaceWhole, unfinishedName } from "../../records/whole-file.js";
 import { TERMINAL_COLUMNS } from "../../report/formats/text-table.js";
 
 /**
@@ -15,10 +15,10 @@ export function checkFolderWritable(flag: string, folder: string): void {
   // An unset variable of a shell: it would mean the current folder.
   if (folder === "") throw new InputError(`${flag} must be a folder, got ""`);
   let there = resolve(folder);
-  while (!existsSync(there)) there = dirname(there);
-  const probe = join(there, `.hearsay-${process.pid}.probe`);
+  while (!existsSync(there) && !isLink(there)) there = dirname(there);
+  const probe = unfinishedName(there);
   try {
-    writeFileSync(probe, "");
+    writeFileSync(probe, "", { flag: "wx" });
     rmSync(probe);
   } catch (error) {
     const { code = "an error" } = error as NodeJS.ErrnoException;
@@ -28,8 +28,18 @@ export function checkFolderWritable(flag: string, folder: string): void {
   }
 }
 
+/** Also for a link that leads nowhere, such as to a disk that is not mounted. */
+function isLink(path: string): boolean {
+  try {
+    return readlinkSync(path) !== "";
+  } catch {
+    return false;
+  }
+}
+
 /** Proves that `file` can be written: its folder can, and it is no folder itself. */
 export function checkFileWritable(flag: string, file: string): void {
+  if (isStream(file)) return;
   checkFolderWritable(`${flag}: its folder`, dirname(file));
   if (statSync(file, { throwIfNoEntry: false })?.isDirectory() === true) {
     throw new InputError(`${flag} must be a file, got the folder ${shown(file)}`);

@@ -60,7 +60,7 @@ function progressOf(
 describe("progress of a run", () => {
   const TERMINAL = { isTTY: true, columns: 200 };
 
-  it("has a gauge, a curve, the time left and the rate", () => {
+  it("has a gauge, a curve and the rate", () => {
     const updates: Update[] = [
       [0, 0, 1, 0],
       [1000, 0, 0, 0.04],
@@ -76,11 +76,11 @@ describe("progress of a run", () => {
       "^2/2 push: 1,000 nodes, 2 trials on ts",
       "^  ts   1/2 [············] ▁                  0.0 %",
       "^  ts   1/2 [············] ▁                  4.0 % 1 k node-rounds/s",
-      "^  ts   1/2 [············] ▁▁                 5.0 % 1 min 18 s left 1 k node-rounds/s",
-      "^  ts   1/2 [■■■·········] ▁▁▅               50.0 % 9 s left 667 node-rounds/s",
+      "^  ts   1/2 [············] ▁▁                 5.0 % 1 k node-rounds/s",
+      "^  ts   1/2 [■■■·········] ▁▁▅               50.0 % 667 node-rounds/s",
       "^  ts   1/2 [■■■■■■······] ▁▁▅█             100.0 % 8 k node-rounds/s",
-      "^  ts   2/2 [■■■■■■······] ▁                  0.0 % 501 ms left 14 k node-rounds/s",
-      "^  ts   2/2 [■■■■■■■■■■··] ▁▆                62.5 % 923 ms left 2.25 k node-rounds/s",
+      "^  ts   2/2 [■■■■■■······] ▁                  0.0 % 14 k node-rounds/s",
+      "^  ts   2/2 [■■■■■■■■■■··] ▁▆                62.5 % 2.25 k node-rounds/s",
       "^  ts   traced [■■■■■■■■■■■■] ▅                 50.0 % 2 k node-rounds/s",
       "^  ended after 5 s",
     ]);
@@ -91,9 +91,15 @@ describe("progress of a run", () => {
     [25, 10],
     [51, 50],
     [50, 42],
-    [0, 77],
+    [0, 68],
   ])("leaves one of %d columns free", (columns, length) => {
     expect(progressOf({ isTTY: true, columns }, [[1000, 0, 1, 0.5]])[2]).toHaveLength(1 + length);
+  });
+
+  it("has the time left when some trials have taken equally long", () => {
+    const updates = [0, 1, 2, 3].map((trial): Update => [1000 * trial, trial, 1, 0.5]);
+    const lines = progressOf(TERMINAL, updates, { trials: 10, observe: false });
+    expect(lines.flatMap((line) => /% (.*) left/.exec(line)?.[1] ?? [])).toEqual(["7 s"]);
   });
 
   it("keeps the last 16 rounds", () => {
@@ -113,8 +119,8 @@ describe("progress of a run", () => {
     expect(progressOf(TERMINAL, updates, changes, "dumb")).toEqual([
       "a note",
       "push: 1,000,000 nodes, 1 trial on ts",
-      "  ts trial 1/1, round 5 of 8, 1 M node-rounds/s, 11 s left",
-      "  ts trial 1/1, round 10,000 of 8, 1 G node-rounds/s, 10 s left",
+      "  ts trial 1/1, round 5 of 8, 1 M node-rounds/s",
+      "  ts trial 1/1, round 10,000 of 8, 1 G node-rounds/s",
       "  ts trial traced, round 35,000 of 8, 3 G node-rounds/s",
       "  ended after 15 s",
     ]);
@@ -126,13 +132,9 @@ describe("progress of a run", () => {
 });
 
 it.each([
-  [
-    true,
-    "xterm",
-    "^  3/9 a^  4/9 b, 30 s left^  5/9 c, 12.5 s left^  6/9 NAME^note\n^  ended after 9 s\n",
-  ],
-  [true, "dumb", "  3/9 a\n  5/9 c, 12.5 s left\nnote\n  ended after 9 s\n"],
-  [false, "xterm", "  3/9 a\n  5/9 c, 12.5 s left\nnote\n  ended after 9 s\n"],
+  [true, "xterm", "^  3/9 a^  4/9 b^  5/9 c^  6/9 NAME^note\n^  ended after 9 s\n"],
+  [true, "dumb", "  3/9 a\n  5/9 c\nnote\n  ended after 9 s\n"],
+  [false, "xterm", "  3/9 a\n  5/9 c\nnote\n  ended after 9 s\n"],
 ])("shows steps that go on from the third, terminal %s %s", (isTTY, name, text) => {
   const { seen, stream, now } = watched({ isTTY });
   const progress = onTerminal(name, () => createProgress(stream, false, now));

@@ -1,11 +1,12 @@
 /**
  * Progress on stderr, of named steps or of a scenario's trials. A terminal gets one line that is rewritten, a log
- * gets plain lines, --quiet gets nothing. Time left assumes that steps, and trials, take equally long.
+ * gets plain lines, --quiet gets nothing. Steps differ too much in length for a forecast; trials have one.
  */
 import { styleText } from "node:util";
 import type { TrialProgress } from "../../simulator/run/types.js";
 import { formatCount, formatDuration, trimmed } from "../../shared/units.js";
 import { TERMINAL_COLUMNS } from "../../report/formats/text-table.js";
+import { timeLeft } from "./time-left.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
 export interface Progress {
@@ -49,8 +50,6 @@ export function createProgress(
   let shownAt = -Infinity;
   let hasBegun = false;
   let pace: Pace | undefined;
-  // Steps that an interrupted run did before took none of this time.
-  let firstStep: number | undefined;
   const show = (lineAt: (at: number) => string): void => {
     hasBegun = true;
     if (!isTerminal && now() - shownAt < PLAIN_INTERVAL_MS) return;
@@ -60,12 +59,7 @@ export function createProgress(
   return {
     note,
     step(name, index, count) {
-      const done = index - (firstStep ??= index);
-      show((at) => {
-        const leftMs = ((at - startedAt) * (count - index)) / done;
-        const left = done > 0 ? `, ${formatDuration(leftMs)} left` : "";
-        return `  ${index + 1}/${count} ${name}${left}`.slice(0, TERMINAL_COLUMNS - 1);
-      });
+      show(() => `  ${index + 1}/${count} ${name}`.slice(0, TERMINAL_COLUMNS - 1));
     },
     begin(scenario, index, count) {
       startedAt = shownAt = now();
@@ -74,7 +68,7 @@ export function createProgress(
     update(progress) {
       if (pace === undefined) return;
       const { update, parts } = pace;
-      const first = update(progress);
+      const first = update(progress, now());
       if (first !== undefined) note(first);
       show((at) =>
         isTerminal
@@ -123,7 +117,7 @@ interface GaugeParts {
 
 interface Pace {
   /** Returns the headline the first time: a run that is refused at once prints none. */
-  readonly update: (progress: TrialProgress) => string | undefined;
+  readonly update: (progress: TrialProgress, at: number) => string | undefined;
   readonly parts: (progress: TrialProgress, at: number) => GaugeParts;
 }
 
@@ -137,12 +131,13 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
   const timed = backends.length * trials;
   const total = timed + Number(observe);
   const begun = new Set<string>();
+  const begunAt: number[] = [];
   let current = "";
   let roundsBefore = 0;
   let round = 0;
   const curve: number[] = [];
   return {
-    update(progress) {
+    update(progress, at) {
       const isFirst = begun.size === 0;
       const key = `${progress.backend} ${progress.trial}`;
       if (key !== current || progress.round < round) {
@@ -151,6 +146,7 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
         curve.length = 0;
       }
       current = key;
+      if (!begun.has(key)) begunAt.push(at);
       begun.add(key);
       round = progress.round;
       curve.push(progress.coverage);
@@ -163,7 +159,7 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
       const elapsedMs = at - startedAt;
       const done = Math.min(1, (begun.size - 1 + coverage) / total);
       const perSecond = ((roundsBefore + round) * nodes) / (elapsedMs / 1000);
-      const leftMs = (elapsedMs * (1 - done)) / done;
+      const leftMs = timeLeft({ at: begunAt, total: timed, backends: backends.length }, at) ?? 0;
       return {
         place: begun.size > timed ? "traced" : `${begun.size}/${timed}`,
         backend,
@@ -174,7 +170,8 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
         done,
         spark: sparkline(curve),
         rate: perSecond > 0 && elapsedMs > 0 ? `${shortRate(perSecond)} node-rounds/s` : "",
-        left: done > 0.02 && leftMs > 500 ? `${formatDuration(leftMs)} left` : "",
+        // The traced trial comes last, and may take much longer than the others.
+        left: leftMs > 500 ? `${observe ? "over " : ""}${formatDuration(leftMs)} left` : "",
       };
     },
   };

@@ -1,61 +1,72 @@
-/** Pages in a folder of reports, and its index.html: kept up with what stands there. */
-import {
-  closeSync,
-  existsSync,
-  openSync,
-  readdirSync,
-  readSync,
-  renameSync,
-  statSync,
-} from "node:fs";
-import { join } from "node:path";
+/** The pages in a folder of reports, and its index.html. Several commands may write to one folder at the same time. */
+import { lstatSync, readdirSync, renameSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { withFolderLock } from "../../records/folder-lock.js";
+import { HEAD_BYTES, ownName, readHead } from "../../records/own-name.js";
+import type { PageAbout } from "../../report/document.js";
 import { INDEX_TITLE, renderIndex, type IndexEntry } from "../../report/formats/index-page.js";
 import { readHeading } from "../../report/read-heading.js";
 import { writeWhole } from "./files.js";
 
-/** A page's heading stands right behind its style. */
-const HEAD_BYTES = 65_536;
 const INDEX = "index.html";
 
 /**
- * Writes a page under the name of its scenario and lists it. An earlier page of that name which says something else, as
- * after another number of nodes, is kept: under the time at which it was made.
+ * Writes a page and lists it. An earlier page of that name which says something else, as after another number of nodes,
+ * is kept under the time at which it was made.
+ * @returns the file; it has a number when `wanted` is taken by something that is no page of hearsay
  */
-export function writePage(folder: string, file: string, html: string): void {
-  const before = existsSync(file) ? readHeading(readHead(file)) : undefined;
-  const now = readHeading(html.slice(0, HEAD_BYTES));
-  if (before !== undefined && (before.question !== now?.question || before.answer !== now.answer)) {
-    const time = before.createdAt.replaceAll(/\.\d+|\W/g, "");
-    renameSync(file, file.replace(/\.html$/, `-${time}.html`));
-  }
-  writeWhole(file, html);
-  writeIndex(folder);
+export function writePage(wanted: string, html: string): string {
+  const folder = dirname(wanted);
+  return withFolderLock(folder, () => {
+    const file = pageName(wanted);
+    const before = headingOf(file);
+    if (before !== undefined && !isOutdated(before, readHeading(html.slice(0, HEAD_BYTES)))) {
+      const time = before.createdAt.replaceAll(/\.\d+|\W/g, "");
+      renameSync(file, ownName(file.replace(/\.html$/, `-${time}.html`)));
+    }
+    writeWhole(file, html);
+    listPages(folder);
+    return file;
+  });
+}
+
+/** `wanted`, unless that is the index, or a file that is no page of hearsay. */
+export function pageName(wanted: string): string {
+  const name =
+    basename(wanted).toLowerCase() === INDEX ? wanted.replace(/\.html$/, "-page.html") : wanted;
+  return ownName(name, (file) => headingOf(file) !== undefined);
 }
 
 /** Lists every report of the folder. An index.html that is somebody else's stays as it is. */
 export function writeIndex(folder: string): void {
+  withFolderLock(folder, () => listPages(folder));
+}
+
+/** true for the index of an earlier run. */
+export function isIndex(file: string): boolean {
+  return readHead(file).includes(`<title>${INDEX_TITLE}</title>`);
+}
+
+/** True when the new page says the same, or completes a run that was stopped. */
+function isOutdated(before: PageAbout, now: PageAbout | undefined): boolean {
+  if (before.question !== now?.question) return false;
+  if (before.state !== now.state) return before.state === "partial";
+  return before.answer === now.answer;
+}
+
+function listPages(folder: string): void {
   const index = join(folder, INDEX);
-  if (existsSync(index) && !isIndex(index)) return;
+  if (lstatSync(index, { throwIfNoEntry: false }) !== undefined && !isIndex(index)) return;
   const entries = readdirSync(folder).flatMap((file): IndexEntry[] => {
-    const path = join(folder, file);
-    if (!file.endsWith(".html") || file === INDEX || !statSync(path).isFile()) return [];
-    const heading = readHeading(readHead(path));
+    const heading =
+      file.endsWith(".html") && file !== INDEX ? headingOf(join(folder, file)) : undefined;
     return heading === undefined ? [] : [{ file, ...heading }];
   });
   writeWhole(index, renderIndex(entries));
 }
 
-/** true for the index of an earlier run. */
-export function isIndex(file: string): boolean {
-  return existsSync(file) && readHead(file).includes(`<title>${INDEX_TITLE}</title>`);
-}
-
-function readHead(file: string): string {
-  const bytes = Buffer.alloc(HEAD_BYTES);
-  const handle = openSync(file, "r");
-  try {
-    return bytes.toString("utf8", 0, readSync(handle, bytes, 0, HEAD_BYTES, 0));
-  } finally {
-    closeSync(handle);
-  }
+function headingOf(file: string): PageAbout | undefined {
+  const heading = readHeading(readHead(file));
+  const texts: unknown[] = [heading?.question, heading?.answer, heading?.createdAt];
+  return texts.every((text) => typeof text === "string") ? heading : undefined;
 }

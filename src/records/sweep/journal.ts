@@ -17,12 +17,16 @@ export interface SweepJournal {
 }
 
 export function openSweepJournal(file: string): SweepJournal {
+  const text = existsSync(file) ? readFileSync(file, "utf8") : "";
+  // A line that was cut off must not swallow the next one.
+  let start = text === "" || text.endsWith("\n") ? "" : "\n";
   return {
-    done: existsSync(file) ? readRuns(readFileSync(file, "utf8")) : new Map(),
+    done: readRuns(text),
     append(run) {
       try {
         makeFolder(dirname(file));
-        appendFileSync(file, `${JSON.stringify(run)}\n`);
+        appendFileSync(file, `${start}${JSON.stringify(run)}\n`);
+        start = "";
       } catch (error) {
         throw cannotWrite(file, error);
       }

@@ -108,7 +108,13 @@ function writeNames(folder: string, protocol: Protocol): void {
   const file = join(folder, "names.ts");
   const access = accessors(protocol, RUMOR_FIELDS);
   const text = `${enumerations(declaredNames(protocol), "protocol.ts")}${access}`;
-  if (!existsSync(file) || readFileSync(file, "utf8") !== text) writeFileSync(file, text);
+  const before = existsSync(file) ? readFileSync(file, "utf8") : "";
+  if (before.trim() !== "" && !before.includes("; do not edit. */")) {
+    throw new InputError(
+      `${basename(folder)}/names.ts was not written by hearsay, which needs this name: rename your file`,
+    );
+  }
+  if (before !== text) writeFileSync(file, text);
 }
 
 /** Hash of everything that the compiled files depend on: the user's files and the package's own code. */

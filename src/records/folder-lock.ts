@@ -1,0 +1,66 @@
+/** A lock on a folder, for commands that look at its files and then replace one. It is held for milliseconds. */
+import { lstatSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { hostname } from "node:os";
+import { join, resolve } from "node:path";
+import { cannotWrite, isRunning, makeFolder } from "./whole-file.js";
+
+const LOCK = ".hearsay.lock";
+const POLL_MS = 10;
+/** A lock that has not changed for so long is left from a killed process on another machine. */
+const STALE_MS = 10_000;
+
+/** Creates the folder. Not nested. @throws InputError when the folder cannot be written */
+export function withFolderLock<T>(folder: string, work: () => T): T {
+  const lock = join(folder, LOCK);
+  try {
+    makeFolder(resolve(folder));
+    acquire(lock);
+  } catch (error) {
+    throw cannotWrite(folder, error);
+  }
+  try {
+    return work();
+  } finally {
+    rmSync(lock, { force: true });
+  }
+}
+
+function acquire(lock: string): void {
+  let seen = { changedAt: NaN, since: 0 };
+  while (!create(lock)) {
+    const changedAt = lstatSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? NaN;
+    if (changedAt !== seen.changedAt) seen = { changedAt, since: performance.now() };
+    // The second look is for an owner that released the lock just before it ended.
+    else if (
+      performance.now() - seen.since > STALE_MS ||
+      (isAbandoned(lock) && isAbandoned(lock))
+    ) {
+      rmSync(lock, { force: true });
+    }
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
+  }
+}
+
+/** @returns false when another process has the lock */
+function create(lock: string): boolean {
+  try {
+    writeFileSync(lock, `${process.pid} ${hostname()}`, { flag: "wx" });
+    return true;
+  } catch (error) {
+    const { code, syscall } = error as NodeJS.ErrnoException;
+    if (code === "EEXIST") return false;
+    // A full disk leaves an empty file.
+    if (syscall === "write") rmSync(lock, { force: true });
+    throw error;
+  }
+}
+
+function isAbandoned(lock: string): boolean {
+  try {
+    const [pid, host] = readFileSync(lock, "utf8").split(" ");
+    return host === hostname() && !isRunning(Number(pid));
+  } catch {
+    // It was released meanwhile.
+    return false;
+  }
+}

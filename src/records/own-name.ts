@@ -1,0 +1,42 @@
+/** Names that hearsay chooses for its files. A file that is in the way is never replaced unless hearsay made it. */
+import { closeSync, lstatSync, openSync, readSync } from "node:fs";
+import { extname } from "node:path";
+
+/** Every file of hearsay says within so many bytes what it is. A page's heading stands right behind its style. */
+export const HEAD_BYTES = 65_536;
+
+/**
+ * The first of NAME.ext, NAME-2.ext, NAME-3.ext … that is free or may be replaced. Links and folders never are.
+ * @param mayReplace gets the path of a regular file
+ */
+export function ownName(file: string, mayReplace: (file: string) => boolean = () => false): string {
+  const end = extname(file);
+  for (let number = 1; ; number++) {
+    const name = number === 1 ? file : `${file.slice(0, file.length - end.length)}-${number}${end}`;
+    const found = lstatSync(name, { throwIfNoEntry: false });
+    if (found === undefined || (found.isFile() && mayReplace(name))) return name;
+  }
+}
+
+/** The beginning of a regular file. Empty for anything else, and for a file that is missing or cannot be read. */
+export function readHead(file: string): string {
+  let handle: number | undefined;
+  try {
+    if (!lstatSync(file).isFile()) return "";
+    const bytes = Buffer.alloc(HEAD_BYTES);
+    handle = openSync(file, "r");
+    return bytes.toString("utf8", 0, readSync(handle, bytes, 0, HEAD_BYTES, 0));
+  } catch {
+    // Nothing shows that it is hearsay's.
+    return "";
+  } finally {
+    if (handle !== undefined) closeSync(handle);
+  }
+}
+
+/** True for a file that begins with one record of hearsay. A list of records, as `report --json` writes it, is not one. */
+export function isRecordFile(file: string): boolean {
+  return /^\{\s*("schema":\s*"hearsay\.|"schema":\s*\d+,\s*"kind":\s*"measure")/.test(
+    readHead(file),
+  );
+}
