@@ -39,7 +39,8 @@ export default defineConfig(
     "dist/",
     "coverage/",
     "reports/",
-    "*.config.*",
+    "eslint.config.js",
+    "tools/build/*.d.ts",
     "assembly/",
     "src/protocols/*/{steps,names}.ts",
     "src/protocols/*/steps/",
@@ -48,7 +49,7 @@ export default defineConfig(
     files: ["**/*.{ts,mjs}"],
     extends: [tseslint.configs.recommendedTypeChecked],
     languageOptions: {
-      parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname },
+      parserOptions: { project: "tsconfig.json", tsconfigRootDir: import.meta.dirname },
     },
     linterOptions: { reportUnusedDisableDirectives: "error" },
     rules: {

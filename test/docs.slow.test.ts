@@ -60,7 +60,7 @@ describe("docs/guide", () => {
   const questions = readFileSync(join(folder, "questions.md"), "utf8");
 
   it("gives the answers that the pages give", () => {
-    const check = ["tools/questions.mjs", "--check", "aggregation"];
+    const check = ["tools/questions.ts", "--check", "aggregation"];
     expect(() => execFileSync(process.execPath, check, { cwd: packageRoot })).not.toThrow();
   });
 

@@ -64,7 +64,7 @@ const OVERHEAD_MAX = 0.5;
 const ATTEMPTS = 3;
 /** A longer environment would move the stack by whole pages. */
 const PADDING_BYTES = 4096;
-/** bench/harness/warm-up.mjs measures the effect of this time. */
+/** bench/harness/warm-up.ts measures the effect of this time. */
 export const WARM_UP_MS_MIN = 100;
 export const WARM_UP_BLOCKS_MIN = 16;
 const WARM_UP_BLOCKS_MAX = 200;

@@ -1,4 +1,4 @@
-/** Pages in the states a reader may meet, for tools/states.mjs; the tests have their own. */
+/** Pages in the states a reader may meet, for tools/states.ts; the tests have their own. */
 import type { RunRecord } from "../../src/records/run/record.js";
 import type { MeasureRecord } from "../../src/records/timing/record.js";
 import { measureContent } from "../../src/report/documents/timing/document.js";

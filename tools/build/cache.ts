@@ -35,20 +35,26 @@ export function restore(key: string, cache = CACHE, target = "dist"): boolean {
 
 /** Adds an entry, whole or not at all, and removes the entries that were unused for longest. */
 export function store(key: string, files: Files, cache = CACHE): void {
+  let draft: string | undefined;
   try {
     mkdirSync(cache, { recursive: true });
-    const draft = mkdtempSync(join(cache, "draft-"));
+    draft = mkdtempSync(join(cache, "draft-"));
     for (const [name, bytes] of Object.entries(files)) writeFileSync(join(draft, name), bytes);
     renameSync(draft, join(cache, key));
-    const newestFirst = readdirSync(cache)
-      .map((name) => ({ path: join(cache, name), usedMs: statSync(join(cache, name)).mtimeMs }))
-      .sort((a, b) => b.usedMs - a.usedMs);
-    for (const { path } of newestFirst.slice(ENTRIES_MAX)) {
-      // Renamed first: no build may find half an entry under its key.
-      renameSync(path, `${path}.old`);
-      rmSync(`${path}.old`, { recursive: true });
-    }
+    removeOldest(cache);
   } catch {
     // The cache is read-only, or another build has stored the same key. dist/ is complete either way.
+    if (draft !== undefined) rmSync(draft, { recursive: true, force: true });
+  }
+}
+
+function removeOldest(cache: string): void {
+  const newestFirst = readdirSync(cache)
+    .map((name) => ({ path: join(cache, name), usedMs: statSync(join(cache, name)).mtimeMs }))
+    .sort((a, b) => b.usedMs - a.usedMs);
+  for (const { path } of newestFirst.slice(ENTRIES_MAX)) {
+    // Renamed first: no build may find half an entry under its key.
+    renameSync(path, `${path}.old`);
+    rmSync(`${path}.old`, { recursive: true });
   }
 }

@@ -89,16 +89,14 @@ function writeNames({ all, families, declaredNames, enumerations }: Declarations
     const names = enumerations(declaredNames(protocol), "protocol.ts");
     write(join(FOLDER, protocol.id, "names.ts"), names);
   }
-  const shared = Object.entries(families).flatMap(
-    ([id, { parameters = {}, fields = () => [], cells = [], ...messages }]) => {
-      // Of measures, only the names of the cells are read.
-      const measures = { cells } as unknown as Measures;
-      const family = { ...messages, id, parameters, fields, measures };
-      return Object.entries(declaredNames(family)).map(
-        ([title, names]) => [`${id}${title}`, names] as const,
-      );
-    },
-  );
+  const shared = Object.entries(families).flatMap(([id, { cells = [], ...declared }]) => {
+    // Of measures, only the names of the cells are read.
+    const measures = { cells } as unknown as Measures;
+    const family = { parameters: {}, fields: () => [], ...declared, id, measures };
+    return Object.entries(declaredNames(family)).map(
+      ([title, names]) => [`${id}${title}`, names] as const,
+    );
+  });
   write(
     "assembly/runtime/names.ts",
     enumerations(Object.fromEntries(shared), "src/protocols/shared/families.ts"),

@@ -17,24 +17,42 @@ const REQUEST_MS_MAX = 30_000;
 
 const env = process.env;
 
+// This file is JavaScript, because a runner may have an old Node and no packages. Its types are in comments.
+/** @typedef {Record<string, string>} Headers */
+/** @typedef {{ id: number, body: unknown, user?: { login: string }, author?: { id: number } }} Comment */
+/**
+ * @typedef {object} Service
+ * @property {Headers} headers
+ * @property {string} list address of all comments
+ * @property {(id: number) => string} one address of one comment
+ * @property {string} update method that changes a comment
+ * @property {string | undefined} run address of the run's page
+ * @property {(comment: Comment) => boolean} isOwn
+ * @property {string} why likely cause of a refusal
+ */
+
+/** @type {(text: string) => never} */
 function usage(text) {
   console.error(`comment: ${text}`);
   process.exit(2);
 }
 
-/** One line that a runner shows as a warning; what it holds cannot be another command. */
+/** One line that a runner shows as a warning; what it holds cannot be another command. @param {string} text */
 function warn(text) {
   const line = text.replace(/[\p{Cc}\p{Cs}]+/gu, " ").slice(0, 500);
   console.log(env.GITHUB_ACTIONS === "true" ? `::warning::${line.replaceAll("%", "%25")}` : line);
 }
 
+/** @param {string | undefined} file */
 function readComment(file) {
   if (file === undefined) usage("which FILE? It is what hearsay gate --markdown FILE wrote");
   let text;
   try {
     text = readFileSync(file, "utf8");
   } catch (error) {
-    usage(`${JSON.stringify(file)} cannot be read (${error.code})`);
+    usage(
+      `${JSON.stringify(file)} cannot be read (${/** @type {NodeJS.ErrnoException} */ (error).code})`,
+    );
   }
   const [marker = ""] = text.split("\n", 1);
   if (!/^<!-- [^<>]+ -->$/.test(marker))
@@ -42,12 +60,14 @@ function readComment(file) {
   return { marker, text };
 }
 
+/** @param {string[]} names */
 function needed(...names) {
   const missing = names.filter((name) => !env[name]);
   if (missing.length > 0) usage(`${missing.join(", ")} must be set`);
-  return names.map((name) => env[name]);
+  return names.map((name) => env[name] ?? "");
 }
 
+/** @returns {Service} */
 function github() {
   const [token, repository, number] = needed("GITHUB_TOKEN", "GITHUB_REPOSITORY", "PULL_REQUEST");
   const issues = `${env.GITHUB_API_URL || "https://api.github.com"}/repos/${repository}/issues`;
@@ -69,8 +89,9 @@ function github() {
   };
 }
 
+/** @returns {Promise<Service>} */
 async function gitlab() {
-  const [token, api, project, number] = needed(
+  const [token = "", api, project = "", number] = needed(
     "HEARSAY_GITLAB_TOKEN",
     "CI_API_V4_URL",
     "CI_PROJECT_ID",
@@ -78,7 +99,7 @@ async function gitlab() {
   );
   const headers = { "private-token": token };
   const notes = `${api}/projects/${encodeURIComponent(project)}/merge_requests/${number}/notes`;
-  const { id } = await request("GET", `${api}/user`, { headers });
+  const { id } = /** @type {{ id: number }} */ (await request("GET", `${api}/user`, { headers }));
   return {
     headers,
     list: notes,
@@ -90,6 +111,7 @@ async function gitlab() {
   };
 }
 
+/** @type {(method: string, url: string, options: { headers: Headers, body?: string }) => Promise<unknown>} */
 async function request(method, url, { headers, body }) {
   const response = await fetch(url, {
     method,
@@ -104,12 +126,14 @@ async function request(method, url, { headers, body }) {
   return response.json();
 }
 
-/** Of the service's own comments the first with the marker; null where there is none. */
+/**
+ * Of the service's own comments the first with the marker; null where there is none.
+ * @type {(service: Service, marker: string) => Promise<Comment | null>}
+ */
 async function find({ list, headers, isOwn }, marker) {
   for (let page = 1; page <= PAGES_MAX; page++) {
-    const comments = await request("GET", `${list}?per_page=${PAGE_SIZE}&page=${page}`, {
-      headers,
-    });
+    const url = `${list}?per_page=${PAGE_SIZE}&page=${page}`;
+    const comments = /** @type {Comment[]} */ (await request("GET", url, { headers }));
     const found = comments.find((one) => isOwn(one) && String(one.body).startsWith(marker));
     if (found !== undefined) return found;
     if (comments.length < PAGE_SIZE) return null;
@@ -118,6 +142,7 @@ async function find({ list, headers, isOwn }, marker) {
 }
 
 const { marker, text } = readComment(process.argv[2]);
+/** @type {Service | undefined} */
 let service;
 try {
   service = env.CI_MERGE_REQUEST_IID ? await gitlab() : github();
@@ -128,6 +153,7 @@ try {
   else await request(service.update, service.one(own.id), { headers, body });
   console.log(own === null ? "comment: written" : `comment: ${own.id} updated`);
 } catch (error) {
-  const why = error.isRefused === true && service !== undefined ? `: ${service.why}` : "";
-  warn(`hearsay: no comment, ${error.message}${why}`);
+  const { isRefused, message } = /** @type {Error & { isRefused?: boolean }} */ (error);
+  const why = isRefused === true && service !== undefined ? `: ${service.why}` : "";
+  warn(`hearsay: no comment, ${message}${why}`);
 }

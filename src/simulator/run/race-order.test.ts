@@ -51,7 +51,9 @@ describe("a race", () => {
       return { order, trials: race.trials, standings: race.standings() };
     });
     const trials = courses.reduce((sum, course) => sum + course.trials, 0);
-    expect(`${trials} trials, ${hashOf(courses)}`).toMatchInlineSnapshot(`"1189 trials, f43187cf58"`);
+    expect(`${trials} trials, ${hashOf(courses)}`).toMatchInlineSnapshot(
+      `"1189 trials, f43187cf58"`,
+    );
   });
 
   it("has a rival within two standard errors of its choice", () => {

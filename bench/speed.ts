@@ -1,28 +1,30 @@
 /**
- * `npm run bench`: the speed of the engine on both clocks, as ratios within one run. Each comparison is played in turns
+ * `npm run bench`: the speed of the engine on both clocks, as ratios within one run. Each comparison is run in turns
  * over rounds and printed with the median and the range; nothing is asserted but that digests agree. C twins are built
  * when gcc or cc is there. Then a table has what a message costs in each protocol.
- *   --against DIR       plays another built copy of this project in turns with this one
- *   --full              adds 1e8 and 1e9 nodes (minutes); --large plays these alone
+ *   --against DIR       runs another built copy of this project in turns with this one
+ *   --full              adds 1e8 and 1e9 nodes (minutes); --large runs these alone
  *   --workers           only the times of two workers beside one
- *   --peers             overlays and DHTs of a million nodes instead; see peers.mjs
- *   --models [--against DIR] [NAME ...] every protocol, or those named, at a million nodes instead; see models.mjs
- *   --nodes COUNT       before --models: so many nodes instead of a million
+ *   --peers             overlays and DHTs of a million nodes instead; see peers.ts
+ *   --models [--against DIR] [NAME ...] every protocol, or those named, at a million nodes instead; see models.ts
+ *   --nodes COUNT       with --models: so many nodes instead of a million
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { FEWER_NODES, printModels, printModelsAgainst } from "./models.mjs";
-import { printPeers } from "./peers.mjs";
+import { parseArgs } from "node:util";
+import type { BackendName } from "../src/shared/kernels/backend.js";
+import { loadBuilt, median, temporaryFolder, type Library } from "./built.ts";
+import { FEWER_NODES, printModels, printModelsAgainst } from "./models.ts";
+import { printPeers } from "./peers.ts";
+import type * as Workers from "./workers.js";
 
 const ROUNDS = 5;
 /** Of one setting in one round; the first also waits for compilers and fresh memory, so the fastest counts. */
 const TRIALS = 3;
 /** A large trial takes seconds, in which the speed of the machine changes. So many small trials take about as long. */
 const SMALL_TRIALS = 201;
-const BOTH = ["wasm", "ts"];
+const BOTH = ["wasm", "ts"] as const;
 
 const CLOCKS = {
   rounds: {
@@ -39,7 +41,29 @@ const CLOCKS = {
       lossRatio: 0,
     },
   },
-};
+} as const;
+
+type Clock = keyof typeof CLOCKS;
+
+interface Setting {
+  readonly clock: Clock;
+  readonly nodes: number;
+  readonly workers?: number;
+  readonly backends?: readonly BackendName[];
+  readonly trials?: number;
+}
+
+interface Cost {
+  readonly cpuMs: number;
+  readonly wallMs: number;
+}
+
+interface Times extends Cost {
+  readonly ns: number;
+  readonly nsMedian: number;
+  readonly bytesPerNode: number;
+  readonly digest: string;
+}
 
 /** Name, turns and settings of the trials that two workers share. The models have a barrier in each tick. */
 const SHARED_TRIALS = [
@@ -51,7 +75,7 @@ const SHARED_TRIALS = [
   ],
   ["cassandra-gossip", 5, { protocol: "cassandra-gossip", nodes: 1e6, stop: { maxRounds: 2 } }],
   ["swim-lifeguard", 7, { protocol: "swim-lifeguard", nodes: 1e6, stop: { maxRounds: 4 } }],
-];
+] as const;
 
 /**
  * Push-pull until all know the rumor, by a built copy of the library. Trials take turns: both backends, two workers, or more
@@ -59,18 +83,18 @@ const SHARED_TRIALS = [
  * @returns by backend the least of its trials: processor and wall time in ms of all that the trial takes, ns per node and
  *   round without what comes before the first tick; and the digest of the first one
  */
-async function play(
-  library,
-  { clock, nodes, workers = 1, backends = BOTH, trials = TRIALS },
-  seed,
-) {
+async function timePushPull(
+  library: Library,
+  { clock, nodes, workers = 1, backends = BOTH, trials = TRIALS }: Setting,
+  seed: number,
+): Promise<Record<BackendName, Times>> {
   const { buildNetwork, findProtocol, runScenario } = library;
-  const costs = new Map();
+  const costs = new Map<string, Cost>();
   let last = "";
   let before = clocks();
   let now = before;
   // The last call for a trial comes at its end.
-  const onProgress = ({ backend, trial }) => {
+  const onProgress = ({ backend, trial }: { backend: string; trial: number }): void => {
     const key = `${backend} ${trial}`;
     if (key !== last) before = now;
     last = key;
@@ -84,7 +108,7 @@ async function play(
     seed,
     workers,
     trials,
-    protocol: findProtocol("push-pull"),
+    protocol: findProtocol("push-pull")!,
     network: await buildNetwork(CLOCKS[clock].network, nodes, seed),
     parameters: { fanout: 1, payloadBytes: 256 },
     clock: CLOCKS[clock].clock,
@@ -93,26 +117,29 @@ async function play(
     observe: false,
   };
   const { arms } = await runScenario(scenario, { onProgress });
-  const leastOf = (arm, name) =>
-    Math.min(...arm.trials.map((_, trial) => costs.get(`${arm.backend} ${trial}`)[name]));
+  const leastOf = (arm: (typeof arms)[number], name: keyof Cost) =>
+    Math.min(...arm.trials.map((_, trial) => costs.get(`${arm.backend} ${trial}`)![name]));
   const results = arms.map((arm) => ({
     cpuMs: leastOf(arm, "cpuMs"),
     wallMs: leastOf(arm, "wallMs"),
     ns: Math.min(...arm.trials.map(({ nsPerNodeRound }) => nsPerNodeRound)),
     nsMedian: median(arm.trials.map(({ nsPerNodeRound }) => nsPerNodeRound)),
     bytesPerNode: arm.bytesPerNode,
-    digest: arm.trials[0].digest,
+    digest: arm.trials[0]!.digest,
   }));
-  return Object.fromEntries(arms.map(({ backend }, i) => [backend, results[i]]));
+  return Object.fromEntries(arms.map(({ backend }, i) => [backend, results[i]!])) as Record<
+    BackendName,
+    Times
+  >;
 }
 
-function clocks() {
+function clocks(): Cost {
   const { user, system } = process.cpuUsage();
   return { cpuMs: (user + system) / 1e3, wallMs: performance.now() };
 }
 
 /** Smallest time of the trials of a C twin. It is in the second column. */
-function nativeFigure(binary, nodes) {
+function nativeFigure(binary: string, nodes: number): number {
   const lines = execFileSync(binary, [String(nodes), String(TRIALS)], { encoding: "utf8" })
     .trim()
     .split("\n");
@@ -120,8 +147,8 @@ function nativeFigure(binary, nodes) {
 }
 
 /** Builds a C twin; undefined where there is no compiler. */
-function buildNative(folder, name) {
-  const source = fileURLToPath(new URL(`native/${name}.c`, import.meta.url));
+function buildNative(folder: string, name: string): string | undefined {
+  const source = join(import.meta.dirname, "native", `${name}.c`);
   const binary = join(folder, name);
   for (const compiler of ["gcc", "cc"]) {
     const built = spawnSync(compiler, ["-O3", "-march=native", "-o", binary, source]);
@@ -130,26 +157,34 @@ function buildNative(folder, name) {
   return undefined;
 }
 
-function median(values) {
-  return values.toSorted((a, b) => a - b)[values.length >> 1];
-}
-
-function spread(values, digits = 2) {
-  const show = (value) => value.toFixed(digits);
+function spread(values: readonly number[], digits = 2): string {
+  const show = (value: number) => value.toFixed(digits);
   return `${show(median(values))} (${show(Math.min(...values))} to ${show(Math.max(...values))})`;
 }
 
-function row(name, value) {
+function row(name: string, value: string): void {
   console.log(`${name.padEnd(64)} ${value}`);
 }
-const ratios = (a, b) => spread(a.map((value, i) => value / b[i]));
+const ratios = (a: readonly number[], b: readonly number[]): string =>
+  spread(a.map((value, i) => value / b[i]!));
+
+interface Comparison {
+  /** The C twin. */
+  readonly binary: string | undefined;
+  readonly figure: "ns" | "cpuMs";
+  readonly unit: string;
+}
 
 /** One clock: WASM beside C, and TypeScript beside WASM. */
-async function printClock(library, clock, { binary, figure, unit }) {
-  const times = { native: [], wasm: [], ts: [] };
+async function printClock(
+  library: Library,
+  clock: Clock,
+  { binary, figure, unit }: Comparison,
+): Promise<void> {
+  const times: Record<BackendName | "native", number[]> = { native: [], wasm: [], ts: [] };
   for (let seed = 1; seed <= ROUNDS; seed++) {
     if (binary !== undefined) times.native.push(nativeFigure(binary, 1e6));
-    const { wasm, ts } = await play(library, { clock, nodes: 1e6 }, seed);
+    const { wasm, ts } = await timePushPull(library, { clock, nodes: 1e6 }, seed);
     if (wasm.digest !== ts.digest) throw new Error(`digests differ on seed ${seed}`);
     times.wasm.push(wasm[figure]);
     times.ts.push(ts[figure]);
@@ -166,8 +201,8 @@ async function printClock(library, clock, { binary, figure, unit }) {
 }
 
 /** Cores of a virtual machine are often two threads of one core, so two trials side by side are measured too. */
-async function printWorkers() {
-  const { timeWorkers } = await import("../dist/bench/workers.js");
+async function printWorkers(): Promise<void> {
+  const { timeWorkers } = await loadBuilt<typeof Workers>("bench/workers.js");
   console.log("\none worker / two workers, WASM, wall time of trials in turns: median (range)");
   for (const [name, turns, settings] of SHARED_TRIALS) {
     const { one, two, apart } = await timeWorkers(settings, turns);
@@ -176,34 +211,26 @@ async function printWorkers() {
   }
 }
 
-/** The folder behind --against, of a built copy; undefined without that flag. */
-function otherBuild() {
-  const at = process.argv.indexOf("--against");
-  if (at < 0) return undefined;
-  const folder = resolve(process.argv[at + 1] ?? "");
-  const entry = join(folder, "dist/index.js");
-  if (process.argv[at + 1] !== undefined && existsSync(entry)) return folder;
-  console.error(
-    process.argv[at + 1] === undefined
-      ? "--against needs the folder of a built copy"
-      : `${entry} is missing: build that copy first (npm run build)`,
-  );
+function builtCopy(given: string): string {
+  const entry = resolve(given, "dist/index.js");
+  if (existsSync(entry)) return resolve(given);
+  console.error(`${entry} is missing: build that copy first (npm run build)`);
   process.exit(2);
 }
 
 /** This build and another in turns, who is first changing from round to round. */
-async function printAgainst(library, folder) {
-  const other = await import(pathToFileURL(join(folder, "dist/index.js")).href);
+async function printAgainst(library: Library, folder: string): Promise<void> {
+  const other = await loadBuilt<Library>("index.js", folder);
   console.log(
     `this build / ${folder}, ${ROUNDS} rounds in turns: median (range); below 1 is faster`,
   );
-  for (const clock of Object.keys(CLOCKS)) {
+  for (const clock of ["rounds", "events"] as const) {
     const nodes = clock === "rounds" ? 1e7 : 1e6;
-    const times = { wasm: [[], []], ts: [[], []] };
+    const times: Record<BackendName, [number[], number[]]> = { wasm: [[], []], ts: [[], []] };
     for (let seed = 1; seed <= ROUNDS; seed++) {
       for (const side of seed % 2 === 0 ? [0, 1] : [1, 0]) {
-        const results = await play([library, other][side], { clock, nodes }, seed);
-        for (const backend of BOTH) times[backend][side].push(results[backend].cpuMs);
+        const results = await timePushPull(side === 0 ? library : other, { clock, nodes }, seed);
+        for (const backend of BOTH) times[backend][side]!.push(results[backend].cpuMs);
       }
     }
     for (const backend of BOTH) {
@@ -212,17 +239,21 @@ async function printAgainst(library, folder) {
   }
 }
 
-async function printLarge(library) {
+async function printLarge(library: Library): Promise<void> {
   console.log("\npush-pull on rounds, 2 workers, WASM");
-  const setting = { clock: "rounds", workers: 2, backends: ["wasm"] };
-  const { wasm: small } = await play(library, { ...setting, nodes: 1e6, trials: SMALL_TRIALS }, 1);
+  const setting = { clock: "rounds", workers: 2, backends: ["wasm"] } as const;
+  const { wasm: small } = await timePushPull(
+    library,
+    { ...setting, nodes: 1e6, trials: SMALL_TRIALS },
+    1,
+  );
   row(
     `1e+6 nodes: ns per node and round, median of ${SMALL_TRIALS} trials`,
     small.nsMedian.toFixed(2),
   );
   row("  the fastest of them", small.ns.toFixed(2));
   for (const nodes of [1e8, 1e9]) {
-    const { wasm: large } = await play(library, { ...setting, nodes, trials: 1 }, 1);
+    const { wasm: large } = await timePushPull(library, { ...setting, nodes, trials: 1 }, 1);
     row(`${nodes.toExponential()} nodes: ns per node and round`, large.ns.toFixed(2));
     row("  times that of 1e+6 nodes", (large.ns / small.nsMedian).toFixed(2));
     row("  model state, bits per node", (large.bytesPerNode * 8).toFixed(2));
@@ -231,35 +262,8 @@ async function printLarge(library) {
   }
 }
 
-const other = otherBuild();
-const models = process.argv.indexOf("--models");
-if (models > 0) {
-  const names = process.argv.slice(models + 1);
-  const nodesAt = process.argv.indexOf("--nodes");
-  const nodes = nodesAt > 0 ? Number(process.argv[nodesAt + 1]) : undefined;
-  if (other === undefined) printModels(names, nodes);
-  else printModelsAgainst(other, names.slice(names[0] === "--against" ? 2 : 0), nodes);
-  process.exit();
-}
-const library = await import("../dist/index.js");
-if (other !== undefined) {
-  await printAgainst(library, other);
-  process.exit();
-}
-if (process.argv.includes("--peers")) {
-  await printPeers(await import("../dist/index.js"));
-  process.exit();
-}
-if (process.argv.includes("--workers")) {
-  await printWorkers();
-  process.exit();
-}
-if (process.argv.includes("--large")) {
-  await printLarge(library);
-  process.exit();
-}
-const folder = mkdtempSync(join(tmpdir(), "hearsay-bench-"));
-try {
+async function printAll(library: Library, isFull: boolean): Promise<void> {
+  const folder = temporaryFolder("bench");
   await printClock(library, "rounds", {
     binary: buildNative(folder, "push-pull"),
     figure: "ns",
@@ -271,10 +275,32 @@ try {
     unit: "ms of processor time a trial",
   });
   // Before other large trials, because it prints the peak memory of the process.
-  if (process.argv.includes("--full")) await printLarge(library);
+  if (isFull) await printLarge(library);
   await printWorkers();
   console.log("\nevery protocol, 1 worker: fastest of two trials on each backend");
-  printModels([], FEWER_NODES);
-} finally {
-  rmSync(folder, { recursive: true });
+  await printModels([], FEWER_NODES);
 }
+
+const [flag, text] = [{ type: "boolean" }, { type: "string" }] as const;
+const { values: flags, positionals: names } = parseArgs({
+  allowPositionals: true,
+  options: {
+    against: text,
+    nodes: text,
+    full: flag,
+    large: flag,
+    workers: flag,
+    peers: flag,
+    models: flag,
+  },
+});
+const other = flags.against === undefined ? undefined : builtCopy(flags.against);
+const nodes = flags.nodes === undefined ? undefined : Number(flags.nodes);
+const library = await loadBuilt<Library>("index.js");
+if (flags.models && other !== undefined) await printModelsAgainst(other, names, nodes);
+else if (flags.models) await printModels(names, nodes);
+else if (other !== undefined) await printAgainst(library, other);
+else if (flags.peers) await printPeers(library);
+else if (flags.workers) await printWorkers();
+else if (flags.large) await printLarge(library);
+else await printAll(library, flags.full === true);

@@ -1,16 +1,17 @@
 /**
- * `node bench/harness/detect.mjs [--changes 0,5,10] [--runs 10] [--only random/raw-words/ts] [--quads 20]`: how often a
+ * `node bench/harness/detect.ts [--changes 0,5,10] [--runs 10] [--only random/raw-words/ts] [--quads 20]`: how often a
  * change of so many % is called a regression: by the paired sampler, by tinybench, one side after the other, by vitest's
  * bench.compare, both sides in one process, and by hyperfine, whole processes. The last is left out where it is not
  * installed. HEAD is copied and built once for each change and once for the base, each in a folder of its own; the
  * changed copies' TypeScript rawWords gets a real extra loop over so many % of its words. At 0 every red is a false one.
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { builtCopy, root } from "./copies.mjs";
+import type { MeasureRow } from "../../src/records/timing/record.js";
+import { root, runHearsay, temporaryFolder } from "../built.ts";
+import { builtCopy } from "./copies.ts";
 
 const { values } = parseArgs({
   options: {
@@ -26,7 +27,7 @@ const runs = Number(values.runs);
 const LIMIT = 0.02;
 
 /** A loop of the same steps as the lanes', over words that are written again afterwards. */
-const extra = (change) => `
+const extra = (change: number): string => `
   let e = 1, f = 2, g = 3, h = 4;
   for (let p = first; p < first + count * ${change / 100}; p++) {
     const extra = (e + h) | 0;
@@ -37,32 +38,32 @@ const extra = (change) => `
   }
 `;
 
-function withExtra(copy, change) {
+function withExtra(copy: string, change: number): void {
   if (change === 0) return;
   const file = join(copy, "src/shared/kernels/random.ts");
   const text = readFileSync(file, "utf8");
   const place = "  const end = first + count;\n";
-  if (text.split(place).length !== 2) throw new Error("rawWords looks different: mend detect.mjs");
+  if (text.split(place).length !== 2) throw new Error("rawWords looks different: mend detect.ts");
   writeFileSync(file, text.replace(place, place + extra(change)));
 }
 
 const [bench, arm] = [values.only.split("/").slice(0, 2).join("/"), values.only.split("/")[2]];
 /** Text of a module's first lines: `run` is one call of the arm of the copy. */
-const armOf = (copy, name) => `
+const armOf = (copy: string, name: string): string => `
   const ${name} = await (async () => {
     const { kernelBenches } = await import(${JSON.stringify(join(copy, "dist/bench/kernels.js"))});
     const declared = kernelBenches.find(({ id }) => id === ${JSON.stringify(bench)});
     const { arms } = await declared.prepare(declared.headlineSize);
     return arms.find(({ name }) => name === ${JSON.stringify(arm)}).run;
   })();`;
-const evaluate = (text) =>
+const evaluate = (text: string): string =>
   execFileSync(process.execPath, ["--input-type=module", "--eval", text], {
     cwd: root,
     encoding: "utf8",
   });
 
 /** How much the mean time of a call grows from base to head. Each tool is used as its manual describes. */
-const TOOLS = {
+const TOOLS: Readonly<Record<string, (base: string, head: string, folder: string) => number>> = {
   tinybench(base, head) {
     const [before, after] = [base, head].map((copy) =>
       Number(
@@ -73,7 +74,7 @@ const TOOLS = {
           console.log(task.tasks[0].result.latency.mean);`),
       ),
     );
-    return after / before - 1;
+    return after! / before! - 1;
   },
   vitest(base, head, folder) {
     const result = join(folder, "compared.json");
@@ -89,7 +90,7 @@ const TOOLS = {
        });`,
     );
     try {
-      const config = ["bench", "--run", "--config", join(root, "bench/harness/vitest.config.mjs")];
+      const config = ["bench", "--run", "--config", join(root, "bench/harness/vitest.config.ts")];
       execFileSync(process.execPath, [join(root, "node_modules/vitest/vitest.mjs"), ...config], {
         cwd: root,
         stdio: "pipe",
@@ -112,8 +113,8 @@ const TOOLS = {
     });
     const options = ["--shell=none", "--warmup", "1", "--runs", "10", "--export-json", result];
     execFileSync("hyperfine", [...options, ...commands], { stdio: "pipe" });
-    const [before, after] = JSON.parse(readFileSync(result, "utf8")).results;
-    return after.mean / before.mean - 1;
+    const { results } = JSON.parse(readFileSync(result, "utf8")) as { results: { mean: number }[] };
+    return results[1]!.mean / results[0]!.mean - 1;
   },
 };
 const hasHyperfine = spawnSync("hyperfine", ["--version"]).status === 0;
@@ -123,9 +124,9 @@ const tools = Object.keys(TOOLS).filter((name) => name !== "hyperfine" || hasHyp
 let hyperfineCalls = 1;
 
 /** Seconds that each tool took in all: a tool that takes longer may know more. */
-const seconds = new Map();
+const seconds = new Map<string, number>();
 
-function timed(name, work) {
+function timed<T>(name: string, work: () => T): T {
   const start = performance.now();
   const result = work();
   seconds.set(name, (seconds.get(name) ?? 0) + (performance.now() - start) / 1000);
@@ -133,53 +134,50 @@ function timed(name, work) {
 }
 
 /** One run of every tool: who calls head slower than base. */
-function redOf(base, head, seed, folder) {
+function redOf(base: string, head: string, seed: number, folder: string): string[] {
   const only = ["--only", values.only, "--quads", values.quads, "--seed", String(seed)];
-  const args = [join(root, "dist/cli/main.js"), "compare", base, head, ...only];
+  const args = ["compare", base, head, ...only];
   const paired = timed("paired", () =>
-    spawnSync(process.execPath, [...args, "--json", "--quiet", "--no-report", "--out", folder], {
-      encoding: "utf8",
-      maxBuffer: 2 ** 28,
-    }),
+    runHearsay([...args, "--json", "--quiet", "--no-report", "--out", folder]),
   );
-  if (paired.status !== 0 && paired.status !== 1) throw new Error(paired.stderr);
+  if (paired.code !== 0 && paired.code !== 1) throw new Error(paired.stderr);
   const rows = paired.stdout.trim().split("\n").slice(1);
-  const row = rows.map((line) => JSON.parse(line)).find(({ scope }) => scope !== "canary");
-  const rises = tools.map((name) => [name, timed(name, () => TOOLS[name](base, head, folder))]);
+  const row = rows
+    .map((line) => JSON.parse(line) as MeasureRow)
+    .find(({ scope }) => scope !== "canary")!;
+  const rises = tools.map(
+    (name) => [name, timed(name, () => TOOLS[name]!(base, head, folder))] as const,
+  );
   const { delta, state, rounds } = row.verdict;
-  const percents = [["paired", Math.expm1(delta ?? NaN)], ...rises].map(
+  const percents = [["paired", Math.expm1(delta ?? NaN)] as const, ...rises].map(
     ([name, rise]) => `${name} ${(100 * rise).toFixed(2)} %`,
   );
   console.log(`  run ${seed}: ${percents.join(", ")}; ${state} after ${rounds} rounds`);
   return [
-    ...(paired.status === 1 ? ["paired"] : []),
+    ...(paired.code === 1 ? ["paired"] : []),
     ...rises.filter(([, rise]) => rise > LIMIT).map(([name]) => name),
   ];
 }
 
-const folder = mkdtempSync(join(tmpdir(), "hearsay-detect-"));
-try {
-  const base = builtCopy(folder, "base");
-  const once = `${armOf(base, "run")} for (let i = 0; i < 50; i++) run(); const start = performance.now();
+const folder = temporaryFolder("detect");
+const base = builtCopy(folder, "base");
+const once = `${armOf(base, "run")} for (let i = 0; i < 50; i++) run(); const start = performance.now();
     for (let i = 0; i < 50; i++) run(); console.log((performance.now() - start) / 50);`;
-  hyperfineCalls = Math.ceil(250 / Number(evaluate(once)));
-  const names = ["paired", ...tools];
-  const reds = new Map(names.map((name) => [name, changes.map(() => 0)]));
-  for (const [column, change] of changes.entries()) {
-    const head = builtCopy(folder, `head-${column}`, (copy) => withExtra(copy, change));
-    console.log(`+${change} %`);
-    for (let run = 1; run <= runs; run++) {
-      for (const name of redOf(base, head, run, folder)) reds.get(name)[column]++;
-    }
+hyperfineCalls = Math.ceil(250 / Number(evaluate(once)));
+const names = ["paired", ...tools];
+const reds = new Map(names.map((name) => [name, changes.map(() => 0)]));
+for (const [column, change] of changes.entries()) {
+  const head = builtCopy(folder, `head-${column}`, (copy) => withExtra(copy, change));
+  console.log(`+${change} %`);
+  for (let run = 1; run <= runs; run++) {
+    for (const name of redOf(base, head, run, folder)) reds.get(name)![column]!++;
   }
-  console.log(`called slower, of ${runs} runs of ${values.only}`);
-  const columns = changes.map((change) => `+${change} %`.padStart(8)).join("");
-  console.log(`${"".padEnd(12)}${columns}   s a run`);
-  for (const [name, counts] of reds) {
-    const each = (seconds.get(name) / (runs * changes.length)).toFixed(1);
-    const cells = counts.map((count) => String(count).padStart(8)).join("");
-    console.log(`${name.padEnd(12)}${cells}${each.padStart(10)}`);
-  }
-} finally {
-  rmSync(folder, { recursive: true, force: true });
+}
+console.log(`called slower, of ${runs} runs of ${values.only}`);
+const columns = changes.map((change) => `+${change} %`.padStart(8)).join("");
+console.log(`${"".padEnd(12)}${columns}   s a run`);
+for (const [name, counts] of reds) {
+  const each = (seconds.get(name)! / (runs * changes.length)).toFixed(1);
+  const cells = counts.map((count) => String(count).padStart(8)).join("");
+  console.log(`${name.padEnd(12)}${cells}${each.padStart(10)}`);
 }

@@ -1,19 +1,14 @@
 /**
- * `npm run bench` ends with every protocol of the registry at 100,000 nodes, and `npm run bench -- --models [NAME ...]` plays
+ * `npm run bench` ends with every protocol of the registry at 100,000 nodes, and `npm run bench -- --models [NAME ...]` runs
  * all, or those named, at a million, on both backends: state, memory, and the wall time of a delivered message and of a node's round, the least of two
  * trials each: the first also waits for compilers and fresh memory. Nothing is asserted but that digests agree.
- * `--against DIR` before the names plays each on WebAssembly alone, in turns with another built copy.
+ * `--against DIR` before the names runs each on WebAssembly alone, in turns with another built copy.
  */
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { protocols } from "../dist/index.js";
+import type { RunRecord } from "../src/records/run/record.js";
+import { loadBuilt, root, runHearsay, temporaryFolder, type Library } from "./built.ts";
 
-const HERE = fileURLToPath(new URL("..", import.meta.url));
 /** Times trials by their thread's processor time. */
-const THREAD_CLOCK = new URL("thread-clock.mjs", import.meta.url).href;
+const THREAD_CLOCK = new URL("thread-clock.ts", import.meta.url).href;
 const TURNS = 2;
 const NODES = 1e6;
 /** Of the table that `npm run bench` always prints. */
@@ -39,7 +34,7 @@ const TITLES = [
  * What a protocol needs beyond its defaults to be worth a million nodes; few rounds where all cost the same. Where each node
  * hears from all others, a committee decides, or a round lasts a minute, there are fewer nodes.
  */
-const FLAGS = {
+const FLAGS: Readonly<Record<string, string>> = {
   flood: "--network k-out --degree 8",
   "rumor-stream": "--max-rounds 12",
   "push-sum": "--max-rounds 12",
@@ -79,38 +74,39 @@ const FLAGS = {
     "--preset weave --set changeInterval=1000 --set changes=2 --set links=2 --max-rounds 3",
 };
 
-/** The record of a run, as the command line of a built copy prints it. @param before flags of Node */
-function play(name, out, { folder = HERE, nodes = NODES, before = [], more = [] } = {}) {
-  const flags = (FLAGS[name] ?? "").split(" ").filter((flag) => flag !== "");
+interface RunOptions {
+  readonly nodes: number;
+  readonly copy?: string;
+  readonly nodeFlags?: readonly string[];
+  readonly flags?: readonly string[];
+}
+
+/** The record of a run, as the command line of a built copy prints it. */
+function run(name: string, out: string, { nodes, flags = [], ...where }: RunOptions): RunRecord {
+  const own = FLAGS[name]?.split(" ") ?? [];
   const common = "--trials 2 --no-observe --no-report --quiet --json".split(" ");
-  const main = join(folder, "dist/cli/main.js");
-  const args = [...before, main, "run", name, "--nodes", nodes, ...flags, ...common, ...more];
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [...args, "--out", out].map(String),
-    { encoding: "utf8", maxBuffer: 1e9 },
-  );
-  if (status !== 0) throw new Error(`${name}: exit code ${status}\n${stderr}`);
-  return JSON.parse(stdout);
+  const args = ["run", name, "--nodes", nodes, ...own, ...common, ...flags, "--out", out];
+  return JSON.parse(runHearsay(args, where).stdout) as RunRecord;
 }
 
 /** Least wall time of the trials in ns: of a delivered message, of a node and round. */
-function timesOf({ trials }) {
+function timesOf({ trials }: RunRecord["arms"][number]): [number, number] {
   const messages = trials.map(({ elapsedMs, metrics: { messages: sent, requests, lost } }) => {
-    return (elapsedMs * NS_PER_MS) / (sent + requests - lost);
+    return (elapsedMs * NS_PER_MS) / (sent! + requests! - lost!);
   });
   return [Math.min(...messages), Math.min(...trials.map(({ nsPerNodeRound }) => nsPerNodeRound))];
 }
 
-function line(cells) {
+function line(cells: readonly string[]): void {
   const padded = cells.map((cell, i) =>
-    i === 0 ? cell.padEnd(WIDTHS[i]) : cell.padStart(WIDTHS[i]),
+    i === 0 ? cell.padEnd(WIDTHS[i]!) : cell.padStart(WIDTHS[i]!),
   );
   console.log(padded.join(" "));
 }
 
 /** @param names protocols to run; none = all */
-function chosen(names) {
+async function chosen(names: readonly string[]): Promise<string[]> {
+  const { protocols } = await loadBuilt<Library>("index.js");
   const known = protocols.map(({ id }) => id);
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
@@ -122,74 +118,70 @@ function chosen(names) {
  * This build and another in turns, who is first changing: least processor time of a trial in ms, and how many times as
  * long the other one takes.
  */
-export function printModelsAgainst(folder, names, nodes) {
-  const out = mkdtempSync(join(tmpdir(), "hearsay-models-"));
+export async function printModelsAgainst(
+  other: string,
+  names: readonly string[],
+  nodes = NODES,
+): Promise<void> {
+  const out = temporaryFolder("models");
   // Two trials run side by side, each in fresh memory; the third finds memory that was used before.
-  const more = ["--backend", "wasm", "--trials", "3"];
-  const how = { nodes, before: ["--import", THREAD_CLOCK], more };
-  console.log(`${"protocol".padEnd(WIDTHS[0])}  this ms  other ms  other / this`);
-  try {
-    for (const name of chosen(names)) {
-      const least = [Infinity, Infinity];
-      let failure;
-      for (let turn = 0; turn < TURNS && failure === undefined; turn++) {
-        for (const side of turn % 2 === 0 ? [0, 1] : [1, 0]) {
-          try {
-            const { arms } = play(name, out, { ...how, folder: [HERE, folder][side] });
-            const times = arms[0].trials.map(({ elapsedMs }) => elapsedMs);
-            least[side] = Math.min(least[side], ...times);
-          } catch (error) {
-            failure = `${["this", "the other"][side]} build: ${error.message.split("\n")[1]}`;
-          }
+  const flags = ["--backend", "wasm", "--trials", "3"];
+  const how = { nodes, nodeFlags: ["--import", THREAD_CLOCK], flags };
+  console.log(`${"protocol".padEnd(WIDTHS[0]!)}  this ms  other ms  other / this`);
+  for (const name of await chosen(names)) {
+    const least = [Infinity, Infinity];
+    let failure: string | undefined;
+    for (let turn = 0; turn < TURNS && failure === undefined; turn++) {
+      for (const side of turn % 2 === 0 ? [0, 1] : [1, 0]) {
+        try {
+          const { arms } = run(name, out, { ...how, copy: side === 0 ? root : other });
+          const times = arms[0]!.trials.map(({ elapsedMs }) => elapsedMs);
+          least[side] = Math.min(least[side]!, ...times);
+        } catch (error) {
+          failure = `${side === 0 ? "this" : "the other"} build: ${(error as Error).message}`;
         }
       }
-      const [own, other] = least.map((ms) => ms.toFixed(0));
-      const ratio = (least[1] / least[0]).toFixed(2);
-      const figures = `${own.padStart(8)} ${other.padStart(9)} ${ratio.padStart(13)}`;
-      console.log(`${name.padEnd(WIDTHS[0])} ${failure ?? figures}`);
     }
-  } finally {
-    rmSync(out, { recursive: true });
+    const [own, theirs] = least.map((ms) => ms.toFixed(0));
+    const ratio = (least[1]! / least[0]!).toFixed(2);
+    const figures = `${own!.padStart(8)} ${theirs!.padStart(9)} ${ratio.padStart(13)}`;
+    console.log(`${name.padEnd(WIDTHS[0]!)} ${failure ?? figures}`);
   }
 }
 
 /** @param names protocols to run; none = all */
-export function printModels(names, nodes = NODES) {
-  const out = mkdtempSync(join(tmpdir(), "hearsay-models-"));
+export async function printModels(names: readonly string[], nodes = NODES): Promise<void> {
+  const out = temporaryFolder("models");
   line(TITLES);
-  try {
-    for (const name of chosen(names)) {
-      let record;
-      try {
-        record = play(name, out, { nodes });
-      } catch (error) {
-        console.log(error.message.trim());
-        process.exitCode = 1;
-        continue;
-      }
-      const { arms, agreement, scenario } = record;
-      const [wasm, ts] = arms.map(timesOf);
-      const { bytesPerNode, memoryBytes, trials } = arms[0];
-      const whole = [wasm[0], ts[0], wasm[1], ts[1]].map((ns) =>
-        !Number.isFinite(ns) ? "-" : ns.toFixed(ns < 10 ? 1 : 0),
-      );
-      const memory = [
-        bytesPerNode.toFixed(bytesPerNode < 10 ? 1 : 0),
-        (memoryBytes / BYTES_PER_MB).toFixed(0),
-      ];
-      const verdict = agreement.digestsEqual ? "equal" : "DIFFER";
-      if (!agreement.digestsEqual) process.exitCode = 1;
-      line([
-        name,
-        scenario.nodes.toExponential().replace("+", ""),
-        String(trials[0].rounds),
-        ...memory,
-        ...whole,
-        (ts[1] / wasm[1]).toFixed(2),
-        verdict,
-      ]);
+  for (const name of await chosen(names)) {
+    let record: RunRecord;
+    try {
+      record = run(name, out, { nodes });
+    } catch (error) {
+      console.log(`${name}: ${(error as Error).message}`);
+      process.exitCode = 1;
+      continue;
     }
-  } finally {
-    rmSync(out, { recursive: true });
+    const { arms, agreement, scenario } = record;
+    const [wasm, ts] = [timesOf(arms[0]!), timesOf(arms[1]!)];
+    const { bytesPerNode, memoryBytes, trials } = arms[0]!;
+    const whole = [wasm[0], ts[0], wasm[1], ts[1]].map((ns) =>
+      !Number.isFinite(ns) ? "-" : ns.toFixed(ns < 10 ? 1 : 0),
+    );
+    const memory = [
+      bytesPerNode.toFixed(bytesPerNode < 10 ? 1 : 0),
+      (memoryBytes / BYTES_PER_MB).toFixed(0),
+    ];
+    const verdict = agreement.digestsEqual ? "equal" : "DIFFER";
+    if (!agreement.digestsEqual) process.exitCode = 1;
+    line([
+      name,
+      scenario.nodes.toExponential().replace("+", ""),
+      String(trials[0]!.rounds),
+      ...memory,
+      ...whole,
+      (ts[1] / wasm[1]).toFixed(2),
+      verdict,
+    ]);
   }
 }

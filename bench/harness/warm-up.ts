@@ -1,12 +1,12 @@
 /**
- * `node bench/harness/warm-up.mjs [--only PART] [--busy MS]`: how long an arm has to run before its times are those of a
+ * `node bench/harness/warm-up.ts [--only PART] [--busy MS]`: how long an arm has to run before its times are those of a
  * warm one. A fresh process of every arm of ours takes turns, ABBA, with a twin that has run for 1.2 s: the twin
  * shares the machine's moods, so that ln(fresh / warm) is warm-up alone. Bins are the fresh side's own busy time.
  */
-import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { Child, median } from "./child.mjs";
-import { root } from "./copies.mjs";
+import { loadBuilt, median, root } from "../built.ts";
+import type * as Kernels from "../kernels/suite.js";
+import { Child } from "./child.ts";
 
 const { values } = parseArgs({
   options: { only: { type: "string", default: "" }, busy: { type: "string", default: "700" } },
@@ -17,22 +17,22 @@ const TWIN_MS = 1200;
 const EDGES = [0, 15, 30, 60, 100, 150, 200, 300, 450, busyMs];
 
 /** ln(fresh / warm), by the edges' bins. */
-async function curve(bench, arm) {
+async function curve(bench: string, arm: string): Promise<number[]> {
   const [warm, fresh] = [new Child(), new Child()];
   try {
     const source = { root, bench, arm, smallest: false };
     for (const side of [warm, fresh]) await side.ask({ ask: "prepare", source });
     for (const side of [warm, fresh]) side.moveTo(0);
     const { calls } = await warm.ask({ ask: "calibrate" });
-    const block = { ask: "block", calls, collects: false };
+    const block = { ask: "block", calls, collects: false } as const;
     for (let ms = 0; ms < TWIN_MS;) ms += ((await warm.ask(block)).block.ns * calls) / 1e6;
-    const bins = EDGES.map(() => []);
+    const bins = EDGES.map((): number[] => []);
     for (let ms = 0; ms < busyMs;) {
       const before = (await warm.ask(block)).block.ns;
-      const ours = [(await fresh.ask(block)).block.ns, (await fresh.ask(block)).block.ns];
+      const ours = [(await fresh.ask(block)).block.ns, (await fresh.ask(block)).block.ns] as const;
       const after = (await warm.ask(block)).block.ns;
       const bin = EDGES.findLastIndex((edge) => edge <= ms);
-      bins[bin].push((Math.log(ours[0] * ours[1]) - Math.log(before * after)) / 2);
+      bins[bin]!.push((Math.log(ours[0] * ours[1]) - Math.log(before * after)) / 2);
       ms += ((ours[0] + ours[1]) * calls) / 1e6;
     }
     return bins.slice(0, -1).map(median);
@@ -42,8 +42,8 @@ async function curve(bench, arm) {
   }
 }
 
-const { kernelBenches } = await import(join(root, "dist/bench/kernels.js"));
-const curves = [];
+const { kernelBenches } = await loadBuilt<typeof Kernels>("bench/kernels.js");
+const curves: number[][] = [];
 console.log(`% slower than the warm twin, from ms of busy time: ${EDGES.slice(0, -1).join(" ")}`);
 for (const { id } of kernelBenches) {
   for (const arm of ["wasm", "ts"]) {
@@ -55,8 +55,8 @@ for (const { id } of kernelBenches) {
   }
 }
 for (const [bin, edge] of EDGES.slice(0, -1).entries()) {
-  const off = curves.map((found) => Math.abs(found[bin])).filter((value) => !Number.isNaN(value));
-  const within = (limit) =>
+  const off = curves.map((found) => Math.abs(found[bin]!)).filter((value) => !Number.isNaN(value));
+  const within = (limit: number) =>
     Math.round((100 * off.filter((value) => value < limit).length) / off.length);
   console.log(
     `from ${edge} ms: within 1 %: ${within(0.01)} % of ${off.length} arms; within 2 %: ${within(0.02)} %; ` +

@@ -2,15 +2,13 @@
  * Writes docs/guide/questions.md: questions that people come with, each with one command and the answer of its page.
  * `--check WORD` writes nothing, and fails where a page whose command has the word answers otherwise.
  */
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { root, runHearsay, temporaryFolder } from "../bench/built.ts";
+import type { PageAbout } from "../src/report/document.js";
 
-const root = join(import.meta.dirname, "..");
 const target = join(root, "docs", "guide", "questions.md");
 
-/** @type {readonly { question: string, command: string, more: string }[]} */
 const QUESTIONS = [
   {
     question: "Which failure detector finds a crash within 10 s for the least traffic?",
@@ -46,35 +44,26 @@ const QUESTIONS = [
   },
 ];
 
-/** @param {string} command @returns {string} the first sentence of its page */
-function answerOf(command) {
-  const folder = mkdtempSync(join(tmpdir(), "hearsay-questions-"));
-  try {
-    const words = [...command.matchAll(/"([^"]*)"|(\S+)/g)].map(
-      ([, quoted, word]) => quoted ?? word,
-    );
-    const args = ["run", ...words, "--quiet", "-o", folder];
-    // Exit code 1 says that some run misses the goal: others may meet it.
-    spawnSync(process.execPath, [join(root, "dist", "cli", "main.js"), ...args]);
-    const page = readdirSync(folder).find(
-      (file) => file.endsWith(".html") && file !== "index.html",
-    );
-    const html = readFileSync(join(folder, page ?? ""), "utf8");
-    const data = /<meta name="hearsay" content="([^"]*)">/.exec(html)?.[1] ?? "";
-    const text = data
-      .replaceAll("&quot;", '"')
-      .replaceAll("&#39;", "'")
-      .replaceAll("&lt;", "<")
-      .replaceAll("&gt;", ">")
-      .replaceAll("&amp;", "&");
-    return JSON.parse(text).answer.replaceAll("\u00a0", " ");
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+/** The first sentence of its page */
+function answerOf(command: string): string {
+  const folder = temporaryFolder("questions");
+  const words = [...command.matchAll(/"([^"]*)"|(\S+)/g)].map(
+    ([, quoted, word]) => quoted ?? word!,
+  );
+  runHearsay(["run", ...words, "-o", folder]);
+  const page = readdirSync(folder).find((file) => file.endsWith(".html") && file !== "index.html");
+  const html = readFileSync(join(folder, page ?? ""), "utf8");
+  const data = /<meta name="hearsay" content="([^"]*)">/.exec(html)?.[1] ?? "";
+  const text = data
+    .replaceAll("&quot;", '"')
+    .replaceAll("&#39;", "'")
+    .replaceAll("&lt;", "<")
+    .replaceAll("&gt;", ">")
+    .replaceAll("&amp;", "&");
+  return (JSON.parse(text) as PageAbout).answer.replaceAll("\u00a0", " ");
 }
 
-/** @param {typeof QUESTIONS[number]} question @returns {string} */
-const answered = ({ command }) => `    npx hearsay run ${command}
+const answered = ({ command }: { command: string }): string => `    npx hearsay run ${command}
 
 > ${answerOf(command)}
 `;
@@ -87,7 +76,7 @@ if (flag >= 0) {
     const text = answered(question);
     if (stored.includes(text)) continue;
     process.stderr.write(
-      `${target} is out of date, node tools/questions.mjs writes it anew:\n${text}`,
+      `${target} is out of date, node tools/questions.ts writes it anew:\n${text}`,
     );
     process.exitCode = 1;
   }
@@ -96,7 +85,7 @@ if (flag >= 0) {
     (question) => `## ${question.question}\n\n${answered(question)}\n${question.more}\n`,
   );
   const lead =
-    "Run the command, and the first sentence of its page is the answer. `node tools/questions.mjs` writes this file from the pages.";
+    "Run the command, and the first sentence of its page is the answer. `node tools/questions.ts` writes this file from the pages.";
   writeFileSync(
     target,
     `# Questions, each answered by one command\n\n${lead}\n\n${parts.join("\n")}`,

@@ -1,7 +1,8 @@
 /** One of the sampler's child processes, asked directly: what src/gate/messages.ts names. */
 import { execFileSync, fork } from "node:child_process";
 import { join } from "node:path";
-import { root } from "./copies.mjs";
+import type { Reply, Request } from "../../src/gate/messages.js";
+import { root } from "../built.ts";
 
 export class Child {
   #child = fork(join(root, "dist/measure/child.js"), {
@@ -9,10 +10,11 @@ export class Child {
     stdio: ["ignore", "ignore", "ignore", "ipc"],
   });
 
-  ask(request) {
+  /** Each kind of request is answered with its own fields of the reply. */
+  ask(request: Request): Promise<Required<Reply>> {
     return new Promise((settle, reject) => {
-      this.#child.once("message", (reply) => {
-        if (reply.failure === undefined) settle(reply);
+      this.#child.once("message", (reply: Reply) => {
+        if (reply.failure === undefined) settle(reply as Required<Reply>);
         else reject(new Error(reply.failure));
       });
       this.#child.send(request);
@@ -20,15 +22,11 @@ export class Child {
   }
 
   /** As src/gate/cores.ts does; before the first answer, threads that are yet to start would be moved too. */
-  moveTo(core) {
+  moveTo(core: number): void {
     execFileSync("taskset", ["-pc", String(core), String(this.#child.pid)], { stdio: "ignore" });
   }
 
-  stop() {
+  stop(): void {
     this.#child.kill("SIGKILL");
   }
-}
-
-export function median(list) {
-  return list.length === 0 ? NaN : list.toSorted((a, b) => a - b)[list.length >> 1];
 }

@@ -1,23 +1,32 @@
 /**
- * Screenshots for docs/, by the system's Chromium: node tools/screenshots.mjs takes them of reports/sample.html, with a name
+ * Screenshots for docs/, by the system's Chromium: node tools/screenshots.ts takes them of reports/sample.html, with a name
  * of reports/NAME.html.
  */
-import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { chromium } from "playwright-core";
+import { join } from "node:path";
+import { root } from "../bench/built.ts";
+import { launchChromium } from "./chromium.ts";
 
-const root = resolve(import.meta.dirname, "..");
 const name = process.argv[2] ?? "sample";
 const report = join(root, "reports", `${name}.html`);
-const browsers = [
-  process.env["CHROMIUM_PATH"] ?? "",
-  "/usr/bin/chromium",
-  "/usr/bin/chromium-headless-shell",
-  "/usr/bin/google-chrome",
-];
 
-/** `choose`, `step`: selections by id, and the slider. `run`: a trial is played in the page first. `part`: only that element, `tall`: no more than its first pixels. */
-const SAMPLE = [
+interface Shot {
+  readonly file: string;
+  readonly width: number;
+  readonly height: number;
+  readonly scheme: "light" | "dark";
+  /** Only this element. */
+  readonly part?: string;
+  /** Only so many pixels from the top of the element. */
+  readonly tall?: number;
+  /** true: a trial runs in the page first. */
+  readonly run?: boolean;
+  /** Values of selections, by id. */
+  readonly choose?: Readonly<Record<string, string>>;
+  /** Value of the slider. */
+  readonly step?: string;
+}
+
+const SAMPLE: readonly Shot[] = [
   { file: "report.png", width: 1440, height: 1060, scheme: "light" },
   {
     file: "report-try.png",
@@ -48,8 +57,8 @@ const SAMPLE = [
 ];
 
 /** The news of push, at three moments; then how many know, by round. */
-const GOSSIP = [
-  ...[8, 12, 16].map((round) => ({
+const GOSSIP: readonly Shot[] = [
+  ...[8, 12, 16].map((round): Shot => ({
     file: `gossip-${round}.png`,
     width: 390,
     height: 1000,
@@ -62,9 +71,7 @@ const GOSSIP = [
   { file: "gossip-curves.png", width: 900, height: 1000, scheme: "light", part: "#coverage-round" },
 ];
 
-const executablePath = browsers.find((path) => path !== "" && existsSync(path));
-if (executablePath === undefined) throw new Error("no Chromium: apt-get install chromium");
-const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu"] });
+const browser = await launchChromium();
 for (const { file, width, height, scheme, part, tall, run, choose, step } of name === "gossip"
   ? GOSSIP
   : SAMPLE) {
@@ -94,7 +101,7 @@ for (const { file, width, height, scheme, part, tall, run, choose, step } of nam
   else if (tall === undefined) await page.locator(part).screenshot({ path });
   else {
     // A noise of a million pixels would make megabytes of PNG: `tall` leaves it out.
-    const box = await page.locator(part).boundingBox();
+    const box = (await page.locator(part).boundingBox())!;
     const scrolled = await page.evaluate(() => scrollY);
     const rows = Math.min(box.height, tall);
     const clip = { ...box, y: box.y + scrolled, height: rows };

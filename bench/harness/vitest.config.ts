@@ -1,2 +1,2 @@
-/** For detect.mjs: vitest's own benchmarks, with its defaults. */
+/** For detect.ts: vitest's own benchmarks, with its defaults. */
 export default { test: { benchmark: { include: ["bench/harness/.compared.bench.mjs"] } } };

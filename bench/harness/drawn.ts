@@ -1,22 +1,17 @@
 /**
- * `node bench/harness/drawn.mjs record FILE [--runs 20]`: runs of equal code, and of a head that does 5 % more real work,
+ * `node bench/harness/drawn.ts record FILE [--runs 20]`: runs of equal code, and of a head that does 5 % more real work,
  * round by round as a gate times them; once on a quiet machine and once beside other work.
- * `node bench/harness/drawn.mjs FILE ...`: 1,000 runs of 50 rows drawn from the rounds of each file, judged as a gate judges:
+ * `node bench/harness/drawn.ts FILE ...`: 1,000 runs of 50 rows drawn from the rounds of each file, judged as a gate judges:
  * runs with a false alarm, runs that find the slowdown, and how often the interval holds the true change.
  */
-import {
-  appendFileSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { loadavg, tmpdir } from "node:os";
+import { appendFileSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { loadavg } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { drawRuns, recordRounds } from "../../dist/measure/simulation.js";
-import { root } from "./copies.mjs";
+import type * as Simulation from "../../src/gate/simulation.js";
+import { loadBuilt, root, temporaryFolder } from "../built.ts";
+
+const { drawRuns, recordRounds } = await loadBuilt<typeof Simulation>("measure/simulation.js");
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -27,9 +22,9 @@ const { values, positionals } = parseArgs({
  * Steps of a task; the second value is for a head with 5 % more work. So many that the call itself takes no share of the time:
  * with a tenth of them 5 % more steps take 4.7 % more time.
  */
-const STEPS = [20_000, 21_000];
+const STEPS = [20_000, 21_000] as const;
 /** Kinds of work that a machine disturbs in different ways: arithmetic, memory that is collected, a table of hashes. */
-const suite = (steps) => `import { Bench } from "tinybench";
+const suite = (steps: number): string => `import { Bench } from "tinybench";
 const bench = new Bench({ name: "work" });
 const n = ${steps};
 bench.add("integer", () => { let x = 1; for (let i = 0; i < n; i++) x = (Math.imul(x, 5) + i) | 0; return x; });
@@ -39,43 +34,43 @@ const keys = [...table.keys()];
 bench.add("table", () => { let s = 0; for (let i = 0; i < n; i++) s += table.get(keys[(i * 7) & 4095]); return s; });
 `;
 
-async function record(file) {
-  const folder = mkdtempSync(join(tmpdir(), "hearsay-drawn-"));
+async function record(file: string): Promise<void> {
+  const folder = temporaryFolder("drawn");
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
   const [base, head] = STEPS.map((steps, index) => {
     const name = `${index}.bench.mjs`;
     writeFileSync(join(folder, name), suite(steps));
     return name;
-  });
-  try {
-    for (let run = 1; run <= Number(values.runs); run++) {
-      for (const task of ["integer", "objects", "table"]) {
-        for (const [change, suites] of [
-          [0, [base, base]],
-          [STEPS[1] / STEPS[0] - 1, [base, head]],
-        ]) {
-          const rounds = await recordRounds(folder, suites, task, Number(values.rounds), run);
-          appendFileSync(
-            file,
-            `${JSON.stringify({ run, task, change, load: loadavg()[0], rounds })}\n`,
-          );
-        }
+  }) as [string, string];
+  for (let run = 1; run <= Number(values.runs); run++) {
+    for (const task of ["integer", "objects", "table"]) {
+      for (const [change, suites] of [
+        [0, [base, base]],
+        [STEPS[1] / STEPS[0] - 1, [base, head]],
+      ] as const) {
+        const rounds = await recordRounds(folder, suites, task, Number(values.rounds), run);
+        appendFileSync(
+          file,
+          `${JSON.stringify({ run, task, change, load: loadavg()[0], rounds })}\n`,
+        );
       }
-      console.log(`run ${run}, load ${loadavg()[0].toFixed(1)}`);
     }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+    console.log(`run ${run}, load ${loadavg()[0]!.toFixed(1)}`);
   }
 }
 
 const [first, ...others] = positionals;
-if (first === "record") await record(others[0]);
+if (first === "record") await record(others[0] ?? "rounds.jsonl");
 else {
-  const percent = (value, digits = 1) => `${(100 * value).toFixed(digits)} %`;
-  const line = (cells) => console.log(cells.map((cell) => cell.padStart(12)).join(""));
+  const percent = (value: number, digits = 1) => `${(100 * value).toFixed(digits)} %`;
+  const line = (cells: readonly string[]) =>
+    console.log(cells.map((cell) => cell.padStart(12)).join(""));
   line(["false alarm", "found +5 %", "interval: 0", "+5 %", "equal code off by", ""]);
   for (const file of positionals) {
-    const lines = readFileSync(file, "utf8").trim().split("\n").map(JSON.parse);
+    const lines = readFileSync(file, "utf8")
+      .trim()
+      .split("\n")
+      .map((text) => JSON.parse(text) as Simulation.RecordedRounds);
     const { falseRed, found, covered, off } = drawRuns(lines, { runs: 1000, rows: 50, seed: 11 });
     const shares = [falseRed, found, ...covered].map((value) => percent(value));
     line([

@@ -1,5 +1,5 @@
 /**
- * `node bench/harness/same.mjs [--runs 20] [--parts 3] [--budget 4m] [--quads 20] [--only PART] [--out reports/same]`:
+ * `node bench/harness/same.ts [--runs 20] [--parts 3] [--budget 4m] [--quads 20] [--only PART] [--out reports/same]`:
  * the A/A study. HEAD is copied and built twice, in two folders, and measured, copy against copy, RUNS times, each with
  * a seed of its own. Every row that is called slower or faster is wrong; the goal is at most 5 % of runs with a slower one.
  *
@@ -8,13 +8,19 @@
  * keeps shows as slower in every second run of a row. Runs that ended are kept in OUT/runs.jsonl: the same command goes on
  * where it was stopped.
  */
-import { execFileSync, spawnSync } from "node:child_process";
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { execFileSync } from "node:child_process";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { roundLogRatio } from "../../dist/statistics/quads.js";
-import { builtCopy, root } from "./copies.mjs";
+import type { MeasureHeader, MeasureRow } from "../../src/records/timing/record.js";
+import type * as Quads from "../../src/shared/statistics/quads.js";
+import { loadBuilt, root, runHearsay, temporaryFolder } from "../built.ts";
+import { builtCopy } from "./copies.ts";
+
+const { roundLogRatio } = await loadBuilt<typeof Quads>("statistics/quads.js");
+
+/** A line of the journal. */
+type Run = ReturnType<typeof measured>;
 
 const { values } = parseArgs({
   options: {
@@ -40,45 +46,32 @@ const ended = existsSync(journal)
   ? readFileSync(journal, "utf8")
       .split("\n")
       .filter((line) => line !== "")
-      .map((line) => JSON.parse(line))
+      .map((line) => JSON.parse(line) as Run)
       .filter((run) => run.study === study)
   : [];
 
 /** A row that would be called slower or faster with more rounds: a run within a budget decides these first. */
-function isSuspect({ rounds, verdict }) {
+function isSuspect({ rounds, verdict }: MeasureRow): boolean {
   const ratios = rounds.map(roundLogRatio);
   const sum = ratios.reduce((total, ratio) => total + ratio, 0);
   return verdict.look === 0 && Math.abs(sum) > ratios.length * verdict.floor;
 }
 
 /** What one run found; canaries and sizes are no rows. */
-function measured([base, head], seed) {
+function measured(copies: readonly string[], seed: number) {
   const start = performance.now();
-  const args = ["compare", base, head, "--only", only, "--seed", String(seed), "--quads", quads];
+  const args = ["compare", ...copies, "--only", only, "--seed", String(seed), "--quads", quads];
   if (budget !== "") args.push("--budget", budget);
   if (parts > 1) args.push("--shard", `${(seed % parts) + 1}/${parts}`);
-  const found = spawnSync(
-    process.execPath,
-    [
-      join(root, "dist/cli/main.js"),
-      ...args,
-      "--json",
-      "--quiet",
-      "--no-report",
-      "--out",
-      values.out,
-    ],
-    { encoding: "utf8", maxBuffer: 2 ** 30 },
-  );
-  // Code 1 is a red row, and also how Node ends a script that is not there.
-  if (!(found.status === 0 || found.status === 1) || found.stdout === "")
-    throw new Error(`exit ${found.status}: ${found.stderr}`);
+  const found = runHearsay([...args, "--json", "--quiet", "--no-report", "--out", values.out]);
+  // Code 1 is a slower row.
+  if (found.code > 1) throw new Error(`exit code ${found.code}: ${found.stderr}`);
   const [header, ...all] = found.stdout
     .trim()
     .split("\n")
-    .map((line) => JSON.parse(line));
+    .map((line): unknown => JSON.parse(line)) as [MeasureHeader, ...MeasureRow[]];
   const rows = all.filter(({ scope, kind }) => scope !== "canary" && kind === "wall");
-  const idsOf = (test) => rows.filter(test).map(({ id }) => id);
+  const idsOf = (test: (row: MeasureRow) => boolean) => rows.filter(test).map(({ id }) => id);
   return {
     study,
     seed,
@@ -96,33 +89,30 @@ function measured([base, head], seed) {
   };
 }
 
-const folder = mkdtempSync(join(tmpdir(), "hearsay-same-"));
-try {
-  const seeds = Array.from({ length: runs }, (_, index) => index + 1);
-  const left = seeds.filter((seed) => ended.every((run) => run.seed !== seed));
-  if (ended.length > 0) console.log(`${ended.length} runs of this study are there already`);
-  const copies = left.length === 0 ? [] : [builtCopy(folder, "one"), builtCopy(folder, "another")];
-  // What protocols do is exact: without a command line a copy is not asked for it.
-  for (const copy of copies) rmSync(join(copy, "dist/cli"), { recursive: true });
-  mkdirSync(values.out, { recursive: true });
-  for (const seed of left) {
-    const isTurned = Math.floor(seed / parts) % 2 === 1;
-    const run = measured(isTurned ? copies.toReversed() : copies, seed);
-    appendFileSync(journal, `${JSON.stringify(run)}\n`);
-    ended.push(run);
-    const wrong = [...run.slower.map((id) => `▲ ${id}`), ...run.faster.map((id) => `▼ ${id}`)];
-    console.log(
-      `run ${seed}: ${run.seconds} s, ${run.judged} of ${run.rows} rows reached a look, ` +
-        `${run.equivalent} equivalent, ${run.suspected.length} suspected` +
-        `${run.moved ? "; a canary moved" : ""}${wrong.length === 0 ? "" : `; wrong: ${wrong.join(", ")}`}`,
-    );
-  }
-} finally {
-  rmSync(folder, { recursive: true, force: true });
+const folder = temporaryFolder("same");
+const seeds = Array.from({ length: runs }, (_, index) => index + 1);
+const left = seeds.filter((seed) => ended.every((run) => run.seed !== seed));
+if (ended.length > 0) console.log(`${ended.length} runs of this study are there already`);
+const copies = left.length === 0 ? [] : [builtCopy(folder, "one"), builtCopy(folder, "another")];
+// What protocols do is exact: without a command line a copy is not asked for it.
+for (const copy of copies) rmSync(join(copy, "dist/cli"), { recursive: true });
+mkdirSync(values.out, { recursive: true });
+for (const seed of left) {
+  const isTurned = Math.floor(seed / parts) % 2 === 1;
+  const run = measured(isTurned ? copies.toReversed() : copies, seed);
+  appendFileSync(journal, `${JSON.stringify(run)}\n`);
+  ended.push(run);
+  const wrong = [...run.slower.map((id) => `▲ ${id}`), ...run.faster.map((id) => `▼ ${id}`)];
+  console.log(
+    `run ${seed}: ${run.seconds} s, ${run.judged} of ${run.rows} rows reached a look, ` +
+      `${run.equivalent} equivalent, ${run.suspected.length} suspected` +
+      `${run.moved ? "; a canary moved" : ""}${wrong.length === 0 ? "" : `; wrong: ${wrong.join(", ")}`}`,
+  );
 }
 
-const sum = (of) => ended.reduce((total, run) => total + of(run), 0);
-const having = (of) => `${ended.filter((run) => of(run).length > 0).length} of ${ended.length}`;
+const sum = (of: (run: Run) => number) => ended.reduce((total, run) => total + of(run), 0);
+const having = (of: (run: Run) => readonly string[]) =>
+  `${ended.filter((run) => of(run).length > 0).length} of ${ended.length}`;
 const judgedShare = sum(({ judged }) => judged) / sum(({ rows }) => rows);
 const redShare = ended.filter(({ slower }) => slower.length > 0).length / ended.length;
 console.log(

@@ -1,15 +1,16 @@
 /**
- * `node bench/harness/overhead.mjs`: what the harness itself adds to a block: its loop with empty calls, two readings of
+ * `node bench/harness/overhead.ts`: what the harness itself adds to a block: its loop with empty calls, two readings of
  * each clock, and a turn of messages between blocks, which is outside of what is timed. The goal is less than 0.5 % of a
  * block of 2 ms. For each bench the loop's own share stands in the record (`overhead`); this one's call takes some 4 us.
  */
-import { Child, median } from "./child.mjs";
+import { median } from "../built.ts";
+import { Child } from "./child.ts";
 
 const GOAL = 0.005;
 const child = new Child();
 
 /** Nanoseconds between back-to-back readings. */
-function costOf(read) {
+function costOf(read: () => unknown): number {
   const spans = Array.from({ length: 64 }, () => {
     const start = performance.now();
     for (let i = 0; i < 1024; i++) read();
@@ -24,7 +25,7 @@ try {
   const { calls } = await child.ask({ ask: "calibrate" });
   await child.ask({ ask: "warm-up", calls, msMin: 100, blocksMin: 16 });
   const { overhead, halving } = await child.ask({ ask: "inspect", calls });
-  const turns = [];
+  const turns: number[] = [];
   let blockMs = 0;
   for (let i = 0; i < 200; i++) {
     const start = performance.now();

@@ -1,30 +1,32 @@
 /**
- * Reports in the states a reader may meet, as pictures to look at: node tools/states.mjs FOLDER [PAGE.html ...]
+ * Reports in the states a reader may meet, as pictures to look at: node tools/states.ts FOLDER [PAGE.html ...]
  * Nothing, one trial, a run cut short, 40 runs, long names, sizes and losses, what was lost; at three
  * widths, light and dark. Prints what a page shows too wide or complains of. Pages that are named are shot instead.
  */
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build } from "esbuild";
-import { chromium } from "playwright-core";
+import { loadBuilt, root } from "../bench/built.ts";
+import type * as States from "../test/report/states.js";
+import { launchChromium } from "./chromium.ts";
+
+type NamedPage = readonly [name: string, file: string];
 
 const WIDTHS = [360, 768, 1440];
-const SCHEMES = ["light", "dark"];
+const SCHEMES = ["light", "dark"] as const;
 /** A longer picture is shrunk until nothing can be read. */
 const SLICE_PIXELS = 2600;
 
-const root = resolve(import.meta.dirname, "..");
 const folder = resolve(process.argv[2] ?? join(root, "reports", "states"));
-const browsers = [process.env["CHROMIUM_PATH"] ?? "", "/usr/bin/chromium"];
-const executablePath = browsers.find((path) => path !== "" && existsSync(path));
-if (executablePath === undefined) throw new Error("no Chromium: apt-get install chromium");
 mkdirSync(folder, { recursive: true });
 
-const named = process.argv.slice(3).map((file) => [basename(file, ".html"), resolve(file)]);
+const named = process.argv
+  .slice(3)
+  .map((file): NamedPage => [basename(file, ".html"), resolve(file)]);
 const files = named.length > 0 ? named : await writeStates();
 
-const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-gpu"] });
+const browser = await launchChromium();
 for (const [name, file] of files) {
   for (const width of WIDTHS) {
     for (const scheme of SCHEMES) await shoot(file, name, width, scheme);
@@ -33,7 +35,7 @@ for (const [name, file] of files) {
 await browser.close();
 
 /** Writes the states of test/report/states.ts into the folder. */
-async function writeStates() {
+async function writeStates(): Promise<NamedPage[]> {
   const bundle = join(root, "dist", "states.tmp.js");
   await build({
     entryPoints: [join(root, "test", "report", "states.ts")],
@@ -44,16 +46,21 @@ async function writeStates() {
     packages: "external",
     logLevel: "warning",
   });
-  const { pages } = await import(pathToFileURL(bundle).href);
+  const { pages } = await loadBuilt<typeof States>(basename(bundle));
   rmSync(bundle);
-  return Object.entries(await pages()).map(([name, html]) => {
+  return Object.entries(pages()).map(([name, html]) => {
     const file = join(folder, `${name}.html`);
     writeFileSync(file, html);
     return [name, file];
   });
 }
 
-async function shoot(file, name, width, scheme) {
+async function shoot(
+  file: string,
+  name: string,
+  width: number,
+  scheme: "light" | "dark",
+): Promise<void> {
   const context = await browser.newContext({
     viewport: { width, height: 1000 },
     colorScheme: scheme,
@@ -61,9 +68,9 @@ async function shoot(file, name, width, scheme) {
     reducedMotion: "reduce",
   });
   const page = await context.newPage();
-  const said = [];
-  page.on("console", (message) => said.push(message.text()));
-  page.on("pageerror", (error) => said.push(String(error)));
+  const messages: string[] = [];
+  page.on("console", (message) => messages.push(message.text()));
+  page.on("pageerror", (error) => messages.push(String(error)));
   await page.goto(pathToFileURL(file).href);
   // A page without a script is ready at once.
   await page.waitForSelector("html.ready, html:not(:has(script:not([type])))");
@@ -82,7 +89,7 @@ async function shoot(file, name, width, scheme) {
     const path = join(folder, `${name}-${width}-${scheme}-${part}.png`);
     await page.screenshot({ path, clip, fullPage: true });
   }
-  const words = [wide, ...said].filter((text) => text !== "").join("; ");
+  const words = [wide, ...messages].filter((text) => text !== "").join("; ");
   console.log(`${name} ${width} ${scheme}: ${height} px high${words === "" ? "" : `; ${words}`}`);
   await context.close();
 }

@@ -1,28 +1,28 @@
 /**
- * Makes reports/sample.html and the screenshots in docs/ anew: npx node tools/sample.mjs
+ * Makes reports/sample.html and the screenshots in docs/ anew: npx node tools/sample.ts
  * Its times are only as good as the machine is quiet. Takes a few minutes.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
+import { root } from "../bench/built.ts";
+import type { RunRecord } from "../src/records/run/record.js";
 
 /** In the order of the page. */
 const RUNS = ["push", "pull", "push-pull", "push-pull-cities", "outage-cities"];
 
-const root = resolve(import.meta.dirname, "..");
 /** Within the repository, so that records know their commit; the commands on the page stay short. */
 const folder = join(root, "dist", "sample");
 
-/** @param {string[]} words */
-function hearsay(...words) {
+function hearsay(...words: string[]): void {
   const main = join(root, "dist", "cli", "main.js");
   execFileSync(process.execPath, [main, ...words], { cwd: folder, stdio: "inherit" });
 }
 
-/** Nodes without places make a random picture, which takes half a megabyte. @param {string} file */
-function withoutNoise(file) {
-  const record = JSON.parse(readFileSync(file, "utf8"));
-  if (record.observed.picture.order === "hilbert") return;
+/** Nodes without places make a random picture, which takes half a megabyte. */
+function withoutNoise(file: string): void {
+  const record = JSON.parse(readFileSync(file, "utf8")) as RunRecord;
+  if (record.observed?.picture === undefined || record.observed.picture.order === "hilbert") return;
   delete record.observed.picture;
   writeFileSync(file, JSON.stringify(record));
 }
@@ -44,4 +44,4 @@ const records = RUNS.map((name) => {
 const title = "A million nodes gossip";
 hearsay("report", ...records, "--title", title, "-o", join(root, "reports", "sample.html"));
 rmSync(folder, { recursive: true });
-execFileSync(process.execPath, [join(root, "tools", "screenshots.mjs")], { stdio: "inherit" });
+execFileSync(process.execPath, [join(root, "tools", "screenshots.ts")], { stdio: "inherit" });

@@ -1,0 +1,92 @@
+/** The cache of modules, and what its keys depend on. */
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { restore, store } from "./cache.ts";
+import { importedFiles } from "./modules.ts";
+import { keyOf, listSources } from "./part.ts";
+
+const home = process.cwd();
+let folder: string;
+beforeEach(() => process.chdir((folder = mkdtempSync(join(tmpdir(), "hearsay-cache-")))));
+afterEach(() => {
+  process.chdir(home);
+  rmSync(folder, { recursive: true });
+});
+
+function write(files: Readonly<Record<string, string>>): void {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text);
+  }
+}
+
+it("has a key that changes with every imported file, and with no other file", () => {
+  write({
+    "a/index.ts": 'export * from "./b";\nimport {\n  c,\n} from "../src/c";\nimport "./d";',
+    "a/b.ts": "import { x } from './index';",
+    "a/d/index.ts": "",
+    "src/c.ts": "",
+    "src/other.ts": "",
+  });
+  const key = (): string => keyOf(importedFiles("a/index.ts"), "release");
+  const isKeyChanged = (file: string): boolean => {
+    const before = key();
+    writeFileSync(file, "\n// more", { flag: "a" });
+    return key() !== before;
+  };
+  const files = ["a/index.ts", "a/b.ts", "a/d/index.ts", "src/c.ts", "src/other.ts"];
+  expect(files.map(isKeyChanged)).toEqual([true, true, true, true, false]);
+  expect(keyOf(importedFiles("a/index.ts"), "debug")).not.toBe(key());
+});
+
+it("finds the steps of every protocol among the sources of the module", () => {
+  process.chdir(home);
+  const steps = listSources("src/protocols").filter((file) => /\/steps(\.ts$|\/)/.test(file));
+  const imported = importedFiles("assembly/index.ts");
+  expect(steps.length).toBeGreaterThan(40);
+  expect(steps.filter((file) => !imported.has(file))).toEqual([]);
+});
+
+it("does not build bundles again for tests, snapshots and documents", () => {
+  write({ "s/a.ts": "", "s/a.test.ts": "", "s/__snapshots__/a.snap": "", "s/b/README.md": "" });
+  expect(listSources("s")).toEqual(["s/a.ts"]);
+});
+
+it("restores what was stored first under a key, and leaves no draft", () => {
+  expect(restore("key", "cache", "dist")).toBe(false);
+  store("key", { "a.wasm": Buffer.from("first") }, "cache");
+  store("key", { "a.wasm": Buffer.from("second") }, "cache");
+  expect(restore("key", "cache", "dist")).toBe(true);
+  expect(readFileSync("dist/a.wasm", "utf8")).toBe("first");
+  expect(readdirSync("cache")).toEqual(["key"]);
+});
+
+it("removes the entry that was unused for longest", () => {
+  for (let age = 64; age > 0; age--) {
+    store(`age-${age}`, { a: Buffer.from("a") }, "cache");
+    utimesSync(`cache/age-${age}`, 1000 - age, 1000 - age);
+  }
+  restore("age-64", "cache", "dist");
+  store("new", { a: Buffer.from("a") }, "cache");
+  const kept = readdirSync("cache");
+  expect([kept.length, kept.includes("age-64"), kept.includes("age-63")]).toEqual([
+    64,
+    true,
+    false,
+  ]);
+});
+
+it("builds without a cache when the folder cannot be written", () => {
+  write({ cache: "a file" });
+  expect(() => store("key", { a: Buffer.from("a") }, "cache")).not.toThrow();
+});

@@ -1,0 +1,57 @@
+/** `npm run check`: lint, types of both languages, format and architecture. Every check runs, also after a failure. */
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { generate } from "./generate.ts";
+import { packageFolder } from "./part.ts";
+
+const CACHE = "node_modules/.cache";
+const FOLDERS = "src test bench tools";
+
+type Check = readonly [name: string, tool: string, command: string];
+
+const typesOf = (project: string, name: string): string =>
+  `bin/tsc -p ${project} --noEmit --incremental --tsBuildInfoFile ${CACHE}/${name}.tsbuildinfo`;
+
+/**
+ * The slowest is first. ESLint's cache knows only the content of each file, so it misses what a changed type causes
+ * elsewhere. CI starts without a cache.
+ */
+const CHECKS: readonly Check[] = [
+  [
+    "lint",
+    "eslint",
+    `bin/eslint.js ${FOLDERS} --max-warnings 0 --cache --cache-strategy content --cache-location ${CACHE}/eslint`,
+  ],
+  ["format", "prettier", `bin/prettier.cjs --check . --cache --log-level warn`],
+  ["types of TypeScript", "typescript-7", typesOf(".", "tsc")],
+  ["types of AssemblyScript", "typescript-7", typesOf("assembly", "assembly")],
+  ["architecture", "vitest", "vitest.mjs run test/architecture --reporter=dot"],
+];
+
+/** Prints the output of a check when it ends. @returns whether it passed */
+function run([name, tool, command]: Check): Promise<boolean> {
+  const [script, ...args] = command.split(" ");
+  const start = performance.now();
+  return new Promise((resolve) => {
+    const file = join(packageFolder(tool), script!);
+    execFile(process.execPath, [file, ...args], { maxBuffer: 2 ** 28 }, (error, stdout, stderr) => {
+      const seconds = ((performance.now() - start) / 1000).toFixed(1);
+      const outcome = error === null ? "ok" : "FAILED";
+      process.stdout.write(`${stdout}${stderr}check: ${name}: ${outcome} (${seconds} s)\n`);
+      resolve(error === null);
+    });
+  });
+}
+
+await generate();
+const waiting = [...CHECKS];
+let failed = 0;
+async function work(): Promise<void> {
+  for (let check = waiting.shift(); check !== undefined; check = waiting.shift()) {
+    if (!(await run(check))) failed++;
+  }
+}
+// Two at a time: the slowest takes as long as all others.
+await Promise.all([work(), work()]);
+console.log(failed === 0 ? "check: all passed" : `check: ${failed} failed`);
+process.exitCode = failed === 0 ? 0 : 1;
