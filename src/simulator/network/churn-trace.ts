@@ -1,11 +1,15 @@
 /**
- * Recorded sessions of real hosts, from a CSV file (plain or gzip) with the header `node,up_s,down_s`:
- * seconds at which a host came up and went down; down_s -1 = still up at the end.
+ * Recorded sessions of real hosts, from a table with the columns node, up_s and down_s: the times at which a host came
+ * up and went down. docs/environment.md has the other names and units.
  */
-import { readFileSync, statSync } from "node:fs";
-import { gunzipSync } from "node:zlib";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { normalName } from "../../shared/text/decode.js";
+import { pathLabel, readTextFile } from "../../shared/text/file.js";
+import { cellsOf } from "./files/cells.js";
+import { MS_PER_UNIT, wordsOf } from "./files/columns.js";
+import { cellPlace, repeats, rowReader, sampleOf, type Row, type Sample } from "./files/table.js";
+import { checkOneReading, isMissing, nodeName, quantityOf, type Decimals } from "./files/values.js";
 
 export interface ChurnTrace {
   readonly hosts: number;
@@ -16,13 +20,49 @@ export interface ChurnTrace {
 }
 
 const HEADER = "node,up_s,down_s";
-const FILE_BYTES_MAX = 256 * 1024 * 1024;
 const STILL_UP = -1;
+const HEAD_CHARS = 2 ** 20;
+const SAMPLE_ROWS = 100;
+const LINE_BYTES_MAX = 2 ** 16;
+/** A trace whose first session begins after 31 years has Unix times. */
+const UNIX_SECONDS_MIN = 1e9;
+
+/** Words in the names of the columns, the clearest first. */
+const WORDS = {
+  node: ["node", "nodeid", "host", "hostname", "peer", "machine", "address", "ip", "name", "id"],
+  up: ["up", "start", "begin", "join", "joined", "online"],
+  down: ["down", "end", "stop", "leave", "left", "offline"],
+} as const;
+const UNITS: Readonly<Record<string, number>> = {
+  ...MS_PER_UNIT,
+  min: 60_000,
+  minutes: 60_000,
+  h: 3_600_000,
+  hours: 3_600_000,
+  d: 86_400_000,
+  days: 86_400_000,
+};
+const DATE = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(Z|[-+]\d\d:?\d\d)?)?$/;
+
+interface Column {
+  readonly index: number;
+  readonly name: string;
+  /** In the name; "" without one. */
+  readonly unit: string;
+}
+
+interface Layout extends Readonly<Record<keyof typeof WORDS, Column>> {
+  readonly label: string;
+  readonly names: readonly string[];
+  readonly firstLine: number;
+  readonly decimals: Decimals;
+}
 
 interface Session {
-  readonly host: number;
+  readonly host: string;
   readonly upS: number;
   readonly downS: number;
+  readonly line: number;
 }
 
 /**
@@ -30,68 +70,160 @@ interface Session {
  * @throws InputError "FILE:LINE: …"
  */
 export function readChurnTrace(file: string): ChurnTrace {
-  const lines = readText(file).split(/\r?\n/);
-  if (lines[0]?.trim() !== HEADER) {
-    throw new InputError(`${file}:1: the header must be ${HEADER}, got ${shown(lines[0] ?? "")}`);
-  }
-  const sessions: Session[] = [];
-  lines.forEach((line, index) => {
-    if (index === 0 || line.trim() === "") return;
-    sessions.push(sessionOf(line, `${file}:${index + 1}`));
+  const label = pathLabel(file);
+  const text = readTextFile(file);
+  const isWhole = text.length <= HEAD_CHARS;
+  const sample = sampleOf(text.slice(0, HEAD_CHARS), {
+    rowsMax: SAMPLE_ROWS,
+    isWhole,
+    isExact: true,
   });
+  const layout = layoutOf(label, sample);
+  const sessions: Session[] = [];
+  const options = { ...layout, separator: sample.separator, lineBytesMax: LINE_BYTES_MAX };
+  const reader = rowReader(options, (row) => {
+    if (!repeats(layout.names, row.cells)) sessions.push(sessionOf(row, layout));
+  });
+  reader.push(Buffer.from(text));
+  reader.finish();
   if (sessions.length === 0)
-    throw new InputError(`${file} must contain at least one session, got 0`);
-  return traceOf(sessions, file);
+    throw new InputError(`${label} must contain at least one session, got 0`);
+  return traceOf(sessions, label);
 }
 
-function readText(file: string): string {
-  try {
-    if (statSync(file).size > FILE_BYTES_MAX) throw new Error("it is larger than 256 MiB");
-    const bytes = readFileSync(file);
-    const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
-    const text = isGzip ? gunzipSync(bytes, { maxOutputLength: 4 * FILE_BYTES_MAX }) : bytes;
-    return text.toString("utf8");
-  } catch (error) {
-    const code = (error as NodeJS.ErrnoException).code;
-    const reason = code === "ENOENT" ? "no such file" : (error as Error).message;
-    throw new InputError(`${file} cannot be read: ${reason}`);
+/** The header is the first row that names all three columns, or the comment above the first row. */
+function layoutOf(label: string, { rows, decimals, commentAbove }: Sample): Layout {
+  const [first = { cells: [], line: 1 }] = rows;
+  const firstNumbers = rows.findIndex(
+    ({ cells }) => cells.filter((cell) => quantityOf(cell)).length > 1,
+  );
+  const comment = { cells: cellsOf(commentAbove(first) ?? "", ""), line: first.line - 1 };
+  for (const header of [...rows.slice(0, firstNumbers < 0 ? undefined : firstNumbers), comment]) {
+    const next = rows.find(({ line }) => line > header.line);
+    // R writes no name above the names of the rows.
+    const hasRowNames = next?.cells.length === header.cells.length + 1 && next.cells.at(-1) !== "";
+    const names = hasRowNames ? ["", ...header.cells] : header.cells;
+    const [node, up, down] = Object.values(WORDS).map((words) =>
+      columnOf(names, words, `${label}:${header.line}`),
+    );
+    if (node === undefined || up === undefined || down === undefined) continue;
+    return { label, names, node, up, down, decimals, firstLine: header.line + 1 };
   }
-}
-
-function sessionOf(line: string, where: string): Session {
-  const [host = NaN, upS = NaN, downS = NaN] = line.split(",").map(Number);
-  const fits = Number.isInteger(host) && upS >= 0 && (downS > upS || downS === STILL_UP);
-  if (fits) return { host, upS, downS };
   throw new InputError(
-    `${where}: expected node,up_s,down_s with up_s < down_s, got ${shown(line)}`,
+    `${label}:${first.line}: the header must be ${HEADER}, in any order, got ${shown(first.cells.join(","))}`,
   );
 }
 
-/** Hosts in ascending order of their numbers; sessions that touch become one. */
-function traceOf(sessions: readonly Session[], file: string): ChurnTrace {
-  const sorted = sessions.toSorted((a, b) => a.host - b.host || a.upS - b.upS);
-  const lastS = sorted.reduce((last, { upS, downS }) => Math.max(last, upS, downS), 0);
+/** The column whose name is the word, with a unit or with "time", "at" or "id". */
+function columnOf(
+  names: readonly string[],
+  words: readonly string[],
+  place: string,
+): Column | undefined {
+  const isUnit = (word: string): boolean => Object.hasOwn(UNITS, word);
+  const stems = names.map((name) =>
+    wordsOf(name)
+      .filter((word, at) => at === 0 || !(isUnit(word) || /^(time|at|in|id|name)$/.test(word)))
+      .join(" "),
+  );
+  const word = words.find((each) => stems.includes(each));
+  if (word === undefined) return undefined;
+  const [index, last] = [stems.indexOf(word), stems.lastIndexOf(word)];
+  if (last !== index) {
+    throw new InputError(
+      `${place}: columns ${index + 1} and ${last + 1} both mean ${word}; rename one of them`,
+    );
+  }
+  const name = names[index]!;
+  return { index, name, unit: wordsOf(name).findLast(isUnit) ?? "" };
+}
+
+function sessionOf(row: Row, layout: Layout): Session {
+  const { cells, line } = row;
+  const { label, names, node, up, down } = layout;
+  const place = ({ index, name }: Column): string => cellPlace(label, line, index, name);
+  const cell = ({ index }: Column): string => cells[index]!;
+  if (
+    cells.length <= Math.max(node.index, up.index, down.index) ||
+    cells.slice(names.length).some((each) => each !== "")
+  ) {
+    throw new InputError(
+      `${label}:${line}: expected ${names.length} columns as in the header, got ${cells.length}`,
+    );
+  }
+  const host = normalName(nodeName(cell(node), () => place(node)));
+  if (host === "")
+    throw new InputError(`${place(node)} must name a node, got ${shown(cell(node))}`);
+  const upS = secondsOf(cell(up), up, layout.decimals, () => place(up));
+  if (!(upS >= 0))
+    throw new InputError(`${place(up)} must be a time from 0 on, got ${shown(cell(up))}`);
+  if (isMissing(cell(down)) || quantityOf(cell(down))?.number === STILL_UP)
+    return { host, upS, downS: STILL_UP, line };
+  const downS = secondsOf(cell(down), down, layout.decimals, () => place(down));
+  if (downS > upS) return { host, upS, downS, line };
+  throw new InputError(
+    `${place(down)} must be a time after ${cell(up)}, or -1 for a node that is still up, got ${shown(cell(down))}`,
+  );
+}
+
+/** NaN for a cell that is no time. */
+function secondsOf(cell: string, column: Column, decimals: Decimals, place: () => string): number {
+  const date = DATE.exec(cell);
+  if (date !== null)
+    return Date.parse(date[1] === undefined && cell.includes(":") ? `${cell}Z` : cell) / 1000;
+  checkOneReading(cell, decimals, () => `${place()}:`);
+  const { number = NaN, unit: own = "" } = quantityOf(cell) ?? {};
+  const unit = own === "" ? column.unit : own;
+  if (!Number.isFinite(number)) return NaN;
+  if (unit === "") {
+    throw new InputError(
+      `${place()} has no unit; add _s, _ms, _min or _h to its name in the header`,
+    );
+  }
+  const ms = Object.hasOwn(UNITS, unit) ? UNITS[unit]! : NaN;
+  return ms >= 1000 ? number * (ms / 1000) : number / (1000 / ms);
+}
+
+/** Each host's place among all: numbers in ascending order, names in the order of their characters. */
+function hostRanks(sessions: readonly Session[]): Map<string, number> {
+  const hosts = [...new Set(sessions.map(({ host }) => host))];
+  const areNumbers = hosts.every((host) => /^[-+]?\d+$/.test(host));
+  const keyOf = (host: string): bigint | string => (areNumbers ? BigInt(host) : host);
+  const keys = [...new Set(hosts.map(keyOf))].sort((one, other) => (one < other ? -1 : 1));
+  const ranks = new Map(keys.map((key, rank) => [key, rank]));
+  return new Map(hosts.map((host) => [host, ranks.get(keyOf(host))!]));
+}
+
+/** Sessions that touch become one. */
+function traceOf(sessions: readonly Session[], label: string): ChurnTrace {
+  const ranks = hostRanks(sessions);
+  const sorted = sessions
+    .map((session) => ({ session, rank: ranks.get(session.host)! }))
+    .sort((one, other) => one.rank - other.rank || one.session.upS - other.session.upS);
+  const firstS = sessions.reduce((first, { upS }) => Math.min(first, upS), Infinity);
+  const lastS = sessions.reduce((last, { upS, downS }) => Math.max(last, upS, downS), 0);
+  const startS = firstS < UNIX_SECONDS_MIN ? 0 : firstS;
   // A host that is still up goes down one second after the end of the trace.
-  const lengthS = lastS + 1;
+  const endS = lastS + 1;
   const offsets: number[] = [];
   const times: number[] = [];
-  sorted.forEach(({ host, upS, downS }, index) => {
+  sorted.forEach(({ session: { host, upS, downS, line }, rank }, index) => {
     const before = sorted[index - 1];
-    const isNew = before?.host !== host;
+    const isNew = before?.rank !== rank;
     if (isNew) offsets.push(times.length);
-    if (!isNew && upS < times.at(-1)!) {
+    else if (upS < times.at(-1)!) {
       throw new InputError(
-        `${file}: sessions of node ${host} must not overlap, got two at ${upS} s`,
+        `${label}:${line}: sessions of node ${shown(host)} must not overlap, and this one overlaps that of line ${before.session.line}`,
       );
     }
     if (!isNew && upS === times.at(-1)!) times.pop();
     else times.push(upS);
-    times.push(downS === STILL_UP ? lengthS : downS);
+    times.push(downS === STILL_UP ? endS : downS);
   });
   return {
     hosts: offsets.length,
     offsets: Uint32Array.from([...offsets, times.length]),
-    timesMs: Float64Array.from(times, (seconds) => seconds * 1000),
-    lengthMs: lengthS * 1000,
+    timesMs: Float64Array.from(times, (seconds) => (seconds - startS) * 1000),
+    lengthMs: (endS - startS) * 1000,
   };
 }

@@ -19,7 +19,7 @@ import { EdgeLineParser } from "./files/edge-lines.js";
 import { readText } from "./files/file-text.js";
 import { tableLayout } from "./files/table-layout.js";
 
-const GZIP_CUT = "a.gz ends early: the gzip is truncated, fetch or pack it again";
+const GZIP_CUT = "a.gz cannot be read: the packed file is truncated; fetch or pack it again";
 const folder = mkdtempSync(join(tmpdir(), "hearsay-edges-"));
 afterAll(() => {
   rmSync(folder, { recursive: true });
@@ -180,10 +180,7 @@ describe("a broken line", () => {
       "graph.txt has no latencies for --latency edge, only a, b, weight; " +
         "name the column latency_ms, latency_us or latency_s",
     ],
-    [
-      "0 1\n" + "9".repeat(70_000),
-      "graph.txt:2: a line is longer than 65536 bytes; not an edge list",
-    ],
+    ["0 1\n" + "9".repeat(70_000), "graph.txt:2: a line is longer than 65536 bytes; not a table"],
   ])("case %#", async (content, message) => {
     const latency = message.includes("latenc");
     expect(await failure(fileOf("graph.txt", content), { latency })).toBe(message);
@@ -219,7 +216,7 @@ describe("a file that is no edge list", () => {
   });
 
   it("is missing, or a folder", async () => {
-    expect(await failure(join(folder, "none.txt"))).toBe("none.txt: no such file");
+    expect(await failure(join(folder, "none.txt"))).toBe("none.txt cannot be read: no such file");
     mkdirSync(join(folder, "inner"));
     expect(await failure(join(folder, "inner"))).toBe("inner is a folder, expected an edge list");
     expect(await failure("/dev/null")).toBe("/dev/null is not a file, expected an edge list");
@@ -229,7 +226,7 @@ describe("a file that is no edge list", () => {
     const spoilt = Buffer.from(packed);
     spoilt[2000]! ^= 1;
     expect(await failure(fileOf("a.gz", spoilt))).toMatch(
-      /^a\.gz(:\d+: | is not a valid gzip file: )/,
+      /^a\.gz cannot be read: it is not a valid gzip file$/,
     );
   });
 

@@ -5,14 +5,16 @@
  */
 import { basename } from "node:path";
 import { InputError } from "../../shared/errors.js";
+import { textOf } from "../../shared/text/decode.js";
+import { pathLabel } from "../../shared/text/file.js";
 import { formatCount } from "../../shared/units.js";
 import { buildCsr, components, firstDeadEnd, withoutIsolated, type Components } from "./csr.js";
-import { AdjacencyParser, adjacencyLayout } from "./files/adjacency.js";
+import { AdjacencyParser, adjacencyKind } from "./files/adjacency.js";
 import { documentKind, readDocument } from "./files/documents.js";
 import { EdgeLineParser } from "./files/edge-lines.js";
 import type { FoundEdges } from "./files/edge-store.js";
 import { readText, type FileText } from "./files/file-text.js";
-import { textOf } from "./files/lines.js";
+import { MatrixParser, matrixLayout } from "./files/matrix.js";
 import { tableLayout } from "./files/table-layout.js";
 import type { Csr } from "./network.js";
 
@@ -43,7 +45,7 @@ export interface EdgeListOptions {
  * @throws InputError "FILE:LINE: expected …, got …", or one line on what ails the file as a whole
  */
 export async function readEdgeList(file: string, options: EdgeListOptions = {}): Promise<EdgeList> {
-  const label = printable(file);
+  const label = pathLabel(file);
   const found = await readText(file, label, (text) => readEdges(text, label, options));
   const { sources, targets, latencyMs } = found;
   const all = compacted(found);
@@ -98,13 +100,22 @@ async function readEdges(
   const start = textOf(head);
   const kind = documentKind(start, label);
   if (kind !== undefined) return readDocument(kind, chunks, label, latency);
-  const adjacency = adjacencyLayout(label, start, isWhole);
-  const parser =
-    adjacency === undefined
-      ? new EdgeLineParser(label, tableLayout(label, start, latency))
-      : new AdjacencyParser(label, adjacency, latency);
+  const parser = parserOf(label, start, isWhole, latency);
   for await (const chunk of chunks) parser.push(chunk);
   return parser.finish();
+}
+
+function parserOf(
+  label: string,
+  head: string,
+  isWhole: boolean,
+  latency: boolean,
+): MatrixParser | AdjacencyParser | EdgeLineParser {
+  const matrix = matrixLayout(head, isWhole);
+  if (matrix !== undefined) return new MatrixParser(label, matrix, latency);
+  const kind = adjacencyKind(label, head, isWhole);
+  if (kind !== undefined) return new AdjacencyParser(label, kind, latency);
+  return new EdgeLineParser(label, tableLayout(label, head, latency));
 }
 
 interface Compacted {
@@ -185,9 +196,4 @@ function searched(list: Uint32Array, value: number): number {
     else high = middle;
   }
   return low;
-}
-
-/** A path in a form that fits into a message of one line. */
-function printable(path: string): string {
-  return path.replace(/\p{C}/gu, "?");
 }

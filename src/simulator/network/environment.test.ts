@@ -229,8 +229,8 @@ describe("a churn trace", () => {
 
   it.each([
     ["node,up\n", ":1: the header must be node,up_s,down_s"],
-    ["node,up_s,down_s\n1,5,4\n", ":2: expected node,up_s,down_s with up_s < down_s"],
-    ["node,up_s,down_s\n1,5,9\n1,7,12\n", "sessions of node 1 must not overlap, got two at 7 s"],
+    ["node,up_s,down_s\n1,5,4\n", ':2: column 3 ("down_s") must be a time after 5'],
+    ["node,up_s,down_s\n1,5,9\n1,7,12\n", ':3: sessions of node "1" must not overlap'],
     ["node,up_s,down_s\n", "must contain at least one session, got 0"],
   ])("that says %j is refused", (csv, message) => {
     expect(() => readChurnTrace(write("bad.csv", csv))).toThrow(message);
@@ -239,7 +239,7 @@ describe("a churn trace", () => {
   it("that is too large is refused before it is read", () => {
     const file = write("large.csv", "node,up_s,down_s\n");
     truncateSync(file, 256 * 2 ** 20 + 1);
-    expect(() => readChurnTrace(file)).toThrow("cannot be read: it is larger than 256 MiB");
+    expect(() => readChurnTrace(file)).toThrow("has 268435457 bytes, 268435456 is the limit");
   });
 
   it("that is not there is refused", () => {

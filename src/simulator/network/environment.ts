@@ -5,6 +5,7 @@
 import { basename } from "node:path";
 import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { normalName } from "../../shared/text/decode.js";
 import { SettingsReader } from "../settings/read.js";
 import type { ValuesOf } from "../settings/setting.js";
 import { CHURN, ENVIRONMENT, OUTAGE, PARTITION } from "../settings/environment.js";
@@ -336,7 +337,7 @@ function shareInARow(spec: OutageSpec, field: string, place: Surroundings): Outa
 
 function firstId({ first }: OutageSpec, field: string, { nodes, names }: Surroundings): number {
   if (typeof first === "string") {
-    const node = names?.findIndex((name) => String(name) === first) ?? -1;
+    const node = names?.findIndex((name) => String(name) === normalName(first)) ?? -1;
     if (node >= 0) return node;
     const where = names === undefined ? "of a network from a file" : "that the file has";
     throw new InputError(`${field}.first must be a number or a node ${where}, got ${shown(first)}`);

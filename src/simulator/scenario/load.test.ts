@@ -9,7 +9,7 @@ import { parseSettings, pathText, scenarioJsonSchema } from "./schema.js";
 const folder = mkdtempSync(join(tmpdir(), "hearsay-load-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function file(name: string, text: string): string {
+function file(name: string, text: string | Buffer): string {
   const path = join(folder, name);
   writeFileSync(path, text);
   return path;
@@ -43,6 +43,28 @@ describe("loadSuite", () => {
       expect(suite.name).toBe("a");
       expect(suite.scenarios.map(({ settings }) => settings)).toEqual([expected]);
     }
+  });
+
+  const YAML = "name: a\ntitle: Büro München\nprotocol: push\n";
+  it.each([
+    ["1252.yaml", Buffer.from(YAML, "latin1")],
+    ["utf16.yaml", Buffer.from(`\ufeff${YAML.replaceAll("\n", "\r\n")}`, "utf16le")],
+    [
+      "bom.json",
+      '\ufeff{ "$schema": "x", "name": "a", "title": "Büro München", "protocol": "push" }',
+    ],
+  ])("reads %s", async (name, bytes) => {
+    expect((await loadSuite(file(name, bytes))).title).toBe("Büro München");
+  });
+
+  it.each([
+    "scenarios:\n  - &base { name: a, protocol: push, nodes: 50 }\n  - { <<: *base, name: b }",
+    "defaults: &base { protocol: push, nodes: 50 }\nscenarios: [{ <<: *base, name: a }, { <<: *base, name: b }]",
+  ])("merges shared settings: %s", async (text) => {
+    const { scenarios } = await loadSuite(file("merged.yaml", text));
+    expect(scenarios.map(({ settings }) => settings)).toEqual(
+      ["a", "b"].map((name) => ({ name, protocol: "push", nodes: 50 })),
+    );
   });
 
   it("names fields of a YAML file by file, line and path", async () => {
@@ -114,7 +136,7 @@ describe("loadSuite", () => {
       /^m\.yaml:3: scenarios\[1\]\.name must differ .*got "a"$/,
     ],
     ["n.yaml", "", /^n\.yaml: the file must be a mapping of fields, got null$/],
-    ["o.yaml", "a: &a [x]\nname: *b\n", /^o\.yaml/],
+    ["o.yaml", "a: &a [x]\nname: *b\n", /^o\.yaml:2:7: the alias/],
     ["p.json", '{ "name": "a", }', /^p\.json is not valid JSON: .*line 1 column 16/],
     ["r.mjs", "export const a = 1;\n", /^r\.mjs must have a default export/],
     ["s.mjs", "throw new Error('two\\nlines');\n", /^s\.mjs cannot be loaded: two$/],

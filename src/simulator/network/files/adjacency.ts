@@ -1,93 +1,35 @@
 /**
- * Networks with a line for each node: its name and its neighbours (networkx, "a: b c"), its neighbours after a first
- * line with counts (METIS), or a row of a matrix. They are distinguished from edge lists by features that edge lists
- * never have.
+ * Networks with a line for each node: its name and its neighbours (networkx, "a: b c"), or its neighbours after a first
+ * line with counts (METIS). They are distinguished from edge lists by features that edge lists never have.
  */
 import { InputError } from "../../../shared/errors.js";
-import { cellsOf, separatorOf, withoutEmpty, type Separator } from "./cells.js";
-import { latencyMs, noLatency, type LatencyColumn } from "./columns.js";
+import { cellsOf } from "./cells.js";
+import { noLatency } from "./columns.js";
 import { EdgeStore, type FoundEdges } from "./edge-store.js";
-import { LineDecoder, LineSplitter } from "./lines.js";
-import { isComment } from "./table-layout.js";
+import { LineDecoder, LineSplitter, LONG_LINE_BYTES } from "./lines.js";
+import { isComment } from "./table.js";
 
-export type AdjacencyLayout = { readonly kind: "list" | "metis" } | MatrixLayout;
+export type AdjacencyKind = "list" | "metis";
 
-interface MatrixLayout {
-  readonly kind: "matrix";
-  readonly separator: Separator;
-  readonly names: readonly string[];
-  /** 1 where each row begins with the name of its node. */
-  readonly firstColumn: number;
-}
-
-/** A node with a million neighbours fits into it. */
-const LINE_BYTES_MAX = 1 << 26;
 /** Number of lines that are examined in a file above a megabyte. */
 const SAMPLE_LINES = 200;
-/** No edge list has so many columns of numbers. */
-const EDGE_COLUMNS_MAX = 16;
-const NUMBER = /^[-+]?(\d+[.,]?\d*|\.\d+)(e[-+]?\d+)?$|^(nan|inf|-|)$/i;
-const MATRIX_CELLS: LatencyColumn = { name: "cells", msPerUnit: 1, isExact: false, unit: "ms" };
 
 /**
  * @param head text from the start of the file
  * @param isWhole there is no more
  * @returns undefined for an edge list
  */
-export function adjacencyLayout(
+export function adjacencyKind(
   label: string,
   head: string,
   isWhole: boolean,
-): AdjacencyLayout | undefined {
+): AdjacencyKind | undefined {
   const lines = head.split("\n", isWhole ? undefined : SAMPLE_LINES + 1);
   // The last line of a part may be cut.
   if (!isWhole) lines.pop();
+  if (isWhole && isMetis(lines)) return "metis";
   const data = lines.filter((line) => !isComment(line));
-  const separator = separatorOf(data.slice(data.length >> 1));
-  const all = withoutEmpty(data.map((line) => cellsOf(line, separator)));
-  // A title or "sep=;" has one cell.
-  const rows = all.slice(all.findIndex((row) => row.filter((cell) => cell !== "").length > 1));
-  const header =
-    rows[0]?.slice(1).some((cell) => !NUMBER.test(cell)) === true ? rows[0] : undefined;
-  const matrix = header === undefined ? rows : rows.slice(1);
-  if (isMatrix(matrix, isWhole)) {
-    const firstColumn = Number(!NUMBER.test(matrix[0]![0]!));
-    const columns = matrix[0]!.length - firstColumn;
-    const numbers = Array.from({ length: columns }, (_, column) => `${column}`);
-    const names = header?.slice(-columns) ?? commentNames(lines, columns) ?? numbers;
-    return { kind: "matrix", separator, names, firstColumn };
-  }
-  if (isWhole && isMetis(lines)) return { kind: "metis" };
-  const isList = /\.adjlist\b/.test(label) || isAdjacencyList(data, isWhole);
-  return isList ? { kind: "list" } : undefined;
-}
-
-/** "# a, b, c" above a matrix of three. */
-function commentNames(lines: readonly string[], columns: number): string[] | undefined {
-  const first = lines.findIndex((line) => !isComment(line));
-  const text = (lines[first - 1] ?? "").replace(/^[\s#%/]+/, "");
-  const names = cellsOf(text, separatorOf([text]));
-  return new Set(names).size === columns ? names : undefined;
-}
-
-/** As many rows as columns, and no node beside itself or the same above and below the diagonal. */
-function isMatrix(rows: readonly (readonly string[])[], isWhole: boolean): boolean {
-  const [first = []] = rows;
-  const named = NUMBER.test(first[0] ?? "") ? 0 : 1;
-  const columns = first.length - named;
-  const holds = (row: readonly string[]): boolean =>
-    row.length === first.length && row.slice(named).every((cell) => NUMBER.test(cell));
-  if (columns < 3 || (isWhole && rows.length !== columns)) return false;
-  if (!isWhole) return columns > EDGE_COLUMNS_MAX && rows.every(holds);
-  if (!rows.every(holds)) return false;
-  const cell = (row: number, column: number): number => Number(rows[row]![column + named]);
-  const every = (law: (row: number, column: number) => boolean): boolean =>
-    rows.every((_, row) => rows.every((__, column) => law(row, column)));
-  return (
-    columns > EDGE_COLUMNS_MAX ||
-    every((row, column) => row !== column || !(cell(row, column) > 0)) ||
-    every((row, column) => cell(row, column) === cell(column, row))
-  );
+  return /\.adjlist\b/.test(label) || isAdjacencyList(data, isWhole) ? "list" : undefined;
 }
 
 /** "n m", then n lines of neighbours, 2 m in all. A line may be empty. */
@@ -122,23 +64,22 @@ function isAdjacencyList(data: readonly string[], isWhole: boolean): boolean {
 
 export class AdjacencyParser {
   readonly #label: string;
-  readonly #layout: AdjacencyLayout;
+  readonly #kind: AdjacencyKind;
   readonly #store: EdgeStore;
   readonly #lines: LineSplitter;
   readonly #decoder = new LineDecoder();
-  readonly #wantsLatency: boolean;
   /** Nodes that had their line. */
   #nodes = 0;
   #isStarted = false;
 
-  /** @throws InputError when latencies are asked for and only a matrix could have them. */
-  constructor(label: string, layout: AdjacencyLayout, wantsLatency: boolean) {
-    if (wantsLatency && layout.kind !== "matrix") throw noLatency(label, ["names of neighbours"]);
+  /** @throws InputError when latencies are asked for */
+  constructor(label: string, kind: AdjacencyKind, wantsLatency: boolean) {
+    if (wantsLatency) throw noLatency(label, ["names of neighbours"]);
     this.#label = label;
-    this.#layout = layout;
-    this.#wantsLatency = wantsLatency;
-    this.#store = new EdgeStore(label, wantsLatency);
-    this.#lines = new LineSplitter(label, LINE_BYTES_MAX, (text, start, end) => {
+    this.#kind = kind;
+    this.#store = new EdgeStore(label, false);
+    this.#lines = new LineSplitter(label, LONG_LINE_BYTES, (text, start, end) => {
+      if (start === end && kind === "list") return;
       const bytes = text.subarray(start, end);
       this.#readLine(this.#decoder.decode(bytes, label, this.#lines.line));
     });
@@ -150,35 +91,21 @@ export class AdjacencyParser {
 
   finish(): FoundEdges {
     this.#lines.finish();
-    const layout = this.#layout;
-    const nodes = this.#nodes;
-    if (layout.kind === "matrix" && layout.names.length !== nodes) {
-      const got = `${layout.names.length} columns of numbers and ${nodes} lines`;
-      throw new InputError(`${this.#label} is neither an edge list nor a square matrix: ${got}`);
-    }
     if (this.#store.size === 0) throw new InputError(`${this.#label} has no edge`);
-    const kind = { list: "an adjacency list", matrix: "a matrix", metis: "a graph of METIS" };
-    const latencies = this.#wantsLatency ? ", its cells as latencies in ms" : "";
-    const note = `taken as ${kind[layout.kind]} of ${nodes} nodes${latencies}`;
+    const kind = { list: "an adjacency list", metis: "a graph of METIS" }[this.#kind];
     const way = 'put a header "from to" above it if its lines are edges';
-    return this.#store.finish([`${note}; ${way}`], nodes);
+    return this.#store.finish([`taken as ${kind} of ${this.#nodes} nodes; ${way}`], this.#nodes);
   }
 
   #readLine(line: string): void {
-    const layout = this.#layout;
-    if (layout.kind === "metis") {
+    if (this.#kind === "metis") {
       if (/^\s*%/.test(line)) return;
       // The first line counts nodes and edges.
       if (this.#isStarted) this.#readNeighbours(`${this.#nodes + 1}`, line);
       this.#isStarted = true;
     } else if (!isComment(line)) {
-      if (layout.kind === "matrix") {
-        const cells = cellsOf(line, layout.separator).slice(layout.firstColumn);
-        this.#readRow(cells.slice(0, layout.names.length), layout);
-      } else {
-        const [owner = ""] = cellsOf(line, "");
-        this.#readNeighbours(owner.replace(/:$/, ""), line.trim().slice(owner.length));
-      }
+      const [owner = ""] = cellsOf(line, "");
+      this.#readNeighbours(owner.replace(/:$/, ""), line.trim().slice(owner.length));
     }
   }
 
@@ -186,23 +113,6 @@ export class AdjacencyParser {
     this.#nodes++;
     for (const other of cellsOf(line, "")) {
       if (other !== "" && other !== ":") this.#store.addNamed(owner, other, 0);
-    }
-  }
-
-  #readRow(values: readonly string[], { names, separator }: MatrixLayout): void {
-    const isEmpty = values.every((value) => value === "");
-    // The line above the first row of numbers contains the names of the columns.
-    if (isEmpty || (this.#nodes === 0 && !values.every((value) => NUMBER.test(value)))) return;
-    const owner = names[this.#nodes++];
-    const place = (): string => `${this.#label}:${this.#lines.line}`;
-    if (owner === undefined || values.length < names.length) {
-      throw new InputError(`${place()}: expected a square matrix of ${names.length} nodes`);
-    }
-    const cells = { ...MATRIX_CELLS, hasDecimalComma: separator === ";" };
-    for (const [column, value] of values.entries()) {
-      if (!(Number(value.replace(",", ".")) > 0)) continue;
-      const delay = this.#wantsLatency ? latencyMs(value, cells, place) : 0;
-      this.#store.addNamed(owner, names[column]!, delay);
     }
   }
 }

@@ -3,8 +3,6 @@
  * quotes.
  */
 
-import { InputError } from "../../../shared/errors.js";
-
 /** "" means blanks, with at most one other separator between them: "1 2", "1 , 2". */
 export type Separator = "\t" | ";" | "," | "|" | "";
 
@@ -14,7 +12,7 @@ const SEPARATORS = ["\t", ";", "|", ","] as const;
 const BLANKS = /\s*[\t;|,]\s*|\s*<?[-=]{1,2}>\s*|\s+--\s+|\s+/;
 /** A quoted cell, in which "" is a quote; or what comes before the next separator. */
 const QUOTED: Readonly<Record<Separator, RegExp>> = {
-  "\t": /\s*(?:"((?:[^"]|"")*)"|([^\t]*))\s*(?:\t|$)/y,
+  "\t": /[^\S\t]*(?:"((?:[^"]|"")*)"|([^\t]*))[^\S\t]*(?:\t|$)/y,
   ";": /\s*(?:"((?:[^"]|"")*)"|([^;]*))\s*(?:;|$)/y,
   "|": /\s*(?:"((?:[^"]|"")*)"|([^|]*))\s*(?:\||$)/y,
   ",": /\s*(?:"((?:[^"]|"")*)"|([^,]*))\s*(?:,|$)/y,
@@ -24,9 +22,12 @@ const QUOTED: Readonly<Record<Separator, RegExp>> = {
 /** A line as Python prints a pair or a list: (1, 2). */
 const BRACKETS = /^(?:\((.*)\)|\[(.*)\])[,;]?$/;
 
-/** Cells without quotes, brackets around the line, and blanks; empty ones count. */
-export function cellsOf(line: string, separator: Separator): string[] {
-  const trimmed = line.trim();
+/**
+ * Cells without quotes, brackets around the line, and blanks; empty ones count.
+ * @param isExact true: a tab at either end of the line, and a separator after a last quote, stand for empty cells
+ */
+export function cellsOf(line: string, separator: Separator, isExact = false): string[] {
+  const trimmed = isExact && separator === "\t" ? line : line.trim();
   const [, pair, list] = BRACKETS.exec(trimmed) ?? [];
   const text = pair ?? list ?? trimmed;
   if (!text.includes('"')) {
@@ -41,6 +42,7 @@ export function cellsOf(line: string, separator: Separator): string[] {
     if (found === null) return text.split(separator === "" ? BLANKS : separator);
     cells.push((found[1]?.replaceAll('""', '"') ?? found[2]!).trim());
   }
+  if (isExact && separator !== "" && text.endsWith(separator)) cells.push("");
   return cells;
 }
 
@@ -56,36 +58,4 @@ export function separatorOf(lines: readonly string[]): Separator {
   );
   // "1 2 0,5": blanks part the cells, and the comma is a decimal one.
   return found === "," && parted.every((line) => /^\s*\d+\s+\d+\s/.test(line)) ? "" : (found ?? "");
-}
-
-/**
- * Texts that mean a missing node. Otherwise a node with this name would connect all nodes that lack a neighbour. "NA"
- * is not among them, because it is also the code of Namibia.
- */
-const MISSING = /^(nan|n\/a|null|none|nil|undefined|-|\?|#[A-Z0-9/]+[!?]?)$/i;
-const FLOAT = /^(\d+)\.0*$/;
-const EXPONENT = /^\d(?:\.(\d+))?(e\+)(\d+)$/i;
-
-/**
- * Name of the node in a cell. Programs write 1 as 1.0, and 100000 as 1e+05. "" when the node is missing.
- * @throws InputError for a long id that a spreadsheet has rounded
- */
-export function nodeName(cell: string, place: () => string): string {
-  if (!/^[\d#?nu-]/i.test(cell)) return cell;
-  if (MISSING.test(cell)) return "";
-  const whole = FLOAT.exec(cell)?.[1];
-  if (whole !== undefined) return whole;
-  const [, decimals = "", mark, exponent] = EXPONENT.exec(cell) ?? [];
-  if (mark === undefined) return cell;
-  if (mark === "e+" || decimals.length >= Number(exponent)) return `${BigInt(Number(cell))}`;
-  throw new InputError(
-    `${place()}: a spreadsheet has rounded node ${cell}; give the column the format "text" and save again`,
-  );
-}
-
-/** Removes empty rows, and columns at the end that are empty in all rows. */
-export function withoutEmpty(rows: readonly (readonly string[])[]): (readonly string[])[] {
-  const filled = rows.filter((row) => row.some((cell) => cell !== ""));
-  const width = Math.max(0, ...filled.map((row) => row.findLastIndex((cell) => cell !== "") + 1));
-  return filled.map((row) => row.slice(0, width));
 }

@@ -5,6 +5,7 @@
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { LATENCY_MS_MAX } from "../../settings/table.js";
+import { checkOneReading, quantityOf, type Decimals } from "./values.js";
 
 /** A column or attribute with one-way latencies: value * msPerUnit, unless the value has a unit of its own. */
 export interface LatencyColumn {
@@ -16,8 +17,7 @@ export interface LatencyColumn {
   readonly unit: string;
   /** true: the values are round trips, so half of each is used, also of a value with its own unit. */
   readonly isRoundTrip?: boolean;
-  /** true: 1,250 is one and a quarter. */
-  readonly hasDecimalComma?: boolean;
+  readonly decimals?: Decimals;
 }
 
 const FROM = /^(from|source|src|start|origin|sender|citing)(node|vertex|id|name|host|ip)*$/;
@@ -57,7 +57,7 @@ function plainWord(name: string): string {
   return name.toLowerCase().replace(/[^\p{L}\d]/gu, "");
 }
 
-const MS_PER_UNIT: Readonly<Record<string, number>> = {
+export const MS_PER_UNIT: Readonly<Record<string, number>> = {
   ns: 1e-6,
   nanoseconds: 1e-6,
   us: 1e-3,
@@ -76,13 +76,18 @@ const MS_PER_UNIT: Readonly<Record<string, number>> = {
   seconds: 1000,
 };
 
-/** The kind of latency that a name means: "latency_s", "delayMs", "rtt (us)"; undefined for "weight". */
-export function latencyColumn(name: string): LatencyColumn | undefined {
-  const words = name
+/** "delayMs", "Delay (ms)" -> ["delay", "ms"]. */
+export function wordsOf(name: string): string[] {
+  return name
     .replace(/([a-z\d])([A-Z])/g, "$1 $2")
     .toLowerCase()
     .split(/[^\p{L}\d]+/u)
     .filter((word) => word !== "");
+}
+
+/** The kind of latency that a name means: "latency_s", "delayMs", "rtt (us)"; undefined for "weight". */
+export function latencyColumn(name: string): LatencyColumn | undefined {
+  const words = wordsOf(name);
   // "latencyms" is one word; the s of "delays" is none.
   const glued = /^(?:latency|delay|rtt|ping)(ns|us|µs|ms|sec)$/.exec(words.at(-1) ?? "")?.[1];
   const unit = glued ?? words.findLast((word) => Object.hasOwn(MS_PER_UNIT, word));
@@ -115,28 +120,21 @@ export function findLatency(names: readonly string[]): LatencyColumn | undefined
   return found.sort((one, other) => rank(one) - rank(other))[0];
 }
 
-/** A text that may mean 1.25 or 1250. */
-const AMBIGUOUS = /^[1-9]\d{0,2},\d{3}(?![\d.,])/;
-const VALUE = /^([-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)\s*(\p{L}*)$/iu;
-
 /**
  * One-way ms of a value such as 12.5, "10 ms" or "0,5".
  * @param place says file and line, for the message
  */
 export function latencyMs(
   value: unknown,
-  { msPerUnit, isRoundTrip = false, hasDecimalComma = false }: LatencyColumn,
+  { msPerUnit, isRoundTrip = false, decimals = "point" }: LatencyColumn,
   place: () => string,
 ): number {
   const text = String(value).trim();
-  if (!hasDecimalComma && AMBIGUOUS.test(text)) {
-    const way = "write it without a comma";
-    throw new InputError(`${place()}: latency ${shown(text)} can be read in two ways; ${way}`);
-  }
-  const [, number, unit = ""] = VALUE.exec(text.replace(/^(\d+),(\d+)/, "$1.$2")) ?? [];
-  const own = MS_PER_UNIT[unit.toLowerCase()] ?? NaN;
+  checkOneReading(text, decimals, () => `${place()}: latency`);
+  const { number = NaN, unit = "" } = quantityOf(text) ?? {};
+  const own = Object.hasOwn(MS_PER_UNIT, unit) ? MS_PER_UNIT[unit]! : NaN;
   const factor = unit === "" ? msPerUnit : own / (isRoundTrip ? 2 : 1);
-  const latency = number === undefined ? NaN : Number(number) * factor;
+  const latency = number * factor;
   if (latency >= 0 && latency <= LATENCY_MS_MAX) return latency;
   throw new InputError(
     `${place()}: latency must be a number from 0 to ${LATENCY_MS_MAX} ms, got ${shown(text)}`,

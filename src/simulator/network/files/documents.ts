@@ -3,9 +3,9 @@
  * and others. Each gives its edges with their attributes to one collector.
  */
 import { InputError } from "../../../shared/errors.js";
+import { textOf } from "../../../shared/text/decode.js";
 import { EdgeCollector } from "./edge-collector.js";
 import type { FoundEdges } from "./edge-store.js";
-import { textOf } from "./lines.js";
 
 export type DocumentKind = "xml" | "gml" | "json";
 

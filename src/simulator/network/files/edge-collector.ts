@@ -1,5 +1,6 @@
 /** Collects nodes and edges from the reader of a document, and finds the latencies among their attributes. */
 import { InputError } from "../../../shared/errors.js";
+import { normalName } from "../../../shared/text/decode.js";
 import { findLatency, latencyMs, noLatency, type LatencyColumn } from "./columns.js";
 import { EdgeStore, type FoundEdges } from "./edge-store.js";
 
@@ -20,7 +21,7 @@ export class EdgeCollector {
   }
 
   node(id: string): void {
-    this.#nodes.add(id);
+    this.#nodes.add(normalName(id));
   }
 
   edge(source: string, target: string, attributes: Attributes): void {

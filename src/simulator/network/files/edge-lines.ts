@@ -5,11 +5,12 @@
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { LATENCY_MS_MAX } from "../../settings/table.js";
-import { cellsOf, nodeName } from "./cells.js";
 import { latencyMs } from "./columns.js";
 import { EdgeStore, NODE_ID_MAX, type FoundEdges } from "./edge-store.js";
 import { LineDecoder, LineSplitter } from "./lines.js";
-import { isComment, type Counts, type TableLayout } from "./table-layout.js";
+import type { Counts, TableLayout } from "./table-layout.js";
+import { repeats, rowCells } from "./table.js";
+import { nodeName } from "./values.js";
 
 /** With attributes a line may be long; a file without line ends is no edge list. */
 const LINE_BYTES_MAX = 1 << 16;
@@ -47,7 +48,11 @@ export class EdgeLineParser {
     this.#label = label;
     this.#layout = layout;
     this.#store = new EdgeStore(label, latency !== undefined);
-    this.#isUsual = ends[0] === 0 && ends[1] === 1 && (latency?.column ?? 2) === 2;
+    this.#isUsual =
+      ends[0] === 0 &&
+      ends[1] === 1 &&
+      (latency?.column ?? 2) === 2 &&
+      latency?.decimals !== "comma";
     this.#lines = new LineSplitter(label, LINE_BYTES_MAX, (text, start, end) => {
       if (this.#lines.line > layout.skippedLines) this.#readLine(text, start, end);
     });
@@ -157,17 +162,13 @@ export class EdgeLineParser {
 
   #readCells(bytes: Buffer): void {
     const line = this.#decoder.decode(bytes, this.#label, this.#lines.line);
-    if (isComment(line)) return;
-    const { separator, columns, ends, latency, sections } = this.#layout;
-    const cells = cellsOf(line, separator);
-    // Spreadsheets write empty rows as separators alone.
-    if (cells.every((cell) => cell === "")) return;
+    const { separator, columns, ends, latency, sections, header, hasIds = false } = this.#layout;
     const place = (): string => `${this.#label}:${this.#lines.line}`;
-    if (line.includes('"') && line.split('"').length % 2 === 0) {
-      throw new InputError(`${place()}: a quoted cell must end in its line, got ${shown(line)}`);
-    }
-    const source = nodeName(cells[ends[0]] ?? "", place);
-    const target = nodeName(cells[ends[1]] ?? "", place);
+    const cells = rowCells(line, separator, place);
+    if (cells === undefined || repeats(header, cells)) return;
+    const nameIn = (column: number): string =>
+      hasIds && cells[column] === "NA" ? "" : nodeName(cells[column] ?? "", place);
+    const [source, target] = [nameIn(ends[0]), nameIn(ends[1])];
     const surplus =
       columns === 2 && sections === undefined && cells.slice(2).some((cell) => cell !== "");
     if (cells.length < columns || columns < 2 || surplus) this.#fail(line);

@@ -4,6 +4,7 @@
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
+import { normalName } from "../../../shared/text/decode.js";
 import { formatCount } from "../../../shared/units.js";
 
 /** Content of a file, in the order of the file. */
@@ -101,8 +102,11 @@ export class EdgeStore {
     return [`node ${shown(odd[0])}${place} is a name, while most are numbers`];
   }
 
-  #numberOf(name: string): number {
+  #numberOf(spelling: string): number {
     const numbers = this.#numbers!;
+    const exact = numbers.get(spelling);
+    if (exact !== undefined) return exact;
+    const name = normalName(spelling);
     const known = numbers.get(name);
     if (known !== undefined) return known;
     if (numbers.size === NAMES_MAX) {

@@ -1,11 +1,16 @@
 /**
  * The text of a user's file as UTF-8 bytes, in chunks: unpacked where it is gzip, zip or zstd, decoded where it
- * is UTF-16, with "\n" where lines end in "\r" alone. A file that changes meanwhile is refused.
+ * is UTF-16, with "\n" where lines end in "\r" alone. A file that changes meanwhile is refused. This is the form of
+ * shared/text/file.ts for files that are too large for one string.
  */
 import { open, stat, type FileHandle } from "node:fs/promises";
+import { Writable, type Transform } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { createGunzip, createZstdDecompress } from "node:zlib";
+import { createGunzip, createZstdDecompress, type Zlib } from "node:zlib";
 import { InputError } from "../../../shared/errors.js";
+import { binaryKind, utf16Of } from "../../../shared/text/decode.js";
+import { readFailure } from "../../../shared/text/file.js";
+import { expandsTooFar, packingOf, unpackedBytesMax } from "../../../shared/text/packed.js";
 
 /** Text of a file: the first megabyte (or the whole text, where it is shorter), and the rest. */
 export interface FileText {
@@ -71,19 +76,32 @@ async function readPacked<T>(
   consume: (text: FileText) => Promise<T>,
 ): Promise<T> {
   const { buffer: first } = await handle.read(Buffer.alloc(8), 0, 8, 0);
-  const is = (...mark: number[]): boolean => mark.every((byte, at) => first[at] === byte);
+  const packing = packingOf(first);
   const reading = (chunks: AsyncIterable<Buffer>): Promise<T> => readPlain(chunks, label, consume);
-  if (is(0x50, 0x4b, 3, 4)) {
+  if (packing === undefined) return pipeline(bytesOf(handle, size), reading);
+  if (packing === "zip") {
     const { openZipped } = await import("./zip.js");
     return pipeline(await openZipped(handle.fd, label), reading);
   }
-  const input = bytesOf(handle, size);
-  // RFC 1952, section 2.3.1; RFC 8878, section 3.1.1.
-  if (is(0x1f, 0x8b)) return pipeline(input, createGunzip({ chunkSize: READ_BYTES }), reading);
-  if (is(0x28, 0xb5, 0x2f, 0xfd)) {
-    return pipeline(input, createZstdDecompress({ chunkSize: READ_BYTES }), reading);
-  }
-  return pipeline(input, reading);
+  const unpack = packing === "gzip" ? createGunzip : createZstdDecompress;
+  await checkExpansion(bytesOf(handle, size), unpack({ chunkSize: READ_BYTES }), label);
+  return pipeline(bytesOf(handle, size), unpack({ chunkSize: READ_BYTES }), reading);
+}
+
+/** Unpacks the file once without reading its lines, which takes a small part of the time. */
+async function checkExpansion(
+  packed: AsyncIterable<Buffer>,
+  unpacker: Transform & Zlib,
+  label: string,
+): Promise<void> {
+  let bytes = 0;
+  const counter = new Writable({
+    write: (chunk: Buffer, _, done) => {
+      bytes += chunk.length;
+      done(bytes > unpackedBytesMax(unpacker.bytesWritten) ? expandsTooFar(label) : null);
+    },
+  });
+  await pipeline(packed, unpacker, counter);
 }
 
 /** A stream would close the file when unpacking fails. The limit ends the reading of a file that keeps growing. */
@@ -138,58 +156,29 @@ type Converter = (chunk: Buffer, isLast: boolean) => Buffer;
 
 /** Converter for the text of a file that begins with `head`: to UTF-8, with "\n" at the end of each line. */
 function converterOf(head: Buffer, label: string): Converter {
-  const [first, second] = head;
-  // UTF-16 begins with a mark, or has a zero in every second byte of its first letters.
-  const isLittle = (first === 0xff && second === 0xfe) || second === 0;
-  const isBig = (first === 0xfe && second === 0xff) || first === 0;
-  const encoding = isLittle ? "utf-16le" : isBig ? "utf-16be" : undefined;
-  const text = encoding === undefined ? head : Buffer.from(new TextDecoder(encoding).decode(head));
-  const binary = binaryKind(head) ?? (text.includes(0) ? "is not text" : undefined);
+  const binary = binaryKind(head);
   if (binary !== undefined) {
     throw new InputError(`${label} ${binary}; expected an edge list, GraphML, GML or JSON`);
   }
+  const encoding = utf16Of(head);
   const decoder = encoding === undefined ? undefined : new TextDecoder(encoding);
-  const decode: Converter = (chunk, isLast) =>
-    decoder === undefined ? chunk : Buffer.from(decoder.decode(chunk, { stream: !isLast }));
-  if (text.includes(NEWLINE) || !text.includes(RETURN)) return decode;
+  /** Returns at the end of a chunk, of which the next chunk tells whether a "\n" follows. */
+  let held: Buffer = Buffer.alloc(0);
   return (chunk, isLast) => {
-    const lines = Buffer.from(decode(chunk, isLast));
-    for (let at = lines.indexOf(RETURN); at >= 0; at = lines.indexOf(RETURN, at)) {
-      lines[at] = NEWLINE;
+    const bytes =
+      decoder === undefined ? chunk : Buffer.from(decoder.decode(chunk, { stream: !isLast }));
+    if (held.length === 0 && !bytes.includes(RETURN)) return bytes;
+    const text = Buffer.concat([held, bytes]);
+    let end = text.length;
+    while (!isLast && end > text.length - 2 && text[end - 1] === RETURN) end--;
+    held = text.subarray(end);
+    for (let at = 0; at < end; at++) {
+      if (text[at] !== RETURN || text[at + 1] === NEWLINE) continue;
+      if (text[at + 1] !== RETURN || text[at + 2] !== NEWLINE) text[at] = NEWLINE;
     }
-    return lines;
+    return text.subarray(0, end);
   };
 }
 
 const NEWLINE = 10;
 const RETURN = 13;
-
-/** Archive formats that are not supported, with advice for each. */
-function binaryKind(head: Buffer): string | undefined {
-  if (head.toString("latin1", 257, 262) === "ustar") return "is a tar archive: unpack it";
-  const start = head.toString("latin1", 0, 10);
-  if (/^BZh\d1AY&SY/.test(start)) return "is packed with bzip2: unpack it with bunzip2";
-  if (start.startsWith("\xfd7zXZ")) return "is packed with xz: unpack it with unxz";
-  return undefined;
-}
-
-/** The error of the system or of zlib as one line; other errors are passed on. */
-function readFailure(error: unknown, label: string): unknown {
-  const code = error instanceof Error && "code" in error ? String(error.code) : undefined;
-  switch (code) {
-    case "ENOENT":
-    case "ENOTDIR":
-      return new InputError(`${label}: no such file`);
-    case "EACCES":
-    case "EPERM":
-      return new InputError(`${label}: no permission to read it`);
-    case "Z_BUF_ERROR":
-      return new InputError(`${label} ends early: the gzip is truncated, fetch or pack it again`);
-    case "Z_DATA_ERROR":
-      return new InputError(`${label} is not a valid gzip file: ${(error as Error).message}`);
-    case undefined:
-      return error;
-    default:
-      return new InputError(`${label} cannot be read: ${code}`);
-  }
-}

@@ -1,7 +1,11 @@
 /** Splits chunks of bytes into lines, without copying each line, and decodes the text of a line. */
+import { isUtf8 } from "node:buffer";
 import { InputError } from "../../../shared/errors.js";
+import { lineText } from "../../../shared/text/decode.js";
 
 const NEWLINE = 10;
+/** A line with a million neighbours of a node fits into it. */
+export const LONG_LINE_BYTES = 1 << 26;
 
 /** Receives a line: text[start .. end), without its line end, but with a "\r" before it. */
 export type LineReader = (text: Buffer, start: number, end: number) => void;
@@ -26,7 +30,8 @@ export class LineSplitter {
     const text = this.#pending.length === 0 ? chunk : Buffer.concat([this.#pending, chunk]);
     let start = 0;
     for (;;) {
-      const end = text.indexOf(NEWLINE, start);
+      // The search costs more than an empty line.
+      const end = text[start] === NEWLINE ? start : text.indexOf(NEWLINE, start);
       if (end < 0) break;
       this.#take(text, start, end);
       start = end + 1;
@@ -49,17 +54,9 @@ export class LineSplitter {
 
   #failTooLong(line: number): never {
     throw new InputError(
-      `${this.#label}:${line}: a line is longer than ${this.#bytesMax} bytes; not an edge list`,
+      `${this.#label}:${line}: a line is longer than ${this.#bytesMax} bytes; not a table`,
     );
   }
-}
-
-const WINDOWS = new TextDecoder("windows-1252");
-
-/** UTF-8, or Windows-1252 where the bytes are no UTF-8. */
-export function textOf(bytes: Buffer): string {
-  const text = bytes.toString("utf8");
-  return text.includes("\ufffd") ? WINDOWS.decode(bytes) : text;
 }
 
 /** Decodes lines, all with the same encoding. Otherwise one name could become two names. */
@@ -69,15 +66,14 @@ export class LineDecoder {
 
   decode(bytes: Buffer, label: string, line: number): string {
     const text = bytes.toString("utf8");
-    const isUtf8 = !text.includes("\ufffd");
     // Letters of ASCII are one byte each, and the same in both.
-    if (isUtf8 && text.length === bytes.length) return text;
-    if (isUtf8) this.#utf8Line ||= line;
+    if (text.length === bytes.length && !text.includes("\ufffd")) return text;
+    if (isUtf8(bytes)) this.#utf8Line ||= line;
     else this.#otherLine ||= line;
     if (this.#utf8Line > 0 && this.#otherLine > 0) {
       const lines = `line ${this.#utf8Line} is UTF-8 and line ${this.#otherLine} is not`;
       throw new InputError(`${label}: ${lines}; save the file in one encoding`);
     }
-    return isUtf8 ? text : WINDOWS.decode(bytes);
+    return lineText(bytes);
   }
 }

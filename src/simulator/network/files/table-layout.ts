@@ -4,8 +4,9 @@
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
-import { cellsOf, separatorOf, type Separator } from "./cells.js";
+import { cellsOf, type Separator } from "./cells.js";
 import { endColumns, endsByWord, findLatency, noLatency, type LatencyColumn } from "./columns.js";
+import { repeats, ROWS_ABOVE_HEADER_MAX, sampleOf, type Row, type Sample } from "./table.js";
 
 export interface TableLayout {
   readonly separator: Separator;
@@ -20,6 +21,10 @@ export interface TableLayout {
   /** Numbers of nodes and edges before the edges, where there are such. */
   readonly counts: Counts | undefined;
   readonly hasHeader: boolean;
+  /** Cells of the header, where it is a row. */
+  readonly header?: readonly string[] | undefined;
+  /** true: the first ends are numbers, so R's NA is a missing node and no name. */
+  readonly hasIds?: boolean;
   /** Formats in which only some lines are edges: "e 1 2" (DIMACS), lines below "*Edges" (Pajek). */
   readonly sections?: "dimacs" | "pajek" | undefined;
   readonly notes: readonly string[];
@@ -32,13 +37,6 @@ export interface Counts {
   readonly line: number;
   /** true: it has as many cells as an edge, and is read as the first one. */
   readonly isEdge: boolean;
-}
-
-/** A line that is neither blank nor a comment, as cells. */
-interface Row {
-  readonly cells: readonly string[];
-  /** Number of its line, from 1. */
-  readonly line: number;
 }
 
 interface Header {
@@ -55,10 +53,6 @@ const TIME = /^(1\d{9}(\d{3})?(\.\d+)?|\d{4}-\d\d-\d\d.*)$/;
 /** Names of columns that are no end of an edge. */
 const NO_END = /^(|id|index|no|nr|time.*|date|weight|label|type|kind|key|unnamed.*)$/i;
 
-export function isComment(line: string): boolean {
-  return /^\s*(#(?!N\/A|DIV\/0!|REF!)|%|\/\/|$)/.test(line);
-}
-
 /**
  * @param head text from the start of the file
  * @param wantsLatency the user asked for latencies
@@ -66,17 +60,15 @@ export function isComment(line: string): boolean {
 export function tableLayout(label: string, head: string, wantsLatency: boolean): TableLayout {
   const known = sectionLayout(label, head, wantsLatency);
   if (known !== undefined) return known;
-  const lines = head.split("\n", SAMPLE_ROWS);
-  const data = lines.filter((line) => !isComment(line));
-  const separator = separatorOf(data.length > 3 ? data.slice(data.length >> 1) : data);
-  const rows = lines.flatMap((line, index) =>
-    isComment(line) ? [] : [{ cells: cellsOf(line, separator), line: index + 1 }],
-  );
-  const notes: string[] = [];
-  let start = titleRows(rows, notes);
-  const counts = countsOf(rows.slice(start));
+  const sample = sampleOf(head, { rowsMax: SAMPLE_ROWS, isWhole: true });
+  const { separator, decimals } = sample;
+  const above = rowsAboveHeader(sample.rows);
+  const rows = sample.rows.slice(above);
+  const notes = titleNotes([...sample.titles, ...sample.rows.slice(0, above)]);
+  let start = 0;
+  const counts = countsOf(rows);
   if (counts?.isEdge === false) start++;
-  const header = headerOf(rows.slice(start)) ?? commentHeader(lines, rows[start]);
+  const header = headerOf(rows.slice(start)) ?? commentHeader(sample, rows[start]);
   start += header?.rows ?? 0;
   const edges = rows.slice(start);
   const columns = edges[0]?.cells.length ?? 0;
@@ -86,16 +78,27 @@ export function tableLayout(label: string, head: string, wantsLatency: boolean):
   ).fill("");
   const names = header === undefined ? undefined : [...unnamed, ...header.names];
   const ends = endsOf(label, edges, names, wantsLatency, notes);
-  const hasDecimalComma = separator === ";";
   const latency = wantsLatency
-    ? { ...latencyOf(label, columns, names, notes), hasDecimalComma }
+    ? { ...latencyOf(label, columns, names, notes), decimals }
     : undefined;
   if (latency !== undefined && ends.includes(latency.column)) {
     throw new InputError(`${label}: expected two columns of nodes beside ${shown(latency.name)}`);
   }
-  const skippedLines = edges[0] === undefined ? lines.length : edges[0].line - 1;
-  const hasHeader = header !== undefined;
-  return { separator, skippedLines, columns, ends, latency, counts, hasHeader, notes };
+  const hasIds = edges.every(({ cells }) =>
+    ends.every((end) => /^(\d+|NA)$/.test(cells[end] ?? "")),
+  );
+  return {
+    separator,
+    skippedLines: edges[0] === undefined ? (rows.at(-1)?.line ?? 0) : edges[0].line - 1,
+    columns,
+    ends,
+    latency,
+    counts,
+    hasHeader: header !== undefined,
+    header: header?.rows === 1 ? header.names : undefined,
+    hasIds,
+    notes,
+  };
 }
 
 function sectionLayout(
@@ -119,18 +122,24 @@ function sectionLayout(
     : { ...rest, sections: "pajek", columns: 2, ends: [0, 1] };
 }
 
-/** Rows above the table that have one cell, such as a title or "sep=;". */
-function titleRows(rows: readonly Row[], notes: string[]): number {
-  const isTitle = ({ cells }: Row): boolean => cells.filter((cell) => cell !== "").length < 2;
-  const titles = Math.max(
-    0,
-    rows.findIndex((row) => !isTitle(row)),
-  );
-  const first = rows[0]?.cells.join(" ").trim() ?? "";
-  if (titles > 0 && !first.startsWith("sep=")) {
-    notes.push(`line ${rows[0]!.line} (${shown(first)}) is taken as a title`);
-  }
-  return titles;
+/** Details of an export, or names of groups of columns, may precede a header that says "from" and "to". */
+function rowsAboveHeader(rows: readonly Row[]): number {
+  const isHeader = ({ cells }: Row): boolean =>
+    endsByWord(cells) !== undefined && !cells.some((cell) => /^\d/.test(cell));
+  const index = rows.slice(0, ROWS_ABOVE_HEADER_MAX + 1).findIndex(isHeader);
+  if (index <= 0) return 0;
+  // Nodes may be called source and target: then other rows name them too.
+  const { cells: names } = rows[index]!;
+  const ends = endsByWord(names)!.map((column) => names[column]!);
+  const others = rows.filter(({ cells }) => !repeats(names, cells));
+  return others.some(({ cells }) => ends.some((end) => cells.includes(end))) ? 0 : index;
+}
+
+function titleNotes([first, ...others]: readonly Row[]): string[] {
+  const text = first?.cells.join(" ").trim() ?? "";
+  if (first === undefined || text.startsWith("sep=")) return [];
+  const more = others.length === 0 ? "" : `, down to line ${others.at(-1)!.line}`;
+  return [`line ${first.line} (${shown(text)}) is taken as a title${more}`];
 }
 
 function countsOf([first, second]: readonly Row[]): Counts | undefined {
@@ -144,9 +153,10 @@ function countsOf([first, second]: readonly Row[]): Counts | undefined {
 }
 
 /** The first row, where it names columns instead of nodes. */
-function headerOf([first, ...others]: readonly Row[]): Header | undefined {
+function headerOf([first, ...rest]: readonly Row[]): Header | undefined {
   if (first === undefined) return undefined;
   const names = first.cells;
+  const others = rest.filter(({ cells }) => !repeats(names, cells));
   if (names.some((name) => /^[-+]?\d/.test(name))) return undefined;
   const holdsNumbers = others.every(
     ({ cells }) => cells.filter((cell) => WHOLE.test(cell)).length > 1,
@@ -162,10 +172,10 @@ function headerOf([first, ...others]: readonly Row[]): Header | undefined {
 }
 
 /** "# from to latency_s", as the last comment before the edges. */
-function commentHeader(lines: readonly string[], first: Row | undefined): Header | undefined {
-  const comment = lines[(first?.line ?? 1) - 2];
-  if (comment === undefined || !isComment(comment)) return undefined;
-  const names = cellsOf(comment.replace(/^[\s#%/]+/, ""), "");
+function commentHeader({ commentAbove }: Sample, first: Row | undefined): Header | undefined {
+  const comment = first === undefined ? undefined : commentAbove(first);
+  if (comment === undefined) return undefined;
+  const names = cellsOf(comment, "");
   const isHeader = names.length === first?.cells.length && endColumns(names) !== undefined;
   return isHeader ? { names, rows: 0 } : undefined;
 }

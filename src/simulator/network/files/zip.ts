@@ -2,6 +2,7 @@
 import type { Readable } from "node:stream";
 import yauzl, { type Entry } from "yauzl";
 import { InputError } from "../../../shared/errors.js";
+import { expandsTooFar, unpackedBytesMax } from "../../../shared/text/packed.js";
 
 /**
  * Opens the file in the archive. Folders and files that macOS adds are ignored.
@@ -16,8 +17,14 @@ export async function openZipped(fd: number, label: string): Promise<Readable> {
       const { fileName } = entry;
       if (!fileName.endsWith("/") && !/(^|\/)(__MACOSX\/|\.)/.test(fileName)) files.push(entry);
     }
-    if (files.length === 1) return await archive.openReadStreamPromise(files[0]!);
+    const [only] = files;
+    if (only !== undefined && files.length === 1) {
+      // yauzl ends the stream with an error when the file is larger than its entry says.
+      if (only.uncompressedSize > unpackedBytesMax(only.compressedSize)) throw expandsTooFar(label);
+      return await archive.openReadStreamPromise(only);
+    }
   } catch (error) {
+    if (error instanceof InputError) throw error;
     throw new InputError(`${label} is not a valid zip file: ${(error as Error).message}`);
   }
   const names = files.map(({ fileName }) => fileName.replace(/\p{C}/gu, "?"));

@@ -1,0 +1,292 @@
+/**
+ * Networks as a square matrix, with or without names above the columns and before the rows. A cell above 0 is an edge.
+ * A matrix is told from an edge list by its names, or by its diagonal or symmetry.
+ */
+import { shown } from "../../../shared/check.js";
+import { InputError } from "../../../shared/errors.js";
+import { normalName } from "../../../shared/text/decode.js";
+import { cellsOf, separatorOf } from "./cells.js";
+import { latencyMs, MS_PER_UNIT, type LatencyColumn } from "./columns.js";
+import { EdgeStore, type FoundEdges } from "./edge-store.js";
+import { LONG_LINE_BYTES, type LineSplitter } from "./lines.js";
+import {
+  cellPlace,
+  filledCount,
+  repeats,
+  rowReader,
+  ROWS_ABOVE_HEADER_MAX,
+  sampleOf,
+  type Dialect,
+  type Row,
+  type Sample,
+} from "./table.js";
+import { isMissing, quantityOf } from "./values.js";
+
+interface Shape {
+  /** Nodes of the columns. */
+  readonly names: readonly string[];
+  readonly header?: Row | undefined;
+  /** Column of each node's values. */
+  readonly columns: readonly number[];
+  /** Column whose cells name the node of each row, so that rows may have any order. */
+  readonly nameColumn?: number | undefined;
+  /** true: each row ends at the diagonal. */
+  readonly isTriangle?: boolean;
+}
+
+export interface MatrixLayout extends Shape, Dialect {
+  readonly firstLine: number;
+}
+
+/** Rows that are examined in a file above a megabyte. */
+const SAMPLE_ROWS = 200;
+/** No edge list has so many columns of numbers. */
+const EDGE_COLUMNS_MAX = 16;
+/** A table with a larger share of other cells than numbers is no matrix with typing errors. */
+const ODD_SHARE_MAX = 0.25;
+const CELLS: LatencyColumn = { name: "cells", msPerUnit: 1, isExact: false, unit: "ms" };
+
+/** A name such as 3a is a name, not a number with a unit. */
+function numberIn(cell: string): number | undefined {
+  const { number, unit = "" } = quantityOf(cell) ?? {};
+  return unit === "" || Object.hasOwn(MS_PER_UNIT, unit) ? number : undefined;
+}
+
+function isValue(cell: string): boolean {
+  return numberIn(cell) !== undefined || isMissing(cell);
+}
+
+/**
+ * @param head text from the start of the file
+ * @param isWhole there is no more
+ * @returns undefined for a file that is no matrix
+ */
+export function matrixLayout(head: string, isWhole: boolean): MatrixLayout | undefined {
+  // A matrix of a megabyte has fewer than 1,024 rows.
+  const sample = sampleOf(head, { rowsMax: isWhole ? 1100 : SAMPLE_ROWS, isWhole, isExact: true });
+  const { separator, decimals, rows } = sample;
+  const width = rows.reduce((most, { cells }) => Math.max(most, lastFilled(cells)), 0);
+  const margin = rows.reduce(
+    (least, { cells }) =>
+      Math.min(
+        least,
+        cells.findIndex((cell) => cell !== ""),
+      ),
+    width,
+  );
+  let shape = namedShape(rows, margin) ?? plainShape(sample, [0, width], isWhole);
+  if (margin > 0) shape ??= plainShape(sample, [margin, width], isWhole);
+  for (let top = 1; top <= ROWS_ABOVE_HEADER_MAX; top++)
+    shape ??= namedShape(rows.slice(top), margin);
+  if (shape === undefined) return undefined;
+  const firstLine = shape.header === undefined ? rows[0]!.line : shape.header.line + 1;
+  return { ...shape, separator, decimals, firstLine };
+}
+
+function lastFilled(cells: readonly string[]): number {
+  return cells.findLastIndex((cell) => cell !== "") + 1;
+}
+
+/** Names that differ only in case or in the form of their accents mean one node. */
+function keyOf(name: string): string {
+  return normalName(name).toLowerCase();
+}
+
+/**
+ * Rows that carry the names of the columns, in their first or last cell.
+ * @param margin columns on the left that are empty
+ */
+function namedShape([header, ...rows]: readonly Row[], margin: number): Shape | undefined {
+  if (header === undefined || rows.length < 2) return undefined;
+  const written = header.cells.slice(0, lastFilled(header.cells));
+  // R writes no cell above the names of the rows.
+  const isShort =
+    written.length > 2 &&
+    rows[0]!.cells.length === written.length + 1 &&
+    rows.some(({ cells }) => cells[margin] === written[margin]);
+  const top = isShort ? written.toSpliced(margin, 0, "") : written;
+  for (const nameColumn of new Set([margin, top.length - 1])) {
+    const labels = rows.map(({ cells }) => keyOf(cells[nameColumn] ?? ""));
+    const distinct = new Set(labels);
+    // Above an edge list of numbers there is no word in this corner.
+    if (quantityOf(top[nameColumn] ?? "") !== undefined || distinct.size * 2 <= rows.length)
+      continue;
+    const isRemark = (column: number): boolean =>
+      !distinct.has(keyOf(top[column]!)) &&
+      rows.every(({ cells }) => quantityOf(cells[column] ?? "") === undefined);
+    const columns = [...top.keys()].filter(
+      (column) => column >= margin && column !== nameColumn && !isRemark(column),
+    );
+    const keys = columns.map((column) => keyOf(top[column]!));
+    const known = new Set(keys);
+    const named = labels.filter((label) => known.has(label)).length;
+    if (named < 2 || named * 2 <= rows.length) continue;
+    const values = rows.flatMap(({ cells }) => columns.map((column) => cells[column] ?? ""));
+    if (oddShare(values) > ODD_SHARE_MAX || !values.some((cell) => numberIn(cell) !== undefined))
+      continue;
+    // Some rows may have other names than their columns, such as abbreviations, if all are in the same order.
+    const isInOrder = labels.every((label, row) => !known.has(label) || label === keys[row]);
+    return {
+      names: columns.map((column) => normalName(top[column]!)),
+      header,
+      columns,
+      nameColumn: isInOrder && named < rows.length ? undefined : nameColumn,
+      isTriangle: rows.every(({ cells }, row) => cells.length === columns[row]! + 1),
+    };
+  }
+  return undefined;
+}
+
+function oddShare(cells: readonly string[]): number {
+  return cells.filter((cell) => !isValue(cell)).length / cells.length;
+}
+
+/** As many rows as columns of values, and no node beside itself, or the same above and below the diagonal. */
+function plainShape(
+  sample: Sample,
+  [from, to]: readonly [number, number],
+  isWhole: boolean,
+): Shape | undefined {
+  const [top] = sample.rows;
+  if (top === undefined) return undefined;
+  const header = oddShare(top.cells.slice(from + 1, to)) > 0.5 ? top : undefined;
+  const rows = sample.rows.slice(Number(header !== undefined));
+  const isLabelled =
+    rows.filter(({ cells }) => !isValue(cells[from] ?? "")).length * 2 > rows.length;
+  // pandas and R number the rows, and leave the cell above the numbers empty or out.
+  const isNumbered = header !== undefined && filledCount(header.cells) === to - from - 1;
+  const isUnlabelled =
+    header !== undefined &&
+    rows.every(({ cells }) => cells[from] === "") &&
+    rows.length === to - from - 1;
+  const firstColumn = from + Number(isLabelled || isNumbered || isUnlabelled);
+  const size = to - firstColumn;
+  if (size < 3 || rows.length === 0 || (isWhole ? rows.length !== size : size <= EDGE_COLUMNS_MAX))
+    return undefined;
+  if (rows.some(({ cells }) => cells.length < to)) return undefined;
+  const grid = rows.map(({ cells }) => cells.slice(firstColumn, to));
+  // Three columns with a name among them are an edge list.
+  if (oddShare(grid.flat()) > (size > 3 ? ODD_SHARE_MAX / 2 : 0)) return undefined;
+  const number = (row: number, column: number): number =>
+    quantityOf(grid[row]![column]!)?.number ?? 0;
+  const isMatrix =
+    size > EDGE_COLUMNS_MAX ||
+    grid.every((_, row) => !(number(row, row) > 0)) ||
+    grid.every((cells, row) =>
+      cells.every((_, column) => number(row, column) === number(column, row)),
+    );
+  if (!isMatrix) return undefined;
+  const names =
+    header?.cells.slice(0, lastFilled(header.cells)).slice(-size) ??
+    commentNames(sample.commentAbove(top), size) ??
+    Array.from({ length: size }, (_, column) => `${column}`);
+  const columns = names.map((_, node) => firstColumn + node);
+  return names.length === size ? { names: names.map(normalName), header, columns } : undefined;
+}
+
+/** "# a, b, c" above a matrix of three. */
+function commentNames(comment: string | undefined, size: number): string[] | undefined {
+  const names = cellsOf(comment ?? "", separatorOf([comment ?? ""]));
+  return names.length === size && new Set(names).size === size ? names : undefined;
+}
+
+/** Receives the text of one file with push(), and returns its edges from finish(). */
+export class MatrixParser {
+  readonly #label: string;
+  readonly #layout: MatrixLayout;
+  readonly #store: EdgeStore;
+  readonly #lines: LineSplitter;
+  /** undefined: latencies were not asked for. */
+  readonly #latency: LatencyColumn | undefined;
+  /** Nodes that have not had their row yet. */
+  readonly #waiting: Set<string>;
+  readonly #notes: string[] = [];
+
+  constructor(label: string, layout: MatrixLayout, wantsLatency: boolean) {
+    const { names, header, decimals } = layout;
+    this.#label = label;
+    this.#layout = layout;
+    this.#latency = wantsLatency ? { ...CELLS, decimals } : undefined;
+    this.#store = new EdgeStore(label, wantsLatency);
+    this.#lines = rowReader({ ...layout, label, lineBytesMax: LONG_LINE_BYTES }, (row) =>
+      this.#readRow(row),
+    );
+    this.#waiting = new Set(names);
+    if (this.#waiting.size === names.length && !this.#waiting.has("")) return;
+    const name = names.find((each, at) => each === "" || names.indexOf(each) < at)!;
+    const place = cellPlace(label, header!.line, layout.columns[names.lastIndexOf(name)]!, name);
+    throw new InputError(`${place} needs a name that no other column of the matrix has`);
+  }
+
+  push(chunk: Buffer): void {
+    this.#lines.push(chunk);
+  }
+
+  finish(): FoundEdges {
+    this.#lines.finish();
+    const nodes = this.#layout.names.length;
+    const [missing] = this.#waiting;
+    if (missing !== undefined) {
+      const got = `${nodes} columns of numbers and ${nodes - this.#waiting.size} lines`;
+      throw new InputError(
+        `${this.#label} is neither an edge list nor a square matrix: ${got}; node ${shown(missing)} has no row`,
+      );
+    }
+    if (this.#store.size === 0) throw new InputError(`${this.#label} has no edge`);
+    const latencies = this.#latency === undefined ? "" : ", its cells as latencies in ms";
+    const note = `taken as a matrix of ${nodes} nodes${latencies}`;
+    const way = 'put a header "from to" above it if its lines are edges';
+    return this.#store.finish([`${note}; ${way}`, ...this.#notes], nodes);
+  }
+
+  #readRow({ cells, line }: Row): void {
+    const { names, header, columns, isTriangle = false } = this.#layout;
+    if (repeats(header?.cells, cells)) return;
+    if (this.#waiting.size === 0 && filledCount(cells) === 1) {
+      this.#notes[0] ??= `line ${line} (${shown(cells.join(""))}) is taken as a remark below the matrix`;
+      return;
+    }
+    const owner = this.#ownerOf({ cells, line });
+    const count = isTriangle ? names.length - this.#waiting.size : names.length;
+    const end = columns[count - 1]! + 1;
+    const endMax = Math.max(end, header?.cells.length ?? 0);
+    if (owner === undefined || cells.length < end || lastFilled(cells) > endMax) {
+      const got = owner === undefined ? "one more row" : `a row of ${cells.length - columns[0]!}`;
+      throw new InputError(
+        `${this.#label}:${line}: expected a square matrix of ${names.length} nodes, got ${got}`,
+      );
+    }
+    for (let node = 0; node < count; node++) {
+      const cell = cells[columns[node]!]!;
+      if (cell === "0" || isMissing(cell)) continue;
+      const place = (): string =>
+        cellPlace(this.#label, line, columns[node]!, header && names[node]);
+      const quantity = numberIn(cell);
+      if (quantity === undefined) {
+        throw new InputError(
+          `${place()} must be a number, got ${shown(cell)}; for no edge write 0 or n/a`,
+        );
+      }
+      if (!(quantity > 0)) continue;
+      const delay = this.#latency === undefined ? 0 : latencyMs(cell, this.#latency, place);
+      this.#store.addNamed(owner, names[node]!, delay);
+    }
+  }
+
+  /** The node of a row; undefined when all have had theirs. */
+  #ownerOf({ cells, line }: Row): string | undefined {
+    const { names, nameColumn } = this.#layout;
+    if (nameColumn === undefined) {
+      const owner = names[names.length - this.#waiting.size];
+      this.#waiting.delete(owner ?? "");
+      return owner;
+    }
+    const name = normalName(cells[nameColumn] ?? "");
+    const owner = this.#waiting.has(name)
+      ? name
+      : names.find((each) => keyOf(each) === keyOf(name));
+    if (owner !== undefined && this.#waiting.delete(owner)) return owner;
+    const problem = owner === undefined ? "is the name of no column" : "has a second row";
+    throw new InputError(`${cellPlace(this.#label, line, nameColumn)}: ${shown(name)} ${problem}`);
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * Text as a table: its separator, comments, title, rows and decimal mark. Edge lists, matrices and churn traces are all
+ * read through this file, cells.ts and values.ts.
+ */
+import { shown } from "../../../shared/check.js";
+import { InputError } from "../../../shared/errors.js";
+import { cellsOf, separatorOf, type Separator } from "./cells.js";
+import { LineDecoder, LineSplitter } from "./lines.js";
+import { decimalsOf, type Decimals } from "./values.js";
+
+/** A line that is neither blank nor a comment, as cells. */
+export interface Row {
+  readonly cells: readonly string[];
+  /** Number of its line, from 1. */
+  readonly line: number;
+}
+
+/** How the cells of a table are written. */
+export interface Dialect {
+  readonly separator: Separator;
+  readonly decimals: Decimals;
+}
+
+/** The first rows of a table. */
+export interface Sample extends Dialect {
+  /** Rows above the table that have one cell, such as a title or "sep=;". */
+  readonly titles: readonly Row[];
+  /** The other rows, without empty ones. */
+  readonly rows: readonly Row[];
+  /** The text of the comment directly above a row, without its mark. */
+  readonly commentAbove: (row: Row) => string | undefined;
+}
+
+export interface SampleOptions {
+  readonly rowsMax: number;
+  /** false: the text is only the start of the file, so its last line may be cut. */
+  readonly isWhole: boolean;
+  /** See cellsOf. */
+  readonly isExact?: boolean;
+}
+
+/** Rows with details of an export, or names of groups of columns, that may precede the header. */
+export const ROWS_ABOVE_HEADER_MAX = 8;
+
+/** Also true for a blank line. Errors of spreadsheets, such as #N/A, are cells. */
+export function isComment(line: string): boolean {
+  return /^\s*(#(?!N\/A|DIV\/0!|REF!|VALUE!|NUM!)|%|\/\/|```|$)/.test(line);
+}
+
+/** @param head text from the start of the file */
+export function sampleOf(
+  head: string,
+  { rowsMax, isWhole, isExact = false }: SampleOptions,
+): Sample {
+  const lines = head.split("\n");
+  if (!isWhole && lines.length > 1) lines.pop();
+  const data: (readonly [text: string, line: number])[] = [];
+  for (let index = 0; index < lines.length && data.length < rowsMax; index++) {
+    if (!isComment(lines[index]!)) data.push([lines[index]!, index + 1]);
+  }
+  const separator = separatorIn(data.map(([text]) => text));
+  const all = data
+    .map(([text, line]) => ({ cells: cellsOf(text, separator, isExact), line }))
+    .filter(({ cells }) => filledCount(cells) > 0);
+  const start = Math.max(
+    0,
+    all.findIndex(({ cells }) => filledCount(cells) > 1),
+  );
+  const rows = all.slice(start);
+  return {
+    separator,
+    decimals: decimalsOf(rows, separator),
+    titles: all.slice(0, start),
+    rows,
+    commentAbove: ({ line }) => {
+      const text = lines[line - 2];
+      return text === undefined || !isComment(text) ? undefined : text.replace(/^[\s#%/]+/, "");
+    },
+  };
+}
+
+/** Titles come first, and may contain anything. So may a remark below a wide table. */
+function separatorIn(lines: readonly string[]): Separator {
+  const later = lines.slice(lines.length > 3 ? lines.length >> 1 : 0);
+  const found = separatorOf(later);
+  if (found !== "" || later.length < 3) return found;
+  const withoutLast = separatorOf(later.slice(0, -1));
+  return cellsOf(later[0]!, withoutLast).length > 3 ? withoutLast : "";
+}
+
+export function filledCount(cells: readonly string[]): number {
+  return cells.reduce((count, cell) => count + Number(cell !== ""), 0);
+}
+
+/** true for a row that repeats the header, as in files that were joined. */
+export function repeats(header: readonly string[] | undefined, cells: readonly string[]): boolean {
+  return header?.every((name, column) => name === (cells[column] ?? "")) ?? false;
+}
+
+/** The cells of a line; undefined for a comment or an empty row. @throws InputError for a quote that does not end */
+export function rowCells(
+  line: string,
+  separator: Separator,
+  place: () => string,
+  isExact = false,
+): string[] | undefined {
+  if (isComment(line)) return undefined;
+  const cells = cellsOf(line, separator, isExact);
+  // Spreadsheets write empty rows as separators alone.
+  if (cells.every((cell) => cell === "")) return undefined;
+  if (line.includes('"') && line.split('"').length % 2 === 0) {
+    throw new InputError(`${place()}: a quoted cell must end in its line, got ${shown(line)}`);
+  }
+  return cells;
+}
+
+export interface RowOptions {
+  /** Name of the file in messages. */
+  readonly label: string;
+  readonly separator: Separator;
+  /** Lines above it are left out. */
+  readonly firstLine: number;
+  readonly lineBytesMax: number;
+}
+
+/** Takes the bytes of a table in chunks, and passes on each row. An empty cell keeps its column. */
+export function rowReader(
+  { label, separator, firstLine, lineBytesMax }: RowOptions,
+  read: (row: Row) => void,
+): LineSplitter {
+  const decoder = new LineDecoder();
+  const place = (): string => `${label}:${lines.line}`;
+  const lines: LineSplitter = new LineSplitter(label, lineBytesMax, (bytes, start, end) => {
+    const { line } = lines;
+    if (line < firstLine || start === end) return;
+    const cells = rowCells(
+      decoder.decode(bytes.subarray(start, end), label, line),
+      separator,
+      place,
+      true,
+    );
+    if (cells !== undefined) read({ cells, line });
+  });
+  return lines;
+}
+
+/** `FILE:3: column 5 ("oslo")`. @param column from 0 */
+export function cellPlace(label: string, line: number, column: number, name = ""): string {
+  return `${label}:${line}: column ${column + 1}${name === "" ? "" : ` (${shown(name)})`}`;
+}

@@ -1,0 +1,90 @@
+/** What the cells of a table mean: missing values, numbers with their units, and names of nodes. */
+import { shown } from "../../../shared/check.js";
+import { InputError } from "../../../shared/errors.js";
+
+/**
+ * The decimal mark of a table. "comma": a cell such as 0,5 shows it. "either": no cell shows it, and semicolons
+ * separate the cells, as in countries with a decimal comma.
+ */
+export type Decimals = "point" | "comma" | "either";
+
+/** Texts for a missing value. R's "NA" is not among them, because it is also the code of Namibia. */
+const MISSING =
+  /^(nan|n\/a|n\.a\.|<na>|null|none|nil|undefined|\\N|-{1,2}|[–—]|\?|#[A-Z0-9/]+[!?]?)$/i;
+
+/** Most cells have this form, and need no other test. */
+const PLAIN = /^\d+(\.\d+)?$/;
+
+/** true for a cell without a number, in a column of numbers. */
+export function isMissing(cell: string): boolean {
+  if (PLAIN.test(cell)) return false;
+  return cell === "" || MISSING.test(cell) || /^(na|\.|[-+]?(inf|infinity|∞))$/i.test(cell);
+}
+
+/** 1.25 to some, 1250 to others. */
+const TWO_WAYS = /^[-+]?[1-9]\d{0,2}([.,])\d{3}(?![\d.,e])/i;
+const VALUE = /^([-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)\s*(\p{L}*)$/iu;
+/** Groups of thousands that cannot be decimals: "1 250", "1'250", "1,250.5", "1.250.000". */
+const GROUPED =
+  /^[-+]?\d{1,3}(?:(?:[ \u00a0\u202f'’]\d{3})+|(?:,\d{3}){2,}|(?:\.\d{3}){2,}|,\d{3}(?=\.\d)|\.\d{3}(?=,\d))(?!\d)/;
+
+export function decimalsOf(
+  rows: readonly { readonly cells: readonly string[] }[],
+  separator: string,
+): Decimals {
+  const showsComma = (cell: string): boolean => /^-?[\d.]+,\d+$/.test(cell) && !TWO_WAYS.test(cell);
+  if (rows.some(({ cells }) => cells.some(showsComma))) return "comma";
+  return separator === ";" ? "either" : "point";
+}
+
+export interface Quantity {
+  readonly number: number;
+  /** In small letters; "" without one. */
+  readonly unit: string;
+}
+
+/** A cell such as 12.5, "10 ms" or "0,5", where a single mark is the decimal one; undefined for other text. */
+export function quantityOf(cell: string): Quantity | undefined {
+  if (PLAIN.test(cell)) return { number: Number(cell), unit: "" };
+  const plain = cell
+    .replace(/^−/, "-")
+    .replace(GROUPED, (digits) => digits.replace(/[^-+\d]/g, ""))
+    .replace(/^([-+]?\d+),(\d)/, "$1.$2");
+  const [, number, unit = ""] = VALUE.exec(plain) ?? [];
+  return number === undefined ? undefined : { number: Number(number), unit: unit.toLowerCase() };
+}
+
+/**
+ * @param place names the cell
+ * @throws InputError for a number such as 1,250, unless its mark is the table's decimal mark
+ */
+export function checkOneReading(cell: string, decimals: Decimals, place: () => string): void {
+  const mark = TWO_WAYS.exec(cell)?.[1];
+  if (mark === undefined || decimals === "either" || mark === (decimals === "comma" ? "," : "."))
+    return;
+  const way = `write it without a ${mark === "," ? "comma" : "point"}`;
+  throw new InputError(`${place()} ${shown(cell)} can be read in two ways; ${way}`);
+}
+
+const FLOAT = /^(\d+)\.0*$/;
+const EXPONENT = /^\d(?:\.(\d+))?(e\+)(\d{1,2})$/i;
+
+/**
+ * Name of the node in a cell. Programs write 1 as 1.0, and 100000 as 1e+05. "" when the node is missing; otherwise a
+ * node called NaN would connect all nodes that lack a neighbour.
+ * @throws InputError for a long id that a spreadsheet has rounded
+ */
+export function nodeName(cell: string, place: () => string): string {
+  if (!/^[\d#?nu<\\–—-]/i.test(cell)) return cell;
+  if (MISSING.test(cell)) return "";
+  const whole = FLOAT.exec(cell)?.[1];
+  if (whole !== undefined) return whole;
+  const [, decimals = "", mark, exponent] = EXPONENT.exec(cell) ?? [];
+  if (mark === undefined) return cell;
+  const isWhole = Number.isInteger(Number(cell));
+  if (!isWhole) return cell;
+  if (mark === "e+" || decimals.length >= Number(exponent)) return `${BigInt(Number(cell))}`;
+  throw new InputError(
+    `${place()}: a spreadsheet has rounded node ${cell}; give the column the format "text" and save again`,
+  );
+}
