@@ -3,10 +3,11 @@
  * commit's own.
  */
 import { execFile } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { mkdir, readdir, realpath, symlink } from "node:fs/promises";
 import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import { promisify } from "node:util";
+import { readTextFile } from "../shared/text/file.js";
 
 const run = promisify(execFile);
 
@@ -28,7 +29,7 @@ export function installLine(repository: string, root: string): string | null {
   const found = INSTALLS.filter(([file]) => existsSync(join(root, file)));
   const isSame = found.every(([file]) => lockOf(repository, file) === lockOf(root, file));
   if (found.length === 0 || isSame) return null;
-  const { packageManager = "" } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
+  const { packageManager = "" } = JSON.parse(readTextFile(join(root, "package.json"))) as {
     packageManager?: string;
   };
   const named = found.find(([, line]) => packageManager.startsWith(`${line.split(" ")[0]}@`));
@@ -42,7 +43,7 @@ export function installLine(repository: string, root: string): string | null {
  */
 function lockOf(root: string, file: string): string | null {
   if (!existsSync(join(root, file))) return null;
-  const text = readFileSync(join(root, file), "utf8");
+  const text = readTextFile(join(root, file));
   if (!file.endsWith(".json")) return text;
   const lock = JSON.parse(text) as {
     version?: string;

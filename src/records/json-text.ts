@@ -9,13 +9,6 @@ const DEPTH_MAX = 64;
 /** Half of what V8 can hold as a string; a record of ours has less (src/simulator/run/record-size.ts). */
 export const JSON_CHARS_MAX = 2 ** 28;
 
-/** Text as people save it: a byte-order mark is no part of it, and says when it is UTF-16, as PowerShell writes it. */
-export function textOf(bytes: Uint8Array): string {
-  const mark = (bytes[0] ?? 0) * 256 + (bytes[1] ?? 0);
-  const encoding = mark === 0xfffe ? "utf-16le" : mark === 0xfeff ? "utf-16be" : "utf-8";
-  return new TextDecoder(encoding).decode(bytes);
-}
-
 /** @param place names file and line in messages @throws InputError, one line */
 export function parseJson(place: string, text: string): unknown {
   if (text.length > JSON_CHARS_MAX) {
@@ -33,6 +26,23 @@ export function parseJson(place: string, text: string): unknown {
   }
   if (namesIn(value) !== names) throw new InputError(`${place} contains a field twice`);
   return value;
+}
+
+/** A string, or a number that JSON does not have: NaN and Infinity of Python and C++, -nan(ind) of MSVC. */
+const STRING_OR_NOT_FINITE =
+  /("[^"\\]*(?:\\.[^"\\]*)*")|-?\b(?:nan(?:\(\w*\))?|inf(?:inity)?)(?!\w)/gi;
+
+/** Like parseJson, for the output of other tools. A number that is not finite becomes null. */
+export function parseToolJson(place: string, text: string): unknown {
+  try {
+    return parseJson(place, text);
+  } catch (error) {
+    if (!/nan|inf/i.test(text)) throw error;
+    return parseJson(
+      place,
+      text.replace(STRING_OR_NOT_FINITE, (_, string?: string) => string ?? "null"),
+    );
+  }
 }
 
 /** Of text that is JSON: its depth, and the number of names as written. */

@@ -15,7 +15,7 @@ import { packageRoot } from "../../src/shared/artifacts.js";
 import { InputError } from "../../src/shared/errors.js";
 import { renderMeasureRecord } from "../../src/records/timing/record.js";
 import { readForeign } from "../../src/records/foreign/read.js";
-import { textOf } from "../../src/records/json-text.js";
+import { textOf } from "../../src/shared/text/decode.js";
 import { compareForeign } from "../../src/gate/foreign-verdicts.js";
 import { renderBencher, renderGithubAction } from "../../src/report/documents/foreign/exchange.js";
 import { emptyFolder } from "./hearsay.js";

@@ -1,8 +1,8 @@
 /** Records of measuring as commands read them: whole, or what a partial file holds, judged as far as it goes. */
-import { readFileSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { textOf } from "../../records/json-text.js";
+import { readTextFile } from "../../shared/text/file.js";
 import {
   parseMeasureRecord,
   readMeasureRecord,
@@ -10,9 +10,6 @@ import {
   type ReadMeasure,
 } from "../../records/timing/record.js";
 import { judgedAgain } from "../../gate/merged.js";
-
-/** More is no record of ours, and no text that V8 would hold. */
-const FILE_BYTES_MAX = 2 ** 28;
 
 /** Whole or partial: verdicts of a partial one stand on the rounds that are there. */
 export function loadMeasure(file: string): ReadMeasure {
@@ -34,16 +31,6 @@ function measuredText(file: string): string {
 
 /** @throws InputError, one line, when it cannot be read or is too large */
 export function readRecordText(file: string): string {
-  try {
-    const { size } = statSync(file);
-    if (size > FILE_BYTES_MAX) {
-      throw new InputError(`${shown(file)} has ${size} bytes, ${FILE_BYTES_MAX} is the limit`);
-    }
-    return textOf(readFileSync(file));
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === "ENOENT") throw new InputError(`there is no record ${shown(file)}`);
-    if (code === undefined) throw error;
-    throw new InputError(`${shown(file)} cannot be read (${code})`);
-  }
+  if (!existsSync(file)) throw new InputError(`there is no record ${shown(file)}`);
+  return readTextFile(file, { label: shown(file) });
 }

@@ -1,9 +1,9 @@
 /** The records of a file or of stdin, each checked against the schema of its kind. */
 import { statSync } from "node:fs";
-import { buffer } from "node:stream/consumers";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { parseJson, textOf } from "../../records/json-text.js";
+import { readTextStream } from "../../shared/text/file.js";
+import { parseToolJson } from "../../records/json-text.js";
 import { readRecordText } from "../gate/files.js";
 import type { Found } from "./kinds.js";
 
@@ -11,11 +11,10 @@ import type { Found } from "./kinds.js";
 export async function readRecords(file: string): Promise<Found[]> {
   const name = file === "-" ? "stdin" : file;
   const { loadForeign } = await import("../import/files.js");
-  if (statSync(name, { throwIfNoEntry: false })?.isDirectory() === true) {
+  if (file !== "-" && statSync(file, { throwIfNoEntry: false })?.isDirectory() === true) {
     return [{ kind: "import", record: loadForeign(file) }];
   }
-  // A pipe whose writer still works has nothing to read yet, so it is awaited.
-  const text = file === "-" ? textOf(await buffer(process.stdin)) : readRecordText(file);
+  const text = file === "-" ? await readTextStream(process.stdin) : readRecordText(file);
   const first = firstKind(text);
   if (first === "measure") return readMeasured(name, text);
   if (first === "messages") {
@@ -23,7 +22,7 @@ export async function readRecords(file: string): Promise<Found[]> {
     return [{ kind: "messages", record: parseRecording(name, text) }];
   }
   const { readForeign } = await import("../../records/foreign/read.js");
-  const content = parseJson(name, text);
+  const content = parseToolJson(name, text);
   const schemas = await schemasByKind();
   const many = Array.isArray(content) ? (content as unknown[]) : [content];
   // Records of ours say what they are; anything else may be another tool's.

@@ -3,52 +3,79 @@ import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
 import { checked, fromSamples, nsOf, type Found } from "./record.js";
 
+const parameters = z.record(z.string(), z.unknown()).optional();
 const first = z.object({
   command: z.string().min(1),
-  /** Seconds. */
-  times: z.array(z.number().positive()).min(1),
+  parameters,
+  /** Seconds. hyperfine subtracts the start of the shell, which can leave 0. */
+  times: z.array(z.number().min(0)).min(1),
   exit_codes: z.array(z.int().nullable()).optional(),
 });
 const measurement = z.object({
-  time_wall_clock: z.object({ value: z.number().positive(), unit: z.string() }),
+  time_wall_clock: z.object({ value: z.number().min(0), unit: z.string() }),
   exit_code: z.int().nullish(),
 });
 const second = z.object({
   command: z.string().min(1),
+  parameters,
   measurements: z.array(measurement).min(1),
 });
 
 export function readHyperfine(name: string, value: unknown): Found {
   const isSecond = (value as { schema_version?: unknown }).schema_version === 2;
   const runs = isSecond ? runsOfSecond(name, value) : runsOfFirst(name, value);
+  const ids = idsOf(runs);
   return {
     tool: "hyperfine",
-    benches: runs.map(({ command, ns, codes }) => {
+    benches: runs.map(({ command, ns, codes }, index) => {
       // Time of a command that failed is the time to a failure.
       const bad = codes.find((code) => code !== 0);
       if (bad !== undefined) throw new InputError(`${name}: ${command} ended with ${bad}`);
-      return fromSamples(command, ns);
+      return fromSamples(ids[index]!, ns);
     }),
   };
 }
 
+/** Runs of one command differ by a parameter that only `--prepare` or `--setup` uses, or else by their order. */
+function idsOf(runs: readonly Run[]): string[] {
+  const byCommand = Map.groupBy(runs, ({ command }) => command);
+  const seen = new Map<string, number>();
+  return runs.map(({ command, parameters = {} }) => {
+    const values = Object.entries(parameters).map(
+      ([name, value]) => `${name}=${parameterText(value)}`,
+    );
+    const isShared = byCommand.get(command)!.length > 1 && values.length > 0;
+    const id = isShared ? `${command} (${values.join(", ")})` : command;
+    seen.set(id, (seen.get(id) ?? 0) + 1);
+    return seen.get(id) === 1 ? id : `${id} (${seen.get(id)!})`;
+  });
+}
+
+function parameterText(value: unknown): string {
+  if (typeof value === "object" && value !== null && "value" in value)
+    return parameterText(value.value);
+  return typeof value === "string" ? value : JSON.stringify(value);
+}
+
 interface Run {
   readonly command: string;
+  readonly parameters: Readonly<Record<string, unknown>> | undefined;
   readonly ns: readonly number[];
   readonly codes: readonly (number | null)[];
 }
 
 function runsOfFirst(name: string, value: unknown): Run[] {
   const { results } = checked(name, z.object({ results: z.array(first).min(1) }), value);
-  return results.map(({ command, times, exit_codes: codes = [] }) => {
-    return { command, ns: times.map((seconds) => seconds * 1e9), codes };
+  return results.map(({ command, parameters, times, exit_codes: codes = [] }) => {
+    return { command, parameters, ns: times.map((seconds) => seconds * 1e9), codes };
   });
 }
 
 function runsOfSecond(name: string, value: unknown): Run[] {
   const { results } = checked(name, z.object({ results: z.array(second).min(1) }), value);
-  return results.map(({ command, measurements }) => ({
+  return results.map(({ command, parameters, measurements }) => ({
     command,
+    parameters,
     ns: measurements.map(({ time_wall_clock: { value: time, unit } }) => time * nsOf(name, unit)),
     codes: measurements.flatMap(({ exit_code: code }) => (code === undefined ? [] : [code])),
   }));

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { checked, fromSamples, type ForeignBench, type Found } from "./record.js";
 
-const seconds = z.number().positive();
+const seconds = z.number().min(0);
 
 const stats = z.object({
   min: seconds,

@@ -1,6 +1,7 @@
 /** Which tool a result comes from is told by what stands in it, not by its name. */
 import { InputError } from "../../shared/errors.js";
-import { JSON_CHARS_MAX, parseJson } from "../json-text.js";
+import { normalName } from "../../shared/text/decode.js";
+import { JSON_CHARS_MAX, parseJson, parseToolJson } from "../json-text.js";
 import { RECORD_SCHEMA } from "../head.js";
 import { checked, foreignRunSchema, type ForeignRun, type Found } from "./record.js";
 import { readCriterionFolder, readCriterionMessages, type CriterionFiles } from "./criterion.js";
@@ -48,8 +49,7 @@ export function readForeign(
   }
   const printed = text.includes("│ (index) │") ? printedRows(text) : null;
   if (printed !== null) return checkedRun(name, readTinybenchTable(name, printed), tell);
-  // Google Benchmark writes numbers that JSON does not have.
-  const value = parseJson(name, text.replace(/("real_time": ?)-?(?:nan|inf\w*)\b/gi, "$1null"));
+  const value = parseToolJson(name, text);
   const isObject = typeof value === "object" && value !== null;
   if (isObject && (value as { kind?: unknown }).kind === "import") {
     return checked(name, foreignRunSchema, value);
@@ -82,9 +82,17 @@ function messagesOf(name: string, text: string): unknown[] {
 
 function checkedRun(
   name: string,
-  { tool, createdAt, machine, benches, empty = [] }: Found,
+  { tool, createdAt, machine, ...found }: Found,
   tell: (line: string) => void = () => undefined,
 ): ForeignRun {
+  // A clock that is too coarse, or code that the compiler removed, gives only times of 0.
+  const benches = found.benches
+    .filter(({ meanNs }) => meanNs !== 0)
+    .map((bench) => ({ ...bench, id: normalName(bench.id) }));
+  const untimed = found.benches
+    .filter(({ meanNs }) => meanNs === 0)
+    .map(({ id }) => `${id} (all times are 0)`);
+  const empty = [...(found.empty ?? []), ...untimed];
   const names = empty.slice(0, 3).join(", ") + (empty.length > 3 ? `, ${empty.length} in all` : "");
   if (benches.length === 0) {
     const why = empty.length === 0 ? "no benchmark in it" : `no result: ${names}`;

@@ -7,18 +7,20 @@ import { InputError } from "../../shared/errors.js";
 import { RECORD_SCHEMAS } from "../head.js";
 
 const time = z.number().positive();
+/** A coarse clock measures 0 for some calls. */
+const sample = z.number().min(0);
 
 export const foreignBenchSchema = z.strictObject({
   id: z.string().min(1),
   /** Nanoseconds of one call, one value a sample, as the file has them; empty where it has figures only. */
-  samplesNs: z.array(time),
+  samplesNs: z.array(sample),
   /** Samples behind the figures, as the tool counts them. */
   count: z.int().min(1),
   meanNs: time,
   /** Of the samples; null where there is one, or the tool does not tell. */
   stddevNs: z.number().min(0).nullable(),
-  medianNs: time.nullable(),
-  minNs: z.number().min(0).nullable(),
+  medianNs: sample.nullable(),
+  minNs: sample.nullable(),
   maxNs: time.nullable(),
 });
 

@@ -30,6 +30,10 @@ describe("an accept file", () => {
     expect(parseAccept("f", yaml, "2026-06-30")).toEqual([ENTRY]);
   });
 
+  it.each(["", "# none today", "accept:\n"])("without entries accepts nothing: %j", (yaml) => {
+    expect(parseAccept("f", yaml, "2026-01-01")).toEqual([]);
+  });
+
   it.each([
     ["the day after", () => parseAccept("f", text({}), "2026-07-01"), /expired on 2026-06-30.*ana/],
     ["an unknown field", () => parsed({ limits: 3 }), /accept\.0: .*limits/],
@@ -37,13 +41,8 @@ describe("an accept file", () => {
     ["a limit of nothing", () => parsed({ limit: 0 }), /accept\.0\.limit/],
     ["no date", () => parsed({ expires: "soon" }), /accept\.0\.expires/],
     ["a day that is none", () => parsed({ expires: "2026-02-30" }), /accept\.0\.expires/],
-    ["no YAML", () => parseAccept("f", "accept: [", "2026-01-01"), /is not valid YAML/],
-    ["nothing", () => parseAccept("f", "", "2026-01-01"), /the file/],
-    [
-      "aliases",
-      () => parseAccept("f", "a: &a [x]\naccept: [*a, *a]", "2026-01-01"),
-      /is not valid YAML/,
-    ],
+    ["no YAML", () => parseAccept("f", "accept: [", "2026-01-01"), /^f:1:10: /],
+    ["a list", () => parseAccept("f", "[]", "2026-01-01"), /the file/],
   ])("is refused in one line: %s", (_, read, message) => {
     expect(read).toThrow(InputError);
     expect(read).toThrow(message);

@@ -2,10 +2,12 @@
  * The accept file: slowdowns that somebody answers for, up to a limit, for some commits, until a day. It names
  * what is known and wanted; an entry whose day has passed is refused, so that none outlives its reason.
  */
-import { parse } from "yaml";
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { normalName } from "../../shared/text/decode.js";
+import { parseYaml } from "../../shared/text/yaml.js";
 import { rowName, type MeasureRow } from "./record.js";
 
 /** Read without being named, where it stands in the folder of the run. */
@@ -25,7 +27,7 @@ const entrySchema = z.strictObject({
   reason: word,
   owner: word,
   /** Last day on which it counts, as YYYY-MM-DD in UTC. */
-  expires: z.iso.date(),
+  expires: z.iso.date({ error: "must be a date as YYYY-MM-DD" }),
 });
 
 export const acceptSchema = z.strictObject({ accept: z.array(entrySchema).max(ENTRIES_MAX) });
@@ -40,12 +42,9 @@ export type AcceptEntry = z.infer<typeof entrySchema>;
 export function parseAccept(name: string, text: string, today: string): readonly AcceptEntry[] {
   if (text.length > CHARS_MAX)
     throw new InputError(`${name} has more than ${CHARS_MAX} characters`);
-  let value: unknown;
-  try {
-    value = parse(text, { maxAliasCount: 0, prettyErrors: false });
-  } catch (error) {
-    throw new InputError(`${name} is not valid YAML: ${(error as Error).message.split("\n")[0]}`);
-  }
+  // A file of comments alone, or one whose last entry was removed, accepts nothing.
+  const { value } = parseYaml(name, text);
+  if (value === null || isDeepStrictEqual(value, { accept: null })) return [];
   const found = acceptSchema.safeParse(value);
   if (!found.success) {
     const { path, message } = found.error.issues[0]!;
@@ -87,7 +86,7 @@ export async function applyAccept(
     (to === undefined || (await isAncestor(head, to)));
   return Promise.all(
     entries.map(async (entry): Promise<Accepted> => {
-      const named = rows.filter((row) => rowName(row) === entry.benchmark);
+      const named = rows.filter((row) => normalName(rowName(row)) === normalName(entry.benchmark));
       const row = named.find(({ verdict }) => verdict.state === "regressed") ?? named[0] ?? null;
       if (row === null) return { entry, row, outcome: "no such row" };
       if (row.verdict.state !== "regressed") return { entry, row, outcome: "not slower" };

@@ -97,7 +97,6 @@ it("a slowdown is accepted up to its limit, from a file of up to a million chara
   expect(() => parseAccept("f", "accept: []".padEnd(1e6 + 1), "")).toThrow(
     "more than 1000000 characters",
   );
-  expect(() => parseAccept("f", "a: &x 1\nb: *x", "")).toThrow("is not valid YAML");
   const row = {
     ...record.rows[1]!,
     verdict: { ...record.rows[1]!.verdict, state: "regressed" as const, delta: 0.1 },

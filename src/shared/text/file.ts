@@ -72,7 +72,9 @@ function contentOf(stored: Buffer, label: string, bytesMax: number): string {
   const bytes = unpacked(stored, label, bytesMax);
   const binary = binaryKind(bytes.subarray(0, HEAD_BYTES));
   if (binary !== undefined) throw new InputError(`${label} ${binary}`);
-  return textOf(bytes);
+  const text = textOf(bytes);
+  // Text that was copied from Markdown with its fence. The lines keep their numbers.
+  return text.startsWith("```") ? text.replace(/^```.*/, "").replace(/\n```\s*$/, "\n") : text;
 }
 
 function unpacked(bytes: Buffer, label: string, bytesMax: number): Buffer {
@@ -91,8 +93,8 @@ function unpacked(bytes: Buffer, label: string, bytesMax: number): Buffer {
 }
 
 function tooLarge(label: string, bytesMax: number, size?: number): InputError {
-  const has = size === undefined ? "more bytes" : `${size} bytes`;
-  return new InputError(`${label} has ${has}, ${bytesMax} is the limit`);
+  const has = size === undefined ? "too many" : size;
+  return new InputError(`${label} has ${has} bytes, ${bytesMax} is the limit`);
 }
 
 /** A path for a message of one line. A very long one loses its start, never the name of the file. */

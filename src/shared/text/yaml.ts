@@ -37,7 +37,12 @@ export function parseYaml(label: string, text: string): YamlContent {
     if (broken?.code === "MULTIPLE_DOCS") {
       throw failure(broken.pos[0], "a second document begins here; the file must contain one");
     }
-    if (broken !== undefined) throw failure(broken.pos[0], firstLine(broken));
+    if (broken !== undefined) {
+      // Text from a web page has them, and an editor shows them as blanks.
+      const space = /(?<=[: ]|^)\u00a0/m.exec(text);
+      if (space !== null) throw failure(space.index, "this is a no-break space; type a normal one");
+      throw failure(broken.pos[0], firstLine(broken));
+    }
     const expander = new AliasExpander(failure);
     expander.expand(document.contents);
     const lineOf = (path: readonly PropertyKey[]): number | undefined => {

@@ -1,0 +1,90 @@
+/** Text files as people save them, and YAML as people write it. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { gzipSync, zstdCompressSync } from "node:zlib";
+import { afterAll, describe, expect, it } from "vitest";
+import { pathLabel, readTextFile, readTextStream } from "./file.js";
+import { parseYaml } from "./yaml.js";
+
+const folder = mkdtempSync(join(tmpdir(), "hearsay-text-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function read(bytes: Buffer, bytesMax = 1000): string {
+  writeFileSync(join(folder, "f"), bytes);
+  return readTextFile(join(folder, "f"), { label: "f", bytesMax });
+}
+
+describe("a text file", () => {
+  const TEXT = "Büro\nMünchen\n";
+  const wide = (text: string): Buffer => Buffer.from(text, "utf16le");
+
+  it.each([
+    ["UTF-8 with a mark", Buffer.from(`\ufeff${TEXT}`)],
+    ["UTF-16 with a mark", wide(`\ufeff${TEXT}`)],
+    ["big-endian UTF-16 without a mark", wide(TEXT).swap16()],
+    ["Windows-1252", Buffer.from(TEXT, "latin1")],
+    ["two encodings", Buffer.concat([Buffer.from("Büro\n"), Buffer.from("München\n", "latin1")])],
+    ["two files, joined", Buffer.from("\ufeffBüro\r\n\ufeffMünchen\r")],
+    ["gzip", gzipSync(wide(TEXT))],
+    ["zstd", zstdCompressSync(TEXT)],
+  ])("is read from %s, also on stdin", async (_, bytes) => {
+    expect(read(bytes)).toBe(TEXT);
+    expect(await readTextStream(Readable.from([bytes.subarray(0, 3), bytes.subarray(3)]))).toBe(
+      TEXT,
+    );
+  });
+
+  it("loses the fence of Markdown, and keeps the numbers of its lines", () => {
+    expect(read(Buffer.from(`\`\`\`yaml\n${TEXT}\`\`\`\n`))).toBe(`\n${TEXT}`);
+  });
+
+  it.each([
+    ["f is UTF-32: save it as UTF-8", Buffer.from("\xff\xfe\0\0a\0\0\0", "latin1")],
+    ["f is not text", Buffer.from("\x89PNG\r\n\x1a\n\0\0", "latin1")],
+    ["f has 1001 bytes, 1000 is the limit", Buffer.alloc(1001, "a")],
+    ["f, unpacked, has too many bytes, 1000 is the limit", gzipSync("a".repeat(1001))],
+    ["f cannot be read: the packed file is truncated", gzipSync(TEXT).subarray(0, 15)],
+  ])("is refused: %s", (message, bytes) => {
+    expect(() => read(bytes)).toThrow(message);
+  });
+
+  it("is refused on a stream without end", async () => {
+    function* endless(): Generator<string> {
+      for (;;) yield "yes\n";
+    }
+    await expect(readTextStream(Readable.from(endless()), { bytesMax: 99 })).rejects.toThrow(
+      "stdin has too many bytes",
+    );
+  });
+
+  it("keeps its name in a message", () => {
+    expect(pathLabel(`${"deep/".repeat(99)}a\nb.json`)).toMatch(/^\.\.\..{180,190}\/a\?b\.json$/);
+  });
+});
+
+describe("YAML", () => {
+  it("merges mappings, and uses one alias a thousand times", () => {
+    const text = `base: &base { a: 1, b: 1 }\nruns:\n${"  - { <<: *base, b: 2 }\n".repeat(1000)}`;
+    const { value, templates } = parseYaml("f", text);
+    expect(value).toEqual({ base: { a: 1, b: 1 }, runs: Array(1000).fill({ a: 1, b: 2 }) });
+    expect(templates).toEqual(["base"]);
+  });
+
+  const laughs = Array.from(
+    { length: 9 },
+    (_, at) => `a${at + 1}: &a${at + 1} [${`*a${at},`.repeat(10)}]`,
+  );
+
+  it.each([
+    ['f:3:1: the key "a" occurs twice', "a: 1\nb: 2\na: 3"],
+    ['f:1:4: the alias "*b" has no anchor above it', "a: *b"],
+    ["is inside its own anchor", "a: &a [*a]"],
+    ["aliases expand to more than 1000000 values", ["a0: &a0 x", ...laughs].join("\n")],
+    ["f:2:1: a second document begins here", "a: 1\n---\na: 2"],
+    ["f:1:3: this is a no-break space", "a:\u00a01\nb: 2"],
+  ])("is refused: %s", (message, text) => {
+    expect(() => parseYaml("f", text)).toThrow(message);
+  });
+});
