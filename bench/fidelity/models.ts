@@ -3,6 +3,7 @@ import type { Samples } from "./samples.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";
 import { PRESETS } from "../../src/simulator/scenario/presets.js";
 import { completeGraph, inlinePlayer } from "../inline-trial.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 const TICK_MS = 1;
 /** A period of the event clock has ten steps, at whose ends beliefs are counted. */
@@ -116,7 +117,7 @@ export async function modelCluster(
     // At first all pongs are old: counting begins one timeout later.
     const from = (nodeTimeout / periodMs) * STEPS_PER_PERIOD + 1;
     const rest = requests.slice(from, crash * STEPS_PER_PERIOD);
-    const pings = rest.reduce((sum, count) => sum + count, 0);
+    const pings = sum(rest);
     samples.pingsPerSecond!.push(pings / nodes / ((rest.length * stepMs) / 1000));
     for (const [name, series] of [
       ["suspectedFirstMs", "suspectedShare"],

@@ -5,8 +5,16 @@ import { buildNetwork, type NetworkSpec } from "../../src/simulator/network/buil
 import { buildEnvironment } from "../../src/simulator/network/environment.js";
 import { paretoLatency } from "../../src/simulator/network/latency.js";
 import { inlinePlayer, type InlinePlayer } from "../inline-trial.js";
-import { exactly, meanOf } from "./source.js";
-import type { Effort, Estimate, Outcome, Parameters, PublishedSource } from "./source.js";
+import {
+  exactly,
+  meanOf,
+  type Effort,
+  type Estimate,
+  type Outcome,
+  type Parameters,
+  type PublishedSource,
+} from "./source.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 type Settings = Readonly<Record<string, number>>;
 
@@ -40,7 +48,6 @@ async function playerOf(
   return inlinePlayer("wasm", { protocol, nodes, network, clock, parameters, maxRounds: 2000 });
 }
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
-const sum = (counts: readonly number[]): number => counts.reduce((all, each) => all + each, 0);
 
 /** Seconds until a share of the nodes has the only transaction. @param fromMs by default from the first inv on */
 function secondsTo(

@@ -11,8 +11,9 @@ import {
   type Estimate,
   type Outcome,
   type Parameters,
+  type PublishedSource,
 } from "./source.js";
-import type { PublishedSource } from "./source.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 /**
  * Runs by effort: the tolerances are made for `full`; below it the standard errors are allowed for. With `normal` three
@@ -90,10 +91,6 @@ async function spreads(
   });
   played.set(key, all);
   return all;
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }
 
 /** Mean residue; where hardly a run leaves a node, the error is that of a share of all nodes. */

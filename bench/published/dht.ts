@@ -15,6 +15,7 @@ import {
   type Parameters,
   type PublishedSource,
 } from "./source.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 type Series = Readonly<Record<string, readonly number[]>>;
 type Given = Readonly<Record<string, number>>;
@@ -141,7 +142,7 @@ async function measureDeployed(_: Parameters, effort: Effort): Promise<Outcome> 
   const rules = Object.entries(parameters ?? {}).filter(([, value]) => typeof value === "number");
   const trials = await overStaticTables(7000, Object.fromEntries(rules) as Given, effort);
   const shares = trials.map((series) =>
-    [1, 2, 3].reduce((sum, hops) => sum + series[`hops${hops}Share`]!.at(-1)!, 0),
+    sum([1, 2, 3], (hops) => series[`hops${hops}Share`]!.at(-1)!),
   );
   return { measures: { share_found_within_3_hops: meanOf(shares) } };
 }

@@ -3,6 +3,7 @@ import { buildNetwork } from "../../src/simulator/network/build.js";
 import { inlinePlayer } from "../inline-trial.js";
 import { exactly } from "./source.js";
 import type { Outcome, Parameters, PublishedSource } from "./source.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 const SLOT_MS = 500;
 
@@ -66,7 +67,7 @@ async function legacy(producers: number, repetitions: number): Promise<Outcome> 
 
 /** The examples have two checks and a link between two producers: here one link, and one check that takes as long. */
 async function handover(offset: number, path: Readonly<Record<string, number>>): Promise<Outcome> {
-  const all = Object.values(path).reduce((sum, ms) => sum + ms, 0);
+  const all = sum(Object.values(path));
   const rules = { offset, validation: all - 1 };
   // Four producers are neighbours of each other.
   const at = await measures({ producers: 4, slots: 120, rules });

@@ -2,6 +2,7 @@
 import { InputError } from "../../src/shared/errors.js";
 import { playExactly, type ExactSettings } from "../../src/protocols/serf-event/exact-run.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 /** The model takes spread times ten times in a period, at the end of a step. */
 const STEPS_PER_PERIOD = 10;
@@ -19,7 +20,7 @@ export function eventsExactly(
   );
   return {
     spreadMsTo100: outcomes.map(({ spreadMs }) => {
-      const mean = spreadMs.reduce((sum, ms) => sum + ms, 0) / spreadMs.length;
+      const mean = sum(spreadMs) / spreadMs.length;
       return Math.ceil(mean / stepMs) * stepMs;
     }),
     deliveredShare: outcomes.map(({ deliveredShare }) => deliveredShare),

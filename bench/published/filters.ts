@@ -15,6 +15,7 @@ import {
   type Parameters,
   type PublishedSource,
 } from "./source.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 const KEYS = 100_000;
 const CHUNK = 100_000;
@@ -41,7 +42,7 @@ function falsePositives(
   let count = 0;
   while (found < wanted && count < asked) {
     const answers = hasMany(keysFrom(2 ** 31 + count, chunk));
-    found += answers.reduce((sum, answer) => sum + answer, 0);
+    found += sum(answers);
     count += chunk;
   }
   return shareOf(found, count);
@@ -173,7 +174,7 @@ export const stableFigures: PublishedSource = {
       zeros.push(filter.zeroShare());
       // Of new keys of the stream itself: each also fades cells, as the formula assumes.
       const unseen = filter.addUnseenMany(keysFrom(2 ** 31, 100_000));
-      rates.push(1 - unseen.reduce((sum, answer) => sum + answer, 0) / unseen.length);
+      rates.push(1 - sum(unseen) / unseen.length);
       filter.dispose();
     }
     return Promise.resolve({ measures: { zero_fraction: meanOf(zeros), fpr: meanOf(rates) } });

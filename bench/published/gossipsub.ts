@@ -5,6 +5,7 @@ import { buildEnvironment } from "../../src/simulator/network/environment.js";
 import { inlinePlayer } from "../inline-trial.js";
 import { exactly, meanOf } from "./source.js";
 import type { Effort, Estimate, Outcome, Parameters, PublishedSource } from "./source.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 const LOOPBACK_MS = 2;
 /**
@@ -168,7 +169,7 @@ async function nimInShadow(given: Parameters, effort: Effort): Promise<Outcome> 
         nodes: Number(given.nodes),
         dials: 12,
         latency: { latency: "uniform", latencyMsMin, latencyMsMax },
-        uplinkMbps: rangeOf(given.uplink_mbps).reduce((sum, rate) => sum + rate, 0) / 2,
+        uplinkMbps: sum(rangeOf(given.uplink_mbps)) / 2,
         heartbeatMs: 1000 * Number(given.heartbeat_s),
         parameters: { ...parameters, version },
       },

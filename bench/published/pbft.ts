@@ -3,6 +3,7 @@ import { buildEnvironment, type EnvironmentSpec } from "../../src/simulator/netw
 import { completeGraph, inlinePlayer } from "../inline-trial.js";
 import { exactly } from "./source.js";
 import type { Outcome, Parameters, PublishedSource } from "./source.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 /** Ticks of 1 ms, as long as a message takes: proposals arrive at 1, prepares at 2, commits at 3. */
 async function counts(
@@ -47,7 +48,7 @@ async function measure(parameters: Parameters): Promise<Outcome> {
   const before = isChange
     ? { view_change: exactly(all("viewChanges")), new_view: exactly(all("newViews")) }
     : { pre_prepare: exactly(all("prePrepares")) };
-  const total = prepare + commit + Object.values(before).reduce((sum, { value }) => sum + value, 0);
+  const total = prepare + commit + sum(Object.values(before), ({ value }) => value);
   return {
     measures: {
       ...before,

@@ -14,6 +14,7 @@ import {
   type Estimate,
   type PublishedSource,
 } from "./source.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 /** Heartbeats come at exponential intervals; 50 ticks to the mean keep whole ticks from mattering. */
 const MEAN_TICKS = 50;
@@ -94,7 +95,7 @@ async function detections(
     const { measures } = player.play(1 + seed).series;
     const { subjectsDown = [], awareShare = [] } = measures;
     const missing = subjectsDown.map((down, step) => down * (1 - awareShare[step]!));
-    const periods = missing.reduce((sum, share) => sum + share, 0) / STEPS_PER_PERIOD;
+    const periods = sum(missing) / STEPS_PER_PERIOD;
     return { periods, means: periods / meanAtCrash(measures) };
   });
 }

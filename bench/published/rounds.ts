@@ -8,6 +8,7 @@ import {
   type Outcome,
   type PublishedSource,
 } from "./source.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 const PROTOCOLS: Readonly<Record<string, string>> = {
   push: "push",
@@ -73,7 +74,7 @@ async function play(
     const result = player.play(seed);
     if (result.stopped !== "coverage") throw new Error(`seed ${seed} stopped: ${result.stopped}`);
     rounds.push(result.rounds);
-    copies.push(result.series.sent.reduce((sum, sent) => sum + sent, 0) / nodes);
+    copies.push(sum(result.series.sent) / nodes);
   }
   return {
     measures: {
@@ -97,7 +98,7 @@ async function measureGrowth(sizes: readonly number[], effort: Effort): Promise<
       const { sent, informed } = player.play(seed).series;
       if (sent.at(-1) !== 0) throw new Error(`seed ${seed} has not fallen silent`);
       if (informed.at(-1) !== nodes) throw new Error(`seed ${seed} left nodes without the rumor`);
-      samples.push(sent.reduce((total, count) => total + count, 0) / nodes);
+      samples.push(sum(sent) / nodes);
     }
     copies.push(meanOf(samples));
   }

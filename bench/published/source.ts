@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import type { ValidatedCase, ValidatedMeasure } from "../../src/records/validate/record.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 export type Parameters = Readonly<Record<string, unknown>>;
 
@@ -175,8 +176,8 @@ export function exactly(value: number): Estimate {
 }
 
 function moments(samples: readonly number[]): { mean: number; sd: number } {
-  const mean = samples.reduce((sum, value) => sum + value, 0) / samples.length;
-  const squares = samples.reduce((sum, value) => sum + (value - mean) ** 2, 0);
+  const mean = sum(samples) / samples.length;
+  const squares = sum(samples, (value) => (value - mean) ** 2);
   return { mean, sd: samples.length < 2 ? 0 : Math.sqrt(squares / (samples.length - 1)) };
 }
 

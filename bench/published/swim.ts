@@ -8,6 +8,7 @@ import { buildEnvironment, type EnvironmentSpec } from "../../src/simulator/netw
 import { completeGraph, inlinePlayer, type InlinePlayer } from "../inline-trial.js";
 import { exactly, meanOf, shareOf } from "./source.js";
 import type { Effort, Estimate, Outcome, Parameters, PublishedSource } from "./source.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 
 const PERIOD_TICKS = 200;
 /** The series has ten steps a period; a verdict comes one period after the ping. */
@@ -98,7 +99,7 @@ async function load(): Promise<Estimate> {
   const nodes = 1000;
   const maxRounds = 50;
   const { play } = await player(nodes, { subjects: 1 }, {}, { maxRounds });
-  const sent = play(1).series.requests.reduce((sum, count) => sum + count, 0);
+  const sent = sum(play(1).series.requests);
   return { value: sent / nodes / maxRounds, standardError: 0, runs: nodes * maxRounds };
 }
 

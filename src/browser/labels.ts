@@ -3,6 +3,7 @@ import type { Chart, Plugin } from "chart.js";
 import type { BarsModel } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
 import type { Theme } from "./theme.js";
+import { sum } from "../shared/statistics/sum.js";
 
 export interface Box {
   readonly left: number;
@@ -284,7 +285,7 @@ export function barTotals(model: BarsModel, theme: Theme): Plugin {
       ctx.fillStyle = theme.ink;
       ctx.textBaseline = "middle";
       model.rows.forEach((_, row) => {
-        const total = model.parts.reduce((sum, { values }) => sum + (values[row] ?? 0), 0);
+        const total = sum(model.parts, ({ values }) => values[row] ?? 0);
         const text = formatValue(total, model.x.format);
         ctx.fillText(text, x.getPixelForValue(total) + 6, y.getPixelForValue(row));
       });

@@ -3,6 +3,7 @@ import type { Chart, Plugin } from "chart.js";
 import type { ScatterModel } from "../report/chart.js";
 import { LABEL_HEIGHT, linePixels, overlaps, type Box, type Point } from "./labels.js";
 import type { Theme } from "./theme.js";
+import { sum } from "../shared/statistics/sum.js";
 
 interface Drawn extends Point {
   readonly options: { readonly radius: number };
@@ -104,7 +105,7 @@ function placeNames(
 }
 
 function crowdOf(mark: Mark, marks: readonly Mark[]): number {
-  return marks.reduce((sum, { x, y }) => sum + 1 / (20 + Math.hypot(x - mark.x, y - mark.y)), 0);
+  return sum(marks, ({ x, y }) => 1 / (20 + Math.hypot(x - mark.x, y - mark.y)));
 }
 
 function boxesAround({ x, y, radius }: Mark, width: number): Box[] {

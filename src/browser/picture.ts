@@ -8,6 +8,7 @@ import { loadMap } from "./map.js";
 import { arrivalLegend, drawKey, momentLabels } from "./picture-key.js";
 import { loadRaster, paint, plainLayout, type CellLayout, type Raster } from "./raster.js";
 import { mountSecondPicture } from "./second-picture.js";
+import { sum } from "../shared/statistics/sum.js";
 
 /** A whole playback takes so long, or less where there are few steps. */
 const PLAY_MS = 7000;
@@ -233,7 +234,7 @@ function showStep(panel: Panel, raster: Raster, step: number, layout: CellLayout
   const { picture, counts } = raster;
   paint(panel.canvas, raster, step, layout);
   panel.slider.value = String(step);
-  const informed = counts.subarray(1, step + 1).reduce((sum, count) => sum + count, 0);
+  const informed = sum(counts.subarray(1, step + 1));
   const moment = stepText(step, picture.stepUnit);
   const share = formatValue(informed / picture.nodes, "percent");
   panel.slider.setAttribute("aria-valuetext", `${moment}: ${share} informed`);

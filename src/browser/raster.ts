@@ -3,6 +3,7 @@ import type { Picture } from "../records/run/record.js";
 import { gilbertCells } from "../report/documents/run/gilbert.js";
 import { inflate } from "./inflate.js";
 import { byArrival, loadPlaces, type Places } from "./places.js";
+import { sum } from "../shared/statistics/sum.js";
 
 /** A picture without its packed pixels. */
 export type PictureShape = Omit<Picture, "data" | "places">;
@@ -78,7 +79,7 @@ export function rasterOf(picture: PictureShape, steps: Uint8Array, places?: Plac
  * share few colours. A step has the colour of its middle node.
  */
 function paletteOf(counts: Uint32Array): Uint32Array {
-  const informed = counts.subarray(1).reduce((sum, count) => sum + count, 0);
+  const informed = sum(counts.subarray(1));
   const palette = new Uint32Array(256);
   palette[0] = pixel(GROUND);
   let before = 0;

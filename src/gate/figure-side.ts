@@ -4,6 +4,7 @@ import { median } from "../shared/statistics/quantile.js";
 import type { FigureReply, FigureRequest, SizedTime } from "./figure-messages.js";
 import { allocatedBytes } from "./garbage.js";
 import { serveStream } from "./open-loop.js";
+import { sum } from "../shared/statistics/sum.js";
 
 type Run = () => unknown;
 type Loop = (run: Run, calls: number) => number;
@@ -64,7 +65,7 @@ export class FigureSide {
       cpuNs.push(((user + system) * 1000) / calls);
     }
     const heapBytes = Math.max(0, allocatedBytes() - before) / (USAGE_BLOCKS * calls);
-    return { cpuNs: cpuNs.reduce((sum, ns) => sum + ns, 0) / USAGE_BLOCKS, heapBytes };
+    return { cpuNs: sum(cpuNs) / USAGE_BLOCKS, heapBytes };
   }
 
   async #growth(): Promise<readonly SizedTime[] | null> {

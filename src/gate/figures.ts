@@ -7,6 +7,7 @@ import { leastSquares } from "../shared/statistics/regression.js";
 import type { FigureReply, FigureRequest, SizedTime } from "./figure-messages.js";
 import type { Stream } from "./open-loop.js";
 import { plainVerdict } from "./verdicts.js";
+import { sum } from "../shared/statistics/sum.js";
 
 interface Metric {
   readonly metric: string;
@@ -55,7 +56,7 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
     request: ({ calls }) => ({ figure: "usage", calls }),
     values: (replies, { calls }) => {
       const mean = (of: "cpuNs" | "heapBytes"): number =>
-        replies.reduce((sum, { usage }) => sum + usage![of], 0) / replies.length;
+        sum(replies, ({ usage }) => usage![of]) / replies.length;
       return [mean("cpuNs") || null, Math.max(mean("heapBytes"), HEAP_SEEN_BYTES / calls)];
     },
   },
@@ -164,7 +165,7 @@ function checkDigests(replies: Readonly<Record<"base" | "head", readonly FigureR
 
 /** Additional rows of each target. */
 export function figureCount(names: readonly FigureName[]): number {
-  return names.reduce((sum, name) => sum + FIGURES[name].metrics.length, 0);
+  return sum(names, (name) => FIGURES[name].metrics.length);
 }
 
 /**

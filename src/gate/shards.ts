@@ -5,6 +5,7 @@
 import { createHash } from "node:crypto";
 import { InputError } from "../shared/errors.js";
 import type { MeasureRecord } from "../records/timing/record.js";
+import { mean, sum } from "../shared/statistics/sum.js";
 
 export interface ShardChoice {
   /** From 1. */
@@ -30,7 +31,7 @@ export function shardOf(
     );
   }
   const known = distinct.flatMap((name) => pastMs.get(name) ?? []);
-  const typical = known.length === 0 ? 1 : known.reduce((sum, ms) => sum + ms, 0) / known.length;
+  const typical = known.length === 0 ? 1 : mean(known);
   const works = distinct
     .map((name) => ({ name, ms: pastMs.get(name) ?? typical, hash: hashOf(name) }))
     .toSorted((a, b) => b.ms - a.ms || (a.hash < b.hash ? -1 : 1));
@@ -51,7 +52,7 @@ export function pastTimes(records: readonly MeasureRecord[]): Map<string, number
     if (scope === "canary") continue;
     // "a/b/wasm" is an arm of the benchmark "a/b".
     const name = id.slice(0, Math.max(0, id.lastIndexOf("/")));
-    const ms = rounds.reduce((sum, { costMs }) => sum + costMs, 0);
+    const ms = sum(rounds, ({ costMs }) => costMs);
     times.set(name, (times.get(name) ?? 0) + ms);
   }
   return times;

@@ -5,6 +5,7 @@ import { bcaInterval } from "../shared/statistics/bootstrap.js";
 import type { SideCalls } from "./block-size.js";
 import { childSeed, uniform } from "./random.js";
 import { quadLogRatio, roundLogRatio } from "../shared/statistics/quads.js";
+import { sum } from "../shared/statistics/sum.js";
 
 export interface VarianceSplit {
   /** Part of the variance of a round's median that its quads cause: mean over rounds of 1.57 var / N. */
@@ -80,11 +81,11 @@ function msOf(quad: Quad, { base, head }: SideCalls): number {
 }
 
 function meanOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
+  return sum(values) / values.length;
 }
 
 function varianceOf(values: readonly number[]): number {
   const mean = meanOf(values);
-  const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
+  const squares = sum(values, (value) => (value - mean) ** 2);
   return values.length < 2 ? 0 : squares / (values.length - 1);
 }

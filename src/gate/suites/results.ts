@@ -1,6 +1,7 @@
 /** Times in the format of tinybench, which vitest prints, stores and compares: milliseconds, and calls in a second. */
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { quantile } from "../../shared/statistics/quantile.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 /** tinybench's `Statistics`; its documentation says what each is. */
 export interface Statistics {
@@ -61,8 +62,7 @@ export function resultOf(name: string, ms: readonly number[], centre?: number): 
 export function statisticsOf(samples: readonly number[]): Statistics {
   const sorted = samples.toSorted((a, b) => a - b);
   const count = sorted.length;
-  const average = (values: readonly number[]): number =>
-    values.reduce((sum, value) => sum + value, 0) / values.length;
+  const average = (values: readonly number[]): number => sum(values) / values.length;
   const mean = average(sorted);
   const df = count - 1;
   const variance = df === 0 ? 0 : (average(sorted.map((each) => (each - mean) ** 2)) * count) / df;

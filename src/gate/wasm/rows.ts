@@ -20,6 +20,7 @@ import {
 } from "./messages.js";
 import type { MemoryPlan } from "./memory.js";
 import { sampled } from "./sampled.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 export interface RowsPlan extends MemoryPlan {
   readonly quads: number;
@@ -182,7 +183,7 @@ async function play(
     for (const arm of [first, second, second, first]) {
       times[arm].push((await pair[arm].ask({ ask: "block", calls })).ns!);
     }
-    const logs = (arm: Arm): number => times[arm].reduce((sum, ns) => sum + Math.log(ns), 0) / 2;
+    const logs = (arm: Arm): number => sum(times[arm], (ns) => Math.log(ns)) / 2;
     changes.push(logs("ts") - logs("wasm"));
     for (const arm of ARMS) blocks[arm].push(...times[arm]);
   }

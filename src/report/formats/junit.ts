@@ -1,5 +1,6 @@
 /** Records as JUnit XML: wrong results and failed validations are failures; nothing is judged by time. */
 import { escape } from "../escape.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 export interface JunitCase {
   readonly suite: string;
@@ -26,7 +27,7 @@ ${body.join("")}</testsuites>
 function countsOf(cases: readonly JunitCase[]): string {
   const count = (outcome: JunitCase["outcome"]): number =>
     cases.filter((each) => each.outcome === outcome).length;
-  const seconds = cases.reduce((sum, each) => sum + each.seconds, 0);
+  const seconds = sum(cases, (each) => each.seconds);
   return `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}" time="${decimal(seconds)}"`;
 }
 

@@ -4,6 +4,7 @@
  */
 import { invariant } from "../errors.js";
 import { studentTQuantile } from "./distributions.js";
+import { sum } from "./sum.js";
 
 /** Lower and upper end; both null where fewer than two samples leave it open. */
 export type Interval = [low: number | null, high: number | null];
@@ -93,10 +94,4 @@ export function ratioOfMeans(
   const freedom = variance ** 2 / sum(spent, (each) => each);
   const reach = studentTQuantile(0.975, freedom) * Math.sqrt(variance);
   return { ratio, ci95: [ratio * Math.exp(-reach), ratio * Math.exp(reach)] };
-}
-
-function sum(values: readonly number[], term: (value: number) => number): number {
-  let total = 0;
-  for (const value of values) total += term(value);
-  return total;
 }

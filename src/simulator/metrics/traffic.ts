@@ -1,5 +1,6 @@
 /** The cost of spreading: messages, bytes, losses and redundancy of one trial. */
 import type { Metrics, TrialCounts } from "./counts.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 /** Bytes on the wire of a message that carries the rumor and of one that does not. */
 export interface MessageBytes {
@@ -19,10 +20,10 @@ const MS_PER_SECOND = 1000;
  */
 export function trafficMetrics(counts: TrialCounts, size: MessageBytes): Metrics {
   const { nodes } = counts;
-  const messages = total(counts.sent);
-  const requests = total(counts.requests);
-  const lost = total(counts.lost);
-  const bytes = messages * size.rumor + requests * size.control + total(counts.bytes ?? []);
+  const messages = sum(counts.sent);
+  const requests = sum(counts.requests);
+  const lost = sum(counts.lost);
+  const bytes = messages * size.rumor + requests * size.control + sum(counts.bytes ?? []);
   const newlyInformed = (counts.informed.at(-1) ?? 1) - 1;
   return {
     messages,
@@ -32,15 +33,11 @@ export function trafficMetrics(counts: TrialCounts, size: MessageBytes): Metrics
     bytes,
     bytesPerNode: bytes / nodes,
     redundancy:
-      (counts.redundant ? total(counts.redundant) : messages - lost - newlyInformed) / nodes,
+      (counts.redundant ? sum(counts.redundant) : messages - lost - newlyInformed) / nodes,
   };
 }
 
 /** bytesPerNodeSecond: what a node sent in a second of simulated time. @param ms length of the trial */
 export function byteRate({ bytesPerNode }: Metrics, ms: number): Metrics {
   return { bytesPerNodeSecond: ms > 0 ? (Number(bytesPerNode) * MS_PER_SECOND) / ms : null };
-}
-
-function total(counts: readonly number[]): number {
-  return counts.reduce((sum, count) => sum + count, 0);
 }

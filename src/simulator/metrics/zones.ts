@@ -1,5 +1,6 @@
 /** Traffic between data centres and between racks, for networks that have them. */
 import type { Metrics } from "./counts.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 /** Bytes of each step of a trial on a network with zones. */
 export interface ZoneCounts {
@@ -15,17 +16,13 @@ export interface ZoneCounts {
  * - crossDcShare, crossRackShare: of all bytes carried; null when there were none
  */
 export function zoneMetrics(counts: ZoneCounts): Metrics {
-  const carried = total(counts.carriedBytes);
-  const crossDcBytes = total(counts.crossDcBytes);
-  const crossRackBytes = total(counts.crossRackBytes);
+  const carried = sum(counts.carriedBytes);
+  const crossDcBytes = sum(counts.crossDcBytes);
+  const crossRackBytes = sum(counts.crossRackBytes);
   return {
     crossDcBytes,
     crossDcShare: carried > 0 ? crossDcBytes / carried : null,
     crossRackBytes,
     crossRackShare: carried > 0 ? crossRackBytes / carried : null,
   };
-}
-
-function total(counts: readonly number[]): number {
-  return counts.reduce((sum, count) => sum + count, 0);
 }

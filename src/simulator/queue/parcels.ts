@@ -14,6 +14,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { cacheFolder } from "../compile/folder.js";
 import { InputError } from "../../shared/errors.js";
 import { formatBytes } from "../../shared/units.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 export interface Parcel {
   /** 64 hex digits over the content. */
@@ -30,7 +31,7 @@ export function packFiles(files: readonly string[]): Parcel {
   const packed = Object.fromEntries(
     files.map((file) => [basename(file), gzipSync(readFileSync(file)).toString("base64")]),
   );
-  const bytes = Object.values(packed).reduce((sum, { length }) => sum + length, 0);
+  const bytes = sum(Object.values(packed), ({ length }) => length);
   if (bytes > PARCEL_BYTES_MAX) {
     throw new InputError(
       `${files[0]} must have at most ${formatBytes(PARCEL_BYTES_MAX)} when packed to go through the queue, got ${formatBytes(bytes)}`,

@@ -2,6 +2,7 @@
 import type { GoalRecord, TrialRecord } from "../../records/run/record.js";
 import { judgeGoal, type GoalResult } from "../metrics/goals.js";
 import type { Scenario } from "../scenario/scenario.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const MS_PER_HOUR = 3_600_000;
 
@@ -19,7 +20,7 @@ export function hoursOf({ clock }: Pick<Scenario, "clock">, { series }: TrialRec
 /** @param trials of one backend: both leave the same values */
 export function goalResults(scenario: Scenario, trials: readonly TrialRecord[]): GoalRecord[] {
   const { goals = [] } = scenario;
-  const hours = trials.reduce((sum, trial) => sum + hoursOf(scenario, trial), 0);
+  const hours = sum(trials, (trial) => hoursOf(scenario, trial));
   return goals.map((goal) => {
     const values = trials.map((trial) => measured(trial, goal.measure));
     return goalRecord(judgeGoal(goal, { values, hours }));

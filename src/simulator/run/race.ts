@@ -5,6 +5,7 @@
  */
 import { judgeGoal, worstState, type Goal, type GoalResult } from "../metrics/goals.js";
 import { meanInterval } from "../../shared/statistics/interval.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 /** Results of a trial: the cost, the measure of each goal in their order, and the simulated hours. */
 export interface RaceTrial {
@@ -73,7 +74,7 @@ export class Race {
   }
 
   get trials(): number {
-    return this.#trials.reduce((sum, each) => sum + each.length, 0);
+    return sum(this.#trials, (each) => each.length);
   }
 
   /**
@@ -87,7 +88,7 @@ export class Race {
       })
       .sort((a, b) => a.limit - b.limit);
     const hours = this.#trials.flat().map((trial) => trial.hours);
-    const total = hours.reduce((sum, each) => sum + each, 0);
+    const total = sum(hours);
     if (goal === undefined || total === 0) return undefined;
     const needed = -Math.log(1 - LOOK_LEVEL) / goal.limit;
     return { goal, trials: Math.ceil((needed * hours.length) / total) };
@@ -164,7 +165,7 @@ export class Race {
     const costs = trials.map(({ cost }) => cost);
     const known = costs.filter((cost) => cost !== null);
     const isWhole = known.length === trials.length && trials.length > 0;
-    const hours = trials.reduce((sum, each) => sum + each.hours, 0);
+    const hours = sum(trials, (each) => each.hours);
     const goals = this.#options.goals.map((goal, index) => {
       const values = trials.map((trial) => trial.values[index] ?? null);
       return this.#atLook(judgeGoal(goal, { values, hours }, LOOK_LEVEL));

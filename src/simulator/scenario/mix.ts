@@ -6,6 +6,7 @@ import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { MixPart } from "../../protocols/protocol.js";
 import { parseDuration } from "../network/duration.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const PERCENT = { min: 0, max: 100, unit: "%" } as const;
 const FORM = /^(.+\.wasm)(?::([\d.]+)%|@(.+?)(?:\.\.(.+))?)$/i;
@@ -32,7 +33,7 @@ export function parseMix(field: string, text: string): readonly [file: string, p
 
 /** @throws InputError when the shares are more than 100 % together */
 export function checkShares(field: string, parts: readonly MixPart[]): void {
-  const percent = parts.reduce((sum, part) => sum + ("share" in part ? 100 * part.share : 0), 0);
+  const percent = sum(parts, (part) => ("share" in part ? 100 * part.share : 0));
   if (Math.round(percent) > 100)
     throw new InputError(`${field}: the shares must be at most 100 % together, got ${percent} %`);
 }

@@ -5,6 +5,7 @@ import type { Settings } from "../settings/setting.js";
 import { GROUPS as TABLES, RUN } from "../settings/table.js";
 import { formatCount } from "../../shared/units.js";
 import type { PlainSettings, ScenarioSettings } from "./schema.js";
+import { listInWords } from "../../shared/words.js";
 
 export type Value = number | string | boolean;
 
@@ -89,7 +90,7 @@ export function valuesText(values: readonly Value[]): string {
   const isRun =
     values.length > 2 && values.every((value, index) => value === Number(values[0]) + index);
   if (isRun) return `${texts[0]} to ${texts.at(-1)}`;
-  return texts.length === 1 ? texts[0]! : `${texts.slice(0, -1).join(", ")} and ${texts.at(-1)}`;
+  return listInWords(texts);
 }
 
 /** Heading of a setting in a table: the name of its flag or parameter, and its unit. */

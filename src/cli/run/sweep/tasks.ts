@@ -24,6 +24,7 @@ import { formatCount } from "../../../shared/units.js";
 import { scenarioNotes, settingNotes } from "../scenario-notes.js";
 import type { Scenario } from "../../../simulator/scenario/scenario.js";
 import type { Context } from "../../frame/context.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 /** Summaries need one backend; both are played where they are asked for. */
 const BELOW: SettingsLayer = {
@@ -53,7 +54,7 @@ export function sweepOf(
     );
   }
   if (parts.length === 1) return parts[0];
-  checkVariants(parts.reduce((sum, { variants }) => sum + variants.length, 0));
+  checkVariants(sum(parts, ({ variants }) => variants.length));
   const names = suite.scenarios.map(({ settings }) => settings.name ?? "");
   const variants = parts.flatMap((part, index) =>
     part.variants.map((each) => ({ ...each, values: [names[index]!, ...each.values] })),

@@ -2,6 +2,7 @@
 import { goalsOf } from "../../goals.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Run } from "./runs.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 /** A case for each run: wrong where the backends disagree or a goal is missed. */
 export function runCases(runs: readonly Run[]): JunitCase[] {
@@ -26,7 +27,7 @@ export function runCases(runs: readonly Run[]): JunitCase[] {
     return {
       suite: scenario.protocol,
       name: label,
-      seconds: ms.reduce((sum, each) => sum + each, 0) / 1000,
+      seconds: sum(ms) / 1000,
       outcome,
       message,
     };

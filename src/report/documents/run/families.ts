@@ -1,6 +1,7 @@
 /** Runs as families of OpenMetrics. */
 import type { Family } from "../../formats/openmetrics.js";
 import type { RunRecord } from "../../../records/run/record.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 export function runFamilies(records: readonly RunRecord[]): Family[] {
   const arms = records.flatMap(({ id, scenario, arms: all }) =>
@@ -73,5 +74,5 @@ export function runFamilies(records: readonly RunRecord[]): Family[] {
 
 function meanOf(values: readonly number[]): number | null {
   if (values.length === 0) return null;
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
+  return sum(values) / values.length;
 }

@@ -4,6 +4,7 @@ import type { Picture, RunRecord } from "../../../records/run/record.js";
 import { countLosses, type LossCounts } from "./loss-data.js";
 import type { Run } from "./runs.js";
 import { unpack } from "../../unpack.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 /** Of a place: its nodes, latitude and longitude. */
 const PLACE_BYTES = 8;
@@ -61,7 +62,7 @@ export function recordsWithin(runs: readonly Run[], { leftOut }: Pictures): RunR
 }
 
 function lengthOf(...texts: readonly (string | undefined)[]): number {
-  return texts.reduce((sum, text) => sum + (text?.length ?? 0), 0);
+  return sum(texts, (text) => text?.length ?? 0);
 }
 
 /** Places must be whole, and hold exactly the picture's nodes. */

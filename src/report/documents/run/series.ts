@@ -1,15 +1,17 @@
 /** The series of trials in the records that a page carries for its downloads: left out where a browser would choke on them. */
 import type { RunRecord } from "../../../records/run/record.js";
 import { numbersIn } from "../../../records/record-text.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 /** Numbers on a page, some 3 MB. Its charts are drawn from the whole records. */
 const NUMBERS_MAX = 500_000;
 
 /** Whether the page's records come without their series. */
 export function areSeriesLeftOut(records: readonly RunRecord[]): boolean {
-  const numbers = records
-    .flatMap(({ arms }) => arms.flatMap(({ trials }) => trials))
-    .reduce((sum, trial) => sum + numbersIn(trial), 0);
+  const numbers = sum(
+    records.flatMap(({ arms }) => arms.flatMap(({ trials }) => trials)),
+    (trial) => numbersIn(trial),
+  );
   return numbers > NUMBERS_MAX;
 }
 

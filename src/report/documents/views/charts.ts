@@ -4,6 +4,8 @@ import type { Axis, ChartWithTable, LineSeries } from "../../chart.js";
 import { formatValue, type Format } from "../../format.js";
 import { curveTable } from "../run/charts/over-time.js";
 import { logBounds } from "../../log-bounds.js";
+import { sum } from "../../../shared/statistics/sum.js";
+import { listInWords } from "../../../shared/words.js";
 
 /** An overlay with the label that no other has, and its style. */
 export interface LabelledOverlay {
@@ -143,8 +145,7 @@ function lineOf(
   if (shown.length === 0) return undefined;
   const sorted = shown.sort(([a], [b]) => a - b);
   const count = overlay.trials.length;
-  const mean = (all: readonly number[]): number =>
-    Number((all.reduce((sum, value) => sum + value, 0) / count).toPrecision(6));
+  const mean = (all: readonly number[]): number => Number((sum(all) / count).toPrecision(6));
   const line = sorted.map(([x, all]): Point => [x, mean(all)]);
   if (count < 2) return { label, style, points: line };
   const band = sorted.map(([x, all]) => {
@@ -156,7 +157,7 @@ function lineOf(
 }
 
 function inDegreeShares({ inDegree }: ViewTrial): Point[] {
-  const nodes = inDegree.reduce((sum, count) => sum + count, 0);
+  const nodes = sum(inDegree);
   return inDegree.map((count, degree): Point => [degree, count / nodes]);
 }
 
@@ -169,7 +170,7 @@ function summaryOf(
       const [degree] = points.reduce((best, point) => (point[1] > best[1] ? point : best));
       return `${degree} in ${label}`;
     });
-    return `The most common in-degree is ${listed(peaks)}.`;
+    return `The most common in-degree is ${listInWords(peaks)}.`;
   }
   const ends = series
     .map(({ label, points }) => ({ label, value: points.at(-1)![1] }))
@@ -179,10 +180,4 @@ function summaryOf(
   const lowest = `At the end ${before} ${text(low.value)}${after} in ${low.label}`;
   if (low === high) return `${lowest}.`;
   return `${lowest} and ${text(high.value)} in ${high.label}.`;
-}
-
-export function listed(parts: readonly string[]): string {
-  return parts.length < 2
-    ? (parts[0] ?? "")
-    : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)!}`;
 }

@@ -12,8 +12,10 @@ import {
 import type { Csv } from "../../formats/csv.js";
 import { formatValue, plural } from "../../format.js";
 import type { ViewsRecord } from "../../../records/views/record.js";
-import { listed, viewCharts, type LabelledOverlay } from "./charts.js";
+import { viewCharts, type LabelledOverlay } from "./charts.js";
 import { labelledOverlays, overlaysTable, overlayTimesTable } from "./tables.js";
+import { mean, sum } from "../../../shared/statistics/sum.js";
+import { listInWords } from "../../../shared/words.js";
 
 export function viewsContent(
   records: readonly ViewsRecord[],
@@ -62,8 +64,10 @@ export function viewsContent(
         suite: protocol,
         name: label,
         seconds:
-          trials.flatMap(({ arms }) => arms).reduce((sum, { elapsedMs }) => sum + elapsedMs, 0) /
-          1000,
+          sum(
+            trials.flatMap(({ arms }) => arms),
+            ({ elapsedMs }) => elapsedMs,
+          ) / 1000,
         outcome: digestsEqual === false ? "failure" : "passed",
         message: digestsEqual === false ? "the digests of the backends differ" : "",
       })),
@@ -135,9 +139,9 @@ function answerOf(overlays: readonly LabelledOverlay[]): string {
     ({ label, rounds }) =>
       `${label} in ${formatValue(rounds, "number")} ${rounds === 1 ? "round" : "rounds"}`,
   );
-  const some = others.length === 0 ? "" : `${listed(others)} still had some at the end`;
+  const some = others.length === 0 ? "" : `${listInWords(others)} still had some at the end`;
   if (whole.length === 0) return `After the crash no overlay removed all dead links.`;
-  return `After the crash all dead links were removed by ${listed(times)}${some === "" ? "" : `; ${some}`}.`;
+  return `After the crash all dead links were removed by ${listInWords(times)}${some === "" ? "" : `; ${some}`}.`;
 }
 
 /** Rounds after a crash until no dead link is left, mean over trials: Infinity if one trial keeps some, NaN without a crash. */
@@ -147,14 +151,14 @@ function healingRounds(trials: LabelledOverlay["overlay"]["trials"]): number {
       ? Number.NaN
       : (healing.find(({ deadLinksPerNode }) => deadLinksPerNode === 0)?.round ?? Infinity),
   );
-  return rounds.reduce((sum, each) => sum + each, 0) / rounds.length;
+  return mean(rounds);
 }
 
 function evenText(overlays: readonly LabelledOverlay[]): string {
   const [even] = overlays
     .map(({ label, overlay: { trials } }) => ({
       label,
-      sd: trials.reduce((sum, { points }) => sum + points.at(-1)!.inDegreeSd, 0) / trials.length,
+      sd: mean(trials, ({ points }) => points.at(-1)!.inDegreeSd),
     }))
     .sort((a, b) => a.sd - b.sd);
   const lead = overlays.length === 1 ? "The in-degrees of" : "In-degrees are the most even in";

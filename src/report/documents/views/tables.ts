@@ -4,6 +4,7 @@ import type { LabelledOverlay } from "./charts.js";
 import { formatMean, formatValue, type Format } from "../../format.js";
 import { figureColumns, type Table, withShort, type ShortColumn } from "../../table.js";
 import { meanInterval } from "../../../shared/statistics/interval.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 /** Name, numbered where records repeat it. */
 export function labelledOverlays(records: readonly ViewsRecord[]): LabelledOverlay[] {
@@ -120,8 +121,8 @@ function meanOf(trials: Overlay["trials"]) {
   return (of: (trial: ViewTrial) => number | undefined, format: Format): string => {
     const values = trials.flatMap((trial) => of(trial) ?? []);
     if (values.length < trials.length || values.length === 0) return "–";
-    const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
-    const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
+    const mean = sum(values) / values.length;
+    const squares = sum(values, (value) => (value - mean) ** 2);
     if (values.length < 2 || squares === 0) return formatValue(mean, format);
     return formatMean(mean, Math.sqrt(squares / (values.length - 1)), format);
   };

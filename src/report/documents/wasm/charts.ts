@@ -15,6 +15,7 @@ import { figureColumns } from "../../table.js";
 import { headlineScopes } from "./parts.js";
 import { breakEvenText, SCOPE_LABELS, startLabel, timeText } from "./tables.js";
 import { logBounds } from "../../log-bounds.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 /** Three parts: what a look can tell apart. The table of phases has each alone. */
 const START_PARTS: readonly { label: string; phases: readonly WasmPhase[] }[] = [
@@ -30,12 +31,11 @@ export function startCharts(starts: readonly WasmStart[]): ChartWithTable[] {
     const own = starts.filter((start) => start.kernel === kernel);
     const rows = own.map(startLabel);
     const medianMs = (start: WasmStart, wanted: readonly WasmPhase[]): number =>
-      start.phases
-        .filter(({ phase }) => wanted.includes(phase))
-        .reduce((sum, { median }) => sum + median / 1e6, 0);
-    const totals = own.map((start) =>
-      START_PARTS.reduce((sum, { phases }) => sum + medianMs(start, phases), 0),
-    );
+      sum(
+        start.phases.filter(({ phase }) => wanted.includes(phase)),
+        ({ median }) => median / 1e6,
+      );
+    const totals = own.map((start) => sum(START_PARTS, ({ phases }) => medianMs(start, phases)));
     const of = (arm: "wasm" | "ts"): number | undefined =>
       totals[own.findIndex((start) => start.arm === arm && start.variant === "default")];
     const [wasm, ts] = [of("wasm"), of("ts")];

@@ -26,6 +26,7 @@ import {
   sizeTable,
   tiersTable,
 } from "./tables.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 /** @param records of one or more runs; of each part the latest is shown, sizes are compared */
 export function wasmContent(
@@ -64,7 +65,7 @@ export function wasmContent(
         scopes.map(({ kernel, scope, arms }) => ({
           suite: kernel,
           name: scope,
-          seconds: arms.reduce((sum, { median }) => sum + median, 0) / 1e9,
+          seconds: sum(arms, ({ median }) => median) / 1e9,
           outcome: "passed",
           message: "",
         })),

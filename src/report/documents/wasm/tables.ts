@@ -17,6 +17,7 @@ import {
 import { formatBytes, formatCount } from "../../../shared/units.js";
 import { formatValue } from "../../format.js";
 import { figureColumns, type Table, withShort, type ShortColumn } from "../../table.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 /** Functions and movers that a table tells. */
 const TOP = 20;
@@ -280,7 +281,7 @@ export function sizeTable(size: ModuleSize, against: ModuleSize | null): Table {
     // A module may have several custom sections of one name.
     ...[...Map.groupBy(sections, ({ name }) => name)].map(([name, all]): [string, number] => [
       `section ${name}`,
-      all.reduce((sum, { bytes }) => sum + bytes, 0),
+      sum(all, ({ bytes }) => bytes),
     ]),
   ];
   const now = rowsOf(size);

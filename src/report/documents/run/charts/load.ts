@@ -4,6 +4,7 @@ import { focused, focusOf, focusText } from "../focus.js";
 import { formatValue } from "../../../format.js";
 import type { Run } from "../runs.js";
 import { figureColumns } from "../../../table.js";
+import { sum } from "../../../../shared/statistics/sum.js";
 
 /** Maximum over median beyond which the x axis is logarithmic. */
 const SKEW = 50;
@@ -62,7 +63,7 @@ export function loadChart(runs: readonly Run[]): ChartWithTable | undefined {
 }
 
 function atLeast(edges: readonly number[], bins: readonly number[]): [number, number][] {
-  const nodes = bins.reduce((sum, bin) => sum + bin, 0);
+  const nodes = sum(bins);
   const points: [number, number][] = [];
   let above = nodes;
   bins.forEach((bin, index) => {

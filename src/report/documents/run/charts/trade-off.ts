@@ -10,6 +10,7 @@ import { meanOf } from "../runs.js";
 import { figureColumns, type Table } from "../../../table.js";
 import { frontOf, TRADE_OFF_PERCENT, type TradeOff, type TradeOffPoint } from "../trade-off.js";
 import { logBounds } from "../../../log-bounds.js";
+import { listInWords } from "../../../../shared/words.js";
 
 /** Residues from which a ring starts to grow, and where it is largest. */
 const RING_RESIDUE_MIN = 1e-7;
@@ -136,14 +137,7 @@ function tradeOffSummary(tradeOff: TradeOff): string {
   const one = missed === 0 ? "No run" : `No run that reaches ${TRADE_OFF_PERCENT} %`;
   const lead = front.length === 1 ? `${one} is as fast or as cheap as` : "Nothing beats";
   const rest = front.length === 1 ? "" : " in both speed and cost";
-  return `${lead} ${listed(names)}${rest}.${never}`;
-}
-
-/** "a, b and c". */
-function listed(names: readonly string[]): string {
-  return names.length < 2
-    ? names.join("")
-    : `${names.slice(0, -1).join(", ")} and ${names.at(-1)!}`;
+  return `${lead} ${listInWords(names)}${rest}.${never}`;
 }
 
 /** Fastest first, those that never got there last. */
