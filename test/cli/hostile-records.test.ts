@@ -64,7 +64,7 @@ function importRecord(text: string): object {
   };
 }
 
-function measureRecord(text: string): MeasureRecord {
+function timingRecord(text: string): MeasureRecord {
   const { header, rows } = drawnRecord([{ id: text, percent: 5 }]);
   const { commits: _, ...rest } = header;
   return { header: { ...rest, command: text, commits: { base: text, head: text } }, rows };
@@ -75,8 +75,8 @@ const KINDS: readonly (readonly [kind: string, text: string, args: readonly stri
   ["run", JSON.stringify(run), ["report", "FILE", "--md"]],
   ["bench", JSON.stringify(benchRecord("x")), ["report", "FILE", "--md"]],
   ["validate", JSON.stringify(validateRecord("x")), ["report", "FILE", "--md"]],
-  ["measure", renderMeasureRecord(measureRecord("x")), ["explain", "x", "FILE"]],
-  ["measure, merged", renderMeasureRecord(measureRecord("x")), ["merge", "FILE", "-o", "FILE.out"]],
+  ["measure", renderMeasureRecord(timingRecord("x")), ["explain", "x", "FILE"]],
+  ["measure, merged", renderMeasureRecord(timingRecord("x")), ["merge", "FILE", "-o", "FILE.out"]],
 ];
 
 /** A field of its first object. */
@@ -192,7 +192,7 @@ describe.each(TEXTS)("names like %j", (text) => {
 
   it("are harmless in what merge and explain print", async () => {
     const file = join(emptyFolder(), "record");
-    writeFileSync(file, renderMeasureRecord(measureRecord(text)));
+    writeFileSync(file, renderMeasureRecord(timingRecord(text)));
     for (const args of [
       ["merge", file, "-o", `${file}.out`],
       ["explain", text, file],

@@ -20,7 +20,7 @@ import { runContent } from "../../src/report/documents/run/document.js";
 import { viewsContent } from "../../src/report/documents/views/document.js";
 import { wasmContent } from "../../src/report/documents/wasm/document.js";
 import { demoRecords, makeRecord, partialRecord, suiteRecords } from "../report/fixture.js";
-import { measureRecord } from "../report/measure-fixture.js";
+import { timingRecord } from "../report/timing-fixture.js";
 import { renderOpenMetrics } from "../../src/report/formats/openmetrics.js";
 import { renderPage } from "../../src/report/formats/render-page.js";
 import { terminalText } from "../terminal.js";
@@ -38,7 +38,7 @@ const bench = await stored<BenchRecord>("bench-1.json");
 const wasm = await stored<WasmRecord>("wasm-2.json");
 const views = await stored<ViewsRecord>("views-2.json");
 
-const steady = measureRecord({ names: ["a/b"], rounds: 8, quads: 12, changes: [0] });
+const steady = timingRecord({ names: ["a/b"], rounds: 8, quads: 12, changes: [0] });
 const surely = { ci95: [16, 18] as [number, number] };
 const sureBench: BenchRecord = {
   ...bench,

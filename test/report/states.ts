@@ -13,7 +13,7 @@ import {
   partialRecord,
   suiteRecords,
 } from "./fixture.js";
-import { measureRecord } from "./measure-fixture.js";
+import { timingRecord } from "./timing-fixture.js";
 
 const OPTIONS = { generatedAt: "2026-03-14T09:20:00.000Z" };
 const LONG =
@@ -26,7 +26,7 @@ function named(record: RunRecord, name: string): RunRecord {
 /** Paired measuring whose rounds tell of collections and whose rows tell of tiers. */
 export function measured(): MeasureRecord {
   const names = ["bloom/insert/wasm", "merkle/build/ts", "peers/uniform/ts"];
-  const record = measureRecord({ names, rounds: 8, quads: 12, changes: [0.05, 0, -0.04] });
+  const record = timingRecord({ names, rounds: 8, quads: 12, changes: [0.05, 0, -0.04] });
   const side = { ms: 1.5, majorBlocks: [7] };
   const evidence = {
     order: { blocks: 48, overlaps: 0 },

@@ -12,7 +12,7 @@ import {
 } from "./record.js";
 import { cannotWrite, replaceWhole, writeAll } from "../whole-file.js";
 
-export interface MeasureJournal {
+export interface TimingJournal {
   /** Returns when the row is on the disk. @param row with the new round alone, or with none */
   append(row: MeasureRow): void;
   /** The whole record instead of the journal: a reader sees either. @throws InputError; the journal stays */
@@ -26,7 +26,7 @@ export interface MeasureJournal {
  * @param header `rows` counts the rows that are planned
  * @throws InputError, one line, when it cannot be written: then there is none
  */
-export function openJournal(file: string, header: MeasureHeader): MeasureJournal {
+export function openJournal(file: string, header: MeasureHeader): TimingJournal {
   // The file comes to be with its header in it: none is ever empty.
   replaceWhole(file, lineOf(measureHeaderSchema.parse({ ...header, status: "partial" })));
   const handle = attempt(file, () => openSync(file, "a"));

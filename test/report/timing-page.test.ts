@@ -26,17 +26,17 @@ import {
   sidewaysPixels,
 } from "./browser.js";
 import { HOSTILE_TEXTS } from "./fixture.js";
-import { measureRecord } from "./measure-fixture.js";
+import { timingRecord } from "./timing-fixture.js";
 
 const GENERATED_AT = "2026-03-14T09:20:00.000Z";
 const PAGE_BYTES_MAX = 2_000_000;
 
 const names = Array.from({ length: 200 }, (_, index) => `family-${index % 7}/bench-${index}/ts`);
-const large = measureRecord({ names, rounds: 20, quads: 20, changes: [0, 0.08, 0, -0.06] });
-const small = measureRecord({ names: ["a/one", "a/two"], rounds: 8, quads: 4, changes: [0.3] });
+const large = timingRecord({ names, rounds: 20, quads: 20, changes: [0, 0.08, 0, -0.06] });
+const small = timingRecord({ names: ["a/one", "a/two"], rounds: 8, quads: 4, changes: [0.3] });
 const partial: MeasureRecord = { ...small, header: { ...small.header, status: "partial" } };
 const hostile = HOSTILE_TEXTS.map((text) =>
-  measureRecord({ names: [text, `${text}2`], rounds: 8, quads: 2, changes: [0.3], text }),
+  timingRecord({ names: [text, `${text}2`], rounds: 8, quads: 2, changes: [0.3], text }),
 );
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-measure-"));

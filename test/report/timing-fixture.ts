@@ -10,7 +10,7 @@ import { canariesOf, withVerdicts } from "../../src/gate/verdicts.js";
 import { uniform } from "../../src/gate/random.js";
 import { makeRecord } from "./fixture.js";
 
-export interface MeasureSettings {
+export interface TimingSettings {
   readonly names: readonly string[];
   readonly rounds: number;
   readonly quads: number;
@@ -21,7 +21,7 @@ export interface MeasureSettings {
 
 const CALLS = 1024;
 
-export function measureRecord(settings: MeasureSettings): MeasureRecord {
+export function timingRecord(settings: TimingSettings): MeasureRecord {
   const { rounds, quads, text } = settings;
   const random = uniform(7);
   const looks = [rounds];
