@@ -32,7 +32,7 @@ export interface InlineOptions {
   readonly room?: number;
 }
 
-export interface InlinePlayer {
+export interface InlineExecutor {
   readonly plan: TrialPlan;
   readonly memory: WebAssembly.Memory;
   /** @param from the origin, instead of one drawn by the seed */
@@ -68,7 +68,7 @@ export function settingsOf(options: InlineOptions, workers = 1): TrialSettings {
 export async function inlinePlayer(
   backendName: "wasm" | "ts",
   options: InlineOptions,
-): Promise<InlinePlayer> {
+): Promise<InlineExecutor> {
   const settings = settingsOf(options);
   const { plan, memory } = prepareTrial(settings);
   const module = options.module ?? compileWasm();
@@ -102,10 +102,10 @@ export interface EventsSetting extends Pick<InlineOptions, "protocol" | "nodes" 
 }
 
 /** Plays events on a complete graph, under what befalls its nodes. */
-export function eventPlayer(
+export function eventExecutor(
   { environment: spec = {}, lossRatio = 0, latencyMs, tickMs, periodMs, ...options }: EventsSetting,
   backend: "wasm" | "ts" = "wasm",
-): Promise<InlinePlayer> {
+): Promise<InlineExecutor> {
   const { nodes } = options;
   const { environment } = buildEnvironment(spec, { nodes, zones: undefined, clock: "event" });
   const latency = { kind: "constant", ms: latencyMs } as const;
@@ -123,7 +123,7 @@ export interface RoundsSetting extends Pick<InlineOptions, "protocol" | "nodes" 
 }
 
 /** One trial in rounds on a complete graph, under what befalls its nodes (`environment`, times in rounds). */
-export async function playRounds(
+export async function runRounds(
   { environment: spec = {}, lossRatio = 0, ...options }: RoundsSetting,
   seed: number,
 ): Promise<TrialResult["series"]> {

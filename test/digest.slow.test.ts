@@ -10,7 +10,7 @@ import type { Backend } from "../src/shared/kernels/backend.js";
 import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
 import { createMemory } from "../src/shared/memory/memory.js";
 import { findProtocol, protocols } from "../src/protocols/registry.js";
-import { smallPlayer } from "./small-trial.js";
+import { smallExecutor } from "./small-trial.js";
 
 const NODES = 60;
 /** When about half of the nodes know the rumor. */
@@ -19,7 +19,7 @@ const TICK = 5;
 const HEADER_WORDS = 4;
 
 /** Push among 60 nodes; `meddle` sees the words of memory after the nodes have acted in TICK. */
-function playPush(
+function runPush(
   meddle: (words: Uint32Array, context: number, informed: number) => void,
 ): TrialResult {
   const settings = settingsOf({ protocol: "push", nodes: NODES, observe: true });
@@ -44,7 +44,7 @@ describe("the digest", () => {
   it.each(protocols)(
     "$id: another seed gives another one, the same seed the same",
     async (protocol) => {
-      const player = await smallPlayer(protocol, { network: { lossRatio: 0.1 } });
+      const player = await smallExecutor(protocol, { network: { lossRatio: 0.1 } });
       // One origin: who starts is no part of the course.
       const digests = [1, 2, 3, 1].map((seed) => player.play(seed, 0).digest);
       expect(new Set(digests).size, digests.join(" ")).toBe(3);
@@ -53,16 +53,16 @@ describe("the digest", () => {
   );
 
   it("says nothing of the seed itself: a flood without losses draws nothing", async () => {
-    const player = await smallPlayer(findProtocol("flood")!);
+    const player = await smallExecutor(findProtocol("flood")!);
     expect(player.play(2, 0).digest).toBe(player.play(1, 0).digest);
     expect(player.play(1, 1).series).not.toEqual(player.play(1, 0).series);
     expect(player.play(1, 1).digest).not.toBe(player.play(1, 0).digest);
   });
 
   it("is another one when one node calls another peer on the way", () => {
-    const plain = playPush(() => undefined);
+    const plain = runPush(() => undefined);
     let changes = 0;
-    const changed = playPush((words, c, informedAt) => {
+    const changed = runPush((words, c, informedAt) => {
       const knows = (node: number): boolean =>
         ((words[informedAt + (node >>> 5)]! >>> (node & 31)) & 1) === 1;
       // Lists of messages by the tick at which they are due, here the next one, and by shard.

@@ -41,8 +41,8 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
       const { plan, memory } = prepareTrial(settingsOf(options, workers));
       expect(plan.path).toBe("contacts");
       const job = { plan, memory, module, seed: 7, digestEachRound: false };
-      const played = await pool.play({ ...job, backend: "wasm", ...drawOrigin(network, 7) });
-      expect(played.digest, `${workers} workers`).toBe(digest);
+      const finished = await pool.play({ ...job, backend: "wasm", ...drawOrigin(network, 7) });
+      expect(finished.digest, `${workers} workers`).toBe(digest);
     }
   });
 

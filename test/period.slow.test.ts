@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { protocols } from "../src/protocols/registry.js";
 import { ranParameters } from "../src/simulator/scenario/clock.js";
-import { playerOf, smallScenario } from "./small-trial.js";
+import { executorOf, smallScenario } from "./small-trial.js";
 import { sample } from "./sample.js";
 
 const timed = protocols.filter(
@@ -16,7 +16,7 @@ it.each(sample(timed, 10).map((protocol) => [protocol.id, protocol] as const))(
     const periodMs = 2 * own.clock.tickMs * own.clock.periodTicks;
     const scenario = await smallScenario(protocol, { clock: { kind: "event", periodMs } });
     const recorded = { ...scenario, parameters: ranParameters(scenario) };
-    const given = (await playerOf(scenario)).play(1);
-    expect((await playerOf(recorded)).play(1).digest).toBe(given.digest);
+    const given = (await executorOf(scenario)).play(1);
+    expect((await executorOf(recorded)).play(1).digest).toBe(given.digest);
   },
 );

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../src/protocols/registry.js";
 import { drawnSettings } from "./drawn-settings.js";
-import { playerOf, smallScenario } from "./small-trial.js";
+import { executorOf, smallScenario } from "./small-trial.js";
 
 /** Each surroundings on each clock. */
 const DRAWN = 8;
@@ -12,7 +12,7 @@ describe.each(protocols)("$id in random settings", (protocol) => {
     const lines: string[] = [];
     for (let index = 0; index < DRAWN; index++) {
       const settings = drawnSettings(protocol, index);
-      const player = await playerOf(await smallScenario(protocol, settings), "ts");
+      const player = await executorOf(await smallScenario(protocol, settings), "ts");
       const { stopped, rounds, digest } = player.play(1);
       lines.push(`${index}: ${stopped} after ${rounds} rounds, ${digest}`);
     }

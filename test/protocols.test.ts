@@ -4,12 +4,12 @@
  * `npx vitest run test/protocols.test.ts -u`.
  */
 import { describe, expect, it } from "vitest";
-import type { InlinePlayer } from "../bench/inline-trial.js";
+import type { InlineExecutor } from "../bench/inline-trial.js";
 import { loadDistribution, loadOfNodes } from "../src/simulator/metrics/load.js";
 import { protocols } from "../src/protocols/registry.js";
 import { trialRecord } from "../src/simulator/run/trial-record.js";
 import type { ScenarioSettings } from "../src/simulator/scenario/schema.js";
-import { playerOf, smallPlayer, smallScenario } from "./small-trial.js";
+import { executorOf, smallExecutor, smallScenario } from "./small-trial.js";
 
 /** Two data centres: what crosses them is counted where messages are carried. */
 const ZONES = { dcs: 2 } as const;
@@ -32,7 +32,7 @@ const sum = (counts: Iterable<number>): number => [...counts].reduce((all, each)
 const rounded = (value: number): number => Number(value.toPrecision(6));
 
 /** Messages that each node sent and received; undefined for a protocol that does not count them. */
-function loadsOf({ plan, memory }: InlinePlayer, rounds: number): Uint32Array | undefined {
+function loadsOf({ plan, memory }: InlineExecutor, rounds: number): Uint32Array | undefined {
   const { load } = plan.fields;
   if (load === undefined) return undefined;
   const rows = new Uint32Array(memory.buffer, load.at, load.count);
@@ -41,7 +41,7 @@ function loadsOf({ plan, memory }: InlinePlayer, rounds: number): Uint32Array | 
 
 describe.each(cases)("$name", ({ protocol, kind }) => {
   it("receives what it sends, and tells the bytes that are carried", async () => {
-    const player = await smallPlayer(protocol, { network: ZONES, clock: { kind } });
+    const player = await smallExecutor(protocol, { network: ZONES, clock: { kind } });
     const { series, rounds } = player.play(1);
     const { sent, requests, bytes, carriedBytes, inFlight } = series;
     const messages = sum(sent) + sum(requests);
@@ -70,7 +70,7 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
   it("has the stored digest and measures", async () => {
     const scenario = await smallScenario(protocol, { ...ROUGH, clock: { kind } });
     // Both backends leave the same; test/differential.test.ts sees to it.
-    const player = await playerOf(scenario, "ts");
+    const player = await executorOf(scenario, "ts");
     const result = player.play(1);
     const { digest, rounds, stopped, metrics } = trialRecord(scenario, result);
     const loads = loadsOf(player, rounds);
@@ -89,7 +89,7 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
 /** Fields and bounds on traffic: too little room ends large trials alone, and too much is never seen. */
 it.each(protocols)("$id needs the stored amount of memory", async (protocol) => {
   const bytes = protocol.clocks.map(async (kind) => {
-    const { plan } = await smallPlayer(protocol, { clock: { kind } });
+    const { plan } = await smallExecutor(protocol, { clock: { kind } });
     const cells = sum(Object.values(plan.fields).map(({ count }) => count));
     return `by ${kind}s ${plan.memoryBytes} bytes, ${cells} cells`;
   });

@@ -2,7 +2,7 @@
  * One small trial of any protocol, with the defaults that `hearsay run` has for it. What a protocol of a user's needs
  * to run is in its declaration, so a new one is covered by itself.
  */
-import { inlinePlayer, type InlinePlayer } from "../bench/inline-trial.js";
+import { inlinePlayer, type InlineExecutor } from "../bench/inline-trial.js";
 import type { Protocol } from "../src/protocols/protocol.js";
 import { resolveScenario } from "../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../src/simulator/scenario/schema.js";
@@ -46,16 +46,16 @@ export function smallScenario(protocol: Protocol, settings: SmallSettings = {}):
 }
 
 /** A player of the scenario, in this thread. */
-export function playerOf(
+export function executorOf(
   scenario: Scenario,
   backend: "wasm" | "ts" = "wasm",
-): Promise<InlinePlayer> {
+): Promise<InlineExecutor> {
   return inlinePlayer(backend, { ...scenario, ...scenario.stop, protocol: scenario.protocol.id });
 }
 
-export async function smallPlayer(
+export async function smallExecutor(
   protocol: Protocol,
   settings: SmallSettings = {},
-): Promise<InlinePlayer> {
-  return playerOf(await smallScenario(protocol, settings));
+): Promise<InlineExecutor> {
+  return executorOf(await smallScenario(protocol, settings));
 }

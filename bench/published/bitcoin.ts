@@ -4,7 +4,7 @@ import { workspace } from "../../src/shared/kernels/workspace.js";
 import { buildNetwork, type NetworkSpec } from "../../src/simulator/network/build.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";
 import { paretoLatency } from "../../src/simulator/network/latency.js";
-import { inlinePlayer, type InlinePlayer } from "../inline-trial.js";
+import { inlinePlayer, type InlineExecutor } from "../inline-trial.js";
 import {
   exactly,
   meanOf,
@@ -32,11 +32,11 @@ interface Overlay {
   readonly latency: Pick<NetworkSpec, "latency"> & Partial<NetworkSpec>;
 }
 
-async function playerOf(
+async function executorOf(
   protocol: string,
   { reachable, nodes, degree, latency }: Overlay,
   parameters: Settings,
-): Promise<InlinePlayer> {
+): Promise<InlineExecutor> {
   const spec = {
     topology: "reachable",
     degree,
@@ -81,7 +81,7 @@ async function hyperion(given: Parameters, effort: Effort): Promise<Outcome> {
   // Hyperion counts from its first event. With Erlay this is a reconciliation, as the transaction is born.
   const fromMs = isErlay ? 0 : undefined;
   const degree = Number(given.links_dialled);
-  const { play } = await playerOf(
+  const { play } = await executorOf(
     isErlay ? "bitcoin-erlay" : "bitcoin-tx-trickle",
     { reachable, nodes, degree, latency: RELAY_LATENCY },
     isErlay ? { ...clocks, ...rounds } : clocks,
@@ -142,7 +142,7 @@ async function pairOf(
   protocol: string,
   parameters: Settings,
   latency: Overlay["latency"] = { latency: "constant", latencyMs: 10 },
-): Promise<InlinePlayer> {
+): Promise<InlineExecutor> {
   const network = await buildNetwork(
     { topology: "ring", degree: 1, lossRatio: 0, ...latency },
     2,
@@ -236,7 +236,7 @@ async function streamBytes(
 ): Promise<{ all: number; announced: number }> {
   const nodes = STREAM_NODES;
   const overlay = { reachable: Math.round(nodes / 7), nodes, degree, latency: RELAY_LATENCY };
-  const result = (await playerOf(protocol, overlay, STREAM)).play(1);
+  const result = (await executorOf(protocol, overlay, STREAM)).play(1);
   const kinds = Object.keys(result.series.measures).filter((name) => name.startsWith("bytes"));
   const all = sum(kinds.map((name) => last(result, name)));
   return { all, announced: all - last(result, "bytesTx") - last(result, "bytesGetdata") };
@@ -293,7 +293,7 @@ async function txRelaySim(given: Parameters, effort: Effort): Promise<Outcome> {
   };
   const protocol = isErlay ? "bitcoin-erlay" : "bitcoin-tx-trickle";
   const parameters = isErlay ? { ...clocks, ...rounds } : clocks;
-  const { play } = await playerOf(protocol, overlay, parameters);
+  const { play } = await executorOf(protocol, overlay, parameters);
   const runs = { quick: isErlay ? 1 : 5, normal: isErlay ? 6 : 20, full: 200 }[effort];
   const results = Array.from({ length: runs }, (_, index) => play(index + 1));
   const t95 = meanOf(results.map((result) => secondsTo(result, 0.95, nodes)));

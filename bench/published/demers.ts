@@ -54,7 +54,7 @@ function ruleOf(parameters: Parameters): Record<string, number> {
 }
 
 /** Trials of a rule, from seed 1 on: the law takes those of the cases before it. */
-const played = new Map<string, readonly Spread[]>();
+const finished = new Map<string, readonly Spread[]>();
 
 async function spreads(
   nodes: number,
@@ -62,7 +62,7 @@ async function spreads(
   runs: number,
 ): Promise<readonly Spread[]> {
   const key = JSON.stringify([nodes, parameters]);
-  const known = played.get(key) ?? [];
+  const known = finished.get(key) ?? [];
   if (known.length >= runs) return known.slice(0, runs);
   const pulls = parameters.mode === 1;
   const player = await inlinePlayer("wasm", {
@@ -89,7 +89,7 @@ async function spreads(
       tMean: sum(rounds) / (last - 1),
     };
   });
-  played.set(key, all);
+  finished.set(key, all);
   return all;
 }
 

@@ -52,9 +52,9 @@ function overStaticTables(nodes: number, rules: Given, effort: Effort): Promise<
   const key = JSON.stringify([nodes, rules, effort]);
   const trials = nodes < MILLION ? TRIALS[effort] : TRIALS[effort] / 2;
   const parameters = { ...rules, tables: 1, lookups: LOOKUPS[effort], interval: 1 };
-  const played = staticTrials.get(key) ?? play(nodes, parameters, trials);
-  staticTrials.set(key, played);
-  return played;
+  const finished = staticTrials.get(key) ?? play(nodes, parameters, trials);
+  staticTrials.set(key, finished);
+  return finished;
 }
 
 async function measureStatic(parameters: Parameters, effort: Effort): Promise<Outcome> {

@@ -8,7 +8,7 @@ import type { Effort, Outcome, Parameters, PublishedSource } from "./source.js";
 
 type Settings = Readonly<Record<string, number>>;
 
-async function playerOf(protocol: string, csr: Csr, ms: number, parameters: Settings) {
+async function executorOf(protocol: string, csr: Csr, ms: number, parameters: Settings) {
   const nodes = csr.offsets.length - 1;
   const network: Network = {
     ...completeGraph(nodes),
@@ -24,7 +24,7 @@ async function firstNode(protocol: string, peers: number, parameters: Settings) 
   const sources = new Uint32Array(peers);
   const targets = Uint32Array.from(sources, (_, index) => index + 1);
   const star = buildCsr({ nodes: peers + 1, sources, targets }, { symmetric: true });
-  const { measures } = (await playerOf(protocol, star, 1500, parameters)).play(1, 0).series;
+  const { measures } = (await executorOf(protocol, star, 1500, parameters)).play(1, 0).series;
   const sent = (name: string) => exactly(Math.round(measures[name]![1]! * (peers + 1)));
   return { whole: sent("messagesWhole"), hashes: sent("messagesHashes") };
 }
@@ -54,7 +54,7 @@ async function transactions(given: Parameters, effort: Effort): Promise<Outcome>
   }
   if (given.network !== undefined) {
     const csr = regularOverlay(40_000, peers);
-    const { play } = await playerOf("eth-tx-sqrt", csr, 20, { hashes: 0 });
+    const { play } = await executorOf("eth-tx-sqrt", csr, 20, { hashes: 0 });
     const runs = { quick: 5, normal: 40, full: 200 }[effort];
     const missed = Array.from({ length: runs }, (_, seed) => {
       return 1 - play(seed + 1).series.informed.at(-1)! / 40_000;

@@ -1,6 +1,6 @@
 /** The figures of serf-event from its rules played without any reduction: src/protocols/serf-event/exact-run.ts. */
 import { InputError } from "../../src/shared/errors.js";
-import { playExactly, type ExactSettings } from "../../src/protocols/serf-event/exact-run.js";
+import { runExactly, type ExactSettings } from "../../src/protocols/serf-event/exact-run.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 
@@ -16,7 +16,7 @@ export function eventsExactly(
   const settings = exactSettings(scenario);
   const stepMs = settings.gossipMs / STEPS_PER_PERIOD;
   const outcomes = Array.from({ length: trials }, (_, trial) =>
-    playExactly(settings, firstSeed + trial),
+    runExactly(settings, firstSeed + trial),
   );
   return {
     spreadMsTo100: outcomes.map(({ spreadMs }) => {

@@ -3,7 +3,7 @@ import { buildEnvironment, type EnvironmentSpec } from "../../src/simulator/netw
 import { uniformLatency } from "../../src/simulator/network/latency.js";
 import type { Latency } from "../../src/simulator/network/network.js";
 import { quantile } from "../../src/shared/statistics/quantile.js";
-import { completeGraph, inlinePlayer, type InlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlinePlayer, type InlineExecutor } from "../inline-trial.js";
 import { exactly, meanOf, shareOf } from "./source.js";
 import type { Effort, Estimate, Outcome, Parameters, PublishedSource } from "./source.js";
 
@@ -24,7 +24,7 @@ function player({
   latency,
   tickMs,
   seconds,
-}: Setting): Promise<InlinePlayer> {
+}: Setting): Promise<InlineExecutor> {
   const place = { nodes, zones: undefined, clock: "event" } as const;
   const network = { ...completeGraph(nodes), latency, ...buildEnvironment(environment, place) };
   return inlinePlayer("wasm", {

@@ -40,7 +40,7 @@ function runsBySize(nodes: number): number {
 }
 
 /** Trials by what they play: the sources share many of them. */
-const played = new Map<string, Outcome>();
+const finished = new Map<string, Outcome>();
 
 async function measure(
   parameters: Readonly<Record<string, unknown>>,
@@ -48,8 +48,8 @@ async function measure(
 ): Promise<Outcome> {
   const { mode, n, sizes, delivery_probability: delivery } = parameters;
   const key = JSON.stringify([mode, n, sizes, delivery, effort]);
-  const outcome = played.get(key) ?? (await play(parameters, effort));
-  played.set(key, outcome);
+  const outcome = finished.get(key) ?? (await play(parameters, effort));
+  finished.set(key, outcome);
   return outcome;
 }
 

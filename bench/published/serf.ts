@@ -2,7 +2,7 @@
  * Serf's events: what follows from memberlist's transmit limit (copies of each member, and whom they miss),
  * and, for reference, Serf's own convergence simulator. Neither pings nor exchanges of state carry events.
  */
-import { completeGraph, inlinePlayer, type InlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlinePlayer, type InlineExecutor } from "../inline-trial.js";
 import { meanOf } from "./source.js";
 import type { Effort, Outcome, Parameters, PublishedSource } from "./source.js";
 
@@ -15,7 +15,7 @@ function player(
   nodes: number,
   lossRatio: number,
   parameters: Readonly<Record<string, number>>,
-): Promise<InlinePlayer> {
+): Promise<InlineExecutor> {
   return inlinePlayer("wasm", {
     protocol: "serf-event",
     nodes,

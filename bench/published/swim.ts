@@ -5,7 +5,7 @@
 import { subjectStride } from "../../src/protocols/shared/detector.js";
 import { swimRules } from "../../src/protocols/shared/swim.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../src/simulator/network/environment.js";
-import { completeGraph, inlinePlayer, type InlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlinePlayer, type InlineExecutor } from "../inline-trial.js";
 import { exactly, meanOf, shareOf } from "./source.js";
 import type { Effort, Estimate, Outcome, Parameters, PublishedSource } from "./source.js";
 import { sum } from "../../src/shared/statistics/sum.js";
@@ -30,7 +30,7 @@ function player(
   parameters: Readonly<Record<string, number>>,
   spec: EnvironmentSpec,
   options: { readonly lossRatio?: number; readonly maxRounds: number },
-): Promise<InlinePlayer> {
+): Promise<InlineExecutor> {
   const { environment } = buildEnvironment(spec, { nodes, zones: undefined, clock: "event" });
   const { lossRatio = 0, maxRounds } = options;
   const latency = { kind: "constant" as const, ms: 1 };

@@ -119,9 +119,9 @@ export function mountPictureView(
     showStep(panel, shown.raster, step, shown.layout);
     onStep(shown.layout, step);
   };
-  const player = createPlayer(
+  const player = createExecutor(
     panel,
-    () => (shown === undefined ? { from: 1, to: 1 } : playedRange(shown.raster)),
+    () => (shown === undefined ? { from: 1, to: 1 } : finishedRange(shown.raster)),
     show,
   );
   panel.slider.addEventListener("input", () => {
@@ -162,7 +162,7 @@ interface Player {
 }
 
 /** Where motion is to be reduced nothing moves by itself: each press goes one step on. */
-function createPlayer(
+function createExecutor(
   panel: Panel,
   range: () => { readonly from: number; readonly to: number },
   show: (step: number) => void,
@@ -210,7 +210,10 @@ function createPlayer(
 const SEEN_SHARE = 0.001;
 
 /** Steps that are worth playing. */
-function playedRange({ picture, counts }: Raster): { readonly from: number; readonly to: number } {
+function finishedRange({ picture, counts }: Raster): {
+  readonly from: number;
+  readonly to: number;
+} {
   let [step, informed] = [0, 0];
   while (step < picture.steps - 1 && informed < picture.nodes * SEEN_SHARE) {
     informed += counts[++step]!;

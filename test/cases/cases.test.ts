@@ -8,14 +8,14 @@ import { watchedBackend } from "../../src/shared/kernels/ts.js";
 import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
 import { prepareTrial } from "../../src/simulator/engine/prepare.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
-import { MessageSum, outcomeOf, readCases, scenarioOf } from "./play.js";
+import { MessageSum, outcomeOf, readCases, scenarioOf } from "./run-case.js";
 
 /** Cases of each protocol that are played in a used memory. */
 const USED_CASES = 4;
 
 const release = compileWasm();
 
-async function playWatched(settings: Scenario): Promise<{ outcome: string; messages: string }> {
+async function runWatched(settings: Scenario): Promise<{ outcome: string; messages: string }> {
   const { plan, memory } = prepareTrial(settings);
   const { backend, bundle } = await watchedBackend(memory);
   const messages = new MessageSum(memory);
@@ -25,7 +25,7 @@ async function playWatched(settings: Scenario): Promise<{ outcome: string; messa
 }
 
 /** @param isUsed true: another trial uses the memory before, which must change nothing */
-function playWasm(settings: Scenario, isUsed: boolean): string {
+function runOnWasm(settings: Scenario, isUsed: boolean): string {
   const { plan, memory } = prepareTrial(settings);
   const stage = { settings, plan, memory, backend: wasmBackend(release, memory) };
   if (isUsed) outcomeOf(stage, settings.seed + 1);
@@ -36,8 +36,8 @@ it.each(protocols.map(({ id }) => id))("%s", async (protocol) => {
   const lines: string[] = [];
   for (const [index, each] of readCases(protocol).entries()) {
     const scenario = await scenarioOf(protocol, each);
-    const { outcome, messages } = await playWatched(scenario);
-    expect(playWasm(scenario, index < USED_CASES), `WASM, line ${index + 1}`).toBe(outcome);
+    const { outcome, messages } = await runWatched(scenario);
+    expect(runOnWasm(scenario, index < USED_CASES), `WASM, line ${index + 1}`).toBe(outcome);
     lines.push(`${index + 1}: ${outcome}; ${messages}`);
   }
   expect(lines, `no cases: npm run cases -- ${protocol}`).not.toEqual([]);

@@ -54,7 +54,7 @@ vi.mock("../../src/simulator/queue/state.js", async (original) => ({
   },
 }));
 vi.mock("../../src/simulator/queue/runner.js", () => ({
-  playQueue(
+  serveQueue(
     _: Database,
     options: Record<string, unknown> & { onEnd: (...given: unknown[]) => void },
   ) {

@@ -131,7 +131,7 @@ async function pictureStates(): Promise<string[]> {
 }
 
 /** Runs in the page: the step and the button after each press of Play, or after a frame at a time. */
-async function played(actions: readonly (string | number)[]): Promise<string> {
+async function finished(actions: readonly (string | number)[]): Promise<string> {
   const { byId, choose, frame, until } = tools;
   const states: string[] = [];
   for (const action of actions) {
@@ -216,19 +216,19 @@ describe.skipIf(chromium === undefined)("controls", () => {
   it("of a picture play it by the clock", async () => {
     const page = await drive(pageOf("picture"), {}, "#picture-run=1");
     // 35 steps in 7 s: 200 ms each.
-    expect(await page.evaluate(played, ["play", 1000, 1199, 1200, 1800, "play", 2000])).toBe(
+    expect(await page.evaluate(finished, ["play", 1000, 1199, 1200, 1800, "play", 2000])).toBe(
       "3 Pause, 3 Pause 1, 3 Pause 1, 4 Pause 1, 7 Pause 1, 7 Play, 7 Play 0",
     );
-    expect(await page.evaluate(played, ["play", 0, 5599, 9000, 9200, "play", "step 9", 0])).toBe(
+    expect(await page.evaluate(finished, ["play", 0, 5599, 9000, 9200, "play", "step 9", 0])).toBe(
       "7 Pause, 7 Pause 1, 34 Pause 1, 35 Play 1, 35 Play 0, 3 Pause, 9 Play, 9 Play 0",
     );
     // Few steps take 450 ms each.
     expect(
-      await page.evaluate(played, ["play", "run 0", 0, "play", 0, 449, 450, "run 3", "play"]),
+      await page.evaluate(finished, ["play", "run 0", 0, "play", 0, 449, 450, "run 3", "play"]),
     ).toBe("9 Pause, 4 Play, 4 Play 0, 1 Pause, 1 Pause 1, 1 Pause 1, 2 Pause 1, 2 Play, 1 Pause");
     await page.emulateMedia({ reducedMotion: "reduce" });
     await expect.poll(() => page.textContent("#picture-play")).toBe("Next step");
-    expect(await page.evaluate(played, [0, "play", "play"])).toBe(
+    expect(await page.evaluate(finished, [0, "play", "play"])).toBe(
       "1 Next step 0, 2 Next step, 1 Next step",
     );
   });

@@ -1,7 +1,7 @@
 /** Draws small scenarios, and changes parts of them. Times are few ticks and limits are low, so that rare events happen. */
 import type { ParameterSpec, Protocol } from "../../src/protocols/protocol.js";
 import type { SeededStream } from "../../src/shared/seeded.js";
-import type { Case } from "../../test/cases/play.js";
+import type { Case } from "../../test/cases/run-case.js";
 import { isLinked } from "../../test/small-trial.js";
 
 type Fields = Record<string, unknown>;

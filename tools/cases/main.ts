@@ -8,7 +8,7 @@ import { parseArgs } from "node:util";
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { findProtocol } from "../../src/protocols/registry.js";
 import { seededStream } from "../../src/shared/seeded.js";
-import { fileOf, readCases } from "../../test/cases/play.js";
+import { fileOf, readCases } from "../../test/cases/run-case.js";
 import { buildScript } from "./bundle.ts";
 import { Search, type Found } from "./search.ts";
 import { cover, Judge, likeliest, placesOf, type Place } from "./select.ts";

@@ -2,11 +2,11 @@
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { InputError, TrialFailure } from "../../src/shared/errors.js";
 import type { SeededStream } from "../../src/shared/seeded.js";
-import { stateBytes, type Case } from "../../test/cases/play.js";
+import { stateBytes, type Case } from "../../test/cases/run-case.js";
 import { allProbes, withProbes } from "../mutants/probes.ts";
 import { Machine, TooLong, type Script } from "./bundle.ts";
 import { Drawer } from "./draw.ts";
-import { MEMORY_BYTES, planCase, playOn } from "./trial.ts";
+import { MEMORY_BYTES, planCase, runOnBackend } from "./trial.ts";
 
 /** A case that was played. */
 export interface Found {
@@ -53,7 +53,7 @@ export class Search {
       if (planned.plan.memoryBytes > MEMORY_BYTES || bytes > BYTES_PER_TURN * turnsMax)
         return undefined;
       this.#counts.fill(0);
-      const outcome = playOn(this.#machine, planned, turnsMax);
+      const outcome = runOnBackend(this.#machine, planned, turnsMax);
       const turns = turnsMax - this.#machine.fuel[0]!;
       const hits = new Map<number, number>();
       let all = 0;
@@ -91,11 +91,11 @@ export class Search {
     for (let spent = 0; spent < budget;) {
       const isFresh = goals.isEmpty || spent < FRESH_SHARE * budget || stream.unit() < FRESH_SHARE;
       const settings = isFresh ? drawer.fresh() : drawer.changed(goals.parent(stream).settings);
-      const played = await this.play(protocol.id, settings);
+      const finished = await this.play(protocol.id, settings);
       const wasTooLong = this.#machine.fuel[0]! < 0;
       this.#machine.fuel[0] = 0;
-      spent += played?.cost ?? (wasTooLong ? TOO_LONG_COST : REFUSED_COST);
-      if (played !== undefined && goals.add(played)) found.push(played);
+      spent += finished?.cost ?? (wasTooLong ? TOO_LONG_COST : REFUSED_COST);
+      if (finished !== undefined && goals.add(finished)) found.push(finished);
     }
     return found;
   }

@@ -3,7 +3,7 @@ import { errorsIn, withError, type SmallError } from "../mutants/errors.ts";
 import { allProbes, probeAt } from "../mutants/probes.ts";
 import { Machine, type Script } from "./bundle.ts";
 import type { Found } from "./search.ts";
-import { MEMORY_BYTES, planCase, playOn, type Planned } from "./trial.ts";
+import { MEMORY_BYTES, planCase, runOnBackend, type Planned } from "./trial.ts";
 
 /** An error in a declaration of the script; its positions count from the start of the declaration. */
 export interface Place {
@@ -94,7 +94,7 @@ export class Judge {
     const planned = this.#planned.get(found) ?? (await planCase(found.protocol, found.settings));
     this.#planned.set(found, planned);
     try {
-      return playOn(this.#machine, planned, 2 * found.turns + 100_000) !== found.outcome;
+      return runOnBackend(this.#machine, planned, 2 * found.turns + 100_000) !== found.outcome;
     } catch {
       return true;
     }

@@ -2,7 +2,7 @@
 import { writeNetwork } from "../../src/simulator/engine/network-memory.js";
 import { planTrial, type TrialPlan } from "../../src/simulator/engine/plan.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
-import { MessageSum, outcomeOf, scenarioOf, type Case } from "../../test/cases/play.js";
+import { MessageSum, outcomeOf, scenarioOf, type Case } from "../../test/cases/run-case.js";
 import type { Machine } from "./bundle.ts";
 
 export interface Planned {
@@ -21,7 +21,11 @@ export async function planCase(protocol: string, each: Case): Promise<Planned> {
 }
 
 /** @returns the line that the test stores */
-export function playOn(machine: Machine, { settings, plan }: Planned, turnsMax: number): string {
+export function runOnBackend(
+  machine: Machine,
+  { settings, plan }: Planned,
+  turnsMax: number,
+): string {
   const { memory, backend, bundle, fuel } = machine;
   const bytes = new Uint8Array(memory.buffer);
   for (const field of Object.values(plan.fields)) {

@@ -64,7 +64,7 @@ async function changesCode(error: SmallError): Promise<boolean> {
 }
 
 /** Judges the errors of the queue, one after the other. */
-async function playLane(changed: Sandbox, queue: SmallError[], tests: Tests): Promise<void> {
+async function runSlot(changed: Sandbox, queue: SmallError[], tests: Tests): Promise<void> {
   const clean = newSandbox();
   await clean.build();
   for (const project of [".", "assembly"] as const) {
@@ -127,6 +127,6 @@ if (flags.unreached) {
   console.log(probed.flatMap((source) => unreached(source, tests)).join("\n"));
 } else {
   const queue = [...drawn];
-  await Promise.all(lanes.map((sandbox) => playLane(sandbox, queue, tests)));
+  await Promise.all(lanes.map((sandbox) => runSlot(sandbox, queue, tests)));
   console.log(report(verdicts, drawn.length));
 }

@@ -8,7 +8,7 @@ import { rasterOf } from "../raster.js";
 import { pictureControls } from "../../report/documents/run/picture-section.js";
 import { mountForm, startSettings } from "./form.js";
 import { curveOf, factsOf, verdictOf } from "./outcome.js";
-import { playHere, type PanelSettings, type PanelTrial } from "./trial.js";
+import { runInPage, type PanelSettings, type PanelTrial } from "./trial.js";
 
 const MARKS = { fine: "✓ ", wrong: "✗ ", plain: "" } as const;
 
@@ -35,7 +35,7 @@ function mountPanel(records: readonly RunRecord[]): void {
         // Of a user's protocol; those of the package are beside the kernels.
         const own = document.getElementById(`try-module-${settings.protocol.id}`);
         const steps = own === null ? undefined : await moduleOf(own);
-        results.show(settings, await playHere({ kernels, steps }, settings));
+        results.show(settings, await runInPage({ kernels, steps }, settings));
       } catch (error) {
         results.say("wrong", `This browser could not run it: ${(error as Error).message}`);
       } finally {

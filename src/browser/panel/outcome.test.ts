@@ -25,7 +25,7 @@ const TRIAL = RECORD.arms[0]!.trials[0]!;
 const changed = (scenario: Partial<RunRecord["scenario"]>): RunRecord => {
   return { ...RECORD, scenario: { ...RECORD.scenario, ...scenario } };
 };
-const played = (changes: Partial<TrialRecord>): PanelTrial => {
+const finished = (changes: Partial<TrialRecord>): PanelTrial => {
   const record = { ...TRIAL, ...changes };
   return { record, tracedDigest: record.digest } as PanelTrial;
 };
@@ -68,15 +68,15 @@ it("compares a trial with the record of the same settings", () => {
     { ...RECORD, arms: RECORD.arms.map((arm) => ({ ...arm, trials: arm.trials.slice(1) })) },
   ];
   const ended = `wrong: The command line's run of these settings ended after ${TRIAL.rounds} rounds in ${TRIAL.digest}.`;
-  expect(said(played({}), ...others)).toMatch(/^plain: No run in this page has these settings/);
-  expect(said(played({}), ...others, RECORD, older)).toMatch(/^fine: The same digest/);
-  expect(said(played({ digest: "other" }), older)).toMatch(/^plain: .* was not compared\.$/);
-  expect(said(played({ rounds: TRIAL.rounds + 1 }), RECORD)).toMatch(
+  expect(said(finished({}), ...others)).toMatch(/^plain: No run in this page has these settings/);
+  expect(said(finished({}), ...others, RECORD, older)).toMatch(/^fine: The same digest/);
+  expect(said(finished({ digest: "other" }), older)).toMatch(/^plain: .* was not compared\.$/);
+  expect(said(finished({ rounds: TRIAL.rounds + 1 }), RECORD)).toMatch(
     /^plain: .* was stopped after/,
   );
-  expect(said(played({ digest: "other" }), RECORD)).toBe(ended);
-  expect([RECORD, older].map((record) => said(played(otherWay), record))).toEqual([ended, ended]);
-  expect(said({ ...played({}), tracedDigest: "x" }, RECORD)).toBe(
+  expect(said(finished({ digest: "other" }), RECORD)).toBe(ended);
+  expect([RECORD, older].map((record) => said(finished(otherWay), record))).toEqual([ended, ended]);
+  expect(said({ ...finished({}), tracedDigest: "x" }, RECORD)).toBe(
     "wrong: The traced trial ended in another state: x.",
   );
 });
@@ -84,7 +84,7 @@ it("compares a trial with the record of the same settings", () => {
 it("tells the facts and the curve of a trial", () => {
   const figures = { digest: "d", rounds: 3, elapsedMs: 1.5, nsPerNodeRound: 62.5 };
   const words = (metrics: TrialRecord["metrics"]): string =>
-    factsOf(SETTINGS, played({ ...figures, metrics })).replace(/(<[^>]*>)+/g, "|");
+    factsOf(SETTINGS, finished({ ...figures, metrics })).replace(/(<[^>]*>)+/g, "|");
   expect(words({ residue: 0.2, messagesPerNode: 2.25 }).split("\n").slice(2)).toEqual([
     "|Ended|after 3 rounds: all informed|",
     "|Never informed|2 nodes|",
@@ -93,7 +93,7 @@ it("tells the facts and the curve of a trial", () => {
   ]);
   expect(words({})).toContain("|0 nodes|\n|Copies per node|0|");
   const curve = (coverage: number[]) =>
-    curveOf(SETTINGS, played({ series: { time: [0, 1, 2], coverage, messages: [] } }));
+    curveOf(SETTINGS, finished({ series: { time: [0, 1, 2], coverage, messages: [] } }));
   expect(curve([0.125, 0.25, 0.375]).model.summary).toBe("pull on 8 nodes never reached half.");
   expect(curve([0.125, 0.5, 1]).model).toMatchObject({
     summary: "pull on 8 nodes reached half in round 1.",

@@ -53,7 +53,7 @@ export interface PanelTrial {
 }
 
 /** Plays one seed twice, as `hearsay run` does: timed on the fastest path, then traced for the picture. */
-export async function playHere(
+export async function runInPage(
   modules: PanelModules,
   settings: PanelSettings,
 ): Promise<PanelTrial> {

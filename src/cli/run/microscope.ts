@@ -10,7 +10,7 @@ import { courseOf } from "../../report/documents/microscope/course.js";
 import { recordingLines } from "../../report/documents/microscope/lines.js";
 import { renderMicroscope } from "../../report/documents/microscope/page.js";
 import { storyOf } from "../../report/documents/microscope/words.js";
-import { playUntried } from "../../simulator/run/endless.js";
+import { runUntried } from "../../simulator/run/endless.js";
 import { openSuite } from "../../simulator/run/suite.js";
 import { TrialPlayer } from "../../simulator/run/trials.js";
 import { resolveScenario } from "../../simulator/scenario/resolve.js";
@@ -105,7 +105,7 @@ async function digestOf(scenario: Scenario): Promise<string | undefined> {
   try {
     const module = compileWasm();
     const player = new TrialPlayer(scenario, pool, module, { workers: 1, observe: false });
-    return (await playUntried(player, "wasm", scenario.seed)).digest;
+    return (await runUntried(player, "wasm", scenario.seed)).digest;
   } catch (error) {
     if (error instanceof BrokenLaw) return undefined;
     throw error;

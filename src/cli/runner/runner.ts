@@ -4,7 +4,7 @@ import { InputError } from "../../shared/errors.js";
 import { plural } from "../../report/format.js";
 import { QueueDatabase } from "../../simulator/queue/database.js";
 import { engineName, runnerName, SIZES_MIB } from "../../simulator/queue/jobs.js";
-import { playQueue } from "../../simulator/queue/runner.js";
+import { serveQueue } from "../../simulator/queue/runner.js";
 import { versionStates, type VersionState } from "../../simulator/queue/state.js";
 import { formatBytes } from "../../shared/units.js";
 import { EXIT } from "../terminal/exit.js";
@@ -41,7 +41,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
         `plays runs of version ${engine}: ${plural(lanes, "trial")} at a time, ${formatBytes(bytes)}`,
       );
       let count = 0;
-      await playQueue(database, {
+      await serveQueue(database, {
         engine,
         lanes,
         memoryMib,

@@ -2,7 +2,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { InputError } from "../../shared/errors.js";
 import { OVERLAYS, type OverlayName } from "../../library/views/presets.js";
-import { playOverlay, type OverlayPlan, type OverlayTrial } from "../../library/views/trial.js";
+import { runOverlay, type OverlayPlan, type OverlayTrial } from "../../library/views/trial.js";
 import type { ViewTrial } from "../../records/views/record.js";
 
 /** All trials of a command. */
@@ -28,7 +28,7 @@ function playAll({ names, trials, seed, backends, heal, ...plan }: ViewsWork): v
   for (const [overlay, name] of names.entries()) {
     for (let trial = 0; trial < trials; trial++) {
       const at = (seed + trial) >>> 0;
-      const result = playOverlay({
+      const result = runOverlay({
         ...plan,
         settings: OVERLAYS[name],
         seed: at,
@@ -44,8 +44,8 @@ function playAll({ names, trials, seed, backends, heal, ...plan }: ViewsWork): v
   }
 }
 
-function trialOf(played: OverlayTrial, seed: number, work: number): ViewTrial {
-  const { arms, looks, healing, survivors } = played;
+function trialOf(finished: OverlayTrial, seed: number, work: number): ViewTrial {
+  const { arms, looks, healing, survivors } = finished;
   return {
     seed,
     arms: arms

@@ -54,7 +54,7 @@ export async function measureScopes(plan: RowsPlan): Promise<ScopeRow[]> {
   for (const kernel of KERNEL_CASES) {
     const cells = kernel.scopes.map((scope) => cellOf(scope, HEADLINE_BYTES));
     // Scopes have code of their own: each gets fresh processes, so that it is warmed up alone.
-    await untilStopped(plan.signal, () => playRounds(kernel, cells, plan, "each"));
+    await untilStopped(plan.signal, () => runRounds(kernel, cells, plan, "each"));
     if (cells.some(({ rounds }) => rounds.length === 0)) return rows;
     rows.push(
       ...cells.map((cell) => ({
@@ -74,7 +74,7 @@ export async function measureBoundary(plan: RowsPlan): Promise<Boundary[]> {
     const cells = BOUNDARY_BYTES.filter((bytes) => bytes >= kernel.bytesMin).map((bytes) =>
       cellOf(kernel.fitted, bytes),
     );
-    await untilStopped(plan.signal, () => playRounds(kernel, cells, plan, "together"));
+    await untilStopped(plan.signal, () => runRounds(kernel, cells, plan, "together"));
     if (cells.some(({ rounds }) => rounds.length === 0)) return found;
     const points = cells.map((cell) => row(kernel, cell, plan));
     found.push({ kernel: kernel.id, title: kernel.title, points, ...fitBoundary(points) });
@@ -115,7 +115,7 @@ function row(
 }
 
 /** @param processes "together": cells of a round share a pair of processes; "each": one pair a cell */
-async function playRounds(
+async function runRounds(
   kernel: KernelCase,
   cells: readonly Cell[],
   plan: RowsPlan,

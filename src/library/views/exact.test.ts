@@ -6,7 +6,7 @@ import { checkOptions, VIEW_PROTOCOLS, type PeerSamplingOptions } from "./option
 import { buildOverlay } from "./overlay.js";
 import { OVERLAY_NAMES, OVERLAYS, type OverlaySettings } from "./presets.js";
 import { PeerSamplingService } from "./service.js";
-import { lookedAt, pathSourcesOf, playOverlay } from "./trial.js";
+import { lookedAt, pathSourcesOf, runOverlay } from "./trial.js";
 
 it.each<OverlaySettings>([
   { protocol: "cyclon", view: 5, start: "lattice" },
@@ -133,7 +133,7 @@ describe("a trial", () => {
   it.each([0, 0.5])("reports its steps and times its rounds, with a crash of %d", (crash) => {
     const steps: string[] = [];
     let ms = 100;
-    const trial = playOverlay({
+    const trial = runOverlay({
       settings: { protocol: "cyclon", view: 4 },
       nodes: 30,
       seed: 2,
@@ -153,7 +153,7 @@ describe("a trial", () => {
 
   it("looks only at the chosen rounds", () => {
     const plan = { nodes: 5, seed: 1, rounds: 45, crash: 0, healRounds: 0, now: () => 0 };
-    const { looks } = playOverlay({ ...plan, settings: OVERLAYS.cyclon, backends: ["wasm"] });
+    const { looks } = runOverlay({ ...plan, settings: OVERLAYS.cyclon, backends: ["wasm"] });
     expect(looks.map(([round]) => round)).toEqual(lookedAt(45));
   });
 });

@@ -25,7 +25,7 @@ function memoryOf(options: PeerSamplingOptions, backend: BackendName) {
 }
 
 /** Notes the state after each phase. */
-function playPhases(given: OverlaySettings): string {
+function runPhases(given: OverlaySettings): string {
   return transcript((note, backend) => {
     const options = { ...given, nodes: NODES, nodesMax: NODES_MAX, seed: 3 };
     const { space, settings, memory, words, release, c, kernels } = memoryOf(options, backend);
@@ -94,7 +94,7 @@ it.each<OverlaySettings>([
   { protocol: "hyparview", active: 3, passive: 9, shuffleActive: 0, shufflePassive: 6 },
   { protocol: "hyparview", active: 14, passive: 40, shuffleActive: 14, shufflePassive: 30 },
 ])("%j", (settings) => {
-  expect(playPhases(settings)).toMatchSnapshot();
+  expect(runPhases(settings)).toMatchSnapshot();
 });
 
 describe.each(["wasm", "ts"] as const)("lists on %s", (backend) => {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { OVERLAY_NAMES, OVERLAYS } from "./presets.js";
 import { PeerSamplingService } from "./service.js";
-import { lookedAt, playOverlay } from "./trial.js";
+import { lookedAt, runOverlay } from "./trial.js";
 
 describe("rounds that are looked at", () => {
   it.each([0, 1, 10, 50, 1000])("of %i rounds begin and end it, and are few", (rounds) => {
@@ -27,7 +27,7 @@ describe.each(OVERLAY_NAMES)("%s", (name) => {
   };
 
   it("ends in the same views on both backends, and as if nobody had looked", () => {
-    const { arms, looks, healing, survivors } = playOverlay(plan);
+    const { arms, looks, healing, survivors } = runOverlay(plan);
     expect(arms[0]!.digests).toEqual(arms[1]!.digests);
     const service = new PeerSamplingService({ ...plan.settings, nodes: 300, seed: 5 });
     service.run(12);
@@ -43,7 +43,7 @@ describe.each(OVERLAY_NAMES)("%s", (name) => {
   });
 
   it("plays no crash where none is asked for", () => {
-    const { healing, survivors } = playOverlay({ ...plan, crash: 0, backends: ["wasm"] });
+    const { healing, survivors } = runOverlay({ ...plan, crash: 0, backends: ["wasm"] });
     expect([healing, survivors]).toEqual([[], 300]);
   });
 });

@@ -59,7 +59,7 @@ export function pathSourcesOf(nodes: number): number {
 }
 
 /** @throws InputError for settings that the service refuses */
-export function playOverlay(plan: OverlayPlan): OverlayTrial {
+export function runOverlay(plan: OverlayPlan): OverlayTrial {
   const { settings, nodes, seed } = plan;
   const looks: [number, ViewMeasures][] = [];
   const healing: HealingStep[] = [];
@@ -69,7 +69,7 @@ export function playOverlay(plan: OverlayPlan): OverlayTrial {
     tell("start");
     const service = new PeerSamplingService({ ...settings, nodes, seed, backend });
     try {
-      const arm = { backend, ...playArm(plan, service, tell, index === 0 ? looks : undefined) };
+      const arm = { backend, ...runVariant(plan, service, tell, index === 0 ? looks : undefined) };
       if (index === 0) {
         healing.push(...arm.healing);
         ({ bytesPerNode, liveNodes: survivors } = service);
@@ -83,7 +83,7 @@ export function playOverlay(plan: OverlayPlan): OverlayTrial {
 }
 
 /** @param looks receives the measures; undefined: the overlay is played and not looked at */
-function playArm(
+function runVariant(
   { nodes, rounds, crash, healRounds, now }: OverlayPlan,
   service: PeerSamplingService,
   tell: (step: string) => void,

@@ -1,6 +1,6 @@
 /** What keeps an alert from being told twice, and what makes it told twice, or late. */
 import { describe, expect, it } from "vitest";
-import { eventPlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 
 const INTERVAL_MS = 200;
@@ -20,7 +20,7 @@ type Series = Readonly<Record<string, readonly number[]>>;
 
 async function play(setting: Setting, seed = 1): Promise<Series> {
   const { parameters = {}, seconds: length = 300, ...rest } = setting;
-  const { play: trial } = await eventPlayer({
+  const { play: trial } = await eventExecutor({
     protocol: "alertmanager-ha",
     nodes: 5,
     parameters: {

@@ -165,10 +165,10 @@ describe("a gap", () => {
 
   it("takes log2 n + ln n rounds of push from one node, log3 n and little more of both", async () => {
     const rounds = async (direction: number): Promise<number> => {
-      const played = await Promise.all(
+      const finished = await Promise.all(
         Array.from({ length: 12 }, (_, seed) => play({ direction }, { nodes: 1000, seed })),
       );
-      return total(played.map((result) => result.rounds)) / played.length;
+      return total(finished.map((result) => result.rounds)) / finished.length;
     };
     expect(Math.abs((await rounds(PUSH)) - 16.9)).toBeLessThan(2);
     expect(await rounds(BOTH)).toBeLessThan(11);
@@ -222,10 +222,10 @@ describe("rumor mongering", () => {
   async function spread(rule: Rule): Promise<{ residue: number; copies: number }> {
     const base = { protocol: "anti-entropy", nodes: NODES, maxRounds: 60, untilQuiet: true };
     const player = await inlinePlayer("wasm", { ...base, parameters: { every: 0, ...rule } });
-    const played = seeds.map((seed) => player.play(seed));
+    const finished = seeds.map((seed) => player.play(seed));
     return {
-      residue: total(played.map((result) => last(result, "missingPerNode"))) / seeds.length,
-      copies: total(played.map(({ series }) => total(series.sent) / NODES)) / seeds.length,
+      residue: total(finished.map((result) => last(result, "missingPerNode"))) / seeds.length,
+      copies: total(finished.map(({ series }) => total(series.sent) / NODES)) / seeds.length,
     };
   }
 

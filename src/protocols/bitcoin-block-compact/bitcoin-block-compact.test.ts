@@ -1,6 +1,6 @@
 /** Compact blocks against sizes and times worked out by hand, and forks against their chance. Seeds are fixed. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer, type InlinePlayer } from "../../../bench/inline-trial.js";
+import { inlinePlayer, type InlineExecutor } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork, type NetworkSpec } from "../../simulator/network/build.js";
 
@@ -10,7 +10,7 @@ async function player(
   nodes: number,
   topology: Partial<NetworkSpec>,
   parameters: Readonly<Record<string, number>>,
-): Promise<InlinePlayer> {
+): Promise<InlineExecutor> {
   const spec = {
     latency: "constant",
     latencyMs: 50,

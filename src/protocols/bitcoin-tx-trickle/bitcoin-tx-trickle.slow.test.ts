@@ -4,7 +4,7 @@ import {
   completeGraph,
   inlinePlayer,
   type InlineOptions,
-  type InlinePlayer,
+  type InlineExecutor,
 } from "../../../bench/inline-trial.js";
 import { buildCsr } from "../../simulator/network/csr.js";
 import { buildEnvironment } from "../../simulator/network/environment.js";
@@ -20,7 +20,7 @@ function player(
     backend = "wasm",
     ...options
   }: Partial<InlineOptions> & { backend?: "wasm" | "ts"; more?: Partial<Network> } = {},
-): Promise<InlinePlayer> {
+): Promise<InlineExecutor> {
   const nodes = csr.offsets.length - 1;
   const network: Network = {
     ...completeGraph(nodes),

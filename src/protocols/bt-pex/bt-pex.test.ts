@@ -1,6 +1,6 @@
 /** A swarm finds itself through one peer that each newcomer knows; without the exchange it does not. */
 import { describe, expect, it } from "vitest";
-import { eventPlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 import { btPex } from "./protocol.js";
 
@@ -12,7 +12,7 @@ async function swarm(
   parameters: Readonly<Record<string, number>>,
   environment: EnvironmentSpec = {},
 ): Promise<Readonly<Record<string, number>>> {
-  const { play } = await eventPlayer({
+  const { play } = await eventExecutor({
     protocol: "bt-pex",
     nodes: NODES,
     parameters,

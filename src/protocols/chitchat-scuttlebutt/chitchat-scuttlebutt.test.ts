@@ -3,13 +3,13 @@ import { describe, expect, it } from "vitest";
 import {
   completeGraph,
   inlinePlayer,
-  playRounds,
+  runRounds,
   type RoundsSetting,
 } from "../../../bench/inline-trial.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
 
 const play = (setting: Partial<RoundsSetting>, seed = 1) =>
-  playRounds({ protocol: "chitchat-scuttlebutt", nodes: 300, maxRounds: 400, ...setting }, seed);
+  runRounds({ protocol: "chitchat-scuttlebutt", nodes: 300, maxRounds: 400, ...setting }, seed);
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
 const TIGHT = { packetBytes: 1400, fanout: 1 };
 

@@ -82,14 +82,14 @@ describe("one decision for each height", () => {
   });
 
   it("is broken when half of the validators are taken for two thirds", async () => {
-    const playBroken = await withBrokenRule({
+    const runBroken = await withBrokenRule({
       file: "cometbft-reactor/steps/rows.ts",
       rule: "mul32(votes, 3) > mul32(validatorsOf(c), 2)",
       instead: "mul32(votes, 2) >= validatorsOf(c)",
     });
     let isBroken = false;
     for (let index = 0; index < 40 && !isBroken; index++) {
-      isBroken = playBroken(await faulty(index), index + 1);
+      isBroken = runBroken(await faulty(index), index + 1);
     }
     expect(isBroken).toBe(true);
   });
@@ -115,11 +115,11 @@ describe("one decision for each height", () => {
     const setting = await alone();
     const trial = (await inlinePlayer("wasm", setting)).play(1);
     expect(trial.stopped).toBe("coverage");
-    const playBroken = await withBrokenRule({
+    const runBroken = await withBrokenRule({
       file: "cometbft-reactor/steps/rounds.ts",
       rule: "const isFree = locked == 0 || locked == content || isReleased;",
       instead: "const isFree = true;",
     });
-    expect(playBroken(setting, 1)).toBe(true);
+    expect(runBroken(setting, 1)).toBe(true);
   });
 });

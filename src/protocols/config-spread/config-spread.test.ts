@@ -1,9 +1,9 @@
 /** What a configuration owes its nodes: everybody gets it whole, canaries first, and a bad one goes away. */
 import { describe, expect, it } from "vitest";
-import { playRounds, type RoundsSetting } from "../../../bench/inline-trial.js";
+import { runRounds, type RoundsSetting } from "../../../bench/inline-trial.js";
 
 const play = (setting: Partial<RoundsSetting>, seed = 1) =>
-  playRounds({ protocol: "config-spread", nodes: 500, maxRounds: 200, ...setting }, seed);
+  runRounds({ protocol: "config-spread", nodes: 500, maxRounds: 200, ...setting }, seed);
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
 const EXCHANGE = { method: 1 };
 const PUSH = { method: 0, fanout: 3, activeRounds: 4 };

@@ -1,6 +1,6 @@
 /** Nodes are found by gossip: in two hops where groups know each other, in more over ever nearer contacts. */
 import { expect, it } from "vitest";
-import { eventPlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 
 const NODES = 400;
@@ -10,7 +10,7 @@ async function locate(
   method: number,
   environment: EnvironmentSpec = {},
 ): Promise<Record<string, number>> {
-  const { play } = await eventPlayer({
+  const { play } = await eventExecutor({
     protocol: "dht-gossip-lookup",
     nodes: NODES,
     parameters: { method, lookups: 400, interval: 20, after: 100_000 },

@@ -173,10 +173,10 @@ describe("one final block for each height", () => {
       0,
     ],
   ])("is broken by %s", async (_, rule, finality) => {
-    const playBroken = await withBrokenRule(rule);
+    const runBroken = await withBrokenRule(rule);
     let isBroken = false;
     for (let index = 0; index < 40 && !isBroken; index++) {
-      isBroken = playBroken(await faulty(index, finality), index + 1);
+      isBroken = runBroken(await faulty(index, finality), index + 1);
     }
     expect(isBroken).toBe(true);
   });

@@ -1,6 +1,6 @@
 /** A broadcast tree: no copy too many once it has settled, and whole again after most nodes crashed. */
 import { describe, expect, it } from "vitest";
-import { eventPlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 import { hyparviewPlumtree } from "./protocol.js";
 
@@ -12,7 +12,7 @@ async function broadcast(
   parameters: Readonly<Record<string, number>>,
   environment: EnvironmentSpec = {},
 ): Promise<Readonly<Record<string, number | null>>> {
-  const { play } = await eventPlayer({
+  const { play } = await eventExecutor({
     protocol: "hyparview-plumtree",
     nodes: NODES,
     parameters: { ...parameters, broadcasts: 24 },

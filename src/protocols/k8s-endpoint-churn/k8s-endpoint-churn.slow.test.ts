@@ -1,6 +1,6 @@
 /** How soon proxies know: held against what uplinks, leases, gossip and sync intervals come to by arithmetic. */
 import { describe, expect, it } from "vitest";
-import { eventPlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 
@@ -19,7 +19,7 @@ interface Setting {
 async function play(setting: Setting, seed = 1): Promise<TrialResult> {
   const { mode, parameters = {}, seconds, ...rest } = setting;
   const periodMs = mode === GOSSIP ? 200 : 1000;
-  const { play: trial } = await eventPlayer({
+  const { play: trial } = await eventExecutor({
     protocol: "k8s-endpoint-churn",
     nodes: 200,
     parameters: { mode, changes: 4, changeInterval: 3000, ...parameters },

@@ -1,6 +1,6 @@
 /** Lookups over tables that are kept and drawn, what upkeep is good for, sizes. Published figures: test/published/dht.test.ts. */
 import { describe, expect, it } from "vitest";
-import { eventPlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 import { PRESETS } from "../../simulator/scenario/presets.js";
 import { kadDht } from "./protocol.js";
@@ -20,7 +20,7 @@ async function measured(
 ): Promise<{ readonly digest: string; readonly last: Readonly<Record<string, number>> }> {
   const given = { lookups: 2000, interval: 10, after: 0, ...parameters };
   const times = { maxRounds: kadDht.length!(given), latencyMs: 20, tickMs: 10, periodMs: 60_000 };
-  const { play } = await eventPlayer(
+  const { play } = await eventExecutor(
     { protocol: "kad-dht", ...setting, parameters: given, ...times },
     backend,
   );

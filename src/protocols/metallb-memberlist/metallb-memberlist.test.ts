@@ -1,6 +1,6 @@
 /** Addresses have one owner while views agree: none until a crash is noticed, two across a partition. */
 import { describe, expect, it } from "vitest";
-import { eventPlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 
 const NODES = 24;
@@ -12,7 +12,7 @@ async function play(
   seconds: number,
   joinInterval = 60_000,
 ): Promise<Readonly<Record<string, readonly number[]>>> {
-  const { play: trial } = await eventPlayer({
+  const { play: trial } = await eventExecutor({
     protocol: "metallb-memberlist",
     nodes: NODES,
     parameters: { subjects: NODES, addresses: ADDRESSES, joinInterval },

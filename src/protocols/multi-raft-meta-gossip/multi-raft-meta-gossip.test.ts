@@ -74,11 +74,11 @@ describe("one leader a term", () => {
 
   it("is broken by stores that vote twice", async () => {
     const setting = await faulty();
-    const playBroken = await withBrokenRule({
+    const runBroken = await withBrokenRule({
       file: "multi-raft-meta-gossip/steps/groups.ts",
       rule: "if (vote != 0 && vote != senderIn(m) + 1) return;",
       instead: "",
     });
-    expect([1, 2, 3, 4, 5].some((seed) => playBroken(setting, seed))).toBe(true);
+    expect([1, 2, 3, 4, 5].some((seed) => runBroken(setting, seed))).toBe(true);
   });
 });

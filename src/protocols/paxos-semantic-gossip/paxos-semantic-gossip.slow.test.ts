@@ -100,10 +100,10 @@ describe("one value for each entry under crashes, restarts, partitions, pauses a
       },
     ],
   ])("is not with %s", async (_, rule) => {
-    const playBroken = await withBrokenRule(rule);
+    const runBroken = await withBrokenRule(rule);
     const isBroken = (index: number): boolean => {
       const { options, seed } = faultyCluster(PROTOCOL, index, rules);
-      return playBroken(options, seed);
+      return runBroken(options, seed);
     };
     // Broken promises show in one cluster of 35.
     expect(Array.from({ length: 250 }, (__, index) => index).some(isBroken)).toBe(true);

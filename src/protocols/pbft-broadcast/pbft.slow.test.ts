@@ -94,11 +94,11 @@ describe("the law is broken by", () => {
       },
     ],
   ])("%s", async (_, rule) => {
-    const playBroken = await withBrokenRule(rule);
+    const runBroken = await withBrokenRule(rule);
     const isBroken = (index: number): boolean => {
       const choices = models["pbft-broadcast"]!;
       const { options, seed } = faultyCluster("pbft-broadcast", index, choices);
-      return playBroken(options, seed);
+      return runBroken(options, seed);
     };
     expect(Array.from({ length: 60 }, (__, index) => index).some(isBroken)).toBe(true);
   });

@@ -3,7 +3,7 @@
  * alarms under loss follow from arithmetic. Seeds of trials are fixed.
  */
 import { describe, expect, it } from "vitest";
-import { eventPlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 import { sum } from "../shared/arrivals.js";
 import { phiAccrual } from "./protocol.js";
@@ -21,7 +21,7 @@ interface Settings {
 type Series = Readonly<Record<string, readonly number[]>>;
 
 async function play(settings: Settings, seed = 1): Promise<Series> {
-  const player = await eventPlayer({
+  const player = await eventExecutor({
     protocol: "phi-accrual",
     nodes: NODES,
     maxRounds: 120,

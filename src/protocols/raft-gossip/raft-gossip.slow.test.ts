@@ -120,10 +120,10 @@ describe("laws under crashes, restarts, partitions, pauses and losses", () => {
       { file: voters, rule: "(votersOf(c) >>> 1) + 1", instead: "votersOf(c) >>> 1" },
     ],
   ])("are broken by %s", async (_, rule) => {
-    const playBroken = await withBrokenRule(rule);
+    const runBroken = await withBrokenRule(rule);
     const isBroken = (index: number): boolean => {
       const { options, seed } = faultyCluster("raft-gossip", index, rules);
-      return playBroken(options, seed);
+      return runBroken(options, seed);
     };
     expect(Array.from({ length: 60 }, (__, index) => index).some(isBroken)).toBe(true);
   });
@@ -158,11 +158,11 @@ describe("laws under crashes, restarts, partitions, pauses and losses", () => {
     const options = figureEight();
     const trial = (await inlinePlayer("wasm", options)).play(798);
     expect(trial.stopped).toBe("coverage");
-    const playBroken = await withBrokenRule({
+    const runBroken = await withBrokenRule({
       file: "raft-gossip/steps/replicate.ts",
       rule: "|| termAt(c, getU32(row, LAST_TERM), known) != getU32(row, TERM)",
       instead: "",
     });
-    expect(playBroken(options, 798)).toBe(true);
+    expect(runBroken(options, 798)).toBe(true);
   });
 });

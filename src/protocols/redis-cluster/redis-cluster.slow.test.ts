@@ -3,7 +3,7 @@
  * new epoch, few pings; and tracked subjects like all nodes. Seeds of trials are fixed.
  */
 import { describe, expect, it } from "vitest";
-import { eventPlayer, type InlinePlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 import { ksDistance, ksDistanceMax } from "../../shared/statistics/rank-tests.js";
@@ -25,8 +25,8 @@ interface Settings {
 async function player(
   { nodes, seconds, parameters = {}, ...rest }: Settings,
   backend: "wasm" | "ts" = "wasm",
-): Promise<InlinePlayer> {
-  return eventPlayer(
+): Promise<InlineExecutor> {
+  return eventExecutor(
     {
       protocol: "redis-cluster",
       nodes,
@@ -51,12 +51,12 @@ function pingRate({ series }: TrialResult, nodes: number, from: number): number 
   return (mean(series.requests.slice(from * STEPS)) * STEPS) / nodes;
 }
 /** A field of times, owners or reports as the trial has left it. */
-function fieldOf({ plan, memory }: InlinePlayer, name: "owners" | "reports"): Uint16Array {
+function fieldOf({ plan, memory }: InlineExecutor, name: "owners" | "reports"): Uint16Array {
   const { at, bytes } = plan.fields[name]!;
   return new Uint16Array(memory.buffer, at, bytes / 2);
 }
 /** Nodes that have some other one in a part of their rows: bits behind nine words, as steps/table.ts has them. */
-function nodesWith({ plan, memory }: InlinePlayer, part: "pfails" | "fails"): number[] {
+function nodesWith({ plan, memory }: InlineExecutor, part: "pfails" | "fails"): number[] {
   const { at, count } = plan.fields.rows!;
   const words = new Uint32Array(memory.buffer, at, count);
   const size = Math.ceil(plan.nodes / 32);

@@ -1,6 +1,6 @@
 /** What a ring owes its readers: who is alive, how fresh the news is, and where it breaks down. */
 import { describe, expect, it } from "vitest";
-import { eventPlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 
 const INTERVAL_MS = 200;
@@ -21,7 +21,7 @@ async function play(
   seed = 1,
 ): Promise<Readonly<Record<string, readonly number[]>>> {
   const { parameters = {}, seconds, ...rest } = setting;
-  const { play: trial } = await eventPlayer({
+  const { play: trial } = await eventExecutor({
     protocol: "ring-kv",
     nodes: 64,
     parameters: { subjects: 8, ...parameters },

@@ -1,7 +1,7 @@
 /** The exact run is the yardstick of the model, so its own outcomes are kept: a change in it must be made on purpose. */
 import { expect, it } from "vitest";
 import { hashOf } from "../../../test/outcomes.js";
-import { playExactly, type ExactSettings } from "./exact-run.js";
+import { runExactly, type ExactSettings } from "./exact-run.js";
 
 const base: ExactSettings = {
   nodes: 9,
@@ -20,7 +20,7 @@ const base: ExactSettings = {
 
 it("lets two nodes pass an event to each other until each has used its transmits", () => {
   const two = { ...base, nodes: 2, gossipMs: 1, transmitLimit: 3 };
-  expect(playExactly(two, 1)).toEqual({
+  expect(runExactly(two, 1)).toEqual({
     spreadMs: [3],
     deliveredShare: 1,
     copiesPerDelivery: 3,
@@ -28,7 +28,7 @@ it("lets two nodes pass an event to each other until each has used its transmits
     queueDepthMax: 1,
   });
   // The first copy arrives in millisecond 3, and a run of 3 ms ends before it.
-  expect(playExactly({ ...two, untilMs: 3 }, 1)).toMatchObject({
+  expect(runExactly({ ...two, untilMs: 3 }, 1)).toMatchObject({
     spreadMs: [Infinity],
     deliveredShare: 0.5,
   });
@@ -50,7 +50,7 @@ const CASES: Readonly<Record<string, Partial<ExactSettings>>> = {
 
 it("has the outcomes that it had", () => {
   const lines = Object.entries(CASES).map(([name, settings]) => {
-    const outcomes = [1, 2, 3].map((seed) => playExactly({ ...base, ...settings }, seed));
+    const outcomes = [1, 2, 3].map((seed) => runExactly({ ...base, ...settings }, seed));
     const { spreadMs, deliveredShare, tooOld, queueDepthMax } = outcomes[0]!;
     const first = `${spreadMs[0]} ms, ${deliveredShare.toFixed(3)} delivered, ${tooOld} too old`;
     return `${name}: ${first}, queue ${queueDepthMax}, ${hashOf(outcomes)}`;

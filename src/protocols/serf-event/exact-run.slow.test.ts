@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlinePlayer } from "../../../bench/inline-trial.js";
 import { ksDistance, ksDistanceMax } from "../../shared/statistics/rank-tests.js";
-import { playExactly, type ExactOutcome, type ExactSettings } from "./exact-run.js";
+import { runExactly, type ExactOutcome, type ExactSettings } from "./exact-run.js";
 
 const RUNS = 60;
 const GOSSIP_MS = 200;
@@ -66,7 +66,7 @@ async function modelRuns(settings: ExactSettings): Promise<readonly ExactOutcome
   });
 }
 function exactRuns(settings: ExactSettings): readonly ExactOutcome[] {
-  return Array.from({ length: RUNS }, (_, index) => playExactly(settings, 5000 + index));
+  return Array.from({ length: RUNS }, (_, index) => runExactly(settings, 5000 + index));
 }
 const meanSpread = ({ spreadMs }: ExactOutcome): number =>
   spreadMs.reduce((sum, ms) => sum + ms, 0) / spreadMs.length;

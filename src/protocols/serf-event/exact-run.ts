@@ -54,7 +54,7 @@ const UDP_BYTES = 1400;
 const COMPOUND_BYTES = 2;
 const PART_BYTES = 3;
 
-export function playExactly(settings: ExactSettings, seed: number): ExactOutcome {
+export function runExactly(settings: ExactSettings, seed: number): ExactOutcome {
   const run = new ExactRun(settings, seed);
   for (let ms = 0; ms < settings.untilMs; ms++) run.play(ms);
   return run.outcome();

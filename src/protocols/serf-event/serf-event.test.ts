@@ -1,6 +1,6 @@
 /** What Serf's events must do, and must not: limits, drops, cuts and repair. Laws over all members in exact-run. */
 import { describe, expect, it } from "vitest";
-import { eventPlayer, type InlinePlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
 import { InputError } from "../../shared/errors.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 import { resolveScenario } from "../../simulator/scenario/resolve.js";
@@ -17,9 +17,9 @@ interface Setting {
   readonly latencyMs?: number;
 }
 
-function player(setting: Setting): Promise<InlinePlayer> {
+function player(setting: Setting): Promise<InlineExecutor> {
   const clock = { latencyMs: 1, tickMs: 1, periodMs: GOSSIP_MS };
-  return eventPlayer({ protocol: "serf-event", nodes: 64, maxRounds: 400, ...clock, ...setting });
+  return eventExecutor({ protocol: "serf-event", nodes: 64, maxRounds: 400, ...clock, ...setting });
 }
 async function play(setting: Setting, seed = 1): Promise<Readonly<Record<string, number[]>>> {
   return (await player(setting)).play(seed).series.measures;
@@ -40,8 +40,8 @@ describe("dissemination", () => {
   });
 
   it("ends: queues are empty, and nothing is gossiped any more", async () => {
-    const { plan, play: playSeed } = await player({ parameters: QUIET });
-    const { series, rounds, stopped } = playSeed(3);
+    const { plan, play: runSeed } = await player({ parameters: QUIET });
+    const { series, rounds, stopped } = runSeed(3);
     expect(plan.dies).toBe(true);
     expect(stopped).toBe("coverage");
     expect(last(series.measures.queueDepth)).toBe(0);

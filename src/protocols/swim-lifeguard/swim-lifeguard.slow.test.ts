@@ -3,7 +3,7 @@
  * health and confirmations are for. Tracked subjects against all nodes tracked: test/published/reductions.test.ts.
  */
 import { describe, expect, it } from "vitest";
-import { eventPlayer, type InlinePlayer } from "../../../bench/inline-trial.js";
+import { eventExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 
 const TICKS = 100;
@@ -18,9 +18,9 @@ interface Setting {
   readonly maxRounds?: number;
 }
 
-function player(setting: Setting): Promise<InlinePlayer> {
+function player(setting: Setting): Promise<InlineExecutor> {
   const clock = { latencyMs: 1, tickMs: 10, periodMs: 10 * TICKS };
-  return eventPlayer({
+  return eventExecutor({
     protocol: "swim-lifeguard",
     nodes: 64,
     maxRounds: 60,

@@ -3,7 +3,7 @@
  * second, and passed on from peer to peer. Seeds are fixed.
  */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer, type InlinePlayer } from "../../../bench/inline-trial.js";
+import { completeGraph, inlinePlayer, type InlineExecutor } from "../../../bench/inline-trial.js";
 import { buildEnvironment } from "../../simulator/network/environment.js";
 import type { Csr, Network } from "../../simulator/network/network.js";
 import { kOut } from "../../simulator/network/topology.js";
@@ -18,7 +18,7 @@ interface Setting {
   readonly backend?: "wasm" | "ts";
 }
 
-async function player({ backend = "wasm", nodes, ...rest }: Setting): Promise<InlinePlayer> {
+async function player({ backend = "wasm", nodes, ...rest }: Setting): Promise<InlineExecutor> {
   const csr = kOut(nodes, 3, 1);
   const { environment } = buildEnvironment({}, { nodes, zones: undefined, clock: "event" });
   const network: Network = {

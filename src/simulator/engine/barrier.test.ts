@@ -5,7 +5,7 @@ import { Barrier, CONTROL_BYTES, PARTS_MAX, resetControl } from "./barrier.js";
 function gang(workers: number, buffer = new SharedArrayBuffer(CONTROL_BYTES)): Barrier[] {
   return Array.from({ length: workers }, () => new Barrier(buffer, 0, workers));
 }
-function played(barrier: Barrier, parts: number, first: number): number[] {
+function finished(barrier: Barrier, parts: number, first: number): number[] {
   const all: number[] = [];
   barrier.share(parts, first, (part) => all.push(part));
   return all;
@@ -17,7 +17,7 @@ it("a worker that is done takes the last parts of a slow worker", () => {
   const bySlow: number[] = [];
   slow!.share(8, 4, (part) => {
     bySlow.push(part);
-    if (part === 5) byFast.push(...played(fast!, 8, 0));
+    if (part === 5) byFast.push(...finished(fast!, 8, 0));
   });
   expect([byFast, bySlow]).toEqual([
     [0, 1, 2, 3, 7, 6],
@@ -26,7 +26,7 @@ it("a worker that is done takes the last parts of a slow worker", () => {
 });
 
 it("a worker plays at most twice its share, and the others play the rest", () => {
-  const shares = gang(4).map((barrier, worker) => played(barrier, 8, 2 * (3 - worker)));
+  const shares = gang(4).map((barrier, worker) => finished(barrier, 8, 2 * (3 - worker)));
   expect(shares).toEqual([[6, 7, 5, 4], [3, 2, 1, 0], [], []]);
 });
 
@@ -35,8 +35,8 @@ it("plays all parts after many works with fewer parts, and in the next trial", (
   for (const between of [0, 255, 256]) {
     resetControl(buffer, 0);
     const [barrier] = gang(1, buffer);
-    expect(played(barrier!, PARTS_MAX, 0)).toHaveLength(PARTS_MAX);
-    for (let work = 0; work < between; work++) played(barrier!, 1, 0);
-    if (between > 0) expect(played(barrier!, PARTS_MAX, 0)).toHaveLength(PARTS_MAX);
+    expect(finished(barrier!, PARTS_MAX, 0)).toHaveLength(PARTS_MAX);
+    for (let work = 0; work < between; work++) finished(barrier!, 1, 0);
+    if (between > 0) expect(finished(barrier!, PARTS_MAX, 0)).toHaveLength(PARTS_MAX);
   }
 });

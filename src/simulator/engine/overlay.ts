@@ -56,11 +56,11 @@ export class Overlay {
   /** Plays a round, for all workers. @param tick the next one of the trial */
   play(tick: number): void {
     const { task, barrier } = this.#run;
-    if (task.worker === 0) this.#playRound(tick);
+    if (task.worker === 0) this.#runRound(tick);
     barrier.wait();
   }
 
-  #playRound(tick: number): void {
+  #runRound(tick: number): void {
     const { task, backend, words } = this.#run;
     const { nodes, environment } = task.plan;
     const [cutFirst, cutEnd] = cutAt(environment, tick);

@@ -97,7 +97,7 @@ function* otherRemedies(settings: TrialSettings, fits: Fits): Generator<string> 
     "--workers 1": { workers: 1 },
     "shorter pauses": { network: withoutPauses(network) },
     "a shorter latency": { network: { ...network, latency: withoutDelay(network.latency) } },
-    ...(mayPlayRounds(settings) ? { "--latency round": inRounds(settings) } : {}),
+    ...(mayRunRounds(settings) ? { "--latency round": inRounds(settings) } : {}),
   };
   for (const [name, changed] of Object.entries(surroundings)) if (fits(changed)) yield name;
   for (const [name, spec] of Object.entries(protocol.parameters)) {
@@ -126,7 +126,7 @@ function withoutDelay(latency: Latency): Latency {
 }
 
 /** Rounds know neither links nor pauses, nor times in ms, nor who is near. */
-function mayPlayRounds({ protocol, clock, network }: TrialSettings): boolean {
+function mayRunRounds({ protocol, clock, network }: TrialSettings): boolean {
   const isPlain = network.environment === undefined && network.selection === undefined;
   return protocol.clocks.includes("round") && clock.kind === "event" && isPlain;
 }

@@ -111,8 +111,8 @@ function scripted(world: World, script: Script) {
     };
     return { exports };
   };
-  const played = play(world, tape);
-  return { ...played, calls, whole: [...calls, played.outcome].join("\n") };
+  const finished = play(world, tape);
+  return { ...finished, calls, whole: [...calls, finished.outcome].join("\n") };
 }
 
 describe("nodes get", () => {

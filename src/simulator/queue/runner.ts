@@ -8,7 +8,7 @@ import { compileWasm } from "../../shared/kernels/wasm.js";
 import { readBuilt } from "../../protocols/built.js";
 import { addProtocol } from "../../protocols/registry.js";
 import { loadProgram } from "../run/own-program.js";
-import { playOne } from "../run/side-by-side.js";
+import { runOneTrial } from "../run/side-by-side.js";
 import { TrialPlayer } from "../run/trials.js";
 import { resolveScenario, type SettingsLayer } from "../scenario/resolve.js";
 import type { PlainSettings } from "../scenario/schema.js";
@@ -41,13 +41,13 @@ export interface RunnerOptions {
 }
 
 /** Returns when the signal aborts or, with `untilEmpty`, when the queue is empty. */
-export async function playQueue(database: QueueDatabase, options: RunnerOptions): Promise<void> {
+export async function serveQueue(database: QueueDatabase, options: RunnerOptions): Promise<void> {
   const { engine, lanes, memoryMib, untilEmpty, signal, onEnd } = options;
   const claims = new Claims(database, engine, memoryMib);
   const stop = new AbortController();
   const either = AbortSignal.any([signal, stop.signal]);
   const lane = async (): Promise<void> => {
-    const player = new JobPlayer(database);
+    const player = new JobExecutor(database);
     try {
       while (!either.aborted) {
         const claim = await claims.take();
@@ -76,7 +76,7 @@ export async function playQueue(database: QueueDatabase, options: RunnerOptions)
 }
 
 /** Plays one trial after another. Trials with the same settings share network and memory. */
-class JobPlayer {
+class JobExecutor {
   readonly #database: QueueDatabase;
   #pool = new WorkerPool(1);
   /** Names of protocols, by the parcels of their modules. */
@@ -118,7 +118,7 @@ class JobPlayer {
       this.#scenario = scenario;
       this.#key = job.key;
     }
-    return playOne(this.#player!, this.#scenario!, job.trial, signal);
+    return runOneTrial(this.#player!, this.#scenario!, job.trial, signal);
   }
 
   async #scenarioOf({ settings, parcels }: TrialJob): Promise<Scenario> {

@@ -11,7 +11,7 @@ import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
 import type { PlayedTrial } from "../workers/jobs.js";
 import { WorkerPool } from "../workers/pool.js";
-import { playUntried } from "./endless.js";
+import { runUntried } from "./endless.js";
 import { simplestCase } from "./simplest-case.js";
 import { TrialPlayer } from "./trials.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -107,7 +107,7 @@ async function checkCase(
   const play = async (backend: "wasm" | "ts", workers: number): Promise<PlayedTrial> => {
     const player = new TrialPlayer(scenario, pool, module, { workers, observe: true });
     try {
-      return await playUntried(player, backend, scenario.seed);
+      return await runUntried(player, backend, scenario.seed);
     } catch (error) {
       return fail((error as Error).message);
     }

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { playUntried } from "./endless.js";
+import { runUntried } from "./endless.js";
 
 const LIMIT_MS = 200;
 
 it("ends a round that computes without end, not one that waits for a busy machine", async () => {
   let open = true;
-  const computes = playUntried(
+  const computes = runUntried(
     {
       async play(_backend, _seed, watch) {
         while (open) {
@@ -22,7 +22,7 @@ it("ends a round that computes without end, not one that waits for a busy machin
   );
   await expect(computes).rejects.toThrow("a loop does not end");
   open = false;
-  const waits = playUntried(
+  const waits = runUntried(
     {
       async play(_backend, _seed, watch) {
         for (let turn = 0; turn < 8; turn++) {

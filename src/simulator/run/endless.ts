@@ -14,7 +14,7 @@ const ENDLESS_MS = 5000;
 const STUCK_MS = 120_000;
 
 /** @throws TrialFailure for an endless loop; its thread runs until the pool is closed */
-export async function playUntried(
+export async function runUntried(
   player: Pick<TrialPlayer, "play">,
   backend: BackendName,
   seed: number,

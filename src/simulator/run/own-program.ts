@@ -129,7 +129,7 @@ function freeId({ file, key, mixed }: Program): string {
 async function triedOut(program: Program): Promise<Program> {
   const pool = new WorkerPool(1);
   try {
-    const { said, digest } = await playFirst(program, pool);
+    const { said, digest } = await runFirst(program, pool);
     const { settings, state, spreads = false, instanceBytes } = said!;
     if (spreads && !program.spreads) return await triedOut({ ...program, spreads });
     const whole = { ...program, settings, instanceBytes };
@@ -138,7 +138,7 @@ async function triedOut(program: Program): Promise<Program> {
     // Some programs also keep state elsewhere, such as on a heap. With one instance their nodes would behave
     // differently.
     const shared = { ...whole, state };
-    const other = await playFirst(shared, pool);
+    const other = await runFirst(shared, pool);
     return other.digest === digest ? shared : whole;
   } catch (error) {
     if (!(error instanceof TrialFailure)) throw error;
@@ -154,14 +154,14 @@ function checkSettings({ file, settings }: Program): void {
     throw new InputError(`${file} may ask for at most ${SETTINGS_MAX} settings, got ${count}`);
 }
 
-async function playFirst(program: Program, pool: WorkerPool): Promise<PlayedTrial> {
+async function runFirst(program: Program, pool: WorkerPool): Promise<PlayedTrial> {
   const scenario = smallScenario(programProtocol(program, "program"), NODES);
   const clock = { ...scenario.clock, periodTicks: PERIOD_TICKS };
   const options = { workers: 1, observe: false };
   const player = new TrialPlayer({ ...scenario, clock }, pool, compileWasm(), options);
-  const played = await player.play("wasm", 1, () => undefined);
-  const crashes = played.said?.crashes ?? [];
-  if (crashes.length < NODES) return played;
+  const finished = await player.play("wasm", 1, () => undefined);
+  const crashes = finished.said?.crashes ?? [];
+  if (crashes.length < NODES) return finished;
   throw new InputError(
     `${program.file}: all ${NODES} nodes of a first trial die: ${crashes[0]!.cause}`,
   );

@@ -6,7 +6,7 @@ import { completeNetwork } from "../network/complete.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { addProtocol, protocols } from "../../protocols/registry.js";
 import { WorkerPool } from "../workers/pool.js";
-import { playUntried } from "./endless.js";
+import { runUntried } from "./endless.js";
 import { TrialPlayer } from "./trials.js";
 import type { Scenario } from "../scenario/scenario.js";
 
@@ -38,7 +38,7 @@ async function tryOut(protocol: Protocol, folder: string): Promise<void> {
       observe: false,
     });
     try {
-      digests.push((await playUntried(player, backend, 1)).digest);
+      digests.push((await runUntried(player, backend, 1)).digest);
     } catch (error) {
       if (!(error instanceof TrialFailure)) throw error;
       // Laws are checked in runs, where the user has chosen the settings.

@@ -66,7 +66,7 @@ export async function playSideBySide<W extends WantedTrial>(
       const player = new TrialPlayer(scenario, pool, module, { workers, observe: false });
       players[slot] = { scenario, player };
     }
-    keep(wanted, await playOne(players[slot].player, scenario, trial, signal));
+    keep(wanted, await runOneTrial(players[slot].player, scenario, trial, signal));
   };
   try {
     await runInSlots(lanes, { next, run });
@@ -76,7 +76,7 @@ export async function playSideBySide<W extends WantedTrial>(
 }
 
 /** On both backends where both are asked for; their digests must agree. */
-export async function playOne(
+export async function runOneTrial(
   player: TrialPlayer,
   scenario: Scenario,
   trial: number,
