@@ -33,7 +33,7 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
     await pool.close();
   });
 
-  async function gang(drawn: DrawnCase, backend: "wasm" | "ts"): Promise<TrialResult> {
+  async function workerGroup(drawn: DrawnCase, backend: "wasm" | "ts"): Promise<TrialResult> {
     const settings = settingsOf(drawn, drawn.workers);
     const { plan, memory } = prepareTrial(settings);
     const start = drawOrigin(drawn.network, drawn.seed);
@@ -46,8 +46,8 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
     const { seed } = drawn;
     const reference = facts((await inlinePlayer("wasm", { ...drawn, module: debug })).play(seed));
     expect(facts((await inlinePlayer("ts", drawn)).play(seed)), `ts: ${label}`).toEqual(reference);
-    expect(facts(await gang(drawn, "wasm")), `wasm gang: ${label}`).toEqual(reference);
-    expect(facts(await gang(drawn, "ts")), `ts gang: ${label}`).toEqual(reference);
+    expect(facts(await workerGroup(drawn, "wasm")), `wasm gang: ${label}`).toEqual(reference);
+    expect(facts(await workerGroup(drawn, "ts")), `ts gang: ${label}`).toEqual(reference);
   }
 
   for (const index of sample(span(0, CASES - 1), 8)) {
@@ -69,7 +69,9 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
       const network = { ...bare, environment };
       const options = { protocol: "push-pull", nodes, network, digestEachRound: true };
       const alone = (await inlinePlayer("ts", options)).play(3);
-      expect(facts(await gang({ ...options, seed: 3, workers: 2 }, "wasm"))).toEqual(facts(alone));
+      expect(facts(await workerGroup({ ...options, seed: 3, workers: 2 }, "wasm"))).toEqual(
+        facts(alone),
+      );
       expect(alone.stopped).toBe("coverage");
       expect(alone.series.measures.viewMessagesPerNode!.at(-1)).toBeGreaterThan(5);
     },
@@ -92,7 +94,9 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
     expect(facts(alone.play(5))).toEqual(reference);
     const twin = await inlinePlayer("ts", { ...options, digestEachRound: true });
     expect(facts(twin.play(5))).toEqual(reference);
-    expect(facts(await gang({ ...options, seed: 5, workers: 3 }, "wasm"))).toEqual(reference);
+    expect(facts(await workerGroup({ ...options, seed: 5, workers: 3 }, "wasm"))).toEqual(
+      reference,
+    );
   });
 
   it("a stretch may reach into ticks whose messages waited in the list of a block", async () => {
@@ -104,7 +108,9 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
     const alone = await inlinePlayer("wasm", { ...options, digestEachRound: true });
     const reference = facts(alone.play(5));
     for (let trial = 0; trial < 3; trial++) {
-      expect(facts(await gang({ ...options, seed: 5, workers: 2 }, "wasm"))).toEqual(reference);
+      expect(facts(await workerGroup({ ...options, seed: 5, workers: 2 }, "wasm"))).toEqual(
+        reference,
+      );
     }
   });
 });

@@ -19,7 +19,7 @@ import { PeerSampler } from "../../src/library/peers/peer-sampler.js";
 import type { Arm, KernelBench } from "./bench.js";
 
 /** Kernels and a memory that they work on; a Workspace is one. */
-export interface Room {
+export interface KernelMemory {
   readonly kernels: Kernels;
   readonly u8: Uint8Array;
   readonly u32: Uint32Array;
@@ -38,7 +38,7 @@ export interface Steps {
 
 interface Work {
   /** Lays out the data; calls no kernel of the room, so that the first call is the first. */
-  steps(room: Room, owner: object, bytes: number): Steps;
+  steps(kernelMemory: KernelMemory, owner: object, bytes: number): Steps;
   whole?(
     backend: BackendName,
     bytes: number,
@@ -77,15 +77,15 @@ function bloomBlocks(keys: number): number {
 }
 
 const bloomDedup: Work = {
-  steps(room, owner, bytes) {
+  steps(kernelMemory, owner, bytes) {
     const keys = repeatedKeys(bytes);
     const count = keys.length;
     const blocks = bloomBlocks(count);
     const filterBytes = (blocks * BLOCK_BITS) / 8;
     const [filterAt, keysAt, hashesAt, resultsAt] = [filterBytes, bytes, count * 8, count].map(
-      (size) => room.allocate(owner, size),
+      (size) => kernelMemory.allocate(owner, size),
     ) as [number, number, number, number];
-    const { kernels, u8, u32 } = room;
+    const { kernels, u8, u32 } = kernelMemory;
     const out = new Uint8Array(count);
     return {
       exportName: "splitAddUnseen",
@@ -124,7 +124,7 @@ function leafSums(bytes: number): { own: Uint8Array; theirs: Uint8Array } {
 }
 
 const merkleDiff: Work = {
-  steps(room, owner, bytes) {
+  steps(kernelMemory, owner, bytes) {
     const shape = merkleShape(bytes / 8, FANOUT);
     const treeBytes = shape.nodes * 8;
     const { own, theirs } = leafSums(bytes);
@@ -134,8 +134,8 @@ const merkleDiff: Work = {
       treeBytes,
       shape.leaves * 4,
       128,
-    ].map((size) => room.allocate(owner, size)) as [number, number, number, number, number];
-    const { kernels, u8, u32 } = room;
+    ].map((size) => kernelMemory.allocate(owner, size)) as [number, number, number, number, number];
+    const { kernels, u8, u32 } = kernelMemory;
     writeForm(u32, formAt, shape, { range: 0, width: 0 });
     u8.set(own, ownAt + treeBytes - bytes);
     // By the twin in this bundle: the room's own kernels are still untouched.
@@ -173,12 +173,12 @@ const merkleDiff: Work = {
 };
 
 const peerSampling: Work = {
-  steps(room, owner, bytes) {
+  steps(kernelMemory, owner, bytes) {
     const nodes = bytes / 4;
     const strips = Math.ceil(nodes / STRIP_NODES);
-    const outAt = room.allocate(owner, strips * STRIP_NODES * 4);
-    const scratchAt = room.allocate(owner, 6 * STRIP_NODES * 4);
-    const { kernels, u8 } = room;
+    const outAt = kernelMemory.allocate(owner, strips * STRIP_NODES * 4);
+    const scratchAt = kernelMemory.allocate(owner, 6 * STRIP_NODES * 4);
+    const { kernels, u8 } = kernelMemory;
     const out = new Uint8Array(bytes);
     return {
       exportName: "uniformPeers",
@@ -204,9 +204,9 @@ const peerSampling: Work = {
 };
 
 const boundary: Work = {
-  steps(room, owner, bytes) {
-    const at = room.allocate(owner, bytes);
-    const { kernels, u8 } = room;
+  steps(kernelMemory, owner, bytes) {
+    const at = kernelMemory.allocate(owner, bytes);
+    const { kernels, u8 } = kernelMemory;
     const data = new Uint8Array(inputWords(bytes / 4, SEED).buffer);
     const out = new Uint8Array(bytes);
     return {

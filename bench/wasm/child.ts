@@ -22,7 +22,7 @@ import { FIELDS_START, PAGE_BYTES } from "../../src/shared/memory/layout.js";
 import { createMemory } from "../../src/shared/memory/memory.js";
 import { median } from "../../src/shared/statistics/quantile.js";
 import type { Arm } from "../kernels/bench.js";
-import { resultDigest, scopeArm, workOf, type Room } from "../kernels/scopes.js";
+import { resultDigest, scopeArm, workOf, type KernelMemory } from "../kernels/scopes.js";
 
 type Loop = (run: () => unknown, calls: number) => number;
 
@@ -140,13 +140,13 @@ function startOf({ kernel, arm: name, bytes }: RowSource, warmUpMs: number): Sta
     kernels = bundle;
   }
   const allocator = new Allocator(FIELDS_START);
-  const room: Room = {
+  const kernelMemory: KernelMemory = {
     kernels,
     u8: new Uint8Array(memory.buffer),
     u32: new Uint32Array(memory.buffer),
     allocate: (_, size) => allocator.allocate(size),
   };
-  const steps = workOf(kernel).steps(room, {}, bytes);
+  const steps = workOf(kernel).steps(kernelMemory, {}, bytes);
   steps.marshalIn();
   timed(() => steps.compute());
   const digest = resultDigest(steps.marshalOut());

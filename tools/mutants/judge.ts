@@ -13,7 +13,7 @@ export interface Verdict {
 }
 
 /** `changed` gets the errors. `clean` shows that a test passes without them. */
-export interface Lane {
+export interface Slot {
   readonly changed: Sandbox;
   readonly clean: Sandbox;
 }
@@ -25,7 +25,7 @@ const msMaxOf = ({ ms }: Noticer): number => 60_000 + 5 * ms;
 export async function judge(
   error: SmallError,
   noticers: readonly Noticer[],
-  { changed, clean }: Lane,
+  { changed, clean }: Slot,
   msMax: number,
 ): Promise<Verdict> {
   const noticed = (reason: string): Verdict => ({ error, isNoticed: true, reason });

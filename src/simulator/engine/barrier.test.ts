@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { Barrier, CONTROL_BYTES, PARTS_MAX, resetControl } from "./barrier.js";
 
-function gang(workers: number, buffer = new SharedArrayBuffer(CONTROL_BYTES)): Barrier[] {
+function workerGroup(workers: number, buffer = new SharedArrayBuffer(CONTROL_BYTES)): Barrier[] {
   return Array.from({ length: workers }, () => new Barrier(buffer, 0, workers));
 }
 function finished(barrier: Barrier, parts: number, first: number): number[] {
@@ -12,7 +12,7 @@ function finished(barrier: Barrier, parts: number, first: number): number[] {
 }
 
 it("a worker that is done takes the last parts of a slow worker", () => {
-  const [fast, slow] = gang(2);
+  const [fast, slow] = workerGroup(2);
   const byFast: number[] = [];
   const bySlow: number[] = [];
   slow!.share(8, 4, (part) => {
@@ -26,7 +26,7 @@ it("a worker that is done takes the last parts of a slow worker", () => {
 });
 
 it("a worker plays at most twice its share, and the others play the rest", () => {
-  const shares = gang(4).map((barrier, worker) => finished(barrier, 8, 2 * (3 - worker)));
+  const shares = workerGroup(4).map((barrier, worker) => finished(barrier, 8, 2 * (3 - worker)));
   expect(shares).toEqual([[6, 7, 5, 4], [3, 2, 1, 0], [], []]);
 });
 
@@ -34,7 +34,7 @@ it("plays all parts after many works with fewer parts, and in the next trial", (
   const buffer = new SharedArrayBuffer(CONTROL_BYTES);
   for (const between of [0, 255, 256]) {
     resetControl(buffer, 0);
-    const [barrier] = gang(1, buffer);
+    const [barrier] = workerGroup(1, buffer);
     expect(finished(barrier!, PARTS_MAX, 0)).toHaveLength(PARTS_MAX);
     for (let work = 0; work < between; work++) finished(barrier!, 1, 0);
     if (between > 0) expect(finished(barrier!, PARTS_MAX, 0)).toHaveLength(PARTS_MAX);

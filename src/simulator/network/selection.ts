@@ -21,7 +21,7 @@ type Description = Record<string, number | string>;
 const ASPECT_MAX = 16;
 
 /** The parts of a network that a selection needs. */
-export interface SelectionGround {
+export interface SelectionInput {
   readonly topology: Topology;
   readonly latency: Latency;
   readonly zones: Zones | undefined;
@@ -39,7 +39,7 @@ interface DescribedRule {
  */
 export function selectionOf(
   spec: NetworkValues,
-  ground: SelectionGround,
+  ground: SelectionInput,
   seed: number,
 ): { readonly part: Selection; readonly description: Description } | undefined {
   const reader = new SettingsReader(NETWORK, spec, "network");
@@ -59,7 +59,7 @@ function ruleOf(
   reader: Reader,
   spec: NetworkValues,
   name: Exclude<SelectionName, "uniform">,
-  { topology, latency, zones }: SelectionGround,
+  { topology, latency, zones }: SelectionInput,
   seed: number,
 ): DescribedRule {
   switch (name) {

@@ -78,7 +78,7 @@ describe("a runner", () => {
     expect(ended).toEqual(["complete e/256", "fail e/1024"]);
   });
 
-  it("stays within its memory when its lanes ask at the same time", async () => {
+  it("stays within its memory when its slots ask at the same time", async () => {
     const { claims } = runnerWith(2048, { "e/1024": 4 });
     const taken = await Promise.all([1, 2, 3, 4].map(() => claims.take()));
     expect(taken.map((claim) => claim?.name)).toEqual(["e/1024", "e/1024", undefined, undefined]);

@@ -30,7 +30,7 @@ export class Claims {
 
   /** @returns undefined when no trial waits that fits into the memory that is free now */
   take(): Promise<Claim | undefined> {
-    // Lanes take in turn. Otherwise each lane would count on the same free memory.
+    // Lanes take in turn. Otherwise each slot would count on the same free memory.
     const taken = this.#taking.then(() => this.#takeFitting());
     this.#taking = taken.catch(() => undefined);
     return taken;

@@ -60,7 +60,7 @@ export class QueueDatabase implements QueueAccess {
   #boss: PgBoss;
   /** true while the queue is missing: the database has answered without it, and it has not been created again. */
   #isMissing = false;
-  /** The creation of the queue while it runs. Several lanes may find at once that it is missing. */
+  /** The creation of the queue while it runs. Several slots may find at once that it is missing. */
   #installing: Promise<boolean> | undefined;
 
   private constructor(config: ClientConfig, user: QueueUser, boss: PgBoss) {

@@ -4,7 +4,7 @@ import { findProtocol } from "../../protocols/registry.js";
 import { smallScenario } from "./own-protocol.js";
 import { playSideBySide } from "./side-by-side.js";
 
-it("ends all lanes when a trial fails, and reports that failure", async () => {
+it("ends all slots when a trial fails, and reports that failure", async () => {
   const good = smallScenario(findProtocol("push")!, 10);
   const unknown = { ...good, protocol: { ...good.protocol, id: "unknown" } };
   let asked = 0;

@@ -1,6 +1,6 @@
 /**
- * Trials of many scenarios side by side: each lane has its own thread and memory, and takes the next trial that is
- * wanted as soon as it is free. All lanes share one pool and the compiled module.
+ * Trials of many scenarios side by side: each slot has its own thread and memory, and takes the next trial that is
+ * wanted as soon as it is free. All slots share one pool and the compiled module.
  */
 import { availableParallelism } from "node:os";
 import { TrialFailure } from "../../shared/errors.js";
@@ -22,7 +22,7 @@ export interface SideBySide<W extends WantedTrial> {
   /** Nodes of the largest scenario, which limits how many trials fit into memory side by side. */
   readonly nodesMax: number;
   /**
-   * Returns the next trial of a free lane; undefined ends the lane.
+   * Returns the next trial of a free slot; undefined ends the slot.
    * @param last what it played before: another trial of the same scenario needs no new memory
    */
   readonly next: (last: W | undefined) => W | undefined;
@@ -48,7 +48,7 @@ export function lanesFor(workers: number, nodesMax: number): number {
 }
 
 /**
- * Returns when all lanes have ended.
+ * Returns when all slots have ended.
  * @throws TrialFailure when a worker dies or the backends disagree; the signal's reason when it aborts
  */
 export async function playSideBySide<W extends WantedTrial>(
