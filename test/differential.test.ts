@@ -11,7 +11,7 @@ import { buildEnvironment } from "../src/simulator/network/environment.js";
 import { compileWasm } from "../src/shared/kernels/wasm.js";
 import { WorkerPool } from "../src/simulator/workers/pool.js";
 import { inlinePlayer, settingsOf } from "../bench/inline-trial.js";
-import { caseLabel, drawCase, type DrawnCase } from "./drawn-case.js";
+import { caseLabel, drawCase, type RandomCase } from "./random-case.js";
 import { sample, testSeed } from "./sample.js";
 import { span } from "./draws.js";
 
@@ -33,7 +33,7 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
     await pool.close();
   });
 
-  async function workerGroup(drawn: DrawnCase, backend: "wasm" | "ts"): Promise<TrialResult> {
+  async function workerGroup(drawn: RandomCase, backend: "wasm" | "ts"): Promise<TrialResult> {
     const settings = settingsOf(drawn, drawn.workers);
     const { plan, memory } = prepareTrial(settings);
     const start = drawOrigin(drawn.network, drawn.seed);
@@ -41,7 +41,7 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
     return pool.play({ ...job, ...start });
   }
 
-  async function compare(drawn: DrawnCase): Promise<void> {
+  async function compare(drawn: RandomCase): Promise<void> {
     const label = caseLabel(drawn);
     const { seed } = drawn;
     const reference = facts((await inlinePlayer("wasm", { ...drawn, module: debug })).play(seed));

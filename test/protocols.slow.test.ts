@@ -1,7 +1,7 @@
 /** The digest of every protocol in eight fixed, random settings. After a change on purpose, run this test with -u. */
 import { describe, expect, it } from "vitest";
 import { protocols } from "../src/protocols/registry.js";
-import { drawnSettings } from "./drawn-settings.js";
+import { randomSettings } from "./random-settings.js";
 import { executorOf, smallScenario } from "./small-trial.js";
 
 /** Each surroundings on each clock. */
@@ -11,7 +11,7 @@ describe.each(protocols)("$id in random settings", (protocol) => {
   it("has the stored digests", async () => {
     const lines: string[] = [];
     for (let index = 0; index < DRAWN; index++) {
-      const settings = drawnSettings(protocol, index);
+      const settings = randomSettings(protocol, index);
       const player = await executorOf(await smallScenario(protocol, settings), "ts");
       const { stopped, rounds, digest } = player.play(1);
       lines.push(`${index}: ${stopped} after ${rounds} rounds, ${digest}`);

@@ -37,8 +37,8 @@ function install(): string | undefined {
     execFileSync(npm, args, { cwd: FOLDER, timeout: INSTALL_MS, stdio: "pipe" });
     return undefined;
   } catch (error) {
-    const said = String((error as { stderr?: Buffer }).stderr ?? "");
-    const reason = said.split("\n").find((line) => line.trim() !== "");
+    const output = String((error as { stderr?: Buffer }).stderr ?? "");
+    const reason = output.split("\n").find((line) => line.trim() !== "");
     return `npm could not install its packages: ${reason ?? (error as Error).message}`;
   }
 }

@@ -18,7 +18,7 @@ import {
 import { pointNames } from "./names.js";
 import { shadeNames } from "./shades.js";
 import { Draws, times } from "../../test/draws.js";
-import { drawnChart, namesOf, THEME } from "../../test/documents/drawn-charts.js";
+import { randomChart, namesOf, THEME } from "../../test/documents/random-charts.js";
 import { Outputs } from "../../test/documents/outputs.js";
 import { recordingPen } from "../../test/documents/pen.js";
 
@@ -176,9 +176,9 @@ it("names and figures of rows, and titles", () => {
 
 it("totals of bars, and rows of a forest", () => {
   const sums = strokeSums(200, (draws, seed) => {
-    const bars = drawnChart("bars", seed % 5);
+    const bars = randomChart("bars", seed % 5);
     const totals = bars.kind === "bars" ? [barTotals(bars, THEME)] : [];
-    const { plugins = [] } = forestConfig(drawnChart("forest", seed) as ForestModel, THEME);
+    const { plugins = [] } = forestConfig(randomChart("forest", seed) as ForestModel, THEME);
     return strokesOf([...totals, ...plugins], { width: draws.pick(30, 200, 400, 500, 1000) });
   });
   expect(sums).toMatchSnapshot();

@@ -111,7 +111,7 @@ export async function recordRounds(
   return rounds;
 }
 
-export interface DrawnShares {
+export interface SimulatedShares {
   /** Share of runs in which a row of equal code was called slower. */
   readonly falseRed: number;
   /** Share of runs in which the row with more work was called slower. */
@@ -129,7 +129,7 @@ export interface DrawnShares {
 export function drawRuns(
   recorded: readonly RecordedRounds[],
   { runs, rows, seed }: Record<"runs" | "rows" | "seed", number>,
-): DrawnShares {
+): SimulatedShares {
   const pools = [false, true].map((isChanged) => {
     const matching = recorded.filter(({ change }) => change > 0 === isChanged);
     return [...Map.groupBy(matching, ({ task }) => task).values()].map((parts) => {

@@ -55,7 +55,7 @@ export async function sizeRows(
     }
     const id = `${SIZE_PREFIX}${pattern}`;
     if (!id.includes(part)) continue;
-    const sides = [base, head].map((root) => sizesOf(root, pattern, compressed));
+    const sides = [base, head].map((root) => readSizes(root, pattern, compressed));
     const [before = null, after = null] = await Promise.all(sides);
     if (before === null && after === null) {
       throw new InputError(`--size ${shown(pattern)} names no file that is built`);
@@ -86,7 +86,7 @@ async function compress(bytes: Buffer): Promise<readonly [number, number]> {
 }
 
 /** null: there is no such file. */
-async function sizesOf(
+async function readSizes(
   root: string,
   pattern: string,
   compressed: Compressed,

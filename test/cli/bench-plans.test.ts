@@ -49,8 +49,8 @@ it.each([
   );
   const planOf = ({ rows: [row], reconciliation }: BenchRecord): string =>
     `${row!.id}: ${row!.title}; curve ${JSON.stringify(reconciliation).slice(1, -1)}`;
-  const said =
+  const output =
     outcome.stderr.replace("hearsay: ", "").trimEnd() ||
     planOf(JSON.parse(outcome.stdout) as BenchRecord);
-  expect([outcome.code, said]).toEqual([code, text]);
+  expect([outcome.code, output]).toEqual([code, text]);
 });

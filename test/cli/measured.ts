@@ -9,7 +9,7 @@ import { judgedAgain } from "../../src/gate/merged.js";
 import { plainVerdict } from "../../src/gate/verdicts.js";
 import { lcg } from "../report/fixture.js";
 
-export interface Drawn {
+export interface RandomRow {
   readonly id: string;
   /** How much slower the head is. */
   readonly percent: number;
@@ -17,7 +17,7 @@ export interface Drawn {
 }
 
 /** A row of eight rounds and, where it is slower, eight of a confirmation; noise of 0.2 %. */
-export function drawnRow({ id, percent, scope = "call" }: Drawn, seed: number): MeasureRow {
+export function randomRow({ id, percent, scope = "call" }: RandomRow, seed: number): MeasureRow {
   const random = lcg(seed);
   const noisy = (ns: number): number => ns * (1 + (random() - 0.5) / 250);
   const rounds = Array.from({ length: percent > 2 ? 16 : 8 }, (_, index) => {
@@ -56,12 +56,12 @@ export function drawnRow({ id, percent, scope = "call" }: Drawn, seed: number): 
 }
 
 export function drawnRecord(
-  drawn: readonly Drawn[],
+  drawn: readonly RandomRow[],
   header: Partial<MeasureHeader> = {},
   seed = 1,
 ): MeasureRecord {
-  const canary: Drawn = { id: "canary/x", percent: 0, scope: "canary" };
-  const rows = [canary, ...drawn].map((each, index) => drawnRow(each, seed * 1000 + index));
+  const canary: RandomRow = { id: "canary/x", percent: 0, scope: "canary" };
+  const rows = [canary, ...drawn].map((each, index) => randomRow(each, seed * 1000 + index));
   return judgedAgain({
     header: {
       schema: 1,

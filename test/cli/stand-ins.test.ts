@@ -19,16 +19,16 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 interface Database {
   readonly url: string;
 }
-const told: unknown[] = [];
+const printed: unknown[] = [];
 
 vi.mock("../../src/simulator/queue/database.js", async (original) => ({
   ...(await original()),
   QueueDatabase: {
     open(url: string, { name }: { name: string }) {
-      told.push(name);
+      printed.push(name);
       const names = url === "empty" ? [] : ["viewer", "runner v 1024"];
       const members = () => names.map((each) => ({ name: each, host: "a\u0007b" }));
-      return { url, members, close: () => told.push("closed") };
+      return { url, members, close: () => printed.push("closed") };
     },
   },
 }));
@@ -58,7 +58,7 @@ vi.mock("../../src/simulator/queue/runner.js", () => ({
     _: Database,
     options: Record<string, unknown> & { onEnd: (...given: unknown[]) => void },
   ) {
-    told.push(options["lanes"], options["memoryMib"], options["untilEmpty"]);
+    printed.push(options["lanes"], options["memoryMib"], options["untilEmpty"]);
     options.onEnd("a", { trial: { seed: 7 } });
     options.onEnd("b", { failure: "it died" });
   },
@@ -78,12 +78,12 @@ vi.mock("../../src/gate/doctor.js", () => ({
   diagnose: () => ["ok", "bad"].map((level) => ({ name: "n", level, found: "f", advice: "" })),
 }));
 
-async function said(command: string, env = {}): Promise<string> {
-  told.length = 0;
+async function output(command: string, env = {}): Promise<string> {
+  printed.length = 0;
   const handlers = process.listenerCount("SIGINT");
   const { code, stdout, stderr } = await hearsayHere(command.split(" "), folder, env);
   expect(process.listenerCount("SIGINT")).toBe(handlers);
-  return `$ ${command}: exit ${code} ${told.join()}\n${stderr}${stdout}`;
+  return `$ ${command}: exit ${code} ${printed.join()}\n${stderr}${stdout}`;
 }
 
 it("queue and runner", async () => {
@@ -97,7 +97,7 @@ it("queue and runner", async () => {
     "runner --queue full --memory 268435455B",
     "runner --queue other --memory 4GiB",
   ]) {
-    texts.push(await said(command));
+    texts.push(await output(command));
   }
   expect(texts.join("")).not.toContain("unexpected");
   expect(texts.join("")).toMatchSnapshot();
@@ -105,28 +105,30 @@ it("queue and runner", async () => {
 
 it("check", async () => {
   vi.useFakeTimers({ toFake: ["Date"], now: (2 ** 31 + 5) * 1000 + 999 });
-  const drawn = await said("check push --cases 1");
+  const drawn = await output("check push --cases 1");
   vi.useRealTimers();
   expect(drawn).toMatch(/exit 0 \npush kept all laws in 1 case, 1 with faults \(--seed 5\)\n$/);
-  expect(await said("check push --seed 1")).toMatch(
+  expect(await output("check push --seed 1")).toMatch(
     /exit 70 \nhearsay: unexpected: TypeError: a bug .*\n$/,
   );
-  expect(await said("check push --seed 1", { HEARSAY_DEBUG: "1" })).toMatch(
+  expect(await output("check push --seed 1", { HEARSAY_DEBUG: "1" })).toMatch(
     /\nTypeError: a bug\n +at /,
   );
   const broken =
     'hearsay: push breaks a law: a law with {"nodes":3}; repeat: hearsay check push --seed 9 --cases 1';
-  expect(await said("check push --seed 0")).toContain(
+  expect(await output("check push --seed 0")).toContain(
     `exit 4 \n${broken}; --microscope shows every message of it\n`,
   );
-  expect(await said("check push --seed 0 --microscope -o case")).toContain(`${broken}\nwrote case`);
+  expect(await output("check push --seed 0 --microscope -o case")).toContain(
+    `${broken}\nwrote case`,
+  );
   const files = ["index.html", "push-case-messages.jsonl", "push-case-microscope.html"];
   expect(readdirSync(join(folder, "case")).sort()).toEqual(files);
 });
 
 it("doctor fails on a bad line only with --strict", async () => {
-  expect(await said("doctor")).toContain("exit 0");
-  expect(await said("doctor --strict --json")).toContain('exit 3 \n{\n "findings": [');
+  expect(await output("doctor")).toContain("exit 0");
+  expect(await output("doctor --strict --json")).toContain('exit 3 \n{\n "findings": [');
 });
 
 it("a page has the kept steps of users' protocols, and names those that are gone", () => {

@@ -83,19 +83,19 @@ function killed(
 ): Promise<string> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, command, { cwd, stdio: ["ignore", "pipe", "ignore"] });
-    let told = "";
+    let printed = "";
     let timer: NodeJS.Timeout | undefined;
     const look = (): void => {
-      if (told.length >= afterTold) timer ??= setTimeout(() => child.kill("SIGKILL"), afterMs);
+      if (printed.length >= afterTold) timer ??= setTimeout(() => child.kill("SIGKILL"), afterMs);
     };
     look();
     child.stdout.on("data", (data: Buffer) => {
-      told += data.toString();
+      printed += data.toString();
       look();
     });
     child.on("close", () => {
       clearTimeout(timer);
-      resolve(told);
+      resolve(printed);
     });
   });
 }
@@ -121,10 +121,10 @@ describe("kill -9", () => {
       // By rounds, not by the clock alone: a start may take ten times as long as the one before.
       const rounds = moment % 4 === 0 ? 0 : Math.floor(random() * (ROUNDS + 1));
       const ms = random() * (rounds === 0 ? full : 2 * ROUND_MS);
-      const told = await killed(command.with(1, file), cwd, ms, rounds);
-      const where = `moment ${moment} of seed ${seed}, told ${told}`;
+      const printed = await killed(command.with(1, file), cwd, ms, rounds);
+      const where = `moment ${moment} of seed ${seed}, told ${printed}`;
       if (!existsSync(file)) {
-        expect(told, where).toBe("");
+        expect(printed, where).toBe("");
         states.add("nothing");
         continue;
       }
@@ -133,9 +133,9 @@ describe("kill -9", () => {
       states.add(partial === null ? "whole" : "partial");
       if (partial === null) expect(text, where).toBe(whole);
       else {
-        expect(told, where).not.toContain("w");
+        expect(printed, where).not.toContain("w");
         const kept = left.rows[0]?.rounds.length ?? 0;
-        expect(kept, where).toBeGreaterThanOrEqual(told.length);
+        expect(kept, where).toBeGreaterThanOrEqual(printed.length);
         expect(kept, where).toBeLessThanOrEqual(ROUNDS);
       }
     }
@@ -178,12 +178,12 @@ describe("kill -9", () => {
     const args = ["compare", "a", "a", "--only", "b/one/ts", "--rounds", "9", "--quads", "2"];
     const child = startHearsay([...args, "--quiet", "--out", "out"], cwd);
     const closed = new Promise((resolve) => child.on("close", resolve));
-    const told = await rowsOnDisk(join(cwd, "out"), 5 + Math.floor(lcg(seed + 2)() * 3));
+    const printed = await rowsOnDisk(join(cwd, "out"), 5 + Math.floor(lcg(seed + 2)() * 3));
     child.kill("SIGKILL");
     await closed;
     const [name] = readdirSync(join(cwd, "out"));
     const file = join("out", name!);
-    expect(readFileSync(join(cwd, file), "utf8").startsWith(told)).toBe(true);
+    expect(readFileSync(join(cwd, file), "utf8").startsWith(printed)).toBe(true);
     const explained = await hearsayHere(["explain", "canary/js-integer", file], cwd);
     expect(explained.code).toBe(0);
     expect(explained.stderr).toMatch(/^"out.*" is partial: [1-5] of 5 rows, \d+ rounds\n$/);
@@ -240,9 +240,9 @@ describe("a disk that takes no more", () => {
 
     // What took long to measure is printed all the same.
     const asked = ["validate", "merkle-diff", "--quick", "--json", "--quiet", "--no-report"];
-    const told = await hearsayHere([...asked, "--out", disk], cwd);
-    expect(told).toMatchObject({ code: 2, stderr: expect.stringContaining("ENOSPC") as string });
-    expect(validateRecordSchema.parse(JSON.parse(told.stdout)).cases.length).toBeGreaterThan(9);
+    const printed = await hearsayHere([...asked, "--out", disk], cwd);
+    expect(printed).toMatchObject({ code: 2, stderr: expect.stringContaining("ENOSPC") as string });
+    expect(validateRecordSchema.parse(JSON.parse(printed.stdout)).cases.length).toBeGreaterThan(9);
     const trials = ["--nodes", "1000", "--trials", "2", "--backend", "wasm", "--json", "--quiet"];
     const ran = await hearsayHere(["run", "push", ...trials, "--out", disk], cwd);
     expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining("ENOSPC") as string });

@@ -33,10 +33,10 @@ describe("compare", () => {
     expect(readFileSync(join(cwd, "page.html"), "utf8")).toContain(
       '<p class="ask">Compare: a against a</p>',
     );
-    const told = await hearsayHere(["explain", "b/one/ts", join("out", file!)], cwd);
-    expect(told.code).toBe(0);
-    expect(told.stdout).toMatch(/^b\/one\/ts: (equivalent|inconclusive|improved|regressed)/);
-    expect(told.stdout).toMatch(/the mean of the middle \d+; SE = \d/);
+    const printed = await hearsayHere(["explain", "b/one/ts", join("out", file!)], cwd);
+    expect(printed.code).toBe(0);
+    expect(printed.stdout).toMatch(/^b\/one\/ts: (equivalent|inconclusive|improved|regressed)/);
+    expect(printed.stdout).toMatch(/the mean of the middle \d+; SE = \d/);
     const cpu = await hearsayHere(["explain", "b/one/ts cpu", join("out", file!)], cwd);
     expect(cpu.stdout).toContain("ns/call, one value a side and round");
     const none = await hearsayHere(["explain", "gone", join("out", file!)], cwd);

@@ -13,7 +13,7 @@ import { scatterConfig } from "../../src/browser/scatter.js";
 import { chartSvg } from "../../src/browser/svg.js";
 import { faded } from "../../src/browser/theme.js";
 import { readPoint } from "../../src/browser/tooltip.js";
-import { drawnChart, MAKERS, THEME } from "./drawn-charts.js";
+import { randomChart, MAKERS, THEME } from "./random-charts.js";
 import { Outputs } from "./outputs.js";
 import { recordingPen } from "./pen.js";
 
@@ -74,7 +74,7 @@ function wordsOf(model: ChartModel, config: ChartConfiguration): unknown[] {
 it.each(KINDS)("%s", (kind) => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 60; seed++) {
-    const model = drawnChart(kind, seed);
+    const model = randomChart(kind, seed);
     const told: unknown[] = [];
     const config = configOf(model, told);
     outputs.addDrawing("configuration", config);

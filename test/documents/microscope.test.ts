@@ -14,7 +14,7 @@ import {
 } from "../../src/report/documents/microscope/words.js";
 import { parseRecording } from "../../src/records/microscope/record.js";
 import { Draws, times } from "../draws.js";
-import { drawnRecording } from "./drawn-recordings.js";
+import { randomRecording } from "./random-recordings.js";
 import { Outputs } from "./outputs.js";
 import { recordingPen } from "./pen.js";
 
@@ -51,14 +51,14 @@ it("finds the first event from a time on, or after it", () => {
 });
 
 it("answers in words", () => {
-  const stories = times(24, (seed) => storyOf(courseOf(drawnRecording(seed))));
+  const stories = times(24, (seed) => storyOf(courseOf(randomRecording(seed))));
   expect(stories.map(({ answer, more }) => `${answer} | ${more}`).join("\n")).toMatchSnapshot();
 });
 
 it("courses, steps and pages", () => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 300; seed++) {
-    const recording = drawnRecording(seed);
+    const recording = randomRecording(seed);
     const course = courseOf(recording);
     const { steps, heading: _, changes, marks, ...rest } = course;
     outputs.add("story", storyOf(course));
@@ -71,14 +71,14 @@ it("courses, steps and pages", () => {
     if (seed < 30)
       outputs.addMarkup("page", renderMicroscope(recording, "2026-03-14T09:20:00.000Z"));
   }
-  outputs.addMarkup("page", renderMicroscope(drawnRecording(1, { messages: 410 }), "2026"));
+  outputs.addMarkup("page", renderMicroscope(randomRecording(1, { messages: 410 }), "2026"));
   expect.soft(outputs.flaws()).toEqual([]);
   expect(outputs.text()).toMatchSnapshot();
 });
 
 it("knows the same at a step, whether it comes from the start or from the end", () => {
   for (let seed = 0; seed < 30; seed++) {
-    const course = courseOf(drawnRecording(seed));
+    const course = courseOf(randomRecording(seed));
     const back = new Knowing(course);
     for (let index = course.steps.length - 1; index >= -1; index--) {
       const now = course.first.map((knows) => ({ ...knows }));
@@ -97,7 +97,7 @@ it("strokes", () => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 400; seed++) {
     const draws = new Draws(-seed);
-    const course = courseOf(drawnRecording(seed));
+    const course = courseOf(randomRecording(seed));
     const { until, nodes } = course.heading;
     const isTall = draws.chance(0.4);
     // Pixels between two nodes, on both sides of each limit.
@@ -117,7 +117,7 @@ it("strokes", () => {
     outputs.addDrawing(isTall ? "tall" : "wide", strokesOf(course, view, shown));
   }
   for (const messages of [599, 600, 601]) {
-    const course = courseOf(drawnRecording(3, { messages, nodes: 5 }));
+    const course = courseOf(randomRecording(3, { messages, nodes: 5 }));
     const view = { isTall: false, width: 900, height: 300, offset: 0 };
     const scale = 800 / course.heading.until;
     outputs.addDrawing("crowded", strokesOf(course, { ...view, scale }, { kinds: [true, true] }));
@@ -127,7 +127,7 @@ it("strokes", () => {
 });
 
 describe("a file of messages", () => {
-  const { heading } = drawnRecording(0, { nodes: 3 });
+  const { heading } = randomRecording(0, { nodes: 3 });
   const sent = { at: 1, message: 1, kind: "ping", from: 0, to: 2, arrives: 2 };
   const read = (events: readonly unknown[], changes = {}) =>
     parseRecording(
@@ -136,7 +136,7 @@ describe("a file of messages", () => {
     );
 
   it("is read as it was written", () => {
-    for (const recording of times(30, (seed) => drawnRecording(seed))) {
+    for (const recording of times(30, (seed) => randomRecording(seed))) {
       expect(parseRecording("f", [...recordingLines(recording)].join("\n"))).toEqual(recording);
     }
   });

@@ -176,12 +176,12 @@ function killedAppend(script: string, afterMs: number): Promise<number> {
     const child = spawn(process.execPath, [script, folder], {
       stdio: ["ignore", "pipe", "ignore"],
     });
-    let told = "";
+    let printed = "";
     child.stdout.on("data", (data: Buffer) => {
-      if (told === "") setTimeout(() => child.kill("SIGKILL"), afterMs);
-      told += data.toString();
+      if (printed === "") setTimeout(() => child.kill("SIGKILL"), afterMs);
+      printed += data.toString();
     });
-    child.on("close", () => resolve(told.replaceAll("o", "").length));
+    child.on("close", () => resolve(printed.replaceAll("o", "").length));
   });
 }
 
@@ -195,11 +195,11 @@ describe("kill -9", () => {
     const counts: number[] = [];
     for (let moment = 0; moment < MOMENTS; moment++) {
       rmSync(folder, { recursive: true, force: true });
-      const told = await killedAppend(script, (random() * full) / 3);
+      const printed = await killedAppend(script, (random() * full) / 3);
       const where = `moment ${moment} of seed ${seed}`;
       const store = await openStore(folder, "write");
       const entries = await store.entries();
-      expect(entries.length, where).toBeGreaterThanOrEqual(told);
+      expect(entries.length, where).toBeGreaterThanOrEqual(printed);
       // What is listed can be read, and has its points; the next append works.
       for (const { key, id } of entries) {
         expect((await store.read(key)).header.id, where).toBe(id);
@@ -211,7 +211,7 @@ describe("kill -9", () => {
       await store.close();
       const left = readdirSync(join(folder, "records")).filter((name) => name.endsWith(".jsonl"));
       expect(left.length, where).toBe(entries.length + 1);
-      counts.push(told);
+      counts.push(printed);
     }
     console.log(`records told before each kill: ${counts.join(" ")}`);
     expect(Math.min(...counts), `seed ${seed}`).toBeLessThan(APPENDS);

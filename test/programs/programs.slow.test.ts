@@ -183,15 +183,15 @@ describe("faults", () => {
   });
 
   it("says in one line what a file is that is no program", async () => {
-    const sayings: [name: string, content: string, said: RegExp][] = [
+    const sayings: [name: string, content: string, output: RegExp][] = [
       ["text.wasm", "hello", /text\.wasm is not a WebAssembly module: .*/],
       ["empty.wasm", "", /empty\.wasm is empty: did its build fail\?/],
       [".", "", /it contains a program: [\w-]+\.wasm/],
     ];
-    for (const [name, content, said] of sayings) {
+    for (const [name, content, output] of sayings) {
       if (name !== ".") writeFileSync(join(folder, name), content);
       const { code, stderr } = await run(name);
-      expect(stderr).toMatch(new RegExp(`^hearsay: .*${said.source}\n$`));
+      expect(stderr).toMatch(new RegExp(`^hearsay: .*${output.source}\n$`));
       expect(code).toBe(2);
     }
     const { stderr } = await run(file("node"), "--set", "periodMs=soon");

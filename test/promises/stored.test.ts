@@ -22,7 +22,7 @@ const jsonLines = (text: string): unknown[] =>
     .map((line): unknown => JSON.parse(line));
 
 /** What a command prints when all is well. */
-async function said(args: readonly string[], cwd: string): Promise<string> {
+async function output(args: readonly string[], cwd: string): Promise<string> {
   const { code, stdout, stderr } = await hearsayHere(args, cwd);
   expect({ args, code, stderr }).toEqual({ args, code: 0, stderr: "" });
   return stdout;
@@ -49,7 +49,7 @@ it.each(records)("%s becomes a report in every format, and the same record again
   const text = readFileSync(stored(name), "utf8");
   const { kind } = JSON.parse(text.slice(0, text.indexOf("\n"))) as { kind: Kind };
   for (const format of formatsOf(kind)) {
-    await said(["report", stored(name), `--${format}`, "-o", `made.${format}`, "--quiet"], cwd);
+    await output(["report", stored(name), `--${format}`, "-o", `made.${format}`, "--quiet"], cwd);
     const made = readFileSync(join(cwd, `made.${format}`), "utf8");
     if (format !== "json") expect(made.length, format).toBeGreaterThan(100);
     else if (kind === "measure") expect(made).toBe(text);
@@ -62,23 +62,23 @@ describe("a measured record", () => {
   it("is explained, merged, exported and compared", async () => {
     const cwd = emptyFolder();
     const file = stored(MEASURE);
-    expect(await said(["explain", "random/raw-words/ts-over-ts", file], cwd)).toContain(
+    expect(await output(["explain", "random/raw-words/ts-over-ts", file], cwd)).toContain(
       "round 2: 1 quads",
     );
-    await said(["merge", file, "-o", "merged.jsonl", "--accept", stored("accept.yaml")], cwd);
+    await output(["merge", file, "-o", "merged.jsonl", "--accept", stored("accept.yaml")], cwd);
     expect(readFileSync(join(cwd, "merged.jsonl"), "utf8").split("\n")).toHaveLength(
       readFileSync(file, "utf8").split("\n").length,
     );
-    expect(await said(["export", file, "--bencher"], cwd)).toContain(
+    expect(await output(["export", file, "--bencher"], cwd)).toContain(
       '"random/raw-words/ts-over-ts"',
     );
-    expect(await said(["compare", file, file], cwd)).toContain("+0.00 %");
+    expect(await output(["compare", file, file], cwd)).toContain("+0.00 %");
   });
 
   it("enters a history, and is found in the histories of earlier versions", async () => {
     const cwd = emptyFolder();
     const text = readFileSync(stored(MEASURE), "utf8");
-    const added = await said(["history", "add", stored(MEASURE), "--store", "new"], cwd);
+    const added = await output(["history", "add", stored(MEASURE), "--store", "new"], cwd);
     const key = /^added (\w{16}) /.exec(added)![1]!;
     for (const version of [1, 2]) {
       const store = `version-${version}`;
@@ -88,11 +88,11 @@ describe("a measured record", () => {
       index.exec(readFileSync(stored(`history-${version}.sql`), "utf8"));
       index.close();
     }
-    const listed = await said(["history", "list", "--store", "new", "--json"], cwd);
+    const listed = await output(["history", "list", "--store", "new", "--json"], cwd);
     for (const store of ["new", "version-1", "version-2"]) {
-      expect(await said(["history", "show", key, "--store", store, "--json"], cwd)).toBe(text);
-      expect(await said(["history", "list", "--store", store, "--json"], cwd)).toBe(listed);
-      expect(await said(["history", "export", "--store", store], cwd)).toBe(text);
+      expect(await output(["history", "show", key, "--store", store, "--json"], cwd)).toBe(text);
+      expect(await output(["history", "list", "--store", store, "--json"], cwd)).toBe(listed);
+      expect(await output(["history", "export", "--store", store], cwd)).toBe(text);
     }
   });
 });

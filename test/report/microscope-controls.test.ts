@@ -3,13 +3,13 @@ import { describe, expect, it } from "vitest";
 import { renderMicroscope } from "../../src/report/documents/microscope/page.js";
 import type { Recording, SeenEvent } from "../../src/records/microscope/record.js";
 import { times } from "../draws.js";
-import { drawnRecording } from "../documents/drawn-recordings.js";
+import { randomRecording } from "../documents/random-recordings.js";
 import { Outputs } from "../documents/outputs.js";
 import { chromium, drive } from "./driven.js";
 
 const AT = "2026-03-14T09:20:00.000Z";
 const PHONE = { viewport: { width: 390, height: 800 } };
-const { heading: HEADING } = drawnRecording(0);
+const { heading: HEADING } = randomRecording(0);
 
 const EVENTS: readonly SeenEvent[] = [
   { at: 0, node: 0, knows: { 1: "alive", 2: "up", term: 1 } },

@@ -27,9 +27,9 @@ export function timingRecord(settings: TimingSettings): MeasureRecord {
   const looks = [rounds];
   const rows = [
     ...settings.names.map((name, index) =>
-      drawnRow(name, settings.changes[index] ?? 0, { rounds, quads, random }),
+      randomRow(name, settings.changes[index] ?? 0, { rounds, quads, random }),
     ),
-    { ...drawnRow("canary/js-integer", 0, { rounds, quads, random }), scope: "canary" as const },
+    { ...randomRow("canary/js-integer", 0, { rounds, quads, random }), scope: "canary" as const },
   ];
   const judged = withVerdicts(rows, { looks, seed: 1 });
   const { environment } = makeRecord({ name: "x", mode: "push", nodes: 64, trials: 1 });
@@ -64,7 +64,7 @@ interface Draws {
   readonly random: () => number;
 }
 
-function drawnRow(id: string, change: number, { rounds, quads, random }: Draws): MeasureRow {
+function randomRow(id: string, change: number, { rounds, quads, random }: Draws): MeasureRow {
   const base = 2000 + 1000 * random();
   const time = (side: "A" | "B"): number => {
     const noise = 0.004 * (random() + random() + random() - 1.5);

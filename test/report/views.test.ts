@@ -70,15 +70,15 @@ describe("the record", () => {
     ["--crash must be", ["cyclon", "--crash", "1"]],
     ["--backend must be one of", ["cyclon", "--backend", "rust"]],
   ])("is not written when %s", async (message, args) => {
-    const said: string[] = [];
+    const output: string[] = [];
     const write = process.stderr.write.bind(process.stderr);
-    process.stderr.write = (text) => said.push(String(text)) > 0;
+    process.stderr.write = (text) => output.push(String(text)) > 0;
     try {
       expect(await main(["views", ...args, "-o", join(folder, "none")])).toBe(2);
     } finally {
       process.stderr.write = write;
     }
-    expect(said.join("")).toContain(message);
+    expect(output.join("")).toContain(message);
     expect(readdirSync(folder)).not.toContain("none");
   });
 });

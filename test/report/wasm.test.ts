@@ -220,16 +220,16 @@ describe("sizes", () => {
     ["--against must be a file that can be read", ["--against", join(folder, "nothing")]],
     ['must begin with "\\0asm" and version 1', ["--against", artifact("index.js")]],
   ])("are not written when %s", async (message, args) => {
-    const said: string[] = [];
+    const output: string[] = [];
     const write = process.stderr.write.bind(process.stderr);
-    process.stderr.write = (text) => said.push(String(text)) > 0;
+    process.stderr.write = (text) => output.push(String(text)) > 0;
     try {
       expect(await main(["wasm", ...args, "-o", join(folder, "none")])).toBe(2);
     } finally {
       process.stderr.write = write;
     }
-    expect(said.join("").trim().split("\n")).toHaveLength(1);
-    expect(said.join("")).toContain(message);
+    expect(output.join("").trim().split("\n")).toHaveLength(1);
+    expect(output.join("")).toContain(message);
     expect(readdirSync(folder)).not.toContain("none");
   });
 });

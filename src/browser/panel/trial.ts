@@ -58,9 +58,10 @@ export async function runInPage(
   settings: PanelSettings,
 ): Promise<PanelTrial> {
   const scenario = scenarioOf(settings);
-  const timed = await stageOf(modules, scenario, false);
+  const timed = await prepareStage(modules, scenario, false);
   const result = playInline(timed, settings.seed, { now: () => performance.now() });
-  const traced = timed.plan.path === "mailbox" ? timed : await stageOf(modules, scenario, true);
+  const traced =
+    timed.plan.path === "mailbox" ? timed : await prepareStage(modules, scenario, true);
   const trace = traced === timed ? result : playInline(traced, settings.seed);
   const { at, count } = traced.plan.fields["since"]!;
   return {
@@ -89,7 +90,7 @@ function scenarioOf({ protocol, parameters, nodes, lossRatio, seed }: PanelSetti
 }
 
 /** @throws InputError or RangeError where the trial does not fit into memory */
-async function stageOf(
+async function prepareStage(
   { kernels, steps }: PanelModules,
   scenario: Scenario,
   observe: boolean,

@@ -51,8 +51,8 @@ it("times the messages of a program that a commit changed, on the side that has 
   const base = side("a", { same: "node", changed: "node" });
   const head = side("b", { same: "node", changed: "watch", fresh: "watch" });
   const flags = { only: "protocol/", floor: 5, suite: [] };
-  const told = await targetsOf({ base, head }, flags, null);
-  expect(told.map((one) => [one.id, one.base.suite, one.head.suite])).toEqual([
+  const printed = await targetsOf({ base, head }, flags, null);
+  expect(printed.map((one) => [one.id, one.base.suite, one.head.suite])).toEqual([
     ["protocol/changed.wasm/message", "changed.wasm", "changed.wasm"],
     ["protocol/fresh.wasm/message", null, "fresh.wasm"],
   ]);

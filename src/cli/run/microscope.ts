@@ -91,7 +91,7 @@ export async function caseResult(
 
 /** The trial as the ordinary run plays it ends in the same state: what is shown is what happens. */
 async function recordOnce(scenario: Scenario, command: string): Promise<Recording> {
-  const digest = await digestOf(scenario);
+  const digest = await runForDigest(scenario);
   const { recording, digest: seen } = await recordTrial(scenario, scenario.seed);
   if (digest !== undefined && seen !== undefined && digest !== seen) {
     throw new TrialFailure(`the backends disagree: digests differ in ${scenario.name}`);
@@ -100,7 +100,7 @@ async function recordOnce(scenario: Scenario, command: string): Promise<Recordin
 }
 
 /** undefined for a trial that breaks a law. */
-async function digestOf(scenario: Scenario): Promise<string | undefined> {
+async function runForDigest(scenario: Scenario): Promise<string | undefined> {
   const pool = new WorkerPool(1);
   try {
     const module = compileWasm();

@@ -63,7 +63,7 @@ export async function measureStarts(plan: StartsPlan): Promise<WasmStart[]> {
     );
     await untilStopped(plan.signal, async () => {
       const kernelRows: WasmStart[] = [];
-      for (const start of starts) kernelRows.push(await rowOf(id, start, starts, plan));
+      for (const start of starts) kernelRows.push(await measureStart(id, start, starts, plan));
       rows.push(...kernelRows);
     });
   }
@@ -85,7 +85,7 @@ async function once(
   }
 }
 
-async function rowOf(
+async function measureStart(
   kernel: string,
   start: Start,
   starts: readonly Start[],

@@ -65,11 +65,14 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
   const healing: HealingStep[] = [];
   let [bytesPerNode, survivors] = [0, 0];
   const arms = plan.backends.map((backend, index) => {
-    const tell = (step: string): void => plan.onStep?.(backend, step);
-    tell("start");
+    const report = (step: string): void => plan.onStep?.(backend, step);
+    report("start");
     const service = new PeerSamplingService({ ...settings, nodes, seed, backend });
     try {
-      const arm = { backend, ...runVariant(plan, service, tell, index === 0 ? looks : undefined) };
+      const arm = {
+        backend,
+        ...runVariant(plan, service, report, index === 0 ? looks : undefined),
+      };
       if (index === 0) {
         healing.push(...arm.healing);
         ({ bytesPerNode, liveNodes: survivors } = service);
@@ -86,26 +89,26 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
 function runVariant(
   { nodes, rounds, crash, healRounds, now }: OverlayPlan,
   service: PeerSamplingService,
-  tell: (step: string) => void,
+  report: (step: string) => void,
   looks: [number, ViewMeasures][] | undefined,
 ): Omit<OverlayArm, "backend"> & { readonly healing: readonly HealingStep[] } {
   const looked = new Set(lookedAt(rounds, nodes > MANY_NODES ? LOOKS_MAX_OF_MANY : LOOKS_MAX));
   const look = (round: number): void => {
     if (looks === undefined || !looked.has(round)) return;
-    tell(`measures after round ${round}`);
+    report(`measures after round ${round}`);
     looks.push([round, service.measures({ pathSources: pathSourcesOf(nodes) })]);
   };
   let elapsedMs = 0;
   look(0);
   for (let round = 1; round <= rounds; round++) {
-    tell(`round ${round} of ${rounds}`);
+    report(`round ${round} of ${rounds}`);
     const start = now();
     service.run(1);
     elapsedMs += now() - start;
     look(round);
   }
   const before = service.digest();
-  const tellHealing = (round: number): void => tell(`crash, round ${round} of ${healRounds}`);
+  const tellHealing = (round: number): void => report(`crash, round ${round} of ${healRounds}`);
   let healing: readonly HealingStep[] = [];
   if (crash > 0 && looks !== undefined) {
     healing = service.healing(crash, healRounds, tellHealing);

@@ -12,17 +12,17 @@ function read<T>(
   fileOf: (input: T) => unknown = (input) => input,
 ): Promise<string> {
   return outcomesOf(inputs, (input) => {
-    const [file, told] = [fileOf(input), [] as string[]];
+    const [file, reported] = [fileOf(input), [] as string[]];
     const { benches, machine, createdAt } = readForeign(
       "f",
       typeof file === "string" ? file : JSON.stringify(file),
-      (line) => told.push(line),
+      (line) => reported.push(line),
     );
     return [
       ...benches.map((bench) => lineOf(Object.values(bench))),
       machine ?? [],
       createdAt ?? [],
-      ...told,
+      ...reported,
     ]
       .flat()
       .join(" ");

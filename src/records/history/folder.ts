@@ -133,7 +133,7 @@ async function useLog(database: Database): Promise<void> {
 }
 
 /** The tables and views of a database, and whether hearsay made each. */
-async function tablesOf(database: Database): Promise<{ table: string; isOwn: boolean }[]> {
+async function listTables(database: Database): Promise<{ table: string; isOwn: boolean }[]> {
   const rows = await database.all(
     "SELECT name, sql FROM sqlite_schema WHERE type IN ('table', 'view')",
   );
@@ -144,12 +144,12 @@ async function tablesOf(database: Database): Promise<{ table: string; isOwn: boo
 }
 
 async function ownTables(database: Database): Promise<string[]> {
-  return (await tablesOf(database)).flatMap(({ table, isOwn }) => (isOwn ? [table] : []));
+  return (await listTables(database)).flatMap(({ table, isOwn }) => (isOwn ? [table] : []));
 }
 
 /** True for a database with nothing but tables of hearsay, and for a whole index to which a user has added tables. */
 async function isIndex(database: Database): Promise<boolean> {
-  const tables = await tablesOf(database);
+  const tables = await listTables(database);
   const others = tables.filter(({ isOwn }) => !isOwn);
   const isWhole = FIRST_TABLES.every((name) => tables.some(({ table }) => table === name));
   return others.length === 0 || (isWhole && !others.some(({ table }) => STATEMENTS.has(table)));

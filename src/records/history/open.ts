@@ -16,7 +16,7 @@ const ALLOWED = "--store must be a folder or postgres://USER@HOST/DATABASE";
  * @throws InputError, one line; nothing stays open
  */
 export async function openStore(where: string, mode: Mode): Promise<HistoryStore> {
-  const history = new History(await placeOf(where, mode));
+  const history = new History(await findPlace(where, mode));
   try {
     if (mode === "write") await history.prepare();
     if (mode === "rebuild") await history.rebuild();
@@ -27,7 +27,7 @@ export async function openStore(where: string, mode: Mode): Promise<HistoryStore
   }
 }
 
-async function placeOf(where: string, mode: Mode): Promise<Place> {
+async function findPlace(where: string, mode: Mode): Promise<Place> {
   if (isAddress(where)) return (await import("./postgres.js")).postgresPlace(where);
   if (isServer(where)) throw new InputError(`${ALLOWED}, got another kind of address`);
   if (where === "") throw new InputError(`${ALLOWED}, got ""`);

@@ -22,7 +22,7 @@ export function openSqlite(file: string, mode: "read" | "write"): Database {
   const isImmutable = mode === "read" && !existsSync(`${file}-wal`);
   const path = isImmutable ? `${pathToFileURL(file).href}?immutable=1` : file;
   const options = { readOnly: mode === "read", timeout: BUSY_MS };
-  const database = told(file, () => new DatabaseSync(path, options));
+  const database = printed(file, () => new DatabaseSync(path, options));
   const prepared = new Map<string, ReturnType<DatabaseSync["prepare"]>>();
   const statement = (sql: string): ReturnType<DatabaseSync["prepare"]> => {
     const known = prepared.get(sql) ?? database.prepare(sql);
@@ -30,11 +30,11 @@ export function openSqlite(file: string, mode: "read" | "write"): Database {
     return known;
   };
   const run = (sql: string, values: readonly SqlValue[] = []): void => {
-    told(file, () => statement(sql).run(...values));
+    printed(file, () => statement(sql).run(...values));
   };
   return {
     all: async (sql, values = []) =>
-      Promise.resolve(told(file, () => statement(sql).all(...values) as SqlRow[])),
+      Promise.resolve(printed(file, () => statement(sql).all(...values) as SqlRow[])),
     run: async (sql, values) => Promise.resolve(run(sql, values)),
     transaction: async (work) => {
       run("BEGIN IMMEDIATE");
@@ -55,7 +55,7 @@ export function openSqlite(file: string, mode: "read" | "write"): Database {
 }
 
 /** What SQLite says of a file, a full disk or a folder that cannot be written, as one line. */
-function told<T>(file: string, work: () => T): T {
+function printed<T>(file: string, work: () => T): T {
   try {
     return work();
   } catch (error) {

@@ -22,7 +22,7 @@ export interface WatchedBundle extends Bundle {
  * @param built folder with the bundle of a user's protocol
  */
 export async function tsBackend(memory: WebAssembly.Memory, built?: string): Promise<Backend> {
-  return bound(await bundleOf("backend-ts.js", built), memory);
+  return bound(await loadBundle("backend-ts.js", built), memory);
 }
 
 /** The same over a bundle of its own, for a trial that is looked at. */
@@ -30,11 +30,11 @@ export async function watchedBackend(
   memory: WebAssembly.Memory,
   built?: string,
 ): Promise<{ readonly backend: Backend; readonly bundle: WatchedBundle }> {
-  const bundle = (await bundleOf("backend-watched.js", built)) as WatchedBundle;
+  const bundle = (await loadBundle("backend-watched.js", built)) as WatchedBundle;
   return { backend: bound(bundle, memory), bundle };
 }
 
-async function bundleOf(name: string, built: string | undefined): Promise<Bundle> {
+async function loadBundle(name: string, built: string | undefined): Promise<Bundle> {
   const file = built === undefined ? artifact(name) : join(built, name);
   return (await import(pathToFileURL(file).href)) as Bundle;
 }

@@ -20,15 +20,15 @@ export function describeDiagnostic(
   own: string,
 ): string {
   const text = message.replace(/\.$/, "");
-  const said = text.charAt(0).toLowerCase() + text.slice(1);
+  const output = text.charAt(0).toLowerCase() + text.slice(1);
   if (range === null || !range.source.normalizedPath.startsWith(`${own}/`)) {
-    return `${shownFolder(folder)}/steps.ts: ${said}`;
+    return `${shownFolder(folder)}/steps.ts: ${output}`;
   }
   const name = range.source.normalizedPath.slice(own.length + 1);
   const file = join(folder, name);
   const source = existsSync(file) ? readFileSync(file, "utf8") : "";
   const place = `${shownFolder(folder)}/${name}:${lineAt(source, range.start, name)}`;
-  return `${place}: ${said}${allowed(message, folder)}`;
+  return `${place}: ${output}${allowed(message, folder)}`;
 }
 
 function shownFolder(folder: string): string {

@@ -121,19 +121,22 @@ it("reports an error of the compiler with its line and the declared names", () =
   const folder = mkdtempSync(join(tmpdir(), "hearsay-diagnostic-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "steps.ts"), 'import {} from "hearsay/steps";\na\nb\n');
-  const said = (message: string, start: number, normalizedPath = "own/steps.ts"): string => {
+  const output = (message: string, start: number, normalizedPath = "own/steps.ts"): string => {
     const range = { start, source: { normalizedPath } };
     const text = describeDiagnostic({ category: 0, message, range }, folder, "own");
     return text.replace(relative("", folder).replaceAll("\\", "/"), "");
   };
   // The compiler has read a path that is 4 characters longer, so its second line begins at 36.
-  expect([35, 36, 38].map((start) => said("Wrong.", start))).toEqual(
+  expect([35, 36, 38].map((start) => output("Wrong.", start))).toEqual(
     [1, 2, 3].map((line) => `/steps.ts:${line}: wrong`),
   );
-  expect(said("Wrong.", 36, "other/steps.ts")).toBe("/steps.ts: wrong");
+  expect(output("Wrong.", 36, "other/steps.ts")).toBe("/steps.ts: wrong");
   const unknown = (names?: string): string => {
     if (names !== undefined) writeFileSync(join(folder, "names.ts"), names);
-    return said("Cannot find name 'herd'.", 0).replace("/steps.ts:1: cannot find name 'herd'", "");
+    return output("Cannot find name 'herd'.", 0).replace(
+      "/steps.ts:1: cannot find name 'herd'",
+      "",
+    );
   };
   expect([unknown(), unknown("")]).toEqual(["", ""]);
   expect(unknown("export function heard(c) {}\n")).toMatch(

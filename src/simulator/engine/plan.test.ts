@@ -97,7 +97,7 @@ const MODELS: readonly Pick<InlineOptions, "protocol" | "parameters">[] = [
   { protocol: "cometbft-reactor" },
 ];
 
-function drawnSettings(name: string, draws: Draws, index: number): TrialSettings {
+function randomSettings(name: string, draws: Draws, index: number): TrialSettings {
   const model = MODELS[index % MODELS.length]!;
   const { clocks, needsLinks } = findProtocol(model.protocol)!;
   const isGraph = needsLinks === true || /graph|overlay/.test(name);
@@ -142,7 +142,7 @@ describe("whole plans", () => {
   it("are the same in all surroundings", () => {
     const lines = Object.keys(SURROUNDINGS).map((name) => {
       const draws = new Draws(name);
-      const all = Array.from({ length: CASES }, (_, index) => drawnSettings(name, draws, index));
+      const all = Array.from({ length: CASES }, (_, index) => randomSettings(name, draws, index));
       return lineOf(name, all);
     });
     expect(lines.join("\n")).toMatchSnapshot();

@@ -85,7 +85,7 @@ export async function buildNetwork(
   reader.choice("latency");
   reader.refuseUnused();
   const lossRatio = reader.number("lossRatio");
-  const topology = await topologyOf(spec, reader, nodes, { seed, onRound });
+  const topology = await buildTopology(spec, reader, nodes, { seed, onRound });
   const latency = latencyOf(spec, reader, topology.part);
   const zones = zonesOf(reader, topology.part.nodes);
   const parts = { topology: topology.part, latency: latency.part, zones };
@@ -116,7 +116,7 @@ interface Growth {
   readonly onRound: OnRound | undefined;
 }
 
-async function topologyOf(
+async function buildTopology(
   spec: NetworkSpec,
   reader: Reader,
   nodes: number,

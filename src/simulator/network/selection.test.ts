@@ -52,7 +52,7 @@ describe("selection", () => {
   });
 
   it("states what it used, defaults included", async () => {
-    const said = async (spec: Partial<NetworkSpec>): Promise<unknown> => {
+    const output = async (spec: Partial<NetworkSpec>): Promise<unknown> => {
       const { description } = await build(spec);
       const { topology, latency, lossRatio, edges, degree, ...others } = description;
       const { largestComponent, parts, meanNeighbours, ...rest } = others;
@@ -61,47 +61,47 @@ describe("selection", () => {
       return rest;
     };
     const graph = { topology: "scale-free" } as const;
-    expect(await said({ ...graph, selection: "degree" })).toEqual({
+    expect(await output({ ...graph, selection: "degree" })).toEqual({
       selection: "degree",
       alpha: 1,
     });
     const centrality = { ...graph, selection: "centrality" } as const;
-    expect(await said({ ...centrality, directedRounds: 4 })).toEqual({
+    expect(await output({ ...centrality, directedRounds: 4 })).toEqual({
       selection: "centrality",
       score: "coreness",
       alpha: 1,
       directedRounds: 4,
     });
-    expect(await said({ ...centrality, score: "betweenness", alpha: -0.5 })).toEqual({
+    expect(await output({ ...centrality, score: "betweenness", alpha: -0.5 })).toEqual({
       selection: "centrality",
       score: "betweenness",
       sources: 64,
       alpha: -0.5,
     });
-    expect(await said({ selection: "zones", dcs: 4, racks: 5 })).toEqual({
+    expect(await output({ selection: "zones", dcs: 4, racks: 5 })).toEqual({
       dcs: 4,
       racks: 5,
       selection: "zones",
       outsideDc: 0.1,
       outsideRack: 0.3,
     });
-    expect(await said({ selection: "zones", racks: 5, outsideRack: 0.01 })).toEqual({
+    expect(await output({ selection: "zones", racks: 5, outsideRack: 0.01 })).toEqual({
       dcs: 1,
       racks: 5,
       selection: "zones",
       outsideRack: 0.01,
     });
-    expect(await said({ latency: "cities", selection: "nearest" })).toEqual({
+    expect(await output({ latency: "cities", selection: "nearest" })).toEqual({
       citiesPreset: "public",
       selection: "nearest",
       candidates: 2,
     });
-    expect(await said({ selection: "spatial" })).toEqual({
+    expect(await output({ selection: "spatial" })).toEqual({
       selection: "spatial",
       space: "ring",
       rho: 1.5,
     });
-    expect(await said({ selection: "spatial", space: "torus" })).toEqual({
+    expect(await output({ selection: "spatial", space: "torus" })).toEqual({
       selection: "spatial",
       space: "torus",
       rho: 3,

@@ -171,8 +171,8 @@ export class ProgramHost {
     const { settings, log } = this.#calls;
     const state = this.#instances.state;
     const [spreads, instanceBytes] = [this.#spreads, this.#instanceBytes ?? 0];
-    const said = { crashes: this.#crashes, settings, log, spreads, instanceBytes };
-    return state === undefined ? said : { ...said, state };
+    const output = { crashes: this.#crashes, settings, log, spreads, instanceBytes };
+    return state === undefined ? output : { ...output, state };
   }
 
   /** Before the first tick: the first node is up before all others, which may want to join it. */

@@ -33,10 +33,10 @@ export class Sender {
   constructor(database: QueueDatabase, engine: string, note: (line: string) => void) {
     this.engine = engine;
     this.#database = database;
-    let said = "";
+    let printed = "";
     this.#note = (line) => {
-      if (line !== said) note(line);
-      said = line;
+      if (line !== printed) note(line);
+      printed = line;
     };
   }
 

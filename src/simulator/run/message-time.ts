@@ -53,11 +53,11 @@ export function messageBench(id: string, root: string, file: string): MessageBen
     id,
     sizes: [NODES],
     headlineSize: NODES,
-    prepare: async () => ({ arms: [await armOf(join(root, file))] }),
+    prepare: async () => ({ arms: [await loadArm(join(root, file))] }),
   };
 }
 
-async function armOf(file: string): Promise<MessageArm> {
+async function loadArm(file: string): Promise<MessageArm> {
   const { replay, messages } = await taped(file);
   return {
     name: MESSAGE_ARM,

@@ -19,7 +19,7 @@ export interface RunHooks {
   /** Called once with the cause, in one line, when a worker dies and the record is partial. */
   readonly onFailure?: (cause: string) => void;
   /** Called after each trial whose nodes are programs. */
-  readonly onSaid?: (seed: number, said: Said) => void;
+  readonly onSaid?: (seed: number, output: Said) => void;
   /** Aborting ends the run within a second; the record then has status "partial". */
   readonly signal?: AbortSignal;
   /** Command line to store in the record. */

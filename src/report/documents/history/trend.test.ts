@@ -52,9 +52,9 @@ const unknown = (): undefined => undefined;
 
 describe("trendOf", () => {
   it("names the range of commits between which a row became slower", () => {
-    const told = historyOf(measured(0, 40, "ref"), slowFrom20);
-    const { series, references } = trendOf(told, unknown);
-    expect(references).toEqual([{ commit: "ref", since: told.entries[0]!.createdAt }]);
+    const printed = historyOf(measured(0, 40, "ref"), slowFrom20);
+    const { series, references } = trendOf(printed, unknown);
+    expect(references).toEqual([{ commit: "ref", since: printed.entries[0]!.createdAt }]);
     expect(series).toHaveLength(1);
     const [found] = series[0]!.breaks;
     expect(series[0]!.breaks).toHaveLength(1);
@@ -70,8 +70,8 @@ describe("trendOf", () => {
   });
 
   it("finds no change in noise", () => {
-    const told = historyOf(measured(0, 200, "ref"), () => 0);
-    expect(trendOf(told, unknown).series[0]!.breaks).toEqual([]);
+    const printed = historyOf(measured(0, 200, "ref"), () => 0);
+    expect(trendOf(printed, unknown).series[0]!.breaks).toEqual([]);
   });
 
   it("goes on from one reference to the next by the session that measured both", () => {
@@ -81,8 +81,8 @@ describe("trendOf", () => {
       { purpose: "anchor", base: "ref", head: "c29" },
       ...measured(30, 60, "c29"),
     ];
-    const told = historyOf(steps, slowFrom20);
-    const { series, references } = trendOf(told, unknown);
+    const printed = historyOf(steps, slowFrom20);
+    const { series, references } = trendOf(printed, unknown);
     expect(references.map(({ commit }) => commit)).toEqual(["ref", "c29"]);
     expect(series[0]!.points).toHaveLength(61);
     expect(series[0]!.breaks.map(({ firstBad }) => firstBad)).toEqual(["c20"]);
@@ -98,8 +98,8 @@ describe("trendOf", () => {
       // And once with the old one, whose step to the new it never measured.
       ...measured(20, 21, "ref", "two"),
     ];
-    const told = historyOf(steps, () => 0);
-    const { series } = trendOf(told, unknown);
+    const printed = historyOf(steps, () => 0);
+    const { series } = trendOf(printed, unknown);
     expect(series.map((each) => [each.class, each.points.length])).toEqual([
       ["one", 11],
       ["two", 10],
@@ -112,21 +112,24 @@ describe("trendOf", () => {
       { purpose: "gate", base: "c1", head: "c2" },
       { purpose: "calibrate", base: "ref", head: "ref" },
     ];
-    const told = historyOf(steps, () => 0);
+    const printed = historyOf(steps, () => 0);
     const places = new Map([0, 1, 2].map((index) => [`c${index}`, index]));
-    const trend = trendOf(told, (commit) => places.get(commit));
+    const trend = trendOf(printed, (commit) => places.get(commit));
     expect(trend.series[0]!.points.map(({ commit }) => commit)).toEqual(["c0", "c1", "c2"]);
     expect(trend.others).toBe(2);
-    const byTime = trendOf(told, unknown);
+    const byTime = trendOf(printed, unknown);
     expect(byTime.series[0]!.points.map(({ commit }) => commit)).toEqual(["c2", "c1", "c0"]);
   });
 
   it("asks for more than chance does in a noisy row", () => {
-    const told = historyOf(measured(0, 40, "ref"), () => 0);
-    const loud = told.points.map((point, index) => ({ ...point, delta: 0.1 * wobble(index * 7) }));
-    const { floor } = trendOf({ ...told, points: loud }, unknown).series[0]!;
+    const printed = historyOf(measured(0, 40, "ref"), () => 0);
+    const loud = printed.points.map((point, index) => ({
+      ...point,
+      delta: 0.1 * wobble(index * 7),
+    }));
+    const { floor } = trendOf({ ...printed, points: loud }, unknown).series[0]!;
     expect(floor).toBeGreaterThan(0.04);
-    expect(trendOf(told, unknown).series[0]!.floor).toBeCloseTo(Math.log(1.02), 6);
+    expect(trendOf(printed, unknown).series[0]!.floor).toBeCloseTo(Math.log(1.02), 6);
   });
 });
 

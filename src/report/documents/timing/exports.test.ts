@@ -176,11 +176,11 @@ describe("the comment", () => {
       expect(text).toContain("- and 40 more\n");
       const [, folded] = text.split("<details>");
       const kept = folded!.split("</details>")[0]!.match(/^\| \d/gm)?.length ?? 0;
-      const told = Number(
+      const printed = Number(
         /\n\n(\d+) rows left out to keep this short: the record/.exec(text)?.[1] ?? 0,
       );
-      expect(told, character).toBe(200 - kept);
-      if (character === "&") expect(told).toBeGreaterThan(0);
+      expect(printed, character).toBe(200 - kept);
+      if (character === "&") expect(printed).toBeGreaterThan(0);
     }
   });
 });

@@ -133,6 +133,6 @@ export const MAKERS = {
   forest: forestOf,
 };
 
-export function drawnChart(kind: ChartModel["kind"], seed: number): ChartModel {
+export function randomChart(kind: ChartModel["kind"], seed: number): ChartModel {
   return { id: kind, title: `A <${kind}>`, summary: "a & b", ...MAKERS[kind](new Draws(seed)) };
 }

@@ -76,7 +76,7 @@ function networkFor(protocol: Protocol, network: Network): Network {
 }
 
 /** Case `index` of a protocol; its clocks take turns. */
-export function drawnSettings(protocol: Protocol, index: number): Partial<ScenarioSettings> {
+export function randomSettings(protocol: Protocol, index: number): Partial<ScenarioSettings> {
   const draw = (name: string, values: number): number =>
     createHash("sha256").update(`${index} ${name}`).digest().readUInt32LE() % values;
   const kind = protocol.clocks[index % protocol.clocks.length]!;

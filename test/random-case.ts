@@ -13,7 +13,7 @@ import { testSeed } from "./sample.js";
 let stream = seededStream(testSeed, 0);
 const pick = <T>(values: readonly T[]): T => values[stream.below(values.length)]!;
 
-export interface DrawnCase extends InlineOptions {
+export interface RandomCase extends InlineOptions {
   readonly seed: number;
   readonly workers: number;
   readonly network: NonNullable<InlineOptions["network"]>;
@@ -35,7 +35,7 @@ function drawNodes(most: number): number {
 }
 
 /** Case `index` of this run: protocol, parameters, network, environment, clock, size, workers. */
-export async function drawCase(index: number): Promise<DrawnCase> {
+export async function drawCase(index: number): Promise<RandomCase> {
   stream = seededStream(testSeed, index);
   const protocol = pick(protocols).id;
   // Models of membership hold and send far more by node than those of a rumor.
@@ -72,7 +72,7 @@ export async function drawCase(index: number): Promise<DrawnCase> {
     parameters.fanout = 1 + stream.below(Math.min(4, nodes - 1));
   if (protocol === "push") parameters.activeRounds = pick([0, 0, 1, 3]);
   if (protocol === "push") parameters.fanoutMean = pick([0, 0, 2.5]);
-  Object.assign(parameters, drawnParameters(protocol, nodes));
+  Object.assign(parameters, randomParameters(protocol, nodes));
   // A timeout shorter than the drawn delays has every node ping every other in every run of the cron.
   if (protocol === "redis-cluster") delete parameters.nodeTimeout;
   // Perfect matchings are for the complete graph.
@@ -113,7 +113,7 @@ export async function drawCase(index: number): Promise<DrawnCase> {
  * Each worker has room for more than its share of the messages: where that is too much for memory, fewer play.
  * Where it is too much for one, a Redis node knows fewer others.
  */
-function fitting(drawn: DrawnCase): DrawnCase | undefined {
+function fitting(drawn: RandomCase): RandomCase | undefined {
   for (let workers = drawn.workers; workers > 0; workers--) {
     if (fits(drawn, workers)) return { ...drawn, workers };
   }
@@ -121,7 +121,7 @@ function fitting(drawn: DrawnCase): DrawnCase | undefined {
   return { ...drawn, workers: 1, parameters: { ...drawn.parameters, columns: 32 } };
 }
 
-function fits(drawn: DrawnCase, workers: number): boolean {
+function fits(drawn: RandomCase, workers: number): boolean {
   try {
     planTrial({ ...settingsOf(drawn, workers), observe: true });
     return true;
@@ -164,7 +164,7 @@ function withEnvironment(network: Network, event: boolean): Network {
 }
 
 /** Parameters that only some models have: now and then off their default, within their range. */
-function drawnParameters(id: string, nodes: number): Record<string, number> {
+function randomParameters(id: string, nodes: number): Record<string, number> {
   const { parameters } = findProtocol(id)!;
   const shared = ["fanout", "activeRounds", "fanoutMean", "payloadBytes"];
   const own = Object.entries(parameters).filter(([name]) => !shared.includes(name));
@@ -224,7 +224,7 @@ function selectionFields(
 }
 
 /** What a failure shows of a case. */
-export function caseLabel(drawn: DrawnCase): string {
+export function caseLabel(drawn: RandomCase): string {
   const { protocol, nodes, parameters, seed, workers, clock, network } = drawn;
   const { description, environment } = network;
   return JSON.stringify({

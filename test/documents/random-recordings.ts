@@ -27,7 +27,7 @@ export interface Sizes {
   readonly messages?: number;
 }
 
-export function drawnRecording(seed: number, sizes: Sizes = {}): Recording {
+export function randomRecording(seed: number, sizes: Sizes = {}): Recording {
   const draws = new Draws(seed);
   const { nodes = draws.pick(1, 2, 2, 3, 3, 5, 11, 30) } = sizes;
   const unit = draws.pick("ms", "ms", "rounds");
