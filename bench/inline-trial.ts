@@ -1,4 +1,4 @@
-/** Plays trials of a protocol by its id, with defaults for all that a test or a bench leaves out. */
+/** Runs trials of a protocol by its id, with defaults for all that a test or a bench leaves out. */
 import { createHash } from "node:crypto";
 import { playInline } from "../src/simulator/engine/inline.js";
 import type { TrialPlan } from "../src/simulator/engine/plan.js";
@@ -25,7 +25,7 @@ export interface InlineOptions {
   readonly maxRounds?: number;
   readonly observe?: boolean;
   readonly digestEachRound?: boolean;
-  /** true: play on when all are informed, until nothing is sent any more. */
+  /** true: run on when all are informed, until nothing is sent any more. */
   readonly untilQuiet?: boolean;
   readonly module?: WebAssembly.Module;
   /** Room for messages, as TrialSettings has it. */
@@ -101,7 +101,7 @@ export interface EventsSetting extends Pick<InlineOptions, "protocol" | "nodes" 
   readonly maxRounds: number;
 }
 
-/** Plays events on a complete graph, under what befalls its nodes. */
+/** Runs events on a complete graph, under what befalls its nodes. */
 export function eventExecutor(
   { environment: spec = {}, lossRatio = 0, latencyMs, tickMs, periodMs, ...options }: EventsSetting,
   backend: "wasm" | "ts" = "wasm",

@@ -64,7 +64,7 @@ async function ended(child: ChildProcess): Promise<void> {
   await exit;
 }
 
-/** Each run has different seeds, because the queue does not play a trial twice. */
+/** Each run has different seeds, because the queue does not run a trial twice. */
 const small = (seed: number): string[] => [
   "--set",
   "fanout=1..10",

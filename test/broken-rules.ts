@@ -49,7 +49,7 @@ function sources({ file, rule, instead }: BrokenRule): Plugin {
   };
 }
 
-/** @returns plays a trial of any settings under the broken rule, and says whether a law was broken */
+/** @returns runs a trial of any settings under the broken rule, and says whether a law was broken */
 export async function withBrokenRule(
   broken: BrokenRule,
 ): Promise<(options: InlineOptions, seed: number) => boolean> {

@@ -115,7 +115,7 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
   });
 });
 
-describe("both ways to play an event clock", () => {
+describe("both ways to run an event clock", () => {
   const latencies: readonly NetworkSpec[] = [
     { topology: "complete", latency: "constant", latencyMs: 7, lossRatio: 0 },
     { topology: "complete", latency: "uniform", latencyMsMin: 10, latencyMsMax: 100, lossRatio: 0 },
@@ -137,7 +137,7 @@ describe("both ways to play an event clock", () => {
     });
   }
 
-  it("what short loops cannot play is left to single messages", async () => {
+  it("what short loops cannot run is left to single messages", async () => {
     const nodes = 2000;
     const complete = latencies[1]!;
     const specs: readonly NetworkSpec[] = [
@@ -164,7 +164,7 @@ describe("both ways to play an event clock", () => {
   });
 });
 
-describe("both ways to play a round", () => {
+describe("both ways to run a round", () => {
   for (const protocol of ["push", "pull", "push-pull"]) {
     for (const lossRatio of [0, 0.3]) {
       it(`${protocol} with loss ${lossRatio}: bits and mailboxes leave the same digests`, async () => {

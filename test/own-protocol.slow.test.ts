@@ -121,7 +121,7 @@ describe("the protocol that hearsay new writes", () => {
     expect(stdout).toMatch(/pass 1\b/);
   });
 
-  it("is played by its own module in a sweep", async () => {
+  it("is run by its own module in a sweep", async () => {
     const { id } = await loadProtocol(own);
     const settings = { protocol: id, nodes: [50, 100], trials: 1, backend: "wasm" as const };
     const { variants } = resolveVariants([{ settings, label: (field) => field }]);

@@ -1,4 +1,4 @@
-/** What a record says of times when a file gives another period: with them a trial plays the same. */
+/** What a record says of times when a file gives another period: with them a trial runs the same. */
 import { expect, it } from "vitest";
 import { protocols } from "../src/protocols/registry.js";
 import { ranParameters } from "../src/simulator/scenario/clock.js";
@@ -10,7 +10,7 @@ const timed = protocols.filter(
 );
 
 it.each(sample(timed, 10).map((protocol) => [protocol.id, protocol] as const))(
-  "%s plays the same with the times that its record has",
+  "%s runs the same with the times that its record has",
   async (_, protocol) => {
     const own = await smallScenario(protocol, { clock: { kind: "event" } });
     const periodMs = 2 * own.clock.tickMs * own.clock.periodTicks;

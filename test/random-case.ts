@@ -110,7 +110,7 @@ export async function drawCase(index: number): Promise<RandomCase> {
 }
 
 /**
- * Each worker has room for more than its share of the messages: where that is too much for memory, fewer play.
+ * Each worker has room for more than its share of the messages: where that is too much for memory, fewer run.
  * Where it is too much for one, a Redis node knows fewer others.
  */
 function fitting(drawn: RandomCase): RandomCase | undefined {

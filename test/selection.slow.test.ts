@@ -1,5 +1,5 @@
 /**
- * Whom nodes address: the drawn peers against the law of each selection, on both backends, and what a
+ * Whom nodes address: the random peers against the law of each selection, on both backends, and what a
  * selection does to a rumor. Replay a failure with HEARSAY_TEST_SEED=<seed>.
  */
 import { describe, expect, it } from "vitest";

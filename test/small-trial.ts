@@ -45,7 +45,7 @@ export function smallScenario(protocol: Protocol, settings: SmallSettings = {}):
   return resolveScenario([{ settings: given, label: (field) => field }]).build();
 }
 
-/** A player of the scenario, in this thread. */
+/** An executor of the scenario, in this thread. */
 export function executorOf(
   scenario: Scenario,
   backend: "wasm" | "ts" = "wasm",

@@ -1,5 +1,5 @@
 /**
- * Plays a script of kernel calls on both backends. After each call the results and all bytes must be equal, also the
+ * Runs a script of kernel calls on both backends. After each call the results and all bytes must be equal, also the
  * bytes before and after each array.
  */
 import { crc32 } from "node:zlib";
@@ -89,7 +89,7 @@ export function constantOfTwins(name: string): number[] {
 }
 
 /**
- * Plays `script` for each case, in a new arena with a new seed.
+ * Runs `script` for each case, in a new arena with a new seed.
  * @returns the number of calls and a digest of the log, for a snapshot
  */
 export function onTwins<T>(cases: readonly T[], script: (arena: Arena, each: T) => void): string {

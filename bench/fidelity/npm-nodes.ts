@@ -47,7 +47,7 @@ function versionOf(name: string): string {
   return `${name} ${(JSON.parse(readFileSync(file, "utf8")) as { version: string }).version}`;
 }
 
-/** Plays a program of the folder some times, one after the other: each has the processor to itself. */
+/** Runs a program of the folder some times, one after the other: each has the processor to itself. */
 async function play(
   program: string,
   run: GossipsubRun | DhtRun,

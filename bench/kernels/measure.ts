@@ -1,6 +1,6 @@
 /**
  * One bench at one size: results are compared before anything is timed, then rounds run every arm once
- * each, in a drawn order, so that drift of the machine falls on all arms alike.
+ * each, in a random order, so that drift of the machine falls on all arms alike.
  */
 import { Bench } from "tinybench";
 import type { BenchArm, BenchRow } from "../../src/records/bench/record.js";

@@ -11,7 +11,7 @@ import {
 const ROUNDS = 12;
 /**
  * Ticks of a cycle on the event clock. An exchange takes two ticks, so almost no exchanges overlap. The simulators of
- * the papers play one exchange after another.
+ * the papers run one exchange after another.
  */
 const CYCLE_TICKS = 20_000;
 /** Windows in which the engine measures a cycle. */

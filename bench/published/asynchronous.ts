@@ -29,7 +29,7 @@ export const asynchronous: PublishedSource = {
       periodTicks: ticks,
       timer: "poisson" as const,
     };
-    // Push and pull have the same law: half of the seeds plays each.
+    // Push and pull have the same law: half of the seeds runs each.
     const protocols = mode === "pushpull" ? ["push-pull"] : ["push", "pull"];
     const times: number[] = [];
     for (const protocol of protocols) {

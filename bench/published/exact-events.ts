@@ -1,4 +1,4 @@
-/** The figures of serf-event from its rules played without any reduction: src/protocols/serf-event/exact-run.ts. */
+/** The figures of serf-event from its rules, run without any reduction: src/protocols/serf-event/exact-run.ts. */
 import { InputError } from "../../src/shared/errors.js";
 import { runExactly, type ExactSettings } from "../../src/protocols/serf-event/exact-run.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";

@@ -18,7 +18,7 @@ interface Reduction {
   readonly scenario: Omit<ScenarioSettings, "name">;
   /** Parameters of the protocol that make a run the reduced one, and the exact one. */
   readonly reduced: Values;
-  /** null: a program of its own plays the rules, as serf-event is never without its reductions. */
+  /** null: a program of its own runs the rules, as serf-event is never without its reductions. */
   readonly exact: Values | null;
   /** Trials of each with the quick effort. */
   readonly trials: number;

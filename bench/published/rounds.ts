@@ -39,7 +39,7 @@ function runsBySize(nodes: number): number {
   return nodes <= 100_000 ? 75 : nodes <= 1e6 ? 10 : 2;
 }
 
-/** Trials by what they play: the sources share many of them. */
+/** Trials by what they run: the sources share many of them. */
 const finished = new Map<string, Outcome>();
 
 async function measure(

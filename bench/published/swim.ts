@@ -124,7 +124,7 @@ async function measureSwim(parameters: Parameters, effort: Effort): Promise<Outc
 
 export const swimFigures: PublishedSource = { id: "das-2002-swim", measure: measureSwim };
 
-/** What a shard plays by, as the model wrote it: one tick is a millisecond here. */
+/** What a shard runs by, as the model wrote it: one tick is a millisecond here. */
 async function measureLifeguard({ n, ...given }: Parameters): Promise<Outcome> {
   const nodes = Number(n);
   const network = { ...completeGraph(nodes), latency: { kind: "constant" as const, ms: 1 } };

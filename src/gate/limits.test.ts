@@ -169,7 +169,7 @@ describe("figures", () => {
     ]).toEqual([",2,3", 1e6, 166, 1666]);
   });
 
-  it("are asked in a drawn order, and left out where one side has no value", async () => {
+  it("are asked in a random order, and left out where one side has no value", async () => {
     let order = "";
     const ask = (letter: string, reply: FigureReply) => () =>
       Promise.resolve(((order += letter), reply));

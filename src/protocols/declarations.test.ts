@@ -1,5 +1,5 @@
 /**
- * The functions of every declaration, called with made-up settings, cells, series and rows. No trial is played. The
+ * The functions of every declaration, called with made-up settings, cells, series and rows. No trial is run. The
  * snapshot has the values for the defaults, and a digest for each function. After a change on purpose, run it with -u.
  */
 import { describe, expect, it } from "vitest";

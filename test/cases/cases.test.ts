@@ -10,7 +10,7 @@ import { prepareTrial } from "../../src/simulator/engine/prepare.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { MessageSum, outcomeOf, readCases, scenarioOf } from "./run-case.js";
 
-/** Cases of each protocol that are played in a used memory. */
+/** Cases of each protocol that are run in a used memory. */
 const USED_CASES = 4;
 
 const release = compileWasm();

@@ -1,6 +1,6 @@
 /**
  * Stored cases of the protocols: small scenarios, one on each line of NAME.jsonl. `npm run cases` finds them. A case is
- * played so that its outcome depends on every message and on every field of the protocol.
+ * run so that its outcome depends on every message and on every field of the protocol.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";

@@ -1,7 +1,7 @@
 /**
- * action.yml, docs/ci/github-workflow.yml and docs/ci/gitlab-ci.yml, played as their runners would: checked,
+ * action.yml, docs/ci/github-workflow.yml and docs/ci/gitlab-ci.yml, run as their runners would: checked,
  * then run step by step in fresh clones, with the comment's service on this machine.
- * HEARSAY_FULL=1 also plays a pull request of this repository itself: npm ci, two builds, real benches.
+ * HEARSAY_FULL=1 also runs a pull request of this repository itself: npm ci, two builds, real benches.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";

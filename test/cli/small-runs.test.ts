@@ -1,4 +1,4 @@
-/** Commands that play real trials of a few nodes: their records without times, and their words. */
+/** Commands that run real trials of a few nodes: their records without times, and their words. */
 import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -82,7 +82,7 @@ it("keeps streams in order and whole, whatever the network loses, and ends them 
   expect(mean(record, "messages")).toBeGreaterThan(6500);
 });
 
-it("plays the calls of a node again without the trial, for the time of a message", async () => {
+it("runs the calls of a node again without the trial, for the time of a message", async () => {
   for (const name of ["watch", "node", "rust"]) {
     const { replay, messages } = await taped(file(name));
     expect(messages).toBeGreaterThan(500);

@@ -130,7 +130,7 @@ async function pictureStates(): Promise<string[]> {
   return lines;
 }
 
-/** Runs in the page: the step and the button after each press of Play, or after a frame at a time. */
+/** Runs in the page: the step and the button after each press of Run, or after a frame at a time. */
 async function finished(actions: readonly (string | number)[]): Promise<string> {
   const { byId, choose, frame, until } = tools;
   const states: string[] = [];

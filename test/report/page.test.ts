@@ -213,7 +213,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await page.selectOption("#picture-run", "0");
   });
 
-  it("plays by itself, and step by step where motion is to be reduced", async () => {
+  it("runs by itself, and step by step where motion is to be reduced", async () => {
     const { page } = await shown("demo");
     await page.focus("#picture-step");
     await page.keyboard.press("End");

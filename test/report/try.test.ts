@@ -131,7 +131,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     },
   );
 
-  it("plays a million nodes, and the picture moves", async () => {
+  it("runs a million nodes, and the picture moves", async () => {
     const { page, complaints } = await openFile(browser, file);
     const from = performance.now();
     await run(page, { nodes: "1000000", loss: "0", "set-fanout": "3" });

@@ -8,7 +8,7 @@ import { Machine, TooLong, type Script } from "./bundle.ts";
 import { Drawer } from "./draw.ts";
 import { MEMORY_BYTES, planCase, runOnBackend } from "./trial.ts";
 
-/** A case that was played. */
+/** A case that was run. */
 export interface Found {
   readonly protocol: string;
   readonly settings: Case;

@@ -59,7 +59,7 @@ export function placesOf(script: Script): Place[] {
   });
 }
 
-/** Plays cases with one error after another. */
+/** Runs cases with one error after another. */
 export class Judge {
   readonly #script: Script;
   readonly #machine: Machine;

@@ -1,4 +1,4 @@
-/** Plays a case on a machine. */
+/** Runs a case on a machine. */
 import { writeNetwork } from "../../src/simulator/engine/network-memory.js";
 import { planTrial, type TrialPlan } from "../../src/simulator/engine/plan.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";

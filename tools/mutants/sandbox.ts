@@ -27,7 +27,7 @@ const SETUP = "test/seed.ts";
 
 /**
  * Compiling to WASM takes longer than most tests. Both backends leave the same bytes, so an error in a portable source has
- * the same effect when the TypeScript backend plays for both. It does so while the file `flag` exists.
+ * the same effect when the TypeScript backend runs for both. It does so while the file `flag` exists.
  */
 const forBoth = (flag: string): string => `
 if (existsSync(${JSON.stringify(flag)}) && !("isForBoth" in WebAssembly)) {
@@ -97,7 +97,7 @@ export interface TestRun {
   readonly files: readonly string[];
   /** Full names of the tests to run; undefined: all. */
   readonly names?: readonly string[] | undefined;
-  /** true: the TypeScript backend plays for WASM, too. */
+  /** true: the TypeScript backend runs for WASM, too. */
   readonly isForBoth: boolean;
   /** true: the first failure ends the run. */
   readonly bails: boolean;

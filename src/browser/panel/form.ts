@@ -1,4 +1,4 @@
-/** The controls (protocol, its parameters, nodes, loss, seed) and the command that plays the same trial. */
+/** The controls (protocol, its parameters, nodes, loss, seed) and the command that runs the same trial. */
 import type { RunRecord } from "../../records/run/record.js";
 import type { ParameterSpec, Protocol } from "../../protocols/protocol.js";
 import { protocols } from "../../protocols/registry.js";
@@ -139,7 +139,7 @@ export function startSettings(records: readonly RunRecord[]): PanelSettings {
   };
 }
 
-/** The protocol of a record, if this page can play it: on the complete graph, in rounds. */
+/** The protocol of a record, if this page can run it: on the complete graph, in rounds. */
 export function protocolHere({ scenario }: RunRecord): Protocol | undefined {
   const { topology, latency, lossRatio: _, ...rest } = scenario.network;
   const isPlain = topology === "complete" && latency === "round" && Object.keys(rest).length === 0;

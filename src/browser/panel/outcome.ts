@@ -60,7 +60,7 @@ interface KnownTrial {
   readonly hasCourse: boolean;
 }
 
-/** The trial of a record in the page that was played with these settings. */
+/** The trial of a record in the page that was run with these settings. */
 function recordedTrial(
   { protocol, parameters, nodes, lossRatio, seed }: PanelSettings,
   records: readonly RunRecord[],

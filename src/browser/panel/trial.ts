@@ -47,12 +47,12 @@ export interface PanelModules {
 export interface PanelTrial {
   /** Time of the fastest path in this browser. */
   readonly record: TrialRecord;
-  /** Digest of the same seed played message by message: must equal the record's. */
+  /** Digest of the same seed, run message by message: must equal the record's. */
   readonly tracedDigest: string;
   readonly raster: Raster;
 }
 
-/** Plays one seed twice, as `hearsay run` does: timed on the fastest path, then traced for the picture. */
+/** Runs one seed twice, as `hearsay run` does: timed on the fastest path, then traced for the picture. */
 export async function runInPage(
   modules: PanelModules,
   settings: PanelSettings,

@@ -25,7 +25,7 @@ export interface QueueFlags {
   readonly retry?: true;
 }
 
-/** Plays trials on the runners of a queue. @param work is given who plays them */
+/** Runs trials on the runners of a queue. @param work is given who runs them */
 export async function withRunners<T>(
   url: string,
   submission: Submission & { readonly signal: AbortSignal },

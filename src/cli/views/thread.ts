@@ -1,4 +1,4 @@
-/** The thread that plays the trials of `hearsay views`; meanwhile the command shows progress and hears Ctrl-C. */
+/** The thread that runs the trials of `hearsay views`; meanwhile the command shows progress and hears Ctrl-C. */
 import { parentPort, workerData } from "node:worker_threads";
 import { InputError } from "../../shared/errors.js";
 import { OVERLAYS, type OverlayName } from "../../library/views/presets.js";

@@ -1,4 +1,4 @@
-/** Measures the memory of a large batch on both backends, with a new process for each sample, in drawn order. */
+/** Measures the memory of a large batch on both backends, with a new process for each sample, in random order. */
 import type { MemoryRow } from "../../records/wasm/record.js";
 import { childSeed, shuffled, uniform } from "../random.js";
 import { untilStopped, WasmChild } from "./child-process.js";

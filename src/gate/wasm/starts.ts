@@ -1,6 +1,6 @@
 /**
  * Measures the phases of a start, and the matrix of tiers. Every sample is a new process. In each round all starts of a
- * kernel take place once, in drawn order, so that drift of the machine affects all equally.
+ * kernel take place once, in random order, so that drift of the machine affects all equally.
  */
 import { WASM_PHASES, type WasmStart, type WasmVariant } from "../../records/wasm/record.js";
 import { childSeed, shuffled, uniform } from "../random.js";

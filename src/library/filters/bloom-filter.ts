@@ -20,9 +20,9 @@ import {
 export interface BloomFilterOptions {
   /** Number of keys for which the filter is sized. More keys raise the rate of false positives. */
   readonly items: number;
-  /** Preset 0.01; left out of account where `bits` is given. */
+  /** Default: 0.01; left out of account where `bits` is given. */
   readonly falsePositiveRate?: number;
-  /** Preset "split-block". */
+  /** Default: "split-block". */
   readonly kind?: BloomKind;
   /** Of a blocked filter; preset 512, one cache line. */
   readonly blockBits?: 64 | 256 | 512;

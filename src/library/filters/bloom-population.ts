@@ -13,11 +13,11 @@ export interface BloomPopulationOptions {
   readonly nodes: number;
   /** Messages a node's filter is sized for, per generation; preset 16. */
   readonly itemsPerNode?: number;
-  /** Preset 0.01; left out of account where `bitsPerNode` is given. */
+  /** Default: 0.01; left out of account where `bitsPerNode` is given. */
   readonly falsePositiveRate?: number;
   /** Bits of one filter, a multiple of 256, in place of a rate. */
   readonly bitsPerNode?: number;
-  /** Preset 1: nothing is ever forgotten. */
+  /** Default: 1: nothing is ever forgotten. */
   readonly generations?: 1 | 2;
   readonly backend?: BackendName;
 }

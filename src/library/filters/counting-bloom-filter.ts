@@ -8,7 +8,7 @@ import { falsePositiveRate, shapeFor, type BloomShape } from "./sizing.js";
 
 export interface CountingBloomFilterOptions {
   readonly items: number;
-  /** Preset 0.01. */
+  /** Default: 0.01. */
   readonly falsePositiveRate?: number;
   readonly backend?: BackendName;
 }

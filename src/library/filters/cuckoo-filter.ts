@@ -60,7 +60,7 @@ export class CuckooFilter extends Filter {
     return this.#held / (this.#buckets * BUCKET);
   }
 
-  /** 1 - (1 - 1 / (2^f - 1))^(8 load): 0 is no fingerprint. Preset: the load now. */
+  /** 1 - (1 - 1 / (2^f - 1))^(8 load): 0 is no fingerprint. Default: the load now. */
   expectedFalsePositiveRate(load: number = this.load): number {
     return 1 - (1 - 1 / (2 ** this.fingerprintBits - 1)) ** (2 * BUCKET * load);
   }

@@ -173,15 +173,15 @@ it("a large binary fuse filter has 1.125 places for a key, in whole segments", (
 
 it("a scalable filter", () => {
   const text = transcript((note, backend) => {
-    const preset = new ScalableBloomFilter({ backend });
-    note("by default", preset.bytes, preset.falsePositiveRateMax);
-    preset.addMany(keys(1, 1023));
+    const byDefault = new ScalableBloomFilter({ backend });
+    note("by default", byDefault.bytes, byDefault.falsePositiveRateMax);
+    byDefault.addMany(keys(1, 1023));
     note(
       "slices",
-      preset.slices,
-      span(1024, 1030).map((key) => preset.addUnseen(key) && preset.slices),
+      byDefault.slices,
+      span(1024, 1030).map((key) => byDefault.addUnseen(key) && byDefault.slices),
     );
-    preset.dispose();
+    byDefault.dispose();
     const filter = new ScalableBloomFilter({ items: 20, falsePositiveRate: 0.001, backend });
     const grownAt = span(1, 400).filter((key) => {
       const before = filter.slices;

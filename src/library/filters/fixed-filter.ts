@@ -13,7 +13,7 @@ import { checkBody, pack, unpack } from "./packed.js";
 export type FixedFilterKind = "binary-fuse" | "xor";
 
 export interface FixedFilterOptions {
-  /** Preset "binary-fuse": smaller, and no slower. */
+  /** Default: "binary-fuse": smaller, and no slower. */
   readonly kind?: FixedFilterKind;
   readonly backend?: BackendName;
 }

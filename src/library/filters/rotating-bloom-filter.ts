@@ -12,7 +12,7 @@ import { falsePositiveRate, shapeFor } from "./sizing.js";
 export interface RotatingBloomFilterOptions {
   /** Keys per generation. */
   readonly items: number;
-  /** Of one full generation; both together stay below twice that. Preset 0.01. */
+  /** Of one full generation; both together stay below twice that. Default: 0.01. */
   readonly falsePositiveRate?: number;
   readonly backend?: BackendName;
 }

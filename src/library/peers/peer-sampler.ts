@@ -145,7 +145,7 @@ export class PeerSampler {
   }
 
   /**
-   * `k` distinct peers of `node` at `tick`, in drawn order: the first j are those of a draw of j.
+   * `k` distinct peers of `node` at `tick`, in random order: the first j are those of a draw of j.
    * With `replace` repeats are allowed.
    * @param k 1 .. 256
    * @returns all of them when there are fewer than k

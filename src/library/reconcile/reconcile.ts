@@ -121,8 +121,12 @@ type Checked = Required<Omit<ReconcileSettings, "estimate" | "leaves">> & {
 
 function checkedSettings(settings: ReconcileSettings): Checked {
   const { checksumFirst = true, leaves, fanout = 16, estimate, bits = 64 } = settings;
-  const whole = (name: keyof ReconcileSettings, preset: number, min: number, max: number): number =>
-    checkNumber(name, settings[name] ?? preset, { min, max, integer: true });
+  const whole = (
+    name: keyof ReconcileSettings,
+    byDefault: number,
+    min: number,
+    max: number,
+  ): number => checkNumber(name, settings[name] ?? byDefault, { min, max, integer: true });
   if (!FIELD_BITS.includes(bits)) {
     throw new InputError(`bits must be one of ${FIELD_BITS.join(", ")}, got ${String(bits)}`);
   }

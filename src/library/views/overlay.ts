@@ -16,7 +16,7 @@ export interface LiveViews {
   readonly rowBytes: number;
   /** Most peers of a node. */
   readonly view: number;
-  /** Rounds that were played. */
+  /** Rounds that were run. */
   readonly rounds: number;
   readonly wire: { readonly message: number; readonly entry: number };
   readonly rows: Uint32Array;

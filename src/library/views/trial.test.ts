@@ -42,7 +42,7 @@ describe.each(OVERLAY_NAMES)("%s", (name) => {
     expect(healing.at(-1)!.deadLinksPerNode).toBeLessThanOrEqual(healing[0]!.deadLinksPerNode);
   });
 
-  it("plays no crash where none is asked for", () => {
+  it("runs no crash where none is asked for", () => {
     const { healing, survivors } = runOverlay({ ...plan, crash: 0, backends: ["wasm"] });
     expect([healing, survivors]).toEqual([[], 300]);
   });

@@ -1,5 +1,5 @@
 /**
- * Plays one overlay from its start through a crash. The first backend is observed. All backends are played, so that
+ * Runs one overlay from its start through a crash. The first backend is observed. All backends are run, so that
  * their digests and times can be compared.
  */
 import type { BackendName } from "../../shared/kernels/backend.js";
@@ -85,7 +85,7 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
   return { arms, looks, healing, survivors, bytesPerNode };
 }
 
-/** @param looks receives the measures; undefined: the overlay is played and not looked at */
+/** @param looks receives the measures; undefined: the overlay is run and not looked at */
 function runVariant(
   { nodes, rounds, crash, healRounds, now }: OverlayPlan,
   service: PeerSamplingService,

@@ -39,7 +39,7 @@ describe("the estimate", () => {
     if (skew === 1) expect(Math.abs(estimateMax!.at(-1)! - exact)).toBeLessThan(2 / NODES);
   });
 
-  it("of drawn values is theirs, not that of the distribution", async () => {
+  it("of random values is theirs, not that of the distribution", async () => {
     const VALUE = 0x38000000;
     for (const nodes of [101, 501]) {
       const values = Array.from(

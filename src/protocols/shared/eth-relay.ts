@@ -1,4 +1,4 @@
-/** What relays of Ethereum transactions and blocks declare alike; steps/eth-relay.ts plays by it. */
+/** What relays of Ethereum transactions and blocks declare alike; steps/eth-relay.ts runs by it. */
 import type { Measures, Protocol, ProtocolSettings, TrafficBounds } from "../protocol.js";
 import {
   deliveryTimes,

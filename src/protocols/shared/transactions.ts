@@ -1,4 +1,4 @@
-/** What relays of Bitcoin transactions declare alike; steps/transactions.ts plays by it. */
+/** What relays of Bitcoin transactions declare alike; steps/transactions.ts runs by it. */
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import type {
   Measures,

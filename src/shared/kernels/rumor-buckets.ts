@@ -51,7 +51,7 @@ export function sortCalls(at: number, calls: number, pushes: number): void {
   }
 }
 
-/** Plays the contacts of all buckets, and sets each bucket back to its first contact. */
+/** Runs the contacts of all buckets, and sets each bucket back to its first contact. */
 export function playBuckets(at: number, informedAt: number, nextAt: number): void {
   const words = u32;
   const head = at >>> 2;

@@ -22,7 +22,7 @@ const REPLIED = 1;
 const LOST = 2;
 
 /**
- * Plays one round for nodes [from, to).
+ * Runs one round for nodes [from, to).
  * @param informedAt bits[nodes], state at the start of the round; read only
  * @param nextAt     bits[nodes], this worker's own; gains the newly informed
  * @param from       first node, a multiple of 1024
@@ -34,7 +34,7 @@ const LOST = 2;
  * @param scratchAt  u32[(fanout + 2) * 1024], this worker's own
  * @param resultAt   f64[3]: pushes sent, replies sent, transmissions lost
  * @param marksAt    marks of the nodes' groups; 0 = there are none
- * @param bucketsAt  buckets in which the contacts of these nodes were played; 0 = they are played now
+ * @param bucketsAt  buckets in which the contacts of these nodes were run; 0 = they are run now
  */
 export function rumorRound(
   informedAt: number,

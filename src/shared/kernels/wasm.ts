@@ -16,7 +16,7 @@ export function compileWasm(build: "release" | "debug" = "release"): WebAssembly
   return module;
 }
 
-/** Steps of users' protocols by their folders: one thread plays many trials of a protocol. */
+/** Steps of users' protocols by their folders: one thread runs many trials of a protocol. */
 const compiledSteps = new Map<string, WebAssembly.Module>();
 
 /**

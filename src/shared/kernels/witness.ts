@@ -1,5 +1,5 @@
 /**
- * Stands in for assembly/runtime/witness.ts in the one bundle that a microscope plays with, and hands on all that it is
+ * Stands in for assembly/runtime/witness.ts in the one bundle that a microscope runs with, and hands on all that it is
  * told. Functions and what they mean are those of that file.
  */
 

@@ -24,7 +24,7 @@ import { bundleBackend, bundleDeclaration, checkCompilers, compileModule } from 
 import { checkDeclaration } from "./declaration.js";
 import { accessors, declaredNames, enumerations } from "./names.js";
 
-/** Plays a protocol that was just compiled; throws when it cannot be used. */
+/** Runs a protocol that was just compiled; throws when it cannot be used. */
 export type TryOut = (protocol: Protocol) => Promise<void>;
 
 /** Increase this number when the same sources are compiled to other files. 2: hearsay.wasm contains only the steps. */

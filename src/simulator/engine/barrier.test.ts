@@ -1,4 +1,4 @@
-/** Work that workers share. The workers are played one after the other, or one within a part of another. */
+/** Work that workers share. The workers are run one after the other, or one within a part of another. */
 import { expect, it } from "vitest";
 import { Barrier, CONTROL_BYTES, PARTS_MAX, resetControl } from "./barrier.js";
 
@@ -25,12 +25,12 @@ it("a worker that is done takes the last parts of a slow worker", () => {
   ]);
 });
 
-it("a worker plays at most twice its share, and the others play the rest", () => {
+it("a worker runs at most twice its share, and the others run the rest", () => {
   const shares = workerGroup(4).map((barrier, worker) => finished(barrier, 8, 2 * (3 - worker)));
   expect(shares).toEqual([[6, 7, 5, 4], [3, 2, 1, 0], [], []]);
 });
 
-it("plays all parts after many works with fewer parts, and in the next trial", () => {
+it("runs all parts after many works with fewer parts, and in the next trial", () => {
   const buffer = new SharedArrayBuffer(CONTROL_BYTES);
   for (const between of [0, 255, 256]) {
     resetControl(buffer, 0);

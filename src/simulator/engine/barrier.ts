@@ -50,8 +50,8 @@ export class Barrier {
   }
 
   /**
-   * Shares work between workers: each part is played once. Cores differ in speed from moment to moment, so a worker
-   * that is done takes the last parts of the others. It plays at most twice its share, so that its memory is enough.
+   * Shares work between workers: each part is run once. Cores differ in speed from moment to moment, so a worker
+   * that is done takes the last parts of the others. It runs at most twice its share, so that its memory is enough.
    * All workers call this, and then wait.
    * @param first the first of this worker's own parts, whose data may still be in its cache
    */

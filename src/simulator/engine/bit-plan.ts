@@ -1,4 +1,4 @@
-/** The memory of a rumor that is played as bit operations. */
+/** The memory of a rumor that is run as bit operations. */
 import { BIT_PADDING, type FieldSpec } from "../../shared/memory/layout.js";
 import { CONTROL_BYTES } from "./barrier.js";
 

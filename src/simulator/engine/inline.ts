@@ -1,4 +1,4 @@
-/** Plays trials in the caller's own thread: one worker, either backend, no pool. */
+/** Runs trials in the caller's own thread: one worker, either backend, no pool. */
 import type { Backend } from "../../shared/kernels/backend.js";
 import { resetControl } from "./barrier.js";
 import { drawOrigin } from "./origin.js";

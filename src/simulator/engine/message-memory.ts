@@ -27,7 +27,7 @@ const PARTS_OF_LIST = 8;
 const LONG_ROOM_BYTES = 16_384;
 /** Larger messages belong to large rows. More of them than CHUNK_MESSAGES would not fit into the first cache with these. */
 const SMALL_MESSAGE_BYTES = 128;
-/** A chunk of contacts is played as one block of up to 512. It is written again while it is still in the cache. */
+/** A chunk of contacts is run as one block of up to 512. It is written again while it is still in the cache. */
 const SORTED_ROOM_BYTES = 4080;
 /** From here on the messages of shards differ little by chance. */
 const LARGE_SHARD_NODES = 2 ** 15;
@@ -138,7 +138,7 @@ function messagesMax(settings: TrialSettings, asked: ProtocolSettings, wheel: Wh
   const { stretch, shards } = wheel;
   const { perTick, inFlight } = trafficBounds(settings, asked, wheel.paused);
   const timers = clock.timer === "periodic" ? 0 : nodes;
-  // Under way, sent now, and read now: what other workers read is taken back when all have played the stretch. As that
+  // Under way, sent now, and read now: what other workers read is taken back when all have run the stretch. As that
   // began, all of it was under way.
   const others = Math.min(perTick * stretch, inFlight) * (1 - 1 / Math.min(workers, shards));
   const read = clock.kind === "round" ? perTick : others;
@@ -155,7 +155,7 @@ function listsMax(settings: TrialSettings, asked: ProtocolSettings, wheel: Wheel
   const near = Math.min(NEAR_LISTS, longest + 1 + stretch);
   const far = Math.ceil(longest / BLOCK_TICKS);
   if (!wheel.isByStretch) return shards * near + far;
-  // The last stretch of a step may be short. The stretch that is played has a list for each tick.
+  // The last stretch of a step may be short. The stretch that is run has a list for each tick.
   const stretches = (near * Math.ceil(wheel.windowTicks / stretch)) / wheel.windowTicks;
   return shards * (Math.ceil(stretches) + 1) + stretch + far;
 }

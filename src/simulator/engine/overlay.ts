@@ -1,5 +1,5 @@
 /**
- * An overlay whose views go on changing while a trial runs. Between two rounds of the protocol worker 0 plays a round of the
+ * An overlay whose views go on changing while a trial runs. Between two rounds of the protocol worker 0 runs a round of the
  * overlay and writes down whom each node knows from then on; the others wait.
  */
 import * as VIEWS from "../../../assembly/views/context.js";
@@ -53,7 +53,7 @@ export class Overlay {
     });
   }
 
-  /** Plays a round, for all workers. @param tick the next one of the trial */
+  /** Runs a round, for all workers. @param tick the next one of the trial */
   play(tick: number): void {
     const { task, barrier } = this.#run;
     if (task.worker === 0) this.#runRound(tick);

@@ -1,5 +1,5 @@
 /**
- * Whole plans, from 2 to a billion nodes. A plan is arithmetic only, so the networks are made up and no trial is played.
+ * Whole plans, from 2 to a billion nodes. A plan is arithmetic only, so the networks are made up and no trial is run.
  * The snapshot has a digest of all plans and refusals in one kind of surroundings. After a change on purpose, run it with -u.
  */
 import { describe, expect, it } from "vitest";

@@ -22,8 +22,8 @@ export function prepareTrial(settings: TrialSettings): Prepared {
 }
 
 /**
- * Plays a trial, and plays it again with twice the room as long as its mailboxes are full. The room changes no result.
- * @param play gets the room, in multiples of the room that the protocol states
+ * Runs a trial, and runs it again with twice the room as long as its mailboxes are full. The room changes no result.
+ * @param run gets the room, in multiples of the room that the protocol states
  */
 export async function withRoom<T>(play: (room: number) => Promise<T>, first = 1): Promise<T> {
   for (let room = first; ; room *= 2) {

@@ -1,4 +1,4 @@
-/** How the nodes are cut into shards, each of which one worker plays. See shardOf in assembly/runtime/access.ts. */
+/** How the nodes are cut into shards, each of which one worker runs. See shardOf in assembly/runtime/access.ts. */
 import { SCALE_SHIFT, SHARD_BLOCK_SHIFT } from "../../../assembly/runtime/context.js";
 
 /** Most nodes of a shard on a round clock, as a power of two, and most shards. */
@@ -42,7 +42,7 @@ export function shardCut(nodes: number, kind: "round" | "event"): ShardCut {
   return equalShards(nodes, 2 ** Math.ceil(Math.log2(fewest)));
 }
 
-/** The shards of contacts change no result. With many small shards, a faster worker can play more of them. */
+/** The shards of contacts change no result. With many small shards, a faster worker can run more of them. */
 export function contactCut(nodes: number, workers: number): ShardCut {
   const most = Math.min(SHARDS_MAX, CONTACT_SHARDS * Math.ceil(workers / 2));
   return equalShards(nodes, Math.max(workers, Math.min(most, Math.ceil(nodes / CONTACT_NODES))));

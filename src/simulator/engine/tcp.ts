@@ -1,4 +1,4 @@
-/** What loss costs messages over TCP, as assembly/runtime/tcp.ts plays it: first timeout, longest and mean wait. */
+/** What loss costs messages over TCP, as assembly/runtime/tcp.ts runs it: first timeout, longest and mean wait. */
 import { RESENDS_MAX } from "../../../assembly/runtime/context.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 

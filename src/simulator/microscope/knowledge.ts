@@ -29,7 +29,7 @@ export class Knowledge {
     [];
   readonly #memory: WebAssembly.Memory;
 
-  /** @param memory in which the trial is played */
+  /** @param memory in which the trial is run */
   constructor(
     { knows }: Protocol,
     plan: TrialPlan,

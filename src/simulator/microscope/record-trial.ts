@@ -1,4 +1,4 @@
-/** Plays a trial on the TypeScript backend, in this thread, and records every message. */
+/** Runs a trial on the TypeScript backend, in this thread, and records every message. */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import { playInline } from "../engine/inline.js";

@@ -18,7 +18,7 @@ export function defaultsAt(program: Program, nodes: number): Readonly<Record<str
 }
 
 /**
- * @param trials that are played at the same time, and share the machine's memory
+ * @param trials that are run at the same time, and share the machine's memory
  * @throws InputError with the number of nodes that fits
  */
 export function checkNodes(program: Program, nodes: number, trials: number): void {

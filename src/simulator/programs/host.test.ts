@@ -86,7 +86,7 @@ type Api = Record<
 /** @param event "start", "inform", "timer ID" or "message FROM TEXT HOW" */
 type Script = (event: string, node: number, api: Api) => unknown;
 
-/** Plays nodes whose memory begins with the alphabet. Returns the trial, and a line for each call. */
+/** Runs nodes whose memory begins with the alphabet. Returns the trial, and a line for each call. */
 function scripted(world: World, script: Script) {
   const calls: string[] = [];
   const tape = new Tape(0);

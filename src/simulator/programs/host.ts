@@ -1,6 +1,6 @@
 /**
  * Runs programs as the nodes of a trial. The engine calls it as it calls the steps of a model, so latency, loss, outages,
- * churn and all counts are the engine's own. One thread plays a trial.
+ * churn and all counts are the engine's own. One thread runs a trial.
  */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import type { TrialPlan } from "../engine/plan.js";

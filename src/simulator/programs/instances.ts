@@ -48,7 +48,7 @@ export interface Instances {
 }
 
 /**
- * @param trials number of trials that are played at the same time
+ * @param trials number of trials that are run at the same time
  * @param instances the most instances of a process, and its free bytes
  * @throws InputError when the nodes do not fit
  */

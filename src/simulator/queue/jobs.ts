@@ -1,6 +1,6 @@
 /**
  * Content of the queue: a trial with everything that decides its result, and the result. The id of a job is a hash of
- * its content, so the same trial is never played twice.
+ * its content, so the same trial is never run twice.
  */
 import { createHash } from "node:crypto";
 import { packageVersion } from "../../shared/artifacts.js";

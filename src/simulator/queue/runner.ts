@@ -1,4 +1,4 @@
-/** A runner takes trials from the queue, plays them on the cores of this machine, and returns the results. */
+/** A runner takes trials from the queue, runs them on the cores of this machine, and returns the results. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -75,7 +75,7 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
   }
 }
 
-/** Plays one trial after another. Trials with the same settings share network and memory. */
+/** Runs one trial after another. Trials with the same settings share network and memory. */
 class JobExecutor {
   readonly #database: QueueDatabase;
   #pool = new WorkerPool(1);
@@ -147,7 +147,7 @@ class JobExecutor {
     return { ...(await resolved.build()), workers: 1 };
   }
 
-  /** Loaded once for all jobs: a small trial is played for it. */
+  /** Loaded once for all jobs: a small trial is run for it. */
   async #programOf({ program, mixed = [] }: Parcels): Promise<PlainSettings> {
     if (program === undefined) return {};
     const key = JSON.stringify([program, mixed]);

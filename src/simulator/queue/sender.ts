@@ -66,7 +66,7 @@ export class Sender {
     }
   }
 
-  /** Trials with a result keep it. Cancelled and failed trials are played again. */
+  /** Trials with a result keep it. Cancelled and failed trials are run again. */
   async put(jobs: readonly Queued[]): Promise<void> {
     for (const [queue, part] of byQueue(jobs)) {
       for (let from = 0; from < part.length; from += INSERT_MAX) {

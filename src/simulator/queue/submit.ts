@@ -1,4 +1,4 @@
-/** Plays the trials of a sweep or a search on runners: adds them to the queue and collects the results. */
+/** Runs the trials of a sweep or a search on runners: adds them to the queue and collects the results. */
 import { setTimeout as delay } from "node:timers/promises";
 import { planTrial } from "../engine/plan.js";
 import { InputError, Interrupted, TrialFailure } from "../../shared/errors.js";

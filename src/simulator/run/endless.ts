@@ -1,4 +1,4 @@
-/** Plays a first trial of new steps, which may contain an endless loop. */
+/** Runs a first trial of new steps, which may contain an endless loop. */
 import { TrialFailure } from "../../shared/errors.js";
 import type { PlayedTrial } from "../workers/jobs.js";
 import { cpuMs } from "./cpu-time.js";

@@ -1,4 +1,4 @@
-/** Loads the protocol of a user's folder; one that was just compiled plays a small trial on both backends first. */
+/** Loads the protocol of a user's folder; one that was just compiled runs a small trial on both backends first. */
 import { compileFolder } from "../compile/folder.js";
 import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";

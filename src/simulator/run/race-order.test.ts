@@ -96,7 +96,7 @@ function taskOf(key: string, nodes: number, trials: number, goals?: Goal[]): Swe
   return { key, values: [nodes], settings: {}, scenario };
 }
 
-/** Plays made-up trials in two slots, in turn. */
+/** Runs made-up trials in two slots, in turn. */
 function twoLanes(log: string[]): PlayTrials {
   return (workers, { next, keep, nodesMax, ahead }) => {
     log.push(`${workers} worker, ${nodesMax} nodes, ${ahead} ahead`);

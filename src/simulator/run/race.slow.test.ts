@@ -1,5 +1,5 @@
 /**
- * The race against the full grid: every setting is played with all its trials once, the race is fed from these, and
+ * The race against the full grid: every setting is run with all its trials once, the race is fed from these, and
  * must find the setting that the grid names, with a fraction of the trials.
  */
 import { describe, expect, it } from "vitest";

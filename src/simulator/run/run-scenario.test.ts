@@ -64,7 +64,7 @@ describe("a run", () => {
     expect(ratio >= Math.min(...ratios) && ratio <= Math.max(...ratios)).toBe(true);
   });
 
-  it("keeps the order of the seeds where one backend plays trials side by side", async () => {
+  it("keeps the order of the seeds where one backend runs trials side by side", async () => {
     const network = { latency: "constant", latencyMs: 30 } as const;
     const given = { protocol: "swim-basic", backend: "ts", trials: 3, network } as const;
     const { record, ends } = await runOf({
@@ -145,7 +145,7 @@ it("stores a scenario with the parts that it has", async () => {
   });
 });
 
-it("plays trials side by side only where they are small and not compared", async () => {
+it("runs trials side by side only where they are small and not compared", async () => {
   const cores = availableParallelism();
   const scenario = await scenarioOf({ backend: "wasm", trials: 5000 });
   const lanes = (more: Partial<Scenario>): number => lanesOf({ ...scenario, ...more });

@@ -1,4 +1,4 @@
-/** The failures of trials that are played side by side. */
+/** The failures of trials that are run side by side. */
 import { expect, it } from "vitest";
 import { findProtocol } from "../../protocols/registry.js";
 import { smallScenario } from "./own-protocol.js";

@@ -23,7 +23,7 @@ export interface SideBySide<W extends WantedTrial> {
   readonly nodesMax: number;
   /**
    * Returns the next trial of a free slot; undefined ends the slot.
-   * @param last what it played before: another trial of the same scenario needs no new memory
+   * @param last what it ran before: another trial of the same scenario needs no new memory
    */
   readonly next: (last: W | undefined) => W | undefined;
   readonly keep: (wanted: W, trial: TrialRecord) => void;
@@ -32,16 +32,16 @@ export interface SideBySide<W extends WantedTrial> {
   readonly ahead?: number;
 }
 
-/** Plays all requested trials, on the cores of this machine or on runners. */
+/** Runs all requested trials, on the cores of this machine or on runners. */
 export type PlayTrials = <W extends WantedTrial>(
   workers: number,
   wanted: SideBySide<W>,
 ) => Promise<void>;
 
-/** Larger trials play one after another, so that only one of them needs its memory. */
+/** Larger trials run one after another, so that only one of them needs its memory. */
 export const LANE_NODES_MAX = 10_000_000;
 
-/** Trials that this machine plays side by side, each on so many threads. @param nodesMax of the largest trial */
+/** Trials that this machine runs side by side, each on so many threads. @param nodesMax of the largest trial */
 export function lanesFor(workers: number, nodesMax: number): number {
   if (nodesMax > LANE_NODES_MAX) return 1;
   return Math.max(1, Math.floor(availableParallelism() / workers));

@@ -9,7 +9,7 @@ export interface BrokenCase {
   readonly settings: Settings;
 }
 
-/** Each try plays up to three trials. */
+/** Each try runs up to three trials. */
 const TRIES_MAX = 60;
 const NODES_MIN = 3;
 
@@ -20,7 +20,7 @@ const NETWORK: readonly (readonly string[])[] = [
   ["lossRatio"],
 ];
 
-/** @param play says which law a case breaks, if any */
+/** @param run says which law a case breaks, if any */
 export async function simplestCase<Case extends BrokenCase>(
   first: Case,
   play: (settings: Settings) => Promise<Case | undefined>,

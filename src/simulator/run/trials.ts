@@ -1,4 +1,4 @@
-/** Plays trials of one scenario on one memory: plan, allocate, write the network, run, watch. */
+/** Runs trials of one scenario on one memory: plan, allocate, write the network, run, watch. */
 import { PROGRESS_INFORMED, PROGRESS_ROUND } from "../engine/barrier.js";
 import { drawOrigin } from "../engine/origin.js";
 import type { TrialPlan } from "../engine/plan.js";

@@ -4,7 +4,7 @@ import { completeGraph, inlinePlayer } from "../../../bench/inline-trial.js";
 import { ranParameters } from "./clock.js";
 import { resolveScenario } from "./resolve.js";
 
-it("stores the times that ran, with which a trial plays the same", async () => {
+it("stores the times that ran, with which a trial runs the same", async () => {
   const settings = {
     protocol: "swim-lifeguard",
     nodes: 40,

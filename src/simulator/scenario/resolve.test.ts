@@ -52,7 +52,7 @@ describe("resolveScenario", () => {
     expect(own.network.description["latency"]).toBe(system.network.description["latency"]);
   });
 
-  it("plays a model without an end for as long as shows its purpose", async () => {
+  it("runs a model without an end for as long as shows its purpose", async () => {
     const rounds = async (settings: Parameters<typeof layer>[1]): Promise<number> => {
       const scenario = await resolveScenario([layer("flags", { nodes: 8, ...settings })]).build();
       return scenario.stop.maxRounds;

@@ -91,5 +91,5 @@ export function dependentsOf<T extends Settings>(
   return Object.keys(table).filter((name) => table[name]!.of?.[chooser] !== undefined);
 }
 
-/** A setting may be given more than one value: `run` then plays every combination. */
+/** A setting may be given more than one value: `run` then runs every combination. */
 export type OrList<V> = V | readonly V[];

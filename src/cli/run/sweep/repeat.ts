@@ -6,7 +6,7 @@ import { readersOf } from "../../../simulator/settings/setting.js";
 import { NETWORK } from "../../../simulator/settings/table.js";
 import { flagOf } from "../options.js";
 
-/** Flags of the search, and their values: the number of trials is that of the choice, which one machine plays. */
+/** Flags of the search, and their values: the number of trials is that of the choice, which one machine runs. */
 const DROPPED = ["--least", "--budget", "--trials", "--queue"];
 
 /**

@@ -26,7 +26,7 @@ import type { Scenario } from "../../../simulator/scenario/scenario.js";
 import type { Context } from "../../frame/context.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
-/** Summaries need one backend; both are played where they are asked for. */
+/** Summaries need one backend; both are run where they are asked for. */
 const BELOW: SettingsLayer = {
   settings: { backend: "wasm", observe: false },
   label: (field) => field,
