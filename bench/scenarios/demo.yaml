@@ -1,7 +1,7 @@
 # What `npm start` runs: three ways to spread one rumor to a million nodes, and the best of them
 # once more on nodes placed on the world's cities, where every message takes the time it would.
 title: "{nodes} nodes gossip"
-answer: [timeTo99, messagesPerNode]
+answer: [timeTo99, messagesPerNode, elapsedMs]
 scenarios:
   - name: push
     title: Push on the complete graph

@@ -61,7 +61,11 @@ export interface Section {
 }
 
 export type Block =
-  | { readonly kind: "text"; readonly text: string; readonly look?: "lead" | "note" | "wrong" }
+  | {
+      readonly kind: "text";
+      readonly text: string;
+      readonly look?: "lead" | "note" | "wrong" | "command";
+    }
   | { readonly kind: "table"; readonly table: Table }
   | { readonly kind: "charts"; readonly layout: string; readonly charts: readonly ChartWithTable[] }
   | {
@@ -75,7 +79,7 @@ export type Block =
   /** Markup of its own, for what the page's scripts fill. */
   | { readonly kind: "html"; readonly html: string };
 
-export function text(content: string, look?: "lead" | "note" | "wrong"): Block {
+export function text(content: string, look?: "lead" | "note" | "wrong" | "command"): Block {
   return { kind: "text", text: content, ...(look === undefined ? {} : { look }) };
 }
 

@@ -106,9 +106,10 @@ export function formatRounded(
 
 const UNITS = /(\d) (%|×|[µmn]?s|min|[KMGTP]?i?B(?:\/s)?)(?![\w])/g;
 
-/** With a capital at its start, also where a name comes first, and no line break before a unit. */
+/** With a capital at its start, except for a name such as probeInterval, and with no line break before a unit. */
 export function asSentence(text: string): string {
-  return (text.charAt(0).toUpperCase() + text.slice(1)).replace(UNITS, "$1\u00a0$2");
+  const first = /^[a-z]+[A-Z]/.test(text) ? text.charAt(0) : text.charAt(0).toUpperCase();
+  return (first + text.slice(1)).replace(UNITS, "$1\u00a0$2");
 }
 
 /** "1 run", "4 runs". */

@@ -1,10 +1,11 @@
 /** Goals and what the trials say of them: signs, words and values, the same wherever they are shown. */
+import type { Measure } from "../simulator/metrics/common.js";
 import type { GoalResult } from "../simulator/metrics/goals.js";
 import { escape } from "./escape.js";
-import { meanWords } from "./measure-words.js";
+import { meanWords, unitText } from "./measure-words.js";
 
 /** As a record stores it. */
-export interface Goal extends Omit<GoalResult, "measure" | "of" | "comparison" | "limit"> {
+export interface Goal extends Omit<GoalResult, "of" | "comparison" | "limit"> {
   /** Of several runs the one that is judged: "fanout 11". */
   readonly at?: string;
 }
@@ -18,9 +19,8 @@ const SIGNS = { met: "✓", missed: "✕", undecided: "?" } as const;
 
 /** "7.9 s", or why there is no value. */
 function valueOf({ value, ci95, unit }: Goal): string {
-  if (value === null) return "never";
-  const measure = { unit } as Parameters<typeof meanWords>[0];
-  return meanWords(measure, { mean: value, ci95: [...ci95] }, "event").join("");
+  if (value === null) return "no value";
+  return meanWords({ unit: unit as Measure["unit"] }, { mean: value, ci95: [...ci95] })[0];
 }
 
 /** "✓ allKnow <= 20 s: met, 17.5 s ± 0.4". */
@@ -30,7 +30,13 @@ export function goalText(goal: Goal): string {
   const lone =
     state === "met" && trialsMissed > 0 ? `; ${trialsMissed} of ${trials} trials miss it` : "";
   const advice = state === "undecided" ? "; more trials would decide it" : "";
-  return `${SIGNS[state]} ${text}${place}: ${state}, ${valueOf(goal)}${lone}${advice}`;
+  return `${SIGNS[state]} ${text}${place}: ${state}, ${valueOf(goal)}${rangeOf(goal)}${lone}${advice}`;
+}
+
+/** The interval that leaves a goal undecided: " (16.2 s to 20.4 s)". */
+function rangeOf({ state, ci95: [low, high], unit }: Goal): string {
+  if (state !== "undecided" || low === null || high === null) return "";
+  return ` (${[low, high].map((end) => unitText({ unit: unit as Measure["unit"] }, end)).join(" to ")})`;
 }
 
 export function goalItems(goals: readonly Goal[]): string {
@@ -42,7 +48,7 @@ export function goalItems(goals: readonly Goal[]): string {
         state === "met" && trialsMissed > 0
           ? ` <span>${trialsMissed} of ${trials} trials miss it</span>`
           : "";
-      return `<li class="${state}"><b aria-hidden="true">${SIGNS[state]}</b> <span>${escape(text)}${place}${lone}</span> <em>${escape(valueOf(goal))}<span class="unseen">, ${state}</span></em></li>`;
+      return `<li class="${state}"><b aria-hidden="true">${SIGNS[state]}</b> <span>${escape(text)}${place}${lone}</span> <em>${escape(valueOf(goal) + rangeOf(goal))}<span${state === "undecided" ? "" : ' class="unseen"'}>, ${state}</span></em></li>`;
     })
     .join("");
 }

@@ -2,9 +2,8 @@
 
 const COLUMNS: Readonly<Record<string, string>> = {
   // Runs
-  "Copies per node": "messages with the news that a node sends",
-  "Redundant per node": "copies that a node receives beyond the first",
-  Requests: "messages without the news",
+  "Redundant per node": "rumor messages that a node receives beyond the first",
+  Requests: "messages without the rumor",
   "Load p50": "messages that the median node sends and receives",
   "Load p99": "messages that 99 % of the nodes do not exceed",
   "Load max": "messages of the busiest node",

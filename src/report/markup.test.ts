@@ -4,7 +4,6 @@ import { argumentsOf, flagsOf } from "./command-text.js";
 import type { PageContent } from "./content.js";
 import { inlineScript } from "./document.js";
 import { renderIndex } from "./formats/index-page.js";
-import { describeMetric } from "./metrics.js";
 import { renderOpenMetrics } from "./formats/openmetrics.js";
 import { readHeading } from "./read-heading.js";
 import { renderPage } from "./formats/render-page.js";
@@ -103,18 +102,6 @@ it("writes samples without labels, and those without a finite value", () => {
   expect(renderOpenMetrics([{ name: "m", help: "h", samples }])).toBe(
     "# TYPE m gauge\n# HELP m h\nm NaN\nm +Inf\nm -Inf\n# EOF\n",
   );
-});
-
-it("takes the format of an unknown metric from its name", () => {
-  const names = ["waitMsMax", "waitNs", "sentBytes", "lostShare", "forkCount", "depth_of-it"];
-  expect(names.map((name) => Object.values(describeMetric(name)).join(": "))).toEqual([
-    "Wait ms max: duration",
-    "Wait ns: nanoseconds",
-    "Sent bytes: bytes",
-    "Lost share: percent",
-    "Fork count: count",
-    "Depth of it: number",
-  ]);
 });
 
 it("finds flags with their values in a command", () => {

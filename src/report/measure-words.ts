@@ -1,41 +1,91 @@
-/** Values of measures as words: the format that belongs to a unit, and as many digits as the interval allows. */
-import type { Measure } from "../simulator/metrics/measures.js";
+/** Values of measures as text. The unit of the measure decides the format, and the interval decides the digits. */
 import type { Summary } from "../records/run/record.js";
+import type { Measure } from "../simulator/metrics/common.js";
+import { measurePhrase } from "../simulator/metrics/measures.js";
+import type { Axis } from "./chart.js";
 import { formatRounded, formatValue, type Format } from "./format.js";
 
-export function formatOf({ unit }: Pick<Measure, "unit">, clock: "round" | "event"): Format {
-  switch (unit) {
-    case "time":
-      return clock === "event" ? "duration" : "number";
-    case "ms":
-      return "duration";
-    case "ns":
-      return "nanoseconds";
-    case "share":
-      return "percent";
-    case "bytes":
-    case "bytes/s":
-      return "bytes";
-    case "rounds":
-    case "per hour":
-    case "number":
-      return "number";
-  }
+/** The format of a number, what follows it in a text, and what follows the label of an axis. */
+const UNIT_TEXTS: Readonly<
+  Record<Measure["unit"], readonly [Format, suffix: string, axis: string]>
+> = {
+  // A measure of a run has "ms" or "rounds" in place of "time".
+  time: ["number", "", ""],
+  ms: ["duration", "", ""],
+  ns: ["nanoseconds", "", ""],
+  rounds: ["number", " rounds", ", rounds"],
+  share: ["percent", "", ""],
+  bytes: ["bytes", "", ""],
+  "bytes/s": ["bytes", "/s", ", per second"],
+  joules: ["number", " J", ", J"],
+  "per hour": ["number", "", ""],
+  "per second": ["number", "/s", ""],
+  number: ["number", "", ""],
+};
+
+type Unit = Pick<Measure, "unit">;
+
+export function formatOf({ unit }: Unit): Format {
+  return UNIT_TEXTS[unit][0];
 }
 
-/** The value, and the rest of its text: "7.9 s" and "", "319 B" and "/s". */
+/** "7.93 s", "19.6 rounds", "319 B/s". */
+export function unitText(measure: Unit, value: number): string {
+  return withSuffix(measure, formatValue(value, formatOf(measure)));
+}
+
+function withSuffix({ unit }: Unit, text: string): string {
+  return `${text}${unit === "rounds" && text === "1" ? " round" : UNIT_TEXTS[unit][1]}`;
+}
+
+/**
+ * A mean with its unit, and half of its interval in the same unit: "7.9 s" and "0.8". The mean has three digits at most.
+ * Sentences and tables both use this text, so a figure reads the same in both.
+ */
 export function meanWords(
-  measure: Measure,
+  measure: Unit,
   { mean, ci95: [low, high] }: Pick<Summary, "mean" | "ci95">,
-  clock: "round" | "event",
-): readonly [string, string] {
+): readonly [value: string, half: string] {
   const half = low === null || high === null ? null : (high - low) / 2;
-  const format = formatOf(measure, clock);
-  const [exact] = formatRounded(mean ?? 0, half, format);
-  // In a sentence three digits are enough, however narrow the interval is.
+  const format = formatOf(measure);
   const plain = formatValue(mean ?? 0, format);
-  const text = exact.length < plain.length ? exact : plain;
-  const isRounds = measure.unit === "rounds" || (measure.unit === "time" && clock === "round");
-  const unit = isRounds ? (text === "1" ? " round" : " rounds") : "";
-  return [text, measure.unit === "bytes/s" ? "/s" : unit];
+  if (format === "duration" && plain.includes("min")) {
+    return [
+      plain,
+      half === null || half < 500 ? "" : formatValue(Math.round(half / 1000) * 1000, format),
+    ];
+  }
+  const [exact, reach] = formatRounded(mean ?? 0, half, format);
+  const decimals = (text: string): number => /\.(\d+)/.exec(text)?.[1]?.length ?? 0;
+  const digits = exact.replace(/^[-0.]*|[^\d.].*$|\./g, "").length;
+  if (digits <= 3 || decimals(exact) === 0) {
+    // Without zeros at the end.
+    return [withSuffix(measure, plain.length < exact.length ? plain : exact), reach];
+  }
+  // A narrow interval is rounded up to the last digit that is shown.
+  const shown =
+    format === "percent" ? decimals(plain) : Math.max(0, decimals(exact) - (digits - 3));
+  const rounded = (Math.ceil(Number(reach) * 10 ** shown) / 10 ** shown).toFixed(shown);
+  return [withSuffix(measure, plain), Number(reach) > 0 ? rounded : reach];
+}
+
+/** "time until all know of a crash". */
+export function labelOf(measure: Measure): string {
+  return measure.label ?? (measurePhrase(measure).trim() || measure.name);
+}
+
+export function capitalised(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+/** The head of a column. */
+export function headOf(measure: Measure): string {
+  return capitalised(labelOf(measure));
+}
+
+/** Label and format of an axis. The label has the part of the unit that the ticks lack. */
+export function axisOf(measure: Measure): Pick<Axis, "label" | "format"> {
+  const unit =
+    measure.label === undefined && measure.unit !== "rounds" ? "" : UNIT_TEXTS[measure.unit][2];
+  return { label: `${headOf(measure)}${unit}`, format: formatOf(measure) };
 }

@@ -6,6 +6,7 @@ export const UNITS: Readonly<Record<string, Readonly<Record<string, number>>>> =
   ns: { ns: 1, us: 1000, ms: 1e6 },
   rounds: { rounds: 1, round: 1, r: 1 },
   share: { "%": 0.01 },
+  joules: { J: 1, kJ: 1000 },
   "%": { "%": 1 },
   bytes: { B: 1, kB: 1e3, MB: 1e6, GB: 1e9, KiB: 1024, MiB: 1024 ** 2, GiB: 1024 ** 3 },
   "bytes/s": { "B/s": 1, "kB/s": 1e3, "MB/s": 1e6, "KiB/s": 1024, "MiB/s": 1024 ** 2 },

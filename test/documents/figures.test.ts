@@ -31,7 +31,7 @@ const of = <K extends Found["kind"]>(
   kind: K,
   records: readonly Extract<Found, { kind: K }>["record"][],
 ): Found[] => records.map((record) => ({ kind, record }) as Found);
-const ALL: readonly Case[] = [
+const CASES: readonly Case[] = [
   ...stored,
   ["verdicts of each kind", of("measure", [measured()])],
   ["two backends", of("run", demoRecords(3000, 4))],
@@ -44,7 +44,6 @@ const ALL: readonly Case[] = [
     [`sweep ${seed}`, of("sweep", [drawnSweep(seed)])],
   ]),
 ];
-const CASES = ALL.filter(([, found]) => !["run", "sweep"].includes(found[0]!.kind));
 
 async function textOf(found: readonly Found[], format: Format): Promise<string> {
   return (await rendererOf(found[0]!.kind, format)!(found, AT)) as string;

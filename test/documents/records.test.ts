@@ -1,6 +1,5 @@
 /** Reports and terminal texts of generated sweeps, validations and overlays. See outputs.ts. */
 import { expect, it } from "vitest";
-import { renderSweep } from "../../src/cli/run/sweep/summary.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { sweepRecordSchema } from "../../src/records/sweep/record.js";
 import { validateContent } from "../../src/report/documents/validate/document.js";
@@ -25,7 +24,8 @@ const KINDS: Readonly<Record<string, Kind>> = {
     pages: 200,
     make(seed) {
       const record = sweepRecordSchema.parse(drawnSweep(seed));
-      return [sweepContent([record]), renderSweep(record)];
+      const content = sweepContent([record]);
+      return [content, terminalText(content)];
     },
   },
   validate: {

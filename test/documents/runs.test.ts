@@ -1,12 +1,12 @@
 /** Reports and terminal texts of generated runs: no text is broken, and none changes unnoticed. See outputs.ts. */
 import { expect, it } from "vitest";
-import { renderSummary } from "../../src/cli/run/summary.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { answerChart } from "../../src/report/documents/run/answer-chart.js";
 import { answerOf } from "../../src/report/documents/run/answer.js";
 import { prepareRuns } from "../../src/report/documents/run/runs.js";
 import { recordSchema } from "../../src/records/run/record.js";
-import { addChart, addContent, addFormats, PIPE } from "./content.js";
+import { terminalText } from "../terminal.js";
+import { addChart, addContent, addFormats } from "./content.js";
 import { times } from "../draws.js";
 import { drawnRuns } from "./drawn-runs.js";
 import { Outputs } from "./outputs.js";
@@ -21,7 +21,7 @@ function addWholeReports(outputs: Outputs): void {
     const content = runContent(records);
     addContent(outputs, content);
     if (seed % 10 === 9 || seed < 0) addFormats(outputs, content);
-    outputs.add("terminal", renderSummary(records, PIPE));
+    outputs.add("terminal", terminalText(content));
   }
 }
 

@@ -9,8 +9,8 @@ import { expect, it } from "vitest";
 import { renderMeasureSummary } from "../../src/cli/gate/summary.js";
 import { readRecords } from "../../src/cli/records/read.js";
 import { formatsOf, rendererOf, type Format, type Found } from "../../src/cli/records/kinds.js";
-import { renderSummary } from "../../src/cli/run/summary.js";
-import { renderSweep } from "../../src/cli/run/sweep/summary.js";
+import { runContent } from "../../src/report/documents/run/document.js";
+import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import {
   comparedRecords,
   demoRecords,
@@ -92,12 +92,11 @@ function terminal(found: readonly Found[]): string {
   const { kind, record } = found[0]!;
   switch (kind) {
     case "run":
-      return renderSummary(
-        found.flatMap((each) => (each.kind === "run" ? [each.record] : [])),
-        PIPE,
+      return terminalText(
+        runContent(found.flatMap((each) => (each.kind === "run" ? [each.record] : []))),
       );
     case "sweep":
-      return renderSweep(record);
+      return terminalText(sweepContent([record]));
     case "bench":
       return terminalText(benchContent([record]));
     case "validate":

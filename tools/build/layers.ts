@@ -120,6 +120,11 @@ export const LAYERS: readonly Layer[] = [
     may: [...simulator("metrics", "network", "settings"), ...PROTOCOLS, SHARED],
   },
   { folder: "src/simulator/compile/", may: [...PROTOCOLS, SHARED] },
+  // Old records do not carry what their model declares.
+  {
+    folder: "src/simulator/metrics/old-records.ts",
+    may: [...simulator("metrics"), ...PROTOCOLS, RECORDS],
+  },
   { folder: "src/simulator/metrics/", may: [...CONTRACT, SHARED] },
   { folder: "src/simulator/network/", may: [...simulator("settings"), LIBRARY, SHARED] },
   { folder: "src/simulator/settings/", may: [SHARED] },

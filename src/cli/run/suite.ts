@@ -17,6 +17,8 @@ import {
   sizedTitle,
   type ResolvedScenario,
 } from "../../simulator/scenario/resolve.js";
+import type { ReportContent } from "../../report/content.js";
+import { renderTerminal } from "../../report/formats/terminal.js";
 import { commandText } from "../../report/command-text.js";
 import { errorLine, EXIT } from "../terminal/exit.js";
 import { checkFileWritable, checkFolderWritable, writeWhole } from "../terminal/files.js";
@@ -30,7 +32,6 @@ import type { OnRound } from "../../library/views/overlay.js";
 import type { Progress } from "../terminal/progress.js";
 import { runSweep } from "./sweep/sweep.js";
 import { scenarioNotes, settingNotes } from "./scenario-notes.js";
-import { renderSummary } from "./summary.js";
 import { sweepOf } from "./sweep/tasks.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import type { Context } from "../frame/context.js";
@@ -75,23 +76,20 @@ export async function runSuite(name: string, flags: RunFlags, context: Context):
   });
   const json = (): Text => recordText(suite.scenarios.length > 1 ? records : (records[0] ?? null));
   if (records.length === 0) return { json, exit };
-  const html = async (): Promise<string> => {
-    const { renderReport } = await import("../../report/documents/run/page.js");
-    const title = sizedTitle(
-      suite.title,
-      scenarios.map(({ nodes }) => nodes),
-    );
-    return renderReport(records, {
-      generatedAt: context.now().toISOString(),
-      title,
-      own: ownModules(records),
-    });
-  };
+  let made: Promise<ReportContent> | undefined;
+  const title = sizedTitle(
+    suite.title,
+    scenarios.map(({ nodes }) => nodes),
+  );
+  const content = (): Promise<ReportContent> =>
+    (made ??= import("../../report/documents/run/document.js").then(({ runContent }) =>
+      runContent(records, { title, own: flags.report ? ownModules(records) : [] }),
+    ));
   return {
     written,
-    pages: [{ file: page, html }],
+    pages: [{ file: page, content, createdAt: context.now().toISOString() }],
     json,
-    summary: () => renderSummary(records, context.stdout),
+    summary: async () => renderTerminal(await content(), context.stdout),
     exit,
   };
 }

@@ -3,7 +3,9 @@ import { join } from "node:path";
 import { firstNames, meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { SweepRecord } from "../../records/sweep/record.js";
-import { measuresOf, type Measure } from "../../simulator/metrics/measures.js";
+import type { Measure } from "../../simulator/metrics/common.js";
+import { measuresOf } from "../../simulator/metrics/measures.js";
+import { comparable } from "../../simulator/metrics/rates.js";
 import { commandText } from "../../report/command-text.js";
 import { plural } from "../../report/format.js";
 import type { Submission } from "../../simulator/queue/submit.js";
@@ -27,7 +29,6 @@ import {
   tunableSweep,
   type Sweep,
 } from "../run/sweep/tasks.js";
-import { renderTuned } from "./summary.js";
 import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { sweepResult } from "../run/sweep/result.js";
@@ -50,7 +51,12 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   checkFolderWritable("--out", flags.out);
   const environment = await context.environment();
   const tasks = await buildTasks(sweep.variants, environment.wasmHash);
-  const least = leastOf(flags.least, tasks);
+  const least = comparable(leastOf(flags.least, tasks), tasks[0]!.scenario);
+  if (least.name !== flags.least) {
+    context.note(
+      `--least ${flags.least} compares by ${least.name}: a total would favour the settings with the shortest trials`,
+    );
+  }
   noteAll(suite, sweep.variants, tasks, context);
   const { race, runs, interrupted } = await context.watch((watched) =>
     search({ tasks, least, trialsMin, trialsMax: Math.max(TRIALS_MAX, trialsMin) }, flags, {
@@ -69,26 +75,40 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
     ranges: sweep.ranges,
   });
   const choice = race.choice();
+  const unseen = race.unseenTrials();
   const undecided = race.rivals().map(({ setting }) => tasks[setting]!.key);
   const record: SweepRecord = {
     ...played,
     status: interrupted ? "partial" : "complete",
+    measures: withText(played.measures, least),
     tune: {
       least: least.name,
       choice: choice === undefined ? null : tasks[choice.setting]!.key,
       undecided,
+      ...(unseen === undefined
+        ? {}
+        : { unseen: { goal: unseen.goal.text, trials: unseen.trials } }),
       budgetMs: flags.budget,
       repeat: choice === undefined ? null : (repeatOf(context.args, sweep, choice) ?? null),
     },
   };
   const file = join(flags.out, `tune-${suite.name}-${sweepId(tasks)}.json`);
   writeWhole(file, `${JSON.stringify(record)}\n`);
-  const keys = tasks.map(({ key }) => key);
   return {
     ...sweepResult(record, file, context),
-    summary: () => renderTuned(record, race, least, keys),
     exit: interrupted ? EXIT.interrupted : exitOf(choice !== undefined, undecided.length, flags),
   };
+}
+
+/** A rate that the search made from a total is explained in its record. */
+function withText(
+  texts: SweepRecord["measures"] = {},
+  { name, rateOf, ...text }: Measure,
+): NonNullable<SweepRecord["measures"]> {
+  if (rateOf === undefined) return texts;
+  return Object.fromEntries(
+    Object.entries(texts).map(([id, own]) => [id, { ...own, [name]: text }]),
+  );
 }
 
 /** @param undecided settings that may still be better than the choice */

@@ -67,14 +67,19 @@ const TIMES = new Set<string>(["fired", "ready"]);
 
 const named: Measures["named"] = {
   notificationDelay: measure("time", "from an alert until its first notification", "lower", {
+    label: "delay of the first notification",
+    never: "an alert gets no notification",
     says: "the first notification comes after #",
     from: "notificationDelaySteps",
   }),
   notificationsPerAlert: measure("number", "notifications for each alert; 1 is ideal", "lower", {
+    label: "notifications per alert",
+    never: "no notification is sent",
     says: "# notifications for each alert",
   }),
   duplicates: measure("number", "notifications beyond the first of an alert", "lower"),
   alertsNeverNotified: {
+    label: "alerts without a notification",
     says: "# alerts without a notification",
     none: "that notify of every alert",
     unit: "number",
@@ -119,6 +124,8 @@ const measures: Measures = {
 export const alertmanagerHa = defineProtocol({
   title: "Alertmanager cluster",
   summary: "peers take turns to notify, and stay silent when the gossiped log has the alert",
+  answer: { calm: ["notificationsPerAlert", "notificationDelay", "alertsNeverNotified"] },
+  workload: ["alerts", "alertInterval"],
   source: "Prometheus Alertmanager, cluster/ and nflog/; memberlist underneath",
   follows: "Alertmanager 0.34.0",
   parameters,

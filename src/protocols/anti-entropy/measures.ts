@@ -62,16 +62,23 @@ function derive(cells: readonly number[], _first: readonly number[], nodes: numb
 const named: Measures["named"] = {
   learnRounds50: measure("rounds", "from an update until a node has it, median", "lower"),
   learnRounds99: measure("rounds", "from an update until a node has it, 99th percentile", "lower", {
+    label: "time until 99 % have an update",
+    never: "no update arrives",
     says: "99 % of the nodes have an update after #",
   }),
   learnRounds100: measure("rounds", "from an update until the last node has it", "lower"),
   bytesPerNodeRound: measure("bytes", "that a node sends in a round", "lower", {
+    label: "traffic per node and round",
     says: "# per node and round",
   }),
   bytesPerUpdateLearned: measure("bytes", "for each update that a node learns", "lower"),
   inSyncShareMean: measure("share", "nodes with all updates, mean over the trial", "higher"),
   missingPerNodeMean: measure("number", "missing updates of a node, mean over the trial", "lower"),
-  missingPerNodeEnd: measure("number", "missing updates of a node at the end", "lower"),
+  missingPerNodeEnd: measure("number", "missing updates of a node at the end", "lower", {
+    label: "missing updates per node",
+    says: "# missing updates per node at the end",
+    none: "that deliver every update",
+  }),
   comparingBytesPerNodeRound: measure(
     "bytes",
     "of comparing that a node sends in a round",

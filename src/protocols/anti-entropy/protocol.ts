@@ -139,6 +139,8 @@ function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
 export const antiEntropy = defineProtocol({
   title: "Anti-entropy",
   summary: "nodes compare databases with peers, by one of seven methods, and pass on what differs",
+  answer: { calm: ["learnRounds99", "missingPerNodeEnd", "bytesPerNodeRound"], spreads: true },
+  workload: ["entryBytes", "keys", "updatesPerRound", "streamRounds", "initialUpdates"],
   source: "Demers et al. 1987, Epidemic Algorithms for Replicated Database Maintenance, 1.3",
   parameters,
   rests: ({ every, updatesPerRound }) => every > 1 || updatesPerRound > 0,

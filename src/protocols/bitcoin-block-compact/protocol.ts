@@ -37,10 +37,12 @@ const named: NonNullable<Measures["named"]> = {
   ...itemMeasures,
   deliveredMsMean: measure("ms", "from a block's birth until a node has it, mean", "lower"),
   staleShare: measure("share", "blocks that are not part of the longest chain", "lower", {
+    label: "share of stale blocks",
     says: "# of the blocks are stale",
     none: "without a stale block",
   }),
   staleExpected: {
+    label: "expected share of stale blocks",
     says: "# of the blocks would become stale",
     unit: "share",
     better: "lower",
@@ -75,6 +77,8 @@ function traffic({ nodes, edges }: ProtocolSettings): TrafficBounds {
 export const bitcoinBlockCompact = defineProtocol({
   title: "Relay of Bitcoin blocks",
   summary: "three peers send a block at once, as ids of its transactions; others are asked for it",
+  answer: { calm: ["deliveredMsTo99", "residue", "staleShare", "bytesPerNode"], spreads: true },
+  workload: ["txBytes", "transactions", "blocks", "interval", "missShare"],
   source: "BIP 152; Bitcoin Core: net_processing.cpp",
   follows: "Bitcoin Core, August 2026",
   parameters,

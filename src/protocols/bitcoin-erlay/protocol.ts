@@ -14,6 +14,7 @@ import {
 } from "../shared/transactions.js";
 import { choice, whole } from "../shared/parameters.js";
 import { stateField } from "../shared/fields.js";
+import { ITEM_ANSWERS } from "../shared/answers.js";
 
 const variant: ParameterSpec = choice(
   "hybrid: a few links flood each transaction; backup: all but some links flood",
@@ -36,6 +37,8 @@ export const bitcoinErlay = defineProtocol({
   ...transactionRelay,
   title: "Relay of Bitcoin transactions with Erlay",
   summary: "few links flood ids, the others compare sets of them by sketches",
+  answer: ITEM_ANSWERS,
+  workload: ["txBytes", "items", "interval", "hostile"],
   source: "BIP 330; Bitcoin Core: net_processing.cpp",
   follows: "BIP 330, August 2026",
   parameters,

@@ -13,6 +13,7 @@ import {
   transactionTraffic,
 } from "../shared/transactions.js";
 import { bucketWords, canLimit } from "./steps/buckets.js";
+import { ITEM_ANSWERS } from "../shared/answers.js";
 
 const limit = (who: string, byDefault: number) => {
   const description = `transactions a second announced to ${who}; 0 = no limit`;
@@ -42,6 +43,8 @@ export const bitcoinTxTrickle = defineProtocol({
   title: "Relay of Bitcoin transactions",
   summary:
     "ids are announced when the Poisson clock of a link fires; a node asks one peer for a missing transaction",
+  answer: ITEM_ANSWERS,
+  workload: ["txBytes", "items", "interval", "hostile"],
   source: "Bitcoin Core: net_processing.cpp, node/txdownloadman.h, txrequest.h",
   follows: "Bitcoin Core, August 2026",
   parameters,

@@ -79,6 +79,8 @@ const read = cellReader(cells);
 
 const time = (share: string): MeasureText =>
   measure("ms", `until ${share} of the newcomers had enough connections`, "lower", {
+    label: `time until ${share} of the newcomers are connected`,
+    never: "no newcomer gets enough connections",
     says: `${share} of the newcomers have enough connections after #`,
   });
 const named: NonNullable<Measures["named"]> = {
@@ -86,6 +88,8 @@ const named: NonNullable<Measures["named"]> = {
   connectedMsTo90: time("90 %"),
   connectedMsTo99: time("99 %"),
   connectedShare: measure("share", "newcomers that got enough connections", "higher", {
+    label: "share of connected newcomers",
+    none: "that connect every newcomer",
     says: "# of the newcomers get enough connections",
   }),
   connections: measure("number", "connections of a peer, mean"),
@@ -131,6 +135,8 @@ const measures: Measures = {
 export const btPex = defineProtocol({
   title: "BitTorrent peer exchange",
   summary: "peers report their new and lost connections to each other once a minute",
+  answer: { calm: ["connectedMsTo90", "connectedShare", "bytesPerNodeSecond"] },
+  workload: ["unreachable", "joinMs"],
   source: "BEP 11, BEP 40; libtorrent src/ut_pex.cpp and settings_pack.cpp",
   follows: "libtorrent 2.0",
   parameters,

@@ -7,6 +7,7 @@ import { whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 import { field } from "../shared/fields.js";
+import { DETECTOR_ANSWERS } from "../shared/answers.js";
 
 /** Header, cluster name and partitioner of a SYN; of the others not much less. */
 const MESSAGE_BYTES = 60;
@@ -101,12 +102,12 @@ const named: Measures["named"] = {
     from: "agreementSteps",
   }),
   restartKnown: measure("time", "from a restart until all nodes know of it", "lower", {
+    needs: "return",
     from: "restartKnownSteps",
-    needs: "crash",
   }),
   restartUp: measure("time", "from a restart until no node believes it down", "lower", {
+    needs: "return",
     from: "restartUpSteps",
-    needs: "crash",
   }),
   seedLoadShare: measure("share", "messages that the seeds handle", "lower"),
   bytesPerNodePeriod: measure("bytes", "that a node sends in a period", "lower"),
@@ -116,6 +117,7 @@ export const cassandraGossip = defineProtocol({
   title: "Cassandra gossip",
   summary:
     "digests to a live node, an unreachable one and a seed each second; down by phi, up by echo",
+  answer: DETECTOR_ANSWERS,
   source: "Apache Cassandra, org.apache.cassandra.gms: Gossiper, FailureDetector, verb handlers",
   follows: "Cassandra 3.11",
   parameters: {

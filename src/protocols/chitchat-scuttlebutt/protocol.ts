@@ -68,6 +68,7 @@ type Name = keyof typeof parameters;
 
 const named: Measures["named"] = {
   versionsBehindMean: measure("number", "missing versions of a writer at a node, mean", "lower", {
+    label: "versions that a node is behind",
     says: "a node is # versions behind",
   }),
   versionsBehindMax: measure("number", "missing versions of a writer at a node, most", "lower"),
@@ -136,6 +137,19 @@ export const chitchatScuttlebutt = defineProtocol({
   title: "Scuttlebutt as chitchat has it",
   summary:
     "nodes compare the versions of each writer, and send missing entries in packets of limited size",
+  answer: (_, clock) => {
+    const [faults, bytes] =
+      clock === "event"
+        ? ["falseAlarmsPerNodeHour", "bytesPerNodeSecond"]
+        : ["falseBeliefsMax", "bytesPerNode"];
+    return {
+      calm: ["versionsBehindMean", faults, bytes],
+      crash: ["allKnow", faults, bytes],
+      restart: ["rejoin", faults, bytes],
+      pause: [faults, "versionsBehindMean", bytes],
+    };
+  },
+  workload: ["entryBytes", "writers", "writesPerRound", "writeRounds", "deleteEvery"],
   source:
     "van Renesse, Dumitriu, Gough, Thomas 2008; quickwit-oss/chitchat: server.rs, state.rs, failure_detector.rs",
   follows: "chitchat 0.10.1",

@@ -55,6 +55,7 @@ const TALLIES = [
 
 const named: NonNullable<Measures["named"]> = {
   committedMs: {
+    label: "time until a node has a block",
     says: "a node has a block after #",
     never: "no block is decided",
     unit: "ms",
@@ -63,10 +64,13 @@ const named: NonNullable<Measures["named"]> = {
     from: "committedTicks",
   },
   committedMsP99: measure("ms", "the same for 99 % of all nodes and blocks", "lower", {
+    label: "time until 99 % have a block",
     says: "99 % have a block after #",
     from: "committedTicksP99",
   }),
   blockIntervalMs: measure("ms", "between the proposals of two heights, mean", "lower", {
+    label: "time between blocks",
+    never: "no second block is decided",
     says: "a block comes every #",
     from: "blockIntervalTicks",
   }),
@@ -78,6 +82,7 @@ const named: NonNullable<Measures["named"]> = {
 };
 
 const measures: Measures = {
+  reached: "have all blocks",
   named,
   cells: [...sums(["knowingAll"]), ...sums(TALLIES), ...latencyCells("committed")],
   derive(cells) {
@@ -148,6 +153,8 @@ export const cometbftReactor = defineProtocol({
   title: "CometBFT",
   summary:
     "validators vote on blocks in rounds; links pass on parts and votes that their peer lacks",
+  answer: { calm: ["blockIntervalMs", "committedMsP99", "residue"] },
+  workload: ["blockBytes", "heights"],
   source: "cometbft/cometbft: consensus/reactor.go, consensus/state.go, config/config.go",
   parameters,
   clocks: ["event"],

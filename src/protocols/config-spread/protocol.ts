@@ -58,11 +58,15 @@ const named: Measures["named"] = {
     "versions between the newest and the oldest in force, most",
     "lower",
   ),
-  versionsBehindMean: measure("number", "versions that a node is behind, mean", "lower"),
+  versionsBehindMean: measure("number", "versions that a node is behind, mean", "lower", {
+    label: "versions that a node is behind",
+    says: "a node is # versions behind",
+  }),
   onBad: measure("time", "from the first node on the bad change to the last", "lower", {
     from: "onBadSteps",
   }),
   onBadNodesMax: measure("number", "most nodes that ran the bad change at one time", "lower", {
+    label: "nodes on the bad change",
     says: "# nodes run the bad change at one time",
   }),
   onBadNodeTime: measure("time", "that nodes ran the bad change, added up", "lower", {
@@ -73,6 +77,7 @@ const named: Measures["named"] = {
 };
 
 const measures: Measures = {
+  reached: "run the last change",
   named,
   cells: [
     ...CELLS.map((name) => ({
@@ -122,6 +127,16 @@ const measures: Measures = {
 export const configSpread = defineProtocol({
   title: "Spread of a versioned configuration",
   summary: "nodes run the newest revision they have whole; canaries first, chunks, rollback",
+  answer: ({ changes, badChange }) => ({
+    // With several changes the time until all have the last one is mostly the time between the changes.
+    calm: [
+      ...(badChange > 0 ? ["onBadNodesMax"] : []),
+      changes > 1 ? "versionsBehindMean" : "timeTo100",
+      "residue",
+      "bytesPerNode",
+    ],
+  }),
+  workload: ["payloadBytes", "changes", "changeRounds", "writers", "badChange"],
   source: "the hearsay specification of service discovery, section E; rules of Demers et al. 1987",
   parameters,
   roundTicks: 3,

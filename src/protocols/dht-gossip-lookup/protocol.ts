@@ -64,10 +64,14 @@ const read = cellReader(cells);
 
 const time = (share: string) =>
   measure("ms", `until ${share} of the nodes that were found had answered`, "lower", {
+    label: `time of ${share} of the lookups`,
+    never: "no node is found",
     says: `${share} of the nodes that are found answer after #`,
   });
 const named: NonNullable<Measures["named"]> = {
   success: measure("share", "lookups of nodes that are there which found them", "higher", {
+    label: "share of successful lookups",
+    none: "without a failed lookup",
     says: "# of the lookups find their node",
   }),
   hops: measure("number", "messages on the way to the node, mean", "lower", {
@@ -82,6 +86,7 @@ const named: NonNullable<Measures["named"]> = {
   silentShare: measure("share", "contacts that did not answer", "lower"),
   contacts: measure("number", "nodes that a node knows, mean"),
   upkeep: measure("bytes/s", "that a node sends and receives to know others", "lower", {
+    label: "upkeep per node",
     says: "# of upkeep per node",
   }),
 };
@@ -112,6 +117,8 @@ export const dhtGossipLookup = defineProtocol({
   title: "Lookups by gossip",
   summary:
     "nodes learn by gossip of those near them, or of all in their group, and lookups go that way",
+  answer: { calm: ["foundMsTo90", "success", "upkeep"] },
+  workload: ["lookups", "interval"],
   source:
     "Jelasity, Montresor, Babaoglu 2009: T-Man; Gupta, Birman, Linga, Demers, van Renesse 2003: Kelips",
   parameters,

@@ -72,6 +72,7 @@ const TALLIES = [
 
 const named: NonNullable<Measures["named"]> = {
   finalityLagMs: {
+    label: "time until a block is final",
     says: "a block is final after #",
     never: "no block is final",
     unit: "ms",
@@ -92,6 +93,7 @@ const named: NonNullable<Measures["named"]> = {
     "blocks between the newest one and the last that is final, most",
   ),
   missedSlots: measure("number", "slots whose block is not in the chain", "lower", {
+    label: "missed slots",
     says: "# slots are missed",
     none: "without a missed slot",
   }),
@@ -215,6 +217,8 @@ export const dposBlocks = defineProtocol({
   title: "Delegated proof of stake",
   summary:
     "elected producers make blocks in turn, which nodes relay along links that prune themselves",
+  answer: { calm: ["finalityLagMs", "missedSlots", "bytesPerNodeSecond"] },
+  workload: ["blockBytes", "slots"],
   source:
     "AntelopeIO/spring: config.hpp, net_plugin.cpp, block_header_state_legacy.cpp, finality_core.cpp",
   parameters,

@@ -106,27 +106,48 @@ function per(amount: number, count: number): number {
 
 const named: Measures["named"] = {
   staleShare: measure("share", "reads without the newest write", "lower", {
+    label: "share of stale reads",
     says: "# of the reads miss the newest write",
     none: "without a stale read",
   }),
   oneVersionShare: measure("share", "reads that return one version", "higher"),
   versionsPerRead: measure("number", "versions that a read returns", "lower"),
-  failedReadShare: measure("share", "reads without a quorum", "lower"),
+  failedReadShare: measure("share", "reads without a quorum", "lower", {
+    label: "share of failed reads",
+    says: "# of the reads fail",
+    none: "without a failed read",
+  }),
   failedWriteShare: measure("share", "writes without a quorum", "lower", {
+    label: "share of failed writes",
+    none: "without a failed write",
     says: "# of the writes fail",
   }),
-  read: { unit: "time", better: "lower", meaning: "that a read takes, mean", from: "readTicks" },
-  write: { unit: "time", better: "lower", meaning: "that a write takes, mean", from: "writeTicks" },
+  read: {
+    label: "time of a read",
+    unit: "time",
+    better: "lower",
+    meaning: "that a read takes, mean",
+    from: "readTicks",
+  },
+  write: {
+    label: "time of a write",
+    says: "a write takes #",
+    never: "no write succeeds",
+    unit: "time",
+    better: "lower",
+    meaning: "that a write takes, mean",
+    from: "writeTicks",
+  },
   slowShare: measure("share", "operations slower than slowMs", "lower"),
   hintsHeldMax: measure("number", "hints that wait for their node, most", "lower"),
   hintsDelivered: measure("number", "hints that reached their node"),
-  hintsLost: measure("number", "hints that were lost", "lower"),
+  hintsLost: measure("number", "hints that were lost", "lower", { total: true }),
   readRepairs: measure("number", "replicas that a read repaired"),
   repairedKeys: measure("number", "keys that reconciliation repaired"),
   syncBytesPerSync: measure("bytes", "that a reconciliation takes", "lower"),
   syncBytesPerRepairedKey: measure("bytes", "of reconciliation for each key repaired", "lower"),
   streamedPerRepairedKey: measure("number", "keys sent for each key repaired", "lower"),
-  treesRebuilt: measure("number", "hash trees that were built anew", "lower"),
+  treesRebuilt: measure("number", "hash trees that were built anew", "lower", { total: true }),
   movedShare: measure("share", "ranges that moved to another node", "lower"),
 };
 
@@ -177,6 +198,8 @@ export const dynamoKv = defineProtocol({
   title: "Dynamo",
   summary:
     "keys on a hash ring, quorums, hinted handoff, Merkle anti-entropy, members by gossip (paper of 2007)",
+  answer: { calm: ["write", "staleShare", "failedWriteShare", "failedReadShare"] },
+  workload: ["valueBytes", "activeKeys", "operationInterval", "writeShare", "removals", "joins"],
   source: "DeCandia et al. 2007, Dynamo: Amazon's Highly Available Key-value Store, 4",
   follows: "the Dynamo paper of 2007",
   parameters,

@@ -2,11 +2,14 @@
 import { defineProtocol } from "../define.js";
 import { ethParameters, ethRelay, ethTimers } from "../shared/eth-relay.js";
 import { whole } from "../shared/parameters.js";
+import { ITEM_ANSWERS } from "../shared/answers.js";
 
 export const ethBlockLegacy = defineProtocol({
   ...ethRelay,
   title: "Relay of Ethereum blocks before the Merge",
   summary: "a block goes whole to the square root of the peers, later its hash to the others",
+  answer: ITEM_ANSWERS,
+  workload: ["payloadBytes", "items", "interval", "hostile"],
   source: "ethereum/devp2p: caps/eth.md, Block Propagation",
   follows: "eth/66, 2022",
   parameters: {

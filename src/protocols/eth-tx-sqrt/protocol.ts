@@ -2,11 +2,14 @@
 import { defineProtocol } from "../define.js";
 import { ethParameters, ethRelay, ethTimers } from "../shared/eth-relay.js";
 import { onOff } from "../shared/parameters.js";
+import { ITEM_ANSWERS } from "../shared/answers.js";
 
 export const ethTxSqrt = defineProtocol({
   ...ethRelay,
   title: "Relay of Ethereum transactions",
   summary: "a transaction goes whole to the square root of the peers, its hash to the others",
+  answer: ITEM_ANSWERS,
+  workload: ["payloadBytes", "items", "interval", "hostile", "blobs"],
   source: "go-ethereum: eth/handler.go, eth/fetcher/tx_fetcher.go",
   follows: "go-ethereum, August 2026",
   parameters: {

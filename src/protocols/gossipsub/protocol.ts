@@ -14,6 +14,7 @@ import { hasItems } from "../shared/knows.js";
 import { choice, onOff, whole } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
 import { shardField } from "../shared/fields.js";
+import { ITEM_ANSWERS } from "../shared/answers.js";
 
 const share = (description: string, byDefault: number): ParameterSpec => {
   return { description, default: byDefault, min: 0, max: 1, integer: false, unit: "" };
@@ -114,6 +115,8 @@ function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
 export const gossipsub = defineProtocol({
   title: "gossipsub",
   summary: "messages go along a mesh of links that both ends agreed on; ids go to some others",
+  answer: ITEM_ANSWERS,
+  workload: ["messageBytes", "items", "interval", "hostile"],
   source: "libp2p/specs: pubsub/gossipsub; libp2p/go-libp2p-pubsub",
   follows: "gossipsub v1.0 to v1.2, go-libp2p-pubsub of mid-2026",
   parameters,

@@ -55,6 +55,8 @@ const read = cellReader(cells);
 
 const named: NonNullable<Measures["named"]> = {
   delivery: {
+    label: "reach of a broadcast",
+    none: "that reach every node",
     says: "a broadcast reaches # of the nodes",
     unit: "share",
     better: "higher",
@@ -64,17 +66,22 @@ const named: NonNullable<Measures["named"]> = {
     "number",
     "copies of the last broadcast that a node gets beyond the first",
     "lower",
-    { says: "# redundant copies per node" },
+    {
+      label: "redundant copies per node",
+      says: "# redundant copies per node",
+    },
   ),
   deliveryLeast: measure(
     "share",
     "nodes that get the broadcast that reaches the fewest",
     "higher",
     {
+      label: "reach of the worst broadcast",
       says: "the worst broadcast reaches # of the nodes",
     },
   ),
   deliveryLast: measure("share", "nodes that get the last broadcast", "higher", {
+    label: "reach of the last broadcast",
     says: "the last broadcast reaches # of the nodes",
   }),
   hops: measure("number", "nodes on the way of the last broadcast, mean", "lower"),
@@ -113,6 +120,12 @@ const measures: Measures = {
 export const hyparviewPlumtree = defineProtocol({
   title: "Broadcast tree over HyParView",
   summary: "broadcasts follow a tree of few connections, which are replaced as nodes fail",
+  answer: {
+    calm: ["delivery", "redundancy"],
+    crash: ["delivery", "deliveryLeast", "redundancy"],
+    pause: ["delivery", "deliveryLeast", "redundancy"],
+  },
+  workload: ["payloadBytes", "broadcasts", "interval", "senders"],
   source: "Leitão, Pereira, Rodrigues 2007: HyParView (DSN), Epidemic Broadcast Trees (SRDS)",
   parameters,
   clocks: ["event"],

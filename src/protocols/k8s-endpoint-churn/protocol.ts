@@ -136,6 +136,7 @@ const FOLLOWED = 2 * TRACKED;
 
 const named: Measures["named"] = {
   knownByAll: measure("time", "from a change until all nodes follow it", "lower", {
+    label: "time until all follow a change",
     says: "all nodes follow a change after #",
     never: "not all nodes follow each change",
     from: "knownByAllSteps",
@@ -144,6 +145,9 @@ const named: Measures["named"] = {
     from: "knownTo99Steps",
   }),
   crashKnownByAll: {
+    label: "time until none uses a crashed node",
+    says: "no node uses the endpoints of a crashed node after #",
+    never: "some nodes still use the endpoints of a crashed node",
     unit: "time",
     better: "lower",
     meaning: "from a crash until no node uses the endpoints of that node",
@@ -151,6 +155,7 @@ const named: Measures["named"] = {
     needs: "crash",
   },
   deadRequestShare: measure("share", "requests to endpoints that are gone, mean", "lower", {
+    label: "share of requests to dead endpoints",
     says: "# of the requests go to endpoints that are gone",
   }),
   deadRequestShareMax: measure(
@@ -159,9 +164,9 @@ const named: Measures["named"] = {
     "lower",
   ),
   staleChangesMax: measure("number", "changes that a node does not follow yet, most", "lower"),
-  hubBytes: measure("bytes", "that the servers send", "lower"),
+  hubBytes: measure("bytes", "that the servers send", "lower", { total: true }),
   hubBytesStepMax: measure("bytes", "that the servers send in a step, most", "lower"),
-  hubMessages: measure("number", "messages that the servers send", "lower"),
+  hubMessages: measure("number", "messages that the servers send", "lower", { total: true }),
   listsServed: measure("number", "full lists that the servers send"),
   listsWaitingMax: measure("number", "nodes that wait for a full list, most", "lower"),
 };
@@ -225,6 +230,18 @@ export const k8sEndpointChurn = defineProtocol({
   title: "Service discovery under churn",
   summary:
     "endpoints of services come and go: watches of an API server, gossip, or Consul's agents",
+  answer: {
+    calm: ["knownByAll", "deadRequestShare", "bytesPerNodeSecond"],
+    crash: ["crashKnownByAll", "deadRequestShare", "bytesPerNodeSecond"],
+  },
+  workload: [
+    "endpointBytes",
+    "changes",
+    "changeInterval",
+    "pattern",
+    "services",
+    "endpointsPerNode",
+  ],
   source:
     "kubernetes/kubernetes: pkg/controller/{nodelifecycle,endpointslice}, pkg/kubelet, pkg/proxy; hashicorp/consul: agent/ae; memberlist",
   follows: "Kubernetes 1.32, Consul 1.12 and later, memberlist 0.6.0",

@@ -109,6 +109,8 @@ const read = cellReader(cells);
 const time = (meaning: string, says: string) => measure("ms", meaning, "lower", { says });
 const named: NonNullable<Measures["named"]> = {
   success: {
+    label: "share of successful lookups",
+    none: "without a failed lookup",
     says: "# of the lookups find what they look for",
     unit: "share",
     better: "higher",
@@ -131,10 +133,15 @@ const named: NonNullable<Measures["named"]> = {
     "until 99 % of the lookups had found it",
     "99 % of the lookups find it after #",
   ),
-  lookupMs: time("until a lookup ends, mean", "a lookup ends after #"),
+  lookupMs: measure("ms", "until a lookup ends, mean", "lower", {
+    label: "time of a lookup",
+    says: "a lookup ends after #",
+    never: "no lookup ends",
+  }),
   silentShare: measure("share", "questions without an answer", "lower"),
   contacts: measure("number", "contacts in a table, mean of the nodes that are up"),
   upkeep: measure("bytes/s", "that a node sends and receives for its table", "lower", {
+    label: "upkeep per node",
     says: "# of upkeep per node",
   }),
 };
@@ -171,6 +178,8 @@ export const kadDht = defineProtocol({
   title: "Kademlia DHT",
   summary:
     "lookups ask ever nearer nodes; tables have K contacts for each length of a common prefix",
+  answer: { calm: ["lookupMs", "success", "upkeep"] },
+  workload: ["lookups", "interval", "records"],
   source: "BEP 5; Maymounkov and Mazières 2002; libtorrent src/kademlia",
   follows: "libtorrent 2.0, bittorrent-dht 11, go-libp2p-kad-dht of 2026",
   parameters,

@@ -3,6 +3,7 @@ import { defineProtocol } from "../define.js";
 import type { Protocol, ProtocolSettings } from "../protocol.js";
 import { payloadBytes, rumorFields } from "../shared/rumor.js";
 import { whole } from "../shared/parameters.js";
+import { RUMOR_ANSWERS } from "../shared/answers.js";
 
 /** Stages are u8 and 255 is the last of them: counterMax + lastRounds stay below. */
 const STAGES_MAX = 120;
@@ -23,6 +24,8 @@ function fields(settings: ProtocolSettings): ReturnType<Protocol["fields"]> {
 export const medianCounter = defineProtocol({
   title: "Median-counter push-pull",
   summary: "push-pull whose nodes fall silent once most of their contacts are as far as they are",
+  answer: RUMOR_ANSWERS,
+  workload: ["payloadBytes"],
   source: "Karp et al. 2000, Randomized Rumor Spreading",
   parameters: {
     counterMax: whole(

@@ -5,6 +5,7 @@ import { memberlistModel, memberlistParameters } from "../shared/memberlist.js";
 import { swimMeasures } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
 import { measure, sums, numbered } from "../shared/measure.js";
+import { DETECTOR_ANSWERS } from "../shared/answers.js";
 
 const ADDRESSES_MAX = 32;
 
@@ -28,10 +29,14 @@ const ADDRESSES = Object.keys(parameters).indexOf("addresses");
 
 const named: Measures["named"] = {
   unownedMax: measure("time", "longest time in which no speaker announced some address", "lower", {
+    label: "longest silence of an address",
     says: "an address is silent for # at most",
     from: "unownedStepsMax",
   }),
   doublyOwnedMax: measure("time", "longest time in which two announced some address", "lower", {
+    label: "longest time with two speakers",
+    says: "two speakers announce an address for # at most",
+    none: "without two speakers for an address",
     from: "doublyOwnedStepsMax",
   }),
   unownedAddressTime: {
@@ -84,6 +89,12 @@ const measures: Measures = {
 export const metallbMemberlist = defineProtocol({
   title: "MetalLB speakers (memberlist)",
   summary: "each address is announced by the first live speaker of its order; there is no election",
+  answer: {
+    calm: DETECTOR_ANSWERS.calm,
+    crash: ["unownedMax", ...DETECTOR_ANSWERS.crash],
+    pause: ["unownedMax", "doublyOwnedMax", ...DETECTOR_ANSWERS.pause],
+  },
+  workload: ["addresses"],
   source:
     "metallb/metallb: speaker/layer2_controller.go, internal/speakerlist; hashicorp/memberlist",
   follows: "MetalLB 0.16.1",

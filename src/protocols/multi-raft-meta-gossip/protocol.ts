@@ -60,6 +60,7 @@ const TALLIES = ["elections", "refusals", "retries"];
 
 const named: NonNullable<Measures["named"]> = {
   knownMs: {
+    label: "time until a node knows a change",
     says: "a node knows a new leader or capacity after #",
     unit: "ms",
     better: "lower",
@@ -68,6 +69,7 @@ const named: NonNullable<Measures["named"]> = {
   },
   knownMsP99: measure("ms", "the same for 99 % of them", "lower", { from: "knownTicksP99" }),
   writtenMs: {
+    label: "time of a write",
     says: "a write is done after #",
     never: "no write is done",
     unit: "ms",
@@ -76,9 +78,15 @@ const named: NonNullable<Measures["named"]> = {
     from: "writtenTicks",
   },
   writtenMsP99: measure("ms", "the same for 99 % of the writes", "lower", {
+    label: "time of 99 % of the writes",
+    says: "99 % of the writes are done after #",
+    never: "no write is done",
     from: "writtenTicksP99",
   }),
-  written: measure("number", "writes that were done", "higher"),
+  written: measure("number", "writes that were done", "higher", {
+    label: "finished writes",
+    says: "# writes are done",
+  }),
   refusals: measure("number", "writes that came to a store that did not lead", "lower"),
   retries: measure("number", "times that a client waited in vain", "lower"),
   elections: measure("number", "leaders that were elected"),
@@ -171,6 +179,12 @@ function traffic({ edges, parameters: given }: ProtocolSettings<Name>): TrafficB
 export const multiRaftMetaGossip = defineProtocol({
   title: "Multi-Raft with gossiped addresses",
   summary: "groups of stores decide writes; gossip spreads their leaders and capacities",
+  answer: {
+    calm: ["writtenMs", "knownMs"],
+    crash: ["writtenMsP99", "written", "knownMs"],
+    pause: ["writtenMsP99", "written", "knownMs"],
+  },
+  workload: ["valueBytes", "writes", "writeInterval"],
   source: "cockroachdb/cockroach: pkg/gossip; Ongaro 2014, Consensus: Bridging Theory and Practice",
   parameters,
   clocks: ["event"],

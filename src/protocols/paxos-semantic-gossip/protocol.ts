@@ -11,6 +11,7 @@ import {
 import { choice, whole } from "../shared/parameters.js";
 import { measure } from "../shared/measure.js";
 import { shardField } from "../shared/fields.js";
+import { DECISION_ANSWERS } from "../shared/answers.js";
 
 const NODE_WORDS = 2;
 const SLOT_WORDS = 6;
@@ -117,6 +118,8 @@ function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
 export const paxosSemanticGossip = defineProtocol({
   title: "Paxos over semantic gossip",
   summary: "Paxos whose messages are flooded by nodes that filter and merge votes on the way",
+  answer: DECISION_ANSWERS,
+  workload: ["entries", "entryInterval", "entryBytes"],
   source: "Lamport 2001, Paxos Made Simple; gossip after Cason et al. 2021, by its abstract",
   parameters,
   clocks: ["event"],

@@ -1,6 +1,7 @@
 /** PBFT as its paper has it: every vote goes to every validator. */
 import { defineProtocol } from "../define.js";
 import { pbftParameters, pbftShared } from "../shared/pbft.js";
+import { DECISION_ANSWERS } from "../shared/answers.js";
 
 const { voterFanout: _, mergeWait: __, ...parameters } = pbftParameters;
 
@@ -9,5 +10,7 @@ export const pbftBroadcast = defineProtocol({
   title: "PBFT",
   summary:
     "validators vote twice on what a primary proposes, each vote sent to all; a third may lie",
+  answer: DECISION_ANSWERS,
+  workload: ["entries", "entryInterval", "entryBytes", "liars"],
   parameters,
 });

@@ -1,10 +1,13 @@
 /** PBFT whose votes are passed on from validator to validator. */
 import { defineProtocol } from "../define.js";
 import { pbftParameters, pbftShared } from "../shared/pbft.js";
+import { DECISION_ANSWERS } from "../shared/answers.js";
 
 export const pbftGossip = defineProtocol({
   ...pbftShared,
   title: "PBFT with gossip",
   summary: "PBFT whose votes go to a few validators, which pass them on, one by one or merged",
+  answer: DECISION_ANSWERS,
+  workload: ["entries", "entryInterval", "entryBytes", "liars"],
   parameters: pbftParameters,
 });

@@ -7,6 +7,7 @@ import { contactTraffic, fanout } from "../shared/rumor.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
 import { lastOf, measure } from "../shared/measure.js";
+import { DETECTOR_ANSWERS } from "../shared/answers.js";
 
 /** UDP over IPv4, kind and sender. */
 const MESSAGE_BYTES = 28 + 8;
@@ -34,6 +35,7 @@ export const phiAccrual = defineProtocol({
   title: "Phi accrual failure detector",
   summary:
     "subjects send heartbeats; phi measures how unlikely a silence is, and a threshold decides",
+  answer: DETECTOR_ANSWERS,
   source: "Hayashibara, Défago, Yared, Katayama 2004, The phi Accrual Failure Detector",
   parameters: {
     subjects,

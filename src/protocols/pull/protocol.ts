@@ -1,10 +1,13 @@
 /** Uniform pull; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import { fanout, payloadBytes } from "../shared/rumor.js";
+import { RUMOR_ANSWERS } from "../shared/answers.js";
 
 export const pull = defineProtocol({
   title: "Pull",
   summary: "each round every node asks fanout random peers, informed ones answer with the rumor",
+  answer: RUMOR_ANSWERS,
+  workload: ["payloadBytes"],
   source: "Demers et al. 1987; Doerr and Kostrygin 2017",
   parameters: { fanout, payloadBytes },
   bitRounds: { push: false, pull: true },

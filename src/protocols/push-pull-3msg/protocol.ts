@@ -1,6 +1,7 @@
 /** Push-pull by SYN, ACK, ACK2; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import { fanout, payloadBytes, rumorBytes } from "../shared/rumor.js";
+import { RUMOR_ANSWERS } from "../shared/answers.js";
 
 /** Key and version of the one rumor in a digest. */
 const DIGEST_BYTES = 12;
@@ -9,6 +10,8 @@ export const pushPull3msg = defineProtocol({
   title: "Push-pull, three messages",
   summary:
     "digest, answer, second answer (SYN, ACK, ACK2): the rumor travels only where it is missing",
+  answer: RUMOR_ANSWERS,
+  workload: ["payloadBytes"],
   source: "Apache Cassandra's gossip exchange; Demers et al. 1987 for digests",
   parameters: { fanout, payloadBytes },
   roundTicks: 3,

@@ -12,6 +12,7 @@ import {
 import { contactTraffic } from "../shared/rumor.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
+import { ESTIMATE_ANSWERS, ESTIMATE_REACHED } from "../shared/answers.js";
 
 /** A matching pairs any two nodes, so it needs the complete graph. */
 function traffic(settings: ProtocolSettings): TrafficBounds {
@@ -48,6 +49,7 @@ function missesOf(cells: Cells, isFirst: boolean, nodes: number, aggregate: numb
 
 const named: Measures["named"] = {
   trackingError: measure("number", "error of a node's estimate, later half of the trial", "lower", {
+    label: "errors of the estimates",
     says: "estimates are off by #",
   }),
   varianceFactor: measure("number", "factor by which a round shrinks the variance", "lower"),
@@ -59,6 +61,9 @@ const named: Measures["named"] = {
 export const pushPullAverage = defineProtocol({
   title: "Push-pull averaging",
   summary: "two nodes in contact both take their mean; also the largest or smallest value",
+  answer: ({ drift }) =>
+    drift > 0 ? { calm: ["trackingError", "bytesPerNode"] } : ESTIMATE_ANSWERS,
+  workload: ["initial", "aggregate", "tolerance", "drift"],
   source: "Jelasity, Montresor, Babaoglu 2005, Gossip-Based Aggregation in Large Dynamic Networks",
   parameters: {
     initial,
@@ -86,6 +91,7 @@ export const pushPullAverage = defineProtocol({
   fields,
   traffic,
   measures: {
+    reached: ESTIMATE_REACHED,
     named,
     cells: [
       ...sums(["within", "sums", "offsets", "squares"]),

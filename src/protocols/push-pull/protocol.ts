@@ -1,10 +1,13 @@
 /** Push and pull in one contact; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import { fanout, payloadBytes } from "../shared/rumor.js";
+import { RUMOR_ANSWERS } from "../shared/answers.js";
 
 export const pushPull = defineProtocol({
   title: "Push-pull",
   summary: "each round every node calls fanout random peers; the rumor passes in both directions",
+  answer: RUMOR_ANSWERS,
+  workload: ["payloadBytes"],
   source: "Karp et al. 2000, Randomized Rumor Spreading; Doerr and Kostrygin 2017",
   parameters: { fanout, payloadBytes },
   bitRounds: { push: true, pull: true },

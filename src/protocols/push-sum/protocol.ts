@@ -5,9 +5,11 @@ import { factorPerRound, initial, tolerance, valueBytes } from "../shared/aggreg
 import { fanout } from "../shared/rumor.js";
 import { choice } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
+import { ESTIMATE_ANSWERS, ESTIMATE_REACHED } from "../shared/answers.js";
 
 const named: Measures["named"] = {
   errorRelativeRms: {
+    label: "error of an estimate",
     says: "estimates are off by #",
     unit: "share",
     better: "lower",
@@ -21,6 +23,8 @@ const named: Measures["named"] = {
 export const pushSum = defineProtocol({
   title: "Push-sum",
   summary: "nodes pass on halves of a sum and a weight; their ratio tends to the average",
+  answer: ESTIMATE_ANSWERS,
+  workload: ["initial", "aggregate", "tolerance"],
   source: "Kempe, Dobra, Gehrke 2003, Gossip-Based Computation of Aggregate Information",
   parameters: {
     fanout,
@@ -39,6 +43,7 @@ export const pushSum = defineProtocol({
     { name: "weight", type: "f64", count: nodes, meaning: "share of the weight", digest: true },
   ],
   measures: {
+    reached: ESTIMATE_REACHED,
     named,
     cells: [
       ...sums(["within", "sums", "weights", "defined", "errors", "squares", "potential"]),

@@ -4,6 +4,7 @@ import type { Measures } from "../protocol.js";
 import { initial, tolerance, vectorBytes } from "../shared/aggregation.js";
 import { real, whole } from "../shared/parameters.js";
 import { measure, numbered, sums } from "../shared/measure.js";
+import { ESTIMATE_ANSWERS, ESTIMATE_REACHED } from "../shared/answers.js";
 
 /** A cell for each bin. */
 const BINS_MAX = 128;
@@ -25,6 +26,8 @@ const named: Measures["named"] = {
 export const quantile = defineProtocol({
   title: "Quantile of a histogram",
   summary: "two nodes in contact average their histograms; each reads a quantile from its own",
+  answer: ESTIMATE_ANSWERS,
+  workload: ["initial", "level", "skew", "tolerance"],
   source: "push-pull averaging (Jelasity, Montresor, Babaoglu 2005), once for each bin",
   parameters: {
     bins: whole(
@@ -55,6 +58,7 @@ export const quantile = defineProtocol({
     },
   ],
   measures: {
+    reached: ESTIMATE_REACHED,
     named,
     cells: [
       ...sums(["within", "defined", "estimates", "squares"]),

@@ -12,6 +12,7 @@ import {
 import { choice, whole } from "../shared/parameters.js";
 import { measure } from "../shared/measure.js";
 import { shardField } from "../shared/fields.js";
+import { DECISION_ANSWERS } from "../shared/answers.js";
 
 /** Terms of a trial, as many as a message has bits for; afterwards nobody asks for votes. */
 const TERMS = 16_384;
@@ -94,6 +95,8 @@ const measures = decisionMeasures({
   }),
   named: {
     leaderlessMs: measure("ms", "from the loss of a leader until the next one, mean", "lower", {
+      label: "time without a leader",
+      otherwise: "no new leader is elected",
       says: "a new leader is there after #",
       from: "leaderlessTicks",
     }),
@@ -167,6 +170,12 @@ function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
 export const raftGossip = defineProtocol({
   title: "Raft with gossip",
   summary: "a leader elected by votes; its log spreads by gossip, or straight from it",
+  answer: {
+    calm: DECISION_ANSWERS.calm,
+    crash: ["leaderlessMs", "decisionMsP99", "residue"],
+    pause: ["leaderlessMs", "decisionMsP99", "residue"],
+  },
+  workload: ["entries", "entryInterval", "entryBytes"],
   source:
     "Ongaro 2014, Consensus: Bridging Theory and Practice; etcd-io/raft, raft.go; gossip after arXiv 2504.11068",
   follows: "Ongaro 2014",

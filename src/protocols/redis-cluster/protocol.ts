@@ -12,6 +12,7 @@ import { real, whole } from "../shared/parameters.js";
 import { hasBit } from "../shared/knows.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 import { sharedField, stateField } from "../shared/fields.js";
+import { DETECTOR_ANSWERS } from "../shared/answers.js";
 
 /** Parameters that memory and traffic depend on. */
 type Name =
@@ -151,6 +152,7 @@ const OWN = [
 
 const named: Measures["named"] = {
   promotedFirst: measure("time", "from a crash until a replica is the new master", "lower", {
+    label: "time until a new master",
     says: "a new master is there after #",
     never: "no replica becomes a master",
     from: "promotedFirstSteps",
@@ -175,7 +177,7 @@ const named: Measures["named"] = {
     from: "pfailMeanSteps",
     needs: "crash",
   },
-  falsePfails: measure("number", "suspicions of live nodes", "lower"),
+  falsePfails: measure("number", "suspicions of live nodes", "lower", { total: true }),
   elections: measure("number", "elections that replicas called"),
   promotions: measure("number", "replicas that became masters"),
   mentionsPerPairPeriod: measure(
@@ -240,6 +242,12 @@ function summary(series: Series): Record<string, number | null> {
 export const redisCluster = defineProtocol({
   title: "Redis Cluster bus",
   summary: "pings with gossip; PFAIL, FAIL by a majority of masters, a replica elected by votes",
+  answer: ({ replicas }) => ({
+    ...DETECTOR_ANSWERS,
+    crash: DETECTOR_ANSWERS.crash.flatMap((name) =>
+      name === "allKnow" && replicas > 0 ? [name, "promotedFirst"] : [name],
+    ),
+  }),
   source: "redis/redis, src/cluster_legacy.c and cluster_legacy.h",
   follows: "Redis of October 2024",
   parameters: {

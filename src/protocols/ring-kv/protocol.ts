@@ -8,6 +8,7 @@ import { whole } from "../shared/parameters.js";
 import { believes } from "../shared/knows.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 import { field } from "../shared/fields.js";
+import { DETECTOR_ANSWERS } from "../shared/answers.js";
 
 /** memberlist's shortest suspicion at 1000 members, first probes and its GossipToTheDeadTime come to less, its longest to more. */
 const APART_MS = 90_000;
@@ -61,8 +62,11 @@ const parameters = {
 
 const named: Measures["named"] = {
   droppedShare: measure("share", "entries dropped from full queues", "lower"),
-  entriesLeftOut: measure("number", "entries that packets had no room for", "lower"),
+  entriesLeftOut: measure("number", "entries that packets had no room for", "lower", {
+    total: true,
+  }),
   heartbeatAge: {
+    label: "age of a heartbeat",
     says: "a node's newest heartbeat of another is # old",
     unit: "time",
     better: "lower",
@@ -90,6 +94,10 @@ export const ringKv = defineProtocol({
   title: "Ring in a gossiped key-value store",
   summary:
     "instances rewrite their entries at each heartbeat; a node that receives a newer entry passes it on",
+  answer: {
+    ...DETECTOR_ANSWERS,
+    calm: ["bytesPerNodeSecond", "heartbeatAge", "falseAlarmsPerNodeHour"],
+  },
   source: "Grafana dskit, ring/ and kv/memberlist, as Loki and Mimir run it",
   follows: "Grafana dskit of August 2026",
   parameters,

@@ -4,6 +4,7 @@ import type { Protocol, ProtocolSettings, TrafficBounds } from "../protocol.js";
 import { activeRounds, contactTraffic, payloadBytes, rumorFields } from "../shared/rumor.js";
 import { choice, whole } from "../shared/parameters.js";
 import { field, stateField } from "../shared/fields.js";
+import { RUMOR_ANSWERS } from "../shared/answers.js";
 
 /** Parameters that memory and traffic depend on. */
 type Name = "connectionLimit" | "judgement" | "huntLimit";
@@ -45,6 +46,8 @@ function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
 export const rumorMongering = defineProtocol({
   title: "Rumor mongering",
   summary: "nodes spread the rumor until contacts that brought nothing make them lose interest",
+  answer: RUMOR_ANSWERS,
+  workload: ["payloadBytes"],
   source: "Demers et al. 1987, Epidemic Algorithms for Replicated Database Maintenance",
   parameters: {
     mode: choice("sender of the rumor in a call: the caller, the called node, or both", [

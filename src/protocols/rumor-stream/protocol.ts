@@ -118,9 +118,15 @@ const CELLS = [
 
 const named: Measures["named"] = {
   deliveredShare: measure("share", "of all pairs of rumor and node, delivered", "higher", {
+    label: "share of delivered rumors",
+    none: "that deliver every rumor",
     says: "# of the rumors are delivered",
   }),
-  deliveryRoundsMean: measure("rounds", "from a birth of a rumor to a delivery, mean", "lower"),
+  deliveryRoundsMean: measure("rounds", "from a birth of a rumor to a delivery, mean", "lower", {
+    label: "time of a delivery",
+    says: "a rumor arrives after # on average",
+    never: "no rumor arrives",
+  }),
   reachMin: measure("share", "nodes reached by the rumor that reached the fewest", "higher"),
   rumorsUnderHalf: measure("number", "rumors that reached less than half of the nodes", "lower"),
   lostToFilterShare: measure(
@@ -137,6 +143,7 @@ const named: Measures["named"] = {
   ),
   expired: measure("number", "copies that came too late, for each rumor and node", "lower"),
   filterBytesPerNode: measure("bytes", "that a node's filter takes", "lower", {
+    label: "memory of a filter",
     says: "# of memory per node",
   }),
   rumorsFinished: measure("number", "rumors that were judged"),
@@ -220,6 +227,8 @@ const NAMES = Object.keys(parameters);
 export const rumorStream = defineProtocol({
   title: "Stream of rumors",
   summary: "many rumors at once, each pushed on by nodes whose filters take it for new",
+  answer: { calm: ["deliveryRoundsMean", "deliveredShare", "bytesPerNode"] },
+  workload: ["payloadBytes", "rumors", "rumorsPerRound"],
   source: "Bloom 1970, Space/Time Trade-offs in Hash Coding, used as gossip's duplicate filter",
   parameters,
   dies: true,

@@ -105,12 +105,17 @@ const [OWN, GOSSIP_INTERVAL] = [SPREADS + 2 * SHARES.length, 2];
 const named: Measures["named"] = {
   spreadMsTo50: measure("ms", "from an event until 50 % of the members have it", "lower"),
   spreadMsTo99: measure("ms", "from an event until 99 % of the members have it", "lower", {
+    label: "time until 99 % have an event",
+    never: "fewer than 99 % of the members get an event",
     says: "99 % of the members have an event after #",
-    never: "99 % of the members never have an event",
   }),
   spreadMsTo99_9: measure("ms", "from an event until 99.9 % of the members have it", "lower"),
   spreadMsTo100: measure("ms", "from an event until all members have it", "lower"),
-  deliveredShare: measure("share", "of all pairs of event and member, delivered", "higher"),
+  deliveredShare: measure("share", "of all pairs of event and member, delivered", "higher", {
+    label: "share of delivered events",
+    says: "# of the events are delivered",
+    none: "that deliver every event",
+  }),
   eventsToAll: measure("number", "events that reached all members", "higher"),
   copiesPerDelivery: measure("number", "copies sent for each delivery", "lower"),
   repairedShare: measure("share", "deliveries by exchanges of full state"),
@@ -229,6 +234,11 @@ type Name = keyof typeof parameters;
 export const serfEvent = defineProtocol({
   title: "Serf user events",
   summary: "events with Lamport times in queues with a transmit limit, over memberlist's gossip",
+  answer: ({ events }) => ({
+    calm: ["spreadMsTo99", "deliveredShare", "bytesPerNode"],
+    spreads: events === 1,
+  }),
+  workload: ["eventBytes", "events", "eventInterval"],
   source: "hashicorp/serf, hashicorp/memberlist",
   follows: "Serf 0.10.2",
   parameters,

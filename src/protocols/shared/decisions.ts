@@ -62,6 +62,7 @@ export function decisionFields({
 
 const named: NonNullable<Measures["named"]> = {
   decisionMs: {
+    label: "time of a decision",
     says: "an entry is decided after #",
     never: "nothing is decided",
     unit: "ms",
@@ -70,6 +71,8 @@ const named: NonNullable<Measures["named"]> = {
     from: "decisionTicks",
   },
   decisionMsP99: {
+    label: "time of 99 % of the decisions",
+    never: "nothing is decided",
     says: "99 % of the entries are decided after #",
     unit: "ms",
     better: "lower",
@@ -77,6 +80,7 @@ const named: NonNullable<Measures["named"]> = {
     from: "decisionTicksP99",
   },
   learnedMs: {
+    label: "time until a node knows a decision",
     says: "a node knows of it after #",
     unit: "ms",
     better: "lower",
@@ -84,6 +88,7 @@ const named: NonNullable<Measures["named"]> = {
     from: "learnedTicks",
   },
   learnedMsP99: {
+    label: "time until 99 % know a decision",
     says: "99 % know a decision after #",
     unit: "ms",
     better: "lower",
@@ -91,9 +96,11 @@ const named: NonNullable<Measures["named"]> = {
     from: "learnedTicksP99",
   },
   bytesPerEntry: measure("bytes", "that all nodes send for each entry", "lower", {
+    label: "traffic per entry",
     says: "# per entry",
   }),
   leaderBytesPerEntry: measure("bytes", "that the leader sends for each entry", "lower", {
+    label: "traffic of the leader per entry",
     says: "# leave the leader for an entry",
   }),
   leaderShare: measure("share", "bytes that leaders send, of all bytes", "lower", {
@@ -116,6 +123,7 @@ export function decisionMeasures(own: {
     ...latencyCells("learned"),
   ];
   return {
+    reached: "have all entries",
     named: { ...named, ...own.named },
     cells: [...shared, ...sums(tallies)],
     derive(cells) {

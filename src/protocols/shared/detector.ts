@@ -60,41 +60,52 @@ const OWN_CELLS = BELIEVERS + SUBJECTS_MAX;
 /** What every detector measures, as users see it. */
 export const DETECTOR_MEASURES: Readonly<Record<string, MeasureText>> = {
   allKnow: measure("time", "from a crash until all nodes know of it", "lower", {
+    label: "time until all know of a crash",
     says: "all nodes know of a crash after #",
     never: "not all nodes learn of a crash",
     from: "allKnowSteps",
     needs: "crash",
   }),
   firstKnows: measure("time", "from a crash until one node knows of it", "lower", {
+    label: "time until one knows of a crash",
     says: "one node knows of a crash after #",
     never: "no node learns of a crash",
     from: "firstDetectionSteps",
     needs: "crash",
   }),
   falseAlarmsPerNodeHour: measure("per hour", "that a node believes a live node down", "lower", {
+    label: "false alarms per node and hour",
     says: "# false alarms per node and hour",
     none: "without a false alarm",
     from: "falseAlarms",
   }),
   slowAlarmsPerNodeHour: {
+    label: "false alarms of slow nodes per node and hour",
     unit: "per hour",
     better: "lower",
     meaning: "that a slow node believes a live node down",
     from: "falseAlarmsOfSlow",
   },
   flapsPerNodeHour: measure("per hour", "that a node takes such a verdict back", "lower", {
+    label: "alarms taken back per node and hour",
     from: "retractions",
   }),
   rejoin: measure("time", "from a return until no node believes it down", "lower", {
+    label: "time until all know of a return",
+    needs: "return",
     says: "a node that returns is known to all after #",
     never: "not all nodes learn of a return",
     from: "rejoinSteps",
-    needs: "crash",
   }),
   falseBeliefsMax: measure(
     "number",
     "most wrong verdicts about tracked nodes at one time",
     "lower",
+    {
+      label: "wrong verdicts at one time",
+      says: "up to # wrong verdicts at one time",
+      none: "without a wrong verdict",
+    },
   ),
 };
 

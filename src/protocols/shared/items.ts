@@ -59,7 +59,9 @@ export const itemMeasures: NonNullable<Measures["named"]> = Object.fromEntries(
     `deliveredMsTo${share}`,
     {
       ...measure("ms", `within which ${share} % of the deliveries arrive`, "lower"),
+      label: `time of ${share} % of the deliveries`,
       says: `${share} % of the deliveries arrive within #`,
+      never: "nothing is delivered",
     },
   ]),
 );

@@ -180,12 +180,19 @@ export function swimTimerTicks(
 }
 
 const SWIM_MEASURES: Measures["named"] = {
-  newsCrowdedOut: measure("number", "pieces of news without room", "lower"),
+  newsCrowdedOut: measure("number", "pieces of news without room", "lower", { total: true }),
   failedProbeRatio: measure("share", "probes without an answer", "lower"),
-  falseSuspicions: measure("number", "suspicions of live nodes", "lower"),
+  falseSuspicions: measure("number", "suspicions of live nodes", "lower", { total: true }),
   refutations: measure("number", "suspicions that the node itself denied"),
-  healthyAccused: measure("number", "verdicts about nodes that are neither down nor slow", "lower"),
-  exchangesRefused: measure("number", "exchanges of full state that were too long", "lower"),
+  healthyAccused: measure(
+    "number",
+    "verdicts about nodes that are neither down nor slow",
+    "lower",
+    { total: true },
+  ),
+  exchangesRefused: measure("number", "exchanges of full state that were too long", "lower", {
+    total: true,
+  }),
   unhealthyNodesMax: measure("number", "most nodes that judged themselves slow"),
 };
 

@@ -11,6 +11,7 @@ type Cells = [number, number, number, number, number, number, number];
 
 const named: Measures["named"] = {
   errorRelativeRms: {
+    label: "error of an estimate",
     says: "estimates are off by #",
     unit: "share",
     better: "lower",
@@ -23,6 +24,8 @@ export const sketch = defineProtocol({
   title: "Sketch of size or sum",
   summary:
     "nodes spread the smallest random variates, which give an estimate of the number of nodes",
+  answer: { calm: ["timeTo99", "errorRelativeRms", "residue", "bytesPerNode"] },
+  workload: ["initial", "aggregate"],
   source: "Mosk-Aoyama, Shah 2006, Computing Separable Functions via Gossip",
   parameters: {
     variates: whole(
@@ -49,6 +52,7 @@ export const sketch = defineProtocol({
     { name: "total", type: "f64", count: nodes, meaning: "sum of the smallest, 0 = not all known" },
   ],
   measures: {
+    reached: "have the final estimate",
     named,
     cells: [
       ...sums(["converged", "estimates", "squares"]),

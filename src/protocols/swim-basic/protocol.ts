@@ -16,11 +16,13 @@ import {
 } from "../shared/swim.js";
 import { choice, whole } from "../shared/parameters.js";
 import { believesStatus } from "../shared/knows.js";
+import { DETECTOR_ANSWERS } from "../shared/answers.js";
 
 export const swimBasic = defineProtocol({
   title: "SWIM",
   summary:
     "members ping each other, ask helpers when no answer comes, and spread verdicts with pings",
+  answer: DETECTOR_ANSWERS,
   source: "Das, Gupta, Motivala 2002, SWIM",
   parameters: {
     subjects,

@@ -2,11 +2,13 @@
 import { defineProtocol } from "../define.js";
 import { memberlistModel, memberlistParameters } from "../shared/memberlist.js";
 import { swimMeasures } from "../shared/swim.js";
+import { DETECTOR_ANSWERS } from "../shared/answers.js";
 
 export const swimLifeguard = defineProtocol({
   title: "SWIM with Lifeguard (memberlist)",
   summary:
     "SWIM as Consul and Serf run it: local health, suspicion that confirmations shorten, gossip",
+  answer: DETECTOR_ANSWERS,
   source: "Dadgar, Phillips, Currey 2018, Lifeguard; hashicorp/memberlist",
   follows: "memberlist 0.6.0",
   parameters: memberlistParameters,

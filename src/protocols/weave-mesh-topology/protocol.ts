@@ -39,6 +39,8 @@ const rowBytes = ({ links }: Parameters<Name>): number => 4 * Math.ceil((2 * lin
 const named: Measures["named"] = {
   learnMsP50: measure("ms", "from a change of links until a peer knows, median", "lower"),
   learnMsP99: measure("ms", "from a change of links until a peer knows, 99th percentile", "lower", {
+    label: "time until 99 % know of a change",
+    never: "no peer learns of a changed link",
     says: "99 % of the peers know of a changed link after #",
   }),
   learnMsMax: measure("ms", "from a change of links until the last peer knows", "lower"),
@@ -53,6 +55,7 @@ const named: Measures["named"] = {
 };
 
 const measures: Measures = {
+  reached: "know all changes",
   named,
   cells: [
     ...STATE.map((name) => ({ name, combine: name === "seconds" ? "max" : "sum" }) as const),
@@ -114,6 +117,8 @@ export const weaveMeshTopology = defineProtocol({
   title: "Weave's mesh of peers that gossip their links",
   summary:
     "a peer sends changes of its links to its neighbours, which pass them on; at times peers exchange everything",
+  answer: { calm: ["learnMsP99", "residue", "bytesPerNodeSecond"] },
+  workload: ["changes", "changeInterval", "atOnce"],
   source: "weaveworks/mesh: router.go, peers.go, routes.go, gossip_channel.go",
   follows: "weaveworks/mesh of November 2019",
   parameters,

@@ -156,10 +156,22 @@ export const goalSchema = z.strictObject({
   trialsMissed: z.int().min(0),
 });
 
+/** The length of trials, in rounds or periods. Records made before it existed have none. */
+export const stopSchema = z.strictObject({
+  /** No trial is longer. */
+  maxRounds: z.number(),
+  /** By then every planned event has happened, and the model's own timers have run out. */
+  neededRounds: z.number(),
+});
+
 export const scenarioSchema = z.strictObject({
   name: z.string(),
-  /** Measures that the scenario's question asks for, the weightiest first. */
+  /** Measures that answer the run, the most important first. Old records have it only where a scenario file named them. */
   answer: z.array(z.string()).optional(),
+  /** Measures that mean nothing for this run. Tables and pages leave them out. */
+  omitted: z.array(z.string()).optional(),
+  /** Values that describe the work. Runs that differ in one of them do not compete. */
+  workload: z.record(z.string(), z.number()).optional(),
   /** Name of the scenario that this one is compared with. */
   against: z.string().optional(),
   protocol: z.string(),
@@ -183,6 +195,7 @@ export const scenarioSchema = z.strictObject({
   trials: z.int().min(1),
   /** true: only the round limit ends a trial of this protocol. */
   endless: z.boolean().optional(),
+  stop: stopSchema.optional(),
   /** Outages and partitions, in the unit of the series' time. `until` is null where the event does not end. */
   events: z
     .array(z.strictObject({ name: z.string(), from: z.number(), until: z.number().nullable() }))
@@ -200,13 +213,31 @@ export const speedupSchema = z.strictObject({
 /** What a measure says, for readers without the model that has it. */
 export const measureTextSchema = z.strictObject({
   /** "time": ms, on a round clock rounds. */
-  unit: z.enum(["time", "ms", "ns", "rounds", "share", "bytes", "bytes/s", "per hour", "number"]),
+  unit: z.enum([
+    "time",
+    "ms",
+    "ns",
+    "rounds",
+    "share",
+    "bytes",
+    "bytes/s",
+    "per hour",
+    "per second",
+    "joules",
+    "number",
+  ]),
   better: z.enum(["lower", "higher"]).optional(),
   meaning: z.string(),
   /** Words of a headline: with # for the value, where it never came about, where a fault did not occur. */
   says: z.string().optional(),
   never: z.string().optional(),
   none: z.string().optional(),
+  /** See MeasureText in src/protocols/protocol.ts. */
+  otherwise: z.string().optional(),
+  label: z.string().optional(),
+  total: z.boolean().optional(),
+  from: z.string().optional(),
+  needs: z.enum(["crash", "return"]).optional(),
 });
 
 export const recordSchema = z.strictObject({

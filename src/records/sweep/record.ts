@@ -5,7 +5,7 @@
  */
 import { z } from "zod";
 import { environmentSchema } from "../head.js";
-import { goalSchema, scenarioSchema, summarySchema } from "../run/record.js";
+import { goalSchema, measureTextSchema, scenarioSchema, summarySchema } from "../run/record.js";
 
 export const SWEEP_SCHEMA = "hearsay.sweep/1";
 
@@ -38,6 +38,8 @@ export const sweptRunSchema = z.strictObject({
   /** By name of the measure; one that no trial has is left out. */
   summary: z.record(z.string(), summarySchema),
   goals: z.array(goalSchema).optional(),
+  /** The entries in which its scenario differs from that of the sweep, such as the clock. Old records have none. */
+  scenario: scenarioSchema.partial().optional(),
 });
 
 /** A search for the cheapest combination that meets all goals. Combinations have as many trials as they needed. */
@@ -49,6 +51,8 @@ export const tuneSchema = z.strictObject({
   /** Keys of those that may be better than the choice, but are not decided. */
   undecided: z.array(z.string()),
   budgetMs: z.number(),
+  /** An undecided goal on a rare event, and the trials without that event which would decide it. */
+  unseen: z.strictObject({ goal: z.string(), trials: z.number() }).optional(),
   /** The command that repeats the choice. */
   repeat: z.string().nullable(),
 });
@@ -66,6 +70,8 @@ export const sweepRecordSchema = z.strictObject({
   settings: z.array(sweptSettingSchema),
   /** The first combination in full: what all have in common is read here. */
   scenario: scenarioSchema,
+  /** For each protocol the texts of its own measures. */
+  measures: z.record(z.string(), z.record(z.string(), measureTextSchema)).optional(),
   backend: z.enum(["wasm", "ts", "both"]),
   environment: environmentSchema,
   /** In the order of the values, the last setting varying fastest. */

@@ -13,7 +13,6 @@ import { formatMean, formatValue } from "../format.js";
 import { renderJson } from "./json.js";
 import { renderMarkdown } from "./markdown.js";
 import { runContent } from "../documents/run/document.js";
-import { describeMetric } from "../metrics.js";
 import { readPictures } from "../documents/run/picture-data.js";
 import { prepareRuns } from "../documents/run/runs.js";
 import { runCsv } from "../documents/run/csv.js";
@@ -55,9 +54,11 @@ describe("CSV", () => {
     const lines = csvText(runCsv(demo)).trimEnd().split("\r\n");
     const metrics = Object.keys(demo[0]!.arms[0]!.trials[0]!.metrics).length + 3;
     expect(lines.length).toBe(1 + demo.length * 2 * 3 * metrics);
-    for (const line of lines) expect(line.split(",").length).toBe(14);
+    for (const line of lines) expect(line.split(",").length).toBe(15);
     const messages = demo[0]!.arms[0]!.trials[0]!.metrics["messages"]!;
-    expect(lines.find((line) => line.includes(",messages,"))).toMatch(new RegExp(`,${messages}$`));
+    expect(lines.find((line) => line.includes(",messages,"))).toMatch(
+      new RegExp(`,${messages},number$`),
+    );
   });
 });
 
@@ -96,16 +97,6 @@ describe("runs, metrics and pictures", () => {
       "push, 500 nodes",
       "push, 600 nodes",
     ]);
-  });
-
-  it("reads an unknown metric by its words and its unit", () => {
-    expect(describeMetric("probeDelayMsP99")).toEqual({
-      label: "Probe delay ms p99",
-      format: "duration",
-    });
-    expect(describeMetric("roundsTo99_9").label).toBe("Rounds to 99.9\u00a0%");
-    expect(describeMetric("sentBytesMax").format).toBe("bytes");
-    expect(describeMetric("constructor").format).toBe("number");
   });
 
   it("says 100 % of a whole only", () => {

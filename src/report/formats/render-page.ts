@@ -107,8 +107,13 @@ function renderBlock(block: Block, shown: string | undefined): string {
   }
 }
 
-function renderText(words: string, look: "lead" | "note" | "wrong" | undefined): string {
+function renderText(
+  words: string,
+  look: "lead" | "note" | "wrong" | "command" | undefined,
+): string {
   if (look === undefined) return `<p>${escape(words)}</p>`;
+  if (look === "command")
+    return `<pre class="command" tabindex="0"><code>${escape(words)}</code></pre>`;
   if (look !== "wrong") return `<p class="${look}">${escape(words)}</p>`;
   return `<p class="status wrong"><span aria-hidden="true">${MARKS.wrong}</span> ${escape(words)}</p>`;
 }

@@ -24,12 +24,16 @@ export type TerminalContent = Pick<
 /** Without a line break at its end. */
 export function renderTerminal(content: TerminalContent, screen: Screen): string {
   const { answer, notes, goals, status } = content;
+  const blocks = content.terminal?.() ?? shortTables(content);
+  // A document may print its status or a note before the answer.
+  const isNew = (line: string): boolean =>
+    line !== "" && !blocks.some((block) => block.kind === "text" && block.text === line);
   const ending = [
     styleText("bold", wrapped(answer), { stream: screen }),
-    ...[...notes, status].filter((line) => line !== "").map(wrapped),
+    ...[...notes, status].filter(isNew).map(wrapped),
   ];
   return [
-    renderBlocks(content.terminal?.() ?? shortTables(content), screen),
+    renderBlocks(blocks, screen),
     goals.map((goal) => wrapped(goalText(goal))).join("\n"),
     ending.join("\n"),
   ]
@@ -55,11 +59,16 @@ export function renderBlocks(blocks: readonly Block[], screen: Screen): string {
     const isLead = block.kind === "text" && block.look === "lead";
     if (lines.length > 0 && !isAfterLead && (isLead || block.kind === "table")) lines.push("");
     if (block.kind === "table") lines.push(terminalTable(block.table, screen));
-    if (block.kind === "text")
-      lines.push(block.look === "note" ? indented(block.text) : wrapped(block.text));
+    if (block.kind === "text") lines.push(lineOf(block.text, block.look));
     isAfterLead = isLead;
   }
   return lines.join("\n");
+}
+
+/** A command stays on one line, so that it can be copied. */
+function lineOf(text: string, look: string | undefined): string {
+  if (look === "command") return INDENT + printable(text);
+  return look === "note" ? indented(text) : wrapped(text);
 }
 
 /** The short columns of a table, with their short titles and cells. */
@@ -108,22 +117,29 @@ function terminalTable(table: Table, screen: Screen): string {
   const isRemark = (row: readonly string[]): boolean =>
     indent !== "" && row.slice(1).every((cell) => cell === "–");
   const figures = rows.filter((row) => !isRemark(row));
-  const parts = splitColumns(columns, figures, width).map((indexes) => {
-    const cells = [columns.map(({ title }) => title), ...figures].map((row) =>
-      indexes.map((index) => row[index]!),
-    );
-    const [titles = "", ...aligned] = alignedLines(
+  const isFolded = table.columns.every(({ short }) => short === undefined);
+  const heads = isFolded
+    ? foldedHeads(columns, figures, width)
+    : [columns.map(({ title }) => title)];
+  const parts = splitColumns(columns, [...heads, ...figures], width).map((indexes) => {
+    const own = heads.filter((line) => indexes.some((index) => line[index] !== ""));
+    const cells = [...own, ...figures].map((row) => indexes.map((index) => row[index]!));
+    const aligned = alignedLines(
       indexes.map((index) => columns[index]!),
       cells,
       isTerminal ? width : Infinity,
     );
-    let next = 0;
+    let next = own.length;
     const body = rows.flatMap((row, at) => [
       ...(headings[at] === (headings[at - 1] ?? "") ? [] : [wrapped(headings[at]!)]),
       ...(isRemark(row) ? [indented(row[0]!)] : [indent + aligned[next++]!]),
     ]);
     const head =
-      figures.length === 0 ? [] : [styleText("bold", indent + titles, { stream: screen })];
+      figures.length === 0
+        ? []
+        : aligned
+            .slice(0, own.length)
+            .map((titles) => styleText("bold", indent + titles, { stream: screen }));
     return [...head, ...body].join("\n");
   });
   return parts
@@ -133,10 +149,32 @@ function terminalTable(table: Table, screen: Screen): string {
     );
 }
 
+/** A title of figures is folded to the width of its figures, but not to less than this. */
+const TITLE_MIN = 13;
+
+/** The titles as one line where the table fits, or else folded into several. */
+function foldedHeads(columns: readonly Column[], rows: Table["rows"], width: number): string[][] {
+  const titles = columns.map(({ title }) => title);
+  const widths = columns.map((_, index) => widest(rows.map((row) => row[index]!)));
+  const needed = sum(
+    [...titles.keys()],
+    (index) => GAP.length + Math.max(widths[index]!, titles[index]!.length),
+  );
+  if (needed - GAP.length <= width) return [titles];
+  // No break before a unit.
+  const folded = titles.map((title, index) =>
+    wrapLines(title.replaceAll(" %", "\u00a0%"), Math.max(TITLE_MIN, widths[index]!)),
+  );
+  const height = Math.max(...folded.map(({ length }) => length));
+  return Array.from({ length: height }, (_, line) =>
+    folded.map((lines) => (lines[line - height + lines.length] ?? "").replaceAll("\u00a0", " ")),
+  );
+}
+
 /** The columns of each table. Each begins with the first column and the text columns right after it, which name a row. */
 function splitColumns(columns: readonly Column[], rows: Table["rows"], width: number): number[][] {
-  const needs = columns.map(({ title, align }, index) => {
-    const full = widest([title, ...rows.map((row) => row[index]!)]);
+  const needs = columns.map(({ align }, index) => {
+    const full = widest(rows.map((row) => row[index]!));
     return GAP.length + (align === "left" ? Math.min(full, NAME_MIN) : full);
   });
   const firstFigure = columns.findIndex(({ align }, index) => index > 0 && align === "right");

@@ -49,6 +49,8 @@ const KNOWN: Readonly<Record<Exclude<keyof Protocol, "program" | "defaultsAt" | 
     never: true,
     notesLaws: true,
     measures: true,
+    answer: true,
+    workload: true,
     wireBytes: true,
   };
 

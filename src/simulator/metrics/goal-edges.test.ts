@@ -1,9 +1,10 @@
 /** Goals and measures at their edges: equal values, missing values, intervals, units and texts. */
 import { describe, expect, it } from "vitest";
 import { findProtocol } from "../../protocols/registry.js";
-import { goalValueText, judgeGoal, parseGoal, worstState, type Goal } from "./goals.js";
+import { judgeGoal, parseGoal, worstState, type Goal } from "./goals.js";
 import { loadDistribution, loadOfNodes } from "./load.js";
-import { measureValues, simulatedHours, valueOf, whyAbsent, type Measure } from "./measures.js";
+import type { Measure } from "./common.js";
+import { measureValues, simulatedHours, valueOf, whyAbsent } from "./measures.js";
 import { possibleInterval, summarize } from "./summary.js";
 import { byteRate } from "./traffic.js";
 
@@ -90,24 +91,6 @@ describe("a goal", () => {
       [0, 0],
     ]);
   });
-
-  it.each<[Partial<Goal>, (number | null)[], string]>([
-    [{ unit: "ms" }, [null], "never in some trials"],
-    [{ unit: "ms" }, [0.5], "0.5 ms"],
-    [{ unit: "ms" }, [1000, 1000], "1 s"],
-    [{ unit: "ms" }, [4000, 4000, 4000, 8000], "5 s (1.82 to 8.18)"],
-    [{ unit: "ms", of: "max" }, [4000, 90_000], "1.5 min"],
-    [{ unit: "bytes" }, [2e6], "1.91 MiB"],
-    [{ unit: "rounds" }, [3], "3 rounds"],
-    [{}, [-7], "-7"],
-    [{ unit: "share" }, [0.4, 0.4, 0.4, 0.8], "50 % (18.2 % to 81.8 %)"],
-    [{ unit: "share" }, [0, 1], "50 % (0 % to 100 %)"],
-    [{ unit: "share", of: "min" }, [0.4, 0.8], "40 %"],
-    [{ unit: "share" }, [0.5, 0.5], "50 %"],
-    [{ unit: "share" }, [0.5], "50 %"],
-  ])("shows its value: case %#", (goal, values, text) => {
-    expect(goalValueText(judged(goal, values)).replace(/\s/g, " ")).toBe(text);
-  });
 });
 
 it("keeps an interval within the values that are possible", () => {
@@ -171,7 +154,9 @@ describe("a measure", () => {
   it("is read from the first backend with trials", () => {
     const other = { ...trial, rounds: 9, series: { time: [] } };
     const arms = [{ trials: [] }, { trials: [other] }, { trials: [trial, trial] }];
-    expect(measureValues({ scenario: events, arms }, "rounds")).toEqual([9]);
+    expect(
+      measureValues({ scenario: events, arms }, { name: "rounds", unit: "rounds", meaning: "" }),
+    ).toEqual([9]);
     expect(simulatedHours({ scenario: events, arms })).toEqual([0]);
     const hours = [events, rounds].map(
       (scenario) => simulatedHours({ scenario, arms: arms.slice(2) })[0],

@@ -6,8 +6,9 @@
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
-import { formatShare, trimmed, UNITS } from "../../shared/units.js";
-import { measuresOf, whyAbsent, type MeasuredRun } from "./measures.js";
+import { UNITS } from "../../shared/units.js";
+import type { MeasuredRun } from "./common.js";
+import { measuresOf, whyAbsent } from "./measures.js";
 import { possibleInterval, summarize, type SampleSummary } from "./summary.js";
 
 const STATISTICS = ["mean", "min", "p50", "p90", "p99", "max"] as const;
@@ -159,27 +160,4 @@ function holds({ comparison, limit }: Goal, value: number): boolean {
 export function worstState(results: readonly Pick<GoalResult, "state">[]): GoalResult["state"] {
   const states = results.map(({ state }) => state);
   return states.includes("missed") ? "missed" : states.includes("undecided") ? "undecided" : "met";
-}
-
-/** "17.5 s ± 0.3"; the value of a goal in the largest unit that leaves it above 1. */
-export function goalValueText({ value, ci95, unit, of }: GoalResult): string {
-  if (value === null) return "never in some trials";
-  if (unit === "share") return shareText(value, of === "mean" ? ci95 : [null, null]);
-  const units = Object.entries(UNITS[unit] ?? { "": 1 }).filter(
-    ([name]) => !/^(kB|MB|GB|round|r)/.test(name) || name === "rounds",
-  );
-  const [name, factor] = units.findLast(([, each]) => Math.abs(value) >= each) ?? units[0]!;
-  // The interval is that of the mean.
-  const [low, high] = of === "mean" ? ci95 : [null, null];
-  const reach =
-    low === null || high === null || low === high
-      ? ""
-      : ` (${trimmed(low / factor)} to ${trimmed(high / factor)})`;
-  return `${trimmed(value / factor)}${name === "" ? "" : ` ${name}`}${reach}`;
-}
-
-/** Only a whole share reads as 100 %. */
-function shareText(value: number, [low, high]: GoalResult["ci95"]): string {
-  const isKnown = low !== null && high !== null && low !== high;
-  return `${formatShare(value)}${isKnown ? ` (${formatShare(low)} to ${formatShare(high)})` : ""}`;
 }

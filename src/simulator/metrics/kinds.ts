@@ -10,8 +10,14 @@ const named = (what: "messages" | "bytes", kind: string): string =>
 /** The measures of these kinds: `messagesInv`, `bytesInv`. */
 export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
   const entries = Object.entries(kinds).flatMap(([kind, meaning]): [string, MeasureText][] => [
-    [named("messages", kind), { unit: "number", meaning: `${kind} that a node sends: ${meaning}` }],
-    [named("bytes", kind), { unit: "bytes", meaning: `of ${kind} that a node sends: ${meaning}` }],
+    [
+      named("messages", kind),
+      { unit: "number", total: true, meaning: `${kind} that a node sends: ${meaning}` },
+    ],
+    [
+      named("bytes", kind),
+      { unit: "bytes", total: true, meaning: `of ${kind} that a node sends: ${meaning}` },
+    ],
   ]);
   return Object.fromEntries(entries);
 }

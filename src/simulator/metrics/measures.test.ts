@@ -2,14 +2,15 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../protocols/registry.js";
 import { kindTotals } from "./kinds.js";
+import type { MeasuredRun } from "./common.js";
 import {
   COMMON_MEASURES,
   measuresOf,
   measureValues,
   modelMeasures,
+  SHARED_MEASURES,
   whyAbsent,
   type MeasuredRecord,
-  type MeasuredRun,
 } from "./measures.js";
 
 const models = protocols.filter(({ measures }) => measures !== undefined);
@@ -86,11 +87,14 @@ describe("values of a record", () => {
     ],
   };
 
+  const values = (name: string) =>
+    measureValues(record, SHARED_MEASURES.get(name) ?? { name, unit: "number", meaning: "" });
+
   it("are times and rates, also of records from before the names", () => {
-    expect(measureValues(record, "allKnow")).toEqual([3_600_000]);
-    expect(measureValues(record, "timeTo99")).toEqual([70]);
+    expect(values("allKnow")).toEqual([3_600_000]);
+    expect(values("timeTo99")).toEqual([70]);
     // 8 nodes for half an hour and 4 for another: 6 hours.
-    expect(measureValues(record, "falseAlarmsPerNodeHour")).toEqual([2]);
-    expect(measureValues(record, "promotedFirst")).toEqual([null]);
+    expect(values("falseAlarmsPerNodeHour")).toEqual([2]);
+    expect(values("promotedFirst")).toEqual([null]);
   });
 });

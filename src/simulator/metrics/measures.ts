@@ -1,221 +1,20 @@
 /**
  * The measures of a run, each with one name, its unit and its meaning. `hearsay list measures`, goals, answers and
- * pages use them. Measures of every run are declared here; those of a model are declared in its folder
+ * pages use them. Measures of every run are declared in common.ts; those of a model are declared in its folder
  * (Measures.named).
  */
 import type { MeasureText, MeasureUnit, Protocol } from "../../protocols/protocol.js";
 import { DETECTOR_MEASURES } from "../../protocols/shared/detector.js";
 import type { Metrics } from "./counts.js";
-import { COVERAGE_PERCENTS } from "./coverage.js";
+import {
+  COMMON,
+  onEventClock,
+  spreadMeasures,
+  STORED_TIMES,
+  type Measure,
+  type MeasuredRun,
+} from "./common.js";
 import { kindTexts } from "./kinds.js";
-
-export interface Measure extends MeasureText {
-  readonly name: string;
-}
-
-/** The settings that decide which measures a run has. A Scenario is an example. */
-export interface MeasuredRun {
-  readonly protocol: Pick<Protocol, "id" | "measures" | "kinds" | "endless" | "program">;
-  readonly clock: { readonly kind: "round" | "event" };
-  readonly network: {
-    readonly zones?: unknown;
-    readonly topology?: { readonly kind?: string; readonly views?: unknown };
-    readonly environment?: {
-      readonly outages: readonly unknown[];
-      readonly churn?: unknown;
-      readonly energy?: unknown;
-    };
-  };
-}
-
-/** Reason why a run does not have a measure, or undefined when it has. */
-type Absence = (run: MeasuredRun) => string | undefined;
-
-const always: Absence = () => undefined;
-const onEventClock: Absence = ({ clock }) =>
-  clock.kind === "event" ? undefined : "needs an event clock (--clock event, or a latency)";
-const inZones: Absence = ({ network }) =>
-  network.zones === undefined ? "needs a network with data centres (dcs)" : undefined;
-const withBattery: Absence = ({ network }) =>
-  network.environment?.energy === undefined
-    ? "needs to know what nodes draw (environment.awakeMilliwatts)"
-    : undefined;
-const amongViews: Absence = ({ network }) =>
-  network.topology?.views === undefined
-    ? "needs a network whose nodes exchange views (--network cyclon)"
-    : undefined;
-const ofRumors: Absence = ({ protocol }) =>
-  protocol.measures === undefined && protocol.program === undefined
-    ? undefined
-    : `${protocol.id} spreads no single rumor`;
-/** Models that only watch count all nodes as covered from the start. */
-const ofSpread: Absence = ({ protocol }) => {
-  const cell = protocol.measures?.cells[protocol.measures.covered ?? 0]?.name;
-  return cell === "observers" ? `${protocol.id} watches nodes and spreads no news` : undefined;
-};
-const ofSpreadWithEnd: Absence = (run) =>
-  ofSpread(run) ??
-  (run.protocol.endless === true ? `${run.protocol.id} has no end at which all know` : undefined);
-
-interface CommonMeasure extends Measure {
-  readonly absence: Absence;
-}
-
-const COMMON: readonly CommonMeasure[] = [
-  ...COVERAGE_PERCENTS.toReversed().map((percent): CommonMeasure => ({
-    name: timeToMeasure(percent),
-    unit: "time",
-    better: "lower",
-    meaning: percent === 100 ? "until all nodes know" : `until ${percent} % of the nodes know`,
-    says: `${percent === 100 ? "all nodes" : `${percent} %`} know after #`,
-    never: percent === 100 ? "not all nodes are reached" : `${percent} % are never reached`,
-    absence: ofSpreadWithEnd,
-  })),
-  {
-    name: "coverage",
-    says: "# of the nodes know",
-    unit: "share",
-    better: "higher",
-    meaning: "nodes that know at the end, of all that are up",
-    absence: ofSpread,
-  },
-  {
-    name: "residue",
-    says: "# of the nodes never know",
-    none: "that miss no node",
-    unit: "share",
-    better: "lower",
-    meaning: "nodes that never knew, of all that are up",
-    absence: ofSpread,
-  },
-  {
-    name: "messagesPerNode",
-    says: "# copies per node",
-    unit: "number",
-    better: "lower",
-    meaning: "copies of the news that a node sends",
-    absence: always,
-  },
-  {
-    name: "redundancy",
-    unit: "number",
-    better: "lower",
-    meaning: "copies that a node receives beyond the first",
-    says: "a node receives # copies beyond the first",
-    absence: ofRumors,
-  },
-  {
-    name: "bytesPerNode",
-    says: "# per node",
-    unit: "bytes",
-    better: "lower",
-    meaning: "that a node sends in a trial",
-    absence: always,
-  },
-  {
-    name: "bytesPerNodeSecond",
-    says: "# per node",
-    unit: "bytes/s",
-    better: "lower",
-    meaning: "that a node sends",
-    absence: onEventClock,
-  },
-  {
-    name: "crossDcBytes",
-    says: "# cross between data centres",
-    unit: "bytes",
-    better: "lower",
-    meaning: "between data centres",
-    absence: inZones,
-  },
-  {
-    name: "crossDcShare",
-    says: "# of the bytes cross between data centres",
-    unit: "share",
-    better: "lower",
-    meaning: "bytes between data centres, of all bytes",
-    absence: inZones,
-  },
-  {
-    name: "crossRackBytes",
-    unit: "bytes",
-    better: "lower",
-    meaning: "between racks of a data centre",
-    absence: inZones,
-  },
-  {
-    name: "crossRackShare",
-    unit: "share",
-    better: "lower",
-    meaning: "bytes between racks of a data centre, of all bytes",
-    absence: inZones,
-  },
-  {
-    name: "joulesPerNode",
-    says: "# J per node",
-    unit: "number",
-    better: "lower",
-    meaning: "joules that a node takes from its battery in a trial",
-    absence: withBattery,
-  },
-  {
-    name: "joulesPerReached",
-    says: "# J for each node that knows",
-    unit: "number",
-    better: "lower",
-    meaning: "joules of all nodes for each that knows at the end",
-    absence: withBattery,
-  },
-  {
-    name: "viewBytesPerNode",
-    says: "# per node for views",
-    unit: "bytes",
-    better: "lower",
-    meaning: "that a node sends to learn of others, beside the protocol's own",
-    absence: amongViews,
-  },
-  {
-    name: "viewMessagesPerNode",
-    unit: "number",
-    meaning: "messages in which a node exchanges views",
-    absence: amongViews,
-  },
-  { name: "messages", unit: "number", meaning: "copies of the news, all nodes", absence: always },
-  {
-    name: "requests",
-    unit: "number",
-    meaning: "messages without the news, all nodes",
-    absence: always,
-  },
-  { name: "lost", unit: "number", meaning: "copies lost on the way, all nodes", absence: always },
-  { name: "bytes", unit: "bytes", meaning: "that all nodes send", absence: always },
-  {
-    name: "rounds",
-    unit: "rounds",
-    meaning: "that a trial lasted",
-    says: "it takes #",
-    absence: always,
-  },
-  {
-    name: "elapsedMs",
-    unit: "ms",
-    better: "lower",
-    meaning: "that this machine took to simulate a trial",
-    absence: always,
-  },
-  {
-    name: "nsPerNodeRound",
-    unit: "ns",
-    better: "lower",
-    meaning: "that this machine took for a node and round",
-    absence: always,
-  },
-];
-
-/** "timeTo99_9". */
-export function timeToMeasure(percent: number): string {
-  return `timeTo${String(percent).replace(".", "_")}`;
-}
 
 /** Measures of every run, the most important first. */
 export const COMMON_MEASURES: readonly Measure[] = COMMON.map(
@@ -232,12 +31,17 @@ type Own = Pick<Protocol, "measures" | "kinds" | "program">;
 /** Only the program itself knows which of its messages contain the news. */
 const PROGRAM_TEXTS: Readonly<Record<string, MeasureText>> = {
   messagesPerNode: {
+    label: "messages per node",
     says: "# messages per node",
+    total: true,
     unit: "number",
     better: "lower",
     meaning: "messages that a node sends",
   },
+  messages: { unit: "number", total: true, meaning: "messages, all nodes" },
+  lost: { unit: "number", total: true, meaning: "messages lost on the way, all nodes" },
   diedNodes: {
+    label: "nodes that die",
     says: "# nodes die of their own faults",
     none: "without a node that dies of its own fault",
     unit: "number",
@@ -261,6 +65,8 @@ const UNIT_WORDS: Readonly<Record<MeasureUnit, readonly [thing: string, unit: st
   bytes: ["bytes ", "bytes"],
   "bytes/s": ["bytes a second ", "bytes/s"],
   "per hour": ["times an hour ", "per hour"],
+  "per second": ["", "per second"],
+  joules: ["joules ", "J"],
   number: ["", "number"],
 };
 
@@ -275,17 +81,32 @@ export function measureLine(measure: Measure): string {
   return `${measurePhrase(measure)} (${UNIT_WORDS[measure.unit][1]}${direction})`;
 }
 
-/** The measures of such a run, those of its model first. A time is in ms or in rounds, depending on the clock. */
+/** Texts that a record must carry, because only the model has them: its own measures, and its words for coverage. */
+export function recordedMeasures(run: MeasuredRun): Measure[] {
+  const reached = run.protocol.measures?.reached;
+  return [
+    ...modelMeasures(run.protocol),
+    ...(reached === undefined ? [] : spreadMeasures(reached)),
+  ].filter(({ name }) => whyAbsent(name, run) === undefined);
+}
+
+/** A measure with the unit that it has on a clock: a time is in ms or in rounds. */
+export function onClock(measure: Measure, clock: "round" | "event"): Measure {
+  return measure.unit === "time"
+    ? { ...measure, unit: clock === "event" ? "ms" : "rounds" }
+    : measure;
+}
+
+/** The measures of such a run, those of its model first, each in the unit of the run's clock. */
 export function measuresOf(run: MeasuredRun): Measure[] {
-  const time = run.clock.kind === "event" ? "ms" : "rounds";
-  const own = modelMeasures(run.protocol);
+  const own = recordedMeasures(run);
   const isCommon = ({ name }: Measure): boolean => COMMON.some((measure) => measure.name === name);
-  const common = COMMON_MEASURES.map(
+  const common = COMMON_MEASURES.filter(({ name }) => whyAbsent(name, run) === undefined).map(
     (measure) => own.find(({ name }) => name === measure.name) ?? measure,
   );
-  return [...own.filter((measure) => !isCommon(measure)), ...common]
-    .filter(({ name }) => whyAbsent(name, run) === undefined)
-    .map((measure) => (measure.unit === "time" ? { ...measure, unit: time } : measure));
+  return [...own.filter((measure) => !isCommon(measure)), ...common].map((measure) =>
+    onClock(measure, run.clock.kind),
+  );
 }
 
 /**
@@ -297,12 +118,12 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
   const own = ownTexts(protocol)[name];
   if (own === undefined) {
     const common = COMMON.find((measure) => measure.name === name);
-    return common === undefined ? `is no measure of ${protocol.id}` : common.absence(run);
+    return common === undefined ? `is no measure of ${protocol.id}` : common.absence?.(run);
   }
   if (own.unit === "per hour" && clock.kind !== "event") return onEventClock(run);
   const { outages = [], churn } = network.environment ?? {};
   const isCalm = outages.length === 0 && churn === undefined;
-  return own.needs === "crash" && isCalm ? "needs a node that crashes (--crash)" : undefined;
+  return own.needs !== undefined && isCalm ? "needs a node that crashes (--crash)" : undefined;
 }
 
 /** Data of a finished or stored trial. */
@@ -347,21 +168,31 @@ export function valueOf(
   const { metrics, series } = trial;
   if (Object.hasOwn(metrics, name)) return metrics[name]!;
   if (name === "rounds" || name === "elapsedMs" || name === "nsPerNodeRound") return trial[name];
-  const percent = /^timeTo(.+)$/.exec(name)?.[1];
-  if (percent !== undefined) {
-    return metrics[`${clock.kind === "round" ? "roundsTo" : "latencyMsTo"}${percent}`] ?? null;
-  }
+  const stored = storedTime(name, clock.kind);
+  if (stored !== undefined) return metrics[stored] ?? null;
   const value = metrics[from] ?? null;
   if (value === null) return null;
   if (clock.kind === "event" && (unit === "time" || unit === "ms")) {
-    if (/Ticks(?=$|[A-Z])/.test(from)) return value * clock.tickMs;
-    if (/Steps(?=$|[A-Z])/.test(from)) return value * stepMs(series.time);
+    if (countedIn(from) === "ticks") return value * clock.tickMs;
+    if (countedIn(from) === "steps") return value * stepMs(series.time);
   }
   if (unit === "per hour") {
     const hours = watchedHours(series, Number(parameters["subjects"] ?? parameters["writers"]));
     return hours > 0 ? value / hours : null;
   }
   return value;
+}
+
+/** "roundsTo99" for timeTo99 on a round clock; undefined for a measure that is no such time. */
+export function storedTime(name: string, clock: "round" | "event"): string | undefined {
+  const unit = clock === "round" ? "rounds" : "ms";
+  return STORED_TIMES.find((each) => each.standsFor === name && each.unit === unit)?.name;
+}
+
+/** What the `from` of a time counts, as the contract of `MeasureText.from` defines it. */
+export function countedIn(from: string): "ticks" | "steps" | undefined {
+  if (/Ticks(?=$|[A-Z])/.test(from)) return "ticks";
+  return /Steps(?=$|[A-Z])/.test(from) ? "steps" : undefined;
 }
 
 /** Simulated time of a step of an event clock's series. */
@@ -400,9 +231,8 @@ export interface MeasuredRecord {
  * happen, such as a crash that not all nodes noticed. Both backends have the same values, so the first backend with
  * trials is used. Times are in ms on an event clock and in rounds on a round clock.
  */
-export function measureValues(record: MeasuredRecord, name: string): (number | null)[] {
+export function measureValues(record: MeasuredRecord, measure: Measure): (number | null)[] {
   const { trials } = record.arms.find((arm) => arm.trials.length > 0) ?? { trials: [] };
-  const measure = SHARED_MEASURES.get(name) ?? { name, unit: "number", meaning: "" };
   return trials.map((trial) => valueOf(measure, trial, record.scenario));
 }
 

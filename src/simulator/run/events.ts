@@ -51,7 +51,9 @@ function joined(events: readonly Event[]): Event {
 }
 
 function partitionName({ first, end }: Partition, nodes: number): string {
-  return `${formatShare((end - first) / nodes)} cut off`;
+  return end - first === 1
+    ? `node ${first} cut off`
+    : `${formatShare((end - first) / nodes)} cut off`;
 }
 
 function outageName({ nodes: who, effect }: Outage, nodes: number): string {

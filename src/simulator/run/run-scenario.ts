@@ -20,7 +20,8 @@ import {
 } from "../../records/run/record.js";
 import { numbersIn } from "../../records/record-text.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
-import { modelMeasures, whyAbsent } from "../metrics/measures.js";
+import { answerOfRun, omittedOf, workloadOf } from "../metrics/answer.js";
+import { recordedMeasures } from "../metrics/measures.js";
 import { summarize } from "../metrics/summary.js";
 import { INSTANCES_MAX, memoryOfNodes } from "../programs/instances.js";
 import { ranParameters } from "../scenario/clock.js";
@@ -95,13 +96,9 @@ function isEarlyEnd(error: unknown): boolean {
 }
 
 /** Texts of the model's own measures, for readers that do not have the model. */
-function measureTexts(scenario: Scenario): Pick<RunRecord, "measures"> {
-  const own = modelMeasures(scenario.protocol).filter(
-    ({ name }) => whyAbsent(name, scenario) === undefined,
-  );
-  if (own.length === 0) return {};
-  const texts = own.map(({ name, from: _, needs: __, ...text }) => [name, text]);
-  return { measures: Object.fromEntries(texts) as RunRecord["measures"] };
+export function measureTexts(scenario: Scenario): Pick<RunRecord, "measures"> {
+  const texts = recordedMeasures(scenario).map(({ name, ...text }) => [name, text] as const);
+  return texts.length === 0 ? {} : { measures: Object.fromEntries(texts) };
 }
 
 /** The scenario as the record contains it. */
@@ -115,7 +112,9 @@ export function scenarioRecord(scenario: Scenario): ScenarioRecord {
     protocol: scenario.protocol.id,
     ...(steps === undefined ? {} : { steps }),
     title: scenario.title,
-    ...(scenario.answer === undefined ? {} : { answer: [...scenario.answer] }),
+    answer: answerOfRun(scenario),
+    omitted: omittedOf(scenario),
+    workload: workloadOf(scenario),
     ...(scenario.against === undefined ? {} : { against: scenario.against }),
     parameters: ranParameters(scenario),
     nodes: scenario.nodes,

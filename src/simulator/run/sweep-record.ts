@@ -1,10 +1,12 @@
 /** Makes the record of a sweep from the combinations that were played. */
 import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import type { Environment } from "../../records/head.js";
+import type { ScenarioRecord } from "../../records/run/record.js";
 import { SWEEP_SCHEMA, type SweepRecord, type SweptRun } from "../../records/sweep/record.js";
 import { rangeTitle, type Range } from "../scenario/ranges.js";
 import { sizedTitle } from "../scenario/resolve.js";
-import { scenarioRecord } from "./run-scenario.js";
+import { measureTexts, scenarioRecord } from "./run-scenario.js";
 import type { SweepTask } from "./sweep.js";
 
 export interface PlayedSweep {
@@ -27,9 +29,13 @@ export function sweepId(tasks: readonly SweepTask[]): string {
 export function sweepRecord(played: PlayedSweep): SweepRecord {
   const { title, command, environment, ranges, tasks } = played;
   const { scenario } = tasks[0]!;
-  const runs = tasks.flatMap(({ key, values }) => {
-    const run = played.runs.get(key);
-    return run === undefined ? [] : [{ ...run, values }];
+  const first = scenarioRecord(scenario);
+  const runs = tasks.flatMap((task) => {
+    const run = played.runs.get(task.key);
+    if (run === undefined) return [];
+    return [
+      { ...run, values: task.values, scenario: differing(first, scenarioRecord(task.scenario)) },
+    ];
   });
   return {
     schema: SWEEP_SCHEMA,
@@ -47,9 +53,30 @@ export function sweepRecord(played: PlayedSweep): SweepRecord {
       ...rangeTitle(field, scenario.protocol.parameters),
       values: [...values],
     })),
-    scenario: scenarioRecord(scenario),
+    scenario: first,
+    measures: textsOf(tasks),
     backend: scenario.backends.length > 1 ? "both" : scenario.backends[0]!,
     environment,
     runs,
   };
+}
+
+/** Values for optional entries that the first scenario has and another has not. */
+const UNSET: Partial<ScenarioRecord> = { endless: false, events: [] };
+
+function differing(first: ScenarioRecord, other: ScenarioRecord): Partial<ScenarioRecord> {
+  const [base, own] = [first, other].map((each) => ({ ...UNSET, ...each }));
+  const entries = Object.entries(own!).filter(
+    ([name, value]) => !isDeepStrictEqual(value, base![name as keyof ScenarioRecord]),
+  );
+  return Object.fromEntries(entries);
+}
+
+function textsOf(tasks: readonly SweepTask[]): NonNullable<SweepRecord["measures"]> {
+  const texts: NonNullable<SweepRecord["measures"]> = {};
+  for (const { scenario } of tasks) {
+    const { id } = scenario.protocol;
+    texts[id] = { ...texts[id], ...measureTexts(scenario).measures };
+  }
+  return texts;
 }

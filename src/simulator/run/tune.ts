@@ -1,7 +1,8 @@
 /** The search for the cheapest combination that meets all goals: a race whose trials are played side by side. */
 import type { TrialRecord } from "../../records/run/record.js";
 import type { SweptRun } from "../../records/sweep/record.js";
-import type { Measure } from "../metrics/measures.js";
+import type { Measure } from "../metrics/common.js";
+import { withRate } from "../metrics/rates.js";
 import { goalRecord, hoursOf, measured } from "./goals.js";
 import { Race, type RaceTrial } from "./race.js";
 import { playSideBySide, type PlayTrials, type WantedTrial } from "./side-by-side.js";
@@ -48,7 +49,8 @@ export async function playTune(options: TuneOptions): Promise<Tuned> {
         const next = signal.aborted ? undefined : race.next();
         return next && { ...next, scenario: scenarios[next.setting]! };
       },
-      keep({ setting, trial }, record) {
+      keep({ setting, trial, scenario }, played) {
+        const record = withRate(played, least, scenario.clock.kind);
         trials[setting]![trial] = record;
         race.keep(setting, raceTrial(scenarios[setting]!, least.name, record));
         options.onTrial(race);

@@ -2,6 +2,7 @@
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import type { Context } from "../../frame/context.js";
 import { type Result, jsonText } from "../../frame/result.js";
+import { renderTerminal } from "../../../report/formats/terminal.js";
 import type { ReportContent } from "../../../report/content.js";
 
 /** @param file of the record */
@@ -13,6 +14,7 @@ export function sweepResult(record: SweepRecord, file: string, context: Context)
     pages: [
       { file: file.replace(/\.json$/, ".html"), content, createdAt: context.now().toISOString() },
     ],
+    summary: async () => renderTerminal(await content(), context.stdout),
     json: () => jsonText(record),
   };
 }

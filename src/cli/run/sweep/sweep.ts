@@ -17,7 +17,6 @@ import { checkFolderWritable, writeWhole } from "../../terminal/files.js";
 import { forecast } from "../forecast.js";
 import { goalExit } from "../../terminal/goal-lines.js";
 import type { RunFlags } from "../options.js";
-import { renderSweep } from "./summary.js";
 import { buildTasks, combinationText, noteAll, rangesText, type Sweep } from "./tasks.js";
 import type { Context, Watched } from "../../frame/context.js";
 import type { Result } from "../../frame/result.js";
@@ -71,7 +70,6 @@ export async function runSweep(
   const goals = record.runs.flatMap(({ goals = [] }) => goals);
   return {
     ...sweepResult(record, `${stem}.json`, context),
-    summary: () => renderSweep(record),
     exit: isWhole ? goalExit(goals, flags.strict === true) : EXIT.interrupted,
   };
 }

@@ -18,8 +18,9 @@ import { spreadsNothing, type Run } from "./runs.js";
 import { sweepsOf } from "./sweeps.js";
 import { figureColumns } from "../../table.js";
 import { pairsOf } from "./pairs.js";
-import { answerNames, cellText, headOf, isCost, saying, textOf, valueOf } from "./values.js";
-import { formatOf } from "../../measure-words.js";
+import { answerNames, cellText, isCost, isFlawless, saying, textOf, valueOf } from "./values.js";
+import { alternativesOf, comparedNames, isSameUnit, isSameWork } from "./conditions.js";
+import { axisOf, headOf } from "../../measure-words.js";
 
 /** So many points are worth a plane. */
 const POINTS_MIN = 4;
@@ -75,6 +76,7 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const own = pairs.filter(
     (pair) =>
       answerNames(pair[1])[0] === name &&
+      pair.every((run) => isSameUnit(run, pairs[0]![1], name)) &&
       pair.some((run) => (valueOf(run, name)?.mean ?? null) !== null),
   );
   if (own.length === 0) return undefined;
@@ -121,7 +123,7 @@ function curvesOfPair(pair: readonly Run[]): ChartWithTable | undefined {
 function rowsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const name = answerNames(runs[0]!)[0]!;
   const own = runs
-    .filter((run) => (valueOf(run, name)?.mean ?? null) !== null)
+    .filter((run) => (valueOf(run, name)?.mean ?? null) !== null && isSameUnit(run, runs[0]!, name))
     .slice(0, CHART_ROWS_MAX);
   if (own.length === 0) return undefined;
   const measure = textOf(own[0]!.record, name);
@@ -146,7 +148,6 @@ function dotsChart(
 ): ChartWithTable {
   const { runs, series, title, summary } = given;
   const { record } = runs[0]!;
-  const clock = record.scenario.clock.kind;
   const measure = textOf(record, name);
   const values: DotsModel["series"] = series.map(({ label, style, runs: own }) => ({
     label,
@@ -162,7 +163,6 @@ function dotsChart(
     ...values.flatMap((each) => each.values.flatMap((value) => value ?? [])),
     ...(given.least === undefined ? [] : [given.least]),
   ];
-  const rounds = clock === "round" && measure.unit === "time" ? ", rounds" : "";
   return {
     model: {
       id: "answer",
@@ -171,8 +171,7 @@ function dotsChart(
       kind: "dots",
       rows: runs.map(({ label }) => label),
       x: {
-        label: `${headOf(measure)}${rounds}`,
-        format: formatOf(measure, clock),
+        ...axisOf(measure),
         ...scaleOf(all),
       },
       series: values,
@@ -189,33 +188,40 @@ function dotsChart(
 }
 
 /** What the answer asks for against what it costs; a ring for a run with faults. */
-function planeChart(runs: readonly Run[]): ChartWithTable | undefined {
-  const [first] = runs;
-  const names = answerNames(first!);
+function planeChart(all: readonly Run[]): ChartWithTable | undefined {
+  // A plane invites a comparison of all its points, so they must do the same work.
+  const [[first] = []] = alternativesOf(all);
+  const runs = all.filter((run) => isSameWork(run, first!));
+  const names = comparedNames(runs, answerNames(first!));
   const { record } = first!;
-  const cost = names.slice(1).find((name) => isCost(name, textOf(record, name)));
+  const cost = names.slice(1).find((name) => isCost(textOf(record, name)));
   const main = names[0]!;
   if (cost === undefined) return undefined;
-  const clock = record.scenario.clock.kind;
   const fault = names.find((name) => textOf(record, name).none !== undefined);
   const own = runs.filter(
     (run) =>
-      run.record.scenario.clock.kind === clock && (valueOf(run, cost)?.mean ?? null) !== null,
+      isSameUnit(run, first!, main) &&
+      valueOf(run, main) !== undefined &&
+      (valueOf(run, cost)?.mean ?? null) !== null,
   );
   const mean = (run: Run, name: string): number | null => valueOf(run, name)?.mean ?? null;
   const times = own.flatMap((run) => mean(run, main) ?? []);
   if (own.length < POINTS_MIN || times.length === 0) return undefined;
   const measure = textOf(record, main);
-  const shared = { label: axisLabel(main, record, clock), format: formatOf(measure, clock) };
+  const shared = axisOf(measure);
   const scale = scaleOf(times);
   const never = Math.max(...times) * (scale.scale === "log" ? 1.6 : 1.16);
   const x: Axis =
     times.length === own.length
       ? { ...shared, ...scale }
-      : { ...shared, ...scale, max: never * 1.08, gutter: { at: never, label: "never" } };
-  const most = fault === undefined ? 0 : Math.max(...own.map((run) => mean(run, fault) ?? 0));
+      : { ...shared, ...scale, max: never * 1.08, gutter: { at: never, label: "no value" } };
+  const faultsOf = (run: Run): number => {
+    if (fault === undefined || isFlawless(run, fault)) return 0;
+    return Math.abs(Number(textOf(record, fault).better === "higher") - (mean(run, fault) ?? 0));
+  };
+  const most = Math.max(...own.map(faultsOf));
   const points = own.map((run): ScatterPoint => {
-    const faults = fault === undefined ? 0 : (mean(run, fault) ?? 0);
+    const faults = faultsOf(run);
     return {
       x: mean(run, main) ?? never,
       y: mean(run, cost)!,
@@ -234,8 +240,7 @@ function planeChart(runs: readonly Run[]): ChartWithTable | undefined {
       summary: `Further left is ${measure.better === "higher" ? "worse" : "better"}, further down is cheaper.`,
       x,
       y: {
-        label: axisLabel(cost, record, clock),
-        format: formatOf(textOf(record, cost), clock),
+        ...axisOf(textOf(record, cost)),
         ...scaleOf(costs),
       },
       series: [
@@ -255,11 +260,6 @@ function planeChart(runs: readonly Run[]): ChartWithTable | undefined {
   };
 }
 
-function axisLabel(name: string, record: Run["record"], clock: "round" | "event"): string {
-  const measure = textOf(record, name);
-  return `${headOf(measure)}${clock === "round" && measure.unit === "time" ? ", rounds" : ""}`;
-}
-
 /** How few runs came to their answer: who knows, over time. */
 function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const clocks = (["round", "event"] as const).map((clock) =>
@@ -270,6 +270,7 @@ function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
   if (own.length > CURVES_MAX) return undefined;
   const isSpread = own.every((run) => answerNames(run)[0]?.startsWith("timeTo") === true);
   if (isSpread) return coverageChart(own, clock);
+  if (!own.some((run) => answerNames(run)[0] === "allKnow")) return undefined;
   const series = own.flatMap((run) => {
     const { points, band } = measureCurve(run.trials, "awareShare");
     const isSeen = points.some(([, share]) => share > 0);

@@ -60,9 +60,11 @@ describe("failure detectors", () => {
     expect(notes[0]).toBe(
       "Phi 8 is the cheapest: all nodes know of a crash after 5.9 s, for 4.2 KiB/s per node.",
     );
-    expect(notes[1]).toBe("SWIM 75 is faster (1.57 s): 0.55 false alarms per node and hour.");
+    expect(notes[1]).toBe(
+      "SWIM 75 is faster (1.57 s), but has 0.55 false alarms per node and hour.",
+    );
     expect(notes[2]).toMatch(
-      /^None was seen in .* of simulated time, so up to .* false alarms per node and hour are still/,
+      /^The trials cover .* of simulated time, so up to .* false alarms per node and hour are still/,
     );
   });
 });
@@ -127,7 +129,7 @@ describe("runs compared two by two", () => {
       return withMeasures(record, { timeTo99: 10 * factor, messagesPerNode: 5 * factor });
     });
     expect(answer([less!, more!]).sentence).toBe(
-      "With 20 % loss instead of 0 %: 99 % know after 15 rounds instead of 10 rounds (1.5 times), for 7.5 instead of 5 copies per node (1.5 times).",
+      "With 20 % loss instead of 0 %: 99 % know after 15 rounds instead of 10 rounds (1.5 times), for 7.5 instead of 5 rumor messages per node (1.5 times).",
     );
   });
 
@@ -159,7 +161,9 @@ describe("runs under several conditions", () => {
     expect(sentence).toBe(
       "Calm, method A is the fastest of 2 runs: 99 % know after 1.2 s, for 100 B per node.",
     );
-    expect(notes).toContain("1 run under other conditions: see the results below.");
+    expect(notes).toContain(
+      "A crash, method A is not compared with it, because of another loss or outage.",
+    );
   });
 
   it("have a value each where nothing else differs", () => {
@@ -200,7 +204,9 @@ describe("runs under several conditions", () => {
       { ...run("B", { timeTo99: 1900, bytesPerNode: 200 }, asked), goals: [goal("met")] },
       { ...run("C", { timeTo99: 3000, bytesPerNode: 100 }, asked), goals: [goal("missed")] },
     ];
-    expect(answer(records).sentence).toMatch(/^B is the cheapest of 2 runs that meet the goals: /);
+    expect(answer(records).sentence).toMatch(
+      /^B is the cheapest of 2 runs that meet the goal: .*; C misses it\.$/,
+    );
     expect(runContent(records).goals).toEqual([{ ...goal("met"), at: "B" }]);
   });
 
@@ -240,7 +246,7 @@ describe("what is not certain", () => {
       answer([
         { ...record!, comparison: { speedup: { ratio: 3.71, ci95: [low, high], rounds: 2 } } },
       ]).notes;
-    expect(speedup(0.422, 32.6)).toContainEqual(expect.stringMatching(/^Too few trials to decide/));
+    expect(speedup(0.422, 32.6)).toContainEqual(expect.stringMatching(/too few trials to compare/));
     expect(speedup(3.2, 4.1)).toContainEqual(
       expect.stringMatching(/3.71 times as fast as TypeScript/),
     );

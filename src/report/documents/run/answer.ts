@@ -2,19 +2,21 @@
  * The answer of a page, made from the measures that the scenario names: one sentence, and what qualifies it. Nothing
  * is claimed that the intervals do not carry.
  */
-import { formatCount, trimmed } from "../../../shared/units.js";
+import { formatCount } from "../../../shared/units.js";
+import { lateEvents } from "../../../records/run/trial-end.js";
 import { reliabilityChart } from "./charts/reliability.js";
-import { asSentence, formatValue } from "../../format.js";
+import { asSentence } from "../../format.js";
 import { goalsOf } from "../../goals.js";
 import { decimals, growthOf, slopeText, type Growth } from "./growth.js";
-import { detects, speedupOf, spreadsNothing, type Run } from "./runs.js";
+import { spreadsNothing, type Run } from "./runs.js";
+import { speedNote } from "./speed.js";
 import { sweepsOf } from "./sweeps.js";
-import { answerNames, valueOf } from "./values.js";
-import type { Answer } from "./certainty.js";
+import { answerNames, isFault, isFlawless, textOf, valueOf } from "./values.js";
+import { listed, type Answer } from "./certainty.js";
 import { judgedAnswer, rankedAnswer } from "./best.js";
 import { clauseOf, unseenNote } from "./clause.js";
 import { pairsAnswer } from "./pairs.js";
-import { roundLimitNotes } from "./round-limit.js";
+import { lateText, roundLimitNotes } from "./round-limit.js";
 
 export function answerOf(all: readonly Run[]): Answer {
   const runs = all.filter(({ trials }) => trials.length > 0);
@@ -28,13 +30,12 @@ export function answerOf(all: readonly Run[]): Answer {
     : (pairsAnswer(runs) ??
       sweptAnswer(runs) ??
       (runs.length === 1 ? oneAnswer(first) : rankedAnswer(runs)));
-  const speed = speedNote(runs);
   const notes = [
     ...found.notes,
-    ...roundLimitNotes(runs),
-    speed,
-    trackedNote(runs),
+    // The advice stands once.
+    ...(runs.length === 1 && found.sentence.includes("--max-rounds") ? [] : roundLimitNotes(runs)),
     found.left ?? "",
+    speedNote(runs),
   ];
   return {
     ...found,
@@ -55,20 +56,46 @@ function oneAnswer(run: Run): Answer {
     run.trials.length === 1
       ? ["One trial gives no interval. With --trials 5 the page shows how certain this is"]
       : [];
-  return { sentence: clauseOf(run, names), notes: [...unseenNote(run, names), ...lone] };
+  return { sentence: resultOf(run, names), notes: [...unseenNote(run, names), ...lone] };
 }
 
-/** A large group is judged by few of its nodes. */
-function trackedNote(runs: readonly Run[]): string {
-  const [count, ...others] = new Set(
-    runs.filter(detects).map(({ record: { scenario } }) => {
-      const subjects = Number(scenario.parameters["subjects"]);
-      return subjects < scenario.nodes
-        ? `${formatCount(subjects)} of the ${formatCount(scenario.nodes)} nodes are tracked: times and rates are theirs`
-        : "";
-    }),
+/** The result of one run, after what happened to its nodes and before the goals that it misses. */
+function resultOf(run: Run, names: readonly string[]): string {
+  const late = lateEvents(run.record);
+  const happened = (run.record.scenario.events ?? []).filter(
+    (event) => event.name !== "" && !late.includes(event),
   );
-  return others.length > 0 ? "" : (count ?? "");
+  if (late.length > 0 && happened.length === 0) return lateText(run);
+  const events = [
+    ...happened.map(({ name, until }) => (until === null ? name : `${name} for a time`)),
+    ...("churn" in run.record.scenario.network ? ["churn"] : []),
+  ];
+  // A measure of a crash names the crash itself.
+  const isNamed =
+    events.length === 0 ||
+    (events.length === 1 && textOf(run.record, names[0] ?? "").needs !== undefined);
+  const clause = clauseOf(run, names);
+  const missed = goalsOf(run.record)
+    .filter(({ state }) => state === "missed")
+    .map(({ text }) => text);
+  const verdict =
+    missed.length === 0
+      ? ""
+      : `; this misses the ${missed.length === 1 ? "goal" : "goals"} ${listed(missed)}`;
+  const end = clause.includes("--max-rounds") ? "" : shortText(run, names);
+  return `${isNamed ? "" : `with ${listed([...new Set(events)])}: `}${clause}${end}${verdict}`;
+}
+
+/** Work that is undone when a short trial ends looks like a fault. */
+function shortText(run: Run, names: readonly string[]): string {
+  const { end, tryMaxRounds } = run.limit ?? {};
+  const isUndone = names.some(
+    (name) =>
+      isFault(run, name) && !isFlawless(run, name) && textOf(run.record, name).unit !== "per hour",
+  );
+  return tryMaxRounds === undefined || !isUndone
+    ? ""
+    : `; the work is not done within ${end}: try --max-rounds ${tryMaxRounds}`;
 }
 
 /** Runs that differ in one number: how rounds grow with nodes, what each 9 of reliability costs. */
@@ -95,26 +122,4 @@ function growthClause(growths: readonly Growth[]): string {
   );
   const range = `from ${least} to ${most} nodes ${first!.label} takes ${slopeText(first!)}`;
   return [range, ...rest].join("; ");
-}
-
-/** How much faster WASM simulated it, where the interval decides that. */
-function speedNote(runs: readonly Run[]): string {
-  const timed = runs.flatMap((run) => {
-    const speedup = speedupOf(run);
-    return speedup === null ? [] : [{ run, speedup }];
-  });
-  const sure = timed.filter(({ speedup: { ci95 } }) => {
-    const [low, high] = ci95;
-    return low !== null && high !== null && (low > 1 || high < 1);
-  });
-  const [first] = sure;
-  if (first === undefined) {
-    return timed.length === 0
-      ? ""
-      : "Too few trials to decide whether WebAssembly or TypeScript simulates this faster";
-  }
-  const { run, speedup } = first;
-  const [low, high] = speedup.ci95 as [number, number];
-  const name = runs.length === 1 ? "it" : run.label;
-  return `WebAssembly simulates ${name} ${formatValue(speedup.ratio, "number")} times as fast as TypeScript (95 % interval ${trimmed(low)} to ${trimmed(high)})`;
 }

@@ -29,9 +29,9 @@ export function isApart(a: Summary & { mean: number }, b: Summary & { mean: numb
 
 const NAMES_MAX = 3;
 
-export function listed(names: readonly string[]): string {
-  const shown = names.slice(0, NAMES_MAX);
-  if (names.length > NAMES_MAX) shown.push(`${names.length - NAMES_MAX} more`);
+export function listed(names: readonly string[], most = NAMES_MAX): string {
+  const shown = names.slice(0, most);
+  if (names.length > most) shown.push(`${names.length - most} more`);
   return shown.length < 2
     ? shown.join("")
     : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1)!}`;

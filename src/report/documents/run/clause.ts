@@ -1,31 +1,47 @@
-/** What a run came to, as the end of a sentence that begins with its name. */
+/** The result of a run, as the end of a sentence that begins with its name. */
 import { simulatedHours } from "../../../simulator/metrics/measures.js";
 import { formatDuration, trimmed } from "../../../shared/units.js";
+import { labelOf } from "../../measure-words.js";
 import type { Run } from "./runs.js";
-import { isCost, saying, someTrials, textOf, valueOf, type Measured } from "./values.js";
+import { isCost, isFlawless, meanOf, saying, someTrials, textOf, type Measured } from "./values.js";
 
-/** "99 % know after 13.5 rounds, for 7.3 copies per node". */
-export function clauseOf(run: Measured, names: readonly string[]): string {
-  const [main, ...others] = names;
-  if (main === undefined) return "see the measures below";
-  const some = someTrials(run, main);
-  const rest = others.flatMap((name) => {
-    if (valueOf(run, name)?.mean === null) return [];
-    return [`, ${isCost(name, textOf(run.record, name)) ? "for " : ""}${saying(run, name)}`];
-  });
-  return `${saying(run, main)}${some && ` ${some}`}${rest.join("")}`;
+/** Faults that did not happen go without saying. A rate of 0 is a result, because it depends on the time watched. */
+export function isWorthSaying(run: Measured, name: string): boolean {
+  return !isFlawless(run, name) || textOf(run.record, name).unit === "per hour";
 }
 
-/** Seeing no event in a short time proves little: by the rule of three up to 3 may still come in that time. */
+/** "99 % know after 13.5 rounds, for 7.3 rumor messages per node". */
+export function clauseOf(run: Measured, names: readonly string[]): string {
+  const [main, ...others] = names;
+  if (main === undefined) return "see the table of measures";
+  const part = (name: string): string => {
+    const some = someTrials(run, name);
+    return `${saying(run, name, undefined, name === main)}${some && ` (${some})`}`;
+  };
+  const isOpen = (name: string): boolean => meanOf(run, name) === null;
+  // The figures of a trial that was too short to answer would be taken for results.
+  if (part(main).includes("--max-rounds")) return part(main);
+  const rest = others
+    .filter((name) => isWorthSaying(run, name))
+    .filter(
+      (name) => !isOpen(name) || (!isOpen(main) && textOf(run.record, name).never !== undefined),
+    )
+    .map((name) =>
+      isCost(textOf(run.record, name)) && !isOpen(name) ? `, for ${part(name)}` : `; ${part(name)}`,
+    );
+  return `${part(main)}${rest.join("")}`;
+}
+
+/** Seeing no event in a short time proves little: by the rule of three, up to 3 may still come in that time. */
 export function unseenNote(run: Run, names: readonly string[]): string[] {
   const unseen = names.find(
-    (name) => textOf(run.record, name).unit === "per hour" && valueOf(run, name)?.mean === 0,
+    (name) => textOf(run.record, name).unit === "per hour" && meanOf(run, name) === 0,
   );
   const hours = simulatedHours(run.record).reduce((sum, each) => sum + each, 0);
   if (unseen === undefined || hours === 0) return [];
   const time = formatDuration(hours * 3_600_000);
-  const most = trimmed(3 / hours);
+  const what = labelOf(textOf(run.record, unseen));
   return [
-    `None was seen in ${time} of simulated time, so up to ${saying(run, unseen, most)} are still possible`,
+    `The trials cover ${time} of simulated time, so up to ${trimmed(3 / hours)} ${what} are still possible`,
   ];
 }

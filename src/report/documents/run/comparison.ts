@@ -1,10 +1,11 @@
 /** Two runs side by side: what differs in scenario and environment, and every measure as a ratio. */
 import { isSameClass } from "../../../records/classes.js";
-import type { Arm, Summary } from "../../../records/run/record.js";
+import type { Summary } from "../../../records/run/record.js";
 import { ratioOfMeans, type Interval } from "../../../shared/statistics/interval.js";
 import { type Facts } from "../../facts.js";
-import { formatMean, formatValue, type Format } from "../../format.js";
-import { isReplaced, metricText, type NamedMetric } from "./values.js";
+import { headOf } from "../../measure-words.js";
+import { comparedNames, isSameUnit } from "./conditions.js";
+import { cellText, OF_MACHINE, shownNames, textOf, valueOf, type Measured } from "./values.js";
 import type { Run } from "./runs.js";
 import { environmentOf, settingsOf } from "./facts.js";
 
@@ -50,43 +51,41 @@ export interface Change {
   readonly verdict: "higher" | "lower" | "same" | "open" | "not compared";
 }
 
-const TIMES = ["elapsedMs", "nsPerNodeRound"];
-
 /** Measures that both have, as the first backend of each has them; wall times once for every backend. */
 export function changesOf([base, other]: Pair): Change[] {
   const isComparable = isSameClass(base.record.environment, other.record.environment);
-  const shared = namesOf(base.arm, other.arm)
-    .filter((name) => !TIMES.includes(name) && !isReplaced(base, name))
-    .map((name) => changeOf(metricText(other.record, name), [base.arm!, other.arm!], true));
+  const known = new Set(shownNames(other));
+  const names = shownNames(base).filter((name) => known.has(name) && isSameUnit(base, other, name));
+  const shared = comparedNames([base, other], names)
+    .filter((name) => !OF_MACHINE.includes(name))
+    .map((name) => changeOf([base, other], name, { suffix: "", isComparable: true }));
   const timed = base.record.arms.flatMap((arm) => {
     const match = other.record.arms.find(({ backend }) => backend === arm.backend);
     if (match === undefined) return [];
-    const backend = arm.backend === "wasm" ? ", WASM" : ", TypeScript";
-    return namesOf(arm, match)
-      .filter((name) => TIMES.includes(name))
-      .map((name) => {
-        const text = metricText(other.record, name);
-        return changeOf({ ...text, label: `${text.label}${backend}` }, [arm, match], isComparable);
-      });
+    const suffix = arm.backend === "wasm" ? ", WASM" : ", TypeScript";
+    const sides = [
+      { ...base, arm },
+      { ...other, arm: match },
+    ] as const;
+    return OF_MACHINE.filter((name) => name in arm.summary && name in match.summary).map((name) =>
+      changeOf(sides, name, { suffix, isComparable }),
+    );
   });
   return [...shared, ...timed];
 }
 
-function namesOf(base: Arm | undefined, other: Arm | undefined): string[] {
-  const known = other?.summary ?? {};
-  return Object.keys(base?.summary ?? {}).filter((name) => Object.hasOwn(known, name));
-}
-
 function changeOf(
-  { name, label, format, better }: NamedMetric,
-  arms: readonly [Arm, Arm],
-  isComparable: boolean,
+  sides: readonly [Measured, Measured],
+  name: string,
+  { suffix, isComparable }: { readonly suffix: string; readonly isComparable: boolean },
 ): Change {
-  const [base, other] = arms.map(({ summary }) => summary[name]!) as [Summary, Summary];
+  const [base, other] = sides.map((side) => valueOf(side, name)!) as [Summary, Summary];
+  const measure = textOf(sides[1].record, name);
+  const { better } = measure;
   const shared = {
-    label,
+    label: `${headOf(measure)}${suffix}`,
     ...(better === undefined ? {} : { better }),
-    values: [meanText(base, format), meanText(other, format)] as const,
+    values: [cellText(sides[0], name), cellText(sides[1], name)] as const,
     isComparable,
   };
   if (!isComparable) return { ...shared, verdict: "not compared" };
@@ -100,10 +99,4 @@ function changeOf(
 
 function isPositive(summary: Summary): summary is Summary & { mean: number } {
   return summary.mean !== null && summary.mean > 0;
-}
-
-function meanText({ mean, ci95: [low, high] }: Summary, format: Format): string {
-  if (mean === null) return "never";
-  if (low === null || high === null) return formatValue(mean, format);
-  return formatMean(mean, (high - low) / 2, format);
 }

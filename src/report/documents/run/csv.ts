@@ -1,5 +1,6 @@
 /** Runs as CSV: one row per trial and metric. */
 import type { Csv } from "../../formats/csv.js";
+import { unitIn } from "../../../simulator/metrics/stored.js";
 import type { RunRecord, TrialRecord } from "../../../records/run/record.js";
 
 const COLUMNS = [
@@ -17,19 +18,28 @@ const COLUMNS = [
   "stopped",
   "metric",
   "value",
+  "unit",
 ] as const;
 
 export function runCsv(records: readonly RunRecord[]): Csv {
-  const rows = records.flatMap(({ id, createdAt, status, scenario, arms }) =>
-    arms.flatMap(({ backend, workers, trials }) =>
+  const rows = records.flatMap((record) => {
+    const { id, createdAt, status, scenario, arms } = record;
+    return arms.flatMap(({ backend, workers, trials }) =>
       trials.flatMap((trial, index) => {
         const { name, protocol, nodes } = scenario;
         const run = [id, createdAt, status, name, protocol, nodes, backend, workers, index];
         const { seed, digest, stopped } = trial;
-        return measures(trial).map((measure) => [...run, seed, digest, stopped, ...measure]);
+        return measures(trial).map((measure) => [
+          ...run,
+          seed,
+          digest,
+          stopped,
+          ...measure,
+          unitIn(record, measure[0]),
+        ]);
       }),
-    ),
-  );
+    );
+  });
   return { columns: COLUMNS, rows };
 }
 

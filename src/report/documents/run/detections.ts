@@ -1,7 +1,7 @@
 /** What runs of failure detectors came to: how soon a crash was known, how often none had been. */
 import { formatValue } from "../../format.js";
 import { detects, meanOf, type Run } from "./runs.js";
-import { valueOf } from "./values.js";
+import { missingText, valueOf } from "./values.js";
 
 export interface Detection {
   readonly label: string;
@@ -12,6 +12,8 @@ export interface Detection {
   readonly allMs: number | null;
   /** Whether crashed nodes stayed down; if not, there are no times: none crashed, or all came back. */
   readonly outage: "lasting" | "returned" | "none";
+  /** Why a time is missing: "no crash", "not within 260 s". */
+  readonly missing: string;
   /** Beliefs that a live node is down, per node and hour: all, and those of observers that are slow themselves. */
   readonly alarmRate: number;
   readonly slowAlarmRate: number;
@@ -36,7 +38,8 @@ export function detectionOf(run: Run): Detection | undefined {
     name,
     firstMs: mean("firstKnows"),
     allMs: mean("allKnow"),
-    outage: outageOf(run),
+    outage: run.outage ?? "lasting",
+    missing: missingText(run, "allKnow"),
     alarms,
     alarmRate: mean("falseAlarmsPerNodeHour") ?? 0,
     slowAlarmRate: mean("slowAlarmsPerNodeHour") ?? 0,
@@ -45,18 +48,8 @@ export function detectionOf(run: Run): Detection | undefined {
   };
 }
 
-/** Of few nodes that crash a trial may track none: one trial that has some is enough. */
-function outageOf({ trials }: Run): Detection["outage"] {
-  const down = trials.map(({ series }) => series.measures?.["subjectsDown"] ?? []);
-  // Records that do not tell count as lasting.
-  if (down.some((counts) => counts.at(-1) !== 0)) return "lasting";
-  return down.some((counts) => counts.some((count) => (count ?? 0) > 0)) ? "returned" : "none";
-}
-
 /** A time of a detection as text, or why there is none. */
 export function detectionTime(detection: Detection, which: "firstMs" | "allMs"): string {
-  if (detection.outage === "none") return "no crash";
-  if (detection.outage === "returned") return "returned";
-  const ms = detection[which];
-  return ms === null ? "never" : formatValue(ms, "duration");
+  const ms = detection.outage === "lasting" ? detection[which] : null;
+  return ms === null ? detection.missing : formatValue(ms, "duration");
 }

@@ -50,17 +50,17 @@ describe("detectors", () => {
   });
 
   it("had a crash to find when one trial had, even if another tracked none of those that crashed", () => {
-    const [run] = prepareRuns([detecting("some", quick)]);
-    const down = (values: readonly number[][]) =>
-      detectionsOf([
-        {
-          ...run!,
-          trials: run!.trials.map((trial, index) => ({
-            ...trial,
-            series: { ...trial.series, measures: { subjectsDown: [...values[index]!] } },
-          })),
-        },
-      ])[0]!;
+    const record = detecting("some", quick);
+    const down = (values: readonly number[][]) => {
+      const arms = record.arms.map((arm) => ({
+        ...arm,
+        trials: arm.trials.map((trial, index) => ({
+          ...trial,
+          series: { ...trial.series, measures: { subjectsDown: [...values[index]!] } },
+        })),
+      }));
+      return detectionsOf(prepareRuns([{ ...record, arms }]))[0]!;
+    };
     expect(down([[0], [0, 2]]).outage).toBe("lasting");
     expect(detectionTime(down([[0], [0, 0]]), "allMs")).toBe("no crash");
     expect(detectionTime(down([[0], [2, 0]]), "allMs")).toBe("returned");

@@ -1,18 +1,21 @@
 /** Records of runs -> what a report of them says, in every format. */
 import type { RunRecord } from "../../../records/run/record.js";
 import type { ViewsRecord } from "../../../records/views/record.js";
+import { withDeclarations } from "../../../simulator/metrics/old-records.js";
 import { slopeTable } from "./charts/growth.js";
 import { lossCharts } from "./charts/loss.js";
 import { reliabilityChart } from "./charts/reliability.js";
 import { tradeOffTable } from "./charts/trade-off.js";
-import type { ReportContent } from "../../content.js";
+import { table, text, type Block, type ReportContent } from "../../content.js";
 import { goalsOf, type Goal } from "../../goals.js";
 import { growthOf } from "./growth.js";
 import { readPictures, recordsWithin } from "./picture-data.js";
 import { prepareRuns, spreadsNothing, type Run } from "./runs.js";
 import { sweepsOf } from "./sweeps.js";
-import type { Table } from "../../table.js";
-import { backendTable, costTable, spreadTable } from "./tables.js";
+import { asSentence } from "../../format.js";
+import { withShort, type Table } from "../../table.js";
+import { asksForSpeed, speedNote, trialTime } from "./speed.js";
+import { backendTable, costTable, detailTable, spreadTable } from "./tables.js";
 import { shownTradeOffs } from "./trade-off.js";
 import { answerChart } from "./answer-chart.js";
 import { answerOf } from "./answer.js";
@@ -42,11 +45,15 @@ export function runContent(
   records: readonly RunRecord[],
   { title, views = [], own = [] }: RunContentOptions = {},
 ): ReportContent {
-  const runs = prepareRuns(records);
+  const runs = prepareRuns(records.map(withDeclarations));
   const pictures = readPictures(runs);
   const { sentence, notes, judged } = answerOf(runs);
   const isWrong = runs.some(({ record }) => record.agreement.digestsEqual === false);
   const isPartial = runs.length === 0 || runs.some(({ record }) => record.status === "partial");
+  // The page of several runs shows the goals of one, but a miss in any of them makes the exit code 1.
+  const isMissed =
+    runs.length > 1 &&
+    runs.some(({ record }) => goalsOf(record).some(({ state }) => state === "missed"));
   const sections = sectionsOf(runs, pictures, views, own);
   return {
     kind: "run",
@@ -54,12 +61,13 @@ export function runContent(
     answer: sentence,
     notes,
     goals: judgedGoals(runs, judged),
-    state: isWrong ? "wrong" : isPartial ? "partial" : "fine",
+    state: isWrong ? "wrong" : isPartial ? "partial" : isMissed ? "missed" : "fine",
     status: statusText(runs),
     origins: [...records, ...views],
     chart: answerChart(runs),
     sections,
     tables: textTables(runs),
+    terminal: () => terminalBlocks(runs),
     data: {
       records: withinPage(recordsWithin(runs, pictures)),
       ...(views.length === 0 ? {} : { "views-records": views }),
@@ -68,7 +76,7 @@ export function runContent(
     scripts: own.map(({ declaration }) => declaration),
     client: sections.some(({ id }) => id === "try") ? "panel" : "client",
     records,
-    csv: () => runCsv(records),
+    csv: () => runCsv(records.map(withDeclarations)),
     cases: () => runCases(runs),
     families: () => runFamilies(records),
   };
@@ -86,6 +94,27 @@ function titleOf(runs: readonly Run[]): string {
   const first = runs[0];
   if (first === undefined) return "No runs";
   return runs.length === 1 ? first.record.scenario.title : `${runs.length} gossip runs compared`;
+}
+
+/** The question's table first. Speed and status stand before the answer, so that the answer is the last thing on the screen. */
+function terminalBlocks(runs: readonly Run[]): Block[] {
+  const results = rankingTable(runs);
+  const speed = speedNote(runs) || trialTime(runs);
+  const hasLoad = runs.some(
+    ({ record }) => "selection" in record.scenario.network && record.observed !== null,
+  );
+  const load = { Run: "Run", "Load p99": "Load p99", "Load max": "Load max" };
+  const times = Object.fromEntries(
+    ["Run", "Speed-up", "95 % interval", "WASM", "TypeScript"].map((title) => [title, title]),
+  );
+  return [
+    ...(results === undefined ? [] : [...table(results), text(`${results.caption}.`, "note")]),
+    ...(runs.length === 1 ? table(detailTable(runs[0]!)) : []),
+    ...(hasLoad ? table(withShort(costTable(runs), load)) : []),
+    ...(asksForSpeed(runs) ? table(withShort(backendTable(runs), times)) : []),
+    text(statusText(runs), "lead"),
+    ...(speed === "" ? [] : [text(asSentence(`${speed}.`))]),
+  ];
 }
 
 /** For formats without charts. */

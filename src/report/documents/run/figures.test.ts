@@ -1,8 +1,6 @@
 /** Charts and sentences give the figure that their words name: worked by hand from small records. */
-import { Writable } from "node:stream";
 import { expect, it } from "vitest";
 import { makeRecord, summarizeValues } from "../../../../test/report/fixture.js";
-import { renderSummary } from "../../../cli/run/summary.js";
 import type { ValidatedCase } from "../../../records/validate/record.js";
 import type { ChartWithTable } from "../../chart.js";
 import { copiesChart } from "./charts/copies.js";
@@ -38,12 +36,6 @@ it("parts copies into the one that informed a node, those too many, and those lo
   expect(values["informed a node"]).toBeCloseTo(0.9, 12);
   expect(values["redundant"]).toBe(4);
   expect(values["lost"]).toBeCloseTo(2.1, 12);
-});
-
-it("divides a run's time by the messages that were delivered", () => {
-  const one = withMeans({ elapsedMs: 1, messages: 1000, requests: 500, lost: 300 });
-  // A million nanoseconds for 1,200 messages.
-  expect(renderSummary([one], new Writable())).toMatch(/ wasm .* 833\n.* ts .* 833\n/);
 });
 
 it("draws the published figures as published, and ours as ours", () => {

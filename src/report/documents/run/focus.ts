@@ -1,6 +1,6 @@
 /** Which lines of a crowded chart are drawn in colour: few enough that each bears its name. */
 import type { LineSeries } from "../../chart.js";
-import { milestoneName } from "../../metrics.js";
+import { timeToName } from "../../../simulator/metrics/coverage.js";
 import { meanOf, type Run } from "./runs.js";
 
 /** With more lines than this nobody tells them apart. */
@@ -14,7 +14,7 @@ export function focusOf(runs: readonly Run[]): ReadonlySet<string> | undefined {
   const ranked = runs
     .map((run) => ({
       label: run.label,
-      at: meanOf(run, milestoneName(run.record.scenario.clock.kind, 99)) ?? Infinity,
+      at: meanOf(run, timeToName(run.record.scenario.clock.kind, 99)) ?? Infinity,
     }))
     .sort((a, b) => (a.at === b.at ? 0 : a.at - b.at));
   const step = (ranked.length - 1) / (FOCUS - 1);

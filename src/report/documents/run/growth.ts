@@ -2,7 +2,7 @@
 import { studentTQuantile } from "../../../shared/statistics/distributions.js";
 import { leastSquares, type Line } from "../../../shared/statistics/regression.js";
 import { knownRounds, type KnownRounds } from "./known-rounds.js";
-import { milestoneName } from "../../metrics.js";
+import { timeToName } from "../../../simulator/metrics/coverage.js";
 import { summaryOf } from "./runs.js";
 import { SWEEP_VALUES_MIN, type Sweep } from "./sweeps.js";
 
@@ -48,7 +48,7 @@ function growth(
   sweep: Sweep,
   told: Pick<Growth, "style" | "clock" | "percent">,
 ): Growth | undefined {
-  const name = milestoneName(told.clock, told.percent);
+  const name = timeToName(told.clock, told.percent);
   const means: { nodes: number; mean: number; trials: number }[] = [];
   const xs: number[] = [];
   const ys: number[] = [];

@@ -4,13 +4,14 @@ import type { Summary } from "../../../records/run/record.js";
 import { trimmed } from "../../../shared/units.js";
 import { differencesOf, type Difference, type Pair } from "./comparison.js";
 import { formatValue } from "../../format.js";
-import type { Run } from "./runs.js";
+import { quoted, type Run } from "./runs.js";
 import { isApart, listed, moreTrials, type Answer } from "./certainty.js";
-import { isOtherCondition } from "./conditions.js";
+import { isWorthSaying } from "./clause.js";
+import { comparedNames, isOtherCondition, isSameUnit } from "./conditions.js";
 import {
   answerNames,
   isCost,
-  plainText,
+  meanOf,
   saying,
   someTrials,
   textOf,
@@ -51,6 +52,10 @@ export function effectOf([base, run]: Pair, name: string): Effect | undefined {
   const [before, after] = [valueOf(base, name), valueOf(run, name)];
   if (before === undefined || after === undefined) return undefined;
   if (before.mean === null && after.mean === null) return undefined;
+  const isShown = [base, run].every(
+    (side) => meanOf(side, name) !== null || side.record.scenario.omitted?.includes(name) !== true,
+  );
+  if (!isShown || !isSameUnit(base, run, name)) return undefined;
   const measure = textOf(run.record, name);
   const [was, is] = [valueText(base, name), valueText(run, name)];
   const direction = (isHigher: boolean): Effect["state"] =>
@@ -65,8 +70,8 @@ export function effectOf([base, run]: Pair, name: string): Effect | undefined {
     );
     const text =
       after.mean === null
-        ? `${saying(run, name, "never")}, instead of after ${was}`
-        : `${saying(run, name, is)} instead of never`;
+        ? `${saying(run, name)} (${was} in ${quoted(base.label)})`
+        : `${saying(run, name, is)} instead of ${was}`;
     return { name, text, state, size: Infinity };
   }
   const [a, b] = [
@@ -82,7 +87,7 @@ export function effectOf([base, run]: Pair, name: string): Effect | undefined {
   // A mean without the trials that never came to it is said to be one.
   const [less, more] = [run, base].map((side) => {
     const some = someTrials(side, name);
-    return `${plainText(side, name)}${some && ` (${some})`}`;
+    return `${valueText(side, name)}${some && ` (${some})`}`;
   });
   return {
     name,
@@ -145,7 +150,9 @@ interface Told {
 export function pairsAnswer(runs: readonly Run[]): Answer | undefined {
   const pairs = pairsOf(runs);
   const told = pairs.flatMap((pair): Told[] => {
-    const effects = answerNames(pair[1]).flatMap((name) => effectOf(pair, name) ?? []);
+    const effects = comparedNames(pair, answerNames(pair[1]))
+      .filter((name, at) => at === 0 || pair.some((side) => isWorthSaying(side, name)))
+      .flatMap((name) => effectOf(pair, name) ?? []);
     return effects.length === 0 ? [] : [{ pair, effects }];
   });
   if (told.length === 0) return undefined;
@@ -203,17 +210,16 @@ function seriesText(base: Run, group: readonly Told[]): Answer | undefined {
   const isSeries = group.length > 1 && group.length <= SERIES_MAX;
   if (!isSeries || !group.every(({ pair }) => isOtherCondition(pair))) return undefined;
   const runs = [base, ...group.map(({ pair }) => pair[1])];
-  const name = answerNames(base)[0] ?? group[0]!.effects[0]!.name;
+  const { name } = group[0]!.effects[0]!;
   const [lead, places] = withoutShared(runs.map(({ label }) => label));
   if (runs.every((run) => (valueOf(run, name)?.mean ?? null) === null)) {
     return {
-      sentence: `${lead}${saying(base, name, "never")} in any of ${runs.length} runs`,
+      sentence: `${lead}in all ${runs.length} runs: ${saying(base, name)}`,
       notes: [],
     };
   }
   const [first, ...others] = runs.map((run, index) => {
-    const value = valueOf(run, name)?.mean === null ? "never" : valueText(run, name);
-    return `${index === 0 ? saying(run, name) : value} (${places[index]})`;
+    return `${index === 0 ? saying(run, name) : valueText(run, name)} (${places[index]})`;
   });
   return { sentence: `${lead}${[first, ...others].join(", ")}`, notes: [] };
 }
@@ -230,7 +236,7 @@ function withoutShared(labels: readonly string[]): [lead: string, rests: string[
 
 function withCost(run: Run, { name, text, short = text }: Effect, at: number): string {
   if (at === 0) return text;
-  return isCost(name, textOf(run.record, name)) ? `for ${short}` : short;
+  return isCost(textOf(run.record, name)) ? `for ${short}` : short;
 }
 
 /** What counts trials or names a run, and changes no outcome. */

@@ -1,23 +1,49 @@
 /** The first table: what the question asks for in the first columns, the best run first. */
 import { goalsOf } from "../../goals.js";
 import type { Run } from "./runs.js";
-import { detectionOf, detectionTime } from "./detections.js";
-import type { Table } from "../../table.js";
+import { headOf } from "../../measure-words.js";
+import { placeOf } from "./choice.js";
+import { figureColumns, type Table } from "../../table.js";
 import { committeeCells, committeeColumns } from "./committee.js";
-import { alternativesOf } from "./conditions.js";
+import { alternativesOf, comparedNames } from "./conditions.js";
 import { pairsOf } from "./pairs.js";
-import { answerNames, cellText, headOf, textOf, valueOf } from "./values.js";
+import { answerNames, cellText, isFault, isFlawless, textOf, valueOf } from "./values.js";
+
+/** The measures of the first table: those of the answers and of the goals. */
+export function firstNames(runs: readonly Run[]): string[] {
+  const own = runs.flatMap(answerNames);
+  const goals = runs.flatMap(({ record }) => goalsOf(record).map(({ measure }) => measure));
+  return [...new Set([...own, ...comparedNames(runs, own), ...goals])].filter((name) =>
+    runs.some((run) => valueOf(run, name) !== undefined),
+  );
+}
+
+/** @param trials undefined where the runs differ in their number */
+export function meansCaption(trials: number | undefined): string {
+  return trials === 1
+    ? "Values of one trial"
+    : `Means over ${trials ?? "the"} trials, ± half of the 95 % interval`;
+}
 
 export function rankingTable(all: readonly Run[]): Table | undefined {
   const runs = all.filter(({ trials }) => trials.length > 0);
-  const names = [...new Set(runs.flatMap(answerNames))];
-  const main = names[0];
-  if (main === undefined) return undefined;
+  const names = firstNames(runs);
+  if (names.length === 0) return undefined;
+  const [only] = runs;
+  if (only !== undefined && runs.length === 1) {
+    return {
+      caption: meansCaption(only.trials.length),
+      columns: figureColumns("Measure", "Mean"),
+      rows: names.map((name) => [headOf(textOf(only.record, name)), cellText(only, name)]),
+    };
+  }
   const isSized = new Set(runs.map(({ record }) => record.scenario.nodes)).size > 1;
   const committee = committeeColumns(runs);
+  const counts = new Set(runs.map(({ trials }) => trials.length));
+  const [count] = counts.size === 1 ? counts : [];
   const isNamed = runs.some(({ record }) => goalsOf(record).length > 0);
   return {
-    caption: "Means over the trials, ± half of the 95 % interval",
+    caption: meansCaption(count),
     columns: [
       { title: "Run", align: "left" },
       ...names.map((name) => ({
@@ -28,26 +54,17 @@ export function rankingTable(all: readonly Run[]): Table | undefined {
       ...(isNamed ? [{ title: "Goals", align: "left" as const }] : []),
       ...committee.map((title) => ({ title, align: "right" as const })),
       ...(isSized ? [{ title: "Nodes", align: "right" as const }] : []),
-      { title: "Trials", align: "right" },
+      ...(count === undefined ? [{ title: "Trials", align: "right" as const }] : []),
     ],
-    rows: ordered(runs, main).map((run) => [
+    rows: ordered(runs).map((run) => [
       run.label,
-      ...names.map((name) => valueCell(run, name)),
+      ...names.map((name) => cellText(run, name)),
       ...(isNamed ? [goalsText(run)] : []),
       ...(committee.length > 0 ? committeeCells(run) : []),
       ...(isSized ? [run.record.scenario.nodes.toLocaleString("en")] : []),
-      String(run.trials.length),
+      ...(count === undefined ? [String(run.trials.length)] : []),
     ]),
   };
-}
-
-/** Without a crash that lasts nobody can know of one: "no crash" or "returned", not "never". */
-function valueCell(run: Run, name: string): string {
-  const isCrash = name === "allKnow" || name === "firstKnows";
-  const detection = isCrash && valueOf(run, name)?.mean === null ? detectionOf(run) : undefined;
-  return detection === undefined || detection.outage === "lasting"
-    ? cellText(run, name)
-    : detectionTime(detection, "allMs");
 }
 
 function goalsText({ record }: Run): string {
@@ -62,23 +79,18 @@ export function isOrdered(runs: readonly Run[]): boolean {
   return runs.length > 1 && pairsOf(runs).length === 0 && alternativesOf(runs).length === 1;
 }
 
-/** Runs without a fault first, each group by the first measure. Runs that are compared two by two stay neighbours. */
-function ordered(runs: readonly Run[], main: string): readonly Run[] {
+/** Runs that compete stand together: those without a fault first, then by the first measure. Pairs stay neighbours. */
+function ordered(runs: readonly Run[]): readonly Run[] {
   if (pairsOf(runs).length > 0) return runs;
-  const sign = textOf(runs[0]!.record, main).better === "higher" ? -1 : 1;
-  const place = (run: Run): number => {
-    const mean = valueOf(run, main)?.mean ?? null;
-    return mean === null ? Infinity : sign * mean;
-  };
-  return runs.toSorted((a, b) => {
-    const order = Number(hasFault(a)) - Number(hasFault(b));
-    return order !== 0 || place(a) === place(b) ? order : place(a) - place(b);
+  return alternativesOf(runs).flatMap((group) => {
+    const [main = ""] = comparedNames(group, answerNames(group[0]!));
+    return group.toSorted(
+      (a, b) =>
+        Number(hasFault(a)) - Number(hasFault(b)) || placeOf(a, main) - placeOf(b, main) || 0,
+    );
   });
 }
 
-/** A false alarm, a missed node: the answer names a run with one only when all have some. */
 function hasFault(run: Run): boolean {
-  return answerNames(run).some(
-    (name) => textOf(run.record, name).none !== undefined && valueOf(run, name)?.mean !== 0,
-  );
+  return answerNames(run).some((name) => isFault(run, name) && !isFlawless(run, name));
 }

@@ -6,11 +6,13 @@ import type {
   Summary,
   TrialRecord,
 } from "../../../records/run/record.js";
+import { cutShort } from "../../../records/run/trial-end.js";
 import { formatCount, formatNodes, trimmed } from "../../../shared/units.js";
 import { printable } from "../../escape.js";
 import { formatValue } from "../../format.js";
+import { limitOf, type Measured } from "./values.js";
 
-export interface Run {
+export interface Run extends Measured {
   readonly record: RunRecord;
   /** Place in the report; decides colour, dash and marker in every chart. */
   readonly index: number;
@@ -28,8 +30,19 @@ export function prepareRuns(given: readonly RunRecord[]): Run[] {
   const labels = uniqueLabels(records.map(({ scenario }) => scenario));
   return records.map((record, index) => {
     const arm = record.arms.find(({ trials }) => trials.length > 0);
-    return { record, index, label: labels[index]!, arm, trials: arm?.trials ?? [] };
+    const trials = arm?.trials ?? [];
+    const cut = cutShort(record);
+    const limit = cut && limitOf(record.scenario, cut.end);
+    return { record, index, label: labels[index]!, arm, trials, limit, outage: outageOf(trials) };
   });
+}
+
+/** What happened to the nodes that a detector tracks. One trial in which some went down is enough. */
+function outageOf(trials: readonly TrialRecord[]): Run["outage"] {
+  const down = trials.map(({ series }) => series.measures?.["subjectsDown"]);
+  if (down.some((counts) => counts === undefined)) return undefined;
+  if (down.some((counts) => counts!.at(-1) !== 0)) return "lasting";
+  return down.some((counts) => counts!.some((count) => (count ?? 0) > 0)) ? "returned" : "none";
 }
 
 /**
@@ -63,12 +76,6 @@ export function speedupOf({ record }: Run): RunRecord["comparison"]["speedup"] {
   return record.agreement.digestsEqual === false ? null : record.comparison.speedup;
 }
 
-/** Simulated time of a step of an event clock's series; null where no trial has two steps. */
-export function stepMsOf({ trials }: Run): number | null {
-  const [from, to] = trials[0]?.series.time ?? [];
-  return from === undefined || to === undefined ? null : to - from;
-}
-
 /** What a rumor that reached few cost is no bargain. */
 const WHOLE_COVERAGE = 0.99;
 
@@ -95,7 +102,8 @@ export function isProgram(run: Run): boolean {
 }
 
 /** true for a model that watches or serves and spreads no rumor: all nodes are "covered" at once, which says nothing. */
-export function spreadsNothing({ trials }: Run): boolean {
+export function spreadsNothing({ trials, record }: Run): boolean {
+  if (record.scenario.omitted?.includes("timeTo50") === true) return true;
   // A rumor has one informed node at its start; here there are all, or none until the first step has been counted.
   return (
     trials.length > 0 &&

@@ -22,17 +22,19 @@ import { type Facts } from "../../facts.js";
 import { growthOf } from "./growth.js";
 import { byLength, ofGroup } from "./lengths.js";
 import type { Pictures } from "./picture-data.js";
-import { spreadsNothing, type Run } from "./runs.js";
+import { detects, spreadsNothing, type Run } from "./runs.js";
 import { networkSection } from "./network-section.js";
 import { pictureSection } from "./picture-section.js";
 import { trySection, type OwnModule } from "./try-section.js";
 import { viewsSection } from "../views/document.js";
 import { sweepsOf } from "./sweeps.js";
 import type { Table } from "../../table.js";
-import { backendTable, costTable, metricsTable, spreadTable } from "./tables.js";
+import { backendTable, costTable, detailTable, metricsTable, spreadTable } from "./tables.js";
 import { shownTradeOffs } from "./trade-off.js";
 import { isOrdered, rankingTable } from "./ranking.js";
 import { areSeriesLeftOut } from "./series.js";
+import { asSentence } from "../../format.js";
+import { trialTime } from "./speed.js";
 import { hasBothBackends } from "./status.js";
 import { environmentOf, settingsOf } from "./facts.js";
 
@@ -65,7 +67,7 @@ export function sectionsOf(
     ...section(
       "ranking",
       ["Results", isOrdered(runs) ? "Results, best first" : "Results"],
-      table(rankingTable(runs)),
+      [...table(rankingTable(runs)), ...(runs.length === 1 ? table(detailTable(runs[0]!)) : [])],
     ),
     ...changesSection(runs),
     // The next two answer questions about many runs, and are empty for few.
@@ -187,12 +189,16 @@ function backendsSection(runs: readonly Run[]): Section[] {
   const differing = runs.filter(({ record }) => record.agreement.digestsEqual === false);
   const names = differing.map(({ label }) => label).join(", ");
   const isCompared = runs.some(({ record }) => record.arms.length > 1);
+  const time = trialTime(runs);
   const title = isCompared ? "WASM beside TypeScript" : "How long this machine simulated";
   return section(
     "backends",
     ["Speed", title],
     [
-      text("These are times of the simulator, not of the protocol.", "lead"),
+      text(
+        `These are times of the simulator, not of the protocol. ${time === "" ? "" : asSentence(`${time}.`)}`.trim(),
+        "lead",
+      ),
       ...(names === ""
         ? []
         : [
@@ -236,6 +242,13 @@ function methodOf(runs: readonly Run[]): string[] {
     isCompared ? "The speed-up compares the trials of both backends with the same seed." : "",
     isTraced
       ? "Load, hops and picture come from one more trial, which is traced and not timed. Its digest equals that of the timed trial with the same seed."
+      : "",
+    runs.some(
+      (run) =>
+        detects(run) &&
+        Number(run.record.scenario.parameters["subjects"]) < run.record.scenario.nodes - 1,
+    )
+      ? "A failure detector's model watches only some nodes (the parameter subjects), and scales its rates to all nodes."
       : "",
     "Times can be compared only within one class of environment.",
   ];

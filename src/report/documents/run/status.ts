@@ -3,7 +3,7 @@ import type { RunRecord } from "../../../records/run/record.js";
 import { plural } from "../../format.js";
 import type { Run } from "./runs.js";
 
-/** "4 runs, all complete; both backends ended every trial in the same state." */
+/** "4 runs, all complete; both backends gave equal digests." */
 export function statusText(runs: readonly Run[]): string {
   if (runs.length === 0) return "No record of a run was given; hearsay run demo writes four.";
   const partial = runs.filter(({ record }) => record.status === "partial");
@@ -23,7 +23,7 @@ export function statusText(runs: readonly Run[]): string {
     differing.length > 0
       ? `; WRONG OUTPUT: the backends' digests differ in ${names(differing)}`
       : compared.length > 0
-        ? `; both backends ended every trial${compared.length < runs.length ? ` of ${names(compared)}` : ""} in the same state (equal digests)`
+        ? `; both backends gave equal digests${compared.length < runs.length ? ` in ${names(compared)}` : ""}`
         : runs.every(({ record }) => !hasBothBackends(record))
           ? "; one backend ran, so there was nothing to compare"
           : "";

@@ -1,19 +1,23 @@
 /** The tables of a report, as data: the page and the Markdown summary show the same ones. */
 import type { Summary } from "../../../records/run/record.js";
+import { COVERAGE_PERCENTS, timeToName } from "../../../simulator/metrics/coverage.js";
+import { COMMON_MEASURES, measurePhrase } from "../../../simulator/metrics/measures.js";
 import { possibleInterval } from "../../../simulator/metrics/summary.js";
 import { formatCount } from "../../../shared/units.js";
 import { formatMean, formatValue, type Format } from "../../format.js";
-import { describeMetric, milestoneName, milestonesOf } from "../../metrics.js";
-import { isProgram, meanOf, speedupOf, spreadsNothing, summaryOf, type Run } from "./runs.js";
-import { isReplaced, metricText } from "./values.js";
+import { capitalised, formatOf, headOf, unitText } from "../../measure-words.js";
+import { isProgram, meanOf, speedupOf, summaryOf, type Run } from "./runs.js";
+import { cellText, missingText, OF_MACHINE, shownNames, textOf, valueOf } from "./values.js";
 import { figureColumns, type Table } from "../../table.js";
+import { firstNames } from "./ranking.js";
 import { hasBothBackends } from "./status.js";
 
 /** Rounds or times to shares of the nodes, for the runs of one kind of clock. */
 export function spreadTable(runs: readonly Run[], clock: "round" | "event"): Table {
   const own = runs.filter(({ record }) => record.scenario.clock.kind === clock);
-  const names = own.flatMap(({ arm }) => Object.keys(arm?.summary ?? {}));
-  const percents = milestonesOf(names.filter((name) => name.startsWith(milestonePrefix(clock))));
+  const percents = COVERAGE_PERCENTS.filter((percent) =>
+    own.some((run) => summaryOf(run, timeToName(clock, percent)) !== undefined),
+  );
   const format = clock === "round" ? "number" : "duration";
   const unit = clock === "round" ? "Rounds" : "Simulated time";
   return {
@@ -27,7 +31,7 @@ export function spreadTable(runs: readonly Run[], clock: "round" | "event"): Tab
     rows: own.map((run) => [
       run.label,
       ...percents.map((percent) =>
-        spreadText(run, summaryOf(run, milestoneName(clock, percent)), format),
+        spreadText(run, summaryOf(run, timeToName(clock, percent)), format),
       ),
       formatValue(meanOf(run, "coverage"), "percent"),
       formatCount(run.trials.length),
@@ -36,14 +40,10 @@ export function spreadTable(runs: readonly Run[], clock: "round" | "event"): Tab
   };
 }
 
-function milestonePrefix(clock: "round" | "event"): string {
-  return clock === "round" ? "roundsTo" : "latencyMsTo";
-}
-
-/** What a run that was cut short has not reached, it might have. */
-function spreadText({ record, trials }: Run, summary: Summary | undefined, format: Format): string {
-  const text = meanText(summary, format, trials.length);
-  return text === "never" && record.status === "partial" ? "not yet" : text;
+/** A share that a short trial did not reach, a longer one might have. */
+function spreadText(run: Run, summary: Summary | undefined, format: Format): string {
+  const text = meanText(summary, format, run.trials.length);
+  return text === "never" ? missingText(run, "timeTo100") : text;
 }
 
 /** "17.2 ± 0.3", and in how many trials where some never got there. */
@@ -58,19 +58,19 @@ type Cost = readonly [title: string, cell: (run: Run) => string];
 
 const metricCost = (title: string, name: string, format?: Format): Cost => [
   title,
-  (run) => formatValue(meanOf(run, name), format ?? describeMetric(name).format),
+  (run) => formatValue(meanOf(run, name), format ?? formatOf(textOf(run.record, name))),
 ];
 
 const COPY_COSTS: readonly Cost[] = [
-  metricCost("Copies per node", "messagesPerNode"),
+  metricCost("Rumor messages per node", "messagesPerNode"),
   metricCost("Redundant per node", "redundancy"),
   metricCost("Bytes per node", "bytesPerNode"),
-  metricCost("Copies sent", "messages", "count"),
+  metricCost("Rumor messages", "messages", "count"),
   metricCost("Requests", "requests", "count"),
   metricCost("Lost", "lost", "count"),
 ];
 
-/** Beside a program, the copies and requests of a model count together. */
+/** Where a run has no rumor, or is a program, messages with and without a rumor count together. */
 const MESSAGE_COSTS: readonly Cost[] = [
   [
     "Messages per node",
@@ -78,7 +78,6 @@ const MESSAGE_COSTS: readonly Cost[] = [
   ],
   metricCost("Bytes per node", "bytesPerNode"),
   ["Messages sent", (run) => formatValue(allMessages(run, 1), "count")],
-  metricCost("Lost", "lost", "count"),
 ];
 
 function allMessages(run: Run, per: number): number | null {
@@ -86,17 +85,12 @@ function allMessages(run: Run, per: number): number | null {
   return copies === null ? null : (copies + (meanOf(run, "requests") ?? 0)) / per;
 }
 
-/** Labels of a program's metrics; "" leaves one out. */
-const OF_PROGRAMS: Readonly<Record<string, string>> = {
-  messagesPerNode: "Messages that a node sends",
-  messages: "Messages, all nodes",
-  lost: "Messages lost on the way, all nodes",
-  requests: "",
-  redundancy: "",
-};
-
 export function costTable(runs: readonly Run[]): Table {
-  const costs = runs.some(isProgram) ? MESSAGE_COSTS : COPY_COSTS;
+  const costs = runs.some(
+    (run) => isProgram(run) || run.record.scenario.omitted?.includes("messages"),
+  )
+    ? MESSAGE_COSTS
+    : COPY_COSTS;
   const hasTop = runs.some(({ record }) => record.observed?.load.topShare !== undefined);
   const hasZones = runs.some((run) => meanOf(run, "crossDcBytes") !== null);
   return {
@@ -119,7 +113,7 @@ export function costTable(runs: readonly Run[]): Table {
       ...(hasTop ? [formatValue(run.record.observed?.load.topShare, "percent")] : []),
       ...(hasZones
         ? ["crossDcBytes", "crossDcShare", "crossRackBytes"].map((name) =>
-            formatValue(meanOf(run, name), describeMetric(name).format),
+            formatValue(meanOf(run, name), formatOf(textOf(run.record, name))),
           )
         : []),
     ]),
@@ -140,7 +134,7 @@ export function backendTable(runs: readonly Run[]): Table {
       "Same state",
       "Pairs",
       "Workers",
-      "Bytes per node",
+      "Memory per node",
     ),
     rows: runs.map((run) => {
       const { arms, agreement } = run.record;
@@ -175,31 +169,61 @@ function agreementText(digestsEqual: boolean | null): string {
   return digestsEqual ? "yes" : "NO, digests differ";
 }
 
-/** Every metric of one run; what both backends share stands once, times per backend. */
+/** Common measures that are worth a row beside those of a model. */
+const OF_ALL = [
+  "timeTo99",
+  "timeTo100",
+  "bytesPerNode",
+  "crossDcBytes",
+  "crossDcShare",
+  "crossRackShare",
+  "joulesPerNode",
+];
+const isCommon = (name: string): boolean =>
+  COMMON_MEASURES.some((measure) => measure.name === name);
+
+/** The model's own measures that the first table does not have. */
+export function detailTable(run: Run): Table {
+  const { measures = {} } = run.record;
+  const first = firstNames([run]);
+  const own = shownNames(run).filter(
+    (name) =>
+      (OF_ALL.includes(name) || (Object.hasOwn(measures, name) && !isCommon(name))) &&
+      !first.includes(name),
+  );
+  const isTold = (name: string): boolean =>
+    valueOf(run, name)!.mean !== null && valueOf(run, name)!.max !== 0;
+  return {
+    caption: "Other measures of this run, without those that are 0",
+    columns: figureColumns("Other measures", "Mean"),
+    rows: own.filter(isTold).map((name) => [headOf(textOf(run.record, name)), cellText(run, name)]),
+  };
+}
+
+/** Every measure that means something for a run; what both backends share stands once, times per backend. */
 export function metricsTable(run: Run): Table {
-  const timed = new Set(["elapsedMs", "nsPerNodeRound"]);
-  // Of a rumor that does not exist.
-  const untold = new Set(spreadsNothing(run) ? ["coverage", "residue"] : []);
-  const rows: string[][] = [];
-  for (const arm of run.record.arms) {
-    for (const [name, summary] of Object.entries(arm.summary)) {
-      const isTime = timed.has(name);
-      if ((!isTime && arm !== run.arm) || isReplaced(run, name) || untold.has(name)) continue;
-      const { label: usual, format } = metricText(run.record, name);
-      const label = (isProgram(run) ? OF_PROGRAMS[name] : undefined) ?? usual;
-      if (label === "") continue;
-      const suffix = isTime ? `, ${arm.backend === "wasm" ? "WASM" : "TypeScript"}` : "";
-      const { count, mean, stddev, min, p50, p90, p99, max } = summary;
-      const [low, high] = possibleInterval(summary, format === "percent");
-      rows.push([
-        `${label}${suffix}`,
-        ...[mean, low, high, stddev, min, p50, p90, p99, max].map((value) =>
-          formatValue(value, format),
-        ),
-        formatCount(count),
-      ]);
-    }
-  }
+  const rowOf = (of: Run, name: string, suffix = ""): string[] => {
+    const measure = textOf(run.record, name);
+    const summary = valueOf(of, name)!;
+    const { count, mean, stddev, min, p50, p90, p99, max } = summary;
+    const [low, high] = possibleInterval(summary, measure.unit === "share");
+    return [
+      `${capitalised(measurePhrase(measure))}${suffix}`,
+      ...[mean, low, high, stddev, min, p50, p90, p99, max].map((value) =>
+        value === null ? "–" : unitText(measure, value),
+      ),
+      formatCount(count),
+      name,
+    ];
+  };
+  const rows = [
+    ...shownNames(run).flatMap((name) => (OF_MACHINE.includes(name) ? [] : [rowOf(run, name)])),
+    ...run.record.arms.flatMap((arm) =>
+      OF_MACHINE.filter((name) => name in arm.summary).map((name) =>
+        rowOf({ ...run, arm }, name, `, ${arm.backend === "wasm" ? "WASM" : "TypeScript"}`),
+      ),
+    ),
+  ];
   return {
     caption: `${run.label}: every metric over its trials`,
     columns: figureColumns(
@@ -214,6 +238,7 @@ export function metricsTable(run: Run): Table {
       "p99",
       "Max",
       "Trials",
+      "Name in goals",
     ),
     rows,
   };

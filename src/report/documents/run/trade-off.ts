@@ -1,7 +1,7 @@
 /** Speed against cost: time to 99.9 % of the nodes, bytes a node sends, share that was missed. */
-import { milestoneName } from "../../metrics.js";
+import { timeToName } from "../../../simulator/metrics/coverage.js";
 import { meanOf, summaryOf, type Run } from "./runs.js";
-import { answerNames } from "./values.js";
+import { alternativesOf } from "./conditions.js";
 
 export interface TradeOffPoint {
   readonly run: Run;
@@ -28,15 +28,9 @@ export const TRADE_OFF_PERCENT = 99.9;
 /** Runs on more sizes than this are a matter of growth. */
 const SHOWN_MAX = 2;
 
-/** One for each number of nodes, kind of clock, rate of loss and question that enough runs share; the largest first. */
+/** One for each group of enough runs that compete; the largest first. */
 export function shownTradeOffs(runs: readonly Run[]): TradeOff[] {
-  const groups = new Map<string, Run[]>();
-  for (const run of runs.filter(({ trials }) => trials.length > 0)) {
-    const { nodes, clock, network } = run.record.scenario;
-    const key = `${clock.kind} ${nodes} ${network["lossRatio"] ?? 0} ${answerNames(run)[0]}`;
-    groups.set(key, [...(groups.get(key) ?? []), run]);
-  }
-  return [...groups.values()]
+  return alternativesOf(runs.filter(({ trials }) => trials.length > 0))
     .flatMap((group) => tradeOff(group) ?? [])
     .sort((a, b) => b.points.length - a.points.length)
     .slice(0, SHOWN_MAX);
@@ -60,7 +54,7 @@ function tradeOff(runs: readonly Run[]): TradeOff | undefined {
 }
 
 function timeOf(run: Run, clock: "round" | "event"): number | null {
-  const summary = summaryOf(run, milestoneName(clock, TRADE_OFF_PERCENT));
+  const summary = summaryOf(run, timeToName(clock, TRADE_OFF_PERCENT));
   return summary !== undefined && summary.count === run.trials.length ? summary.mean : null;
 }
 

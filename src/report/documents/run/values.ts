@@ -1,16 +1,13 @@
-/** The measures of a run as its page speaks of them: names of the answer, values with their intervals, words. */
-import type { Arm, RunRecord, Summary } from "../../../records/run/record.js";
-import {
-  measurePhrase,
-  measureValues,
-  SHARED_MEASURES,
-  type Measure,
-} from "../../../simulator/metrics/measures.js";
+/** The measures of a run as a report shows them: which ones answer, their values with intervals, and their words. */
+import type { Arm, RunRecord, ScenarioRecord, Summary } from "../../../records/run/record.js";
+import { roundsToTry } from "../../../records/run/trial-end.js";
+import { undeclaredAnswers } from "../../../simulator/metrics/answer.js";
+import type { Measure } from "../../../simulator/metrics/common.js";
+import { measureValues, storedTime } from "../../../simulator/metrics/measures.js";
+import { measureIn } from "../../../simulator/metrics/stored.js";
 import { possibleInterval, summarize } from "../../../simulator/metrics/summary.js";
-import { formatRounded, formatValue, type Format } from "../../format.js";
-import { formatOf, meanWords } from "../../measure-words.js";
-import { describeMetric } from "../../metrics.js";
-import { detects, spreadsNothing, type Run } from "./runs.js";
+import { formatRounded, formatValue } from "../../format.js";
+import { formatOf, labelOf, meanWords, unitText } from "../../measure-words.js";
 
 /** What has summaries of measures: a run, or one combination of a sweep. */
 export interface Measured {
@@ -18,69 +15,119 @@ export interface Measured {
   readonly record: Pick<RunRecord, "scenario" | "status" | "measures" | "arms">;
   readonly arm: Pick<Arm, "summary"> | undefined;
   readonly trials: { readonly length: number };
+  /** Where the round limit ended a trial. */
+  readonly limit?: Limit | undefined;
+  /** Of a detector: "none" where no tracked node went down, "returned" where all came back. */
+  readonly outage?: "lasting" | "returned" | "none" | undefined;
 }
 
-/** Where a scenario names no answer. */
-const OF_DETECTORS = ["allKnow", "falseAlarmsPerNodeHour", "bytesPerNodeSecond"];
-const OF_RUMORS = ["timeTo99", "messagesPerNode"];
-/** Of a model with figures of its own, as many as a sentence takes. */
-const OWN_MAX = 2;
+export interface Limit {
+  /** "260 s", "20 rounds". */
+  readonly end: string;
+  /** A limit that is long enough; undefined where the trial had that length already. */
+  readonly tryMaxRounds: number | undefined;
+}
 
-/** Measures that the run is judged by, the weightiest first; only those that it has. */
-export function answerNames(run: Run): string[] {
+/** A time of a trial's series, with its unit. */
+export function timeText({ clock }: ScenarioRecord, time: number): string {
+  return unitText({ unit: clock.kind === "event" ? "ms" : "rounds" }, time);
+}
+
+/** @param end of a trial that the round limit ended, in the unit of its series */
+export function limitOf(scenario: ScenarioRecord, end: number): Limit {
+  const { stop } = scenario;
+  const isShort = stop !== undefined && stop.maxRounds < stop.neededRounds;
+  return { end: timeText(scenario, end), tryMaxRounds: isShort ? roundsToTry(stop) : undefined };
+}
+
+/** Measures of the simulator's own speed. */
+export const OF_MACHINE: readonly string[] = ["elapsedMs", "nsPerNodeRound"];
+
+/** Measures that the run is judged by, the most important first; only those that mean something for it. */
+export function answerNames(run: Measured): string[] {
+  const { answer = oldAnswer(run), omitted = [] } = run.record.scenario;
+  return answer.filter((name, at) => {
+    // Behind other measures these ask for the table of the simulator's speed.
+    if (at > 0 && OF_MACHINE.includes(name)) return false;
+    const value = valueOf(run, name);
+    return value !== undefined && (value.mean !== null || !omitted.includes(name));
+  });
+}
+
+/** Of an old record whose protocol is not built in. */
+function oldAnswer(run: Measured): readonly string[] {
   const { scenario, measures = {} } = run.record;
-  const own = Object.keys(measures).slice(0, OWN_MAX);
-  const byDefault = detects(run) ? OF_DETECTORS : spreadsNothing(run) ? own : OF_RUMORS;
-  const named = scenario.answer ?? byDefault;
-  return named.filter((name) => valueOf(run, name) !== undefined);
+  const isDetector = valueOf(run, "falseAlarmsPerNodeHour") !== undefined;
+  const names = isDetector ? ["allKnow", "falseAlarmsPerNodeHour"] : Object.keys(measures);
+  const own = names.map((name) => textOf(run.record, name));
+  const { calm, crash = calm } = undeclaredAnswers(own, scenario.endless === true);
+  const hasCrash = isDetector ? run.outage !== "none" : "outages" in scenario.network;
+  return hasCrash ? crash : calm;
 }
 
-/** What a measure means, from the record where its model alone has it. */
-export function textOf({ measures = {} }: Pick<RunRecord, "measures">, name: string): Measure {
-  const own = Object.hasOwn(measures, name) ? measures[name] : undefined;
-  if (own !== undefined) return { name, ...withoutGaps(own) };
-  const shared = SHARED_MEASURES.get(name);
-  return shared ?? { name, unit: "number", meaning: describeMetric(name).label.toLowerCase() };
+/** The measures that tables show, in the order of the record. A figure that is no measure stays in the record and the CSV. */
+export function shownNames(run: Measured): string[] {
+  const { scenario } = run.record;
+  const { omitted = [] } = scenario;
+  const names = Object.keys(run.arm?.summary ?? {});
+  const derived = [
+    "timeTo100",
+    "timeTo99_9",
+    "timeTo99",
+    "timeTo90",
+    "timeTo50",
+    ...Object.keys(run.record.measures ?? {}),
+  ];
+  return [...new Set([...answerNames(run), ...names, ...derived])].filter(
+    (name) =>
+      measureIn(run.record, name) !== undefined &&
+      valueOf(run, name) !== undefined &&
+      (!omitted.includes(name) || answerNames(run).includes(name)),
+  );
 }
 
-/** An optional field that is missing, not undefined. */
-function withoutGaps(text: NonNullable<RunRecord["measures"]>[string]): Omit<Measure, "name"> {
-  return Object.fromEntries(
-    Object.entries(text).filter(([, value]) => value !== undefined),
-  ) as unknown as Omit<Measure, "name">;
+/** What a measure means, in the unit of the run's clock. A name that the record does not explain stands for itself. */
+export function textOf(record: Pick<RunRecord, "scenario" | "measures">, name: string): Measure {
+  return measureIn(record, name) ?? { name, unit: "number", meaning: name };
 }
 
-/** Over the trials; undefined where the run does not have the measure. Records from before its name have what it is made from. */
+/** Over the trials; undefined where the run does not have the measure. Old records have what it is made from. */
 export function valueOf(run: Measured, name: string): Summary | undefined {
   const summary = run.arm?.summary ?? {};
-  const stored = (key: string): Summary | undefined =>
-    Object.hasOwn(summary, key) ? summary[key] : undefined;
-  if (stored(name) !== undefined) return stored(name);
-  const percent = /^timeTo(.+)$/.exec(name)?.[1];
-  if (percent !== undefined) {
-    const isRound = run.record.scenario.clock.kind === "round";
-    return stored(`${isRound ? "roundsTo" : "latencyMsTo"}${percent}`);
-  }
-  const values = measureValues(run.record, name);
-  return values.some((value) => value !== null) ? summarize(values) : undefined;
+  const stored = [name, storedTime(name, run.record.scenario.clock.kind)].find(
+    (key) => key !== undefined && Object.hasOwn(summary, key),
+  );
+  if (stored !== undefined) return summary[stored];
+  const measure = measureIn(run.record, name);
+  if (measure?.from === undefined || !Object.hasOwn(summary, measure.from)) return undefined;
+  const values = measureValues(run.record, measure);
+  return values.length > 0 ? summarize(values) : undefined;
 }
 
-/** "13.5 rounds", "7.9 s", "319 B/s": as exact as the interval allows. */
+export function meanOf(run: Measured, name: string): number | null {
+  return valueOf(run, name)?.mean ?? null;
+}
+
+/** Why the trials of a run give a measure no value: "never", "not within 260 s", "no crash". */
+export function missingText(run: Measured, name: string): string {
+  const { otherwise, needs, unit, never } = textOf(run.record, name);
+  if (run.record.status === "partial") return "not yet";
+  if (otherwise !== undefined) return "none";
+  if (needs !== undefined && run.outage === "none") return "no crash";
+  if (needs === "crash" && run.outage === "returned") return "returned";
+  if (run.record.scenario.omitted?.includes(name) === true) return "–";
+  if (unit !== "ms" && unit !== "rounds" && never === undefined) return "no value";
+  return run.limit === undefined ? "never" : `not within ${run.limit.end}`;
+}
+
+/** "13.5 rounds", "7.9 s", "319 B/s", or why there is no value. */
 export function valueText(run: Measured, name: string): string {
   const value = valueOf(run, name);
-  if (value === undefined || value.mean === null) return "never";
-  return meanWords(textOf(run.record, name), value, run.record.scenario.clock.kind).join("");
+  if (value === undefined || value.mean === null) return missingText(run, name);
+  return meanWords(textOf(run.record, name), value)[0];
 }
 
-/** With three digits, whatever the interval is: for two values whose ratio stands beside them. */
-export function plainText(run: Measured, name: string): string {
-  const mean = valueOf(run, name)?.mean ?? null;
-  if (mean === null) return "never";
-  const value = { mean, ci95: [null, null] as [null, null] };
-  return meanWords(textOf(run.record, name), value, run.record.scenario.clock.kind).join("");
-}
-
-/** "in 3 of 5 trials" where the others never came to it; else "". */
+/** "in 3 of 5 trials" where the others have no value; else "". */
 export function someTrials(run: Measured, name: string): string {
   const value = valueOf(run, name);
   return value !== undefined && value.mean !== null && value.count < run.trials.length
@@ -92,71 +139,71 @@ export function someTrials(run: Measured, name: string): string {
 export function cellText(run: Measured, name: string): string {
   const value = valueOf(run, name);
   if (value === undefined) return "–";
-  if (value.mean === null) return run.record.status === "partial" ? "not yet" : "never";
-  const [low, high] = value.ci95;
-  const half = low === null || high === null ? null : (high - low) / 2;
+  if (value.mean === null) return missingText(run, name);
   const measure = textOf(run.record, name);
-  const format = formatOf(measure, run.record.scenario.clock.kind);
-  const [text, reach] = formatRounded(value.mean, half, format);
+  const [text, reach] = meanWords(measure, value);
   const some = value.count < run.trials.length ? ` (${value.count} of ${run.trials.length})` : "";
+  const [low, high] = value.ci95;
   const [from, to] = possibleInterval(value, measure.unit === "share");
-  const [, unit] = meanWords(measure, value, run.record.scenario.clock.kind);
-  if (from === low && to === high) {
-    // "Bytes a second" is what the column is called.
-    return `${text}${reach === "" ? "" : ` ± ${reach}`}${unit === "/s" ? "" : unit}${some}`;
-  }
+  if (from === low && to === high) return `${text}${reach === "" ? "" : ` ± ${reach}`}${some}`;
+  const format = formatOf(measure);
   const [least, most] = [from, to].map((end) =>
-    end === 0 || end === 1 ? formatValue(end, format) : formatRounded(end ?? 0, half, format)[0],
+    end === 0 || end === 1
+      ? formatValue(end, format)
+      : formatRounded(end ?? 0, (high! - low!) / 2, format)[0],
   );
   return `${text} (${least} to ${most})${some}`;
 }
 
-/** "1 copy", not "1 copies". */
-const ONE = (_: string, before: string, noun: string): string =>
-  `# ${before}${noun === "copie" ? "copy" : noun}`;
+/** Words of `says` that change after the value 1. */
+const SINGULARS: readonly (readonly [RegExp, string])[] = [
+  [/(# (?:\w+ )?)copies\b/, "$1copy"],
+  [/(# (?:\w+ )?(?:alarm|message|notification|version|alert|update|verdict|slot|write))s\b/, "$1"],
+  [/(# (?:slot|write)) are\b/, "$1 is"],
+];
 
-/** "all nodes know of a crash after 7.9 s"; with `value` in the place of the run's own. */
-export function saying(run: Measured, name: string, value = valueText(run, name)): string {
+/** "all nodes know of a crash after 7.9 s"; with `value` in place of the run's own. */
+export function saying(run: Measured, name: string, value?: string, isFirst = false): string {
   const measure = textOf(run.record, name);
-  if (value === "never") return measure.never ?? `${measurePhrase(measure)}: never`;
-  const says = measure.says ?? `${measurePhrase(measure)}: #`;
-  const words =
-    value === "1" ? says.replace(/^# (.*?)(alarm|copie|notification|version)s/, ONE) : says;
-  return words.replace("#", () => value);
+  if (value === undefined && meanOf(run, name) === null) return missingSaying(run, measure);
+  const text = value ?? valueText(run, name);
+  const says = (isFirst ? measure.leads : undefined) ?? measure.says ?? `${labelOf(measure)}: #`;
+  const words = /^1(?:\.0+)?$/.test(text)
+    ? SINGULARS.reduce((all, [many, one]) => all.replace(many, one), says)
+    : says;
+  return words.replace("#", () => text);
+}
+
+/** A trial that was too short never supports the word "never". */
+function missingSaying(run: Measured, measure: Measure): string {
+  const why = missingText(run, measure.name);
+  const { end, tryMaxRounds } = run.limit ?? {};
+  if (why === "none") return measure.otherwise!;
+  if (why === "no crash" || why === "–")
+    return `no node ${measure.needs === "return" ? "returns" : "crashes"}`;
+  if (why === "returned") return "the nodes that went down have returned";
+  if (why === "never" && measure.never !== undefined) return measure.never;
+  if (why !== `not within ${end}`) return `${labelOf(measure)}: ${why}`;
+  if (tryMaxRounds !== undefined)
+    return `${labelOf(measure)}: ${why}; try --max-rounds ${tryMaxRounds}`;
+  return measure.never === undefined
+    ? `${labelOf(measure)}: ${why}`
+    : `${measure.never} within ${end}`;
 }
 
 /** What a run pays, beside what it reaches. */
-export function isCost(name: string, { unit }: Pick<Measure, "unit">): boolean {
-  return unit === "bytes" || unit === "bytes/s" || /^(?:messages|joules)/.test(name);
+export function isCost({ name, unit }: Pick<Measure, "name" | "unit">): boolean {
+  return ["bytes", "bytes/s", "joules"].includes(unit) || name === "messagesPerNode";
 }
 
-/** Column heads and axes: "Time from a crash until all nodes know of it". */
-export function headOf(measure: Measure): string {
-  const phrase = measurePhrase(measure);
-  return phrase.charAt(0).toUpperCase() + phrase.slice(1);
+/** Whether the measure counts faults: false alarms, nodes that were missed. */
+export function isFault(run: Measured, name: string): boolean {
+  return textOf(run.record, name).none !== undefined;
 }
 
-export interface NamedMetric {
-  readonly name: string;
-  readonly label: string;
-  readonly format: Format;
-  readonly better?: "lower" | "higher";
-}
-
-/** What a figure of a summary is called in tables. */
-export function metricText(record: RunRecord, name: string): NamedMetric {
-  const isNamed = Object.hasOwn(record.measures ?? {}, name) || SHARED_MEASURES.has(name);
-  if (!isNamed) return { name, ...describeMetric(name) };
-  const measure = textOf(record, name);
-  const { better } = measure;
-  const format = formatOf(measure, record.scenario.clock.kind);
-  return { name, label: headOf(measure), format, ...(better === undefined ? {} : { better }) };
-}
-
-/** Steps, ticks and times under an old name, which the run has in a named measure too. */
-export function isReplaced(run: Run, name: string): boolean {
-  const names = Object.keys(run.arm?.summary ?? {});
-  const isNamed =
-    names.some((each) => each.startsWith("timeTo")) || run.record.measures !== undefined;
-  return isNamed && /^(?:roundsTo|latencyMsTo)\d|(?:Steps|Ticks)(?:Max)?$/.test(name);
+/** Whether a measure of faults has its best possible value. */
+export function isFlawless(run: Measured, name: string): boolean {
+  return (
+    isFault(run, name) && meanOf(run, name) === Number(textOf(run.record, name).better === "higher")
+  );
 }

@@ -1,9 +1,20 @@
-/** The combinations of a sweep: what they are called, what they cost, and under which conditions they compete. */
-import type { RunRecord } from "../../../records/run/record.js";
+/** The combinations of a sweep: their names, their measures, and the groups in which they compete. */
+import type { RunRecord, ScenarioRecord } from "../../../records/run/record.js";
 import type { SweepRecord, SweptRun, SweptSetting } from "../../../records/sweep/record.js";
-import { formatNodes } from "../../../shared/units.js";
+import { formatDuration, formatNodes } from "../../../shared/units.js";
+import { withDeclarations } from "../../../simulator/metrics/old-records.js";
+import { summarize } from "../../../simulator/metrics/summary.js";
 import { formatValue } from "../../format.js";
-import { isCost, textOf, valueOf, type Measured } from "../run/values.js";
+import { alternativesOf, comparedNames } from "../run/conditions.js";
+import {
+  answerNames,
+  isCost,
+  isFault,
+  limitOf,
+  textOf,
+  valueOf,
+  type Measured,
+} from "../run/values.js";
 
 /** One combination of values, as the functions of runs read it. */
 export interface Combination extends Measured {
@@ -12,111 +23,187 @@ export interface Combination extends Measured {
   readonly state: "met" | "missed" | "undecided";
 }
 
-export function combinationOf(record: SweepRecord, run: SweptRun): Combination {
-  const words = record.settings.flatMap((setting, index) =>
-    setting.values.length > 1 ? [valueWords(setting, run.values[index]!)] : [],
-  );
-  const states = (run.goals ?? []).map(({ state }) => state);
-  const worst = (["missed", "undecided"] as const).find((state) => states.includes(state));
-  const shared: Pick<RunRecord, "scenario" | "status" | "arms"> = {
-    scenario: record.scenario,
-    status: "complete",
-    arms: [],
-  };
+/** A setting with more than one value, and its place in the values of a run. */
+export interface Ranged extends SweptSetting {
+  readonly index: number;
+  /** true: the user of a protocol chooses it. The others are given: the number of nodes, the loss, the workload. */
+  readonly isChoice: boolean;
+  readonly isNumeric: boolean;
+}
+
+export function rangedOf({ settings, scenario }: SweepRecord): Ranged[] {
+  return settings.flatMap((setting, index) => {
+    const { field, values } = setting;
+    if (values.length < 2) return [];
+    const [, parameter] = /^parameters\.(.*)$/.exec(field) ?? [];
+    const isChoice =
+      parameter === undefined
+        ? field === "protocol" || field === "scenario"
+        : !Object.hasOwn(scenario.workload ?? {}, parameter);
+    return [
+      {
+        ...setting,
+        index,
+        isChoice,
+        isNumeric: values.every((value) => typeof value === "number"),
+      },
+    ];
+  });
+}
+
+export function combinationsOf(sweep: SweepRecord): Combination[] {
+  const ranged = rangedOf(sweep);
+  return sweep.runs.map((run) => {
+    const scenario = {
+      ...sweep.scenario,
+      ...(run.scenario ?? oldScenario(sweep, run)),
+    } as ScenarioRecord;
+    const measures = sweep.measures?.[scenario.protocol] ?? {};
+    const record = withDeclarations<Measured["record"]>({
+      scenario,
+      measures,
+      status: "complete",
+      arms: [],
+    });
+    const states = (run.goals ?? []).map(({ state }) => state);
+    // The record leaves out a measure that no trial has.
+    const asked = [
+      ...(record.scenario.answer ?? []),
+      ...(run.goals ?? []).map(({ measure }) => measure),
+    ];
+    const each: Combination = {
+      label: wordsOf(ranged, { run }) || sweep.title,
+      record,
+      arm: { summary: run.summary },
+      trials: { length: run.trials },
+      limit: run.atRoundLimit === 0 ? undefined : limitOf(scenario, endOf(scenario, run)),
+      run,
+      state: (["missed", "undecided"] as const).find((state) => states.includes(state)) ?? "met",
+    };
+    const empty = asked
+      .filter((name) => valueOf(each, name) === undefined)
+      .map((name) => [name, summarize([])] as const);
+    return { ...each, arm: { summary: { ...run.summary, ...Object.fromEntries(empty) } } };
+  });
+}
+
+/** Old records have only the scenario of their first run. The names of a run's times show its clock. */
+function oldScenario(
+  { settings, scenario }: SweepRecord,
+  { values, summary, nodes }: SweptRun,
+): Partial<ScenarioRecord> {
+  const given = (group: string) =>
+    Object.fromEntries(
+      settings.flatMap(({ field }, at) =>
+        field.startsWith(group) ? [[field.slice(group.length), values[at]!]] : [],
+      ),
+    );
+  const names = Object.keys(summary);
+  const isEvent =
+    names.includes("bytesPerNodeSecond") || names.some((name) => name.startsWith("latencyMsTo"));
+  const protocol = settings.findIndex(({ field }) => field === "protocol");
   return {
-    label: words.join(", ") || record.title,
-    record: shared,
-    arm: { summary: run.summary },
-    trials: { length: run.trials },
-    run,
-    state: worst ?? "met",
+    nodes,
+    protocol: protocol < 0 ? scenario.protocol : String(values[protocol]),
+    parameters: { ...scenario.parameters, ...given("parameters.") },
+    network: { ...scenario.network, ...given("network.") },
+    clock: { ...scenario.clock, kind: isEvent ? "event" : "round" },
   };
+}
+
+/** The end of the longest trial, in rounds or ms. */
+function endOf({ clock }: RunRecord["scenario"], { summary }: SweptRun): number {
+  return (
+    (summary["rounds"]?.max ?? 0) * (clock.kind === "event" ? clock.tickMs * clock.periodTicks : 1)
+  );
 }
 
 type Value = SweptRun["values"][number];
+type Named = Pick<SweptSetting, "field" | "name"> & { readonly unit?: string };
 
-/** "fanout 3", "5 % loss", "1e5 nodes". */
-export function valueWords(
-  { field, name }: Pick<SweptSetting, "field" | "name">,
-  value: Value,
-): string {
-  if (field === "network.lossRatio") return `${formatValue(Number(value), "percent")} loss`;
-  if (field === "nodes") return `${formatNodes(Number(value))} nodes`;
-  return `${name} ${String(value)}`;
+/** A value without the name of its setting: "5 %", "750 ms", "1e5". */
+export function bareValue({ field, unit }: Named, value: Value): string {
+  if (typeof value !== "number") return String(value);
+  if (field === "network.lossRatio") return formatValue(value, "percent");
+  if (field === "nodes") return formatNodes(value);
+  if (unit === "bytes") return `${value} B`;
+  if (unit !== "ms") return String(value);
+  // Three digits must not make two values read the same.
+  return value >= 1000 && value % (value < 60_000 ? 100 : 1000) === 0
+    ? formatDuration(value)
+    : `${value} ms`;
 }
 
-/** What the page has as columns, for the terminal. */
-export function sweepMeasures(record: SweepRecord): string[] {
-  return namesOf(
-    record,
-    record.runs.map((run) => combinationOf(record, run)),
-  );
+/** "fanout 3", "5 % loss", "1e5 nodes"; with a second value "fanout 3 to 5". */
+export function valueWords(setting: Named, ...values: readonly Value[]): string {
+  const text = values.map((value) => bareValue(setting, value)).join(" to ");
+  if (setting.field === "network.lossRatio") return `${text} loss`;
+  return setting.field === "nodes" ? `${text} nodes` : `${setting.name} ${text}`;
 }
 
-/** Measures that count: those of the goals, else the scenario's answer; then what it costs. */
-export function namesOf(
-  { scenario, runs, tune }: SweepRecord,
-  all: readonly Combination[],
-): string[] {
-  const isEvent = scenario.clock.kind === "event";
-  const goals = (runs[0]?.goals ?? []).map(({ measure }) => measure);
-  const byDefault = ["allKnow", "timeTo99", "coverage"].filter((name) =>
-    all.some((each) => typeof valueOf(each, name)?.mean === "number"),
-  );
-  const asked = goals.length > 0 ? goals : (scenario.answer ?? byDefault.slice(0, 1));
-  const costs = [tune?.least, isEvent ? "bytesPerNodeSecond" : "bytesPerNode"];
-  const names = [...asked, ...costs].filter((name) => name !== undefined);
-  return [...new Set(names)].filter((name) =>
-    all.some((each) => valueOf(each, name) !== undefined),
-  );
+/** The values that a combination has for some settings. */
+export function wordsOf(settings: readonly Ranged[], { run }: Pick<Combination, "run">): string {
+  return settings.map((setting) => valueWords(setting, run.values[setting.index]!)).join(", ");
 }
 
-export function costOf(names: readonly string[], each: Combination): number {
-  const cost = names.findLast((name) => isCost(name, textOf(each.record, name))) ?? names.at(-1)!;
-  return valueOf(each, cost)?.mean ?? Infinity;
-}
-
-export function rangedOf({ settings }: SweepRecord): SweptSetting[] {
-  return settings.filter(({ values }) => values.length > 1);
-}
-
-/** What a user of a protocol chooses; all else is given to him. */
-export function isChoice({ field }: SweptSetting): boolean {
-  return field.startsWith("parameters.") || field === "protocol" || field === "scenario";
-}
-
-export function choiceWords({ settings }: SweepRecord, { run }: Combination): string {
-  return settings
-    .flatMap((setting, index) =>
-      isChoice(setting) ? [valueWords(setting, run.values[index]!)] : [],
-    )
-    .join(" and ");
-}
-
-/** Combinations by their conditions; one group where all settings or none are choices. */
-export function conditionsOf(
-  record: SweepRecord,
+/** Combinations by the values that they have for some settings. */
+export function groupedBy(
+  settings: readonly Ranged[],
   all: readonly Combination[],
 ): Map<string, Combination[]> {
-  const { settings } = record;
-  const ranged = rangedOf(record);
-  const isMixed = ranged.some(isChoice) && !ranged.every(isChoice);
-  const groups = new Map<string, Combination[]>();
-  for (const each of all) {
-    const words = settings.flatMap((setting, index) =>
-      isMixed && setting.values.length > 1 && !isChoice(setting)
-        ? [valueWords(setting, each.run.values[index]!)]
-        : [],
-    );
-    const key = words.join(", ");
-    groups.set(key, [...(groups.get(key) ?? []), each]);
-  }
-  return groups;
+  return Map.groupBy(all, (each) => wordsOf(settings, each));
 }
 
-/** The lower the better; Infinity where a trial does not have the measure. */
-export function placeOf(each: Combination, name: string): number {
-  const value = valueOf(each, name);
-  if (value === undefined || value.mean === null || value.count < each.run.trials) return Infinity;
-  return textOf(each.record, name).better === "higher" ? -value.mean : value.mean;
+/** Combinations that compete, and the words for what sets them apart from the other groups. */
+export interface Contest {
+  readonly condition: string;
+  /** Each is labelled by what sets it apart within the group. */
+  readonly group: readonly Combination[];
+}
+
+export function contestsOf(ranged: readonly Ranged[], all: readonly Combination[]): Contest[] {
+  const given = ranged.filter(({ isChoice }) => !isChoice);
+  return [...groupedBy(given, all).values()].flatMap(alternativesOf).map((group) => {
+    const varies = ({ index }: Ranged): boolean =>
+      group.some(({ run }) => run.values[index] !== group[0]!.run.values[index]);
+    const own = ranged.filter(varies);
+    return {
+      condition: wordsOf(
+        ranged.filter((setting) => !varies(setting)),
+        group[0]!,
+      ),
+      group:
+        own.length === 0 ? group : group.map((each) => ({ ...each, label: wordsOf(own, each) })),
+    };
+  });
+}
+
+/** The numeric setting with the most values; one that a user chooses comes before one that is given. */
+export function mainSetting(ranged: readonly Ranged[]): Ranged | undefined {
+  return ranged
+    .filter(({ isNumeric }) => isNumeric)
+    .toSorted(
+      (a, b) => Number(b.isChoice) - Number(a.isChoice) || b.values.length - a.values.length,
+    )[0];
+}
+
+/** Measures that count: the model's answer; with goals their measures and the faults. A cost comes last. */
+export function namesOf({ tune }: SweepRecord, all: readonly Combination[]): string[] {
+  const first = all[0];
+  if (first === undefined) return [];
+  const goals = (first.run.goals ?? []).map(({ measure }) => measure);
+  const { endless, clock } = first.record.scenario;
+  const traffic =
+    endless === true && clock.kind === "event" ? "bytesPerNodeSecond" : "bytesPerNode";
+  const answers = comparedNames(all, [...new Set(all.flatMap(answerNames))]);
+  const isCovered = (name: string): boolean => name === "residue" && goals.includes("coverage");
+  const asked =
+    goals.length === 0
+      ? answers
+      : [...goals, ...answers.filter((name) => isFault(first, name) && !isCovered(name))];
+  const hasCost = goals.length === 0 && asked.some((name) => isCost(textOf(first.record, name)));
+  const cost = tune === undefined ? (hasCost ? [] : [traffic]) : [tune.least];
+  return [...new Set([...asked, ...cost])].filter((name) =>
+    all.some((each) => valueOf(each, name) !== undefined),
+  );
 }

@@ -56,7 +56,7 @@ function swept(fanouts: readonly number[], losses: readonly number[]): SweepReco
       { field: "parameters.fanout", name: "fanout", unit: "peers", values: [...fanouts] },
       { field: "network.lossRatio", name: "loss", unit: "", values: [...losses] },
     ],
-    scenario,
+    scenario: { ...scenario, answer: ["coverage"] },
     backend: "wasm",
     environment,
     runs,
@@ -68,35 +68,35 @@ const plain = (text: string): string => text.replaceAll("\u00a0", " ");
 it("names the cheapest combination for each condition", () => {
   const { answer, notes } = sweepContent([swept([2, 3, 4, 5, 6], [0, 0.1, 0.4])]);
   expect(plain(answer)).toBe(
-    "The cheapest that meets the goal is fanout 4 at 0 % loss, fanout 5 at 10 % loss and none at 40 % loss.",
+    "The cheapest that meets the goal is fanout 4 at 0 % loss, fanout 5 at 10 % loss and none at 40 % loss; fanout 2 at 0 % loss, fanout 2 to 3 at 10 % loss and fanout 2 to 6 at 40 % loss miss it.",
   );
-  expect(plain(notes[0]!)).toMatch(
-    /^Fanout 3, 0 % loss .* may meet them for less, and .* undecided after 2 trials/,
-  );
+  expect(plain(notes[0]!)).toMatch(/^Fanout 3 at 0 % loss .* are undecided after 2 trials/);
 });
 
-it("lets choices compete under one condition at a time, and conditions not at all", () => {
+it("says what a choice does under one condition at a time, and what a condition does", () => {
   const withoutGoals = (record: SweepRecord): SweepRecord => ({
     ...record,
     runs: record.runs.map(({ goals: _, ...run }) => run),
   });
   const mixed = sweepContent([withoutGoals(swept([2, 3], [0, 0.1]))]);
-  expect(plain(mixed.answer)).toMatch(/^Fanout 3 is the best at 0 % loss: /);
-  expect(plain(mixed.notes[0]!)).toMatch(/^Fanout 3 is the best at 10 % loss: /);
+  expect(plain(mixed.answer)).toBe(
+    "With 0 % loss: from fanout 2 to 3 the share of nodes that know rises from 99 % to 99.9 %; the traffic per node rises from 200 B to 300 B.",
+  );
+  expect(plain(mixed.notes[0]!)).toMatch(/^With 10 % loss: from fanout 2 to 3 /);
   const { answer } = sweepContent([withoutGoals(swept([4], [0, 0.1]))]);
   expect(plain(answer)).toBe(
-    "99.99 % of the nodes know at 0 % loss; 99.9 % of the nodes know at 10 % loss.",
+    "From 0 % to 10 % loss the share of nodes that know falls from 99.99 % to 99.9 %; the traffic per node stays at 400 B.",
   );
 });
 
 it("has the parameters as columns, and a page and Markdown with them", () => {
   const content = sweepContent([swept([2, 3, 4], [0])]);
   expect(plain(content.answer)).toBe(
-    "Fanout 4 is the cheapest that meets the goal: 99.99 % of the nodes know, for 400 B per node.",
+    "Fanout 4 is the cheapest that meets the goal: 99.99 % of the nodes know, for 400 B per node; fanout 2 misses it.",
   );
   expect(content.goals).toEqual([expect.objectContaining({ state: "met", at: "fanout 4" })]);
   const [, table] = content.tables[0]!;
-  expect(table.columns.slice(0, 2).map(({ title }) => title)).toEqual(["fanout, peers", "loss"]);
+  expect(table.columns.slice(0, 2).map(({ title }) => title)).toEqual(["fanout", "loss"]);
   expect(table.rows.map(([fanout]) => fanout)).toEqual(["2", "3", "4"]);
   expect(renderMarkdown(content)).toContain("| 4 | 0");
   expect(renderPage(content, "2026-03-14T09:20:00.000Z")).toContain('data-chart="answer"');
@@ -108,5 +108,5 @@ it("names the choice of a search, and none where the search has none", () => {
   const answerOf = (choice: string | null): string =>
     plain(sweepContent([{ ...record, tune: { ...search, choice } }]).answer);
   expect(answerOf("5/0")).toMatch(/^Fanout 5, 0 % loss is the cheapest that meets the goal/);
-  expect(answerOf(null)).toBe("No combination is known to meet the goals.");
+  expect(answerOf(null)).toBe("No setting is known to meet the goal.");
 });

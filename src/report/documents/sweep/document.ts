@@ -1,35 +1,61 @@
 /** The record of a sweep -> what a report of it says: parameters as columns, the cheapest combination that does it. */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { formatCount } from "../../../shared/units.js";
-import { charts, section, table, tablesOf, text, type ReportContent } from "../../content.js";
-import { asSentence, formatValue, plural } from "../../format.js";
-import { listed } from "../run/certainty.js";
-import { cellText, headOf, textOf } from "../run/values.js";
+import {
+  charts,
+  section,
+  table,
+  tablesOf,
+  text,
+  type Block,
+  type ReportContent,
+} from "../../content.js";
+import { asSentence, plural } from "../../format.js";
+import type { JunitCase } from "../../formats/junit.js";
+import type { Family } from "../../formats/openmetrics.js";
 import type { Table } from "../../table.js";
+import { listed } from "../run/certainty.js";
 import { answerOf } from "./answer.js";
-import { combinationOf, isChoice, namesOf, type Combination } from "./combinations.js";
+import { combinationsOf, contestsOf, namesOf, rangedOf, type Combination } from "./combinations.js";
 import { frontChart } from "./front.js";
-import { parameterChart } from "./parameter-chart.js";
+import { parameterCharts } from "./parameter-chart.js";
+import { resultsTable, sweepCsv } from "./tables.js";
+
+/** More rows push each other off a terminal. A search shows its choice and the next best. */
+const ROWS_MAX = 40;
+const TUNED_ROWS_MAX = 8;
 
 export function sweepContent(
   records: readonly SweepRecord[],
   { title }: { readonly title?: string } = {},
 ): ReportContent {
   const record = records[0]!;
-  const all = record.runs.map((run) => combinationOf(record, run));
+  const all = combinationsOf(record);
   const names = namesOf(record, all);
   const { answer, notes, goals = [] } = answerOf(record, all, names);
   const left = record.status === "partial";
+  // The page shows the goals of the choice, but a miss in any combination makes the exit code 1.
+  const missed =
+    record.tune === undefined ? all.filter(({ state }) => state === "missed").length : 0;
+  const [chart, ...moreCharts] = names.flatMap((name) => parameterCharts(record, all, name));
+  const repeat = record.tune?.repeat ?? null;
+  const repeating =
+    repeat === null
+      ? []
+      : [text("This command repeats the choice:", "lead"), text(repeat, "command")];
+  const results = resultsTable(record, all, names);
+  const status = `${plural(all.length, "combination")}${missed > 0 ? `, ${formatCount(missed)} with a missed goal` : ""}${left ? "; interrupted: the same command goes on" : ""}.`;
   const sections = [
     ...section(
       "results",
       ["Results", `All ${formatCount(all.length)} combinations`],
-      [...table(resultsTable(record, all, names))],
+      [...repeating, ...table(results)],
     ),
+    ...section("measures", ["Measures", "The other measures"], charts("narrow", moreCharts)),
     ...section(
       "front",
       ["Speed and cost", "Speed against cost"],
-      [...charts("wide", [frontChart(all, names)])],
+      [...charts("wide", [frontChart(contestsOf(rangedOf(record), all)[0], names)])],
     ),
     ...section(
       "data",
@@ -43,84 +69,72 @@ export function sweepContent(
     answer: asSentence(`${answer}.`),
     notes: notes.map((note) => asSentence(`${note}.`)),
     goals,
-    state: left ? "partial" : "fine",
-    status: `${plural(all.length, "combination")}${left ? "; interrupted: the same command goes on" : ""}.`,
+    state: left ? "partial" : missed > 0 ? "missed" : "fine",
+    status,
     origins: records,
-    // The first measure may be the same in all combinations.
-    chart: names.map((name) => parameterChart(record, all, name)).find((each) => each),
+    chart: chart && { ...chart, model: { ...chart.model, id: "answer" } },
     sections,
     tables: tablesOf(sections),
+    terminal: () => [
+      ...firstRows(results, record.tune === undefined ? ROWS_MAX : TUNED_ROWS_MAX),
+      ...repeating,
+      text(status, "lead"),
+    ],
     data: { records },
     client: "client",
     records,
-    csv: () => {
-      const { columns, rows } = resultsTable(record, all, names);
-      return { columns: columns.map((each) => each.title), rows };
-    },
-    cases: () =>
-      all.map(({ label, run, state }) => ({
-        suite: record.scenario.protocol,
-        name: label,
-        seconds: run.elapsedMs / 1000,
-        outcome: state === "missed" ? "failure" : "passed",
-        message: state === "missed" ? "a goal is missed" : "",
-      })),
-    families: () => [
-      {
-        name: "hearsay_sweep_measure",
-        help: "Every measure of a combination, mean over its trials.",
-        samples: all.flatMap(({ label, run }) =>
-          Object.entries(run.summary).map(([measure, { mean }]) => ({
-            labels: { record: record.id, combination: label, measure },
-            value: mean,
-          })),
-        ),
-      },
-    ],
+    csv: () => sweepCsv(record, all, names),
+    cases: () => casesOf(record, all),
+    families: () => familiesOf(record, all),
   };
 }
 
-function questionOf({ title, settings, runs }: SweepRecord): string {
+function familiesOf({ id }: SweepRecord, all: readonly Combination[]): Family[] {
+  const samples = all.flatMap(({ label, run }) =>
+    Object.entries(run.summary).map(([measure, { mean }]) => ({
+      labels: { record: id, combination: label, measure },
+      value: mean,
+    })),
+  );
+  return [
+    {
+      name: "hearsay_sweep_measure",
+      help: "Every measure of a combination, mean over its trials.",
+      samples,
+    },
+  ];
+}
+
+function casesOf({ scenario }: SweepRecord, all: readonly Combination[]): JunitCase[] {
+  return all.map(({ label, run, state }) => ({
+    suite: scenario.protocol,
+    name: label,
+    seconds: run.elapsedMs / 1000,
+    outcome: state === "missed" ? "failure" : "passed",
+    message: state === "missed" ? "a goal is missed" : "",
+  }));
+}
+
+function firstRows(results: Table, most: number): Block[] {
+  const more = results.rows.length - most;
+  const rest = more > 0 ? " The page has all rows." : "";
+  return [
+    ...table({ ...results, rows: results.rows.slice(0, most) }),
+    text(`${results.caption}.${rest}`, "note"),
+  ];
+}
+
+function questionOf(record: SweepRecord): string {
+  const { settings, runs, scenario } = record;
+  const isSized =
+    /\d nodes/.test(record.title) || runs.some(({ nodes }) => nodes !== scenario.nodes);
+  const title = isSized ? record.title : `${record.title}, ${formatCount(scenario.nodes)} nodes`;
   // Nobody asks for a loss: a choice is asked for, where there is one.
-  const choices = settings.filter(isChoice);
+  const choices = rangedOf(record).filter(({ isChoice }) => isChoice);
   const asked = choices.length > 0 ? choices : settings;
   const names = listed(asked.map(({ name }) => name));
   const goals = [...new Set((runs[0]?.goals ?? []).map(({ text: goal }) => goal))];
   if (goals.length === 0)
     return `${title}: what ${asked.length > 1 ? "do" : "does"} ${names} change?`;
   return `${title}: which ${names} gives ${listed(goals)}?`;
-}
-
-function resultsTable(
-  { settings }: SweepRecord,
-  all: readonly Combination[],
-  names: readonly string[],
-): Table {
-  const hasGoals = all.some(({ run }) => run.goals !== undefined);
-  const first = all[0];
-  return {
-    caption: "Means over the trials, ± half of the 95 % interval",
-    columns: [
-      ...settings.map(({ name, unit }) => ({
-        title: unit === "" || unit === name ? name : `${name}, ${unit}`,
-        align: "right" as const,
-      })),
-      ...names.map((name) => ({
-        title: first === undefined ? name : headOf(textOf(first.record, name)),
-        align: "right" as const,
-      })),
-      ...(hasGoals ? [{ title: "Goals", align: "left" as const }] : []),
-      { title: "Trials", align: "right" },
-    ],
-    rows: all.map((each) => [
-      ...each.run.values.map((value, index) =>
-        settings[index]!.field === "network.lossRatio"
-          ? formatValue(Number(value), "percent")
-          : String(value),
-      ),
-      ...names.map((name) => cellText(each, name)),
-      ...(hasGoals ? [each.state] : []),
-      String(each.run.trials),
-    ]),
-  };
 }

@@ -1,8 +1,9 @@
 /** The front of a sweep: what the first measure is worth against what it costs, a point for each combination. */
 import type { Axis, ChartWithTable } from "../../chart.js";
-import { headOf, isCost, saying, textOf, valueOf, type Measured } from "../run/values.js";
+import { isCost, saying, textOf, valueOf, type Measured } from "../run/values.js";
 import { figureColumns } from "../../table.js";
-import { formatOf } from "../../measure-words.js";
+import { axisOf, headOf } from "../../measure-words.js";
+import type { Contest } from "./combinations.js";
 
 interface Priced {
   readonly each: Measured;
@@ -13,14 +14,16 @@ interface Priced {
 /** More points need small marks without names. */
 const NAMED_MAX = 24;
 
+/** Only combinations that compete share a front. */
 export function frontChart(
-  all: readonly Measured[],
+  contest: Contest | undefined,
   names: readonly string[],
 ): ChartWithTable | undefined {
+  const { condition = "", group: all = [] } = contest ?? {};
   const { record } = all[0] ?? {};
   const main = names[0];
   if (record === undefined || main === undefined) return undefined;
-  const cost = names.slice(1).find((name) => isCost(name, textOf(record, name)));
+  const cost = names.slice(1).find((name) => isCost(textOf(record, name)));
   if (cost === undefined) return undefined;
   const points = all.flatMap((each): Priced[] => {
     const [value, price] = [main, cost].map((name) => valueOf(each, name)?.mean ?? null);
@@ -31,18 +34,13 @@ export function frontChart(
   const isHigher = textOf(record, main).better === "higher";
   const front = frontOf(points, isHigher);
   if (front.length < 2) return undefined;
-  const clock = record.scenario.clock.kind;
-  const axis = (name: string): Axis => ({
-    label: headOf(textOf(record, name)),
-    format: formatOf(textOf(record, name), clock),
-    scale: "linear",
-  });
+  const axis = (name: string): Axis => ({ ...axisOf(textOf(record, name)), scale: "linear" });
   const isFine = points.length > NAMED_MAX;
   return {
     model: {
       id: "front-of-sweep",
       kind: "scatter",
-      title: `${headOf(textOf(record, main))}, and what it costs`,
+      title: `${headOf(textOf(record, main))}, and what it costs${condition === "" ? "" : `, at ${condition}`}`,
       summary: `Nothing is both better and cheaper than the ${front.length} combinations on the line.`,
       x: axis(cost),
       y: axis(main),

@@ -1,7 +1,7 @@
 /** S-curves: share of nodes informed over rounds or simulated time. */
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
-import { milestoneName } from "../../../metrics.js";
+import { timeToName } from "../../../../simulator/metrics/coverage.js";
 import { coverageCurve } from "../curves.js";
 import { hasStream, meanOf, quoted, type Run } from "../runs.js";
 import { playedRuns, timeChart, type Clock } from "./over-time.js";
@@ -27,7 +27,7 @@ export function coverageChart(runs: readonly Run[], clock: Clock): ChartWithTabl
 function coverageSummary(runs: readonly Run[], clock: Clock): string {
   const reached = runs
     .flatMap((run) => {
-      const at = meanOf(run, milestoneName(clock, 99));
+      const at = meanOf(run, timeToName(clock, 99));
       return at === null ? [] : [{ label: run.label, at }];
     })
     .sort((a, b) => a.at - b.at);

@@ -9,7 +9,8 @@ import { logBounds } from "../../../log-bounds.js";
 /** Of runs of detectors on an event clock; undefined where there is none. */
 export function detectorsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const detections = detectionsOf(runs);
-  if (detections.length === 0) return undefined;
+  // Without a crash that lasts there is no time to draw.
+  if (detections.every(({ outage }) => outage !== "lasting")) return undefined;
   const shown = detections.slice(0, CHART_ROWS_MAX);
   const x = timeAxis(shown);
   const y = alarmAxis(shown);
@@ -95,7 +96,7 @@ function timeAxis(detections: readonly Detection[]): Axis {
   const span = isLog ? last / first : 1;
   const gutter = {
     at: last * 1.16 * span ** 0.1,
-    label: isCalm ? "never, or none down" : "never",
+    label: isCalm ? "not known, or none down" : "not known",
   };
   return { ...shared, max: gutter.at * 1.09 * span ** 0.05, gutter };
 }

@@ -1,7 +1,7 @@
 /** What lost messages cost: time to all and copies sent, against the rate of loss. */
 import type { ChartWithTable } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
-import { milestoneName } from "../../../metrics.js";
+import { timeToName } from "../../../../simulator/metrics/coverage.js";
 import { meanOf, summaryOf, type Run } from "../runs.js";
 import type { Sweep } from "../sweeps.js";
 import { figureColumns, type Table } from "../../../table.js";
@@ -39,8 +39,8 @@ export function lossCharts(sweeps: readonly Sweep[], clock: "round" | "event"): 
     chart(`loss-time-${clock}`, "Time against loss", time, timeFormat, found, "time"),
     chart(
       `loss-copies-${clock}`,
-      "Copies against loss",
-      "copies per node",
+      "Messages against loss",
+      "rumor messages per node",
       "number",
       found,
       "copies",
@@ -60,7 +60,7 @@ export function lossCharts(sweeps: readonly Sweep[], clock: "round" | "event"): 
 }
 
 function measured(lossRatio: number, run: Run, clock: "round" | "event"): Measured {
-  const summary = summaryOf(run, milestoneName(clock, 100));
+  const summary = summaryOf(run, timeToName(clock, 100));
   const isComplete = summary !== undefined && summary.count === run.trials.length;
   return {
     lossRatio,

@@ -2,7 +2,7 @@
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
 import { logBounds } from "../../../log-bounds.js";
-import { milestoneName } from "../../../metrics.js";
+import { timeToName } from "../../../../simulator/metrics/coverage.js";
 import { remainingCurve } from "../curves.js";
 import { hasStream, meanOf, quoted, summaryOf, type Run } from "../runs.js";
 import { playedRuns, timeChart, type Clock } from "./over-time.js";
@@ -44,7 +44,7 @@ function remainingSummary(runs: readonly Run[], clock: Clock): string {
   }
   const ends = runs
     .flatMap((run) => {
-      const [from, to] = [99, 100].map((percent) => milestoneName(clock, percent));
+      const [from, to] = [99, 100].map((percent) => timeToName(clock, percent));
       const isComplete = summaryOf(run, to!)?.count === run.trials.length;
       const [start, end] = [meanOf(run, from!), meanOf(run, to!)];
       return isComplete && start !== null && end !== null

@@ -1,0 +1,33 @@
+/** Answers that several models share; see `Answers` in protocol.ts. */
+import type { Answers } from "../protocol.js";
+
+/** One rumor. Nodes that are away for a while learn last, so then the last node counts. */
+export const RUMOR_ANSWERS: Answers = {
+  calm: ["timeTo99", "residue", "messagesPerNode"],
+  pause: ["timeTo100", "residue", "messagesPerNode"],
+  churn: ["timeTo99", "residue", "messagesPerNode"],
+};
+
+/** Transactions, blocks or messages that spread over links. */
+export const ITEM_ANSWERS: Answers = {
+  calm: ["deliveredMsTo99", "residue", "bytesPerNode"],
+  spreads: true,
+};
+
+export const DETECTOR_ANSWERS = {
+  calm: ["bytesPerNodeSecond", "falseAlarmsPerNodeHour"],
+  crash: ["allKnow", "falseAlarmsPerNodeHour", "bytesPerNodeSecond"],
+  restart: ["rejoin", "falseAlarmsPerNodeHour", "bytesPerNodeSecond"],
+  pause: ["falseAlarmsPerNodeHour", "bytesPerNodeSecond"],
+} as const satisfies Answers;
+
+/** A fault delays few entries, which the mean hides. */
+export const DECISION_ANSWERS = {
+  calm: ["decisionMs", "residue", "bytesPerEntry"],
+  crash: ["decisionMsP99", "residue", "bytesPerEntry"],
+  pause: ["decisionMsP99", "residue", "bytesPerEntry"],
+} as const satisfies Answers;
+
+/** Nodes estimate a value of the whole cluster. */
+export const ESTIMATE_ANSWERS: Answers = { calm: ["timeTo99", "residue", "bytesPerNode"] };
+export const ESTIMATE_REACHED = "have an estimate within the tolerance";

@@ -1,0 +1,43 @@
+/** What a record says about the end of its trials: whether they were cut short, and which events came too late. */
+import type { RunRecord, ScenarioRecord, TrialRecord } from "./record.js";
+
+type Ended = Pick<RunRecord, "scenario" | "arms">;
+type Stop = NonNullable<ScenarioRecord["stop"]>;
+
+/** The largest value of --max-rounds. */
+const ROUNDS_MAX = 1e6;
+
+/** A --max-rounds for trials that ended before their question was decided: enough for all timers, or twice as many. */
+export function roundsToTry({ maxRounds, neededRounds }: Stop): number {
+  const rounds = neededRounds > maxRounds ? neededRounds : 2 * maxRounds;
+  // Two digits are easier to type.
+  const unit = 10 ** Math.max(0, Math.floor(Math.log10(rounds)) - 1);
+  return Math.min(ROUNDS_MAX, Math.ceil(rounds / unit) * unit);
+}
+
+/**
+ * For a measure that some trial lacks: when the round limit ended trials, and a limit to try.
+ * @returns `end` in the unit of the series' time; undefined when no trial ended at the limit
+ */
+export function cutShort(record: Ended): { end: number; tryMaxRounds: number } | undefined {
+  const cut = trialsOf(record).find(({ stopped }) => stopped === "round-limit");
+  if (cut === undefined) return undefined;
+  const stop = record.scenario.stop ?? { maxRounds: cut.rounds, neededRounds: 0 };
+  return { end: endOf(cut), tryMaxRounds: roundsToTry(stop) };
+}
+
+/** Events that no trial lasted long enough for. Repetitions of an outage are none. */
+export function lateEvents(record: Ended): NonNullable<ScenarioRecord["events"]> {
+  const trials = trialsOf(record);
+  if (trials.length === 0) return [];
+  const end = trials.reduce((latest, trial) => Math.max(latest, endOf(trial)), 0);
+  return (record.scenario.events ?? []).filter(({ name, from }) => name !== "" && from >= end);
+}
+
+function trialsOf({ arms }: Ended): TrialRecord[] {
+  return arms.flatMap(({ trials }) => trials);
+}
+
+function endOf({ series }: TrialRecord): number {
+  return series.time.at(-1) ?? 0;
+}

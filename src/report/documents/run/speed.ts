@@ -1,0 +1,43 @@
+/** The simulator's own speed, in one line. */
+import { formatDuration, trimmed } from "../../../shared/units.js";
+import { speedupOf, type Run } from "./runs.js";
+import { OF_MACHINE } from "./values.js";
+
+/** Whether a scenario's `answer` names a measure of the machine. */
+export function asksForSpeed(runs: readonly Run[]): boolean {
+  return runs.some(({ record }) =>
+    record.scenario.answer?.some((name) => OF_MACHINE.includes(name)),
+  );
+}
+
+/** "WASM simulates a trial in 27 ms", for the first backend; "" without a trial. */
+export function trialTime(runs: readonly Run[]): string {
+  const arms = runs.flatMap(({ arm }) => arm ?? []);
+  const times = arms.flatMap(({ summary }) => summary["elapsedMs"]?.mean ?? []);
+  if (times.length === 0) return "";
+  const ends = new Set([Math.min(...times), Math.max(...times)].map(formatDuration));
+  const backends = new Set(arms.map(({ backend }) => (backend === "wasm" ? "WASM" : "TypeScript")));
+  return `${backends.size === 1 ? [...backends].join() : "hearsay"} simulates a trial in ${[...ends].join(" to ")}`;
+}
+
+/** How much faster WASM is, where the intervals decide that; "" where one backend ran. */
+export function speedNote(runs: readonly Run[]): string {
+  const timed = runs.flatMap((run) => speedupOf(run) ?? []);
+  const sure = timed.filter(
+    ({ ci95: [low, high] }) => low !== null && high !== null && (low > 1 || high < 1),
+  );
+  const [first] = sure;
+  if (first === undefined) {
+    return timed.length === 0
+      ? ""
+      : `${trialTime(runs)}; too few trials to compare with TypeScript`;
+  }
+  if (runs.length === 1) {
+    const [low, high] = first.ci95 as [number, number];
+    return `${trialTime(runs)}, ${trimmed(first.ratio)} times as fast as TypeScript (${trimmed(low)} to ${trimmed(high)})`;
+  }
+  const ratios = sure.map(({ ratio }) => ratio);
+  const ends = new Set([Math.min(...ratios), Math.max(...ratios)].map(trimmed));
+  const which = sure.length === runs.length ? "these runs" : `${sure.length} of the runs`;
+  return `WASM simulates ${which} ${[...ends].join(" to ")} times as fast as TypeScript`;
+}

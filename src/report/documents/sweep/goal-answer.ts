@@ -1,0 +1,228 @@
+/** The answer of a sweep with goals, and of a search: the cheapest setting that meets them, and the settings that miss them. */
+import type { SweepRecord } from "../../../records/sweep/record.js";
+import { plural } from "../../format.js";
+import { goalsOf, type Goal } from "../../goals.js";
+import { labelOf } from "../../measure-words.js";
+import { goalWord, missersText } from "../run/best.js";
+import { listed } from "../run/certainty.js";
+import { placeOf, poolOf } from "../run/choice.js";
+import { clauseOf } from "../run/clause.js";
+import { isCost, isFault, isFlawless, meanOf, textOf } from "../run/values.js";
+import {
+  contestsOf,
+  groupedBy,
+  mainSetting,
+  type Combination,
+  type Contest,
+  type Ranged,
+} from "./combinations.js";
+import { spansOf } from "./trend.js";
+
+export interface Told {
+  readonly answer: string;
+  readonly notes: readonly string[];
+  /** The goals of the chosen combinations; without a choice those of the closest one. */
+  readonly goals?: readonly Goal[];
+}
+
+const goalsIn = (all: readonly Combination[]): number => all[0]!.run.goals?.length ?? 0;
+const inState = (all: readonly Combination[], state: Combination["state"]): Combination[] =>
+  all.filter((each) => each.state === state);
+
+export function goalAnswer(
+  ranged: readonly Ranged[],
+  all: readonly Combination[],
+  names: readonly string[],
+): Told {
+  const goal = goalWord(goalsIn(all));
+  const missers = inState(all, "missed");
+  const missed = missersText(namesOfSome(ranged, missers, all), goalsIn(all), missers.length > 1);
+  const met = inState(all, "met");
+  if (met.length === 0) return noneAnswer(all, names, missed);
+  const found = contestsOf(ranged, all).map((contest) => cheapestOf(contest, names));
+  const open = found.flatMap((each) => each.open);
+  const notes =
+    open.length === 0
+      ? []
+      : [
+          `${listed(namesOfSome(ranged, open, all))} ${open.length === 1 ? "is" : "are"} undecided after ${plural(open[0]!.run.trials, "trial")}, and may meet ${goal} too: more trials (--trials) would decide`,
+        ];
+  const goals = found.flatMap(({ best, group }) =>
+    judgedGoals(all, best ?? closestOf(group, names)),
+  );
+  if (found.every(({ group }) => group.length === 1)) {
+    const where = listed(namesOfSome(ranged, met, all));
+    return {
+      answer: `${goal} ${goalsIn(all) === 1 ? "is" : "are"} met with ${where}${missed}`,
+      notes,
+      goals,
+    };
+  }
+  const [{ best, words } = found[0]!] = found;
+  if (found.length === 1 && best !== undefined) {
+    return {
+      answer: `${best.label} is the cheapest${words} that meets ${goal}: ${clauseOf(best, names)}${missed}`,
+      notes,
+      goals,
+    };
+  }
+  const parts = found.map((each) => `${each.best?.label ?? "none"} at ${each.condition}`);
+  return {
+    answer: `the cheapest that meets ${goal} is ${listed(parts, parts.length)}${missed}`,
+    notes,
+    goals,
+  };
+}
+
+/** Faults that no goal limits still count: a setting that has more of them is passed over. */
+function cheapestOf({ condition, group }: Contest, names: readonly string[]) {
+  const cost = names.at(-1)!;
+  const limited = (group[0]!.run.goals ?? []).map(({ measure }) => measure);
+  const met = inState(group, "met").sort((a, b) => placeOf(a, cost) - placeOf(b, cost) || 0);
+  const { pool, words } =
+    met.length === 0
+      ? { pool: [], words: "" }
+      : poolOf(
+          met,
+          names.filter((name) => !limited.includes(name)),
+        );
+  const best = pool[0] ?? met[0];
+  const open = inState(group, "undecided").filter(
+    (each) => best === undefined || placeOf(each, cost) < placeOf(best, cost),
+  );
+  return { condition, group, best, open, words: pool.length === 0 || best === met[0] ? "" : words };
+}
+
+function noneAnswer(all: readonly Combination[], names: readonly string[], missed: string): Told {
+  const goal = goalWord(goalsIn(all));
+  const closest = closestOf(all, names);
+  const near = `${closest.label} comes closest: ${clauseOf(closest, names)}`;
+  const open = inState(all, "undecided");
+  const goals = judgedGoals(all, closest);
+  if (open.length === 0)
+    return {
+      answer: `all ${plural(all.length, "setting")} miss ${goalsIn(all) === 1 ? goal : "a goal"}; ${near}`,
+      notes: [],
+      goals,
+    };
+  const more = `${listed(open.map(({ label }) => label))} ${open.length === 1 ? "is" : "are"} undecided: more trials (--trials) would decide`;
+  return { answer: `no setting is known to meet ${goal}${missed}`, notes: [near, more], goals };
+}
+
+export function tuneAnswer(
+  tune: NonNullable<SweepRecord["tune"]>,
+  all: readonly Combination[],
+  names: readonly string[],
+): Told {
+  const best = all.find(({ run }) => run.key === tune.choice);
+  const rivals = tune.undecided.length;
+  const unseen =
+    tune.unseen === undefined
+      ? []
+      : [
+          `The goal ${tune.unseen.goal} needs ${plural(tune.unseen.trials, "trial")} of a setting without such an event`,
+        ];
+  const open =
+    rivals === 0
+      ? []
+      : [
+          `${plural(rivals, best === undefined ? "setting" : "other setting")} may ${best === undefined ? "still do it" : "be better"}: more --trials or a longer --budget may decide`,
+          ...unseen,
+        ];
+  if (best === undefined) {
+    const none = noneAnswer(all, names, "");
+    return rivals === 0
+      ? none
+      : {
+          ...none,
+          answer: `no setting is known to meet ${goalWord(goalsIn(all))}`,
+          notes: [...none.notes.slice(0, 1), ...open],
+        };
+  }
+  const least = textOf(best.record, tune.least);
+  const end = least.better === "higher" ? "highest" : "lowest";
+  const place = isCost(least) ? "is the cheapest" : `has the ${end} ${labelOf(least)} of those`;
+  const meets =
+    goalsIn(all) === 0 ? "" : ` that ${isCost(least) ? "meets" : "meet"} ${goalWord(goalsIn(all))}`;
+  const better = all.filter(
+    (each) => placeOf(each, tune.least) < placeOf(best, tune.least) && each.state === "missed",
+  ).length;
+  const sure =
+    rivals > 0 || better === 0
+      ? []
+      : [
+          `${plural(better, "setting")} with a better ${labelOf(least)} ${better === 1 ? "misses" : "miss"} a goal`,
+        ];
+  return {
+    answer: `${best.label} ${place}${meets || (isCost(least) ? "" : " tried")}: ${clauseOf(best, names)}`,
+    notes: [...faultNote(best, all, names), ...open, ...sure],
+    goals: judgedGoals(all, best),
+  };
+}
+
+/** A search follows its goals alone. It may choose a setting with faults that no goal limits. */
+function faultNote(
+  best: Combination,
+  all: readonly Combination[],
+  names: readonly string[],
+): string[] {
+  const limited = (best.run.goals ?? []).map(({ measure }) => measure);
+  const { pool } = poolOf(
+    inState(all, "met").concat(best),
+    names.filter((name) => !limited.includes(name)),
+  );
+  const fault = names.find(
+    (name) =>
+      !limited.includes(name) &&
+      isFault(best, name) &&
+      meanOf(best, name) !== null &&
+      !isFlawless(best, name),
+  );
+  if (fault === undefined || pool.includes(best)) return [];
+  return [
+    `Other settings that meet the goals have a better ${labelOf(textOf(best.record, fault))}: add a goal for ${fault} if that matters`,
+  ];
+}
+
+/** "fanout 6 to 10", "fanout 2 at 5 % loss": some of the combinations, with neighbours joined. */
+function namesOfSome(
+  ranged: readonly Ranged[],
+  some: readonly Combination[],
+  all: readonly Combination[],
+): string[] {
+  const along = mainSetting(ranged);
+  const chosen = new Set(some.map(({ run }) => run));
+  if (along === undefined)
+    return all.filter(({ run }) => chosen.has(run)).map(({ label }) => label);
+  const lines = groupedBy(
+    ranged.filter((setting) => setting !== along),
+    all,
+  );
+  return [...lines].flatMap(([where, line]) =>
+    spansOf(along, some, line).map((span) => (where === "" ? span : `${span} at ${where}`)),
+  );
+}
+
+/** Where no combination meets the goals: one that is undecided, else the one that misses the fewest, by the least. */
+function closestOf(group: readonly Combination[], names: readonly string[]): Combination {
+  const missed = ({ run }: Combination) =>
+    (run.goals ?? []).filter(({ state }) => state === "missed");
+  const distance = (each: Combination): number =>
+    missed(each).reduce(
+      (sum, { value, limit }) =>
+        sum + (value === null ? Infinity : Math.abs(value - limit) / (Math.abs(limit) || 1)),
+      0,
+    );
+  return group.reduce((closest, each) => {
+    const order =
+      missed(each).length - missed(closest).length ||
+      distance(each) - distance(closest) ||
+      placeOf(each, names[0]!) - placeOf(closest, names[0]!);
+    return order < 0 ? each : closest;
+  });
+}
+
+function judgedGoals(all: readonly Combination[], { run }: Combination): Goal[] {
+  const { label } = all.find((each) => each.run === run)!;
+  return goalsOf(run).map((goal) => ({ ...goal, at: label }));
+}

@@ -1,0 +1,85 @@
+/** The table of a sweep, for people and for programs. */
+import type { SweepRecord } from "../../../records/sweep/record.js";
+import { unitIn } from "../../../simulator/metrics/stored.js";
+import type { Csv } from "../../formats/csv.js";
+import { headOf } from "../../measure-words.js";
+import type { Table } from "../../table.js";
+import { placeOf } from "../run/choice.js";
+import { meansCaption } from "../run/ranking.js";
+import { cellText, textOf, valueOf } from "../run/values.js";
+import { bareValue, type Combination } from "./combinations.js";
+
+export function resultsTable(
+  record: SweepRecord,
+  given: readonly Combination[],
+  names: readonly string[],
+): Table {
+  const { settings, tune } = record;
+  const all = tune === undefined ? given : byStanding(tune, given);
+  const hasGoals = all.some(({ run }) => run.goals !== undefined);
+  const hasTrials = tune !== undefined || new Set(all.map(({ run }) => run.trials)).size > 1;
+  return {
+    caption: meansCaption(hasTrials ? undefined : all[0]?.run.trials),
+    columns: [
+      ...settings.map(({ name }) => ({ title: name, align: "right" as const })),
+      ...names.map((name) => ({
+        title: headOf(textOf(all.find((each) => valueOf(each, name) !== undefined)!.record, name)),
+        align: "right" as const,
+      })),
+      ...(hasGoals ? [{ title: "Goals", align: "left" as const }] : []),
+      ...(hasTrials ? [{ title: "Trials", align: "right" as const }] : []),
+    ],
+    rows: all.map((each) => [
+      ...each.run.values.map((value, index) => bareValue(settings[index]!, value)),
+      ...names.map((name) => cellText(each, name)),
+      ...(hasGoals ? [each.run.key === tune?.choice ? "met: chosen" : each.state] : []),
+      ...(hasTrials ? [String(each.run.trials)] : []),
+    ]),
+  };
+}
+
+/** The choice of a search, then the others that meet the goals, the undecided and the rest; each group cheapest first. */
+function byStanding(
+  { choice, least }: NonNullable<SweepRecord["tune"]>,
+  all: readonly Combination[],
+): Combination[] {
+  const rank = ({ run, state }: Combination): number =>
+    run.key === choice ? -1 : ["met", "undecided", "missed"].indexOf(state);
+  return all.toSorted((a, b) => rank(a) - rank(b) || placeOf(a, least) - placeOf(b, least) || 0);
+}
+
+/** A row for each combination: its settings, the texts of the table, then the mean and the unit of every stored figure. */
+export function sweepCsv(
+  record: SweepRecord,
+  all: readonly Combination[],
+  names: readonly string[],
+): Csv {
+  const { settings } = record;
+  const figures = [...new Set(all.flatMap(({ run }) => Object.keys(run.summary)))];
+  const hasGoals = all.some(({ run }) => run.goals !== undefined);
+  const heads = resultsTable(record, all, names).columns.slice(
+    settings.length,
+    settings.length + names.length,
+  );
+  return {
+    columns: [
+      ...settings.map(({ name, unit }) =>
+        unit === "" || unit === name ? name : `${name}, ${unit}`,
+      ),
+      ...heads.map(({ title }) => title),
+      ...(hasGoals ? ["Goals"] : []),
+      "Trials",
+      ...figures.flatMap((name) => [name, `${name}_unit`]),
+    ],
+    rows: all.map((each) => [
+      ...each.run.values.map((value) => (typeof value === "boolean" ? String(value) : value)),
+      ...names.map((name) => cellText(each, name)),
+      ...(hasGoals ? [each.state] : []),
+      each.run.trials,
+      ...figures.flatMap((name) => [
+        each.run.summary[name]?.mean ?? null,
+        unitIn(each.record, name),
+      ]),
+    ]),
+  };
+}

@@ -1,0 +1,143 @@
+/** Which measures answer a run, and which mean nothing for it. Both follow from the model and from what happens to its nodes. */
+import type { Answers, Protocol } from "../../protocols/protocol.js";
+import { DETECTOR_ANSWERS, RUMOR_ANSWERS } from "../../protocols/shared/answers.js";
+import { spreadMeasures, type Measure, type MeasuredRun } from "./common.js";
+import { modelMeasures, whyAbsent } from "./measures.js";
+
+/** What happens to the nodes of a run. A run may have several of these, or none. */
+export interface Faults {
+  readonly crash: boolean;
+  readonly restart: boolean;
+  readonly churn: boolean;
+  /** A pause or a partition. */
+  readonly pause: boolean;
+}
+
+/** A Scenario is an example. */
+export interface AnsweredRun extends MeasuredRun {
+  readonly protocol: MeasuredRun["protocol"] & Pick<Protocol, "answer">;
+  readonly parameters: Readonly<Record<string, number>>;
+  readonly stop?: { readonly coverage: number };
+  /** What the user asks for. */
+  readonly answer?: readonly string[] | undefined;
+  readonly goals?: readonly { readonly measure: string }[] | undefined;
+}
+
+export function faultsOf({ network }: Pick<AnsweredRun, "network">): Faults {
+  const { outages = [], partitions = [], churn } = network.environment ?? {};
+  const lasts = ({ until }: { readonly until?: unknown }): boolean => until === null;
+  const down = outages.filter(({ effect }) => effect === "down");
+  return {
+    // Other nodes cannot tell a pause without an end from a crash.
+    crash: outages.some(lasts),
+    restart: !down.every(lasts),
+    churn: churn !== undefined,
+    pause:
+      partitions.length > 0 || outages.some((each) => each.effect === "paused" && !lasts(each)),
+  };
+}
+
+/** Of several faults the gravest decides. */
+export function answerFor(answers: Answers, faults: Faults): readonly string[] {
+  const { calm, crash = calm, pause = calm, restart = pause, churn = pause } = answers;
+  if (faults.churn) return churn;
+  if (faults.crash) return crash;
+  if (faults.restart) return restart;
+  return faults.pause ? pause : calm;
+}
+
+/** Whether the event that a measure is about takes place. */
+export function isPossible({ needs }: Pick<Measure, "needs">, faults: Faults): boolean {
+  if (needs === undefined || faults.churn) return true;
+  return needs === "crash" ? faults.crash : faults.restart;
+}
+
+/** A sentence has room for so many of a protocol's own measures. */
+const OWN_MAX = 2;
+
+/**
+ * Answers of a protocol that declares none, and of old records of such protocols. Without measures of its own it spreads
+ * a rumor. With the measures of a detector it is one. Otherwise its first measures answer, then its traffic.
+ */
+export function undeclaredAnswers(own: readonly Measure[], isEndless: boolean): Answers {
+  const names = own.map(({ name }) => name);
+  if (names.includes("falseAlarmsPerNodeHour") && names.includes("allKnow"))
+    return DETECTOR_ANSWERS;
+  if (own.length === 0) return RUMOR_ANSWERS;
+  const first = (faults: Partial<Faults>): string[] => [
+    ...own
+      .filter((measure) => isPossible(measure, { ...CALM, ...faults }))
+      .slice(0, OWN_MAX)
+      .map(({ name }) => name),
+    isEndless ? "bytesPerNodeSecond" : "bytesPerNode",
+  ];
+  return {
+    calm: first({}),
+    crash: first({ crash: true }),
+    restart: first({ restart: true }),
+    spreads: !isEndless,
+  };
+}
+
+const CALM: Faults = { crash: false, restart: false, churn: false, pause: false };
+
+function answersOf({ protocol, parameters, clock }: AnsweredRun): Answers {
+  const { answer, measures, endless = false } = protocol;
+  if (typeof answer === "function") return answer(parameters, clock.kind);
+  const own = modelMeasures(measures === undefined ? {} : { measures });
+  return answer ?? undeclaredAnswers(own, endless);
+}
+
+/** The measures that answer the run, the most important first: the user's, or else the model's. */
+export function answerOfRun(run: AnsweredRun): string[] {
+  // The answer of a suite may name measures that only some of its runs have.
+  const asked = (run.answer ?? []).filter((name) => whyAbsent(name, run) === undefined);
+  if (asked.length > 0) return asked;
+  const isWhole = (run.stop?.coverage ?? 1) === 1;
+  const declared = answerFor(answersOf(run), faultsOf(run))
+    // A round clock has no seconds.
+    .map((name) =>
+      name === "bytesPerNodeSecond" && run.clock.kind === "round" ? "bytesPerNode" : name,
+    )
+    // A trial that is told to stop early leaves nodes out on purpose.
+    .filter((name) => isWhole || name !== "residue");
+  const died = run.protocol.program === undefined ? [] : ["diedNodes"];
+  return [...declared, ...died].filter((name) => whyAbsent(name, run) === undefined);
+}
+
+/** Counts that only a model with a rumor can divide into messages with it and without it. */
+const OF_RUMORS = ["messagesPerNode", "redundancy", "messages", "requests", "lost"];
+
+/** Measures that a record of the run contains, and that its tables and pages leave out. What the user asks for is shown. */
+export function omittedOf(run: AnsweredRun): string[] {
+  const answers = answersOf(run);
+  const { protocol } = run;
+  const own = modelMeasures(protocol);
+  const asked = [...answerOfRun(run), ...(run.goals ?? []).map(({ measure }) => measure)];
+  const spreads = answers.spreads ?? answers.calm.some((name) => name.startsWith("timeTo"));
+  const hasRumor =
+    spreads && protocol.program === undefined && protocol.measures?.reached === undefined;
+  const unrelated = [
+    ...(spreads ? [] : spreadMeasures().map(({ name }) => name)),
+    ...(hasRumor ? [] : OF_RUMORS.filter((name) => own.every((each) => each.name !== name))),
+  ];
+  const faults = faultsOf(run);
+  const impossible = own.filter((measure) => !isPossible(measure, faults)).map(({ name }) => name);
+  return [...unrelated.filter((name) => !asked.includes(name)), ...impossible];
+}
+
+/** Values of the parameters that describe the work. `bytes` is the size of what spreads, under one name for all models. */
+export function workloadOf({
+  protocol,
+  parameters,
+}: {
+  readonly protocol: Pick<Protocol, "workload" | "parameters">;
+  readonly parameters: Readonly<Record<string, number>>;
+}): Record<string, number> {
+  const names = protocol.workload ?? ("payloadBytes" in parameters ? ["payloadBytes"] : []);
+  const size = names.find((name) => protocol.parameters[name]?.unit === "bytes");
+  return Object.fromEntries([
+    ...names.map((name) => [name, parameters[name]!] as const),
+    ...(size === undefined ? [] : [["bytes", parameters[size]!] as const]),
+  ]);
+}

@@ -1,0 +1,267 @@
+/** The one table of the measures that do not belong to a model, and of the names under which records store figures. */
+import type { MeasureText, MeasureUnit, Protocol } from "../../protocols/protocol.js";
+import { COVERAGE_PERCENTS, timeToName } from "./coverage.js";
+
+export interface Measure extends MeasureText {
+  readonly name: string;
+  /** In place of `says` at the start of a sentence. */
+  readonly leads?: string;
+  /** The total that this rate is made from; see rates.ts. */
+  readonly rateOf?: string;
+}
+
+/** The settings that decide which measures a run has. A Scenario is an example. */
+export interface MeasuredRun {
+  readonly protocol: Pick<Protocol, "id" | "measures" | "kinds" | "endless" | "program">;
+  readonly clock: { readonly kind: "round" | "event" };
+  readonly network: {
+    readonly zones?: unknown;
+    readonly topology?: { readonly kind?: string; readonly views?: unknown };
+    readonly environment?: {
+      readonly outages: readonly {
+        readonly effect?: "down" | "paused";
+        readonly until?: unknown;
+      }[];
+      readonly partitions?: readonly unknown[];
+      readonly churn?: unknown;
+      readonly energy?: unknown;
+    };
+  };
+}
+
+/** Reason why a run does not have a measure, or undefined when it has. */
+type Absence = (run: MeasuredRun) => string | undefined;
+
+export const onEventClock: Absence = ({ clock }) =>
+  clock.kind === "event" ? undefined : "needs an event clock (--clock event, or a latency)";
+const inZones: Absence = ({ network }) =>
+  network.zones === undefined ? "needs a network with data centres (dcs)" : undefined;
+const withBattery: Absence = ({ network }) =>
+  network.environment?.energy === undefined
+    ? "needs to know what nodes draw (environment.awakeMilliwatts)"
+    : undefined;
+const amongViews: Absence = ({ network }) =>
+  network.topology?.views === undefined
+    ? "needs a network whose nodes exchange views (--network cyclon)"
+    : undefined;
+const ofRumors: Absence = ({ protocol }) =>
+  protocol.measures === undefined && protocol.program === undefined
+    ? undefined
+    : `${protocol.id} spreads no single rumor`;
+/** Models that only watch count all nodes as covered from the start. */
+const ofSpread: Absence = ({ protocol }) => {
+  const cell = protocol.measures?.cells[protocol.measures.covered ?? 0]?.name;
+  return cell === "observers" ? `${protocol.id} watches nodes and spreads no news` : undefined;
+};
+const ofSpreadWithEnd: Absence = (run) =>
+  ofSpread(run) ??
+  (run.protocol.endless === true ? `${run.protocol.id} has no end at which all know` : undefined);
+
+/** "timeTo99_9". */
+export function timeToMeasure(percent: number): string {
+  return `timeTo${String(percent).replace(".", "_")}`;
+}
+
+/**
+ * The measures of coverage.
+ * @param reached what covered nodes do: "know", "have all entries"
+ */
+export function spreadMeasures(reached = "know"): Measure[] {
+  const isRumor = reached === "know";
+  const times = COVERAGE_PERCENTS.toReversed().map((percent): Measure => {
+    const [few, nodes] =
+      percent === 100 ? ["all", "all nodes"] : [`${percent} %`, `${percent} % of the nodes`];
+    return {
+      name: timeToMeasure(percent),
+      unit: "time",
+      better: "lower",
+      meaning: `until ${nodes} ${reached}`,
+      label: `time until ${few} ${reached}`,
+      says: `${isRumor && percent < 100 ? few : nodes} ${reached} after #`,
+      never: `${percent === 100 ? "not" : "fewer than"} ${nodes} ${isRumor ? "are reached" : reached}`,
+    };
+  });
+  const coverage: Measure = {
+    name: "coverage",
+    unit: "share",
+    better: "higher",
+    meaning: `nodes that ${reached} at the end, of all that are up`,
+    label: `share of nodes that ${reached}`,
+    says: `# of the nodes ${reached}`,
+  };
+  const residue: Measure = {
+    name: "residue",
+    unit: "share",
+    better: "lower",
+    meaning: `nodes that do not ${reached} at the end, of all that are up`,
+    label: isRumor ? "share of nodes not reached" : `share of nodes that do not ${reached}`,
+    says: isRumor
+      ? "# of the nodes are not reached"
+      : `# of the nodes do not ${reached} at the end`,
+    none: isRumor ? "that miss no node" : `in which all nodes ${reached}`,
+  };
+  return [...times, coverage, residue];
+}
+
+interface CommonMeasure extends Measure {
+  /** Without it every run has the measure. */
+  readonly absence?: Absence;
+}
+
+/** A figure that adds up over a trial, and of which less is better. */
+const COST = { better: "lower", total: true } as const;
+
+export const COMMON: readonly CommonMeasure[] = [
+  ...spreadMeasures().map((measure) => ({
+    ...measure,
+    absence: measure.unit === "time" ? ofSpreadWithEnd : ofSpread,
+  })),
+  {
+    name: "messagesPerNode",
+    unit: "number",
+    ...COST,
+    meaning: "messages with the rumor that a node sends",
+    label: "rumor messages per node",
+    says: "# rumor messages per node",
+    leads: "a node sends # rumor messages",
+  },
+  {
+    name: "redundancy",
+    unit: "number",
+    better: "lower",
+    meaning: "messages with the rumor that a node receives beyond the first",
+    label: "redundant messages per node",
+    says: "a node receives # redundant messages",
+    absence: ofRumors,
+  },
+  {
+    name: "bytesPerNode",
+    unit: "bytes",
+    ...COST,
+    meaning: "that a node sends in a trial",
+    label: "traffic per node",
+    says: "# per node",
+    leads: "a node sends #",
+  },
+  {
+    name: "bytesPerNodeSecond",
+    unit: "bytes/s",
+    better: "lower",
+    meaning: "that a node sends",
+    label: "send rate per node",
+    says: "# per node",
+    leads: "a node sends #",
+    absence: onEventClock,
+  },
+  {
+    name: "crossDcBytes",
+    unit: "bytes",
+    ...COST,
+    meaning: "between data centres",
+    label: "traffic between data centres",
+    says: "# cross between data centres",
+    absence: inZones,
+  },
+  {
+    name: "crossDcShare",
+    unit: "share",
+    better: "lower",
+    meaning: "bytes between data centres, of all bytes",
+    label: "share of traffic between data centres",
+    says: "# of the bytes cross between data centres",
+    absence: inZones,
+  },
+  {
+    name: "crossRackBytes",
+    unit: "bytes",
+    ...COST,
+    meaning: "between racks of a data centre",
+    label: "traffic between racks",
+    absence: inZones,
+  },
+  {
+    name: "crossRackShare",
+    unit: "share",
+    better: "lower",
+    meaning: "bytes between racks of a data centre, of all bytes",
+    label: "share of traffic between racks",
+    absence: inZones,
+  },
+  {
+    name: "joulesPerNode",
+    unit: "joules",
+    ...COST,
+    meaning: "that a node takes from its battery in a trial",
+    label: "energy per node",
+    says: "# per node",
+    leads: "a node uses #",
+    absence: withBattery,
+  },
+  {
+    name: "joulesPerReached",
+    unit: "joules",
+    ...COST,
+    meaning: "of all nodes for each that knows at the end",
+    label: "energy per node that knows",
+    says: "# for each node that knows",
+    absence: withBattery,
+  },
+  {
+    name: "viewBytesPerNode",
+    unit: "bytes",
+    ...COST,
+    meaning: "that a node sends to learn of others, beside the protocol's own",
+    label: "traffic for views per node",
+    says: "# per node for views",
+    absence: amongViews,
+  },
+  {
+    name: "viewMessagesPerNode",
+    unit: "number",
+    total: true,
+    meaning: "messages in which a node exchanges views",
+    absence: amongViews,
+  },
+  { name: "messages", unit: "number", total: true, meaning: "messages with the rumor, all nodes" },
+  {
+    name: "requests",
+    unit: "number",
+    total: true,
+    meaning: "messages without the rumor, all nodes",
+  },
+  { name: "lost", unit: "number", total: true, meaning: "lost messages with the rumor, all nodes" },
+  { name: "bytes", unit: "bytes", total: true, meaning: "that all nodes send" },
+  {
+    name: "rounds",
+    unit: "rounds",
+    meaning: "that a trial lasted",
+    label: "length of a trial",
+    says: "a trial lasts #",
+  },
+  {
+    name: "elapsedMs",
+    unit: "ms",
+    better: "lower",
+    meaning: "that this machine took to simulate a trial",
+  },
+  {
+    name: "nsPerNodeRound",
+    unit: "ns",
+    better: "lower",
+    meaning: "that this machine took for a node and round",
+  },
+];
+
+/** Records store each time such as timeTo99 also under a name with its unit: roundsTo99 or latencyMsTo99. */
+export const STORED_TIMES: readonly (Measure & { readonly standsFor: string })[] = (
+  [
+    ["round", "rounds"],
+    ["event", "ms"],
+  ] as const satisfies [string, MeasureUnit][]
+).flatMap(([clock, unit]) =>
+  COVERAGE_PERCENTS.map((percent) => {
+    const standsFor = timeToMeasure(percent);
+    const measure = spreadMeasures().find(({ name }) => name === standsFor)!;
+    return { ...measure, name: timeToName(clock, percent), unit, standsFor };
+  }),
+);

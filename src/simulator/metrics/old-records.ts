@@ -1,0 +1,59 @@
+/** Old records do not say which measures answer them, and old sweeps do not explain their measures. The built-in model does. */
+import { findProtocol } from "../../protocols/registry.js";
+import type { RunRecord } from "../../records/run/record.js";
+import { answerOfRun, omittedOf, workloadOf, type AnsweredRun } from "./answer.js";
+import { recordedMeasures } from "./measures.js";
+
+type Declared = Pick<RunRecord, "scenario" | "measures">;
+
+/** The record with what its model declares today. New records, and those of users' protocols, stay as they are. */
+export function withDeclarations<T extends Declared>(record: T): T {
+  const { scenario } = record;
+  const protocol = scenario.steps === undefined ? findProtocol(scenario.protocol) : undefined;
+  if (scenario.omitted !== undefined || protocol === undefined) return record;
+  const parameters = Object.fromEntries(
+    Object.entries(protocol.parameters).map(([name, spec]) => {
+      const value = scenario.parameters[name];
+      return [name, typeof value === "number" ? value : spec.default];
+    }),
+  );
+  const run = {
+    protocol,
+    parameters,
+    clock: scenario.clock,
+    network: networkOf(record),
+    answer: scenario.answer,
+  };
+  const texts = recordedMeasures(run).map(({ name, ...text }) => [name, text] as const);
+  return {
+    ...record,
+    scenario: {
+      ...scenario,
+      answer: answerOfRun(run),
+      omitted: omittedOf(run),
+      workload: workloadOf(run),
+    },
+    measures: { ...record.measures, ...Object.fromEntries(texts) },
+  };
+}
+
+/** Reads the faults from their description: "nodes 5 to 5 down from 2 s until 9 s, state lost; …". */
+function networkOf({ scenario: { network } }: Declared): AnsweredRun["network"] {
+  const parts = (name: string): string[] =>
+    name in network ? String(network[name]).split("; ") : [];
+  const outages = parts("outages").map((text) => ({
+    effect: text.includes(" paused") ? ("paused" as const) : ("down" as const),
+    until: text.includes(" until ") ? text : null,
+  }));
+  return {
+    zones: network["dcs"],
+    // A measure that the run does not have has no value, and is not shown.
+    topology: { views: true },
+    environment: {
+      outages,
+      partitions: parts("partitions"),
+      churn: network["churn"],
+      energy: true,
+    },
+  };
+}

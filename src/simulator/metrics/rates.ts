@@ -1,0 +1,35 @@
+/** Rates in place of totals. Trials of a set length differ in length when a setting changes the period. */
+import type { MeasuredRun, Measure } from "./common.js";
+import { measurePhrase, SHARED_MEASURES, type MeasuredTrial } from "./measures.js";
+
+/** The measure by which such runs are ranked: the given one, or its rate where it adds up over a set time. */
+export function comparable(measure: Measure, { protocol, clock }: MeasuredRun): Measure {
+  if (measure.total !== true || protocol.endless !== true) return measure;
+  const isTimed = clock.kind === "event";
+  if (isTimed && measure.name === "bytesPerNode") return SHARED_MEASURES.get("bytesPerNodeSecond")!;
+  const [suffix, span] = isTimed ? ["PerSecond", "second"] : ["PerRound", "round"];
+  const timed = measure.unit === "bytes" ? "bytes/s" : "per second";
+  return {
+    name: `${measure.name}${suffix}`,
+    rateOf: measure.name,
+    unit: isTimed ? timed : measure.unit,
+    ...(measure.better === undefined ? {} : { better: measure.better }),
+    meaning: `${measurePhrase(measure)}, in a ${span}`,
+    label: `rate of ${measure.label ?? measurePhrase(measure)}`,
+  };
+}
+
+/** The trial with the value of a rate from `comparable`; as it is for any other measure. */
+export function withRate<T extends MeasuredTrial>(
+  trial: T,
+  { name, rateOf }: Measure,
+  clock: "round" | "event",
+): T {
+  if (rateOf === undefined) return trial;
+  const length = (trial.series.time.at(-1) ?? 0) / (clock === "event" ? 1000 : 1);
+  const total = trial.metrics[rateOf] ?? null;
+  return {
+    ...trial,
+    metrics: { ...trial.metrics, [name]: total === null || length === 0 ? null : total / length },
+  };
+}

@@ -1,0 +1,30 @@
+/** What the names in a record mean: from the texts of the record, or from the table of common measures. Nothing is guessed. */
+import { STORED_TIMES, type Measure } from "./common.js";
+import { countedIn, onClock, SHARED_MEASURES } from "./measures.js";
+
+/** The part of a record that explains its names. */
+export interface Described {
+  readonly scenario: { readonly clock: { readonly kind: "round" | "event" } };
+  readonly measures?: Readonly<Record<string, object>> | undefined;
+}
+
+/** The measure of this name, in the unit of the record's clock; undefined for a figure that is no measure. */
+export function measureIn(
+  { scenario, measures = {} }: Described,
+  name: string,
+): Measure | undefined {
+  const own = Object.hasOwn(measures, name) ? ({ name, ...measures[name] } as Measure) : undefined;
+  const found = own ?? SHARED_MEASURES.get(name);
+  return found && onClock(found, scenario.clock.kind);
+}
+
+/** Unit of any figure of a trial, for files that programs read; "" where the record does not say. */
+export function unitIn(record: Described, name: string): string {
+  const measure = measureIn(record, name) ?? STORED_TIMES.find((each) => each.name === name);
+  if (measure !== undefined) return measure.unit;
+  const texts = [
+    ...Object.values(record.measures ?? {}),
+    ...SHARED_MEASURES.values(),
+  ] as Partial<Measure>[];
+  return texts.some(({ from }) => from === name) ? (countedIn(name) ?? "number") : "";
+}

@@ -1,0 +1,87 @@
+/** Runs and sweeps as documents, with real trials in this thread on the WebAssembly backend. */
+import { buildTasks, sweepOf } from "../../src/cli/run/sweep/tasks.js";
+import { recordSchema, type RunRecord, type TrialRecord } from "../../src/records/run/record.js";
+import {
+  sweepRecordSchema,
+  type SweepRecord,
+  type SweptRun,
+} from "../../src/records/sweep/record.js";
+import type { ReportContent } from "../../src/report/content.js";
+import { runContent } from "../../src/report/documents/run/document.js";
+import { sweepContent } from "../../src/report/documents/sweep/document.js";
+import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { playInline } from "../../src/simulator/engine/inline.js";
+import { prepareTrial, withRoom } from "../../src/simulator/engine/prepare.js";
+import { summarize } from "../../src/simulator/metrics/summary.js";
+import { goalResults } from "../../src/simulator/run/goals.js";
+import { measureTexts, scenarioRecord } from "../../src/simulator/run/run-scenario.js";
+import { sweepRecord } from "../../src/simulator/run/sweep-record.js";
+import { sweptRun } from "../../src/simulator/run/sweep.js";
+import { trialRecord } from "../../src/simulator/run/trial-record.js";
+import { resolveScenario, type SettingsLayer } from "../../src/simulator/scenario/resolve.js";
+import type { Scenario } from "../../src/simulator/scenario/scenario.js";
+import { makeRecord } from "../report/fixture.js";
+
+export type Settings = SettingsLayer["settings"];
+
+const module = compileWasm();
+const blank = makeRecord({ name: "push", mode: "push", nodes: 2, trials: 1, observe: false });
+const layerOf = (settings: Settings): SettingsLayer => ({
+  settings: { trials: 2, observe: false, ...settings },
+  label: (field) => field,
+});
+
+function trialsOf(scenario: Scenario): Promise<TrialRecord[]> {
+  return withRoom((room) => {
+    const settings = { ...scenario, room };
+    const { plan, memory } = prepareTrial(settings);
+    const stage = { settings, plan, memory, backend: wasmBackend(module, memory) };
+    const seeds = Array.from({ length: scenario.trials }, (_, trial) => scenario.seed + trial);
+    return Promise.resolve(seeds.map((seed) => trialRecord(scenario, playInline(stage, seed))));
+  });
+}
+
+export async function recordOf(settings: Settings): Promise<RunRecord> {
+  const scenario = await resolveScenario([layerOf(settings)]).build();
+  const trials = await trialsOf(scenario);
+  const values = trials.map(
+    ({ metrics, rounds }) => ({ ...metrics, rounds }) as Record<string, number | null>,
+  );
+  const summary = Object.fromEntries(
+    Object.keys(values[0]!).map((name) => [
+      name,
+      summarize(values.map((each) => each[name] ?? null)),
+    ]),
+  );
+  return recordSchema.parse({
+    ...blank,
+    scenario: scenarioRecord(scenario),
+    ...measureTexts(scenario),
+    arms: [{ ...blank.arms[0]!, trials, summary }],
+    agreement: { digestsEqual: null },
+    comparison: { speedup: null },
+    goals: goalResults(scenario, trials),
+  });
+}
+
+export async function sweepRecordOf(...scenarios: readonly Settings[]): Promise<SweepRecord> {
+  const suite = { name: "sweep", title: "Sweep", scenarios: scenarios.map(layerOf) };
+  const { ranges, variants } = sweepOf(suite, { settings: {}, label: (field) => field })!;
+  const tasks = await buildTasks(variants, "");
+  const runs = new Map<string, SweptRun>();
+  for (const task of tasks) runs.set(task.key, sweptRun(task, await trialsOf(task.scenario)));
+  const { environment } = blank;
+  return sweepRecordSchema.parse(
+    sweepRecord({ title: suite.title, command: "", environment, ranges, tasks, runs }),
+  );
+}
+
+export async function runOf(...scenarios: readonly Settings[]): Promise<ReportContent> {
+  return runContent(await Promise.all(scenarios.map(recordOf)));
+}
+
+export async function sweptOf(...scenarios: readonly Settings[]): Promise<ReportContent> {
+  return sweepContent([await sweepRecordOf(...scenarios)]);
+}
+
+export const plain = (text: string): string => text.replaceAll("\u00a0", " ");
