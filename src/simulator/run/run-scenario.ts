@@ -33,6 +33,7 @@ import { goalResults } from "./goals.js";
 import { observe, PICTURE_NODES_MAX } from "./observe.js";
 import { NUMBERS_MAX } from "./record-size.js";
 import { LANE_NODES_MAX } from "./side-by-side.js";
+import { runInSlots } from "./slots.js";
 import { trialRecord } from "./trial-record.js";
 import { TrialPlayer } from "./trials.js";
 import type { RunHooks } from "./types.js";
@@ -55,8 +56,7 @@ export async function runScenario(scenario: Scenario, hooks: RunHooks = {}): Pro
     );
     const player = players[0]!;
     try {
-      if (lanes === 1) await session.playAll(player);
-      else await session.playApart(players);
+      await session.runTrials(players);
       if (scenario.observe && !session.tracesTimedTrial(player)) {
         await session.trace(new TrialPlayer(scenario, pool, module, { workers, observe: true }));
       }
@@ -144,42 +144,30 @@ class Session {
     this.#hooks = hooks;
   }
 
-  async playAll(player: TrialPlayer): Promise<void> {
+  /** Each slot takes the next seed and runs it on all backends. Results are in the order of the seeds. */
+  async runTrials(players: readonly TrialPlayer[]): Promise<void> {
     const { trials, backends, seed, nodes } = this.#scenario;
-    if (nodes <= WARM_UP_NODES_MAX && player.plan.path === "bits") {
-      for (const backend of backends) await this.#play(player, backend, seed, 0);
+    const first = players[0]!;
+    if (players.length === 1 && nodes <= WARM_UP_NODES_MAX && first.plan.path === "bits") {
+      for (const backend of backends) await this.#play(first, backend, seed, 0);
     }
-    for (let trial = 0; trial < trials; trial++) {
-      // The order alternates (A B, B A, …), so a change in the speed of the machine affects both equally.
-      const order = trial % 2 === 0 ? backends : backends.toReversed();
-      for (const backend of order) {
-        const result = await this.#play(player, backend, (seed + trial) >>> 0, trial);
-        this.#trials[backend].push(this.#kept(result));
-        this.#traceHere(player, result);
-      }
-    }
-  }
-
-  /** Each lane plays whole trials and takes the next seed. Results are in the order of the seeds. */
-  async playApart(players: readonly TrialPlayer[]): Promise<void> {
-    const { trials, backends, seed } = this.#scenario;
-    const backend = backends[0] ?? "wasm";
-    const results: TrialRecord[] = [];
+    const results: Record<BackendName, TrialRecord[]> = { wasm: [], ts: [] };
     let next = 0;
-    const lane = async (player: TrialPlayer): Promise<void> => {
-      while (next < trials) {
-        const trial = next++;
+    const run = async (trial: number, slot: number): Promise<void> => {
+      const player = players[slot]!;
+      // The order alternates (A B, B A, …), so a change in the speed of the machine affects both equally.
+      for (const backend of trial % 2 === 0 ? backends : backends.toReversed()) {
         const result = await this.#play(player, backend, (seed + trial) >>> 0, trial);
-        results[trial] = this.#kept(result);
+        results[backend][trial] = this.#kept(result);
         this.#traceHere(player, result);
       }
     };
     try {
-      const outcomes = await Promise.allSettled(players.map(lane));
-      const failed = outcomes.find((outcome) => outcome.status === "rejected");
-      if (failed !== undefined) throw failed.reason;
+      await runInSlots(players.length, { next: () => (next < trials ? next++ : undefined), run });
     } finally {
-      this.#trials[backend] = results.filter((result) => result !== undefined);
+      // A trial that did not end leaves a gap.
+      for (const backend of backends)
+        this.#trials[backend] = results[backend].filter((result) => result !== undefined);
     }
   }
 
