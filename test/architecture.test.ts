@@ -55,6 +55,7 @@ const PACKAGES: PackagePlaces = {
     "src/shared/kernels/*",
     "src/cli/*",
     "src/gate/*",
+    "bench/built.ts",
   ],
 };
 

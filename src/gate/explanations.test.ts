@@ -14,7 +14,7 @@ import { compareForeign } from "./foreign-verdicts.js";
 import { pastTimes, shardOf } from "./shards.js";
 import { statisticsOf } from "./suites/results.js";
 
-const TESTS = join(import.meta.dirname, "../../t.js");
+const TESTS = join(import.meta.dirname, "../../test");
 const stored = (): ReturnType<typeof parseMeasureRecord> => {
   const file = join(TESTS, "promises/stored/measure-1.jsonl");
   return parseMeasureRecord(file, readFileSync(file, "utf8"));

@@ -32,7 +32,9 @@ export function packageViolations(modules: readonly Module[], places: PackagePla
 export function shapeViolations(modules: readonly Module[], indexes: readonly string[]): string[] {
   return modules.flatMap((module) => {
     const { path, lines } = module;
-    const found = module.defaultExportLines.map((line) => `${path}:${line}: default export`);
+    // Tools read their configuration from the default export.
+    const defaults = path.endsWith(".config.ts") ? [] : module.defaultExportLines;
+    const found = defaults.map((line) => `${path}:${line}: default export`);
     if (!indexes.includes(path)) {
       found.push(...module.reexportLines.map((line) => `${path}:${line}: re-export`));
     }

@@ -163,7 +163,7 @@ it("keeps an earlier page that says something else, and an index of somebody els
       state: "fine",
     };
     const content = JSON.stringify(about).replaceAll('"', "&quot;");
-    writePage(pages, join(pages, "a.html"), `<meta name="hearsay" content="${content}">`);
+    writePage(join(pages, "a.html"), `<meta name="hearsay" content="${content}">`);
   };
   mkdirSync(join(pages, "folder.html"), { recursive: true });
   writeFileSync(join(pages, "other.html"), "no report");

@@ -7,6 +7,7 @@ import { packageFolder } from "./part.ts";
 const CACHE = "node_modules/.cache";
 const FOLDERS = "src test bench tools";
 
+/** The command is a script in the package `tool`, or in this repository where that is "". */
 type Check = readonly [name: string, tool: string, command: string];
 
 const typesOf = (project: string, name: string): string =>
@@ -25,6 +26,7 @@ const CHECKS: readonly Check[] = [
   ["format", "prettier", `bin/prettier.cjs --check . --cache --log-level warn`],
   ["types of TypeScript", "typescript-7", typesOf(".", "tsc")],
   ["types of AssemblyScript", "typescript-7", typesOf("assembly", "assembly")],
+  ["layers", "", "tools/build/check-layers.ts"],
   ["architecture", "vitest", "vitest.mjs run test/architecture --reporter=dot"],
 ];
 
@@ -33,7 +35,7 @@ function run([name, tool, command]: Check): Promise<boolean> {
   const [script, ...args] = command.split(" ");
   const start = performance.now();
   return new Promise((resolve) => {
-    const file = join(packageFolder(tool), script!);
+    const file = tool === "" ? script! : join(packageFolder(tool), script!);
     execFile(process.execPath, [file, ...args], { maxBuffer: 2 ** 28 }, (error, stdout, stderr) => {
       const seconds = ((performance.now() - start) / 1000).toFixed(1);
       const outcome = error === null ? "ok" : "FAILED";
