@@ -1,8 +1,14 @@
 /** A child process with one arm of one benchmark; its entry is child.ts. */
 import { AskedProcess, forkChild } from "./asked-process.js";
 import { compileLogFlags, withCompileLog } from "./compile-log.js";
-import { isProgram, type Reply, type Request, type SuiteLoader } from "./messages.js";
-import { viteSocket } from "./suites/vite/process.js";
+import {
+  isProgram,
+  type ArmSource,
+  type Reply,
+  type Request,
+  type SuiteLoader,
+} from "./messages.js";
+import { stopVite, viteSocket } from "./suites/vite/process.js";
 
 export interface ArmProcessOptions {
   /**
@@ -14,6 +20,8 @@ export interface ArmProcessOptions {
 }
 
 export class ArmProcess extends AskedProcess<Request & SuiteLoader, Reply> {
+  #hasSuite = false;
+
   constructor({ padding = 0, isProbe = false }: ArmProcessOptions = {}) {
     const source = {
       file: ["measure", "child.js"],
@@ -29,12 +37,37 @@ export class ArmProcess extends AskedProcess<Request & SuiteLoader, Reply> {
   }
 
   override async ask(request: Request): Promise<Reply> {
-    const { root, suite } = "source" in request ? request.source : asksFor(request);
-    if (root === null || typeof suite !== "string" || isProgram(suite)) return super.ask(request);
-    return super.ask({ ...request, vite: await viteSocket(root, suite) });
+    if (!("source" in request) && request.ask !== "benches") return super.ask(request);
+    const source = "source" in request ? request.source : request;
+    const loader = await suiteLoader(source);
+    this.#hasSuite = "source" in request && "vite" in loader;
+    const reply = await super.ask({ ...request, ...loader });
+    if (reply.listing?.neverEnds === true) endless.add(`${source.root}/${source.suite}`);
+    return reply;
+  }
+
+  /** Lets a user's suite clean up, as with `afterAll`, and ends the process. Never rejects. */
+  async close(): Promise<void> {
+    // A process that has failed or was stopped cannot clean up.
+    if (this.#hasSuite) await super.ask({ ask: "close" }).catch(() => undefined);
+    this.stop();
   }
 }
 
-function asksFor(request: Request): { readonly root: string | null; readonly suite?: string } {
-  return request.ask === "benches" ? request : { root: null };
+/** Files whose listing said `neverEnds`. */
+const endless = new Set<string>();
+
+/** What a child needs, besides the source itself, to load a user's suite. */
+export async function suiteLoader({
+  root,
+  suite,
+}: Pick<ArmSource, "root" | "suite">): Promise<SuiteLoader> {
+  if (root === null || typeof suite !== "string" || isProgram(suite)) return {};
+  return { vite: await viteSocket(root, suite), neverEnds: endless.has(`${root}/${suite}`) };
+}
+
+/** To be called after files of this folder have changed. */
+export function forgetModules(root: string): void {
+  stopVite(root);
+  endless.clear();
 }

@@ -50,6 +50,12 @@ const SETTLED_NS = 5e7;
  */
 const HOOKED_MS_MAX = 40;
 
+/** Nanoseconds: of a block, and of all calls before its size is final. */
+export interface BlockLength {
+  readonly blockNs: number;
+  readonly settledNs: number;
+}
+
 /**
  * The smallest power of two of calls whose block is long enough and stays long enough.
  * @param block runs this number of calls and returns the nanoseconds of one call
@@ -57,15 +63,17 @@ const HOOKED_MS_MAX = 40;
 export async function callsOfBlock(
   block: (calls: number) => Promise<number>,
   hasHooks: boolean,
+  { blockNs, settledNs }: BlockLength = { blockNs: BLOCK_NS_MIN, settledNs: SETTLED_NS },
+  now = (): number => performance.now(),
 ): Promise<number> {
   let spentNs = 0;
   for (let calls = 1; ;) {
-    const start = performance.now();
+    const start = now();
     const ns = Math.min(await block(calls), await block(calls)) * calls;
     spentNs += 2 * ns;
-    const isOver = hasHooks && performance.now() - start > HOOKED_MS_MAX;
+    const isOver = hasHooks && now() - start > HOOKED_MS_MAX;
     if (isOver || calls >= CALLS_MAX) return calls;
-    if (ns < BLOCK_NS_MIN) calls *= 2;
-    else if (spentNs >= SETTLED_NS) return calls;
+    if (ns < blockNs) calls *= 2;
+    else if (spentNs >= settledNs) return calls;
   }
 }

@@ -8,7 +8,7 @@ import { valueRound } from "./figures.js";
 import { judge, type Evidence } from "./judge.js";
 import { childSeed, shuffled, uniform } from "./random.js";
 import { drawRuns, simulate } from "./simulation.js";
-import { pairEstimate } from "./suites/estimate.js";
+import { pairEstimate } from "../records/timing/estimate.js";
 import { armTime, varianceSplit } from "./variance.js";
 import { canariesOf, percent, plainVerdict, unstableReason, withVerdicts } from "./verdicts.js";
 

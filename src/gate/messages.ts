@@ -1,8 +1,12 @@
 /** Messages between parent and child: one request, one reply. */
-import type { MeasureRow, WarmUp } from "../records/timing/record.js";
+import type { WarmUp } from "../records/timing/record.js";
 import type { ArmTiers, Collections } from "../records/timing/round-evidence.js";
+import type { RareCalls, TaskFacts } from "../records/timing/task-facts.js";
+import type { BlockLength } from "./block-size.js";
 import type { FigureReply, FigureRequest } from "./figure-messages.js";
 import type { QuickSource, TogetherPlan } from "./suites/plan.js";
+import type { ShownResult } from "./suites/difference.js";
+import type { TimedTask } from "./suites/together.js";
 
 export interface ArmSource {
   /** Folder of the built checkout with the bench; null: a canary, which is part of this package. */
@@ -29,18 +33,41 @@ export interface WarmUpPlan {
   readonly blocksMin: number;
 }
 
-/** For requests with a suite: the socket that provides its modules; null: Node loads it. */
+/** How a child loads the suite of a request. */
 export interface SuiteLoader {
+  /** The socket that provides its modules; null: Node loads it. */
   readonly vite?: string | null;
+  /** From its listing: waiting for the end of the file is of no use. */
+  readonly neverEnds?: boolean;
+}
+
+/** What a suite file declares. */
+export interface Listing {
+  readonly benches: readonly {
+    readonly id: string;
+    /** Names of its group, from the outside in. */
+    readonly path: readonly string[];
+    /** Names of its tasks. The file runs those of one batch together. */
+    readonly batches: readonly (readonly string[])[];
+  }[];
+  /** Lines for the user, such as options that are not honoured. */
+  readonly notes: readonly string[];
+  /** The file keeps Node running, and declares nothing after its last line. */
+  readonly neverEnds: boolean;
 }
 
 export type Request =
   /** Asks for the benches that a user's suite file declares. */
   | { readonly ask: "benches"; readonly root: string; readonly suite: string }
-  /** Asks to time all tasks of one bench in this process. */
+  /** Asks to time all tasks of one batch in this process. */
   | { readonly ask: "together"; readonly source: QuickSource; readonly plan: TogetherPlan }
-  | { readonly ask: "prepare"; readonly source: ArmSource }
-  | { readonly ask: "calibrate" }
+  /** `compares`: a task is called many times, and the reply has the digest of each result. */
+  | { readonly ask: "prepare"; readonly source: ArmSource; readonly compares?: boolean }
+  /** Asks for the result of one of these calls, counted from 0. */
+  | { readonly ask: "result"; readonly call: number }
+  /** Lets a suite clean up. */
+  | { readonly ask: "close" }
+  | { readonly ask: "calibrate"; readonly length?: BlockLength }
   | ({ readonly ask: "warm-up"; readonly calls: number } & WarmUpPlan)
   | { readonly ask: "inspect"; readonly calls: number }
   | { readonly ask: "block"; readonly calls: number; readonly collects: boolean }
@@ -63,9 +90,16 @@ export interface Block {
 export interface Reply {
   readonly failure?: string;
   readonly missing?: true;
-  readonly benches?: readonly { readonly id: string; readonly arms: readonly string[] }[];
-  readonly rows?: readonly MeasureRow[];
+  readonly listing?: Listing;
+  /** By the name of a task: its times, or why it has none. */
+  readonly timed?: readonly (readonly [name: string, timed: TimedTask | string])[];
   readonly digest?: string | null;
+  /** Of the first calls of a task whose results are compared. */
+  readonly digests?: readonly string[];
+  readonly result?: ShownResult;
+  /** Of a task of a user's suite. */
+  readonly task?: TaskFacts;
+  readonly rare?: RareCalls;
   readonly size?: number;
   readonly calls?: number;
   readonly warmUp?: WarmUp;

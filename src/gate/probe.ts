@@ -3,10 +3,9 @@
  * many blocks.
  */
 import type { ArmTiers, RowEvidence } from "../records/timing/round-evidence.js";
-import { ArmProcess } from "./arm-process.js";
 import type { SideCalls } from "./block-size.js";
 import type { ArmSource } from "./messages.js";
-import type { Pair } from "./round.js";
+import { THIS_MACHINE, type Child, type Machine, type Pair } from "./round.js";
 
 /**
  * Both run at the same time, because their times do not count. null: the side cannot be probed.
@@ -15,15 +14,19 @@ import type { Pair } from "./round.js";
 export async function probePair(
   { base, head }: Pair,
   calls: SideCalls,
+  machine = THIS_MACHINE,
 ): Promise<RowEvidence["tiers"]> {
-  const [first, second] = await Promise.all([probe(base, calls.base), probe(head, calls.head)]);
+  const [first, second] = await Promise.all([
+    probe(base, calls.base, machine),
+    probe(head, calls.head, machine),
+  ]);
   return { base: first, head: second };
 }
 
-async function probe(source: ArmSource, calls: number): Promise<ArmTiers | null> {
-  let side: ArmProcess | undefined;
+async function probe(source: ArmSource, calls: number, machine: Machine): Promise<ArmTiers | null> {
+  let side: Child | undefined;
   try {
-    side = new ArmProcess({ isProbe: true });
+    side = machine.start({ isProbe: true });
     const { missing } = await side.ask({ ask: "prepare", source });
     if (missing) return null;
     return (await side.ask({ ask: "tiers", calls })).tiers ?? null;
@@ -31,6 +34,6 @@ async function probe(source: ArmSource, calls: number): Promise<ArmTiers | null>
     // This is only additional evidence. An error of the arm also shows in its rounds.
     return null;
   } finally {
-    side?.stop();
+    await side?.close();
   }
 }

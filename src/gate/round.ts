@@ -3,18 +3,21 @@
  * order. While anything is compared, the parent lets only one process run.
  */
 import { availableParallelism } from "node:os";
-import type { MeasuredRound, Quad } from "../records/timing/record.js";
+import type { MeasuredRound, MeasureRow, Quad } from "../records/timing/record.js";
 import type { RowEvidence } from "../records/timing/round-evidence.js";
+import type { TaskFacts } from "../records/timing/task-facts.js";
 import { quadLogRatio } from "../shared/statistics/quads.js";
 import { median, medianError } from "../shared/statistics/quantile.js";
-import { ArmProcess } from "./arm-process.js";
-import { callsOfSides, storedCalls, type SideCalls } from "./block-size.js";
+import { ArmProcess, type ArmProcessOptions } from "./arm-process.js";
+import { callsOfSides, storedCalls, type BlockLength, type SideCalls } from "./block-size.js";
+import type { Inspected } from "./block-timer.js";
 import { disturbedShares, readDisturbance, shareCore } from "./cores.js";
 import type { FigureRequest } from "./figure-messages.js";
 import { measureFigures, type FigureName, type FigureValues } from "./figures.js";
-import type { ArmSource, Block, WarmUpPlan } from "./messages.js";
+import type { ArmSource, Block, Reply, WarmUpPlan } from "./messages.js";
 import { overlapsOf } from "./order.js";
 import { uniform } from "./random.js";
+import { findDifference, type SideResults } from "./suites/difference.js";
 
 export interface Pair {
   readonly base: ArmSource;
@@ -34,9 +37,39 @@ export interface RoundPlan {
   readonly figures?: readonly FigureName[];
   /** Aborting ends the round immediately, and its measurements are lost. */
   readonly signal?: AbortSignal;
+  readonly effort?: Effort;
+  readonly machine?: Machine;
   /** Called with every block as it ends: the order log. */
   onBlock?(side: "A" | "B", block: Block): void;
 }
+
+/** How long a round prepares its sides. */
+export interface Effort {
+  /** Left out: as in a gate, where blocks are also made long enough for rare long calls. */
+  readonly length?: BlockLength;
+  readonly warmUpMs: number;
+  /** Whether a first round looks for removed work, and counts allocations. */
+  readonly inspects: boolean;
+}
+
+export type Child = Pick<ArmProcess, "pid" | "ask" | "stop" | "close">;
+
+/** All that a round uses of the system. */
+export interface Machine {
+  start(options: ArmProcessOptions): Child;
+  now(): number;
+  cores(): number;
+  readonly shareCore: typeof shareCore;
+  readonly readDisturbance: typeof readDisturbance;
+}
+
+export const THIS_MACHINE: Machine = {
+  start: (options) => new ArmProcess(options),
+  now: () => performance.now(),
+  cores: availableParallelism,
+  shareCore,
+  readDisturbance,
+};
 
 export interface RoundResult {
   readonly status: "measured" | "incorrect" | "dead-code" | "missing-base" | "missing-head";
@@ -50,11 +83,13 @@ export interface RoundResult {
   readonly allocated: RowEvidence["allocated"];
   readonly round: MeasuredRound | null;
   readonly figures?: FigureValues;
+  readonly tasks?: MeasureRow["tasks"];
 }
 
 interface Sides {
-  readonly a: ArmProcess;
-  readonly b: ArmProcess;
+  readonly a: Child;
+  readonly b: Child;
+  readonly machine: Machine;
 }
 
 /** Half a block should take 0.5 of the time of a block. For code that does nothing the value is about 1. */
@@ -68,6 +103,7 @@ const PADDING_BYTES = 4096;
 export const WARM_UP_MS_MIN = 100;
 export const WARM_UP_BLOCKS_MIN = 16;
 const WARM_UP_BLOCKS_MAX = 200;
+const FULL_EFFORT: Effort = { warmUpMs: WARM_UP_MS_MIN, inspects: true };
 /** V8 compiles on other threads, so a process may need some blocks more than the probe. */
 const PROBED_SHARE = 1.5;
 /**
@@ -84,126 +120,208 @@ export const QUADS_MIN = 8;
 const QUADS_MS_MAX = 1000;
 
 /** Rejects when a process fails, ends or hangs. */
-export async function measureRound({ base, head }: Pair, plan: RoundPlan): Promise<RoundResult> {
-  const start = performance.now();
-  const before = readDisturbance();
-  const random = uniform(plan.seed);
-  const sides = startBoth(random);
-  const { a, b } = sides;
+export function measureRound(pair: Pair, plan: RoundPlan): Promise<RoundResult> {
+  return withProcesses(plan, (processes) => processes.round(pair, plan));
+}
+
+/** Two processes, which may be used for several rounds when their arms can be prepared again. */
+export interface Processes {
+  round(pair: Pair, plan: RoundPlan): Promise<RoundResult>;
+  /** Compares the results of many calls, and times nothing. */
+  compare(pair: Pair): Promise<Compared>;
+}
+
+export async function withProcesses<T>(
+  { seed, signal, machine = THIS_MACHINE }: Pick<RoundPlan, "seed" | "signal" | "machine">,
+  work: (processes: Processes) => Promise<T>,
+): Promise<T> {
+  const random = uniform(seed);
+  let start = machine.now();
+  const sides = startBoth(random, machine);
   const stop = (): void => {
-    a.stop();
-    b.stop();
+    sides.a.stop();
+    sides.b.stop();
   };
-  plan.signal?.addEventListener("abort", stop, { once: true });
+  signal?.addEventListener("abort", stop, { once: true });
   try {
-    const [preparedA, preparedB] = await Promise.all([
-      a.ask({ ask: "prepare", source: base }),
-      b.ask({ ask: "prepare", source: head }),
-    ]);
-    const digests = { base: preparedA.digest ?? null, head: preparedB.digest ?? null };
-    const mismatch = mismatchOf(preparedA, preparedB);
-    if (mismatch !== null) {
-      return {
-        ...mismatch,
-        digests,
-        size: preparedB.size ?? preparedA.size ?? 0,
-        blockCalls: 0,
-        ...NOT_INSPECTED,
-        round: null,
-      };
-    }
-    const calls = plan.calls ?? (await callsOf(sides, base.arm === head.arm));
-    const warmUp = await warmBoth(sides, calls, plan);
-    const found = plan.calls === null ? await inspectBoth(sides, calls) : NOT_INSPECTED;
-    // From here on times are compared, so only one side runs at a time.
-    await shareCore([a.pid, b.pid], random());
-    const log: Block[] = [];
-    const msMax = Math.max(QUADS_MS_MAX, performance.now() - start);
-    const quads = await runQuads(sides, calls, { ...plan, msMax }, random, log);
-    const [gcA, gcB] = [await a.ask({ ask: "collections" }), await b.ask({ ask: "collections" })];
-    const figures = await figuresOf(sides, calls, plan, quads, random);
-    const costMs = performance.now() - start;
-    const dead = deadReason(found);
-    return {
-      status: dead === null ? "measured" : "dead-code",
-      note: dead,
-      digests,
-      size: preparedA.size!,
-      ...storedCalls(calls),
-      ...found,
-      figures,
-      round: {
-        seed: plan.seed,
-        confirms: plan.confirms,
-        quads,
-        warmUp,
-        costMs,
-        evidence: {
-          order: { blocks: log.length, overlaps: overlapsOf(log) },
-          collections: { base: gcA.collections!, head: gcB.collections! },
-          waited: log.reduce((sum, { waited }) => sum + waited, 0) / log.length,
-          ...disturbedShares(before, readDisturbance(), costMs),
-        },
+    return await work({
+      compare: (pair) => prepareBoth(sides, pair, true),
+      async round(pair, plan) {
+        const result = await runRound(sides, pair, { ...plan, start }, random);
+        start = machine.now();
+        return result;
       },
-    };
+    });
   } finally {
-    plan.signal?.removeEventListener("abort", stop);
-    stop();
+    await Promise.all([sides.a.close(), sides.b.close()]);
+    signal?.removeEventListener("abort", stop);
   }
 }
 
-type Prepared = Awaited<ReturnType<ArmProcess["ask"]>>;
+async function runRound(
+  sides: Sides,
+  pair: Pair,
+  plan: RoundPlan & { readonly start: number },
+  random: () => number,
+): Promise<RoundResult> {
+  const { a, b, machine } = sides;
+  const { start, effort = FULL_EFFORT } = plan;
+  const before = machine.readDisturbance();
+  const isFirst = plan.calls === null;
+  const { mismatch, tasks, digests, size } = await prepareBoth(sides, pair, isFirst);
+  if (mismatch !== null) {
+    const nothing = { blockCalls: 0, ...inspectionOf(), round: null };
+    return { ...mismatch, digests, size, ...nothing, ...withFindings(tasks) };
+  }
+  const sized = isFirst ? await calibrateBoth(sides, effort) : undefined;
+  const calls = plan.calls ?? callsOf(sized!, pair.base.arm === pair.head.arm);
+  const warmUp = await warmBoth(sides, calls, plan.probedBlocks, effort);
+  const inspected = isFirst && effort.inspects ? await inspectBoth(sides, calls) : [];
+  const found = inspectionOf(...inspected);
+  // From here on times are compared, so only one side runs at a time.
+  await machine.shareCore([a.pid, b.pid], random());
+  const log: Block[] = [];
+  const msMax = Math.max(QUADS_MS_MAX, machine.now() - start);
+  const quads = await runQuads(sides, calls, { ...plan, msMax }, random, log);
+  const [gcA, gcB] = [await a.ask({ ask: "collections" }), await b.ask({ ask: "collections" })];
+  const figures = await figuresOf(sides, calls, plan, quads, random);
+  const costMs = machine.now() - start;
+  const dead = deadReason(found);
+  return {
+    status: dead === null ? "measured" : "dead-code",
+    note: dead,
+    digests,
+    size,
+    ...storedCalls(calls),
+    ...found,
+    ...withFindings(tasks, sized, inspected),
+    figures,
+    round: {
+      seed: plan.seed,
+      confirms: plan.confirms,
+      quads,
+      warmUp,
+      costMs,
+      evidence: {
+        order: { blocks: log.length, overlaps: overlapsOf(log) },
+        collections: { base: gcA.collections!, head: gcB.collections! },
+        waited: log.reduce((sum, { waited }) => sum + waited, 0) / log.length,
+        ...disturbedShares(before, machine.readDisturbance(), costMs),
+      },
+    },
+  };
+}
 
-/** Reason why the times of two sides cannot be compared; null: they can. */
-function mismatchOf(base: Prepared, head: Prepared): Pick<RoundResult, "status" | "note"> | null {
-  if (base.missing) return { status: "missing-base", note: "the base does not declare it" };
-  if (head.missing) return { status: "missing-head", note: "the head does not declare it" };
-  const [before, after] = [base.digest ?? null, head.digest ?? null];
-  if (before === after && base.size === head.size) return null;
-  return { status: "incorrect", note: `results differ: ${before} and ${after}` };
+export interface Compared extends Pick<RoundResult, "digests" | "size" | "tasks"> {
+  /** Reason why the times of the two sides cannot be compared; null: they can. */
+  readonly mismatch: Pick<RoundResult, "status" | "note"> | null;
+  /** Number of calls whose results were compared. */
+  readonly calls: number;
+}
+
+async function prepareBoth({ a, b }: Sides, pair: Pair, compares: boolean): Promise<Compared> {
+  // Both answer before an error is thrown, so that both can clean up.
+  const replies = await Promise.allSettled([
+    a.ask({ ask: "prepare", source: pair.base, compares }),
+    b.ask({ ask: "prepare", source: pair.head, compares }),
+  ]);
+  const [base, head] = replies.map((reply) => {
+    if (reply.status === "rejected") throw reply.reason;
+    return reply.value;
+  }) as [Reply, Reply];
+  const digests = { base: base.digest ?? null, head: head.digest ?? null };
+  const tasks = base.task && head.task && { base: base.task, head: head.task };
+  const calls = Math.min(base.digests?.length ?? 0, head.digests?.length ?? 0);
+  const found = { digests, tasks, calls, size: head.size ?? base.size ?? 0 };
+  const unlike = (status: RoundResult["status"], note: string): Compared => {
+    return { ...found, mismatch: { status, note } };
+  };
+  if (base.missing) return unlike("missing-base", "the base does not declare it");
+  if (head.missing) return unlike("missing-head", "the head does not declare it");
+  if (tasks === undefined) {
+    if (digests.base === digests.head && base.size === head.size)
+      return { ...found, mismatch: null };
+    return unlike("incorrect", `results differ: ${digests.base} and ${digests.head}`);
+  }
+  const isSame = pair.base.arm === pair.head.arm;
+  const resultsOf = (side: Child, name: string, reply: Reply): SideResults => ({
+    name,
+    digests: reply.digests ?? [],
+    show: async (call) => (await side.ask({ ask: "result", call })).result!,
+  });
+  const difference = await findDifference(
+    resultsOf(a, isSame ? "the base" : pair.base.arm, base),
+    resultsOf(b, isSame ? "the head" : pair.head.arm, head),
+  );
+  if (difference === null) return { ...found, mismatch: null };
+  return { ...unlike("incorrect", difference.note), digests: difference.digests };
+}
+
+/** Adds what sizing and inspection have found to the facts of users' tasks. */
+function withFindings(
+  tasks: RoundResult["tasks"],
+  sized: readonly Reply[] = [],
+  inspected: readonly Inspected[] = [],
+): Pick<RoundResult, "tasks"> {
+  if (tasks === undefined) return {};
+  const of = (task: TaskFacts, at: number): TaskFacts => {
+    const isEmpty = deadReason(inspected[at] ?? inspectionOf()) !== null;
+    return { ...task, isEmpty, rare: sized[at]?.rare ?? null };
+  };
+  return { tasks: { base: of(tasks.base, 0), head: of(tasks.head, 1) } };
 }
 
 /**
  * Properties that would otherwise stay the same during a run are drawn in each round: which side starts first, and the
  * position of the stack.
  */
-function startBoth(random: () => number): Sides {
+function startBoth(random: () => number, machine: Machine): Sides {
   const baseFirst = random() < 0.5;
-  const made = [0, 1].map(
-    () => new ArmProcess({ padding: Math.floor(random() * PADDING_BYTES) }),
-  ) as [ArmProcess, ArmProcess];
-  return baseFirst ? { a: made[0], b: made[1] } : { a: made[1], b: made[0] };
+  const start = (): Child => machine.start({ padding: Math.floor(random() * PADDING_BYTES) });
+  const [first, second] = [start(), start()];
+  return baseFirst ? { a: first, b: second, machine } : { a: second, b: first, machine };
 }
 
 /**
  * Both sides run at the same time when each has a core, because nothing is compared yet. Otherwise they run one after
  * another.
  */
-async function onBoth<T>({ a, b }: Sides, work: (side: ArmProcess) => Promise<T>): Promise<[T, T]> {
-  if (availableParallelism() > 1) return Promise.all([work(a), work(b)]);
+async function onBoth<T>(
+  { a, b, machine }: Sides,
+  work: (side: Child) => Promise<T>,
+): Promise<[T, T]> {
+  if (machine.cores() > 1) return Promise.all([work(a), work(b)]);
   return [await work(a), await work(b)];
+}
+
+function calibrateBoth(sides: Sides, { length }: Effort): Promise<[Reply, Reply]> {
+  return onBoth(sides, (side) => side.ask({ ask: "calibrate", ...(length && { length }) }));
 }
 
 /**
  * @param isSame both sides have the same task: blocks of different sizes would contain different numbers of slow first
  *   calls
  */
-async function callsOf(sides: Sides, isSame: boolean): Promise<SideCalls> {
-  const [base, head] = await onBoth(sides, (side) => side.ask({ ask: "calibrate" }));
+function callsOf([base, head]: readonly [Reply, Reply], isSame: boolean): SideCalls {
   const most = Math.max(base.calls!, head.calls!);
-  return isSame
+  const common = isSame
     ? { base: most, head: most }
     : callsOfSides({ base: base.calls!, head: head.calls! });
+  // All blocks of a side must have the same number of its rare long calls.
+  const whole = (calls: number, own: Reply): number =>
+    own.rare === undefined ? calls : Math.round(calls / own.calls!) * own.calls!;
+  return { base: whole(common.base, base), head: whole(common.head, head) };
 }
 
 async function warmBoth(
   sides: Sides,
   calls: SideCalls,
-  { probedBlocks }: RoundPlan,
+  probedBlocks: number,
+  effort: Effort,
 ): Promise<MeasuredRound["warmUp"]> {
   const probed = Math.ceil(PROBED_SHARE * probedBlocks);
   const blocksMin = Math.min(WARM_UP_BLOCKS_MAX, Math.max(WARM_UP_BLOCKS_MIN, probed));
-  const least: WarmUpPlan = { msMin: WARM_UP_MS_MIN, blocksMin };
+  const least: WarmUpPlan = { msMin: effort.warmUpMs, blocksMin };
   const [base, head] = await onBoth(sides, (side) =>
     side.ask({ ask: "warm-up", calls: side === sides.a ? calls.base : calls.head, ...least }),
   );
@@ -212,29 +330,27 @@ async function warmBoth(
 
 type Inspection = Pick<RoundResult, "halving" | "overhead" | "allocated">;
 
-const NOT_INSPECTED: Inspection = { halving: null, overhead: null, allocated: null };
-
 /** Signs that the compiler has removed the work; null: there are none, or they were not checked. */
-function deadReason({ halving, overhead }: Inspection): string | null {
+export function deadReason({
+  halving,
+  overhead,
+}: Pick<Inspection, "halving" | "overhead">): string | null {
   if ((halving ?? 0) > HALVING_MAX) return "half a block takes as long as a block";
   return (overhead ?? 0) > OVERHEAD_MAX ? "a call takes hardly longer than an empty one" : null;
 }
 
-interface Inspected {
-  readonly halving: number;
-  readonly overhead: number;
-  readonly allocated: number;
-}
-
-async function inspectBoth(sides: Sides, calls: SideCalls): Promise<Inspection> {
-  const found = await onBoth(sides, (side) =>
-    inspect(side, side === sides.a ? calls.base : calls.head),
-  );
-  return inspectionOf(...found);
+function inspectBoth(sides: Sides, { base, head }: SideCalls): Promise<Inspected[]> {
+  return onBoth(sides, (side) => {
+    const calls = side === sides.a ? base : head;
+    return inspectSurely(() => side.ask({ ask: "inspect", calls }) as Promise<Inspected>);
+  });
 }
 
 /** When one side does no work, the row is worthless. So the larger of both shares counts. */
-export function inspectionOf(base: Inspected, head: Inspected): Inspection {
+export function inspectionOf(...[base, head]: readonly Inspected[]): Inspection {
+  if (base === undefined || head === undefined) {
+    return { halving: null, overhead: null, allocated: null };
+  }
   return {
     halving: Math.max(base.halving, head.halving),
     overhead: Math.max(base.overhead, head.overhead),
@@ -243,11 +359,10 @@ export function inspectionOf(base: Inspected, head: Inspected): Inspection {
 }
 
 /** A busy machine can make half a block slow once. Code that does nothing is found every time. */
-async function inspect(side: ArmProcess, calls: number): Promise<Inspected> {
+export async function inspectSurely(inspect: () => Promise<Inspected>): Promise<Inspected> {
   let found = { halving: Infinity, overhead: Infinity, allocated: 0 };
   for (let attempt = 0; attempt < ATTEMPTS && found.halving > HALVING_MAX; attempt++) {
-    const { halving, overhead, allocated } = await side.ask({ ask: "inspect", calls });
-    found = { halving: halving!, overhead: overhead!, allocated: allocated! };
+    found = await inspect();
   }
   return found;
 }
@@ -260,7 +375,7 @@ function figuresOf(
   quads: readonly Quad[],
   random: () => number,
 ): Promise<FigureValues> {
-  const ask = (side: ArmProcess) => async (request: FigureRequest) =>
+  const ask = (side: Child) => async (request: FigureRequest) =>
     (await side.ask({ ask: "figure", ...request })).figure!;
   const callNs = median(quads.map(({ ns }) => Math.max(ns[0] + ns[3], ns[1] + ns[2]) / 2));
   return measureFigures(
@@ -280,10 +395,10 @@ async function runQuads(
 ): Promise<Quad[]> {
   const quads: Quad[] = [];
   const ratios: number[] = [];
-  const start = performance.now();
+  const start = sides.machine.now();
   const isOver = (): boolean =>
     ratios.length >= QUADS_MIN &&
-    (medianError(ratios) < ERROR_MAX || performance.now() - start > plan.msMax);
+    (medianError(ratios) < ERROR_MAX || sides.machine.now() - start > plan.msMax);
   // The decision to stop uses only spread and time, never the median itself. So it does not favour a result.
   while (quads.length < plan.quads && !isOver()) {
     const order = random() < 0.5 ? "ABBA" : "BAAB";

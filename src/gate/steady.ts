@@ -27,12 +27,15 @@ export function warmUp(block: () => number, plan: WarmUpPlan): WarmUp {
  * Begins a warm-up. The returned function receives the nanoseconds of one call after each block, and returns whether it
  * was the last block.
  */
-export function warmingUp({ msMin, blocksMin }: WarmUpPlan): (ns: number) => WarmUp | null {
+export function warmingUp(
+  { msMin, blocksMin }: WarmUpPlan,
+  now = (): number => performance.now(),
+): (ns: number) => WarmUp | null {
   const ns: number[] = [];
-  const start = performance.now();
+  const start = now();
   return (next) => {
     ns.push(next);
-    const ms = performance.now() - start;
+    const ms = now() - start;
     const isLong = ns.length >= blocksMin && ms >= msMin;
     if (isLong && isSteady(ns)) return { state: kindOf(ns), ns };
     const isOver = ms >= MS_LIMIT || (isLong && (ns.length >= BLOCKS_MAX || ms >= MS_MAX));

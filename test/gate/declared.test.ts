@@ -1,120 +1,87 @@
-/** Which benches the suites of two folders declare, and the tasks of a Bench. Processes and tinybench are simulated. */
+/** Which benches the suites of two folders declare, and the tasks of a Bench. Listings of files are passed in. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
-import { afterAll, expect, it, vi } from "vitest";
-import type { Reply, Request } from "../../src/gate/messages.js";
-import { declaredSuites } from "../../src/gate/suites/list.js";
-import { standIn } from "../../src/gate/suites/stand-ins.js";
-import type { SuiteTask } from "../../src/gate/suites/task.js";
-import { hearsayHere } from "../cli/in-process.js";
-import { lineOf } from "../outcomes.js";
-import { rowOf } from "./drawn-rows.js";
+import { basename, dirname, join } from "node:path";
+import { Bench } from "tinybench";
+import { afterAll, expect, it } from "vitest";
+import type { Batch } from "../../src/gate/suites/collector.js";
+import { uniqueNames } from "../../src/gate/suites/file.js";
+import { declaredSuites, suiteFiles, type ReadSuite } from "../../src/gate/suites/list.js";
+import { prepareTask } from "../../src/gate/suites/task.js";
+import { reportingBench, type BenchClass } from "../../src/gate/suites/tinybench.js";
 
 const root = mkdtempSync(join(tmpdir(), "hearsay-declared-"));
 afterAll(() => rmSync(root, { recursive: true }));
-const log = vi.hoisted((): string[] => []);
-
-function reply(request: Request): Reply {
-  if (request.ask === "together") {
-    log.push(lineOf(request.plan));
-    if (request.source.bench !== "a.js") throw new Error("it ended\nat line 1");
-    return {
-      rows: [1, 2].map((quads) => rowOf(`a/${quads}`, 1, { quads, change: 1, noise: 0, drift: 0 })),
-    };
-  }
-  const { root: side, suite } = request as { root: string; suite: string };
-  if (suite === "broken.js") throw new Error("no module\nat line 1");
-  return {
-    benches: [
-      { id: suite, arms: ["both", basename(side)] },
-      { id: "empty", arms: [] },
-      { id: `${suite} 2`, arms: ["x"] },
-    ],
-  };
+const [base, head] = [join(root, "base"), join(root, "head")];
+const FILES = "base/a base/old base/broken head/a head/new head/app/[id]/b head/app/i/b";
+for (const file of FILES.split(" ")) {
+  mkdirSync(dirname(join(root, file)), { recursive: true });
+  writeFileSync(join(root, `${file}.js`), "");
 }
 
-vi.mock("node:module", async (real) => ({
-  ...(await real<object>()),
-  registerHooks: () => log.push("hooks"),
-}));
-vi.mock("../../src/gate/arm-process.js", () => ({
-  ArmProcess: class {
-    readonly ask = (request: Request): Promise<Reply> => Promise.resolve(request).then(reply);
-    readonly stop = (): number => log.push("stop");
-  },
-}));
-
-for (const [side, files] of Object.entries({ base: ["a", "old", "broken"], head: ["a", "new"] })) {
-  mkdirSync(join(root, side));
-  for (const file of files) writeFileSync(join(root, side, `${file}.js`), "");
-}
+const read: ReadSuite = (side, suite) =>
+  suite === "broken.js"
+    ? Promise.reject(new Error("no module\nat line 1"))
+    : Promise.resolve({
+        benches: [{ id: suite, path: [], batches: [["both"], [basename(side)]] }],
+        notes: suite === "new.js" ? ["not used: now"] : [],
+        neverEnds: false,
+      });
 
 it("benches of both sides are listed, and a broken file of the base is a note", async () => {
-  log.length = 0;
-  const found = await declaredSuites(join(root, "base"), join(root, "head"), ["*.js"], (line) =>
-    log.push(line),
-  );
-  expect(
-    found.filter(({ id }) => id.endsWith(".js")).map(({ arms, suites }) => lineOf([arms, suites])),
-  ).toEqual([
-    "[[both, head, base], {base: a.js, head: a.js}]",
-    "[[both, head], {base: null, head: new.js}]",
-    "[[both, base], {base: old.js, head: null}]",
+  const notes: string[] = [];
+  const found = await declaredSuites(base, head, ["*.js"], (line) => notes.push(line), read);
+  expect(found.map(({ arms, suites }) => [arms.join(), suites.base, suites.head])).toEqual([
+    ["both,head,base", "a.js", "a.js"],
+    ["both,head", null, "new.js"],
+    ["both,base", "old.js", null],
   ]);
-  expect(found).toHaveLength(6);
-  expect(log).toEqual([
-    ...Array<string>(5).fill("stop"),
+  expect(notes).toEqual([
     '"broken.js" of the base cannot be loaded: no module',
+    '"new.js": not used: now',
   ]);
 });
 
-it("a quick bench has one process for each bench, and rows for one that fails", async () => {
-  log.length = 0;
-  const { code, stdout } = await hearsayHere(
-    ["bench", "a.js", "--quick", "--no-report"],
-    join(root, "head"),
-  );
-  const plan = "{seed: 1, quads: 20, msMax: 1000}";
-  expect([code, log]).toEqual([4, ["stop", plan, "stop", plan, "stop"]]);
-  expect(stdout.replace(/quick-\w{8}/, "quick-ID")).toMatchSnapshot();
+it("the name of a file is that file, and a pattern without a match is refused", async () => {
+  expect(suiteFiles(head, ["./a.js", "app/[id]/b.js", "a.*"])).toEqual(["a.js", "app/[id]/b.js"]);
+  expect(suiteFiles(head, ["app/[hi]/b.js"])).toEqual(["app/i/b.js"]);
+  await expect(
+    declaredSuites(base, head, ["a.js", "b*.ts"], () => undefined, read),
+  ).rejects.toThrow('"b*.ts" names no file');
 });
 
-it("a Bench runs each task once, and its setup surrounds the hooks of a task", async () => {
-  log.length = 0;
-  const tasks: SuiteTask[] = [];
-  const recorder = {
-    installed: null,
-    vitest: {},
-    created: () => log.push("created"),
-    added: (_: object, task: SuiteTask) => tasks.push(task),
+it("a name that comes again gets a number", () => {
+  const named = uniqueNames();
+  const batches = ["g:a b", "g:c", "g:a a", ":x", ":x"].map((text) => {
+    const [group, names] = text.split(":") as [string, string];
+    const tasks = names.split(" ").map((name) => ({ name, run: () => 0, options: {} }));
+    const { path, tasks: renamed } = named({ path: group === "" ? [] : [group], tasks });
+    return `${path.join()}:${renamed.map(({ name }) => name).join()}`;
+  });
+  expect(batches).toEqual(["g:a,b", "g:c", "g (2):a,a (2)", ":x", "(2):x"]);
+});
+
+it("a Bench reports its tasks when it runs, notes its options, and calls each task once", async () => {
+  const log: string[] = [];
+  const batches: Batch[] = [];
+  const collector = {
+    visit: (batch: Batch) => void batches.push(batch),
+    note: (line: string) => void log.push(line.split(" (")[0]!),
+    wants: () => false,
+    touch: () => undefined,
   };
-  standIn(recorder);
-  standIn(recorder);
-  class Real {
-    constructor(options: object) {
-      log.push(lineOf(options));
-    }
-    add(_name: string, _run: unknown, _options?: object): void {}
-  }
-  const { recorded } = Reflect.get(globalThis, Symbol.for("hearsay.suite")) as {
-    recorded: (real: typeof Real) => typeof Real;
-  };
-  const hook = (name: string) => () => log.push(name);
-  const own = { beforeAll: hook("before"), afterAll: hook("after") };
-  const [around, plain] = [{ setup: hook("setup"), teardown: hook("teardown") }, {}].map(
-    (options) => new (recorded(Real))(options),
-  );
-  expect(log.splice(0).slice(-2)).toEqual([
-    "{time: 0, iterations: 1, warmup: false, warmupIterations: 0}",
-    "created",
-  ]);
-  for (const bench of [around!, plain!])
-    for (const options of [own, undefined]) bench.add("t", hook("run"), options);
-  for (const { options } of tasks) {
-    await options.beforeAll?.();
-    await options.afterAll?.();
-  }
-  expect(log.join(" ")).toBe("setup before after teardown setup teardown before after");
-  expect(tasks[3]!.options).toEqual({});
+  const hook = (name: string) => () => void log.push(name);
+  const Reporting = reportingBench(Bench as BenchClass, collector, []);
+  const options = { setup: hook("setup"), teardown: hook("teardown"), time: 500, threshold: 1 };
+  const bench = new Reporting({ ...options, name: "g", subtractTimerOverhead: true });
+  expect(log.splice(0)).toEqual(["not used: time", "not used: subtractTimerOverhead"]);
+  bench.add("t", hook("run"), { beforeAll: hook("before"), afterAll: hook("after"), async: false });
+  bench.add("removed", hook("removed"));
+  (bench as Bench).remove("removed");
+  await bench.run();
+  const once = "setup before run after teardown";
+  expect(log.splice(0).join(" ")).toBe(once);
+  expect(batches.map(({ path, tasks }) => [...path, tasks.length])).toEqual([["g", 1]]);
+  await (await prepareTask(batches[0]!.tasks[0]!)).dispose();
+  expect(log.join(" ")).toBe(once);
 });

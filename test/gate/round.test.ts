@@ -1,25 +1,21 @@
 /** What a round asks of its two processes, and what it keeps of their answers. The processes and the clock are simulated. */
-import { beforeEach, expect, it, vi } from "vitest";
+import { beforeEach, expect, it } from "vitest";
 import type { Reply, Request } from "../../src/gate/messages.js";
 import { probePair } from "../../src/gate/probe.js";
-import { measureRound, type RoundPlan } from "../../src/gate/round.js";
+import { measureRound, type Machine, type RoundPlan } from "../../src/gate/round.js";
 import { hashOf, lineOf } from "../outcomes.js";
 
-const world = vi.hoisted(() => ({
+const world = {
   ms: 0,
   cores: 2,
   log: [] as string[],
   /** Answers that differ from the usual ones. `count` is the number of the request to this process. */
   reply: (_side: string, _request: Request, _count: number): Reply => ({}),
-}));
+};
 
-vi.stubGlobal("performance", { now: () => world.ms });
-vi.mock(import("node:os"), async (real) => ({
-  ...(await real()),
-  availableParallelism: () => world.cores,
-}));
-vi.mock(import("../../src/gate/cores.js"), async (real) => ({
-  ...(await real()),
+const machine: Machine = {
+  now: () => world.ms,
+  cores: () => world.cores,
   shareCore: (pids, choice) =>
     Promise.resolve(void world.log.push(`share ${lineOf([pids, choice])}`)),
   readDisturbance: () => ({
@@ -27,31 +23,23 @@ vi.mock(import("../../src/gate/cores.js"), async (real) => ({
     allJiffies: world.ms,
     throttledMs: world.ms / 4,
   }),
-}));
-vi.mock("../../src/gate/arm-process.js", () => ({
-  ArmProcess: class {
-    readonly pid: number;
-    #side = "";
-    #count = 0;
-    constructor(options: object) {
-      this.pid = world.log.push(`start ${lineOf(options)}`);
-    }
-    ask(request: Request): Promise<Reply> {
-      if (request.ask === "prepare") this.#side = request.source.root!;
-      const { ask, ...rest } = request;
-      world.log.push(
-        `${this.#side} ${ask} ${ask === "prepare" ? this.pid : lineOf(Object.values(rest))}`,
-      );
-      return Promise.resolve({
-        ...usual(this.#side, request),
-        ...world.reply(this.#side, request, this.#count++),
-      });
-    }
-    stop(): void {
-      world.log.push(`${this.#side} stop`);
-    }
+  start(options) {
+    const pid = world.log.push(`start ${lineOf(options)}`);
+    let [side, count] = ["", 0];
+    const stop = (): void => void world.log.push(`${side} stop`);
+    return {
+      pid,
+      stop,
+      close: () => Promise.resolve(stop()),
+      ask(request) {
+        if (request.ask === "prepare") side = request.source.root!;
+        const { ask, ...rest } = request;
+        world.log.push(`${side} ${ask} ${ask === "prepare" ? pid : lineOf(Object.values(rest))}`);
+        return Promise.resolve({ ...usual(side, request), ...world.reply(side, request, count++) });
+      },
+    };
   },
-}));
+};
 
 function usual(side: string, request: Request): Reply {
   const own = side === "A" ? 2 : 3;
@@ -91,6 +79,7 @@ const round = (plan: Partial<RoundPlan> = {}, headArm?: string) =>
     quads: 2,
     calls: null,
     probedBlocks: 0,
+    machine,
     ...plan,
   });
 const asked = (word: string): string[] => world.log.filter((line) => line.includes(word));
@@ -159,9 +148,16 @@ it("a signal stops both processes during a round, and not after it", async () =>
 
 it("a probe gives the tiers of each side that has the arm", async () => {
   world.reply = (side) => (side === "A" ? { missing: true } : {});
-  expect(await probePair(pair(), { base: 4, head: 9 })).toMatchObject({
+  expect(await probePair(pair(), { base: 4, head: 9 }, machine)).toMatchObject({
     base: null,
     head: { blocks: 3 },
   });
   expect([...asked("tiers"), ...asked("stop")]).toEqual(["B tiers [9]", "A stop", "B stop"]);
+});
+
+it("each side's blocks hold a whole number of its rare long calls", async () => {
+  const rare = { everyCalls: 300, meanNs: 2, medianNs: 1, isIncluded: true };
+  world.reply = (side, { ask }) =>
+    side === "A" && ask === "calibrate" ? { calls: 300, rare } : {};
+  expect(await round()).toMatchObject({ blockCalls: 600, blockCallsHead: 512 });
 });

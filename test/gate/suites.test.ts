@@ -1,238 +1,206 @@
-/** Suites of users within one process: what a file declares, and how the provider for vitest plans its rounds. */
+/** Tasks of users on a simulated machine: turns in one process, rounds of `hearsay bench FILE`, and the provider for vitest. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
-import type { RoundResult } from "../../src/gate/round.js";
-import { recordRounds } from "../../src/gate/simulation.js";
-import { pairsOfTasks } from "../../src/gate/suites/plan.js";
-import { benchmarkProvider } from "../../src/gate/suites/provider.js";
-import { quickRows } from "../../src/gate/suites/quick.js";
-import type { SuiteTask } from "../../src/gate/suites/task.js";
+import type { ListedBench } from "../../src/gate/suites/list.js";
+import { providerOn, type ProviderOptions } from "../../src/gate/suites/provider.js";
+import { recordOfRows } from "../../src/gate/suites/record.js";
+import { timeBenches } from "../../src/gate/suites/run.js";
+import type { SuiteTask, TaskOptions } from "../../src/gate/suites/task.js";
+import { timeTogether, type TimedTask } from "../../src/gate/suites/together.js";
 import { viteProjectOf } from "../../src/gate/suites/vite/project.js";
-import { VitestFile } from "../../src/gate/suites/vitest-file.js";
 import { parseMeasureRecord } from "../../src/records/timing/record.js";
-import { lineOf } from "../outcomes.js";
-import { drawnRound } from "./drawn-rows.js";
+import { tasksContent } from "../../src/report/documents/tasks/document.js";
+import { terminalText } from "../terminal.js";
+import { Simulation } from "./simulated.js";
 
 const root = mkdtempSync(join(tmpdir(), "hearsay-suites-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
-const world = vi.hoisted(() => ({
-  ms: 50,
-  log: [] as string[],
-  names: [] as string[],
-  round: (): Partial<RoundResult> => ({}),
-}));
-const note = (...parts: unknown[]): void => void world.log.push(parts.join(" "));
-const task = (name: string): SuiteTask => ({
-  name,
-  options: {},
-  run: () => (world.ms += 4 * name.length),
+const PLAN = { seed: 2, quads: 12, msMax: 1000 };
+
+describe("tasks of one process", () => {
+  const timed = async (world: Simulation, ...tasks: SuiteTask[]) =>
+    (await timeTogether(tasks, PLAN, world.clock)) as readonly TimedTask[];
+  const msOf = ({ blocks }: TimedTask): number[] => [
+    ...new Set(blocks.flat().map(({ ns }) => Number((ns / 1e6).toPrecision(3)))),
+  ];
+
+  it("have their own times and allocations, without the time of their hooks", async () => {
+    const world = new Simulation();
+    const hooks: TaskOptions = { beforeEach: () => (world.ms += 1) };
+    const found = await timed(world, world.task("a", 0.5), world.task("b", 3, hooks));
+    expect(found.map(msOf)).toEqual([[0.5], [3]]);
+    expect(found.map(({ inspected }) => inspected.allocated)).toEqual([24, 24]);
+  });
+
+  it("that time themselves have that time", async () => {
+    const world = new Simulation();
+    const run = () => ((world.ms += 1), { overriddenDuration: 0.125 });
+    expect((await timed(world, { name: "a", run, options: {} })).map(msOf)).toEqual([[0.125]]);
+  });
+
+  it.each([400, 1000, 3000])("include a long call in every %i", async (every) => {
+    const world = new Simulation();
+    let calls = 0;
+    const run = () => (world.ms += ++calls % every === 0 ? 0.02 * (every + 1) : 0.02);
+    const [found] = await timed(world, { name: "a", run, options: {} });
+    expect(found!.rare).toMatchObject({ isIncluded: true, medianNs: expect.closeTo(2e4, 0) });
+    expect(found!.rare!.everyCalls! / every).toBeCloseTo(1, 2);
+    expect(msOf(found!)).toEqual([0.04]);
+  });
+
+  it("report long calls that no block can hold, and no single delay", async () => {
+    const world = new Simulation();
+    const task = (isLong: (calls: number) => boolean, ms: number): SuiteTask => {
+      let calls = 0;
+      return { name: "a", run: () => (world.ms += isLong(++calls) ? ms : 0.1), options: {} };
+    };
+    const [rare] = await timed(
+      world,
+      task((calls) => calls % 2500 === 0, 200),
+    );
+    expect(rare!.rare).toMatchObject({ isIncluded: false });
+    const [once] = await timed(
+      world,
+      task((calls) => calls === 1500, 100),
+    );
+    expect(once!.rare).toBeNull();
+  });
+
+  it("with a preparation have turns, there and back, and are cleaned up after an error", async () => {
+    const world = new Simulation();
+    let order = "";
+    const hooks = (name: string) => ({
+      beforeAll: () => (order += `(${name}`),
+      afterAll: () => (order += ")"),
+    });
+    const tasks = ["a", "b", "c"].map((name) =>
+      world.task(name, name === "c" ? -1 : 2, hooks(name)),
+    );
+    expect((await timed(world, ...tasks))[2]).toEqual(new Error("c fails"));
+    expect(order.replace("(c)", "")).toMatch(/^\(([ab])\)\(([ab])\)\(\2\)\(\1\)$/);
+    expect(order).toContain("(c)");
+  });
 });
 
-vi.stubGlobal("performance", { now: () => world.ms });
-vi.mock(import("../../src/gate/garbage.js"), () => ({ collectGarbage: () => undefined }));
-vi.mock(import("../../src/gate/waiting.js"), async (real) => ({
-  ...(await real()),
-  moment: () => ({ ms: world.ms, waitedNs: 0 }),
-}));
-vi.mock(import("../../src/gate/round.js"), async (real) => ({
-  ...(await real()),
-  measureRound: ({ base, head }, { signal: _, ...plan }) => {
-    note(base.bench, base.arm, head.arm, lineOf(plan));
-    const found = {
-      status: "measured",
-      note: null,
-      digests: { base: null, head: null },
-      size: 1,
-      blockCalls: 3,
-    } as const;
-    const round = drawnRound(plan.seed, false, { change: head.arm.length / 10 });
-    return Promise.resolve({
-      ...found,
-      halving: 0.5,
-      overhead: 0,
-      allocated: null,
-      round,
-      ...world.round(),
+describe.each([null, 2])("a file with %s rounds", (rounds) => {
+  async function printed(groups: (world: Simulation) => Record<string, SuiteTask[]>) {
+    const world = new Simulation(groups);
+    const benches = Object.entries(groups(world)).map(([id, tasks]): ListedBench => {
+      const batches = [tasks.map(({ name }) => name)];
+      return { id, path: [id], batches, suite: "a.bench.js", notes: [] };
     });
-  },
-}));
-vi.mock("../../src/gate/suites/file.js", () => {
-  const tasks = (name: string) =>
-    name === "lost"
-      ? Promise.reject(new Error("no data\nat line 1"))
-      : Promise.resolve([task(name)]);
-  return {
-    suiteBenches: () =>
-      Promise.resolve([{ id: "b", names: () => Promise.resolve(world.names), tasks }]),
-  };
+    const { signal } = new AbortController();
+    const plan = { root, rounds, seed: 1, signal, machine: world.machine, onStep: () => undefined };
+    const rows = await timeBenches(benches, plan);
+    const options = { command: "", name: "a.bench.js", seed: 1, quads: 20, look: 2 };
+    const content = tasksContent([recordOfRows(rows, options)]);
+    expect(world.running).toBe(0);
+    return { content, text: terminalText(content) };
+  }
+
+  it("has a line for each task, also beside tasks that fail or differ", async () => {
+    const { text } = await printed((world) => {
+      const counted = (name: string, wrongFrom: number): SuiteTask => {
+        let call = 0;
+        const digest = () => new Map([["n", call++ % 8 < wrongFrom ? 1 : 2]]);
+        return world.task(name, 1, { digest, input: (at) => [at] });
+      };
+      return {
+        sort: [world.task("copy", 2.1), world.task("typed", 1), world.task("x".repeat(70), 40)],
+        "first fails": [world.task("a", -1), world.task("b", 1), world.task("c", 1)],
+        "second fails": [world.task("a", 1), world.task("b", -1)],
+        results: [counted("right", 8), counted("wrong", 5)],
+        nothing: [{ name: "void", run: () => void (world.ms += 1), options: {} }],
+      };
+    });
+    expect(Math.max(...text.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
+    expect(text).toMatchSnapshot();
+  });
+
+  it("has a line chart of tasks over sizes, and none of numbers within words", async () => {
+    const { content } = await printed((world) => ({
+      ...Object.fromEntries(
+        ["64 B", "1 KiB", "1,000,000 B"].map((size, at) => [
+          size,
+          [world.task("ts", 1 + 2 * at), world.task("wasm", 2 + at / 2)],
+        ]),
+      ),
+      hash: ["sha1", "sha256", "sha512"].map((name) => world.task(name, 1)),
+    }));
+    expect(content.chart!.model.kind).toBe("lines");
+    expect(content.chart!.table.rows).toEqual([
+      ["64", "1 ms", "2 ms"],
+      ["1,024", "3 ms", "2.5 ms"],
+      ["1,000,000", "5 ms", "3 ms"],
+    ]);
+    expect(JSON.stringify(content.sections)).not.toContain("sizes-2");
+  });
 });
 
 describe("the provider", () => {
-  /** @param round changes the result of a round by its number, and may end the time of all rounds */
-  async function provided(
-    options: object,
-    round: (count: number, expire: () => void) => Partial<RoundResult>,
-  ): Promise<string> {
-    let count = 0;
+  /** @param expiresAt number of processes after which the time for rounds is over */
+  async function provided(options: ProviderOptions, declared: string, expiresAt = Infinity) {
+    const tasksOf = (world: Simulation, names: string): SuiteTask[] =>
+      names.split(" ").map((name) => world.task(name, name.length));
+    const world = new Simulation((own) => ({ "a/s/t": tasksOf(own, declared) }));
     const timer = new AbortController();
-    Object.assign(world, { log: [], round: () => round(++count, () => timer.abort()) });
-    vi.spyOn(AbortSignal, "timeout").mockImplementation((ms) => (note("within", ms), timer.signal));
-    for (const name of ["log", "warn"] as const) vi.spyOn(console, name).mockImplementation(note);
+    const start: Simulation["machine"]["start"] = (given) => {
+      if (--expiresAt === 0) timer.abort();
+      return world.machine.start(given);
+    };
+    const lines: unknown[] = [];
+    for (const name of ["log", "warn"] as const) {
+      vi.spyOn(console, name).mockImplementation((line) => lines.push(line));
+    }
     const file = { name: "file", filepath: join(process.cwd(), "a.bench.js") };
     const test = { name: "t", file, suite: { name: "s", suite: file } };
-    const registrations = ["a", "bb", "ccc"].map((name) => ({ name, fn: task(name).run }));
-    const results = await benchmarkProvider(options)
-      .run({ test, registrations })
-      .catch((error: Error) => note(error.message));
+    const registrations = tasksOf(world, "a bb ccc").map(({ name, run }) => ({ name, fn: run }));
+    const host = {
+      machine: { ...world.machine, start },
+      clock: world.clock,
+      deadline: () => timer.signal,
+    };
+    const results = await providerOn(host, options).run({ test, registrations });
     vi.restoreAllMocks();
-    return [
-      ...world.log,
-      lineOf(results?.map(({ period, totalTime, paired }) => [period, totalTime, paired?.rounds])),
-    ].join("\n");
+    const found = results.map(({ period, paired }) => [Number(period.toFixed(6)), paired?.rounds]);
+    return { lines, found };
   }
 
   it("compares each task with the first in five rounds, and keeps a record", async () => {
     const out = join(root, "out");
-    expect(await provided({ out }, () => ({}))).toMatchSnapshot();
-    await provided({ out: join(out, "quick"), rounds: 0, seed: 7 }, () => ({}));
-    const files = readdirSync(out, { recursive: true, encoding: "utf8" }).filter((name) =>
-      /vitest-\w{8}\.jsonl$/.test(name),
-    );
-    const records = files
-      .sort()
-      .map((name) => parseMeasureRecord(name, readFileSync(join(out, name), "utf8")));
-    const kept = records.map(({ header: { looks, seed, configHash, shard }, rows }) =>
-      lineOf([
-        looks,
-        seed,
-        configHash,
-        shard,
-        rows.map(({ id, verdict, rounds }) => [id, verdict.floor, rounds[0]!.costMs]),
-      ]),
-    );
-    expect(kept.join("\n")).toMatchSnapshot();
-  });
-
-  it("keeps ended rounds when time is over, and else falls back to its own process", async () => {
-    const fail = (text: string): never => {
-      throw new Error(text);
-    };
-    const cases: Parameters<typeof provided>[1][] = [
-      (count, expire) => (count === 1 && expire(), {}),
-      (count, expire) => (count === 3 && expire(), {}),
-      (count, expire) => (count === 2 ? fail(String(expire())) : {}),
-      (count, expire) => (count === 3 ? fail(String(expire())) : {}),
-      (count) => (count === 3 ? fail("it ended\nat line 1") : {}),
-      () => ({ status: "missing-head", round: null }),
-      () => ({ status: "incorrect", note: "results differ", round: null }),
-    ];
-    const texts = [];
-    for (const round of cases)
-      texts.push((await provided({ rounds: 2 }, round)).replace(/^within.*\n| {seed.*/gm, ""));
-    expect(texts.join("\n\n")).toMatchSnapshot();
-  });
-});
-
-it("a quick run has a row for each pair, also for a task alone and for a task that fails", async () => {
-  const lines = [];
-  for (world.names of [["a"], ["a", "lost", "bb"]]) {
-    const rows = await quickRows(
-      { root, suite: "", bench: "b" },
-      { seed: 1, quads: 2, msMax: 0 },
-      null,
-    );
-    lines.push(
-      ...rows.map(({ id, note: why, rounds: [round] }) =>
-        lineOf([id, why, round?.costMs, round?.quads[0]]),
-      ),
-    );
-  }
-  expect(lines.join("\n")).toMatchSnapshot();
-  expect([
-    await quickRows({ root, suite: "", bench: "c" }, { seed: 1, quads: 2, msMax: 0 }, null),
-    pairsOfTasks([]),
-  ]).toEqual([[], []]);
-});
-
-describe("a file for vitest", () => {
-  /** Any function of vitest, with the functions that it has and returns. */
-  type Api = { (...args: unknown[]): Api } & { [name: string]: Api };
-  const declared = async (declare: (vitest: Api) => void, only?: string): Promise<string[]> => {
-    const file = new VitestFile(root);
-    world.log = [];
-    declare(file.names() as Api);
-    const lines = [];
-    for (const group of file.groups)
-      lines.push(
-        `${group.path.join("/")}: ${(await group.tasks(only)).map(({ name }) => name).join()}`,
-      );
-    return lines;
-  };
-  const nothing = (): void => undefined;
-
-  it("declares benches within describes, with their hooks", async () => {
-    const declare = ({ describe: within, bench, beforeAll }: Api): void => {
-      beforeAll!(() => note("outer hook"));
-      within!("a", {}, () => {
-        beforeAll!(() => note("inner hook"));
-        bench!("x", nothing);
-        bench!(nothing, {}, () => 1);
-      });
-      within!(nothing, () =>
-        bench!(
-          () => 1,
-          () => 1,
-        ),
-      );
-      within!["skipIf"]!(true)("skipped", nothing);
-      within!["runIf"]!(true)("run", nothing);
-      within!("without a body");
-      within!["each"]!([[1, 2], 3])("%# %d %s", (...args: unknown[]) => note(args));
-      within!["for"]!([{ n: 4 }, [5, 6]])("$n $m", (...args: unknown[]) => note(args.length));
-    };
-    const paths = ["run: ", "0 1 2: ", "1 3 undefined: ", "4 $m: ", "$n $m: "];
-    expect(await declared(declare)).toEqual([
-      ": ",
-      "a: x,nothing",
-      "nothing: <anonymous>",
-      ...paths,
+    const { lines, found } = await provided({ out }, "a bb ccc");
+    expect(found).toEqual([
+      [1, undefined],
+      [2, 5],
+      [3, 5],
     ]);
-    expect(world.log).toEqual(["1,2", "3", "1", "1", "outer hook", "inner hook", "outer hook"]);
-    expect((await declared(declare, "x")).slice(1, 3)).toEqual(["a: x", "nothing: "]);
+    expect(lines[0]).toBe(
+      "hearsay: bb takes 2.000 of a (2.000 to 2.000), 5 rounds of fresh processes",
+    );
+    const [name] = readdirSync(out);
+    const { rows } = parseMeasureRecord(name!, readFileSync(join(out, name!), "utf8"));
+    expect(rows.map(({ id }) => id)).toEqual(["a/s/t/bb-over-a", "a/s/t/ccc-over-a"]);
   });
 
-  it("runs a test up to the task that is asked for", async () => {
-    writeFileSync(join(root, "stored.json"), "7");
-    const declare = ({ test, beforeEach }: Api): void => {
-      beforeEach!(() => note("hook"));
-      test!("t", async ({ bench, expect: holds }: Api) => {
-        const options = {
-          setup: (_: unknown, mode: string) => note("setup", mode),
-          teardown: () => note("teardown"),
-        };
-        const results = await Promise.resolve(
-          bench!["compare"]!(
-            bench!("x", task("x").run, options),
-            bench!("yy", task("yy").run),
-            bench!["from"]!("z", ""),
-          ),
-        );
-        note(...["yy", "z"].map((name) => results["get"]!(name)["period"]));
-        await Promise.resolve(holds!(1)["toBe"]!(2));
-        for (const source of ["stored.json", () => 8])
-          note(await Promise.resolve(bench!["from"]!("z", source)["run"]!()));
-      });
-    };
-    expect([await declared(declare), world.log]).toEqual([
-      [": ", "t: x,yy"],
-      ["hook", "setup run", "teardown", "8 4", "7", "8"],
-    ]);
-    expect([await declared(declare, "yy"), world.log]).toEqual([[": ", "t: yy"], ["hook"]]);
-    expect(await declared(declare, "other")).toEqual([": ", "t: "]);
-  });
+  it.each([
+    ["a bb ccc", 7, [2, 2], /2 rounds/],
+    ["a bb ccc", 1, [1, 1], /no processes of its own: a round takes too long/],
+    ["a bb", Infinity, [1, 1], /no processes of its own: it finds no such task/],
+  ])(
+    "with the tasks %s and time for %d processes has %j rounds",
+    async (names, expiresAt, rounds, line) => {
+      const { lines, found } = await provided({}, names, expiresAt);
+      expect(found).toEqual([
+        [1, undefined],
+        [2, rounds[0]],
+        [3, rounds[1]],
+      ]);
+      expect(lines[0]).toMatch(line);
+    },
+  );
 });
 
 it.each([
@@ -247,7 +215,7 @@ it.each([
   const files: Record<string, string> = {
     "node_modules/vitest/package.json": JSON.stringify({ version }),
     [`${vite}/package.json`]: "{}",
-    "vitest.js": '"vitest"',
+    "vitest.js": 'import "vitest"',
   };
   const empty = [
     `${vite}/dist/node/module-runner.js`,
@@ -266,10 +234,4 @@ it.each([
   expect(
     found && [relative(top, found.root), relative(top, found.config ?? top), found.mode].join(" "),
   ).toBe(wanted);
-});
-
-it("rounds for a simulation are measured like those of a gate", async () => {
-  Object.assign(world, { log: [], round: () => ({}) });
-  expect(await recordRounds(root, ["a.bench.mjs", "b.bench.mjs"], "sum", 2, 3)).toHaveLength(2);
-  expect(world.log.join("\n")).toMatchSnapshot();
 });

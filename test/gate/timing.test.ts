@@ -5,18 +5,10 @@ import { FigureSide } from "../../src/gate/figure-side.js";
 import type { Reply, Request } from "../../src/gate/messages.js";
 import { serveStream } from "../../src/gate/open-loop.js";
 import { warmUp } from "../../src/gate/steady.js";
-import { benchmarkProvider } from "../../src/gate/suites/provider.js";
-import type { SuiteTask, TaskOptions } from "../../src/gate/suites/task.js";
-import {
-  failedRow,
-  rowOfPair,
-  timeTogether,
-  type TimedTask,
-} from "../../src/gate/suites/together.js";
 import { LatencyHistogram } from "../../src/shared/statistics/latency-histogram.js";
-import { hashOf, lineOf } from "../outcomes.js";
+import { lineOf } from "../outcomes.js";
 
-const world = vi.hoisted(() => ({ ms: 0, bytes: 0, calls: 0, collections: 0, order: "", arm: {} }));
+const world = vi.hoisted(() => ({ ms: 0, bytes: 0, calls: 0, collections: 0, arm: {} }));
 
 vi.stubGlobal("performance", { now: () => world.ms });
 vi.mock(import("../../src/gate/garbage.js"), () => ({
@@ -50,7 +42,7 @@ const taking = (ms: number) => (): number => {
 };
 
 beforeEach(() => {
-  Object.assign(world, { ms: 1024, bytes: 999, calls: 0, collections: 0, order: "", arm: {} });
+  Object.assign(world, { ms: 1024, bytes: 999, calls: 0, collections: 0, arm: {} });
 });
 
 it.each([
@@ -110,81 +102,6 @@ it("other figures are those of the calls", async () => {
   expect(Object.values(latencies!).map((value) => Number(value.toPrecision(2)))).toEqual([
     100, 5e7, 9e7, 9.9e7,
   ]);
-});
-
-describe("tasks of one process", () => {
-  /** Its calls take `ms`, and up to `noise` times as long in addition. */
-  const task = (name: string, ms: number, noise = 0, options: TaskOptions = {}): SuiteTask => ({
-    name,
-    options,
-    run: () => {
-      if (!world.order.endsWith(name)) world.order += name;
-      if (ms < 0) throw new Error("it fails");
-      return taking(ms * (1 + noise * ((world.calls * 0.618) % 1)))();
-    },
-  });
-  const hooks = { beforeAll: () => (world.order += "("), afterAll: () => (world.order += ")") };
-  const each = { beforeEach: taking(3), afterAll: () => (world.order += ")") };
-
-  it.each<[string, SuiteTask[], number]>([
-    ["steady ones", [task("a", 1), task("b", 3), task("c", 0.5)], 1000],
-    ["a noisy one beside a steady one", [task("a", 2), task("b", 3, 0.5), task("c", 2)], 1000],
-    ["noisy ones without time", [task("a", 2, 0.5), task("b", 3)], 120],
-    ["a steady one alone", [task("a", 2)], 1000],
-    ["a noisy one alone", [task("a", 2, 0.5)], 1000],
-    [
-      "ones with a preparation",
-      [task("a", 2, 0.1, hooks), task("b", 5), task("c", -1, 0, hooks)],
-      270,
-    ],
-    ["one with hooks around each call", [task("a", 1, 0, each)], 0],
-    ["a failing one", [task("a", -1)], 1000],
-  ])("take turns: %s", async (_, tasks, msMax) => {
-    const timed = await timeTogether(tasks, { seed: 2, quads: 12, msMax });
-    const lines = timed.map((one) =>
-      one instanceof Error
-        ? one.message
-        : `${one.calls} calls, ${one.warmUp.ns.length} + ${one.blocks.length} blocks, ${lineOf(one.blocks[0])} ${hashOf(lineOf(one))}`,
-    );
-    expect(
-      [world.order, `${world.collections} collections`, ...lines].join("\n"),
-    ).toMatchSnapshot();
-  });
-
-  it("make a row when their results do not differ", async () => {
-    const [a, b] = (await timeTogether([task("a", 1), task("b", 3)], {
-      seed: 2,
-      quads: 2,
-      msMax: 0,
-    })) as [TimedTask, TimedTask];
-    const row = (base: string | null, head: string | null) =>
-      rowOfPair("a/b", { ...a, digest: base }, { ...b, digest: head }, { seed: 2, costMs: 7 });
-    const rows = [row("d", "d"), row("d", null), row(null, "e"), row("d", "e")];
-    expect(rows.map(({ note }) => note)).toEqual([null, null, null, "results differ: d and e"]);
-    expect([rows[0], failedRow("a/b", "it fails")].map(lineOf).join("\n")).toMatchSnapshot();
-  });
-
-  it("have results for vitest", async () => {
-    const printed = vi.spyOn(console, "log").mockImplementation(() => undefined);
-    const file = { name: "", filepath: `${process.cwd()}/a.bench.js` };
-    const lines = [];
-    for (const tasks of [
-      [task("a", 2, 0.5)],
-      [task("a", 2, 0.1), task("b", 3), task("c", 70, 0.5)],
-    ]) {
-      const registrations = tasks.map(({ name, run }) => ({ name, fn: run }));
-      const results = await benchmarkProvider({ rounds: 0 }).run({
-        test: { name: "t", file },
-        registrations,
-      });
-      lines.push(
-        ...results.map(({ name, period, totalTime, paired }) =>
-          lineOf({ name, period, totalTime, paired }),
-        ),
-      );
-    }
-    expect([...lines, ...printed.mock.calls.flat()].join("\n")).toMatchSnapshot();
-  });
 });
 
 describe("the process of an arm", () => {

@@ -12,8 +12,8 @@ arms (WASM, TypeScript, npm packages, a C twin where gcc stands) run in drawn
 order, round by round, and ratios are paired by round. Times vary with the
 machine, ratios within one run much less. --quick is no basis for a verdict.
 
-FILE.js or .ts is a suite of yours, for tinybench or vitest: each task beside
-the first of its bench, in 5 rounds of fresh processes, or with --quick in one.
+FILE.js or .ts is a file of yours for tinybench, vitest or mitata. Its tasks are
+timed in turns, in 5 rounds of new processes, or with --quick in one process.
 Exits: 0, 2 for what cannot be loaded, 4 when results differ or a task throws.
 
 Examples:

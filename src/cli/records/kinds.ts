@@ -104,7 +104,7 @@ const DOCUMENTS: Documents = {
   import: async (records, options) =>
     (await import("../../report/documents/foreign/document.js")).importContent(records, options),
   measure: async (records, options) =>
-    (await import("../../report/documents/timing/document.js")).measureContent(records, options),
+    (await import("../../report/documents/tasks/document.js")).timingContent(records, options),
 };
 
 /** The document that all formats render. @param found records of one kind, other than messages */

@@ -1,94 +1,226 @@
 /**
- * Finds the benches of a user's suite file by running it: tasks that it adds to tinybench, or declares to vitest. Node
- * runs the file directly, or vite's module runner does, as in vitest.
+ * Finds the benches of a user's suite file by running it, once in a process. The file waits at the line where it would
+ * time the wanted task, and runs to its end afterwards. So a task finds what was prepared for it, and is cleaned up.
  */
-import { existsSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
+import { setFlagsFromString } from "node:v8";
+import type { Listing, SuiteLoader } from "../messages.js";
+import type { Batch, Collector } from "./collector.js";
+import { collectMitata } from "./mitata.js";
+import { loadAsMain, loadByNode } from "./modules.js";
 import { benchId } from "./plan.js";
-import { standIn } from "./stand-ins.js";
-import { prepareTask, type SuiteTask, type TaskArm, type TaskGroup } from "./task.js";
-import { folderOf } from "./vite/project.js";
-import { runByVite } from "./vite/runner.js";
-import { VitestFile } from "./vitest-file.js";
+import { exit, QUIET_MS, Script } from "./script.js";
+import { collectTinybench } from "./tinybench.js";
+import type { TestSettings } from "./vite/messages.js";
+import { isForVitest } from "./vite/project.js";
 
-/** The form in which the sampler takes a bench: one size, and arms that are tasks. */
-export interface SuiteBench {
-  readonly id: string;
-  readonly sizes: readonly [number];
-  readonly headlineSize: number;
-  readonly names: () => Promise<readonly string[]>;
-  /** All of them, or the named one. */
-  tasks(only?: string): Promise<readonly SuiteTask[]>;
-  prepare(size: number, only?: string): Promise<{ readonly arms: readonly TaskArm[] }>;
+export interface SuiteFile {
+  /** Folder that the process moves to, so that each side reads its own files. */
+  readonly root: string;
+  /** Path of the file below it. */
+  readonly suite: string;
 }
 
-const SIZE = 1;
+export interface OpenBatch extends Batch {
+  /** Lines about the file so far. */
+  notes(): string[];
+  /** Lets the file go on, and waits for its end. */
+  close(): Promise<void>;
+}
 
 /**
- * @param root folder that the process moves to, so that each side reads its own files
- * @param suite path of the file below it
- * @param vite socket of the process that gives its modules; null: Node loads it
- * @returns none where there is no such file; those of a test may turn out to have no tasks
+ * V8's middle tier would copy a hot function into its caller, where it runs several times as slowly as its own optimised
+ * code, for seconds. A warm-up would end in this state at random. The code of the top tier stays the same.
  */
-export async function suiteBenches(
-  root: string,
-  suite: string,
-  vite: string | null,
-): Promise<readonly SuiteBench[]> {
-  const file = join(root, suite);
-  if (!existsSync(file)) return [];
-  process.chdir(root);
-  const vitest = new VitestFile(root);
-  const tinybench = new Map<object, { path: readonly string[]; tasks: SuiteTask[] }>();
-  standIn({
-    installed: folderOf("vitest", file),
-    vitest: vitest.names(),
-    created: (bench, name) => {
-      tinybench.set(bench, { path: name === undefined ? [] : [name], tasks: [] });
+const NO_MIDDLE_TIER_INLINING = "--no-maglev-inlining";
+
+/** The time that a file gets to clean up. */
+const CLOSE_MS_MAX = 10_000;
+
+/** @returns no benches where there is no such file */
+export async function listSuite(source: SuiteFile, loader: SuiteLoader): Promise<Listing> {
+  const benches = new Map<string, { path: readonly string[]; batches: string[][] }>();
+  const notes = new Set<string>();
+  const neverEnds = await runFile(source, loader, {
+    visit({ path, tasks }) {
+      const id = benchId(source.suite, path);
+      if (!benches.has(id)) benches.set(id, { path, batches: [] });
+      benches.get(id)!.batches.push(tasks.map(({ name }) => name));
+      return undefined;
     },
-    added: (bench, task) => tinybench.get(bench)!.tasks.push(task),
+    wants: () => false,
+    note: (line) => void notes.add(line),
   });
-  if (vite === null) await import(pathToFileURL(file).href);
-  else await runByVite(root, suite, vite);
-  const groups: readonly TaskGroup[] = [
-    ...[...tinybench.values()].map(({ path, tasks }) => ({
-      path,
-      tasks: (only?: string) =>
-        Promise.resolve(tasks.filter(({ name }) => only === undefined || name === only)),
-    })),
-    ...vitest.groups,
-  ];
-  return joined(suite, groups);
+  return {
+    benches: [...benches].map(([id, bench]) => ({ id, ...bench })),
+    notes: [...notes],
+    neverEnds,
+  };
 }
 
-/** Benches without a name are one, and so are several calls in one test. */
-function joined(suite: string, groups: readonly TaskGroup[]): SuiteBench[] {
-  const byId = new Map<string, TaskGroup[]>();
-  for (const group of groups) {
-    const id = benchId(suite, group.path);
-    byId.set(id, [...(byId.get(id) ?? []), group]);
-  }
-  return [...byId].map(([id, benchGroups]) => {
-    const tasksOf = async (only?: string): Promise<readonly SuiteTask[]> => {
-      const tasks: SuiteTask[] = [];
-      for (const group of benchGroups) tasks.push(...(await group.tasks(only)));
-      const names = tasks.map(({ name }) => name);
-      const twice = names.find((name, index) => names.indexOf(name) !== index);
-      if (twice !== undefined) throw new Error(`${id} has two tasks called ${twice}`);
-      return tasks;
-    };
-    return {
-      id,
-      sizes: [SIZE],
-      headlineSize: SIZE,
-      tasks: tasksOf,
-      names: async () => (await tasksOf()).map(({ name }) => name),
-      prepare: async (_, only) => {
-        const arms: TaskArm[] = [];
-        for (const task of await tasksOf(only)) arms.push(await prepareTask(task));
-        return { arms };
-      },
-    };
+/** Runs the file up to the tasks among which is this one. @returns null when the file does not declare it */
+export function openBatch(
+  source: SuiteFile & { readonly bench: string; readonly arm: string },
+  loader: SuiteLoader,
+): Promise<OpenBatch | null> {
+  const { suite, bench, arm } = source;
+  const opened = Promise.withResolvers<OpenBatch | null>();
+  const released = Promise.withResolvers<void>();
+  const notes = new Set<string>();
+  let state: "looking" | "open" | "closed" = "looking";
+  const close = async (): Promise<void> => {
+    state = "closed";
+    released.resolve();
+    await Promise.race([ended, sleep(CLOSE_MS_MAX, undefined, { ref: false })]);
+  };
+  const ended = runFile(source, loader, {
+    visit(batch) {
+      const isWanted = batch.tasks.some(({ name }) => name === arm);
+      if (state !== "looking" || !isWanted || benchId(suite, batch.path) !== bench)
+        return undefined;
+      state = "open";
+      setFlagsFromString(NO_MIDDLE_TIER_INLINING);
+      opened.resolve({ ...batch, notes: () => [...notes], close });
+      return released.promise;
+    },
+    wants: (path) => [bench, bench.replace(REPEATED, "")].includes(benchId(suite, path)),
+    note: (line) => void notes.add(line),
+  }).then(
+    () => opened.resolve(null),
+    // An error that nobody catches ends a process of Node, too.
+    (error: unknown) => (state === "open" ? exit(1) : opened.reject(error)),
+  );
+  return opened.promise;
+}
+
+/**
+ * Runs the whole file, and lets `work` use each batch when its time has come. A file that calls tinybench's `runSync`
+ * cannot wait, so it ends at that batch.
+ */
+export async function walkSuite(
+  source: SuiteFile,
+  loader: SuiteLoader,
+  work: (bench: string, batch: Batch) => Promise<void>,
+): Promise<void> {
+  let last = Promise.resolve();
+  await runFile(source, loader, {
+    visit: (batch) => (last = last.then(() => work(benchId(source.suite, batch.path), batch))),
+    wants: () => false,
+    note: () => undefined,
   });
+  await last;
+}
+
+/** @returns true when the file keeps Node running, and declares nothing after its last line */
+async function runFile(
+  source: SuiteFile,
+  loader: SuiteLoader,
+  listener: Omit<Collector, "touch">,
+): Promise<boolean> {
+  if (!existsSync(join(source.root, source.suite))) return false;
+  process.chdir(source.root);
+  const script = new Script();
+  const named = uniqueNames();
+  let timing: Promise<void> | undefined;
+  const collector: Collector = {
+    ...listener,
+    touch: () => script.touch(),
+    visit(batch) {
+      script.touch();
+      const waiting = batch.tasks.length === 0 ? undefined : listener.visit(named(batch));
+      timing = waiting ?? timing;
+      return waiting;
+    },
+  };
+  const idle = async (): Promise<boolean> => loader.neverEnds !== true && (await script.idle());
+  const { loading, rest } = await startFile(source, loader, collector);
+  await script.load(loading);
+  const touches = script.touches;
+  const isIdle = await idle();
+  const neverEnds = !isIdle && script.touches === touches;
+  if (!isIdle && loader.neverEnds !== true) {
+    listener.note(`it keeps Node running: tasks that come ${QUIET_MS / 1000} s later are left out`);
+  }
+  for (let awaited: typeof timing; awaited !== timing; await idle()) {
+    await Promise.race([script.failed, (awaited = timing)]);
+  }
+  for (const batch of rest()) await Promise.race([script.failed, collector.visit(batch)]);
+  return neverEnds;
+}
+
+const NO_SETTINGS: TestSettings = {
+  env: {},
+  setupFiles: [],
+  environment: "node",
+  environmentOptions: {},
+  hookOrder: "stack",
+  ignored: [],
+};
+
+/** Installs the hooks that load the user's files. */
+export async function startLoader(
+  suite: string,
+  { vite = null }: SuiteLoader,
+  hasInterop = false,
+): Promise<{ readonly settings: TestSettings; readonly urlOf: (file: string) => string }> {
+  loadByNode();
+  if (vite === null) {
+    return { settings: NO_SETTINGS, urlOf: (file) => pathToFileURL(realpathSync(file)).href };
+  }
+  const client = await (await import("./vite/client.js")).connectVite(vite, suite, hasInterop);
+  Object.assign(process.env, client.settings.env);
+  return client;
+}
+
+/** `rest` gives the tasks that the file has declared and never run. */
+async function startFile(
+  { root, suite }: SuiteFile,
+  loader: SuiteLoader,
+  collector: Collector,
+): Promise<{ readonly loading: Promise<unknown>; readonly rest: () => Batch[] }> {
+  const file = join(root, suite);
+  const usesVitest = isForVitest(file);
+  const { settings, urlOf } = await startLoader(suite, loader, usesVitest);
+  const importFile = async (path: string): Promise<unknown> => import(urlOf(path));
+  const takers = [collectTinybench(collector), collectMitata(collector)];
+  const load = async (): Promise<unknown> => {
+    if (usesVitest) {
+      const { runVitestFile } = await import("./vitest-file.js");
+      return runVitestFile({ file, settings, importFile }, collector);
+    }
+    loadAsMain(urlOf(file));
+    return importFile(file);
+  };
+  return { loading: load(), rest: () => takers.flatMap((take) => take()) };
+}
+
+const REPEATED = /[ /]\(\d+\)$/;
+
+/**
+ * Batches with the same path are one group, until the name of a task comes again. Then the group "NAME (2)" begins.
+ * Within a batch the second task of a name is "NAME (2)".
+ */
+export function uniqueNames(): (batch: Batch) => Batch {
+  const groups = new Map<string, { count: number; names: Set<string> }>();
+  const numbered = (name: string, count: number): string =>
+    count === 1 ? name : `${name} (${count})`.trim();
+  return ({ path, tasks }) => {
+    const key = path.join("/");
+    let group = groups.get(key) ?? { count: 1, names: new Set<string>() };
+    if (tasks.some(({ name }) => group.names.has(name))) {
+      group = { count: group.count + 1, names: new Set() };
+    }
+    groups.set(key, group);
+    const renamed = tasks.map((task) => {
+      let count = 1;
+      while (group.names.has(numbered(task.name, count))) count++;
+      group.names.add(numbered(task.name, count));
+      return { ...task, name: numbered(task.name, count) };
+    });
+    const last = numbered(path.at(-1) ?? "", group.count);
+    return { path: group.count === 1 ? path : [...path.slice(0, -1), last], tasks: renamed };
+  };
 }

@@ -7,6 +7,7 @@ import { isAbsolute, join, normalize } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import { ArmProcess } from "../arm-process.js";
+import type { Listing } from "../messages.js";
 
 /** Error for benches of a head that cannot be loaded. Those of another commit may be fine. */
 export class LoadFailure extends InputError {}
@@ -20,11 +21,14 @@ export interface DeclaredSuite {
   readonly suites: { readonly base: string | null; readonly head: string | null };
 }
 
+export type ListedBench = Listing["benches"][number] & {
+  readonly suite: string;
+  /** Of its file. */
+  readonly notes: readonly string[];
+};
+
 interface Listed {
-  readonly benches: ReadonlyMap<
-    string,
-    { readonly suite: string; readonly arms: readonly string[] }
-  >;
+  readonly benches: ReadonlyMap<string, ListedBench>;
   /** Reasons why files cannot be loaded. */
   readonly failures: ReadonlyMap<string, string>;
 }
@@ -40,41 +44,69 @@ export async function declaredSuites(
   head: string,
   patterns: readonly string[],
   note: (line: string) => void,
+  read: ReadSuite = readSuite,
 ): Promise<readonly DeclaredSuite[]> {
   if (patterns.length === 0) return [];
-  const rooted = patterns.find((pattern) => isAbsolute(pattern));
-  if (rooted !== undefined) {
-    throw new InputError(`--suite must be a path below each side's folder, got ${shown(rooted)}`);
-  }
-  const unmatched = patterns.find((pattern) =>
-    [head, base].every((root) => suiteFiles(root, [pattern]).length === 0),
-  );
-  if (unmatched !== undefined) throw new InputError(`${shown(unmatched)} names no file`);
-  const young = await list(head, patterns);
-  const old = base === head ? young : await list(base, patterns);
-  for (const [suite, reason] of young.failures) {
-    throw new LoadFailure(`${shown(suite)} cannot be loaded: ${reason}`);
-  }
+  checkPatterns([head, base], patterns);
+  const young = await list(head, patterns, read);
+  const old = base === head ? young : await list(base, patterns, read);
+  checkLoaded(young);
   for (const [suite, reason] of old.failures) {
     note(`${shown(suite)} of the base cannot be loaded: ${reason}`);
   }
+  const lines = [...young.benches.values()].flatMap(({ suite, notes }) =>
+    notes.map((line) => `${shown(suite)}: ${line}`),
+  );
+  for (const line of new Set(lines)) note(line);
   const ids = new Set([...young.benches.keys(), ...old.benches.keys()]);
-  const declared = [...ids].map((id): DeclaredSuite => {
+  if (ids.size === 0) throw noBench(patterns);
+  return [...ids].map((id): DeclaredSuite => {
     const [before, after] = [old.benches.get(id), young.benches.get(id)];
     return {
       id,
       scope: "end-to-end",
-      arms: [...new Set([...(after?.arms ?? []), ...(before?.arms ?? [])])],
+      arms: [...new Set([after, before].flatMap((bench) => bench?.batches.flat() ?? []))],
       suites: { base: before?.suite ?? null, head: after?.suite ?? null },
     };
   });
-  const named = patterns.map(shown).join(", ");
-  if (declared.length === 0) {
-    throw new InputError(
-      `${named} declares no bench: it has to add tasks to a Bench of tinybench that it imports, or to use vitest's bench`,
-    );
+}
+
+/** The benches of one folder. @throws as `declaredSuites` does */
+export async function listedBenches(
+  root: string,
+  patterns: readonly string[],
+  read: ReadSuite = readSuite,
+): Promise<readonly ListedBench[]> {
+  checkPatterns([root], patterns);
+  const listed = await list(root, patterns, read);
+  checkLoaded(listed);
+  if (listed.benches.size === 0) throw noBench(patterns);
+  return [...listed.benches.values()];
+}
+
+function checkPatterns(roots: readonly string[], patterns: readonly string[]): void {
+  for (const pattern of patterns) {
+    if (isAbsolute(pattern)) {
+      throw new InputError(
+        `--suite must be a path below each side's folder, got ${shown(pattern)}`,
+      );
+    }
+    if (roots.every((root) => suiteFiles(root, [pattern]).length === 0)) {
+      throw new InputError(`${shown(pattern)} names no file`);
+    }
   }
-  return declared;
+}
+
+function checkLoaded({ failures }: Listed): void {
+  for (const [suite, reason] of failures) {
+    throw new LoadFailure(`${shown(suite)} cannot be loaded: ${reason}`);
+  }
+}
+
+function noBench(patterns: readonly string[]): InputError {
+  return new InputError(
+    `${patterns.map(shown).join(", ")} declares no bench for tinybench, vitest or mitata, or all its benches are skipped`,
+  );
 }
 
 /** Paths below `root`, sorted. The name of a file is that file, even if it looks like a pattern: app/[id]/a.bench.js. */
@@ -89,22 +121,34 @@ export function suiteFiles(root: string, patterns: readonly string[]): string[] 
   return [...new Set(files.map((file) => file.replaceAll("\\", "/")))].sort();
 }
 
-async function list(root: string, patterns: readonly string[]): Promise<Listed> {
-  const benches = new Map<string, { suite: string; arms: readonly string[] }>();
+export type ReadSuite = (root: string, suite: string) => Promise<Listing>;
+
+async function readSuite(root: string, suite: string): Promise<Listing> {
+  const process = new ArmProcess();
+  try {
+    return (await process.ask({ ask: "benches", root, suite })).listing!;
+  } finally {
+    process.stop();
+  }
+}
+
+async function list(root: string, patterns: readonly string[], read: ReadSuite): Promise<Listed> {
+  const benches = new Map<string, ListedBench>();
   const failures = new Map<string, string>();
   for (const suite of suiteFiles(root, patterns)) {
-    const process = new ArmProcess();
     try {
-      const found = (await process.ask({ ask: "benches", root, suite })).benches!;
-      for (const { id, arms } of found) if (arms.length > 0) benches.set(id, { suite, arms });
+      const { benches: found, notes } = await read(root, suite);
+      for (const bench of found) {
+        const other = benches.get(bench.id)?.suite;
+        if (other !== undefined) throw new Error(`${shown(other)} has a bench of the same name`);
+        benches.set(bench.id, { ...bench, suite, notes });
+      }
     } catch (error) {
       // The process was killed, perhaps for lack of memory. That is not an error of the file.
       if (error instanceof TrialFailure) {
         throw new TrialFailure(`${shown(suite)} was not read: ${error.message}`);
       }
       failures.set(suite, (error as Error).message.split("\n")[0]!);
-    } finally {
-      process.stop();
     }
   }
   return { benches, failures };

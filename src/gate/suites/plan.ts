@@ -11,6 +11,8 @@ export interface QuickSource {
   readonly root: string;
   readonly suite: string;
   readonly bench: string;
+  /** One of the tasks that the file runs together. */
+  readonly arm: string;
 }
 
 export interface TogetherPlan {

@@ -5,19 +5,22 @@
  */
 import { randomUUID } from "node:crypto";
 import { join, relative } from "node:path";
+import { blocksOfSide, pairEstimate } from "../../records/timing/estimate.js";
 import { renderMeasureRecord, type MeasureRow } from "../../records/timing/record.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { callsOfRow } from "../block-size.js";
+import { PROCESS_CLOCK, type Clock } from "../block-timer.js";
 import { childSeed } from "../random.js";
-import { measureRound } from "../round.js";
+import { measureRound, THIS_MACHINE, type Machine } from "../round.js";
 import { emptyRow, withRound, type Target } from "../session.js";
-import { pairEstimate } from "./estimate.js";
+import { findDifference } from "./difference.js";
 import { benchId, pairId, PASSES_MS_MAX, QUADS, ROUNDS } from "./plan.js";
+import { rowOfPair } from "./quick.js";
 import { recordOfRows } from "./record.js";
 import { resultOf, type BenchResult } from "./results.js";
-import type { TaskOptions } from "./task.js";
-import { rowOfPair, timeTogether } from "./together.js";
+import { withSetup, type SetupOptions, type TaskOptions } from "./task.js";
+import { timeTogether } from "./together.js";
 
 export interface ProviderOptions {
   /**
@@ -55,15 +58,32 @@ export interface Group {
     readonly fn: () => unknown;
     readonly fnOpts?: TaskOptions;
   }[];
+  readonly options?: SetupOptions | undefined;
+}
+
+/** What the provider uses of the system. */
+export interface ProviderHost {
+  readonly machine: Machine;
+  readonly clock: Clock;
+  /** Aborts when the time for rounds is over. */
+  deadline(ms: number): AbortSignal;
 }
 
 /** vitest gives a test of benches 60 s at least, of which these rounds take half. */
 const ROUNDS_MS_MAX = 30_000;
 const TOO_LONG = "a round takes too long, as where tasks differ much in speed";
 
-export function benchmarkProvider({ out, rounds = ROUNDS, seed = 1 }: ProviderOptions = {}): {
+export function benchmarkProvider(options: ProviderOptions = {}): {
   run(group: Group): Promise<PairedResult[]>;
 } {
+  const deadline = (ms: number): AbortSignal => AbortSignal.timeout(ms);
+  return providerOn({ machine: THIS_MACHINE, clock: PROCESS_CLOCK, deadline }, options);
+}
+
+export function providerOn(
+  host: ProviderHost,
+  { out, rounds = ROUNDS, seed = 1 }: ProviderOptions,
+): ReturnType<typeof benchmarkProvider> {
   const kept: MeasureRow[] = [];
   const id = randomUUID().slice(0, 8);
   const keep = (rows: readonly MeasureRow[]): void => {
@@ -79,9 +99,9 @@ export function benchmarkProvider({ out, rounds = ROUNDS, seed = 1 }: ProviderOp
     async run(group) {
       const { registrations } = group;
       const apart = registrations.length > 1 && rounds > 0;
-      const rows = (apart ? await inProcesses(group, rounds, seed) : null) ?? [];
+      const rows = (apart ? await inProcesses(group, rounds, seed, host) : null) ?? [];
       if (rows.length === 0) {
-        const { alone, pairs } = await inThisOne(group, seed);
+        const { alone, pairs } = await inThisOne(group, seed, host.clock);
         if (alone !== null) return [alone];
         rows.push(...pairs);
       }
@@ -101,6 +121,7 @@ async function inProcesses(
   { test, registrations }: Group,
   rounds: number,
   seed: number,
+  host: ProviderHost,
 ): Promise<MeasureRow[] | null> {
   const root = process.cwd();
   const suite = relative(root, test.file.filepath).replaceAll("\\", "/");
@@ -112,7 +133,7 @@ async function inProcesses(
     const pair: Target = { ...target, base: source(first!), head: source(name) };
     return { pair, row: emptyRow(pair) };
   });
-  const signal = AbortSignal.timeout(ROUNDS_MS_MAX);
+  const signal = host.deadline(ROUNDS_MS_MAX);
   for (let round = 0; round < rounds; round++) {
     for (const each of pairs) {
       if (signal.aborted && round > 0) break;
@@ -124,6 +145,7 @@ async function inProcesses(
         calls: round === 0 ? null : callsOfRow(each.row),
         probedBlocks: 0,
         signal,
+        machine: host.machine,
       };
       try {
         each.row = withRound(each.row, await measureRound(each.pair, plan));
@@ -154,15 +176,16 @@ function pathOf(test: Group["test"]): string[] {
 }
 
 async function inThisOne(
-  { test, registrations }: Group,
+  { test, registrations, options = {} }: Group,
   seed: number,
+  clock: Clock,
 ): Promise<{ readonly alone: PairedResult | null; readonly pairs: readonly MeasureRow[] }> {
-  const start = performance.now();
+  const start = clock.now();
   const tasks = registrations.map(({ name, fn, fnOpts = {} }) => {
-    return { name, run: fn, options: fnOpts };
+    return withSetup({ name, run: fn, options: fnOpts }, options);
   });
   const plan = { seed, quads: QUADS, msMax: PASSES_MS_MAX * tasks.length };
-  const [first, ...others] = (await timeTogether(tasks, plan)).map((each) => {
+  const [first, ...others] = (await timeTogether(tasks, plan, clock)).map((each) => {
     // vitest reports it like any error of a test.
     if (each instanceof Error) throw each;
     return each;
@@ -172,10 +195,15 @@ async function inThisOne(
     return { alone: { ...resultOf(first!.name, ms, median(ms)), paired: null }, pairs: [] };
   }
   const id = benchId(relative(process.cwd(), test.file.filepath), pathOf(test));
-  const costMs = (performance.now() - start) / others.length;
-  const pairs = others.map((other) =>
-    rowOfPair(pairId(id, first!.name, other.name), first!, other, { seed, costMs }),
-  );
+  const costMs = (clock.now() - start) / others.length;
+  const pairs: MeasureRow[] = [];
+  for (const other of others) {
+    const row = rowOfPair(pairId(id, first!.name, other.name), first!, other, { seed, costMs });
+    const difference = await findDifference(first!.results, other.results);
+    pairs.push(
+      difference === null ? row : { ...row, ...difference, status: "incorrect", rounds: [] },
+    );
+  }
   return { alone: null, pairs };
 }
 
@@ -201,10 +229,6 @@ function resultsOf(names: readonly string[], rows: readonly MeasureRow[]): Paire
 }
 
 /** All blocks of one side, milliseconds of one call. */
-function msOf({ rounds }: MeasureRow, side: "A" | "B"): number[] {
-  return rounds.flatMap(({ quads }) =>
-    quads.flatMap(({ order, ns }) =>
-      ns.filter((_, at) => order[at] === side).map((each) => each / 1e6),
-    ),
-  );
+function msOf(row: MeasureRow, side: "A" | "B"): number[] {
+  return blocksOfSide(row, side).flatMap((blocks) => blocks.map((ns) => ns / 1e6));
 }

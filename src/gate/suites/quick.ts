@@ -1,41 +1,59 @@
-/** Times all tasks of one bench in this process. Each is compared with the first, in a row of one round. */
-import type { MeasureRow } from "../../records/timing/record.js";
-import { suiteBenches } from "./file.js";
-import { pairId, pairsOfTasks, type QuickSource, type TogetherPlan } from "./plan.js";
-import type { SuiteTask } from "./task.js";
-import { failedRow, rowOfPair, timeTogether, type TimedTask } from "./together.js";
+/** Times the tasks of one batch in this process, and makes rows of one round from such times. */
+import type { MeasuredRound, MeasureRow } from "../../records/timing/record.js";
+import { storedCalls } from "../block-size.js";
+import type { Reply, SuiteLoader } from "../messages.js";
+import { deadReason, inspectionOf } from "../round.js";
+import { emptyRow } from "../session.js";
+import type { QuickSource, TogetherPlan } from "./plan.js";
+import { quadsOf, timeTogether, type TimedTask } from "./together.js";
 
-export async function quickRows(
-  { root, suite, bench: id }: QuickSource,
+export async function timeBatch(
+  source: QuickSource,
   plan: TogetherPlan,
-  vite: string | null,
-): Promise<readonly MeasureRow[]> {
-  const start = performance.now();
-  const bench = (await suiteBenches(root, suite, vite)).find((one) => one.id === id);
-  if (bench === undefined) return [];
-  const names = await bench.names();
-  const tasks: SuiteTask[] = [];
-  const found = new Map<string, TimedTask | Error>();
-  // Each task is found separately, because a test may remove data that an earlier task needs.
-  for (const name of names) {
-    try {
-      tasks.push(...(await bench.tasks(name)));
-    } catch (error) {
-      found.set(name, error as Error);
-    }
+  loader: SuiteLoader,
+): Promise<NonNullable<Reply["timed"]>> {
+  const batch = await (await import("./file.js")).openBatch(source, loader);
+  if (batch === null) return [];
+  try {
+    return (await timeTogether(batch.tasks, plan)).map((found, at) => {
+      const { name } = batch.tasks[at]!;
+      if (found instanceof Error) return [name, found.message.split("\n")[0]!];
+      const { results: _, ...timed } = found;
+      return [name, timed];
+    });
+  } finally {
+    await batch.close();
   }
-  const isAlone = names.length === 1;
-  const timed = await timeTogether(isAlone ? [...tasks, ...tasks] : tasks, plan);
-  for (const [index, { name }] of tasks.entries()) found.set(name, timed[index]!);
-  const pairs = pairsOfTasks(names);
-  const costMs = (performance.now() - start) / pairs.length;
-  return pairs.map(([base, head]) => {
-    const name = pairId(id, base, head);
-    const first = found.get(base)!;
-    const other = isAlone ? timed.at(-1)! : found.get(head)!;
-    for (const each of [first, other]) {
-      if (each instanceof Error) return failedRow(name, each.message.split("\n")[0]!);
-    }
-    return rowOfPair(name, first as TimedTask, other as TimedTask, { seed: plan.seed, costMs });
-  });
+}
+
+function rowOf(id: string): MeasureRow {
+  const source = { root: null, bench: id, arm: "", smallest: false };
+  return emptyRow({ id, scope: "end-to-end", floor: 0.02, base: source, head: source });
+}
+
+/** A row without times, because one of its tasks threw an error. */
+export function failedRow(id: string, note: string): MeasureRow {
+  return { ...rowOf(id), status: "failed", note };
+}
+
+/** The pair as a row of a record: one round. A task alone is its own base. */
+export function rowOfPair(
+  id: string,
+  base: TimedTask,
+  head: TimedTask,
+  round: Pick<MeasuredRound, "seed" | "costMs">,
+): MeasureRow {
+  const { allocated, ...inspection } = inspectionOf(base.inspected, head.inspected);
+  const dead = deadReason(inspection);
+  const warmUp = { base: base.warmUp, head: head.warmUp };
+  return {
+    ...rowOf(id),
+    ...(dead !== null && { status: "dead-code", note: dead }),
+    digests: { base: base.digests[0] ?? null, head: head.digests[0] ?? null },
+    size: 1,
+    ...storedCalls({ base: base.calls, head: head.calls }),
+    ...inspection,
+    evidence: { allocated, tiers: { base: null, head: null } },
+    rounds: [{ ...round, confirms: false, quads: [...quadsOf(base, head)], warmUp }],
+  };
 }

@@ -6,6 +6,7 @@ import {
   type MeasureRecord,
   type MeasureRow,
 } from "../../records/timing/record.js";
+import { FIRST_TASK } from "../../records/timing/estimate.js";
 import { withVerdicts } from "../verdicts.js";
 
 export interface RecordOptions {
@@ -20,9 +21,6 @@ export interface RecordOptions {
   /** Rounds that a verdict would need. */
   readonly look: number;
 }
-
-/** Name of the base in the record. */
-export const FIRST_TASK = "the first task of each bench";
 
 /** There are no canaries, so changes of the machine during the measurement are unknown. */
 export function recordOfRows(rows: readonly MeasureRow[], options: RecordOptions): MeasureRecord {

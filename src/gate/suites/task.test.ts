@@ -1,10 +1,11 @@
 /** Tasks in this process: loops call what they should, and results are told as tinybench tells them. */
 import { Bench } from "tinybench";
 import { expect, it } from "vitest";
-import { pairEstimate } from "./estimate.js";
+import { pairEstimate } from "../../records/timing/estimate.js";
+import { rowOfPair } from "./quick.js";
 import { statisticsOf } from "./results.js";
 import { prepareTask } from "./task.js";
-import { quadsOf, rowOfPair, timeTogether, type TimedTask } from "./together.js";
+import { quadsOf, timeTogether, type TimedTask } from "./together.js";
 
 it("calls a task between its hooks, as often as asked", async () => {
   const log: string[] = [];
@@ -67,7 +68,7 @@ it("times tasks in one process by turns: one round, and no verdict", async () =>
   };
   const tasks = [task("a", 1e4), task("b", 1e4), task("c", 1e4)];
   const timed = await timeTogether(tasks, { seed: 2, quads: 8, msMax: 1 });
-  const [a, b, c] = timed as TimedTask[];
+  const [a, b, c] = timed as readonly TimedTask[];
   for (const pass of [0, 7]) {
     // There and back again: places of a task add up to the same, so that linear drift cancels.
     for (const { blocks } of [a!, b!, c!]) {

@@ -1,101 +1,184 @@
 /**
- * Turns a task of a user's suite, declared for tinybench or vitest, into a loop that the sampler can time. The function
- * may return immediately or return a promise, and may have hooks around each call.
+ * Turns a task of a user's suite into a loop that the sampler can time. The function may return immediately or return a
+ * promise, may have hooks around each call, and may time itself.
  */
-import { createHash } from "node:crypto";
+import { KeptResults, type SideResults } from "./difference.js";
 
-/** The options of a task that are used here. Others set how long tinybench would measure. */
+/** The options of a task that are used here. */
 export interface TaskOptions {
   readonly async?: boolean;
+  readonly signal?: AbortSignal;
   readonly beforeAll?: (mode?: string) => unknown;
   readonly beforeEach?: (mode?: string) => unknown;
   readonly afterEach?: (mode?: string) => unknown;
   readonly afterAll?: (mode?: string) => unknown;
-  /**
-   * Gives the part of a result that must be the same on both sides. It is an option of this package, which tinybench
-   * ignores.
-   */
+  /** Gives the part of a result that must be the same on both sides. tinybench ignores it, and the next. */
   readonly digest?: (result: unknown) => unknown;
+  /** Gives the input of a call, counted from 0, for the message about different results. */
+  readonly input?: (call: number) => unknown;
+}
+
+/** Options of a whole Bench, which run before and after each of its tasks. */
+export interface SetupOptions {
+  readonly setup?: (task: unknown, mode: string) => unknown;
+  readonly teardown?: (task: unknown, mode: string) => unknown;
 }
 
 export interface SuiteTask {
   readonly name: string;
   readonly run: () => unknown;
   readonly options: TaskOptions;
-  /** `this` of the hooks: tinybench's task. */
+  /** `this` of its functions: tinybench's task. */
   readonly self?: unknown;
-}
-
-/**
- * Tasks that do the same work in different ways: those of one tinybench Bench, or of one test or describe of vitest.
- */
-export interface TaskGroup {
-  /** Names from the outside in; none where a Bench has no name. */
-  readonly path: readonly string[];
-  /** All of them, or none but the named one, ready to run. */
-  tasks(only?: string): Promise<readonly SuiteTask[]>;
+  /** Makes the task when its turn begins. The result replaces these fields. */
+  readonly start?: () => Promise<Partial<Pick<SuiteTask, "run" | "options" | "compare">>>;
+  /** Makes this number of calls in place of `run`, and returns their milliseconds. */
+  readonly ownLoop?: (calls: number) => Promise<number>;
+  /** Adds the results to compare, in place of the first calls: of one input, or of many. */
+  readonly compare?: (results: KeptResults, isMany: boolean) => Promise<void>;
+  /** It passes its result to a function that V8 cannot remove. */
+  readonly keepsResult?: boolean;
 }
 
 /** Calls `run` so many times; a promise where calls have to be awaited. */
 export type Loop = (run: () => unknown, calls: number) => number | Promise<number>;
 
-/** A task that has run once, with a description of its result. */
+/** A task that has run, with the digests of its results. */
 export interface TaskArm {
   readonly name: string;
   readonly run: () => unknown;
+  readonly empty: () => unknown;
+  readonly returnsNothing: boolean;
+  readonly results: SideResults;
   /** A new loop with a call site of its own. */
   loop(): Loop;
-  /**
-   * Milliseconds that the function itself has taken, when there are hooks around each call. Otherwise the whole block
-   * counts.
-   */
+  /** Milliseconds that the calls themselves have taken, when not all of a block counts. */
   ownMs?(): number;
-  /** Left out when the suite gives no results. Then they are not compared. */
+  /** Of the first result. Left out when results are not compared. */
   digest?(): string;
   /** Runs the preparation before its calls again: after `dispose`, when the task has another turn. */
   begin(): Promise<void>;
   dispose(): Promise<void>;
 }
 
+/** Functions without work, by the kind of their result. */
+export const NOTHING = { number: (): number => 0, other: (): undefined => undefined };
+
+/** Results are compared for this number of calls. Slow tasks make fewer: the least within the longer time. */
+const COMPARED = { most: 1024, mostMs: 200, least: 64, leastMs: 3000 };
+
 /** Whether tasks of one process must be timed one after another, because one may change what another has prepared. */
-export function hasTurns({ options }: SuiteTask): boolean {
-  return options.beforeAll !== undefined || options.afterAll !== undefined;
+export function hasTurns({ options, start }: SuiteTask): boolean {
+  return start !== undefined || options.beforeAll !== undefined || options.afterAll !== undefined;
+}
+
+/** The task with `setup` before its `beforeAll`, and `teardown` after its `afterAll`. */
+export function withSetup(task: SuiteTask, { setup, teardown }: SetupOptions): SuiteTask {
+  if (setup === undefined && teardown === undefined) return task;
+  const { options, name, self = { name } } = task;
+  const beforeAll = async (mode?: string): Promise<void> => {
+    await setup?.(self, "run");
+    await options.beforeAll?.call(self, mode);
+  };
+  const afterAll = async (mode?: string): Promise<void> => {
+    await options.afterAll?.call(self, mode);
+    await teardown?.(self, "run");
+  };
+  return { ...task, options: { ...options, beforeAll, afterAll } };
 }
 
 type HookName = "beforeAll" | "beforeEach" | "afterEach" | "afterAll";
 
-/** Runs a task once, between its hooks. */
-export async function prepareTask({ name, run, options, self }: SuiteTask): Promise<TaskArm> {
-  const hook = (of: HookName) => (): unknown => options[of]?.call(self, "run");
+/**
+ * Runs a task between its hooks.
+ * @param isMany false: once. true: many times, if its results are compared
+ */
+export async function prepareTask(
+  declared: SuiteTask,
+  isMany = false,
+  now = (): number => performance.now(),
+): Promise<TaskArm> {
+  let task = declared;
+  let isBegun = false;
+  const hook = (of: HookName) => (): unknown => task.options[of]?.call(task.self, "run");
   const begin = async (): Promise<void> => {
+    task = withThis({ ...declared, ...(await declared.start?.()) });
     await hook("beforeAll")();
+    isBegun = true;
+  };
+  const dispose = async (): Promise<void> => {
+    if (!isBegun) return;
+    isBegun = false;
+    await hook("afterAll")();
   };
   await begin();
-  const before = hook("beforeEach")();
-  await before;
-  const first = run();
-  const result = await first;
-  const digest = options.digest === undefined ? null : digestOf(await options.digest(result));
-  const after = hook("afterEach")();
-  await after;
+  const results = new KeptResults(task.name, task.options.input);
+  const first = await firstCalls(task, results, isMany, now).catch(async (error: unknown) => {
+    await dispose();
+    throw error;
+  });
+  const { options, ownLoop } = task;
   const hasHooks = options.beforeEach !== undefined || options.afterEach !== undefined;
-  const isAsync = options.async ?? [before, first, after].some(isPromise);
-  const clock = { ms: 0, now: () => performance.now() };
-  const around = hasHooks ? { before: hook("beforeEach"), after: hook("afterEach"), clock } : null;
+  const timesItself = typeof (first.result as Overridden)?.overriddenDuration === "number";
+  const clock = { ms: 0, now };
+  const around = { before: hook("beforeEach"), after: hook("afterEach"), clock };
+  const form = { isAsync: options.async ?? first.isAsync, hasHooks, timesItself };
+  const empty = typeof first.result === "number" ? NOTHING.number : NOTHING.other;
   return {
-    name,
-    run,
-    loop: () => taskLoop(isAsync, around),
-    ...(digest === null ? {} : { digest: () => digest }),
-    ...(hasHooks ? { ownMs: () => clock.ms } : {}),
-    begin,
-    dispose: async () => {
-      await hook("afterAll")();
+    name: task.name,
+    get run() {
+      return task.run;
     },
+    empty,
+    returnsNothing: first.result === undefined && !form.isAsync && !task.keepsResult && !ownLoop,
+    results,
+    loop: () => (ownLoop ? loopOfOwn(ownLoop, empty, clock) : taskLoop(form, around)),
+    ...(results.digests.length > 0 && { digest: () => results.digests[0]! }),
+    ...((hasHooks || timesItself || ownLoop) && { ownMs: () => clock.ms }),
+    begin,
+    dispose,
   };
 }
 
-function isPromise(value: unknown): boolean {
+type Overridden = { readonly overriddenDuration?: unknown } | null | undefined;
+
+/** Only a function that may use `this` is bound, because a bound function is called less directly. */
+function withThis(task: SuiteTask): SuiteTask {
+  const { run, self } = task;
+  return self !== undefined && /\bthis\b/.test(String(run))
+    ? { ...task, run: run.bind(self) }
+    : task;
+}
+
+async function firstCalls(
+  { run, options, self, ownLoop, compare }: SuiteTask,
+  results: KeptResults,
+  isMany: boolean,
+  now: () => number,
+): Promise<{ readonly result: unknown; readonly isAsync: boolean }> {
+  await compare?.(results, isMany);
+  const call = async (): Promise<{ result: unknown; isAsync: boolean }> => {
+    const before = options.beforeEach?.call(self, "run");
+    await before;
+    const returned = ownLoop === undefined ? run() : ownLoop(1);
+    const result = await returned;
+    if (options.digest !== undefined) results.add(await options.digest(result));
+    const after = options.afterEach?.call(self, "run");
+    await after;
+    return { result, isAsync: [before, returned, after].some(isPromise) };
+  };
+  const start = now();
+  const first = await call();
+  while (isMany && options.digest !== undefined) {
+    const [count, ms] = [results.digests.length, now() - start];
+    const hasRoom = count < COMPARED.most && ms < COMPARED.mostMs && !results.isFull;
+    if (count < COMPARED.least ? ms > COMPARED.leastMs : !hasRoom) break;
+    await call();
+  }
+  return first;
+}
+
+export function isPromise(value: unknown): boolean {
   return typeof (value as { then?: unknown } | null | undefined)?.then === "function";
 }
 
@@ -106,6 +189,17 @@ interface Around {
   readonly clock: { ms: number; now(): number };
 }
 
+function loopOfOwn(
+  ownLoop: NonNullable<SuiteTask["ownLoop"]>,
+  empty: () => unknown,
+  clock: Around["clock"],
+): Loop {
+  return async (run, calls) => {
+    if (run !== empty) clock.ms += await ownLoop(calls);
+    return 0;
+  };
+}
+
 /** Results that are no numbers are stored in turn, so that V8 cannot remove the code that creates them. */
 const KEPT = 8;
 let loops = 0;
@@ -114,45 +208,30 @@ let loops = 0;
  * Makes a loop from a unique source text, because V8 shares its feedback and optimised code between functions with the
  * same text. Calls are awaited only when needed, since each await is a turn of the event loop's microtasks.
  */
-function taskLoop(isAsync: boolean, around: Around | null): Loop {
+function taskLoop(
+  {
+    isAsync,
+    hasHooks,
+    timesItself,
+  }: Readonly<Record<"isAsync" | "hasHooks" | "timesItself", boolean>>,
+  { before, after, clock }: Around,
+): Loop {
   const wait = isAsync ? "await " : "";
-  const call = `result = ${wait}run();`;
-  const timed =
-    around === null
-      ? call
-      : `${wait}before(); start = clock.now(); ${call} clock.ms += clock.now() - start; ${wait}after();`;
-  const step = `${timed} sum = (sum + (typeof result === "number" ? result | 0 : keep(result))) | 0;`;
+  let step = `result = ${wait}run();`;
+  if (hasHooks || timesItself) {
+    const own = timesItself ? "result?.overriddenDuration ?? " : "";
+    step = `start = clock.now(); ${step} clock.ms += ${own}clock.now() - start;`;
+  }
+  if (hasHooks) step = `${wait}before(); ${step} ${wait}after();`;
+  step += ` sum = (sum + (typeof result === "number" ? result | 0 : keep(result))) | 0;`;
   const text =
-    `"use strict"; return ${isAsync ? "async " : ""}function loop${loops++}(run, calls) { ` +
+    `"use strict"; const kept = Array.from({ length: ${KEPT} }); let at = 0; ` +
+    `const keep = (value) => { kept[(at = (at + 1) % ${KEPT})] = value; return 0; }; ` +
+    `return ${isAsync ? "async " : ""}function loop${loops++}(run, calls) { ` +
     `let sum = 0, result, start; const whole = calls - (calls & 3); ` +
     `for (let i = 0; i < whole; i += 4) { ${step.repeat(4)} } ` +
     `for (let i = whole; i < calls; i++) { ${step} } return sum; }`;
-  const kept: unknown[] = Array.from({ length: KEPT }, () => undefined);
-  let at = 0;
-  const keep = (value: unknown): number => {
-    kept[(at = (at + 1) % KEPT)] = value;
-    return 0;
-  };
   // eslint-disable-next-line @typescript-eslint/no-implied-eval -- see above
-  const make = new Function("keep", "before", "after", "clock", text) as (
-    ...parts: unknown[]
-  ) => Loop;
-  return make(keep, around?.before, around?.after, around?.clock);
-}
-
-function digestOf(value: unknown): string {
-  const content = ArrayBuffer.isView(value)
-    ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
-    : plainText(value);
-  if (content === undefined) {
-    throw new Error("digest has to return text, numbers, bytes or plain data");
-  }
-  return createHash("sha256").update(content).digest("hex").slice(0, 16);
-}
-
-function plainText(value: unknown): string | undefined {
-  if (typeof value === "string") return value;
-  return JSON.stringify(value, (_, part: unknown) =>
-    typeof part === "bigint" ? `${part}n` : part,
-  );
+  const make = new Function("before", "after", "clock", text) as (...parts: unknown[]) => Loop;
+  return make(before, after, clock);
 }

@@ -4,24 +4,30 @@
  * all blocks of one, then of the next, and back. One process is a single draw of V8's decisions and of the position of
  * code, so it counts as one round, and gives no verdict.
  */
-import type { MeasuredRound, MeasureRow, Quad, WarmUp } from "../../records/timing/record.js";
+import type { Quad, WarmUp } from "../../records/timing/record.js";
+import type { RareCalls, TaskFacts } from "../../records/timing/task-facts.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";
 import { medianError } from "../../shared/statistics/quantile.js";
-import { callsOfBlock, storedCalls } from "../block-size.js";
-import { collectGarbage } from "../garbage.js";
+import { BlockTimer, PROCESS_CLOCK, type Clock, type Inspected } from "../block-timer.js";
 import { shuffled, uniform } from "../random.js";
-import { ERROR_MAX, QUADS_MIN, WARM_UP_BLOCKS_MIN, WARM_UP_MS_MIN } from "../round.js";
-import { emptyRow } from "../session.js";
-import { warmingUp } from "../steady.js";
-import { moment, ranShare } from "../waiting.js";
+import {
+  ERROR_MAX,
+  inspectSurely,
+  QUADS_MIN,
+  WARM_UP_BLOCKS_MIN,
+  WARM_UP_MS_MIN,
+} from "../round.js";
+import type { SideResults } from "./difference.js";
 import type { TogetherPlan } from "./plan.js";
-import { hasTurns, prepareTask, type Loop, type SuiteTask, type TaskArm } from "./task.js";
+import { hasTurns, prepareTask, type SuiteTask, type TaskArm } from "./task.js";
 
 /** A task's part: nanoseconds of one call. */
-export interface TimedTask {
-  readonly name: string;
-  readonly digest: string | null;
+export interface TimedTask extends Pick<TaskFacts, "name" | "returnsNothing"> {
+  /** Of its first results; none: they are not compared. */
+  readonly digests: readonly string[];
   readonly calls: number;
+  readonly rare: RareCalls | null;
+  readonly inspected: Inspected;
   readonly warmUp: WarmUp;
   /** Two blocks a pass, with their places in it. */
   readonly blocks: readonly (readonly [Placed, Placed])[];
@@ -32,44 +38,28 @@ interface Placed {
   readonly ns: number;
 }
 
-/** Results are written here, so that V8 cannot remove a block. */
-const sink = new Int32Array(1);
-
-class Timer {
+interface Timer {
   readonly arm: TaskArm;
-  readonly #loop: Loop;
-  calls = 1;
-  warmUp: WarmUp | null = null;
-  readonly blocks: [Placed, Placed][] = [];
-
-  constructor(arm: TaskArm) {
-    this.arm = arm;
-    this.#loop = arm.loop();
-  }
-
+  readonly timed: TimedTask;
+  readonly blocks: [Placed, Placed][];
   /** Nanoseconds of one call. */
-  async block(calls = this.calls): Promise<number> {
-    const ownMs = this.arm.ownMs?.();
-    const start = moment();
-    const sum = this.#loop(this.arm.run, calls);
-    sink[0] = typeof sum === "number" ? sum : await sum;
-    const end = moment();
-    const spent = ownMs === undefined ? end.ms - start.ms : this.arm.ownMs!() - ownMs;
-    return Math.max(spent * ranShare(start, end) * 1e6, 1) / calls;
-  }
-
-  async prepare(): Promise<void> {
-    const hasHooks = this.arm.ownMs !== undefined;
-    this.calls = await callsOfBlock((calls) => this.block(calls), hasHooks);
-    const after = warmingUp({ msMin: WARM_UP_MS_MIN, blocksMin: WARM_UP_BLOCKS_MIN });
-    while (this.warmUp === null) this.warmUp = after(await this.block());
-  }
-
-  timed(): TimedTask {
-    const { arm, calls, warmUp, blocks } = this;
-    return { name: arm.name, digest: arm.digest?.() ?? null, calls, warmUp: warmUp!, blocks };
-  }
+  block(): Promise<number>;
 }
+
+async function warmTimer(arm: TaskArm, clock: Clock): Promise<Timer> {
+  const timer = new BlockTimer(arm, clock);
+  const { calls, rare = null } = await timer.calibrate();
+  const least = { msMin: WARM_UP_MS_MIN, blocksMin: WARM_UP_BLOCKS_MIN };
+  const warmUp = await timer.warmUp(calls, least);
+  const inspected = await inspectSurely(() => timer.inspect(calls));
+  const { name, returnsNothing, results } = arm;
+  const blocks: Timer["blocks"] = [];
+  const found = { calls, rare, inspected, warmUp, blocks };
+  const timed = { name, returnsNothing, digests: results.digests, ...found };
+  return { arm, timed, blocks, block: async () => (await timer.block(calls)).ns };
+}
+
+type Plan = TogetherPlan & { readonly clock: Clock };
 
 /**
  * @param tasks one or more
@@ -77,9 +67,12 @@ class Timer {
  */
 export async function timeTogether(
   tasks: readonly SuiteTask[],
-  plan: TogetherPlan,
-): Promise<readonly (TimedTask | Error)[]> {
+  given: TogetherPlan,
+  clock = PROCESS_CLOCK,
+): Promise<readonly ((TimedTask & { readonly results: SideResults }) | Error)[]> {
+  const plan = { ...given, clock };
   const random = uniform(plan.seed);
+  const arms = new Map<SuiteTask, TaskArm>();
   const timers = new Map<SuiteTask, Timer>();
   const failures = new Map<SuiteTask, Error>();
   const attempt = async (task: SuiteTask, work: () => Promise<void>): Promise<void> => {
@@ -87,13 +80,17 @@ export async function timeTogether(
       await work();
     } catch (error) {
       timers.delete(task);
+      // The first error is the one to report.
+      await arms
+        .get(task)
+        ?.dispose()
+        .catch(() => undefined);
       failures.set(task, error instanceof Error ? error : new Error(String(error)));
     }
   };
   const prepared = (task: SuiteTask) => async (): Promise<void> => {
-    const timer = new Timer(await prepareTask(task));
-    timers.set(task, timer);
-    await timer.prepare();
+    arms.set(task, await prepareTask(task, true, clock.now));
+    timers.set(task, await warmTimer(arms.get(task)!, clock));
   };
   const order = shuffled(tasks, random);
   if (tasks.some(hasTurns)) {
@@ -118,21 +115,24 @@ export async function timeTogether(
     const ready = tasks.flatMap((task) => timers.get(task) ?? []);
     if (ready.length > 0) await blocksInPasses(ready, plan, random);
   }
-  return tasks.map((task) => failures.get(task) ?? timers.get(task)!.timed());
+  return tasks.map(
+    (task) =>
+      failures.get(task) ?? { ...timers.get(task)!.timed, results: arms.get(task)!.results },
+  );
 }
 
 /** Of the first turn, or the ones that belong to them on the way back. */
 async function blocksOfTurn(
   timer: Timer,
   place: number,
-  { quads, msMax }: TogetherPlan,
+  { quads, msMax, clock }: Plan,
 ): Promise<void> {
-  const start = performance.now();
+  const start = clock.now();
   const { blocks } = timer;
   const there = blocks.length;
-  collectGarbage();
+  clock.collectGarbage();
   for (let pass = 0; pass < (there || quads); pass++) {
-    if (there === 0 && pass >= QUADS_MIN && performance.now() - start > msMax) break;
+    if (there === 0 && pass >= QUADS_MIN && clock.now() - start > msMax) break;
     const block = { place, ns: await timer.block() };
     blocks[pass] = [blocks[pass]?.[0] ?? block, block];
   }
@@ -140,10 +140,10 @@ async function blocksOfTurn(
 
 async function blocksInPasses(
   timers: readonly Timer[],
-  { quads, msMax }: TogetherPlan,
+  { quads, msMax, clock }: Plan,
   random: () => number,
 ): Promise<void> {
-  const start = performance.now();
+  const start = clock.now();
   const first = timers[0]!;
   const isKnown = (): boolean =>
     timers.every((timer) => {
@@ -152,9 +152,9 @@ async function blocksInPasses(
       return medianError(values) < ERROR_MAX;
     });
   for (let pass = 0; pass < quads; pass++) {
-    const isOver = performance.now() - start > msMax;
+    const isOver = clock.now() - start > msMax;
     if (pass >= QUADS_MIN && (isOver || isKnown())) break;
-    collectGarbage();
+    clock.collectGarbage();
     const order = shuffled(timers, random);
     const there = new Map<Timer, Placed>();
     for (const [place, timer] of order.entries()) {
@@ -186,36 +186,4 @@ export function quadsOf(
       ? { order: "ABBA", ns: [a1.ns, b1.ns, b2.ns, a2.ns] }
       : { order: "BAAB", ns: [b1.ns, a1.ns, a2.ns, b2.ns] };
   });
-}
-
-/** Reason why a task has no time: one of its tasks threw an error. */
-export function failedRow(id: string, note: string): MeasureRow {
-  const source = { root: null, bench: id, arm: "", smallest: false };
-  const row = emptyRow({ id, scope: "end-to-end", floor: 0.02, base: source, head: source });
-  return { ...row, status: "failed", note };
-}
-
-/** The pair as a row of a record: one round. */
-export function rowOfPair(
-  id: string,
-  base: TimedTask,
-  head: TimedTask,
-  round: Pick<MeasuredRound, "seed" | "costMs">,
-): MeasureRow {
-  const source = { root: null, bench: id, arm: head.name, smallest: false };
-  const row = emptyRow({ id, scope: "end-to-end", floor: 0.02, base: source, head: source });
-  const digests = { base: base.digest, head: head.digest };
-  if (digests.base !== digests.head && digests.base !== null && digests.head !== null) {
-    const note = `results differ: ${digests.base} and ${digests.head}`;
-    return { ...row, digests, status: "incorrect", note };
-  }
-  const warmUp = { base: base.warmUp, head: head.warmUp };
-  const quads = [...quadsOf(base, head)];
-  return {
-    ...row,
-    digests,
-    size: 1,
-    ...storedCalls({ base: base.calls, head: head.calls }),
-    rounds: [{ ...round, confirms: false, quads, warmUp }],
-  };
 }

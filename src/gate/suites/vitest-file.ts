@@ -1,120 +1,167 @@
 /**
- * The part of vitest that a file of benches uses: describe, test, their hooks, and bench. Since version 5 bench is a
- * fixture of the test; before, it was a function. Expectations always succeed here, because vitest checks them.
+ * Runs a file with the user's own vitest: its runner collects the file, and runs hooks and fixtures. Only `bench` and
+ * `expect` are replaced.
  */
-import { format } from "node:util";
-import { holds, playTest, type Body } from "./vitest-test.js";
-import { taskOfVitest, type BenchArguments } from "./vitest-task.js";
-import type { SuiteTask, TaskGroup } from "./task.js";
+import type { Collector } from "./collector.js";
+import { standIn } from "./modules.js";
+import type { SuiteTask } from "./task.js";
+import type { TestSettings } from "./vite/messages.js";
+import { benchFixture, holds, taskOfVitest, type BenchArguments } from "./vitest-bench.js";
+import {
+  loadVitest,
+  setUpEnvironment,
+  type Declare,
+  type VitestRuntime,
+  type VitestTask,
+} from "./vitest-runtime.js";
 
-type Hook = () => unknown;
-
-/** A describe, or the file itself. */
-interface Scope {
-  readonly path: readonly string[];
-  /** Before the tests and before each test in it, those of the scopes around it first. */
-  readonly hooks: Hook[];
-  /** Of `bench` beside tests. */
-  readonly tasks: SuiteTask[];
+export interface VitestFile {
+  readonly file: string;
+  readonly settings: TestSettings;
+  readonly importFile: (file: string) => Promise<unknown>;
 }
 
-export class VitestFile {
-  readonly groups: TaskGroup[] = [];
-  readonly #root: string;
-  #scope: Scope;
-
-  /** @param root folder that names of stored results start from */
-  constructor(root: string) {
-    this.#root = root;
-    this.#scope = this.#opened({ path: [], hooks: [], tasks: [] });
-  }
-
-  /** What the file imports. */
-  names(): Readonly<Record<string, unknown>> {
-    const describe = declarer<Hook>((name, body) => {
-      const outer = this.#scope;
-      const path = [...outer.path, name];
-      this.#scope = this.#opened({ path, hooks: [...outer.hooks], tasks: [] });
-      try {
-        body();
-      } finally {
-        this.#scope = outer;
-      }
-    });
-    const test = declarer<Body>((name, body) => {
-      const { path, hooks } = this.#scope;
-      const tasks = (only?: string) => playTest({ body, hooks, root: this.#root }, only);
-      this.groups.push({ path: [...path, name], tasks });
-    });
-    const bench = (...args: BenchArguments): void => {
-      this.#scope.tasks.push(taskOfVitest(args));
-    };
-    const before = (hook: Hook): void => void this.#scope.hooks.push(hook);
-    const nothing = (): void => undefined;
-    return {
-      describe,
-      suite: describe,
-      test,
-      it: test,
-      expect: holds,
-      bench: Object.assign(bench, { only: bench, skip: nothing, todo: nothing }),
-      beforeAll: before,
-      beforeEach: before,
-      afterAll: nothing,
-      afterEach: nothing,
-    };
-  }
-
-  #opened(scope: Scope): Scope {
-    const { path, hooks, tasks } = scope;
-    const prepared = async (only?: string): Promise<readonly SuiteTask[]> => {
-      if (tasks.length > 0) for (const hook of hooks) await hook();
-      return tasks.filter(({ name }) => only === undefined || name === only);
-    };
-    this.groups.push({ path, tasks: prepared });
-    return scope;
-  }
-}
-
-/** `describe` and `test` take options before or after the body, and have ways to leave it out or to repeat it. */
-function declarer<F extends (...args: never[]) => unknown>(
-  declare: (name: string, body: F) => void,
-) {
-  const plain = (name: string | (() => void), ...rest: readonly unknown[]): void => {
-    const body = rest.find((part) => typeof part === "function");
-    if (body !== undefined) declare(typeof name === "string" ? name : name.name, body as F);
+export async function runVitestFile(source: VitestFile, collector: Collector): Promise<void> {
+  const { file, settings, importFile } = source;
+  Object.assign(process.env, { VITEST: "true", NODE_ENV: process.env["NODE_ENV"] ?? "test" });
+  for (const name of settings.ignored)
+    collector.note(`not used: test.${name} of the configuration`);
+  const config = {
+    root: process.cwd(),
+    setupFiles: settings.setupFiles,
+    sequence: { hooks: settings.hookOrder, setupFiles: "list" },
+    allowOnly: true,
+    passWithNoTests: true,
+    maxConcurrency: 5,
+    testTimeout: 0,
+    hookTimeout: 0,
+    tags: [],
+    fakeTimers: {},
+    expect: {},
+    taskTitleValueFormatTruncate: 40,
   };
-  const skip = (): void => undefined;
-  const repeated =
-    (isSpread: boolean) =>
-    (cases: readonly unknown[]) =>
-    (name: string, body: (...args: unknown[]) => unknown): void => {
-      for (const [index, one] of cases.entries()) {
-        const args = isSpread && Array.isArray(one) ? (one as unknown[]) : [one];
-        declare(titleOf(name, args, index), ((...more: unknown[]) =>
-          body(...args, ...more)) as never);
-      }
-    };
-  return Object.assign(plain, {
-    only: plain,
-    concurrent: plain,
-    sequential: plain,
-    shuffle: plain,
-    skip,
-    todo: skip,
-    skipIf: (isLeft: boolean) => (isLeft ? skip : plain),
-    runIf: (isRun: boolean) => (isRun ? plain : skip),
-    each: repeated(true),
-    for: repeated(false),
-  });
+  const vitest = await loadVitest(file, config);
+  const runner = new BenchRunner(config, vitest, importFile, collector);
+  const own = { bench: runner.benchFunction(), expect: holds };
+  standIn("vitest", Object.keys(own), () => own, vitest.url);
+  // As with vitest's option `globals: true`.
+  for (const [name, value] of Object.entries({ ...vitest.exports, ...own })) {
+    if (!(name in globalThis)) Object.assign(globalThis, { [name]: value });
+  }
+  await setUpEnvironment(file, settings, importFile);
+  const [collected] = await vitest.startTests([file], runner);
+  runner.check(collected!, []);
 }
 
-/** "%s" is the next argument, "%#" the place of the case, "$key" a field of it. */
-function titleOf(name: string, args: readonly unknown[], index: number): string {
-  let at = 0;
-  const fields = Object(args[0]) as Record<string, unknown>;
-  return name
-    .replaceAll("%#", String(index))
-    .replaceAll(/%[sdifjo]/g, () => format("%s", args[at++]))
-    .replaceAll(/\$(\w+)/g, (text, key: string) => format("%s", fields[key] ?? text));
+/** A custom runner of vitest. vitest calls the methods that begin with "on", and `extendTaskContext`. */
+class BenchRunner {
+  readonly config: object;
+  readonly importFile: VitestFile["importFile"];
+  readonly #vitest: VitestRuntime;
+  readonly #collector: Collector;
+  /** Tests that stand for a call of the function `bench`. */
+  readonly #benches = new Map<VitestTask, SuiteTask>();
+  /** The first of them in a describe has the tasks of all. */
+  readonly #batches = new Map<VitestTask, readonly SuiteTask[]>();
+  readonly #paths = new Map<VitestTask, readonly string[]>();
+  readonly #visited = new Set<VitestTask>();
+  #declared: VitestTask | undefined;
+  #timing: Promise<void> | undefined;
+
+  constructor(
+    config: object,
+    vitest: VitestRuntime,
+    importFile: VitestFile["importFile"],
+    collector: Collector,
+  ) {
+    this.config = config;
+    this.importFile = importFile;
+    this.#vitest = vitest;
+    this.#collector = collector;
+  }
+
+  benchFunction(): object {
+    const { test } = this.#vitest.exports;
+    const by =
+      (declare: Declare) =>
+      (...args: BenchArguments): void => {
+        const task = taskOfVitest(args, this.#collector);
+        declare(task.name, (context) =>
+          this.#visit(context.task, this.#batches.get(context.task)!),
+        );
+        this.#benches.set(this.#declared!, task);
+      };
+    const [run, skip] = [by(test), by(test.skip)];
+    return Object.assign(run, {
+      skip,
+      only: by(test.only),
+      todo: by(test.todo),
+      skipIf: (condition: unknown) => (condition ? skip : run),
+      runIf: (condition: unknown) => (condition ? run : skip),
+    });
+  }
+
+  extendTaskContext(context: { readonly task: VitestTask }): object {
+    this.#declared = context.task;
+    const bench = benchFixture((tasks) => this.#visit(context.task, tasks), this.#collector);
+    return Object.assign(context, { bench, expect: holds, annotate: () => Promise.resolve() });
+  }
+
+  onCollected([file]: readonly VitestTask[]): void {
+    this.#plan(file!, []);
+    const wanted = [...this.#paths].filter(([, path]) => this.#collector.wants(path));
+    if (wanted.length > 0) keepOnly(file!, new Set(wanted.map(([test]) => test)));
+  }
+
+  /** A test may run out of its own time while its tasks are timed. Its hooks must not clean up yet. */
+  async onTaskFinished(): Promise<void> {
+    await this.#timing;
+  }
+
+  /** @throws Error for the first error of the file, a hook or a test; an error after a bench is only noted */
+  check(task: VitestTask, path: readonly string[]): void {
+    const [error] = task.result?.errors ?? [];
+    const message = [...path, error?.message?.split("\n")[0] ?? "it failed"].join(": ");
+    if (error !== undefined && !this.#visited.has(task)) throw new Error(message);
+    if (error !== undefined) this.#collector.note(`${message} (later benches of it are left out)`);
+    for (const inner of task.tasks ?? []) this.check(inner, [...path, inner.name]);
+  }
+
+  #plan(suite: VitestTask, path: readonly string[]): void {
+    const active = suite.tasks!.filter(({ mode }) => mode === "run" || mode === "queued");
+    const benches = active.flatMap((task) => this.#benches.get(task) ?? []);
+    const first = active.find((task) => this.#benches.has(task));
+    if (first !== undefined) this.#batches.set(first, benches);
+    for (const task of active) {
+      Object.assign(task, {
+        concurrent: false,
+        shuffle: false,
+        fails: false,
+        retry: 0,
+        repeats: 0,
+      });
+      if (task.tasks !== undefined) this.#plan(task, [...path, task.name]);
+      else if (task === first) this.#paths.set(task, path);
+      // Before version 5, vitest runs no tests beside benches.
+      else if (this.#benches.has(task) || this.#vitest.major < 5) task.mode = "skip";
+      else this.#paths.set(task, [...path, task.name]);
+    }
+  }
+
+  #visit(test: VitestTask, tasks: readonly SuiteTask[]): Promise<void> | undefined {
+    if (this.#vitest.exports.vi.isFakeTimers()) {
+      throw new Error("fake timers are on, so nothing can be timed");
+    }
+    this.#visited.add(test);
+    const timing = this.#collector.visit({ path: this.#paths.get(test)!, tasks });
+    this.#timing = timing ?? this.#timing;
+    return timing;
+  }
+}
+
+/** Skips all other tests, and the describes without a kept one, so that their hooks do not run. */
+function keepOnly(task: VitestTask, kept: ReadonlySet<VitestTask>): boolean {
+  const isKept = task.tasks?.map((inner) => keepOnly(inner, kept)).includes(true) ?? kept.has(task);
+  if (!isKept) task.mode = "skip";
+  return isKept;
 }

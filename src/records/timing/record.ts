@@ -5,6 +5,7 @@
  */
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
+import { rowTasksSchema } from "./task-facts.js";
 import { parseJson } from "../json-text.js";
 import { environmentSchema } from "../head.js";
 import { roundEvidenceSchema, rowEvidenceSchema } from "./round-evidence.js";
@@ -95,6 +96,8 @@ export const measureRowSchema = z.strictObject({
   overhead: z.number().min(0).nullable(),
   /** Time of half a block over time of a block, of the slower arm: 0.5 is right. */
   halving: z.number().min(0).nullable(),
+  /** Of a user's suite: its loader, names and warnings. */
+  tasks: rowTasksSchema.optional(),
   rounds: z.array(measuredRoundSchema),
   exact: z.strictObject({ base: finite, head: finite }).nullable(),
   verdict: verdictSchema,

@@ -1,17 +1,51 @@
 /** Requests of a timed process to the process that runs vite. */
 export interface ViteRequest {
-  readonly ask: "settings" | "module";
   /** Path below the common folder. It decides which configuration applies. */
   readonly suite: string;
-  /** Of a module: the arguments of vite's fetchModule. */
-  readonly fetch?: readonly [id: string, importer?: string, options?: object];
+  /** An import to resolve; left out: asks for the settings. */
+  readonly link?: Link;
 }
 
-/** The part of the project's configuration that must be set before the suite runs. */
-export interface LoadedSettings {
+/** The importer is the id of a module, or null for a file that hearsay itself imports. */
+export type Link = readonly [specifier: string, importer: string | null];
+
+/** What an import leads to. */
+export interface Linked {
+  readonly url: string;
+  /** A package in CommonJS, which Node loads. */
+  readonly isCommonJs?: boolean;
+  /** Left out: Node loads the file itself. */
+  readonly module?: ViteModule;
+}
+
+export interface ViteModule {
+  readonly id: string;
+  readonly format: "module" | "commonjs";
+  /** Ends with a source map where vite has moved code. */
+  readonly source: string;
+}
+
+/** The options below `test` of a vitest configuration that are used here. */
+export interface TestSettings {
   readonly env: Readonly<Record<string, string>>;
   readonly setupFiles: readonly string[];
   readonly environment: string;
-  /** Modules that earlier processes of the suite requested. A large project has a thousand modules. */
-  readonly modules: readonly (readonly [asked: string, module: unknown])[];
+  readonly environmentOptions: object;
+  readonly hookOrder: string;
+  /** Names of options that are set and would change a run, but have no effect here. */
+  readonly ignored: readonly string[];
 }
+
+export interface LoadedSettings extends TestSettings {
+  /** What earlier processes of the suite asked for, so that a later one asks once. A link is in JSON. */
+  readonly links: readonly (readonly [link: string, linked: Omit<Linked, "module">])[];
+  readonly modules: readonly (readonly [url: string, module: ViteModule])[];
+}
+
+export interface ViteReply {
+  readonly result?: unknown;
+  readonly error?: string;
+}
+
+/** Start of the address of a module with `require`, `__filename` and `__dirname` for the file whose URL follows. */
+export const COMMON_NAMES = "hearsay:common-names#";

@@ -11,17 +11,23 @@ interface Listen {
 }
 class ViteProcess extends AskedProcess<Listen, { readonly failure?: string }> {}
 
-const sockets = new Map<string, Promise<string>>();
+const servers = new Map<string, { readonly socket: Promise<string>; stop(): void }>();
+let count = 0;
 
 /** Where modules of the suite are to be asked for; null: Node loads it. */
 export async function viteSocket(root: string, suite: string): Promise<string | null> {
   if (viteProjectOf(root, suite) === null) return null;
-  const socket = sockets.get(root) ?? started(root, sockets.size);
-  sockets.set(root, socket);
-  return socket;
+  if (!servers.has(root)) start(root, count++);
+  return servers.get(root)!.socket;
 }
 
-async function started(root: string, index: number): Promise<string> {
+/** Ends the vite of a folder, so that files are read again. */
+export function stopVite(root: string): void {
+  servers.get(root)?.stop();
+  servers.delete(root);
+}
+
+function start(root: string, index: number): void {
   const name = `hearsay-vite-${process.pid}-${index}`;
   const listen =
     process.platform === "win32" ? `\\\\.\\pipe\\${name}` : join(tmpdir(), `${name}.sock`);
@@ -29,6 +35,6 @@ async function started(root: string, index: number): Promise<string> {
   // It ends with this process, and must not keep it.
   child.unref();
   child.channel?.unref();
-  await new ViteProcess(child).ask({ listen });
-  return listen;
+  const socket = new ViteProcess(child).ask({ listen }).then(() => listen);
+  servers.set(root, { socket, stop: () => void (child.connected && child.disconnect()) });
 }

@@ -18,8 +18,8 @@ export interface ViteProject {
 
 const NAMES = ["vitest.config", "vite.config"];
 const ENDINGS = ["ts", "mts", "cts", "js", "mjs", "cjs"];
-/** It is there since vite 6. */
-export const RUNNER = join("dist", "node", "module-runner.js");
+/** This file is there since vite 6, the first version with environments. */
+const RUNNER = join("dist", "node", "module-runner.js");
 
 /** @returns null where Node loads the file */
 export function viteProjectOf(top: string, suite: string): ViteProject | null {
@@ -40,7 +40,15 @@ export function viteProjectOf(top: string, suite: string): ViteProject | null {
 }
 
 function isForVite(file: string): boolean {
-  return !/\.[cm]?js$/.test(file) || /["']vitest["']/.test(readFileSync(file, "utf8"));
+  return !/\.[cm]?js$/.test(file) || isForVitest(file);
+}
+
+/** A file need not import vitest itself: it may use global names, or a `test` that another file has extended. */
+export function isForVitest(file: string): boolean {
+  const text = readFileSync(file, "utf8");
+  if (/(from|import|require)[\s(]*["']vitest["']/.test(text)) return true;
+  const declares = /(^|[^.\w])(describe|suite|test|it|bench)(\.\w+)*\(/.test(text);
+  return declares && !/["'](tinybench|mitata)["']/.test(text) && folderOf("vitest", file) !== null;
 }
 
 /** Folder of a package, as the file would find it. Strict installers put vite only beside vitest. */
@@ -52,7 +60,7 @@ export function folderOf(name: string, file: string): string | null {
   }
 }
 
-function majorOf(folder: string): number {
+export function majorOf(folder: string): number {
   const { version } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as {
     version: string;
   };

@@ -1,91 +1,51 @@
 /**
- * Entry of a process that runs vite for the suites of one folder. So timed processes only contain its module runner.
- * They request modules through a local socket.
+ * Entry of a process that runs vite for the suites of one folder, so that timed processes contain nothing of vite. They
+ * request modules through a local socket.
  */
 import { createServer } from "node:net";
-import { join, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
-import type { LoadedSettings, ViteRequest } from "./messages.js";
-import { viteProjectOf, type ViteProject } from "./project.js";
-
-/** The part of vite that is used here. */
-interface Server {
-  readonly config: { readonly test?: TestSettings };
-  readonly environments: {
-    readonly ssr: {
-      fetchModule(id: string, importer?: string, options?: object): Promise<unknown>;
-    };
-  };
-}
-interface TestSettings {
-  readonly alias?: unknown;
-  readonly env?: Readonly<Record<string, string>>;
-  readonly setupFiles?: string | readonly string[];
-  readonly environment?: string;
-}
+import { stripVTControlCharacters } from "node:util";
+import { ModuleGraph } from "./graph.js";
+import type { Linked, LoadedSettings, ViteReply, ViteRequest } from "./messages.js";
+import { viteProjectOf } from "./project.js";
 
 // As vitest sets them before it reads a configuration.
 process.env["VITEST"] = "true";
 process.env["NODE_ENV"] ??= "test";
 
-const servers = new Map<string, Promise<Server>>();
-/** By suite: the modules that its processes asked for. */
-const fetched = new Map<string, Map<string, unknown>>();
+/** By the folder of their configuration. */
+const graphs = new Map<string, Promise<ModuleGraph>>();
+/** By suite: the imports that its processes asked for. */
+const followed = new Map<string, Map<string, Linked>>();
 
-function serverOf(project: ViteProject): Promise<Server> {
-  const { root, config } = project;
-  const server = servers.get(root) ?? started(project);
-  servers.set(root, server);
-  return server;
-
-  async function started({ vite, mode }: ViteProject): Promise<Server> {
-    const url = pathToFileURL(join(vite, "dist", "node", "index.js")).href;
-    const { createServer: create } = (await import(url)) as {
-      readonly createServer: (options: object) => Promise<Server>;
-    };
-    return create({
-      root,
-      configFile: config ?? false,
-      mode,
-      appType: "custom",
-      logLevel: "silent",
-      server: { middlewareMode: true, hmr: false, ws: false, watch: null },
-      optimizeDeps: { noDiscovery: true, include: [] },
-      plugins: [
-        {
-          name: "hearsay",
-          config: ({ test }: { test?: TestSettings }) => ({
-            resolve: test?.alias === undefined ? {} : { alias: test.alias },
-          }),
-        },
-      ],
-    });
-  }
-}
-
-async function answer({ suite, ask, fetch }: ViteRequest): Promise<unknown> {
+async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSettings> {
   const project = viteProjectOf(process.cwd(), suite)!;
-  const { config, environments } = await serverOf(project);
-  const modules = fetched.get(suite) ?? new Map<string, unknown>();
-  fetched.set(suite, modules);
-  if (ask === "module") {
-    const [id, importer, options] = fetch!;
-    const moduleOptions = { ...options, inlineSourceMap: false };
-    const found = await environments.ssr.fetchModule(id, importer, moduleOptions);
-    modules.set(JSON.stringify(fetch), found);
-    return found;
+  if (!graphs.has(project.root)) graphs.set(project.root, ModuleGraph.start(project));
+  const graph = await graphs.get(project.root)!;
+  const links = followed.get(suite) ?? new Map<string, Linked>();
+  followed.set(suite, links);
+  if (link !== undefined) {
+    const linked = await graph.follow(link);
+    links.set(JSON.stringify(link), linked);
+    return linked;
   }
-  const { env = {}, setupFiles = [], environment = "node" } = config.test ?? {};
-  const files = [setupFiles].flat().map((file) => resolve(project.root, file));
-  return { env, setupFiles: files, environment, modules: [...modules] } satisfies LoadedSettings;
+  const modules = [...links.values()].flatMap(({ url, module }) =>
+    module === undefined ? [] : [[url, module] as const],
+  );
+  return {
+    ...graph.settings,
+    links: [...links].map(([key, { module: _, ...linked }]) => [key, linked]),
+    modules: [...new Map(modules)],
+  };
 }
 
-async function replyTo(line: string): Promise<object> {
+async function replyTo(line: string): Promise<ViteReply> {
   try {
     return { result: await answer(JSON.parse(line) as ViteRequest) };
   } catch (error) {
-    const { message, name } = error as Error;
-    return { error: { message, name } };
+    // The first line of a syntax error only counts the errors. The next two have the cause and the place.
+    const lines = stripVTControlCharacters((error as Error).message).split(/\n+/);
+    const told = lines[0]!.endsWith(":") ? lines.slice(1, 3) : lines.slice(0, 1);
+    return { error: told.map((text) => text.replace(/[╭─]+/, "").trim()).join(" ") };
   }
 }
 

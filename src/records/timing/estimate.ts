@@ -1,10 +1,12 @@
 /** Estimates how much longer one side of a pair takes, without a verdict. */
-import type { MeasureRow } from "../../records/timing/record.js";
+import type { MeasureRow } from "./record.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { meanInterval } from "../../shared/statistics/interval.js";
-import { quadLogRatio } from "../../shared/statistics/quads.js";
+import { quadLogRatio, roundLogRatio } from "../../shared/statistics/quads.js";
 import { median, medianError } from "../../shared/statistics/quantile.js";
-import { ratiosOf } from "../verdicts.js";
+
+/** Name of the base in a record of `hearsay bench FILE`. */
+export const FIRST_TASK = "the first task of each bench";
 
 export interface PairEstimate {
   /** Time of the head over time of the base. */
@@ -18,7 +20,7 @@ export interface PairEstimate {
 
 /** null: nothing was timed. */
 export function pairEstimate(row: MeasureRow): PairEstimate | null {
-  const rounds = ratiosOf(row).rounds;
+  const rounds = row.rounds.filter(({ confirms }) => !confirms).map(roundLogRatio);
   if (rounds.length === 0) return null;
   if (rounds.length > 1) {
     const { mean, ci95 } = meanInterval(rounds);
@@ -29,4 +31,26 @@ export function pairEstimate(row: MeasureRow): PairEstimate | null {
   if (quads.length < 2) return { ratio: Math.exp(centre), ci95: null };
   const reach = studentTQuantile(0.975, quads.length - 1) * medianError(quads);
   return { ratio: Math.exp(centre), ci95: [Math.exp(centre - reach), Math.exp(centre + reach)] };
+}
+
+/** Nanoseconds of one call in each block of a side, round by round. */
+export function blocksOfSide({ rounds }: MeasureRow, side: "A" | "B"): number[][] {
+  return rounds.map(({ quads }) =>
+    quads.flatMap(({ order, ns }) => ns.filter((_, at) => order[at] === side)),
+  );
+}
+
+/**
+ * The time of a call, and half the width of its 95 % interval as a logarithm: over rounds, or over the blocks of the
+ * only one.
+ */
+export function timeEstimate(rounds: readonly (readonly number[])[]): { ns: number; reach: number } {
+  const logs = rounds.map((blocks) => blocks.map(Math.log));
+  if (logs.length > 1) {
+    const { mean, ci95 } = meanInterval(logs.map(median));
+    return { ns: Math.exp(mean), reach: ci95[1]! - mean };
+  }
+  const blocks = logs[0]!;
+  const reach = studentTQuantile(0.975, blocks.length - 1) * medianError(blocks);
+  return { ns: Math.exp(median(blocks)), reach };
 }

@@ -1,0 +1,122 @@
+/** Opens an arm in a child process: of a kernel's bench, a canary, a program, or a task of a user's suite. */
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { TaskFacts } from "../records/timing/task-facts.js";
+import { artifact } from "../shared/artifacts.js";
+import type { TimedArm } from "./block-timer.js";
+import { canaries } from "./canaries.js";
+import { isProgram, type ArmSource, type SuiteLoader } from "./messages.js";
+import type { SideResults } from "./suites/difference.js";
+import { prepareTask } from "./suites/task.js";
+
+/** The part of a bench's declaration that is used here. bench/kernels/bench.ts has the full type. */
+interface DeclaredArm extends TimedArm {
+  readonly name: string;
+  /** Describes the result of the first call. */
+  digest?(): string;
+  check?(): string | undefined;
+  dispose?(): unknown;
+}
+interface DeclaredBench {
+  readonly id: string;
+  readonly headlineSize: number;
+  readonly sizes: readonly number[];
+  /** `only`: the arm that will run. The bench may omit the others. */
+  prepare(size: number, only?: string): Promise<{ readonly arms: readonly DeclaredArm[] }>;
+}
+
+export interface OpenArm extends Pick<DeclaredBench, "sizes" | "headlineSize"> {
+  /** It has run once. */
+  readonly arm: DeclaredArm;
+  readonly size: number;
+  /** The same arm at another size. */
+  at(size: number): Promise<DeclaredArm>;
+  /** Of a task of a user's suite. */
+  readonly task?: { readonly facts: TaskFacts; readonly results: SideResults };
+  /** Runs what the bench does after its calls. */
+  close(): Promise<void>;
+}
+
+/**
+ * A process can open only one task of a suite, because the file runs once; `walkSuite` reaches all.
+ * @param compares a task is called many times, and keeps the digest of each result
+ * @returns null when the source has no such arm
+ */
+export async function openArm(
+  source: ArmSource,
+  loader: SuiteLoader,
+  compares = false,
+): Promise<OpenArm | null> {
+  const { root, suite } = source;
+  if (root !== null && typeof suite === "string" && !isProgram(suite)) {
+    return openTask({ ...source, root, suite }, loader, compares);
+  }
+  const bench = (await benchesOf(source)).find(({ id }) => id === source.bench);
+  if (bench === undefined) return null;
+  const { sizes, headlineSize } = bench;
+  const size = source.smallest ? sizes[0]! : headlineSize;
+  const arm = await armOf(bench, source.arm, size);
+  if (arm === undefined) return null;
+  const at = async (other: number): Promise<DeclaredArm> =>
+    (await armOf(bench, source.arm, other))!;
+  return { arm, size, sizes, headlineSize, at, close: async () => void (await arm.dispose?.()) };
+}
+
+async function openTask(
+  source: ArmSource & { readonly root: string; readonly suite: string },
+  loader: SuiteLoader,
+  compares: boolean,
+): Promise<OpenArm | null> {
+  const batch = await (await import("./suites/file.js")).openBatch(source, loader);
+  if (batch === null) return null;
+  const task = batch.tasks.find(({ name }) => name === source.arm)!;
+  const arm = await prepareTask(task, compares).catch(async (error: unknown) => {
+    await batch.close();
+    throw error;
+  });
+  const facts: TaskFacts = {
+    file: source.suite,
+    loader: typeof loader.vite === "string" ? "vite" : "node",
+    group: [...batch.path],
+    name: arm.name,
+    notes: batch.notes(),
+    returnsNothing: arm.returnsNothing,
+    isEmpty: false,
+    rare: null,
+  };
+  return {
+    arm,
+    size: 1,
+    sizes: [1],
+    headlineSize: 1,
+    at: () => Promise.resolve(arm),
+    task: { facts, results: arm.results },
+    close: () => arm.dispose().finally(() => batch.close()),
+  };
+}
+
+async function armOf(
+  bench: DeclaredBench,
+  name: string,
+  size: number,
+): Promise<DeclaredArm | undefined> {
+  const found = (await bench.prepare(size, name)).arms.find((one) => one.name === name);
+  if (found?.loop === undefined) found?.run();
+  const wrong = found?.check?.();
+  if (wrong !== undefined) throw new Error(wrong);
+  return found;
+}
+
+async function benchesOf({ root, suite, bench }: ArmSource): Promise<readonly DeclaredBench[]> {
+  if (root === null) return canaries;
+  if (suite === null) return [];
+  if (suite !== undefined) {
+    const url = pathToFileURL(artifact("measure", "program.js")).href;
+    const { messageBench } = (await import(url)) as {
+      messageBench: (id: string, root: string, file: string) => DeclaredBench;
+    };
+    return [messageBench(bench, root, suite)];
+  }
+  const url = pathToFileURL(join(root, "dist", "bench", "kernels.js")).href;
+  return ((await import(url)) as { kernelBenches: readonly DeclaredBench[] }).kernelBenches;
+}

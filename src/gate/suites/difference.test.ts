@@ -1,0 +1,74 @@
+/** Results are equal by their structure, and a difference names the call, the place and both values. */
+import { expect, it } from "vitest";
+import { findDifference, KeptResults } from "./difference.js";
+
+async function noteOf(a: readonly unknown[], b: readonly unknown[]): Promise<string | undefined> {
+  const [base, head] = [new KeptResults("a"), new KeptResults("b")];
+  for (const value of a) base.add(value);
+  for (const value of b) head.add(value);
+  return (await findDifference(base, head))?.note;
+}
+
+const cyclic = (value: number): object => {
+  const node: Record<string, unknown> = { value };
+  return Object.assign(node, { self: node });
+};
+const mapOf = (entries: object): Map<string, unknown> => new Map(Object.entries(entries));
+const otherNaN = new Float64Array(BigUint64Array.of(0x7ff8000000000001n).buffer);
+
+it.each<[unknown, unknown]>([
+  [NaN, NaN],
+  [0, -0],
+  [2n, 2],
+  [[NaN], otherNaN],
+  [[1, 2], Int32Array.of(1, 2)],
+  [Buffer.from([1]), Uint8Array.of(9, 1).subarray(1)],
+  [mapOf({ a: 1, b: 2 }), mapOf({ b: 2, a: 1 })],
+  [new Set([[1], [2]]), new Set([[2], [1]])],
+  [
+    { a: 1, b: 2, c: undefined },
+    { b: 2, a: 1 },
+  ],
+  [cyclic(1), cyclic(1)],
+])("%o equals %o", async (a, b) => {
+  expect(await noteOf([a], [b])).toBeUndefined();
+});
+
+it.each<[unknown, unknown, string]>([
+  [NaN, null, ": a gives NaN, b gives null"],
+  [[Infinity], [-Infinity], " at result[0]: a gives Infinity, b gives -Infinity"],
+  ["1", 1, ': a gives "1", b gives 1'],
+  [mapOf({ k: [1] }), mapOf({ k: [1, 2] }), ' at result.get("k")[1]: a gives nothing, b gives 2'],
+  [new Set([1, 3]), new Set([1, 2]), " at result.has(2): a gives false, b gives true"],
+  [new Map(), {}, ": a gives Map {}, b gives {}"],
+  [Int8Array.of(-1), Uint8Array.of(255), " at result[0]: a gives -1, b gives 255"],
+  [2n ** 63n, 2n ** 63n + 1n, ": a gives 9223372036854775808n, b gives 9223372036854775809n"],
+  [cyclic(1), cyclic(2), " at result.value: a gives 1, b gives 2"],
+  [`${"x".repeat(99)}a`, `${"x".repeat(99)}b`, ': a gives …xxxxxxxxa", b gives …xxxxxxxxb"'],
+  [
+    new Date(0),
+    new Date(1),
+    ': a gives "1970-01-01T00:00:00.000Z", b gives "1970-01-01T00:00:00.001Z"',
+  ],
+])("%o differs from %o", async (a, b, text) => {
+  expect(await noteOf([a], [b])).toBe(`results differ${text}`);
+});
+
+it("counts the inputs of calls that repeat, as far as both sides got", async () => {
+  expect(await noteOf([1, 2, 3, 1, 2, 3, 1], [1, 5, 6, 1, 5, 6])).toBe(
+    "results differ for 2 of 3 inputs, first in call 2: a gives 2, b gives 5",
+  );
+  expect(await noteOf([1, 2, 3], [1, 2])).toBeUndefined();
+});
+
+class Hidden {
+  readonly #value = 1;
+  get value(): number {
+    return this.#value;
+  }
+}
+
+it.each([() => 1, new WeakMap(), new Hidden(), { inner: Promise.resolve() }])(
+  "%o cannot be compared",
+  (value) => expect(() => new KeptResults("a").add(value)).toThrow("cannot be compared"),
+);

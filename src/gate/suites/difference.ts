@@ -1,0 +1,110 @@
+/** Compares the results of two tasks call by call, and describes the first difference. */
+import { deserialize, serialize } from "node:v8";
+import { digestOf, firstDifference, preview, shapeOf, weightOf, type Shape } from "./shape.js";
+
+/** One result, in a form that passes between processes. */
+export interface ShownResult {
+  /** Serialized; null: it was too large to keep. */
+  readonly shape: string | null;
+  /** Describes the call and its input; null: only its number is known. */
+  readonly input: string | null;
+}
+
+export interface SideResults {
+  readonly name: string;
+  /** One for each call, in their order. None: results are not compared. */
+  readonly digests: readonly string[];
+  show(call: number): Promise<ShownResult>;
+}
+
+/** Bytes of results that a process keeps for the message. */
+const KEPT_BYTES_MAX = 2 ** 25;
+
+export class KeptResults implements SideResults {
+  readonly name: string;
+  readonly digests: string[] = [];
+  /** Gives the words for a call, such as "count([1, 2]) with seed 3". */
+  describeCall: ((call: number) => Promise<string>) | undefined;
+  readonly #shapes: Shape[] = [];
+  #bytes = 0;
+
+  constructor(name: string, input?: (call: number) => unknown) {
+    this.name = name;
+    this.describeCall =
+      input && (async (call) => `call ${call + 1}, input ${previewOf(await input(call))}`);
+  }
+
+  get isFull(): boolean {
+    return this.#bytes > KEPT_BYTES_MAX;
+  }
+
+  /** @throws Error for a result that cannot be compared */
+  add(result: unknown): void {
+    if (result === undefined) throw new Error("digest has to return data, got undefined");
+    const shape = shapeOf(result);
+    this.digests.push(digestOf(shape));
+    if (this.isFull) return;
+    this.#shapes.push(shape);
+    this.#bytes += weightOf(shape);
+  }
+
+  async show(call: number): Promise<ShownResult> {
+    const shape = this.#shapes[call];
+    return {
+      shape: shape === undefined ? null : serialize(shape).toString("base64"),
+      input: (await this.describeCall?.(call)) ?? null,
+    };
+  }
+}
+
+/** A short text of any value. */
+export function previewOf(value: unknown): string {
+  try {
+    return preview(shapeOf(value));
+  } catch {
+    return `(${typeof value})`;
+  }
+}
+
+export interface ResultDifference {
+  /** One line with the call, the place and both values. */
+  readonly note: string;
+  /** Of the first results that differ. */
+  readonly digests: { readonly base: string; readonly head: string };
+}
+
+/** @returns null when all calls that both sides made have equal results */
+export async function findDifference(
+  base: SideResults,
+  head: SideResults,
+): Promise<ResultDifference | null> {
+  const pairs = base.digests
+    .slice(0, head.digests.length)
+    .map((own, at) => [own, head.digests[at]!]);
+  const inputs = pairs.slice(0, periodOf(pairs.map((pair) => pair.join())));
+  const first = inputs.findIndex(([a, b]) => a !== b);
+  if (first < 0) return null;
+  const digests = { base: base.digests[first]!, head: head.digests[first]! };
+  const shown = [await base.show(first), await head.show(first)];
+  const [a, b] = shown.map(({ shape }) =>
+    shape === null ? null : (deserialize(Buffer.from(shape, "base64")) as Shape),
+  );
+  const found = a === null || b === null ? null : firstDifference(a, b);
+  const [was, is] = found?.values ?? [digests.base, digests.head].map((text) => `digest ${text}`);
+  const input = shown[0]!.input ?? shown[1]!.input;
+  const count = inputs.filter(([a, b]) => a !== b).length;
+  const unit = inputs.length < pairs.length || input !== null ? "inputs" : "calls";
+  const many = inputs.length === 1 ? "" : ` for ${count} of ${inputs.length} ${unit}`;
+  const call = input ?? (inputs.length === 1 ? null : `call ${first + 1}`);
+  const place = `${call ? `, first in ${call}` : ""}${found?.path ? `${call ? "," : ""} at result${found.path}` : ""}`;
+  const values = `${base.name} gives ${was}, ${head.name} gives ${is}`;
+  return { digests, note: `results differ${many}${place}: ${values}` };
+}
+
+/** Calls often take their inputs in turn. @returns the length after which the texts repeat, or the length of all */
+function periodOf(texts: readonly string[]): number {
+  for (let period = 1; period <= texts.length / 2; period++) {
+    if (texts.every((text, at) => text === texts[at % period])) return period;
+  }
+  return texts.length;
+}

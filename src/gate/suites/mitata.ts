@@ -1,0 +1,155 @@
+/** The user's own mitata, with `bench`, its groups and `run` replaced by functions that report the tasks. */
+import type { Batch, Collector } from "./collector.js";
+import { standIn } from "./modules.js";
+import type { SuiteTask } from "./task.js";
+
+type Arguments = Readonly<Record<string, unknown>>;
+type Work = (...parameters: unknown[]) => unknown;
+
+/** mitata's class B. */
+interface Trial {
+  readonly f: Work;
+  readonly _name: string;
+  readonly _args: Readonly<Record<string, readonly unknown[]>>;
+  readonly _gc: unknown;
+}
+interface Mitata {
+  bench(...args: unknown[]): Trial;
+}
+interface Declared {
+  readonly path: readonly string[];
+  readonly trial: Trial;
+}
+
+/** What a generator yields, when it is no function. Numbered properties make the arguments of each call. */
+interface Yielded extends Readonly<Record<number, () => unknown>> {
+  readonly bench?: Work;
+  readonly manual?: Work;
+  readonly concurrency?: number;
+}
+
+const GROUPS = ["group", "summary", "boxplot", "barplot", "lineplot"];
+
+/** @returns gives the tasks that the file has declared and not run */
+export function collectMitata(collector: Collector): () => Batch[] {
+  const declared: Declared[] = [];
+  let path: readonly string[] = [];
+  let unnamed = 0;
+  const group = (...args: unknown[]): unknown => {
+    const outer = path;
+    const name = args.find((part) => typeof part === "string");
+    if (name !== undefined) path = [...outer, name];
+    else if (outer.length === 0) path = [`group ${++unnamed}`];
+    const leave = (): void => void (path = outer);
+    const result = (args.at(-1) as Work)();
+    return result instanceof Promise ? result.then(leave) : leave();
+  };
+  const take = (filter = /(?:)/): Batch[] =>
+    batchesOf(
+      declared.splice(0).filter(({ trial }) => filter.test(trial._name)),
+      collector,
+    );
+  const run = async ({ filter }: { readonly filter?: RegExp } = {}): Promise<object> => {
+    for (const batch of take(filter)) await collector.visit(batch);
+    return { layout: [], context: { cpu: {} }, benchmarks: [] };
+  };
+  standIn("mitata", ["bench", "run", ...GROUPS], (real: Mitata) => ({
+    ...Object.fromEntries(GROUPS.map((name) => [name, group])),
+    run,
+    bench(...args: unknown[]): Trial {
+      const trial = real.bench(...args);
+      declared.push({ path, trial });
+      collector.touch();
+      return trial;
+    },
+  }));
+  return () => take();
+}
+
+/** Each combination of arguments is a group of its own, so that only tasks of the same size are compared. */
+function batchesOf(declared: readonly Declared[], collector: Collector): Batch[] {
+  const all = declared.flatMap(({ path, trial }) => {
+    if (trial._gc === "inner") collector.note("not used: gc (garbage is collected between blocks)");
+    return combinations(trial._args).map((args) => {
+      const entries = Object.entries(args).map(([key, value]) => [key, String(value)] as const);
+      const name = entries.reduce(
+        (all, [key, text]) => all.replaceAll(`$${key}`, text),
+        trial._name,
+      );
+      const label = entries.map((entry) => entry.join("=")).join(" ");
+      return {
+        path: label === "" ? path : [...path, label],
+        task: taskOf(name, trial.f, args, collector),
+      };
+    });
+  });
+  const groups = Map.groupBy(all, ({ path }) => JSON.stringify(path));
+  return [...groups.values()].map((group) => ({
+    path: group[0]!.path,
+    tasks: group.map(({ task }) => task),
+  }));
+}
+
+function combinations(args: Trial["_args"]): Arguments[] {
+  return Object.entries(args).reduce<Arguments[]>(
+    (before, [key, values]) =>
+      values.flatMap((value) => before.map((others) => ({ ...others, [key]: value }))),
+    [{}],
+  );
+}
+
+function taskOf(name: string, work: Work, args: Arguments, collector: Collector): SuiteTask {
+  const get = (key: string): unknown => args[key];
+  const keepsResult = String(work).includes("do_not_optimize");
+  const task = { name, run: work, options: {}, keepsResult };
+  if (work.constructor.name.includes("Generator")) {
+    const start = async (): ReturnType<NonNullable<SuiteTask["start"]>> => {
+      const steps = work({ get }) as AsyncGenerator<Work | Yielded, void>;
+      const { value } = await steps.next();
+      if (value === undefined) throw new Error(`${name} yields no function`);
+      if (Number((value as Yielded).concurrency ?? args["concurrency"]) > 1) {
+        collector.note("not used: concurrency (each call ends before the next begins)");
+      }
+      const { run, options } = yieldedTask(value);
+      return { run, options: { ...options, afterAll: () => steps.next() } };
+    };
+    return { ...task, start };
+  }
+  return work.length === 0 ? task : { ...task, ownLoop: iterated(work, get) };
+}
+
+function yieldedTask(yielded: Work | Yielded): Pick<SuiteTask, "run" | "options"> {
+  if (typeof yielded === "function") return { run: yielded, options: {} };
+  const work = (yielded.bench ?? yielded.manual)!;
+  const parameters: unknown[] = [];
+  const beforeEach = (): unknown => {
+    for (let at = 0; at < work.length; at++) parameters[at] = yielded[at]!();
+    if (!parameters.some((value) => value instanceof Promise)) return undefined;
+    return Promise.all(parameters).then((values) => Object.assign(parameters, values));
+  };
+  const call = work.length === 0 ? work : () => work(...parameters);
+  // A manual bench returns its own nanoseconds.
+  const manual = async (): Promise<object> => ({ overriddenDuration: Number(await call()) / 1e6 });
+  return {
+    run: yielded.bench === undefined ? manual : call,
+    options: work.length === 0 ? {} : { beforeEach },
+  };
+}
+
+/** `(state) => { for (const _ of state) work(); }`: only the loop counts. */
+function iterated(work: Work, get: (key: string) => unknown): NonNullable<SuiteTask["ownLoop"]> {
+  const going = { done: false, value: undefined };
+  return async (calls) => {
+    let [left, start, end] = [calls, 0, 0];
+    const next = (): object => {
+      if (left === calls) start = performance.now();
+      if (left-- > 0) return going;
+      end = performance.now();
+      return { done: true };
+    };
+    const steps = (): object => ({ next });
+    await work({ get, next, [Symbol.iterator]: steps, [Symbol.asyncIterator]: steps });
+    if (left >= 0) throw new Error("its function has a parameter, but does not loop over it");
+    return end - start;
+  };
+}

@@ -1,0 +1,93 @@
+/** Hooks for the modules of a user's suite: what Node needs to load ordinary TypeScript, and stand-ins. */
+import { existsSync, readFileSync } from "node:fs";
+import { registerHooks, type LoadFnOutput } from "node:module";
+import { fileURLToPath } from "node:url";
+
+export function generated(source: string): LoadFnOutput {
+  return { format: "module", source, shortCircuit: true };
+}
+
+export function isRequired({ conditions }: { readonly conditions: Iterable<string> }): boolean {
+  return [...conditions].includes("require");
+}
+
+const HAS_MODULE_SYNTAX = /^(import\s+[\w{*"']|export\s+[\w{*])/m;
+
+/**
+ * Lets Node load TypeScript as compilers do: "./a" and "./a.js" may mean a.ts, and a file with `import` is an ES module
+ * in any package.
+ */
+export function loadByNode(): void {
+  registerHooks({
+    resolve(specifier, context, next) {
+      const { parentURL = "" } = context;
+      if (!/^\.\.?(\/|$)/.test(specifier) || !/^file:.*\.[cm]?ts$/.test(parentURL)) {
+        return next(specifier, context);
+      }
+      const endings = [".ts", ".js", "/index.ts", "/index.js"].map((end) => specifier + end);
+      const hasEnding = /\.([cm]?[jt]s|json|wasm|node)$/.test(specifier);
+      const meant = hasEnding ? [specifier, specifier.replace(/js$/, "ts")] : endings;
+      const found = meant.find((name) => existsSync(new URL(name, parentURL)));
+      return next(found ?? specifier, context);
+    },
+    load(url, context, next) {
+      if (!url.startsWith("file:")) return next(url, context);
+      const isModule =
+        url.endsWith(".ts") && HAS_MODULE_SYNTAX.test(readFileSync(new URL(url), "utf8"));
+      return next(url, isModule ? { ...context, format: "module-typescript" } : context);
+    },
+  });
+}
+
+/** Makes a file believe that Node was started with it. Positions in its text stay the same. */
+export function loadAsMain(main: string): void {
+  process.argv = [process.execPath, fileURLToPath(main)];
+  registerHooks({
+    load(url, context, next) {
+      const found = next(url, context);
+      if (url !== main || !found.source) return found;
+      const text =
+        typeof found.source === "string" ? found.source : new TextDecoder().decode(found.source);
+      const question = /import\.meta\.main\b|require\.main ===? module\b/g;
+      return { ...found, source: text.replace(question, (asked) => "true".padEnd(asked.length)) };
+    },
+  });
+}
+
+/** Key of the replacements, for generated modules. */
+const KEY = "hearsay.stand-ins";
+type Replace = (real: never) => object;
+const replacements: Record<string, Replace> = {};
+
+/**
+ * From now on a package is the user's own version, but with other values for some of its exports.
+ * @param replace gets the exports of the package, and returns those in `names`
+ * @param url of the package; left out: it is resolved as usual
+ */
+export function standIn(
+  name: string,
+  names: readonly string[],
+  replace: Replace,
+  url?: string,
+): void {
+  replacements[name] = replace;
+  Reflect.set(globalThis, Symbol.for(KEY), replacements);
+  // This is no file path. Otherwise require() would load the package instead.
+  const prefix = `hearsay:${name}#`;
+  registerHooks({
+    resolve(specifier, context, next) {
+      if (specifier !== name) return next(specifier, context);
+      const real = url ?? next(specifier, context).url;
+      return { url: prefix + real, format: "module", shortCircuit: true };
+    },
+    load(address, context, next) {
+      if (!address.startsWith(prefix)) return next(address, context);
+      const real = JSON.stringify(address.slice(prefix.length));
+      return generated(
+        `import * as real from ${real}; export * from ${real}; ` +
+          `const own = globalThis[Symbol.for("${KEY}")]["${name}"](real); ` +
+          `export const { ${names.join(", ")} } = own; export default own.default;`,
+      );
+    },
+  });
+}

@@ -1,0 +1,203 @@
+/** Times the benches of one folder: each task in turns with the first of its group that works. */
+import type { MeasureRow } from "../../records/timing/record.js";
+import type { TaskFacts } from "../../records/timing/task-facts.js";
+import { callsOfRow } from "../block-size.js";
+import type { ArmSource } from "../messages.js";
+import { childSeed } from "../random.js";
+import { deadReason, measureRound, withProcesses, type Machine, type Pair } from "../round.js";
+import { emptyRow, withRound } from "../session.js";
+import type { ListedBench } from "./list.js";
+import { pairId, pairsOfTasks, PASSES_MS_MAX, QUADS } from "./plan.js";
+import { failedRow, rowOfPair } from "./quick.js";
+import type { TimedTask } from "./together.js";
+import { viteProjectOf } from "./vite/project.js";
+
+export interface BenchesPlan {
+  readonly root: string;
+  /** Of new processes; null: the tasks that the file runs together share one process. */
+  readonly rounds: number | null;
+  readonly seed: number;
+  readonly machine: Machine;
+  /** Stops after the current step. */
+  readonly signal: AbortSignal;
+  onStep(name: string, done: number, planned: number): void;
+}
+
+type Plan = BenchesPlan & { readonly step: (name: string) => void };
+
+export async function timeBenches(
+  benches: readonly ListedBench[],
+  given: BenchesPlan,
+): Promise<MeasureRow[]> {
+  const { rounds, signal } = given;
+  const stepsOf = ({ batches }: ListedBench): number =>
+    rounds === null ? batches.length : rounds * pairsOfTasks(batches.flat()).length;
+  const planned = benches.reduce((sum, bench) => sum + stepsOf(bench), 0);
+  let done = 0;
+  const step = (name: string): void => given.onStep(name, done++, Math.max(planned, done));
+  const rows: MeasureRow[] = [];
+  for (const bench of benches) {
+    if (signal.aborted) break;
+    const plan = { ...given, step };
+    rows.push(...(await (rounds === null ? inOneProcess(bench, plan) : inRounds(bench, plan))));
+  }
+  return rows;
+}
+
+export function pairOfTasks(root: string, bench: ListedBench, base: string, head: string): Pair {
+  const source = (arm: string): ArmSource => {
+    return { root, suite: bench.suite, bench: bench.id, arm, smallest: false };
+  };
+  return { base: source(base), head: source(head) };
+}
+
+function factsOf({ root }: Plan, bench: ListedBench, name: string, timed?: TimedTask): TaskFacts {
+  return {
+    file: bench.suite,
+    loader: viteProjectOf(root, bench.suite) === null ? "node" : "vite",
+    group: [...bench.path],
+    name,
+    notes: [...bench.notes],
+    returnsNothing: timed?.returnsNothing ?? false,
+    isEmpty: timed !== undefined && deadReason(timed.inspected) !== null,
+    rare: timed?.rare ?? null,
+  };
+}
+
+function failed(
+  plan: Plan,
+  bench: ListedBench,
+  names: readonly [string, string],
+  why: string,
+): MeasureRow {
+  const tasks = { base: factsOf(plan, bench, names[0]), head: factsOf(plan, bench, names[1]) };
+  return { ...failedRow(pairId(bench.id, ...names), why), tasks };
+}
+
+const reasonOf = (error: unknown): string => (error as Error).message.split("\n")[0]!;
+
+async function inRounds(
+  bench: ListedBench,
+  plan: Plan,
+  names: readonly string[] = bench.batches.flat(),
+): Promise<MeasureRow[]> {
+  const pairs = pairsOfTasks(names);
+  const rows: MeasureRow[] = [];
+  for (let round = 0; round < plan.rounds!; round++) {
+    for (const [at, pair] of pairs.entries()) {
+      const row = rows[at];
+      if (plan.signal.aborted || row?.status === "failed" || row?.status === "incorrect") continue;
+      const next = await nextRound(bench, pair, row, plan);
+      if (next !== undefined) rows[at] = next;
+    }
+    if (round > 0 || names.length === 1 || rows.some(({ status }) => status !== "failed")) continue;
+    // Either the first task fails, or all others do.
+    const alone = await inRounds(bench, plan, [names[0]!]);
+    const works = alone.every(({ status }) => status !== "failed");
+    return [...alone, ...(works ? rows : await inRounds(bench, plan, names.slice(1)))];
+  }
+  return rows;
+}
+
+async function nextRound(
+  bench: ListedBench,
+  names: readonly [string, string],
+  row: MeasureRow | undefined,
+  plan: Plan,
+): Promise<MeasureRow | undefined> {
+  const id = pairId(bench.id, ...names);
+  const pair = pairOfTasks(plan.root, bench, ...names);
+  plan.step(id);
+  try {
+    const found = await measureRound(pair, {
+      seed: childSeed(plan.seed, `${id} round ${row?.rounds.length ?? 0}`),
+      confirms: false,
+      quads: QUADS,
+      calls: row === undefined ? null : callsOfRow(row),
+      probedBlocks: 0,
+      machine: plan.machine,
+    });
+    if (found.tasks === undefined) throw new Error(GONE);
+    const noted = (task: TaskFacts): TaskFacts => {
+      return { ...task, notes: [...new Set([...bench.notes, ...task.notes])] };
+    };
+    const tasks = { base: noted(found.tasks.base), head: noted(found.tasks.head) };
+    const before = row ?? emptyRow({ id, scope: "end-to-end", floor: 0.02, ...pair });
+    return withRound(before, { ...found, tasks });
+  } catch (error) {
+    // A process that has just started still belongs to the terminal's group, so Ctrl-C ends it.
+    return plan.signal.aborted ? row : failed(plan, bench, names, reasonOf(error));
+  }
+}
+
+const GONE = "the file declares other tasks each time that it runs";
+
+async function inOneProcess(bench: ListedBench, plan: Plan): Promise<MeasureRow[]> {
+  const start = plan.machine.now();
+  const found = new Map<string, TimedTask | string>();
+  for (const batch of bench.batches) {
+    plan.step(bench.id);
+    for (const [name, timed] of await timeBatch(bench, batch, plan)) found.set(name, timed);
+    if (plan.signal.aborted) break;
+  }
+  const names = [...found.keys()];
+  const working = names.filter((name) => typeof found.get(name) !== "string");
+  const [first] = working;
+  const costMs = (plan.machine.now() - start) / Math.max(1, working.length - 1);
+  const rows: MeasureRow[] = [];
+  for (const [at, name] of names.entries()) {
+    const timed = found.get(name)!;
+    const base = first !== undefined && names.indexOf(first) < at ? first : name;
+    if (typeof timed === "string") rows.push(failed(plan, bench, [base, name], timed));
+    else if (name !== first || working.length === 1) {
+      rows.push(await comparedRow(bench, [found.get(base) as TimedTask, timed], costMs, plan));
+    }
+  }
+  return rows;
+}
+
+async function timeBatch(
+  bench: ListedBench,
+  batch: readonly string[],
+  { root, seed, machine, signal }: Plan,
+): Promise<(readonly [string, TimedTask | string])[]> {
+  const child = machine.start({});
+  try {
+    const source = { root, suite: bench.suite, bench: bench.id, arm: batch[0]! };
+    const plan = { seed, quads: QUADS, msMax: PASSES_MS_MAX };
+    const timed = new Map((await child.ask({ ask: "together", source, plan })).timed);
+    return batch.map((name) => [name, timed.get(name) ?? GONE]);
+  } catch (error) {
+    return signal.aborted ? [] : batch.map((name) => [name, reasonOf(error)]);
+  } finally {
+    child.stop();
+  }
+}
+
+async function comparedRow(
+  bench: ListedBench,
+  [base, head]: readonly [TimedTask, TimedTask],
+  costMs: number,
+  plan: Plan,
+): Promise<MeasureRow> {
+  const { seed, machine } = plan;
+  const names = [base.name, head.name] as const;
+  const row: MeasureRow = {
+    ...rowOfPair(pairId(bench.id, ...names), base, head, { seed, costMs }),
+    tasks: {
+      base: factsOf(plan, bench, base.name, base),
+      head: factsOf(plan, bench, head.name, head),
+    },
+  };
+  if (base.digests.every((digest, at) => digest === (head.digests[at] ?? digest))) return row;
+  // Tasks of one process may share a counter of their inputs. New processes start with the same one.
+  try {
+    const pair = pairOfTasks(plan.root, bench, ...names);
+    const { mismatch, digests } = await withProcesses({ seed, machine }, (both) =>
+      both.compare(pair),
+    );
+    return { ...row, digests, ...(mismatch && { ...mismatch, rounds: [] }) };
+  } catch (error) {
+    return failed(plan, bench, names, reasonOf(error));
+  }
+}

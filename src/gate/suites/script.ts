@@ -1,0 +1,80 @@
+/** Follows a suite file to its end, as Node would run it: past its last line, or up to `process.exit`. */
+import { format } from "node:util";
+
+/** Thrown to end the file at this line. */
+export class Stop extends Error {}
+
+/** The real one: a suite gets another. */
+export const exit = process.exit.bind(process);
+
+/** A file that keeps Node running counts as ended when it has declared nothing for this time. */
+export const QUIET_MS = 5000;
+
+export class Script {
+  /** Rejects for an error that nobody catches, or for an exit code other than 0. */
+  readonly failed: Promise<never>;
+  /** Number of declarations so far. */
+  touches = 0;
+  readonly #exited: Promise<void>;
+  #quiet: NodeJS.Timeout | undefined;
+
+  constructor() {
+    const failure = Promise.withResolvers<never>();
+    const ending = Promise.withResolvers<void>();
+    [this.failed, this.#exited] = [failure.promise, ending.promise];
+    let hasEnded = false;
+    const caught = (error: unknown): void => {
+      if (error instanceof Stop) hasEnded = true;
+      else failure.reject(error);
+    };
+    process.on("uncaughtException", caught).on("unhandledRejection", caught);
+    // `main().catch((error) => { console.error(error); process.exit(1); })` is usual.
+    let printed = "";
+    console.error = (...parts: unknown[]): void => {
+      hasEnded ||= parts.some((part) => part instanceof Stop);
+      printed = `: ${format(...parts.map((part) => (part instanceof Error ? part.message : part)))}`;
+    };
+    process.exit = (code = process.exitCode ?? 0): never => {
+      const reason = `it called process.exit(${code})`;
+      if (Number(code) !== 0 && !hasEnded) failure.reject(new Error(reason + printed));
+      hasEnded = true;
+      ending.resolve();
+      throw new Stop(reason);
+    };
+  }
+
+  touch(): void {
+    this.touches++;
+    this.#quiet?.refresh();
+  }
+
+  /** Waits for the last line of the file. */
+  async load(loading: Promise<unknown>): Promise<void> {
+    try {
+      await Promise.race([this.failed, loading, this.#exited]);
+    } catch (error) {
+      if (!(error instanceof Stop)) throw error;
+    }
+  }
+
+  /** Waits until Node would end. @returns false when the file keeps it running, as an open server does */
+  async idle(): Promise<boolean> {
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const end = (isIdle: boolean): void => {
+      process.channel?.ref();
+      resolve(isIdle);
+    };
+    // Node emits the event again only after another turn of its loop.
+    const onIdle = (): void => void setImmediate(end, true);
+    process.once("beforeExit", onIdle);
+    this.#quiet = setTimeout(end, QUIET_MS, false).unref();
+    process.channel?.unref();
+    try {
+      return await Promise.race([this.failed, promise, this.#exited.then(() => true)]);
+    } finally {
+      process.channel?.ref();
+      process.off("beforeExit", onIdle);
+      clearTimeout(this.#quiet);
+    }
+  }
+}

@@ -1,0 +1,91 @@
+/** The user's own tinybench, with a Bench that reports its tasks, because a task hides its function. */
+import { types } from "node:util";
+import { noteIgnored, type Batch, type Collector } from "./collector.js";
+import { standIn } from "./modules.js";
+import { Stop } from "./script.js";
+import { isPromise, withSetup, type SetupOptions, type SuiteTask, type TaskOptions } from "./task.js";
+
+/** Bench of any version of tinybench, as far as it is used here. */
+interface AnyBench {
+  add(name: string, run: () => unknown, options?: TaskOptions): unknown;
+  getTask(name: string): unknown;
+  run(): Promise<unknown>;
+  runSync(): unknown;
+}
+interface BenchOptions extends SetupOptions {
+  readonly name?: string;
+}
+export type BenchClass = new (options?: object) => AnyBench;
+
+/** Where the file runs a Bench itself, each task is called once, so that the lines after it have results. */
+const ONCE = { time: 0, iterations: 1, warmup: false, warmupTime: 0, warmupIterations: 0 };
+
+/** @returns gives the tasks that the file has added and not run */
+export function collectTinybench(collector: Collector): () => Batch[] {
+  const takers: (() => Batch)[] = [];
+  standIn("tinybench", ["Bench"], (real: { Bench: BenchClass }) => {
+    const Bench = reportingBench(real.Bench, collector, takers);
+    return { Bench, default: Bench };
+  });
+  return () => takers.map((take) => take());
+}
+
+/** @param takers gets a function for each Bench, which returns the tasks that were not reported yet */
+export function reportingBench(
+  real: BenchClass,
+  collector: Collector,
+  takers: (() => Batch)[],
+): BenchClass {
+  return class Bench extends real {
+    readonly #options: BenchOptions;
+    readonly #added: SuiteTask[] = [];
+    readonly #pending: Promise<unknown>[] = [];
+
+    constructor(options: BenchOptions = {}) {
+      super({ ...options, ...ONCE, throws: false });
+      this.#options = options;
+      takers.push(() => this.#take());
+      noteIgnored(options, collector);
+      collector.touch();
+    }
+
+    override add(name: string, run: () => unknown, options: TaskOptions = {}): unknown {
+      // tinybench calls a function when it is added, to see whether it is async. That would use up its first input.
+      let isAdded = false;
+      const pending = this.#pending;
+      function unprobed(this: unknown): unknown {
+        const result = isAdded ? run.call(this) : undefined;
+        if (!isPromise(result)) return result;
+        pending.push(Promise.allSettled([result]));
+        return undefined;
+      }
+      const added = super.add(name, types.isAsyncFunction(run) ? run : unprobed, options);
+      isAdded = true;
+      const task = { name, run, options, self: this.getTask(name) };
+      if (options.signal?.aborted !== true) this.#added.push(withSetup(task, this.#options));
+      collector.touch();
+      return added;
+    }
+
+    override async run(): Promise<unknown> {
+      const timed = collector.visit(this.#take());
+      if (timed !== undefined) await timed;
+      const tasks = await super.run();
+      await Promise.all(this.#pending.splice(0));
+      return tasks;
+    }
+
+    override runSync(): unknown {
+      // The file cannot wait here, and its next lines may change what the tasks use.
+      if (collector.visit(this.#take()) !== undefined) throw new Stop("its tasks are timed");
+      return super.runSync();
+    }
+
+    #take(): Batch {
+      const { name } = this.#options;
+      // Others were removed or replaced.
+      const tasks = this.#added.splice(0).filter((task) => this.getTask(task.name) === task.self);
+      return { path: name === undefined ? [] : [name], tasks };
+    }
+  };
+}

@@ -1,0 +1,130 @@
+/**
+ * Lets Node load a suite as real ES modules, while vite resolves and transforms them in another process. vite's own
+ * module runner is not used: it turns each use of an import into a call of a getter, which slows JavaScript only.
+ */
+import { createRequire, isBuiltin, registerHooks } from "node:module";
+import { connect } from "node:net";
+import { dirname } from "node:path";
+import { json } from "node:stream/consumers";
+import { fileURLToPath } from "node:url";
+import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { generated, isRequired } from "../modules.js";
+import {
+  COMMON_NAMES,
+  type Link,
+  type Linked,
+  type LoadedSettings,
+  type TestSettings,
+  type ViteReply,
+  type ViteRequest,
+} from "./messages.js";
+
+export interface ViteClient {
+  readonly settings: TestSettings;
+  /** The address under which a file is imported. */
+  urlOf(file: string): string;
+}
+
+const INTEROP = "hearsay:commonjs#";
+
+/** @param hasInterop true: all properties of a CommonJS package can be imported by name, as in vitest */
+export async function connectVite(
+  socket: string,
+  suite: string,
+  hasInterop: boolean,
+): Promise<ViteClient> {
+  const connection = connect(socket);
+  connection.write(lineOf({ suite }));
+  const settings = resultOf((await json(connection)) as ViteReply) as LoadedSettings;
+  const links = new Map(settings.links);
+  const modules = new Map(settings.modules);
+  let ask: ((request: ViteRequest) => unknown) | undefined;
+  const follow = (link: Link): string => {
+    const key = JSON.stringify(link);
+    const linked = (links.get(key) ?? (ask ??= blockingAsk(socket))({ suite, link })) as Linked;
+    links.set(key, linked);
+    if (linked.module !== undefined) modules.set(linked.url, linked.module);
+    return linked.isCommonJs === true && hasInterop ? INTEROP + linked.url : linked.url;
+  };
+  registerHooks({
+    resolve(specifier, context, next) {
+      if (isRequired(context)) return next(specifier, context);
+      if (specifier.startsWith(COMMON_NAMES) || modules.has(specifier)) {
+        return { url: specifier, shortCircuit: true };
+      }
+      const importer = modules.get(context.parentURL ?? "");
+      if (importer === undefined || isBuiltin(specifier)) return next(specifier, context);
+      const url = follow([specifier, importer.id]);
+      return modules.has(url) || url.startsWith(INTEROP)
+        ? { url, shortCircuit: true }
+        : next(url, context);
+    },
+    load(url, context, next) {
+      if (url.startsWith(COMMON_NAMES)) return generated(commonNames(url));
+      if (url.startsWith(INTEROP)) return generated(interop(url));
+      const found = modules.get(url);
+      if (found === undefined || (isRequired(context) && found.format === "module")) {
+        return next(url, context);
+      }
+      return { format: found.format, source: found.source, shortCircuit: true };
+    },
+  });
+  return { settings, urlOf: (file) => follow([file, null]) };
+}
+
+function commonNames(url: string): string {
+  const file = fileURLToPath(url.slice(COMMON_NAMES.length));
+  return (
+    `import { createRequire } from "node:module"; ` +
+    `export const __filename = ${JSON.stringify(file)}, __dirname = ${JSON.stringify(dirname(file))}, ` +
+    `require = createRequire(__filename);`
+  );
+}
+
+/** Node finds only the exports that it sees in the text of a package. It misses those of lodash, for example. */
+function interop(url: string): string {
+  const file = fileURLToPath(url.slice(INTEROP.length));
+  const names = Object.keys(Object(createRequire(file)(file)) as object)
+    .filter((name) => name !== "default")
+    .map((name) => JSON.stringify(name));
+  return [
+    `import { createRequire } from "node:module";`,
+    `const file = ${JSON.stringify(file)}, all = createRequire(file)(file);`,
+    `export default all?.__esModule && "default" in all ? all.default : all;`,
+    ...names.map((name, at) => `const _${at} = all[${name}]; export { _${at} as ${name} };`),
+  ].join("\n");
+}
+
+function lineOf(request: ViteRequest): string {
+  return `${JSON.stringify(request)}\n`;
+}
+
+function resultOf({ result, error }: ViteReply): unknown {
+  if (error !== undefined) throw new Error(error);
+  return result;
+}
+
+const RELAY = `
+const { socket, port, flag } = require("node:worker_threads").workerData;
+port.on("message", async (line) => {
+  const connection = require("node:net").connect(socket);
+  connection.write(line);
+  const failed = (error) => ({ error: "vite gave no reply: " + error.message });
+  port.postMessage(await require("node:stream/consumers").json(connection).catch(failed));
+  Atomics.store(flag, 0, 1);
+  Atomics.notify(flag, 0);
+});`;
+
+/** Hooks of modules cannot wait for a socket, so a thread does. Only the first process of a suite needs it. */
+function blockingAsk(socket: string): (request: ViteRequest) => unknown {
+  const { port1, port2: port } = new MessageChannel();
+  const flag = new Int32Array(new SharedArrayBuffer(4));
+  const workerData = { socket, port, flag };
+  new Worker(RELAY, { eval: true, execArgv: [], workerData, transferList: [port] }).unref();
+  return (request) => {
+    Atomics.store(flag, 0, 0);
+    port1.postMessage(lineOf(request));
+    Atomics.wait(flag, 0, 0);
+    return resultOf(receiveMessageOnPort(port1)!.message as ViteReply);
+  };
+}

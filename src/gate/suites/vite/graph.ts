@@ -1,0 +1,161 @@
+/** The modules of one project: vite resolves and transforms them, and leaves their imports and exports as they are. */
+import { existsSync } from "node:fs";
+import { dirname, isAbsolute, join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Link, Linked, TestSettings, ViteModule } from "./messages.js";
+import type { ViteProject } from "./project.js";
+import {
+  commonNamesImport,
+  exportsOf,
+  isCommonJs,
+  withoutMissingImports,
+  type SyntaxNode,
+} from "./syntax.js";
+
+/** The part of vite that is used here. */
+interface Vite {
+  createServer(options: object): Promise<Server>;
+  parseAst(code: string): { readonly body: readonly SyntaxNode[] };
+}
+interface Server {
+  readonly config: { readonly test?: TestConfig };
+  readonly environments: {
+    readonly ssr: {
+      fetchModule(id: string, importer?: string, options?: object): Promise<Fetched>;
+      transformRequest(url: string): Promise<{ readonly map: object | null } | null>;
+    };
+  };
+}
+type Fetched = { readonly externalize: string; readonly type: string } | Transformed;
+interface Transformed {
+  readonly id: string;
+  readonly url: string;
+  readonly file: string | null;
+  readonly code: string;
+}
+interface TestConfig extends Partial<Pick<TestSettings, "env" | "environmentOptions">> {
+  readonly alias?: unknown;
+  readonly setupFiles?: string | readonly string[];
+  readonly environment?: string;
+  readonly sequence?: { readonly hooks?: string };
+  readonly browser?: { readonly enabled?: boolean };
+}
+
+const IGNORED = ["globalSetup", "projects", "workspace", "execArgv", "provide", "runner"];
+
+export class ModuleGraph {
+  readonly settings: TestSettings;
+  readonly #vite: Vite;
+  readonly #server: Server;
+  readonly #bodies = new Map<string, readonly SyntaxNode[]>();
+  readonly #modules = new Map<string, Promise<ViteModule>>();
+
+  private constructor(vite: Vite, server: Server, root: string) {
+    this.#vite = vite;
+    this.#server = server;
+    const test = server.config.test ?? {};
+    this.settings = {
+      env: test.env ?? {},
+      setupFiles: [test.setupFiles ?? []].flat().map((file) => resolve(root, file)),
+      environment: test.environment ?? "node",
+      environmentOptions: test.environmentOptions ?? {},
+      hookOrder: test.sequence?.hooks ?? "stack",
+      ignored: [
+        ...IGNORED.filter((name) => Reflect.get(test, name) !== undefined),
+        ...(test.browser?.enabled === true ? ["browser"] : []),
+      ],
+    };
+  }
+
+  static async start({ root, config, vite: folder, mode }: ViteProject): Promise<ModuleGraph> {
+    const vite = (await import(pathToFileURL(join(folder, "dist/node/index.js")).href)) as Vite;
+    const asVitest = {
+      name: "hearsay",
+      config: ({ test }: { test?: TestConfig }) => ({
+        resolve: test?.alias === undefined ? {} : { alias: test.alias },
+      }),
+      configResolved: ({ env, test }: { env: object; test?: TestConfig }) =>
+        void Object.assign(env, test?.env),
+    };
+    const server = await vite.createServer({
+      root,
+      configFile: config ?? false,
+      mode,
+      appType: "custom",
+      logLevel: "silent",
+      server: { middlewareMode: true, hmr: false, ws: false, watch: null },
+      optimizeDeps: { noDiscovery: true, include: [] },
+      environments: { ssr: { dev: { moduleRunnerTransform: false } } },
+      plugins: [asVitest],
+    });
+    return new ModuleGraph(vite, server, root);
+  }
+
+  async follow(link: Link): Promise<Linked> {
+    const found = await this.#fetch(link);
+    if ("externalize" in found) {
+      return { url: found.externalize, isCommonJs: found.type === "commonjs" };
+    }
+    const url = urlOf(found);
+    const module = this.#modules.get(url) ?? this.#moduleOf(found, url);
+    this.#modules.set(url, module);
+    return { url, module: await module };
+  }
+
+  #fetch([specifier, importer]: Link): Promise<Fetched> {
+    // vite has rewritten all specifiers but those that are computed at run time.
+    const isRelative = importer !== null && /^\.\.?\//.test(specifier);
+    const id = isRelative ? join(dirname(importer), specifier) : specifier;
+    const { ssr } = this.#server.environments;
+    return ssr.fetchModule(id, importer ?? undefined, { inlineSourceMap: false });
+  }
+
+  #bodyOf({ id, code }: Transformed): readonly SyntaxNode[] {
+    const body = this.#bodies.get(id) ?? this.#vite.parseAst(code).body;
+    this.#bodies.set(id, body);
+    return body;
+  }
+
+  async #moduleOf(found: Transformed, url: string): Promise<ViteModule> {
+    const { id, code } = found;
+    const { map = null } = (await this.#server.environments.ssr.transformRequest(found.url)) ?? {};
+    const body = this.#bodyOf(found);
+    if (isCommonJs(code, body)) return { id, format: "commonjs", source: code + mapComment(map) };
+    const linked = await withoutMissingImports(code, body, (specifier) =>
+      this.#namesOf([specifier, id], new Set()),
+    );
+    const common = url.startsWith("file:") ? commonNamesImport(code, body, url) : "";
+    return { id, format: "module", source: linked + common + mapComment(map) };
+  }
+
+  /** @returns null where Node loads the module, or one from which it exports everything */
+  async #namesOf(link: Link, seen: Set<string>): Promise<ReadonlySet<string> | null> {
+    const found = await this.#fetch(link);
+    if ("externalize" in found || isCommonJs(found.code, this.#bodyOf(found))) return null;
+    if (seen.has(found.id)) return new Set();
+    seen.add(found.id);
+    const { names, stars } = exportsOf(this.#bodyOf(found));
+    for (const star of stars) {
+      const more = await this.#namesOf([star, found.id], seen);
+      if (more === null) return null;
+      names.push(...more);
+    }
+    return new Set(names);
+  }
+}
+
+function mapComment(map: object | null): string {
+  if (map === null || !("version" in map)) return "";
+  const text = Buffer.from(JSON.stringify({ ...map, sourcesContent: undefined })).toString(
+    "base64",
+  );
+  return `\n//# sourceMappingURL=data:application/json;base64,${text}`;
+}
+
+/** A file keeps its own URL, so that stacks, profiles and `import.meta` name it. */
+function urlOf({ id, file }: Transformed): string {
+  if (file === null || !isAbsolute(file) || !existsSync(file)) {
+    return `hearsay:virtual#${encodeURIComponent(id)}`;
+  }
+  return new URL(id.slice(file.length), pathToFileURL(file)).href;
+}

@@ -1,0 +1,110 @@
+/** Loads the user's own vitest outside its workers: its exports, its runner, and its environments. */
+import { existsSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { packageRoot } from "../../shared/artifacts.js";
+import type { TestSettings } from "./vite/messages.js";
+import { folderOf, majorOf } from "./vite/project.js";
+
+/** A test, a describe or the file, as vitest's runner has them. */
+export interface VitestTask {
+  readonly name: string;
+  mode: string;
+  /** Left out by a test. */
+  readonly tasks?: readonly VitestTask[];
+  readonly result?: { readonly errors?: readonly { readonly message?: string }[] };
+}
+
+export type Declare = (name: string, body: (context: { task: VitestTask }) => unknown) => void;
+
+export interface VitestRuntime {
+  readonly major: number;
+  readonly url: string;
+  readonly exports: Readonly<Record<string, unknown>> & {
+    readonly test: Declare & Readonly<Record<"skip" | "only" | "todo", Declare>>;
+    readonly vi: { isFakeTimers(): boolean };
+  };
+  /** @param runner a `VitestRunner`, vitest's interface for custom runners */
+  startTests(files: readonly string[], runner: object): Promise<readonly VitestTask[]>;
+}
+
+interface Environment {
+  setup(global: object, options: object): unknown;
+}
+
+const importFrom = async <T>(folder: string, file: string): Promise<T> =>
+  (await import(pathToFileURL(join(folder, "dist", file)).href)) as T;
+
+function vitestFolder(file: string): string {
+  const folder = folderOf("vitest", file) ?? folderOf("vitest", join(packageRoot, "package.json"));
+  if (folder === null) throw new Error("it needs vitest: npm install --save-dev vitest");
+  return folder;
+}
+
+/** @param config as a runner has it */
+export async function loadVitest(file: string, config: object): Promise<VitestRuntime> {
+  const folder = vitestFolder(file);
+  const major = majorOf(folder);
+  // What vitest's functions read of the worker that they expect to run in.
+  const state = {
+    config,
+    ctx: {},
+    filepath: file,
+    providedContext: {},
+    environment: { name: "node" },
+  };
+  const mocker = new Proxy(
+    {},
+    {
+      get: (): never => {
+        throw new Error("mocks of modules (vi.mock) work only in vitest's own processes");
+      },
+    },
+  );
+  Object.assign(globalThis, { __vitest_worker__: state, __vitest_mocker__: mocker });
+  const runner = major < 5 ? folderOf("@vitest/runner", join(folder, "index.js")) : null;
+  const { startTests } = await importFrom<Partial<VitestRuntime>>(
+    runner ?? folder,
+    runner === null ? "browser.js" : "index.js",
+  );
+  if (startTests === undefined) throw new Error(`hearsay cannot use the runner of vitest ${major}`);
+  const url = pathToFileURL(join(folder, "dist", "index.js")).href;
+  return { major, url, startTests, exports: await importFrom(folder, "index.js") };
+}
+
+/** Sets up the globals of jsdom, happy-dom or another environment that the file or the configuration names. */
+export async function setUpEnvironment(
+  file: string,
+  settings: TestSettings,
+  importFile: (file: string) => Promise<unknown>,
+): Promise<void> {
+  const text = readFileSync(file, "utf8");
+  const name = /@(?:vitest|jest)-environment\s+([\w-]+)/.exec(text)?.[1] ?? settings.environment;
+  if (name === "node") return;
+  const own = /@(?:vitest|jest)-environment-options\s+(\{.*\})/.exec(text)?.[1];
+  const key = name === "happy-dom" ? "happyDOM" : name;
+  try {
+    const options = own === undefined ? {} : { [key]: JSON.parse(own) as unknown };
+    const environment = await findEnvironment(name, file, importFile);
+    await environment.setup(globalThis, { ...settings.environmentOptions, ...options });
+  } catch (error) {
+    const reason = (error as Error).message.split("\n")[0]!;
+    throw new Error(`its environment ${name} cannot be set up: ${reason}`, { cause: error });
+  }
+}
+
+async function findEnvironment(
+  name: string,
+  file: string,
+  importFile: (file: string) => Promise<unknown>,
+): Promise<Environment> {
+  const folder = vitestFolder(file);
+  const module = existsSync(join(folder, "dist", "runtime.js")) ? "runtime.js" : "environments.js";
+  const { builtinEnvironments } = await importFrom<{
+    builtinEnvironments: Partial<Record<string, Environment>>;
+  }>(folder, module);
+  if (builtinEnvironments[name] !== undefined) return builtinEnvironments[name];
+  const path = /^[./]/.test(name) ? resolve(name) : folderOf(`vitest-environment-${name}`, file);
+  if (path === null) throw new Error(`vitest-environment-${name} is not installed`);
+  return ((await importFile(path)) as { default: Environment }).default;
+}

@@ -1,0 +1,195 @@
+/** A record of `hearsay bench FILE` as a document: the time of each task, which is the fastest, and what to distrust. */
+import type { MeasureOptions } from "../../../records/timing/ending.js";
+import { FIRST_TASK } from "../../../records/timing/estimate.js";
+import type { MeasureRecord } from "../../../records/timing/record.js";
+import { CHART_ROWS_MAX, type ChartWithTable } from "../../chart.js";
+import { charts, folded, section, table, text, type ReportContent } from "../../content.js";
+import { formatValue, plural } from "../../format.js";
+import { logBounds } from "../../log-bounds.js";
+import { tableOf, withShort, type Table } from "../../table.js";
+import { casesOf } from "../timing/cases.js";
+import { measureContent } from "../timing/document.js";
+import { csvOf, familiesOf } from "../timing/figures.js";
+import { digestLines } from "../timing/remarks.js";
+import { factsTable } from "../timing/tables.js";
+import { comparisonsOf, type Comparison } from "./comparisons.js";
+import { sizeCharts, sizedTasks } from "./sizes.js";
+import { isTimed, tasksOf, timeText, type Task, type TimedTask } from "./times.js";
+import { taskWarnings } from "./warnings.js";
+
+/** The document of any records of timings. */
+export function timingContent(
+  records: readonly MeasureRecord[],
+  options: MeasureOptions = {},
+): ReportContent {
+  const [{ header, rows } = { header: null, rows: [] }, ...others] = records;
+  const isOfTasks = header?.commits.base === FIRST_TASK && rows.every(({ tasks }) => tasks);
+  return (isOfTasks && others.length === 0 ? tasksContent : measureContent)(records, options);
+}
+
+export function tasksContent(
+  records: readonly MeasureRecord[],
+  options: MeasureOptions = {},
+): ReportContent {
+  const { header, rows } = records[0]!;
+  const tasks = tasksOf(rows);
+  const timed = tasks.filter(isTimed);
+  const sized = sizedTasks(timed);
+  const comparisons = comparisonsOf(timed, sized);
+  const problems = tasks.flatMap(({ title, name, problem }) =>
+    problem === null ? [] : [`${title} > ${name}: ${problem}`],
+  );
+  const warnings = taskWarnings(rows);
+  const isPartial = header.status === "partial";
+  const [chart, ...more] = [...sizeCharts(sized), ...timesChart(timed)];
+  const fastest = tableOf(
+    "The fastest task of each group against the others, with 95 % intervals",
+    comparisons,
+    [
+      ["Group", ({ title }) => title],
+      ["Comparison", ({ sentence }) => sentence, "text"],
+    ],
+  );
+  return {
+    kind: "measure",
+    question: options.title ?? `How fast are the tasks of ${header.commits.head}?`,
+    answer: answerOf(tasks, comparisons),
+    notes: [...problems, ...warnings.map((line) => `Warning: ${line}`)],
+    goals: [],
+    state: problems.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
+    status: statusOf(records[0]!),
+    origins: [header],
+    chart,
+    sections: [
+      ...section(
+        "tasks",
+        ["Tasks", "Every task"],
+        [...table(timesTable(tasks)), ...table(fastest)],
+      ),
+      ...section("charts", ["Charts", "Further charts"], charts("wide", more)),
+      ...section(
+        "method",
+        ["Method", "Machine and method"],
+        [text(METHOD, "lead"), folded("Settings and machine", table(factsTable(records)))],
+      ),
+    ],
+    // The answer has the comparison of two tasks.
+    terminal: () => table(terminalTable(tasks, tasks.length === 2 ? [] : comparisons)),
+    tables: [["Every task", timesTable(tasks)]],
+    data: {},
+    client: "client",
+    records,
+    csv: () => csvOf(records),
+    cases: () => casesOf(records, options),
+    families: () => familiesOf(records),
+  };
+}
+
+const METHOD =
+  "Each task took turns with the first task of its group, in blocks of many calls. The time of the first task is its median block. The other times follow from their ratio to it, which is more exact than a time.";
+
+function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): string {
+  const timed = tasks.filter(isTimed);
+  const wrong = tasks.filter(({ problem }) => problem !== null).length;
+  if (wrong > 0)
+    return `${wrong} of ${plural(tasks.length, "task")} failed or gave different results.`;
+  if (timed.length === 0) return "Nothing was timed.";
+  if (comparisons.length === 1 && timed.length === 2) return `${comparisons[0]!.sentence}.`;
+  const times = timed.map(({ time }) => time.ns).sort((a, b) => a - b);
+  const [least, most] = [times[0], times.at(-1)].map((ns) => timeText(ns));
+  if (timed.length === 1) return `${timed[0]!.name} takes ${least} a call.`;
+  return `${timed.length} tasks take ${least} to ${most} a call.`;
+}
+
+function statusOf({ header, rows }: MeasureRecord): string {
+  const rounds = Math.max(0, ...rows.map((row) => row.rounds.length));
+  const loaders = [...new Set(rows.map(({ tasks }) => tasks!.head.loader))].join(" and ");
+  const parts = [
+    header.status === "partial" && "Interrupted: tasks or rounds are missing",
+    rounds === 1 && "One process, no basis for a verdict: the intervals are too narrow",
+    rounds > 1 && `${rounds} rounds of new processes`,
+    loaders !== "" && `loaded by ${loaders}`,
+    ...digestLines(rows.filter(({ tasks }) => tasks!.base.name !== tasks!.head.name)),
+  ];
+  return `${parts.filter(Boolean).join("; ")}.`;
+}
+
+function timesTable(tasks: readonly Task[]): Table {
+  const of = (cell: (time: TimedTask["time"]) => string) => (task: Task) =>
+    task.time === null ? "–" : cell(task.time);
+  const whole = tableOf(
+    "Time of a call, its 95 % interval, and the bytes that a call allocates",
+    tasks,
+    [
+      ["Group", ({ title }) => title],
+      ["Task", ({ name }) => name, "text"],
+      ["Time", of(({ ns }) => timeText(ns))],
+      ["Interval", of(({ reach }) => reachText(reach))],
+      ["Calls a second", of(({ ns }) => formatValue(Number((1e9 / ns).toPrecision(3)), "count"))],
+      [
+        "Allocated",
+        of(({ allocated }) => formatValue(allocated && Math.round(allocated), "bytes")),
+      ],
+    ],
+  );
+  return withShort(whole, {
+    Group: { title: "", isHeading: true },
+    Task: "task",
+    Time: "time",
+    Interval: "95 %",
+    "Calls a second": "calls/s",
+    Allocated: "allocated",
+  });
+}
+
+/** A wide interval is not symmetric, so it is a factor in both directions. */
+function reachText(reach: number): string {
+  if (reach > Math.log(1.5))
+    return `×÷${formatValue(Number(Math.exp(reach).toPrecision(2)), "number")}`;
+  return `±${(100 * Math.expm1(reach)).toFixed(1)} %`;
+}
+
+/** Beside the widest figures, a name of this length fits into 80 columns. */
+const NAME_MAX = 32;
+
+/** The comparisons of a group follow its tasks, as rows without figures. A long name has a line of its own. */
+function terminalTable(tasks: readonly Task[], comparisons: readonly Comparison[]): Table {
+  const whole = timesTable(tasks);
+  const remark = (title: string, line: string): string[] => [title, line, "–", "–", "–", "–"];
+  const rows = whole.rows.flatMap((row, at) => {
+    const { title, name, time } = tasks[at]!;
+    const after =
+      tasks[at + 1]?.title === title ? [] : comparisons.filter((one) => one.title === title);
+    const own = name.length > NAME_MAX ? [remark(title, name), row.with(1, "")] : [row];
+    return [
+      ...(time === null ? [remark(title, `${name}: not timed`)] : own),
+      ...after.map(({ sentence }) => remark(title, `→ ${sentence}`)),
+    ];
+  });
+  return { ...whole, rows };
+}
+
+function timesChart(all: readonly TimedTask[]): ChartWithTable[] {
+  const tasks = all.slice(0, CHART_ROWS_MAX);
+  if (tasks.length === 0) return [];
+  const isOneGroup = tasks.every(({ title }) => title === tasks[0]!.title);
+  const values = tasks.map(
+    ({ time: { ns, reach } }) => [ns, ns / Math.exp(reach), ns * Math.exp(reach)] as const,
+  );
+  const shown = tasks.length < all.length ? `The first ${tasks.length} tasks` : "Each task";
+  const model = {
+    id: "task-times",
+    kind: "dots",
+    title: "Time of a call",
+    summary: `${shown} with the 95 % interval. Further left is faster.`,
+    x: {
+      label: "time of a call, log scale",
+      format: "nanoseconds",
+      scale: "log",
+      ...logBounds(values.flat()),
+    },
+    rows: tasks.map(({ title, name }) => (isOneGroup ? name : `${title} > ${name}`)),
+    series: [{ label: "time", style: 0, values }],
+  } as const;
+  return [{ model, table: { ...timesTable(tasks), caption: "Tasks of this chart" } }];
+}

@@ -1,0 +1,99 @@
+/** Finds tasks over a range of sizes by their names, such as "sort 100" and "sort 1e3", or "4 KiB > wasm", and charts them. */
+import type { ChartWithTable } from "../../chart.js";
+import { formatValue } from "../../format.js";
+import { logBounds } from "../../log-bounds.js";
+import { figureColumns } from "../../table.js";
+import { timeText, type TimedTask } from "./times.js";
+
+export interface SizedTask {
+  readonly task: TimedTask;
+  readonly size: number;
+  /** The names of its group and of itself, with "n" in place of the size. */
+  readonly title: string;
+  readonly name: string;
+}
+
+/** A number that is no part of a word like "sha256", with its multiple: 1e3, 1,000, 10k, 4 KiB. */
+const NUMBER = /(?<![a-z\d.])(\d+(?:[,_]\d{3})*(?:\.\d+)?(?:e\d+)?)(?: ?([kmg])(i?b)?\b| ?b\b)?/gi;
+const SIZES_MIN = 3;
+
+function valueOf([, digits, multiple, bytes]: RegExpMatchArray | readonly string[]): number {
+  const power = multiple === undefined ? 0 : "kmg".indexOf(multiple.toLowerCase()) + 1;
+  return Number(digits!.replace(/[,_]/g, "")) * (bytes === undefined ? 1000 : 1024) ** power;
+}
+
+/** Tasks whose names differ only in numbers are a family. Its size is the number with the most values. */
+export function sizedTasks(tasks: readonly TimedTask[]): SizedTask[] {
+  const labelOf = ({ title, name }: TimedTask): string => `${title}\n${name}`;
+  const families = Map.groupBy(tasks, (task) => labelOf(task).replace(NUMBER, "\0"));
+  return [...families.values()].flatMap((family) => {
+    const numbers = family.map((task) => [...labelOf(task).matchAll(NUMBER)].map(valueOf));
+    const columns = numbers[0]!.map((_, at) => numbers.map((own) => own[at]!));
+    const [sizes = []] = columns.toSorted((a, b) => new Set(b).size - new Set(a).size);
+    if (new Set(sizes).size < SIZES_MIN) return [];
+    return family.map((task, index) => {
+      let at = 0;
+      const [title, ...name] = labelOf(task)
+        .replace(NUMBER, (text) => (columns[at++]!.join() === sizes.join() ? "n" : text))
+        .split("\n");
+      return { task, size: sizes[index]!, title: title!, name: name.join(" ") };
+    });
+  });
+}
+
+export function sizeCharts(sized: readonly SizedTask[]): ChartWithTable[] {
+  // A log axis has no place for 0.
+  const groups = Map.groupBy(
+    sized.filter(({ size }) => size > 0),
+    ({ title }) => title,
+  );
+  return [...groups].map(([title, group], index) => {
+    const sizes = [...new Set(group.map(({ size }) => size))].sort((a, b) => a - b);
+    const lines = [
+      ...Map.groupBy(
+        group.toSorted((a, b) => a.size - b.size),
+        ({ name }) => name,
+      ),
+    ];
+    const nsAt = (line: readonly SizedTask[], at: number): number | undefined =>
+      line.find(({ size }) => size === at)?.task.time.ns;
+    const largest = group.filter(({ size }) => size === sizes.at(-1));
+    const best = largest.reduce((a, b) => (b.task.time.ns < a.task.time.ns ? b : a));
+    const bestTime = timeText(best.task.time.ns);
+    const heading = /^(n|\w+=n)$/.test(title) ? "Time by size" : `Time by size: ${title}`;
+    return {
+      model: {
+        id: `sizes-${index + 1}`,
+        kind: "lines",
+        title: heading,
+        summary: `At n = ${formatValue(best.size, "count")}, ${best.name} ${lines.length > 1 ? "is the fastest and " : ""}takes ${bestTime}.`,
+        x: {
+          label: "size n, log scale",
+          format: "count",
+          scale: "log",
+          min: sizes[0]!,
+          max: sizes.at(-1)!,
+        },
+        y: {
+          label: "time of a call, log scale",
+          format: "nanoseconds",
+          scale: "log",
+          ...logBounds(group.map(({ task }) => task.time.ns)),
+        },
+        series: lines.map(([label, line], style) => ({
+          label,
+          style,
+          points: line.map(({ size, task }) => [size, task.time.ns] as const),
+        })),
+      },
+      table: {
+        caption: `${heading}. Time of a call`,
+        columns: figureColumns("n", ...lines.map(([name]) => name)),
+        rows: sizes.map((size) => [
+          formatValue(size, "count"),
+          ...lines.map(([, line]) => timeText(nsAt(line, size))),
+        ]),
+      },
+    };
+  });
+}

@@ -1,0 +1,83 @@
+/** The tasks of a record of `hearsay bench FILE`: its rows are pairs, and readers want a time for each task. */
+import { blocksOfSide, pairEstimate, timeEstimate } from "../../../records/timing/estimate.js";
+import type { MeasureRow } from "../../../records/timing/record.js";
+import type { TaskFacts } from "../../../records/timing/task-facts.js";
+import { formatValue } from "../../format.js";
+
+export interface Task extends TaskFacts {
+  /** Its group as a heading. */
+  readonly title: string;
+  /** null: it was not timed. */
+  readonly time: TaskTime | null;
+  /** Why it was not timed, unless that lies with another task. */
+  readonly problem: string | null;
+}
+
+export interface TaskTime {
+  /** Of one call. Apart from the first of a group, it is the first's time multiplied by their paired ratio. */
+  readonly ns: number;
+  /** Half the width of the 95 % interval, as a logarithm: of the time, and of its ratio to the first. */
+  readonly reach: number;
+  readonly ratioReach: number;
+  readonly allocated: number | null;
+}
+
+export type TimedTask = Task & { readonly time: TaskTime };
+
+/** Rounded before its unit is chosen: "1 ms", not "1,000 µs". */
+export function timeText(ns: number | undefined): string {
+  return formatValue(ns && Number(ns.toPrecision(3)), "nanoseconds");
+}
+
+export function isTimed(task: Task): task is TimedTask {
+  return task.time !== null;
+}
+
+/** @param rows all with `tasks` @returns in the order of their file */
+export function tasksOf(rows: readonly MeasureRow[]): Task[] {
+  const files = new Set(rows.map(({ tasks }) => tasks!.head.file));
+  const titleOf = ({ tasks }: MeasureRow): string => {
+    const { file, group } = tasks!.head;
+    return [...(files.size > 1 || group.length === 0 ? [file] : []), ...group].join(" > ");
+  };
+  return [...Map.groupBy(rows, titleOf)].flatMap(([title, group]) => tasksOfGroup(title, group));
+}
+
+function tasksOfGroup(title: string, rows: readonly MeasureRow[]): Task[] {
+  const timed = rows.filter(({ rounds }) => rounds.length > 0);
+  // Rows of one process repeat the blocks of the first task.
+  const independent = timed.every(({ rounds }) => rounds.length === 1) ? timed.slice(0, 1) : timed;
+  const blocks = independent.flatMap((row) => blocksOfSide(row, "A"));
+  const allocated = timed[0]?.evidence?.allocated?.base ?? null;
+  const first = timed.length === 0 ? null : { ...timeEstimate(blocks), ratioReach: 0, allocated };
+  const tasks = new Map<string, Task>();
+  for (const row of rows) {
+    const { base, head } = row.tasks!;
+    const isTimedRow = row.rounds.length > 0;
+    const problem = isTimedRow ? null : (row.note ?? row.status);
+    if (base.name === head.name) {
+      tasks.set(base.name, { ...base, title, problem, time: isTimedRow ? first : null });
+      continue;
+    }
+    if (!tasks.has(base.name) || row === timed[0]) {
+      tasks.set(base.name, { ...base, title, problem: null, time: first });
+    }
+    tasks.set(head.name, {
+      ...head,
+      title,
+      problem,
+      time: isTimedRow ? headTime(row, first!) : null,
+    });
+  }
+  return [...tasks.values()];
+}
+
+function headTime(row: MeasureRow, first: TaskTime): TaskTime {
+  const { ratio, ci95 } = pairEstimate(row)!;
+  return {
+    ns: first.ns * ratio,
+    reach: timeEstimate(blocksOfSide(row, "B")).reach,
+    ratioReach: ci95 === null ? Infinity : Math.log(ci95[1] / ratio),
+    allocated: row.evidence?.allocated?.head ?? null,
+  };
+}

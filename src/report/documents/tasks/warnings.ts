@@ -1,0 +1,69 @@
+/** Lines about timings of users' tasks that mean less than they seem to. For the gate's documents too. */
+import { blocksOfSide } from "../../../records/timing/estimate.js";
+import type { MeasureRow } from "../../../records/timing/record.js";
+import type { RareCalls, TaskFacts } from "../../../records/timing/task-facts.js";
+import { median } from "../../../shared/statistics/quantile.js";
+import { mean } from "../../../shared/statistics/sum.js";
+import { formatValue } from "../../format.js";
+import { timeText } from "./times.js";
+
+/** Names in one line; more are counted. */
+const NAMES_MAX = 4;
+/** The mean of a task's blocks is reported from this multiple of their median on. */
+const MEAN_OVER_MEDIAN = 1.3;
+
+const nameOf = ({ group, name }: TaskFacts): string => [...group, name].join(" > ");
+
+export function taskWarnings(rows: readonly MeasureRow[]): string[] {
+  const sides = rows.flatMap((row) =>
+    row.tasks === undefined || row.kind !== "wall" || row.metric !== "wall"
+      ? []
+      : [
+          { ...row.tasks.base, blocks: blocksOfSide(row, "A") },
+          { ...row.tasks.head, blocks: blocksOfSide(row, "B") },
+        ],
+  );
+  const byTask = [...Map.groupBy(sides, (task) => `${task.file} ${nameOf(task)}`).values()];
+  const named = (has: (task: TaskFacts) => boolean, line: string): string[] => {
+    const names = byTask.filter((all) => all.some(has)).map(([task]) => nameOf(task!));
+    const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : "";
+    return names.length === 0 ? [] : [`${names.slice(0, NAMES_MAX).join(", ")}${more}: ${line}`];
+  };
+  const isOneFile = new Set(sides.map(({ file }) => file)).size === 1;
+  const notes = sides.flatMap(({ file, notes }) =>
+    notes.map((line) => (isOneFile ? line : `${file}: ${line}`)),
+  );
+  return [
+    ...named(
+      ({ isEmpty }) => isEmpty,
+      "about as fast as an empty call, so the time means nothing. The optimiser may have removed the work.",
+    ),
+    ...named(
+      ({ returnsNothing }) => returnsNothing,
+      "no result is returned, so the optimiser may remove work. Return a result.",
+    ),
+    ...byTask.flatMap((all) => {
+      const rare = all.findLast((task) => task.rare !== null)?.rare;
+      const line = rare ? rareText(rare) : unevenText(all.flatMap(({ blocks }) => blocks));
+      return line === null ? [] : [`${nameOf(all[0]!)}: ${line}`];
+    }),
+    ...new Set(notes),
+  ];
+}
+
+function rareText({ everyCalls, meanNs, medianNs, isIncluded }: RareCalls): string {
+  const every = everyCalls && formatValue(Number(everyCalls.toPrecision(2)), "count");
+  const found = every ? `about one call in ${every} takes long` : "a few calls take long";
+  const times = `mean ${timeText(meanNs)}, median ${timeText(medianNs)}`;
+  const effect = isIncluded ? "includes these rare long calls" : "leaves these rare long calls out";
+  return `${found} (${times}). Its time ${effect}.`;
+}
+
+/** Long calls that are too rare for the search before the first round may still fall into a timed block. */
+function unevenText(rounds: readonly (readonly number[])[]): string | null {
+  const shares = rounds.flatMap((blocks) => blocks.map((ns) => ns / median(blocks)));
+  if (shares.length === 0 || mean(shares) < MEAN_OVER_MEDIAN) return null;
+  const usual = median(rounds.flat());
+  const times = `mean ${timeText(usual * mean(shares))}, median ${timeText(usual)}`;
+  return `a few blocks took much longer (${times}). Its time leaves them out. The cause is rare long calls, or other programs.`;
+}

@@ -1,0 +1,94 @@
+/** A machine whose clock moves only by the calls of its tasks. Its processes run in this one, with the real timer. */
+import { BlockTimer, type Clock } from "../../src/gate/block-timer.js";
+import type { Reply, Request } from "../../src/gate/messages.js";
+import type { Child, Machine } from "../../src/gate/round.js";
+import {
+  prepareTask,
+  type SuiteTask,
+  type TaskArm,
+  type TaskOptions,
+} from "../../src/gate/suites/task.js";
+import { timeTogether } from "../../src/gate/suites/together.js";
+
+/** The tasks of each bench, by its id. Each process makes its own. */
+type Benches = (world: Simulation) => Readonly<Record<string, readonly SuiteTask[]>>;
+
+export class Simulation {
+  ms = 0;
+  bytes = 0;
+  /** Processes that were started and not ended. */
+  running = 0;
+  readonly #benches: Benches;
+
+  readonly clock: Clock = {
+    now: () => this.ms,
+    moment: () => ({ ms: this.ms, waitedNs: 0 }),
+    allocatedBytes: () => this.bytes,
+    heapBytes: () => this.bytes,
+    collectGarbage: () => undefined,
+  };
+
+  readonly machine: Machine = {
+    now: () => this.ms,
+    cores: () => 1,
+    shareCore: () => Promise.resolve(),
+    readDisturbance: () => ({ stealJiffies: 0, allJiffies: this.ms, throttledMs: 0 }),
+    start: () => this.#child(),
+  };
+
+  constructor(benches: Benches = () => ({})) {
+    this.#benches = benches;
+  }
+
+  /** A call takes `ms` and allocates 24 bytes. With a time below zero it fails. */
+  task(name: string, ms: number, options: TaskOptions = {}): SuiteTask {
+    const run = (): number => {
+      if (ms < 0) throw new Error(`${name} fails`);
+      this.ms += ms;
+      this.bytes += 24;
+      return 1;
+    };
+    return { name, run, options };
+  }
+
+  #child(): Child {
+    let held: { arm: TaskArm; timer: BlockTimer };
+    const benches = this.#benches(this);
+    const ask = async (request: Request): Promise<Reply> => {
+      if (request.ask === "together") {
+        const tasks = benches[request.source.bench]!;
+        const found = await timeTogether(tasks, request.plan, this.clock);
+        return {
+          timed: found.map((one, at) => [
+            tasks[at]!.name,
+            one instanceof Error ? one.message : one,
+          ]),
+        };
+      }
+      if (request.ask === "prepare") {
+        const { suite, bench, arm: name } = request.source;
+        const task = benches[bench]?.find((one) => one.name === name);
+        if (task === undefined) return { missing: true };
+        const arm = await prepareTask(task, request.compares, this.clock.now);
+        held = { arm, timer: new BlockTimer(arm, this.clock) };
+        const { returnsNothing, results } = arm;
+        const facts = { file: suite!, group: [bench], name, notes: [], isEmpty: false, rare: null };
+        const digests = { digest: results.digests[0] ?? null, digests: results.digests };
+        return { size: 1, ...digests, task: { ...facts, loader: "node", returnsNothing } };
+      }
+      const { arm, timer } = held;
+      if (request.ask === "result") return { result: await arm.results.show(request.call) };
+      if (request.ask === "calibrate") return timer.calibrate(request.length);
+      if (request.ask === "warm-up") return { warmUp: await timer.warmUp(request.calls, request) };
+      if (request.ask === "inspect") return timer.inspect(request.calls);
+      if (request.ask === "block") return { block: await timer.block(request.calls) };
+      return { collections: { ms: 0, majorBlocks: [] } };
+    };
+    let isRunning = true;
+    const stop = (): void => {
+      if (isRunning) this.running--;
+      isRunning = false;
+    };
+    return { pid: ++this.running, ask, stop, close: () => Promise.resolve(stop()) };
+  }
+}
