@@ -1,5 +1,5 @@
 /** Ranges, crashes and goals on the command line: what is printed, stored, refused, and returned. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { recordSchema } from "../../src/records/run/record.js";
@@ -42,6 +42,34 @@ describe("run with ranges", () => {
     expect(again.runs.map(({ summary }) => summary["coverage"])).toEqual(
       record.runs.map(({ summary }) => summary["coverage"]),
     );
+  });
+
+  it.each([SWEEP.join(" ")])(
+    "keeps the finished record and page of %s when it is stopped later",
+    async (line) => {
+      const cwd = emptyFolder();
+      expect((await hearsayHere(line.split(" "), cwd)).code).toBe(0);
+      const { file } = sweepIn(cwd);
+      const texts = () =>
+        [file, file.replace(/json$/, "html")].map((each) => readFileSync(each, "utf8"));
+      const before = texts();
+      const catchInterrupt = () => ({ signal: AbortSignal.abort(), release: () => undefined });
+      const stopped = await hearsayHere(line.split(" "), cwd, {}, undefined, { catchInterrupt });
+      expect([stopped.code, stopped.stdout]).toEqual([130, expect.stringMatching(/-2\.json/)]);
+      expect(texts()).toEqual(before);
+    },
+  );
+
+  it("prints what it has measured when a write fails", async () => {
+    const cwd = emptyFolder();
+    await hearsayHere(SWEEP, cwd);
+    symlinkSync("gone/journal", sweepIn(cwd).file.replace(/json$/, "part.jsonl"));
+    const { code, stdout, stderr } = await hearsayHere([...SWEEP, "--json", "--quiet"], cwd);
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringMatching(/^hearsay: .* cannot be written \(ENOENT\)\n$/),
+    ]);
+    expect(sweepRecordSchema.parse(JSON.parse(stdout)).runs.length).toBeGreaterThan(0);
   });
 
   it.each([

@@ -143,8 +143,8 @@ it("a sweep keeps a lane at its scenario, and lets lanes help at the end", async
 });
 
 it.each([
-  ["lower", "a", "a0 b0 a1 a2 a3"],
-  ["higher", "b", "a0 b0 a1 b1 b2 b3"],
+  ["lower", "a", "a0 b0 b1 a1 a2 a3"],
+  ["higher", "b", "a0 b0 b1 b2 b3"],
 ] as const)("a search finds the setting whose measure is %s", async (better, key, order) => {
   const goals = [goalOf("max", "<", 50)];
   const tasks = [taskOf("a", 10, 1, goals), taskOf("b", 30, 1, goals)];

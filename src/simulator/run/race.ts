@@ -117,7 +117,6 @@ export class Race {
     const { trialsMin, trialsMax } = this.#options;
     const choice = this.choice();
     const canHave = ({ setting }: Standing): boolean => this.#begun[setting]! < trialsMax;
-    // Trials that are still running count as if they had ended, so that all threads have work.
     const [rival] = this.rivals()
       .filter(canHave)
       .sort(

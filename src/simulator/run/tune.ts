@@ -4,6 +4,7 @@ import type { SweptRun } from "../../records/sweep/record.js";
 import type { Measure } from "../metrics/common.js";
 import { withRate } from "../metrics/rates.js";
 import { goalRecord, hoursOf, measured } from "./goals.js";
+import { RaceAhead } from "./race-ahead.js";
 import { Race, type RaceTrial } from "./race.js";
 import { playSideBySide, type PlayTrials, type WantedTrial } from "./side-by-side.js";
 import { sweptRun, type SweepTask } from "./sweep.js";
@@ -41,30 +42,38 @@ export async function playTune(options: TuneOptions): Promise<Tuned> {
   const direction = least.better === "higher" ? -1 : 1;
   const race = new Race({ settings: tasks.length, goals, direction, trialsMin, trialsMax });
   const trials: TrialRecord[][] = tasks.map(() => []);
+  const size = { settings: tasks.length, trialsMax };
+  const ahead = new RaceAhead<TrialRecord>(race, size, ({ setting }, result) => {
+    const scenario = scenarios[setting]!;
+    const record = withRate(result, least, scenario.clock.kind);
+    trials[setting]!.push(record);
+    race.keep(setting, raceTrial(scenario, least.name, record));
+    options.onTrial(race);
+  });
+  const over = new AbortController();
+  const either = AbortSignal.any([signal, over.signal]);
   try {
     await playTrials<Wanted>(workers, {
       ahead: AHEAD,
       nodesMax: Math.max(...scenarios.map(({ nodes }) => nodes)),
       next() {
-        const next = signal.aborted ? undefined : race.next();
+        const next = either.aborted ? undefined : ahead.next();
         return next && { ...next, scenario: scenarios[next.setting]! };
       },
-      keep({ setting, trial, scenario }, played) {
-        const record = withRate(played, least, scenario.clock.kind);
-        trials[setting]![trial] = record;
-        race.keep(setting, raceTrial(scenarios[setting]!, least.name, record));
-        options.onTrial(race);
+      keep(step, record) {
+        ahead.keep(step, record);
+        if (ahead.isOver) over.abort();
       },
-      signal,
+      signal: either,
     });
   } catch (error) {
-    // The time is over, so the result follows from the trials that were played.
-    if (!signal.aborted) throw error;
+    // The race or its time is over, so the result follows from the trials that it has got.
+    if (!either.aborted) throw error;
   }
   // The verdicts of the race: a few trials that agree do not yet prove that a goal is met.
   const decided = new Map(race.standings().map((each) => [each.setting, each.goals]));
   const runs = tasks.flatMap((task, setting) => {
-    const played = trials[setting]!.filter((trial) => trial !== undefined);
+    const played = trials[setting]!;
     if (played.length === 0) return [];
     const goals = decided.get(setting)!.map(goalRecord);
     const run = sweptRun(task, played);

@@ -1,20 +1,28 @@
 /** The result of a sweep or a search: its record, and the page beside it. */
 import type { SweepRecord } from "../../../records/sweep/record.js";
+import { storeSweep } from "../../../records/sweep/store.js";
 import type { Context } from "../../frame/context.js";
 import { type Result, jsonText } from "../../frame/result.js";
 import { renderTerminal } from "../../../report/formats/terminal.js";
 import type { ReportContent } from "../../../report/content.js";
 
-/** @param file of the record */
-export function sweepResult(record: SweepRecord, file: string, context: Context): Result {
+/**
+ * Stores the record. When that fails, the result is still printed, and ends with the error.
+ * @param wanted file of the record; see storeSweep()
+ */
+export function sweepResult(record: SweepRecord, wanted: string, context: Context): Result {
   const content = async (): Promise<ReportContent> =>
     (await import("../../../report/documents/sweep/document.js")).sweepContent([record]);
-  return {
-    written: [file],
-    pages: [
-      { file: file.replace(/\.json$/, ".html"), content, createdAt: context.now().toISOString() },
-    ],
+  const printed: Result = {
     summary: async () => renderTerminal(await content(), context.stdout),
     json: () => jsonText(record),
   };
+  try {
+    const file = storeSweep(wanted, record);
+    const createdAt = context.now().toISOString();
+    const page = { file: file.replace(/\.json$/, ".html"), content, createdAt };
+    return { ...printed, written: [file], pages: [page] };
+  } catch (error) {
+    return { ...printed, exit: error as Error };
+  }
 }

@@ -13,7 +13,7 @@ import { sweepId, sweepRecord } from "../../../simulator/run/sweep-record.js";
 import { playSweep, type SweepTask } from "../../../simulator/run/sweep.js";
 import type { LoadedSuite } from "../../../simulator/scenario/load.js";
 import { EXIT } from "../../terminal/exit.js";
-import { checkFolderWritable, writeWhole } from "../../terminal/files.js";
+import { checkFolderWritable } from "../../terminal/files.js";
 import { forecast } from "../forecast.js";
 import { goalExit } from "../../terminal/goal-lines.js";
 import type { RunFlags } from "../options.js";
@@ -50,7 +50,7 @@ export async function runSweep(
   if (runs.size > 0) {
     context.note(`goes on: ${runs.size} of ${tasks.length} combinations were played before`);
   }
-  const isWhole = await context.watch(
+  const stopped = await context.watch(
     (watched) =>
       runRemaining(sweep, tasks, runs, {
         ...watched,
@@ -65,13 +65,10 @@ export async function runSweep(
   const command = commandText(context.args);
   const { title } = suite;
   const record = sweepRecord({ title, command, environment, ranges, tasks, runs });
-  writeWhole(`${stem}.json`, `${JSON.stringify(record)}\n`);
-  if (isWhole) journal.remove();
+  const result = sweepResult(record, `${stem}.json`, context);
+  if (record.status === "complete" && result.written !== undefined) journal.remove();
   const goals = record.runs.flatMap(({ goals = [] }) => goals);
-  return {
-    ...sweepResult(record, `${stem}.json`, context),
-    exit: isWhole ? goalExit(goals, flags.strict === true) : EXIT.interrupted,
-  };
+  return { ...result, exit: result.exit ?? stopped ?? goalExit(goals, flags.strict === true) };
 }
 
 interface Running extends Watched {
@@ -81,28 +78,28 @@ interface Running extends Watched {
   readonly wasmHash: string;
 }
 
-/** @returns false when it was interrupted */
+/** @returns why it stopped early: an exit code, or an error that leaves results to print */
 async function runRemaining(
   sweep: Sweep,
   tasks: readonly SweepTask[],
   done: Map<string, SweptRun>,
   { progress, signal, keep, queue, wasmHash }: Running,
-): Promise<boolean> {
+): Promise<number | Error | undefined> {
   const unplayed = tasks.filter(({ key }) => !done.has(key));
   const titleOf = ({ values }: Pick<SweepTask, "values">): string => combinationText(sweep, values);
   const playAll = (playTrials?: PlayTrials): Promise<void> =>
     playSweep(
       unplayed,
       (run) => {
-        keep(run);
         done.set(run.key, run);
+        keep(run);
         progress.step(titleOf(run), done.size - 1, tasks.length);
       },
       signal,
       playTrials,
     );
   try {
-    if (unplayed.length === 0) return true;
+    if (unplayed.length === 0) return undefined;
     if (queue === undefined) await playAll();
     else {
       const { withRunners } = await import("../../queue/queue.js");
@@ -112,10 +109,13 @@ async function runRemaining(
         playAll,
       );
     }
-    return true;
+    return undefined;
   } catch (error) {
     if (error instanceof Interrupted) progress.note(error.message);
-    else if (!signal.aborted) throw error;
-    return false;
+    else if (!signal.aborted) {
+      if (done.size === 0) throw error;
+      return error as Error;
+    }
+    return EXIT.interrupted;
   }
 }

@@ -1,0 +1,40 @@
+/** Stores the record of a sweep or a search. The same command has the same file, so a stopped run must not replace a finished one. */
+import { readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { withFolderLock } from "../folder-lock.js";
+import { isRecordFile, ownName } from "../own-name.js";
+import { replaceWhole } from "../whole-file.js";
+import { sweepRecordSchema, type SweepRecord } from "./record.js";
+
+/**
+ * @returns the file; it has a number when `wanted` has more results, those of another search, or something else
+ * @throws InputError when it cannot be written
+ */
+export function storeSweep(wanted: string, record: SweepRecord): string {
+  return withFolderLock(dirname(wanted), () => {
+    const file = ownName(wanted, (name) => supersedes(record, readSweep(name)));
+    replaceWhole(file, `${JSON.stringify(record)}\n`);
+    return file;
+  });
+}
+
+function supersedes(record: SweepRecord, stored: SweepRecord | undefined): boolean {
+  const isSame = stored?.id === record.id && stored.tune?.least === record.tune?.least;
+  return isSame && progressOf(record) >= progressOf(stored);
+}
+
+/** The number of trials; infinite when nothing is left to do. A search that ran out of time has undecided settings. */
+function progressOf({ status, tune, runs }: SweepRecord): number {
+  if (status === "complete" && (tune?.undecided.length ?? 0) === 0) return Infinity;
+  return runs.reduce((sum, { trials }) => sum + trials, 0);
+}
+
+function readSweep(file: string): SweepRecord | undefined {
+  if (!isRecordFile(file)) return undefined;
+  try {
+    return sweepRecordSchema.safeParse(JSON.parse(readFileSync(file, "utf8"))).data;
+  } catch {
+    // It is kept for whoever has changed it.
+    return undefined;
+  }
+}
