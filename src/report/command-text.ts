@@ -1,25 +1,23 @@
 /** Command lines to repeat: a run's own, as its record keeps it, and those that a page proposes. */
 
 import { mayHavePassword } from "../shared/postgres/address.js";
+import { shellWord, shellWords } from "../shared/shell.js";
 
 /**
- * Quoted for a POSIX shell where needed. A queue is left out: one machine gives the same results. So is the text of any
+ * Quoted for the shell of this system where needed. A queue is left out: one machine gives the same results. So is the text of any
  * value that may contain a password, such as a line for --build.
  */
 export function commandText(args: readonly string[]): string {
   const quoted = args
     .filter((arg, index) => !/^--queue(=|$)/.test(arg) && args[index - 1] !== "--queue")
     .map((arg) => (mayHavePassword(arg) ? `${/^--[\w-]+=/.exec(arg)?.[0] ?? ""}…` : arg))
-    .map((arg) => (/^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", "'\\''")}'`));
+    .map((arg) => shellWord(arg));
   return ["hearsay", ...quoted].join(" ");
 }
 
 /** @returns the arguments that made a line of `commandText` */
 export function argumentsOf(text: string): string[] {
-  const words = text.match(/(?:'[^']*'|\\'|[^\s'\\])+/g) ?? [];
-  return words
-    .slice(1)
-    .map((word) => word.replace(/'([^']*)'|\\'/g, (_, quoted?: string) => quoted ?? "'"));
+  return shellWords(text).slice(1);
 }
 
 /** Those of the named flags with their values, as they were given. */

@@ -102,12 +102,16 @@ function slipsBetween(name: string, candidate: string): number {
   return Math.min(...slips);
 }
 
-/** A user's value as it may stand in a one-line message: no control codes, at most 60 characters. */
+/** A user's value as it may stand in a one-line message: no control codes, about 60 characters at most. */
 export function shown(value: unknown): string {
   if (typeof value === "string" && mayHavePassword(value)) return "an address";
   const text = typeof value === "string" ? JSON.stringify(value) : String(value);
   const printable = text.replace(/\p{C}/gu, "?");
-  return printable.length > 60 ? `${printable.slice(0, 57)}...` : printable;
+  if (printable.length <= 60) return printable;
+  // A path keeps the name of its file.
+  const name = /[/\\][^/\\]{1,100}$/.exec(printable)?.[0] ?? "";
+  const start = printable.slice(0, Math.max(12, 57 - name.length));
+  return start.length + name.length + 3 < printable.length ? `${start}...${name}` : printable;
 }
 
 /**

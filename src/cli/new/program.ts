@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { packageRoot } from "../../shared/artifacts.js";
 import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { shellWord } from "../../shared/shell.js";
 
 interface Start {
   /** The language whose calls an adapter of a library needs beside it, in the folder `hearsay`. */
@@ -67,7 +68,7 @@ export function writeProgram(folder: string, from: string | undefined): string {
   if (calls !== undefined) copy(calls, join(folder, "hearsay"));
   return `wrote ${folder}
 
-Build it: cd ${folder} && ${build}
+Build it${process.platform === "win32" ? ", in Git Bash" : ""}: cd ${shellWord(folder, "linux")} && ${build}
 Then, there: hearsay run ./${module} --nodes 200
 `;
 }

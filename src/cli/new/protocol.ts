@@ -1,10 +1,11 @@
 /** The folder that `hearsay new protocol` writes: push-pull with a stop rule, in about 20 lines of steps. */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, isAbsolute, join, resolve } from "node:path";
 import { shown } from "../../shared/check.js";
 import { installCommand } from "../../simulator/compile/compile.js";
 import { PROTOCOL_NAME } from "../../simulator/compile/folder.js";
 import { InputError } from "../../shared/errors.js";
+import { shellWord } from "../../shared/shell.js";
 import { protocols } from "../../protocols/registry.js";
 
 const DECLARATION = `import { defineProtocol, fanout, payloadBytes } from "hearsay/protocol";
@@ -86,6 +87,6 @@ export function writeProtocol(path: string): string {
   return `wrote ${path}: ${Object.keys(files).join(", ")}
 
 The compilers, once for a project: ${installCommand()}
-Then: hearsay run ./${path.replace(/^\.\//, "")}
+Then: hearsay run ${shellWord(isAbsolute(path) || path.startsWith(".") ? path : `./${path}`)}
 `;
 }

@@ -1,5 +1,6 @@
 /** The work of `hearsay runner`: takes trials from a queue until Ctrl-C. */
 import { availableParallelism } from "node:os";
+import { freeBytes } from "../../shared/free-memory.js";
 import { InputError } from "../../shared/errors.js";
 import { plural } from "../../report/format.js";
 import { QueueDatabase } from "../../simulator/queue/database.js";
@@ -27,7 +28,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
   const { note } = context;
   const engine = engineName((await context.environment()).wasmHash);
   const lanes = flags.threads ?? availableParallelism();
-  const bytes = flags.memory ?? process.availableMemory() * MEMORY_SHARE;
+  const bytes = flags.memory ?? freeBytes() * MEMORY_SHARE;
   const memoryMib = Math.floor(bytes / MIB);
   if (memoryMib < SIZES_MIB[0]) {
     throw new InputError(`a runner needs ${SIZES_MIB[0]} MiB of memory, got ${formatBytes(bytes)}`);

@@ -5,6 +5,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { textOf } from "../../shared/text/decode.js";
 import { InputError } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
 import { replaceWhole } from "../whole-file.js";
@@ -38,7 +39,8 @@ export function folderArchive(folder: string): Archive {
     },
     get: (key) => {
       const file = fileOf(key);
-      const text = attempt(file, () => readFileSync(file, "utf8"));
+      // Git for Windows checks the records of a branch out with CRLF.
+      const text = textOf(attempt(file, () => readFileSync(file)));
       return Promise.resolve(checkedText(pathLabel(file), key, text));
     },
   };

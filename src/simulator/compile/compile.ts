@@ -8,6 +8,7 @@ import { join, relative, resolve } from "node:path";
 import type * as Esbuild from "esbuild";
 import { packageRoot } from "../../shared/artifacts.js";
 import { InputError } from "../../shared/errors.js";
+import { readTextFile } from "../../shared/text/file.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { describeDiagnostic, type Diagnostic } from "./diagnostics.js";
 import { entryImports, entryText } from "./entry.js";
@@ -67,7 +68,7 @@ export function installCommand(): string {
 /** The steps as the engine calls them. @throws InputError when functions are missing */
 function moduleText(protocol: Protocol, folder: string, places: Places): string {
   const file = join(folder, "steps.ts");
-  const entry = entryText(protocol, readFileSync(file, "utf8"), places.steps);
+  const entry = entryText(protocol, readTextFile(file), places.steps);
   if (entry === "") {
     throw new InputError(
       `${relative("", file)} must export onTurn(c, node) and onMessage(c, node, m)`,
@@ -120,7 +121,7 @@ const ERROR = 3;
 function readOwn(folder: string, name: string): string | null {
   const file = join(folder, name);
   if (!existsSync(file)) return null;
-  const source = readFileSync(file, "utf8");
+  const source = readTextFile(file);
   const outside = name === "names.ts" ? undefined : outsideSubset(source);
   if (outside !== undefined) {
     const place = `${relative("", file).replaceAll("\\", "/")}:${outside.line}`;
@@ -141,11 +142,14 @@ export async function bundleBackend(
 ): Promise<void> {
   const { build } = await esbuild();
   const assembly = join(packageRoot, "assembly");
-  const text = moduleText(protocol, folder, { steps: join(folder, "steps.ts"), assembly });
+  // These paths become text within quotes, where a backslash of Windows would begin an escape.
+  const quoted = (path: string): string => JSON.stringify(path).slice(1, -1);
+  const places = { steps: quoted(join(folder, "steps.ts")), assembly: quoted(assembly) };
+  const text = moduleText(protocol, folder, places);
   const bundle = (name: string, more: string): Promise<unknown> => {
     const isWatched = more !== "";
-    const engine = `export * from "${assembly}/engine";\n`;
-    const contents = `${engine}${text}export { bindMemory } from "${assembly}/memory";\n${more}`;
+    const engine = `export * from "${places.assembly}/engine";\n`;
+    const contents = `${engine}${text}export { bindMemory } from "${places.assembly}/memory";\n${more}`;
     return build({
       stdin: { contents, resolveDir: packageRoot, loader: "ts" },
       bundle: true,
@@ -175,7 +179,7 @@ export async function bundleBackend(
       ],
     });
   };
-  const witness = `export { listen } from "${assembly}/runtime/witness";\n`;
+  const witness = `export { listen } from "${places.assembly}/runtime/witness";\n`;
   await Promise.all([bundle("backend-ts.js", ""), bundle("backend-watched.js", witness)]);
 }
 

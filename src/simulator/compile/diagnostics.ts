@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { meantName } from "../../shared/check.js";
+import { readTextFile } from "../../shared/text/file.js";
 
 /** The part of asc's message that is read here. */
 export interface Diagnostic {
@@ -26,7 +27,7 @@ export function describeDiagnostic(
   }
   const name = range.source.normalizedPath.slice(own.length + 1);
   const file = join(folder, name);
-  const source = existsSync(file) ? readFileSync(file, "utf8") : "";
+  const source = existsSync(file) ? readTextFile(file) : "";
   const place = `${shownFolder(folder)}/${name}:${lineAt(source, range.start, name)}`;
   return `${place}: ${output}${allowed(message, folder)}`;
 }

@@ -2,6 +2,7 @@
  * Defaults of the settings of a program, and its memory, for a number of nodes. Only the program itself can report
  * them. So node 0 starts in a network that carries no messages.
  */
+import { freeBytes } from "../../shared/free-memory.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { threefry } from "../../shared/kernels/random.js";
 import type { Program } from "../../protocols/protocol.js";
@@ -25,7 +26,7 @@ export function checkNodes(program: Program, nodes: number, trials: number): voi
   const { file, state, module } = program;
   const bytes = state === undefined ? startOne(module, file, nodes, {}) : state[1] - state[0];
   const instances = state === undefined ? INSTANCES_MAX : Infinity;
-  checkRoom({ nodes, file, trials }, { bytes, instances, free: process.availableMemory() });
+  checkRoom({ nodes, file, trials }, { bytes, instances, free: freeBytes() });
 }
 
 /** @returns bytes that the node takes */

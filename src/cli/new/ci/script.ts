@@ -1,9 +1,10 @@
 /** Shell text that the jobs of both services share. */
+import { shellWord } from "../../../shared/shell.js";
 import type { Project } from "./project.js";
 
-/** Quoted for a POSIX shell where needed. */
+/** Jobs run on Linux, whatever system writes them. */
 export function word(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+  return shellWord(text, "linux");
 }
 
 /** The lines of `text`, each but the first after so many blanks. */

@@ -1,0 +1,31 @@
+/** Memory that this process can still use. */
+import { totalmem } from "node:os";
+
+export interface MemoryFacts {
+  readonly platform: NodeJS.Platform;
+  /** Version of libuv, such as "1.51.0". */
+  readonly libuv: string;
+  readonly availableBytes: number;
+  readonly totalBytes: number;
+}
+
+/**
+ * Before libuv 1.52 (its change 4908), macOS reports only unused pages. There are few of these on any machine, because
+ * macOS fills memory with caches that it gives back on demand. Half of all memory is assumed to be usable there.
+ */
+export function freeBytes(
+  { platform, libuv, availableBytes, totalBytes }: MemoryFacts = factsNow(),
+): number {
+  const [major = 1, minor = 0] = libuv.split(".").map(Number);
+  const isTooLow = platform === "darwin" && major === 1 && minor < 52;
+  return isTooLow ? Math.max(availableBytes, totalBytes / 2) : availableBytes;
+}
+
+function factsNow(): MemoryFacts {
+  return {
+    platform: process.platform,
+    libuv: process.versions.uv,
+    availableBytes: process.availableMemory(),
+    totalBytes: totalmem(),
+  };
+}

@@ -1,0 +1,27 @@
+/** Arguments of printed commands, quoted for the shell of a system, and read back from such text. */
+
+/**
+ * One argument: for a POSIX shell, or on Windows for PowerShell. cmd.exe reads the Windows form too, unless the text
+ * contains `"`, `$`, a backtick or a variable such as %PATH%, or ends in a backslash.
+ */
+export function shellWord(text: string, platform: NodeJS.Platform = process.platform): string {
+  if (platform !== "win32") {
+    return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+  }
+  // PowerShell takes a comma for a list, and a leading @ for a variable.
+  if (/^[\w+=:./\\-]+$/.test(text)) return text;
+  return /["$`]|\\$/.test(text) ? `'${text.replaceAll("'", "''")}'` : `"${text}"`;
+}
+
+const WORD = /"[^"]*"|(?:'[^']*'(?:\\')?)+|\S+/g;
+const POSIX_QUOTED = /^'[^']*'(?:\\''[^']*')*$/;
+
+/** The arguments of a line whose words come from shellWord, on any system. */
+export function shellWords(line: string): string[] {
+  return (line.match(WORD) ?? []).map((word) => {
+    if (word.startsWith('"')) return word.slice(1, -1);
+    if (!word.startsWith("'")) return word;
+    const inner = word.slice(1, -1);
+    return POSIX_QUOTED.test(word) ? inner.replaceAll("'\\''", "'") : inner.replaceAll("''", "'");
+  });
+}
