@@ -71,7 +71,7 @@ describe("the store in a folder", () => {
     );
     const made = await openStore(folder, "rebuild");
     expect(await made.entries()).toEqual([entry]);
-    expect(readdirSync(folder).filter((name) => name.includes(".damaged-"))).toHaveLength(1);
+    expect(readdirSync(folder).filter((name) => name.endsWith(".damaged"))).toHaveLength(1);
     const file = join(folder, "records", `${entry.key}.jsonl`);
     writeFileSync(file, readFileSync(file, "utf8").replace("a/ts", "b/ts"));
     await expect(made.read(entry.key)).rejects.toThrow(

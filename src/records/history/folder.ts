@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { InputError } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
+import { ownName } from "../own-name.js";
 import { cannotWrite, makeFolder } from "../whole-file.js";
 import { folderArchive } from "./archive.js";
 import type { Database } from "./database.js";
@@ -56,7 +57,7 @@ export async function setDamagedIndexAside(folder: string): Promise<void> {
   const file = join(folder, INDEX);
   if (!existsSync(file) || !(await isDamaged(file))) return;
   if ((await folderArchive(join(folder, "records")).keys()).length === 0) throw notOurs(file);
-  const aside = `${file}.damaged-${Date.now()}`;
+  const aside = ownName(`${file}.damaged`);
   try {
     for (const end of ["-wal", "-shm", ""])
       if (existsSync(file + end)) renameSync(file + end, aside + end);
