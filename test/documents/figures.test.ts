@@ -149,6 +149,23 @@ type Raw = readonly [
 
 const RAW: readonly Raw[] = [
   [
+    "run-2.json",
+    "openmetrics",
+    "bytes",
+    (text) => samplesOf(text, /^hearsay_run_metric.*metric="bytesPerNode"/),
+  ],
+  [
+    "run-2.json",
+    "csv",
+    "number",
+    (text) =>
+      groupsOf(text.replace(/^(?!record|.*,messagesPerNode,).*\r\n/gm, ""), "value", [
+        "backend",
+      ]).map((each) => mean(each)),
+  ],
+  ["sweep-1.json", "openmetrics", "percent", (text) => samplesOf(text, /measure="coverage"/)],
+  ["sweep-1.json", "csv", "bytes", (text) => groupsOf(text, "bytesPerNode", []).flat().slice(-1)],
+  [
     "bench-1.json",
     "openmetrics",
     "ratio",
