@@ -19,6 +19,7 @@ import { readModules, readSources, type Module } from "./architecture/modules.js
 /** Where each third-party package enters, so that it can be replaced there. */
 const PACKAGES: PackagePlaces = {
   commander: ["src/cli/*"],
+  acorn: ["src/gate/count/blocks.ts"],
   zod: ["src/records/*", "src/simulator/scenario/*", "src/cli/new/ci/*"],
   yaml: ["src/shared/text/yaml.ts", "src/records/timing/accept.ts"],
   piscina: ["src/simulator/workers/*"],

@@ -1,14 +1,16 @@
 /** What a session does with rounds, whatever these found: here they are drawn, and no process runs. */
-import { afterEach, expect, it, vi } from "vitest";
-import { probePair } from "../src/gate/probe.js";
-import { measureRound } from "../src/gate/round.js";
-import { measureSession, type Target } from "../src/gate/session.js";
+import { expect, it, vi } from "vitest";
+import { measureSession, type SessionWorld, type Target } from "../src/gate/session.js";
 
-vi.mock(import("../src/gate/round.js"), async (original) => ({
-  ...(await original()),
-  measureRound: vi.fn<typeof measureRound>(),
-}));
-vi.mock(import("../src/gate/probe.js"), () => ({ probePair: vi.fn<typeof probePair>() }));
+const measureRound = vi.fn<SessionWorld["measureRound"]>();
+const probePair = vi.fn<SessionWorld["probePair"]>();
+const clock = { ms: 0 };
+const world: SessionWorld = {
+  now: () => clock.ms,
+  timeout: () => new AbortController().signal,
+  measureRound,
+  probePair,
+};
 
 const source = { root: "gone", bench: "b", arm: "ts", smallest: false };
 const target: Target = { id: "b/ts", scope: "call", floor: 0.02, base: source, head: source };
@@ -40,16 +42,11 @@ function drawn(
   };
 }
 
-afterEach(() => {
-  vi.useRealTimers();
-});
-
 it("finds the one slow row of many within a budget that decides few of the others", async () => {
-  vi.useFakeTimers({ toFake: ["performance"] });
   const tiers = { run: true, loop: true, exports: null, deopts: 0, blocks: 3 };
-  vi.mocked(probePair).mockResolvedValue({ base: tiers, head: tiers });
-  vi.mocked(measureRound).mockImplementation((pair, { seed, confirms }) => {
-    vi.advanceTimersByTime(10);
+  probePair.mockResolvedValue({ base: tiers, head: tiers });
+  measureRound.mockImplementation((pair, { seed, confirms }) => {
+    clock.ms += 10;
     const round = drawn(pair.base.bench === "b13" ? 1.05 : 1, seed, confirms);
     return Promise.resolve({ ...round, round: { ...round.round!, costMs: 10 } });
   });
@@ -59,17 +56,21 @@ it("finds the one slow row of many within a budget that decides few of the other
   });
   const signal = new AbortController().signal;
   const plan = { targets, looks: [4, 8, 14, 20], quads: 2, seed: 3, signal };
-  const rows = await measureSession({ ...plan, budgetMs: 700 }, { onRound: () => undefined });
+  const rows = await measureSession(
+    { ...plan, budgetMs: 700 },
+    { onRound: () => undefined },
+    world,
+  );
   const states = rows.slice(-20).map(({ verdict }) => verdict.state);
   expect(states[13]).toBe("regressed");
   expect(states.filter((state) => state === "inconclusive").length).toBeGreaterThan(5);
   // Time that tells why a row is slow goes to rows that may be.
-  expect(vi.mocked(probePair).mock.calls.map(([{ base }]) => base.bench)).toEqual(["b13"]);
+  expect(probePair.mock.calls.map(([{ base }]) => base.bench)).toEqual(["b13"]);
 });
 
 it("stops a confirmation at the round that fails, and says so", async () => {
   let confirmations = 0;
-  vi.mocked(measureRound).mockImplementation((pair, { seed, confirms }) => {
+  measureRound.mockImplementation((pair, { seed, confirms }) => {
     const isCanary = pair.base.root === null;
     if (confirms && ++confirmations === 3)
       return Promise.reject(new Error("its process ended (exit 9)"));
@@ -85,7 +86,7 @@ it("stops a confirmation at the round that fails, and says so", async () => {
     signal,
     probes: false,
   };
-  const rows = await measureSession(plan, { onRound: () => undefined });
+  const rows = await measureSession(plan, { onRound: () => undefined }, world);
   expect(confirmations).toBe(3);
   expect(rows.at(-1)).toMatchObject({
     status: "failed",
@@ -99,9 +100,8 @@ it.each([
 ])("a canary that moves %s gets more rounds before it counts", async (_, until, state) => {
   let count = 0;
   // How many rounds canaries get before depends on the time.
-  vi.useFakeTimers({ toFake: ["performance"] });
-  vi.mocked(measureRound).mockImplementation((pair, { seed, confirms }) => {
-    vi.advanceTimersByTime(1);
+  measureRound.mockImplementation((pair, { seed, confirms }) => {
+    clock.ms += 1;
     if (pair.base.bench !== "canary/js-allocation") {
       return Promise.resolve(drawn(pair.base.root === null ? 1 : 1.1, seed, confirms));
     }
@@ -110,7 +110,11 @@ it.each([
   });
   const { signal } = new AbortController();
   const plan = { targets: [target], looks: [8], quads: 2, seed: 3, budgetMs: null, signal };
-  const rows = await measureSession({ ...plan, probes: false }, { onRound: () => undefined });
+  const rows = await measureSession(
+    { ...plan, probes: false },
+    { onRound: () => undefined },
+    world,
+  );
   expect(count).toBe(12);
   expect(rows.at(-1)!.verdict.state).toBe(state);
 });

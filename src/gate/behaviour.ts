@@ -100,6 +100,9 @@ interface RunOutput {
 /** Protocols that a built folder lists by its own command line, or those of a user's repository. */
 type Whose = "ours" | "a user's";
 
+/** Runs a command line of hearsay. @returns its output */
+export type Ask = (main: string, args: readonly string[]) => Promise<string>;
+
 /** Protocols and programs of a user below `root`. */
 export function ownProtocols(root: string): readonly string[] {
   const found = (pattern: string): string[] =>
@@ -134,11 +137,12 @@ export async function behaviourRows(
   head: string,
   part: string,
   whose: Whose = "ours",
+  ask: Ask = asked,
 ): Promise<readonly MeasureRow[]> {
   const isMeant = (name: string): boolean => `${BEHAVIOUR_PREFIX}${name}`.includes(part);
   const ofPart = (root: string): Promise<Side> =>
-    behavioursOf(root, whose, 1, async (main) =>
-      (whose === "ours" ? await protocolsOf(main) : ownProtocols(root)).filter(isMeant),
+    behavioursOf({ root, whose, ask }, 1, async (main) =>
+      (whose === "ours" ? await protocolsOf(main, ask) : ownProtocols(root)).filter(isMeant),
     );
   const [old, young] = await Promise.all([ofPart(base), ofPart(head)]);
   const names = new Set([...old.found.keys(), ...young.found.keys()]);
@@ -147,7 +151,9 @@ export async function behaviourRows(
     return before && after && hasChanged(before, after);
   });
   const ofChanged = (root: string): Promise<Side> =>
-    behavioursOf(root, whose, SEEDS, () => Promise.resolve(changed.slice(0, AVERAGED_MAX)));
+    behavioursOf({ root, whose, ask }, SEEDS, () =>
+      Promise.resolve(changed.slice(0, AVERAGED_MAX)),
+    );
   const [oldSeeds, youngSeeds] = await Promise.all([ofChanged(base), ofChanged(head)]);
   // A head whose command line fails must not look like an unchanged head.
   if (young.failure !== null && names.size === 0) names.add("none");
@@ -158,8 +164,7 @@ export async function behaviourRows(
 }
 
 async function behavioursOf(
-  root: string,
-  whose: Whose,
+  { root, whose, ask }: { readonly root: string; readonly whose: Whose; readonly ask: Ask },
   trials: number,
   choose: (main: string) => Promise<readonly string[]>,
 ): Promise<Side> {
@@ -177,7 +182,7 @@ async function behavioursOf(
     );
     await writeFile(suite, JSON.stringify({ title: "Behaviour", scenarios }));
     const flags = ["--json", "--quiet", "--no-report", "--out", folder];
-    const output = await asked(main, ["run", suite, ...flags]);
+    const output = await ask(main, ["run", suite, ...flags]);
     const records = JSON.parse(output) as RunOutput | readonly RunOutput[];
     const all = Array.isArray(records) ? (records as readonly RunOutput[]) : [records as RunOutput];
     const found = names.flatMap((name, index) => {
@@ -195,9 +200,9 @@ async function behavioursOf(
   }
 }
 
-async function protocolsOf(main: string): Promise<readonly string[]> {
+async function protocolsOf(main: string, ask: Ask): Promise<readonly string[]> {
   const { protocols = [] } = JSON.parse(
-    await asked(main, ["list", "protocols", "--json"]),
+    await ask(main, ["list", "protocols", "--json"]),
   ) as ListOutput;
   return protocols.map(({ name }) => name);
 }

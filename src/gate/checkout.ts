@@ -2,24 +2,26 @@
  * Builds commits of a repository in folders of their own: git worktrees, which use the packages of the checkout when
  * these are the same.
  */
-import { execFile, execFileSync, spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
-import { promisify } from "node:util";
+import { basename, join, resolve as resolvePath, sep } from "node:path";
 import { InputError } from "../shared/errors.js";
 import { isRunning } from "../records/whole-file.js";
+import { WORKING_TREE } from "../records/timing/record.js";
+import { forgetModules } from "./arm-process.js";
+import { git, gitList } from "./git.js";
 import { installLine, sharePackages } from "./packages.js";
-
-const run = promisify(execFile);
+import { fillSubmodules } from "./submodules.js";
+import { copyEdits, editsOf, type Edit } from "./working-tree.js";
 
 /** A commit that cannot be built or does not contain the benches. Others may still be measured. */
 export class BuildFailure extends InputError {
   readonly commit: string;
 
   constructor(commit: string, reason: string) {
-    super(`commit ${commit.slice(0, 12)} ${reason}`);
+    super(`${commit === WORKING_TREE ? "the" : "commit"} ${commit.slice(0, 12)} ${reason}`);
     this.commit = commit;
   }
 }
@@ -27,6 +29,8 @@ export class BuildFailure extends InputError {
 export interface Checkout {
   readonly root: string;
   readonly commit: string;
+  /** Paths of submodules that could not be filled. */
+  readonly emptySubmodules?: readonly string[];
   remove(): Promise<void>;
 }
 
@@ -42,8 +46,45 @@ export async function commitOf(repository: string, reference: string): Promise<s
     ]);
     return stdout.trim();
   } catch {
-    throw new InputError(`git knows no commit ${JSON.stringify(reference)} in ${repository}`);
+    const hint = await hintFor(repository, reference);
+    throw new InputError(
+      `git knows no commit ${JSON.stringify(reference)} in ${repository}${hint}`,
+    );
   }
+}
+
+/** Clones of CI often have one commit, and no local branches. */
+async function hintFor(repository: string, reference: string): Promise<string> {
+  const remote = `origin/${reference}`;
+  if (await isAncestor(repository, remote, remote)) return `: try ${JSON.stringify(remote)}`;
+  return (await isShallow(repository)) ? `: ${SHALLOW_HINT}` : "";
+}
+
+export const SHALLOW_HINT =
+  'the clone is shallow; run "git fetch --unshallow", or set "fetch-depth: 0" for actions/checkout';
+
+export async function isShallow(repository: string): Promise<boolean> {
+  const answer = await git(repository, ["rev-parse", "--is-shallow-repository"]).catch(() => null);
+  return answer?.stdout.trim() === "true";
+}
+
+/**
+ * The commits of a branch itself, without those of the branches that were merged into it, oldest first.
+ * @param from it and the commits before it are left out
+ */
+export async function mainLine(
+  repository: string,
+  { tip, from, count }: { tip: string; from?: string | undefined; count?: number | undefined },
+): Promise<readonly string[]> {
+  const { stdout } = await git(repository, [
+    "rev-list",
+    "--first-parent",
+    "--reverse",
+    ...(count === undefined ? [] : [`--max-count=${count}`]),
+    from === undefined ? tip : `${from}..${tip}`,
+    "--",
+  ]);
+  return stdout.split("\n").filter((line) => line !== "");
 }
 
 /**
@@ -62,8 +103,23 @@ export async function commitsTo(
 
 /** Files of a commit below the folder whose names follow vitest's convention for benches: "parse.bench.ts". */
 export async function benchFiles(folder: string, commit: string): Promise<readonly string[]> {
-  const { stdout } = await git(folder, ["ls-tree", "-r", "-z", "--name-only", commit]);
-  return stdout.split("\0").filter((file) => /\.(bench|benchmark)\.[cm]?[jt]sx?$/.test(file));
+  const files =
+    commit === WORKING_TREE
+      ? await gitList(folder, ["ls-files", "-z", "--cached", "--others", "--exclude-standard"])
+      : await gitList(folder, ["ls-tree", "-r", "-z", "--name-only", commit]);
+  return files
+    .filter((file) => /\.(bench|benchmark)\.[cm]?[jt]sx?$|(^|\/)wasm-inputs\.m?[jt]s$/.test(file))
+    .filter((file) => !file.split("/").includes("node_modules"))
+    .filter((file) => commit !== WORKING_TREE || existsSync(join(folder, file)));
+}
+
+/** Files that differ from HEAD. @param out a folder of results, whose new files do not count */
+export async function uncommitted(folder: string, out: string): Promise<readonly Edit[]> {
+  const { top, part } = await placeOf(folder);
+  const results = resolvePath(top, part, out) + sep;
+  return (await editsOf(folder)).filter(
+    ({ path, isTracked }) => isTracked || !resolvePath(top, path).startsWith(results),
+  );
 }
 
 /** "1234abcd the subject", for people. */
@@ -145,7 +201,7 @@ function sweep(): void {
 }
 
 /**
- * A commit in a folder of its own, built there.
+ * A commit in a folder of its own, built there. WORKING_TREE is HEAD with the edits that are not committed.
  * @param folderInRepository the top one, or a part whose counterpart is returned
  * @param signal ends the build; the folder is removed before the promise is rejected
  */
@@ -163,12 +219,16 @@ export async function buildCommit(
   openFolders.set(folder, repository);
   const root = join(folder, "tree");
   const remove = async (): Promise<void> => {
+    forgetModules(join(root, part));
     await removeTree(repository, folder);
     openFolders.delete(folder);
     if (openFolders.size === 0) process.off("exit", sweep);
   };
   try {
-    await inTurn(() => git(repository, ["worktree", "add", "--detach", root, commit]));
+    const start = commit === WORKING_TREE ? "HEAD" : commit;
+    await inTurn(() => git(repository, ["worktree", "add", "--detach", root, start]));
+    const emptySubmodules = await fillSubmodules(repository, root);
+    if (commit === WORKING_TREE) await copyEdits(repository, root);
     const install = installLine(repository, root);
     if (install === null) await sharePackages(repository, root);
     else await step(install, null, root, signal);
@@ -180,7 +240,7 @@ export async function buildCommit(
         throw new BuildFailure(commit, "builds no dist/bench/kernels.js");
       }
     }
-    return { root: join(root, part), commit, remove };
+    return { root: join(root, part), commit, emptySubmodules, remove };
   } catch (error) {
     await remove();
     signal?.throwIfAborted();
@@ -269,8 +329,4 @@ async function placeOf(folder: string): Promise<{ readonly top: string; readonly
   const asked = ["rev-parse", "--show-toplevel", "--show-prefix"];
   const [top = folder, part = ""] = (await git(folder, asked)).stdout.split("\n");
   return { top, part };
-}
-
-function git(repository: string, args: readonly string[]): Promise<{ stdout: string }> {
-  return run("git", [...args], { cwd: repository, maxBuffer: 2 ** 28 });
 }

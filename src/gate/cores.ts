@@ -1,13 +1,30 @@
 /** Chooses the core for both sides of a round, and reads what the machine did during the round. */
 import { execFile, spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";
-import { jiffiesOf, readText } from "../records/machine.js";
+import { jiffiesOf, readText, type Read } from "../records/machine.js";
+
+/** The cores of a machine, and its system files. Tests replace them. */
+export interface Cores {
+  readonly count: () => number;
+  readonly read: Read;
+  readonly canPin: () => boolean;
+  /** Never rejects. */
+  readonly pin: (core: number, pid: number) => Promise<void>;
+}
+
+export const CORES: Cores = {
+  count: availableParallelism,
+  read: readText,
+  canPin: () => spawnSync("taskset", ["-p", String(process.pid)]).status === 0,
+  pin: (core, pid) =>
+    new Promise((resolve) => {
+      execFile("taskset", ["-pc", String(core), String(pid)], () => resolve());
+    }),
+};
 
 /** false: the two sides may run on different cores, which other guests of the machine slow unequally. */
-export function canShareCore(): boolean {
-  return (
-    availableParallelism() > 1 && spawnSync("taskset", ["-p", String(process.pid)]).status === 0
-  );
+export function canShareCore({ count, canPin }: Cores = CORES): boolean {
+  return count() > 1 && canPin();
 }
 
 /**
@@ -17,18 +34,18 @@ export function canShareCore(): boolean {
  * before. Without taskset nothing changes.
  * @param choice 0 to below 1: which of the cores that the processes may use
  */
-export async function shareCore(pids: readonly number[], choice: number): Promise<void> {
-  const status = readText(`/proc/${pids[0]}/status`) ?? "";
+export async function shareCore(
+  pids: readonly number[],
+  choice: number,
+  { read, pin }: Cores = CORES,
+): Promise<void> {
+  const status = read(`/proc/${pids[0]}/status`) ?? "";
   const allowed = coresOf(/^Cpus_allowed_list:\s*(\S+)/m.exec(status)?.[1] ?? "");
   // Interrupts go to the first.
   const cores = allowed.length > 2 ? allowed.slice(1) : allowed;
   if (cores.length < 2) return;
-  const core = String(cores[Math.floor(choice * cores.length)]);
-  const pin = (pid: number): Promise<void> =>
-    new Promise((resolve) => {
-      execFile("taskset", ["-pc", core, String(pid)], () => resolve());
-    });
-  await Promise.all(pids.map(pin));
+  const core = cores[Math.floor(choice * cores.length)]!;
+  await Promise.all(pids.map((pid) => pin(core, pid)));
 }
 
 /** "0-2,5" -> 0, 1, 2, 5. */
@@ -48,22 +65,22 @@ export interface Disturbance {
   readonly throttledMs: number | null;
 }
 
-export function readDisturbance(): Disturbance {
-  const jiffies = jiffiesOf(readText);
+export function readDisturbance(read: Read = readText): Disturbance {
+  const jiffies = jiffiesOf(read);
   return {
     stealJiffies: jiffies?.[7] ?? null,
     allJiffies: jiffies?.reduce((sum, value) => sum + value, 0) ?? 0,
-    throttledMs: throttledMs(),
+    throttledMs: throttledMs(read),
   };
 }
 
 /** Time for which a CPU quota stopped this process's group: control groups of version 2, then 1. */
-function throttledMs(): number | null {
-  const group = /^0::(\/\S*)$/m.exec(readText("/proc/self/cgroup") ?? "")?.[1] ?? "/";
-  const second = readText(`/sys/fs/cgroup${group}/cpu.stat`) ?? readText("/sys/fs/cgroup/cpu.stat");
+function throttledMs(read: Read): number | null {
+  const group = /^0::(\/\S*)$/m.exec(read("/proc/self/cgroup") ?? "")?.[1] ?? "/";
+  const second = read(`/sys/fs/cgroup${group}/cpu.stat`) ?? read("/sys/fs/cgroup/cpu.stat");
   const usec = /^throttled_usec (\d+)$/m.exec(second ?? "")?.[1];
   if (usec !== undefined) return Number(usec) / 1e3;
-  const nsec = /^throttled_time (\d+)$/m.exec(readText("/sys/fs/cgroup/cpu/cpu.stat") ?? "")?.[1];
+  const nsec = /^throttled_time (\d+)$/m.exec(read("/sys/fs/cgroup/cpu/cpu.stat") ?? "")?.[1];
   return nsec === undefined ? null : Number(nsec) / 1e6;
 }
 

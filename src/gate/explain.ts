@@ -17,7 +17,7 @@ export function explainLines(
 ): string[] {
   const judged = judgeRows(rows, rule);
   const judgedRow = judged.find((other) => other.row === row);
-  if (judgedRow === undefined) return [plainLine(row)];
+  if (judgedRow === undefined) return [plainLine(row), ...workLines(row)];
   const { judgement } = judgedRow;
   const { rounds, confirmRounds } = ratiosOf(row);
   const floor = row.verdict.floor;
@@ -37,7 +37,7 @@ export function explainLines(
         `D = ${digits(roundLogRatio(round))} = ${percent(roundLogRatio(round))}` +
         (isTime ? `; warm-up ${round.warmUp.base.state}, ${round.warmUp.head.state}` : ""),
     ),
-    ...(isTime ? [...evidenceLines(row), ...noiseLines(row, rule.seed)] : []),
+    ...(isTime ? [...workLines(row), ...evidenceLines(row), ...noiseLines(row, rule.seed)] : []),
     ...(row.metric === "growth" ? growthLines(row) : []),
     `floor ${percent(Math.log1p(floor))}: ln(1 + floor) = ${digits(Math.log1p(floor))}`,
   ];
@@ -74,10 +74,27 @@ export function explainLines(
 /** Text for a row that is not judged by rounds. */
 function plainLine(row: MeasureRow): string {
   const { status, note, exact, unit, verdict } = row;
-  if (exact === null) return `${rowName(row)}: ${status}: ${note ?? "not judged by time"}`;
+  if (exact === null && verdict.reason !== undefined) {
+    return `${rowName(row)}: ${verdict.state} (${verdict.note}), not timed`;
+  }
+  if (exact === null)
+    return `${rowName(row)}: ${status}: ${note ?? verdict.note ?? "not judged by time"}`;
   const why = verdict.note === null ? "" : ` (${verdict.note})`;
   const change = verdict.delta === null ? "" : `, ${percent(verdict.delta)}`;
   return `${rowName(row)}: ${verdict.state}${why}: ${exact.base} and ${exact.head} ${unit}${change}`;
+}
+
+function workLines({ work }: MeasureRow): string[] {
+  if (work === undefined) return [];
+  const { calls, size, base, head, changedFileCount, changedFiles, functions } = work;
+  return [
+    `counted ${calls} calls at size ${size}: ${base} and ${head} steps a call`,
+    `files with other bytes: ${changedFileCount}${changedFiles.map((file) => `, ${file}`).join("")}`,
+    ...functions.map(
+      (one) =>
+        `  ${one.name || "(anonymous)"} ${one.file}:${one.line ?? "?"}: ${one.base} and ${one.head}`,
+    ),
+  ];
 }
 
 function digits(value: number): string {

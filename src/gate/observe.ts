@@ -1,21 +1,25 @@
 /** Collects data of the machine for the doctor: system files, half a second of idling, the clock. */
-import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { jiffiesOf, readMachine, readText, type Read } from "../records/machine.js";
+import { jiffiesOf, readMachine, type Read } from "../records/machine.js";
 import { median } from "../shared/statistics/quantile.js";
-import { canShareCore, readDisturbance } from "./cores.js";
+import { canShareCore, CORES, readDisturbance, type Cores } from "./cores.js";
 import type { Observed } from "./doctor.js";
 
 const WATCH_MS = 500;
 const CLOCK_READINGS = 1024;
 
 /** @param root folder of the package; takes half a second */
-export async function observe(root: string, read: Read = readText): Promise<Observed> {
+export async function observe(
+  root: string,
+  system: Cores = CORES,
+  now = (): number => performance.now(),
+): Promise<Observed> {
+  const { read } = system;
   const before = jiffiesOf(read);
   await new Promise((settle) => setTimeout(settle, WATCH_MS));
   const spent = jiffiesOf(read)?.map((count, index) => count - (before?.[index] ?? 0));
   const all = spent?.reduce((sum, count) => sum + count, 0) ?? 0;
-  const cores = availableParallelism();
+  const cores = system.count();
   const machineCores = read("/proc/cpuinfo")?.match(/^processor\s*:/gm)?.length ?? cores;
   return {
     machine: readMachine(root, read),
@@ -25,16 +29,16 @@ export async function observe(root: string, read: Read = readText): Promise<Obse
         ? null
         : Math.min(cores, (machineCores * (spent[3]! + spent[4]!)) / all),
     quotaCores: quotaOf(read),
-    throttledMs: readDisturbance().throttledMs,
+    throttledMs: readDisturbance(read).throttledMs,
     steal: spent === undefined || all <= 0 ? null : spent[7]! / all,
-    clock: clockOf(),
+    clock: clockOf(now),
     flags: [...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(/\s+/)].filter(
       (flag) => flag !== "",
     ),
     onBattery: batteryOf(read),
     memory: memoryOf(read),
     node: { version: process.versions.node, wanted: pinnedNode(root, read) },
-    pins: canShareCore(),
+    pins: canShareCore(system),
   };
 }
 
@@ -49,8 +53,8 @@ function quotaOf(read: Read): number | null {
 }
 
 /** From readings in a row: the smallest step above zero, and the time of one reading. */
-function clockOf(): Observed["clock"] {
-  const readings = Float64Array.from({ length: CLOCK_READINGS + 1 }, () => performance.now());
+function clockOf(now: () => number): Observed["clock"] {
+  const readings = Float64Array.from({ length: CLOCK_READINGS + 1 }, () => now());
   const steps = Array.from({ length: CLOCK_READINGS }, (_, i) => readings[i + 1]! - readings[i]!);
   const moved = steps.filter((step) => step > 0);
   const stepMs = moved.length === 0 ? readings.at(-1)! - readings[0]! : Math.min(...moved);

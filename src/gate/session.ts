@@ -3,22 +3,43 @@
  * within a budget of time if there is one.
  */
 import type { MeasuredRound, MeasureRow } from "../records/timing/record.js";
-import type { ArmTiers } from "../records/timing/round-evidence.js";
-import { callsOfRow } from "./block-size.js";
+import type { ArmTiers, RowEvidence } from "../records/timing/round-evidence.js";
+import { workDelta } from "../records/timing/work.js";
+import { callsOfRow, type SideCalls } from "./block-size.js";
 import { canaries } from "./canaries.js";
+import { isSettled } from "./count/rows.js";
 import { figureRows, withFigures, type FigureName } from "./figures.js";
 import { CONFIRM_ROUNDS, judgingLooks, type JudgeRule } from "./judge.js";
 import type { Block } from "./messages.js";
 import { probePair } from "./probe.js";
 import { childSeed, shuffled, uniform } from "./random.js";
-import { measureRound, type Pair, type RoundResult } from "./round.js";
+import { measureRound, type Pair, type RoundPlan, type RoundResult } from "./round.js";
 import { canariesOf, judgeRows, plainVerdict, ratiosOf, withVerdicts } from "./verdicts.js";
 
 export interface Target extends Pair {
   readonly id: string;
   readonly scope: MeasureRow["scope"];
   readonly floor: number;
+  /** What is known of its row before it is timed. A row with another status than "measured" is not timed. */
+  readonly known?: Partial<
+    Pick<MeasureRow, "status" | "note" | "digests" | "size" | "work" | "bench">
+  >;
 }
+
+/** What a session uses of the machine. Tests replace it. */
+export interface SessionWorld {
+  readonly now: () => number;
+  readonly timeout: (ms: number) => AbortSignal;
+  readonly measureRound: (pair: Pair, plan: RoundPlan) => Promise<RoundResult>;
+  readonly probePair: (pair: Pair, calls: SideCalls) => Promise<RowEvidence["tiers"]>;
+}
+
+const MACHINE: SessionWorld = {
+  now: () => performance.now(),
+  timeout: (ms) => AbortSignal.timeout(ms),
+  measureRound,
+  probePair,
+};
 
 export interface SessionPlan extends JudgeRule {
   readonly targets: readonly Target[];
@@ -68,8 +89,9 @@ interface Work {
 export async function measureSession(
   plan: SessionPlan,
   hooks: SessionHooks,
+  world: SessionWorld = MACHINE,
 ): Promise<readonly MeasureRow[]> {
-  const session = new Session(plan, hooks);
+  const session = new Session(plan, hooks, world);
   await session.run();
   return withVerdicts(session.rows(), plan);
 }
@@ -83,7 +105,10 @@ export function canaryTargets(floorOf: (id: string) => number = () => 0.01): rea
 }
 
 class Session {
-  readonly #start = performance.now();
+  readonly #world: SessionWorld;
+  readonly #start: number;
+  /** true: counts tell which rows changed. These come before the second round of any canary. */
+  readonly #isCounted: boolean;
   readonly #works: readonly Work[];
   readonly #canaries: readonly Work[];
   readonly #random: () => number;
@@ -93,7 +118,10 @@ class Session {
   readonly plan: SessionPlan;
   readonly hooks: SessionHooks;
 
-  constructor(plan: SessionPlan, hooks: SessionHooks) {
+  constructor(plan: SessionPlan, hooks: SessionHooks, world: SessionWorld) {
+    this.#world = world;
+    this.#start = world.now();
+    this.#isCounted = plan.targets.some(({ known }) => known?.work !== undefined);
     this.plan = plan;
     this.hooks = hooks;
     this.#random = uniform(childSeed(plan.seed, "order"));
@@ -113,14 +141,28 @@ class Session {
   }
 
   async run(): Promise<void> {
+    const isTimed = ({ row }: Work): boolean => row.status === "measured" && !isSettled(row);
+    const untimed = this.#works.filter((work) => !isTimed(work));
+    for (const row of untimed.flatMap(rowsOf)) this.hooks.onRow?.(row);
+    const timed = this.#works.filter(isTimed);
+    for (const works of byUrgency(timed)) await this.#decide(works);
+    if (this.#isCounted && timed.some(({ row }) => row.rounds.length > 0)) {
+      await this.#rounds(this.#canaries, () => CANARY_ROUNDS_MIN, 1);
+    }
+    await this.#recheck();
+  }
+
+  /** Takes rows to their verdicts. They may use all that is left of the budget. */
+  async #decide(works: readonly Work[]): Promise<void> {
+    const spent = (this.#world.now() - this.#start) / (this.plan.budgetMs || Infinity);
+    const ofRest = (share: number): number => spent + share * (1 - spent);
     // The first round of a row shows how long a round takes, and whether the row can be timed at all.
-    await this.#rounds(this.#works, () => 1, SCREEN_SHARE);
-    await this.#looks(1 - CONFIRM_SHARE);
+    await this.#rounds(works, () => 1, ofRest(SCREEN_SHARE));
+    await this.#looks(ofRest(1 - CONFIRM_SHARE));
     await this.#confirm();
     // Time that confirmations did not need goes to rows that are still open.
     await this.#looks(1);
     await this.#confirm();
-    await this.#recheck();
   }
 
   /** Canaries that seem moved are judged by more rounds, the first ones included. */
@@ -199,7 +241,8 @@ class Session {
     for (;;) {
       const next = this.#canaries.toSorted((a, b) => roundsOf(a.row) - roundsOf(b.row))[0]!;
       const count = roundsOf(next.row);
-      const isWanted = count < this.plan.looks.at(-1)! && next.row.status === "measured";
+      const most = this.#isCounted ? 1 : this.plan.looks.at(-1)!;
+      const isWanted = count < most && next.row.status === "measured";
       const fits = this.#spentMs.canaries < CANARY_SHARE * this.#spentMs.rows;
       const isLate = count < CANARY_ROUNDS_MIN && count < rowRounds;
       if (!isWanted || !(fits || isLate)) return true;
@@ -215,7 +258,7 @@ class Session {
   #affordable(works: readonly Work[], share: number): readonly Work[] {
     const { budgetMs } = this.plan;
     if (budgetMs === null) return works;
-    const leftMs = budgetMs * share - (performance.now() - this.#start);
+    const leftMs = budgetMs * share - (this.#world.now() - this.#start);
     const judged = new Map(judgeRows(this.rows(), this.plan).map((one) => [one.row, one]));
     const unknown = ({ row }: Work): number =>
       (judged.get(row)?.judgement.estimate?.standardError ?? 0) / Math.max(row.verdict.floor, 1e-6);
@@ -258,12 +301,12 @@ class Session {
   async #probe(work: Work): Promise<void> {
     const { row, target } = work;
     if (row.evidence === undefined || !this.#isUnprobed(work) || this.plan.signal.aborted) return;
-    const start = performance.now();
+    const start = this.#world.now();
     work.row = {
       ...row,
-      evidence: { ...row.evidence, tiers: await probePair(target, callsOfRow(row)) },
+      evidence: { ...row.evidence, tiers: await this.#world.probePair(target, callsOfRow(row)) },
     };
-    this.#spentMs.rows += performance.now() - start;
+    this.#spentMs.rows += this.#world.now() - start;
   }
 
   /**
@@ -271,7 +314,7 @@ class Session {
    * speed.
    */
   #planned(spentMs: number): number {
-    const rounds = this.#works.length * this.plan.looks[0]!;
+    const rounds = this.#works.filter(({ row }) => !isSettled(row)).length * this.plan.looks[0]!;
     const all =
       rounds +
       Math.max(this.#canaries.length * CANARY_ROUNDS_MIN, Math.ceil(CANARY_SHARE * rounds));
@@ -283,18 +326,18 @@ class Session {
     const { plan, hooks } = this;
     const { target, row } = work;
     if (plan.signal.aborted) return false;
-    const start = performance.now();
+    const start = this.#world.now();
     const spentMs = start - this.#start;
     const costMs = work.costMs ?? spentMs / Math.max(1, this.#done);
     if (plan.budgetMs !== null && spentMs + costMs > plan.budgetMs * share) return false;
     hooks.onRound(target.id, this.#done++, this.#planned(spentMs));
     const isCanary = target.scope === "canary";
     const leftMs = plan.budgetMs === null ? null : plan.budgetMs - spentMs;
-    const expiry = leftMs === null ? undefined : AbortSignal.timeout(Math.ceil(leftMs));
+    const expiry = leftMs === null ? undefined : this.#world.timeout(Math.ceil(leftMs));
     const name = `${target.id} ${confirms ? "confirm" : "round"} ${row.rounds.length}`;
     let ended: MeasuredRound[] = [];
     try {
-      const result = await measureRound(target, {
+      const result = await this.#world.measureRound(target, {
         seed: childSeed(plan.seed, name),
         confirms,
         quads: isCanary ? Math.min(CANARY_QUADS, plan.quads) : plan.quads,
@@ -316,7 +359,7 @@ class Session {
       work.row = { ...row, status: "failed", note };
       work.figures = withFigures(work.figures, work.row, {});
     }
-    this.#spentMs[isCanary ? "canaries" : "rows"] += performance.now() - start;
+    this.#spentMs[isCanary ? "canaries" : "rows"] += this.#world.now() - start;
     const [last] = ended;
     for (const each of rowsOf(work)) {
       hooks.onRow?.({ ...each, rounds: each.rounds.filter(({ seed }) => seed === last?.seed) });
@@ -333,6 +376,27 @@ export function plannedRounds(
 ): number {
   if (budgetMs === null || done === 0) return all;
   return Math.min(all, Math.ceil((done * budgetMs) / Math.max(1, spentMs)));
+}
+
+/**
+ * Groups of rows that are decided one after another: the row with the most additional work, so that a short budget
+ * confirms at least one slowdown; other rows with more work; rows with other counts or with none; rows with equal counts.
+ */
+function byUrgency(works: readonly Work[]): readonly (readonly Work[])[] {
+  const growth = ({ row: { work } }: Work): number =>
+    work?.isRepeatable === true ? (workDelta(work) ?? 0) : 0;
+  const [most, ...more] = works
+    .filter((work) => growth(work) > Math.log1p(work.target.floor))
+    .sort((a, b) => growth(b) - growth(a));
+  const rest = works.filter((work) => work !== most && !more.includes(work));
+  const seemsEqual = ({ row: { work } }: Work): boolean =>
+    work?.isEqual === true && work.uncounted === null && work.functions.length === 0;
+  return [
+    most === undefined ? [] : [most],
+    more,
+    rest.filter((work) => !seemsEqual(work)),
+    rest.filter(seemsEqual),
+  ].filter((group) => group.length > 0);
 }
 
 /** Rounds that are judged. Rounds of a confirmation are kept separately. */
@@ -380,7 +444,7 @@ function nextCostMs({ rounds }: MeasureRow): number {
   return costs.reduce((sum, ms) => sum + ms, 0) / costs.length;
 }
 
-export function emptyRow({ id, scope, floor }: Target): MeasureRow {
+export function emptyRow({ id, scope, floor, known }: Target): MeasureRow {
   const row: Omit<MeasureRow, "verdict"> = {
     id,
     metric: "wall",
@@ -396,6 +460,7 @@ export function emptyRow({ id, scope, floor }: Target): MeasureRow {
     halving: null,
     rounds: [],
     exact: null,
+    ...known,
   };
   const verdict = { floor } as MeasureRow["verdict"];
   return { ...row, verdict: plainVerdict({ ...row, verdict }) };

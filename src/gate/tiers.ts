@@ -102,11 +102,11 @@ interface Reading {
 }
 
 /** Waits until V8 has compiled the probe's own code. After that its log is only about the arm. */
-async function warmProbe(step: () => Promise<unknown>): Promise<void> {
-  let [bytes, still] = [compileLogBytes(), 0];
+async function warmProbe(step: () => Promise<unknown>, logBytes: () => number): Promise<void> {
+  let [bytes, still] = [logBytes(), 0];
   for (let i = 0; i < OWN_STEPS_MAX && still < OWN_STEPS_STILL; i++) {
     await step();
-    const next = compileLogBytes();
+    const next = logBytes();
     still = next === bytes ? still + 1 : 0;
     bytes = next;
   }
@@ -122,6 +122,7 @@ export async function probeTiers(
   calls: number,
   block: (run: () => unknown) => Promise<unknown>,
   emptyBlock: () => Promise<unknown>,
+  watch = { now: (): number => performance.now(), logBytes: compileLogBytes },
 ): Promise<ArmTiers | null> {
   const status = native<Status>("GetOptimizationStatus");
   if (status === null) return null;
@@ -153,20 +154,20 @@ export async function probeTiers(
   await warmProbe(async () => {
     await emptyBlock();
     read();
-  });
+  }, watch.logBytes);
   let [last, deopts, blocks, changed] = [read(), 0, 0, 0];
-  let logBytes = compileLogBytes();
-  const start = performance.now();
+  let logBytes = watch.logBytes();
+  const start = watch.now();
   let changedMs = start;
   for (;;) {
     call = 0;
     await block(asking);
     blocks++;
     const next = read();
-    const now = performance.now();
+    const now = watch.now();
     if (last.run === true && next.run === false) deopts++;
     if (last.loop === true && next.loop === false) deopts++;
-    const nextBytes = compileLogBytes();
+    const nextBytes = watch.logBytes();
     const isSame = JSON.stringify(next) === JSON.stringify(last) && nextBytes === logBytes;
     if (!isSame) [changed, changedMs] = [blocks, now];
     [last, logBytes] = [next, nextBytes];

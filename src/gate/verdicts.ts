@@ -4,12 +4,21 @@ import { studentTQuantile } from "../shared/statistics/distributions.js";
 import { meanInterval } from "../shared/statistics/interval.js";
 import { trimmedEstimate, type MeanEstimate } from "../shared/statistics/margin.js";
 import { roundLogRatio } from "../shared/statistics/quads.js";
+import { countVerdict, isSettled } from "./count/rows.js";
 import { detectable, judge, type JudgeRule, type Judgement } from "./judge.js";
 
 /** For a normal distribution this is three standard deviations. */
 const CANARY_LEVEL = 0.99865;
 /** A run is unstable when stolen time or throttling exceeds this share of the rounds' time. */
 const LOST_MAX = 0.01;
+/** In an unstable run a change still counts when it passes its floor by this many times the disturbance. */
+const DISTURBANCE_FACTOR = 3;
+
+interface Instability {
+  readonly reason: string;
+  /** The largest move of a canary, as a logarithm, or the largest share of lost time. */
+  readonly size: number;
+}
 
 export interface Judged {
   readonly row: MeasureRow;
@@ -30,8 +39,9 @@ export function judgeRows(rows: readonly MeasureRow[], rule: JudgeRule): Judged[
   return timed.map((row, index) => ({ row, judgement: judgements[index]! }));
 }
 
-export function isJudged({ kind, scope, status }: MeasureRow): boolean {
-  return kind === "wall" && scope !== "canary" && status === "measured";
+export function isJudged(row: MeasureRow): boolean {
+  const { kind, scope, status } = row;
+  return kind === "wall" && scope !== "canary" && status === "measured" && !isSettled(row);
 }
 
 export function ratiosOf({ rounds }: MeasureRow): {
@@ -45,7 +55,7 @@ export function ratiosOf({ rounds }: MeasureRow): {
 
 /** The rows with their verdicts. Canaries and the counters of the machine decide whether times count at all. */
 export function withVerdicts(rows: readonly MeasureRow[], rule: JudgeRule): MeasureRow[] {
-  const unstable = unstableReason(rows);
+  const unstable = instabilityOf(rows);
   const judged = new Map(
     judgeRows(rows, rule).map(({ row, judgement }) => [row, verdictOf(row, judgement, unstable)]),
   );
@@ -54,7 +64,11 @@ export function withVerdicts(rows: readonly MeasureRow[], rule: JudgeRule): Meas
 
 /** null: the times of the run are usable. */
 export function unstableReason(rows: readonly MeasureRow[]): string | null {
-  if (canariesOf(rows).some(({ stable }) => !stable)) return "unstable: a canary moved";
+  return instabilityOf(rows)?.reason ?? null;
+}
+
+function instabilityOf(rows: readonly MeasureRow[]): Instability | null {
+  const moves = canariesOf(rows).flatMap(({ stable, delta }) => (stable ? [] : [Math.abs(delta)]));
   const rounds = rows.flatMap((row) => row.rounds);
   const share = (of: (round: MeasuredRound) => number): number => {
     const ms = rounds.reduce((sum, { costMs }) => sum + costMs, 0);
@@ -64,8 +78,18 @@ export function unstableReason(rows: readonly MeasureRow[]): string | null {
   const stolen = share(({ evidence }) => evidence?.steal ?? 0);
   const throttled = share(({ evidence }) => evidence?.throttled ?? 0);
   const shareText = (of: number): string => `${(100 * of).toFixed(1)} % of the time`;
-  if (stolen > LOST_MAX) return `unstable: other machines took ${shareText(stolen)}`;
-  return throttled > LOST_MAX ? `unstable: a quota held it ${shareText(throttled)}` : null;
+  const size = Math.max(stolen, throttled, ...moves);
+  const unstable = (cause: string): Instability => ({ reason: `unstable: ${cause}`, size });
+  if (moves.length > 0) return unstable("a canary moved");
+  if (stolen > LOST_MAX) return unstable(`other machines took ${shareText(stolen)}`);
+  return throttled > LOST_MAX ? unstable(`a quota held it ${shareText(throttled)}`) : null;
+}
+
+/** true for a change whose whole interval lies so far beyond the floor that the disturbance cannot explain it. */
+function isBeyond({ state, interval }: Judgement, floor: number, { size }: Instability): boolean {
+  if (interval === null || (state !== "regressed" && state !== "improved")) return false;
+  const nearest = state === "regressed" ? interval[0] : -interval[1];
+  return nearest > Math.log1p(floor) + DISTURBANCE_FACTOR * size;
 }
 
 /** true when a canary has moved by more than its floor (1 %, or as its past values require), and surely. */
@@ -89,13 +113,14 @@ export function canariesOf(
   });
 }
 
-function verdictOf(row: MeasureRow, judgement: Judgement, unstable: string | null): Verdict {
+function verdictOf(row: MeasureRow, judgement: Judgement, unstable: Instability | null): Verdict {
   const { estimate, interval, state, note, look } = judgement;
   const values = ratiosOf(row);
-  const isMoved = unstable !== null && state !== "advisory";
+  const isMoved =
+    unstable !== null && state !== "advisory" && !isBeyond(judgement, row.verdict.floor, unstable);
   return {
     state: isMoved ? "inconclusive" : state,
-    note: isMoved ? unstable : note,
+    note: isMoved ? unstable.reason : note,
     delta: estimate?.mean ?? null,
     standardError: estimate?.standardError ?? null,
     ci95: interval === null ? null : [...interval],
@@ -116,7 +141,7 @@ function earlyEstimate(rounds: readonly number[]): MeanEstimate | null {
 
 /**
  * Verdict of a row that is not judged by time. Exact metrics are equal or not. When an exact row has rounds, each is
- * another seed, and together they give the mean change. Rows of sizes keep their verdict.
+ * another seed, and together they give the mean change. Rows of sizes keep their verdict. Counts decide others.
  */
 export function plainVerdict(row: MeasureRow): Verdict {
   if (row.kind === "size") return row.verdict;
@@ -142,6 +167,7 @@ export function plainVerdict(row: MeasureRow): Verdict {
     detectable: null,
     rounds: rounds.length,
     look: 0,
+    ...countVerdict(row),
   };
 }
 

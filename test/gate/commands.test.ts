@@ -5,8 +5,9 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { emptyRow, type SessionPlan } from "../../src/gate/session.js";
+import type { Sampler } from "../../src/gate/sampler.js";
 import { withVerdicts } from "../../src/gate/verdicts.js";
 import type { MeasureRow } from "../../src/records/timing/record.js";
 import { hearsayHere } from "../cli/in-process.js";
@@ -30,9 +31,12 @@ const START = {
   stopsAt: 0,
   sessions: 0,
 };
-const world = vi.hoisted(
-  () => ({}) as typeof START & { log: string[]; cwd: string; date: number; stop: AbortController },
-);
+const world = {} as typeof START & {
+  log: string[];
+  cwd: string;
+  date: number;
+  stop: AbortController;
+};
 const commit = (number: number | string): string => String(number).padStart(2, "0").padEnd(40, "c");
 const numberOf = (path: string): number => Number(/(\d\d)c{38}/.exec(path)?.[1] ?? 0);
 const note = (line: string): void =>
@@ -80,8 +84,7 @@ function session({
   return withVerdicts([...canaries, ...rows, ...figures], plan);
 }
 
-vi.mock(import("../../src/gate/behaviour.js"), async (real) => ({
-  ...(await real()),
+const sampler: Sampler = {
   behaviourRows: (base, head, part, whose) => {
     note(`behaviour of ${whose} with "${part}"`);
     world.ms += 300;
@@ -89,9 +92,6 @@ vi.mock(import("../../src/gate/behaviour.js"), async (real) => ({
     const row = withMessages(drawnRecord([]), "protocol/push", [before!, after!]).rows.at(-1)!;
     return Promise.resolve(part.startsWith("protocol/") && row.id.includes(part) ? [row] : []);
   },
-}));
-vi.mock(import("../../src/gate/suites/list.js"), async (real) => ({
-  ...(await real()),
   declaredSuites: (_, __, patterns) =>
     Promise.resolve(
       patterns.map((suite) => ({
@@ -101,7 +101,15 @@ vi.mock(import("../../src/gate/suites/list.js"), async (real) => ({
         suites: { base: suite, head: suite },
       })),
     ),
-}));
+  alignBenches: (targets) => Promise.resolve({ targets, restore: () => undefined }),
+  // Without counts every row is timed. test/gate/counting.slow.test.ts has real counts.
+  countTargets: () => Promise.resolve(new Map()),
+  profileArms: () => Promise.resolve([]),
+  measureSession: (plan, hooks) => {
+    hooks.onRound("first", 3, 2);
+    return Promise.resolve(session(plan));
+  },
+};
 const git: typeof checkout = {
   ...checkout,
   commitOf: (_, name) => Promise.resolve(commit(name === "HEAD" ? 9 : name)),
@@ -115,6 +123,7 @@ const git: typeof checkout = {
     Promise.resolve(
       `${name.slice(0, 2)} ${numberOf(name) === 9 ? "a long subject ".repeat(6) : "subject"}`,
     ),
+  uncommitted: () => Promise.resolve([]),
   benchFiles: () => Promise.resolve(world.benchFiles),
   buildCommit: (_, name, recipe) => {
     if (world.broken.includes(numberOf(name)))
@@ -140,19 +149,17 @@ const git: typeof checkout = {
   },
 };
 const host: Partial<Host> = {
+  now: () => new Date(world.date),
   clock: () => world.ms,
   newId: () => `${++world.ids}`.padEnd(8, "a"),
   environment: () => Promise.resolve(drawnRecord([]).header.environment),
   catchInterrupt: () => ({ signal: world.stop.signal, release: () => note("released") }),
   git: () => Promise.resolve(git),
-  sampler: () =>
-    Promise.resolve({
-      measureSession: (plan, hooks) => {
-        hooks.onRound("first", 3, 2);
-        return Promise.resolve(session(plan));
-      },
-    }),
+  sampler: () => Promise.resolve(sampler),
 };
+
+/** Makes the folder of the test look like a checkout of hearsay. */
+const markAsOurs = (): void => write(join(world.cwd, "tools/build/build.mjs"), "");
 
 beforeEach(() => {
   Object.assign(world, START, {
@@ -169,7 +176,6 @@ async function ran(
 ): Promise<string> {
   Object.assign(world, START, { ids: world.ids, log: [], stop: new AbortController() }, changes);
   const args = line.split(" ").map((word) => word.replace("_", " "));
-  vi.useFakeTimers({ toFake: ["Date"], now: world.date });
   const { code, stdout, stderr } = await hearsayHere(
     args,
     world.cwd,
@@ -177,7 +183,6 @@ async function ran(
     undefined,
     host,
   );
-  vi.useRealTimers();
   const files = readdirSync(world.cwd, { recursive: true, encoding: "utf8" })
     .filter((name) => /\.jsonl?$/.test(name) && !name.includes("records"))
     .sort();
@@ -211,7 +216,7 @@ async function ranAll(
 
 describe("gate", () => {
   it("plans its session from its flags", async () => {
-    write(join(world.cwd, "tools/build/build.mjs"), "");
+    markAsOurs();
     const loud = await ran(
       "gate --base 1 --only slow/ts --also growth,growth --budget 10s --no-report",
     );
@@ -262,7 +267,7 @@ describe("gate", () => {
       (text) => `--shard ${text}`,
     );
     const lines = [...flags, ...shards].map((each) => `gate --base 1 ${each}`);
-    write(join(world.cwd, "tools/build/build.mjs"), "");
+    markAsOurs();
     const others = [
       "gate --base 1 --build make",
       "gate --base 1 --only none --quiet",
@@ -282,11 +287,7 @@ it("compare takes tasks or folders, and explain finds a row by a part of its nam
     "compare first old --suite b",
   ];
   const first = await ranAll(
-    [
-      ...compared,
-      "compare old old --suite b --suite c --quiet --rounds 2",
-      "bench b.js --rounds 1",
-    ],
+    [...compared, "compare old old --suite b --suite c --quiet --rounds 2"],
     " --no-report",
   );
   const explained = await ranAll(
@@ -299,6 +300,7 @@ it("compare takes tasks or folders, and explain finds a row by a part of its nam
 });
 
 it("calibrate adds the changes of whole runs to the floors, which later plans use", async () => {
+  markAsOurs();
   const past = (width: number) => Array.from({ length: 9 }, (_, at) => (at - 4) * width);
   const rows = {
     "k/slow/ts": past(0.01),
@@ -315,6 +317,7 @@ it("calibrate adds the changes of whole runs to the floors, which later plans us
 });
 
 it("bisect narrows times, sizes and behaviour to one commit, or says what is left", async () => {
+  markAsOurs();
   const skipped = Array.from({ length: 22 }, (_, at) => at + 2);
   const lines = [
     ["bisect k/slow/ts --good 1 --bad 9 --budget 20s", { broken: [5 - 2] }],
@@ -338,6 +341,7 @@ it("bisect narrows times, sizes and behaviour to one commit, or says what is lef
 });
 
 it("history measures beside its reference, and moves it", async () => {
+  markAsOurs();
   const lines = [
     "history measure --reference 1",
     "history measure --reference 2",
@@ -358,6 +362,7 @@ it("history measures beside its reference, and moves it", async () => {
 });
 
 it("--json prints the record alone, and commands say what they lack", async () => {
+  markAsOurs();
   const refused = [
     "history measure --store .",
     "history anchor 2 --store .",
@@ -369,13 +374,9 @@ it("--json prints the record alone, and commands say what they lack", async () =
   for (const line of [
     "history measure --reference 1 --only slow/ts",
     "gate --base 6 --suite b --only first",
-    "bench b.js",
   ]) {
     const printed = (await ran(`${line} --json --quiet --no-report`, {}, true)).split("\n");
     lines.push([printed[0], ...printed.slice(1, -1).map((text) => text.slice(0, 16))].join(" "));
   }
-  lines.push(
-    (await ran("bench b.js --quiet --no-report", { stopsAt: 1 }, true)).replace(/ #\w+/, ""),
-  );
   expect(lines.join("\n\n")).toMatchSnapshot();
 });

@@ -2,6 +2,7 @@
 import { uniform } from "../../src/gate/random.js";
 import { emptyRow } from "../../src/gate/session.js";
 import type { MeasuredRound, MeasureRow, Quad } from "../../src/records/timing/record.js";
+import type { RowWork } from "../../src/records/timing/work.js";
 
 export interface Draw {
   /** Time of the head over time of the base, less 1. */
@@ -53,4 +54,11 @@ export function rowOf(
       drawnRound(first + index, index >= rounds, draw),
     ),
   };
+}
+
+/** The counts of a row that does the same work on both sides, with some changes. */
+export function workOf(changes: Partial<RowWork> = {}): RowWork {
+  const counts = { size: 1, calls: 64, base: 1000, head: 1000, isEqual: true, isRepeatable: true };
+  const files = { changedFileCount: 0, changedFiles: [], unseen: null, uncounted: null };
+  return { ...counts, ...files, functions: [], ...changes };
 }

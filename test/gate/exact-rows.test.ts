@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { brotliCompressSync, gzipSync } from "node:zlib";
-import { afterAll, describe, expect, it, vi } from "vitest";
-import { behaviourRows, ownProtocols } from "../../src/gate/behaviour.js";
+import { afterAll, describe, expect, it } from "vitest";
+import { behaviourRows, ownProtocols, type Ask } from "../../src/gate/behaviour.js";
 import { installLine } from "../../src/gate/packages.js";
 import { sizeRows } from "../../src/gate/sizes.js";
 import { moduleSize } from "../../src/gate/wasm/module-size.js";
@@ -35,35 +35,29 @@ interface Scenario {
   readonly protocol: string;
   readonly trials: number;
 }
-const world = vi.hoisted(() => ({
+const world = {
   suites: [] as Scenario[][],
   metrics: (_protocol: string, _isHead: boolean, _seed: number): object => ({}),
-}));
+};
 
-vi.mock("node:child_process", () => {
-  const answer = (_: string, [main, command, file]: string[]): Promise<{ stdout: string }> => {
-    const protocols = [..."abcdefghij"].map((name) => ({ name }));
-    if (command === "list") return Promise.resolve({ stdout: JSON.stringify({ protocols }) });
-    const { scenarios } = JSON.parse(readFileSync(file!, "utf8")) as { scenarios: Scenario[] };
-    world.suites.push(scenarios);
-    const records = scenarios.map(({ name, protocol, trials }) => {
-      const metrics = (seed: number) =>
-        world.metrics(protocol, `${main}${protocol}`.includes("/head-"), seed);
-      const played = Array.from({ length: trials }, (__, seed) => ({
-        digest: "123456789a",
-        rounds: 7,
-        metrics: metrics(seed),
-      }));
-      return { scenario: { name }, arms: [{ trials: played }] };
-    });
-    return Promise.resolve({ stdout: JSON.stringify(records.length === 1 ? records[0] : records) });
-  };
-  return {
-    execFile: Object.assign(() => undefined, {
-      [Symbol.for("nodejs.util.promisify.custom")]: answer,
-    }),
-  };
-});
+/** The command line of a side. */
+const answer: Ask = (main, [command, file]) => {
+  const protocols = [..."abcdefghij"].map((name) => ({ name }));
+  if (command === "list") return Promise.resolve(JSON.stringify({ protocols }));
+  const { scenarios } = JSON.parse(readFileSync(file!, "utf8")) as { scenarios: Scenario[] };
+  world.suites.push(scenarios);
+  const records = scenarios.map(({ name, protocol, trials }) => {
+    const metrics = (seed: number) =>
+      world.metrics(protocol, `${main}${protocol}`.includes("/head-"), seed);
+    const played = Array.from({ length: trials }, (__, seed) => ({
+      digest: "123456789a",
+      rounds: 7,
+      metrics: metrics(seed),
+    }));
+    return { scenario: { name }, arms: [{ trials: played }] };
+  });
+  return Promise.resolve(JSON.stringify(records.length === 1 ? records[0] : records));
+};
 
 describe("behaviour", () => {
   const settingsOf = (): string[] =>
@@ -78,7 +72,7 @@ describe("behaviour", () => {
       ...(name === "b" && seed === 3 && isHead ? {} : { bytes: 9 }),
     });
     const [base, head] = ["base", "head"].map((name) => folder({ "dist/cli/main.js": "" }, name));
-    const rows = await behaviourRows(base!, head!, "");
+    const rows = await behaviourRows(base!, head!, "", "ours", answer);
     const some = shown(rows.filter(({ id }) => /\/[abij]$/.test(id)));
     expect([...settingsOf(), ...some, hashOf(lineOf(rows))].join("\n")).toMatchSnapshot();
   });
@@ -101,7 +95,7 @@ describe("behaviour", () => {
         ? { firstKnows: isHead ? null : 5, falseAlarmsPerNodeHour: isHead ? 1.23456 : 0 }
         : { latencyMsTo99: isHead ? 40 : null };
     expect(ownProtocols(base!)).toEqual(["p", "rumor.wasm", "watch.wasm"]);
-    const rows = await behaviourRows(base!, head!, "", "a user's");
+    const rows = await behaviourRows(base!, head!, "", "a user's", answer);
     expect([...settingsOf(), ...shown(rows), hashOf(lineOf(rows))].join("\n")).toMatchSnapshot();
   });
 });

@@ -1,37 +1,24 @@
 /** What the gate reads of a machine and of V8. Files, cores, natives and the clock are simulated. */
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { canShareCore, readDisturbance, shareCore } from "../../src/gate/cores.js";
+import { canShareCore, readDisturbance, shareCore, type Cores } from "../../src/gate/cores.js";
 import { observe } from "../../src/gate/observe.js";
 import { probeTiers, watchInstances } from "../../src/gate/tiers.js";
 import { lineOf } from "../outcomes.js";
 
-const world = vi.hoisted(() => ({
+const world = {
   files: Object.fromEntries<string>([]),
   cores: 4,
   status: 0,
   logBytes: 0,
   pinned: [] as string[],
-  now: (): number => 0,
-}));
+};
 const read = (file: string): string | null => world.files[file] ?? null;
-
-vi.stubGlobal("performance", { now: () => world.now() });
-vi.mock(import("node:os"), async (real) => ({
-  ...(await real()),
-  availableParallelism: () => world.cores,
-}));
-vi.mock("node:child_process", () => ({
-  spawnSync: () => ({ status: world.status }),
-  execFile: (_: string, args: string[], done: () => void) => (
-    world.pinned.push(args.join(" ")),
-    done()
-  ),
-}));
-vi.mock(import("../../src/records/machine.js"), async (real) => ({
-  ...(await real()),
-  readText: (file) => read(file),
-}));
-vi.mock(import("../../src/gate/compile-log.js"), () => ({ compileLogBytes: () => world.logBytes }));
+const system: Cores = {
+  read,
+  count: () => world.cores,
+  canPin: () => world.status === 0,
+  pin: (core, pid) => Promise.resolve(void world.pinned.push(`-pc ${core} ${pid}`)),
+};
 
 beforeEach(() => {
   Object.assign(world, { files: {}, cores: 4, status: 0, logBytes: 0, pinned: [] });
@@ -45,14 +32,14 @@ describe("cores", () => {
     ["0-3", 0.7, ["-pc 3 7", "-pc 3 8"]],
   ])("%s are shared by the draw %d", async (list, choice, pinned) => {
     world.files = { "/proc/7/status": `Cpus_allowed_list:\t${list}\n` };
-    await shareCore([7, 8], choice);
+    await shareCore([7, 8], choice, system);
     expect(world.pinned).toEqual(pinned);
   });
 
   it("can be shared where there are two and taskset works", () => {
     const can = (cores: number, status: number): boolean => (
       Object.assign(world, { cores, status }),
-      canShareCore()
+      canShareCore(system)
     );
     expect([can(2, 0), can(1, 0), can(2, 1)]).toEqual([true, false, false]);
   });
@@ -66,9 +53,9 @@ describe("cores", () => {
     [{ "/sys/fs/cgroup/cpu/cpu.stat": "throttled_time 3000000\n" }, 3],
   ])("are throttled by %j", (files, throttledMs) => {
     world.files = files;
-    expect(readDisturbance()).toEqual({ stealJiffies: null, allJiffies: 0, throttledMs });
+    expect(readDisturbance(read)).toEqual({ stealJiffies: null, allJiffies: 0, throttledMs });
     world.files = { "/proc/stat": "cpu 1 2 3 4 5 6 7 8 0 0\n" };
-    expect(readDisturbance()).toMatchObject({ stealJiffies: 8, allJiffies: 36 });
+    expect(readDisturbance(read)).toMatchObject({ stealJiffies: 8, allJiffies: 36 });
   });
 });
 
@@ -79,10 +66,10 @@ describe("the doctor observes", () => {
     stepMs: (reading: number) => number,
   ) {
     let [ms, reading] = [8, 0];
-    Object.assign(world, { files, now: () => (ms += stepMs(reading++)) });
+    world.files = files;
     vi.useFakeTimers({ toFake: ["setTimeout"] });
     vi.stubEnv("NODE_OPTIONS", " --one  --two");
-    const observing = observe("/project", read);
+    const observing = observe("/project", system, () => (ms += stepMs(reading++)));
     vi.advanceTimersByTime(499);
     await Promise.resolve();
     if (later !== null) files["/proc/stat"] = later;
@@ -153,7 +140,6 @@ describe("a probe of tiers", () => {
     const construct = (_: unknown, parts: string[]) =>
       natives[/%(\w+)/.exec(parts.at(-1)!)?.[1] ?? ""] ?? Reflect.construct(real, parts);
     vi.stubGlobal("Function", new Proxy(real, { construct }));
-    world.now = () => clock;
     const arm = { run: () => runs++ };
     const block = (run: () => unknown): Promise<void> => {
       const [own, frame] = course.split(" ")[blocks++] ?? course.slice(-2);
@@ -165,7 +151,10 @@ describe("a probe of tiers", () => {
     };
     const idle = (): Promise<void> =>
       Promise.resolve(void (world.logBytes += Number(++steps === compilesUntil)));
-    const tiers = await probeTiers(arm, loop, calls, block, idle);
+    const tiers = await probeTiers(arm, loop, calls, block, idle, {
+      now: () => clock,
+      logBytes: () => world.logBytes,
+    });
     vi.stubGlobal("Function", real);
     return `${course}: ${lineOf(tiers)} after ${steps} idle steps, ${blocks} blocks, ${runs} calls`;
   }

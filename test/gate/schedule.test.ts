@@ -1,21 +1,23 @@
 /** The whole order of rounds of a session, with and without a budget. Rounds and the clock are simulated. */
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import type { RoundPlan, RoundResult } from "../../src/gate/round.js";
 import {
   measureSession,
   withRound,
   type SessionPlan,
+  type SessionWorld,
   type Target,
 } from "../../src/gate/session.js";
+import type { RowWork } from "../../src/records/timing/work.js";
 import { hashOf, lineOf } from "../outcomes.js";
-import { drawnRound, rowOf, type Draw } from "./drawn-rows.js";
+import { drawnRound, rowOf, workOf, type Draw } from "./drawn-rows.js";
 
-const world = vi.hoisted(() => ({
+const world = {
   ms: 0,
   order: "",
   log: [] as unknown[],
   after: (_name: string): void => undefined,
-}));
+};
 
 /** Each row is called by one letter: equal, slower, faster, noisy, near the floor, and missing. */
 const ROWS: Readonly<Record<string, Draw & { readonly ms: number }>> = {
@@ -59,35 +61,42 @@ function measured(name: string, plan: RoundPlan): RoundResult {
   };
 }
 
-vi.stubGlobal("performance", { now: () => world.ms });
-vi.spyOn(AbortSignal, "timeout").mockImplementation((ms) => ({ ms }) as unknown as AbortSignal);
-vi.mock(import("../../src/gate/round.js"), () => ({
+const machine: SessionWorld = {
+  now: () => world.ms,
+  timeout: (ms) => ({ ms }) as unknown as AbortSignal,
   measureRound: ({ base }, plan) => Promise.resolve(measured(base.bench, plan)),
-}));
-vi.mock(import("../../src/gate/probe.js"), () => ({
   probePair: ({ base }, calls) => {
     world.ms += calls.base;
     world.order += `<${base.bench}>`;
     const tiers = { run: true, loop: true, exports: null, deopts: 0 };
     return Promise.resolve({ base: { ...tiers, blocks: 3 }, head: { ...tiers, blocks: 20 } });
   },
-}));
+};
 
 /** Canaries are dots, confirmations are capitals, and probes are in angle brackets. */
-async function session(names: string, plan: Partial<SessionPlan> = {}): Promise<string> {
+async function session(
+  names: string,
+  plan: Partial<SessionPlan> = {},
+  counts: Readonly<Record<string, Partial<RowWork>>> = {},
+): Promise<string> {
   Object.assign(world, { ms: 1e6, order: "", log: [] });
   const targets = [...names].map((id): Target => {
     const source = { root: "", bench: id, arm: "ts", smallest: false };
-    return { id, scope: "call", floor: 0.02, base: source, head: source };
+    const known = id in counts ? { known: { work: workOf(counts[id]!) } } : {};
+    return { id, scope: "call", floor: 0.02, base: source, head: source, ...known };
   });
   const note = (...parts: unknown[]): void => void world.log.push(parts);
   const { signal } = new AbortController();
   const whole = { targets, looks: [4, 8, 11], quads: 9, seed: 3, budgetMs: null, signal, ...plan };
-  const rows = await measureSession(whole, {
-    onRound: note,
-    onBlock: note,
-    onRow: ({ rounds, id, metric, status }) => note(id, metric, status, rounds.length),
-  });
+  const rows = await measureSession(
+    whole,
+    {
+      onRound: note,
+      onBlock: note,
+      onRow: ({ rounds, id, metric, status }) => note(id, metric, status, rounds.length),
+    },
+    machine,
+  );
   const states = rows.slice(4).map(({ verdict }) => verdict.state.slice(0, 3));
   const kept = rows.map(({ rounds, ...row }) => [row, rounds.length]);
   return `${world.order}\n  ${world.ms - 1e6} ms, ${states.join(" ")} ${hashOf(lineOf([world.log, kept]))}`;
@@ -146,4 +155,21 @@ it("rows that stay open go on by their uncertainty, as far as the budget allows"
     lines.push(`${budgetMs}: ${await session("uvw", { budgetMs, looks: [8, 20] })}`);
   }
   expect(lines.join("\n")).toMatchSnapshot();
+});
+
+it("after a count, more work is confirmed first, the same work is not timed, and canaries wait", async () => {
+  const edited = { changedFileCount: 1, changedFiles: ["a.js"] };
+  const counts = {
+    e: {},
+    q: edited,
+    f: { ...edited, head: 900, isEqual: false },
+    s: { ...edited, head: 1100, isEqual: false },
+  };
+  const [order = "", states] = (await session("eqfs", {}, counts)).split("\n");
+  const rows = order.replace(/<.>|\./g, "");
+  expect(rows).toBe("s".repeat(8) + "S".repeat(8) + "f".repeat(8) + "q".repeat(4));
+  expect(order.slice(0, order.lastIndexOf("q")).split(".")).toHaveLength(4 + 1);
+  expect(states).toContain("equ equ imp reg");
+  expect(await session("eqfs", { budgetMs: 2800 }, counts)).toMatch(/equ \w+ \w+ reg/);
+  expect(await session("e", {}, counts)).toMatch(/^\n {2}0 ms, equ /);
 });

@@ -11,6 +11,7 @@ const ENTRIES = {
   "workers/views": "src/cli/views/thread.ts",
   "measure/child": "src/gate/child.ts",
   "measure/vite-server": "src/gate/suites/vite/server.ts",
+  "measure/counter": "src/gate/count/child.ts",
   "measure/simulation": "src/gate/simulation.ts",
   "measure/program": "src/simulator/run/message-time.ts",
   "statistics/quads": "src/shared/statistics/quads.ts",

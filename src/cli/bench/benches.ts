@@ -18,6 +18,7 @@ import { benchContent } from "../../report/documents/bench/document.js";
 export interface BenchFlags extends RecordFlags {
   readonly quick?: true;
   readonly full?: true;
+  readonly profile?: true;
   readonly rounds?: number;
   readonly seed: number;
 }
@@ -93,7 +94,7 @@ export async function runKernelBenches(
 }
 
 /** Ids that the filter means: all, a family, or those it is part of. */
-function chosenIds(filter: string, ids: readonly string[]): readonly string[] {
+export function chosenIds(filter: string, ids: readonly string[]): readonly string[] {
   const wanted = filter.replace(/^kernels\/?/, "");
   if (wanted === "") return ids;
   const found = ids.filter((id) => id.includes(wanted));

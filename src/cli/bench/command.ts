@@ -32,12 +32,18 @@ export const benchCommand = defineCommand({
       .argument("[filter]", "kernels, a family, part of a name, or a file of yours", "kernels")
       .option("--quick", "smallest size of each bench, 3 short rounds")
       .option("--full", "all sizes, 9 long rounds; takes an hour")
+      .option("--profile", "time by function, and .cpuprofile files")
       .option("--rounds <count>", "rounds per bench", numberFlag("--rounds", ROUNDS))
       .option("--seed <number>", "draws the order of the arms", seedFlag, 1),
   common: RECORD_FLAGS,
   help: HELP,
-  run: async (context, filter: string, flags: BenchFlags) =>
-    /\.[cm]?[jt]sx?$/.test(filter)
-      ? (await import("./tasks.js")).runTasks(filter, flags, context)
-      : (await import("./benches.js")).runKernelBenches(filter, flags, context),
+  run: async (context, filter: string, flags: BenchFlags) => {
+    const isFile = /\.[cm]?[jt]sx?$/.test(filter);
+    const timed = isFile
+      ? await (await import("./tasks.js")).runTasks(filter, flags, context)
+      : await (await import("./benches.js")).runKernelBenches(filter, flags, context);
+    if (flags.profile !== true) return timed;
+    const wanted = isFile ? { file: filter } : { filter };
+    return (await import("./profile.js")).withProfiles(timed, wanted, flags, context);
+  },
 });

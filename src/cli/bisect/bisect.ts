@@ -12,7 +12,9 @@ import { printable } from "../../report/escape.js";
 import { EXIT } from "../terminal/exit.js";
 import { shownPath } from "../terminal/files.js";
 import { isExactName } from "../gate/sides.js";
-import { runCommits, type MeasureFlags } from "../gate/measure.js";
+import { runCommits } from "../gate/commits.js";
+import { withBenches } from "../gate/find-benches.js";
+import type { MeasureFlags } from "../gate/measure.js";
 import type { Context } from "../frame/context.js";
 import { type Result, jsonText } from "../frame/result.js";
 
@@ -69,7 +71,9 @@ export async function runBisect(
     );
   }
   const end = context.clock() + (flags.budget ?? Infinity);
-  const measured = { ...flags, ...targetOf(row, flags) };
+  // Exact rows need no benches.
+  const chosen = EXACT_ROW.test(row) ? flags : await withBenches(flags, bad, context);
+  const measured = { ...chosen, ...targetOf(row, chosen) };
   let floor = flags.floor;
   // Bytes have no noise: at first any growth counts.
   let sizeLimit = 0;
@@ -120,7 +124,8 @@ function isSize(row: string): boolean {
 }
 
 /** Figures besides time are told with the row that they belong to; tasks of a suite have times alone. */
-function targetOf(row: string, { suite, also = [] }: MeasureFlags): Partial<MeasureFlags> {
+function targetOf(row: string, { suite, also = [], count }: MeasureFlags): Partial<MeasureFlags> {
+  if (count === true) return { row: row.replace(/ work$/, "") };
   const id = EXACT_ROW.exec(row)?.[1];
   if (id !== undefined) {
     return { only: id, ...(isSize(row) ? { size: [id.slice(SIZE_PREFIX.length)] } : {}) };
@@ -206,7 +211,9 @@ export async function measuredStep(
 }
 
 function findingOf(row: string, { rows }: MeasureRecord): Pick<Step, "finding" | "told" | "delta"> {
-  const found = rows.find((one) => rowName(one) === row);
+  const found = rows.find(
+    (one) => rowName(one) === row || (one.kind === "count" && one.id === row),
+  );
   if (found === undefined) return { finding: "skipped", told: "it has no such row", delta: null };
   const { status, verdict, note } = found;
   if (status !== "measured") {

@@ -1,7 +1,7 @@
 /** `hearsay bisect`: flags and help. The work is in bisect.ts. */
 import type { BisectFlags } from "./bisect.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
-import { buildFlag, measureFlags } from "../gate/flags.js";
+import { buildFlag, countFlag, measureFlags, ownBenchesFlag } from "../gate/flags.js";
 
 const HELP = `
 Each step measures a commit between the last good and the first bad one, beside
@@ -11,6 +11,7 @@ slower at --bad, 3 the range cannot be made smaller.
 
 Examples:
   hearsay bisect random/raw-words/wasm --good v1.0 --bad HEAD
+  hearsay bisect parse/long --good v1.0 --bad HEAD --count
   hearsay bisect "size/dist/hearsay.wasm raw" --good v1.0 --bad HEAD
 `;
 
@@ -19,7 +20,7 @@ export const bisectCommand = defineCommand({
   summary: "find the commit that made one row slower",
   description: "Measure one row between two commits until one commit is left.",
   flags: (command) =>
-    buildFlag(measureFlags(command))
+    ownBenchesFlag(countFlag(buildFlag(measureFlags(command))))
       .argument("<row>", "row of a record, whole")
       .requiredOption("--good <ref>", "a commit where it was fast")
       .requiredOption("--bad <ref>", "a later one where it is slow"),

@@ -7,13 +7,16 @@ import { checkExports } from "../gate/exports.js";
 import { floorsFile, readFloors } from "../gate/sides.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
-import { type MeasureFlags, reportOutcome, runCommits } from "../gate/measure.js";
+import { runCommits } from "../gate/commits.js";
+import { withBenches } from "../gate/find-benches.js";
+import { type MeasureFlags, reportOutcome } from "../gate/measure.js";
 
 export async function runCalibrate(flags: MeasureFlags, context: Context): Promise<Result> {
   checkExports(flags);
   const { commitOf } = await context.git();
   const head = await commitOf(process.cwd(), "HEAD");
-  const kept = await runCommits("calibrate", [head, head], flags, context);
+  const chosen = await withBenches(flags, head, context);
+  const kept = await runCommits("calibrate", [head, head], chosen, context);
   const { header, rows } = kept.record;
   const deltas = [
     ...rows.filter(isJudged).flatMap((row) => {

@@ -4,7 +4,7 @@ import type { Environment } from "../../records/head.js";
 import { openFile } from "../terminal/open.js";
 import { catchInterrupt, type Interrupt } from "./interrupt.js";
 import type * as checkout from "../../gate/checkout.js";
-import type * as session from "../../gate/session.js";
+import type { Sampler } from "../../gate/sampler.js";
 
 export interface Host {
   readonly stdout: NodeJS.WriteStream;
@@ -22,8 +22,8 @@ export interface Host {
   readonly openFile: (file: string) => Promise<boolean>;
   /** Reads and builds commits. */
   readonly git: () => Promise<typeof checkout>;
-  /** Times code in pairs of processes. */
-  readonly sampler: () => Promise<Pick<typeof session, "measureSession">>;
+  /** Lists, counts, times and profiles code in other processes. */
+  readonly sampler: () => Promise<Sampler>;
 }
 
 /** This process on this machine. Large modules are loaded at their first use. */
@@ -37,5 +37,5 @@ export const SYSTEM: Host = {
   catchInterrupt,
   openFile,
   git: () => import("../../gate/checkout.js"),
-  sampler: () => import("../../gate/session.js"),
+  sampler: async () => (await import("../../gate/sampler.js")).SAMPLER,
 };

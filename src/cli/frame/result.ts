@@ -1,5 +1,5 @@
 /** What a command returns, and how it reaches files, stdout and the exit code. */
-import type { ReportContent } from "../../report/content.js";
+import type { PageContent } from "../../report/content.js";
 import { EXIT } from "../terminal/exit.js";
 import { writeWhole, wroteText } from "../terminal/files.js";
 import type { Host } from "./host.js";
@@ -16,7 +16,7 @@ export interface OutputFlags {
 
 /** A document with the date that its page shows, or finished HTML. */
 export type Page = { readonly file: string } & (
-  | { readonly content: () => ReportContent | Promise<ReportContent>; readonly createdAt: string }
+  | { readonly content: () => PageContent | Promise<PageContent>; readonly createdAt: string }
   | { readonly html: () => string | Promise<string> }
 );
 

@@ -1,24 +1,36 @@
 /** `hearsay gate`: flags and help. The work is in gate.ts. */
 import type { GateFlags } from "./gate.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
-import { VERDICT_HELP, judgeFlags, buildFlag } from "./flags.js";
+import { VERDICT_HELP, judgeFlags, buildFlag, countFlag, ownBenchesFlag } from "./flags.js";
+
+const COUNT_HELP = `
+The work of each row is counted first, exactly. A row with equal counts and
+equal files is not timed. A slower row names the functions that do more.
+`;
 
 const EXAMPLES = `
 Examples:
-  hearsay gate --base main --budget 5m
+  hearsay gate                        did my edit help? (working tree, HEAD)
+  hearsay gate --base main --count    no timing: decides on any machine
+  hearsay gate --base main --budget 5m --profile
   hearsay gate --base main --suite "bench/*.bench.js" --build "npm run build"
 `;
 
 export const gateCommand = defineCommand({
   name: "gate",
   summary: "measure a commit against another; exit 1 if it is slower",
-  description: "Build a base commit and HEAD side by side, measure both, judge.",
-  flags: (command) =>
-    buildFlag(judgeFlags(command)).requiredOption(
-      "--base <ref>",
-      "commit to compare HEAD with, e.g. main",
-    ),
+  description:
+    "Build a base commit and HEAD side by side, measure both, judge. Without --base: the working tree against HEAD.",
+  flags: (command) => {
+    command
+      .option("--base <ref>", "commit to compare HEAD with, e.g. main")
+      .option("--edits", "with --base: include edits that are not committed");
+    countFlag(command)
+      .option("--no-count", "time every row, also those with the same work")
+      .option("--profile", "time by function, and .cpuprofile files");
+    return ownBenchesFlag(buildFlag(judgeFlags(command)));
+  },
   common: RECORD_FLAGS,
-  help: `${VERDICT_HELP}${EXAMPLES}`,
+  help: `${COUNT_HELP}${VERDICT_HELP}${EXAMPLES}`,
   run: async (context, flags: GateFlags) => (await import("./gate.js")).runGate(flags, context),
 });

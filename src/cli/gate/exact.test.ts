@@ -17,7 +17,10 @@ function asked(flags: ExactFlags, bytes = 100): Promise<readonly MeasureRow[]> {
     writeFileSync(join(root, "a.js"), "1".repeat(length));
     return { root, arm: null, commit: "c" };
   });
-  return exactRows("gate", { base: base!, head: head! }, flags, SYSTEM);
+  return exactRows("gate", { base: base!, head: head! }, flags, {
+    ...SYSTEM,
+    note: () => undefined,
+  });
 }
 
 it("compares files that are named beside any bench, but not beside other exact rows", async () => {

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError, Interrupted } from "../../shared/errors.js";
 import type { MeasureHeader, MeasureRow } from "../../records/timing/record.js";
-import { behaviourRows } from "../../gate/behaviour.js";
+import { areSameBuilds } from "../../gate/same-builds.js";
 import { OWN_FILES, sizeRows } from "../../gate/sizes.js";
 import { isExactName, type Sides } from "./sides.js";
-import type { Host } from "../frame/host.js";
+import type { Context } from "../frame/context.js";
 
 /** The flags that choose. */
 export interface ExactFlags {
@@ -19,14 +19,16 @@ export interface ExactFlags {
   readonly size?: readonly string[];
   /** In %: a file that grew by more is a regression. */
   readonly sizeLimit?: number;
+  /** false: all is measured, also what cannot have changed. */
+  readonly count?: boolean;
 }
 
 /** Of two commits or folders that are compared, not of arms, nor of equal code; a bisection asks for them by name. */
 export async function exactRows(
   purpose: MeasureHeader["purpose"],
   { base, head }: Sides,
-  { only, suite, size, sizeLimit }: ExactFlags,
-  host: Pick<Host, "catchInterrupt">,
+  { only, suite, size, sizeLimit, count }: ExactFlags,
+  host: Pick<Context, "catchInterrupt" | "sampler" | "note">,
 ): Promise<readonly MeasureRow[]> {
   if (base.arm !== null) {
     if (size === undefined) return [];
@@ -50,7 +52,11 @@ export async function exactRows(
       throw new InputError("--size-limit needs a file: name it with --size FILE");
     }
     const whose = isOurs ? "ours" : "a user's";
-    const behaviours = await behaviourRows(base.root, head.root, only, whose);
+    const { behaviourRows } = await host.sampler();
+    const maySkip = purpose === "gate" && isOurs && count !== false && only === "";
+    const isSame = maySkip && areSameBuilds(base.root, head.root);
+    if (isSame) host.note("  both builds have the same bytes, so their protocols are not run");
+    const behaviours = isSame ? [] : await behaviourRows(base.root, head.root, only, whose);
     if (interrupt.signal.aborted) throw new Interrupted("stopped before anything was measured");
     const rows = [...behaviours, ...sizes];
     if (rows.length === 0 && isOurs && isExactName(only)) {

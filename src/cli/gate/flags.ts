@@ -41,7 +41,15 @@ export function measureFlags(command: Command): Command {
 
 /** Of commands that measure commits, not folders as they stand. */
 export function buildFlag(command: Command): Command {
-  return command.option("--build <line>", "with --suite: builds a commit, e.g. 'npm run build'");
+  return command.option("--build <line>", "builds a commit, e.g. 'npm run build'");
+}
+
+export function countFlag(command: Command): Command {
+  return command.option("--count", "count the work and time nothing; --floor applies");
+}
+
+export function ownBenchesFlag(command: Command): Command {
+  return command.option("--own-benches", "each commit runs its own form of a bench file");
 }
 
 /** What those have beside it that judge: their runs can be cut into shards, and their verdicts go to a CI. */

@@ -1,9 +1,9 @@
 /** What compare, gate, calibrate, history and bisect share: two sides are measured, and the record is stored. */
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { InputError, Interrupted } from "../../shared/errors.js";
+import { InputError } from "../../shared/errors.js";
 import type { AcceptEntry } from "../../records/timing/accept.js";
-import { floorOf } from "../../records/timing/floors.js";
+import { floorOf, type Floors } from "../../records/timing/floors.js";
 import { openJournal } from "../../records/timing/journal.js";
 import {
   MEASURE_SCHEMA,
@@ -13,21 +13,22 @@ import {
   type MeasureRecord,
   type MeasureRow,
 } from "../../records/timing/record.js";
-import type { Checkout } from "../../gate/checkout.js";
 import { figureCount, type FigureName } from "../../gate/figures.js";
-import { canaryTargets, type SessionPlan } from "../../gate/session.js";
+import { canaryTargets, type SessionHooks, type SessionPlan } from "../../gate/session.js";
 import type { ShardChoice } from "../../gate/shards.js";
 import { canariesOf } from "../../gate/verdicts.js";
-import { LoadFailure } from "../../gate/suites/list.js";
 import { commandText } from "../../report/command-text.js";
 import { checkFolderWritable } from "../terminal/files.js";
 import { measureContent } from "../../report/documents/timing/document.js";
 import type { MeasureOptions } from "../../records/timing/ending.js";
+import { countRow, withCounts } from "./counting.js";
 import { exactRows, type ExactFlags } from "./exact.js";
 import { withoutExports, writeExports, type ExportFlags } from "./exports.js";
 import { acceptedOf, outcomeOf } from "./outcome.js";
 import { readFloors, targetsOf, targetsOfShard, type Sides, type TargetFlags } from "./sides.js";
 import { renderMeasureSummary } from "./summary.js";
+import type { BenchTarget } from "./sides.js";
+import { withProfiles } from "./profile.js";
 import type { RecordFlags } from "../frame/command.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
@@ -48,6 +49,11 @@ export interface MeasureFlags extends ExportFlags, ExactFlags, TargetFlags, Reco
   readonly accept?: string;
   /** Line of the shell that builds a commit of a user's repository. */
   readonly build?: string;
+  /** true: only counts, false: only times. Left out: `gate` and `bisect` count first. */
+  readonly count?: boolean;
+  readonly profile?: true;
+  /** true: each side runs its own form of a bench file that changed. */
+  readonly ownBenches?: true;
 }
 
 const LOOKS = [8, 14, 20];
@@ -57,12 +63,18 @@ const LOOKS_OF: Readonly<Partial<Record<MeasureHeader["purpose"], readonly numbe
   gate: [4, ...LOOKS],
   bisect: [4, ...LOOKS],
 };
+/** These want verdicts. Floors and trends are made of times, also of rows that do the same work. */
+const COUNTING: readonly MeasureHeader["purpose"][] = ["gate", "bisect"];
 const idOf = ({ id }: { readonly id: string }): string => id;
 const CANARY_IDS = canaryTargets().map(idOf);
 
 /** What would come to light only after minutes of building and measuring. */
-export function checkMeasure({ out, past, shard, suite, also }: MeasureFlags): void {
+export function checkMeasure({ out, past, shard, suite, also, count, rounds }: MeasureFlags): void {
   checkFolderWritable("--out", out);
+  if (count === true && (also !== undefined || rounds !== undefined)) {
+    const flag = also === undefined ? "--rounds" : "--also";
+    throw new InputError(`${flag} cannot be used with --count, which times nothing`);
+  }
   if (suite !== undefined && (also?.length ?? 0) > 0) {
     throw new InputError("--also cannot be used with --suite: tasks of a suite have only times");
   }
@@ -71,73 +83,16 @@ export function checkMeasure({ out, past, shard, suite, also }: MeasureFlags): v
   }
 }
 
-/** Two commits, built beside each other and taken away afterwards. */
-export async function runCommits(
-  purpose: Exclude<MeasureHeader["purpose"], "compare">,
-  [base, head]: readonly [string, string],
-  flags: MeasureFlags,
-  context: Context,
-): Promise<Kept> {
-  checkMeasure(flags);
-  if (flags.build !== undefined && flags.suite === undefined) {
-    throw new InputError("--build can only be used with --suite");
-  }
-  const start = context.clock();
-  const built: Checkout[] = [];
-  // Until the folders are gone again: while rows are measured, the run itself listens as well.
-  const interrupt = context.catchInterrupt(() => undefined);
-  try {
-    built.push(...(await buildBoth([base, head], flags, context, interrupt.signal)));
-    interrupt.signal.throwIfAborted();
-    const sides = {
-      base: { root: built[0]!.root, arm: null, commit: base },
-      head: { root: built[1]!.root, arm: null, commit: head },
-    };
-    // Building is part of what a job takes.
-    const spentMs = context.clock() - start;
-    const budget =
-      flags.budget === undefined ? {} : { budget: Math.max(0, flags.budget - spentMs) };
-    return await measureSides(purpose, sides, { ...flags, ...budget }, context, interrupt.signal);
-  } catch (error) {
-    if (error === interrupt.signal.reason) {
-      throw new Interrupted("stopped before anything was measured");
-    }
-    const isUnbuilt = flags.suite !== undefined && flags.build === undefined;
-    if (!(error instanceof LoadFailure && isUnbuilt)) throw error;
-    throw new LoadFailure(
-      `${error.message}; if it has to be built, say how: --build "npm run build"`,
-    );
-  } finally {
-    for (const checkout of built) await checkout.remove();
-    interrupt.release();
-  }
-}
-
-/** Both at once; when one fails, the other's folder goes too. */
-async function buildBoth(
-  commits: readonly string[],
-  { suite, build }: MeasureFlags,
-  context: Context,
-  signal: AbortSignal,
-): Promise<readonly Checkout[]> {
-  const recipe = suite === undefined ? {} : { build: build ?? null };
-  const names = commits.map((commit) => commit.slice(0, 12)).join(" and ");
-  context.note(`  building ${names}`);
-  const { buildCommit } = await context.git();
-  const tries = await Promise.allSettled(
-    commits.map((commit) => buildCommit(process.cwd(), commit, recipe, signal)),
-  );
-  const failed = tries.find(({ status }) => status === "rejected") as
-    PromiseRejectedResult | undefined;
-  const built = tries.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
-  if (failed === undefined) return built;
-  for (const checkout of built) await checkout.remove();
-  throw failed.reason;
-}
-
 export interface Kept {
   readonly record: MeasureRecord;
   readonly file: string;
+}
+
+/** Of sides that hearsay has built from commits, in folders of its own. */
+export interface Built {
+  readonly signal: AbortSignal;
+  /** Reading of the clock before the builds. The budget counts from there. */
+  readonly start: number;
 }
 
 /** Measures, judges and keeps the record; prints no result. */
@@ -146,23 +101,87 @@ export async function measureSides(
   sides: Sides,
   flags: MeasureFlags,
   context: Context,
-  signal?: AbortSignal,
+  built?: Built,
 ): Promise<Kept> {
+  const start = built?.start ?? context.clock();
   const environment = await context.environment();
-  const floors = readFloors(flags.out, environment.class);
-  const all = await targetsOf(sides, flags, floors);
+  // Floors tell how much times vary. Counts do not vary.
+  const floors = flags.count === true ? null : readFloors(flags.out, environment.class);
+  const sampler = await context.sampler();
+  const declared = await targetsOf(sides, flags, floors, sampler);
+  const { targets: all, restore } =
+    built === undefined || flags.suite === undefined
+      ? { targets: declared, restore: () => undefined }
+      : await sampler.alignBenches(declared, {
+          sharesFiles: flags.ownBenches !== true,
+          keepsOldNames: flags.requireAll === true,
+          signal: built.signal,
+        });
+  try {
+    const run = { purpose, sides, environment, floors, all, start, signal: built?.signal };
+    return await measureTargets(run, flags, context);
+  } finally {
+    restore();
+  }
+}
+
+interface Run {
+  readonly purpose: MeasureHeader["purpose"];
+  readonly sides: Sides;
+  readonly environment: MeasureHeader["environment"];
+  readonly floors: Floors | null;
+  /** Of all shards. */
+  readonly all: readonly BenchTarget[];
+  readonly start: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+async function measureTargets(run: Run, flags: MeasureFlags, context: Context): Promise<Kept> {
+  const { purpose, sides, floors, all, start } = run;
   const shard = flags.shard ?? { index: 1, count: 1 };
-  const targets = targetsOfShard(all, shard, flags.past ?? []);
-  const looks = flags.rounds === undefined ? [...(LOOKS_OF[purpose] ?? LOOKS)] : [flags.rounds];
-  const { seed, quads, also: figures = [] } = flags;
-  const start = context.clock();
+  const chosen = targetsOfShard(all, shard, flags.past ?? []);
+  const leftMs = (): number | null =>
+    flags.budget === undefined ? null : Math.max(0, flags.budget - (context.clock() - start));
   const exact = await exactRows(purpose, sides, flags, context);
-  signal?.throwIfAborted();
-  const budgetMs = flags.budget === undefined ? null : flags.budget - (context.clock() - start);
+  run.signal?.throwIfAborted();
+  const isOnly = flags.count === true;
+  const targets =
+    (flags.count ?? COUNTING.includes(purpose))
+      ? await withCounts(chosen, { isOnly, budgetMs: leftMs() }, context)
+      : chosen;
   // Exact rows are no share of the work: the first shard has them.
-  const exactHere = shard.index === 1 ? exact : [];
-  const config = { targets: all.map(({ id, floor }) => [id, floor]), looks, quads, figures };
+  const ready = [...(isOnly ? targets.map(countRow) : []), ...(shard.index === 1 ? exact : [])];
+  const { seed, quads, also: figures = [] } = flags;
+  const canaries = isOnly ? [] : CANARY_IDS;
+  const timedRows = isOnly ? 0 : canaries.length + targets.length * (1 + figureCount(figures));
   const planned: MeasureHeader = {
+    ...headerOf(run, flags, context),
+    shard,
+    rows: timedRows + ready.length,
+    ...(shard.count === 1 ? {} : { plan: [...canaries, ...[...all, ...exact].map(idOf)] }),
+  };
+  const session = {
+    targets,
+    looks: planned.looks,
+    quads,
+    seed,
+    budgetMs: leftMs(),
+    canaryFloor: (id: string) => floorOf(floors, id, 0.01),
+    figures,
+    figureFloor: (id: string, metric: string, least: number) =>
+      floorOf(floors, rowName({ id, metric }), least),
+  };
+  return keepSession(planned, ready, session, flags, context);
+}
+
+function headerOf(
+  { purpose, sides, environment, all, start }: Run,
+  { rounds, seed, quads, also: figures = [], count }: MeasureFlags,
+  context: Context,
+): Omit<MeasureHeader, "shard" | "rows"> {
+  const looks = rounds === undefined ? [...(LOOKS_OF[purpose] ?? LOOKS)] : [rounds];
+  const config = { targets: all.map(({ id, floor }) => [id, floor]), looks, quads, figures, count };
+  return {
     schema: MEASURE_SCHEMA,
     kind: "measure",
     id: context.newId(),
@@ -174,50 +193,40 @@ export async function measureSides(
     commits: { base: sides.base.commit, head: sides.head.commit },
     seed,
     environment,
-    shard,
     looks,
     quads,
-    rows: CANARY_IDS.length + targets.length * (1 + figureCount(figures)) + exactHere.length,
     canaries: [],
-    ...(shard.count === 1 ? {} : { plan: [...CANARY_IDS, ...[...all, ...exact].map(idOf)] }),
+    setupMs: Math.round(context.clock() - start),
   };
-  const session = {
-    targets,
-    looks,
-    quads,
-    seed,
-    budgetMs: budgetMs && Math.max(0, budgetMs),
-    canaryFloor: (id: string) => floorOf(floors, id, 0.01),
-    figures,
-    figureFloor: (id: string, metric: string, least: number) =>
-      floorOf(floors, rowName({ id, metric }), least),
-  };
-  return keepSession(planned, exactHere, session, flags, context);
 }
 
-/** Writes each round as it ends, and the whole record at the end. */
+/** Writes each round as it ends, and the whole record at the end. @param ready rows that need no timing */
 async function keepSession(
   planned: MeasureHeader,
-  exact: readonly MeasureRow[],
+  ready: readonly MeasureRow[],
   session: Omit<SessionPlan, "signal">,
-  { out }: MeasureFlags,
+  { out, count, profile }: MeasureFlags,
   context: Context,
 ): Promise<Kept> {
-  const file = join(out, `${planned.purpose}-${planned.id}.jsonl`);
+  const name = join(out, `${planned.purpose}-${planned.id}`);
+  const file = `${name}.jsonl`;
   const { measureSession } = await context.sampler();
   const journal = openJournal(file, planned);
-  return context.watch(async ({ progress, signal }) => {
+  return context.watch(async (watched) => {
+    const { progress, signal } = watched;
     try {
-      for (const row of exact) journal.append(row);
-      const timed = await measureSession(
-        { ...session, signal },
-        {
-          onRound: (id, done, count) => progress.step(id, done, Math.max(count, done + 1)),
-          onRow: (row) => journal.append(row),
-        },
-      );
-      const rows = [...timed, ...exact];
+      for (const row of ready) journal.append(row);
+      const hooks: SessionHooks = {
+        onRound: (id, done, all) => progress.step(id, done, Math.max(all, done + 1)),
+        onRow: (row) => journal.append(row),
+      };
+      const timed = count === true ? [] : await measureSession({ ...session, signal }, hooks);
       const status = signal.aborted ? "partial" : "complete";
+      const measured = [...timed, ...ready];
+      const rows =
+        profile === true
+          ? await withProfiles(measured, session.targets, `${name}-profiles`, [context, watched])
+          : measured;
       const record = { header: { ...planned, status, canaries: canariesOf(rows) }, rows } as const;
       journal.finish(renderMeasureRecord(record));
       return { record, file };

@@ -10,7 +10,7 @@ import {
   type AcceptEntry,
 } from "../../records/timing/accept.js";
 import { endingOf, type Ending, type MeasureOptions } from "../../records/timing/ending.js";
-import type { MeasureRecord } from "../../records/timing/record.js";
+import { WORKING_TREE, type MeasureRecord } from "../../records/timing/record.js";
 import { isAncestor } from "../../gate/checkout.js";
 import { EXIT } from "../terminal/exit.js";
 
@@ -34,7 +34,8 @@ export function acceptedOf(
   { header, rows }: MeasureRecord,
 ): Promise<readonly Accepted[]> {
   const { head } = header.commits;
-  const commit = head !== null && /^[0-9a-f]{40,64}$/.test(head) ? head : null;
+  const isHash = head !== null && /^[0-9a-f]{40,64}$/.test(head);
+  const commit = isHash ? head : head === WORKING_TREE ? "HEAD" : null;
   return applyAccept(entries, rows, commit, (earlier, later) =>
     isAncestor(process.cwd(), earlier, later),
   );

@@ -92,12 +92,13 @@ export async function targetsOf(
   { base, head }: Sides,
   flags: TargetFlags,
   floors: Floors | null,
+  lister: { readonly declaredSuites: typeof declaredSuites } = { declaredSuites },
 ): Promise<readonly BenchTarget[]> {
   const declared: readonly Declared[] =
     flags.suite === undefined
       ? await declaredKernels(base.root, head.root)
       : [
-          ...(await declaredSuites(base.root, head.root, flags.suite, (line) =>
+          ...(await lister.declaredSuites(base.root, head.root, flags.suite, (line) =>
             process.stderr.write(`  ${line}\n`),
           )),
           ...declaredPrograms(base, head),

@@ -13,7 +13,9 @@ export function renderMeasureSummary(
   screen: Screen = process.stdout,
 ): string {
   const summary = renderTerminal(measureContent([record], { accepted }), screen);
-  const isTimed = record.rows.some(({ kind, scope }) => kind === "wall" && scope !== "canary");
+  const isTimed = record.rows.some(
+    ({ kind, scope, rounds }) => kind === "wall" && scope !== "canary" && rounds.length > 0,
+  );
   if (!isTimed || file === undefined) return summary;
   return `${summary}\narithmetic of a row: hearsay explain ID ${shownPath(file)}`;
 }

@@ -1,8 +1,11 @@
 /** `hearsay history`: flags and help. The work is in history.ts. */
 import type { Command } from "commander";
-import { buildFlag, measureFlags } from "../gate/flags.js";
+import { buildFlag, countFlag, measureFlags, ownBenchesFlag } from "../gate/flags.js";
 import type { HistoryMeasureFlags, StoreFlags, TrendFlags } from "./history.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
+import { numberFlag } from "../frame/flags.js";
+
+const LAST = { min: 1, max: 1000, integer: true };
 
 const HELP = `
 A history is a folder of records, append-only, with an index that is made from
@@ -10,6 +13,7 @@ them; or a PostgreSQL database (npm install pg). Each commit is measured beside
 a pinned reference build, so that a trend outlives the machine it began on.
 
 Examples:
+  hearsay history measure --last 20 --count
   hearsay history measure --reference v1.0 --only merkle
   hearsay history trend -o trend.html
   hearsay history add gate.jsonl --store postgres://ci@db/hearsay
@@ -78,16 +82,17 @@ const trendCommand = defineCommand({
 
 const measureCommand = defineCommand({
   name: "measure",
-  summary: "measure HEAD against the pinned reference; add it",
-  description: "Build HEAD and the pinned reference, measure both side by side, add the record.",
+  summary: "measure commits against the pinned reference",
+  description:
+    "Measure HEAD beside the pinned reference, and add the record. With --last or a range: measure each commit that has no record, with today's benches, and write trend.html.",
   flags: (command) =>
-    storeFlag(buildFlag(measureFlags(command))).option(
-      "--reference <ref>",
-      "the first time: the commit to pin",
-    ),
+    storeFlag(ownBenchesFlag(countFlag(buildFlag(measureFlags(command)))))
+      .argument("[range]", "commits, e.g. v1.0..HEAD")
+      .option("--last <count>", "the last commits of the branch", numberFlag("--last", LAST))
+      .option("--reference <ref>", "the first time: the commit to pin"),
   common: RECORD_FLAGS,
-  run: async (context, flags: HistoryMeasureFlags) =>
-    (await import("./history.js")).runHistoryMeasure(flags, context),
+  run: async (context, range: string | undefined, flags: HistoryMeasureFlags) =>
+    (await import("./history.js")).runHistoryMeasure(range, flags, context),
 });
 
 const anchorCommand = defineCommand({
@@ -95,7 +100,7 @@ const anchorCommand = defineCommand({
   summary: "move the pinned reference, measuring old and new",
   description: "Measure a new reference beside the old one and pin it.",
   flags: (command) =>
-    storeFlag(buildFlag(measureFlags(command))).argument("<ref>", "the new reference"),
+    storeFlag(countFlag(buildFlag(measureFlags(command)))).argument("<ref>", "the new reference"),
   common: RECORD_FLAGS,
   run: async (context, reference: string, flags: HistoryMeasureFlags) =>
     (await import("./history.js")).runHistoryAnchor(reference, flags, context),

@@ -1,4 +1,6 @@
 /** The work of history: a store of records, measuring beside the pinned reference, trends. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { InputError } from "../../shared/errors.js";
 import { shown } from "../../shared/check.js";
 import { renderMeasureRecord, rowName, type MeasureRecord } from "../../records/timing/record.js";
@@ -6,6 +8,8 @@ import { openStore } from "../../records/history/open.js";
 import type { HistoryStore } from "../../records/history/store.js";
 import { shortCommit } from "../../report/documents/history/chart.js";
 import { argumentsOf, flagsOf } from "../../report/command-text.js";
+import { plural } from "../../report/format.js";
+import { readHeading } from "../../report/read-heading.js";
 import { tableOf } from "../../report/table.js";
 import { trendContent } from "../../report/documents/history/document.js";
 import { RECORD_CELLS } from "../../report/documents/history/tables.js";
@@ -14,7 +18,10 @@ import { EXIT } from "../terminal/exit.js";
 import { checkFileWritable, shownPath } from "../terminal/files.js";
 import { loadWholeMeasure } from "../gate/files.js";
 import { renderMeasureSummary } from "../gate/summary.js";
-import { runCommits, type MeasureFlags } from "../gate/measure.js";
+import { runCommits } from "../gate/commits.js";
+import { withBenches } from "../gate/find-benches.js";
+import type { MeasureFlags } from "../gate/measure.js";
+import { commitsIn, measurePast, type PastPlan } from "./past.js";
 import type { Context } from "../frame/context.js";
 import { type Result, jsonText } from "../frame/result.js";
 import { table } from "../../report/content.js";
@@ -32,6 +39,8 @@ export interface TrendFlags extends StoreFlags {
 export interface HistoryMeasureFlags extends MeasureFlags {
   readonly store: string;
   readonly reference?: string;
+  /** Number of commits to measure. */
+  readonly last?: number;
 }
 
 /** Rounds of a commit: nothing is decided by them, so no look ends earlier. */
@@ -101,30 +110,38 @@ export async function runHistoryTrend(
 ): Promise<Result> {
   const { store, output } = flags;
   if (output !== undefined) checkFileWritable("--output", output);
-  return withStore(store, "read", async (history) => {
-    const entries = await history.entries();
-    const points = (await history.points()).filter(({ row }) => row.includes(part));
-    const figures = (await history.figures()).filter((row) => rowName(row).includes(part));
-    if (part !== "" && points.length + figures.length === 0) {
-      throw new InputError(`${shown(part)} names no row of ${shown(store)}`);
-    }
-    const trend = trendOf({ entries, points, figures }, await placesOfCommits(context));
-    const byKey = output === undefined ? undefined : await suiteFlagsOf(history, trend);
-    const content = trendContent(trend, entries, {
-      isChosen: part !== "",
-      suiteFlags: (key) => byKey?.get(key) ?? [],
-    });
-    const page = async (): Promise<string> =>
-      (await import("../../report/formats/render-page.js")).renderPage(
-        content,
-        context.now().toISOString(),
-      );
-    return {
-      files: output === undefined ? [] : [{ file: output, text: await page() }],
-      json: () => jsonText(trend),
-      summary: () => renderTerminal(content, context.stdout),
-    };
+  return withStore(store, "read", (history) => trendResult(history, part, output, context));
+}
+
+/** @param output file of the page; undefined: none is written */
+async function trendResult(
+  history: HistoryStore,
+  part: string,
+  output: string | undefined,
+  context: Context,
+): Promise<Result> {
+  const entries = await history.entries();
+  const points = (await history.points()).filter(({ row }) => row.includes(part));
+  const figures = (await history.figures()).filter((row) => rowName(row).includes(part));
+  if (part !== "" && points.length + figures.length === 0) {
+    throw new InputError(`${shown(part)} names no row of ${shown(history.name)}`);
+  }
+  const trend = trendOf({ entries, points, figures }, await placesOfCommits(context));
+  const byKey = output === undefined ? undefined : await suiteFlagsOf(history, trend);
+  const content = trendContent(trend, entries, {
+    isChosen: part !== "",
+    suiteFlags: (key) => byKey?.get(key) ?? [],
   });
+  const page = async (): Promise<string> =>
+    (await import("../../report/formats/render-page.js")).renderPage(
+      content,
+      context.now().toISOString(),
+    );
+  return {
+    files: output === undefined ? [] : [{ file: output, text: await page() }],
+    json: () => jsonText(trend),
+    summary: () => renderTerminal(content, context.stdout),
+  };
 }
 
 /** Of the records at which a level changes: how their command named a user's benches, by key. */
@@ -143,24 +160,31 @@ async function suiteFlagsOf(
   return flags;
 }
 
-/** HEAD beside the pinned reference: a point of every row's trend. */
+/** HEAD, or each commit of a range, beside the pinned reference: a point of every row's trend. */
 export async function runHistoryMeasure(
+  range: string | undefined,
   flags: HistoryMeasureFlags,
   context: Context,
 ): Promise<Result> {
   const { commitOf } = await context.git();
   const wanted = flags.reference && (await commitOf(process.cwd(), flags.reference));
-  const mode = wanted === undefined ? "read" : "write";
+  const isMany = range !== undefined || flags.last !== undefined;
+  const past = isMany ? await commitsIn(range, flags.last, context) : undefined;
+  const mode = wanted === undefined && !isMany ? "read" : "write";
   return withStore(flags.store, mode, async (history) => {
     const pinned = referencesOf(await history.entries()).at(-1)?.commit;
     const reference = pinned ?? wanted;
+    if (wanted !== undefined && pinned !== undefined && wanted !== pinned) {
+      throw new InputError(
+        `--reference ${shown(flags.reference)} is not the pinned reference, ${shortCommit(pinned)}: use hearsay history anchor to change it`,
+      );
+    }
+    if (past !== undefined) {
+      const plan = { commits: past.commits, reference: reference ?? past.from };
+      return measuredPast(plan, history, flags, context);
+    }
     if (reference === undefined) {
       throw new InputError("the history has no reference yet: pin one with --reference REF");
-    }
-    if (wanted !== undefined && wanted !== reference) {
-      throw new InputError(
-        `--reference ${shown(flags.reference)} is not the pinned reference, ${shortCommit(reference)}: use hearsay history anchor to change it`,
-      );
     }
     const head = await commitOf(process.cwd(), "HEAD");
     return measured("history", [reference, head], history, flags, context);
@@ -191,7 +215,7 @@ async function measured(
   flags: HistoryMeasureFlags,
   context: Context,
 ): Promise<Result> {
-  const measureFlags = { ...flags, rounds: flags.rounds ?? ROUNDS };
+  const measureFlags = await completed(flags, commits[1], context);
   const { record, file } = await runCommits(purpose, commits, measureFlags, context);
   if (record.header.status === "partial") return { exit: EXIT.interrupted };
   const { entry } = await history.add(record);
@@ -201,6 +225,49 @@ async function measured(
     summary: () => `${renderMeasureSummary(record, file)}\nadded to ${entry.key} of the history`,
     exit: isSound(record) ? EXIT.fine : EXIT.wrong,
   };
+}
+
+/** With the benches of a commit, and the rounds of a history. */
+function completed(flags: MeasureFlags, commit: string, context: Context): Promise<MeasureFlags> {
+  const rounds = flags.count === true ? {} : { rounds: flags.rounds ?? ROUNDS };
+  return withBenches({ ...flags, ...rounds }, commit, context);
+}
+
+async function measuredPast(
+  plan: PastPlan,
+  history: HistoryStore,
+  flags: HistoryMeasureFlags,
+  context: Context,
+): Promise<Result> {
+  const { commitOf } = await context.git();
+  const chosen = await completed(flags, await commitOf(process.cwd(), "HEAD"), context);
+  const { added, known, skipped, isInterrupted } = await measurePast(
+    plan,
+    history,
+    chosen,
+    context,
+  );
+  if (added.length + known === 0 && !isInterrupted) {
+    throw new InputError(`none of ${plural(skipped, "commit")} could be measured`);
+  }
+  const page = flags.report ? trendPage(flags.out, context) : undefined;
+  const trend = await trendResult(history, "", page, context);
+  const isWrong = added.some(({ record }) =>
+    record.rows.some(({ status }) => status === "incorrect"),
+  );
+  const done = `${plural(added.length, "commit")} measured, ${known} had a record, ${skipped} skipped`;
+  return {
+    ...trend,
+    summary: async () => `${await trend.summary!()}\n${done}.`,
+    exit: isInterrupted ? EXIT.interrupted : isWrong ? EXIT.wrong : EXIT.fine,
+  };
+}
+
+/** A trend.html that is no report of hearsay stays as it is. */
+function trendPage(folder: string, { newId }: Context): string {
+  const file = join(folder, "trend.html");
+  const isForeign = existsSync(file) && readHeading(readFileSync(file, "utf8")) === undefined;
+  return isForeign ? join(folder, `trend-${newId()}.html`) : file;
 }
 
 function isSound({ rows }: MeasureRecord): boolean {

@@ -38,7 +38,7 @@ export function endingOf(
     return "missing";
   }
   // Nothing that both sides have was timed, or what was timed does nothing.
-  const walls = judged.filter(({ kind }) => kind === "wall");
+  const walls = judged.filter(({ kind }) => kind === "wall" || kind === "count");
   const timed = walls.filter(({ status }) => status === "measured");
   const isNew = walls.every(({ status }) => status === "missing-base");
   if (timed.length === 0 && !isNew) return "wrong";

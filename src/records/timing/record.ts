@@ -9,9 +9,13 @@ import { rowTasksSchema } from "./task-facts.js";
 import { parseJson } from "../json-text.js";
 import { environmentSchema } from "../head.js";
 import { roundEvidenceSchema, rowEvidenceSchema } from "./round-evidence.js";
+import { rowBenchSchema, rowProfileSchema, rowWorkSchema } from "./work.js";
 
 /** Raised when a reader of the version before would misread the file. */
 export const MEASURE_SCHEMA = 1;
+
+/** The name of a head that is HEAD with the edits that are not committed. */
+export const WORKING_TREE = "working tree";
 
 const finite = z.number();
 const time = z.number().positive();
@@ -47,6 +51,8 @@ export const verdictSchema = z.strictObject({
   /** Rounds used; `look` counts from 1. */
   rounds: z.int().min(0),
   look: z.int().min(0),
+  /** Of a verdict that no time supports. same-work: equal counts and equal files. counts: judged by `--count`. */
+  reason: z.enum(["same-work", "counts"]).optional(),
 });
 
 /** Four blocks in time order; `order` says which arm each was: A is the base, B the head. */
@@ -81,8 +87,11 @@ export const measureRowSchema = z.strictObject({
   metric: z.string(),
   unit: z.string(),
   scope: z.enum(["compute", "call", "end-to-end", "canary"]),
-  /** wall: times in quads; exact: one value a side, compared for equality; size: the same, bytes of what was built. */
-  kind: z.enum(["wall", "exact", "size"]),
+  /**
+   * wall: times in quads; exact: one value a side, compared for equality; size: the same, bytes of what was built;
+   * count: the same, steps of one call.
+   */
+  kind: z.enum(["wall", "exact", "size", "count"]),
   size: z.int().min(0),
   status: z.enum(["measured", "incorrect", "dead-code", "failed", "missing-base", "missing-head"]),
   /** What is wrong, where status is not "measured". */
@@ -102,6 +111,9 @@ export const measureRowSchema = z.strictObject({
   exact: z.strictObject({ base: finite, head: finite }).nullable(),
   verdict: verdictSchema,
   evidence: rowEvidenceSchema.optional(),
+  work: rowWorkSchema.optional(),
+  bench: rowBenchSchema.optional(),
+  profile: rowProfileSchema.optional(),
 });
 
 export const measureHeaderSchema = z.strictObject({
@@ -127,6 +139,8 @@ export const measureHeaderSchema = z.strictObject({
   rows: z.int().min(0),
   /** A against an identical A', by name: ln of their ratio and whether it is too large. */
   canaries: z.array(z.strictObject({ id: z.string(), delta: finite, stable: z.boolean() })),
+  /** Milliseconds before the first round, for builds and counts. A budget has to cover them too. */
+  setupMs: z.number().min(0).optional(),
   /** Of a shard: ids of the whole run's rows in their order, so that a merge knows what has to be there. */
   plan: z.array(z.string()).min(1).optional(),
   /** Of a merged record whose shards ran apart: what each measured, where and when. */

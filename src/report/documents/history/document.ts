@@ -19,6 +19,8 @@ import { rangeText, shortCommit, trendChart } from "./chart.js";
 import { figureChart, isDigest } from "./figure-chart.js";
 import { figuresTable, RECORD_CELLS, rowsTable, timeText } from "./tables.js";
 import { namedSeries, type NamedSeries, type Trend, type TrendBreak } from "./trend.js";
+import { isWork, workAnswer, workCharts, workTable } from "./work.js";
+import { COUNT_LIMITS } from "../timing/work.js";
 
 export interface TrendOptions {
   readonly title?: string;
@@ -42,10 +44,25 @@ export function trendContent(
   const trends = drawn
     .slice(0, CHART_ROWS_MAX)
     .map(({ name, series }, index) => trendChart(series, `trend-${index + 1}`, name));
+  const work = trend.figures.filter(isWork);
+  const counts = workCharts(work);
+  const first = trends[0] ?? counts[0];
   const sections = [
     ...section("changes", ["Changes", "Changes of level"], changeBlocks(named, options)),
     ...section("trends", ["Trends", "Trends"], charts("narrow", trends.slice(1))),
     ...section("rows", ["Every row", "Every row"], table(rowsTable(named))),
+    ...section(
+      "work",
+      ["Counted work", "Counted work"],
+      [
+        text(COUNT_LIMITS, "lead"),
+        ...table(workTable(work)),
+        ...charts(
+          "narrow",
+          counts.filter((chart) => chart !== first),
+        ),
+      ],
+    ),
     ...figureSection(trend),
     ...section("references", ["References", "References"], referenceBlocks(trend)),
     ...section("kept", ["Records", "Records"], recordBlocks(entries)),
@@ -54,13 +71,13 @@ export function trendContent(
   return {
     kind: "history",
     question: options.title ?? "Which benchmarks became slower, and after which commit?",
-    answer: answerOf(named),
-    notes: [],
+    answer: named.length === 0 && work.length > 0 ? workAnswer(work) : answerOf(named),
+    notes: work.length === 0 ? [] : [named.length === 0 ? COUNT_LIMITS : workAnswer(work)],
     goals: [],
     state: "fine",
     status: statusOf(trend, entries),
     origins: [],
-    chart: trends[0],
+    chart: first,
     sections,
     terminal: () => terminalBlocks(trend, options),
     data: { records: [trend], labels: ["trend"] },
@@ -68,7 +85,8 @@ export function trendContent(
   };
 }
 
-function terminalBlocks({ series, figures, others }: Trend, options: TrendOptions): Block[] {
+function terminalBlocks({ series, others, ...trend }: Trend, options: TrendOptions): Block[] {
+  const figures = trend.figures.filter((each) => !isWork(each));
   const named = namedSeries(series);
   const changed = figures.filter(({ changes }) => changes.length > 0);
   const isWithin = changesOf(named).some(({ change }) => change.lastGood === change.firstBad);
@@ -79,6 +97,7 @@ function terminalBlocks({ series, figures, others }: Trend, options: TrendOption
     ...(isWithin
       ? [text("A change within one commit is of the machine or its packages, not the code.")]
       : []),
+    ...table(workTable(trend.figures.filter(isWork))),
     ...table(figuresTable(options.isChosen === true ? figures : changed)),
     ...(steady === 0 ? [] : [text(`${plural(steady, "exact figure")} never changed.`)]),
     ...(others === 0 ? [] : [text(`${plural(others, "record")} measured against something else.`)]),
@@ -128,7 +147,8 @@ function levelText(named: readonly NamedSeries[]): string {
     : `The times of all ${judged} rows have not changed.`;
 }
 
-function statusOf({ references, series }: Trend, entries: readonly HistoryEntry[]): string {
+function statusOf({ references, ...trend }: Trend, entries: readonly HistoryEntry[]): string {
+  const series = [...trend.series, ...trend.figures.filter(isWork)];
   const points = series.reduce((sum, each) => sum + each.points.length, 0);
   const last = references.at(-1);
   const against = last === undefined ? "" : `; reference ${shortCommit(last.commit)}`;
@@ -170,7 +190,8 @@ function bisectCommand(
   return commandText(["bisect", row, ...range, ...suite]);
 }
 
-function figureSection({ figures }: Trend): readonly Section[] {
+function figureSection(trend: Trend): readonly Section[] {
+  const figures = trend.figures.filter((each) => !isWork(each));
   const changed = figures.filter(({ changes }) => changes.length > 0);
   const drawn = changed.filter((series) => !isDigest(series)).slice(0, CHART_ROWS_MAX);
   return section(

@@ -1,5 +1,6 @@
 /** What a protocol did and how large a built file was, commit by commit: exact, so that every difference counts. */
 import { rowName } from "../../../records/timing/record.js";
+import { WORK_UNIT } from "../../../records/timing/work.js";
 import type { HistoryEntry, HistoryFigure } from "../../../records/history/store.js";
 import { inOrder, type OrderOf } from "./commit-order.js";
 import { isPartOfFile } from "../timing/listings.js";
@@ -45,8 +46,12 @@ export function figureTrends(
       const series = JSON.stringify([row, unit]);
       const growing: Growing = found.get(series) ?? { row, unit, points: new Map() };
       found.set(series, growing);
-      keep(growing.points, entry.base!, entry.createdAt, figure.base);
-      keep(growing.points, entry.head!, entry.createdAt, figure.head);
+      // The count of the reference changes only with the bench or with Node. Then later counts keep the first scale.
+      const first = unit === WORK_UNIT ? growing.points.get(entry.base!)?.value : undefined;
+      const scale = first === undefined || figure.base === 0 ? 1 : first / figure.base;
+      keep(growing.points, entry.base!, entry.createdAt, first ?? figure.base);
+      const head = figure.head === figure.base ? (first ?? figure.head) : scale * figure.head;
+      keep(growing.points, entry.head!, entry.createdAt, head);
     }
   }
   return [...found.values()]

@@ -1,16 +1,19 @@
 /** Records of paired measuring in sentences: what was asked, what came out, and how far it can be trusted. */
 import type { MeasureHeader, MeasureRecord } from "../../../records/timing/record.js";
 import { asSentence, plural } from "../../format.js";
+import { decidingWords } from "./deciding.js";
 import { growthWords, listingsOf } from "./listings.js";
 import {
   changeText,
   intervalText,
   isSteady,
+  judgedRows,
   stateOf,
   timedRows,
   type Measured,
   type RowState,
 } from "./rows.js";
+import { causeWords, COUNT_LIMITS } from "./work.js";
 
 /** What every format says first. */
 export function wordsOf(
@@ -19,12 +22,21 @@ export function wordsOf(
   title?: string,
 ): { readonly question: string; readonly answer: string; readonly notes: readonly string[] } {
   const headers = records.map(({ header }) => header);
+  const judged = judgedRows(all);
+  const isUntimed =
+    judged.some(({ row }) => row.kind === "count" || row.work !== undefined) &&
+    records.every(({ rows }) =>
+      rows.every(({ kind, rounds }) => kind !== "wall" || rounds.length === 0),
+    );
   return {
     question: title ?? questionOf(headers),
     answer: answerOf(records, all),
     notes: [
       ...decidingWords(timedRows(all)),
-      canaryWords(headers.flatMap(({ canaries }) => canaries)),
+      ...(isUntimed ? [] : [canaryWords(headers.flatMap(({ canaries }) => canaries))]),
+      ...(judged.some(({ row }) => row.kind === "count")
+        ? [`Nothing was timed. ${COUNT_LIMITS}`]
+        : []),
     ],
   };
 }
@@ -44,7 +56,7 @@ function shortName(name: string | null): string {
 
 /** One sentence from the verdicts. */
 export function answerOf(records: readonly MeasureRecord[], all: readonly Measured[]): string {
-  const rows = timedRows(all);
+  const rows = judgedRows(all);
   const inState = (state: RowState): readonly Measured[] =>
     rows.filter(({ row }) => stateOf(row) === state);
   if (all.length === 0) return "Nothing was measured.";
@@ -55,15 +67,20 @@ export function answerOf(records: readonly MeasureRecord[], all: readonly Measur
   const apart = `${growthWords(all.map(({ row }) => row))}${behaviourWords(all)}`;
   if (rows.length === 0) return asSentence(`no row was timed${apart}.`);
   const moved = records.flatMap(({ header }) => header.canaries).find(({ stable }) => !stable);
-  if (moved !== undefined) {
+  const [slower, faster] = [inState("regressed"), inState("improved").toReversed()];
+  if (moved !== undefined && slower.length + faster.length === 0) {
     return `This run cannot judge times: ${moved.id}, which compares equal code, changed by ${changeText(moved.delta)}${apart}.`;
   }
-  const [slower, faster] = [inState("regressed"), inState("improved").toReversed()];
+  if (rows.every(({ row }) => row.verdict.reason === "same-work")) {
+    const subject = rows.length === 1 ? "The benchmark does" : `All ${rows.length} benchmarks do`;
+    return `${subject} the same work: equal counts, and equal files${apart}.`;
+  }
+  const isCount = rows.every(({ row }) => row.kind === "count");
   const open = rows.length - slower.length - faster.length - inState("equivalent").length;
   const none =
     open === 0
-      ? `No benchmark became slower (${rows.length} compared)`
-      : "No benchmark is known to be slower";
+      ? `No benchmark ${isCount ? "does more work than its floor allows" : "became slower"} (${rows.length} compared)`
+      : `No benchmark is known to ${isCount ? "do more work" : "be slower"}`;
   const changes = [
     slower.length === 0 ? none : changeWords(slower, "slower"),
     ...(faster.length === 0 ? [] : [changeWords(faster, "faster")]),
@@ -75,7 +92,12 @@ export function answerOf(records: readonly MeasureRecord[], all: readonly Measur
 function changeWords(rows: readonly Measured[], word: "slower" | "faster"): string {
   const { name, row } = rows[0]!;
   const { delta, ci95 } = row.verdict;
-  return `row ${name} is ${word}: ${changeText(delta)} time (95 % interval ${intervalText(ci95)})${andMore(rows)}`;
+  const cause = causeWords(rows[0]!);
+  const change =
+    row.kind === "count"
+      ? `does ${word === "slower" ? "more" : "less"} work: ${changeText(delta)} steps`
+      : `is ${word}: ${changeText(delta)} time (95 % interval ${intervalText(ci95)})`;
+  return `row ${name} ${change}${cause}${cause !== "" && rows.length > 1 ? "," : ""}${andMore(rows)}`;
 }
 
 function andMore(rows: readonly Measured[]): string {
@@ -107,7 +129,7 @@ export function countsOf(rows: readonly Measured[]): readonly string[] {
 
 /** "12 rows: 1 regressed, 2 improved, 9 equivalent", and whether anything is missing. */
 export function statusOf(all: readonly Measured[], isPartial: boolean): string {
-  const rows = timedRows(all);
+  const rows = judgedRows(all);
   const counts = countsOf(rows).filter((count) => !count.startsWith("0 "));
   return `${[
     `${plural(rows.length, "row")}${counts.length === 0 ? "" : `: ${counts.join(", ")}`}`,
@@ -127,26 +149,4 @@ export function canaryWords(canaries: MeasureHeader["canaries"]): string {
   return isSteady(canaries)
     ? `Canaries: ${canaries.length} of ${canaries.length} held.`
     : "Canaries: too noisy to tell whether the machine was steady.";
-}
-
-/** Rounds beyond which a quieter machine is the better way. */
-const ROUNDS_WORTH = 60;
-
-/** What would decide the rows that stayed open: more time, more rounds, or a quieter machine. */
-export function decidingWords(rows: readonly Measured[]): string[] {
-  const open = rows.flatMap(({ row: { status, verdict } }) =>
-    status === "measured" && verdict.state === "inconclusive" ? [verdict] : [],
-  );
-  if (open.length === 0) return [];
-  const quieter = "a quieter machine (hearsay doctor), or longer benches";
-  const sentence = (way: string): string[] => [`To decide ${plural(open.length, "row")}: ${way}.`];
-  if (open.some(({ note }) => note?.startsWith("unstable") === true)) return sentence(quieter);
-  if (open.some(({ look }) => look === 0)) return sentence("more time, or fewer benches");
-  // The error falls with the root of the rounds; half the way to the nearer edge of the floor is enough.
-  const needed = open.map(({ delta, standardError, floor, rounds }) => {
-    const distance = Math.abs(Math.abs(delta ?? 0) - Math.log1p(floor));
-    return rounds * ((2.5 * (standardError ?? Infinity)) / Math.max(distance, 1e-4)) ** 2;
-  });
-  const most = 2 * Math.ceil(Math.max(...needed) / 2);
-  return sentence(most <= ROUNDS_WORTH ? `about ${most} rounds (--rounds ${most})` : quieter);
 }

@@ -9,6 +9,7 @@ import { endingOf, type Ending, type MeasureOptions } from "../../../records/tim
 import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
 import { isPartOfFile } from "./listings.js";
 import { changeText, intervalText } from "./rows.js";
+import { causeWords } from "./work.js";
 
 export function casesOf(records: readonly MeasureRecord[], options: MeasureOptions): JunitCase[] {
   return records.flatMap((record) => {
@@ -60,7 +61,7 @@ function judged(
       const message =
         row.kind === "size"
           ? `${values}, ${change}, ${reason}`
-          : `${change} time, 95 % interval ${intervalText(verdict.ci95)}, floor ±${formatValue(verdict.floor, "percent")}`;
+          : `${change} ${row.kind === "count" ? "steps" : `time, 95 % interval ${intervalText(verdict.ci95)}`}, floor ±${formatValue(verdict.floor, "percent")}${causeWords({ row })}`;
       return excuse === undefined
         ? ["failure", message]
         : ["skipped", `${message}; ${acceptedText(excuse)}`];

@@ -11,9 +11,11 @@ import { acceptedText } from "../../../records/timing/accept.js";
 import { endingOf, type Ending, type MeasureOptions } from "../../../records/timing/ending.js";
 import type { MeasureRecord } from "../../../records/timing/record.js";
 import { countsOf, wordsOf } from "./answer.js";
+import { taskWarnings } from "../tasks/warnings.js";
 import { listingsOf } from "./listings.js";
-import { isUndecided, measuredRows, rank, timedRows, type Measured } from "./rows.js";
-import { cellsOf } from "./tables.js";
+import { isNotable, isUndecided, judgedRows, measuredRows, rank, type Measured } from "./rows.js";
+import { cellsOf, countTable, isCounted } from "./tables.js";
+import { workFindings, workRemarks } from "./work.js";
 
 /** First line of a comment: a bot finds its own by it. No text of a record can contain it: `<` is escaped. */
 export const COMMENT_MARKER = "<!-- hearsay: paired measuring -->";
@@ -48,21 +50,27 @@ export function renderMeasureComment(
   const { accepted = [] } = options;
   const all = measuredRows(records, accepted);
   const { question, answer, notes } = wordsOf(records, all, options.title);
-  const rows = timedRows(all);
+  const rows = judgedRows(all);
   const headers = records.map(({ header }) => header);
   const machines = new Set(
     headers.flatMap((header) =>
       [header, ...(header.parts ?? [])].map(({ environment }) => machineLine(environment)),
     ),
   );
+  const moved = mostMoved(rows.filter(isNotable));
   const above = [
     COMMENT_MARKER,
     `### ${endingText(records, rows, options)} · ${line(question)}`,
     `**${line(answer)}**`,
     countsOf(rows).join(" · "),
-    ...(rows.length === 0 ? [] : [renderMarkdownTable(verdictTable(mostMoved(rows)))]),
+    ...(moved.length === 0 ? [] : [renderMarkdownTable(verdictTable(moved))]),
   ];
+  const remarks = [...workRemarks(all), ...taskWarnings(all.map(({ row }) => row))];
   const below = [
+    ...workFindings(all).map(({ heading, lines }) =>
+      [line(heading), ...lines.map((each) => `- ${line(each)}`)].join("\n"),
+    ),
+    ...(remarks.length === 0 ? [] : [list("Remarks", remarks)]),
     ...listingsOf(all.map(({ row }) => row)).map(({ name, summary, changes }) =>
       changes.length === 0 ? `${name}: ${summary}.` : list(`${name}: ${summary}`, changes),
     ),
@@ -72,7 +80,7 @@ export function renderMeasureComment(
   ];
   const room =
     COMMENT_CHARS_MAX - [...above, ...below].reduce((sum, part) => sum + part.length + 2, 0);
-  return `${[...above, ...foldedTable(rows, room), ...below].join("\n\n")}\n`;
+  return `${[...above, ...(moved.length < rows.length ? foldedTable(rows, room) : []), ...below].join("\n\n")}\n`;
 }
 
 function endingText(
@@ -98,18 +106,19 @@ function mostMoved(rows: readonly Measured[]): readonly Measured[] {
 }
 
 function verdictTable(rows: readonly Measured[]): Table {
-  const table = tableOf(
+  const work = isCounted(rows) ? ["Work"] : [];
+  const timed = tableOf(
     "Rows by their change in units of their floor. Finds: the change that would have been found with 80 % power",
     rows,
-    cellsOf("Row", "Base", "Head", "Change", "95 % interval", "Finds", "Verdict"),
+    cellsOf("Row", "Base", "Head", ...work, "Change", "95 % interval", "Finds", "Verdict"),
   );
+  const table = rows.some(({ row }) => row.kind === "count") ? countTable(rows) : timed;
   const short = table.rows.map((cells) => cells.map((cell) => cut(cell, CELL_CHARS_MAX)));
   return { ...table, rows: short };
 }
 
-/** Every row where they fit, else as many as do; empty where all stand above already. */
+/** Every row where they fit, else as many as do. */
 function foldedTable(rows: readonly Measured[], room: number): string[] {
-  if (rows.length <= ROWS_MAX) return [];
   const table = verdictTable(rows);
   const render = (count: number): string => {
     const missing = rows.length - count;

@@ -19,9 +19,26 @@ import { forestCharts } from "./forest.js";
 import { listingsOf } from "./listings.js";
 import { packRaw, type PackedRaw } from "./pack.js";
 import { roundsTable } from "./row-charts.js";
-import { byWeight, isUndecided, measuredRows, stateOf, timedRows, type Measured } from "./rows.js";
-import { canaryTable, differencesTable, exactTable, factsTable, verdictTable } from "./tables.js";
+import {
+  byWeight,
+  isUndecided,
+  judgedRows,
+  measuredRows,
+  stateOf,
+  timedRows,
+  type Measured,
+} from "./rows.js";
+import {
+  canaryTable,
+  countTable,
+  differencesTable,
+  exactTable,
+  factsTable,
+  verdictTable,
+} from "./tables.js";
 import { remarkBlocks, terminalBlocks } from "./remarks.js";
+import { profileSection, profilesOf } from "./profiles.js";
+import { workRemarks, workSection } from "./work.js";
 
 export function measureContent(
   records: readonly MeasureRecord[],
@@ -31,9 +48,10 @@ export function measureContent(
   const { accepted = [] } = options;
   const all = measuredRows(records, accepted);
   const timed = timedRows(all);
+  const counted = all.filter(({ row }) => row.kind === "count");
   const { question, answer, notes } = wordsOf(records, all, options.title);
   const isPartial = headers.some(({ status }) => status === "partial");
-  const [first, ...others] = forestCharts(timed);
+  const [first, ...others] = forestCharts(timed.length > 0 ? timed : counted);
   // Only a page has the raw quads, and packing them takes a while.
   let packed: PackedRaw | undefined;
   const raw = (): PackedRaw => (packed ??= packRaw(records));
@@ -54,11 +72,18 @@ export function measureContent(
           ["What differs", "What differs"],
           table(differencesTable(records)),
         ),
+        ...workSection(all),
+        ...profileSection(profilesOf(all)),
         ...section("changes", ["Changes", "Further rows"], charts("wide", others)),
         ...section(
           "verdicts",
           ["Every row", "Every row"],
-          [...table(verdictTable(timed)), ...remarkBlocks(timed, accepted)],
+          [
+            ...table(verdictTable(timed)),
+            ...table(countTable(counted)),
+            ...workRemarks(all).map((line) => text(line)),
+            ...remarkBlocks(timed, accepted),
+          ],
         ),
         ...rowSection(records, timed, raw()),
         ...exactSections(all),
@@ -68,7 +93,9 @@ export function measureContent(
           ["Environment", "Base, head, environment"],
           [
             text(
-              "Base and head of a row took turns. Both had the same machine, Node and flags.",
+              counted.length > 0
+                ? "Base and head were counted with the same Node and flags."
+                : "Base and head of a row took turns. Both had the same machine, Node and flags.",
               "lead",
             ),
             folded("Commits, settings and machine", table(factsTable(records))),
@@ -78,7 +105,7 @@ export function measureContent(
       ];
     },
     terminal: () => terminalBlocks(records, all, accepted),
-    tables: [["Every row", verdictTable(timed)]],
+    tables: [["Every row", counted.length > 0 ? countTable(counted) : verdictTable(timed)]],
     get data() {
       return { measured: raw().packed };
     },
@@ -96,7 +123,7 @@ function stateOfRun(all: readonly Measured[], isPartial: boolean): ReportContent
   if (has("wrong")) return "wrong";
   if (has("regressed")) return "missed";
   if (isPartial) return "partial";
-  return isUndecided(timedRows(all)) ? "undecided" : "fine";
+  return isUndecided(judgedRows(all)) ? "undecided" : "fine";
 }
 
 /** Rows whose rounds have a table, which is read without scripts too. */

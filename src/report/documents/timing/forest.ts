@@ -56,7 +56,10 @@ function forestChart(
       ].join("; "),
       kind: "forest",
       x: {
-        label: "change of time, head over base; right is slower",
+        label:
+          rows[0]!.row.kind === "count"
+            ? "change of counted work, head over base; right is more"
+            : "change of time, head over base; right is slower",
         format: "change",
         scale: "linear",
         min: -reach,
@@ -87,7 +90,7 @@ function forestRow(measured: Measured): ForestRow {
     words: [
       measured.name,
       verdict,
-      `${formatValue(value, "change")}, 95 % interval ${intervalText(ci95)}`,
+      `${formatValue(value, "change")}${measured.row.kind === "count" ? " steps" : `, 95 % interval ${intervalText(ci95)}`}`,
       `floor ±${formatValue(floor, "percent")}`,
     ],
   };
@@ -95,7 +98,9 @@ function forestRow(measured: Measured): ForestRow {
 
 /** Wide enough for most ends and every usual floor, the same to both sides. */
 function axisReach(rows: readonly Measured[]): number {
-  const ends = rows.flatMap(({ row }) => (row.verdict.ci95 ?? []).map(changeOf).map(Math.abs));
+  const endsOf = ({ row: { kind, verdict } }: Measured): readonly number[] =>
+    verdict.ci95 ?? (kind === "count" && verdict.delta !== 0 ? [verdict.delta!] : []);
+  const ends = rows.flatMap(endsOf).map(changeOf).map(Math.abs);
   const far =
     ends.length === 0
       ? 0

@@ -4,9 +4,12 @@ import { growthLines } from "../../../records/timing/figure-values.js";
 import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
 import { table, text, type Block } from "../../content.js";
 import { plural } from "../../format.js";
+import { taskWarnings } from "../tasks/warnings.js";
 import { listingsOf } from "./listings.js";
-import { byWeight, timedRows, type Measured } from "./rows.js";
-import { verdictTable } from "./tables.js";
+import { profileBlocks, profilesOf } from "./profiles.js";
+import { byWeight, isNotable, judgedRows, timedRows, type Measured } from "./rows.js";
+import { countTable, verdictTable } from "./tables.js";
+import { workFindings, workRemarks } from "./work.js";
 
 /** Changed protocols and files that the terminal names; the page has the others. */
 const CHANGES_MAX = 10;
@@ -18,6 +21,7 @@ export function terminalBlocks(
   accepted: readonly Accepted[],
 ): Block[] {
   const rows = byWeight(timedRows(all));
+  const listed = byWeight(judgedRows(all)).filter(isNotable);
   const exact = listingsOf(records.flatMap((record) => record.rows)).flatMap(
     ({ name, summary, changes }) => [
       text(`${name}: ${summary}`),
@@ -28,10 +32,17 @@ export function terminalBlocks(
     ],
   );
   return [
-    ...table(verdictTable(rows)),
-    ...reasonLines(rows).map((line) => text(line)),
+    ...table(verdictTable(timedRows(listed))),
+    ...table(countTable(listed.filter(({ row }) => row.kind === "count"))),
+    ...reasonLines(judgedRows(all)).map((line) => text(line)),
+    ...workRemarks(all).map((line) => text(line)),
     ...exact,
     ...remarkBlocks(rows, accepted),
+    ...workFindings(all).flatMap(({ heading, lines }) => [
+      text(heading, "lead"),
+      ...lines.map((line) => text(line, "note")),
+    ]),
+    ...profileBlocks(profilesOf(all)),
   ];
 }
 
@@ -40,9 +51,10 @@ export function remarkBlocks(rows: readonly Measured[], accepted: readonly Accep
   const overhead = Math.max(0, ...rows.map(({ row }) => row.overhead ?? 0));
   return [
     ...rows.flatMap(growthOf),
+    ...taskWarnings(rows.map(({ row }) => row)),
     ...digestLines(rows.map(({ row }) => row)),
     ...accepted.map(acceptedText),
-    ...(rows.length === 0
+    ...(rows.every(({ row }) => row.rounds.length === 0)
       ? []
       : [`A block's empty loop took at most ${(100 * overhead).toFixed(2)} % of it.`]),
   ].map((line) => text(line));
@@ -51,7 +63,9 @@ export function remarkBlocks(rows: readonly Measured[], accepted: readonly Accep
 /** Each reason once, with the row that has it, or how many do. */
 function reasonLines(rows: readonly Measured[]): string[] {
   // What is wrong with the row says more than that it has too few rounds.
-  const reasonOf = ({ row }: Measured): string | null => row.note ?? row.verdict.note;
+  const reasonOf = ({ row }: Measured): string | null =>
+    // The remarks on counts say more than the note of such a verdict.
+    row.note ?? (row.verdict.reason === "counts" ? null : row.verdict.note);
   const byReason = Map.groupBy(rows, reasonOf);
   return [...byReason].flatMap(([reason, { length, 0: first }]) =>
     reason === null ? [] : [`${length === 1 ? first!.name : `${length} rows`}: ${reason}`],

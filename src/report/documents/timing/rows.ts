@@ -1,6 +1,13 @@
 /** What a page says of measured rows: their states in words and shapes, their order, their times. */
-import type { MeasureRecord, MeasureRow, VerdictState } from "../../../records/timing/record.js";
+import type {
+  MeasureRecord,
+  MeasureRow,
+  Verdict,
+  VerdictState,
+} from "../../../records/timing/record.js";
 import type { Accepted } from "../../../records/timing/accept.js";
+import { intervalOf, trimmedEstimate } from "../../../shared/statistics/margin.js";
+import { roundLogRatio } from "../../../shared/statistics/quads.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { formatValue, type Format } from "../../format.js";
 
@@ -64,13 +71,34 @@ export function measuredRows(
 export function rank(row: MeasureRow): number {
   if (stateOf(row) === "wrong") return Infinity;
   if (row.verdict.state === "behaviour-changed") return 1e300;
-  const { delta, floor } = row.verdict;
+  const [{ delta }, { floor }] = [estimateOf(row), row.verdict];
   return delta === null ? -Infinity : delta / Math.log1p(Math.max(floor, 1e-4));
 }
 
 /** Those that were timed; the others are exact metrics, which are told apart from speed. */
 export function timedRows(rows: readonly Measured[]): readonly Measured[] {
   return rows.filter(({ row }) => row.kind === "wall");
+}
+
+/** Those with a verdict on speed: by time, or by counts alone. */
+export function judgedRows(rows: readonly Measured[]): readonly Measured[] {
+  return rows.filter(({ row }) => row.kind === "wall" || row.kind === "count");
+}
+
+/** false for a row in which counting found nothing, and which has no time. Short tables leave it out. */
+export function isNotable({ row }: Measured): boolean {
+  return row.work?.isEqual !== true || row.rounds.length > 0 || row.bench !== undefined;
+}
+
+/** Change and interval of a row. Before its first verdict they come from the rounds so far. */
+export function estimateOf(row: MeasureRow): Pick<Verdict, "delta" | "ci95"> {
+  const { verdict, kind, status, rounds } = row;
+  const isOpen = kind === "wall" && status === "measured" && verdict.state === "inconclusive";
+  if (verdict.delta !== null || !isOpen) return verdict;
+  const ratios = rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
+  if (ratios.length < 2) return { delta: ratios[0] ?? null, ci95: null };
+  const estimate = trimmedEstimate(ratios);
+  return { delta: estimate.mean, ci95: [...intervalOf(estimate)] };
 }
 
 /** Whether rows were timed and none of them got a verdict that compares base and head. */

@@ -6,6 +6,7 @@ import { tableOf, type Cell, type Table, withShort } from "../../table.js";
 import { fileName } from "./listings.js";
 import {
   changeText,
+  estimateOf,
   formatOf,
   intervalText,
   isSteady,
@@ -15,6 +16,7 @@ import {
   type Measured,
   type RowState,
 } from "./rows.js";
+import { workText } from "./work.js";
 
 const timeText = ({ row }: Measured, side: "base" | "head"): string =>
   formatValue(sideTime(row, side), formatOf(row));
@@ -24,8 +26,9 @@ const CELLS: readonly Cell<Measured>[] = [
   ["Row", ({ name }) => name],
   ["Base", (measured) => timeText(measured, "base")],
   ["Head", (measured) => timeText(measured, "head")],
-  ["Change", ({ row }) => changeText(row.verdict.delta)],
-  ["95 % interval", ({ row }) => intervalText(row.verdict.ci95)],
+  ["Work", workText],
+  ["Change", ({ row }) => changeText(estimateOf(row).delta)],
+  ["95 % interval", ({ row }) => intervalText(estimateOf(row).ci95)],
   ["Finds", ({ row }) => findsText(row.verdict)],
   ["Verdict", verdictText, "text"],
   ["Floor", ({ row }) => `±${formatValue(row.verdict.floor, "percent")}`],
@@ -48,23 +51,52 @@ function findsText({ detectable }: Verdict): string {
 
 /** "▲ regressed, accepted", "? inconclusive: budget", "✗ failed: its process ended". */
 function verdictText({ row, isAccepted }: Measured): string {
-  const { status, note, verdict } = row;
+  const { status, note, verdict, bench } = row;
   const reason = verdict.note ?? note;
   const word = status === "measured" ? STATE_WORDS[stateOf(row)] : `✗ ${status}`;
-  return `${word}${isAccepted ? ", accepted" : ""}${reason === null ? "" : `: ${reason}`}`;
+  const marks = [
+    isAccepted && "accepted",
+    bench?.renamedFrom !== undefined && "renamed",
+    bench?.differs !== undefined && "bench differs",
+  ].filter((mark) => mark !== false);
+  return `${[word, ...marks].join(", ")}${reason === null ? "" : `: ${reason}`}`;
 }
 
 export function verdictTable(rows: readonly Measured[]): Table {
   const table: Table = tableOf(
     "Every row, the slowest in units of its floor first: time of one call, change with its 95 % interval, the change that would have been found with 80 % power, one-sided p-values",
     rows,
-    CELLS,
+    CELLS.filter(([title]) => title !== "Work" || isCounted(rows)),
   );
   return withShort(table, {
     Row: "Row",
     Change: "Change",
     "95 % interval": "95 % interval",
-    Finds: "Finds",
+    ...(isCounted(rows) ? { Work: "Work" } : { Finds: "Finds" }),
+    Verdict: { title: "Verdict", upTo: ":" },
+  });
+}
+
+export function isCounted(rows: readonly Measured[]): boolean {
+  return rows.some(({ row }) => row.work !== undefined);
+}
+
+/** Rows of `--count`. */
+export function countTable(rows: readonly Measured[]): Table {
+  const table = tableOf(
+    "Counted work of every row, the largest growth first: steps of one call",
+    rows,
+    [
+      ...cellsOf("Row"),
+      ["Base steps", ({ row }) => formatValue(row.work?.base, "count")],
+      ["Head steps", ({ row }) => formatValue(row.work?.head, "count")],
+      ...cellsOf("Work", "Verdict"),
+    ],
+  );
+  return withShort(table, {
+    Row: "Row",
+    "Head steps": "Steps",
+    Work: "Work",
     Verdict: { title: "Verdict", upTo: ":" },
   });
 }

@@ -15,7 +15,8 @@ import type {
   Verdict,
 } from "../../../records/timing/record.js";
 import type { Accepted } from "../../../records/timing/accept.js";
-import { canaryWords, decidingWords } from "./answer.js";
+import { canaryWords } from "./answer.js";
+import { decidingWords } from "./deciding.js";
 import { COMMENT_CHARS_MAX, renderMeasureComment } from "./comment.js";
 import { forestCharts } from "./forest.js";
 import { packRaw } from "./pack.js";
@@ -190,15 +191,16 @@ describe("a report", () => {
       )[0];
     // 8 rounds with an error of 0.4 % need 8 (2.5 x 0.4 / 1)^2 = 8 rounds at a distance of 1 %.
     expect(way({ standardError: 0.0039 }, { standardError: 0.0042 })).toBe(
-      "To decide 2 rows: about 10 rounds (--rounds 10).",
+      "To decide 2 rows: --rounds 10 --budget 1m.",
     );
-    expect(way({ standardError: 0.0109 })).toContain("about 60 rounds");
+    expect(way({ standardError: 0.0109 })).toContain("--rounds 60 ");
     expect(way({ delta: Math.log1p(0.02), floor: 0.02, standardError: 0.0000799 })).toContain(
-      "about 32 rounds",
+      "--rounds 32 ",
     );
-    for (const text of [way({ standardError: 0.011 }), way({ look: 0 }, { note: "unstable" })])
+    for (const text of [way({ standardError: 0.011 }), way({ note: "unstable" })])
       expect(text).toContain("a quieter machine");
-    expect(way({}, { look: 0 })).toContain("more time");
+    const early = { look: 0, rounds: 1, delta: null, standardError: null };
+    expect(way(early)).toContain("--rounds 8 ");
     const ten = Math.log(10);
     expect(
       [intervalText([-ten, ten]), intervalText([-2.31, 0]), intervalText([0, 2.31])].map(

@@ -1,0 +1,77 @@
+/** `hearsay bench --profile`: after the times, a profile of each task or arm, with a page of its own. */
+import { join, relative, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { artifact, packageRoot } from "../../shared/artifacts.js";
+import type { ArmSource } from "../../gate/messages.js";
+import { profileContent } from "../../report/documents/timing/profiles.js";
+import { printable } from "../../report/escape.js";
+import { renderBlocks } from "../../report/formats/terminal.js";
+import type { Context } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+import { EXIT } from "../terminal/exit.js";
+import { chosenIds, type BenchFlags } from "./benches.js";
+
+/** @param wanted a user's file, or a filter of kernels @returns the result of the timing, with the profiles */
+export async function withProfiles(
+  timed: Result,
+  wanted: { readonly file: string } | { readonly filter: string },
+  flags: BenchFlags,
+  context: Context,
+): Promise<Result> {
+  if (timed.exit === EXIT.interrupted || timed.exit instanceof Error) return timed;
+  const sources =
+    "file" in wanted ? await tasksOf(wanted.file, context) : await kernelsOf(wanted.filter, flags);
+  const arms = sources.map((source) => ({ name: `${source.bench}/${source.arm}`, source }));
+  const { profileArms } = await context.sampler();
+  const folder = join(flags.out, `profile-${context.newId()}`);
+  const { found, isInterrupted } = await context.watch(async ({ progress, signal }) => {
+    const onArm = (name: string, done: number): void =>
+      progress.step(`profiling ${name}`, done, arms.length);
+    return {
+      found: await profileArms(arms, { folder, signal, onArm }),
+      isInterrupted: signal.aborted,
+    };
+  });
+  const profiles = found.flatMap((one, at) => {
+    const { name } = arms[at]!;
+    if (typeof one !== "string") {
+      const functions = one.functions.map((each) => ({ ...each, ns: [each.ns] }));
+      return [{ name, sides: ["Time"], functions, files: [one.file] }];
+    }
+    if (!isInterrupted) context.note(printable(`  ${name} has no profile: ${one}`));
+    return [];
+  });
+  const exit = isInterrupted ? { exit: EXIT.interrupted } : {};
+  if (profiles.length === 0) return { ...timed, ...exit };
+  const content = profileContent(profiles);
+  const page = {
+    file: `${folder}.html`,
+    content: () => content,
+    createdAt: context.now().toISOString(),
+  };
+  return {
+    ...timed,
+    ...exit,
+    pages: [...(timed.pages ?? []), page],
+    summary: async () =>
+      `${(await timed.summary?.()) ?? ""}\n\n${renderBlocks(content.terminal!(), context.stdout)}`,
+  };
+}
+
+async function tasksOf(file: string, { sampler }: Context): Promise<ArmSource[]> {
+  const root = process.cwd();
+  const suite = relative(root, resolve(file));
+  const benches = await (await sampler()).declaredSuites(root, root, [suite], () => undefined);
+  return benches.flatMap(({ id, arms, suites }) =>
+    arms.map((arm) => ({ root, suite: suites.head, bench: id, arm, smallest: false })),
+  );
+}
+
+async function kernelsOf(filter: string, { quick }: BenchFlags): Promise<ArmSource[]> {
+  const url = pathToFileURL(artifact("bench", "kernels.js")).href;
+  const { kernelBenches } = (await import(url)) as { kernelBenches: readonly { id: string }[] };
+  const ids = kernelBenches.map(({ id }) => id);
+  return chosenIds(filter, ids).flatMap((bench) =>
+    ["wasm", "ts"].map((arm) => ({ root: packageRoot, bench, arm, smallest: quick === true })),
+  );
+}

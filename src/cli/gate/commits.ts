@@ -1,0 +1,119 @@
+/** Commits are built in folders of their own, measured, and removed. */
+import { InputError, Interrupted } from "../../shared/errors.js";
+import type { MeasureHeader } from "../../records/timing/record.js";
+import type { Checkout } from "../../gate/checkout.js";
+import { LoadFailure } from "../../gate/suites/list.js";
+import { printable } from "../../report/escape.js";
+import type { Context } from "../frame/context.js";
+import { checkMeasure, measureSides, type Kept, type MeasureFlags } from "./measure.js";
+
+type Purpose = Exclude<MeasureHeader["purpose"], "compare">;
+
+export interface Builds {
+  /** All at once. @throws BuildFailure */
+  readonly build: (commits: readonly string[]) => Promise<readonly Checkout[]>;
+  /** @param start reading of the clock from which the budget counts */
+  readonly measure: (
+    purpose: Purpose,
+    sides: readonly [base: Checkout, head: Checkout],
+    flags: MeasureFlags,
+    start: number,
+  ) => Promise<Kept>;
+  /** Removes a folder before the others. */
+  readonly remove: (checkout: Checkout) => Promise<void>;
+}
+
+/** Builds two commits and measures them. Building is part of the budget. */
+export function runCommits(
+  purpose: Purpose,
+  commits: readonly [string, string],
+  flags: MeasureFlags,
+  context: Context,
+): Promise<Kept> {
+  return withBuilds(flags, context, async ({ build, measure }) => {
+    const start = context.clock();
+    const [base, head] = await build(commits);
+    return measure(purpose, [base!, head!], flags, start);
+  });
+}
+
+/** All folders are removed when `work` ends, also after Ctrl-C. */
+export async function withBuilds<T>(
+  flags: MeasureFlags,
+  context: Context,
+  work: (builds: Builds) => Promise<T>,
+): Promise<T> {
+  checkMeasure(flags);
+  if (flags.build !== undefined && flags.suite === undefined) {
+    throw new InputError("--build can only be used with --suite");
+  }
+  const built = new Set<Checkout>();
+  // Until the folders are gone again: while rows are measured, the run itself listens as well.
+  const { signal, release } = context.catchInterrupt(() => undefined);
+  const remove = async (checkout: Checkout): Promise<void> => {
+    built.delete(checkout);
+    await checkout.remove();
+  };
+  try {
+    return await work({
+      build: (commits) => buildAll(commits, built, flags, [context, signal]),
+      measure: (purpose, sides, own, start) =>
+        measureBuilt(purpose, sides, own, [context, signal, start]),
+      remove,
+    });
+  } catch (error) {
+    if (error !== signal.reason) throw error;
+    throw new Interrupted("stopped before anything was measured");
+  } finally {
+    for (const checkout of built) await remove(checkout);
+    release();
+  }
+}
+
+/** @param built gets each folder that was made, also when another commit fails */
+async function buildAll(
+  commits: readonly string[],
+  built: Set<Checkout>,
+  { suite, build }: MeasureFlags,
+  [context, signal]: readonly [Context, AbortSignal],
+): Promise<readonly Checkout[]> {
+  const recipe = suite === undefined ? {} : { build: build ?? null };
+  context.note(`  building ${commits.map((commit) => commit.slice(0, 12)).join(" and ")}`);
+  const { buildCommit } = await context.git();
+  const start = context.clock();
+  const tries = await Promise.allSettled(
+    commits.map((commit) => buildCommit(process.cwd(), commit, recipe, signal)),
+  );
+  const checkouts = tries.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
+  for (const checkout of checkouts) built.add(checkout);
+  for (const one of tries) if (one.status === "rejected") throw one.reason;
+  signal.throwIfAborted();
+  const seconds = Math.floor((context.clock() - start) / 1000);
+  if (seconds >= 5) context.note(`  built in ${seconds} s`);
+  for (const path of new Set(checkouts.flatMap(({ emptySubmodules = [] }) => emptySubmodules))) {
+    const advice = 'run "git submodule update --init --recursive"';
+    context.stderr.write(`  submodule ${printable(path)} stays empty: ${advice}\n`);
+  }
+  return checkouts;
+}
+
+async function measureBuilt(
+  purpose: Purpose,
+  [base, head]: readonly [Checkout, Checkout],
+  flags: MeasureFlags,
+  [context, signal, start]: readonly [Context, AbortSignal, number],
+): Promise<Kept> {
+  const sides = {
+    base: { root: base.root, arm: null, commit: base.commit },
+    head: { root: head.root, arm: null, commit: head.commit },
+  };
+  try {
+    return await measureSides(purpose, sides, flags, context, { signal, start });
+  } catch (error) {
+    const isUnbuilt = flags.suite !== undefined && flags.build === undefined;
+    if (!(error instanceof LoadFailure && isUnbuilt)) throw error;
+    throw new LoadFailure(
+      `${error.message}; if it has to be built, say how: --build "npm run build"`,
+    );
+  }
+}

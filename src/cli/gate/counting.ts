@@ -1,0 +1,76 @@
+/** The count that comes before timing, and the rows of `--count`. */
+import { Interrupted } from "../../shared/errors.js";
+import type { MeasureRow } from "../../records/timing/record.js";
+import { WORK_METRIC, WORK_UNIT } from "../../records/timing/work.js";
+import { changedBenchParts } from "../../gate/bench-forms.js";
+import type { Counted } from "../../gate/count/pair.js";
+import { emptyRow, type Target } from "../../gate/session.js";
+import { plainVerdict } from "../../gate/verdicts.js";
+import type { Context } from "../frame/context.js";
+
+export interface CountingPlan {
+  /** true: nothing will be timed. */
+  readonly isOnly: boolean;
+  readonly budgetMs: number | null;
+}
+
+/** Share of the budget after which rows that have no count yet are timed without one. */
+const COUNT_SHARE = 0.6;
+
+/** @returns the targets with what counting found */
+export async function withCounts(
+  targets: readonly Target[],
+  { isOnly, budgetMs }: CountingPlan,
+  context: Context,
+): Promise<readonly Target[]> {
+  const open = targets.filter(({ known }) => known?.status === undefined);
+  if (open.length === 0) return targets;
+  const { countTargets } = await context.sampler();
+  const counted = await context.watch(async ({ progress, signal }) => {
+    const ms = budgetMs === null ? null : budgetMs * (isOnly ? 1 : COUNT_SHARE);
+    const ends = ms === null ? [] : [AbortSignal.timeout(Math.ceil(ms))];
+    let done = 0;
+    const found = await countTargets({
+      targets: open,
+      signal: AbortSignal.any([signal, ...ends]),
+      onRow: (id) => progress.step(`counting ${id}`, done++, open.length),
+    });
+    if (signal.aborted) throw new Interrupted("stopped before anything was measured");
+    return found;
+  });
+  return targets.map((target) => {
+    const found = counted.get(target.id);
+    // The first round of a row that could not be counted shows what is wrong with it.
+    if (found === undefined || (!isOnly && found.status !== "measured")) return target;
+    return { ...target, known: knownOf(target, found, isOnly) };
+  });
+}
+
+function knownOf(target: Target, counted: Counted, isOnly: boolean): NonNullable<Target["known"]> {
+  const { known } = target;
+  if (counted.status !== "measured") return { ...known, ...counted };
+  const { work, digests, files } = counted;
+  if (digests.base !== digests.head) {
+    const note = `results differ: ${digests.base} and ${digests.head}`;
+    return isOnly ? { ...known, digests, status: "incorrect", note } : { ...known };
+  }
+  const differs = known?.bench?.differs ?? changedBenchParts(target, files);
+  const bench = differs.length === 0 ? {} : { bench: { ...known?.bench, differs } };
+  return { ...known, ...bench, work, digests, size: work.size };
+}
+
+/** The row of a target that is judged by its counts alone. */
+export function countRow(target: Target): MeasureRow {
+  const empty = emptyRow(target);
+  const { work, status, note } = empty;
+  const isExact = work?.isRepeatable === true && work.uncounted === null;
+  const row: MeasureRow = {
+    ...empty,
+    kind: "count",
+    metric: WORK_METRIC,
+    unit: WORK_UNIT,
+    note: status === "measured" && work === undefined ? "the budget ended before its count" : note,
+    exact: isExact ? { base: work.base, head: work.head } : null,
+  };
+  return { ...row, verdict: plainVerdict(row) };
+}

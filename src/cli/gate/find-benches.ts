@@ -1,0 +1,34 @@
+/** What the commands that build commits measure when `--suite` names nothing. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { InputError } from "../../shared/errors.js";
+import { WORKING_TREE } from "../../records/timing/record.js";
+import { BEHAVIOUR_PREFIX, ownProtocols } from "../../gate/behaviour.js";
+import { printable } from "../../report/escape.js";
+import type { Context } from "../frame/context.js";
+import type { MeasureFlags } from "./measure.js";
+
+/** Adds to the flags what another repository than that of hearsay has: its protocols, or its bench files. */
+export async function withBenches<Flags extends MeasureFlags>(
+  flags: Flags,
+  head: string,
+  context: Context,
+): Promise<Flags> {
+  const { suite, only, build } = flags;
+  if (suite !== undefined || existsSync(join("tools", "build", "build.mjs"))) return flags;
+  const protocols = { ...flags, suite: [], only: only || BEHAVIOUR_PREFIX };
+  if (ownProtocols(process.cwd()).length > 0) return protocols;
+  const { benchFiles } = await context.git();
+  const found = await benchFiles(process.cwd(), head);
+  // What a build makes is there only after it.
+  if (found.length === 0 && build !== undefined) return protocols;
+  if (found.length === 0) {
+    const where = head === WORKING_TREE ? "the working tree" : `commit ${head.slice(0, 12)}`;
+    throw new InputError(
+      `${where} has no file like *.bench.ts: name your benches with --suite FILE, and how they are built with --build "npm run build"`,
+    );
+  }
+  const others = found.length === 1 ? "" : ` and ${found.length - 1} more`;
+  context.note(`  benches: ${printable(found[0]!)}${others}`);
+  return { ...flags, suite: found };
+}

@@ -1,0 +1,58 @@
+/** `gate --profile`: profiles of base and head for the rows that changed most. */
+import type { MeasureRow } from "../../records/timing/record.js";
+import { isSameWork, workDelta } from "../../records/timing/work.js";
+import { sideBySide } from "../../gate/profile/files.js";
+import type { Target } from "../../gate/session.js";
+import { printable } from "../../report/escape.js";
+import type { Context, Watched } from "../frame/context.js";
+
+/** Each takes about two seconds. */
+const ROWS_MAX = 8;
+
+/** @param folder for the .cpuprofile files @returns the rows, some of them with a profile */
+export async function withProfiles(
+  rows: readonly MeasureRow[],
+  targets: readonly Target[],
+  folder: string,
+  [context, { progress, signal }]: readonly [Context, Watched],
+): Promise<readonly MeasureRow[]> {
+  const byId = new Map(targets.map((target) => [target.id, target]));
+  const own = rows.filter(
+    ({ id, metric, status }) =>
+      byId.has(id) && status === "measured" && ["wall", "work"].includes(metric),
+  );
+  const changed = own.filter(({ work }) => !isSameWork(work));
+  const chosen = (changed.length > 0 ? changed : own)
+    .toSorted((a, b) => weightOf(b) - weightOf(a))
+    .slice(0, ROWS_MAX);
+  const arms = chosen.flatMap(({ id }) =>
+    (["base", "head"] as const).map((side) => ({
+      name: `${id}.${side}`,
+      source: byId.get(id)![side],
+    })),
+  );
+  const { profileArms } = await context.sampler();
+  const found = await profileArms(arms, {
+    folder,
+    signal,
+    onArm: (name, done) => progress.step(`profiling ${name}`, done, arms.length),
+  });
+  return rows.map((row) => {
+    const at = chosen.indexOf(row);
+    if (at < 0) return row;
+    const [base, head] = [found[2 * at]!, found[2 * at + 1]!];
+    if (typeof base !== "string" && typeof head !== "string") {
+      return { ...row, profile: sideBySide(base, head) };
+    }
+    const reason = [head, base].find((each) => typeof each === "string");
+    if (!signal.aborted) progress.note(printable(`${row.id} has no profile: ${reason}`));
+    return row;
+  });
+}
+
+/** Slower rows first, then by the change of work, then by the change of time. */
+function weightOf({ verdict, work }: MeasureRow): number {
+  const decided = verdict.state === "regressed" ? 2e6 : verdict.state === "improved" ? 1e6 : 0;
+  const counted = work === undefined ? 0 : (workDelta(work) ?? 0);
+  return decided + 1e3 * Math.abs(counted) + Math.abs(verdict.delta ?? 0);
+}

@@ -1,0 +1,182 @@
+/** `history measure` for many commits: each one that has no record is measured with today's benches. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import type { HistoryStore } from "../../records/history/store.js";
+import type { MeasureRecord } from "../../records/timing/record.js";
+import { isShareable, putFiles } from "../../gate/bench-forms.js";
+import { BuildFailure, SHALLOW_HINT, type Checkout } from "../../gate/checkout.js";
+import { LoadFailure, suiteFiles } from "../../gate/suites/list.js";
+import { printable } from "../../report/escape.js";
+import type { Context } from "../frame/context.js";
+import { withBuilds, type Builds } from "../gate/commits.js";
+import type { Kept, MeasureFlags } from "../gate/measure.js";
+
+export interface PastPlan {
+  /** Oldest first. */
+  readonly commits: readonly string[];
+  /** Left out: the first of the commits that can be measured becomes the reference. */
+  readonly reference: string | undefined;
+}
+
+export interface Past {
+  readonly added: readonly Kept[];
+  /** Commits that had a record. */
+  readonly known: number;
+  readonly skipped: number;
+  readonly isInterrupted: boolean;
+}
+
+/**
+ * @param range "A..B", or the last commit
+ * @returns the commits of the branch itself, oldest first, and A
+ */
+export async function commitsIn(
+  range: string | undefined,
+  last: number | undefined,
+  context: Context,
+): Promise<{ readonly commits: readonly string[]; readonly from: string | undefined }> {
+  const repository = process.cwd();
+  const { commitOf, mainLine, isShallow } = await context.git();
+  const ends = (range ?? "HEAD").split("..");
+  if (ends.length > 2 || ends[1]?.startsWith(".") === true) {
+    throw new InputError(`a range of commits is written A..B, got ${shown(range)}`);
+  }
+  const named = await Promise.all(ends.map((end) => commitOf(repository, end || "HEAD")));
+  const [tip, from] = named.reverse();
+  const count = last ?? (from === undefined ? 1 : undefined);
+  const commits = await mainLine(repository, { tip: tip!, from, count });
+  if (commits.length === 0) throw new InputError(`${shown(range)} contains no commit`);
+  if (from === undefined && commits.length < count! && (await isShallow(repository))) {
+    context.stderr.write(
+      `  only ${commits.length} of ${count} commits are here: ${SHALLOW_HINT}\n`,
+    );
+  }
+  return { commits, from };
+}
+
+/** Each record is added when it is complete, so a later run continues where this one ends. */
+export async function measurePast(
+  { commits, reference }: PastPlan,
+  history: HistoryStore,
+  flags: MeasureFlags,
+  context: Context,
+): Promise<Past> {
+  const recorded = await recordedCommits(history, commits, flags.count === true);
+  const wanted = commits.filter((commit) => !recorded.has(commit));
+  const past = { added: [] as Kept[], known: recorded.size, skipped: 0, isInterrupted: false };
+  if (wanted.length === 0) return past;
+  const benches = await todaysBenches(flags);
+  const { subjectOf } = await context.git();
+  const end = context.clock() + (flags.budget ?? Infinity);
+  await withBuilds(flags, context, async (builds) => {
+    let [base] = reference === undefined ? [] : await builds.build([reference]);
+    for (const [at, commit] of wanted.entries()) {
+      const subject = printable(await subjectOf(process.cwd(), commit));
+      context.note(`${at + 1}/${wanted.length} ${subject}`.slice(0, 79));
+      const start = context.clock();
+      const budget =
+        flags.budget === undefined ? {} : { budget: (end - start) / (wanted.length - at) };
+      const step = { builds, benches, start, flags: { ...flags, ...budget } };
+      const found = await measureCommit(base, commit, step);
+      if (typeof found === "string") {
+        past.skipped++;
+        context.stderr.write(`  skipped ${commit.slice(0, 12)}: ${printable(found)}\n`);
+        continue;
+      }
+      past.isInterrupted = found.kept.record.header.status === "partial";
+      if (past.isInterrupted) return;
+      base = found.base;
+      await history.add(found.kept.record);
+      past.added.push(found.kept);
+    }
+  });
+  return past;
+}
+
+/** Counts and times are two kinds of record. A commit may have both. */
+async function recordedCommits(
+  history: HistoryStore,
+  commits: readonly string[],
+  isCount: boolean,
+): Promise<ReadonlySet<string>> {
+  const recorded = new Set<string>();
+  for (const { key, purpose, head } of await history.entries()) {
+    if (!["history", "anchor"].includes(purpose) || !commits.includes(head ?? "")) continue;
+    const { rows } = await history.read(key);
+    const isTimed = rows.some(({ scope }) => scope === "canary");
+    if (isTimed !== isCount) recorded.add(head!);
+  }
+  return recorded;
+}
+
+/** The bench files of the checkout that can run on other commits. */
+async function todaysBenches({
+  suite = [],
+  ownBenches,
+}: MeasureFlags): Promise<Map<string, Buffer>> {
+  const files = new Map<string, Buffer>();
+  for (const file of ownBenches === true ? [] : suiteFiles(process.cwd(), suite)) {
+    const bytes = readFileSync(join(process.cwd(), file));
+    if (await isShareable(process.cwd(), file, bytes)) files.set(file, bytes);
+  }
+  return files;
+}
+
+interface Step {
+  readonly builds: Builds;
+  readonly benches: ReadonlyMap<string, Buffer>;
+  readonly flags: MeasureFlags;
+  readonly start: number;
+}
+
+/** @param reference undefined: the commit is measured against itself @returns a text: why it has no record */
+async function measureCommit(
+  reference: Checkout | undefined,
+  commit: string,
+  step: Step,
+): Promise<{ readonly kept: Kept; readonly base: Checkout } | string> {
+  const built: Checkout[] = [];
+  try {
+    built.push(...(await step.builds.build(reference === undefined ? [commit, commit] : [commit])));
+    const base = reference ?? built[1]!;
+    const kept = await withTodaysBenches([base, built[0]!], step);
+    const problem = problemOf(kept.record);
+    if (problem !== null) return problem;
+    built.length = 1;
+    return { kept, base };
+  } catch (error) {
+    if (error instanceof BuildFailure || error instanceof LoadFailure) return error.message;
+    throw error;
+  } finally {
+    for (const checkout of built) await step.builds.remove(checkout);
+  }
+}
+
+/** A commit on which today's benches cannot be loaded runs its own, where it has some. */
+async function withTodaysBenches(
+  sides: readonly [Checkout, Checkout],
+  { builds, benches, flags, start }: Step,
+): Promise<Kept> {
+  const { root } = sides[1];
+  const putBack = putFiles(root, benches);
+  try {
+    return await builds.measure("history", sides, flags, start);
+  } catch (error) {
+    putBack();
+    const suite = suiteFiles(root, flags.suite ?? []);
+    if (!(error instanceof LoadFailure) || benches.size === 0 || suite.length === 0) throw error;
+    return await builds.measure("history", sides, { ...flags, suite }, start);
+  }
+}
+
+/** A record without any figure would make its commit count as measured. */
+function problemOf({ header, rows }: MeasureRecord): string | null {
+  const own = rows.filter(({ scope }) => scope !== "canary");
+  const hasFigure = own.some(({ exact, verdict }) => exact !== null || verdict.delta !== null);
+  if (hasFigure || header.status === "partial") return null;
+  return own[0] === undefined
+    ? "it has no bench"
+    : (own[0].note ?? own[0].verdict.note ?? own[0].status);
+}

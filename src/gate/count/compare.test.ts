@@ -1,0 +1,82 @@
+import { expect, it } from "vitest";
+import { isSameWork } from "../../records/timing/work.js";
+import { workOf } from "./compare.js";
+import type { FunctionCount, RowCounts } from "./messages.js";
+
+type Brief = readonly [name: string, line: number, code: string, steps: number];
+
+function side(functions: readonly Brief[], changes: Partial<RowCounts> = {}): RowCounts {
+  const counts = functions.map(([name, line, code, steps]): FunctionCount => ({
+    name,
+    file: "a.js",
+    line,
+    offset: line,
+    code,
+    steps,
+    skipped: 0,
+  }));
+  const files = { files: [["a.js", "1"]] as const, unseen: null, uncounted: null };
+  return { functions: counts, ...files, calls: 2, size: 1, digest: null, ...changes };
+}
+
+const base = side([
+  ["f", 1, "F", 100],
+  ["", 2, "A", 10],
+  ["", 3, "B", 20],
+]);
+
+it("follows functions that moved or were renamed, and tells a new one without a name from the others", () => {
+  const head = side([
+    ["", 1, "C", 6],
+    ["", 5, "A", 10],
+    ["", 6, "B", 20],
+    ["g", 9, "F", 100],
+  ]);
+  expect(workOf({ base, head }, { base, head })).toMatchObject({
+    base: 65,
+    head: 68,
+    isEqual: false,
+    isRepeatable: true,
+    functions: [{ name: "", line: 1, base: 0, head: 3, isEdited: false }],
+  });
+});
+
+it("does not take equal sums for equal counts", () => {
+  const head = side([
+    ["f", 1, "G", 110],
+    ["", 2, "A", 10],
+    ["", 3, "B", 10],
+  ]);
+  const work = workOf({ base, head }, { base, head });
+  expect([work.base, work.head, work.isEqual]).toEqual([65, 65, false]);
+  expect(work.functions).toMatchObject([{ name: "f", isEdited: true }, { line: 3 }]);
+});
+
+it("names no function whose count is not repeatable", () => {
+  const [head, again] = [130, 131].map((steps) =>
+    side([
+      ["f", 1, "F", steps],
+      ["", 2, "A", 12],
+    ]),
+  );
+  const work = workOf({ base, head: head! }, { base, head: again! });
+  expect([work.isRepeatable, work.functions.map(({ line }) => line)]).toEqual([false, [2, 3]]);
+});
+
+it.each<[Partial<RowCounts>, boolean]>([
+  [{}, true],
+  [{ files: [["a.js", "2"]] }, false],
+  [{ files: [] }, false],
+  [
+    {
+      files: [
+        ["a.js", "1"],
+        ["b.json", "1"],
+      ],
+    },
+    false,
+  ],
+  [{ unseen: "starts another process" }, false],
+])("equal counts with %j are the same work: %s", (changes, isSame) => {
+  expect(isSameWork(workOf({ base, head: { ...base, ...changes } }, null))).toBe(isSame);
+});

@@ -1,0 +1,126 @@
+/** Compares the counts of one row on two sides, function by function. */
+import type { FunctionWork, RowWork } from "../../records/timing/work.js";
+import {
+  functionKey,
+  stepsOf,
+  type Counts,
+  type FunctionCount,
+  type RowCounts,
+} from "./messages.js";
+
+/** A record names this many functions of each kind: with more work, with less, and other edited ones. */
+const FUNCTIONS_MAX = 5;
+const FILES_MAX = 10;
+
+export interface Sides<T> {
+  readonly base: T;
+  readonly head: T;
+}
+
+type Match = Sides<FunctionCount | undefined>;
+
+/** Lines move between commits. So functions are matched by these keys in turn, and in their order within a key. */
+const KEYS: readonly ((one: FunctionCount) => string)[] = [
+  ({ file, name, code }) => `${file} ${name} ${code}`,
+  ({ file, name }) => `${file} ${name}`,
+  // It was renamed, or moved to another file.
+  ({ code }) => code,
+];
+
+/** @param again the counts of a second process of each side; null: the first two are equal, which shows enough */
+export function workOf(first: Sides<RowCounts>, again: Sides<Counts | null> | null): RowWork {
+  const { base, head } = first;
+  const unsteady = new Set(
+    again === null ? [] : [...unrepeated(base, again.base), ...unrepeated(head, again.head)],
+  );
+  const isSteady = (one: FunctionCount | undefined): boolean =>
+    one === undefined || !unsteady.has(functionKey(one));
+  const functions = matches(first)
+    .filter((match) => isSteady(match.base) && isSteady(match.head))
+    .map((match) => functionWork(match, head.calls));
+  const changedFiles = changedFilesOf(first);
+  return {
+    size: head.size,
+    calls: head.calls,
+    base: stepsOf(base) / base.calls,
+    head: stepsOf(head) / head.calls,
+    isEqual: haveEqualCounts(first),
+    isRepeatable: unsteady.size === 0,
+    changedFileCount: changedFiles.length,
+    changedFiles: changedFiles.slice(0, FILES_MAX),
+    unseen: head.unseen ?? base.unseen,
+    uncounted: head.uncounted ?? base.uncounted,
+    functions: mostChanged(functions),
+  };
+}
+
+export function haveEqualCounts(sides: Sides<Counts>): boolean {
+  return matches(sides).every(({ base, head }) => base?.steps === head?.steps);
+}
+
+/** Files of the repository come before those of packages. */
+export function changedFilesOf({ base, head }: Sides<Counts>): string[] {
+  const only = (side: Counts, other: Counts): string[] => {
+    const known = new Set(other.files.map((file) => file.join()));
+    return side.files.filter((file) => !known.has(file.join())).map(([name]) => name);
+  };
+  const rank = (name: string): number => Number(/^\(|node_modules\//.test(name));
+  return [...new Set([...only(head, base), ...only(base, head)])]
+    .sort()
+    .sort((a, b) => rank(a) - rank(b));
+}
+
+function matches(sides: Sides<Counts>): Match[] {
+  const inOrder = ({ functions }: Counts): FunctionCount[] =>
+    functions.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0) || a.offset - b.offset);
+  const found: Match[] = [];
+  let [old, young] = [inOrder(sides.base), inOrder(sides.head)];
+  for (const keyOf of KEYS) {
+    const waiting = Map.groupBy(old, keyOf);
+    const pairs = young.map((head) => ({ base: waiting.get(keyOf(head))?.shift(), head }));
+    found.push(...pairs.filter(({ base }) => base !== undefined));
+    young = pairs.flatMap(({ base, head }) => (base === undefined ? [head] : []));
+    old = [...waiting.values()].flat();
+  }
+  return [
+    ...found,
+    ...old.map((base) => ({ base, head: undefined })),
+    ...young.map((head) => ({ base: undefined, head })),
+  ];
+}
+
+/** Keys of the functions whose counts differ between two processes of one side. */
+function unrepeated(first: Counts, second: Counts | null): string[] {
+  if (second === null) return ["the second count failed"];
+  const [one, other] = [first, second].map(
+    ({ functions }) => new Map(functions.map((each) => [functionKey(each), each.steps])),
+  );
+  return [...one!.keys(), ...other!.keys()].filter((key) => one!.get(key) !== other!.get(key));
+}
+
+function functionWork({ base, head }: Match, calls: number): FunctionWork {
+  const { name, file, line, offset } = (head ?? base)!;
+  const isEdited = base !== undefined && head !== undefined && base.code !== head.code;
+  return {
+    name: name === "" && line === null ? `function ${offset}` : name,
+    file,
+    line,
+    base: (base?.steps ?? 0) / calls,
+    head: (head?.steps ?? 0) / calls,
+    isEdited,
+    hasIdleCode:
+      head !== undefined && head.code !== base?.code && head.skipped > (base?.skipped ?? 0),
+  };
+}
+
+/** An edited function is kept also when the functions that it calls do the additional work. */
+function mostChanged(all: readonly FunctionWork[]): FunctionWork[] {
+  const growth = ({ base, head }: FunctionWork): number => head - base;
+  const sorted = all.toSorted((a, b) => growth(b) - growth(a));
+  const kept = new Set([
+    ...sorted.filter((one) => growth(one) > 0).slice(0, FUNCTIONS_MAX),
+    ...sorted.filter((one) => growth(one) < 0).slice(-FUNCTIONS_MAX),
+    ...sorted.filter(({ isEdited }) => isEdited).slice(0, FUNCTIONS_MAX),
+  ]);
+  return sorted.filter((one) => kept.has(one));
+}

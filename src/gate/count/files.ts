@@ -1,0 +1,163 @@
+/**
+ * Notes each file that this thread loads or reads, with a digest of its bytes. A changed constant or data file can slow
+ * a built-in function without changing a count, so equal counts alone do not prove equal work.
+ */
+import childProcess from "node:child_process";
+import fs from "node:fs";
+import { registerHooks, syncBuiltinESMExports } from "node:module";
+import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { shortDigest } from "./blocks.js";
+import { fileOf, type SideFolder } from "./folder.js";
+import type { Counts } from "./messages.js";
+
+/** Functions of node:fs by what they learn about the path in their first argument. Streams use `open`. */
+const READERS = {
+  content: ["readFile", "open", "openAsBlob", "copyFile", "readdir", "opendir"],
+  presence: ["stat", "lstat", "exists", "access"],
+} as const;
+/** These read files without a call of node:fs that names each of them. */
+const BULK_READERS = ["cp", "glob"];
+const NATIVE_READERS = ["node:sqlite", "node:wasi"];
+
+export class FileLog {
+  readonly #folder: SideFolder;
+  readonly #files = new Map<string, readonly [string, string]>();
+  readonly #paths = new Map<string, string>();
+  readonly #known = new Set<string>();
+  #unseen: string | null = null;
+  #uncounted: string | null = null;
+  #isPaused = false;
+
+  constructor(folder: SideFolder) {
+    this.#folder = folder;
+  }
+
+  /** Replaces the functions of Node that read files or start processes. */
+  watch(): void {
+    const inAllForms = (name: string, note: (path: unknown) => void): void => {
+      for (const owner of [fs, fs.promises]) {
+        for (const form of [name, `${name}Sync`]) before(owner, form, note);
+      }
+    };
+    for (const name of READERS.content) inAllForms(name, (path) => this.note(path));
+    for (const name of READERS.presence) inAllForms(name, (path) => this.note(path, "presence"));
+    for (const name of BULK_READERS) inAllForms(name, () => this.#hide(`calls fs.${name}`));
+    const started = (): void => {
+      this.miss("starts another process");
+    };
+    before(childProcess.ChildProcess.prototype, "spawn", started);
+    for (const name of ["spawnSync", "execSync", "execFileSync"]) {
+      before(childProcess, name, started);
+    }
+    before(process, "dlopen", (_, file) => {
+      this.note(file);
+      this.#hide("loads a native add-on");
+    });
+    before(process, "getBuiltinModule", (name) => this.#noteModule(String(name)));
+    syncBuiltinESMExports();
+    registerHooks({
+      resolve: (specifier, context, next) => {
+        const found = next(specifier, context);
+        this.#noteModule(found.url);
+        return found;
+      },
+    });
+  }
+
+  /** @param path what a program gave to node:fs; descriptors were noted when they were opened */
+  note(path: unknown, what: keyof typeof READERS = "content"): void {
+    if (this.#isPaused) return;
+    const isText = typeof path === "string" || Buffer.isBuffer(path);
+    const isUrl = path instanceof URL && path.protocol === "file:";
+    if (!isText && !isUrl) return;
+    const file = isUrl ? fileURLToPath(path) : resolve(String(path));
+    if (this.#known.has(`${what} ${file}`)) return;
+    this.#known.add(`${what} ${file}`);
+    const name = this.#folder.nameOf(file);
+    if (name === null) return;
+    const digest = this.unnoted(() => digestOf(file, what));
+    if (digest === null) return this.#hide(`reads ${name}, which cannot be compared`);
+    this.add(name, digest);
+    this.#paths.set(digest, file);
+  }
+
+  add(name: string, digest: string): void {
+    this.#files.set(`${name} ${digest}`, [name, digest]);
+  }
+
+  /** The path of a file with these bytes that this thread has read. */
+  pathOf(bytes: Uint8Array): string | undefined {
+    return this.#paths.get(shortDigest(bytes));
+  }
+
+  /** Notes work that cannot be counted. It may also read files. */
+  miss(reason: string): void {
+    this.#hide(reason);
+    this.#uncounted ??= reason;
+  }
+
+  /** For the files that the counter itself reads. */
+  unnoted<T>(work: () => T): T {
+    const wasPaused = this.#isPaused;
+    this.#isPaused = true;
+    try {
+      return work();
+    } finally {
+      this.#isPaused = wasPaused;
+    }
+  }
+
+  /** All files so far, and what was missed since the last call. */
+  take(): Omit<Counts, "functions"> {
+    const uncounted = this.#uncounted;
+    this.#uncounted = null;
+    return { files: [...this.#files.values()], unseen: this.#unseen, uncounted };
+  }
+
+  #noteModule(url: string): void {
+    if (NATIVE_READERS.includes(url)) this.#hide(`uses ${url}`);
+    else this.note(fileOf(url));
+  }
+
+  #hide(reason: string): void {
+    this.#unseen ??= reason;
+  }
+}
+
+/** @returns null: the file cannot be read, or not twice */
+function digestOf(file: string, what: keyof typeof READERS): string | null {
+  try {
+    const stats = fs.statSync(file);
+    if (what === "presence") return stats.isFile() ? `${stats.size} bytes` : "present";
+    if (stats.isDirectory()) return shortDigest(namesIn(file).join("\n"));
+    return stats.isFile() ? shortDigest(fs.readFileSync(file)) : null;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    return code === "ENOENT" || code === "ENOTDIR" ? "absent" : null;
+  }
+}
+
+/** With those of inner folders, because a listing may be recursive. */
+function namesIn(folder: string): string[] {
+  return fs
+    .readdirSync(folder, { withFileTypes: true })
+    .flatMap((entry) => {
+      const isInner = entry.isDirectory() && !["node_modules", ".git"].includes(entry.name);
+      const inner = isInner ? namesIn(join(folder, entry.name)) : [];
+      return [entry.name, ...inner.map((name) => `${entry.name}/${name}`)];
+    })
+    .sort();
+}
+
+/** Calls `note` before each call of a method, where the method exists. */
+function before(owner: object, name: string, note: (...args: unknown[]) => void): void {
+  const methods = owner as Record<string, (...args: unknown[]) => unknown>;
+  if (typeof methods[name] !== "function") return;
+  methods[name] = new Proxy(methods[name], {
+    apply(method, self, args: unknown[]) {
+      note(...args);
+      return Reflect.apply(method, self, args);
+    },
+  });
+}

@@ -1,0 +1,45 @@
+/** Names the files of a side, so that base and head, which lie in two folders, have the same names for them. */
+import { existsSync, realpathSync } from "node:fs";
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+
+export class SideFolder {
+  /** The top folder of the repository. */
+  readonly top: string;
+  /** The same with and without symbolic links. */
+  readonly #tops: readonly string[];
+
+  /** @param root a side's folder, which may be one part of a workspace */
+  constructor(root: string) {
+    this.top = topOf(resolve(root));
+    this.#tops = [realpathSync(this.top), this.top];
+  }
+
+  /** @returns null: the file belongs neither to the repository nor to a package, so both sides share it */
+  nameOf(file: string): string | null {
+    for (const top of this.#tops) {
+      const below = relative(top, file);
+      if (below.split(sep)[0] !== ".." && !isAbsolute(below)) return below.replaceAll(sep, "/");
+    }
+    return /(?<=\/)node_modules\/.*/.exec(resolve(file).replaceAll(sep, "/"))?.[0] ?? null;
+  }
+
+  /** A text without the path of this side. */
+  neutral(text: string): string {
+    const paths = this.#tops.flatMap((top) => [pathToFileURL(top).pathname, top]);
+    return paths.reduce((rest, path) => rest.replaceAll(path, ""), text);
+  }
+}
+
+/** @returns null: the address is no file */
+export function fileOf(url: string): string | null {
+  if (url.startsWith("file:")) return fileURLToPath(url);
+  return isAbsolute(url) ? url : null;
+}
+
+function topOf(root: string): string {
+  for (let folder = root; dirname(folder) !== folder; folder = dirname(folder)) {
+    if (existsSync(join(folder, ".git"))) return folder;
+  }
+  return root;
+}

@@ -1,0 +1,93 @@
+/** What a counting process is asked, and what it answers. */
+import type { ArmSource, SuiteLoader } from "../messages.js";
+
+/** V8 does not count the calls of a function that its optimising compilers have inlined. */
+export const COUNT_FLAGS: readonly string[] = ["--no-opt", "--no-maglev", "--no-flush-bytecode"];
+
+export interface Place {
+  /** "" for a function without a name. */
+  readonly name: string;
+  /** Below the top folder of the repository; the source file where a source map names one. */
+  readonly file: string;
+  /** From 1; null: unknown. */
+  readonly line: number | null;
+}
+
+/** A step is a token of JavaScript in a block that ran, or an instruction of WebAssembly. */
+export interface FunctionCount extends Place {
+  /** Tells functions with the same place apart, within one commit. */
+  readonly offset: number;
+  /** Digest of its code, without comments, layout and names of variables. */
+  readonly code: string;
+  readonly steps: number;
+  /** Size of its blocks that did not run. */
+  readonly skipped: number;
+}
+
+export interface Counts {
+  readonly functions: readonly FunctionCount[];
+  /** Each file that the process has loaded or read so far. A file may have several digests. */
+  readonly files: readonly (readonly [file: string, digest: string])[];
+  /** Why this list of files may be incomplete; null: it is complete. */
+  readonly unseen: string | null;
+  /** Which work of these calls is not in the counts, apart from built-in functions; null: none. */
+  readonly uncounted: string | null;
+}
+
+export interface CountRequest {
+  readonly ask: "count";
+  readonly source: ArmSource;
+  /** A number of calls, or the steps that the calls should take together and a limit of their processor time. */
+  readonly extent: { readonly calls: number } | { readonly steps: number; readonly ms: number };
+}
+
+/** try: runs the arm once, to learn whether the side has it and whether it works there. */
+export type ArmRequest =
+  | CountRequest
+  | { readonly ask: "try"; readonly source: ArmSource }
+  | { readonly ask: "profile"; readonly source: ArmSource; readonly repository: string };
+
+/** isAlone: no other arm follows in this process. */
+export type OpenRequest = ArmRequest & { readonly loader: SuiteLoader; readonly isAlone: boolean };
+export type ChildRequest = OpenRequest | { readonly ask: "close" };
+
+export interface ArmReply {
+  readonly failure?: string;
+  /** null: the side does not declare the arm. */
+  readonly value?: unknown;
+}
+
+export interface RowCounts extends Counts {
+  readonly calls: number;
+  readonly size: number;
+  readonly digest: string | null;
+}
+
+export function stepsOf({ functions }: Pick<Counts, "functions">): number {
+  return functions.reduce((sum, { steps }) => sum + steps, 0);
+}
+
+/** Equal for the same function in all threads and processes of one commit. */
+export function functionKey({ file, line, offset, name, code }: FunctionCount): string {
+  return `${file}:${line}:${offset}:${name}:${code}`;
+}
+
+/** Adds the counts of several threads or periods. */
+export function added(parts: readonly Counts[]): Counts {
+  const functions = new Map<string, FunctionCount>();
+  for (const one of parts.flatMap((part) => part.functions)) {
+    const { steps, skipped } = functions.get(functionKey(one)) ?? { steps: 0, skipped: Infinity };
+    functions.set(functionKey(one), {
+      ...one,
+      steps: steps + one.steps,
+      skipped: Math.min(skipped, one.skipped),
+    });
+  }
+  const files = new Map(parts.flatMap((part) => part.files).map((file) => [file.join(), file]));
+  return {
+    functions: [...functions.values()],
+    files: [...files.values()],
+    unseen: parts.find(({ unseen }) => unseen !== null)?.unseen ?? null,
+    uncounted: parts.find(({ uncounted }) => uncounted !== null)?.uncounted ?? null,
+  };
+}

@@ -1,0 +1,76 @@
+/** The parent's side of a process that counts, tries or profiles several arms of one bench file. Its entry is child.ts. */
+import { suiteLoader } from "../arm-process.js";
+import { AskedProcess, forkChild } from "../asked-process.js";
+import { COUNT_FLAGS, type ArmReply, type ArmRequest, type ChildRequest } from "./messages.js";
+
+export type Outcome<Value> =
+  | { readonly status: "done"; readonly value: Value }
+  | { readonly status: "missing" }
+  | { readonly status: "failed"; readonly reason: string };
+
+/** The time that a bench file gets to clean up. */
+const CLOSE_MS_MAX = 10_000;
+
+/**
+ * Sends the requests one after another. The last outcome comes when the process has ended.
+ * @returns the outcome of each; none is rejected
+ */
+export function inOneProcess<Value>(
+  requests: readonly (ArmRequest | Promise<ArmRequest>)[],
+  signal: AbortSignal,
+): Promise<Outcome<Value>>[] {
+  const child = new Child<Value>(signal);
+  let last: Promise<unknown> = Promise.resolve();
+  return requests.map((pending, at) => {
+    const outcome = last.then(async () => {
+      const request = await pending;
+      const shared = requests.length === 1 ? null : await child.ask(request, false);
+      // A task may come before the last one in its file, or suffer from it. So it gets a process of its own.
+      const isDone = shared?.status === "done";
+      if (!isDone) await child.close();
+      const found = isDone ? shared : await child.ask(request, true);
+      if (!isDone || at === requests.length - 1) await child.close();
+      return found;
+    });
+    last = outcome;
+    return outcome;
+  });
+}
+
+/** Starts a process whenever it is asked and has none. */
+class Child<Value> {
+  readonly #signal: AbortSignal;
+  #process: AskedProcess<ChildRequest, ArmReply> | undefined;
+  readonly #stop = (): void => {
+    this.#signal.removeEventListener("abort", this.#stop);
+    this.#process?.stop();
+    this.#process = undefined;
+  };
+
+  constructor(signal: AbortSignal) {
+    this.#signal = signal;
+  }
+
+  async ask(request: ArmRequest, isAlone: boolean): Promise<Outcome<Value>> {
+    try {
+      this.#signal.throwIfAborted();
+      const loader = await suiteLoader(request.source);
+      this.#signal.throwIfAborted();
+      this.#signal.addEventListener("abort", this.#stop);
+      const flags = ["--expose-gc", ...(request.ask === "count" ? COUNT_FLAGS : [])];
+      this.#process ??= new AskedProcess(forkChild({ file: ["measure", "counter.js"], flags }));
+      const { value } = await this.#process.ask({ ...request, loader, isAlone });
+      return value === null ? { status: "missing" } : { status: "done", value: value as Value };
+    } catch (error) {
+      return { status: "failed", reason: (error as Error).message.split("\n")[0]! };
+    }
+  }
+
+  async close(): Promise<void> {
+    const timer = setTimeout(this.#stop, CLOSE_MS_MAX);
+    // A process that has failed cannot clean up.
+    await this.#process?.ask({ ask: "close" }).catch(() => undefined);
+    clearTimeout(timer);
+    this.#stop();
+  }
+}

@@ -1,0 +1,29 @@
+/** Verdicts from counts: rows that do the same work, and the rows of `--count`. */
+import type { MeasureRow, Verdict } from "../../records/timing/record.js";
+import { isSameWork, workDelta } from "../../records/timing/work.js";
+
+/** true for a row of times that need not be timed. */
+export function isSettled({ kind, status, work }: MeasureRow): boolean {
+  return kind === "wall" && status === "measured" && isSameWork(work);
+}
+
+/** @returns null: counts do not decide this row */
+export function countVerdict(
+  row: MeasureRow,
+): Pick<Verdict, "state" | "note" | "delta" | "reason"> | null {
+  const { kind, status, work, verdict } = row;
+  if (work === undefined || status !== "measured") return null;
+  const delta = kind === "count" ? workDelta(work) : null;
+  if (isSameWork(work)) {
+    return { state: "equivalent", reason: "same-work", note: "the same work", delta };
+  }
+  if (kind !== "count") return null;
+  const open = (note: string) => ({ state: "inconclusive", note, delta }) as const;
+  if (!work.isRepeatable) return open("its counts are not repeatable");
+  if (work.uncounted !== null) return open(`it ${work.uncounted}`);
+  if (delta === null) return open("a side runs only built-in functions");
+  const margin = Math.log1p(verdict.floor);
+  const state = delta > margin ? "regressed" : delta < -margin ? "improved" : "equivalent";
+  const isBlind = state === "equivalent" && work.isEqual && work.changedFileCount > 0;
+  return { state, reason: "counts", note: isBlind ? "equal counts, other files" : null, delta };
+}

@@ -1,0 +1,181 @@
+/** The scripts that V8 has compiled in this thread: their text, and the source file and line of a place in them. */
+import { readFileSync } from "node:fs";
+import type { Debugger, Session } from "node:inspector";
+import { SourceMap, type SourceMapPayload, type SourceMapping } from "node:module";
+import { join, sep } from "node:path";
+import { pathToFileURL } from "node:url";
+import { packageRoot } from "../../shared/artifacts.js";
+import { fileOf, type SideFolder } from "./folder.js";
+import type { Place } from "./messages.js";
+
+/** The file of code from `eval` and `new Function`. */
+export const GENERATED = "(generated code)";
+
+const HARNESS = ["measure", "chunks"].map((name) => join(packageRoot, "dist", name) + sep);
+
+/** true for the code of Node, and for the code that measures. */
+export function isHarness(url: string): boolean {
+  const file = fileOf(url);
+  if (file === null) return url.startsWith("node:") || url.startsWith("hearsay:");
+  return HARNESS.some((folder) => file.startsWith(folder));
+}
+
+/** Within one thread the inspector answers at once. */
+export function post<Result>(session: Session, method: string, params: object = {}): Result {
+  let outcome: { error: Error | null; result: unknown } | undefined;
+  session.post(method, params, (error, result) => (outcome = { error, result }));
+  if (outcome?.error !== null) throw outcome?.error ?? new Error(`${method} got no answer`);
+  return outcome.result as Result;
+}
+
+export class Script {
+  readonly url: string;
+  readonly source: string;
+  readonly #folder: SideFolder;
+  readonly #mapUrl: string;
+  #lineStarts: readonly number[] | undefined;
+  #map: SourceFinder | null | undefined;
+
+  constructor(folder: SideFolder, url: string, source: string) {
+    this.#folder = folder;
+    this.url = url;
+    this.source = source;
+    const at = source.lastIndexOf("//# sourceMappingURL=");
+    this.#mapUrl = at < 0 ? "" : /=(\S*)/.exec(source.slice(at))![1]!;
+  }
+
+  get file(): string {
+    const file = fileOf(this.url);
+    if (file !== null) return this.#folder.nameOf(file) ?? file;
+    return this.url === "" || this.url.startsWith("data:")
+      ? GENERATED
+      : this.#folder.neutral(this.url);
+  }
+
+  /** The text without what depends on the folder of the side. */
+  get neutralSource(): string {
+    return this.#folder.neutral(this.source.replace(this.#mapUrl, ""));
+  }
+
+  /** @param name V8's name of the function that begins at `offset` */
+  placeAt(offset: number, name: string): Place {
+    // A bundler may have changed the name. The source map has the original where the name stands.
+    const keyword = /^(async\s+)?function[\s*]*/.exec(this.source.slice(offset, offset + 40));
+    const isDeclared =
+      name !== "" && this.source.startsWith(name, offset + (keyword?.[0].length ?? 0));
+    const at = offset + (isDeclared ? (keyword?.[0].length ?? 0) : 0);
+    const starts = this.#starts();
+    const line = starts.findLastIndex((start) => start <= at);
+    if (this.#map === undefined) this.#map = sourceFinder(this.#folder, this.#mapUrl, this.url);
+    const found = this.#map?.(line, at - starts[line]!) ?? null;
+    if (found === null) return { name, file: this.file, line: line + 1 };
+    return { ...found, name: (isDeclared && found.name) || name };
+  }
+
+  /** Both from 0. */
+  offsetOf(line: number, column: number): number {
+    return (this.#starts()[line] ?? 0) + column;
+  }
+
+  #starts(): readonly number[] {
+    const breaks = (): number[] => [...this.source.matchAll(/\n/g)].map(({ index }) => index + 1);
+    return (this.#lineStarts ??= [0].concat(breaks()));
+  }
+}
+
+/** Line and column are from 0. The name is "" where the map has none. */
+export type SourceFinder = (line: number, column: number) => Place | null;
+
+/** @returns null: the code at `url` has no source map that can be read */
+export function sourceFinder(folder: SideFolder, mapUrl: string, url: string): SourceFinder | null {
+  if (mapUrl === "") return null;
+  try {
+    const inline = /^data:[^,]*;base64,/.exec(mapUrl)?.[0];
+    const codeUrl = pathToFileURL(fileOf(url) ?? join(folder.top, "code"));
+    const base = inline === undefined ? new URL(mapUrl, codeUrl) : codeUrl;
+    const text =
+      inline === undefined
+        ? readFileSync(base)
+        : Buffer.from(mapUrl.slice(inline.length), "base64");
+    const payload = JSON.parse(text.toString()) as SourceMapPayload;
+    const map = new SourceMap(payload);
+    const root = payload.sourceRoot ? payload.sourceRoot.replace(/\/?$/, "/") : "";
+    return (line, column) => {
+      const entry = map.findEntry(line, column) as Partial<SourceMapping & { name: string }>;
+      if (entry.originalSource === undefined || entry.generatedLine !== line) return null;
+      const source = new URL(root + entry.originalSource, base).href;
+      const file = fileOf(source);
+      return {
+        name: entry.name ?? "",
+        file: file === null ? entry.originalSource : (folder.nameOf(file) ?? file),
+        line: entry.originalLine! + 1,
+      };
+    };
+  } catch {
+    // Packages often name a map that they do not contain. Then places are those of the built file.
+    return null;
+  }
+}
+
+/** Turns the debugger on, which must stay on: turning it off would remove the counters of blocks. */
+export class Scripts {
+  readonly #session: Session;
+  readonly #folder: SideFolder;
+  readonly #parsed = new Map<string, Debugger.ScriptParsedEventDataType>();
+  readonly #scripts = new Map<string, Script>();
+  #fresh: string[] = [];
+  #isPaused: boolean;
+
+  /** @param hasEarlier true: also scripts that were compiled before @param skips by the address of a script */
+  constructor(session: Session, folder: SideFolder, hasEarlier = false, skips = isHarness) {
+    this.#isPaused = !hasEarlier;
+    this.#session = session;
+    this.#folder = folder;
+    session.on("Debugger.scriptParsed", ({ params }) => {
+      if (this.#isPaused || skips(params.url) || params.url.startsWith("wasm:")) return;
+      this.#parsed.set(params.scriptId, params);
+      this.#fresh.push(params.scriptId);
+    });
+    post(session, "Debugger.enable");
+    post(session, "Debugger.setSkipAllPauses", { skip: true });
+    this.#isPaused = false;
+  }
+
+  /** Scripts that `work` compiles belong to the harness. */
+  unnoted<T>(work: () => T): T {
+    this.#isPaused = true;
+    try {
+      return work();
+    } finally {
+      this.#isPaused = false;
+    }
+  }
+
+  /** Scripts that were compiled since the last call. */
+  takeFresh(): readonly Script[] {
+    const fresh = this.#fresh;
+    this.#fresh = [];
+    return fresh.map((id) => this.get(id)!);
+  }
+
+  /** @returns null: it belongs to Node or to the harness */
+  get(scriptId: string): Script | null {
+    const parsed = this.#parsed.get(scriptId);
+    if (parsed === undefined) return null;
+    const script =
+      this.#scripts.get(scriptId) ?? new Script(this.#folder, parsed.url, this.#sourceOf(parsed));
+    this.#scripts.set(scriptId, script);
+    return script;
+  }
+
+  #sourceOf({ scriptId, hash }: Debugger.ScriptParsedEventDataType): string {
+    try {
+      const asked = { scriptId };
+      return post<{ scriptSource: string }>(this.#session, "Debugger.getScriptSource", asked)
+        .scriptSource;
+    } catch {
+      // V8 has collected the script, so it never runs again. Its hash still tells it from others.
+      return hash;
+    }
+  }
+}

@@ -1,0 +1,98 @@
+/** The counter of one thread: blocks of JavaScript, instructions of WebAssembly, and files. */
+import { Session, type Profiler } from "node:inspector";
+import { uniform } from "../random.js";
+import { FunctionText, shortDigest, type Span } from "./blocks.js";
+import { FileLog } from "./files.js";
+import { fileOf, SideFolder } from "./folder.js";
+import type { Counts, FunctionCount, Place } from "./messages.js";
+import { post, Scripts, type Script } from "./scripts.js";
+import { WasmCounts } from "./wasm-counts.js";
+
+interface Known {
+  /** Every function of the script that V8 has reported so far. */
+  readonly spans: Map<string, Span>;
+  readonly read: Map<string, { readonly text: FunctionText; readonly place: Place }>;
+}
+
+export class ThreadCounter {
+  readonly session = new Session();
+  readonly files: FileLog;
+  readonly scripts: Scripts;
+  readonly #wasm: WasmCounts;
+  readonly #known = new WeakMap<Script, Known>();
+  #random = uniform(1);
+
+  /** Code that was compiled before is not counted. @param root folder of the side */
+  constructor(root: string) {
+    const folder = new SideFolder(root);
+    this.session.connect();
+    this.scripts = new Scripts(this.session, folder);
+    this.files = new FileLog(folder);
+    this.#wasm = new WasmCounts(folder, this.files);
+    post(this.session, "Profiler.enable");
+    post(this.session, "Profiler.startPreciseCoverage", { callCount: true, detailed: true });
+    this.files.watch();
+    this.#wasm.watch();
+    // Finalizers run whenever V8 collects, so their work would not be repeatable.
+    Object.assign(FinalizationRegistry.prototype, { register: () => undefined });
+    Object.assign(Math, { random: () => this.#random() });
+  }
+
+  /** Starts the numbers of Math.random again, so that a row does not depend on how many the rows before it took. */
+  reseed(): void {
+    this.#random = uniform(2);
+  }
+
+  /** The counts since the last call. @param isWanted false: they are only reset, which is faster */
+  take(isWanted: boolean): Counts {
+    const { result } = post<Profiler.TakePreciseCoverageReturnType>(
+      this.session,
+      "Profiler.takePreciseCoverage",
+    );
+    for (const script of this.scripts.takeFresh()) {
+      this.files.note(fileOf(script.url));
+      // What runs may differ from the file: vite inserts constants, and text of other files.
+      this.files.add(script.file, shortDigest(script.neutralSource));
+    }
+    const blocks = result.flatMap(({ scriptId, functions }) => {
+      const script = this.scripts.get(scriptId);
+      return script === null ? [] : this.#countsIn(script, functions, isWanted);
+    });
+    const wasm = this.#wasm.take();
+    return { functions: isWanted ? [...blocks, ...wasm] : [], ...this.files.take() };
+  }
+
+  #countsIn(
+    script: Script,
+    functions: readonly Profiler.FunctionCoverage[],
+    isWanted: boolean,
+  ): FunctionCount[] {
+    const known: Known = this.#known.get(script) ?? { spans: new Map(), read: new Map() };
+    this.#known.set(script, known);
+    for (const { ranges } of functions) known.spans.set(keyOf(ranges[0]!), ranges[0]!);
+    const spans = [...known.spans.values()];
+    return functions.flatMap(({ functionName, ranges }) => {
+      if (!isWanted || ranges.every(({ count }) => count === 0)) return [];
+      const whole = ranges[0]!;
+      const { text, place } = known.read.get(keyOf(whole)) ?? {
+        text: new FunctionText(script.source, whole),
+        place: this.files.unnoted(() => script.placeAt(whole.startOffset, functionName)),
+      };
+      known.read.set(keyOf(whole), { text, place });
+      const inner = spans.filter((span) => isInside(span, whole));
+      return [{ ...place, offset: whole.startOffset, ...text.weigh(ranges, inner) }];
+    });
+  }
+}
+
+function keyOf({ startOffset, endOffset }: Span): string {
+  return `${startOffset} ${endOffset}`;
+}
+
+function isInside(inner: Span, outer: Span): boolean {
+  const [before, after] = [
+    inner.startOffset - outer.startOffset,
+    outer.endOffset - inner.endOffset,
+  ];
+  return before >= 0 && after >= 0 && before + after > 0;
+}

@@ -1,0 +1,39 @@
+/** Goes through the tasks of a user's bench file in one process. The file waits at each batch until a later task is wanted. */
+import type { SuiteLoader } from "../messages.js";
+import type { Batch } from "../suites/collector.js";
+import { walkSuite, type SuiteFile } from "../suites/file.js";
+import type { SuiteTask } from "../suites/task.js";
+
+interface Stop {
+  readonly bench: string;
+  readonly batch: Batch;
+  readonly release: () => void;
+}
+
+export class Walk {
+  /** null: the file has ended. */
+  #stop = Promise.withResolvers<Stop | Error | null>();
+
+  constructor(file: SuiteFile, loader: SuiteLoader) {
+    const wait = (bench: string, batch: Batch): Promise<void> =>
+      new Promise((release) => this.#stop.resolve({ bench, batch, release }));
+    walkSuite(file, loader, wait).then(
+      () => this.#stop.resolve(null),
+      (error: unknown) =>
+        this.#stop.resolve(error instanceof Error ? error : new Error(String(error))),
+    );
+  }
+
+  /** @returns null: the rest of the file does not have it, and the file has ended */
+  async find(bench: string | null, name: string | null): Promise<SuiteTask | null> {
+    for (;;) {
+      const stop = await this.#stop.promise;
+      if (stop === null) return null;
+      if (stop instanceof Error) throw stop;
+      const task = stop.batch.tasks.find((one) => one.name === name);
+      if (stop.bench === bench && task !== undefined) return task;
+      this.#stop = Promise.withResolvers();
+      stop.release();
+    }
+  }
+}

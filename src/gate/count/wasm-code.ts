@@ -1,0 +1,151 @@
+/**
+ * Reads the instructions of WebAssembly far enough to know where each ends, and which ones may jump. It follows the
+ * core specification (release 3.0, 5.4), with threads and the earlier form of exceptions.
+ */
+
+export class Cursor {
+  readonly bytes: Uint8Array;
+  at: number;
+
+  constructor(bytes: Uint8Array, at = 0) {
+    this.bytes = bytes;
+    this.at = at;
+  }
+
+  byte(): number {
+    if (this.at >= this.bytes.length) throw new Error("the module ends too early");
+    return this.bytes[this.at++]!;
+  }
+
+  /** LEB128. Signed and very large numbers are only skipped, so their value does not matter. */
+  number(): number {
+    let value = 0;
+    for (let scale = 1; ; scale *= 128) {
+      const byte = this.byte();
+      value += (byte & 127) * scale;
+      if (byte < 128) return value;
+    }
+  }
+
+  numbers(count: number): void {
+    for (let left = count; left > 0; left--) this.number();
+  }
+
+  /** Bytes after their length. */
+  sized(): Uint8Array {
+    const length = this.number();
+    return this.bytes.subarray(this.at, (this.at += length));
+  }
+
+  text(): string {
+    return Buffer.from(this.sized()).toString();
+  }
+
+  /** The type of a value or of a block. References have a second part. */
+  type(): void {
+    const first = this.bytes[this.at];
+    this.numbers(first === 0x63 || first === 0x64 ? 2 : 1);
+  }
+
+  /** Calls `read` for each element of a vector. */
+  each(read: (index: number) => void): void {
+    const count = this.number();
+    for (let index = 0; index < count; index++) read(index);
+  }
+}
+
+/** Instructions that always run together. Only the first can be the target of a jump. */
+export interface Run {
+  readonly at: number;
+  readonly steps: number;
+}
+
+/** nop, block, loop, else, try, catch, end, delegate, catch_all, try_table: no machine code comes from them. */
+const WEIGHTLESS = new Set([0x01, 0x02, 0x03, 0x05, 0x06, 0x07, 0x0b, 0x18, 0x19, 0x1f]);
+/** The next instruction may be skipped, or reached from elsewhere. */
+const ENDS_RUN = new Set([
+  0x00, 0x03, 0x04, 0x05, 0x07, 0x08, 0x09, 0x0a, 0x0b, 0x0c, 0x0d, 0x0e, 0x0f, 0x12, 0x13, 0x15,
+  0x18, 0x19, 0xd5, 0xd6, 0xfb18, 0xfb19,
+]);
+const ONE_NUMBER = new Set([
+  0x07, 0x08, 0x09, 0x0c, 0x0d, 0x10, 0x12, 0x14, 0x15, 0x18, 0x20, 0x21, 0x22, 0x23, 0x24, 0x25,
+  0x26, 0x3f, 0x40, 0x41, 0x42, 0xd0, 0xd2, 0xd5, 0xd6,
+]);
+const BARE = new Set([0x00, 0x01, 0x05, 0x0a, 0x0b, 0x0f, 0x19, 0x1a, 0x1b, 0xd1, 0xd3, 0xd4]);
+/** Numbers after each instruction with the prefix 0xfb (structures and arrays) and 0xfc (memories and tables). */
+const NUMBERS: Readonly<Record<number, string>> = {
+  0xfb: "1122221122211110122211114400000",
+  0xfc: "000000002121212111",
+};
+
+/**
+ * @param body the locals and the instructions of a function
+ * @returns `code` is a hash of the instructions and their constants. Indexes change when a function is added.
+ * @throws Error for an instruction that is not known
+ */
+export function runsOf(body: Uint8Array): { readonly runs: readonly Run[]; readonly code: number } {
+  const cursor = new Cursor(body);
+  cursor.each(() => {
+    cursor.number();
+    cursor.type();
+  });
+  const runs: Run[] = [];
+  let [at, steps, code] = [cursor.at, 0, 0];
+  while (cursor.at < body.length) {
+    const start = cursor.at;
+    const instruction = skipInstruction(cursor);
+    const isConstant = instruction >= 0x41 && instruction <= 0x44;
+    code = Math.imul(code ^ instruction, 0x01000193);
+    for (let index = start; isConstant && index < cursor.at; index++) {
+      code = Math.imul(code ^ body[index]!, 0x01000193);
+    }
+    if (!WEIGHTLESS.has(instruction)) steps++;
+    if (!ENDS_RUN.has(instruction)) continue;
+    if (steps > 0) runs.push({ at, steps });
+    [at, steps] = [cursor.at, 0];
+  }
+  return { runs, code };
+}
+
+/** @returns its opcode, after its prefix where it has one */
+function skipInstruction(cursor: Cursor): number {
+  const opcode = cursor.byte();
+  if (opcode >= 0xfb) return skipPrefixed(cursor, opcode);
+  if (ONE_NUMBER.has(opcode)) cursor.number();
+  else if ((opcode >= 0x45 && opcode <= 0xc4) || BARE.has(opcode)) return opcode;
+  else if (opcode >= 0x28 && opcode <= 0x3e) skipAddress(cursor);
+  else if ((opcode >= 0x02 && opcode <= 0x04) || opcode === 0x06) cursor.type();
+  else if (opcode === 0x43 || opcode === 0x44) cursor.at += opcode === 0x43 ? 4 : 8;
+  else if (opcode === 0x0e) cursor.numbers(cursor.number() + 1);
+  else if (opcode === 0x11 || opcode === 0x13) cursor.numbers(2);
+  else if (opcode === 0x1c) cursor.each(() => cursor.type());
+  else if (opcode === 0x1f) {
+    cursor.type();
+    cursor.each(() => cursor.numbers(cursor.byte() < 2 ? 2 : 1));
+  } else throw new Error(`unknown instruction 0x${opcode.toString(16)}`);
+  return opcode;
+}
+
+function skipPrefixed(cursor: Cursor, prefix: number): number {
+  const opcode = cursor.number();
+  if (prefix === 0xfd) {
+    const hasLane = (opcode >= 21 && opcode <= 34) || (opcode >= 84 && opcode <= 91);
+    if (opcode <= 11 || (opcode >= 84 && opcode <= 93)) skipAddress(cursor);
+    cursor.at += opcode === 12 || opcode === 13 ? 16 : Number(hasLane);
+  } else if (prefix === 0xfe && opcode <= 0x4e) {
+    if (opcode === 3) cursor.byte();
+    else skipAddress(cursor);
+  } else {
+    const count = NUMBERS[prefix]?.[opcode];
+    if (count === undefined) {
+      throw new Error(`unknown instruction 0x${prefix.toString(16)} ${opcode}`);
+    }
+    cursor.numbers(Number(count));
+  }
+  return prefix * (opcode < 256 ? 0x100 : 0x10000) + opcode;
+}
+
+/** Alignment, the memory where the alignment says so, and offset. */
+function skipAddress(cursor: Cursor): void {
+  cursor.numbers((cursor.number() & 0x40) === 0 ? 1 : 2);
+}

@@ -1,0 +1,139 @@
+/** Makes every WebAssembly module that this thread compiles count its instructions, and reads the counts. */
+import { shortDigest } from "./blocks.js";
+import type { FileLog } from "./files.js";
+import type { SideFolder } from "./folder.js";
+import type { FunctionCount } from "./messages.js";
+import { COUNTER_PREFIX, WasmModule } from "./wasm-meter.js";
+import { wasmPlaces } from "./wasm-places.js";
+
+/** A custom section describes the functions. So it goes with a module that is sent to another thread. */
+const SECTION = "hearsay.functions";
+
+type Described = Omit<FunctionCount, "steps">;
+type Callable = (...args: unknown[]) => unknown;
+const { Module, Instance } = WebAssembly;
+
+export class WasmCounts {
+  readonly #folder: SideFolder;
+  readonly #files: FileLog;
+  readonly #metered = new Map<string, Uint8Array>();
+  readonly #described = new WeakMap<WebAssembly.Module, readonly Described[]>();
+  readonly #instances: (readonly [readonly Described[], readonly WebAssembly.Global[]])[] = [];
+  #failure: string | null = null;
+
+  constructor(folder: SideFolder, files: FileLog) {
+    this.#folder = folder;
+    this.#files = files;
+  }
+
+  /** Replaces the functions that compile and instantiate. */
+  watch(): void {
+    const api = WebAssembly as unknown as Record<string, Callable>;
+    const [compile, instantiate] = [api["compile"]!, api["instantiate"]!];
+    const bytesOf = async (response: unknown): Promise<ArrayBuffer> =>
+      (await (response as Promise<Response>)).arrayBuffer();
+    const exportsOf = Module.exports.bind(Module);
+    Module.exports = (module) =>
+      exportsOf(module).filter(({ name }) => !name.startsWith(COUNTER_PREFIX));
+    Object.assign(WebAssembly, {
+      Module: new Proxy(Module, {
+        construct: (real, [bytes, ...rest]: unknown[], target) =>
+          Reflect.construct(real, [this.#meter(bytes), ...rest], target) as object,
+      }),
+      Instance: new Proxy(Instance, {
+        construct: (real, args: [WebAssembly.Module], target) =>
+          this.#keep(args[0], Reflect.construct(real, args, target) as WebAssembly.Instance),
+      }),
+      compile: (bytes: unknown, ...rest: unknown[]) => compile(this.#meter(bytes), ...rest),
+      instantiate: async (source: unknown, ...rest: unknown[]) => {
+        const made = await instantiate(this.#meter(source), ...rest);
+        if (made instanceof Instance) return this.#keep(source as WebAssembly.Module, made);
+        const { module, instance } = made as WebAssembly.WebAssemblyInstantiatedSource;
+        this.#keep(module, instance);
+        return made;
+      },
+      compileStreaming: async (response: unknown, ...rest: unknown[]) =>
+        api["compile"]!(await bytesOf(response), ...rest),
+      instantiateStreaming: async (response: unknown, ...rest: unknown[]) =>
+        api["instantiate"]!(await bytesOf(response), ...rest),
+    });
+  }
+
+  /** The counts since the last call. */
+  take(): FunctionCount[] {
+    // Such a module may run at any time.
+    if (this.#failure !== null) this.#files.miss(this.#failure);
+    const counts: FunctionCount[] = [];
+    for (const [functions, counters] of this.#instances) {
+      for (const [place, counter] of counters.entries()) {
+        const steps = Number(counter.value);
+        if (steps === 0) continue;
+        counter.value = 0n;
+        counts.push({ ...functions[place]!, steps });
+      }
+    }
+    return counts;
+  }
+
+  /** @returns what is no valid module as it is, so that the program gets the usual error */
+  #meter(source: unknown): unknown {
+    const isView = ArrayBuffer.isView(source);
+    if ((!isView && !(source instanceof ArrayBuffer)) || isCalledByNode()) return source;
+    const bytes = isView
+      ? new Uint8Array(source.buffer, source.byteOffset, source.byteLength)
+      : new Uint8Array(source);
+    const digest = shortDigest(bytes);
+    // Its bytes may come from outside the repository, such as the cache of a compiler.
+    if (this.#files.pathOf(bytes) === undefined) this.#files.add("(WebAssembly)", digest);
+    try {
+      const metered = this.#metered.get(digest) ?? this.#rewritten(bytes);
+      this.#metered.set(digest, metered);
+      return metered;
+    } catch (error) {
+      if (WebAssembly.validate(bytes as BufferSource)) {
+        this.#failure = `has WebAssembly that cannot be counted (${(error as Error).message})`;
+      }
+      return source;
+    }
+  }
+
+  #rewritten(bytes: Uint8Array): Uint8Array {
+    const module = new WasmModule(bytes);
+    const path = this.#files.pathOf(bytes);
+    const places = this.#files.unnoted(() => wasmPlaces(this.#folder, module, bytes, path));
+    const metered = module.metered((codes) => {
+      const described = places.map((place, at): Described => {
+        const offset = module.functions[at]!.index;
+        return { ...place, offset, code: String(codes[at]), skipped: 0 };
+      });
+      return [SECTION, JSON.stringify(described)];
+    });
+    const isValid = [bytes, metered].every((each) => WebAssembly.validate(each as BufferSource));
+    if (!isValid) throw new Error("it is not valid with counters");
+    return metered;
+  }
+
+  #keep(module: WebAssembly.Module, instance: WebAssembly.Instance): WebAssembly.Instance {
+    const functions = this.#described.get(module) ?? describedIn(module);
+    this.#described.set(module, functions);
+    if (functions.length === 0) return instance;
+    const all = instance.exports;
+    const counters = functions.map((_, at) => all[COUNTER_PREFIX + at] as WebAssembly.Global);
+    this.#instances.push([functions, counters]);
+    // Glue code may do something for each export.
+    const own = Object.entries(all).filter(([name]) => !name.startsWith(COUNTER_PREFIX));
+    const value = Object.freeze(Object.setPrototypeOf(Object.fromEntries(own), null)) as object;
+    return Object.defineProperty(instance, "exports", { value });
+  }
+}
+
+function describedIn(module: WebAssembly.Module): readonly Described[] {
+  const [section] = Module.customSections(module, SECTION);
+  return section === undefined ? [] : (JSON.parse(Buffer.from(section).toString()) as Described[]);
+}
+
+/** Node has modules of its own, for example to strip types. They count as built-in functions. */
+function isCalledByNode(): boolean {
+  // The first lines are the message, this function, `#meter` and the replacement.
+  return new Error().stack?.split("\n")[4]?.includes("node:internal/deps/") === true;
+}

@@ -1,0 +1,51 @@
+/** Finds name, source file and line of the functions of a WebAssembly module. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { SideFolder } from "./folder.js";
+import type { Place } from "./messages.js";
+import { sourceFinder } from "./scripts.js";
+import { WasmModule } from "./wasm-meter.js";
+
+/**
+ * A function without a name in the module takes that of the same code in NAME.named.wasm, where this file exists.
+ * @param path of the module's file; undefined: its bytes came from elsewhere
+ */
+export function wasmPlaces(
+  folder: SideFolder,
+  module: WasmModule,
+  bytes: Uint8Array,
+  path: string | undefined,
+): readonly Place[] {
+  const file = (path === undefined ? null : folder.nameOf(path)) ?? "(WebAssembly)";
+  const twin = path?.replace(/\.wasm$|$/, ".named.wasm") ?? "";
+  const named = existsSync(twin) ? new WasmModule(readFileSync(twin)).functions : [];
+  const mapped = sourceFinder(folder, module.custom("sourceMappingURL")?.text() ?? "", path ?? "");
+  const sources = new Map<string, string | null>();
+  const sourceOf = (name: string): string | null => {
+    const source = join(folder.top, name);
+    if (!sources.has(name)) {
+      sources.set(name, existsSync(source) ? readFileSync(source, "utf8") : null);
+    }
+    return sources.get(name)!;
+  };
+  return module.functions.map(({ name: own, body }, place) => {
+    const isTwin = named[place] !== undefined && Buffer.compare(named[place].body, body) === 0;
+    const name = isTwin ? named[place]!.name : own;
+    const declared = declaration(name, sourceOf);
+    if (declared !== null) return declared;
+    // The column of a map is the offset in the module. The end of a body belongs to the function itself.
+    const found = mapped?.(0, body.byteOffset - bytes.byteOffset + body.length - 1) ?? null;
+    return found === null ? { name, file, line: null } : { ...found, name };
+  });
+}
+
+/** AssemblyScript calls a function by its file and its name: "assembly/hash/mix", "assembly/list/List#add". */
+function declaration(name: string, sourceOf: (file: string) => string | null): Place | null {
+  const [, path, short, word] = /^([^<]+)\/((?:[^/<]*[#.:])?([\w$]+))/.exec(name) ?? [];
+  const source = path === undefined ? null : sourceOf(`${path}.ts`);
+  if (source === null) return null;
+  const escaped = word!.replaceAll("$", "\\$");
+  const pattern = new RegExp(`function\\s+${escaped}\\b|^[\\w\\s]*\\b${escaped}[(<].*\\{\\s*$`);
+  const line = source.split("\n").findIndex((text) => pattern.test(text));
+  return { name: short!, file: `${path}.ts`, line: line < 0 ? null : line + 1 };
+}

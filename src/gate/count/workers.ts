@@ -1,0 +1,163 @@
+/**
+ * Counts in worker threads. Each worker loads a counter before its own code, and sends its counts to the main thread
+ * when it ends or is asked. The question goes through the inspector, which also reaches a worker in Atomics.wait.
+ */
+import { syncBuiltinESMExports } from "node:module";
+import { setTimeout as sleep } from "node:timers/promises";
+import { getCallSites } from "node:util";
+import threads, { type MessagePort, type WorkerOptions } from "node:worker_threads";
+import { added, stepsOf, type Counts } from "./messages.js";
+import { isHarness, post } from "./scripts.js";
+import { ThreadCounter } from "./thread.js";
+
+const NAME = "hearsay.count";
+const QUESTION = `globalThis[Symbol.for("${NAME}")]?.()\n//# sourceURL=hearsay:question`;
+/** A worker may still be in its last statements when its answer has arrived. So it is asked until it is idle. */
+const QUESTIONS_MAX = 20;
+const ANSWER_MS_MAX = 20_000;
+
+interface Report {
+  readonly threadId: number;
+  /** null: the worker has been created. */
+  readonly counts: Counts | null;
+  readonly isLast: boolean;
+}
+
+function openChannel(): threads.BroadcastChannel {
+  return new threads.BroadcastChannel(NAME).unref();
+}
+
+/** Makes all workers of this thread count. @param entry path of a module that calls `countWorker` */
+function countInWorkers(entry: string, beforeEnd: () => Promise<void>): void {
+  const channel = openChannel();
+  const report = (threadId: number, isLast: boolean): void =>
+    channel.postMessage({ threadId, counts: null, isLast } satisfies Report);
+  threads.Worker = class Worker extends threads.Worker {
+    constructor(file: string | URL, options: WorkerOptions = {}) {
+      const isCounted = !isHarness(getCallSites(2)[1]?.scriptName ?? "");
+      // A worker with `eval` ignores --import.
+      const execArgv = [...(options.execArgv ?? []), "--require", entry];
+      super(file, isCounted ? { ...options, execArgv } : options);
+      if (isCounted) report(this.threadId, false);
+    }
+
+    override async terminate(): Promise<number> {
+      const { threadId } = this;
+      await beforeEnd();
+      if (threads.isMainThread) report(threadId, true);
+      return super.terminate();
+    }
+  };
+  syncBuiltinESMExports();
+}
+
+/** The first thing that a worker runs. */
+export function countWorker(entry: string): void {
+  const counter = new ThreadCounter(threads.getEnvironmentData(NAME) as string);
+  const channel = openChannel();
+  const send = (isLast: boolean): void =>
+    channel.postMessage({
+      threadId: threads.threadId,
+      counts: counter.take(true),
+      isLast,
+    } satisfies Report);
+  Object.assign(globalThis, { [Symbol.for(NAME)]: () => send(false) });
+  process.on("exit", () => send(true));
+  countInWorkers(entry, () => Promise.resolve());
+}
+
+/** The main thread's view of all workers, also of those that workers started. */
+export class WorkerCounts {
+  readonly #counter: ThreadCounter;
+  readonly #channel = openChannel();
+  /** Sessions of the inspector, by thread. */
+  readonly #sessions = new Map<number, string>();
+  readonly #ended = new Set<number>();
+  /** Workers whose last counts have not arrived. */
+  readonly #open = new Set<number>();
+  /** Workers that have not answered the current question. */
+  #waiting = new Set<number>();
+  #counts: Counts[] = [];
+  #hasLost = false;
+  #turn: Promise<void> = Promise.resolve();
+
+  constructor(counter: ThreadCounter, root: string, entry: string) {
+    this.#counter = counter;
+    this.#channel.onmessage = ({ data }) => this.#note(data as Report);
+    const { session } = counter;
+    session.on("NodeWorker.attachedToWorker", ({ params: { sessionId, workerInfo } }) => {
+      this.#sessions.set(Number(workerInfo.workerId), sessionId);
+    });
+    session.on("NodeWorker.detachedFromWorker", ({ params: { sessionId } }) => {
+      for (const [id, each] of this.#sessions) if (each === sessionId) this.#ended.add(id);
+    });
+    post(session, "NodeWorker.enable", { waitForDebuggerOnStart: false });
+    threads.setEnvironmentData(NAME, root);
+    countInWorkers(entry, () => this.#collect());
+  }
+
+  /** The counts of all workers since the last call, and all their files. */
+  async take(): Promise<Counts> {
+    await this.#collect();
+    // A worker that does not answer may run at any time.
+    if (this.#hasLost) this.#counter.files.miss("has a worker thread that gave no counts");
+    const counts = added(this.#counts);
+    this.#counts = [{ ...counts, functions: [], uncounted: null }];
+    return counts;
+  }
+
+  #collect(): Promise<void> {
+    return (this.#turn = this.#turn.then(async () => {
+      this.#receive();
+      for (let asked = 0; asked < QUESTIONS_MAX && this.#open.size > 0; asked++) {
+        const known = this.#counts.length;
+        await this.#askAll();
+        if (asked > 0 && this.#counts.slice(known).every((counts) => stepsOf(counts) === 0)) return;
+      }
+    }));
+  }
+
+  async #askAll(): Promise<void> {
+    const waiting = (this.#waiting = new Set(this.#open));
+    const start = performance.now();
+    // A worker that is still starting does not know the question yet, so it is repeated.
+    for (let pause = 1; waiting.size > 0; pause = Math.min(2 * pause, 50)) {
+      for (const id of waiting) this.#ask(id);
+      await sleep(pause);
+      const isLate = performance.now() - start > ANSWER_MS_MAX;
+      this.#receive();
+      for (const id of waiting) {
+        if (!isLate && !this.#ended.has(id)) continue;
+        this.#hasLost = true;
+        waiting.delete(id);
+        this.#open.delete(id);
+      }
+    }
+  }
+
+  #ask(threadId: number): void {
+    const sessionId = this.#sessions.get(threadId);
+    if (sessionId === undefined || this.#ended.has(threadId)) return;
+    const message = JSON.stringify({
+      id: 1,
+      method: "Runtime.evaluate",
+      params: { expression: QUESTION },
+    });
+    post(this.#counter.session, "NodeWorker.sendMessageToWorker", { sessionId, message });
+  }
+
+  /** Takes the reports that the event loop has not delivered yet. */
+  #receive(): void {
+    const port = this.#channel as unknown as MessagePort;
+    for (let next; (next = threads.receiveMessageOnPort(port)) !== undefined;) {
+      this.#note(next.message as Report);
+    }
+  }
+
+  #note({ threadId, counts, isLast }: Report): void {
+    if (counts !== null) this.#counts.push(counts);
+    if (isLast) this.#open.delete(threadId);
+    if (isLast || counts !== null) this.#waiting.delete(threadId);
+    else this.#open.add(threadId);
+  }
+}

@@ -1,0 +1,119 @@
+/** The child's side of a profile: V8 samples the stack of the main thread while an arm runs as it does when it is timed. */
+import { Session, type Profiler, type Runtime } from "node:inspector";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { fileOf, SideFolder } from "../count/folder.js";
+import type { Place } from "../count/messages.js";
+import { isHarness, post, Scripts } from "../count/scripts.js";
+import type { ReadyArm } from "../count/side.js";
+import { moment, ranShare } from "../waiting.js";
+
+export interface ArmProfile {
+  /** The content of a .cpuprofile file. */
+  readonly profile: Profiler.Profile;
+  /** Nanoseconds of one call of the arm that each function took itself. */
+  readonly functions: readonly (Place & { readonly ns: number })[];
+}
+
+/** About 2,500 samples: a share of 10 % is then known to within 1.2 %. */
+const INTERVAL_US = 200;
+const SAMPLED_MS = 500;
+const WARM_UP_MS = 200;
+const BLOCK_MS = 5;
+
+/** V8's names for samples in which no function ran. */
+const IDLE = new Set(["(root)", "(idle)"]);
+const HARNESS: Place = { name: "(harness)", file: "", line: null };
+
+export interface ProfileSide {
+  readonly root: string;
+  /** Files in the profile get their paths in this folder, because the folder of a side is removed. */
+  readonly repository: string;
+  /** true for the kernels of hearsay, which share their built files with the harness. */
+  readonly isOwn: boolean;
+}
+
+export async function profileArm(
+  arm: ReadyArm,
+  { root, repository, isOwn }: ProfileSide,
+): Promise<ArmProfile> {
+  const session = new Session();
+  session.connect();
+  post(session, "Profiler.enable");
+  post(session, "Profiler.setSamplingInterval", { interval: INTERVAL_US });
+  const loop = arm.newLoop();
+  const block = { calls: 1 };
+  const run = async (ms: number): Promise<number> => {
+    let [calls, spentMs] = [0, 0];
+    while (spentMs < ms) {
+      const start = moment();
+      await loop(arm.run, block.calls);
+      const end = moment();
+      const ranMs = (end.ms - start.ms) * ranShare(start, end);
+      [calls, spentMs] = [calls + block.calls, spentMs + ranMs];
+      if (ranMs < BLOCK_MS) block.calls *= 2;
+    }
+    return (1e6 * spentMs) / calls;
+  };
+  // Only code that V8 optimises while it samples tells which of its inlined functions ran.
+  post(session, "Profiler.start");
+  await run(WARM_UP_MS);
+  post(session, "Profiler.stop");
+  post(session, "Profiler.start");
+  const callNs = await run(SAMPLED_MS);
+  const { profile } = post<Profiler.StopReturnType>(session, "Profiler.stop");
+  // The debugger would slow WebAssembly, so it starts only now.
+  const scripts = new Scripts(
+    session,
+    new SideFolder(root),
+    true,
+    (url) => !isOwn && isHarness(url),
+  );
+  const places = profile.nodes.map(({ callFrame }) => placeOf(callFrame, scripts));
+  session.disconnect();
+  const top = new SideFolder(repository).top;
+  const nodes = profile.nodes.map((node, at) => inSource(node, places[at]!, top));
+  return { profile: { ...profile, nodes }, functions: ownTimes(profile, places, callNs) };
+}
+
+function placeOf(frame: Runtime.CallFrame, scripts: Scripts): Place {
+  const { functionName: name, url, scriptId, lineNumber, columnNumber } = frame;
+  if (url.startsWith("wasm:")) {
+    return { name: name.replace(/^\$/, ""), file: "(WebAssembly)", line: null };
+  }
+  if (url.startsWith("node:")) return { name, file: url, line: null };
+  const script = scripts.get(scriptId);
+  if (url === "" ? /^(loop\d+|keep)$/.test(name) : script === null) return HARNESS;
+  if (script === null) return { name, file: "", line: null };
+  return script.placeAt(script.offsetOf(lineNumber, Math.max(0, columnNumber)), name);
+}
+
+function inSource(node: Profiler.ProfileNode, place: Place, top: string): Profiler.ProfileNode {
+  if (fileOf(node.callFrame.url) === null || place.line === null) return node;
+  const url = pathToFileURL(fileOf(place.file) ?? join(top, place.file)).href;
+  const isMoved = place.line !== node.callFrame.lineNumber + 1;
+  const callFrame = {
+    ...node.callFrame,
+    functionName: place.name,
+    url,
+    lineNumber: place.line - 1,
+  };
+  // Its samples by line are those of the built file.
+  return isMoved ? { ...node, callFrame, positionTicks: [] } : { ...node, callFrame };
+}
+
+/** Counts samples and not their times: a thread that waits for a processor gives no samples. */
+function ownTimes(
+  { nodes }: Profiler.Profile,
+  places: readonly Place[],
+  callNs: number,
+): ArmProfile["functions"] {
+  const sampled = nodes
+    .map(({ hitCount = 0 }, at) => ({ place: places[at]!, hitCount }))
+    .filter(({ place, hitCount }) => hitCount > 0 && !IDLE.has(place.name));
+  const hitsOf = (all: typeof sampled): number => all.reduce((sum, one) => sum + one.hitCount, 0);
+  const hits = hitsOf(sampled);
+  return [...Map.groupBy(sampled, ({ place }) => JSON.stringify(place)).values()]
+    .map((same) => ({ ...same[0]!.place, ns: (callNs * hitsOf(same)) / hits }))
+    .sort((a, b) => b.ns - a.ns);
+}

@@ -1,0 +1,24 @@
+/** Tells whether two builds of this package are the same program. Then their protocols need not run to be compared. */
+import { existsSync, globSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+
+/** What the command line of a build loads or reads. Source maps and the keys of the build's cache do not run. */
+const PATTERNS = [
+  "dist/**/*.{js,wasm}",
+  "src/simulator/network/data/**",
+  "bench/scenarios/**",
+  "package.json",
+  "package-lock.json",
+];
+
+export function areSameBuilds(base: string, head: string): boolean {
+  if (!existsSync(join(head, "dist", "cli", "main.js"))) return false;
+  const [old, young] = [base, head].map((root) =>
+    globSync(PATTERNS, { cwd: root })
+      .filter((file) => statSync(join(root, file)).isFile())
+      .sort(),
+  );
+  const isSame = (file: string, at: number): boolean =>
+    file === old![at] && readFileSync(join(base, file)).equals(readFileSync(join(head, file)));
+  return old!.length === young!.length && young!.every(isSame);
+}

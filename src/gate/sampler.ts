@@ -1,0 +1,18 @@
+/** Everything that runs the code of two sides in other processes. Commands get it from their host, and tests replace it. */
+import { behaviourRows } from "./behaviour.js";
+import { alignBenches } from "./bench-forms.js";
+import { countTargets } from "./count/pair.js";
+import { profileArms } from "./profile/files.js";
+import { measureSession } from "./session.js";
+import { declaredSuites } from "./suites/list.js";
+
+export const SAMPLER = {
+  alignBenches,
+  behaviourRows,
+  countTargets,
+  declaredSuites,
+  measureSession,
+  profileArms,
+} as const;
+
+export type Sampler = typeof SAMPLER;

@@ -1,0 +1,86 @@
+/** What would decide the rows that stayed open: a budget, more rounds, or a quieter machine. */
+import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
+import { trimmedEstimate } from "../../../shared/statistics/margin.js";
+import { roundLogRatio } from "../../../shared/statistics/quads.js";
+import { plural } from "../../format.js";
+import type { Measured } from "./rows.js";
+
+/** A change needs this many rounds, and a slowdown as many again for its confirmation. */
+const ROUNDS_MIN = 8;
+/** Rounds beyond which a quieter machine is the better way. */
+const ROUNDS_WORTH = 60;
+/** Four rounds of each of the four canaries. */
+const CANARY_ROUNDS = 16;
+/** For what a session keeps in reserve, and for a machine that is busier next time. */
+const MARGIN = 1.3;
+const USUAL_ROUND_MS = 1500;
+
+export function decidingWords(rows: readonly Measured[]): string[] {
+  const open = rows.filter(({ row }) => isOpen(row));
+  if (open.length === 0) return [];
+  const isHopeless = ({ row }: Measured): boolean =>
+    row.verdict.note?.startsWith("unstable") === true || roundsFor(row) > ROUNDS_WORTH;
+  const [noisy, near] = [open.filter(isHopeless), open.filter((one) => !isHopeless(one))];
+  const counts = open.some(({ row }) => row.work?.isRepeatable === true) ? ", --count" : "";
+  const sentence = ({ length }: readonly Measured[], way: () => string): string[] =>
+    length === 0 ? [] : [`To decide ${plural(length, "row")}: ${way()}.`];
+  return [
+    ...sentence(near, () =>
+      flagsFor(
+        near[0]!.record,
+        near.map(({ row }) => row),
+      ),
+    ),
+    ...sentence(noisy, () => `a quieter machine (hearsay doctor)${counts}, or longer benches`),
+  ];
+}
+
+function isOpen({ status, verdict }: MeasureRow): boolean {
+  return status === "measured" && verdict.state === "inconclusive";
+}
+
+function ratiosOf({ rounds }: MeasureRow): number[] {
+  return rounds.filter(({ confirms }) => !confirms).map(roundLogRatio);
+}
+
+/** The error falls with the root of the rounds; 2.5 errors from the nearer edge of the floor are enough. */
+function roundsFor(row: MeasureRow): number {
+  const { delta, standardError, floor, rounds, note } = row.verdict;
+  const ratios = ratiosOf(row);
+  const early = ratios.length < 2 ? null : trimmedEstimate(ratios);
+  const [mean, error] = [delta ?? early?.mean, standardError ?? early?.standardError];
+  if (mean === undefined || error === undefined) return ROUNDS_MIN;
+  const distance = Math.max(1e-4, Math.abs(Math.abs(mean) - Math.log1p(floor)));
+  const needed = rounds * ((2.5 * error) / distance) ** 2;
+  // A few rounds tell too little to call a row hopeless.
+  if (rounds < ROUNDS_MIN) return needed > ROUNDS_MIN ? 20 : ROUNDS_MIN;
+  return note === "slower, not confirmed"
+    ? rounds
+    : Math.max(rounds + 2, 2 * Math.ceil(needed / 2));
+}
+
+/** The flags of a new run. It starts from nothing, so it also pays for the builds and the other rows again. */
+function flagsFor({ header, rows }: MeasureRecord, open: readonly MeasureRow[]): string {
+  const most = Math.max(...open.map(roundsFor));
+  const hadBudget = /--budget\b/.test(header.command);
+  const fixesRounds = most > header.looks.at(-1)! || !hadBudget;
+  const timed = rows.filter(
+    (row) =>
+      row.metric === "wall" && row.scope !== "canary" && (row.rounds.length > 0 || isOpen(row)),
+  );
+  const meanMs = (of: readonly MeasureRow[]): number | undefined => {
+    const rounds = of.flatMap((row) => row.rounds);
+    const ms = rounds.reduce((sum, { costMs }) => sum + costMs, 0);
+    return rounds.length === 0 ? undefined : ms / rounds.length;
+  };
+  const usualMs = meanMs(rows) ?? USUAL_ROUND_MS;
+  const rowMs = (row: MeasureRow): number => {
+    const wanted = open.includes(row) ? roundsFor(row) : ratiosOf(row).length;
+    const rounds = fixesRounds ? most : (header.looks.find((look) => look >= wanted) ?? wanted);
+    const isSlower = ratiosOf(row).reduce((sum, ratio) => sum + ratio - row.verdict.floor, 0) > 0;
+    return (1 + rounds + (isSlower ? ROUNDS_MIN : 0)) * (meanMs([row]) ?? usualMs);
+  };
+  const ms = timed.reduce((sum, row) => sum + rowMs(row), CANARY_ROUNDS * usualMs);
+  const minutes = Math.max(1, Math.ceil((MARGIN * ((header.setupMs ?? 0) + ms)) / 60_000));
+  return `${fixesRounds ? `--rounds ${most} ` : ""}--budget ${minutes}m`;
+}

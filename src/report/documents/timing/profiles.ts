@@ -1,0 +1,157 @@
+/** Profiles in a report: where the time of a call goes, function by function, for several sides in one chart. */
+import type { FunctionWork } from "../../../records/timing/work.js";
+import { CHART_ROWS_MAX, type ChartWithTable } from "../../chart.js";
+import {
+  charts,
+  section,
+  table,
+  text,
+  type Block,
+  type PageContent,
+  type Section,
+} from "../../content.js";
+import { formatValue, plural } from "../../format.js";
+import { tableOf, type Cell, type Table } from "../../table.js";
+import { sideTime, type Measured } from "./rows.js";
+import { placeText } from "./work.js";
+
+type Place = Pick<FunctionWork, "name" | "file" | "line">;
+
+export interface ShownProfile {
+  readonly name: string;
+  /** "Base" and "Head", or one name. */
+  readonly sides: readonly string[];
+  /** The longest first, with the nanoseconds of a call on each side. */
+  readonly functions: readonly (Place & { readonly ns: readonly number[] })[];
+  /** Paths of the .cpuprofile files. */
+  readonly files: readonly string[];
+}
+
+/** Functions in a chart, and in the terminal. */
+const CHART_FUNCTIONS = 8;
+const TERMINAL_FUNCTIONS = 4;
+const TERMINAL_PROFILES = 8;
+
+/** Profiles are taken one after the other. So their shares are scaled to the paired times, where the row has these. */
+export function profilesOf(all: readonly Measured[]): readonly ShownProfile[] {
+  return all.flatMap(({ row, name }): ShownProfile[] => {
+    if (row.profile === undefined) return [];
+    const { functions, files } = row.profile;
+    const [base, head] = (["base", "head"] as const).map((side) => {
+      const sampled = functions.reduce((sum, one) => sum + one[side], 0);
+      return sampled === 0 ? 0 : (sideTime(row, side) ?? sampled) / sampled;
+    });
+    return [
+      {
+        name,
+        sides: ["Base", "Head"],
+        functions: functions.map((one) => ({ ...one, ns: [base! * one.base, head! * one.head] })),
+        files: [files.base, files.head],
+      },
+    ];
+  });
+}
+
+function profileTable({ name, sides, functions }: ShownProfile, count = Infinity): Table {
+  type One = ShownProfile["functions"][number];
+  const cells = sides.flatMap((side, at): Cell<One>[] => {
+    const all = functions.reduce((sum, { ns }) => sum + ns[at]!, 0);
+    return [
+      [side, ({ ns }) => formatValue(ns[at], "nanoseconds")],
+      [
+        sides.length === 1 ? "Share" : `${side} share`,
+        ({ ns }) => `${Math.round((100 * ns[at]!) / (all || 1))} %`,
+      ],
+    ];
+  });
+  return tableOf(`${name}: own time of each function in one call`, functions.slice(0, count), [
+    ["Function", placeText],
+    ...cells,
+  ]);
+}
+
+function profileChart(profile: ShownProfile, index: number): ChartWithTable {
+  const { name, sides, functions } = profile;
+  const growth = ({ ns }: ShownProfile["functions"][number]): number => ns.at(-1)! - ns[0]!;
+  const grown = functions.toSorted((a, b) => growth(b) - growth(a))[0];
+  const shown = functions.slice(0, CHART_FUNCTIONS);
+  const summary =
+    grown !== undefined && growth(grown) > 0
+      ? `the time of ${placeText(grown)} grew most, by ${formatValue(growth(grown), "nanoseconds")}`
+      : shown[0] === undefined
+        ? "no function was sampled"
+        : `most time goes to ${placeText(shown[0])}`;
+  return {
+    model: {
+      id: `profile-${index + 1}`,
+      title: name,
+      summary,
+      kind: "dots",
+      x: { label: "own time in one call", format: "nanoseconds", scale: "linear", min: 0 },
+      rows: shown.map((one) => one.name || placeText(one)),
+      series: sides.map((label, at) => ({
+        label,
+        style: at,
+        values: shown.map(({ ns }) => [ns[at]!, ns[at]!, ns[at]!] as const),
+      })),
+    },
+    table: profileTable(profile),
+  };
+}
+
+export function profileSection(
+  profiles: readonly ShownProfile[],
+  firstChart = 0,
+): readonly Section[] {
+  const files = profiles.flatMap(({ name, files: paths }) => paths.map((path) => ({ name, path })));
+  return section(
+    "profiles",
+    ["Profiles", "Time by function"],
+    [
+      text(
+        "V8 sampled the main thread for half a second, in a process of its own. The time of a built-in function belongs to its caller. Samples show where time goes; they decide no verdict.",
+        "lead",
+      ),
+      ...charts("wide", profiles.slice(0, CHART_ROWS_MAX).map(profileChart).slice(firstChart)),
+      ...table(
+        tableOf("Flame graphs: open these files in VS Code or in Chrome's DevTools", files, [
+          ["Row", ({ name }) => name],
+          ["File", ({ path }) => path, "text"],
+        ]),
+      ),
+    ],
+  );
+}
+
+export function profileBlocks(profiles: readonly ShownProfile[]): Block[] {
+  const folder = profiles[0]?.files[0]?.replace(/[^/\\]*$/, "");
+  return [
+    ...profiles
+      .slice(0, TERMINAL_PROFILES)
+      .flatMap((profile) => [
+        text(`${profile.name}: time by function`, "lead"),
+        ...table(profileTable(profile, TERMINAL_FUNCTIONS)),
+      ]),
+    ...(folder === undefined ? [] : [text(`Flame graphs: ${folder}*.cpuprofile`, "lead")]),
+  ];
+}
+
+/** The page of `bench --profile`. @param profiles at least one */
+export function profileContent(profiles: readonly ShownProfile[]): PageContent {
+  const chart = profileChart(profiles[0]!, 0);
+  return {
+    kind: "profile",
+    question: "Which functions take the time?",
+    answer: `In ${profiles[0]!.name}, ${chart.model.summary}.`,
+    notes: [],
+    goals: [],
+    state: "fine",
+    status: `${plural(profiles.length, "profile")}.`,
+    origins: [],
+    chart,
+    sections: profileSection(profiles, 1),
+    terminal: () => profileBlocks(profiles),
+    data: {},
+    client: "client",
+  };
+}

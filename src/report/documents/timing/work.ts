@@ -1,0 +1,194 @@
+/** What counting found, in words and tables: the functions that do more, what counts cannot see, and changed benches. */
+import { isSameWork, workDelta, type FunctionWork } from "../../../records/timing/work.js";
+import { section, table, text, type Section } from "../../content.js";
+import { formatValue, plural } from "../../format.js";
+import { tableOf, type Table } from "../../table.js";
+import { changeText, type Measured } from "./rows.js";
+
+/** A line, and lines below it. */
+export interface Finding {
+  readonly heading: string;
+  readonly lines: readonly string[];
+}
+
+type OfRow = Pick<Measured, "row">;
+
+export const COUNT_LIMITS =
+  "Counts are no times. They do not see the inside of built-in functions, native add-ons, caches, garbage collection or the optimiser.";
+
+/** Rows whose functions the terminal and a comment name, and functions of each. The page has all. */
+const ROWS_MAX = 5;
+const FUNCTIONS_MAX = 3;
+const NAMES_MAX = 3;
+
+/** "mix (src/hash.ts:12)". */
+export function placeText({
+  name,
+  file,
+  line,
+}: Pick<FunctionWork, "name" | "file" | "line">): string {
+  const where = line === null ? file : `${file}:${line}`;
+  return `${name || "(anonymous)"}${where === "" ? "" : ` (${where})`}`;
+}
+
+function changeOfWork({ row: { work } }: OfRow): number {
+  return work === undefined ? 0 : (workDelta(work) ?? 0);
+}
+
+/** The change of a row's steps; "–" where it has no count. */
+export function workText({ row: { work } }: Measured): string {
+  if (work === undefined) return "–";
+  return `${work.isRepeatable ? "" : "~"}${changeText(workDelta(work))}`;
+}
+
+/** 1: slower, or more work than its floor. -1: faster, or less work. 0: neither. */
+function directionOf(measured: OfRow): number {
+  const { verdict, work } = measured.row;
+  if (work === undefined) return 0;
+  if (verdict.state === "regressed" || verdict.state === "improved") {
+    return verdict.state === "regressed" ? 1 : -1;
+  }
+  const change = work.isRepeatable ? changeOfWork(measured) : 0;
+  return Math.abs(change) > Math.log1p(verdict.floor) ? Math.sign(change) : 0;
+}
+
+/** The functions that explain a change in this direction, the largest first. */
+function causesOf({ row: { work } }: OfRow, direction: number): readonly FunctionWork[] {
+  const growth = ({ base, head }: FunctionWork): number => direction * (head - base);
+  return (work?.functions ?? [])
+    .filter((one) => growth(one) > 0)
+    .sort((a, b) => growth(b) - growth(a));
+}
+
+/** ", with more work in mix (hash.js:12)", for the answer; "" where counts do not show it. */
+export function causeWords(measured: OfRow): string {
+  const direction = directionOf(measured);
+  const [first] = causesOf(measured, direction);
+  const isShown = direction * changeOfWork(measured) > Math.log1p(measured.row.verdict.floor) / 2;
+  if (first === undefined || !isShown) return "";
+  return `, with ${direction > 0 ? "more" : "less"} work in ${placeText(first)}`;
+}
+
+/** Figures besides time repeat the counts of their row. */
+function ownRows(all: readonly Measured[]): readonly Measured[] {
+  return all.filter(({ row }) => row.metric === "wall" || row.kind === "count");
+}
+
+/** Slower rows first. */
+function changedRows(all: readonly Measured[]): readonly Measured[] {
+  const weight = (one: Measured): number =>
+    1e6 * Number(one.row.verdict.state === "regressed") +
+    1e3 * directionOf(one) +
+    Math.abs(changeOfWork(one));
+  return ownRows(all)
+    .filter((one) => directionOf(one) !== 0)
+    .sort((a, b) => weight(b) - weight(a));
+}
+
+/** For each row that changed: its functions with file and line. */
+export function workFindings(all: readonly Measured[]): readonly Finding[] {
+  const rows = changedRows(all);
+  const rest = rows.length - ROWS_MAX;
+  return [
+    ...rows.slice(0, ROWS_MAX).map(findingOf),
+    ...(rest > 0 ? [{ heading: `The page has ${plural(rest, "more row")}.`, lines: [] }] : []),
+  ];
+}
+
+function findingOf(measured: Measured): Finding {
+  const work = measured.row.work!;
+  const direction = directionOf(measured);
+  const causes = causesOf(measured, direction).slice(0, FUNCTIONS_MAX);
+  const edited = work.functions.filter((one) => one.isEdited && !causes.includes(one));
+  const lines = [...causes, ...edited.slice(0, FUNCTIONS_MAX)].map(
+    (one) => `${placeText(one)}: ${stepsText(one)}${one.isEdited ? ", edited" : ""}`,
+  );
+  const heading = `${measured.name}: ${workText(measured)} work`;
+  if (causeWords(measured) !== "") return { heading, lines };
+  const files = work.changedFileCount === 0 ? [] : [`changed: ${filesText(work)}`];
+  return { heading: `${heading}; counts do not show the cause`, lines: [...lines, ...files] };
+}
+
+function stepsText({ base, head }: Pick<FunctionWork, "base" | "head">): string {
+  return `${formatValue(base, "count")} → ${formatValue(head, "count")} steps`;
+}
+
+function filesText(work: { changedFiles: readonly string[]; changedFileCount: number }): string {
+  return namesText(work.changedFiles, work.changedFileCount);
+}
+
+function namesText(names: readonly string[], count = names.length): string {
+  const rest = count - Math.min(NAMES_MAX, names.length);
+  return `${names.slice(0, NAMES_MAX).join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
+}
+
+/** What a reader must know beside the verdicts. Rows with the same remark share a line. */
+export function workRemarks(all: readonly Measured[]): readonly string[] {
+  const remarks = ownRows(all).flatMap((measured) =>
+    [...benchRemarks(measured), ...countRemarks(measured)].map((remark) => ({ measured, remark })),
+  );
+  return [...Map.groupBy(remarks, ({ remark }) => remark)].map(
+    ([remark, rows]) => `${namesText(rows.map(({ measured }) => measured.name))}: ${remark}`,
+  );
+}
+
+function benchRemarks({ row: { bench } }: Measured): string[] {
+  const { shared, differs, renamedFrom } = bench ?? {};
+  return [
+    renamedFrom && `seems renamed from ${renamedFrom}`,
+    shared && `${shared} changed, and ran in the head's form on both sides`,
+    differs &&
+      `the bench differs between the sides (${namesText(differs)}), so their inputs may differ too`,
+  ].filter((line) => typeof line === "string");
+}
+
+function countRemarks({ row: { work, kind, verdict } }: Measured): string[] {
+  if (work === undefined || isSameWork(work)) return [];
+  if (!work.isRepeatable) return ["not repeatable: two counts of one commit differ"];
+  if (work.uncounted !== null) return [`not all is counted: it ${work.uncounted}`];
+  if (kind !== "count" || verdict.state !== "equivalent") return [];
+  const idle = work.functions.filter(({ hasIdleCode }) => hasIdleCode).map(placeText);
+  if (idle.length > 0) {
+    return [`new code in ${namesText(idle)} did not run in ${plural(work.calls, "call")}`];
+  }
+  const edited = work.functions.filter(({ isEdited }) => isEdited).map(placeText);
+  if (edited.length > 0) return [`${namesText(edited)} was edited; only time can judge all of it`];
+  if (!work.isEqual) return [];
+  if (work.changedFileCount === 0) return [`equal counts, but it ${work.unseen}`];
+  return [`equal counts, but ${filesText(work)} changed, which counts cannot judge`];
+}
+
+function functionsTable(rows: readonly Measured[]): Table {
+  const functions = rows.flatMap((measured) =>
+    measured.row.work!.functions.map((one) => ({ ...one, measured })),
+  );
+  return tableOf("Functions whose work changed: steps in one call of the row", functions, [
+    ["Row", ({ measured }) => measured.name],
+    ["Function", placeText, "text"],
+    ["Base", ({ base }) => formatValue(base, "count")],
+    ["Head", ({ head }) => formatValue(head, "count")],
+    [
+      "Of the row's work",
+      ({ base, head, measured }) =>
+        formatValue((head - base) / (measured.row.work!.base || 1), "change"),
+    ],
+    ["Code", ({ isEdited }) => (isEdited ? "edited" : ""), "text"],
+  ]);
+}
+
+export function workSection(all: readonly Measured[]): readonly Section[] {
+  const changed = changedRows(all);
+  const others = ownRows(all).filter((one) => one.row.work !== undefined && !changed.includes(one));
+  return section(
+    "functions",
+    ["Functions", "Functions that do more or less"],
+    [
+      text(
+        "A step is a token of JavaScript in a block that ran, or an instruction of WebAssembly. Both sides made the same calls, at the smallest size of the bench.",
+        "lead",
+      ),
+      ...table(functionsTable([...changed, ...others])),
+      text(COUNT_LIMITS, "note"),
+    ],
+  );
+}

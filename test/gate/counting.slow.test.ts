@@ -1,0 +1,186 @@
+/** Counting with real processes and commits. No assertion depends on a time. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { benchOf, Repository } from "./repository.js";
+
+const COUNT = ["--base", "HEAD~1", "--count"];
+
+/** 8 steps in each pass, and 10 others. */
+const spin = (name: string, passes: number): string =>
+  `export function ${name}() {\n  let n = 0;\n  for (let i = 0; i < ${passes}; i++) n += 2;\n  return n;\n}\n`;
+
+/** Exports f(n), which takes 5 n + 1 instructions. */
+const LOOP = Buffer.from(
+  "0061736d0100000001060160017f017f03020100070501016600000a12011000034020004101" +
+    "6b22000d000b20000b",
+  "hex",
+);
+
+it("counts JavaScript, WebAssembly and workers exactly, and names the function", async () => {
+  const lib = (
+    passes: number,
+    comment = "",
+  ): string => `${comment}import { readFileSync } from "node:fs";
+import { Worker } from "node:worker_threads";
+${spin("plain", passes)}${spin("same", 1000)}
+const { f } = (await WebAssembly.instantiate(readFileSync("loop.wasm"))).instance.exports;
+export const wasm = () => f(${passes});
+export const random = () => Array.from({ length: Math.floor(99 * Math.random()) }, (_, at) => at);
+export const unsteady = () => Array.from({ length: process.pid % 4096 }, (_, at) => at);
+let cells;
+export function blocked() {
+  if (cells === undefined) {
+    cells = new Int32Array(new SharedArrayBuffer(4));
+    new Worker(new URL("worker.js", import.meta.url), { workerData: cells }).unref();
+  }
+  Atomics.store(cells, 0, 1);
+  Atomics.notify(cells, 0);
+  while (Atomics.wait(cells, 0, 1) === "ok" && Atomics.load(cells, 0) === 1);
+}
+`;
+  const worker = (
+    passes: number,
+  ): string => `import { workerData as cells } from "node:worker_threads";
+${spin("inWorker", passes)}
+for (;;) { Atomics.wait(cells, 0, 0); if (Atomics.load(cells, 0) === 1) serve(); }
+function serve() { inWorker(); Atomics.store(cells, 0, 0); Atomics.notify(cells, 0); }`;
+  const names = ["plain", "same", "wasm", "random", "unsteady", "blocked"];
+  const repository = new Repository({
+    "lib.js": lib(1000),
+    "worker.js": worker(100_000),
+    "loop.wasm": LOOP,
+    "a.bench.js": benchOf(Object.fromEntries(names.map((name) => [name, `lib.${name}`]))),
+  });
+  repository.commit({ "lib.js": lib(1050, "// A comment.\n"), "worker.js": worker(110_000) });
+  const { code, rows } = await repository.gate(...COUNT, "--markdown", "comment.md");
+  expect(code).toBe(1);
+  expect(rows["plain"]).toMatchObject({
+    exact: { base: 8 * 1000 + 13, head: 8 * 1050 + 13 },
+    verdict: { state: "regressed", reason: "counts" },
+    work: { functions: [{ name: "plain", file: "lib.js", line: 4, isEdited: true }] },
+  });
+  const wasm = { name: "f", file: "loop.wasm", base: 5001, head: 5251 };
+  expect(rows["wasm"]!.work!.functions[0]).toMatchObject(wasm);
+  const inWorker = { name: "inWorker", file: "worker.js", line: 2, base: 800_013, head: 880_013 };
+  expect(rows["blocked"]!.work!.functions[0]).toMatchObject(inWorker);
+  for (const name of ["same", "random"]) {
+    expect(rows[name]).toMatchObject({
+      verdict: { state: "equivalent", reason: "counts" },
+      work: { isEqual: true, changedFiles: ["lib.js"] },
+    });
+  }
+  expect(rows["unsteady"]).toMatchObject({ exact: null, verdict: { state: "inconclusive" } });
+  const comment = readFileSync(join(repository.folder, "comment.md"), "utf8").replaceAll("\\", "");
+  expect(comment).toContain("plain (lib.js:4): 8,013 → 8,413 steps, edited");
+  expect(comment).toContain("a/unsteady: not repeatable");
+});
+
+it("calls a row the same work only when all that it loaded or read has the same bytes", async () => {
+  const readers = {
+    none: "0",
+    read: 'fs.readFileSync("data.txt")',
+    promised: 'await fs.promises.readFile(new URL("data.txt", import.meta.url))',
+    json: '(await import("./data.json", { with: { type: "json" } })).default',
+    listed: 'fs.readdirSync("inputs", { recursive: true })',
+    spawned: 'execFileSync("git", ["--version"])',
+  };
+  const head = 'import fs from "node:fs";\nimport { execFileSync } from "node:child_process";\n';
+  const files = Object.entries(readers).flatMap(([name, read]) => [
+    [`${name}.js`, `${head}const data = ${read};\nexport const run = () => String(data);`],
+    [`${name}.bench.js`, benchOf({ [name]: "lib.run" }, `./${name}.js`)],
+  ]);
+  const data = { "data.txt": "1", "data.json": "1", "inputs/inner/a": "" };
+  const repository = new Repository({ ...(Object.fromEntries(files) as object), ...data });
+  repository.commit({ "data.txt": "2", "data.json": "2", "inputs/inner/b": "", "README.md": "" });
+  const { code, rows } = await repository.gate(...COUNT, "--strict");
+  const found = Object.entries(rows).map(([name, { verdict, work }]) =>
+    [name, verdict.reason, ...work!.changedFiles, work!.unseen].join(" ").trim(),
+  );
+  expect([code, ...found]).toEqual([
+    0,
+    "json counts data.json",
+    "listed counts inputs",
+    "none same-work",
+    "promised counts data.txt",
+    "read counts data.txt",
+    "spawned counts starts another process",
+  ]);
+  const timed = await repository.gate("--base", "HEAD~1", "--strict", "--suite", "none.bench.js");
+  expect([timed.code, timed.record.rows.flatMap(({ rounds }) => rounds)]).toEqual([0, []]);
+  expect(timed.rows["none"]!.verdict).toMatchObject({ state: "equivalent", reason: "same-work" });
+});
+
+const library = (work: string): string =>
+  `let calls = 0;\nexport function write(n) {\n  for (let i = ${work}; i > 0; i--) n ^= i;\n  return n;\n}\n`;
+
+it("runs a changed bench file on both sides, follows a renamed task, and finds rare calls", async () => {
+  const tasks = { write: "() => lib.write(1000)", old: "() => lib.write(50)" };
+  const repository = new Repository({ "lib.js": library("n"), "a.bench.js": benchOf(tasks) });
+  const halved = { write: "() => lib.write(500)", young: tasks.old };
+  repository.commit({ "lib.js": library("2 * n"), "a.bench.js": benchOf(halved) });
+  const shared = await repository.gate(...COUNT);
+  expect([shared.code, Object.keys(shared.rows)]).toEqual([1, ["write", "young"]]);
+  expect(Math.exp(shared.rows["write"]!.verdict.delta!)).toBeCloseTo(2, 1);
+  expect(shared.rows["young"]!.bench).toEqual({ shared: "a.bench.js", renamedFrom: "a/old" });
+
+  // The head's file does not run on the base.
+  const calling = { ...halved, write: "() => lib.fresh(500)" };
+  const fresh = `${library("++calls % 4000 === 0 ? 8002 * n : 2 * n")}export const fresh = write;`;
+  repository.commit({ "lib.js": fresh, "a.bench.js": benchOf(calling) });
+  const { rows } = await repository.gate(...COUNT);
+  expect(rows["write"]!.bench).toEqual({ differs: ["a.bench.js"] });
+  expect(Math.exp(rows["write"]!.verdict.delta!)).toBeCloseTo(2, 1);
+});
+
+it("measures the working tree with its submodules, and writes profiles", async () => {
+  const inner = new Repository({ "lib.js": spin("mix", 1000) });
+  const repository = new Repository({
+    "a.bench.js": benchOf({ mix: "lib.mix" }, "./inner/lib.js"),
+  });
+  repository.git("submodule", "add", inner.folder, "inner");
+  repository.commit({});
+  expect((await repository.hearsay("gate")).stderr).toContain("has no edits");
+  repository.write({ "inner/lib.js": spin("mix", 500) });
+  const before = repository.git("status", "--porcelain");
+  const { code, rows, record } = await repository.gate("--count", "--profile");
+  expect([code, record.header.commits.head]).toEqual([0, "working tree"]);
+  expect(rows["mix"]).toMatchObject({ exact: { head: 4013 }, verdict: { state: "improved" } });
+  expect(repository.git("status", "--porcelain", "--", ":!reports")).toBe(before);
+  const { files, functions } = rows["mix"]!.profile!;
+  expect(functions).toContainEqual(
+    expect.objectContaining({ name: "mix", file: "inner/lib.js", line: 1 }),
+  );
+  const { nodes } = JSON.parse(readFileSync(join(repository.folder, files.base), "utf8")) as {
+    nodes: { callFrame: { functionName: string; url: string } }[];
+  };
+  const { url } = nodes.find(({ callFrame }) => callFrame.functionName === "mix")!.callFrame;
+  expect(existsSync(new URL(url))).toBe(true);
+
+  const committed = await repository.gate("--base", "HEAD");
+  expect(committed.stderr).toContain("not committed, so not measured: inner");
+  expect(committed.rows["mix"]!.verdict.reason).toBe("same-work");
+});
+
+it("names the cause in a shallow clone", async () => {
+  const repository = new Repository({});
+  const head = repository.commit({});
+  repository.write({ ".git/shallow": `${head}\n` });
+  const { code, stderr } = await repository.hearsay("gate", "--base", "HEAD~1");
+  expect([code, stderr]).toEqual([2, expect.stringContaining("git fetch --unshallow")]);
+});
+
+it("counts past commits with today's bench, once each, and writes their trend", async () => {
+  const repository = new Repository({ "lib.js": "broken(" });
+  repository.commit({ "lib.js": spin("mix", 1000) });
+  const slower = repository.commit({ "lib.js": spin("mix", 1100) });
+  repository.commit({ "a.bench.js": benchOf({ mix: "lib.mix" }) });
+  const first = await repository.hearsay("history", "measure", "--last", "4", "--count");
+  expect(first.stdout).toContain("3 commits measured, 0 had a record, 1 skipped");
+  expect(first.stdout).toMatch(new RegExp(`a/mix +8,813 +\\+9.98 % +${slower.slice(0, 7)}`));
+  expect(readFileSync(join(repository.folder, "reports/trend.html"), "utf8")).toContain(
+    "More work",
+  );
+  const again = await repository.hearsay("history", "measure", "HEAD~2..", "--count");
+  expect(again.stdout).toContain("0 commits measured, 2 had a record, 0 skipped");
+});

@@ -1,0 +1,67 @@
+/** Small git repositories with benches for tinybench, which use the packages of this checkout. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { onTestFinished } from "vitest";
+import { parseMeasureRecord, type MeasureRow } from "../../src/records/timing/record.js";
+import { packageRoot } from "../../src/shared/artifacts.js";
+import { hearsayHere } from "../cli/in-process.js";
+
+export type Files = Readonly<Record<string, string | Uint8Array>>;
+
+/** A bench file. @param tasks the text of each task's function, which can use `lib` */
+export function benchOf(tasks: Readonly<Record<string, string>>, from = "./lib.js"): string {
+  const added = Object.entries(tasks).map(([name, run]) => `.add("${name}", ${run})`);
+  return `import { Bench } from "tinybench";\nimport * as lib from "${from}";\nnew Bench()${added.join("\n")};\n`;
+}
+
+/** It is removed when the test ends. */
+export class Repository {
+  readonly folder = mkdtempSync(join(tmpdir(), "hearsay-repository-"));
+
+  constructor(files: Files) {
+    onTestFinished(() => rmSync(this.folder, { recursive: true, force: true }));
+    const tinybench = join("node_modules", "tinybench");
+    mkdirSync(join(this.folder, "node_modules"));
+    symlinkSync(join(packageRoot, tinybench), join(this.folder, tinybench), "junction");
+    this.git("init", "--quiet");
+    this.commit({ "package.json": '{ "type": "module" }', ".gitignore": "node_modules", ...files });
+  }
+
+  git(...args: readonly string[]): string {
+    const settings = ["user.name=t", "user.email=t@example.invalid", "protocol.file.allow=always"];
+    const all = [...settings.flatMap((each) => ["-c", each]), ...args];
+    return execFileSync("git", all, { cwd: this.folder, encoding: "utf8", stdio: "pipe" }).trim();
+  }
+
+  write(files: Files): void {
+    for (const [name, content] of Object.entries(files)) {
+      mkdirSync(dirname(join(this.folder, name)), { recursive: true });
+      writeFileSync(join(this.folder, name), content);
+    }
+  }
+
+  /** @returns its hash */
+  commit(files: Files): string {
+    this.write(files);
+    this.git("add", "--all", "--", ".", ":!reports");
+    this.git("commit", "--quiet", "--allow-empty", "--no-gpg-sign", "-m", "change");
+    return this.git("rev-parse", "HEAD");
+  }
+
+  hearsay(...args: readonly string[]): ReturnType<typeof hearsayHere> {
+    return hearsayHere(args, this.folder, { GITHUB_STEP_SUMMARY: "" });
+  }
+
+  /** Runs `gate --json`. @returns the rows without canaries, by the name of their task */
+  async gate(...flags: readonly string[]) {
+    const { code, stdout, stderr } = await this.hearsay("gate", "--json", "--no-report", ...flags);
+    if (stdout === "") throw new Error(stderr);
+    const record = parseMeasureRecord("stdout", stdout);
+    const own = record.rows.filter(({ scope }) => scope !== "canary");
+    const rows: Record<string, MeasureRow> = {};
+    for (const row of own) rows[row.id.split("/").at(-1)!] = row;
+    return { code, stderr, record, rows };
+  }
+}
