@@ -26,6 +26,15 @@ inputs:
   build:
     description: A line of the shell that builds a commit, such as npm run build.
     default: ""
+  count:
+    description: "true: count the work and time nothing. false: time every row. Without it, rows are counted, and those that changed are timed."
+    default: ""
+  profile:
+    description: "true: add the time by function, and .cpuprofile files, for the rows that changed."
+    default: "false"
+  own-benches:
+    description: "true: each commit runs its own form of a bench file that changed."
+    default: "false"
   size:
     description: Built files whose sizes are compared, or a pattern of them. Without it hearsay's own, if those are built.
     default: ""
@@ -186,6 +195,9 @@ runs:
         ONLY: ${{ inputs.only }}
         SUITE: ${{ inputs.suite }}
         BUILD: ${{ inputs.build }}
+        COUNT: ${{ inputs.count }}
+        PROFILE: ${{ inputs.profile }}
+        OWN_BENCHES: ${{ inputs.own-benches }}
         SIZE: ${{ inputs.size }}
         SIZE_LIMIT: ${{ inputs.size-limit }}
         ROUNDS: ${{ inputs.rounds }}
@@ -236,6 +248,9 @@ runs:
           value --floor "$FLOOR"
           value --seed "$SEED"
           value --shard "$SHARD"
+          if [ "$COUNT" = false ]; then args+=(--no-count); else switch --count "$COUNT"; fi
+          switch --profile "$PROFILE"
+          switch --own-benches "$OWN_BENCHES"
           switch --smallest "$SMALLEST"
           args=(gate --base="$BASE" --out="$OUT" "${args[@]}")
         fi
@@ -247,9 +262,9 @@ runs:
         npx --no-install hearsay "${args[@]}" || code=$?
         echo "::$token::"
         if [ -z "$PARTS" ]; then
-          # The record and the page of this run; OUT may hold older ones.
+          # The record, the page and the profiles of this run; OUT may hold older ones.
           if [ -d "$OUT" ]; then
-            find "$OUT" -maxdepth 1 -type f -name 'gate-*' -newer "$stamp" -exec cp {} "$FOLDER" \;
+            find "$OUT" -mindepth 1 -maxdepth 1 -name 'gate-*' -newer "$stamp" -exec cp -R {} "$FOLDER" \;
           fi
           record=$(find "$FOLDER" -name 'gate-*.jsonl' | head -n 1)
         fi

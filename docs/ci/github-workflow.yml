@@ -44,6 +44,7 @@ jobs:
         with:
           shard: ${{ matrix.shard }}/2
           budget: 10m
+          profile: "true"
           # The job below judges all rows together; a build that breaks or a crash still fails here.
           fail: "false"
 
@@ -112,6 +113,8 @@ jobs:
         with:
           base: ${{ env.REFERENCE }}
           budget: 20m
+          # A trend needs a time for every row.
+          count: "false"
           comment: "false"
           # Main is history already: a slowdown is recorded, a fault fails.
           fail: "false"
@@ -119,6 +122,8 @@ jobs:
         env:
           RECORD: ${{ steps.gate.outputs.record }}
         run: |
+          # Counts each recent commit that has no record. The first time, this pins the reference.
+          npx --no-install hearsay history measure --reference="$REFERENCE" --last=10 --count --no-report
           npx --no-install hearsay history add "$RECORD"
           {
             echo '```'

@@ -47,6 +47,7 @@ case "$1 $2" in
     for record in "$@"; do :; done
     mkdir -p "$store/records" && echo $$ > "$store/index.sqlite" && cp -- "$record" "$store/records/"
     exit ;;
+  "history measure") mkdir -p "$store/records"; exit ;;
   "history trend") echo "a trend of $(ls "$store/records" | wc -l) records"; exit 0 ;;
 esac`;
 

@@ -16,6 +16,7 @@ export interface CiFlags {
   readonly suite?: readonly string[];
   readonly forks?: true;
   readonly history?: true;
+  readonly count?: true;
 }
 
 /**
@@ -33,7 +34,7 @@ export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): 
   if (flags.action !== undefined && !/^[\w.-]+\/[\w./-]+@[\w./-]+$/.test(flags.action)) {
     throw new InputError(`--action must be OWNER/REPO@REF, got ${shown(flags.action)}`);
   }
-  const project = readProject(cwd, flags.suite ?? []);
+  const project = readProject(cwd, flags.suite ?? [], flags.count);
   const files = filesOf(service, project, flags).map((file) => {
     const path = join(project.top, file.path);
     const exists = lstatSync(path, { throwIfNoEntry: false }) !== undefined;

@@ -36,6 +36,7 @@ export const newCommand = defineCommand({
       .option("--from <start>", "of a program: a language or a library")
       .option("--action <owner/repo@ref>", "of ci github: an action that measures")
       .option("--suite <file>", "of ci: a file of benches, or a pattern in quotes", appendFlag)
+      .option("--count", "of ci: count the work, and time nothing")
       .option("--history", "of ci github: also keep a history of the default branch")
       .option("--forks", "of ci github: also comment on pull requests from forks"),
   help: HELP,
@@ -51,9 +52,13 @@ async function written(kind: string, name: string, { from, ...flags }: NewFlags)
       `--from can only be used for a program, got ${chosen === "ci" ? "ci" : "a protocol"}`,
     );
   }
-  const ofCi = (["action", "suite", "history", "forks"] as const).find((flag) => flag in flags);
+  const ofCi = (["action", "suite", "history", "forks", "count"] as const).find(
+    (flag) => flag in flags,
+  );
   if (ofCi !== undefined && chosen !== "ci") {
-    throw new InputError(`--${ofCi} can only be used with ci${ofCi === "suite" ? "" : " github"}`);
+    throw new InputError(
+      `--${ofCi} can only be used with ci${ofCi === "suite" || ofCi === "count" ? "" : " github"}`,
+    );
   }
   if (chosen === "program") {
     return (await import("./program.js")).writeProgram(name, from);

@@ -1,7 +1,8 @@
 /** Workflows for GitHub: the measurement of pull requests, comments for forks, and a history of the default branch. */
-import { posix } from "node:path";
+import { existsSync } from "node:fs";
+import { join, posix } from "node:path";
 import type { CiFile, Project } from "./project.js";
-import { commentScript, gateCommand, indented } from "./script.js";
+import { commentScript, gateCommand, indented, measureCommand } from "./script.js";
 
 const FOLDER = ".github/workflows";
 /** What the change would be merged into: the end of the merge queue, or the first parent of GitHub's merge. */
@@ -37,7 +38,7 @@ jobs:
           # Both commits are built from this clone.
           fetch-depth: 0
           # Code of the pull request runs here, and must not find a token.
-          persist-credentials: false
+          persist-credentials: false${submodules(project)}
       ${indented(6, installSteps(project))}
       ${indented(6, action === undefined ? commandSteps(project) : actionStep(project, action))}
 
@@ -115,9 +116,6 @@ jobs:
 
 export function historyFile(project: Project): CiFile {
   const { name, branch } = project;
-  const gate = gateCommand(project, [
-    `--base=${REFERENCE} --budget=20m --out="$RUNNER_TEMP/hearsay"`,
-  ]);
   const text = `# Written by \`hearsay new ci github --history\`. Measures each push against the tag ${REFERENCE}, and adds
 # the record to a branch. There is no concurrency group: GitHub would cancel runs that wait in it.
 name: ${name}-history
@@ -141,30 +139,41 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          fetch-depth: 0
+          fetch-depth: 0${submodules(project)}
       ${indented(6, installSteps(project))}
-      - name: Measure${workingDirectory(project.folder, 8)}
+      - name: Measure, and add the records to the history${workingDirectory(project.folder, 8)}
         run: |
-          # A slowdown (exit code 1) is recorded. A fault fails the job.
-          ${indented(10, gate)} || [ $? = 1 ]
-      - name: Add the record to the history${workingDirectory(project.folder, 8)}
-        run: |
-          ${indented(10, KEEP_RECORD)}
+          ${indented(10, historyScript(project))}
 `;
   const next = `Tag the commit that all others are compared with:
 git tag ${REFERENCE} && git push origin ${REFERENCE}`;
   return { path: `${FOLDER}/${name}-history.yml`, text, next };
 }
 
-const KEEP_RECORD = `store="$RUNNER_TEMP/history"
+/** A trend needs a time for every row, also for those that do the same work as in the reference. */
+function historyScript(project: Project): string {
+  const out = '--out="$RUNNER_TEMP/hearsay"';
+  const count = measureCommand(project, [
+    `history measure --store="$store" --reference=${REFERENCE}`,
+    `--last=20 --count --no-report ${out}`,
+  ]);
+  const gate = measureCommand(project, [`gate --base=${REFERENCE} --no-count --budget=20m ${out}`]);
+  const timing = `# A slowdown (exit code 1) is recorded. A fault fails the job.
+${gate} || [ $? = 1 ]
+npx --no-install hearsay history add --store="$store" "$RUNNER_TEMP"/hearsay/gate-*.jsonl`;
+  const counting = `# Counts each recent commit that has no record, so also those within a push.\n${count}`;
+  return [OPEN_STORE, counting, ...(project.counts ? [] : [timing]), KEEP_RECORDS].join("\n");
+}
+
+const OPEN_STORE = `store="$RUNNER_TEMP/history"
 if git fetch origin "$BRANCH"; then
   start=FETCH_HEAD
 else
   start=$(git commit-tree -m "history: begins" "$(git hash-object -t tree -w --stdin < /dev/null)")
 fi
-git worktree add --detach "$store" "$start"
-npx --no-install hearsay history add --store="$store" "$RUNNER_TEMP"/hearsay/gate-*.jsonl
-{
+git worktree add --detach "$store" "$start"`;
+
+const KEEP_RECORDS = `{
   echo '\`\`\`'
   npx --no-install hearsay history trend --store="$store"
   echo '\`\`\`'
@@ -186,6 +195,11 @@ function jobId({ name }: Project): string {
 
 function workingDirectory(folder: string, blanks: number): string {
   return folder === "" ? "" : `\n${" ".repeat(blanks)}working-directory: ${JSON.stringify(folder)}`;
+}
+
+/** An input of actions/checkout. hearsay takes the submodules of both commits from this clone. */
+function submodules({ top }: Project): string {
+  return existsSync(join(top, ".gitmodules")) ? `\n${" ".repeat(10)}submodules: recursive` : "";
 }
 
 function installSteps({ install, installFolder }: Project): string {
@@ -214,8 +228,13 @@ function commandSteps(project: Project): string {
     overwrite: true`;
 }
 
-function actionStep({ folder, build, suites }: Project, action: string): string {
-  const inputs = { "working-directory": folder, build: build ?? "", suite: suites.join("\n") };
+function actionStep({ folder, build, suites, counts }: Project, action: string): string {
+  const inputs = {
+    "working-directory": folder,
+    build: build ?? "",
+    suite: suites.join("\n"),
+    [counts ? "count" : "profile"]: "true",
+  };
   const given = Object.entries(inputs).filter(([, value]) => value !== "");
   return `- uses: ${action}
   with:

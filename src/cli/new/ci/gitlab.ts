@@ -43,7 +43,7 @@ ${name}:
   timeout: 30 minutes
   variables:
     # Both commits are built from this clone.
-    GIT_DEPTH: "0"
+    GIT_DEPTH: "0"${existsSync(join(project.top, ".gitmodules")) ? "\n    GIT_SUBMODULE_STRATEGY: recursive" : ""}
     HEARSAY_BUDGET: 10m
   before_script:
 ${before.map((line) => `    - ${/^[\w ./-]+$/.test(line) ? line : JSON.stringify(line)}`).join("\n")}

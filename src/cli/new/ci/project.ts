@@ -21,6 +21,8 @@ export interface Project {
   /** Command of the script "build", where there is one. */
   readonly build: string | undefined;
   readonly suites: readonly string[];
+  /** true: the jobs count work and time nothing. */
+  readonly counts: boolean;
   /** The default branch. */
   readonly branch: string;
   /** Reasons why the job would fail in a fresh clone, each with its remedy. */
@@ -72,7 +74,7 @@ const manifestSchema = z.object({
 type Manifest = z.infer<typeof manifestSchema>;
 
 /** @param suites values of --suite. @throws InputError for a folder without package.json */
-export function readProject(cwd: string, suites: readonly string[]): Project {
+export function readProject(cwd: string, suites: readonly string[], counts = false): Project {
   const here = realpathSync.native(cwd);
   if (!existsSync(join(here, "package.json"))) {
     throw new InputError("new ci needs a project: this folder has no package.json");
@@ -95,6 +97,7 @@ export function readProject(cwd: string, suites: readonly string[]): Project {
     install: manager?.install ?? ["npm install"],
     build: hasBuild ? `${manager?.name ?? "npm"} run build` : undefined,
     suites: suites.map(checkSuite),
+    counts,
     branch: defaultBranch(top),
     warnings: [
       ...packageWarnings(top, folders),

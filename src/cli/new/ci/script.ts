@@ -12,8 +12,14 @@ export function indented(blanks: number, text: string): string {
   return text.replaceAll("\n", `\n${" ".repeat(blanks)}`);
 }
 
-/** The project's `hearsay gate`. @param lines of flags, as shell text */
-export function gateCommand(
+/** The project's `hearsay gate` for a change. @param lines of flags, as shell text */
+export function gateCommand(project: Project, [first, ...others]: readonly string[]): string {
+  const mode = project.counts ? "--count" : "--profile";
+  return measureCommand(project, [`gate ${first} ${mode}`, ...others]);
+}
+
+/** A command that builds the project's commits. @param lines the command and its flags, as shell text */
+export function measureCommand(
   { build, suites }: Project,
   [first, ...others]: readonly string[],
 ): string {
@@ -21,7 +27,7 @@ export function gateCommand(
     ...(build === undefined ? [] : [`--build=${word(build)}`]),
     ...suites.map((suite) => `--suite=${word(suite)}`),
   ];
-  return [`npx --no-install hearsay gate ${first}`, ...own, ...others].join(" \\\n  ");
+  return [`npx --no-install hearsay ${first}`, ...own, ...others].join(" \\\n  ");
 }
 
 /**
