@@ -106,9 +106,26 @@ function hasMask(at: number, low: number): number {
 
 /** Sets the mask's bits; 1 when one of them was not set. */
 function addToBlock(at: number, low: number): number {
-  if (hasMask(at, low) === 1) return 0;
-  setMask(at, low);
-  return 1;
+  // No branch: whether a key is new cannot be predicted.
+  const words = u32;
+  const missing =
+    addBit(words, at, Math.imul(low, SALT_0)) |
+    addBit(words, at + 1, Math.imul(low, SALT_1)) |
+    addBit(words, at + 2, Math.imul(low, SALT_2)) |
+    addBit(words, at + 3, Math.imul(low, SALT_3)) |
+    addBit(words, at + 4, Math.imul(low, SALT_4)) |
+    addBit(words, at + 5, Math.imul(low, SALT_5)) |
+    addBit(words, at + 6, Math.imul(low, SALT_6)) |
+    addBit(words, at + 7, Math.imul(low, SALT_7));
+  return +(missing !== 0);
+}
+
+/** Sets the bit that the top of `product` names. @returns the bit if it was missing, else 0 */
+function addBit(words: Uint32Array, at: number, product: number): number {
+  const bit = 1 << (product >>> 27);
+  const before = words[at]!;
+  words[at] = before | bit;
+  return bit & ~before;
 }
 
 /** Writes 1 for each hash that may be in the filter, else 0. @returns number of ones */
@@ -384,7 +401,7 @@ export function populationAddUnseen(
     const high = xxh64High();
     const offset = words[(nodesAt >>> 2) + i]! * blocks * 8;
     let fresh = addToBlock(splitBlock((filtersAt >>> 2) + offset, blocks, high), low);
-    if (fresh === 1 && otherAt !== 0) {
+    if (otherAt !== 0 && fresh === 1) {
       fresh = 1 - hasMask(splitBlock((otherAt >>> 2) + offset, blocks, high), low);
     }
     u8[resultAt + i] = fresh;

@@ -7,6 +7,8 @@ export let u8: Uint8Array = new Uint8Array(0);
 export let u16: Uint16Array = new Uint16Array(0);
 export let i16: Int16Array = new Int16Array(0);
 export let u32: Uint32Array = new Uint32Array(0);
+export let u64: BigUint64Array = new BigUint64Array(0);
+export let bytesView: DataView = new DataView(u8.buffer);
 export let f32: Float32Array = new Float32Array(0);
 export let f64: Float64Array = new Float64Array(0);
 
@@ -16,6 +18,8 @@ export function bindMemory(buffer: ArrayBufferLike): void {
   u16 = new Uint16Array(buffer);
   i16 = new Int16Array(buffer);
   u32 = new Uint32Array(buffer);
+  u64 = new BigUint64Array(buffer);
+  bytesView = new DataView(buffer);
   f32 = new Float32Array(buffer);
   f64 = new Float64Array(buffer);
 }

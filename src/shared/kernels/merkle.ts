@@ -1,18 +1,10 @@
 /**
- * Twin of assembly/kernels/merkle.ts over typed arrays. A 64-bit number is a pair of int32, low and high;
- * functions that give one return the low word and leave the high one in `highWord`.
+ * Twin of assembly/kernels/merkle.ts over typed arrays. Hashes are computed as BigInts by the rules of xxh64-steps.ts.
+ * Places in `u64` are called cells, places in `u32` words.
  */
-import { u32 } from "./memory.js";
-import {
-  absorbStripes,
-  finished,
-  hashPairs,
-  highOfHash8,
-  highWord,
-  mergedLanes,
-  startLanes,
-  sum,
-} from "./xxh64-steps.js";
+import { u32, u64 } from "./memory.js";
+import { hashPair, hashStripes } from "./xxh64-steps.js";
+import { xxh64High, xxh64Of8 } from "./xxhash.js";
 
 /**
  * Words of a form, u32[FORM_WORDS], which describes the trees of a call: leaves and fanout as powers of two; keys for
@@ -30,11 +22,13 @@ export const FORM_WORDS = 5;
  */
 export const UPDATE_BLOCK = 64;
 
-/** Hashes of a block, on their way into memory, and of the versions that leave it. */
-const hashes = new Uint32Array(2 * UPDATE_BLOCK);
-const oldHashes = new Uint32Array(2 * UPDATE_BLOCK);
-/** Children of a block of nodes that stand apart in memory. */
-const pairs = new Uint32Array(4 * UPDATE_BLOCK);
+/** Pairs of trees that are compared together. */
+const PAIR_BLOCK = 128;
+
+/** The hash of an item, on its way into a leaf. */
+const itemHash = new BigUint64Array(1);
+/** What was read ahead goes here, so that V8 keeps the loads. */
+const touched = new Int32Array(1);
 
 /**
  * Leaf of a key.
@@ -60,18 +54,14 @@ export function merkleAddItems(
   const form = formAt >>> 2;
   const leafBits = u32[form + FORM_LEAF_BITS]!;
   const width = widthOf(form);
-  const leaves = (treeAt >>> 2) + levelWords(leafBits, leafBits, u32[form + FORM_FANOUT_BITS]!);
+  const leaves = (treeAt >>> 3) + levelCells(leafBits, leafBits, u32[form + FORM_FANOUT_BITS]!);
   const words = u32;
-  const keys = keysAt >>> 2;
-  const versions = versionsAt >>> 2;
-  for (let first = 0; first < count; first += UPDATE_BLOCK) {
-    const size = Math.min(UPDATE_BLOCK, count - first);
-    hashPairs(hashes, 0, words, keys + first * 2, versions + first * 2, 2, size);
-    for (let i = 0; i < size; i++) {
-      const key = keys + (first + i) * 2;
-      const leaf = leafOf(words[key]! | 0, words[key + 1]! | 0, leafBits, width);
-      add64(words, leaves + leaf * 2, hashes[i * 2]! | 0, hashes[i * 2 + 1]! | 0);
-    }
+  const cells = u64;
+  for (let i = 0; i < count; i++) {
+    const key = (keysAt >>> 3) + i;
+    hashPair(itemHash, 0, cells, key, (versionsAt >>> 3) + i);
+    const leaf = leaves + leafOf(words[key * 2]!, words[key * 2 + 1]!, leafBits, width);
+    cells[leaf] = BigInt.asUintN(64, cells[leaf]! + itemHash[0]!);
   }
 }
 
@@ -81,15 +71,17 @@ export function merkleHashLevels(treeAt: number, formAt: number): void {
   const leafBits = u32[form + FORM_LEAF_BITS]!;
   const fanoutBits = u32[form + FORM_FANOUT_BITS]!;
   const rootBits = rootFanoutBits(leafBits, fanoutBits);
-  const tree = treeAt >>> 2;
-  let child = tree + levelWords(leafBits, leafBits, fanoutBits);
+  const cells = u64;
+  const tree = treeAt >>> 3;
+  let children = tree + levelCells(leafBits, leafBits, fanoutBits);
   for (let bits = leafBits; bits > rootBits;) {
     bits -= fanoutBits;
-    const level = child - (2 << bits);
-    hashLevel(level, child, 1 << bits, 2 << fanoutBits);
-    child = level;
+    const level = children - (1 << bits);
+    for (let i = 0; i < 1 << bits; i++)
+      hashNode(cells, level + i, children + (i << fanoutBits), fanoutBits);
+    children = level;
   }
-  hashLevel(tree, child, 1, 2 << rootBits);
+  hashNode(cells, tree, children, rootBits);
 }
 
 /**
@@ -113,38 +105,30 @@ export function merkleUpdate(
   const form = formAt >>> 2;
   const leafBits = u32[form + FORM_LEAF_BITS]!;
   const fanoutBits = u32[form + FORM_FANOUT_BITS]!;
-  const treeWords = u32[form + FORM_TREE_BYTES]! >>> 2;
+  const treeCells = u32[form + FORM_TREE_BYTES]! >>> 3;
   const width = widthOf(form);
-  const leavesOffset = levelWords(leafBits, leafBits, fanoutBits);
+  const leavesOffset = levelCells(leafBits, leafBits, fanoutBits);
   const words = u32;
-  const keys = keysAt >>> 2;
-  const olds = oldAt >>> 2;
-  const news = newAt >>> 2;
+  const cells = u64;
+  const scratch = scratchAt >>> 2;
   for (let first = 0; first < count; first += UPDATE_BLOCK) {
     const size = Math.min(UPDATE_BLOCK, count - first);
-    hashPairs(hashes, 0, words, keys + first * 2, news + first * 2, 2, size);
-    hashPairs(oldHashes, 0, words, keys + first * 2, olds + first * 2, 2, size);
-    let scratch = scratchAt >>> 2;
     for (let i = 0; i < size; i++) {
-      const item = (first + i) * 2;
+      const key = (keysAt >>> 2) + (first + i) * 2;
       const node = nodesAt === 0 ? 0 : words[(nodesAt >>> 2) + first + i]!;
-      const tree = (treesAt >>> 2) + node * treeWords;
-      const leaf = leafOf(words[keys + item]! | 0, words[keys + item + 1]! | 0, leafBits, width);
-      const cell = tree + leavesOffset + leaf * 2;
-      if (isPresent(words, news + item)) {
-        add64(words, cell, hashes[i * 2]! | 0, hashes[i * 2 + 1]! | 0);
-      }
-      if (isPresent(words, olds + item)) {
-        const low = -oldHashes[i * 2]! | 0;
-        // The complement is one less than minus the hash; the carry of a low word that is zero makes up.
-        const high = ~oldHashes[i * 2 + 1]! + (low === 0 ? 1 : 0);
-        add64(words, cell, low, high | 0);
-      }
-      words[scratch] = tree;
-      words[scratch + 1] = leaf;
-      scratch += 2;
+      words[scratch + i * 2] = (treesAt >>> 3) + node * treeCells;
+      words[scratch + i * 2 + 1] = leafOf(words[key]!, words[key + 1]!, leafBits, width);
     }
-    hashPaths(scratchAt >>> 2, scratch, leafBits, fanoutBits);
+    if (nodesAt !== 0) readPathsAhead(scratch, scratch + size * 2, leavesOffset, leafBits);
+    for (let i = 0; i < size; i++) {
+      const leaf = words[scratch + i * 2]! + leavesOffset + words[scratch + i * 2 + 1]!;
+      const key = (keysAt >>> 3) + first + i;
+      hashItem(cells, key, (newAt >>> 3) + first + i);
+      cells[leaf] = BigInt.asUintN(64, cells[leaf]! + itemHash[0]!);
+      hashItem(cells, key, (oldAt >>> 3) + first + i);
+      cells[leaf] = BigInt.asUintN(64, cells[leaf] - itemHash[0]!);
+    }
+    hashPaths(scratch, scratch + size * 2, leafBits, fanoutBits);
   }
 }
 
@@ -214,38 +198,94 @@ export function merkleDiffPairs(
   const leafBits = u32[form + FORM_LEAF_BITS]!;
   const fanoutBits = u32[form + FORM_FANOUT_BITS]!;
   const treeWords = u32[form + FORM_TREE_BYTES]! >>> 2;
-  const rootBits = rootFanoutBits(leafBits, fanoutBits);
-  const trees = treesAt >>> 2;
-  for (let i = 0; i < count; i++) {
-    let a = trees + u32[(firstAt >>> 2) + i]! * treeWords;
-    let b = trees + u32[(secondAt >>> 2) + i]! * treeWords;
-    let low = differs(a, b);
-    let high = 0;
-    let compared = 1;
-    let nodes = 1;
-    let childBits = rootBits;
-    for (let bits = 0; bits < leafBits && low !== 0;) {
-      a += nodes * 2;
-      b += nodes * 2;
-      // Parents are at most 32, so they stand in the low word; only leaves may reach the high one.
-      let parents = low;
-      low = 0;
-      for (; parents !== 0; parents &= parents - 1) {
-        const child = (31 - Math.clz32(parents & -parents)) << childBits;
-        const mask = differing(a + child * 2, b + child * 2, childBits);
-        if (child < 32) low |= mask << child;
-        else high |= mask << (child - 32);
-        compared += 1 << childBits;
-      }
-      bits += childBits;
-      nodes = 1 << bits;
-      childBits = fanoutBits;
+  const words = u32;
+  const [firsts, seconds, masks, compared] = [
+    firstAt >>> 2,
+    secondAt >>> 2,
+    masksAt >>> 2,
+    comparedAt >>> 2,
+  ];
+  // All pairs of a block go down one level at a time, so that their loads from main memory overlap.
+  for (let from = 0; from < count; from += PAIR_BLOCK) {
+    const end = Math.min(from + PAIR_BLOCK, count);
+    let level = treesAt >>> 2;
+    readRootsAhead(level, treeWords, firsts + from, seconds + from, end - from);
+    for (let i = from; i < end; i++) {
+      words[masks + i * 2] = differs(
+        level + words[firsts + i]! * treeWords,
+        level + words[seconds + i]! * treeWords,
+      );
+      words[masks + i * 2 + 1] = 0;
+      words[compared + i] = 1;
     }
-    const cell = (masksAt >>> 2) + i * 2;
-    u32[cell] = low;
-    u32[cell + 1] = high;
-    u32[(comparedAt >>> 2) + i] = compared;
+    let childBits = rootFanoutBits(leafBits, fanoutBits);
+    for (let bits = 0; bits < leafBits; bits += childBits, childBits = fanoutBits) {
+      level += 2 << bits;
+      if (bits > 0 && childBits === 4)
+        readChildrenAhead(
+          level,
+          treeWords,
+          firsts + from,
+          seconds + from,
+          masks + from * 2,
+          end - from,
+        );
+      for (let i = from; i < end; i++) {
+        // Parents are at most 32, so they stand in the low word; only leaves may reach the high one.
+        let parents = words[masks + i * 2]! | 0;
+        if (parents === 0) continue;
+        const a = level + words[firsts + i]! * treeWords;
+        const b = level + words[seconds + i]! * treeWords;
+        words[masks + i * 2] = 0;
+        for (; parents !== 0; parents &= parents - 1) {
+          const child = (31 - Math.clz32(parents & -parents)) << childBits;
+          words[masks + i * 2 + (child >>> 5)]! |=
+            differing(a + child * 2, b + child * 2, childBits) << (child & 31);
+          words[compared + i]! += 1 << childBits;
+        }
+      }
+    }
   }
+}
+
+/** The shorter a loop is, the more of its loads overlap. */
+function readRootsAhead(
+  trees: number,
+  treeWords: number,
+  firsts: number,
+  seconds: number,
+  count: number,
+): void {
+  const words = u32;
+  let all = 0;
+  for (let i = 0; i < count; i++) {
+    all ^=
+      words[(trees + Math.imul(words[firsts + i]!, treeWords)) | 0]! ^
+      words[(trees + Math.imul(words[seconds + i]!, treeWords)) | 0]!;
+  }
+  touched[0] = all;
+}
+
+/** Reads both cache lines of the 16 children of each differing parent. Comparing them takes too long to overlap loads. */
+function readChildrenAhead(
+  level: number,
+  treeWords: number,
+  firsts: number,
+  seconds: number,
+  masks: number,
+  count: number,
+): void {
+  const words = u32;
+  let all = 0;
+  for (let i = 0; i < count; i++) {
+    for (let parents = words[masks + i * 2]! | 0; parents !== 0; parents &= parents - 1) {
+      const children = level + (31 - Math.clz32(parents & -parents)) * 32;
+      const a = children + words[firsts + i]! * treeWords;
+      const b = children + words[seconds + i]! * treeWords;
+      all ^= words[a]! ^ words[a + 16]! ^ words[b]! ^ words[b + 16]!;
+    }
+  }
+  touched[0] = all;
 }
 
 /** Appends the differing children of `size` nodes with two children each; returns how many. */
@@ -302,9 +342,12 @@ function diffWide(
 
 /** A bit per child that differs among the 2^childBits at `a` and `b`. */
 function differing(a: number, b: number, childBits: number): number {
+  const words = u32;
   let mask = 0;
-  for (let child = 0; child >>> childBits === 0; child++) {
-    mask |= differs(a + child * 2, b + child * 2) << child;
+  for (let child = 0; child >>> childBits === 0; child += 2, a += 4, b += 4) {
+    const first = (words[a]! ^ words[b]!) | (words[a + 1]! ^ words[b + 1]!);
+    const second = (words[a + 2]! ^ words[b + 2]!) | (words[a + 3]! ^ words[b + 3]!);
+    mask |= (+(first !== 0) | (+(second !== 0) << 1)) << child;
   }
   return mask;
 }
@@ -315,75 +358,54 @@ function differs(a: number, b: number): number {
   return (bits | -bits) >>> 31;
 }
 
+/** Reads the root and the leaves beside each leaf of a block in a short loop, so that the waits for memory overlap. */
+function readPathsAhead(from: number, end: number, leavesOffset: number, leafBits: number): void {
+  const words = u32;
+  const other = leafBits > 3 ? 8 : 0;
+  let all = 0;
+  for (let p = from; p < end; p += 2) {
+    const leaves = words[p]! + leavesOffset;
+    all ^=
+      words[words[p]! * 2]! ^
+      words[(leaves + words[p + 1]!) * 2]! ^
+      words[(leaves + (words[p + 1]! ^ other)) * 2]!;
+  }
+  touched[0] = all;
+}
+
 /** Hashes the inner nodes above the leaves of a block again: pairs of u32 (tree, leaf) at `from`. */
 function hashPaths(from: number, end: number, leafBits: number, fanoutBits: number): void {
   const rootBits = rootFanoutBits(leafBits, fanoutBits);
-  let childOffset = levelWords(leafBits, leafBits, fanoutBits);
+  const words = u32;
+  const cells = u64;
+  let childOffset = levelCells(leafBits, leafBits, fanoutBits);
   for (let bits = leafBits; bits > rootBits;) {
     bits -= fanoutBits;
-    const offset = childOffset - (2 << bits);
-    hashBlock(from, end, offset, childOffset, leafBits - bits, 2 << fanoutBits);
+    const offset = childOffset - (1 << bits);
+    for (let p = from; p < end; p += 2) {
+      const index = words[p + 1]! >>> (leafBits - bits);
+      hashNode(
+        cells,
+        words[p]! + offset + index,
+        words[p]! + childOffset + (index << fanoutBits),
+        fanoutBits,
+      );
+    }
     childOffset = offset;
   }
-  hashBlock(from, end, 0, 2, leafBits, 2 << rootBits);
+  for (let p = from; p < end; p += 2) hashNode(cells, words[p]!, words[p]! + 1, rootBits);
 }
 
-/** One node for each pair (tree, leaf) of a block: the one `shift` bits above the leaf. */
-function hashBlock(
-  from: number,
-  end: number,
-  offset: number,
-  childOffset: number,
-  shift: number,
-  childWords: number,
-): void {
-  const words = u32;
-  if (childWords !== 4) {
-    for (let p = from; p < end; p += 2) {
-      const index = words[p + 1]! >>> shift;
-      const child = words[p]! + childOffset + index * childWords;
-      hashLevel(words[p]! + offset + index * 2, child, 1, childWords);
-    }
-    return;
-  }
-  for (let p = from, pair = 0; p < end; p += 2, pair += 4) {
-    const child = words[p]! + childOffset + (words[p + 1]! >>> shift) * 4;
-    pairs[pair] = words[child]!;
-    pairs[pair + 1] = words[child + 1]!;
-    pairs[pair + 2] = words[child + 2]!;
-    pairs[pair + 3] = words[child + 3]!;
-  }
-  hashPairs(hashes, 0, pairs, 0, 2, 4, (end - from) >>> 1);
-  for (let p = from, hash = 0; p < end; p += 2, hash += 2) {
-    const node = words[p]! + offset + (words[p + 1]! >>> shift) * 2;
-    words[node] = hashes[hash]!;
-    words[node + 1] = hashes[hash + 1]!;
-  }
+/** Hashes the node at cell `at` from its 2^childBits children. */
+function hashNode(cells: BigUint64Array, at: number, children: number, childBits: number): void {
+  if (childBits === 1) hashPair(cells, at, cells, children, children + 1);
+  else hashStripes(cells, at, children, 1 << childBits);
 }
 
-/** Hashes `nodes` nodes from word `at` on, each from `childWords` words of children. */
-function hashLevel(at: number, child: number, nodes: number, childWords: number): void {
-  const words = u32;
-  if (childWords === 4) {
-    hashPairs(words, at, words, child, child + 2, 4, nodes);
-    return;
-  }
-  const end = at + nodes * 2;
-  for (; at < end; at += 2) {
-    startLanes(0, 0);
-    absorbStripes(words, child, child + childWords);
-    child += childWords;
-    const low = mergedLanes();
-    words[at] = finished(sum(low, highWord, childWords * 4, 0), highWord);
-    words[at + 1] = highWord;
-  }
-}
-
-/** Adds a 64-bit number to the one at word `cell`. */
-function add64(words: Uint32Array, cell: number, low: number, high: number): void {
-  const sumLow = (words[cell]! + low) | 0;
-  words[cell] = sumLow;
-  words[cell + 1] = (words[cell + 1]! + high + (sumLow >>> 0 < low >>> 0 ? 1 : 0)) | 0;
+/** Leaves the hash of an item in `itemHash`. A version with all bits set stands for no item, whose hash is 0. */
+function hashItem(cells: BigUint64Array, key: number, version: number): void {
+  if ((u32[version * 2]! & u32[version * 2 + 1]!) === -1) itemHash[0] = 0n;
+  else hashPair(itemHash, 0, cells, key, version);
 }
 
 /** Keys per leaf: below 2^53, so exact in a double. */
@@ -392,7 +414,10 @@ function widthOf(form: number): number {
 }
 
 function leafOf(low: number, high: number, leafBits: number, width: number): number {
-  if (width === 0) return highOfHash8(low, high) >>> (32 - leafBits);
+  if (width === 0) {
+    xxh64Of8(low, high, 0, 0);
+    return xxh64High() >>> (32 - leafBits);
+  }
   // The floor of a rounded quotient of integers up to 2^53 is the true one.
   return (((high >>> 0) * 0x1_0000_0000 + (low >>> 0)) / width) >>> 0;
 }
@@ -402,13 +427,8 @@ function rootFanoutBits(leafBits: number, fanoutBits: number): number {
   return rest === 0 ? fanoutBits : rest;
 }
 
-/** Words before the level of 2^bits nodes, bits > 0: the root and a geometric series of levels. */
-function levelWords(bits: number, leafBits: number, fanoutBits: number): number {
+/** Cells before the level of 2^bits nodes, bits > 0: the root and a geometric series of levels. */
+function levelCells(bits: number, leafBits: number, fanoutBits: number): number {
   const rootBits = rootFanoutBits(leafBits, fanoutBits);
-  return (1 + ((1 << bits) - (1 << rootBits)) / ((1 << fanoutBits) - 1)) * 2;
-}
-
-/** Whether the version at word `version` is one: all bits set stand for none. */
-function isPresent(words: Uint32Array, version: number): boolean {
-  return (words[version]! & words[version + 1]!) !== -1;
+  return (1 + ((1 << bits) - (1 << rootBits)) / ((1 << fanoutBits) - 1)) | 0;
 }

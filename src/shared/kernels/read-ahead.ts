@@ -13,6 +13,11 @@ export function readRows(
   const memory = u32;
   const end = (nodes + step * count) >>> 2;
   let all = 0;
+  if (bytes <= LINE_BYTES) {
+    for (let at = nodes >>> 2; at < end; at += step >>> 2)
+      all ^= memory[(rows + Math.imul(memory[at]!, bytes)) >>> 2]!;
+    return all >>> 0;
+  }
   for (let at = nodes >>> 2; at < end; at += step >>> 2) {
     const row = rows + memory[at]! * bytes;
     for (let line = 0; line < bytes; line += LINE_BYTES) all ^= memory[(row + line) >>> 2]!;

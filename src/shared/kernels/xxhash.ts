@@ -1,30 +1,24 @@
-/**
- * Twin of assembly/kernels/xxhash.ts: XXH64 in pairs of 32-bit words, by the steps of xxh64-steps.ts.
- */
-import { u8, u32 } from "./memory.js";
+/** Twin of assembly/kernels/xxhash.ts: XXH64 by the steps of xxh64-steps.ts, whose rules for BigInts hold here too. */
+import { bytesView, u64, u8 } from "./memory.js";
 import {
-  absorbed8,
   absorbStripes,
-  finished,
-  highWord,
-  loadLanes,
-  mergedLanes,
-  PRIME_1_HIGH,
-  PRIME_1_LOW,
-  PRIME_2_HIGH,
-  PRIME_2_LOW,
-  PRIME_3_HIGH,
-  PRIME_3_LOW,
-  PRIME_5_HIGH,
-  PRIME_5_LOW,
-  productHigh,
-  startLanes,
-  storeLanes,
-  sum,
+  finish,
+  hashPair,
+  mergeLanes,
+  PRIME_1,
+  PRIME_2,
+  PRIME_3,
+  PRIME_4,
+  PRIME_5,
 } from "./xxh64-steps.js";
 
-/** Where the bytes of unaligned input are put, to be read as words. */
-const aligned = new Uint32Array(256);
+/** The last hash, and its two halves. */
+const hash = new BigUint64Array(1);
+const halves = new Uint32Array(hash.buffer);
+/** The four running lanes of an input of at least 32 bytes. */
+const lanes = new BigUint64Array(4);
+/** Unaligned input is copied here, to be read as words. */
+const aligned = new BigUint64Array(128);
 const alignedBytes = new Uint8Array(aligned.buffer);
 
 /**
@@ -33,15 +27,14 @@ const alignedBytes = new Uint8Array(aligned.buffer);
  */
 export function xxh64(at: number, bytes: number, seedLow: number, seedHigh: number): number {
   const rest = bytes % 32;
-  let low: number;
   if (bytes >= 32) {
-    startLanes(seedLow | 0, seedHigh | 0);
+    startLanes(seedLow, seedHigh);
     absorb(at, at + bytes - rest);
-    low = mergedLanes();
+    mergeLanes(hash, 0, lanes);
   } else {
-    low = sum(seedLow | 0, seedHigh | 0, PRIME_5_LOW, PRIME_5_HIGH);
+    hash[0] = BigInt.asUintN(64, BigInt(seedLow >>> 0) + (BigInt(seedHigh >>> 0) << 32n) + PRIME_5);
   }
-  return ended(low, highWord, at + bytes - rest, rest, bytes);
+  return ended(at + bytes - rest, rest, bytes);
 }
 
 /**
@@ -49,15 +42,15 @@ export function xxh64(at: number, bytes: number, seedLow: number, seedHigh: numb
  * @param stateAt u64[4], aligned to 8: the hash so far
  */
 export function xxh64Start(stateAt: number, seedLow: number, seedHigh: number): void {
-  startLanes(seedLow | 0, seedHigh | 0);
-  storeLanes(u32, stateAt >>> 2);
+  startLanes(seedLow, seedHigh);
+  u64.set(lanes, stateAt >>> 3);
 }
 
 /** Absorbs one more piece; `bytes` is a multiple of 32. */
 export function xxh64Absorb(stateAt: number, at: number, bytes: number): void {
-  loadLanes(u32, stateAt >>> 2);
+  loadLanes(stateAt);
   absorb(at, at + bytes);
-  storeLanes(u32, stateAt >>> 2);
+  u64.set(lanes, stateAt >>> 3);
 }
 
 /**
@@ -66,82 +59,80 @@ export function xxh64Absorb(stateAt: number, at: number, bytes: number): void {
  * @returns low word; the high word through xxh64High
  */
 export function xxh64End(stateAt: number, at: number, rest: number, bytes: number): number {
-  loadLanes(u32, stateAt >>> 2);
-  const low = mergedLanes();
-  return ended(low, highWord, at, rest, bytes);
+  loadLanes(stateAt);
+  mergeLanes(hash, 0, lanes);
+  return ended(at, rest, bytes);
 }
 
 /** Hash of the 8 bytes of one little-endian 64-bit word; equals xxh64 over them. */
-export function xxh64Of8(
-  wordLow: number,
-  wordHigh: number,
-  seedLow: number,
-  seedHigh: number,
-): number {
-  const low = sum(seedLow | 0, seedHigh | 0, (PRIME_5_LOW + 8) | 0, PRIME_5_HIGH);
-  return finished(absorbed8(low, highWord, wordLow | 0, wordHigh | 0), highWord) >>> 0;
+export function xxh64Of8(low: number, high: number, seedLow: number, seedHigh: number): number {
+  const seed = BigInt.asUintN(64, BigInt(seedLow >>> 0) + (BigInt(seedHigh >>> 0) << 32n));
+  let h = BigInt.asUintN(64, (BigInt(low >>> 0) + (BigInt(high >>> 0) << 32n)) * PRIME_2);
+  h = BigInt.asUintN(64, (seed + PRIME_5 + 8n) ^ (((h << 31n) | (h >> 33n)) * PRIME_1));
+  h = BigInt.asUintN(64, ((h << 27n) | (h >> 37n)) * PRIME_1 + PRIME_4);
+  h = BigInt.asUintN(64, (h ^ (h >> 33n)) * PRIME_2);
+  h = BigInt.asUintN(64, (h ^ (h >> 29n)) * PRIME_3);
+  hash[0] = BigInt.asUintN(64, h ^ (h >> 32n));
+  return halves[0]!;
 }
 
 /** Hash of the 16 bytes of two little-endian 64-bit words, seed 0; equals xxh64 over them. */
 export function xxh64Of16(low0: number, high0: number, low1: number, high1: number): number {
-  const low = absorbed8((PRIME_5_LOW + 16) | 0, PRIME_5_HIGH, low0 | 0, high0 | 0);
-  return finished(absorbed8(low, highWord, low1 | 0, high1 | 0), highWord) >>> 0;
+  aligned[0] = BigInt.asUintN(64, BigInt(low0 >>> 0) + (BigInt(high0 >>> 0) << 32n));
+  aligned[1] = BigInt.asUintN(64, BigInt(low1 >>> 0) + (BigInt(high1 >>> 0) << 32n));
+  hashPair(hash, 0, aligned, 0, 1);
+  return halves[0]!;
 }
 
 /** High word of the preceding hash on this thread. */
 export function xxh64High(): number {
-  return highWord >>> 0;
+  return halves[1]!;
 }
 
-/** Adds the length, absorbs what no stripe took, fewer than 32 bytes, and mixes. */
-function ended(hashLow: number, hashHigh: number, at: number, rest: number, bytes: number): number {
-  const end = at + rest;
-  let p = at;
-  let low = sum(hashLow, hashHigh, bytes | 0, 0);
-  for (; p + 8 <= end; p += 8) low = absorbed8(low, highWord, word(p), word(p + 4));
-  if (p + 4 <= end) {
-    low = absorbed4(low, highWord, word(p));
-    p += 4;
-  }
-  for (; p < end; p++) low = absorbed1(low, highWord, u8[p]!);
-  return finished(low, highWord) >>> 0;
+function startLanes(seedLow: number, seedHigh: number): void {
+  const seed = BigInt.asUintN(64, BigInt(seedLow >>> 0) + (BigInt(seedHigh >>> 0) << 32n));
+  lanes[0] = BigInt.asUintN(64, seed + PRIME_1 + PRIME_2);
+  lanes[1] = BigInt.asUintN(64, seed + PRIME_2);
+  lanes[2] = seed;
+  lanes[3] = BigInt.asUintN(64, seed - PRIME_1);
+}
+
+function loadLanes(stateAt: number): void {
+  for (let lane = 0; lane < 4; lane++) lanes[lane] = u64[(stateAt >>> 3) + lane]!;
 }
 
 /** Absorbs whole stripes of 32 bytes. */
 function absorb(at: number, end: number): void {
-  if ((at & 3) === 0) {
-    absorbStripes(u32, at >>> 2, end >>> 2);
+  if ((at & 7) === 0) {
+    absorbStripes(lanes, u64, at >>> 3, end >>> 3);
     return;
   }
   for (let p = at; p < end; p += alignedBytes.length) {
     const bytes = Math.min(alignedBytes.length, end - p);
     alignedBytes.set(u8.subarray(p, p + bytes));
-    absorbStripes(aligned, 0, bytes >>> 2);
+    absorbStripes(lanes, aligned, 0, bytes >>> 3);
   }
 }
 
-function word(at: number): number {
-  return u8[at]! | (u8[at + 1]! << 8) | (u8[at + 2]! << 16) | (u8[at + 3]! << 24);
-}
-
-function absorbed4(hashLow: number, hashHigh: number, value: number): number {
-  const product = Math.imul(value, PRIME_1_LOW);
-  const low = hashLow ^ product;
-  const high = hashHigh ^ productHigh(value, 0, product, PRIME_1_LOW, PRIME_1_HIGH);
-  const l = (low << 23) | (high >>> 9);
-  const h = (high << 23) | (low >>> 9);
-  const mixed = Math.imul(l, PRIME_2_LOW);
-  const top = productHigh(l, h, mixed, PRIME_2_LOW, PRIME_2_HIGH);
-  return sum(mixed, top, PRIME_3_LOW, PRIME_3_HIGH);
-}
-
-function absorbed1(hashLow: number, hashHigh: number, value: number): number {
-  const product = Math.imul(value, PRIME_5_LOW);
-  const low = hashLow ^ product;
-  const high = hashHigh ^ productHigh(value, 0, product, PRIME_5_LOW, PRIME_5_HIGH);
-  const l = (low << 11) | (high >>> 21);
-  const h = (high << 11) | (low >>> 21);
-  const mixed = Math.imul(l, PRIME_1_LOW);
-  // A step that is no sum of its own: adding nothing sets the high word.
-  return sum(mixed, productHigh(l, h, mixed, PRIME_1_LOW, PRIME_1_HIGH), 0, 0);
+/** Adds the length, absorbs what no stripe took, fewer than 32 bytes, and mixes. */
+function ended(at: number, rest: number, bytes: number): number {
+  const end = at + rest;
+  let p = at;
+  hash[0] = BigInt.asUintN(64, hash[0]! + BigInt(bytes >>> 0));
+  for (; p + 8 <= end; p += 8) {
+    const word = BigInt.asUintN(64, bytesView.getBigUint64(p, true) * PRIME_2);
+    const h: bigint = BigInt.asUintN(64, hash[0] ^ (((word << 31n) | (word >> 33n)) * PRIME_1));
+    hash[0] = BigInt.asUintN(64, ((h << 27n) | (h >> 37n)) * PRIME_1 + PRIME_4);
+  }
+  if (p + 4 <= end) {
+    const h = BigInt.asUintN(64, hash[0] ^ (BigInt(bytesView.getUint32(p, true)) * PRIME_1));
+    hash[0] = BigInt.asUintN(64, ((h << 23n) | (h >> 41n)) * PRIME_2 + PRIME_3);
+    p += 4;
+  }
+  for (; p < end; p++) {
+    const h: bigint = BigInt.asUintN(64, hash[0] ^ (BigInt(u8[p]!) * PRIME_5));
+    hash[0] = BigInt.asUintN(64, ((h << 11n) | (h >> 53n)) * PRIME_1);
+  }
+  finish(hash, 0);
+  return halves[0]!;
 }
