@@ -36,6 +36,7 @@ const TITLES = [
  */
 const FLAGS: Readonly<Record<string, string>> = {
   flood: "--network k-out --degree 8",
+  "replica-sync": "--loss 0.1 --max-rounds 16",
   "rumor-stream": "--max-rounds 12",
   "push-sum": "--max-rounds 12",
   "push-pull-average": "--max-rounds 12",

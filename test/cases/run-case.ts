@@ -45,7 +45,8 @@ export function stateBytes(plan: TrialPlan): number {
 }
 
 function stateFields({ path, fields, digestFields, protocolFields }: TrialPlan): string[] {
-  const own = path === "mailbox" ? protocolFields : [];
+  const own =
+    path === "mailbox" ? protocolFields.filter((name) => fields[name]!.scratch !== true) : [];
   return [...new Set([...digestFields, ...own, ...TRACED_FIELDS.filter((name) => name in fields)])];
 }
 

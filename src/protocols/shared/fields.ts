@@ -28,3 +28,14 @@ export function sharedField(...given: Arguments): FieldSpec {
 export function shardField(...given: Arguments): FieldSpec {
   return { ...field(...given), shared: "by shard" };
 }
+
+/** Kernels whose time a model can record, in the order of assembly/runtime/kernel-times.ts. */
+export const TIMED_KERNELS = ["sampling", "dedup", "merkleDiff", "merkleUpdate"] as const;
+export type KernelTimes = Readonly<Record<(typeof TIMED_KERNELS)[number], number>>;
+
+/** A model with this field gets `kernelMs` in each trial. */
+export function kernelTimesField(shards: number): FieldSpec {
+  return shardField("kernelMs", "f64", 8 * shards, "time of each shard in each kernel", {
+    scratch: true,
+  });
+}

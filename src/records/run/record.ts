@@ -47,6 +47,15 @@ export const trialSchema = z.strictObject({
   rounds: z.number(),
   stopped: z.enum(["coverage", "quiescent", "round-limit", "interrupted"]),
   elapsedMs: z.number(),
+  /** Parts of elapsedMs, for a model that times its kernels. The rest belongs to the engine. */
+  kernelMs: z
+    .strictObject({
+      sampling: z.number(),
+      dedup: z.number(),
+      merkleDiff: z.number(),
+      merkleUpdate: z.number(),
+    })
+    .optional(),
   nsPerNodeRound: z.number(),
   metrics: z.record(z.string(), measure),
   series: seriesSchema,

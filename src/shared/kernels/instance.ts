@@ -1,5 +1,6 @@
 /** The WASM backend over an instance, however it was made: in a thread of Node or in a reader's browser. */
 import { findSteps, type Backend } from "./backend.js";
+import { clockMs } from "./clock.js";
 import type { Kernels } from "./functions.js";
 
 /** What the module asks of its host. */
@@ -7,7 +8,7 @@ export function moduleImports(memory: WebAssembly.Memory): WebAssembly.Imports {
   const abort = (): never => {
     throw new Error("hearsay bug: assertion failed in the WASM module");
   };
-  return { env: { memory, abort } };
+  return { env: { memory, abort }, clock: { now: clockMs } };
 }
 
 export function instanceBackend({ exports }: WebAssembly.Instance): Backend {

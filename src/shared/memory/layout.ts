@@ -29,6 +29,8 @@ export interface FieldSpec {
    * assembly/runtime/ahead.ts.
    */
   readonly ahead?: boolean;
+  /** true: no result depends on what it contains, and that may differ between backends. */
+  readonly scratch?: boolean;
 }
 
 export interface PlacedField extends FieldSpec {

@@ -1,4 +1,5 @@
 /** What a trial takes and returns, and what its workers share while they play it. */
+import type { KernelTimes } from "../../protocols/shared/fields.js";
 import type { Backend } from "../../shared/kernels/backend.js";
 import {
   Barrier,
@@ -75,6 +76,8 @@ export interface TrialResult {
   readonly rounds: number;
   readonly stopped: "coverage" | "quiescent" | "round-limit";
   readonly elapsedMs: number;
+  /** Parts of elapsedMs, for a model that times its kernels. */
+  readonly kernelMs?: KernelTimes;
   readonly series: TrialSeries;
   /** Tick at which the last node was informed; 0 on a round clock, and where nobody counts that. */
   readonly lastInformedTick: number;

@@ -5,6 +5,7 @@
 import type { Backend, Steps } from "../../shared/kernels/backend.js";
 import { symbolOf, type Protocol } from "../../protocols/protocol.js";
 import { playBits } from "./bit-rounds.js";
+import { kernelTimes } from "./kernel-times.js";
 import { playTicks } from "./ticks.js";
 import { TrialRun, type TrialResult, type TrialTask } from "./trial-run.js";
 
@@ -22,7 +23,7 @@ export function playTrial(
   if (path === "bits") return playBits(run, protocol.bitRounds ?? { push: false, pull: false });
   const steps =
     path === "contacts" ? contactSteps(protocol, backend) : backend.steps(symbolOf(protocol.id));
-  return playTicks(run, steps, protocol);
+  return { ...playTicks(run, steps, protocol), ...kernelTimes(run) };
 }
 
 /** Steps that play whole blocks of nodes: assembly/runtime/contacts.ts. */

@@ -55,6 +55,7 @@ export function trialRecord(scenario: Scenario, result: PlayedTrial): TrialRecor
     rounds,
     stopped: result.stopped,
     elapsedMs,
+    ...(result.kernelMs === undefined ? {} : { kernelMs: result.kernelMs }),
     nsPerNodeRound: (elapsedMs * NS_PER_MS) / (nodes * Math.max(rounds, 1)),
     metrics,
     series: {

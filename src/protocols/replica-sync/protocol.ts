@@ -1,0 +1,208 @@
+/** Rumors with anti-entropy behind them: sampled peers, a Bloom filter and a Merkle tree on every node. */
+import { defineProtocol } from "../define.js";
+import type {
+  Measures,
+  Parameters,
+  ParameterSpec,
+  Protocol,
+  ProtocolSettings,
+  TrafficBounds,
+} from "../protocol.js";
+import { kernelTimesField, shardField, sharedField, stateField, field } from "../shared/fields.js";
+import { listed } from "../shared/knows.js";
+import { cellReader, lastOf, measure, sums } from "../shared/measure.js";
+import { real, whole } from "../shared/parameters.js";
+import { fanout, payloadBytes, rumorBytes } from "../shared/rumor.js";
+
+/** Sizes of the steps' work area; see steps/layout.ts. */
+const LISTS_BYTES = 104_000;
+const SAMPLING_BYTES_PER_PEER = 5120;
+const HASH_BYTES = 8;
+const SETS = 3;
+const TALLY_COUNT = 16;
+/** A trial of few nodes gets room for its worst case, up to this number of messages. */
+const SPARE_MESSAGES = 2 ** 18;
+
+const parameters = {
+  keys: whole("keys that every node stores", [64, 2, 4096], "keys"),
+  updates: whole("writes in all, each at a random node", [8, 1, 4096], "updates"),
+  updatesPerRound: real("writes in one round", [1, 0.001, 4096], "updates"),
+  fanout: { ...fanout, description: "peers to which a node pushes a new update", default: 3 },
+  filterBits: {
+    ...whole(
+      "bits of a node's Bloom filter; rounded up to blocks of 256",
+      [512, 1, 1_048_576],
+      "bits",
+    ),
+    tunable: [256, 512, 1024, 2048],
+  },
+  compareEvery: {
+    ...whole("rounds between a node's comparisons of trees; 0 = never", [4, 0, 1000], "rounds"),
+    tunable: [1, 2, 4, 8, 16],
+  },
+  payloadBytes: { ...payloadBytes, description: "size of the value of a key" },
+} satisfies Record<string, ParameterSpec>;
+type Name = keyof typeof parameters;
+
+/** Bytes of a replica: the hashes of its tree, then its versions, each in whole cache lines. As in steps/writes.ts. */
+function replicaBytes(keys: number): number {
+  const leaves = Math.min(64, 2 ** Math.floor(Math.log2(keys)));
+  return 64 * (1 + Math.ceil(leaves / 8) + Math.ceil(keys / 32));
+}
+
+function fields(settings: ProtocolSettings<Name>): ReturnType<Protocol["fields"]> {
+  const { nodes, shards, parameters: given } = settings;
+  const setWords = Math.ceil(given.updates / 32);
+  const filterWords = 8 * Math.ceil(given.filterBits / 256);
+  // The last replica keeps the initial content. It stands for nodes that lost their state.
+  const replicasBytes = (nodes + 1) * replicaBytes(given.keys);
+  const samplingBytes = SAMPLING_BYTES_PER_PEER * given.fanout;
+  return [
+    sharedField("replicas", "u8", replicasBytes, "Merkle trees and versions", { digest: true }),
+    sharedField("roots", "u32", 2 * (nodes + 1), "copies of the roots, side by side"),
+    stateField("filters", "u32", nodes * filterWords, "Bloom filters of the pushed updates"),
+    stateField("sets", "u32", nodes * SETS * setWords, "sets of updates; see steps/layout.ts"),
+    field("offered", "u8", nodes * Math.ceil(given.updates / 8), "updates pushed to a node"),
+    field("hasReplica", "bits", nodes, "0 after a node lost its state"),
+    shardField("writers", "bits", nodes, "nodes with unwritten updates"),
+    sharedField("existing", "u32", 2 * shards * setWords, "updates that a shard's live nodes have"),
+    shardField("tallies", "f64", shards * TALLY_COUNT, "counts of each shard"),
+    shardField("batches", "u8", shards * LISTS_BYTES, "lists for the kernels", { scratch: true }),
+    shardField("sampled", "u8", shards * samplingBytes, "peers of a batch", { scratch: true }),
+    kernelTimesField(shards),
+  ];
+}
+
+/**
+ * A node pushes an update once, and pulls a key about once. So the worst case is bounded by the updates. Large trials
+ * get room for the usual case: a quarter more pushes than the rate of updates causes, and 8 keys for each comparison.
+ */
+function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
+  const { nodes, parameters: given, clock, periodTicks, delayTicksMax } = settings;
+  const { updates, updatesPerRound, keys, compareEvery } = given;
+  const messages = (pushed: number, pulled: number): number => {
+    const comparing = compareEvery === 0 ? 0 : Math.ceil(nodes / compareEvery);
+    const pushes = nodes * given.fanout * Math.min(updates, pushed);
+    return Math.ceil(pushes + comparing * (2 + Math.min(updates, keys, pulled)));
+  };
+  const usual = messages(1.25 * updatesPerRound + Math.sqrt(updatesPerRound) / 4, 8);
+  const perRound = Math.min(messages(updates, keys), usual + SPARE_MESSAGES);
+  // The engine adds as much again for the messages that are read. Only one of a round's two ticks sends pushes.
+  if (clock === "round") return { perTick: Math.ceil(perRound / 2 + nodes / 4), inFlight: 0 };
+  const periods = (5 * delayTicksMax + 1) / periodTicks;
+  const perTick = Math.min(perRound, Math.ceil((4 * perRound) / periodTicks) + 4096);
+  return { perTick, inFlight: Math.ceil(perRound * periods) + perTick };
+}
+
+/** The steps count the cells from `byPush` on in their tallies. */
+const cells = sums([
+  "equal",
+  "live",
+  "missing",
+  "byPush",
+  "byTree",
+  "firstCopies",
+  "duplicates",
+  "falsePositives",
+  "lostToFilter",
+]);
+const read = cellReader(cells);
+
+const measures: Measures = {
+  named: {
+    timeToEqual: measure("time", "until all replicas are equal", "lower", {
+      label: "time until all replicas are equal",
+      from: "equalSteps",
+      says: "all replicas are equal after #",
+      never: "the replicas do not become equal",
+    }),
+    repairedShare: measure("share", "deliveries that came from comparing trees", undefined, {
+      label: "share repaired by trees",
+      says: "the trees repair # of the deliveries",
+    }),
+    missingShare: measure(
+      "share",
+      "pairs of update and node that are missing at the end",
+      "lower",
+      {
+        label: "share of missing updates",
+        says: "a node lacks # of the updates",
+        none: "without a missing update",
+      },
+    ),
+    duplicatesStopped: measure("number", "repeated pushes that a node's filter stopped", "lower", {
+      label: "duplicates stopped per node",
+      says: "a node's filter stops # duplicates",
+    }),
+    lostToFilter: measure("number", "updates that a node lacked and its filter refused", "lower", {
+      label: "updates lost to a filter",
+      says: "a node's filter loses # updates",
+    }),
+    falsePositiveShare: measure("share", "first pushes that a filter took for seen", "lower", {
+      label: "false-positive rate",
+    }),
+  },
+  cells,
+  derive(values, _, { nodes, parameters: given }) {
+    const { at } = read(values);
+    const updates = given[Object.keys(parameters).indexOf("updates")]!;
+    return {
+      unequalShare: 1 - at("equal") / at("live"),
+      repairedShare: at("byTree") / (at("byTree") + at("byPush")),
+      missingShare: at("missing") / (at("live") * updates),
+      duplicatesStopped: at("duplicates") / nodes,
+      lostToFilter: at("lostToFilter") / nodes,
+      falsePositiveShare: at("falsePositives") / at("firstCopies"),
+    };
+  },
+  summary(series) {
+    const equalSteps = series["unequalShare"]?.indexOf(0) ?? -1;
+    const last = (name: string): number | null => {
+      const value = lastOf(series[name]);
+      return Number.isFinite(value) ? value : null;
+    };
+    return {
+      equalSteps: equalSteps < 0 ? null : equalSteps,
+      repairedShare: last("repairedShare"),
+      missingShare: last("missingShare"),
+      duplicatesStopped: last("duplicatesStopped"),
+      lostToFilter: last("lostToFilter"),
+      falsePositiveShare: last("falsePositiveShare"),
+    };
+  },
+};
+
+const hasTrees = ({ compareEvery }: Parameters<Name>): boolean => compareEvery > 0;
+
+export const replicaSync = defineProtocol({
+  title: "Replica sync",
+  summary: "updates are pushed once past Bloom filters; Merkle trees repair what is missing",
+  source:
+    "Demers et al. 1987, rumor mongering backed up by anti-entropy; Merkle trees as in Dynamo",
+  parameters,
+  fields,
+  traffic,
+  measures,
+  answer: (given) => ({
+    calm: hasTrees(given)
+      ? ["timeToEqual", "repairedShare", "bytesPerNode"]
+      : ["missingShare", "lostToFilter", "bytesPerNode"],
+    spreads: hasTrees(given),
+  }),
+  dies: (given) => !hasTrees(given),
+  rests: hasTrees,
+  wireBytes: (given) => ({ ...rumorBytes(given), control: rumorBytes(given).control + HASH_BYTES }),
+  overTcp: true,
+  timerTicks: ({ delayTicksMax }) => 5 * delayTicksMax,
+  kinds: {
+    push: "a new update",
+    compare: "the root of a tree",
+    hashes: "the hashes below a root that differs",
+    repair: "a key that the peer lacks",
+  },
+  timers: ["compareLater"],
+  knows: ({ row }) => {
+    const sets = Array.from(row("sets"));
+    return { has: listed(sets.slice(0, sets.length / SETS)) };
+  },
+});

@@ -1,0 +1,180 @@
+/** The kernels decide: filters lose updates at the rate of their formula, trees bring them back, and roots are those of the library. */
+import { describe, expect, it } from "vitest";
+import { inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
+import { falsePositiveRate } from "../../library/filters/sizing.js";
+import { MerkleTree } from "../../library/merkle/merkle-tree.js";
+import { PeerSampler } from "../../library/peers/peer-sampler.js";
+import { mean, sum } from "../../shared/statistics/sum.js";
+import { completeNetwork } from "../../simulator/network/complete.js";
+import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
+import { TIMED_KERNELS } from "../shared/fields.js";
+
+interface Case extends Partial<Omit<InlineOptions, "network">> {
+  readonly loss?: number;
+  readonly environment?: EnvironmentSpec;
+}
+
+const EVENTS = { kind: "event", tickMs: 1, periodTicks: 40, timer: "periodic" } as const;
+
+async function run(settings: Case, backend: "wasm" | "ts" = "wasm") {
+  const { nodes = 1200, loss = 0, environment: spec = {}, ...options } = settings;
+  const clock = options.clock?.kind ?? "round";
+  const network = {
+    ...completeNetwork(nodes, loss),
+    ...(clock === "event" ? { latency: { kind: "constant", ms: 3 } as const } : {}),
+    environment: buildEnvironment(spec, { nodes, zones: undefined, clock }).environment,
+  };
+  const trials = await inlinePlayer(backend, {
+    protocol: "replica-sync",
+    nodes,
+    network,
+    ...options,
+  });
+  const result = trials.play(1);
+  const { at, count } = trials.plan.fields["replicas"]!;
+  const keys = options.parameters?.["keys"] ?? 64;
+  const leaves = Math.min(64, 2 ** Math.floor(Math.log2(keys)));
+  const replicaAt = (node: number): number => at + (node * count) / (nodes + 1);
+  const memory = new DataView(trials.memory.buffer);
+  const rootOf = (node: number): string =>
+    memory
+      .getBigUint64(replicaAt(node) + 56 - (leaves > 16 ? leaves / 2 : 0), true)
+      .toString(16)
+      .padStart(16, "0");
+  const versionsOf = (node: number): number[] => [
+    ...new Uint16Array(
+      trials.memory.buffer,
+      replicaAt(node) + 64 + 64 * Math.ceil(leaves / 8),
+      keys,
+    ),
+  ];
+  const last = (name: string): number => result.series.measures[name]!.at(-1)!;
+  const all = Array.from({ length: nodes }, (_, node) => node);
+  return { ...result, last, leaves, all, rootOf, versionsOf };
+}
+
+function libraryRoot(versions: readonly number[], leaves: number): string {
+  const tree = new MerkleTree({ leaves, fanout: 16, keyRange: versions.length });
+  tree.build([...versions.keys()], versions);
+  const root = tree.root();
+  tree.dispose();
+  return root;
+}
+
+/** Update u writes version u + 1 of key 4133 u. */
+function finalVersions(keys: number, updates: number): number[] {
+  const versions = new Array<number>(keys).fill(0);
+  for (let update = 0; update < updates; update++) versions[(update * 4133) % keys] = update + 1;
+  return versions;
+}
+
+describe("a filter that is too small", () => {
+  // With 12 peers nearly every update comes to every filter.
+  const parameters = { updates: 96, updatesPerRound: 4, fanout: 12, filterBits: 256 };
+  const shape = { kind: "split-block", bits: 256, probes: 8, blockBits: 256 } as const;
+  const rate = mean(Array.from({ length: 96 }, (_, before) => falsePositiveRate(shape, before)));
+
+  it("loses updates at the rate of its formula, and without trees they stay lost", async () => {
+    const trial = await run({ nodes: 600, parameters: { ...parameters, compareEvery: 0 } });
+    expect(rate).toBeGreaterThan(0.2);
+    expect(trial.last("falsePositiveShare")).toBeCloseTo(rate, 1.7);
+    expect(trial.last("lostToFilter") / 96).toBeCloseTo(rate, 1.7);
+    expect(trial.last("missingShare")).toBeCloseTo(rate, 1.7);
+    expect(trial.stopped).toBe("quiescent");
+    expect(new Set(trial.all.map(trial.rootOf)).size).toBeGreaterThan(590);
+    expect(trial.rootOf(7)).toBe(libraryRoot(trial.versionsOf(7), 64));
+  });
+
+  it("loses none for good with trees", async () => {
+    const trial = await run({ nodes: 600, parameters: { ...parameters, keys: 128 } });
+    expect(trial.last("lostToFilter")).toBeGreaterThan(15);
+    expect(trial.last("repairedShare")).toBeGreaterThan(rate);
+    expect(trial.last("missingShare")).toBe(0);
+    const root = libraryRoot(finalVersions(128, 96), 64);
+    expect(new Set(trial.all.map(trial.rootOf))).toEqual(new Set([root]));
+  });
+
+  it("is the only cause: a large filter loses nothing", async () => {
+    const large = { ...parameters, filterBits: 16_384, compareEvery: 0 };
+    expect((await run({ nodes: 600, parameters: large })).last("lostToFilter")).toBe(0);
+  });
+});
+
+describe("at the end all roots equal a MerkleTree of the same keys", () => {
+  const lost = { from: 6, until: 9, share: 0.3, state: "lost" } as const;
+  const cases: Record<string, Case> = {
+    "the defaults": { loss: 0.1 },
+    "2 nodes and 2 keys": { nodes: 2, parameters: { keys: 2, fanout: 1 } },
+    "32 leaves": { nodes: 300, parameters: { keys: 37, updates: 70, updatesPerRound: 9 } },
+    "several keys in a leaf": { nodes: 300, parameters: { keys: 1000, updates: 40 } },
+    "every push lost": { nodes: 300, loss: 1 },
+    "rare updates": { nodes: 50, parameters: { updates: 2, updatesPerRound: 0.02 } },
+    "an event clock": { clock: EVENTS, loss: 0.1 },
+    "random timers": { nodes: 300, clock: { ...EVENTS, timer: "poisson" } },
+    "a partition": { environment: { partitions: [{ from: 2, until: 30, share: 0.3 }] } },
+    "restarts without state": { parameters: { updates: 3 }, environment: { outages: [lost] } },
+  };
+
+  it.each(Object.entries(cases))("with %s, on both backends", async (_, settings) => {
+    const { keys = 64, updates = 8 } = settings.parameters ?? {};
+    const [wasm, ts] = [await run(settings), await run(settings, "ts")];
+    const versions = finalVersions(keys, updates);
+    expect(wasm.stopped).toBe("coverage");
+    expect(wasm.versionsOf(1)).toEqual(versions);
+    expect(new Set(wasm.all.map(wasm.rootOf))).toEqual(
+      new Set([libraryRoot(versions, wasm.leaves)]),
+    );
+    expect(ts.digest).toBe(wasm.digest);
+  });
+});
+
+describe("the rule", () => {
+  it("repairs 19 % by trees, as the loop in C does", async () => {
+    const trial = await run({ nodes: 20_000, loss: 0.1 });
+    expect(trial.last("repairedShare")).toBeCloseTo(0.192, 2);
+    // Pushes reach r = 1 - exp(-2.7 r) of the nodes, and each of these sends 3.
+    expect(trial.last("messagesPush") / (8 * 3)).toBeCloseTo(0.916, 2);
+    expect(sum(trial.series.lost) / 20_000 / trial.last("messagesPush")).toBeCloseTo(0.1, 2);
+    expect(trial.last("messagesCompare")).toBeCloseTo(trial.rounds / 4, 9);
+    const kinds = ["Push", "Compare", "Hashes", "Repair"].map((kind) => trial.last(`bytes${kind}`));
+    const { sent, requests, bytes } = trial.series;
+    expect(sum(kinds) * 20_000).toBeCloseTo(308 * sum(sent) + 60 * sum(requests) + sum(bytes), 3);
+  });
+
+  it("pushes to the peers of PeerSampler", async () => {
+    const trial = await run({ parameters: { updates: 1, compareEvery: 0 }, maxRounds: 1 });
+    const sampler = new PeerSampler({ nodes: 1200, seed: 1 });
+    const peers = sampler.round(0, { k: 3 }).slice(3 * trial.origin, 3 * trial.origin + 3);
+    const holders = trial.all.filter((node) => trial.versionsOf(node)[0] === 1);
+    expect(new Set(holders)).toEqual(new Set([trial.origin, ...peers]));
+  });
+
+  it("ends when an update has vanished with the nodes that had it", async () => {
+    const outages = [{ from: 1, share: 0.9 }];
+    const parameters = { updates: 40, updatesPerRound: 40, fanout: 1 };
+    const trial = await run({ nodes: 400, parameters, environment: { outages } });
+    expect(trial.stopped).toBe("coverage");
+    expect(trial.last("missingShare")).toBe(0);
+    expect(
+      Math.max(...trial.all.map((node) => trial.versionsOf(node).filter(Boolean).length)),
+    ).toBeLessThan(30);
+  });
+
+  it("measures the same where nodes could fail, but none does", async () => {
+    const parameters = { keys: 20, updates: 50, updatesPerRound: 5 };
+    const calm = await run({ nodes: 1500, parameters });
+    const late = await run({
+      nodes: 1500,
+      parameters,
+      environment: { outages: [{ from: 900, share: 0.1 }] },
+    });
+    expect(late.series.informed).toEqual(calm.series.informed);
+    expect(late.series.measures["missingShare"]).toEqual(calm.series.measures["missingShare"]);
+  });
+
+  it("records a time for each kernel that ran, and none for the others", async () => {
+    const { kernelMs } = await run({ parameters: { compareEvery: 0 } });
+    const ran = TIMED_KERNELS.filter((name) => kernelMs![name] > 0);
+    expect(ran).toEqual(["sampling", "dedup", "merkleUpdate"]);
+  });
+});
