@@ -269,7 +269,10 @@ function step(
     const end = (): void => {
       try {
         // Without a process there was nothing to end.
-        if (child.pid !== undefined) process.kill(-child.pid, "SIGKILL");
+        if (child.pid === undefined) return;
+        // Windows has no process groups. Ending the shell alone would leave npm and its compilers running.
+        if (process.platform !== "win32") process.kill(-child.pid, "SIGKILL");
+        else execFileSync("taskkill", ["/pid", String(child.pid), "/t", "/f"], { stdio: "ignore" });
       } catch {
         child.kill("SIGKILL");
       }

@@ -1,5 +1,6 @@
 /** How a measured record ends a command: accepted slowdowns, the exit code, and what is said of both. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
+import { readTextFile } from "../../shared/text/file.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import {
@@ -26,7 +27,7 @@ export function loadAccept(file: string | undefined): readonly AcceptEntry[] {
     throw new InputError(`--accept: there is no file ${shown(file)}`);
   }
   const today = new Date().toISOString().slice(0, 10);
-  return parseAccept(shown(named), readFileSync(named, "utf8"), today);
+  return parseAccept(shown(named), readTextFile(named), today);
 }
 
 export function acceptedOf(

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { readTextFile } from "../../shared/text/file.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -218,7 +219,7 @@ export function readFloors(folder: string, environmentClass: string): Floors | n
   // floors.json held the one class that was measured last.
   for (const file of [floorsFile(folder, environmentClass), join(folder, "floors.json")]) {
     if (!existsSync(file)) continue;
-    const floors = parseFloors(shown(file), readFileSync(file, "utf8"));
+    const floors = parseFloors(shown(file), readTextFile(file));
     if (floors.class === environmentClass) return floors;
   }
   return null;
