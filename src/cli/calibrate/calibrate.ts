@@ -1,6 +1,7 @@
 /** The work of `hearsay calibrate`: HEAD is measured against itself, and the differences become floors. */
 import { withRun } from "../../records/timing/floors.js";
 import { rowName } from "../../records/timing/record.js";
+import { withFolderLock } from "../../records/folder-lock.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { isJudged } from "../../gate/verdicts.js";
 import { checkExports } from "../gate/exports.js";
@@ -30,7 +31,9 @@ export async function runCalibrate(flags: MeasureFlags, context: Context): Promi
   if (header.status === "partial") return reportOutcome(kept, [], flags);
   const machineClass = header.environment.class;
   // Read again: another run may have ended meanwhile.
-  const floors = withRun(readFloors(flags.out, machineClass), machineClass, deltas);
-  replaceWhole(floorsFile(flags.out, machineClass), `${JSON.stringify(floors, null, 1)}\n`);
+  withFolderLock(flags.out, () => {
+    const floors = withRun(readFloors(flags.out, machineClass), machineClass, deltas);
+    replaceWhole(floorsFile(flags.out, machineClass), `${JSON.stringify(floors, null, 1)}\n`);
+  });
   return reportOutcome(kept, [], flags);
 }
