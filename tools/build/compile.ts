@@ -1,0 +1,99 @@
+/**
+ * A thread that compiles one target of asconfig.json, and posts the files. Compiling and inlining share a thread, because
+ * Binaryen is WebAssembly itself and needs seconds to reach full speed.
+ */
+import { basename } from "node:path";
+import { parentPort, workerData } from "node:worker_threads";
+import binaryen from "assemblyscript/binaryen";
+import { unshared } from "../../src/shared/unshared.ts";
+import type { Files } from "./cache.ts";
+
+/** Functions of up to so many expressions are inlined. Models become up to a fifth faster, and the module larger by half. */
+const INLINED_SIZE = 120;
+
+/** The types of asc itself would redeclare Array in the whole project. */
+const ASC: string = "assemblyscript/asc";
+interface Asc {
+  main(
+    args: string[],
+    options: object,
+  ): Promise<{ error: Error | null; stderr: { toString(): string } }>;
+}
+
+const TARGETS = {
+  async release(): Promise<Files> {
+    const compiled = (await compile("release", "--debug"))["hearsay.wasm"]!;
+    const named = inline(compiled);
+    return {
+      "hearsay.wasm": withoutCustomSections(named),
+      // The same code with the names of functions. `hearsay wasm` reports sizes by them.
+      "hearsay.named.wasm": named,
+      // Every page contains this module, so it is the smaller one from before inlining.
+      "hearsay.browser.wasm": unshared(withoutCustomSections(compiled)),
+    };
+  },
+  /** With assertions, for tests. */
+  debug: (): Promise<Files> => compile("debug"),
+};
+
+export type Target = keyof typeof TARGETS;
+
+/** @returns the module and its source map, by their names in dist/ */
+async function compile(target: Target, ...flags: string[]): Promise<Files> {
+  const asc = (await import(ASC)) as Asc;
+  const files: Record<string, Uint8Array> = {};
+  const writeFile = (path: string, content: string | Uint8Array): void => {
+    if (/\.wasm(\.map)?$/.test(path)) files[basename(path)] = Buffer.from(content);
+  };
+  const args = ["--config", "asconfig.json", "--target", target, ...flags];
+  const { error, stderr } = await asc.main(args, { writeFile });
+  const messages = stderr.toString().trim();
+  if (error !== null) throw new Error(`asc: ${error.message}\n${messages}`);
+  if (messages !== "") console.error(messages);
+  return files;
+}
+
+/** V8 inlines too few of the small functions of steps, and asc has no option for it. */
+function inline(bytes: Uint8Array): Uint8Array {
+  const { SIMD128, Atomics, BulkMemory, BulkMemoryOpt } = binaryen.Features;
+  const { SignExt, NontrappingFPToInt, MutableGlobals } = binaryen.Features;
+  const module = binaryen.readBinary(bytes);
+  module.setFeatures(
+    SIMD128 | Atomics | BulkMemory | BulkMemoryOpt | SignExt | NontrappingFPToInt | MutableGlobals,
+  );
+  // asc has left its own settings. These are Binaryen's defaults.
+  binaryen.setFastMath(false);
+  binaryen.setZeroFilledMemory(false);
+  binaryen.setGenerateStackIR(false);
+  binaryen.setOptimizeStackIR(false);
+  binaryen.setFlexibleInlineMaxSize(20);
+  binaryen.setOneCallerInlineMaxSize(-1);
+  binaryen.clearPassArguments();
+
+  binaryen.setDebugInfo(true);
+  binaryen.setOptimizeLevel(3);
+  binaryen.setShrinkLevel(0);
+  binaryen.setLowMemoryUnused(true);
+  binaryen.setAllowInliningFunctionsWithLoops(true);
+  binaryen.setAlwaysInlineMaxSize(INLINED_SIZE);
+  module.runPasses(["inlining-optimizing"]);
+  return module.emitBinary();
+}
+
+/** Custom sections have the id 0. They contain no code. */
+function withoutCustomSections(bytes: Uint8Array): Uint8Array {
+  const kept = [bytes.subarray(0, 8)];
+  for (let at = 8; at < bytes.length;) {
+    const start = at++;
+    let length = 0;
+    for (let scale = 1, byte = 128; byte >= 128; scale *= 128) {
+      byte = bytes[at++]!;
+      length += (byte & 127) * scale;
+    }
+    at += length;
+    if (bytes[start] !== 0) kept.push(bytes.subarray(start, at));
+  }
+  return Buffer.concat(kept);
+}
+
+parentPort!.postMessage(await TARGETS[workerData as Target]());
