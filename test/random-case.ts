@@ -109,6 +109,14 @@ export async function drawCase(index: number): Promise<RandomCase> {
   return drawn ?? drawCase(index + REPLACED_BY);
 }
 
+/** A case of few nodes. It may still have two shards, and so two workers. */
+export async function drawSmallCase(index: number): Promise<RandomCase> {
+  const drawn = await drawCase(index);
+  const { endless = false, notesLaws = false } = findProtocol(drawn.protocol)!;
+  const nodesMax = endless || notesLaws ? 300 : 2 * SHARD_NODES;
+  return drawn.nodes <= nodesMax ? drawn : drawSmallCase(index + REPLACED_BY);
+}
+
 /**
  * Each worker has room for more than its share of the messages: where that is too much for memory, fewer run.
  * Where it is too much for one, a Redis node knows fewer others.

@@ -1,0 +1,44 @@
+/** Runs one trial on both backends, alone and with several workers, and compares every round. */
+import { afterAll, expect } from "vitest";
+import { inlinePlayer, settingsOf } from "../bench/inline-trial.js";
+import { compileWasm } from "../src/shared/kernels/wasm.js";
+import { drawOrigin } from "../src/simulator/engine/origin.js";
+import { prepareTrial, withRoom } from "../src/simulator/engine/prepare.js";
+import type { TrialResult } from "../src/simulator/engine/trial-run.js";
+import { WorkerPool } from "../src/simulator/workers/pool.js";
+import { caseLabel, type RandomCase } from "./random-case.js";
+
+const pool = new WorkerPool(4);
+afterAll(() => pool.close());
+const release = compileWasm();
+const debug = compileWasm("debug");
+
+/** What must agree; times of day must not. */
+export function facts(result: TrialResult): unknown {
+  const { digest, digests, rounds, stopped, series, lastInformedTick, spread } = result;
+  return { digest, digests, rounds, stopped, series, lastInformedTick, spread };
+}
+
+export async function runWithWorkers(
+  drawn: RandomCase,
+  backend: "wasm" | "ts",
+): Promise<TrialResult> {
+  const settings = settingsOf(drawn, drawn.workers);
+  const { plan, memory } = prepareTrial(settings);
+  const start = drawOrigin(drawn.network, drawn.seed);
+  const job = { backend, plan, memory, module: release, seed: drawn.seed, digestEachRound: true };
+  return pool.play({ ...job, ...start });
+}
+
+async function compare(drawn: RandomCase): Promise<void> {
+  const label = caseLabel(drawn);
+  const { seed } = drawn;
+  const reference = facts((await inlinePlayer("wasm", { ...drawn, module: debug })).play(seed));
+  expect(facts((await inlinePlayer("ts", drawn)).play(seed)), `ts: ${label}`).toEqual(reference);
+  expect(facts(await runWithWorkers(drawn, "wasm")), `wasm workers: ${label}`).toEqual(reference);
+  expect(facts(await runWithWorkers(drawn, "ts")), `ts workers: ${label}`).toEqual(reference);
+}
+
+export function expectEqualBackends(drawn: RandomCase): Promise<void> {
+  return withRoom((room) => compare({ ...drawn, room }));
+}
