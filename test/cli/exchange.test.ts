@@ -261,7 +261,7 @@ describe("reading", () => {
   it.each<readonly [string, unknown, RegExp]>([
     ["nothing of ours", { files: ["a"] }, /is not a result of Google Benchmark/],
     ["an empty list", [], /^"f": the file: /],
-    ["time zero", { ...google, benchmarks: [{ ...entry, real_time: 0 }] }, /samplesNs/],
+    ["time zero", { ...google, benchmarks: [{ ...entry, real_time: 0 }] }, /all times are 0/],
     ["a time below zero", { ...google, benchmarks: [{ ...entry, real_time: -1 }] }, /samplesNs/],
     [
       "a unit that is none",
@@ -279,11 +279,7 @@ describe("reading", () => {
       { results: [{ command: "x", times: [1], exit_codes: [1] }] },
       /ended with 1/,
     ],
-    [
-      "a name twice",
-      { results: [1, 1].map((time) => ({ command: "x", times: [time] })) },
-      /"x" twice/,
-    ],
+    ["a name twice", [1, 1].map((value) => ({ name: "x", unit: "ns", value })), /"x" twice/],
     ["a measured record", { schema: 1, kind: "measure" }, /contains both sides/],
     [
       "more counts than times",

@@ -1,5 +1,5 @@
 /**
- * Networks in JSON: nodes and links (networkx, D3, Cytoscape, vis.js, JSON Graph), a list of pairs or of objects,
+ * Networks in JSON: nodes and links (networkx, D3, Cytoscape, vis.js, JSON Graph), a list of pairs or of objects, a matrix,
  * lists of neighbours by name, and one object a line.
  */
 import { endColumns } from "./columns.js";
@@ -9,6 +9,10 @@ type Mapping = Readonly<Record<string, unknown>>;
 
 export function readJson(text: string, collector: EdgeCollector): void {
   const content = parsed(text, collector);
+  if (isMatrix(content)) {
+    readMatrix(content, collector);
+    return;
+  }
   const graph = graphIn(content);
   if (graph["directed"] === true) collector.isDirected = true;
   const nodes = graph["nodes"] ?? graph["vertices"];
@@ -23,6 +27,32 @@ export function readJson(text: string, collector: EdgeCollector): void {
   if (owners !== undefined) readOwners(owners as readonly unknown[], collector);
   else if (Array.isArray(edges)) for (const edge of edges) readEdge(edge, collector);
   else readNeighbours(ownersIn(graph, collector), collector);
+}
+
+type Matrix = readonly (readonly (number | null)[])[];
+
+/** As many lists as numbers in each. Three lists of three may be edges with latencies, unless they look like a matrix. */
+function isMatrix(content: unknown): content is Matrix {
+  if (!Array.isArray(content) || content.length < 3) return false;
+  const isRow = (row: unknown): boolean =>
+    Array.isArray(row) &&
+    row.length === content.length &&
+    row.every((cell) => cell === null || typeof cell === "number");
+  if (!content.every(isRow)) return false;
+  const rows = content as Matrix;
+  return (
+    rows.length > 3 ||
+    rows.every((row, at) => !row[at] && row.every((cell, other) => cell === rows[other]![at]))
+  );
+}
+
+function readMatrix(rows: Matrix, collector: EdgeCollector): void {
+  rows.forEach((row, node) => {
+    collector.node(`${node}`);
+    row.forEach((latency, other) => {
+      if (latency !== null && latency > 0) collector.edge(`${node}`, `${other}`, { latency });
+    });
+  });
 }
 
 /** { "a": ["b", "c"], "b": ["c"] }: most neighbours have a list of their own, or it is another kind of file. */

@@ -6,7 +6,7 @@ import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { normalName } from "../../../shared/text/decode.js";
 import { cellsOf, separatorOf } from "./cells.js";
-import { latencyMs, MS_PER_UNIT, type LatencyColumn } from "./columns.js";
+import { endsByWord, latencyMs, MS_PER_UNIT, type LatencyColumn } from "./columns.js";
 import { EdgeStore, type FoundEdges } from "./edge-store.js";
 import { LONG_LINE_BYTES, type LineSplitter } from "./lines.js";
 import {
@@ -49,6 +49,8 @@ const CELLS: LatencyColumn = { name: "cells", msPerUnit: 1, isExact: false, unit
 /** A name such as 3a is a name, not a number with a unit. */
 function numberIn(cell: string): number | undefined {
   const { number, unit = "" } = quantityOf(cell) ?? {};
+  if (number === undefined)
+    return /^(true|yes)$/i.test(cell) ? 1 : /^(false|no)$/i.test(cell) ? 0 : undefined;
   return unit === "" || Object.hasOwn(MS_PER_UNIT, unit) ? number : undefined;
 }
 
@@ -122,8 +124,12 @@ function namedShape([header, ...rows]: readonly Row[], margin: number): Shape | 
     const named = labels.filter((label) => known.has(label)).length;
     if (named < 2 || named * 2 <= rows.length) continue;
     const values = rows.flatMap(({ cells }) => columns.map((column) => cells[column] ?? ""));
-    if (oddShare(values) > ODD_SHARE_MAX || !values.some((cell) => numberIn(cell) !== undefined))
-      continue;
+    const hasNumbers =
+      oddShare(values) <= ODD_SHARE_MAX && values.some((cell) => numberIn(cell) !== undefined);
+    // Marks such as x are then refused by their cell. Lists of neighbours have names in their cells.
+    const isSquare =
+      keys.length > 2 && named === keys.length && !values.some((cell) => known.has(keyOf(cell)));
+    if (!hasNumbers && !isSquare) continue;
     // Some rows may have other names than their columns, such as abbreviations, if all are in the same order.
     const isInOrder = labels.every((label, row) => !known.has(label) || label === keys[row]);
     return {
@@ -149,7 +155,10 @@ function plainShape(
 ): Shape | undefined {
   const [top] = sample.rows;
   if (top === undefined) return undefined;
-  const header = oddShare(top.cells.slice(from + 1, to)) > 0.5 ? top : undefined;
+  // NA may be a name.
+  const written = top.cells.slice(from + 1, to).filter((cell) => !isMissing(cell));
+  const header = oddShare(written) > 0.5 ? top : undefined;
+  if (header !== undefined && endsByWord(header.cells) !== undefined) return undefined;
   const rows = sample.rows.slice(Number(header !== undefined));
   const isLabelled =
     rows.filter(({ cells }) => !isValue(cells[from] ?? "")).length * 2 > rows.length;

@@ -53,9 +53,22 @@ describe("a matrix", () => {
       "units, remarks and titles",
       "Ping,May / ,a,b,c,note / a,,1.5 ms,,ok / b,1500 us,,2 ms,ok / c,,2,, / Source: us",
     ],
+    [
+      "Markdown",
+      "| | a | b | c | / |---|--:|---|---| / | a | 0 | 1.5 | 0 | / | b | 1.5 | 0 | 2 | / | c | 0 | 2 | 0 |",
+    ],
     ["a margin", ";;a;b;c / ;a;0;1,5;0 / ;b;1,5;0;2 / ;c;0;2;0"],
   ])("is read with %s", async (_, text) => {
     expect(await edges(text, true)).toBe("a-b=1.5 b-c=2");
+  });
+
+  it.each([
+    ["EU,NA,AS / 0,80,NA / 80,0,150 / NA,150,0", "AS-NA EU-NA"],
+    [",a,b,c / a,FALSE,TRUE,FALSE / b,TRUE,FALSE,TRUE / c,FALSE,TRUE,FALSE", "a-b b-c"],
+    ["[[0,1,null],[1,0,2],[null,2,0]]", "0-1 1-2"],
+    ["from,to,weight / 0,1,5 / 1,0,7 / 1,2,0", "0-1 1-2"],
+  ])("is told from an edge list: %s", async (text, expected) => {
+    expect(await edges(text)).toBe(expected);
   });
 
   it("does not take the numbers that pandas gives to rows and columns for values", async () => {
@@ -67,6 +80,7 @@ describe("a matrix", () => {
       ",a,b,c / a,0,1,0 / b,1,0,ca. 2 / c,0,2,0",
       'f:3: column 4 ("c") must be a number, got "ca. 2"; for no edge write',
     ],
+    [",a,b,c / a,,x, / b,x,,x / c,,x,", 'f:2: column 3 ("b") must be a number, got "x"'],
     ["0 1 0 1 / 1 0 O 1 / 0 1 0 1 / 1 1 1 0", 'f:2: column 3 must be a number, got "O"'],
     [
       ',a,b,c / a,0,"1,250",0 / b,1,0,2 / c,0,2,0',

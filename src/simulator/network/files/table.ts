@@ -42,9 +42,9 @@ export interface SampleOptions {
 /** Rows with details of an export, or names of groups of columns, that may precede the header. */
 export const ROWS_ABOVE_HEADER_MAX = 8;
 
-/** Also true for a blank line. Errors of spreadsheets, such as #N/A, are cells. */
+/** Also true for a blank line, and for the rule below the header of Markdown or psql. Errors of spreadsheets, such as #N/A, are cells. */
 export function isComment(line: string): boolean {
-  return /^\s*(#(?!N\/A|DIV\/0!|REF!|VALUE!|NUM!)|%|\/\/|```|$)/.test(line);
+  return /^\s*(#(?!N\/A|DIV\/0!|REF!|VALUE!|NUM!)|%|\/\/|```|[|+: ]*---[-|+: ]*\r?$|$)/.test(line);
 }
 
 /** @param head text from the start of the file */
