@@ -7,6 +7,7 @@ import { readRecords } from "./records/read.js";
 import { isIndex, pageName, writeIndex } from "./terminal/report-index.js";
 import {
   FORMATS,
+  contentOf,
   formatsOf,
   rendererOf,
   renderRunsWithViews,
@@ -102,6 +103,26 @@ function formatOf(flags: ReportFlags): Format {
   return chosen[0] ?? FORMATS.find((format) => format === extension) ?? "html";
 }
 
+/** Records that make one document: those of a kind together, but each sweep alone. */
+function partsOf(found: readonly Found[]): Found[][] {
+  return [...Map.groupBy(found, ({ kind }, index) => (kind === "sweep" ? index : kind)).values()];
+}
+
+async function renderOverview(
+  parts: readonly Found[][],
+  format: "html" | "md",
+  { generatedAt, title }: { readonly generatedAt: string; readonly title?: string },
+): Promise<string> {
+  const { overviewContent } = await import("../report/documents/overview.js");
+  const content = overviewContent(
+    await Promise.all(parts.map((part) => contentOf(part, { generatedAt }))),
+    title,
+  );
+  return format === "md"
+    ? (await import("../report/formats/markdown.js")).renderMarkdown(content)
+    : (await import("../report/formats/render-page.js")).renderPage(content, generatedAt);
+}
+
 async function render(
   found: readonly Found[],
   format: Format,
@@ -117,9 +138,19 @@ async function render(
   if (format === "html" && kinds.length === 2 && kinds.includes("run") && kinds.includes("views")) {
     return renderRunsWithViews(found, options);
   }
+  const parts = partsOf(found);
+  if (parts.length > 1 && !kinds.includes("messages") && (format === "html" || format === "md")) {
+    return renderOverview(parts, format, options);
+  }
   if (kinds.length > 1 && format !== "json") {
+    const where = kinds.includes("messages") ? "" : ` for --${format}`;
     throw new InputError(
-      `RECORD must be records of one kind, got ${kinds.join(" and ")}: make a report of each (run and views make one page)`,
+      `RECORD must be records of one kind${where}, got ${kinds.join(" and ")}: make a report of each`,
+    );
+  }
+  if (parts.length > 1 && format !== "json") {
+    throw new InputError(
+      `RECORD must be one sweep for --${format}, got ${parts.length}: make a report of each`,
     );
   }
   if (kind === "messages" && format === "html" && found.length > 1) {

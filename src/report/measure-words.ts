@@ -55,9 +55,15 @@ export function meanWords(
       half === null || half < 500 ? "" : formatValue(Math.round(half / 1000) * 1000, format),
     ];
   }
-  const [exact, reach] = formatRounded(mean ?? 0, half, format);
+  const [rough, reach] = formatRounded(mean ?? 0, half, format);
+  const digitsOf = (text: string): number => text.replace(/^[-0.]*|[^\d.].*$|\./g, "").length;
+  // However wide the interval is, one digit is too coarse to compare two means.
+  const exact =
+    digitsOf(rough) > 1 || half === null
+      ? rough
+      : formatRounded(mean ?? 0, Math.abs(mean ?? 0) / 12, format)[0];
   const decimals = (text: string): number => /\.(\d+)/.exec(text)?.[1]?.length ?? 0;
-  const digits = exact.replace(/^[-0.]*|[^\d.].*$|\./g, "").length;
+  const digits = digitsOf(exact);
   if (digits <= 3 || decimals(exact) === 0) {
     // Without zeros at the end.
     return [withSuffix(measure, plain.length < exact.length ? plain : exact), reach];

@@ -121,12 +121,15 @@ describe("bad names", () => {
     expect(readdirSync(cwd)).toEqual([]);
   });
 
-  it("records of two kinds make no report", async () => {
+  it("records of two kinds make a report with a section each, but no CSV", async () => {
     const cwd = emptyFolder();
     const records = Object.values(COMMANDS).map((args) => ran(...args, ...JSON_ALONE).stdout);
     writeFileSync(join(cwd, "both.json"), `[${records.join(",")}]`);
-    const { code, stderr } = await hearsayHere(["report", "both.json", "--md"], cwd);
+    const { stdout } = await hearsayHere(["report", "both.json", "--md"], cwd);
+    expect(stdout).toMatch(/^# 2 reports\n/);
+    expect(stdout.match(/^## (?!How to repeat)/gm)).toHaveLength(2);
+    const { code, stderr } = await hearsayHere(["report", "both.json", "--csv"], cwd);
     expect(code).toBe(2);
-    expect(stderr).toContain("records of one kind, got bench and validate");
+    expect(stderr).toContain("records of one kind for --csv, got bench and validate");
   });
 });

@@ -1,37 +1,15 @@
 /** Help of every command: 80 columns, examples that the program itself takes; completion in real shells. */
 import { spawnSync } from "node:child_process";
-import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { describe, expect, it } from "vitest";
-import { packageRoot } from "../../src/shared/artifacts.js";
 import { flagLayer, type RunFlags } from "../../src/cli/run/options.js";
 import { createProgram } from "../../src/cli/program.js";
 import { findSuite } from "../../src/simulator/scenario/find.js";
 import { resolveVariants } from "../../src/simulator/scenario/resolve.js";
+import { commandsOf, examplesOf, helpOf, NAMES, nothing, PAGES, words } from "./examples.js";
 import { emptyFolder, hearsay } from "./hearsay.js";
-
-const nothing = (): void => undefined;
-const NAMES = createProgram([], nothing).commands.map((command) => command.name());
-
-function helpOf(name: string): string {
-  const command = createProgram([], nothing).commands.find((each) => each.name() === name)!;
-  let text = "";
-  command.configureOutput({ writeOut: (part) => (text += part), getOutHelpWidth: () => 80 });
-  command.outputHelp();
-  return text;
-}
-
-/** Every command line of the examples: of a pipe, both sides; of `source <(...)`, what stands in it. */
-function examplesOf(help: string): string[] {
-  const after = help.slice(help.indexOf("\nExamples:\n"));
-  return [...after.matchAll(/\bhearsay ((?:"[^"]*"|[^|)>\n])+)/g)].map((found) => found[1]!.trim());
-}
-
-/** As a shell parts words, but for globs. */
-function words(line: string): string[] {
-  return [...line.matchAll(/(["'])(.*?)\1|(\S+)/g)].map(([, , quoted, plain]) => quoted ?? plain!);
-}
 
 /** Hands a line to the program as a shell would; of `run`, its scenario and settings must hold too. */
 async function takes(line: string): Promise<void> {
@@ -69,24 +47,8 @@ describe("help", () => {
   });
 });
 
-/** Command lines of a page: in blocks of code, without their comments. A file of the reader's own stands for any. */
-function commandsOf(page: string): string[] {
-  const text = readFileSync(join(packageRoot, page), "utf8");
-  const blocks = [...text.matchAll(/^```(?:sh|bash)?\n(.*?)^```$|^ {4}(?=npx|hearsay).*$/gms)];
-  const lines = blocks.flatMap(([block, fenced]) => (fenced ?? block).split("\n"));
-  return lines.flatMap((line) => {
-    const found = /^ *(?:npx )?hearsay (.*?)(?: +#.*)?$/.exec(line)?.[1];
-    return found === undefined ? [] : [found.replace(/\boverlay\.[\w.]+/, "package.json")];
-  });
-}
-
 describe("a page's commands", () => {
-  const pages = globSync(["README.md", "docs/**/*.md", "src/protocols/*/README.md"], {
-    cwd: packageRoot,
-    // Help texts, which are tried above.
-    exclude: ["docs/reference/**"],
-  });
-  const withCommands = pages.filter((page) => commandsOf(page).length > 0).sort();
+  const withCommands = PAGES.filter((page) => commandsOf(page).length > 0).sort();
 
   it("are found", () => expect(withCommands.length).toBeGreaterThan(20));
 

@@ -22,6 +22,7 @@ import { flagLayer, type RunFlags } from "./options.js";
 import { sweepOf } from "./sweep/tasks.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import type { Context } from "../frame/context.js";
+import { wrapped } from "../../report/formats/text-table.js";
 import type { Result, Page } from "../frame/result.js";
 
 /** A broken law fails the command when all is written. @throws InputError for too many nodes */
@@ -52,7 +53,7 @@ export async function runMicroscope(
   const stories = (): string[] =>
     stored.map(({ recording }) => {
       const { answer, more } = storyOf(courseOf(recording));
-      return `${answer}\n${more}`;
+      return [answer, more].map(wrapped).join("\n");
     });
   return {
     written: stored.map(({ file }) => file),

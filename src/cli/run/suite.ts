@@ -32,6 +32,7 @@ import type { OnRound } from "../../library/views/overlay.js";
 import type { Progress } from "../terminal/progress.js";
 import { runSweep } from "./sweep/sweep.js";
 import { scenarioNotes, settingNotes } from "./scenario-notes.js";
+import { titleOf } from "./title.js";
 import { sweepOf } from "./sweep/tasks.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import type { Context } from "../frame/context.js";
@@ -42,7 +43,8 @@ export async function runSuite(name: string, flags: RunFlags, context: Context):
   const suite = await openSuite(name, flags.mix);
   const flagged = flagLayer(flags);
   const sweep = sweepOf(suite, flagged);
-  if (sweep !== undefined) return runSweep(suite, sweep, flags, context);
+  if (sweep !== undefined)
+    return runSweep({ ...suite, title: titleOf(suite, flagged) }, sweep, flags, context);
   if (flags.queue !== undefined) {
     throw new InputError(
       "--queue needs a setting with a range, such as --set fanout=1..8, got none",
@@ -78,7 +80,7 @@ export async function runSuite(name: string, flags: RunFlags, context: Context):
   if (records.length === 0) return { json, exit };
   let made: Promise<ReportContent> | undefined;
   const title = sizedTitle(
-    suite.title,
+    titleOf(suite, flagged),
     scenarios.map(({ nodes }) => nodes),
   );
   const content = (): Promise<ReportContent> =>

@@ -57,7 +57,7 @@ describe("progress", () => {
     expect(lines[0]).toBe("1/4 push: 1,000,000 nodes, 2 trials on wasm and ts");
     expect(lines.at(-1)).toBe("  ended after 20 s");
     expect(lines).toHaveLength(2 + 20 / 5);
-    expect(lines[1]).toBe("  wasm trial 1/4, round 4, 40.0 %, 800 k node-rounds/s");
+    expect(lines[1]).toBe("  wasm trial 1/2, round 4, 40.0 %, 800 k node-rounds/s");
     expect(seen.text).not.toMatch(/[\x1b\r]/);
   });
 
@@ -75,7 +75,7 @@ describe("progress", () => {
     progress.begin({ ...scenario, protocol, stop: { ...scenario.stop, maxRounds: 40 } }, 0, 1);
     ms = 10_000;
     progress.update({ backend: "wasm", trial: 0, trials: 2, round: 10, coverage: 1 });
-    expect(lines[1]).toBe("  wasm trial 1/4, round 10 of 40, 1 M node-rounds/s\n");
+    expect(lines[1]).toBe("  wasm trial 1/2, round 10 of 40, 1 M node-rounds/s\n");
   });
 
   it("draws one line on a terminal, with gauge and curve, within its width", () => {
@@ -83,7 +83,7 @@ describe("progress", () => {
     seen.run();
     const drawn = seen.text.split("\r\x1b[K").filter((line) => line.includes("["));
     expect(drawn.length).toBeGreaterThanOrEqual(20);
-    expect(drawn.at(-2)).toMatch(/ts\s+2\/4 \[■+·+\]/);
+    expect(drawn.at(-2)).toMatch(/ts\s+1\/2 \[■+·+\]/);
     for (const line of drawn) {
       const visible = line.replace(/\x1b\[\d+m/g, "").replace(/\n[^]*/, "");
       expect([...visible].length).toBeLessThan(60);

@@ -161,7 +161,8 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
       const perSecond = ((roundsBefore + round) * nodes) / (elapsedMs / 1000);
       const leftMs = timeLeft({ at: begunAt, total: timed, backends: backends.length }, at) ?? 0;
       return {
-        place: begun.size > timed ? "traced" : `${begun.size}/${timed}`,
+        place:
+          begun.size > timed ? "traced" : `${Math.ceil(begun.size / backends.length)}/${trials}`,
         backend,
         coverage,
         course: isEndless

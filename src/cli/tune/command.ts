@@ -7,15 +7,18 @@ import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 const HELP = `
 Settings are searched that have a range (--set fanout=1..8); without ranges,
 parameters for which the protocol knows good values. The search ends when the
-choice is sure, or after --budget.
+choice is sure, or after --budget. Where trials last a set time, a total such
+as bytesPerNode is compared by its rate.
 
 Exit code: 0 with a choice, 1 when no setting meets all goals, 3 when the
 budget was too short to find one; with --strict also when it was too short to
 rule out a cheaper one.
 
 Examples:
-  hearsay tune push --set fanout=1..9 --goal "coverage >= 1" --least redundancy
-  hearsay tune consul-lan --goal "allKnow <= 9 s" --least bytesPerNode
+  hearsay tune push --nodes 1000 --set fanout=1..9 --set activeRounds=1 \\
+    --goal "coverage >= 99%" --least messagesPerNode
+  hearsay tune consul-lan --nodes 100 --crash 17@10s --goal "allKnow <= 9 s" \\
+    --least bytesPerNodeSecond
 `;
 
 export const tuneCommand = defineCommand({

@@ -19,6 +19,7 @@ import { RUN } from "../../simulator/settings/table.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFolderWritable, writeWhole } from "../terminal/files.js";
 import { flagLayer, type TuneFlags } from "../run/options.js";
+import { titleOf } from "../run/title.js";
 import { repeatCommand } from "../run/sweep/repeat.js";
 import {
   buildTasks,
@@ -67,7 +68,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   );
   const command = commandText(context.args);
   const played = sweepRecord({
-    title: suite.title,
+    title: titleOf(suite, layer),
     command,
     environment,
     tasks,

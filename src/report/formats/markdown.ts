@@ -1,10 +1,10 @@
 /** A report as GitHub-flavoured Markdown: for an issue, a pull request, a CI log. */
-import type { ReportContent } from "../content.js";
+import type { PageContent, ReportContent } from "../content.js";
 import { escapeMarkdown, printable } from "../escape.js";
 import { machineLines } from "../heading.js";
 import type { Table } from "../table.js";
 
-export function renderMarkdown(content: ReportContent): string {
+export function renderMarkdown(content: PageContent & Pick<ReportContent, "tables">): string {
   const { question, answer, notes, goals, status, tables, origins } = content;
   const commands = [...new Set(origins.map(({ command }) => printable(command)))];
   const parts = [

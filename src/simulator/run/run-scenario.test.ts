@@ -135,10 +135,10 @@ it("stores a scenario with the parts that it has", async () => {
     ...scenario,
     protocol: { ...scenario.protocol, built: "a/key" },
   });
+  expect(record.answer).toEqual(["rounds"]);
   const more = Object.entries(record).filter(([name]) => !plain.includes(name));
   expect(Object.fromEntries(more)).toEqual({
     steps: "key",
-    answer: ["rounds"],
     against: "b",
     endless: true,
     events: [{ name: "node 3 down", from: 2000, until: null }],

@@ -1,17 +1,18 @@
 /** Bytes a node sends, rumor copies and requests together. */
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
-import { comparableCosts, isProgram, meanOf, type Run } from "../runs.js";
+import { comparableCosts, meanOf, type Run } from "../runs.js";
 import { figureColumns } from "../../../table.js";
 
 /** Such runs end when their time is over, not when all know: only rates compare them. */
-function lastsSetTime({ record, trials }: Run): boolean {
-  const isTimed = record.scenario.clock.kind === "event";
-  return isTimed && trials.length > 0 && trials.every(({ stopped }) => stopped === "round-limit");
+function lastsSetTime({ record: { scenario }, trials }: Run): boolean {
+  if (scenario.clock.kind !== "event" || trials.length === 0) return false;
+  return scenario.endless === true || trials.every(({ stopped }) => stopped === "round-limit");
 }
 
 export function bytesChart(runs: readonly Run[]): ChartWithTable | undefined {
-  const isTimed = runs.every(lastsSetTime);
+  const isTimed =
+    runs.some(lastsSetTime) && runs.every(({ record }) => record.scenario.clock.kind === "event");
   const per = isTimed ? "per node and second" : "per node";
   const rows = runs.flatMap((run) => {
     const value = meanOf(run, isTimed ? "bytesPerNodeSecond" : "bytesPerNode");
@@ -29,20 +30,19 @@ export function bytesChart(runs: readonly Run[]): ChartWithTable | undefined {
       ? ""
       : `; ${most.label} sends ${bytes(most.value)}${factor > 0 ? `, ${formatValue(factor, "number")} times as much` : ""}`;
   const views = runs.some((run) => meanOf(run, "viewBytesPerNode") !== null)
-    ? ", exchanges of views do not"
+    ? " Exchanges of views do not count."
     : "";
-  const hasProgram = runs.some(isProgram);
   return {
     model: {
       id: "bytes",
       title: "Bytes sent",
-      summary: `${lead}${least.label} sends ${bytes(least.value)} ${per}${rest}. ${hasProgram ? "All messages count" : "Requests count too"}${views}.`,
+      summary: `${lead}${least.label} sends ${bytes(least.value)} ${per}${rest}. All messages count.${views}`,
       kind: "bars",
       x: { label: `bytes sent ${per}`, format: "bytes", scale: "linear", min: 0 },
       rows: shown.map(({ label }) => label),
       parts: [
         {
-          label: hasProgram ? "messages" : "rumor copies and requests",
+          label: "all messages",
           values: shown.map(({ value }) => value),
         },
       ],

@@ -1,4 +1,4 @@
-/** Where the copies went: the one that informed a node, the redundant ones, the lost ones. */
+/** Where the rumor messages went: the one that informed a node, the redundant ones, the lost ones. */
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
 import { comparableCosts, isProgram, meanOf, type Run } from "../runs.js";
@@ -37,9 +37,9 @@ export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
     model: {
       id: "copies",
       title: "Where the copies went",
-      summary: `${lead}${lead === "" ? "A" : "a"} node sends ${copies} copies; one would be enough.`,
+      summary: `${lead}${lead === "" ? "A" : "a"} node sends ${copies} rumor messages; one would be enough.`,
       kind: "bars",
-      x: { label: "copies sent per node", format: "number", scale: "linear", min: 0 },
+      x: { label: "rumor messages per node", format: "number", scale: "linear", min: 0 },
       rows: shown.map(({ label }) => label),
       parts: [
         { label: "informed a node", values: shown.map(({ useful }) => useful) },
@@ -50,7 +50,7 @@ export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
       ],
     },
     table: {
-      caption: "Copies sent per node, by what became of them: means over trials",
+      caption: "Rumor messages per node, by what became of them: means over trials",
       columns: figureColumns(
         "Run",
         "Informed a node",

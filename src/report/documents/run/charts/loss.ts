@@ -113,7 +113,7 @@ function extraSummary(found: readonly Losses[], measure: "time" | "copies" | "re
   if (measure === "residue") {
     return `Never informed at ${most} loss: ${texts.length === 0 ? "nobody" : texts.join(", ")}`;
   }
-  const what = measure === "time" ? "Time to inform all" : "Copies";
+  const what = measure === "time" ? "Time to inform all" : "Rumor messages";
   const rest = texts.length === 0 ? "no run informed all" : texts.join(", ");
   return `${what} at ${most} loss over that at ${least}: ${rest}`;
 }
@@ -134,8 +134,8 @@ function lossTable(found: readonly Losses[], clock: "round" | "event", title: st
       "Loss",
       `${unit} to 100 %`,
       `Extra ${unit.toLowerCase()}`,
-      "Copies per node",
-      "Extra copies",
+      "Rumor messages per node",
+      "Extra messages",
       "Never informed",
     ),
     rows: found.flatMap(({ label, points }) =>

@@ -80,7 +80,7 @@ function picture(
   return {
     kind: "scatter",
     x: {
-      label: "copies sent per node",
+      label: "rumor messages per node",
       format: "number",
       scale: "linear",
       min: 0,
@@ -99,7 +99,7 @@ function picture(
         y: residue,
         words: [
           `${label}, ${parameter} ${value}`,
-          `${formatValue(copies, "number")} copies per node`,
+          `${formatValue(copies, "number")} rumor messages per node`,
           `${formatValue(residue, "percent")} missed`,
           `nobody missed in ${whole} of ${plural(run.trials.length, "trial")}`,
         ],
@@ -124,16 +124,16 @@ function reliabilitySummary(found: readonly Reliability[]): string {
           : ` (${formatValue(low, "number")} to ${formatValue(high, "number")})`;
       return `${formatValue(cost, "number")}${interval} in ${label}`;
     });
-  return `Each further 9 of reliability costs so many copies per node (95 % interval of the fitted line): ${texts.join(", ")}`;
+  return `Each further 9 of reliability costs so many rumor messages per node (95 % interval of the fitted line): ${texts.join(", ")}`;
 }
 
 function reliabilityTable(found: readonly Reliability[]): Table {
   return {
-    caption: "Copies sent and nodes missed along a parameter: means over trials",
+    caption: "Rumor messages and nodes missed along a parameter: means over trials",
     columns: figureColumns(
       "Runs",
       "Parameter",
-      "Copies per node",
+      "Rumor messages per node",
       "Informed",
       "Never informed",
       "Trials that informed all",

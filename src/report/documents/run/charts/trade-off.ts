@@ -153,7 +153,7 @@ export function tradeOffTable(tradeOff: TradeOff): Table {
       "Run",
       `${time} to ${TRADE_OFF_PERCENT} %`,
       "Bytes per node",
-      "Copies per node",
+      "Rumor messages per node",
       "Never informed",
       "On the front",
     ),

@@ -17,10 +17,10 @@ export function trafficChart(runs: readonly Run[], clock: Clock): ChartWithTable
   const unit = `per node and ${isRound ? "round" : "second"}`;
   return timeChart(own, clock, series, {
     id: `traffic-${clock}`,
-    title: `Copies sent, by ${isRound ? "round" : "simulated time"}`,
+    title: `Rumor messages, by ${isRound ? "round" : "simulated time"}`,
     summary: trafficSummary(series, isRound),
-    y: { label: `copies ${unit}`, format: "number", scale: "linear", min: 0 },
-    caption: `Copies ${unit}, median over trials`,
+    y: { label: `rumor messages ${unit}`, format: "number", scale: "linear", min: 0 },
+    caption: `Rumor messages ${unit}, median over trials`,
   });
 }
 
@@ -31,12 +31,12 @@ function trafficSummary(series: readonly LineSeries[], isRound: boolean): string
   });
   peaks.sort((a, b) => b.value - a.value);
   const top = peaks[0];
-  if (top === undefined) return "No copies were sent.";
+  if (top === undefined) return "No rumor messages were sent.";
   const place = isRound
     ? `round ${formatValue(top.at, "number")}`
     : formatValue(top.at, "duration");
   const copies = formatValue(top.value, "number");
-  const rate = `${copies} ${copies === "1" ? "copy" : "copies"} per node and ${isRound ? "round" : "second"}`;
+  const rate = `${copies} ${copies === "1" ? "rumor message" : "rumor messages"} per node and ${isRound ? "round" : "second"}`;
   const lead =
     peaks.length === 1 ? "Traffic is highest" : `Traffic is highest in ${quoted(top.label)}`;
   return `${lead} at ${place}: ${rate}.`;

@@ -1,0 +1,16 @@
+/** The title of a page of `run` or `tune`. */
+import type { LoadedSuite } from "../../simulator/scenario/load.js";
+import { PRESETS } from "../../simulator/scenario/presets.js";
+import type { SettingsLayer } from "../../simulator/scenario/resolve.js";
+
+/** A title may state values that --set replaces. So the values of a preset are left out then, and the given ones are named. */
+export function titleOf({ title, scenarios }: LoadedSuite, flags: SettingsLayer): string {
+  const given = Object.entries(flags.settings.parameters ?? {});
+  const preset = PRESETS[String(scenarios[0]?.settings.preset)];
+  const isSummary = preset?.summary.toLowerCase() === title.toLowerCase();
+  const stem = isSummary && given.length > 0 ? title.replace(/: .*/, "") : title;
+  const fixed = given
+    .filter(([, value]) => !Array.isArray(value))
+    .map(([name, value]) => `${name} ${String(value)}`);
+  return fixed.length === 0 ? stem : `${stem} (${fixed.join(", ")})`;
+}

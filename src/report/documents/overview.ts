@@ -1,0 +1,62 @@
+/** Reports of different kinds as one: a section for each, with its answer, its first chart and its first table. */
+import {
+  charts,
+  table,
+  text,
+  type PageContent,
+  type ReportContent,
+  type Section,
+} from "../content.js";
+import { plural } from "../format.js";
+
+/** The gravest state comes first. */
+const STATES = ["wrong", "partial", "missed", "undecided"] as const;
+
+export function overviewContent(
+  parts: readonly ReportContent[],
+  title?: string,
+): PageContent & Pick<ReportContent, "tables"> {
+  const stateOf = ({ state, goals }: ReportContent): string[] => [
+    state,
+    ...goals.map((goal) => goal.state),
+  ];
+  const states = parts.flatMap(stateOf);
+  return {
+    kind: "overview",
+    question: title ?? plural(parts.length, "report"),
+    answer: headline(parts[0]!),
+    notes: parts.slice(1).map(headline),
+    goals: parts.flatMap(({ goals }) => goals),
+    state: STATES.find((state) => states.includes(state)) ?? "fine",
+    status: parts.map(({ status }) => status).join(" "),
+    origins: parts.flatMap(({ origins }) => origins),
+    sections: parts.map(sectionOf),
+    tables: parts.flatMap(({ question, tables }) =>
+      tables.slice(0, 1).map(([, first]) => [question, first] as const),
+    ),
+    data: {},
+    client: "client",
+  };
+}
+
+function headline({ question, answer }: ReportContent): string {
+  return `${question}${question.endsWith("?") ? "" : ":"} ${answer}`;
+}
+
+function sectionOf(
+  { kind, question, answer, notes, chart, tables }: ReportContent,
+  index: number,
+): Section {
+  const id = `report-${index + 1}`;
+  return {
+    id,
+    name: `${index + 1}. ${kind}`,
+    title: question,
+    blocks: [
+      text(answer, "lead"),
+      ...notes.map((note) => text(note, "note")),
+      ...charts("wide", [chart && { ...chart, model: { ...chart.model, id: `${id}-chart` } }]),
+      ...table(tables[0]?.[1]),
+    ],
+  };
+}

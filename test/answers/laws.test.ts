@@ -1,0 +1,272 @@
+/** What holds for all answers: a declared measure answers, values keep their unit, and only like runs compete. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { completeProtocol } from "../../src/protocols/define.js";
+import type { Answers, Protocol } from "../../src/protocols/protocol.js";
+import { findProtocol, protocols } from "../../src/protocols/registry.js";
+import type { RunRecord } from "../../src/records/run/record.js";
+import type { SweepRecord } from "../../src/records/sweep/record.js";
+import type { ReportContent } from "../../src/report/content.js";
+import { runContent } from "../../src/report/documents/run/document.js";
+import { sweepContent } from "../../src/report/documents/sweep/document.js";
+import { answerOfRun } from "../../src/simulator/metrics/answer.js";
+import {
+  countedIn,
+  measuresOf,
+  modelMeasures,
+  SHARED_MEASURES,
+} from "../../src/simulator/metrics/measures.js";
+import { comparable, withRate } from "../../src/simulator/metrics/rates.js";
+import { terminalText } from "../terminal.js";
+import { plain, recordOf, runOf, sweepRecordOf, sweptOf, type Settings } from "./inline.js";
+
+const said = ({ answer, notes }: ReportContent): string => plain([answer, ...notes].join("\n"));
+const cells = ({ tables }: ReportContent): string[][] =>
+  tables[0]![1].rows.map((row) => row.map(plain));
+const EVENTS = { clock: { kind: "event" }, network: { environment: { outages: [{}] } } } as const;
+
+function answersOf({ answer, parameters, clocks }: Protocol): Answers[] {
+  if (typeof answer !== "function") return [answer!];
+  return (["min", "default", "max"] as const).flatMap((end) => {
+    const values = Object.fromEntries(
+      Object.entries(parameters).map(([name, spec]) => [name, spec[end]]),
+    );
+    return clocks.map((clock) => answer(values, clock));
+  });
+}
+
+it.each(protocols.map((protocol) => [protocol.id, protocol] as const))(
+  "%s declares its answer, in words",
+  (_, protocol) => {
+    expect(protocol.answer).toBeDefined();
+    const measures = measuresOf({ protocol, ...EVENTS });
+    for (const { spreads: __, ...situations } of answersOf(protocol)) {
+      for (const name of Object.values(situations).flat()) {
+        const { label, says } = measures.find((measure) => measure.name === name) ?? {};
+        expect([name, typeof label, says?.includes("#")]).toEqual([name, "string", true]);
+      }
+    }
+    expect(Object.keys(protocol.parameters)).toEqual(
+      expect.arrayContaining([...(protocol.workload ?? [])]),
+    );
+    for (const { name, unit, from } of modelMeasures(protocol)) {
+      if (from !== undefined)
+        expect(countedIn(from) !== undefined, name).toBe(unit === "time" || unit === "ms");
+    }
+  },
+);
+
+describe("a declaration without an answer", () => {
+  const answerOf = (declared: Partial<Protocol>, outages: readonly object[] = []): string[] =>
+    answerOfRun({
+      protocol: completeProtocol({ summary: "s", ...declared, parameters: {} }, "own"),
+      parameters: {},
+      clock: { kind: "round" },
+      network: { environment: { outages } },
+    });
+  const { measures } = findProtocol("push-sum")!;
+  const named = {
+    found: { unit: "time", meaning: "m", needs: "crash" },
+    beats: { unit: "number", meaning: "m" },
+  } as const;
+  const own = { endless: true, measures: { ...measures!, named } };
+
+  it("spreads a rumor, or answers with its own measures that the run can have", () => {
+    expect(answerOf({})).toEqual(["timeTo99", "residue", "messagesPerNode"]);
+    expect(answerOf(own)).toEqual(["beats", "bytesPerNode"]);
+    expect(answerOf(own, [{ effect: "down", until: null }])).toEqual([
+      "found",
+      "beats",
+      "bytesPerNode",
+    ]);
+  });
+});
+
+/** As 6d021e1c wrote it. */
+function asOld<T extends RunRecord | SweepRecord>(record: T): T {
+  const { answer: _, omitted: __, workload: ___, stop: ____, ...scenario } = record.scenario;
+  if (record.kind === "run") return { ...record, scenario };
+  return {
+    ...record,
+    scenario,
+    measures: undefined,
+    runs: record.runs.map((run) => ({ ...run, scenario: undefined })),
+  };
+}
+
+describe("a measure that means nothing for a run", () => {
+  const raft: Settings = { protocol: "raft-gossip", nodes: 3, crash: ["0@300ms"] };
+
+  it("is in the record and the CSV, and in no table", async () => {
+    const content = await runOf(raft);
+    expect(said(content)).toMatch(/^With node 0 down: a new leader is there after \d+ ms/);
+    expect(JSON.stringify([content.sections, content.tables])).not.toMatch(
+      /99 % of the nodes|timeTo99|Ticks|rumor/i,
+    );
+    const units = Object.fromEntries(
+      [...content.csv().rows].map((row) => [String(row.at(-3)), row.at(-1)]),
+    );
+    expect(units).toMatchObject({
+      timeTo99: "ms",
+      latencyMsTo99: "ms",
+      leaderlessMs: "ms",
+      leaderlessTicks: "ticks",
+    });
+    expect(Object.values(units)).not.toContain("");
+  });
+
+  it("is shown when the user asks for it", async () => {
+    expect(said(await runOf({ ...raft, answer: ["timeTo99"] }))).toMatch(
+      /99 % of the nodes have all entries after/,
+    );
+    expect(cells(await runOf({ ...raft, goals: ["timeTo99 <= 60 s"] })).at(-1)![0]).toMatch(
+      /^Time until 99 %/,
+    );
+  });
+
+  it("does not answer an old record", async () => {
+    const record = await recordOf(raft);
+    expect(runContent([asOld(record)]).answer).toBe(runContent([record]).answer);
+    const stored = JSON.parse(
+      readFileSync(join(import.meta.dirname, "../promises/stored/run-1.json"), "utf8"),
+    ) as RunRecord;
+    expect(runContent([stored]).data["records"]).toMatchObject([{ scenario: stored.scenario }]);
+  });
+});
+
+describe("a value keeps its unit", () => {
+  const clocks: Settings[] = [
+    { name: "rounds", protocol: "push", nodes: [100, 1000] },
+    { name: "timed", protocol: "push", nodes: [100, 1000], clock: { kind: "event" } },
+  ];
+
+  it.each([
+    ["new", (record: SweepRecord) => record],
+    ["old", asOld<SweepRecord>],
+  ])("in a sweep over two clocks, in the %s record", async (_, as) => {
+    const content = sweepContent([as(await sweepRecordOf(...clocks))]);
+    expect(cells(content).map((row) => /rounds|s/.exec(row[2]!)![0])).toEqual([
+      "rounds",
+      "rounds",
+      "s",
+      "s",
+    ]);
+    expect(said(content)).not.toMatch(/best|fastest/);
+    expect(said(content)).toContain("another clock");
+    expect(content.chart!.model).toMatchObject({
+      y: { format: "number" },
+      series: [{ label: "scenario rounds" }],
+    });
+    const { columns, rows } = content.csv();
+    expect([...rows].map((row) => row[columns.indexOf("timeTo99_unit")])).toEqual([
+      "rounds",
+      "rounds",
+      "ms",
+      "ms",
+    ]);
+  });
+
+  it("in runs of two clocks, also where one is compared with the other", async () => {
+    const content = await runOf(
+      { ...clocks[0], nodes: 100 },
+      { ...clocks[1], nodes: 100, against: "rounds" },
+    );
+    expect(said(content)).not.toMatch(/rounds? instead|instead of [\d.]+ rounds|fastest/);
+  });
+
+  it("of a model's own measure in a sweep", async () => {
+    const record = await sweepRecordOf({
+      protocol: "raft-gossip",
+      nodes: 3,
+      parameters: { heartbeatInterval: [25, 75] },
+    });
+    for (const each of [record, asOld(record)])
+      expect(cells(sweepContent([each]))[0]![1]).toMatch(/^[\d.]+ ms/);
+  });
+});
+
+describe("runs of different length", () => {
+  const swim: Settings = {
+    protocol: "swim-basic",
+    nodes: 8,
+    stop: { maxRounds: 10 },
+    answer: ["bytesPerNode"],
+  };
+
+  it("are compared by rate", async () => {
+    const content = await sweptOf({ ...swim, parameters: { probeInterval: [1000, 2000] } });
+    expect(said(content)).toMatch(
+      /^From probeInterval 1 s to 2 s the send rate per node falls from [\d.]+ B\/s/,
+    );
+  });
+
+  it("are searched by rate", async () => {
+    const run = { protocol: findProtocol("swim-basic")!, ...EVENTS };
+    expect(comparable(SHARED_MEASURES.get("bytesPerNode")!, run).name).toBe("bytesPerNodeSecond");
+    const rate = comparable(SHARED_MEASURES.get("messagesPerNode")!, run);
+    const [trial] = (await recordOf(swim)).arms[0]!.trials;
+    expect(withRate(trial!, rate, "event").metrics[rate.name]).toBeCloseTo(
+      trial!.metrics["messagesPerNode"]! / 10,
+    );
+    expect(
+      comparable(SHARED_MEASURES.get("bytesPerNode")!, { ...run, protocol: findProtocol("push")! })
+        .name,
+    ).toBe("bytesPerNode");
+  });
+});
+
+describe("a comparison", () => {
+  const push: Settings = { protocol: "push", nodes: 1000, trials: 5 };
+
+  it("says what a parameter does", async () => {
+    expect(said(await sweptOf({ ...push, parameters: { fanout: [1, 2, 8] } }))).toMatch(
+      /^From fanout 1 to 8 the time until 99 % know falls from 1\d[\d.]* rounds to [\d.]+ rounds/,
+    );
+  });
+
+  it("calls no run the best that loses on a measure of faults", async () => {
+    const dying = {
+      ...push,
+      name: "dying",
+      title: "Dying",
+      parameters: { fanout: 6, activeRounds: 1 },
+    };
+    const slow = [1, 2].map((fanout) => ({
+      ...push,
+      name: `f${fanout}`,
+      title: `Fanout ${fanout}`,
+      parameters: { fanout },
+    }));
+    expect(said(await runOf(dying, ...slow))).toMatch(
+      /^Fanout 2 is the fastest of 2 runs that miss no node.*\nDying is faster .* not reached/s,
+    );
+  });
+
+  it("lets no runs with different workloads compete", async () => {
+    const sized = [10, 1000, 100_000].map((payloadBytes) => ({
+      ...push,
+      name: `b${payloadBytes}`,
+      parameters: { payloadBytes },
+      answer: ["bytesPerNode"],
+    }));
+    expect(said(await runOf(...sized))).not.toMatch(/cheapest|best|fastest/);
+    const goals = ["coverage >= 99%"];
+    expect(
+      said(await sweptOf({ ...push, goals, parameters: { payloadBytes: [10, 1000] } })),
+    ).toMatch(/^The goal is met with payloadBytes 10 B to 1000 B/);
+  });
+
+  it("names the settings that miss a goal, and then has the state of its exit code", async () => {
+    const content = await sweptOf({
+      ...push,
+      goals: ["coverage >= 99%"],
+      parameters: { fanout: [1, 2, 3, 8, 9], activeRounds: 1 },
+    });
+    expect(plain(content.answer)).toMatch(
+      /is the cheapest.* that meets the goal: .*; fanout 1 to 3 miss it\.$/,
+    );
+    expect(content.state).toBe("missed");
+    expect(terminalText(content, 80)).toMatch(/^fanout .*miss\sit\.$/s);
+  });
+});

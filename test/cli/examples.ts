@@ -1,0 +1,53 @@
+/** The command lines that the help texts and the docs show. */
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { createProgram } from "../../src/cli/program.js";
+import { packageRoot } from "../../src/shared/artifacts.js";
+
+export const nothing = (): void => undefined;
+export const NAMES = createProgram([], nothing).commands.map((command) => command.name());
+
+export function helpOf(name: string): string {
+  const command = createProgram([], nothing).commands.find((each) => each.name() === name)!;
+  let text = "";
+  command.configureOutput({ writeOut: (part) => (text += part), getOutHelpWidth: () => 80 });
+  command.outputHelp();
+  return text;
+}
+
+/** Every command line of the examples: of a pipe, both sides; of `source <(...)`, what stands in it. */
+export function examplesOf(help: string): string[] {
+  const after = help.slice(help.indexOf("\nExamples:\n")).replaceAll("\\\n", "");
+  return [...after.matchAll(/\bhearsay ((?:"[^"]*"|[^|)>\n])+)/g)].map((found) => found[1]!.trim());
+}
+
+/** As a shell parts words, but for globs. */
+export function words(line: string): string[] {
+  return [...line.matchAll(/(["'])(.*?)\1|(\S+)/g)].map(([, , quoted, plain]) => quoted ?? plain!);
+}
+
+/** Command lines of a page: in blocks of code, without their comments. A file of the reader's own stands for any. */
+export function commandsOf(page: string): string[] {
+  const text = readFileSync(join(packageRoot, page), "utf8");
+  const blocks = [...text.matchAll(/^```(?:sh|bash)?\n(.*?)^```$|^ {4}(?=npx|hearsay).*$/gms)];
+  const lines = blocks.flatMap(([block, fenced]) => (fenced ?? block).split("\n"));
+  return lines.flatMap((line) => {
+    const found = /^ *(?:npx )?hearsay (.*?)(?: +#.*)?$/.exec(line)?.[1];
+    return found === undefined ? [] : [found.replace(/\boverlay\.[\w.]+/, "package.json")];
+  });
+}
+
+/** docs/reference repeats the help texts. */
+export const PAGES = globSync(["README.md", "docs/**/*.md", "src/protocols/*/README.md"], {
+  cwd: packageRoot,
+  exclude: ["docs/reference/**"],
+}).sort();
+
+/** Commands of `run` within the sentences of a page. One with a placeholder in capitals, or only flags, is no example. */
+export function inlineCommandsOf(page: string): string[] {
+  const text = readFileSync(join(packageRoot, page), "utf8");
+  const found = [...text.matchAll(/`(?:npx )?hearsay (run [^`-][^`]*)`/g)].map(([, line]) =>
+    line!.replaceAll("\n", " "),
+  );
+  return found.filter((line) => !/\b[A-Z]{3,}\b/.test(line));
+}
