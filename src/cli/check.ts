@@ -55,7 +55,8 @@ async function runCheck(name: string, flags: CheckFlags, context: Context): Prom
     integer: true,
   });
   const { openProtocol } = await import("../simulator/run/suite.js");
-  const { FailedCase, checkProtocol } = await import("../simulator/run/check-protocol.js");
+  const { FailedCase } = await import("../simulator/run/check-protocol.js");
+  const { checkProtocol } = await context.checker();
   const protocol = await openProtocol(name);
   try {
     const { faulty } = await checkProtocol(protocol, { seed, cases });

@@ -1,5 +1,4 @@
 /** `hearsay doctor`: what on this machine will spoil a measurement, one line each. */
-import { packageRoot } from "../shared/artifacts.js";
 import type { Finding } from "../gate/doctor.js";
 import { EXIT } from "./terminal/exit.js";
 import { renderTable } from "../report/formats/text-table.js";
@@ -22,11 +21,8 @@ export const doctorCommand = defineCommand({
   flags: (command) => command.option("--strict", "exit 3 when a line says bad"),
   common: ["json"],
   help: HELP,
-  run: async (_, flags: { strict?: true }) => {
-    const { diagnose } = await import("../gate/doctor.js");
-    const { observe } = await import("../gate/observe.js");
-    const observed = await observe(packageRoot);
-    const findings = diagnose(observed);
+  run: async (context, flags: { strict?: true }) => {
+    const { observed, findings } = await context.examineMachine();
     const isBad = findings.some(({ level }) => level === "bad");
     return {
       json: () => printableLines(jsonText({ findings, observed })),

@@ -1,30 +1,32 @@
 /** `hearsay bench` with simulated kernels: the plan that each flag gives, and how the command ends. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, it, vi } from "vitest";
-import type { BenchRecord } from "../../src/records/bench/record.js";
+import { afterAll, expect, it } from "vitest";
+import type { Host } from "../../src/cli/frame/host.js";
+import type { KernelSuite } from "../../src/cli/frame/kernel-suite.js";
+import type { BenchRecord, BenchRow, ReconcileRow } from "../../src/records/bench/record.js";
 import { hearsayHere } from "./in-process.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-plans-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-// Each row has the plan as its title. Seed 7 gives a wrong result, and seed 8 an interrupt.
-writeFileSync(
-  join(folder, "kernels.mjs"),
-  `export const kernelBenches = ["bloom/add", "bloom/has", "reconcile/tree"].map((id) => ({ id }));
-  export const reconciliation = (seed) => [seed];
-  export async function runBenches({ ids, sizes, rounds, blockMs, seed, signal }, { onRow }) {
+/** Each row has the plan as its title. Seed 7 gives a wrong result, and seed 8 an interrupt. */
+const suite: KernelSuite = {
+  kernelBenches: ["bloom/add", "bloom/has", "reconcile/tree"].map((id) => ({ id, sizes: [1] })),
+  reconciliation: (seed) => [seed as unknown as ReconcileRow],
+  runBenches({ ids, sizes, rounds, blockMs, seed, signal }, hooks) {
     const arms = [{ name: "ts", status: seed === 7 ? "wrong" : "timed", note: "another sum" }];
-    onRow({ id: ids.join(), size: 1, title: [sizes, rounds, blockMs, seed].join(" "), arms });
-    signal.aborted = seed === 8;
-  }`,
-);
-vi.mock(import("../../src/shared/artifacts.js"), async (real) => ({
-  ...(await real()),
-  artifact: () => join(folder, "kernels.mjs"),
-}));
-const host = { catchInterrupt: () => ({ signal: {} as AbortSignal, release: () => undefined }) };
+    const title = [sizes, rounds, blockMs, seed].join(" ");
+    hooks.onRow({ id: ids.join(), size: 1, title, arms } as BenchRow);
+    Object.assign(signal, { aborted: seed === 8 });
+    return Promise.resolve();
+  },
+};
+const host: Partial<Host> = {
+  catchInterrupt: () => ({ signal: {} as AbortSignal, release: () => undefined }),
+  kernelSuite: () => Promise.resolve(suite),
+};
 
 it.each([
   ["kernels", 0, "bloom/add,bloom/has,reconcile/tree: headline 5 15 1; curve 1"],

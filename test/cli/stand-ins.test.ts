@@ -7,7 +7,9 @@ import { afterAll, expect, it, vi } from "vitest";
 import { ownModules } from "../../src/cli/records/own-modules.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { keptFolder } from "../../src/simulator/compile/folder.js";
-import type * as checking from "../../src/simulator/run/check-protocol.js";
+import type { Host } from "../../src/cli/frame/host.js";
+import type { QueueOperations } from "../../src/simulator/queue/operations.js";
+import { FailedCase } from "../../src/simulator/run/check-protocol.js";
 import { writeIndex, writePage } from "../../src/cli/terminal/report-index.js";
 import { makeRecord, withMeasures } from "../report/fixture.js";
 import { hearsayHere } from "./in-process.js";
@@ -21,39 +23,24 @@ interface Database {
 }
 const printed: unknown[] = [];
 
-vi.mock("../../src/simulator/queue/database.js", async (original) => ({
-  ...(await original()),
-  QueueDatabase: {
-    open(url: string, { name }: { name: string }) {
-      printed.push(name);
-      const names = url === "empty" ? [] : ["viewer", "runner v 1024"];
-      const members = () => names.map((each) => ({ name: each, host: "a\u0007b" }));
-      return { url, members, close: () => printed.push("closed") };
-    },
+const counts = (waiting: number) => ({ waiting, running: 2, done: 3000, failed: 4, cancelled: 5 });
+
+const queue = {
+  open(url: string, { name }: { name: string }) {
+    printed.push(name);
+    return { url, close: () => printed.push("closed") };
   },
-}));
-vi.mock("../../src/simulator/queue/jobs.js", async (original) => ({
-  ...(await original()),
+  readQueue: (url: string, read: (database: Database) => unknown) => read({ url }),
   engineName: () => "v",
-}));
-vi.mock("../../src/simulator/queue/state.js", async (original) => ({
-  ...(await original()),
   cancelAll: () => 2,
   retryAll: () => 1,
+  connectedRunners: ({ url }: Database) =>
+    url === "empty" ? [] : [{ engine: "v", memoryMib: 1024, host: "a\u0007b" }],
   failedTrials: ({ url }: Database) => (url === "empty" ? [] : [{ title: "t", reason: "r" }]),
   versionStates({ url }: Database) {
-    const counts = (waiting: number) => ({
-      waiting,
-      running: 2,
-      done: 3000,
-      failed: 4,
-      cancelled: 5,
-    });
     const own = { version: "v", counts: counts(url === "other" ? 0 : 1) };
     return url === "empty" ? [] : [own, { version: "w", counts: counts(1) }];
   },
-}));
-vi.mock("../../src/simulator/queue/runner.js", () => ({
   serveQueue(
     _: Database,
     options: Record<string, unknown> & { onEnd: (...given: unknown[]) => void },
@@ -62,26 +49,38 @@ vi.mock("../../src/simulator/queue/runner.js", () => ({
     options.onEnd("a", { trial: { seed: 7 } });
     options.onEnd("b", { failure: "it died" });
   },
+} satisfies Record<keyof QueueOperations, unknown>;
+
+function checkProtocol(_: unknown, { seed }: { seed: number }) {
+  if (seed === 1) throw new TypeError("a bug");
+  if (seed !== 0) return Promise.resolve({ cases: 1, faulty: 1 });
+  throw new FailedCase("a law", 9, { protocol: "push", nodes: 3 });
+}
+
+const findings = (["ok", "bad"] as const).map((level) => ({
+  name: "n",
+  level,
+  found: "f",
+  advice: "",
 }));
-vi.mock("../../src/simulator/run/check-protocol.js", async (original) => {
-  const real = await original<typeof checking>();
-  const checkProtocol = (_: unknown, { seed }: { seed: number }) => {
-    if (seed === 1) throw new TypeError("a bug");
-    if (seed !== 0) return { faulty: 1 };
-    const settings = { protocol: "push", nodes: 3 } as checking.FailedCase["settings"];
-    throw new real.FailedCase("a law", 9, settings);
-  };
-  return { ...real, checkProtocol };
-});
-vi.mock("../../src/gate/observe.js", () => ({ observe: () => ({}) }));
-vi.mock("../../src/gate/doctor.js", () => ({
-  diagnose: () => ["ok", "bad"].map((level) => ({ name: "n", level, found: "f", advice: "" })),
-}));
+
+const host: Partial<Host> = {
+  now: () => new Date((2 ** 31 + 5) * 1000 + 999),
+  queue: () => Promise.resolve(queue as unknown as QueueOperations),
+  checker: () => Promise.resolve({ checkProtocol }),
+  examineMachine: () => Promise.resolve({ observed: {}, findings }),
+};
 
 async function output(command: string, env = {}): Promise<string> {
   printed.length = 0;
   const handlers = process.listenerCount("SIGINT");
-  const { code, stdout, stderr } = await hearsayHere(command.split(" "), folder, env);
+  const { code, stdout, stderr } = await hearsayHere(
+    command.split(" "),
+    folder,
+    env,
+    undefined,
+    host,
+  );
   expect(process.listenerCount("SIGINT")).toBe(handlers);
   return `$ ${command}: exit ${code} ${printed.join()}\n${stderr}${stdout}`;
 }
@@ -104,9 +103,7 @@ it("queue and runner", async () => {
 });
 
 it("check", async () => {
-  vi.useFakeTimers({ toFake: ["Date"], now: (2 ** 31 + 5) * 1000 + 999 });
   const drawn = await output("check push --cases 1");
-  vi.useRealTimers();
   expect(drawn).toMatch(/exit 0 \npush kept all laws in 1 case, 1 with faults \(--seed 5\)\n$/);
   expect(await output("check push --seed 1")).toMatch(
     /exit 70 \nhearsay: unexpected: TypeError: a bug .*\n$/,

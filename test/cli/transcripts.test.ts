@@ -35,12 +35,10 @@ vi.mock("../../src/simulator/engine/plan.js", async (original) => {
   return { ...real, planTrial };
 });
 
-vi.mock("../../src/records/environment.js", async (original) => ({
-  ...(await original()),
-  readEnvironment: () => RECORD.environment,
-}));
-vi.mock("../../src/report/documents/run/try-section.js", () => ({ trySection: () => [] }));
-const host: Partial<Host> = { openFile: (file) => Promise.resolve(file !== "closed.html") };
+const host: Partial<Host> = {
+  environment: () => Promise.resolve(RECORD.environment),
+  openFile: (file) => Promise.resolve(file !== "closed.html"),
+};
 
 /** A trial takes 1 ms for each node. A higher fanout is faster and costs more. Seed 13 presses Ctrl-C at fanout 3. */
 const playSideBySide: PlayTrials = async (_, { next, keep, signal }) => {

@@ -1,12 +1,7 @@
-/**
- * The work of `hearsay bench`: choose, measure, write the record and its page. The benches stand in
- * dist/bench/kernels.js, built from bench/, so that nothing in src/ imports them.
- */
-import { pathToFileURL } from "node:url";
-import { artifact } from "../../shared/artifacts.js";
+/** The work of `hearsay bench`: choose, measure, write the record and its page. */
 import { meantName, shown } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
-import type { BenchRecord, BenchRow, ReconcileRow } from "../../records/bench/record.js";
+import type { BenchRecord, BenchRow } from "../../records/bench/record.js";
 import { recordHead, recordTargets, recordResult } from "../frame/record.js";
 import type { RecordFlags } from "../frame/command.js";
 import type { Context } from "../frame/context.js";
@@ -23,30 +18,6 @@ export interface BenchFlags extends RecordFlags {
   readonly seed: number;
 }
 
-export interface SuiteOptions {
-  readonly ids: readonly string[];
-  /** Of each bench: the smallest, the one that is judged, or all. */
-  readonly sizes: "smallest" | "headline" | "all";
-  readonly rounds: number;
-  readonly blockMs: number;
-  readonly seed: number;
-  readonly signal: AbortSignal;
-}
-
-export interface SuiteHooks {
-  /** Called before each bench and size. */
-  onStart(id: string, size: number, index: number, count: number): void;
-  onRow(row: BenchRow): void;
-}
-
-/** What dist/bench/kernels.js exports; see bench/kernels/suite.ts. */
-interface Suite {
-  readonly kernelBenches: readonly { readonly id: string; readonly sizes: readonly number[] }[];
-  runBenches(options: SuiteOptions, hooks: SuiteHooks): Promise<void>;
-  reconciliation(seed: number): readonly ReconcileRow[];
-}
-
-/** How thorough: rounds per bench, least time of a block, sizes. */
 const EFFORTS = {
   quick: { rounds: 3, blockMs: 4, sizes: "smallest" },
   normal: { rounds: 5, blockMs: 15, sizes: "headline" },
@@ -59,7 +30,7 @@ export async function runKernelBenches(
   context: Context,
 ): Promise<Result> {
   const effort = EFFORTS[effortOf(flags)];
-  const suite = (await import(pathToFileURL(artifact("bench", "kernels.js")).href)) as Suite;
+  const suite = await context.kernelSuite();
   const ids = chosenIds(
     filter,
     suite.kernelBenches.map(({ id }) => id),

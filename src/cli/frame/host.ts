@@ -5,6 +5,11 @@ import { openFile } from "../terminal/open.js";
 import { catchInterrupt, type Interrupt } from "./interrupt.js";
 import type * as checkout from "../../gate/checkout.js";
 import type { Sampler } from "../../gate/sampler.js";
+import type { Finding } from "../../gate/doctor.js";
+import type { QueueOperations } from "../../simulator/queue/operations.js";
+import type * as checking from "../../simulator/run/check-protocol.js";
+import { packageRoot } from "../../shared/artifacts.js";
+import { loadKernelSuite, type KernelSuite } from "./kernel-suite.js";
 
 export interface Host {
   readonly stdout: NodeJS.WriteStream;
@@ -24,6 +29,12 @@ export interface Host {
   readonly git: () => Promise<typeof checkout>;
   /** Lists, counts, times and profiles code in other processes. */
   readonly sampler: () => Promise<Sampler>;
+  readonly kernelSuite: () => Promise<KernelSuite>;
+  readonly queue: () => Promise<QueueOperations>;
+  /** Tests the laws of a protocol in random cases. */
+  readonly checker: () => Promise<Pick<typeof checking, "checkProtocol">>;
+  /** What on this machine can spoil a measurement. */
+  readonly examineMachine: () => Promise<{ observed: object; findings: readonly Finding[] }>;
 }
 
 /** This process on this machine. Large modules are loaded at their first use. */
@@ -38,4 +49,11 @@ export const SYSTEM: Host = {
   openFile,
   git: () => import("../../gate/checkout.js"),
   sampler: async () => (await import("../../gate/sampler.js")).SAMPLER,
+  kernelSuite: loadKernelSuite,
+  queue: async () => (await import("../../simulator/queue/operations.js")).QUEUE,
+  checker: () => import("../../simulator/run/check-protocol.js"),
+  async examineMachine() {
+    const observed = await (await import("../../gate/observe.js")).observe(packageRoot);
+    return { observed, findings: (await import("../../gate/doctor.js")).diagnose(observed) };
+  },
 };

@@ -1,16 +1,8 @@
 /** The work of `hearsay queue`, and the queue behind `--queue` of run and tune. */
 import { plural } from "../../report/format.js";
-import { QueueDatabase, readQueue } from "../../simulator/queue/database.js";
+import { QueueDatabase } from "../../simulator/queue/database.js";
 import { engineName } from "../../simulator/queue/jobs.js";
-import {
-  cancelAll,
-  connectedRunners,
-  failedTrials,
-  retryAll,
-  STATES,
-  versionStates,
-  type VersionState,
-} from "../../simulator/queue/state.js";
+import { STATES, type VersionState } from "../../simulator/queue/state.js";
 import { submitTo, type Submission } from "../../simulator/queue/submit.js";
 import type { PlayTrials } from "../../simulator/run/side-by-side.js";
 import { formatCount } from "../../shared/units.js";
@@ -47,6 +39,7 @@ export async function withRunners<T>(
 
 export async function runQueue(flags: QueueFlags, context: Context): Promise<Result> {
   if (flags.cancel === true || flags.retry === true) await changeQueue(flags, context);
+  const { readQueue, versionStates, connectedRunners, failedTrials } = await context.queue();
   const content = await readQueue(flags.queue, async (queue) => ({
     versions: await versionStates(queue),
     runners: (await connectedRunners(queue)).map(({ host, engine, memoryMib }) => ({
@@ -72,10 +65,14 @@ export async function runQueue(flags: QueueFlags, context: Context): Promise<Res
   };
 }
 
-async function changeQueue(flags: QueueFlags, { note, environment }: Context): Promise<void> {
+async function changeQueue(
+  flags: QueueFlags,
+  { note, environment, queue }: Context,
+): Promise<void> {
+  const { open, engineName, cancelAll, retryAll } = await queue();
   const { signal } = new AbortController();
   const engine = engineName((await environment()).wasmHash);
-  const database = await QueueDatabase.open(flags.queue, { name: "viewer", engine, note, signal });
+  const database = await open(flags.queue, { name: "viewer", engine, note, signal });
   try {
     if (flags.cancel === true) note(`cancelled ${plural(await cancelAll(database), "trial")}`);
     if (flags.retry === true) note(`put back ${plural(await retryAll(database), "trial")}`);

@@ -3,10 +3,8 @@ import { availableParallelism } from "node:os";
 import { freeBytes } from "../../shared/free-memory.js";
 import { InputError } from "../../shared/errors.js";
 import { plural } from "../../report/format.js";
-import { QueueDatabase } from "../../simulator/queue/database.js";
-import { engineName, runnerName, SIZES_MIB } from "../../simulator/queue/jobs.js";
-import { serveQueue } from "../../simulator/queue/runner.js";
-import { versionStates, type VersionState } from "../../simulator/queue/state.js";
+import { runnerName, SIZES_MIB } from "../../simulator/queue/jobs.js";
+import type { VersionState } from "../../simulator/queue/state.js";
 import { formatBytes } from "../../shared/units.js";
 import { EXIT } from "../terminal/exit.js";
 import type { Context } from "../frame/context.js";
@@ -26,6 +24,7 @@ const MEMORY_SHARE = 0.8;
 
 export async function runRunner(flags: RunnerFlags, context: Context): Promise<Result> {
   const { note } = context;
+  const { open, engineName, serveQueue, versionStates } = await context.queue();
   const engine = engineName((await context.environment()).wasmHash);
   const lanes = flags.threads ?? availableParallelism();
   const bytes = flags.memory ?? freeBytes() * MEMORY_SHARE;
@@ -35,7 +34,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
   }
   const name = runnerName({ engine, memoryMib: largestOf(memoryMib) });
   return context.watch(async ({ signal }) => {
-    const database = await QueueDatabase.open(flags.queue, { name, engine, note, signal });
+    const database = await open(flags.queue, { name, engine, note, signal });
     try {
       checkVersion(engine, await versionStates(database));
       note(

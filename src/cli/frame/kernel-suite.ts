@@ -1,0 +1,32 @@
+/** The benches of the kernels. They are built from bench/, so that nothing in src/ imports them. */
+import { pathToFileURL } from "node:url";
+import type { BenchRow, ReconcileRow } from "../../records/bench/record.js";
+import { artifact } from "../../shared/artifacts.js";
+
+export interface SuiteOptions {
+  readonly ids: readonly string[];
+  /** Of each bench: the smallest, the one that is judged, or all. */
+  readonly sizes: "smallest" | "headline" | "all";
+  readonly rounds: number;
+  readonly blockMs: number;
+  readonly seed: number;
+  readonly signal: AbortSignal;
+}
+
+export interface SuiteHooks {
+  /** Called before each bench and size. */
+  onStart(id: string, size: number, index: number, count: number): void;
+  onRow(row: BenchRow): void;
+}
+
+/** What dist/bench/kernels.js exports; see bench/kernels/suite.ts. */
+export interface KernelSuite {
+  readonly kernelBenches: readonly { readonly id: string; readonly sizes: readonly number[] }[];
+  runBenches(options: SuiteOptions, hooks: SuiteHooks): Promise<void>;
+  reconciliation(seed: number): readonly ReconcileRow[];
+}
+
+/** How thorough: rounds per bench, least time of a block, sizes. */
+export async function loadKernelSuite(): Promise<KernelSuite> {
+  return (await import(pathToFileURL(artifact("bench", "kernels.js")).href)) as KernelSuite;
+}
