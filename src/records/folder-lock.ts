@@ -26,15 +26,14 @@ export function withFolderLock<T>(folder: string, work: () => T): T {
 }
 
 function acquire(lock: string): void {
-  let seen = { changedAt: NaN, since: 0 };
+  let seen: number | undefined;
+  let waitedMs = 0;
   while (!create(lock)) {
-    const changedAt = lstatSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? NaN;
-    if (changedAt !== seen.changedAt) seen = { changedAt, since: performance.now() };
+    const changedAt = lstatSync(lock, { throwIfNoEntry: false })?.mtimeMs;
+    waitedMs = changedAt === seen ? waitedMs + POLL_MS : 0;
+    seen = changedAt;
     // The second look is for an owner that released the lock just before it ended.
-    else if (
-      performance.now() - seen.since > STALE_MS ||
-      (isAbandoned(lock) && isAbandoned(lock))
-    ) {
+    if (waitedMs > STALE_MS || (isAbandoned(lock) && isAbandoned(lock))) {
       rmSync(lock, { force: true });
     }
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);

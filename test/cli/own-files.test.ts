@@ -34,8 +34,8 @@ it.each([
 ])("%s leaves a %s of somebody else", async (line, name, written) => {
   copyFileSync(RECORD, join(cwd, "run.json"));
   writeFileSync(at(name), "mine");
-  for (const _ of ["first", "again"]) {
-    expect(await run(line)).toMatchObject({ code: 0, stdout: expect.stringContaining(written) });
+  for (const outcome of [await run(line), await run(line)]) {
+    expect(outcome).toMatchObject({ code: 0, stdout: expect.stringContaining(written) });
   }
   expect(readFileSync(at(name), "utf8")).toBe("mine");
 });

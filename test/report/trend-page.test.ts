@@ -5,7 +5,11 @@ import { join } from "node:path";
 import { HtmlValidate } from "html-validate";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { HistoryEntry, HistoryFigure, HistoryPoint } from "../../src/records/history/store.js";
+import type {
+  HistoryEntry,
+  HistoryFigure,
+  HistoryPoint,
+} from "../../src/records/history/findings.js";
 import { trendContent, type TrendOptions } from "../../src/report/documents/history/document.js";
 import { renderPage } from "../../src/report/formats/render-page.js";
 import { trendOf } from "../../src/report/documents/history/trend.js";

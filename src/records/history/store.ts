@@ -16,8 +16,6 @@ import {
 } from "./findings.js";
 import type { IndexTables } from "./index-tables.js";
 
-export type { HistoryEntry, HistoryFigure, HistoryPoint };
-
 export interface HistoryStore {
   /** For messages. It contains no address. */
   readonly name: string;

@@ -1,6 +1,6 @@
 /** Exact figures over commits: every difference is a change, whatever was measured beside what. */
 import { expect, it } from "vitest";
-import type { HistoryEntry, HistoryFigure } from "../../../records/history/store.js";
+import type { HistoryEntry, HistoryFigure } from "../../../records/history/findings.js";
 import { figureTrends } from "./figures.js";
 
 const PLACES = new Map(["ref", "c1", "c2", "c3"].map((commit, place) => [commit, place]));

@@ -1,7 +1,7 @@
 /** What a protocol did and how large a built file was, commit by commit: exact, so that every difference counts. */
 import { rowName } from "../../../records/timing/record.js";
 import { WORK_UNIT } from "../../../records/timing/work.js";
-import type { HistoryEntry, HistoryFigure } from "../../../records/history/store.js";
+import type { HistoryEntry, HistoryFigure } from "../../../records/history/findings.js";
 import { inOrder, type OrderOf } from "./commit-order.js";
 import { isPartOfFile } from "../timing/listings.js";
 

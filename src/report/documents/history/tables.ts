@@ -1,5 +1,5 @@
 /** The tables of a history, for its page and for the terminal. */
-import type { HistoryEntry } from "../../../records/history/store.js";
+import type { HistoryEntry } from "../../../records/history/findings.js";
 import { formatValue } from "../../format.js";
 import { tableOf, type Cell, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";

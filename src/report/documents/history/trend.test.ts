@@ -1,6 +1,6 @@
 /** Trends: what a reference, a new one, a change of machine and a slow commit do to a row's points. */
 import { describe, expect, it } from "vitest";
-import type { HistoryEntry, HistoryPoint } from "../../../records/history/store.js";
+import type { HistoryEntry, HistoryPoint } from "../../../records/history/findings.js";
 import { presentLevel } from "./chart.js";
 import { referencesOf, trendOf, type Findings } from "./trend.js";
 

@@ -3,7 +3,11 @@
  * session against the same build survives a change of runner; a new reference goes on from the old by the session
  * that measured both together.
  */
-import type { HistoryEntry, HistoryFigure, HistoryPoint } from "../../../records/history/store.js";
+import type {
+  HistoryEntry,
+  HistoryFigure,
+  HistoryPoint,
+} from "../../../records/history/findings.js";
 import { changePoints } from "../../../shared/statistics/change-points.js";
 import { inOrder, type OrderOf } from "./commit-order.js";
 import { figureTrends, type FigureSeries } from "./figures.js";

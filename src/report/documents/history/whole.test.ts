@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { briefLines, contentLines } from "../../../../test/content-lines.js";
 import { hashOf, lineOf } from "../../../../test/outcomes.js";
 import { trendContent } from "./document.js";
-import type { HistoryEntry } from "../../../records/history/store.js";
+import type { HistoryEntry } from "../../../records/history/findings.js";
 import { inOrder } from "./commit-order.js";
 import { referencesOf, trendOf, type Trend } from "./trend.js";
 import { terminalText } from "../../../../test/terminal.js";
