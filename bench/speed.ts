@@ -4,6 +4,7 @@
  * when gcc or cc is there. Then a table has what a message costs in each protocol.
  *   --against DIR       runs another built copy of this project in turns with this one
  *   --full              adds 1e8 and 1e9 nodes (minutes); --large runs these alone
+ *   --kernels           only the rounds with all three kernels: replica-sync beside its C loop
  *   --workers           only the times of two workers beside one
  *   --peers             overlays and DHTs of a million nodes instead; see peers.ts
  *   --models [--against DIR] [NAME ...] every protocol, or those named, at a million nodes instead; see models.ts
@@ -262,6 +263,33 @@ async function printLarge(library: Library): Promise<void> {
   }
 }
 
+/** Both sides time the rounds without the set-up. */
+async function printReplicaSync({ runProtocol }: Library): Promise<void> {
+  const binary = buildNative(temporaryFolder("bench"), "replica-sync");
+  const times = { native: [] as number[], wasm: [] as number[], ts: [] as number[] };
+  let memoryBytes = 0;
+  for (let seed = 1; seed <= ROUNDS; seed++) {
+    if (binary !== undefined) {
+      const line = execFileSync(binary, ["1e6"], { encoding: "utf8" });
+      times.native.push(Number(/trial (\d+) ms/.exec(line)![1]));
+    }
+    const settings = { nodes: 1e6, network: { lossRatio: 0.1 }, trials: 1, seed };
+    const { arms, agreement } = await runProtocol("replica-sync", settings);
+    if (agreement.digestsEqual !== true) throw new Error(`digests differ on seed ${seed}`);
+    for (const { backend, trials } of arms) times[backend].push(trials[0]!.elapsedMs);
+    memoryBytes = arms[0]!.memoryBytes;
+  }
+  console.log(`\nreplica-sync until all replicas are equal, ${ROUNDS} rounds: median (range)`);
+  row("1e6 nodes, 1 worker, WASM: ms of a trial", spread(times.wasm, 0));
+  row("memory of a trial, MB", (memoryBytes / 1e6).toFixed(0));
+  row("TypeScript / WASM", ratios(times.ts, times.wasm));
+  if (binary === undefined) row("C loop", "no compiler here: apt-get install gcc");
+  else {
+    row("1e6 nodes, gcc -O3 -march=native: ms of a trial", spread(times.native, 0));
+    row("WASM / C", ratios(times.wasm, times.native));
+  }
+}
+
 async function printAll(library: Library, isFull: boolean): Promise<void> {
   const folder = temporaryFolder("bench");
   await printClock(library, "rounds", {
@@ -276,6 +304,7 @@ async function printAll(library: Library, isFull: boolean): Promise<void> {
   });
   // Before other large trials, because it prints the peak memory of the process.
   if (isFull) await printLarge(library);
+  await printReplicaSync(library);
   await printWorkers();
   console.log("\nevery protocol, 1 worker: fastest of two trials on each backend");
   await printModels([], FEWER_NODES);
@@ -289,6 +318,7 @@ const { values: flags, positionals: names } = parseArgs({
     nodes: text,
     full: flag,
     large: flag,
+    kernels: flag,
     workers: flag,
     peers: flag,
     models: flag,
@@ -301,6 +331,7 @@ if (flags.models && other !== undefined) await printModelsAgainst(other, names, 
 else if (flags.models) await printModels(names, nodes);
 else if (other !== undefined) await printAgainst(library, other);
 else if (flags.peers) await printPeers(library);
+else if (flags.kernels) await printReplicaSync(library);
 else if (flags.workers) await printWorkers();
 else if (flags.large) await printLarge(library);
 else await printAll(library, flags.full === true);

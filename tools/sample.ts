@@ -9,7 +9,15 @@ import { root } from "../bench/built.ts";
 import type { RunRecord } from "../src/records/run/record.js";
 
 /** In the order of the page. */
-const RUNS = ["push", "pull", "push-pull", "push-pull-cities", "outage-cities"];
+const RUNS = [
+  "replica-sync",
+  "replica-sync-one-worker",
+  "push",
+  "pull",
+  "push-pull",
+  "push-pull-cities",
+  "outage-cities",
+];
 
 /** Within the repository, so that records know their commit; the commands on the page stay short. */
 const folder = join(root, "dist", "sample");
@@ -41,7 +49,7 @@ const records = RUNS.map((name) => {
   withoutNoise(join(folder, "reports", file));
   return join("reports", file);
 });
-const title = "A million nodes gossip";
+const title = "Peer sampling, Bloom dedup and Merkle diffing: how much faster is WebAssembly?";
 hearsay("report", ...records, "--title", title, "-o", join(root, "reports", "sample.html"));
 rmSync(folder, { recursive: true });
 execFileSync(process.execPath, [join(root, "tools", "screenshots.ts")], { stdio: "inherit" });

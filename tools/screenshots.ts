@@ -27,7 +27,7 @@ interface Shot {
 }
 
 const SAMPLE: readonly Shot[] = [
-  { file: "report.png", width: 1440, height: 1060, scheme: "light" },
+  { file: "report.png", width: 1440, height: 620, scheme: "light" },
   {
     file: "report-try.png",
     width: 768,
@@ -51,7 +51,7 @@ const SAMPLE: readonly Shot[] = [
     height: 1000,
     scheme: "dark",
     part: "#picture-panel",
-    choose: { "picture-run": "4", "picture-layout": "map" },
+    choose: { "picture-run": "6", "picture-layout": "map" },
     step: "168",
   },
 ];

@@ -1,10 +1,36 @@
-# What `npm start` runs: three ways to spread one rumor to a million nodes, and the best of them
-# once more on nodes placed on the world's cities, where every message takes the time it would.
-title: "{nodes} nodes gossip"
-answer: [timeTo99, messagesPerNode, elapsedMs]
+# What `npm start` runs. First gossip rounds with all three kernels, WASM beside TypeScript. Then three ways to spread
+# one rumor, and the best of them between the world's cities. Runs with several workers get all cores of the machine.
+title: "Peer sampling, Bloom dedup and Merkle diffing: how much faster is WebAssembly?"
+answer: [timeTo99, messagesPerNode]
 scenarios:
+  - name: replica-sync
+    title: Replica sync
+    protocol: replica-sync
+    parameters: { updates: 4 }
+    answer: [elapsedMs, timeToEqual, repairedShare]
+    nodes: 1e6
+    network: { topology: complete, latency: round, lossRatio: 0.1 }
+    clock: { kind: round }
+    seed: 1
+    trials: 4
+    workers: 2
+    backend: both
+
+  - name: replica-sync-one-worker
+    title: Replica sync, one worker
+    protocol: replica-sync
+    parameters: { updates: 4 }
+    answer: [elapsedMs, timeToEqual, repairedShare]
+    nodes: 1e6
+    network: { topology: complete, latency: round, lossRatio: 0.1 }
+    clock: { kind: round }
+    seed: 1
+    trials: 3
+    workers: 1
+    backend: wasm
+
   - name: push
-    title: Push on the complete graph
+    title: Push
     protocol: push
     parameters: { fanout: 1 }
     nodes: 1e6
@@ -16,7 +42,7 @@ scenarios:
     observe: true
 
   - name: pull
-    title: Pull on the complete graph
+    title: Pull
     protocol: pull
     parameters: { fanout: 1 }
     nodes: 1e6
@@ -28,7 +54,7 @@ scenarios:
     observe: true
 
   - name: push-pull
-    title: Push-pull on the complete graph
+    title: Push-pull
     protocol: push-pull
     parameters: { fanout: 1 }
     nodes: 1e6
@@ -40,10 +66,10 @@ scenarios:
     observe: true
 
   - name: push-pull-cities
-    title: Push-pull between the world's cities
+    title: Push-pull between cities
     protocol: push-pull
     parameters: { fanout: 1 }
-    nodes: 1e6
+    nodes: 1e5
     network: { topology: complete, latency: cities }
     clock: { kind: event, tickMs: 1, periodMs: 200, timer: periodic }
     seed: 1

@@ -19,6 +19,8 @@ export interface PageContent {
   /** One sentence, and what qualifies it. */
   readonly answer: string;
   readonly notes: readonly string[];
+  /** Explanations beside the first chart. Only the page shows them. */
+  readonly aside?: readonly string[];
   readonly goals: readonly Goal[];
   /** Apart from goals. wrong: a result that must not be used; missed: slower than allowed; partial: trials are missing. */
   readonly state: Exclude<PageAbout["state"], "met">;

@@ -86,7 +86,7 @@ it.each([
   expect(roundEnds(low, high)).toEqual([from, to]);
 });
 
-it("counts only ratios whose interval does not include 1", () => {
+it("takes the median of all ratios, and counts those whose interval includes 1", () => {
   const named = (ratio: number, low: number | null, high: number) => {
     return { name: `b${ratio}`, ratio, ci95: [low, high] as [number | null, number] };
   };
@@ -103,7 +103,7 @@ it("counts only ratios whose interval does not include 1", () => {
     "Too few rounds to decide whether WebAssembly or TypeScript is faster in 3 benches.",
     "Too few rounds to decide whether WebAssembly or TypeScript is faster in b1.5.",
     "TypeScript takes 8× (b8) the time of WASM.",
-    "TypeScript takes 0.5× (b0.5) the time of WASM; 1 of 2 benches is undecided.",
-    "TypeScript takes 2× the time of WASM in the median of 3 benches. The range is 0.5× (b0.5) to 8× (b8); 3 of 6 benches are undecided.",
+    "TypeScript takes 0.866× the time of WASM in the median of 2 benches. The range is 0.5× (b0.5) to 1.5× (b1.5); 1 of them is undecided.",
+    "TypeScript takes 1.1× the time of WASM in the median of 6 benches. The range is 0.3× (b0.3) to 8× (b8); 3 of them are undecided.",
   ]);
 });

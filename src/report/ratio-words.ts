@@ -1,4 +1,4 @@
-/** One sentence about ratios of TypeScript to WebAssembly. Only ratios whose interval does not include 1 are counted. */
+/** One sentence about ratios of TypeScript to WebAssembly. */
 import type { Interval } from "../shared/statistics/interval.js";
 import { median } from "../shared/statistics/quantile.js";
 import { formatValue } from "./format.js";
@@ -18,16 +18,17 @@ export function isSure({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): boolean
 
 /** @param nouns of what is named: "benches" */
 export function ratioFinding(all: readonly NamedRatio[], nouns: string): string {
-  const sure = all.filter(isSure).toSorted((a, b) => a.ratio - b.ratio);
-  const [least, most] = [sure[0], sure.at(-1)];
+  const sorted = all.toSorted((a, b) => a.ratio - b.ratio);
+  const [least, most] = [sorted[0], sorted.at(-1)];
   const named = all.length === 1 ? all[0]!.name : `${all.length} ${nouns}`;
-  if (least === undefined || most === undefined) {
+  const open = all.filter((each) => !isSure(each)).length;
+  if (least === undefined || most === undefined || open === all.length) {
     return `Too few rounds to decide whether WebAssembly or TypeScript is faster in ${named}.`;
   }
   const text = ({ name, ratio }: NamedRatio): string => `${formatValue(ratio, "ratio")} (${name})`;
-  const open = all.length - sure.length;
-  const rest = open === 0 ? "" : `; ${open} of ${named} ${open === 1 ? "is" : "are"} undecided`;
-  if (least === most) return `TypeScript takes ${text(least)} the time of WASM${rest}.`;
-  const middle = Math.exp(median(sure.map(({ ratio }) => Math.log(ratio))));
-  return `TypeScript takes ${formatValue(middle, "ratio")} the time of WASM in the median of ${sure.length} ${nouns}. The range is ${text(least)} to ${text(most)}${rest}.`;
+  if (least === most) return `TypeScript takes ${text(least)} the time of WASM.`;
+  const rest = open === 0 ? "" : `; ${open} of them ${open === 1 ? "is" : "are"} undecided`;
+  // Without the undecided ones, which lie near 1, the median would be too large.
+  const middle = Math.exp(median(all.map(({ ratio }) => Math.log(ratio))));
+  return `TypeScript takes ${formatValue(middle, "ratio")} the time of WASM in the median of ${named}. The range is ${text(least)} to ${text(most)}${rest}.`;
 }

@@ -2,9 +2,11 @@
  * The work of `hearsay run`: resolve everything, prove the target writable, then run scenario by
  * scenario. Each record is on disk before the next scenario starts.
  */
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { planTrial } from "../../simulator/engine/plan.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
+import { freeBytes } from "../../shared/free-memory.js";
 import type { RunRecord } from "../../records/run/record.js";
 import { recordText } from "../../records/record-text.js";
 import { ownModules } from "../records/own-modules.js";
@@ -23,6 +25,7 @@ import { commandText } from "../../report/command-text.js";
 import { errorLine, EXIT } from "../terminal/exit.js";
 import { checkFileWritable, checkFolderWritable, writeWhole } from "../terminal/files.js";
 import { goalExit } from "../terminal/goal-lines.js";
+import { fitDemo } from "./demo.js";
 import { forecast } from "./forecast.js";
 import { flagLayer, type RunFlags } from "./options.js";
 import type { Said } from "../../simulator/programs/host.js";
@@ -40,8 +43,12 @@ import type { Result, Text } from "../frame/result.js";
 
 /** Runs a suite of one or more scenarios. Throws InputError before it writes. */
 export async function runSuite(name: string, flags: RunFlags, context: Context): Promise<Result> {
-  const suite = await openSuite(name, flags.mix);
+  const opened = await openSuite(name, flags.mix);
   const flagged = flagLayer(flags);
+  const machine = { cores: availableParallelism(), freeBytes: freeBytes() };
+  const isDemo = opened.isBuiltin === true && opened.name === "demo";
+  const { suite, note } = isDemo ? fitDemo(opened, flagged.settings, machine) : { suite: opened };
+  if (note !== undefined) context.note(note);
   const sweep = sweepOf(suite, flagged);
   if (sweep !== undefined)
     return runSweep({ ...suite, title: titleOf(suite, flagged) }, sweep, flags, context);

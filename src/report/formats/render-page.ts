@@ -65,8 +65,8 @@ ${warning}
 }
 
 /** Goals, and the chart that shows why; command and further notes beside it. */
-function renderFirst({ notes, chart, goals, origins }: PageContent): string {
-  const beside = notes.slice(NOTES_ABOVE).map((note) => `<li>${escape(note)}</li>`);
+function renderFirst({ notes, aside = [], chart, goals, origins }: PageContent): string {
+  const beside = [...notes.slice(NOTES_ABOVE), ...aside].map((note) => `<li>${escape(note)}</li>`);
   return `<div class="first${chart === undefined ? " alone" : ""}">
 ${goals.length === 0 ? "" : `<ul class="goals">${goalItems(goals)}</ul>`}
 ${chart === undefined ? "" : `<div class="charts why">${renderFirstChart(chart)}</div>`}

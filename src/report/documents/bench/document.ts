@@ -1,6 +1,7 @@
 /** Benches of kernels -> what a report of them says: ratios first, times against size, method. */
 import {
   charts,
+  folded,
   section,
   table,
   tablesOf,
@@ -15,8 +16,9 @@ import { formatValue, plural } from "../../format.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
 import { ratioFinding } from "../../ratio-words.js";
+import { speedupsChart, speedupSentence } from "../../speedups.js";
 import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
-import { headlineRows, kernelRatioChart, kernelSizeChart } from "./kernels-chart.js";
+import { headlineRows, kernelRatioChart, kernelSizeChart, mainRatios } from "./kernels-chart.js";
 import { reconciliationChart } from "./reconciliation-chart.js";
 import { benchTable, isCompared, overviewTable, CHANCE } from "./tables.js";
 
@@ -28,12 +30,17 @@ export function benchContent(
   const rows = latestRows(records);
   const wrong = rows.filter(({ arms }) => arms.some(({ status }) => status === "wrong"));
   const isPartial = records.some(({ status }) => status === "partial");
-  const sections = sectionsOf(records, rows);
+  const main = mainRatios(rows);
+  const hasMain = main.length > 0;
+  const sections = sectionsOf(records, rows, hasMain);
   return {
     kind: "bench",
     question: title ?? "How fast are the kernels in WASM, beside TypeScript, C and packages?",
-    answer: answerOf(rows),
-    notes: quickNotes(records),
+    answer: hasMain ? speedupSentence(main) : answerOf(rows),
+    notes: [
+      ...(hasMain && headlineRows(rows).length > main.length ? [answerOf(rows)] : []),
+      ...quickNotes(records),
+    ],
     goals: [],
     state: wrong.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
     status:
@@ -41,7 +48,9 @@ export function benchContent(
         ? `WRONG OUTPUT in ${[...new Set(wrong.map(({ id }) => id))].join(", ")}: those arms were not timed.`
         : `${plural(rows.length, "row")}${isPartial ? ", cut short" : ""}; ${comparedWords(rows)}.`,
     origins: records,
-    chart: kernelRatioChart(rows),
+    chart: hasMain
+      ? speedupsChart(main, "The data is already in the memory of each backend.")
+      : kernelRatioChart(rows),
     sections,
     terminal: () => terminalBlocks(rows),
     tables: tablesOf(sections),
@@ -94,11 +103,22 @@ function comparedWords(rows: readonly BenchRow[]): string {
   return `results were compared in ${compared.length} of them before times were taken`;
 }
 
-function sectionsOf(records: readonly BenchRecord[], rows: readonly BenchRow[]): Section[] {
+/** @param byFamily true: each family has its own chart of ratios, since the first chart shows only the main benches */
+function sectionsOf(
+  records: readonly BenchRecord[],
+  rows: readonly BenchRow[],
+  byFamily: boolean,
+): Section[] {
   const families = Map.groupBy(rows, ({ id }) => id.split("/")[0]!);
   const curve = reconciliationChart(records.flatMap(({ reconciliation }) => reconciliation));
+  const closed = (title: string, blocks: Block[]): Block[] =>
+    byFamily ? [folded(title, blocks)] : blocks;
   return [
-    ...section("overview", ["Overview", "Overview"], table(overviewTable(rows))),
+    ...section(
+      "overview",
+      ["Overview", "Overview"],
+      closed("All benches", table(overviewTable(rows))),
+    ),
     ...section(
       "sets",
       ["Differences of sets", "Finding the difference of two sets"],
@@ -111,8 +131,9 @@ function sectionsOf(records: readonly BenchRecord[], rows: readonly BenchRow[]):
         family,
         [family, family],
         [
+          ...(byFamily ? charts("wide", [kernelRatioChart(own, `ratios-${family}`)]) : []),
           ...charts(drawn.length === 1 ? "wide" : "narrow", drawn),
-          ...table(benchTable(family, own)),
+          ...closed(`Times of ${family}`, table(benchTable(family, own))),
         ],
       );
     }),

@@ -3,22 +3,43 @@ import type { BenchRow } from "../../../records/bench/record.js";
 import { armLabel, INTERVAL_SPAN_MAX } from "./tables.js";
 import { CHART_ROWS_MAX, type ChartWithTable, type LineSeries } from "../../chart.js";
 import { formatValue } from "../../format.js";
-import { DECIDED_BY } from "../../ratio-words.js";
+import { DECIDED_BY, type NamedRatio } from "../../ratio-words.js";
+import { BACKEND_LOOKS, KERNEL_NAMES } from "../../speedups.js";
 import { figureColumns } from "../../table.js";
 import { logBounds } from "../../log-bounds.js";
 
+/** The benches that stand for the three kernels and for whole rounds. */
+const MAIN_BENCHES = {
+  "scopes/peer-sampling/compute": KERNEL_NAMES.sampling,
+  "scopes/bloom-dedup/compute": KERNEL_NAMES.dedup,
+  "scopes/merkle-diff/compute": KERNEL_NAMES.merkleDiff,
+  "rounds/replica-sync": "whole gossip rounds",
+};
+
+/** TypeScript over WASM in the main benches that were measured. */
+export function mainRatios(rows: readonly BenchRow[]): NamedRatio[] {
+  const measured = headlineRows(rows);
+  return Object.entries(MAIN_BENCHES).flatMap(([id, name]) => {
+    const arm = measured.find((row) => row.id === id)?.arms.find((each) => each.name === "ts");
+    return arm?.overWasm ? [{ name, ...arm.overWasm }] : [];
+  });
+}
+
+/** WASM and TypeScript have their own colours; C and packages take the next ones. */
+function styleOf(name: string, place: number): number {
+  return name === "wasm" || name === "ts" ? BACKEND_LOOKS[name].style : Math.max(2, place);
+}
+
 /** Forest plot: TypeScript and C over WASM, one row per bench at its headline size. */
-export function kernelRatioChart(rows: readonly BenchRow[]): ChartWithTable | undefined {
+export function kernelRatioChart(
+  rows: readonly BenchRow[],
+  id = "kernel-ratios",
+): ChartWithTable | undefined {
   const judged = headlineRows(rows);
-  // Of many benches those in which TypeScript and WASM differ most.
-  const effect = (row: BenchRow): number => Math.abs(Math.log(ratioOf(row, "ts")?.[0] ?? 1));
-  const shown =
-    judged.length <= CHART_ROWS_MAX
-      ? judged
-      : judged.toSorted((a, b) => effect(b) - effect(a)).slice(0, CHART_ROWS_MAX);
-  const series = ["ts", "c"].map((name, style) => ({
+  const shown = judged.slice(0, CHART_ROWS_MAX);
+  const series = ["ts", "c"].map((name) => ({
     label: armLabel(name),
-    style,
+    style: styleOf(name, 2),
     values: shown.map((row) => ratioOf(row, name)),
   }));
   // An interval that says nothing would leave the others no room; it reaches out of the plot.
@@ -32,9 +53,9 @@ export function kernelRatioChart(rows: readonly BenchRow[]): ChartWithTable | un
   const faster = ts.filter(([, low]) => low > 1).length;
   return {
     model: {
-      id: "kernel-ratios",
+      id,
       title: "How many times as long as WASM",
-      summary: `WASM is faster than TypeScript in ${faster} of ${ts.length} benches. ${DECIDED_BY}${judged.length > shown.length ? ` The chart shows the ${shown.length} with the largest difference, the tables show all.` : ""}`,
+      summary: `WASM is faster than TypeScript in ${faster} of ${ts.length} benches. ${DECIDED_BY}${judged.length > shown.length ? ` The chart shows the first ${shown.length}, the tables show all.` : ""}`,
       kind: "dots",
       x: {
         label: "time ÷ time of WASM, log scale",
@@ -64,9 +85,9 @@ export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWit
   if (first === undefined || own.length < 2) return undefined;
   const names = [...new Set(own.flatMap(({ arms }) => arms.map(({ name }) => name)))];
   const series: LineSeries[] = names
-    .map((name, style) => ({
+    .map((name, place) => ({
       label: armLabel(name),
-      style,
+      style: styleOf(name, place),
       points: own.flatMap(({ size, arms }): [number, number][] => {
         const summary = arms.find((arm) => arm.name === name)?.summary;
         return summary === undefined || summary === null ? [] : [[size, summary.p50]];

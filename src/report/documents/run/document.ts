@@ -9,6 +9,8 @@ import { tradeOffTable } from "./charts/trade-off.js";
 import { table, text, type Block, type ReportContent } from "../../content.js";
 import { goalsOf, type Goal } from "../../goals.js";
 import { growthOf } from "./growth.js";
+import { kernelAnswer } from "./kernel-answer.js";
+import { kernelRun, kernelTable, timesKernels } from "./kernels.js";
 import { readPictures, recordsWithin } from "./picture-data.js";
 import { prepareRuns, spreadsNothing, type Run } from "./runs.js";
 import { sweepsOf } from "./sweeps.js";
@@ -54,6 +56,7 @@ export function runContent(
   const isMissed =
     runs.length > 1 &&
     runs.some(({ record }) => goalsOf(record).some(({ state }) => state === "missed"));
+  const lead = kernelRun(runs);
   const sections = sectionsOf(runs, pictures, views, own);
   return {
     kind: "run",
@@ -68,6 +71,7 @@ export function runContent(
     sections,
     tables: textTables(runs),
     terminal: () => terminalBlocks(runs),
+    ...(lead === undefined ? {} : kernelAnswer(lead, runs)),
     data: {
       records: withinPage(recordsWithin(runs, pictures)),
       ...(views.length === 0 ? {} : { "views-records": views }),
@@ -110,6 +114,7 @@ function terminalBlocks(runs: readonly Run[]): Block[] {
   return [
     ...(results === undefined ? [] : [...table(results), text(`${results.caption}.`, "note")]),
     ...(runs.length === 1 ? table(detailTable(runs[0]!)) : []),
+    ...(runs.length === 1 && timesKernels(runs[0]!) ? table(kernelTable(runs[0]!)) : []),
     ...(hasLoad ? table(withShort(costTable(runs), load)) : []),
     ...(asksForSpeed(runs) ? table(withShort(backendTable(runs), times)) : []),
     text(statusText(runs), "lead"),
@@ -141,6 +146,7 @@ function textTables(runs: readonly Run[]): ReportContent["tables"] {
     ...named("Spread, by rounds", [spreadTable(rumors, "round")]),
     ...named("Spread, by simulated time", [spreadTable(rumors, "event")]),
     ...named("Cost", [costTable(runs)]),
+    ...named("Time by kernel", runs.filter(timesKernels).map(kernelTable)),
     ...named("WASM and TypeScript", [backendTable(runs)]),
   ];
 }

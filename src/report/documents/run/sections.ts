@@ -20,6 +20,7 @@ import { changesOf, differencesOf, type Difference, type Pair } from "./comparis
 import { charts, folded, section, table, text, type Block, type Section } from "../../content.js";
 import { type Facts } from "../../facts.js";
 import { growthOf } from "./growth.js";
+import { kernelRun, kernelsSection, oneWorkerRun, otherRuns, threadsSection } from "./kernels.js";
 import { byLength, ofGroup } from "./lengths.js";
 import type { Pictures } from "./picture-data.js";
 import { detects, spreadsNothing, type Run } from "./runs.js";
@@ -53,17 +54,21 @@ function protocolsGone(runs: readonly Run[], own: readonly OwnModule[]): string[
 }
 
 export function sectionsOf(
-  runs: readonly Run[],
+  all: readonly Run[],
   pictures: Pictures,
   views: readonly ViewsRecord[],
   own: readonly OwnModule[],
 ): Section[] {
-  if (runs.length === 0) return [];
+  if (all.length === 0) return [];
+  // Where the kernels are the question, the map and the times come first, and the other runs are compared without them.
+  const lead = kernelRun(all);
+  const others = lead === undefined ? all : otherRuns(lead, all);
+  const runs = others.length === 0 ? all : others;
   const isWatching = runs.some(spreadsNothing);
   const rumors = runs.filter(
     (run) => !spreadsNothing(run) && !(isWatching && run.trials.length === 0),
   );
-  return [
+  const results = [
     ...section(
       "ranking",
       ["Results", isOrdered(runs) ? "Results, best first" : "Results"],
@@ -79,13 +84,25 @@ export function sectionsOf(
       charts("wide", [detectorsChart(runs)]),
     ),
     ...networkSection(rumors),
-    ...pictureSection(pictures),
-    ...spreadSection(rumors),
+  ];
+  const picture = pictureSection(pictures);
+  const spread = spreadSection(rumors);
+  const kernels = kernelsSection(all);
+  return [
+    ...(lead === undefined
+      ? [...results, ...picture, ...spread, ...kernels]
+      : [
+          ...picture,
+          ...threadsSection(lead, oneWorkerRun(lead, all)),
+          ...spread,
+          ...results,
+          ...kernels,
+        ]),
     ...costSection(runs),
     ...viewsSection(views),
-    ...metricsSection(runs),
-    ...backendsSection(runs),
-    ...dataSection(runs),
+    ...metricsSection(all),
+    ...backendsSection(all),
+    ...dataSection(all),
     ...(rumors.length > 0 ? trySection(own, protocolsGone(rumors, own)) : []),
   ];
 }

@@ -5,7 +5,7 @@ import type { Run } from "./runs.js";
 
 /** "4 runs, all complete; both backends gave equal digests." */
 export function statusText(runs: readonly Run[]): string {
-  if (runs.length === 0) return "No record of a run was given; hearsay run demo writes four.";
+  if (runs.length === 0) return "No record of a run was given; hearsay run demo writes some.";
   const partial = runs.filter(({ record }) => record.status === "partial");
   const differing = runs.filter(({ record }) => record.agreement.digestsEqual === false);
   const compared = runs.filter(

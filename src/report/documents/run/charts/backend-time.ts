@@ -4,12 +4,13 @@ import { CHART_ROWS_MAX, type ChartWithTable, type DotsModel } from "../../../ch
 import { formatValue, type Format } from "../../../format.js";
 import type { Run } from "../runs.js";
 import { figureColumns } from "../../../table.js";
+import { BACKEND_LOOKS } from "../../../speedups.js";
 import { logBounds } from "../../../log-bounds.js";
 
-const BACKENDS = [
-  { backend: "wasm", label: "WASM" },
-  { backend: "ts", label: "TypeScript" },
-] as const;
+const BACKENDS = (["wasm", "ts"] as const).map((backend) => ({
+  backend,
+  ...BACKEND_LOOKS[backend],
+}));
 
 interface Measure {
   readonly metric: "nsPerNodeRound" | "elapsedMs";
@@ -46,7 +47,7 @@ function backendTimeChart(runs: readonly Run[], measure: Measure): ChartWithTabl
   );
   if (rows.length === 0) return undefined;
   const shown = rows.slice(0, CHART_ROWS_MAX);
-  const series: DotsModel["series"] = BACKENDS.map(({ backend, label }, style) => ({
+  const series: DotsModel["series"] = BACKENDS.map(({ backend, label, style }) => ({
     label,
     style,
     values: shown.map(({ record }) =>

@@ -4,17 +4,15 @@ import { formatValue } from "../../../format.js";
 import type { Run } from "../runs.js";
 import type { Sweep } from "../sweeps.js";
 import { figureColumns } from "../../../table.js";
+import { BACKEND_LOOKS } from "../../../speedups.js";
 import { logBounds } from "../../../log-bounds.js";
 
-const BACKENDS = [
-  { backend: "wasm", name: "WASM" },
-  { backend: "ts", name: "TypeScript" },
-] as const;
+const BACKENDS = ["wasm", "ts"] as const;
 
 /** Less is no step. */
 const GROWTH_MIN = 1.1;
 
-type Backend = (typeof BACKENDS)[number]["backend"];
+type Backend = (typeof BACKENDS)[number];
 
 interface Point {
   readonly nodes: number;
@@ -36,14 +34,17 @@ interface Curve {
 export function scalingChart(sweeps: readonly Sweep[]): ChartWithTable | undefined {
   const own = sweeps.filter(({ setting }) => setting === "nodes");
   const curves = own.flatMap((sweep) =>
-    BACKENDS.flatMap(({ backend, name }) => {
+    BACKENDS.flatMap((backend) => {
+      const name = BACKEND_LOOKS[backend].label;
       const points = sweep.runs.flatMap(({ value, run }) => pointOf(run, value, backend) ?? []);
       const label = own.length === 1 ? name : `${sweep.label}, ${name}`;
       return new Set(points.map(({ nodes }) => nodes)).size < 2 ? [] : [{ label, backend, points }];
     }),
   );
   if (curves.length === 0) return undefined;
-  const series = curves.map(lineOf);
+  const series = curves.map((curve, index) =>
+    lineOf(curve, own.length === 1 ? BACKEND_LOOKS[curve.backend].style : index),
+  );
   const sizes = curves.flatMap(({ points }) => points.map(({ nodes }) => nodes));
   const times = curves.flatMap(({ points }) => points.flatMap(({ low, high }) => [low, high]));
   return {

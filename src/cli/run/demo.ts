@@ -1,0 +1,47 @@
+/** The demo adapts to its machine: it uses all cores, and takes fewer nodes where memory is short. */
+import { formatBytes, formatCount } from "../../shared/units.js";
+import type { LoadedSuite } from "../../simulator/scenario/load.js";
+import type { SettingsLayer } from "../../simulator/scenario/resolve.js";
+
+export interface Machine {
+  readonly cores: number;
+  readonly freeBytes: number;
+}
+
+/** A round of a million nodes has 16 shards, so more threads have no work. */
+const WORKERS_MAX = 16;
+/** Peak of the process: Node and the page, and the memories of two runs, as the first may not be freed yet. */
+const FIXED_BYTES = 400e6;
+const BYTES_PER_NODE = 2000;
+const SIZES = [1e6, 5e5, 2e5, 1e5, 5e4, 2e4, 1e4];
+
+/**
+ * @param typed what the flags set; the demo changes none of these
+ * @returns the suite for this machine, and a line for the user when it has fewer nodes
+ */
+export function fitDemo(
+  suite: LoadedSuite,
+  typed: SettingsLayer["settings"],
+  { cores, freeBytes }: Machine,
+): { readonly suite: LoadedSuite; readonly note?: string } {
+  const workers = Math.min(cores, WORKERS_MAX);
+  const bytesOf = (nodes: number): number => FIXED_BYTES + nodes * BYTES_PER_NODE;
+  const most = SIZES.find((nodes) => bytesOf(nodes) <= freeBytes) ?? SIZES.at(-1)!;
+  // The run on one worker only shows what threads gain.
+  const comparesThreads = workers > 1 && typed.workers === undefined && typed.backend === undefined;
+  const scenarios = suite.scenarios
+    .filter(({ settings }) => comparesThreads || settings.workers !== 1)
+    .map(({ settings, label }) => ({
+      label,
+      settings: {
+        ...settings,
+        nodes: Math.min(Number(settings.nodes), most),
+        ...((settings.workers ?? 1) > 1 ? { workers } : {}),
+      },
+    }));
+  const fitted = { ...suite, scenarios };
+  if (most === SIZES[0] || typed.nodes !== undefined) return { suite: fitted };
+  const [needed, free] = [bytesOf(SIZES[0]!), freeBytes].map(formatBytes);
+  const note = `the demo takes ${formatCount(most)} nodes: ${formatCount(SIZES[0]!)} need ${needed} of memory, and ${free} are free`;
+  return { suite: fitted, note };
+}

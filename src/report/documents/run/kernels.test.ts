@@ -1,0 +1,68 @@
+/** Times by kernel become the right ratios, and only where both backends did the same work. */
+import { expect, it } from "vitest";
+import { demoRecords } from "../../../../test/report/fixture.js";
+import { terminalText } from "../../../../test/terminal.js";
+import type { Arm, RunRecord } from "../../../records/run/record.js";
+import { runContent } from "./document.js";
+
+const [base, ...rumors] = demoRecords(500, 3) as [RunRecord, ...RunRecord[]];
+
+/** Sampling, dedup, diffing, updating and the whole trial. Later trials are slower, TypeScript's a little more. */
+function timed(arm: Arm, workers: number, times: readonly number[]): Arm {
+  const trials = arm.trials.map((trial, index) => {
+    const slower = 1 + (index - 1) * (arm.backend === "ts" ? 0.012 : 0.01);
+    const [sampling, dedup, merkleDiff, merkleUpdate, elapsedMs] = times.map((ms) => ms * slower);
+    const kernelMs = { sampling, dedup, merkleDiff, merkleUpdate };
+    return { ...trial, elapsedMs, kernelMs } as Arm["trials"][number];
+  });
+  return { ...arm, workers, trials };
+}
+
+function record(name: string, arms: Arm[], answer = ["elapsedMs"]): RunRecord {
+  return { ...base, scenario: { ...base.scenario, name, title: name, answer }, arms };
+}
+
+const [wasm, ts] = base.arms as [Arm, Arm];
+const arms = [timed(wasm, 2, [10, 20, 40, 30, 200]), timed(ts, 2, [60, 80, 20, 90, 500])];
+const lead = record("sync", arms);
+const alone = record("alone", [timed(wasm, 1, [20, 40, 80, 60, 360])]);
+
+it("answers with each kernel and the whole round, also where TypeScript is faster", () => {
+  const content = runContent([lead, alone, ...rumors]);
+  expect(content.answer).toBe(
+    "WASM is 6.0 times as fast as TypeScript in peer sampling, 4.0 in Bloom dedup, 0.50 in Merkle diffing and 2.5 in the whole round.",
+  );
+  expect(content.chart?.table.rows.map(([, ratio]) => ratio)).toEqual([
+    "6.0×",
+    "4.0×",
+    "0.50×",
+    "2.5×",
+  ]);
+  expect(content.sections.slice(0, 3).map(({ id }) => id)).toEqual([
+    "picture",
+    "threads",
+    "spread",
+  ]);
+  const terminal = terminalText(content);
+  expect(terminal).toMatch(/Engine +100 ms +250 ms +2\.5×/);
+  expect(terminal).toContain("2 worker threads are 1.8 times as fast as one");
+  expect(terminal.split("\n").slice(-4).join(" ")).toContain(content.answer);
+});
+
+it("compares no threads with a run of other trials", () => {
+  const trials = alone.arms[0]!.trials.map((trial) => ({ ...trial, digest: "0".repeat(16) }));
+  const other = { ...alone, arms: [{ ...alone.arms[0]!, trials }] };
+  expect(runContent([lead, other]).sections.map(({ id }) => id)).not.toContain("threads");
+});
+
+it("gives no ratio when the digests differ", () => {
+  const content = runContent([{ ...lead, agreement: { digestsEqual: false } }]);
+  expect(terminalText(content)).not.toMatch(/\d×|times as fast/);
+  expect(content.state).toBe("wrong");
+});
+
+it("keeps the model's answer where time is not the question, and shows the kernels below", () => {
+  const content = runContent([record("sync", arms, ["timeTo99"])]);
+  expect(content.answer).toMatch(/^99\s% know after/);
+  expect(terminalText(content)).toMatch(/Peer sampling +10 ms +60 ms +6\.0×/);
+});

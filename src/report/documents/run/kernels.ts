@@ -1,0 +1,189 @@
+/** Time by kernel, of a run whose trials record it: WASM beside TypeScript in each kernel, and what threads gain. */
+import type { Arm, TrialRecord } from "../../../records/run/record.js";
+import { pairedRatio } from "../../../shared/statistics/interval.js";
+import { mean, sum } from "../../../shared/statistics/sum.js";
+import { formatCount, formatDuration } from "../../../shared/units.js";
+import type { ChartWithTable } from "../../chart.js";
+import { charts, section, table, text, type Section } from "../../content.js";
+import { plural } from "../../format.js";
+import { isSure, type NamedRatio } from "../../ratio-words.js";
+import {
+  BACKEND_LOOKS,
+  capitalised,
+  intervalText,
+  KERNEL_NAMES,
+  speedupsChart,
+  speedupText,
+} from "../../speedups.js";
+import { figureColumns, type Table } from "../../table.js";
+import { speedupOf, type Run } from "./runs.js";
+
+type Part = readonly [name: string, ms: (trial: TrialRecord) => number];
+
+const KERNELS = Object.entries(KERNEL_NAMES).map(([key, name]): Part => [
+  name,
+  ({ kernelMs }) => kernelMs![key as keyof typeof KERNEL_NAMES],
+]);
+const PARTS: readonly Part[] = [
+  ...KERNELS,
+  ["Merkle updating", ({ kernelMs }) => kernelMs!.merkleUpdate],
+  ["engine", ({ kernelMs, elapsedMs }) => Math.max(0, elapsedMs - sum(Object.values(kernelMs!)))],
+];
+const WHOLE: Part = ["the whole round", ({ elapsedMs }) => elapsedMs];
+
+/** The geometric mean. With it, the quotient of two times in a table is the ratio beside them. */
+function typical(times: readonly number[]): number {
+  return Math.exp(mean(times.map(Math.log)));
+}
+
+export function timesKernels({ trials }: Run): boolean {
+  return trials.length > 0 && trials.every(({ kernelMs }) => kernelMs !== undefined);
+}
+
+/** The run whose kernels are the question of a page: it asks for its time first, and both backends gave equal digests. */
+export function kernelRun(runs: readonly Run[]): Run | undefined {
+  return runs.find(
+    (run) =>
+      run.record.scenario.answer?.[0] === "elapsedMs" &&
+      timesKernels(run) &&
+      speedupOf(run) !== null,
+  );
+}
+
+function trialsOf({ record }: Run, backend: Arm["backend"]): readonly TrialRecord[] {
+  return record.arms.find((arm) => arm.backend === backend)?.trials ?? [];
+}
+
+/** Over the trials of equal seeds. Undefined for a kernel that did not run. */
+function ratioOf(
+  [name, ms]: Part,
+  slower: readonly TrialRecord[],
+  faster: readonly TrialRecord[],
+): NamedRatio | undefined {
+  const pairs = slower.flatMap((trial) => {
+    const other = faster.find(({ seed }) => seed === trial.seed);
+    return other === undefined ? [] : [[ms(trial), ms(other)] as const];
+  });
+  const ratio = pairedRatio(
+    pairs.map(([time]) => time),
+    pairs.map(([, time]) => time),
+  );
+  return ratio === null ? undefined : { name, ...ratio };
+}
+
+function backendRatio(run: Run, part: Part): NamedRatio | undefined {
+  if (speedupOf(run) === null) return undefined;
+  return ratioOf(part, trialsOf(run, "ts"), trialsOf(run, "wasm"));
+}
+
+/** The three kernels, then the whole round. */
+export function kernelRatios(run: Run): NamedRatio[] {
+  return [...KERNELS, WHOLE].flatMap((part) => backendRatio(run, part) ?? []);
+}
+
+export function kernelChart(run: Run): ChartWithTable {
+  const pairs = plural(speedupOf(run)!.rounds, "pair");
+  return speedupsChart(kernelRatios(run), `Both backends ran the same seeds: ${pairs} of trials.`);
+}
+
+/** "1,000,000 nodes on 2 worker threads; both backends gave equal digests. 95 % intervals: …" */
+export function kernelNote(run: Run): string {
+  const ratios = kernelRatios(run);
+  const threads = plural(run.arm!.workers, "worker thread");
+  const intervals =
+    speedupOf(run)!.rounds > 1
+      ? `The 95 % intervals, in this order: ${ratios.map(intervalText).join(", ")}.`
+      : "One pair of trials gives no interval.";
+  return `${formatCount(run.record.scenario.nodes)} nodes on ${threads}; both backends gave equal digests. ${intervals}`;
+}
+
+export function kernelTable(run: Run): Table {
+  const arms = run.record.arms.filter(({ trials }) => trials.length > 0);
+  const isCompared = speedupOf(run) !== null;
+  return {
+    caption: `${run.label}: time of a trial by kernel, geometric mean`,
+    columns: figureColumns(
+      "Part",
+      ...arms.map(({ backend }) => BACKEND_LOOKS[backend].label),
+      ...(isCompared ? ["Speed-up", "95 % interval"] : []),
+    ),
+    rows: [...PARTS, WHOLE].map((part) => {
+      const ratio = backendRatio(run, part);
+      const compared = ratio === undefined ? ["–", "–"] : [speedupText(ratio), intervalText(ratio)];
+      return [
+        part === WHOLE ? "All rounds" : capitalised(part[0]),
+        ...arms.map(({ trials }) => formatDuration(typical(trials.map(part[1])))),
+        ...(isCompared ? compared : []),
+      ];
+    }),
+  };
+}
+
+export function kernelsSection(runs: readonly Run[]): Section[] {
+  const lead =
+    "The kernels are written in AssemblyScript, and each has a twin in TypeScript. The engine is the rest of a trial: it carries the messages, fills the kernels' lists and waits for other threads.";
+  const tables = runs.filter(timesKernels).flatMap((run) => table(kernelTable(run)));
+  return section("kernels", ["Kernels", "Time by kernel"], [text(lead, "lead"), ...tables]);
+}
+
+/** Another run of the same trials on one worker. Equal digests show that the work is the same. */
+export function oneWorkerRun(run: Run, runs: readonly Run[]): Run | undefined {
+  if ((run.arm?.workers ?? 1) === 1) return undefined;
+  const digest = trialsOf(run, "wasm")[0]?.digest;
+  return runs.find(
+    (other) =>
+      other.arm?.workers === 1 &&
+      timesKernels(other) &&
+      digest !== undefined &&
+      trialsOf(other, "wasm")[0]?.digest === digest,
+  );
+}
+
+/** The runs of a page that are about something else than the kernels. */
+export function otherRuns(lead: Run, runs: readonly Run[]): Run[] {
+  const alone = oneWorkerRun(lead, runs);
+  return runs.filter((run) => run !== lead && run !== alone);
+}
+
+/** "2 worker threads are 1.8 times as fast as one (1.6 to 2.0), with equal digests." */
+export function threadsSentence(run: Run, alone: Run): string {
+  const ratio = ratioOf(WHOLE, trialsOf(alone, "wasm"), trialsOf(run, "wasm"));
+  if (ratio === undefined) return "";
+  const times = speedupText(ratio).replace("×", " times");
+  const interval = isSure(ratio) ? intervalText(ratio) : "may be chance";
+  return `On WASM, ${run.arm!.workers} worker threads are ${times} as fast as one (${interval}), with equal digests.`;
+}
+
+export function threadsSection(run: Run, alone: Run | undefined): Section[] {
+  if (alone === undefined) return [];
+  const sides = [alone, run].map((each) => trialsOf(each, "wasm"));
+  const rows = [alone, run].map(({ arm }) => plural(arm!.workers, "worker thread"));
+  const total = (trials: readonly TrialRecord[]): number => typical(trials.map(WHOLE[1]));
+  const inKernels = (trials: readonly TrialRecord[]): number =>
+    typical(trials.map(({ kernelMs }) => sum(Object.values(kernelMs!))));
+  const parts = [
+    { label: "kernels", values: sides.map(inKernels) },
+    { label: "engine", values: sides.map((trials) => total(trials) - inKernels(trials)) },
+  ];
+  const title = "Time of a trial on WASM";
+  const chart: ChartWithTable = {
+    model: {
+      id: "threads-time",
+      kind: "bars",
+      title,
+      summary: threadsSentence(run, alone),
+      x: { label: "wall time of a trial", format: "duration", scale: "linear", min: 0 },
+      rows,
+      parts,
+    },
+    table: {
+      caption: title,
+      columns: figureColumns("Threads", "Kernels", "Engine", "Trial"),
+      rows: rows.map((row, side) => [
+        row,
+        ...[...parts.map(({ values }) => values[side]!), total(sides[side]!)].map(formatDuration),
+      ]),
+    },
+  };
+  return section("threads", ["Threads", "What threads gain"], charts("wide", [chart]));
+}

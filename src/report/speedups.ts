@@ -1,0 +1,83 @@
+/** How much faster WASM is in each kernel and in a whole round: the sentence and the chart that open a page. */
+import type { ChartWithTable } from "./chart.js";
+import { logBounds } from "./log-bounds.js";
+import { DECIDED_BY, isSure, type NamedRatio } from "./ratio-words.js";
+import { figureColumns } from "./table.js";
+
+/** The same name and colour on every page. */
+export const BACKEND_LOOKS = {
+  wasm: { label: "WASM", style: 0 },
+  ts: { label: "TypeScript", style: 1 },
+} as const;
+
+/** The three kernels, as they stand within a sentence. */
+export const KERNEL_NAMES = {
+  sampling: "peer sampling",
+  dedup: "Bloom dedup",
+  merkleDiff: "Merkle diffing",
+} as const;
+
+/** Two digits; more would claim a precision that timings do not have. */
+function short(ratio: number): string {
+  return ratio >= 10 ? ratio.toFixed(0) : ratio.toPrecision(2);
+}
+
+/** "2.4 to 3.1"; "–" without an interval. */
+export function intervalText({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): string {
+  return low === null || high === null ? "–" : `${short(low)} to ${short(high)}`;
+}
+
+export function speedupText({ ratio }: Pick<NamedRatio, "ratio">): string {
+  return `${short(ratio)}×`;
+}
+
+export function capitalised(name: string): string {
+  return name.charAt(0).toUpperCase() + name.slice(1);
+}
+
+/** "WASM is 5.9 times as fast as TypeScript in peer sampling, 3.5 in Bloom dedup and 2.4 in Merkle diffing." */
+export function speedupSentence(ratios: readonly NamedRatio[]): string {
+  const isOpen = !ratios.some(isSure);
+  const parts = ratios.map((each, index) => {
+    const doubt = isOpen || isSure(each) ? "" : " (may be chance)";
+    const times = index === 0 ? " times as fast as TypeScript" : "";
+    return `${short(each.ratio)}${times} in ${each.name}${doubt}`;
+  });
+  const list = parts.length > 1 ? `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}` : parts[0];
+  return `WASM is ${list}${isOpen ? "; this may be chance" : ""}.`;
+}
+
+/** @param method says what was timed */
+export function speedupsChart(ratios: readonly NamedRatio[], method: string): ChartWithTable {
+  const values = ratios.map(
+    ({ ratio, ci95: [low, high] }) =>
+      [ratio, low ?? ratio, high ?? ratio].map((value) => Number(short(value))) as [
+        number,
+        number,
+        number,
+      ],
+  );
+  const title = "How many times as fast WASM is";
+  return {
+    model: {
+      id: "kernel-speedups",
+      kind: "dots",
+      title,
+      summary: `${method} ${DECIDED_BY}`,
+      x: {
+        label: "time of TypeScript ÷ time of WASM, log scale",
+        format: "ratio",
+        scale: "log",
+        ...logBounds([1, ...values.flat()]),
+      },
+      rows: ratios.map(({ name }) => capitalised(name)),
+      series: [{ label: "WASM, with its 95 % interval", style: BACKEND_LOOKS.wasm.style, values }],
+      reference: { at: 1, label: "TypeScript" },
+    },
+    table: {
+      caption: title,
+      columns: figureColumns("Work", "Speed-up", "95 % interval"),
+      rows: ratios.map((each) => [capitalised(each.name), speedupText(each), intervalText(each)]),
+    },
+  };
+}
