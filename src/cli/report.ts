@@ -1,6 +1,5 @@
 /** `hearsay report`: a page, or another format, from stored records alone. */
 import { dirname, extname, join } from "node:path";
-import { isRecordFile } from "../records/own-name.js";
 import { InputError } from "../shared/errors.js";
 import { checkFileWritable, shownPath, writeWhole } from "./terminal/files.js";
 import { readRecords } from "./records/read.js";
@@ -73,12 +72,6 @@ async function report(
   const target =
     flags.output ?? (format === "html" ? pageName(join("reports", "report.html")) : undefined);
   if (target !== undefined) checkFileWritable("--output", target);
-  // `report -o reports/*.json` takes the first record for the output.
-  if (target !== undefined && isRecordFile(target)) {
-    throw new InputError(
-      `--output would replace the record ${shownPath(target)}: name another file`,
-    );
-  }
   const text = await render(found, format, flags.title, context.now());
   if (target === undefined) {
     return { output: typeof text === "string" ? text.replace(/\n?$/, "\n") : text };

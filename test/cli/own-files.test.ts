@@ -76,6 +76,8 @@ it("does not replace a record by a report", async () => {
     code: 2,
     stderr: "hearsay: --output would replace the record reports/a.json: name another file\n",
   });
+  const exported = await run("export reports/b.json --bencher -o reports/a.json");
+  expect(exported.stderr).toContain("would replace the record");
   expect(readFileSync(at("a.json"))).toEqual(readFileSync(RECORD));
 });
 

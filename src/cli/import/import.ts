@@ -1,5 +1,5 @@
 /** The work of `hearsay import`: results of another tool become a record. */
-import { checkFileWritable } from "../terminal/files.js";
+import { checkRecordWritable } from "../terminal/files.js";
 import { loadForeign } from "./files.js";
 import { type Result, jsonText } from "../frame/result.js";
 import { renderTerminal } from "../../report/formats/terminal.js";
@@ -15,7 +15,7 @@ export function runImport(
   flags: ImportFlags,
   { stdout }: Context,
 ): Result {
-  if (flags.output !== undefined) checkFileWritable("--output", flags.output);
+  if (flags.output !== undefined) checkRecordWritable("--output", flags.output);
   const runs = files.map(loadForeign);
   const text = jsonText(runs.length === 1 ? runs[0] : runs);
   if (flags.output === undefined) return { output: text };

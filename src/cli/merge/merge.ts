@@ -5,7 +5,7 @@ import { mergeParts, splitRecord } from "../../records/timing/merge.js";
 import { renderMeasureRecord } from "../../records/timing/record.js";
 import { judgedAgain } from "../../gate/merged.js";
 import { InputError } from "../../shared/errors.js";
-import { checkFileWritable } from "../terminal/files.js";
+import { checkRecordWritable } from "../terminal/files.js";
 import { checkExports, refuseExports, writeExports, type ExportFlags } from "../gate/exports.js";
 import { loadWholeMeasure } from "../gate/files.js";
 import { acceptedOf, loadAccept, outcomeOf } from "../gate/outcome.js";
@@ -21,7 +21,7 @@ export interface MergeFlags extends EndingFlags, ExportFlags {
 export async function runMerge(files: readonly string[], flags: MergeFlags): Promise<Result> {
   if (flags.split !== undefined) return runSplit(files, flags.split, flags);
   const accept = loadAccept(flags.accept);
-  checkFileWritable("--output", flags.output);
+  checkRecordWritable("--output", flags.output);
   checkExports(flags);
   const parts = files.map((file) => ({ name: shown(file), record: loadWholeMeasure(file) }));
   const record = judgedAgain(mergeParts(parts));

@@ -3,6 +3,7 @@ import { existsSync, readlinkSync, rmSync, statSync, writeFileSync } from "node:
 import { dirname, relative, resolve } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { isRecordFile } from "../../records/own-name.js";
 import { isStream, replaceWhole, unfinishedName } from "../../records/whole-file.js";
 import { TERMINAL_COLUMNS } from "../../report/formats/text-table.js";
 
@@ -37,8 +38,16 @@ function isLink(path: string): boolean {
   }
 }
 
-/** Proves that `file` can be written: its folder can, and it is no folder itself. */
+/** For a report or an export. It never replaces a record: `report -o reports/*.json` would lose the first one. */
 export function checkFileWritable(flag: string, file: string): void {
+  checkRecordWritable(flag, file);
+  if (isRecordFile(file)) {
+    throw new InputError(`${flag} would replace the record ${shownPath(file)}: name another file`);
+  }
+}
+
+/** Proves that `file` can be written: its folder can, and it is no folder itself. */
+export function checkRecordWritable(flag: string, file: string): void {
   if (isStream(file)) return;
   checkFolderWritable(`${flag}: its folder`, dirname(file));
   if (statSync(file, { throwIfNoEntry: false })?.isDirectory() === true) {
