@@ -38,14 +38,16 @@ export interface Steps {
 
 interface Work {
   /** Lays out the data; calls no kernel of the room, so that the first call is the first. */
-  steps(kernelMemory: KernelMemory, owner: object, bytes: number): Steps;
-  whole?(
-    backend: BackendName,
-    bytes: number,
-  ): {
-    readonly run: () => Uint8Array;
-    readonly dispose: () => void;
-  };
+  steps?(kernelMemory: KernelMemory, owner: object, bytes: number): Steps;
+  /** The argument of `Whole.run`. It is the same for both backends; with SEED it is the data of `steps`. */
+  input(bytes: number, seed: number, backend: BackendName): unknown;
+  whole(backend: BackendName, bytes: number): Whole;
+}
+
+/** The operation as a user calls it, for inputs of one size. */
+export interface Whole {
+  readonly run: (input: never) => Uint8Array;
+  readonly dispose: () => void;
 }
 
 const SEED = 1;
@@ -66,8 +68,8 @@ function inputWords(count: number, seed: number): Uint32Array {
 }
 
 /** The second half of the keys repeats the first: duplicates, as gossip brings them. */
-function repeatedKeys(bytes: number): Uint32Array {
-  const keys = inputWords(bytes / 4, SEED);
+function repeatedKeys(bytes: number, seed = SEED): Uint32Array {
+  const keys = inputWords(bytes / 4, seed);
   keys.copyWithin(keys.length >>> 1, 0, keys.length >>> 1);
   return keys;
 }
@@ -101,12 +103,12 @@ const bloomDedup: Work = {
       },
     };
   },
+  input: repeatedKeys,
   whole(backend, bytes) {
-    const keys = repeatedKeys(bytes);
-    const bits = bloomBlocks(keys.length) * BLOCK_BITS;
-    const filter = new BloomFilter({ items: Math.max(1, keys.length), bits, backend });
+    const bits = bloomBlocks(bytes / 4) * BLOCK_BITS;
+    const filter = new BloomFilter({ items: Math.max(1, bytes / 4), bits, backend });
     return {
-      run: () => {
+      run: (keys: Uint32Array) => {
         filter.clear();
         return filter.addUnseenMany(keys);
       },
@@ -115,12 +117,18 @@ const bloomDedup: Work = {
   },
 };
 
-/** Leaf sums of both sides, u64[leaves]. */
-function leafSums(bytes: number): { own: Uint8Array; theirs: Uint8Array } {
+/** Leaf sums of both sides, u64[leaves]. The seed decides which leaves differ. */
+function leafSums(bytes: number, seed = SEED): { own: Uint8Array; theirs: Uint8Array } {
   const words = inputWords(bytes / 4, SEED);
   const own = new Uint8Array(words.buffer.slice(0));
-  for (let leaf = 0; leaf < bytes / 8; leaf += CHANGED_SHARE) words[2 * leaf]! ^= 1;
+  const first = (seed - SEED) % CHANGED_SHARE;
+  for (let leaf = first; leaf < bytes / 8; leaf += CHANGED_SHARE) words[2 * leaf]! ^= seed;
   return { own, theirs: new Uint8Array(words.buffer) };
+}
+
+function packed(leafBytes: Uint8Array, backend: BackendName): Uint8Array {
+  const shape = merkleShape(leafBytes.length / 8, FANOUT);
+  return packTree(workspace(backend), { hash: "xxh64", shape, keyRange: 0, leafBytes });
 }
 
 const merkleDiff: Work = {
@@ -152,16 +160,11 @@ const merkleDiff: Work = {
       marshalOut: () => u8.slice(listAt, listAt + found * 4),
     };
   },
+  input: (bytes, seed, backend) => packed(leafSums(bytes, seed).theirs, backend),
   whole(backend, bytes) {
-    const shape = merkleShape(bytes / 8, FANOUT);
-    const space = workspace(backend);
-    const { own, theirs } = leafSums(bytes);
-    const [mine, received] = [own, theirs].map((leafBytes) =>
-      packTree(space, { hash: "xxh64", shape, keyRange: 0, leafBytes }),
-    ) as [Uint8Array, Uint8Array];
-    const tree = MerkleTree.load(mine, { backend });
+    const tree = MerkleTree.load(packed(leafSums(bytes).own, backend), { backend });
     return {
-      run: () => {
+      run: (received: Uint8Array) => {
         const other = MerkleTree.load(received, { backend });
         const { leaves } = tree.diff(other);
         other.dispose();
@@ -193,30 +196,32 @@ const peerSampling: Work = {
       },
     };
   },
+  input: (_, seed) => TICK + ((seed - SEED) % 2 ** 16),
   whole(backend, bytes) {
     const sampler = new PeerSampler({ nodes: bytes / 4, seed: SEED, backend });
     return {
       // A view on the kernel's memory: nothing is copied.
-      run: () => bytesOf(sampler.round(TICK)),
+      run: (tick: number) => bytesOf(sampler.round(tick)),
       dispose: () => sampler.dispose(),
     };
   },
 };
 
 const boundary: Work = {
-  steps(kernelMemory, owner, bytes) {
-    const at = kernelMemory.allocate(owner, bytes);
-    const { kernels, u8 } = kernelMemory;
-    const data = new Uint8Array(inputWords(bytes / 4, SEED).buffer);
+  input: (bytes, seed) => bytesOf(inputWords(bytes / 4, seed)),
+  whole(backend, bytes) {
+    const space = workspace(backend);
     const out = new Uint8Array(bytes);
+    const at = space.allocate(out, bytes);
+    const { kernels, u8 } = space;
     return {
-      exportName: "hashKeys32",
-      marshalIn: () => u8.set(data, at),
-      compute: () => kernels.hashKeys32(at, 0, at),
-      marshalOut: () => {
+      run: (data: Uint8Array) => {
+        u8.set(data, at);
+        kernels.hashKeys32(at, 0, at);
         out.set(u8.subarray(at, at + bytes));
         return out;
       },
+      dispose: () => space.release(out),
     };
   },
 };
@@ -238,6 +243,13 @@ export function workOf(kernel: string): Work {
   return work;
 }
 
+/** The operation as a user calls it, with its first input. */
+export function wholeOf(kernel: string, backend: BackendName, bytes: number) {
+  const input = workOf(kernel).input(bytes, SEED, backend) as never;
+  const { run, dispose } = workOf(kernel).whole(backend, bytes);
+  return { run: () => run(input), dispose };
+}
+
 /** 16 hex digits over a result, without a kernel. */
 export function resultDigest(result: Uint8Array): string {
   return hash("sha256", result, "hex").slice(0, 16);
@@ -247,17 +259,12 @@ export function resultDigest(result: Uint8Array): string {
 export function scopeArm(kernel: string, scope: WasmScope, name: BackendName, bytes: number): Arm {
   const work = workOf(kernel);
   if (scope === "end-to-end") {
-    const whole = work.whole!(name, bytes);
-    return {
-      name,
-      run: whole.run,
-      digest: () => resultDigest(whole.run().slice()),
-      dispose: whole.dispose,
-    };
+    const { run, dispose } = wholeOf(kernel, name, bytes);
+    return { name, run, digest: () => resultDigest(run().slice()), dispose };
   }
   const space = workspace(name);
   const owner = {};
-  const { marshalIn, compute, marshalOut } = work.steps(space, owner, bytes);
+  const { marshalIn, compute, marshalOut } = work.steps!(space, owner, bytes);
   marshalIn();
   return {
     name,

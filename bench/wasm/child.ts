@@ -1,6 +1,6 @@
 /**
- * A process of `hearsay wasm`: starts one backend by hand and times each step, or holds one arm and runs a block
- * when its parent says so. Built into dist/bench/wasm-child.js.
+ * A process of `hearsay wasm`: starts one backend by hand and times each step, or watches its memory.
+ * Built into dist/bench/wasm-child.js.
  */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -16,107 +16,55 @@ import type {
   RowSource,
   StartReply,
 } from "../../src/gate/wasm/messages.js";
-import { warmUp } from "../../src/gate/steady.js";
+import { BlockTimer } from "../../src/gate/block-timer.js";
+import { prepareTask } from "../../src/gate/suites/task.js";
 import { Allocator } from "../../src/shared/memory/allocator.js";
 import { FIELDS_START, PAGE_BYTES } from "../../src/shared/memory/layout.js";
 import { createMemory } from "../../src/shared/memory/memory.js";
 import { median } from "../../src/shared/statistics/quantile.js";
-import type { Arm } from "../kernels/bench.js";
-import { resultDigest, scopeArm, workOf, type KernelMemory } from "../kernels/scopes.js";
-
-type Loop = (run: () => unknown, calls: number) => number;
+import { resultDigest, wholeOf, workOf, type KernelMemory } from "../kernels/scopes.js";
 
 /** What a start's kernel may take: batches are of 16 KiB. */
 const START_MEMORY_BYTES = 2 ** 22;
-const START_BLOCK_MS = 0.5;
+const START_BLOCK_NS = 5e5;
 const STEADY_BLOCKS = 16;
 const MARSHAL_MS = 20;
-const CALLS_MAX = 2 ** 22;
 const NS_PER_MS = 1e6;
 
-let arm: Arm | undefined;
-let run: () => void = () => undefined;
-let loop: Loop = generatedLoop();
 const sink = new Int32Array(new SharedArrayBuffer(4));
 
 process.on("message", (request: Request) => {
-  void Promise.resolve()
-    .then(() => answer(request))
-    .then(
-      (reply) => process.send!(reply),
-      (error: unknown) => process.send!({ failure: String((error as Error).message ?? error) }),
-    );
+  void answer(request).then(
+    (reply) => process.send!(reply),
+    (error: unknown) => process.send!({ failure: String((error as Error).message ?? error) }),
+  );
 });
 process.on("disconnect", () => process.exit(0));
 
-function answer(request: Request): Reply {
+async function answer(request: Request): Promise<Reply> {
   switch (request.ask) {
     case "start":
-      return { start: startOf(request.source, request.warmUpMs) };
+      return { start: await startOf(request.source, request.warmUpMs) };
     case "memory":
       return { memory: memoryOf(request.source) };
-    case "prepare":
-      return prepare(request.source);
-    case "calibrate":
-      return { calls: callsOf(prepared(), request.blockMs) };
-    case "warm-up":
-      for (let ms = 0; ms < request.ms;)
-        ms += (block(prepared(), request.calls) * request.calls) / NS_PER_MS;
-      return {};
-    case "block":
-      return { ns: block(prepared(), request.calls) };
   }
 }
 
-/** What the prepared arm does. */
-function prepared(): () => void {
-  if (arm === undefined) throw new Error("no arm was prepared");
-  return run;
-}
-
-function prepare({ kernel, scope, arm: name, bytes }: RowSource): Reply {
-  arm?.dispose?.();
-  arm = scopeArm(kernel, scope, name, bytes);
-  // One function for all blocks of an arm: its loop sees no other.
-  run = arm.run.bind(arm);
-  loop = generatedLoop();
-  run();
-  return { digest: arm.digest!() };
-}
-
-/** A loop of its own from source text: its call site sees one function only. */
-function generatedLoop(): Loop {
-  const text =
-    '"use strict"; let sum = 0; for (let i = 0; i < calls; i++) { ' +
-    "const result = run(); sum = (sum + (result === undefined ? 1 : result[0] | 0)) | 0; } return sum;";
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- see above
-  return new Function("run", "calls", text) as Loop;
-}
-
-/** Nanoseconds of one call. */
-function block(run: () => unknown, calls: number): number {
-  const start = performance.now();
-  sink[0] = loop(run, calls);
-  return (Math.max(performance.now() - start, 1e-6) * NS_PER_MS) / calls;
-}
-
-/** The smallest power of two of calls whose block is long enough. */
-function callsOf(run: () => unknown, blockMs: number): number {
-  let calls = 1;
-  while (calls < CALLS_MAX && block(run, calls) * calls < blockMs * NS_PER_MS) calls *= 2;
-  return calls;
-}
-
-/** Warmed up until times stay, then the median of some blocks. */
-function steadyNs(run: () => unknown, warmUpMs: number): number {
-  loop = generatedLoop();
-  const calls = callsOf(run, START_BLOCK_MS);
-  warmUp(() => block(run, calls), { msMin: warmUpMs, blocksMin: STEADY_BLOCKS });
-  return median(Array.from({ length: STEADY_BLOCKS }, () => block(run, calls)));
+/** Warmed up until times are steady, then the median of some blocks. */
+async function steadyNs(run: () => unknown, warmUpMs: number): Promise<number> {
+  const timer = new BlockTimer(await prepareTask({ name: "step", run, options: {} }));
+  const { calls } = await timer.calibrate({ blockNs: START_BLOCK_NS, settledNs: 0 });
+  await timer.warmUp(calls, { msMin: warmUpMs, blocksMin: STEADY_BLOCKS });
+  const ns: number[] = [];
+  while (ns.length < STEADY_BLOCKS) ns.push((await timer.block(calls)).ns);
+  return median(ns);
 }
 
 /** Every step of a start, once: the process is fresh, nothing was compiled in it before. */
-function startOf({ kernel, arm: name, bytes }: RowSource, warmUpMs: number): StartReply {
+async function startOf(
+  { kernel, arm: name, bytes }: RowSource,
+  warmUpMs: number,
+): Promise<StartReply> {
   const file = artifact(name === "wasm" ? "hearsay.wasm" : "library-ts.js");
   const require = createRequire(import.meta.url);
   const memory = createMemory(START_MEMORY_BYTES);
@@ -146,13 +94,13 @@ function startOf({ kernel, arm: name, bytes }: RowSource, warmUpMs: number): Sta
     u32: new Uint32Array(memory.buffer),
     allocate: (_, size) => allocator.allocate(size),
   };
-  const steps = workOf(kernel).steps(kernelMemory, {}, bytes);
+  const steps = workOf(kernel).steps!(kernelMemory, {}, bytes);
   steps.marshalIn();
   timed(() => steps.compute());
   const digest = resultDigest(steps.marshalOut());
-  ns.push(steadyNs(steps.compute, warmUpMs));
-  ns.push(steadyNs(steps.marshalIn, MARSHAL_MS));
-  ns.push(steadyNs(steps.marshalOut, MARSHAL_MS));
+  ns.push(await steadyNs(steps.compute, warmUpMs));
+  ns.push(await steadyNs(steps.marshalIn, MARSHAL_MS));
+  ns.push(await steadyNs(steps.marshalOut, MARSHAL_MS));
   const [read, compile, instantiate, first, steady, marshalIn, marshalOut] = ns;
   return {
     digest,
@@ -202,7 +150,7 @@ function memoryOf({ kernel, arm: backend, bytes }: RowSource): MemoryReply {
   };
   const space = workspace(backend);
   const pagesBefore = space.u8.length / PAGE_BYTES;
-  const whole = workOf(kernel).whole!(backend, bytes);
+  const whole = wholeOf(kernel, backend, bytes);
   const result = whole.run();
   const reply = {
     workBytes: bytes,

@@ -43,6 +43,9 @@ async function answer(request: Request & SuiteLoader): Promise<Reply> {
     const { timeBatch } = await import("./suites/quick.js");
     return { timed: await timeBatch(request.source, request.plan, request) };
   }
+  if (request.ask === "survey") {
+    return { survey: await (await import("./wasm/survey.js")).survey(request, request) };
+  }
   if (request.ask === "prepare") return prepare(request.source, request, request.compares);
   if (request.ask === "close") return close();
   if (held === undefined) throw new Error("no arm was prepared");

@@ -7,6 +7,7 @@ import type { FigureReply, FigureRequest } from "./figure-messages.js";
 import type { QuickSource, TogetherPlan } from "./suites/plan.js";
 import type { ShownResult } from "./suites/difference.js";
 import type { TimedTask } from "./suites/together.js";
+import type { SurveyReply, SurveyRequest } from "./wasm/messages.js";
 
 export interface ArmSource {
   /** Folder of the built checkout with the bench; null: a canary, which is part of this package. */
@@ -65,6 +66,7 @@ export type Request =
   | { readonly ask: "prepare"; readonly source: ArmSource; readonly compares?: boolean }
   /** Asks for the result of one of these calls, counted from 0. */
   | { readonly ask: "result"; readonly call: number }
+  | SurveyRequest
   /** Lets a suite clean up. */
   | { readonly ask: "close" }
   | { readonly ask: "calibrate"; readonly length?: BlockLength }
@@ -100,6 +102,7 @@ export interface Reply {
   /** Of a task of a user's suite. */
   readonly task?: TaskFacts;
   readonly rare?: RareCalls;
+  readonly survey?: SurveyReply;
   readonly size?: number;
   readonly calls?: number;
   readonly warmUp?: WarmUp;

@@ -1,10 +1,22 @@
-/** `hearsay wasm` with simulated processes: each request, the whole record, and all that is said of it. */
+/** `hearsay wasm` with simulated processes: the record, and all that is printed of it. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, it, vi } from "vitest";
+import { afterAll, describe, expect, it } from "vitest";
 import { crossing, fitBoundary } from "../../src/gate/wasm/boundary-fit.js";
-import type { Reply, Request, RowSource } from "../../src/gate/wasm/messages.js";
+import { createContext } from "../../src/cli/frame/context.js";
+import { SYSTEM, type Host } from "../../src/cli/frame/host.js";
+import { writeWasm } from "../../src/cli/new/wasm.js";
+import { runFunction } from "../../src/cli/wasm/function.js";
+import { runWasm, type Sampler, type WasmFlags } from "../../src/cli/wasm/wasm.js";
+import type { Reply, Request } from "../../src/gate/messages.js";
+import type { Child } from "../../src/gate/round.js";
+import type { SurveyReply } from "../../src/gate/wasm/messages.js";
+import { sharesOf } from "../../src/gate/wasm/survey.js";
+import { variantsOf } from "../../src/gate/wasm/variants.js";
+import { functionAnswer } from "../../src/report/documents/wasm/function-answer.js";
+import { TrialFailure } from "../../src/shared/errors.js";
+import { Simulation } from "./simulated.js";
 import { wasmContent } from "../../src/report/documents/wasm/document.js";
 import { boundaryCharts } from "../../src/report/documents/wasm/charts.js";
 import { boundaryTable } from "../../src/report/documents/wasm/tables.js";
@@ -14,22 +26,12 @@ import {
   type ModuleSize,
   type WasmRecord,
 } from "../../src/records/wasm/record.js";
-import { hearsayHere } from "../cli/in-process.js";
 import { briefLines, contentLines, partLines } from "../content-lines.js";
-import { hashOf, lineOf } from "../outcomes.js";
-import type { Host } from "../../src/cli/frame/host.js";
 import { terminalText } from "../terminal.js";
 import { renderBlocks } from "../../src/report/formats/terminal.js";
 import { table } from "../../src/report/content.js";
 import { PassThrough } from "node:stream";
 
-const world = vi.hoisted(() => ({
-  log: [] as string[],
-  steps: [] as string[],
-  stopsAt: 0,
-  wrongAt: 0,
-  stop: new AbortController(),
-}));
 const folder = mkdtempSync(join(tmpdir(), "hearsay-wasm-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -54,175 +56,224 @@ function sizeOf(file: string, growth: number): ModuleSize {
   };
 }
 
-function reply(request: Request, source: RowSource, flags: readonly string[]): Reply {
-  const count = world.log.length;
-  const ns =
-    (source.arm === "wasm" ? 900 + source.bytes / 4 : 200 + source.bytes) *
-    (1 + ((count * 0.618) % 1) / 20);
-  const digest = (count >= world.wrongAt && source.arm === "ts" ? "b" : "a").repeat(16);
-  const phases = Object.fromEntries(
-    WASM_PHASES.map((phase, at) => [phase, ns * (at + 1 + flags.length)]),
-  ) as never;
-  const pages = { workBytes: source.bytes, pagesBefore: 2, pagesAfter: 130, grows: 3, growNs: ns };
-  const memory = {
-    ...pages,
-    liveBytes: 8e6,
-    liveBytesEnd: 4000,
-    externalBefore: 100,
-    externalAfter: 3e4,
-  };
-  const start = {
-    digest,
-    phases,
-    tier: flags.includes("--allow-natives-syntax") ? ("top" as const) : null,
-  };
-  return { digest, ns, calls: request.ask === "calibrate" ? 1 + (count % 3) : 0, start, memory };
+const nsOf = (arm: string, bytes: number): number =>
+  arm === "wasm" ? 900 + bytes / 4 : 200 + bytes;
+
+interface World {
+  /** Requests after which Ctrl-C comes, and after which TypeScript has other results. */
+  readonly stopsAt?: number;
+  readonly wrongAt?: number;
 }
 
-vi.mock(import("../../src/gate/cores.js"), () => ({
-  shareCore: (pids, choice) => Promise.resolve(void world.log.push(lineOf([pids, choice]))),
-}));
-vi.mock("../../src/gate/asked-process.js", () => ({
-  forkChild: ({ flags }: { flags: string[] }) => flags,
-  AskedProcess: class {
-    readonly pid = world.log.length;
-    readonly #flags: string[];
-    #source!: RowSource;
-    constructor(flags: string[]) {
-      this.#flags = flags;
-    }
-    ask(request: Request): Promise<Reply> {
-      if ("source" in request) this.#source = request.source;
-      if (world.log.push(`${this.pid} ${JSON.stringify(request)}`) >= world.stopsAt)
-        world.stop.abort();
-      return Promise.resolve(reply(request, this.#source, this.#flags));
-    }
-    stop(): void {
-      world.log.push(`${this.pid} stop`);
-    }
-  },
-}));
-vi.mock(import("../../src/gate/wasm/variants.js"), async (real) => {
-  const { variantsOf } = await real();
-  return {
-    readVariants: () => variantsOf("  --wasm-tier-up\n  --wasm-dynamic-tiering\n  --no-liftoff"),
+/** Processes that answer at once. WASM has a larger cost for a call, and a smaller one for a byte. */
+function simulated(
+  { stopsAt = Infinity, wrongAt = Infinity }: World,
+  stop: AbortController,
+): Sampler {
+  let count = 0;
+  const next = (arm: string, bytes: number) => {
+    if (++count >= stopsAt) stop.abort();
+    const digest = (count >= wrongAt && arm === "ts" ? "b" : "a").repeat(16);
+    return { digest, ns: nsOf(arm, bytes) * (1 + ((count * 0.618) % 1) / 100) };
   };
-});
-vi.mock(import("../../src/gate/wasm/module-size.js"), () => ({
-  moduleSize: (file) => sizeOf(file, Number(file.startsWith("dist"))),
-}));
-const host: Partial<Host> = {
-  catchInterrupt: () => ({
-    signal: world.stop.signal,
-    release: () => void world.steps.push("released"),
-  }),
-  // A terminal shows every step. Of the other lines only errors are kept.
-  stderr: {
-    isTTY: true,
-    write: (text: string) => {
-      if (text.startsWith("hearsay:")) process.stderr.write(text);
-      if (text.startsWith("\r"))
-        world.steps.push(text.replace(/^\r.{3}|, [^,]* left| after .*/g, "").trim());
+  const start = (): Child => {
+    let [arm, bytes] = ["", 0];
+    const ask: Child["ask"] = (request) => {
+      if (request.ask === "prepare") {
+        arm = request.source.arm;
+        bytes = Number(/\d+$/.exec(request.source.bench) ?? 2 ** 14);
+      }
+      const { digest, ns } = next(arm, bytes);
+      const block = { ns, waited: 0, from: "0", to: "0" };
+      const inspected = { halving: 0.5, overhead: 0, allocated: 32 };
+      const rest = { warmUp: { state: "flat", ns: [ns] }, collections: { ms: 0, majorBlocks: [] } };
+      const survey = surveyOf(request);
+      return Promise.resolve({
+        digest,
+        size: 1,
+        calls: 1,
+        block,
+        survey,
+        ...inspected,
+        ...rest,
+      } as Reply);
+    };
+    return { pid: 0, ask, stop: () => undefined, close: () => Promise.resolve() };
+  };
+  return {
+    machine: { ...new Simulation().machine, start },
+    readVariants: () => variantsOf("  --wasm-tier-up\n  --wasm-dynamic-tiering\n  --no-liftoff"),
+    moduleSize: (file) => sizeOf(file, Number(!file.startsWith("--"))),
+    ask(_, flags, { source }) {
+      const { digest, ns } = next(source.arm, source.bytes);
+      const phases = WASM_PHASES.map((phase, at) => [phase, ns * (at + 1 + flags.length)]);
+      const tier = flags.includes("--allow-natives-syntax") ? "top" : null;
+      const pages = { workBytes: source.bytes, pagesBefore: 2, pagesAfter: 130, grows: 3 };
+      const live = { liveBytes: 8e6, liveBytesEnd: 4000, externalBefore: 100, externalAfter: 3e4 };
+      return Promise.resolve({
+        start: { digest, tier, phases: Object.fromEntries(phases) as never },
+        memory: { ...pages, ...live, growNs: ns },
+      });
     },
-  } as unknown as NodeJS.WriteStream,
-};
+  };
+}
+
+function surveyOf(request: Request): SurveyReply {
+  const sizes = [16, 256, 4096];
+  const shares = sizes.map((size) => sharesOf(sample(900, size / 4), { ns: 5 }, sample(65, 30)));
+  const isWasm = request.ask === "survey" && request.of === "wasm";
+  return {
+    declaration: { name: "countBits", sizes, unit: "words", kind: "AssemblyScript" },
+    start: isWasm ? { loadNs: 4e6, firstCallNs: 3e5 } : { loadNs: 2e6, firstCallNs: 4e4 },
+    crossed: { shares, module: "AA==", memory: { startBytes: 2 ** 16, endBytes: 2 ** 20 } },
+  };
+}
+
+/** One watched call into WebAssembly. */
+function sample(outsideNs: number, insideNs: number) {
+  return { ns: outsideNs + insideNs, insideNs, calls: 1, timedCalls: 1 };
+}
 
 const summaryOf = (record: WasmRecord): string => terminalText(wasmContent([record]));
 
-async function measured(flags: string, stopsAt = Infinity, wrongAt = Infinity) {
-  Object.assign(world, { log: [], steps: [], stopsAt, wrongAt, stop: new AbortController() });
-  const { code, stdout, stderr } = await hearsayHere(
-    ["wasm", "--json", "--no-report", ...flags.split(" ")],
-    folder,
-    { TERM: "xterm" },
-    undefined,
-    host,
-  );
-  const record = {
-    ...(JSON.parse(stdout || "{}") as WasmRecord),
-    id: "a",
-    createdAt: "b",
-    environment: {},
-  } as WasmRecord;
-  const counts = [record.starts, record.scopes, record.boundary, record.memory].map(
-    (part) => part?.length,
-  );
-  const line = `exit ${code}, ${world.log.length} requests, rows ${counts.join()}, ${world.steps.slice(-3).join("; ")}`;
-  return {
-    record,
-    line: stderr || `${flags}: ${line} ${hashOf(lineOf([world.log, world.steps, record]))}`,
+async function measured(
+  flags: Partial<WasmFlags>,
+  world: World = {},
+  own?: string,
+): Promise<WasmRecord> {
+  const stop = new AbortController();
+  const host: Host = {
+    ...SYSTEM,
+    newId: () => "a",
+    catchInterrupt: () => ({ signal: stop.signal, release: () => undefined }),
   };
+  const given = [
+    { seed: 1, out: folder, report: false, ...flags },
+    createContext(host, ["wasm"], true),
+    simulated(world, stop),
+  ] as const;
+  const { json } = await (own === undefined ? runWasm(...given) : runFunction(own, ...given));
+  const record = JSON.parse([...json!()].join("")) as WasmRecord;
+  return { ...record, createdAt: "b", environment: {} } as WasmRecord;
 }
 
-it("measures all parts, and reports them", async () => {
-  const { record, line } = await measured(
-    `--quick --against ${join(import.meta.dirname, "../programs/node.wasm")}`,
+it("measures all parts, and opens with the three kernels", async () => {
+  const against = join(import.meta.dirname, "../programs/node.wasm");
+  const record = await measured({ quick: true, against });
+  for (const { wasm, ts, breakEven } of record.boundary) {
+    expect([wasm!.c1, ts!.c1]).toEqual([expect.closeTo(0.25, 2), expect.closeTo(1, 1)]);
+    expect(breakEven!.bytes! / (700 / 0.75)).toBeCloseTo(1, 1);
+  }
+  expect(summaryOf(record)).toMatchSnapshot();
+  expect(contentLines(wasmContent([record]))).toMatchSnapshot();
+});
+
+it("answers for the boundary with the kernels, not with the row that does no work", async () => {
+  const { answer, chart } = wasmContent([await measured({ only: "boundary", quick: true })]);
+  expect(answer).toMatch(
+    /64 KiB.* 3\.8\d?× in peer sampling, 3\.8\d?× in Bloom dedup and .* Merkle diff\.$/,
   );
-  const stable = { ...record, command: "hearsay wasm --quick" };
-  expect([
-    line.replace(/ --against.*?:| \w+$/g, ""),
-    hashOf(lineOf([world.log, world.steps, stable])),
-  ]).toMatchSnapshot();
-  expect(summaryOf(stable)).toMatchSnapshot();
-  expect(contentLines(wasmContent([stable]))).toMatchSnapshot();
+  expect(chart!.table.columns.slice(1).map(({ title }) => title)).toEqual([
+    "peer sampling",
+    "Bloom dedup",
+    "Merkle diff",
+  ]);
 });
 
 it("measures single parts, and reports the latest of each", async () => {
-  const flags = [
-    "scopes",
-    "memory",
-    "size",
-    "phases --samples 1",
-    "boundary --rounds 1 --seed 0",
-    "scopes --rounds 1",
-  ];
-  const runs: Awaited<ReturnType<typeof measured>>[] = [];
-  for (const each of flags) runs.push(await measured(`--only ${each}`));
-  const texts = runs.map(({ line }) => line);
-  const records = runs.map(({ record }) => record);
+  const records: WasmRecord[] = [];
+  for (const only of ["scopes", "memory", "size", "phases", "boundary"]) {
+    records.push(await measured({ only, samples: 1, rounds: only === "scopes" ? 2 : 1 }));
+  }
   const sized = (growth: number, against: ModuleSize | null = null): WasmRecord => ({
     ...records[2]!,
     size: { module: sizeOf("m", growth), against },
   });
-  const more = { ...records[3]!, samples: 2, variants: [], starts: records[3]!.starts.slice(1, 2) };
   const pages = [
     ...records.map((record) => [record]),
-    [sized(3), ...records, more, sized(0)],
+    [sized(3), ...records, sized(0)],
     [sized(3), sized(0)],
   ];
-  texts.push(
+  const texts = [
     briefLines(
       pages.map((page) => wasmContent(page)),
-      records.map((record) => summaryOf(record)),
+      records.map(summaryOf),
     ),
-  );
-  texts.push(summaryOf(sized(2, sizeOf("same", 2))), summaryOf(sized(0, sizeOf("larger", 2))));
+    summaryOf(sized(2, sizeOf("same", 2))),
+    summaryOf(sized(0, sizeOf("larger", 2))),
+  ];
   expect(texts.join("\n\n")).toMatchSnapshot();
 });
 
-it("keeps the rows that were whole at an interrupt, and fails on other results", async () => {
-  const lines = [];
-  for (const [part, stopsAt] of [
-    ["phases", 3],
-    ["phases", 33],
-    ["scopes", 20],
-    ["scopes", 80],
-    ["boundary", 40],
-    ["memory", 3],
-  ] as const) {
-    const { line, record } = await measured(`--quick --only ${part}`, stopsAt);
-    lines.push(line, wasmContent([record]).status);
-  }
-  for (const part of ["phases", "scopes"])
-    lines.push((await measured(`--quick --only ${part}`, Infinity, 9)).line);
-  for (const flags of [
-    "--samples 1001",
-    "--seed -1",
-    "--only scopes --against a",
-    "--against none",
-  ])
-    lines.push((await measured(flags)).line);
-  expect(lines.join("\n")).toMatchSnapshot();
+it.each([
+  ["phases", 3, [0, 0, 0, 0]],
+  ["phases", 20, [8, 0, 0, 0]],
+  ["scopes", 20, [0, 0, 0, 0]],
+  ["scopes", 80, [0, 3, 0, 0]],
+  ["boundary", 40, [0, 0, 0, 0]],
+  ["memory", 3, [0, 0, 0, 3]],
+])("keeps the rows of %s that were whole after %i requests", async (only, stopsAt, counts) => {
+  const { status, starts, scopes, boundary, memory } = await measured(
+    { quick: true, only },
+    { stopsAt },
+  );
+  expect([status, [starts, scopes, boundary, memory].map(({ length }) => length)]).toEqual([
+    "partial",
+    counts,
+  ]);
+});
+
+it.each(["phases", "scopes", "boundary"])("fails on other results in %s", async (only) => {
+  await expect(measured({ quick: true, only }, { wrongAt: 9 })).rejects.toThrow(TrialFailure);
+});
+
+describe("a function of a user", () => {
+  const own = join(folder, "bits");
+  writeWasm(own);
+
+  it("has its answer, shares, start, memory and size", async () => {
+    const record = await measured({}, {}, own);
+    expect(summaryOf(record)).toMatchSnapshot();
+    expect(contentLines(wasmContent([record]))).toMatchSnapshot();
+  });
+
+  it("has shares without the cost of watching", () => {
+    // 100 ns in the module, 5 ns for the call and 95 ns in the glue; watching adds 30 ns inside and 60 ns outside.
+    expect(sharesOf(sample(160, 130), { ns: 5 }, sample(65, 30))).toEqual({
+      computing: 0.5,
+      copying: 0.475,
+      calling: 0.025,
+    });
+  });
+
+  it.each([
+    [
+      [2, 3, 4],
+      "WASM is 4.0 times as fast as TypeScript at 1,000 keys, and faster at every size from 10 keys on.",
+    ],
+    [
+      [0.25, 0.5, 2],
+      "WASM is 2.0 times as fast as TypeScript at 1,000 keys, and faster from about 320 keys on; at 100 keys TypeScript is faster.",
+    ],
+    [
+      [2, 1, 0.5],
+      "TypeScript is 2.0 times as fast as WASM at 1,000 keys, and clearly faster from 1,000 keys on; at 10 keys WASM is faster.",
+    ],
+    [
+      [0.5, 1, 1],
+      "TypeScript is 2.0 times as fast as WASM at 10 keys; at larger sizes no side is clearly faster.",
+    ],
+    [
+      [1, 1, 1.05],
+      "No side is clearly faster: at 1,000 keys TypeScript takes 1.05 times as long as WASM, and more rounds may decide.",
+    ],
+  ])("with the ratios %j", (ratios, answer) => {
+    const points = ratios.map((ratio, at) => ({
+      bytes: 10 ** (at + 1),
+      tsOverWasm: { ratio, ci95: [ratio / 1.1, ratio * 1.1] as [number, number] },
+    }));
+    expect(functionAnswer(points, "keys")).toBe(answer);
+  });
 });
 
 describe("a boundary", () => {

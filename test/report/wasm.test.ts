@@ -68,10 +68,10 @@ describe("the work", () => {
   it("of a child that fails is one failure that names it, and its process ends", async () => {
     const child = new WasmChild("no such kernel");
     const source = { kernel: "nothing", scope: "compute", bytes: 64, arm: "wasm" } as const;
-    await expect(child.ask({ ask: "prepare", source })).rejects.toThrow(
+    await expect(child.ask({ ask: "memory", source })).rejects.toThrow(
       "no such kernel: hearsay bug",
     );
-    await expect(child.ask({ ask: "block", calls: 1 })).rejects.toThrow("its process ended");
+    await expect(child.ask({ ask: "memory", source })).rejects.toThrow("its process ended");
   });
 
   it("of a child that ends with a Ctrl-C is no failure", async () => {
@@ -79,7 +79,8 @@ describe("the work", () => {
     const work = async (): Promise<void> => {
       const child = new WasmChild("just starting");
       child.stop();
-      await child.ask({ ask: "block", calls: 1 });
+      const source = { kernel: "boundary", scope: "call", bytes: 0, arm: "ts" } as const;
+      await child.ask({ ask: "memory", source });
     };
     await expect(untilStopped(stop.signal, work)).rejects.toThrow("just starting: its process");
     stop.abort();

@@ -21,6 +21,10 @@ const ENTRIES = {
   "bench/published": "bench/published/suite.ts",
   "bench/published-worker": "bench/published/worker.ts",
   "bench/wasm-child": "bench/wasm/child.ts",
+  "bench/wasm/boundary/wasm-inputs": "bench/wasm/boundary/wasm-inputs.ts",
+  "bench/wasm/peer-sampling/wasm-inputs": "bench/wasm/peer-sampling/wasm-inputs.ts",
+  "bench/wasm/bloom-dedup/wasm-inputs": "bench/wasm/bloom-dedup/wasm-inputs.ts",
+  "bench/wasm/merkle-diff/wasm-inputs": "bench/wasm/merkle-diff/wasm-inputs.ts",
   "bench/workers": "bench/workers.ts",
   "bench/fidelity": "bench/fidelity/main.ts",
 };

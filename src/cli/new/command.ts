@@ -1,4 +1,4 @@
-/** `hearsay new`: flags and help. The work is in protocol.ts, program.ts and ci.ts. */
+/** `hearsay new`: flags and help. The work is in protocol.ts, program.ts, wasm.ts and ci.ts. */
 import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { defineCommand } from "../frame/command.js";
@@ -11,6 +11,7 @@ protocol that runs as it is, with a test that checks a figure; or a program that
 runs as the nodes, with the calls that it may make and the line that builds it.
 --from names its language (c, rust, go or typescript), or a library that then
 runs as the nodes: foca, memberlist or pittacus.
+With wasm it gets one function in TypeScript and in AssemblyScript, to compare.
 With ci it is github or gitlab: the project gets a job that runs hearsay gate.
 
 Examples:
@@ -18,6 +19,7 @@ Examples:
   hearsay new program my-node --from rust
   hearsay run ./my-gossip --nodes 1e6
   hearsay check ./my-gossip
+  hearsay new wasm my-function
   hearsay new ci github
 `;
 
@@ -27,11 +29,11 @@ interface NewFlags extends CiFlags {
 
 export const newCommand = defineCommand({
   name: "new",
-  summary: "write a protocol, a program or a job for CI to start from",
-  description: "Write the folder of a new protocol or program, or a job that measures changes.",
+  summary: "write a protocol, a program, a WASM comparison or a CI job",
+  description: "Write the folder of a new protocol, program or WASM comparison, or a job for CI.",
   flags: (command) =>
     command
-      .argument("<kind>", "protocol, program, ci")
+      .argument("<kind>", "protocol, program, wasm, ci")
       .argument("<name>", "its folder; of ci: github, gitlab")
       .option("--from <start>", "of a program: a language or a library")
       .option("--action <owner/repo@ref>", "of ci github: an action that measures")
@@ -46,10 +48,10 @@ export const newCommand = defineCommand({
 });
 
 async function written(kind: string, name: string, { from, ...flags }: NewFlags): Promise<string> {
-  const chosen = checkChoice("new", kind, ["protocol", "program", "ci"]);
+  const chosen = checkChoice("new", kind, ["protocol", "program", "wasm", "ci"]);
   if (from !== undefined && chosen !== "program") {
     throw new InputError(
-      `--from can only be used for a program, got ${chosen === "ci" ? "ci" : "a protocol"}`,
+      `--from can only be used for a program, got ${chosen === "protocol" ? "a protocol" : chosen}`,
     );
   }
   const ofCi = (["action", "suite", "history", "forks", "count"] as const).find(
@@ -63,6 +65,7 @@ async function written(kind: string, name: string, { from, ...flags }: NewFlags)
   if (chosen === "program") {
     return (await import("./program.js")).writeProgram(name, from);
   }
+  if (chosen === "wasm") return (await import("./wasm.js")).writeWasm(name);
   if (chosen === "protocol") return (await import("./protocol.js")).writeProtocol(name);
   const { SERVICES, writeCi } = await import("./ci.js");
   return writeCi(checkChoice("new ci", name, SERVICES), flags);

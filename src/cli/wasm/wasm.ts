@@ -11,6 +11,8 @@ import {
   type WasmPart,
   type WasmRecord,
 } from "../../records/wasm/record.js";
+import { THIS_MACHINE } from "../../gate/round.js";
+import { askOnce } from "../../gate/wasm/child-process.js";
 import { measureMemory } from "../../gate/wasm/memory.js";
 import { moduleSize } from "../../gate/wasm/module-size.js";
 import {
@@ -39,6 +41,10 @@ export interface WasmFlags extends RecordFlags {
   readonly seed: number;
 }
 
+/** All that starts processes or reads the module. Tests pass their own. */
+export const SAMPLER = { machine: THIS_MACHINE, ask: askOnce, readVariants, moduleSize };
+export type Sampler = typeof SAMPLER;
+
 const EFFORTS = {
   quick: { samples: 3, rounds: 2, startMs: 20, coldMs: 40, warmMs: 5, quads: 2, blockMs: 0.3 },
   normal: { samples: 20, rounds: 8, startMs: 60, coldMs: 150, warmMs: 15, quads: 5, blockMs: 0.7 },
@@ -46,18 +52,28 @@ const EFFORTS = {
 /** A process of its own for each: more would tell nothing new of counts that do not change. */
 const MEMORY_ROUNDS_MAX = 5;
 
-export async function runWasm(flags: WasmFlags, context: Context): Promise<Result> {
+/** @throws InputError for flags that do not fit together */
+export function chosenParts(flags: WasmFlags): readonly WasmPart[] {
   const parts: readonly WasmPart[] =
     flags.only === undefined ? WASM_PARTS : [checkChoice("--only", flags.only, WASM_PARTS)];
   if (flags.against !== undefined && !parts.includes("size")) {
     throw new InputError(`--against compares sizes: it cannot be used with --only ${flags.only}`);
   }
+  return parts;
+}
+
+export async function runWasm(
+  flags: WasmFlags,
+  context: Context,
+  sampler = SAMPLER,
+): Promise<Result> {
+  const parts = chosenParts(flags);
   const targets = recordTargets("wasm", flags.only ?? "all", flags);
-  const size = parts.includes("size") ? await sizes(flags.against) : null;
+  const size = parts.includes("size") ? await sizes(flags.against, sampler) : null;
   const effort = EFFORTS[flags.quick === true ? "quick" : "normal"];
   const { seed, samples = effort.samples, rounds = effort.rounds } = flags;
   const measured = await context.watch(
-    (watched) => measure(parts, { ...effort, samples, rounds, seed }, watched),
+    (watched) => measure(parts, { ...effort, samples, rounds, seed }, watched, sampler),
     "stopping after this process",
   );
   // Parsed as it will be read: with its keys in the order of the schema a page of it is the same page.
@@ -73,10 +89,12 @@ export async function runWasm(flags: WasmFlags, context: Context): Promise<Resul
   return recordResult(record, targets, () => wasmContent([record]), context.stdout);
 }
 
-interface Effort extends Pick<RowsPlan, "rounds" | "quads" | "blockMs" | "coldMs" | "seed"> {
+interface Effort extends Pick<RowsPlan, "rounds" | "quads" | "seed"> {
   readonly samples: number;
-  /** Shortest warm-up of a start, and of a later row in the same process. */
+  readonly blockMs: number;
+  /** Shortest warm-up of a start, of the first row of a process, and of a later one. */
   readonly startMs: number;
+  readonly coldMs: number;
   readonly warmMs: number;
 }
 
@@ -89,6 +107,7 @@ async function measure(
   parts: readonly WasmPart[],
   effort: Effort,
   { progress, signal }: Watched,
+  { machine, ask, readVariants }: Sampler,
 ): Promise<Measured> {
   const { samples, rounds, seed, startMs, coldMs, warmMs, quads, blockMs } = effort;
   const memoryRounds = Math.min(rounds, MEMORY_ROUNDS_MAX);
@@ -99,8 +118,15 @@ async function measure(
     (parts.includes("memory") ? memoryRounds : 0);
   let done = 0;
   const onStep = (name: string): void => progress.step(name, done++, steps);
-  const plan = { seed, signal, onStep };
-  const rowsPlan = { ...plan, rounds, quads, blockMs, coldMs, warmUpMs: warmMs };
+  const plan = { seed, signal, onStep, ask };
+  const after = (warmUpMs: number) => {
+    return {
+      warmUpMs,
+      length: { blockNs: blockMs * 1e6, settledNs: warmUpMs * 1e6 },
+      inspects: false,
+    };
+  };
+  const rowsPlan = { ...plan, rounds, quads, machine, cold: after(coldMs), warm: after(warmMs) };
   const of = async <T>(part: WasmPart, work: () => Promise<T[]>): Promise<T[]> =>
     parts.includes(part) && !signal.aborted ? work() : [];
   const variants = parts.includes("phases") ? readVariants() : [];
@@ -114,22 +140,25 @@ async function measure(
   return { status, variants, starts, scopes, boundary, memory };
 }
 
-async function sizes(against: string | undefined): Promise<NonNullable<WasmRecord["size"]>> {
+async function sizes(
+  against: string | undefined,
+  sampler: Sampler,
+): Promise<NonNullable<WasmRecord["size"]>> {
   const file = artifact("hearsay.wasm");
   const named = `${packageRoot}/dist/hearsay.named.wasm`;
   return {
     // Made by the same build; a package that leaves it out still tells the names of exports.
-    module: moduleSize(
+    module: sampler.moduleSize(
       "dist/hearsay.wasm",
       readFileSync(file),
       existsSync(named) ? readFileSync(named) : undefined,
     ),
-    against: against === undefined ? null : await readAgainst(against),
+    against: against === undefined ? null : await readAgainst(against, sampler),
   };
 }
 
 /** A module by its first bytes, else a record of this command with sizes in it. */
-async function readAgainst(file: string): Promise<ModuleSize> {
+export async function readAgainst(file: string, { moduleSize }: Sampler): Promise<ModuleSize> {
   let bytes: Buffer;
   try {
     bytes = readFileSync(file);

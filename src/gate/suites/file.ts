@@ -11,7 +11,7 @@ import type { Listing, SuiteLoader } from "../messages.js";
 import type { Batch, Collector } from "./collector.js";
 import { collectMitata } from "./mitata.js";
 import { loadAsMain, loadByNode } from "./modules.js";
-import { benchId } from "./plan.js";
+import { benchId, isWasmInputs } from "./plan.js";
 import { exit, QUIET_MS, Script } from "./script.js";
 import { collectTinybench } from "./tinybench.js";
 import type { TestSettings } from "./vite/messages.js";
@@ -122,6 +122,7 @@ async function runFile(
 ): Promise<boolean> {
   if (!existsSync(join(source.root, source.suite))) return false;
   process.chdir(source.root);
+  if (isWasmInputs(source.suite)) return visitSizes(source, loader, listener);
   const script = new Script();
   const named = uniqueNames();
   let timing: Promise<void> | undefined;
@@ -150,6 +151,21 @@ async function runFile(
   for (const batch of rest()) await Promise.race([script.failed, collector.visit(batch)]);
   return neverEnds;
 }
+
+/** A file of inputs runs nothing itself. So one process can open its tasks again and again. */
+async function visitSizes(
+  { root, suite }: SuiteFile,
+  loader: SuiteLoader,
+  listener: Pick<Collector, "visit">,
+): Promise<false> {
+  const { batchesOf, readInputs } = await import("../wasm/inputs.js");
+  const { urlOf } = await (inputsLoader ??= startLoader(suite, loader));
+  const inputs = await readInputs(join(root, suite), (file) => import(urlOf(file)));
+  for (const batch of batchesOf(inputs)) await listener.visit(batch);
+  return false;
+}
+
+let inputsLoader: ReturnType<typeof startLoader> | undefined;
 
 const NO_SETTINGS: TestSettings = {
   env: {},

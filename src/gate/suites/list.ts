@@ -2,12 +2,13 @@
  * Lists the benches that users' suite files declare in two folders. Processes of their own run the files, because these
  * may do anything.
  */
-import { globSync, statSync } from "node:fs";
+import { existsSync, globSync, statSync } from "node:fs";
 import { isAbsolute, join, normalize } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import { ArmProcess } from "../arm-process.js";
 import type { Listing } from "../messages.js";
+import { WASM_INPUTS } from "./plan.js";
 
 /** Error for benches of a head that cannot be loaded. Those of another commit may be fine. */
 export class LoadFailure extends InputError {}
@@ -109,15 +110,18 @@ function noBench(patterns: readonly string[]): InputError {
   );
 }
 
-/** Paths below `root`, sorted. The name of a file is that file, even if it looks like a pattern: app/[id]/a.bench.js. */
+/** Paths below `root`, sorted. The name of a file is that file, even if it looks like a pattern: app/[id]/a.bench.js. A folder means its wasm-inputs.ts. */
 export function suiteFiles(root: string, patterns: readonly string[]): string[] {
   const isFile = (path: string): boolean =>
-    statSync(join(root, path), { throwIfNoEntry: false })?.isFile() === true;
-  const files = patterns.flatMap((pattern) =>
-    isFile(pattern)
-      ? [normalize(pattern)]
-      : globSync(pattern, { cwd: root, exclude: ["**/node_modules/**"] }).filter(isFile),
-  );
+    existsSync(join(root, path)) && statSync(join(root, path)).isFile();
+  const files = patterns.flatMap((pattern) => {
+    const named = [normalize(pattern), ...WASM_INPUTS.map((name) => join(pattern, name))].find(
+      isFile,
+    );
+    return (
+      named ?? globSync(pattern, { cwd: root, exclude: ["**/node_modules/**"] }).filter(isFile)
+    );
+  });
   return [...new Set(files.map((file) => file.replaceAll("\\", "/")))].sort();
 }
 

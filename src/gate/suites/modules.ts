@@ -32,11 +32,29 @@ export function loadByNode(): void {
     },
     load(url, context, next) {
       if (!url.startsWith("file:")) return next(url, context);
+      if (url.endsWith(".wasm")) return generated(wasmModule(url));
       const isModule =
         url.endsWith(".ts") && HAS_MODULE_SYNTAX.test(readFileSync(new URL(url), "utf8"));
       return next(url, isModule ? { ...context, format: "module-typescript" } : context);
     },
   });
+}
+
+/** `import * as wasm from "./a.wasm"`, as in the glue for bundlers. Not every version of Node can do it. */
+function wasmModule(url: string): string {
+  const module = new WebAssembly.Module(readFileSync(new URL(url)));
+  const quoted = (text: string): string => JSON.stringify(text);
+  const from = [...new Set(WebAssembly.Module.imports(module).map((one) => quoted(one.module)))];
+  return [
+    `import { readFileSync } from "node:fs";`,
+    ...from.map((specifier, at) => `import * as m${at} from ${specifier};`),
+    `const module = new WebAssembly.Module(readFileSync(new URL(${quoted(url)})));`,
+    `const { exports } = new WebAssembly.Instance(module, { ${from.map((name, at) => `${name}: m${at}`).join()} });`,
+    ...WebAssembly.Module.exports(module).map(
+      ({ name }, at) =>
+        `const e${at} = exports[${quoted(name)}]; export { e${at} as ${quoted(name)} };`,
+    ),
+  ].join("\n");
 }
 
 /** Makes a file believe that Node was started with it. Positions in its text stay the same. */

@@ -1,4 +1,5 @@
 /** Plans how tasks of one process are timed together, and names benches and pairs. */
+import { posix } from "node:path";
 
 /** Number of rounds with new processes. It is enough for an estimate; a gate needs 8 or more. */
 export const ROUNDS = 5;
@@ -37,10 +38,18 @@ export function pairsOfTasks(
   return (others.length === 0 ? [first] : others).map((other) => [first, other]);
 }
 
+/** The names of a file that compares WASM with TypeScript; see wasm/inputs.ts. */
+export const WASM_INPUTS = ["ts", "mts", "js", "mjs"].map((end) => `wasm-inputs.${end}`);
+
+export function isWasmInputs(suite: string): boolean {
+  return WASM_INPUTS.includes(posix.basename(suite));
+}
+
 /**
  * "bench/parse/long lines" of bench/parse.bench.js.
  * @param path names of tests or of the Bench, from the outside in
  */
 export function benchId(suite: string, path: readonly string[]): string {
-  return [suite.replace(/(\.(bench|benchmark))?\.[cm]?[jt]sx?$/, ""), ...path].join("/");
+  const stem = isWasmInputs(suite) && suite.includes("/") ? posix.dirname(suite) : suite;
+  return [stem.replace(/(\.(bench|benchmark))?\.[cm]?[jt]sx?$/, ""), ...path].join("/");
 }

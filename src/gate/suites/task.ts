@@ -31,7 +31,9 @@ export interface SuiteTask {
   /** `this` of its functions: tinybench's task. */
   readonly self?: unknown;
   /** Makes the task when its turn begins. The result replaces these fields. */
-  readonly start?: () => Promise<Partial<Pick<SuiteTask, "run" | "options" | "compare">>>;
+  readonly start?: () => Promise<
+    Partial<Pick<SuiteTask, "run" | "options" | "compare" | "keepsResult">>
+  >;
   /** Makes this number of calls in place of `run`, and returns their milliseconds. */
   readonly ownLoop?: (calls: number) => Promise<number>;
   /** Adds the results to compare, in place of the first calls: of one input, or of many. */

@@ -23,6 +23,20 @@ export class WasmChild extends AskedProcess<Request, Reply> {
   }
 }
 
+/** Asks a new child once. */
+export async function askOnce(
+  name: string,
+  flags: readonly string[],
+  request: Request,
+): Promise<Reply> {
+  const child = new WasmChild(name, flags);
+  try {
+    return await child.ask(request);
+  } finally {
+    child.stop();
+  }
+}
+
 /**
  * Runs work with child processes. A child that has just started still belongs to the terminal's group, so Ctrl-C ends
  * it. This is not a failure.

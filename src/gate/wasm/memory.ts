@@ -1,7 +1,7 @@
 /** Measures the memory of a large batch on both backends, with a new process for each sample, in random order. */
 import type { MemoryRow } from "../../records/wasm/record.js";
 import { childSeed, shuffled, uniform } from "../random.js";
-import { untilStopped, WasmChild } from "./child-process.js";
+import { untilStopped, type askOnce } from "./child-process.js";
 import { KERNEL_CASES, MEMORY_BYTES, type Arm, type MemoryReply } from "./messages.js";
 import { sampled } from "./sampled.js";
 
@@ -9,6 +9,7 @@ export interface MemoryPlan {
   readonly rounds: number;
   readonly seed: number;
   readonly signal: AbortSignal;
+  readonly ask: typeof askOnce;
   /** Called before each round of a kernel. */
   onStep(name: string): void;
 }
@@ -23,7 +24,7 @@ export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
     for (const job of shuffled(jobs, random)) {
       if (plan.signal.aborted) break;
       await untilStopped(plan.signal, async () => {
-        job.replies.push(await once(job.id, job.arm));
+        job.replies.push(await once(job.id, job.arm, plan));
       });
     }
   }
@@ -41,12 +42,7 @@ export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
   });
 }
 
-async function once(kernel: string, arm: Arm): Promise<MemoryReply> {
-  const child = new WasmChild(`memory, ${kernel}, ${arm}`);
-  try {
-    const source = { kernel, scope: "end-to-end", bytes: MEMORY_BYTES, arm } as const;
-    return (await child.ask({ ask: "memory", source })).memory!;
-  } finally {
-    child.stop();
-  }
+async function once(kernel: string, arm: Arm, { ask }: MemoryPlan): Promise<MemoryReply> {
+  const source = { kernel, scope: "end-to-end", bytes: MEMORY_BYTES, arm } as const;
+  return (await ask(`memory, ${kernel}, ${arm}`, [], { ask: "memory", source })).memory!;
 }

@@ -1,5 +1,5 @@
 /** The work that is compared with TypeScript, and the messages between parent and child. */
-import type { WasmPhase, WasmScope } from "../../records/wasm/record.js";
+import type { Shares, WasmFunction, WasmPhase, WasmScope } from "../../records/wasm/record.js";
 
 export type Arm = "wasm" | "ts";
 
@@ -8,8 +8,6 @@ export interface KernelCase {
   readonly id: string;
   readonly title: string;
   readonly scopes: readonly WasmScope[];
-  /** The scope whose times are fitted to bytes: what a user calls. */
-  readonly fitted: WasmScope;
   /** Fewest bytes of a batch. */
   readonly bytesMin: number;
 }
@@ -21,21 +19,18 @@ export const KERNEL_CASES: readonly KernelCase[] = [
     id: "peer-sampling",
     title: "A peer for every node (4 bytes out)",
     scopes: ALL,
-    fitted: "end-to-end",
     bytesMin: 64,
   },
   {
     id: "bloom-dedup",
     title: "Keys asked for and inserted, half of them twice (4 bytes in, 1 out)",
     scopes: ALL,
-    fitted: "end-to-end",
     bytesMin: 0,
   },
   {
     id: "merkle-diff",
     title: "A received Merkle tree hashed and compared, one leaf in 16 differs (8 bytes in)",
     scopes: ALL,
-    fitted: "end-to-end",
     bytesMin: 64,
   },
 ];
@@ -45,7 +40,6 @@ export const BOUNDARY_CASE: KernelCase = {
   id: "boundary",
   title: "No work: bytes copied in, an empty call, bytes copied out",
   scopes: ["call"],
-  fitted: "call",
   bytesMin: 0,
 };
 
@@ -54,6 +48,16 @@ export const BOUNDARY_BYTES: readonly number[] = [
   0,
   ...Array.from({ length: 11 }, (_, power) => 64 * 2 ** power),
 ];
+
+export function bytesOfKernel({ bytesMin }: KernelCase): number[] {
+  return BOUNDARY_BYTES.filter((bytes) => bytes >= bytesMin);
+}
+
+/** Path of a kernel's file of inputs, below the folder of this package. */
+export function inputsOfKernel(id: string): string {
+  return `dist/bench/wasm/${id}/wasm-inputs.js`;
+}
+
 /** Of a batch in the table of scopes, and of the phases. */
 export const HEADLINE_BYTES = 2 ** 14;
 /** Of the batch whose memory is watched. */
@@ -68,10 +72,6 @@ export interface RowSource {
 
 export type Request =
   | { readonly ask: "start"; readonly source: RowSource; readonly warmUpMs: number }
-  | { readonly ask: "prepare"; readonly source: RowSource }
-  | { readonly ask: "calibrate"; readonly blockMs: number }
-  | { readonly ask: "warm-up"; readonly calls: number; readonly ms: number }
-  | { readonly ask: "block"; readonly calls: number }
   | { readonly ask: "memory"; readonly source: RowSource };
 
 export interface StartReply {
@@ -97,8 +97,26 @@ export interface Reply {
   readonly failure?: string;
   readonly start?: StartReply;
   readonly memory?: MemoryReply;
-  readonly digest?: string;
-  readonly calls?: number;
-  /** Of one call. */
-  readonly ns?: number;
+}
+
+/** Asks the child of the gate about a file of inputs. An arm stands for the time that it takes to start. */
+export interface SurveyRequest {
+  readonly ask: "survey";
+  readonly source: { readonly root: string; readonly suite: string };
+  readonly of: "declaration" | "shares" | Arm;
+}
+
+export interface SurveyReply {
+  readonly declaration?: Pick<WasmFunction, "name" | "unit" | "kind"> & {
+    readonly sizes: readonly number[];
+  };
+  /** `loadNs` is null where the file of inputs exports the function itself. */
+  readonly start?: { readonly loadNs: number | null; readonly firstCallNs: number };
+  readonly crossed?: {
+    /** For each size. */
+    readonly shares: readonly (Shares | null)[];
+    /** In base64. */
+    readonly module: string | null;
+    readonly memory: WasmFunction["memory"];
+  };
 }

@@ -1,47 +1,62 @@
-/**
- * WASM against TypeScript, block by block: each round starts a fresh process for either arm, and their blocks
- * take turns, ABBA or BAAB as drawn, so that slow drift cancels in the ratio.
- */
-import type { Boundary, Sampled, ScopeRow, WasmScope } from "../../records/wasm/record.js";
+/** WASM against TypeScript at one size or at many, in the rounds of the gate. */
+import { blocksOfSide } from "../../records/timing/estimate.js";
+import type { MeasureRow } from "../../records/timing/record.js";
+import type { Boundary, Sampled, ScopeRow } from "../../records/wasm/record.js";
+import { packageRoot } from "../../shared/artifacts.js";
+import { TrialFailure } from "../../shared/errors.js";
 import { meanInterval } from "../../shared/statistics/interval.js";
+import { roundLogRatio } from "../../shared/statistics/quads.js";
 import { median } from "../../shared/statistics/quantile.js";
-import { shareCore } from "../cores.js";
+import { callsOfRow } from "../block-size.js";
+import type { ArmSource } from "../messages.js";
 import { childSeed, shuffled, uniform } from "../random.js";
-import { checkAgreed } from "./agreement.js";
+import { withProcesses, type Effort, type Machine, type Pair, type Processes } from "../round.js";
+import { emptyRow, withRound } from "../session.js";
+import { benchId } from "../suites/plan.js";
 import { fitBoundary } from "./boundary-fit.js";
-import { untilStopped, WasmChild } from "./child-process.js";
+import { untilStopped } from "./child-process.js";
 import {
-  BOUNDARY_BYTES,
   BOUNDARY_CASE,
+  bytesOfKernel,
   HEADLINE_BYTES,
+  inputsOfKernel,
   KERNEL_CASES,
   type Arm,
-  type KernelCase,
 } from "./messages.js";
-import type { MemoryPlan } from "./memory.js";
 import { sampled } from "./sampled.js";
-import { sum } from "../../shared/statistics/sum.js";
 
-export interface RowsPlan extends MemoryPlan {
+export interface RowsPlan {
+  readonly rounds: number;
   readonly quads: number;
-  readonly blockMs: number;
-  /** Of the first row of a fresh process, and of later ones, whose code is warm already. */
-  readonly coldMs: number;
-  readonly warmUpMs: number;
+  readonly seed: number;
+  readonly machine: Machine;
+  /** Of a round in new processes; left out: as in a gate. */
+  readonly cold?: Effort;
+  /** Of a round in processes whose code is warm. Left out: each size has its own processes. */
+  readonly warm?: Effort;
+  readonly signal: AbortSignal;
+  /** Called before new processes start. */
+  onStep(name: string): void;
 }
 
-interface Cell {
-  readonly scope: WasmScope;
-  readonly bytes: number;
-  /** Of each round: median blocks of the arms, and the median of the quads' log ratios. */
-  readonly rounds: { readonly wasm: number; readonly ts: number; readonly change: number }[];
-  readonly digests: Record<Arm, string>;
+/** A file of inputs, below a folder. */
+export interface InputsFile {
+  readonly root: string;
+  readonly suite: string;
 }
 
-const ARMS = ["wasm", "ts"] as const;
+/** WASM is the base, so a ratio above 1 says that it is faster. */
+function pairOf(source: Omit<ArmSource, "arm" | "smallest">): Pair {
+  const side = (arm: Arm): ArmSource => ({ ...source, arm, smallest: false });
+  return { base: side("wasm"), head: side("ts") };
+}
+
+export function pairOfSize({ root, suite }: InputsFile, size: number): Pair {
+  return pairOf({ root, suite, bench: benchId(suite, [String(size)]) });
+}
 
 export function scopesSteps({ rounds }: Pick<RowsPlan, "rounds">): number {
-  return KERNEL_CASES.length * rounds;
+  return KERNEL_CASES.flatMap(({ scopes }) => scopes).length * rounds;
 }
 
 export function boundarySteps({ rounds }: Pick<RowsPlan, "rounds">): number {
@@ -49,143 +64,118 @@ export function boundarySteps({ rounds }: Pick<RowsPlan, "rounds">): number {
 }
 
 /** Every kernel in every scope at one size. @throws TrialFailure when arms differ in their results */
-export async function measureScopes(plan: RowsPlan): Promise<ScopeRow[]> {
-  const rows: ScopeRow[] = [];
-  for (const kernel of KERNEL_CASES) {
-    const cells = kernel.scopes.map((scope) => cellOf(scope, HEADLINE_BYTES));
-    // Scopes have code of their own: each gets fresh processes, so that it is warmed up alone.
-    await untilStopped(plan.signal, () => runRounds(kernel, cells, plan, "each"));
-    if (cells.some(({ rounds }) => rounds.length === 0)) return rows;
-    rows.push(
-      ...cells.map((cell) => ({
-        kernel: kernel.id,
-        scope: cell.scope,
-        ...row(kernel, cell, plan),
+export async function measureScopes({ warm: _, ...plan }: RowsPlan): Promise<ScopeRow[]> {
+  const found: ScopeRow[] = [];
+  for (const { id, scopes } of KERNEL_CASES) {
+    // Scopes have code of their own, so each is warmed up alone.
+    const pairs = scopes.map((scope) =>
+      pairOf({ root: packageRoot, bench: `scopes/${id}/${scope}` }),
+    );
+    const rows = await timePairs(id, pairs, plan);
+    found.push(
+      ...rows.map((row, at) => ({
+        kernel: id,
+        scope: scopes[at]!,
+        ...pointOf(row, HEADLINE_BYTES, plan),
       })),
     );
-  }
-  return rows;
-}
-
-/** Measures each kernel's fitted scope at all sizes. @throws TrialFailure when arms differ in their results */
-export async function measureBoundary(plan: RowsPlan): Promise<Boundary[]> {
-  const found: Boundary[] = [];
-  for (const kernel of [BOUNDARY_CASE, ...KERNEL_CASES]) {
-    const cells = BOUNDARY_BYTES.filter((bytes) => bytes >= kernel.bytesMin).map((bytes) =>
-      cellOf(kernel.fitted, bytes),
-    );
-    await untilStopped(plan.signal, () => runRounds(kernel, cells, plan, "together"));
-    if (cells.some(({ rounds }) => rounds.length === 0)) return found;
-    const points = cells.map((cell) => row(kernel, cell, plan));
-    found.push({ kernel: kernel.id, title: kernel.title, points, ...fitBoundary(points) });
   }
   return found;
 }
 
-function cellOf(scope: WasmScope, bytes: number): Cell {
-  return { scope, bytes, rounds: [], digests: { wasm: "", ts: "" } };
+/** Each kernel at all sizes, from its file of inputs. @throws TrialFailure when arms differ in their results */
+export async function measureBoundary(plan: RowsPlan): Promise<Boundary[]> {
+  const found: Boundary[] = [];
+  for (const kernel of [BOUNDARY_CASE, ...KERNEL_CASES]) {
+    const file = { root: packageRoot, suite: inputsOfKernel(kernel.id) };
+    const { boundary } = await measureSizes(file, kernel, bytesOfKernel(kernel), plan);
+    if (boundary !== null) found.push(boundary);
+  }
+  return found;
 }
 
-function row(
-  { id }: KernelCase,
-  { scope, bytes, rounds, digests }: Cell,
-  { seed }: RowsPlan,
-): Omit<ScopeRow, "kernel" | "scope"> {
-  const { mean, ci95 } = meanInterval(rounds.map(({ change }) => change));
-  const [low, high] = ci95;
-  const timesOf = (arm: Arm): Sampled & { digest: string } => ({
-    digest: digests[arm],
-    ...sampled(
-      rounds.map((each) => each[arm]),
+/** @returns no boundary when the signal aborted before each size had a round */
+export async function measureSizes(
+  file: InputsFile,
+  { id, title }: { readonly id: string; readonly title: string },
+  sizes: readonly number[],
+  plan: RowsPlan,
+): Promise<{ readonly boundary: Boundary | null; readonly rows: readonly MeasureRow[] }> {
+  const rows = await timePairs(
+    id,
+    sizes.map((size) => pairOfSize(file, size)),
+    plan,
+  );
+  if (rows.length === 0) return { boundary: null, rows };
+  const points = rows.map((row, at) => pointOf(row, sizes[at]!, plan));
+  return { boundary: { kernel: id, title, points, ...fitBoundary(points) }, rows };
+}
+
+/** @returns a row for each pair, or none when the signal aborted before each had a round */
+async function timePairs(
+  name: string,
+  pairs: readonly Pair[],
+  plan: RowsPlan,
+): Promise<MeasureRow[]> {
+  const { quads, machine, cold, warm, signal } = plan;
+  const rows = pairs.map((pair) =>
+    emptyRow({ id: pair.base.bench, scope: "end-to-end", floor: 0, ...pair }),
+  );
+  const random = uniform(childSeed(plan.seed, `rows ${name} ${pairs.length}`));
+  const next = async (
+    processes: Processes,
+    at: number,
+    effort: Effort | undefined,
+  ): Promise<MeasureRow> => {
+    const row = rows[at]!;
+    const calls = row.rounds.length === 0 ? null : callsOfRow(row);
+    const seed = childSeed(plan.seed, `${row.id} ${row.rounds.length}`);
+    const round = {
       seed,
-      `${id} ${scope} ${bytes} ${arm}`,
-    ),
-  });
+      quads,
+      calls,
+      confirms: false,
+      probedBlocks: 0,
+      ...(effort && { effort }),
+    };
+    const found = await processes.round(pairs[at]!, round).catch((error: Error) => {
+      throw new TrialFailure(`${row.id}: ${error.message.split("\n")[0]}`);
+    });
+    if (found.round === null) throw new TrialFailure(`${row.id}: ${found.note}`);
+    return withRound(row, found);
+  };
+  for (let round = 0; round < plan.rounds; round++) {
+    const order = shuffled([...pairs.keys()], random);
+    for (const group of warm === undefined ? order.map((at) => [at]) : [order]) {
+      if (signal.aborted) break;
+      plan.onStep(`${name}, round ${round + 1} of ${plan.rounds}`);
+      const seed = Math.floor(random() * 2 ** 32);
+      const work = async (processes: Processes): Promise<void> => {
+        // The largest size comes first and does not count, so that the code is warm for every size.
+        if (warm !== undefined) await next(processes, pairs.length - 1, cold);
+        for (const at of group)
+          if (!signal.aborted) rows[at] = await next(processes, at, warm ?? cold);
+      };
+      await untilStopped(signal, () => withProcesses({ seed, machine }, work));
+    }
+  }
+  return rows.every(({ rounds }) => rounds.length > 0) ? rows : [];
+}
+
+function pointOf(row: MeasureRow, bytes: number, { seed }: RowsPlan): Boundary["points"][number] {
+  const { mean, ci95 } = meanInterval(row.rounds.map(roundLogRatio));
+  const [low, high] = ci95;
+  const timesOf = (side: "A" | "B"): Sampled =>
+    sampled(blocksOfSide(row, side).map(median), seed, `${row.id} ${side}`);
   return {
     bytes,
     arms: [
-      { name: "wasm", ...timesOf("wasm") },
-      { name: "ts", ...timesOf("ts") },
+      { name: "wasm", digest: row.digests.base!, ...timesOf("A") },
+      { name: "ts", digest: row.digests.head!, ...timesOf("B") },
     ],
     tsOverWasm: {
       ratio: Math.exp(mean),
       ci95: [low === null ? null : Math.exp(low), high === null ? null : Math.exp(high)],
     },
   };
-}
-
-/** @param processes "together": cells of a round share a pair of processes; "each": one pair a cell */
-async function runRounds(
-  kernel: KernelCase,
-  cells: readonly Cell[],
-  plan: RowsPlan,
-  processes: "together" | "each",
-): Promise<void> {
-  const random = uniform(childSeed(plan.seed, `rows ${kernel.id} ${cells.length}`));
-  for (let round = 0; round < plan.rounds && !plan.signal.aborted; round++) {
-    plan.onStep(`${kernel.id}, round ${round + 1} of ${plan.rounds}`);
-    const order = shuffled(cells, random);
-    const groups = processes === "together" ? [order] : order.map((cell) => [cell]);
-    for (const group of groups) {
-      const pair = {
-        wasm: new WasmChild(`${kernel.id}, wasm`),
-        ts: new WasmChild(`${kernel.id}, ts`),
-      };
-      try {
-        // The largest size comes first and does not count, so that the code is warm for every size.
-        const cold = { ...plan, warmUpMs: plan.coldMs };
-        if (group.length > 1) await play(kernel, group.reduce(larger), pair, cold, random);
-        for (const cell of group) {
-          if (plan.signal.aborted) return;
-          const cellPlan = group.length > 1 ? plan : cold;
-          cell.rounds.push(await play(kernel, cell, pair, cellPlan, random));
-        }
-      } finally {
-        for (const name of ARMS) pair[name].stop();
-      }
-    }
-  }
-}
-
-function larger(a: Cell, b: Cell): Cell {
-  return a.bytes > b.bytes ? a : b;
-}
-
-/** One cell of one round: results compared, both warm, then quads. */
-async function play(
-  { id }: KernelCase,
-  cell: Cell,
-  pair: Readonly<Record<Arm, WasmChild>>,
-  { quads, blockMs, warmUpMs }: RowsPlan,
-  random: () => number,
-): Promise<Cell["rounds"][number]> {
-  const { scope, bytes, digests } = cell;
-  for (const arm of ARMS) {
-    const source = { kernel: id, scope, bytes, arm };
-    digests[arm] = (await pair[arm].ask({ ask: "prepare", source })).digest!;
-  }
-  checkAgreed(`${id}, ${scope}, ${bytes} bytes`, [digests.wasm, digests.ts]);
-  await shareCore([pair.wasm.pid, pair.ts.pid], random());
-  for (const arm of ARMS) {
-    const { calls } = await pair[arm].ask({ ask: "calibrate", blockMs });
-    await pair[arm].ask({ ask: "warm-up", calls: calls!, ms: warmUpMs });
-  }
-  // Finds the number of calls again, because warm code needs more. Both arms use the larger number.
-  let calls = 1;
-  for (const arm of ARMS) {
-    calls = Math.max(calls, (await pair[arm].ask({ ask: "calibrate", blockMs })).calls!);
-  }
-  const blocks: Record<Arm, number[]> = { wasm: [], ts: [] };
-  const changes: number[] = [];
-  for (let quad = 0; quad < quads; quad++) {
-    const [first, second] = random() < 0.5 ? ARMS : ARMS.toReversed();
-    const times: Record<Arm, number[]> = { wasm: [], ts: [] };
-    for (const arm of [first, second, second, first]) {
-      times[arm].push((await pair[arm].ask({ ask: "block", calls })).ns!);
-    }
-    const logs = (arm: Arm): number => sum(times[arm], (ns) => Math.log(ns)) / 2;
-    changes.push(logs("ts") - logs("wasm"));
-    for (const arm of ARMS) blocks[arm].push(...times[arm]);
-  }
-  return { wasm: median(blocks.wasm), ts: median(blocks.ts), change: median(changes) };
 }

@@ -5,7 +5,7 @@
 import { WASM_PHASES, type WasmStart, type WasmVariant } from "../../records/wasm/record.js";
 import { childSeed, shuffled, uniform } from "../random.js";
 import { checkAgreed } from "./agreement.js";
-import { untilStopped, WasmChild } from "./child-process.js";
+import { untilStopped } from "./child-process.js";
 import {
   HEADLINE_BYTES,
   KERNEL_CASES,
@@ -51,7 +51,7 @@ export async function measureStarts(plan: StartsPlan): Promise<WasmStart[]> {
       for (const start of shuffled(starts, random)) {
         if (plan.signal.aborted) break;
         await untilStopped(plan.signal, async () => {
-          start.replies.push(await once(id, start, start.flags, plan.warmUpMs));
+          start.replies.push(await once(id, start, start.flags, plan));
         });
       }
     }
@@ -74,23 +74,20 @@ async function once(
   kernel: string,
   { arm, variant }: Start,
   flags: readonly string[],
-  warmUpMs: number,
+  { ask, warmUpMs }: StartsPlan,
 ): Promise<StartReply> {
   const source: RowSource = { kernel, scope: "compute", bytes: HEADLINE_BYTES, arm };
-  const child = new WasmChild(`${kernel}, ${arm}, ${variant}`, flags);
-  try {
-    return (await child.ask({ ask: "start", source, warmUpMs })).start!;
-  } finally {
-    child.stop();
-  }
+  return (await ask(`${kernel}, ${arm}, ${variant}`, flags, { ask: "start", source, warmUpMs }))
+    .start!;
 }
 
 async function measureStart(
   kernel: string,
   start: Start,
   starts: readonly Start[],
-  { seed, warmUpMs }: StartsPlan,
+  plan: StartsPlan,
 ): Promise<WasmStart> {
+  const { seed } = plan;
   const { arm, variant, flags, replies } = start;
   const steadyOf = ({ replies: all }: Start): number[] => all.map(({ phases }) => phases.steady);
   const base = starts.find((each) => each.arm === arm && each.variant === "default")!;
@@ -102,7 +99,7 @@ async function measureStart(
     variant,
     digest: replies[0]!.digest,
     // An extra process, because natives would change the times.
-    tier: (await once(kernel, start, [...flags, "--allow-natives-syntax"], warmUpMs)).tier,
+    tier: (await once(kernel, start, [...flags, "--allow-natives-syntax"], plan)).tier,
     phases: WASM_PHASES.map((phase) => ({
       phase,
       ...sampled(

@@ -136,6 +136,42 @@ export const moduleSizeSchema = z.strictObject({
   functions: z.array(z.strictObject({ name: z.string().nullable(), bytes: z.int().min(0) })),
 });
 
+const share = z.number().min(0).max(1);
+/** Of the time of the WASM side: within the module, in the glue, and for entering the module. They add up to 1. */
+const sharesSchema = z.strictObject({ computing: share, copying: share, calling: share });
+
+/** Of `hearsay wasm FOLDER`. Its times are the one entry of `boundary`, whose `bytes` are sizes in `unit`. */
+const functionSchema = z.strictObject({
+  name: z.string(),
+  folder: z.string(),
+  unit: z.string(),
+  /** What the WASM side was loaded from. given: the file of inputs exports the function itself. */
+  kind: z.enum(["given", "JavaScript", "AssemblyScript", "module"]),
+  loader: z.enum(["node", "vite"]),
+  sizes: z.array(
+    z.strictObject({
+      size: z.int().min(0),
+      /** Number of inputs for which both sides gave equal results. */
+      inputs: z.int().min(0),
+      shares: sharesSchema.nullable(),
+      /** Bytes that a call allocates in JavaScript. */
+      allocated: z.strictObject({ wasm: z.number(), ts: z.number() }).nullable(),
+    }),
+  ),
+  /** To import the side and instantiate its module, and its first call at the smallest size. */
+  starts: z.array(
+    z.strictObject({
+      arm: z.enum(["wasm", "ts"]),
+      load: sampledSchema.nullable(),
+      firstCall: sampledSchema,
+    }),
+  ),
+  /** Linear memory: when the module was instantiated, and after calls at all sizes. */
+  memory: z.strictObject({ startBytes: z.int().min(0), endBytes: z.int().min(0) }).nullable(),
+  /** Warnings, one line each. */
+  notes: z.array(z.string()),
+});
+
 export const wasmRecordSchema = z.strictObject({
   schema: z.literal(RECORD_SCHEMA),
   kind: z.literal("wasm"),
@@ -158,6 +194,7 @@ export const wasmRecordSchema = z.strictObject({
   size: z
     .strictObject({ module: moduleSizeSchema, against: moduleSizeSchema.nullable() })
     .nullable(),
+  function: functionSchema.optional(),
 });
 
 export type WasmPart = (typeof WASM_PARTS)[number];
@@ -172,4 +209,6 @@ export type BoundaryLine = z.infer<typeof lineSchema>;
 export type Boundary = z.infer<typeof boundarySchema>;
 export type MemoryRow = z.infer<typeof memoryRowSchema>;
 export type ModuleSize = z.infer<typeof moduleSizeSchema>;
+export type Shares = z.infer<typeof sharesSchema>;
+export type WasmFunction = z.infer<typeof functionSchema>;
 export type WasmRecord = z.infer<typeof wasmRecordSchema>;

@@ -13,8 +13,8 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { homedir } from "node:os";
-import { basename, isAbsolute, join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
+import { cacheFolder } from "../../shared/cache-folder.js";
 import { artifact } from "../../shared/artifacts.js";
 import { InputError } from "../../shared/errors.js";
 import { readBuilt } from "../../protocols/built.js";
@@ -133,14 +133,6 @@ function contentKey(folder: string, id: string): string {
 /** Folder of the compiled files of this key. It may have been removed. */
 export function keptFolder(key: string): string {
   return cacheFolder("protocols", key);
-}
-
-/** A cache folder with this name. */
-export function cacheFolder(kind: "protocols" | "queue", key: string): string {
-  const given = process.env["XDG_CACHE_HOME"] ?? "";
-  // The XDG Base Directory Specification says that relative paths are ignored.
-  const cache = isAbsolute(given) ? given : join(homedir(), ".cache");
-  return join(cache, "hearsay", kind, key);
 }
 
 function makeFolder(path: string): void {

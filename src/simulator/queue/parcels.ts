@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { basename, join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { cacheFolder } from "../compile/folder.js";
+import { cacheFolder } from "../../shared/cache-folder.js";
 import { InputError } from "../../shared/errors.js";
 import { formatBytes } from "../../shared/units.js";
 import { sum } from "../../shared/statistics/sum.js";

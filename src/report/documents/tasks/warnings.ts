@@ -44,7 +44,7 @@ export function taskWarnings(rows: readonly MeasureRow[]): string[] {
     ),
     ...byTask.flatMap((all) => {
       const rare = all.findLast((task) => task.rare !== null)?.rare;
-      const line = rare ? rareText(rare) : unevenText(all.flatMap(({ blocks }) => blocks));
+      const line = rare ? rareText(rare) : unevenText(all.at(-1)!.blocks);
       return line === null ? [] : [`${nameOf(all[0]!)}: ${line}`];
     }),
     ...new Set(notes),
@@ -62,7 +62,9 @@ function rareText({ everyCalls, meanNs, medianNs, isIncluded }: RareCalls): stri
 /** Long calls that are too rare for the search before the first round may still fall into a timed block. */
 function unevenText(rounds: readonly (readonly number[])[]): string | null {
   const shares = rounds.flatMap((blocks) => blocks.map((ns) => ns / median(blocks)));
-  if (shares.length === 0 || mean(shares) < MEAN_OVER_MEDIAN) return null;
+  const uneven = rounds.filter((blocks) => mean(blocks) >= MEAN_OVER_MEDIAN * median(blocks));
+  // Other programs disturb single rounds.
+  if (uneven.length < Math.max(2, rounds.length / 2)) return null;
   const usual = median(rounds.flat());
   const times = `mean ${timeText(usual * mean(shares))}, median ${timeText(usual)}`;
   return `a few blocks took much longer (${times}). Its time leaves them out. The cause is rare long calls, or other programs.`;

@@ -12,7 +12,7 @@ import type { ChartWithTable, ScatterLine, ScatterModel } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import { DECIDED_BY } from "../../ratio-words.js";
 import { figureColumns } from "../../table.js";
-import { headlineScopes } from "./parts.js";
+import { headlineScopes, kernelName, NO_WORK } from "./parts.js";
 import { breakEvenText, SCOPE_LABELS, startLabel, timeText } from "./tables.js";
 import { logBounds } from "../../log-bounds.js";
 import { sum } from "../../../shared/statistics/sum.js";
@@ -112,6 +112,68 @@ export function scopesChart(scopes: readonly ScopeRow[]): ChartWithTable | undef
           const [ratio, low, high] = value.map((each) => formatValue(each, "ratio"));
           return value[1] === value[2] ? ratio! : `${ratio} (${low} to ${high})`;
         }),
+      ]),
+    },
+  };
+}
+
+/** The ratio of each kernel by size. The row that does no work is left out. */
+export function kernelsChart(boundary: readonly Boundary[]): ChartWithTable | undefined {
+  const kernels = boundary.filter(({ kernel }) => kernel !== NO_WORK);
+  const lines = kernels.map(({ kernel, points }) => ({ label: kernelName(kernel), points }));
+  return ratioChart("kernels-by-size", lines, "bytes");
+}
+
+/** How many times as fast WASM is, by size. A log axis has no place for size 0. */
+export function ratioChart(
+  id: string,
+  given: readonly { readonly label: string; readonly points: Boundary["points"] }[],
+  unit: string,
+): ChartWithTable | undefined {
+  const lines = given.map(({ label, points }) => ({
+    label,
+    points: points.filter(({ bytes }) => bytes > 0),
+  }));
+  const all = lines.flatMap(({ points }) => points);
+  const sizes = [...new Set(all.map(({ bytes }) => bytes))].sort((a, b) => a - b);
+  if (sizes.length < 2) return undefined;
+  const [min, max] = [sizes[0]!, sizes.at(-1)!];
+  const bounds = logBounds([1, ...all.map(({ tsOverWasm }) => tsOverWasm.ratio)]);
+  const within = (value: number): number => Math.min(bounds.max, Math.max(bounds.min, value));
+  const series = lines.map(({ label, points }, style) => ({
+    label,
+    style,
+    points: points.map(({ bytes, tsOverWasm }) => [bytes, tsOverWasm.ratio] as const),
+    band: points.map(
+      ({ bytes, tsOverWasm: { ratio, ci95 } }) =>
+        [bytes, within(ci95[0] ?? ratio), within(ci95[1] ?? ratio)] as const,
+    ),
+  }));
+  const equal = {
+    label: "equal",
+    style: 6,
+    isFaint: true,
+    points: [
+      [min, 1],
+      [max, 1],
+    ],
+  } as const;
+  return {
+    model: {
+      id,
+      title: "How many times as fast WASM is, by size",
+      summary: "Above 1, WASM is faster. Below 1, TypeScript is. The band is the 95 % interval.",
+      kind: "lines",
+      x: { label: `size in ${unit}, log scale`, format: "count", scale: "log", min, max },
+      y: { label: "time of TypeScript ÷ time of WASM", format: "ratio", scale: "log", ...bounds },
+      series: [...series, equal],
+    },
+    table: {
+      caption: `Time of TypeScript over time of WASM: ${lines.map(({ label }) => label).join(", ")}`,
+      columns: figureColumns(`Size in ${unit}`, ...lines.map(({ label }) => label)),
+      rows: sizes.map((size) => [
+        formatValue(size, "count"),
+        ...series.map(({ points }) => formatValue(points.find(([x]) => x === size)?.[1], "ratio")),
       ]),
     },
   };

@@ -11,11 +11,12 @@ import {
 } from "../../content.js";
 import { quickNotes } from "../../heading.js";
 import { asSentence, formatValue, plural } from "../../format.js";
-import { ratioFinding } from "../../ratio-words.js";
-import type { WasmRecord } from "../../../records/wasm/record.js";
-import { boundaryCharts, scopesChart, startCharts } from "./charts.js";
+import { isSure } from "../../ratio-words.js";
+import type { ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
+import { boundaryCharts, kernelsChart, scopesChart, startCharts } from "./charts.js";
 import { csvOf, familiesOf } from "./figures.js";
-import { headlineScopes, partsOf, type WasmParts } from "./parts.js";
+import { functionsContent } from "./function.js";
+import { headlineScopes, kernelName, NO_WORK, partsOf, type WasmParts } from "./parts.js";
 import {
   boundaryTable,
   functionsTable,
@@ -33,7 +34,16 @@ export function wasmContent(
   records: readonly WasmRecord[],
   { title }: { readonly title?: string } = {},
 ): ReportContent {
-  const parts = partsOf(records);
+  const content = kernelsContent(records, title);
+  const functions = records.filter((record) => record.function !== undefined);
+  if (functions.length === 0) return content;
+  const own = functionsContent(functions, title);
+  const sections = [...own.sections, ...content.sections];
+  return { ...content, ...own, sections, tables: tablesOf(sections) };
+}
+
+function kernelsContent(records: readonly WasmRecord[], title: string | undefined): ReportContent {
+  const parts = partsOf(records.filter((record) => record.function === undefined));
   const isPartial = records.some(({ status }) => status === "partial");
   const timed = parts.scopes.length + parts.starts.length + parts.boundary.length;
   const compared =
@@ -50,6 +60,7 @@ export function wasmContent(
     origins: records,
     chart:
       scopesChart(parts.scopes) ??
+      kernelsChart(parts.boundary) ??
       startCharts(parts.starts)[0] ??
       boundaryCharts(parts.boundary)[0],
     sections,
@@ -81,10 +92,13 @@ const TERMINAL_FUNCTIONS = 8;
 function terminalBlocks(parts: WasmParts): Block[] {
   const { starts, variants, scopes, boundary, memory, size, against } = parts;
   const measured = [
+    scopesTable([
+      ...headlineScopes(scopes),
+      ...scopes.filter(({ scope }) => scope !== "end-to-end"),
+    ]),
+    boundaryTable(boundary),
     phasesTable(starts),
     tiersTable(starts, variants),
-    scopesTable(scopes),
-    boundaryTable(boundary),
     memoryTable(memory),
   ].flatMap(table);
   if (size === null) return measured;
@@ -104,9 +118,12 @@ function terminalBlocks(parts: WasmParts): Block[] {
 /** One sentence from the figures: end to end first. */
 function answerOf({ scopes, size, starts, boundary }: WasmParts): string {
   const ends = headlineScopes(scopes);
-  if (ends.length > 0) {
-    const ratios = ends.map(({ kernel, tsOverWasm }) => ({ name: kernel, ...tsOverWasm }));
-    return `End to end: ${ratioFinding(ratios, "kernels")}`;
+  if (ends.length > 0) return kernelsSentence("End to end", ends);
+  const largest = boundary.flatMap(({ kernel, points }) =>
+    kernel === NO_WORK ? [] : points.slice(-1).map((point) => ({ kernel, ...point })),
+  );
+  if (largest.length > 0) {
+    return kernelsSentence(`For batches of ${formatValue(largest[0]!.bytes, "bytes")}`, largest);
   }
   if (size !== null) {
     return `The module has ${formatValue(size.rawBytes, "bytes")}, ${formatValue(size.brotliBytes, "bytes")} with brotli.`;
@@ -114,6 +131,22 @@ function answerOf({ scopes, size, starts, boundary }: WasmParts): string {
   const [first] = starts.length > 0 ? startCharts(starts) : boundaryCharts(boundary);
   if (first === undefined) return "Nothing was timed.";
   return asSentence(`${first.model.summary.split(". ")[0]!}.`);
+}
+
+/** Names each kernel with its ratio. */
+function kernelsSentence(
+  start: string,
+  rows: readonly Pick<ScopeRow, "kernel" | "tsOverWasm">[],
+): string {
+  const parts = rows.map(
+    ({ kernel, tsOverWasm }) =>
+      `${formatValue(tsOverWasm.ratio, "ratio")} in ${kernelName(kernel)}${isSure(tsOverWasm) ? "" : " (undecided)"}`,
+  );
+  const list = new Intl.ListFormat("en-GB").format(parts);
+  const doubt = rows.some(({ tsOverWasm }) => isSure(tsOverWasm))
+    ? ""
+    : " Too few rounds to decide.";
+  return `${start}, the speed of WASM over TypeScript is ${list}.${doubt}`;
 }
 
 type Part = readonly [id: string, name: string, blocks: Block[]];
@@ -229,7 +262,7 @@ function methodOf(samples: number, rounds: number): Block[] {
       ? []
       : [
           text(
-            `Scopes and sizes: in each of ${plural(rounds, "round")} either arm had a fresh process, and blocks took turns, ABBA or BAAB as drawn. A ratio is the mean over rounds of the median log ratio of a round's quads, with Student's interval. Lines are least squares with weights 1 / variance; their intervals widen where points do not lie on a line.`,
+            `Scopes and sizes: in each of ${plural(rounds, "round")} either side had a new process, and blocks took turns, ABBA or BAAB at random. A ratio is the mean over rounds of the median log ratio of a round's quads, with Student's interval. Lines are least squares with weights 1 / variance; their intervals widen where points do not lie on a line.`,
           ),
         ]),
   ];

@@ -1,6 +1,8 @@
 /** What the page of WASM beside TypeScript shows of its records: the latest of each part, and what moved. */
 import type { ModuleSize, ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
 
+export const NO_WORK = "boundary";
+
 export type WasmParts = Pick<
   WasmRecord,
   "variants" | "starts" | "scopes" | "boundary" | "memory"
@@ -24,7 +26,10 @@ export function partsOf(records: readonly WasmRecord[]): WasmParts {
     variants: records.findLast(({ starts }) => starts.length > 0)?.variants ?? [],
     starts: last("starts"),
     scopes: last("scopes"),
-    boundary: last("boundary"),
+    // The row that does no work comes last.
+    boundary: last("boundary").toSorted(
+      (a, b) => Number(a.kernel === NO_WORK) - Number(b.kernel === NO_WORK),
+    ),
     memory: last("memory"),
     size: now?.module ?? null,
     against: before,
@@ -37,4 +42,15 @@ export function partsOf(records: readonly WasmRecord[]): WasmParts {
 /** The rows that the headline is made of: what a user calls. */
 export function headlineScopes(scopes: readonly ScopeRow[]): ScopeRow[] {
   return scopes.filter(({ scope }) => scope === "end-to-end");
+}
+
+const NAMES: Readonly<Record<string, string>> = {
+  "peer-sampling": "peer sampling",
+  "bloom-dedup": "Bloom dedup",
+  "merkle-diff": "Merkle diff",
+};
+
+/** As a sentence names it. */
+export function kernelName(id: string): string {
+  return NAMES[id] ?? id;
 }

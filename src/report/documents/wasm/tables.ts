@@ -43,7 +43,10 @@ export function timeText(ns: number): string {
   return ns < 1000 ? formatValue(ns, "nanoseconds") : formatValue(ns / 1e6, "duration");
 }
 
-function intervalText([low, high]: Sampled["ci95"], text: (value: number) => string): string {
+export function intervalText(
+  [low, high]: Sampled["ci95"],
+  text: (value: number) => string,
+): string {
   return low === null || high === null ? "–" : `${text(low)} to ${text(high)}`;
 }
 
@@ -183,8 +186,9 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
     line === null
       ? ["–", "–", "–", "–", "–"]
       : [
-          ns(line.c0),
-          intervalText(line.c0Ci95, ns),
+          // A fitted line may begin below zero. A call cannot.
+          ns(Math.max(0, line.c0)),
+          intervalText(line.c0Ci95, (value) => ns(Math.max(0, value))),
           ns(line.c1),
           intervalText(line.c1Ci95, ns),
           formatValue(line.chiSquare, "number"),

@@ -1,0 +1,4 @@
+/** The inputs of bloom-dedup, in the form that users give theirs. */
+import { kernelInputs } from "../kernel-inputs.js";
+
+export const { name, sizes, unit, input, ts, wasm } = kernelInputs("bloom-dedup");

@@ -1,0 +1,32 @@
+/** A kernel as a function of a user: the exports of a file wasm-inputs.ts. Both sides are the class that users call. */
+import {
+  BOUNDARY_CASE,
+  bytesOfKernel,
+  KERNEL_CASES,
+  type Arm,
+} from "../../src/gate/wasm/messages.js";
+import { workOf, type Whole } from "../kernels/scopes.js";
+
+export function kernelInputs(name: string) {
+  const work = workOf(name);
+  const side = (backend: Arm) => {
+    let whole: Whole | undefined;
+    let size = -1;
+    return (bytes: number, input: never): Uint8Array => {
+      // A filter, a tree or a sampler is made for one size.
+      if (bytes !== size) {
+        whole?.dispose();
+        whole = work.whole(backend, (size = bytes));
+      }
+      return whole!.run(input);
+    };
+  };
+  return {
+    name,
+    sizes: bytesOfKernel([BOUNDARY_CASE, ...KERNEL_CASES].find(({ id }) => id === name)!),
+    unit: "bytes",
+    input: (bytes: number, seed: number) => [bytes, work.input(bytes, seed, "wasm")],
+    ts: side("ts"),
+    wasm: side("wasm"),
+  };
+}

@@ -1,0 +1,71 @@
+/** The folder that `hearsay new wasm` writes: one function in TypeScript and in AssemblyScript, and its inputs. */
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { isAbsolute, join, resolve } from "node:path";
+import { findCompiler, installAssemblyScript } from "../../gate/wasm/assemblyscript.js";
+import { commandText } from "../../report/command-text.js";
+import { InputError } from "../../shared/errors.js";
+
+const TYPESCRIPT = `/** Counts the bits that are set. Replace it with your own function. */
+export function countBits(words: Uint32Array): number {
+  let count = 0;
+  for (let i = 0; i < words.length; i++) {
+    let word = words[i]! | 0;
+    word = (word - ((word >>> 1) & 0x55555555)) | 0;
+    word = (word & 0x33333333) + ((word >>> 2) & 0x33333333);
+    count += Math.imul((word + (word >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
+  }
+  return count;
+}
+`;
+
+const ASSEMBLYSCRIPT = `// The same function in AssemblyScript. hearsay compiles it. Arrays and strings are copied in and out.
+export function countBits(words: Uint32Array): u32 {
+  let count: u32 = 0;
+  for (let i = 0, length = words.length; i < length; i++) count += popcnt(unchecked(words[i]));
+  return count;
+}
+`;
+
+const INPUTS = `import type { countBits } from "./function.js";
+
+/** The function that both sides export. */
+export const name = "countBits";
+export const ts = "./function.ts";
+/** AssemblyScript (*.as.ts), a .wasm file, or a module with glue, as from wasm-pack or Emscripten. */
+export const wasm = "./function.as.ts";
+
+export const sizes = [4, 64, 1024, 16_384];
+export const unit = "words";
+
+/** The arguments of one call. The same size and seed must give the same arguments. */
+export function input(size: number, seed: number): Parameters<typeof countBits> {
+  const words = new Uint32Array(size);
+  let state = seed;
+  for (let i = 0; i < size; i++) {
+    state = (Math.imul(state, 1664525) + 1013904223) | 0;
+    words[i] = state;
+  }
+  return [words];
+}
+`;
+
+const FILES = {
+  "function.ts": TYPESCRIPT,
+  "function.as.ts": ASSEMBLYSCRIPT,
+  "wasm-inputs.ts": INPUTS,
+};
+
+/** @returns what to type next. @throws InputError for a folder that exists */
+export function writeWasm(folder: string): string {
+  if (existsSync(resolve(folder)))
+    throw new InputError(`NAME must be new, got ${folder}, which exists`);
+  mkdirSync(folder, { recursive: true });
+  for (const [file, text] of Object.entries(FILES)) writeFileSync(join(folder, file), text);
+  const hasCompiler = findCompiler(resolve(folder, "function.as.ts")) !== null;
+  const path = isAbsolute(folder) || /^\.\.?\//.test(folder) ? folder : `./${folder}`;
+  return [
+    `wrote ${folder}: ${Object.keys(FILES).join(", ")}\n`,
+    ...(hasCompiler ? [] : [`The compiler, once for a project: ${installAssemblyScript()}`]),
+    `Then: ${commandText(["wasm", path])}\n`,
+  ].join("\n");
+}

@@ -1,0 +1,86 @@
+/** `hearsay wasm FOLDER`: compares a user's function in WASM with the same in TypeScript. */
+import { existsSync } from "node:fs";
+import { basename, relative, resolve } from "node:path";
+import { suiteFiles } from "../../gate/suites/list.js";
+import { isWasmInputs, QUADS } from "../../gate/suites/plan.js";
+import { measureFunction } from "../../gate/wasm/function.js";
+import { inputsOfKernel, KERNEL_CASES } from "../../gate/wasm/messages.js";
+import type { InputsFile } from "../../gate/wasm/rows.js";
+import { wasmRecordSchema } from "../../records/wasm/record.js";
+import { taskWarnings } from "../../report/documents/tasks/warnings.js";
+import { wasmContent } from "../../report/documents/wasm/document.js";
+import { packageRoot } from "../../shared/artifacts.js";
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import type { Context } from "../frame/context.js";
+import { recordHead, recordResult, recordTargets } from "../frame/record.js";
+import type { Result } from "../frame/result.js";
+import { chosenParts, readAgainst, SAMPLER, type WasmFlags } from "./wasm.js";
+
+/** A normal run has the rounds of a gate. A quick one has short blocks, and does not look for rare long calls. */
+const EFFORTS = {
+  normal: { samples: 7, rounds: 6, quads: QUADS },
+  quick: {
+    samples: 2,
+    rounds: 3,
+    quads: 8,
+    cold: { warmUpMs: 50, length: { blockNs: 5e5, settledNs: 3e7 }, inspects: true },
+  },
+} as const;
+
+export async function runFunction(
+  folder: string,
+  flags: WasmFlags,
+  context: Context,
+  sampler = SAMPLER,
+): Promise<Result> {
+  const parts = chosenParts(flags);
+  const file = findInputs(folder);
+  const targets = recordTargets("wasm", basename(resolve(file.root, file.suite, "..")), flags);
+  const against = flags.against === undefined ? null : await readAgainst(flags.against, sampler);
+  const effort = EFFORTS[flags.quick === true ? "quick" : "normal"];
+  const { seed, samples = effort.samples, rounds = effort.rounds } = flags;
+  const { found, isWhole } = await context.watch(async ({ progress, signal }) => {
+    const onStep = progress.step.bind(progress);
+    const plan = {
+      ...effort,
+      parts,
+      samples,
+      rounds,
+      seed,
+      signal,
+      onStep,
+      machine: sampler.machine,
+    };
+    return { found: await measureFunction(file, plan), isWhole: !signal.aborted };
+  }, "stopping after this round");
+  const own = found.function;
+  const module = found.module && sampler.moduleSize(`the module of ${own.folder}`, found.module);
+  const record = wasmRecordSchema.parse({
+    ...(await recordHead("wasm", isWhole, context)),
+    seed,
+    samples,
+    rounds,
+    parts,
+    variants: [],
+    starts: [],
+    scopes: [],
+    boundary: found.boundary === null ? [] : [found.boundary],
+    memory: [],
+    size: module && { module, against },
+    function: { ...own, notes: [...own.notes, ...taskWarnings(found.rows)] },
+  });
+  return recordResult(record, targets, () => wasmContent([record]), context.stdout);
+}
+
+function findInputs(folder: string): InputsFile {
+  if (KERNEL_CASES.some(({ id }) => id === folder) && !existsSync(folder)) {
+    return { root: packageRoot, suite: inputsOfKernel(folder) };
+  }
+  const root = process.cwd();
+  const suite = suiteFiles(root, [relative(root, resolve(folder)) || "."]).find(isWasmInputs);
+  if (suite !== undefined) return { root, suite };
+  throw new InputError(
+    `${shown(folder)} is no folder with a wasm-inputs.ts; hearsay new wasm NAME writes one`,
+  );
+}

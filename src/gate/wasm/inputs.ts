@@ -1,0 +1,235 @@
+/**
+ * Reads a file wasm-inputs.ts, which names one function in TypeScript and in WebAssembly and makes its inputs. Each size
+ * becomes a bench with the tasks "ts" and "wasm", so every command that runs suites can time it.
+ */
+import { isDeepStrictEqual, types } from "node:util";
+import type { Batch } from "../suites/collector.js";
+import { previewOf, type KeptResults } from "../suites/difference.js";
+import { shapeOf, weightOf } from "../suites/shape.js";
+import type { SuiteTask } from "../suites/task.js";
+import type { Arm } from "./messages.js";
+import { direct } from "./pointers.js";
+import { findSide, type Work } from "./side.js";
+
+/** The exports of the file. docs/your-wasm.md describes them. */
+export interface WasmInputs {
+  readonly file: string;
+  readonly importFile: (file: string) => Promise<unknown>;
+  readonly name: string | Readonly<Record<Arm, string>>;
+  readonly ts: string | Work;
+  readonly wasm: string | Work;
+  readonly sizes: readonly number[];
+  readonly unit: string;
+  readonly input: (size: number, seed: number) => unknown[];
+  readonly digest?: (result: unknown, args: unknown[]) => unknown;
+  readonly imports?: WebAssembly.Imports;
+  readonly ascFlags?: readonly string[];
+}
+
+const SIZES_MAX = 32;
+/** Inputs of one size. */
+const INPUTS = 64;
+/** Slow functions are compared for fewer inputs. */
+const COMPARED = { least: 4, msMax: 10_000 };
+/** Large inputs are timed in a shorter cycle, so that the time is not that of the main memory alone. */
+const CYCLE = { least: 2, bytesMax: 2 ** 22 };
+
+/** @throws Error that names the export that is missing or wrong */
+export async function readInputs(
+  file: string,
+  importFile: WasmInputs["importFile"],
+): Promise<WasmInputs> {
+  const given = (await importFile(file)) as Partial<WasmInputs>;
+  const demand = (isRight: boolean, what: string): void => {
+    if (!isRight) throw new Error(`it must export ${what}`);
+  };
+  for (const arm of ["ts", "wasm"] as const) {
+    demand(
+      ["string", "function"].includes(typeof given[arm]),
+      `${arm}: the path of a file, or a function`,
+    );
+  }
+  const { name, sizes } = given;
+  const names = typeof name === "object" ? [name?.ts, name?.wasm] : [name];
+  demand(
+    names.every((one) => typeof one === "string" && one !== ""),
+    "name: the name of the function",
+  );
+  demand(
+    typeof given.input === "function",
+    "input(size, seed), which returns the arguments of a call",
+  );
+  const isList = Array.isArray(sizes) && sizes.length > 0 && sizes.length <= SIZES_MAX;
+  demand(
+    isList && sizes.every((size) => Number.isSafeInteger(size) && size >= 0),
+    `sizes: 1 to ${SIZES_MAX} whole numbers`,
+  );
+  const sorted = [...new Set(sizes)].sort((a, b) => a - b);
+  return { unit: "items", ...(given as Omit<WasmInputs, "unit">), file, importFile, sizes: sorted };
+}
+
+export function nameOf({ name }: WasmInputs, arm: Arm): string {
+  return typeof name === "string" ? name : name[arm];
+}
+
+export function batchesOf(inputs: WasmInputs): Batch[] {
+  return inputs.sizes.map((size) => ({
+    path: [String(size)],
+    tasks: (["ts", "wasm"] as const).map((arm) => taskOf(inputs, arm, size)),
+  }));
+}
+
+/**
+ * The seed of an input, counted from 1. Seeds lie far apart below 2^31: simple generators begin with nearly the same
+ * values for the seeds 1, 2, 3.
+ */
+function seedOf(count: number): number {
+  return Math.imul(count, 0x9e3779b1) >>> 1;
+}
+
+/** The same arguments twice. @throws Error when `input` does not repeat itself */
+export function twice(inputs: WasmInputs, size: number, count: number): [unknown[], unknown[]] {
+  const [args, again] = [argumentsOf(inputs, size, count), argumentsOf(inputs, size, count)];
+  if (isDeepStrictEqual(args, again)) return [args, again];
+  throw new Error(
+    `input(${size}, ${seedOf(count)}) gives other values each time: make them from the seed`,
+  );
+}
+
+export function argumentsOf({ input }: WasmInputs, size: number, count: number): unknown[] {
+  const seed = seedOf(count);
+  let args: unknown;
+  try {
+    args = input(size, seed);
+  } catch (error) {
+    throw new Error(`input(${size}, ${seed}) fails: ${(error as Error).message}`, { cause: error });
+  }
+  if (Array.isArray(args)) return args;
+  throw new Error(`input(${size}, ${seed}) must return a list of arguments, such as [bytes]`);
+}
+
+/** One side at one size. */
+interface Subject {
+  readonly inputs: WasmInputs;
+  readonly arm: Arm;
+  readonly size: number;
+  readonly work: Work;
+}
+
+/** "count([3, 1, … 64 items]) with input(64, 2)". */
+function callText({ inputs, arm, size }: Subject, count: number): string {
+  const args = argumentsOf(inputs, size, count).map(previewOf).join(", ");
+  return `${nameOf(inputs, arm)}(${args}) from input(${size}, ${seedOf(count)})`;
+}
+
+function failure(subject: Subject, count: number, error: unknown): Error {
+  const verb = error instanceof WebAssembly.RuntimeError ? "traps" : "fails";
+  const reason = String((error as Error | null)?.message ?? error);
+  return new Error(`${subject.arm} ${verb} in ${callText(subject, count)}: ${reason}`, {
+    cause: error,
+  });
+}
+
+/** Calls the function with a new input. `changed` has the arguments that it wrote to, and null for the others. */
+async function callWith(subject: Subject, count: number) {
+  const { inputs, size, work } = subject;
+  const [args, before] = twice(inputs, size, count);
+  try {
+    const result: unknown = await work(...args);
+    const changed = args.map((arg, at) => (isDeepStrictEqual(arg, before[at]) ? null : arg));
+    return { result, args, before, changed, changes: changed.some((arg) => arg !== null) };
+  } catch (error) {
+    throw failure(subject, count, error);
+  }
+}
+
+async function compare(subject: Subject, results: KeptResults, isMany: boolean): Promise<void> {
+  const { digest } = subject.inputs;
+  results.describeCall = (call) => Promise.resolve(callText(subject, call + 1));
+  const start = performance.now();
+  for (let count = 1; count <= (isMany ? INPUTS : 1); count++) {
+    if (count > COMPARED.least && performance.now() - start > COMPARED.msMax) break;
+    const { result, args, changed, changes } = await callWith(subject, count);
+    // WebAssembly has no booleans. A function without a result, or with a count, puts its output into its arguments.
+    const value = typeof result === "boolean" ? Number(result) : (result ?? null);
+    const hasOutput = changes && (value === null || typeof value === "number");
+    const whole = hasOutput ? { returned: value, changedArguments: changed } : value;
+    results.add(digest === undefined ? whole : await digest(result, args));
+  }
+}
+
+export function taskOf(inputs: WasmInputs, arm: Arm, size: number): SuiteTask {
+  const start: SuiteTask["start"] = async () => {
+    const subject = { inputs, arm, size, work: await findSide(inputs, arm).load() };
+    const cycle: unknown[][] = [];
+    let [bytes, changes] = [0, false];
+    const begin = performance.now();
+    while (cycle.length < CYCLE.least || (cycle.length < INPUTS && bytes < CYCLE.bytesMax)) {
+      const count = cycle.length + 1;
+      // Calls show whether it writes to its arguments. A slow function makes only the first.
+      const called =
+        performance.now() - begin < 100 || count === 1 ? await callWith(subject, count) : null;
+      changes ||= called?.changes ?? false;
+      cycle.push(called?.before ?? argumentsOf(inputs, size, count));
+      for (const arg of cycle.at(-1)!) bytes += bytesOf(arg);
+    }
+    return {
+      ...inTurn(subject, cycle, changes),
+      compare: (results, isMany) => compare(subject, results, isMany),
+    };
+  };
+  return { name: arm, run: () => undefined, options: {}, start };
+}
+
+function bytesOf(value: unknown): number {
+  if (ArrayBuffer.isView(value)) return value.byteLength;
+  try {
+    return weightOf(shapeOf(value));
+  } catch {
+    return 0;
+  }
+}
+
+let runs = 0;
+
+/**
+ * Each call takes the next input. The call is written out, as in a plain loop.
+ * @param changes the function writes to its arguments, so each call gets a copy, which is not timed
+ */
+function inTurn(
+  subject: Subject,
+  cycle: readonly unknown[][],
+  changes: boolean,
+): Pick<SuiteTask, "run" | "options" | "keepsResult"> {
+  const { length } = cycle[0]!;
+  const isEven = cycle.every((args) => args.length === length);
+  const list = isEven ? Array.from({ length }, (_, at) => `args[${at}]`).join() : "...args";
+  const next = `cycle[(at = at === ${cycle.length - 1} ? 0 : at + 1)]`;
+  const text =
+    `"use strict"; let at = -1, copied; return { beforeEach() { copied = restore(${next}); }, ` +
+    `run: function run${runs++}() { const args = ${changes ? "copied" : next}; ` +
+    `try { return work(${list}); } catch (error) { throw fail(at + 1, error); } } };`;
+  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- V8 keeps feedback for each source text
+  const make = new Function("work", "cycle", "restore", "fail", text) as (
+    ...parts: unknown[]
+  ) => Record<"run" | "beforeEach", () => unknown>;
+  const fail = (count: number, error: unknown): Error => failure(subject, count, error);
+  const { run, beforeEach } = make(direct(subject.work), cycle, restorer(), fail);
+  return { run, options: changes ? { beforeEach } : {}, keepsResult: changes };
+}
+
+/** Gives a copy of arguments. Typed arrays are used again, so that copying makes no garbage. */
+function restorer(): (args: readonly unknown[]) => unknown[] {
+  const copies = new Map<readonly unknown[], unknown[]>();
+  return (args) => {
+    if (!copies.has(args)) copies.set(args, []);
+    const own = copies.get(args)!;
+    for (let at = 0; at < args.length; at++) {
+      const [arg, copy] = [args[at], own[at]];
+      if (types.isTypedArray(copy)) copy.set(arg as never);
+      else if (Buffer.isBuffer(arg)) own[at] = Buffer.from(arg);
+      else own[at] = typeof arg === "object" ? structuredClone(arg) : arg;
+    }
+    return own;
+  };
+}

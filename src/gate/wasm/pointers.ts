@@ -1,0 +1,104 @@
+/**
+ * Glue for a function that takes only numbers. A typed array or a string is copied into linear memory, and passed as its
+ * address and its length, or as its address alone where the function has no parameter for the length.
+ */
+import { types } from "node:util";
+import type { Work } from "./side.js";
+
+export interface LinearMemory {
+  buffer(): ArrayBufferLike;
+  /** @returns the address of a block that stays reserved */
+  allocate(bytes: number): number;
+}
+
+/** For this number of calls an array is compared after the call. One that has changed is copied back from then on. */
+const WATCHED_CALLS = 256;
+
+/** The glue is written for the kinds of the first arguments, so that it costs no more than glue by hand. */
+export function withPointers(work: Work, name: string, memoryOf: () => LinearMemory): Work {
+  const first: Work = (...args) => {
+    if (!glued.has(first)) glued.set(first, glue(work, name, args, memoryOf));
+    return glued.get(first)!(...args);
+  };
+  return first;
+}
+
+const glued = new WeakMap<Work, Work>();
+
+/** After a first call: the glue itself, or the same function where it has none. */
+export function direct(work: Work): Work {
+  return glued.get(work) ?? work;
+}
+
+function glue(
+  work: Work,
+  name: string,
+  args: readonly unknown[],
+  memoryOf: () => LinearMemory,
+): Work {
+  const places = [...args.keys()].filter((at) => !/number|bigint|boolean/.test(typeof args[at]));
+  const other = places.find((at) => typeof args[at] !== "string" && !types.isTypedArray(args[at]));
+  if (other !== undefined) {
+    throw new Error(`argument ${other + 1} must be a number, a string or a typed array`);
+  }
+  // Wrappers of Emscripten may have no parameters of their own.
+  const hasLengths = work.length !== args.length;
+  const expected = args.length + (hasLengths ? places.length : 0);
+  if (work.length !== 0 && work.length !== expected) {
+    throw new Error(
+      `${name} takes ${work.length} numbers, but these arguments make ${args.length + places.length}: an array or a string is its address and its length`,
+    );
+  }
+  if (places.length === 0) return work;
+  const kinds = args.map((arg) => (types.isTypedArray(arg) ? arg[Symbol.toStringTag] : typeof arg));
+  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- see withPointers
+  const make = new Function("work", "memory", "encoder", glueText(kinds, places, hasLengths)) as (
+    ...parts: unknown[]
+  ) => Work;
+  return make(work, memoryOf(), new TextEncoder());
+}
+
+/** aN is an argument, pN its address, nN its length, vN a view of the memory, and wN says that the function writes to it. */
+function glueText(
+  kinds: readonly string[],
+  places: readonly number[],
+  hasLengths: boolean,
+): string {
+  const each = (line: (at: number, isText: boolean) => string, glue = "\n"): string =>
+    places.map((at) => line(at, kinds[at] === "string")).join(glue);
+  // A string has at most three bytes for each UTF-16 unit, and a zero at its end. Addresses are multiples of 16.
+  const room = (at: number, isText: boolean): string =>
+    `((${isText ? `a${at}.length * 3 + 1` : `a${at}.byteLength`} + 15) & ~15)`;
+  const index = (at: number): string => `p${at} / ${kinds[at]}.BYTES_PER_ELEMENT`;
+  const passed = kinds.map((_, at) => {
+    if (!places.includes(at)) return `a${at}`;
+    return hasLengths ? `p${at}, n${at}` : `p${at}`;
+  });
+  return `"use strict";
+let start = 0, reserved = -1, watched = ${WATCHED_CALLS}, ${each((at) => `v${at}, w${at} = false`, ", ")};
+function view() {
+  ${each((at, isText) => `v${at} = new ${isText ? "Uint8Array" : kinds[at]}(memory.buffer());`)}
+}
+return (${kinds.map((_, at) => `a${at}`).join()}) => {
+  const bytes = ${each(room, " + ")};
+  if (bytes > reserved) {
+    start = Math.ceil(memory.allocate((reserved = bytes) + 16) / 16) * 16;
+    view();
+  }
+  let free = start;
+  ${each((at, isText) => `const p${at} = free; free += ${room(at, isText)};`)}
+  ${each((at, isText) =>
+    isText
+      ? `const n${at} = encoder.encodeInto(a${at}, v${at}.subarray(p${at})).written; v${at}[p${at} + n${at}] = 0;`
+      : `const n${at} = a${at}.length; v${at}.set(a${at}, ${index(at)});`,
+  )}
+  const result = work(${passed.join()});
+  if (v${places[0]}.length === 0) view();
+  if (watched > 0) {
+    watched--;
+    ${each((at, isText) => (isText ? "" : `for (let i = 0, at = ${index(at)}; i < n${at} && !w${at}; i++) w${at} = !Object.is(a${at}[i], v${at}[at + i]);`))}
+  }
+  ${each((at, isText) => (isText ? "" : `if (w${at}) a${at}.set(v${at}.subarray(${index(at)}, ${index(at)} + n${at}));`))}
+  return result;
+};`;
+}

@@ -1,0 +1,203 @@
+/** Loads the function of one side: from TypeScript, AssemblyScript, a plain module, or the glue that a compiler wrote. */
+import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, isAbsolute, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { compileAssemblyScript } from "./assemblyscript.js";
+import { nameOf, type WasmInputs } from "./inputs.js";
+import type { Arm } from "./messages.js";
+import { withPointers, type LinearMemory } from "./pointers.js";
+
+export type Work = (...args: unknown[]) => unknown;
+type Exports = Readonly<Record<string, unknown>>;
+
+export interface Side {
+  /** given: the file of inputs exports the function itself. */
+  readonly kind: "given" | "JavaScript" | "AssemblyScript" | "module";
+  /** Reads, compiles and instantiates, once. */
+  load(): Promise<Work>;
+}
+
+const sides = new Map<string, Side>();
+
+/** Compiles AssemblyScript now, so that `load` does only what a program would. @throws Error, one line */
+export function findSide(inputs: WasmInputs, arm: Arm): Side {
+  const key = `${arm} ${inputs.file}`;
+  if (!sides.has(key)) {
+    const { kind, load } = newSide(inputs, arm);
+    let work: Promise<Work> | undefined;
+    sides.set(key, { kind, load: () => (work ??= load()) });
+  }
+  return sides.get(key)!;
+}
+
+function newSide(inputs: WasmInputs, arm: Arm): { kind: Side["kind"]; load: () => Promise<Work> } {
+  const given = inputs[arm];
+  if (typeof given === "function") return { kind: "given", load: () => Promise.resolve(given) };
+  const file = fileOf(given, inputs.file);
+  const name = nameOf(inputs, arm);
+  const pick = (exports: Exports): Work => functionOf(exports, name, given);
+  if (file.endsWith(".wasm")) {
+    const load = async (): Promise<Work> => {
+      const exports = await instantiate(file, given, inputs.imports);
+      return withPointers(pick(exports), name, () => linearMemoryOf(exports));
+    };
+    return { kind: "module", load };
+  }
+  if (arm === "wasm" && /\.as\.ts$|(^|[\\/])assembly[\\/].*\.ts$/.test(given)) {
+    const { bindings, module, types } = compileAssemblyScript(file, inputs.ascFlags ?? []);
+    const load = async (): Promise<Work> => {
+      const glue = (await import(pathToFileURL(bindings).href)) as {
+        instantiate(module: WebAssembly.Module, imports: object): Promise<Exports>;
+      };
+      const compiled = await WebAssembly.compile(readFileSync(module));
+      const exports = await glue.instantiate(compiled, inputs.imports ?? {});
+      const work = pick(exports);
+      // The bindings copy arrays and strings, unless the function takes addresses.
+      const parameters = new RegExp(`function ${name}\\((.*)\\):`).exec(types)?.[1] ?? "";
+      const takesObjects = /: (?!number|bigint|boolean)/.test(parameters);
+      return takesObjects ? work : withPointers(work, name, () => linearMemoryOf(exports));
+    };
+    return { kind: "AssemblyScript", load };
+  }
+  const load = async (): Promise<Work> => {
+    const exports = await started((await inputs.importFile(file)) as Exports, name, arm);
+    const plain = exports[`_${name}`];
+    if (name in exports || typeof plain !== "function") return pick(exports);
+    return withPointers(plain as Work, name, () => linearMemoryOf(exports));
+  };
+  return { kind: "JavaScript", load };
+}
+
+/** A path from the file of inputs, or a package. */
+function fileOf(given: string, from: string): string {
+  const path = resolve(dirname(from), given);
+  if (/\.\w+$/.test(given) && existsSync(path)) return path;
+  try {
+    return createRequire(from).resolve(given);
+  } catch {
+    throw new Error(`${given} is no file beside it, and no installed package`);
+  }
+}
+
+function functionOf(exports: Exports, name: string, file: string): Work {
+  const found = exports[name];
+  if (typeof found === "function") return found as Work;
+  const names: string[] = [];
+  // The bindings of AssemblyScript inherit the exports that they do not wrap.
+  for (const key in exports) {
+    if (typeof exports[key] === "function" && !key.startsWith("__")) names.push(key);
+  }
+  const others = names.length === 0 ? "no function" : names.slice(0, 8).join(", ");
+  throw new Error(
+    `${file} has no function ${name}; it exports ${others}${names.length > 8 ? ", …" : ""}`,
+  );
+}
+
+/** Starts a module with glue, as its compiler wants it. @returns the object that has the function */
+async function started(module: Exports, name: string, arm: Arm): Promise<Exports> {
+  const main = module["default"] as Exports | Work | undefined;
+  // wasm-pack --target web
+  if (typeof module["initSync"] === "function" || (typeof main === "function" && isInit(main))) {
+    await withFileFetch(main as Work);
+  }
+  if (name in module) return module;
+  if (typeof main === "function" && !(name in main) && arm === "wasm") {
+    // Emscripten with MODULARIZE, and packages that export a factory.
+    return { ...module, ...((await withFileFetch(main)) as object) };
+  }
+  const inner = Object(main) as Record<string, unknown>;
+  // Emscripten without MODULARIZE adds its functions when the module has loaded.
+  if (arm === "wasm" && !(name in inner) && inner["calledRun"] !== true && main !== undefined) {
+    await new Promise((ready) => {
+      inner["onRuntimeInitialized"] = ready;
+      setTimeout(ready, RUNTIME_MS_MAX).unref();
+    });
+  }
+  return name in inner || `_${name}` in inner ? inner : { ...inner, ...module };
+}
+
+const RUNTIME_MS_MAX = 3000;
+
+/** Older versions of wasm-pack have no initSync. */
+function isInit(main: Work): boolean {
+  return /__wbindgen_wasm_module|__wbg_(load|finalize_init)/.test(String(main));
+}
+
+/** Glue for browsers fetches the module from beside itself. Node's fetch cannot read files. */
+async function withFileFetch(start: Work): Promise<unknown> {
+  const real = fetch;
+  globalThis.fetch = (address, options) => {
+    const url = address instanceof Request ? address.url : String(address);
+    if (!url.startsWith("file:") && !isAbsolute(url)) return real(address, options);
+    const headers = { "content-type": "application/wasm" };
+    return Promise.resolve(
+      new Response(readFileSync(isAbsolute(url) ? url : new URL(url)), { headers }),
+    );
+  };
+  try {
+    return await start();
+  } finally {
+    globalThis.fetch = real;
+  }
+}
+
+/** Pages of a memory that a module imports and that the user does not give. */
+const PAGES = { initial: 256, maximum: 32_768 };
+
+/** An import that the user does not give fails when it is called. Many modules never call theirs. */
+async function instantiate(
+  file: string,
+  label: string,
+  given: WebAssembly.Imports = {},
+): Promise<Exports> {
+  const module = await WebAssembly.compile(readFileSync(file)).catch((error: Error) => {
+    throw new Error(`${label} is no WebAssembly module: ${error.message}`);
+  });
+  const imports: Record<string, WebAssembly.ModuleImports> = {};
+  let memory: unknown;
+  for (const { module: from, name, kind } of WebAssembly.Module.imports(module)) {
+    const missing = (): never => {
+      const advice = name === "abort" ? "" : ": name its glue as wasm, or export imports";
+      throw new Error(`it called the import ${from}.${name}${advice}`);
+    };
+    const own =
+      given[from]?.[name] ?? (kind === "memory" ? new WebAssembly.Memory(PAGES) : missing);
+    (imports[from] ??= {})[name] = own;
+    if (kind === "memory") memory = own;
+  }
+  const { exports } = await WebAssembly.instantiate(module, imports).catch((error: Error) => {
+    throw new Error(`${label} needs its glue, or an export imports: ${error.message}`);
+  });
+  ((exports["_initialize"] ?? exports["__wasm_call_ctors"]) as Work | undefined)?.();
+  return { memory, ...exports };
+}
+
+/** The module's own allocator, where it exports one. Otherwise new pages, which nothing else uses. */
+function linearMemoryOf(exports: Exports): LinearMemory {
+  const memory = Object.values({ own: exports["memory"], ...exports }).find(
+    (value) => value instanceof WebAssembly.Memory,
+  );
+  const heap = (): ArrayBufferLike | undefined =>
+    (exports["HEAPU8"] as Uint8Array | undefined)?.buffer;
+  if (memory === undefined && heap() === undefined) {
+    throw new Error("its memory is not exported (Emscripten: -sEXPORTED_RUNTIME_METHODS=HEAPU8)");
+  }
+  const call = (name: string, ...args: number[]): number =>
+    Number((exports[name] as Work)(...args)) >>> 0;
+  const malloc = ["malloc", "_malloc", "alloc", "allocate"].find((name) => name in exports);
+  return {
+    buffer: () => memory?.buffer ?? heap()!,
+    allocate(bytes) {
+      if (malloc !== undefined) return call(malloc, bytes);
+      if ("__wbindgen_malloc" in exports) return call("__wbindgen_malloc", bytes, 8);
+      // An ArrayBuffer of AssemblyScript, which its collector must keep.
+      if ("__pin" in exports) return call("__pin", call("__new", bytes, 1));
+      try {
+        return memory!.grow(Math.ceil(bytes / 2 ** 16)) * 2 ** 16;
+      } catch {
+        throw new Error("it exports no malloc, and its memory cannot grow");
+      }
+    },
+  };
+}

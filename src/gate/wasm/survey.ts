@@ -1,0 +1,128 @@
+/** A child's answers about a user's function besides its times: what it is, how long it takes to start, where its time goes. */
+import { join } from "node:path";
+import type { Shares } from "../../records/wasm/record.js";
+import { median } from "../../shared/statistics/quantile.js";
+import { BlockTimer } from "../block-timer.js";
+import type { SuiteLoader } from "../messages.js";
+import { startLoader } from "../suites/file.js";
+import { prepareTask, type SuiteTask } from "../suites/task.js";
+import { crossings, watchCrossings, wrapExport } from "./crossings.js";
+import { argumentsOf, nameOf, readInputs, taskOf, twice, type WasmInputs } from "./inputs.js";
+import type { Arm, SurveyReply, SurveyRequest } from "./messages.js";
+import { findSide } from "./side.js";
+
+export async function survey(request: SurveyRequest, loader: SuiteLoader): Promise<SurveyReply> {
+  const { root, suite } = request.source;
+  process.chdir(root);
+  const { urlOf } = await startLoader(suite, loader);
+  if (request.of === "shares") watchCrossings();
+  const inputs = await readInputs(join(root, suite), (file) => import(urlOf(file)));
+  if (request.of === "shares") return { crossed: await crossed(inputs) };
+  if (request.of !== "declaration") return { start: await startOf(inputs, request.of) };
+  for (const arm of ["ts", "wasm"] as const) await findSide(inputs, arm).load();
+  const { sizes, unit } = inputs;
+  twice(inputs, sizes.at(-1)!, 1);
+  const { kind } = findSide(inputs, "wasm");
+  return { declaration: { name: nameOf(inputs, "ts"), sizes, unit: String(unit), kind } };
+}
+
+async function startOf(inputs: WasmInputs, arm: Arm): Promise<NonNullable<SurveyReply["start"]>> {
+  const side = findSide(inputs, arm);
+  const args = argumentsOf(inputs, inputs.sizes[0]!, 1);
+  // Glue for browsers uses this class. Node takes long to load it, and a browser has it.
+  void new Response();
+  const start = performance.now();
+  const work = await side.load();
+  const loaded = performance.now();
+  await work(...args);
+  const firstCallNs = (performance.now() - loaded) * 1e6;
+  return { loadNs: side.kind === "given" ? null : (loaded - start) * 1e6, firstCallNs };
+}
+
+/** (module (func (export "f") (param i32 i32) (result i32) block end local.get 0)): V8 does not inline a block. */
+const EMPTY_MODULE =
+  "0061736d0100000001070160027f7f017f03020100070501016600000a0901070002400b20000b";
+const LENGTH = { blockNs: 1e6, settledNs: 3e7 };
+const BLOCKS = 15;
+
+/** Nanoseconds and counts of one call. */
+interface Sample {
+  readonly ns: number;
+  readonly insideNs: number;
+  readonly calls: number;
+  readonly timedCalls: number;
+}
+
+/** @returns times one more block, after a warm-up */
+async function sampler(task: SuiteTask): Promise<() => Promise<Sample>> {
+  const timer = new BlockTimer(await prepareTask(task));
+  const { calls } = await timer.calibrate(LENGTH);
+  await timer.warmUp(calls, { msMin: 60, blocksMin: 16 });
+  return async () => {
+    Object.assign(crossings, { calls: 0, timedCalls: 0, insideMs: 0 });
+    const { ns, waited } = await timer.block(calls);
+    const insideNs = (crossings.insideMs * 1e6 * (1 - waited)) / calls;
+    return {
+      ns,
+      insideNs,
+      calls: crossings.calls / calls,
+      timedCalls: crossings.timedCalls / calls,
+    };
+  };
+}
+
+async function crossed(inputs: WasmInputs): Promise<NonNullable<SurveyReply["crossed"]>> {
+  const { exports } = new RealInstance(new WebAssembly.Module(Buffer.from(EMPTY_MODULE, "hex")));
+  const empty = exports["f"] as (...args: unknown[]) => unknown;
+  const wrapped = wrapExport(empty, false, { calls: 0 });
+  const bare = await sampler({ name: "bare", run: () => empty(1, 2), options: {} });
+  const watched = await sampler({ name: "watched", run: () => wrapped(1, 2), options: {} });
+  const shares: (Shares | null)[] = [];
+  const used = new Set<(typeof crossings.instances)[number]>();
+  for (const size of inputs.sizes) {
+    const own = await sampler(taskOf(inputs, "wasm", size));
+    // Node itself uses WebAssembly while it loads files.
+    for (const instance of crossings.instances) instance.calls = 0;
+    const found: (Shares | null)[] = [];
+    for (let block = 0; block < BLOCKS; block++) {
+      found.push(sharesOf(await own(), await bare(), await watched()));
+    }
+    for (const instance of crossings.instances) if (instance.calls > 0) used.add(instance);
+    shares.push(found.includes(null) ? null : medianShares(found as Shares[]));
+  }
+  const [main] = [...used].sort((a, b) => (b.bytes?.length ?? 0) - (a.bytes?.length ?? 0));
+  return {
+    shares,
+    module: main?.bytes ? Buffer.from(main.bytes).toString("base64") : null,
+    memory: main?.memory
+      ? { startBytes: main.startBytes, endBytes: main.memory.buffer.byteLength }
+      : null,
+  };
+}
+
+/** From before `watchCrossings`. */
+const RealInstance = WebAssembly.Instance;
+
+/**
+ * Watching has a cost, which an empty function shows and which is subtracted.
+ * @param bare a call of an empty export
+ * @param watched the same call, watched
+ * @returns null when the function called no export
+ */
+export function sharesOf(own: Sample, bare: Pick<Sample, "ns">, watched: Sample): Shares | null {
+  if (own.calls === 0) return null;
+  const calling = own.calls * bare.ns;
+  const computing = Math.max(0, own.insideNs - own.timedCalls * watched.insideNs);
+  const copying = Math.max(0, own.ns - own.calls * watched.ns - computing);
+  return scaled({ computing, copying, calling });
+}
+
+function medianShares(all: readonly Shares[]): Shares {
+  const of = (part: keyof Shares): number => median(all.map((shares) => shares[part]));
+  return scaled({ computing: of("computing"), copying: of("copying"), calling: of("calling") });
+}
+
+function scaled({ computing, copying, calling }: Shares): Shares {
+  const total = computing + copying + calling;
+  return { computing: computing / total, copying: copying / total, calling: calling / total };
+}
