@@ -1,5 +1,5 @@
 /** A child process with one arm of one benchmark; its entry is child.ts. */
-import { AskedProcess, forkChild } from "./asked-process.js";
+import { AskedProcess, forkChild, type Fork } from "./asked-process.js";
 import { compileLogFlags, withCompileLog } from "./compile-log.js";
 import {
   isProgram,
@@ -22,7 +22,7 @@ export interface ArmProcessOptions {
 export class ArmProcess extends AskedProcess<Request & SuiteLoader, Reply> {
   #hasSuite = false;
 
-  constructor({ padding = 0, isProbe = false }: ArmProcessOptions = {}) {
+  constructor({ padding = 0, isProbe = false }: ArmProcessOptions = {}, fork?: Fork) {
     const source = {
       file: ["measure", "child.js"],
       env: { ...process.env, HEARSAY_PADDING: "x".repeat(padding) },
@@ -31,8 +31,10 @@ export class ArmProcess extends AskedProcess<Request & SuiteLoader, Reply> {
     const probing = [...flags, "--allow-natives-syntax", ...compileLogFlags];
     super(
       isProbe
-        ? withCompileLog((descriptors) => forkChild({ ...source, flags: probing, descriptors }))
-        : forkChild({ ...source, flags }),
+        ? withCompileLog((descriptors) =>
+            forkChild({ ...source, flags: probing, descriptors }, fork),
+          )
+        : forkChild({ ...source, flags }, fork),
     );
   }
 

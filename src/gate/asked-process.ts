@@ -1,7 +1,7 @@
 /**
  * The parent's side of a child process that answers one request at a time. When the child ends, nothing of it remains.
  */
-import { fork, type ChildProcess } from "node:child_process";
+import { fork, type ChildProcess, type ForkOptions } from "node:child_process";
 import { artifact } from "../shared/artifacts.js";
 import { TrialFailure } from "../shared/errors.js";
 
@@ -19,8 +19,13 @@ export interface ChildSource {
   readonly descriptors?: readonly number[];
 }
 
-export function forkChild({ file, flags, env, cwd, descriptors = [] }: ChildSource): ChildProcess {
-  return fork(artifact(...file), {
+export type Fork = (file: string, options: ForkOptions) => ChildProcess;
+
+export function forkChild(
+  { file, flags, env, cwd, descriptors = [] }: ChildSource,
+  start: Fork = fork,
+): ChildProcess {
+  return start(artifact(...file), {
     execArgv: [...flags],
     ...(env === undefined ? {} : { env }),
     ...(cwd === undefined ? {} : { cwd }),

@@ -55,6 +55,8 @@ export async function commitOf(repository: string, reference: string): Promise<s
 
 /** Clones of CI often have one commit, and no local branches. */
 async function hintFor(repository: string, reference: string): Promise<string> {
+  const isOutside = (await placeOf(repository).catch(() => null)) === null;
+  if (isOutside) return ": it is no git repository, or git is not installed";
   const remote = `origin/${reference}`;
   if (await isAncestor(repository, remote, remote)) return `: try ${JSON.stringify(remote)}`;
   return (await isShallow(repository)) ? `: ${SHALLOW_HINT}` : "";

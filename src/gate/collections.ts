@@ -8,16 +8,26 @@ interface Span {
 }
 
 /** Types of the platform leave Node's detail out. */
-interface GcEntry {
+export interface GcEntry {
   readonly startTime: number;
   readonly duration: number;
   readonly detail?: unknown;
 }
 
+/** Reports the collections of this process from now on. */
+function observeCollections(report: (entries: readonly GcEntry[]) => void): void {
+  new PerformanceObserver((list) => report(list.getEntries())).observe({ entryTypes: ["gc"] });
+}
+
 export class CollectionLog {
+  readonly #observe: typeof observeCollections;
   readonly #entries: GcEntry[] = [];
   #blocks: Span[] = [];
   #isOn = false;
+
+  constructor(observe = observeCollections) {
+    this.#observe = observe;
+  }
 
   /** Blocks are recorded from here on. Collections between blocks do not count. */
   begin(): void {
@@ -25,9 +35,7 @@ export class CollectionLog {
     this.#entries.length = 0;
     if (this.#isOn) return;
     this.#isOn = true;
-    new PerformanceObserver((list) => this.#entries.push(...list.getEntries())).observe({
-      entryTypes: ["gc"],
-    });
+    this.#observe((entries) => this.#entries.push(...entries));
   }
 
   block(from: number, to: number): void {

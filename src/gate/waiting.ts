@@ -33,10 +33,10 @@ export interface Moment {
  * Reads both clocks at the same moment, and again if the thread had to wait in between. Threads often lose the
  * processor just after a system call. Then the block would be reduced by waiting time that it did not contain.
  */
-export function moment(): Moment {
-  for (let before = waitedNs(); ;) {
+export function moment(readWaitedNs = waitedNs): Moment {
+  for (let before = readWaitedNs(); ;) {
     const ms = performance.now();
-    const after = waitedNs();
+    const after = readWaitedNs();
     if (after === before) return { ms, waitedNs: after };
     before = after;
   }

@@ -2,53 +2,18 @@
 import type { ChildProcess } from "node:child_process";
 import { EventEmitter } from "node:events";
 import { constants } from "node:perf_hooks";
+import type { HeapInfo } from "node:v8";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { ArmProcess } from "../../src/gate/arm-process.js";
-import { AskedProcess } from "../../src/gate/asked-process.js";
-import { CollectionLog } from "../../src/gate/collections.js";
-import { allocatedBytes, collectGarbage } from "../../src/gate/garbage.js";
+import { AskedProcess, type Fork } from "../../src/gate/asked-process.js";
+import { CollectionLog, type GcEntry } from "../../src/gate/collections.js";
+import { allocatedBytes, collector } from "../../src/gate/garbage.js";
 import { moment } from "../../src/gate/waiting.js";
 import { TrialFailure } from "../../src/shared/errors.js";
-
-const world = vi.hoisted(() => {
-  const state = {
-    forks: [] as object[],
-    waits: [] as number[],
-    heapBytes: 0,
-    collections: 0,
-    observers: [] as ((list: object) => void)[],
-  };
-  vi.stubGlobal("gc", () => state.collections++);
-  return state;
-});
 
 function child() {
   return Object.assign(new EventEmitter(), { send: vi.fn(), kill: vi.fn() });
 }
-
-vi.mock("node:child_process", () => ({
-  fork: (_: string, options: object) => (world.forks.push(options), child()),
-}));
-vi.mock("node:v8", () => ({
-  getHeapStatistics: () => ({ used_heap_size: world.heapBytes, external_memory: 7 }),
-}));
-vi.mock(import("node:fs"), async (real) => {
-  const fs = await real();
-  const openSync: typeof fs.openSync = (file, flags) =>
-    file === "/proc/self/schedstat" ? -1 : fs.openSync(file, flags);
-  const readSync = (_: number, to: Buffer, at: number, length: number, from: number): number =>
-    to.write(` ${world.waits.shift()}`.slice(from), at, length);
-  return { ...fs, openSync, readSync: readSync as typeof fs.readSync };
-});
-vi.mock("node:perf_hooks", async (real) => ({
-  ...(await real<object>()),
-  PerformanceObserver: class {
-    readonly observe: () => void;
-    constructor(listener: (list: object) => void) {
-      this.observe = () => void world.observers.push(listener);
-    }
-  },
-}));
 
 afterEach(() => {
   vi.useRealTimers();
@@ -93,9 +58,10 @@ describe("a child process", () => {
   });
 
   it("of an arm has its padding, and natives only in a probe", () => {
-    world.forks = [];
-    for (const options of [{}, { padding: 3, isProbe: true }]) new ArmProcess(options).stop();
-    const [plain, probe] = world.forks as { execArgv: string[]; env: Record<string, string> }[];
+    const forks: object[] = [];
+    const fork: Fork = (_, options) => (forks.push(options), child() as unknown as ChildProcess);
+    for (const options of [{}, { padding: 3, isProbe: true }]) new ArmProcess(options, fork).stop();
+    const [plain, probe] = forks as { execArgv: string[]; env: Record<string, string> }[];
     expect([plain!.execArgv, probe!.execArgv.slice(0, 2)]).toEqual([
       ["--expose-gc"],
       ["--expose-gc", "--allow-natives-syntax"],
@@ -106,24 +72,30 @@ describe("a child process", () => {
 });
 
 it("a moment is read again until the thread did not wait in between", () => {
-  world.waits = [10, 25, 40, 40, 99];
-  expect([moment().waitedNs, world.waits]).toEqual([40, [99]]);
+  const waits = [10, 25, 40, 40, 99];
+  expect([moment(() => waits.shift()!).waitedNs, waits]).toEqual([40, [99]]);
 });
 
 it("garbage is collected after each MiB", () => {
+  const world = { heapBytes: 0, collections: 0 };
+  const heap = () => ({ used_heap_size: world.heapBytes, external_memory: 7 }) as HeapInfo;
+  const collectGarbage = collector(
+    () => allocatedBytes(heap),
+    () => void world.collections++,
+  );
   const counts = [5, 5 + 2 ** 20 - 1, 5 + 2 ** 20, 6 + 2 ** 20].map((heapBytes) => {
     world.heapBytes = heapBytes;
     collectGarbage();
     return world.collections;
   });
-  expect([counts, allocatedBytes()]).toEqual([[1, 1, 2, 2], 13 + 2 ** 20]);
+  expect([counts, allocatedBytes(heap)]).toEqual([[1, 1, 2, 2], 13 + 2 ** 20]);
 });
 
 it("a log has the collections within its blocks since it began, also those that are reported late", async () => {
-  const log = new CollectionLog();
+  const observers: ((entries: readonly GcEntry[]) => void)[] = [];
+  const log = new CollectionLog((observer) => void observers.push(observer));
   const report = (startTime: number, kind: number): void => {
-    for (const observer of world.observers)
-      observer({ getEntries: () => [{ startTime, duration: 2, detail: { kind } }] });
+    for (const observer of observers) observer([{ startTime, duration: 2, detail: { kind } }]);
   };
   log.begin();
   log.block(0, 100);

@@ -1,11 +1,11 @@
 /** The work of history: a store of records, measuring beside the pinned reference, trends. */
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../shared/errors.js";
 import { shown } from "../../shared/check.js";
 import { renderMeasureRecord, rowName, type MeasureRecord } from "../../records/timing/record.js";
 import { openStore } from "../../records/history/open.js";
 import type { HistoryStore } from "../../records/history/store.js";
+import { ownName, readHead } from "../../records/own-name.js";
 import { shortCommit } from "../../report/documents/history/chart.js";
 import { argumentsOf, flagsOf } from "../../report/command-text.js";
 import { plural } from "../../report/format.js";
@@ -250,7 +250,7 @@ async function measuredPast(
   if (added.length + known === 0 && !isInterrupted) {
     throw new InputError(`none of ${plural(skipped, "commit")} could be measured`);
   }
-  const page = flags.report ? trendPage(flags.out, context) : undefined;
+  const page = flags.report ? trendPage(flags.out) : undefined;
   const trend = await trendResult(history, "", page, context);
   const isWrong = added.some(({ record }) =>
     record.rows.some(({ status }) => status === "incorrect"),
@@ -263,11 +263,12 @@ async function measuredPast(
   };
 }
 
-/** A trend.html that is no report of hearsay stays as it is. */
-function trendPage(folder: string, { newId }: Context): string {
-  const file = join(folder, "trend.html");
-  const isForeign = existsSync(file) && readHeading(readFileSync(file, "utf8")) === undefined;
-  return isForeign ? join(folder, `trend-${newId()}.html`) : file;
+/** It replaces an earlier trend, and no other file. */
+function trendPage(folder: string): string {
+  return ownName(
+    join(folder, "trend.html"),
+    (file) => readHeading(readHead(file))?.kind === "history",
+  );
 }
 
 function isSound({ rows }: MeasureRecord): boolean {

@@ -44,16 +44,19 @@ export async function profileArm(
   const loop = arm.newLoop();
   const block = { calls: 1 };
   const run = async (ms: number): Promise<number> => {
-    let [calls, spentMs] = [0, 0];
-    while (spentMs < ms) {
-      const start = moment();
-      await loop(arm.run, block.calls);
-      const end = moment();
-      const ranMs = (end.ms - start.ms) * ranShare(start, end);
-      [calls, spentMs] = [calls + block.calls, spentMs + ranMs];
-      if (ranMs < BLOCK_MS) block.calls *= 2;
+    const start = moment();
+    let [calls, end] = [0, start];
+    // Reading the waiting time is a system call, which would show in the profile.
+    for (let leftMs = ms; leftMs > 0; leftMs = ms - (end.ms - start.ms) * ranShare(start, end)) {
+      for (let now = end.ms, until = now + leftMs; now < until;) {
+        await loop(arm.run, block.calls);
+        calls += block.calls;
+        if (performance.now() - now < BLOCK_MS) block.calls *= 2;
+        now = performance.now();
+      }
+      end = moment();
     }
-    return (1e6 * spentMs) / calls;
+    return (1e6 * (end.ms - start.ms) * ranShare(start, end)) / calls;
   };
   // Only code that V8 optimises while it samples tells which of its inlined functions ran.
   post(session, "Profiler.start");

@@ -16,6 +16,8 @@ type OfRow = Pick<Measured, "row">;
 export const COUNT_LIMITS =
   "Counts are no times. They do not see the inside of built-in functions, native add-ons, caches, garbage collection or the optimiser.";
 
+const UNSTEADY = "not repeatable, because two counts of one commit differ";
+
 /** Rows whose functions the terminal and a comment name, and functions of each. The page has all. */
 const ROWS_MAX = 5;
 const FUNCTIONS_MAX = 3;
@@ -127,9 +129,11 @@ export function workRemarks(all: readonly Measured[]): readonly string[] {
   const remarks = ownRows(all).flatMap((measured) =>
     [...benchRemarks(measured), ...countRemarks(measured)].map((remark) => ({ measured, remark })),
   );
-  return [...Map.groupBy(remarks, ({ remark }) => remark)].map(
-    ([remark, rows]) => `${namesText(rows.map(({ measured }) => measured.name))}: ${remark}`,
-  );
+  return [...Map.groupBy(remarks, ({ remark }) => remark)].map(([remark, rows]) => {
+    const names = rows.map(({ measured }) => measured.name);
+    if (names.length === 1) return `${names[0]}: ${remark}`;
+    return `${names.length} rows: ${remark}${remark === UNSTEADY ? `: ${namesText(names)}` : ""}`;
+  });
 }
 
 function benchRemarks({ row: { bench } }: Measured): string[] {
@@ -144,12 +148,12 @@ function benchRemarks({ row: { bench } }: Measured): string[] {
 
 function countRemarks({ row: { work, kind, verdict } }: Measured): string[] {
   if (work === undefined || isSameWork(work)) return [];
-  if (!work.isRepeatable) return ["not repeatable: two counts of one commit differ"];
+  if (!work.isRepeatable) return [UNSTEADY];
   if (work.uncounted !== null) return [`not all is counted: it ${work.uncounted}`];
   if (kind !== "count" || verdict.state !== "equivalent") return [];
   const idle = work.functions.filter(({ hasIdleCode }) => hasIdleCode).map(placeText);
   if (idle.length > 0) {
-    return [`new code in ${namesText(idle)} did not run in ${plural(work.calls, "call")}`];
+    return [`new code in ${namesText(idle)} did not run in the counted calls`];
   }
   const edited = work.functions.filter(({ isEdited }) => isEdited).map(placeText);
   if (edited.length > 0) return [`${namesText(edited)} was edited; only time can judge all of it`];
