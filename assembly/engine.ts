@@ -10,7 +10,7 @@ export { clearLinks } from "./runtime/overlay";
 export * from "./runtime/programs";
 export { acquit, convict, countBeliever, forgetBelievers, measureBeliefs, subjectOf } from "./runtime/subjects";
 export { firstActor, nextActor, sortPhases } from "./runtime/timers";
-export { openStretch } from "./runtime/wheel";
+export { openStretch, skipToMessages } from "./runtime/wheel";
 /** Overlays that change during a trial. */
 export * from "./views/cyclon";
 export * from "./views/framework";

@@ -23,6 +23,7 @@ export interface InlineOptions {
   readonly clock?: TrialSettings["clock"];
   readonly coverage?: number;
   readonly maxRounds?: number;
+  readonly minRounds?: number;
   readonly observe?: boolean;
   readonly digestEachRound?: boolean;
   /** true: run on when all are informed, until nothing is sent any more. */
@@ -58,6 +59,7 @@ export function settingsOf(options: InlineOptions, workers = 1): TrialSettings {
     stop: {
       coverage: options.untilQuiet === true ? Infinity : (options.coverage ?? 1),
       maxRounds: options.maxRounds ?? 1000,
+      ...(options.minRounds === undefined ? {} : { minRounds: options.minRounds }),
     },
     workers,
     observe: options.observe ?? false,

@@ -70,7 +70,9 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
   it("has the stored digest and measures", async () => {
     const scenario = await smallScenario(protocol, { ...ROUGH, clock: { kind } });
     // Both backends leave the same; test/differential.test.ts sees to it.
-    const player = await executorOf(scenario, "ts");
+    // After the partition all missed decisions are sent at once; a run would then take more room, too.
+    const roomy = { ...scenario, room: 4 };
+    const player = await executorOf(roomy, "ts");
     const result = player.play(1);
     const { digest, rounds, stopped, metrics } = trialRecord(scenario, result);
     const loads = loadsOf(player, rounds);

@@ -91,7 +91,7 @@ export function randomSettings(protocol: Protocol, index: number): Partial<Scena
   });
   return {
     protocol: protocol.id,
-    parameters: Object.fromEntries(parameters),
+    parameters: withOrderedTimeouts(Object.fromEntries(parameters), protocol),
     environment,
     network: networkFor(protocol, network),
     clock: { ...clock, kind },
@@ -100,6 +100,17 @@ export function randomSettings(protocol: Protocol, index: number): Partial<Scena
     // A minute has many ticks.
     stop: { maxRounds: usualPeriodMs(protocol) >= 60_000 ? 8 : 30 },
   };
+}
+
+/** Raft's longest timeout is at least its shortest. */
+function withOrderedTimeouts(
+  given: Record<string, number>,
+  { parameters }: Protocol,
+): Record<string, number> {
+  const [least, most] = ["electionTimeoutMin", "electionTimeoutMax"].map(
+    (name) => given[name] ?? parameters[name]?.default,
+  );
+  return least === undefined || least <= most! ? given : { ...given, electionTimeoutMax: least };
 }
 
 type Network = NonNullable<ScenarioSettings["network"]>;

@@ -10,6 +10,8 @@ import { mixed } from "./short-draws";
 /** Purposes of draws: partners of gossip and exchanges, and the phases of what is rarer than a period. */
 export const PARTNERS: u32 = 0xea000000;
 const PHASES: u32 = 0xec000000;
+/** What tells the phases of hasTurn from others. */
+const TURN_PHASE: u32 = 255;
 /** Slot of the partner of an exchange. */
 export const EXCHANGE: u32 = 200;
 /** Draws for one peer that will do. */
@@ -57,10 +59,9 @@ export function phaseWord(c: u32, what: u32, node: u32): u32 {
   return mixed(getU32(c, FIRST_KEY) ^ PHASES, getU32(c, SECOND_KEY), node, what) >>> 0;
 }
 
-/** true in one of `ratio` periods (rounded down). Nodes take turns in the order of their numbers. */
+/** true in one of `ratio` periods (rounded down), at a phase that is drawn for the node. */
 export function hasTurn(c: u32, node: u32, ratio: f64): bool {
-  const every: u32 = ratio < 1.0 ? 1 : toU32(ratio);
-  return (div32(getU32(c, TICK), getU32(c, PERIOD)) + node) % every == 0;
+  return isDue(c, node, ratio < 1.0 ? 1 : toU32(ratio), TURN_PHASE);
 }
 /** Ticks of a millisecond, where a period is `periodMs` long. */
 export function ticksPerMs(c: u32, periodMs: f64): f64 {

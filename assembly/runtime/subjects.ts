@@ -3,11 +3,11 @@
  * node has a cell for each subject. This file chooses the subjects, knows their true state, and counts the beliefs of
  * the nodes. The model stores the cells. Field order: src/protocols/shared/detector.ts.
  */
-import { addF64, div32, getU32, mul32, setU32, toF64 } from "../memory";
+import { addF64, div32, getF64, getU32, mul32, setU32, toF64 } from "../memory";
 import { field } from "./access";
 import {
   CELLS_AT, END, FIRST, LEAVING_NOW, MORTAL, NODES, OUTAGES_NOW, OUTAGE_HITS_AT, PAUSING_OUTAGES, SHARD,
-  SPREAD_SUBJECTS, SUBJECT_STRIDE, TRACKED_AT,
+  SPREAD_SUBJECTS, SUBJECT_STRIDE, TRACKED_AT, TRACKED_WEIGHTS_AT,
 } from "./context";
 import { nextUp } from "./lives";
 import { DetectorCell, DetectorField } from "./names";
@@ -46,8 +46,8 @@ export function subjectOf(c: u32, subjects: u32, node: u32): u32 {
   const s = div32(node, stride);
   return mul32(s, stride) == node && s < subjects ? s : subjects;
 }
-/** Place of a node in the table; `subjects` when it is not there. */
-function placeIn(table: u32, subjects: u32, node: u32): u32 {
+/** Place of a node in an ascending table of `subjects` nodes; `subjects` when it is not there. */
+export function placeIn(table: u32, subjects: u32, node: u32): u32 {
   let first: u32 = 0;
   let end = subjects;
   while (first < end) {
@@ -93,13 +93,13 @@ export function isSlow(c: u32, node: u32): u32 {
 export function convict(c: u32, subjects: u32, observer: u32, s: u32): void {
   addTo(c, subjects, s, 1);
   if (isGone(c, subjectNode(c, subjects, s)) == 1) return;
-  addTo(c, subjects, subjects + FALSE_ALARMS, 1);
-  if (isSlow(c, observer) == 1) addTo(c, subjects, subjects + FALSE_ALARMS_OF_SLOW, 1);
+  tally(c, subjects, s, FALSE_ALARMS);
+  if (isSlow(c, observer) == 1) tally(c, subjects, s, FALSE_ALARMS_OF_SLOW);
 }
 /** A node that believed a subject down believes so no more. */
 export function acquit(c: u32, subjects: u32, s: u32): void {
   addTo(c, subjects, s, 0xffffffff);
-  addTo(c, subjects, subjects + RETRACTIONS, 1);
+  tally(c, subjects, s, RETRACTIONS);
 }
 /** For models that keep their verdicts by node: sets all beliefs to zero before they are counted again. */
 export function forgetBelievers(c: u32, subjects: u32): void {
@@ -113,6 +113,20 @@ export function believersOf(c: u32, subjects: u32, s: u32): u32 {
 /** Counts one who believes a subject down, but no alarm. */
 export function countBeliever(c: u32, subjects: u32, s: u32): void {
   addTo(c, subjects, s, 1);
+}
+/** Counts a verdict about subject `s`. A subject that stands for fewer nodes than others counts less. */
+function tally(c: u32, subjects: u32, s: u32, which: u32): void {
+  const weights = getU32(c, TRACKED_WEIGHTS_AT);
+  if (weights == 0) addTo(c, subjects, subjects + which, 1);
+  else addF64(weights, weightedTallies(c, subjects) + which, getF64(weights, s));
+}
+function tallied(c: u32, subjects: u32, which: u32): f64 {
+  const weights = getU32(c, TRACKED_WEIGHTS_AT);
+  if (weights == 0) return toF64(getU32(shardRow(c, subjects), subjects + which));
+  return getF64(weights, weightedTallies(c, subjects) + which);
+}
+function weightedTallies(c: u32, subjects: u32): u32 {
+  return subjects + mul32(getU32(c, SHARD), TALLIES);
 }
 function addTo(c: u32, subjects: u32, entry: u32, amount: u32): void {
   const row = shardRow(c, subjects);
@@ -137,9 +151,7 @@ export function measureBeliefs(c: u32, subjects: u32): void {
   const cells = getU32(c, CELLS_AT);
   addF64(cells, OBSERVERS, toF64(countUp(c)));
   const row = shardRow(c, subjects);
-  for (let tally: u32 = 0; tally < TALLIES; tally++) {
-    addF64(cells, TALLY_CELLS + tally, toF64(getU32(row, subjects + tally)));
-  }
+  for (let which: u32 = 0; which < TALLIES; which++) addF64(cells, TALLY_CELLS + which, tallied(c, subjects, which));
   for (let s: u32 = 0; s < subjects; s++) {
     const believers = toF64(getU32(row, s));
     addF64(cells, BELIEVERS + s, believers);

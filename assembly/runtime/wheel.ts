@@ -103,6 +103,24 @@ export function openStretch(c: u32, last: u32): void {
   dealOut(c, next);
 }
 
+/**
+ * The first tick from `from` on for which messages wait; `limit` when none does before. For a trial of one shard, in
+ * which no other worker sends. The clock then stands in the block of this tick.
+ */
+export function skipToMessages(c: u32, from: u32, limit: u32): u32 {
+  const lists = getU32(c, LISTS_AT);
+  const mask = getU32(c, NEAR_MASK);
+  let tick = from;
+  while (true) {
+    const blockEnd = ((tick >>> BLOCK_SHIFT) + 1) << BLOCK_SHIFT;
+    setU32(c, TICK, tick);
+    openStretch(c, tick);
+    const end = blockEnd < limit ? blockEnd : limit;
+    while (tick < end && getU32(lists, (tick & mask) << 2) == 0) tick++;
+    if (tick < blockEnd) return tick;
+  }
+}
+
 /** Puts the messages of a block into the lists of their ticks. */
 function dealOut(c: u32, block: u32): void {
   const list = farList(c, block);

@@ -2,6 +2,7 @@
 import type { ElementType, FieldSpec } from "../shared/memory/layout.js";
 import type { ParameterSpec, Protocol, ProtocolSettings } from "./protocol.js";
 import { contactTraffic, rumorBytes, rumorFields } from "./shared/rumor.js";
+import { keysText } from "./system.js";
 
 /** A parameter: by default a whole number without a unit. */
 export type DeclaredParameter = Pick<ParameterSpec, "description" | "default" | "min" | "max"> &
@@ -52,11 +53,21 @@ export function completeProtocol(declared: ProtocolDeclaration, id: string): Pro
     parameters: Object.fromEntries(
       Object.entries(parameters).map(([name, spec]) => [
         name,
-        { integer: true, unit: "", ...spec },
+        { integer: true, unit: "", ...spec, description: described(name, spec, declared) },
       ]),
     ),
     fields: typeof fields === "function" ? fields : (settings) => nodeFields(fields, settings),
   };
+}
+
+/** The description of a parameter, with the keys that real systems have for it and the values that they accept. */
+function described(
+  name: string,
+  { description }: DeclaredParameter,
+  { systems = [] }: ProtocolDeclaration,
+): string {
+  const keys = keysText(systems, name);
+  return keys === "" ? description : `${description} [${keys}]`;
 }
 
 /** The state of the rumor, and what the declaration names. */

@@ -9,6 +9,9 @@ import type { Scenario } from "../../simulator/scenario/scenario.js";
 /** Trials that are played for the forecast, spread over the sizes. */
 const SAMPLES = 5;
 const BUDGET_MS = 20_000;
+/** A trial of known length is played in part, until a part takes this long. Each part has so many times the rounds. */
+const PART_MS = 1000;
+const GROWTH = 3;
 
 interface Sized {
   readonly scenario: Scenario;
@@ -31,14 +34,15 @@ export async function forecast(
   ];
   const wanted = chosen(sized);
   const samples = await timed(wanted);
-  const played = samples.reduce((sum, { ms }) => sum + ms, 0);
+  const played = samples.reduce((sum, { playedMs }) => sum + playedMs, 0);
   const total = sized.reduce((sum, each) => sum + each.scenario.trials * timeOf(each, samples), 0);
   const isWhole = samples.length === wanted.length;
   lines.push(
     samples.length === 0
       ? `time: a trial takes more than ${formatDuration(BUDGET_MS)}`
       : `time: ${isWhole ? "about" : "more than"} ${formatDuration(total / lanes)} on this machine, ` +
-          `from ${plural(samples.length, "trial")} that took ${formatDuration(played)}`,
+          `from ${samples.some(({ ms, playedMs }) => playedMs < ms) ? "the first rounds of " : ""}` +
+          `${plural(samples.length, "trial")} that took ${formatDuration(played)}`,
   );
   return lines.join("\n");
 }
@@ -59,35 +63,64 @@ function chosen(sized: readonly Sized[]): readonly Sized[] {
 
 interface Sample {
   readonly bytes: number;
+  /** Time of a whole trial, and of the part that was played. */
   readonly ms: number;
+  readonly playedMs: number;
 }
 
-/** Two trials of each, the smallest first, until the time is over. The first one also starts the threads. */
+/** The smallest first, until the time is over. */
 async function timed(sized: readonly Sized[]): Promise<readonly Sample[]> {
   const signal = AbortSignal.timeout(BUDGET_MS);
   const samples: Sample[] = [];
   for (const { scenario, bytes } of sized) {
-    let trial = 0;
-    let startedAt = performance.now();
-    let ms: number | undefined;
-    try {
-      await playSideBySide(scenario.workers, {
-        // One after the other.
-        nodesMax: Infinity,
-        next: () => (trial < 2 ? { scenario, trial: trial++ } : undefined),
-        keep: () => {
-          ms = performance.now() - startedAt;
-          startedAt = performance.now();
-        },
-        signal,
+    const last = (await timedParts(scenario, signal)).at(-1);
+    if (last !== undefined) {
+      samples.push({
+        bytes,
+        ms: (last.ms * scenario.stop.maxRounds) / last.rounds,
+        playedMs: last.ms,
       });
-    } catch (error) {
-      if (!signal.aborted) throw error;
     }
-    if (ms !== undefined) samples.push({ bytes, ms });
     if (signal.aborted) break;
   }
   return samples;
+}
+
+interface Part {
+  readonly rounds: number;
+  readonly ms: number;
+}
+
+/** At least two trials, because the first one also starts the threads. Only trials of known length are cut. */
+async function timedParts(scenario: Scenario, signal: AbortSignal): Promise<Part[]> {
+  const { stop, protocol, workers } = scenario;
+  const parts: Part[] = [];
+  let startedAt = performance.now();
+  const next = (): { scenario: Scenario; trial: number } | undefined => {
+    const last = parts.at(-1);
+    const isEnough = last !== undefined && (last.rounds === stop.maxRounds || last.ms > PART_MS);
+    if (isEnough && parts.length > 1) return undefined;
+    const wanted = protocol.endless === true ? GROWTH ** parts.length : Infinity;
+    const maxRounds = Math.min(stop.maxRounds, wanted);
+    const part =
+      maxRounds < stop.maxRounds ? { ...scenario, stop: { ...stop, maxRounds } } : scenario;
+    return { scenario: part, trial: parts.length };
+  };
+  try {
+    await playSideBySide(workers, {
+      // One after the other.
+      nodesMax: Infinity,
+      next,
+      keep: (played) => {
+        parts.push({ rounds: played.scenario.stop.maxRounds, ms: performance.now() - startedAt });
+        startedAt = performance.now();
+      },
+      signal,
+    });
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+  return parts;
 }
 
 /** Between two samples by memory, which grows with the nodes; beyond the last in proportion. */

@@ -13,7 +13,7 @@ import { storyOf } from "../../report/documents/microscope/words.js";
 import { runUntried } from "../../simulator/run/endless.js";
 import { openSuite } from "../../simulator/run/suite.js";
 import { TrialPlayer } from "../../simulator/run/trials.js";
-import { resolveScenario } from "../../simulator/scenario/resolve.js";
+import { resolveScenario, type SettingsLayer } from "../../simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../simulator/scenario/schema.js";
 import { WorkerPool } from "../../simulator/workers/pool.js";
 import { EXIT } from "../terminal/exit.js";
@@ -37,9 +37,8 @@ export async function runMicroscope(
   if (sweepOf(suite, flagged) !== undefined) {
     throw new InputError("--microscope shows one trial: give each setting one value");
   }
-  const resolved = suite.scenarios.map((layer) => resolveScenario([layer, flagged]));
   const scenarios: Scenario[] = [];
-  for (const scenario of resolved) scenarios.push(await scenario.build());
+  for (const layer of suite.scenarios) scenarios.push(await shortScenario([layer, flagged]));
   for (const { nodes } of scenarios) checkRecordable(nodes);
   checkFolderWritable("--out", flags.out);
   const broken: string[] = [];
@@ -127,4 +126,13 @@ function storeRecording(recording: Recording, stem: string, { now }: Context): S
   writeWhole(file, recordingLines(recording));
   const html = (): string => renderMicroscope(recording, now().toISOString());
   return { recording, file, page: { file: `${stem}-microscope.html`, html } };
+}
+
+/** A calm detector runs for up to an hour, to find false alarms. A page of messages shows only what it needs. */
+async function shortScenario(layers: readonly SettingsLayer[]): Promise<Scenario> {
+  const scenario = await resolveScenario(layers).build();
+  const { protocol, stop } = scenario;
+  const isGiven = layers.some(({ settings }) => settings.stop?.maxRounds !== undefined);
+  if (isGiven || protocol.timing?.calmNodeRounds === undefined) return scenario;
+  return { ...scenario, stop: { ...stop, maxRounds: stop.neededRounds ?? stop.maxRounds } };
 }

@@ -192,7 +192,7 @@ function assignment(
   text: string,
   earlier: Readonly<Record<string, OrList<number | string>>> = {},
 ): Record<string, OrList<number | string>> {
-  const [, name, value] = /^([A-Za-z]\w*)=(.+)$/.exec(text) ?? [];
+  const [, name, value] = /^(-{0,2}[A-Za-z][\w.-]*)=(.+)$/.exec(text) ?? [];
   if (name === undefined || value === undefined) {
     throw new InputError(`--set must be NAME=VALUE, such as fanout=4, got ${shown(text)}`);
   }

@@ -42,10 +42,11 @@ const TRIALS_MIN = 30;
 export async function runTune(name: string, flags: TuneFlags, context: Context): Promise<Result> {
   const suite = await openSuite(name);
   const layer = flagLayer(flags);
-  const sweep = sweepOf(suite, layer) ?? tunableSweep(suite, layer);
-  if (sweep === undefined) {
+  const ranged = sweepOf(suite, layer) ?? tunableSweep(suite, layer);
+  if (ranged === undefined) {
     throw new InputError("tune needs settings with a range, such as --set fanout=1..8, got none");
   }
+  const sweep = accepted(ranged, context);
   const trialsMin =
     layer.settings.trials ?? Math.max(TRIALS_MIN, sweep.variants[0]!.scenario.trials);
   context.note(rangesText(sweep, `; the choice has at least ${plural(trialsMin, "trial")}`));
@@ -110,6 +111,20 @@ function withText(
   return Object.fromEntries(
     Object.entries(texts).map(([id, own]) => [id, { ...own, [name]: text }]),
   );
+}
+
+/** Only values with which the real system starts are worth a search. */
+function accepted({ ranges, variants }: Sweep, context: Context): Sweep {
+  const kept = variants.filter(({ scenario }) => scenario.refusal === undefined);
+  const refusal = variants.find((variant) => !kept.includes(variant))?.scenario.refusal;
+  if (refusal === undefined) return { ranges, variants };
+  if (kept.length === 0) throw new InputError(`tune has nothing to search: ${refusal}`);
+  context.note(`${plural(variants.length - kept.length, "combination")} left out: ${refusal}`);
+  const left = ranges.map(({ field, values }, index) => ({
+    field,
+    values: values.filter((value) => kept.some((variant) => variant.values[index] === value)),
+  }));
+  return { ranges: left, variants: kept };
 }
 
 /** @param undecided settings that may still be better than the choice */

@@ -8,11 +8,18 @@ import { whole } from "../shared/parameters.js";
 import { listed } from "../shared/knows.js";
 import { lastOf, measure, numbered, sums } from "../shared/measure.js";
 import { sharedField } from "../shared/fields.js";
+import { systems } from "./systems.js";
 
 /** An alert is a bit of a word. */
 const ALERTS_MAX = 32;
 /** The log, what is decided, start and last act; then the digits of the transmits left. */
 const ROW_WORDS = 4;
+/** Turns that a trial waits for after an event: so many peers of the lowest positions may be gone. */
+const TURNS_MAX = 32;
+/** Time for an entry of the log to reach all peers. */
+const SPREAD_MS = 5000;
+/** The largest retransmitMult. */
+const HALF_MAX = 20;
 
 /** As memberlist counts: multiplier times the decimal digits of n + 1. */
 function transmits(nodes: number, { retransmitMult }: Parameters<Name>): number {
@@ -37,7 +44,11 @@ const parameters = {
     [200, 10, 60_000],
     "ms",
   ),
-  retransmitMult: whole("times the digits of n: packets that carry an entry", [3, 1, 20], "times"),
+  retransmitMult: whole(
+    "times the digits of n: packets that carry an entry; half of all peers, at least 3",
+    [3, 1, HALF_MAX],
+    "times",
+  ),
   pushPullInterval: whole(
     "time between exchanges of the whole log",
     [60_000, 200, 3_600_000],
@@ -131,9 +142,29 @@ export const alertmanagerHa = defineProtocol({
   parameters,
   clocks: ["event"],
   endless: true,
-  // Two alerts, each with the turns of its peers.
-  length: ({ alertInterval, groupWait, gossipInterval }) =>
-    (2 * alertInterval + groupWait) / gossipInterval,
+  // Every alert, its first notification, and the turns of two more peers.
+  length: ({ alerts, alertInterval, groupWait, peerTimeout, gossipInterval, settle }) =>
+    ((alerts - 1) * alertInterval + groupWait + 2 * peerTimeout + SPREAD_MS) / gossipInterval +
+    settle,
+  usualNodes: 3,
+  // cluster.go, Create: half of the peers, and at least 3.
+  defaultsAt: (nodes) => {
+    const half = Math.min(HALF_MAX, Math.max(3, Math.floor(nodes / 2)));
+    return { fanout: half, retransmitMult: half };
+  },
+  timing: {
+    // The next alert, and the turn of the last peer.
+    settles: ({ nodes, parameters: given, periodMs }) => {
+      const turnsMs = Math.min(nodes - 1, TURNS_MAX) * given.peerTimeout;
+      return (given.alertInterval + given.groupWait + turnsMs) / periodMs + given.settle;
+    },
+    work: {
+      count: "alerts",
+      lasts: ({ parameters: given, periodMs }) =>
+        ((given.alerts - 1) * given.alertInterval) / periodMs,
+    },
+  },
+  systems,
   rests: () => true,
   periodMs: ({ gossipInterval }) => gossipInterval,
   fields: ({ nodes, parameters: given, shards }) => [

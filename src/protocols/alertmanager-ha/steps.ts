@@ -6,8 +6,8 @@
 import {
   ARRIVED, CONTROL, COPY, END, FIRST, LOST, NODES, PERIOD, REDUNDANT, REQUESTED, REQUESTS_ARRIVED, SENT, TICK, addCell,
   addF64, choosePeers, chosenEdge, chosenPeer, countArrived, countBytes, countSent, delayOf, field, getF64, getU32,
-  hasTurn, isMessageLost, lowestBit, messageFrom, messageKind, messagePayload, mul32, nextUp, parameter, popcount,
-  raiseCell, replyDelay, retransmitLimit, sendSized, setU32, setting, shardTallies, ticksPerMs, toF64, toU32,
+  hasTurn, isAwake, isMessageLost, lowestBit, messageFrom, messageKind, messagePayload, mul32, nextUp, parameter,
+  popcount, raiseCell, replyDelay, retransmitLimit, sendSized, setU32, setting, shardTallies, ticksPerMs, toF64, toU32,
 } from "../../../assembly/steps";
 import { countDown, countdownWords, countingDown, setCountdown } from "../shared/steps/countdown";
 import { Cell, Field, Parameter } from "./names";
@@ -41,11 +41,24 @@ export function measure(c: u32): void {
     if ((all & ~getU32(rowOf(c, node), LOGGED)) == 0) addCell(c, Cell.complete, 1.0);
   }
   raiseCell(c, Cell.fired, toF64(fired));
-  raiseCell(c, Cell.ready, toF64(firedBy(c, groupWait(c))));
+  if (getU32(c, FIRST) == 0) raiseCell(c, Cell.ready, toF64(dueAlerts(c)));
   const ownTallies = tallies(c);
   for (let alert: u32 = 0; alert < ALERTS_MAX; alert++) {
     addCell(c, Cell.notifications0 + alert, getF64(ownTallies, alert));
   }
+}
+
+/** Alerts for which the first peer that runs has had its turn; all that are ready when none runs. */
+function dueAlerts(c: u32): u32 {
+  const end = getU32(c, END);
+  let node: u32 = 0;
+  while (node < end && isAwake(c, node) == 0) node++;
+  if (node == end) return firedBy(c, groupWait(c));
+  const row = rowOf(c, node);
+  // It decides once in a period.
+  const wait = turnOf(c, node) + toF64(getU32(c, PERIOD));
+  if (getU32(row, SINCE) == 0 || settledAt(c, row) + wait > toF64(getU32(c, TICK))) return 0;
+  return firedBy(c, groupWait(c) + wait);
 }
 
 export function onMessage(c: u32, node: u32, m: u32): void {
@@ -98,8 +111,8 @@ function decide(c: u32, row: u32, node: u32): void {
   const perMs = ticksPerMs(c, parameter(c, Parameter.gossipInterval));
   const tick = toF64(getU32(c, TICK));
   // notify.go, New: a peer waits until the cluster has settled, and only then for its turn.
-  const settled = toF64(getU32(row, SINCE) - 1) + toF64(mul32(setting(c, Parameter.settle), getU32(c, PERIOD)));
-  const turn = toF64(node) * parameter(c, Parameter.peerTimeout) * perMs;
+  const settled = settledAt(c, row);
+  const turn = turnOf(c, node);
   for (let alert: u32 = 0; alert < ready; alert++) {
     const bit: u32 = 1 << alert;
     if ((getU32(row, DECIDED) & bit) != 0) continue;
@@ -110,6 +123,14 @@ function decide(c: u32, row: u32, node: u32): void {
     addF64(tallies(c), alert, 1.0);
     learn(c, row, bit);
   }
+}
+
+function settledAt(c: u32, row: u32): f64 {
+  return toF64(getU32(row, SINCE) - 1) + toF64(mul32(setting(c, Parameter.settle), getU32(c, PERIOD)));
+}
+/** Ticks that a peer waits for those of lower positions. */
+function turnOf(c: u32, node: u32): f64 {
+  return toF64(node) * parameter(c, Parameter.peerTimeout) * ticksPerMs(c, parameter(c, Parameter.gossipInterval));
 }
 
 /** Puts entries in the log, to be passed on. @returns those that were not there */

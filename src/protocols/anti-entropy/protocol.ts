@@ -144,6 +144,7 @@ export const antiEntropy = defineProtocol({
   source: "Demers et al. 1987, Epidemic Algorithms for Replicated Database Maintenance, 1.3",
   parameters,
   rests: ({ every, updatesPerRound }) => every > 1 || updatesPerRound > 0,
+  timing: { work: { count: "streamRounds", lasts: (run) => run.parameters.streamRounds } },
   roundTicks: 3,
   payloadWords: (given) => rowBits(given) / 32,
   fields,

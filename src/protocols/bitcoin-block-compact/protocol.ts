@@ -5,6 +5,7 @@ import type { Measures, ProtocolSettings, TrafficBounds } from "../protocol.js";
 import { deliveryTimes, itemCells, itemMeasures, lastValues } from "../shared/items.js";
 import { onOff, real, whole } from "../shared/parameters.js";
 import { shardField } from "../shared/fields.js";
+import { evenWork } from "../shared/work.js";
 
 /** BIP 324: length 3, header 1, type 1, tag 16. */
 const FRAME_BYTES = 21;
@@ -84,6 +85,7 @@ export const bitcoinBlockCompact = defineProtocol({
   parameters,
   clocks: ["event"],
   dies: true,
+  timing: evenWork("blocks", "interval"),
   choosesPeers: false,
   needsLinks: true,
   redials: true,

@@ -6,8 +6,8 @@
 import {
   CELLS_AT, CHURN, END, FIRST, MORTAL, NONE, PERIOD, REQUESTS_ARRIVED, TICK, TICKS_PER_MS, TIMER, WAIT_MAX, addCell,
   countArrived, div32, firstActor, getF64, getU32, isOwnMessage, isUp, later, lifeAt, messageFrom, messageKind,
-  messagePayload, messageTo, mul32, nextActor, nextMessage, nextUp, openInbox, setF64, setU32, startTimers, timerFires,
-  toF64,
+  messagePayload, messageTo, mul32, nextActor, nextMessage, nextTurn, nextUp, openInbox, setF64, setU32, startTimers,
+  timerFires, toF64,
 } from "../../../assembly/steps";
 import { isAway } from "../shared/steps/presence";
 import { Cell, Kind } from "./names";
@@ -49,6 +49,9 @@ export function receive(c: u32): void {
 export function act(c: u32): void {
   if (getU32(c, TICK) == 0) startTimers(c);
   for (let node = firstActor(c); node != NONE; node = nextActor(c, node)) turn(c, node, rowOf(c, node));
+}
+export function nextWork(c: u32): u32 {
+  return nextTurn(c, 0);
 }
 function turn(c: u32, node: u32, row: u32): void {
   if ((getU32(row, STATE) & HERE) != 0) takeTurn(c, node, row);

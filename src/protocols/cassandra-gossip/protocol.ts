@@ -1,13 +1,21 @@
 /** Cassandra's gossip and failure detection; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import type { MeasureSettings, Measures, ProtocolSettings, TrafficBounds } from "../protocol.js";
-import { arrivalFields, arrivalMeasures, sum, threshold, windowSize } from "../shared/arrivals.js";
-import { detectorLength, subjects } from "../shared/detector.js";
+import {
+  arrivalFields,
+  arrivalMeasures,
+  SPREAD_PERIODS,
+  sum,
+  threshold,
+  windowSize,
+} from "../shared/arrivals.js";
+import { CALM_NODE_ROUNDS, detectorLength, subjects } from "../shared/detector.js";
 import { whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 import { field } from "../shared/fields.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
+import { systems } from "./systems.js";
 
 /** Header, cluster name and partitioner of a SYN; of the others not much less. */
 const MESSAGE_BYTES = 60;
@@ -126,7 +134,7 @@ export const cassandraGossip = defineProtocol({
       ...whole("seed nodes, spread over the ids", [3, 1, 64], "nodes"),
       distinctPeers: true,
     },
-    threshold,
+    threshold: { ...threshold, tunable: [5, 6, 8, 10, 12, 16] },
     start: {
       ...whole("nodes known at the start: all nodes, or only the seeds", [0, 0, 1], ""),
       choices: ["joined", "cold"],
@@ -152,6 +160,15 @@ export const cassandraGossip = defineProtocol({
   rests: () => true,
   endless: true,
   length: detectorLength,
+  timing: {
+    // No interval counts for more than two periods.
+    settles: ({ parameters: given }) =>
+      SPREAD_PERIODS + Math.max(2 * Math.LN10 * given.threshold, given.clientTimeout),
+    calmNodeRounds: CALM_NODE_ROUNDS / 2,
+  },
+  // Gossiper.intervalInMillis is a constant.
+  periodMs: () => 1000,
+  systems,
   payloadWords: (parameters) => parameters.subjects,
   fields: (settings) => [
     ...arrivalFields(settings),

@@ -63,7 +63,7 @@ describe("phi", () => {
     const { measures } = await play({ ...settings, environment });
     expect(measures.falseBeliefs![69]).toBe(16 * 150);
     expect(last(measures.falseBeliefs)).toBe(0);
-    expect(last(measures.retractions)).toBe(16 * 150);
+    expect(last(measures.retractions)).toBeCloseTo(16 * 150, 6);
   });
 
   it("forgets the intervals of a writer that restarts without state", async () => {
@@ -106,7 +106,8 @@ describe("heartbeats on a clock", () => {
   it("convict nodes that stop for 6 s", async () => {
     const stop = { from: "300 s", until: "306 s", first: 0, effect: "paused" } as const;
     const { falseAlarms, falseBeliefs } = await watch({ outages: [stop] }, 320);
-    expect(last(falseAlarms)).toBeGreaterThan(10);
+    // The node stands for itself alone, so its weight is 16 writers in 100 nodes.
+    expect(last(falseAlarms) / (16 / 100)).toBeGreaterThan(10);
     expect(last(falseBeliefs)).toBe(0);
   });
 });

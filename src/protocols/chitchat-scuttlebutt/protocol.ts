@@ -1,13 +1,20 @@
 /** Scuttlebutt reconciliation; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec, ProtocolSettings, TrafficBounds } from "../protocol.js";
-import { arrivalFields, arrivalMeasures, threshold, windowSize } from "../shared/arrivals.js";
+import {
+  arrivalFields,
+  arrivalMeasures,
+  SPREAD_PERIODS,
+  threshold,
+  windowSize,
+} from "../shared/arrivals.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 import { shardField, stateField } from "../shared/fields.js";
+import { systems } from "./systems.js";
 
 const WRITERS_MAX = 32;
 /** At most 64 seeds and 32 writers are called by chance: so many is beyond it. */
@@ -25,6 +32,7 @@ const parameters = {
       "nodes",
     ),
     distinctPeers: true,
+    countsSelf: true,
   },
   fanout: { ...fanout, description: "peers a node sends its digest to in a round", default: 3 },
   writesPerRound: real("keys that a writer sets in a round", [4, 0.001, 60], "keys"),
@@ -156,6 +164,16 @@ export const chitchatScuttlebutt = defineProtocol({
   parameters,
   roundTicks: 3,
   rests: () => true,
+  timing: {
+    settles: ({ parameters: given }) =>
+      SPREAD_PERIODS + given.threshold * Math.max(2, given.initialInterval),
+    waits: true,
+  },
+  tracks: "writers",
+  // Quickwit's interval. All times of the model count periods.
+  periodMs: () => 1000,
+  timesInMs: true,
+  systems,
   payloadWords: ({ writers }) => Math.ceil(writers / 2) + 2 * writers,
   outsideDomain: ({ nodes, parameters: { digestBytes } }) =>
     nodes * digestBytes > UDP_BYTES_MAX

@@ -10,11 +10,11 @@
 import { gapsBelow, widestGap, writeDigest, writeGaps } from "../../../assembly/kernels/version-gaps";
 import { laterBits, writeVersions } from "../../../assembly/kernels/versions";
 import {
-  ARRIVED, CONTROL, COPY, EDGES_AT, END, FIRST, KIND_WITHOUT_ROW, LOST, MORTAL, NODES, OWN_CELLS, REDUNDANT, REQUESTED,
-  REQUESTS_ARRIVED, REQUESTS_LOST, SEED, SENT, SHARD, TICK, addCell, addF64, choosePeers, chosenEdge, chosenPeer,
-  countArrived, countBytes, countSent, delayOf, div32, drawBelow, field, getF64, getU16, getU32, isDownNow, isMessageLost,
-  lowestBit, measureBeliefs, messageFrom, messageKind, messagePayload, mul32, nextUp, parameter, raiseCell, replyDelay,
-  sendSized, setU16, setU32, setting, shardTallies, subjectNode, subjectOf, toF64, toU32,
+  ARRIVED, CONTROL, COPY, EDGES_AT, END, FIRST, KIND_WITHOUT_ROW, LOST, MORTAL, NODES, OUTAGES_NOW, OWN_CELLS, REDUNDANT,
+  REQUESTED, REQUESTS_ARRIVED, REQUESTS_LOST, SEED, SENT, SHARD, TICK, addCell, addF64, choosePeers, chosenEdge,
+  chosenPeer, countArrived, countBytes, countSent, delayOf, div32, drawBelow, field, getF64, getU16, getU32, isDownNow,
+  isMessageLost, lowestBit, measureBeliefs, messageFrom, messageKind, messagePayload, mul32, nextUp, parameter,
+  raiseCell, replyDelay, sendSized, setU16, setU32, setting, shardTallies, subjectNode, subjectOf, toF64, toU32,
 } from "../../../assembly/steps";
 import {
   OWN_TALLIES, PERIOD_UNITS, VERSION_MASK as BEATS_MASK, beat, believeDown, believeUp, believesAnyDown, believesDown,
@@ -78,8 +78,8 @@ export function measure(c: u32): void {
   let lacking: f64 = 0;
   for (let node = nextUp(c, getU32(c, FIRST), end); node < end; node = nextUp(c, node + together, end)) {
     const nodes = end - node < together ? end - node : together;
-    // A writer that is down has written less. Entries that it will write later are not missing yet.
-    gapsBelow(gaps, rowOf(c, node), mul32(nodes, writers), written);
+    if (getU32(c, OUTAGES_NOW) == 0) gapsBelow(gaps, rowOf(c, node), mul32(nodes, writers), written);
+    else gapsOfLive(c, gaps, rowOf(c, node), written);
     lacking = lacking + toF64(getU32(gaps, 0));
     pairs += getU32(gaps, 1);
     if (getU32(gaps, 2) > most) most = getU32(gaps, 2);
@@ -93,6 +93,19 @@ export function measure(c: u32): void {
   addCell(c, Cell.behind, lacking);
   addCell(c, Cell.covered, toF64(covered));
   for (let i: u32 = 0; i < TALLY_COUNT; i++) addCell(c, Cell.entries + i, getF64(tallies(c), i));
+}
+
+/** As gapsBelow for one node, without the writers that are down: they have written less, and write no more. */
+function gapsOfLive(c: u32, gaps: u32, row: u32, written: u32): void {
+  const writers = setting(c, Parameter.writers);
+  for (let word: u32 = 0; word < 3; word++) setU32(gaps, word, 0);
+  for (let s: u32 = 0; s < writers; s++) {
+    if (getU16(row, s) >= written || isDownNow(c, subjectNode(c, writers, s)) == 1) continue;
+    const gap = written - getU16(row, s);
+    setU32(gaps, 0, getU32(gaps, 0) + gap);
+    setU32(gaps, 1, getU32(gaps, 1) + 1);
+    if (gap > getU32(gaps, 2)) setU32(gaps, 2, gap);
+  }
 }
 
 function countZombies(c: u32, writers: u32, node: u32): void {

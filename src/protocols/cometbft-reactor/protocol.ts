@@ -11,6 +11,7 @@ import { lastValues } from "../shared/items.js";
 import { LATENCY_CELLS, latencyCells, latencyFigures } from "../shared/latencies.js";
 import { choice, whole } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
+import { systems } from "./systems.js";
 
 type FieldSpec = ReturnType<Protocol["fields"]>[number];
 const NODE_WORDS = 14;
@@ -35,7 +36,7 @@ const parameters = {
   timeoutPropose: whole("wait for a proposal", [3000, 1, 600_000], "ms"),
   timeoutVotes: whole("wait for more prevotes, and for more precommits", [1000, 1, 600_000], "ms"),
   timeoutDelta: whole("how much longer these are in each further round", [500, 0, 60_000], "ms"),
-  timeoutCommit: whole("wait for late precommits before the next height", [1000, 1, 600_000], "ms"),
+  timeoutCommit: whole("wait for late precommits before the next height", [1000, 0, 600_000], "ms"),
 };
 type Name = keyof typeof parameters;
 
@@ -162,6 +163,18 @@ export const cometbftReactor = defineProtocol({
   needsLinks: true,
   choosesPeers: false,
   rests: () => true,
+  timing: {
+    // Three rounds that each wait for all their timeouts.
+    settles: ({ parameters: given, periodMs }) =>
+      (3 * (given.timeoutPropose + 2 * given.timeoutVotes + given.timeoutCommit)) / periodMs,
+    work: {
+      count: "heights",
+      // A height takes at least this long.
+      lasts: ({ parameters: given, periodMs }) =>
+        ((given.heights - 1) * (given.timeoutCommit + given.gossipSleep)) / periodMs,
+    },
+  },
+  systems,
   periodMs: () => PERIOD_MS,
   timesInMs: true,
   linkWords: (given) => LINK_WORDS + 2 * wordsOf(given),

@@ -3,7 +3,7 @@
  * on to the peers that lack them. Rules of consensus: steps/rounds.ts; the reactor: steps/peers.ts.
  */
 import {
-  END, FIRST, TICK, addCell, getF64, getU32, messageKind, messagePayload, messageTo, nextMessage, nextUp, openInbox,
+  END, FIRST, NONE, TICK, addCell, getF64, getU32, messageKind, messagePayload, messageTo, nextMessage, nextUp, openInbox,
   setting, toF64,
 } from "../../../assembly/steps";
 import { Cell, Kind, Parameter } from "./names";
@@ -38,6 +38,11 @@ export function act(c: u32): void {
     beginRound(c, node, 0);
     progress(c, node);
   }
+}
+
+/** All timers are messages. */
+export function nextWork(_c: u32): u32 {
+  return NONE;
 }
 
 export function measure(c: u32): void {

@@ -141,6 +141,12 @@ export const configSpread = defineProtocol({
   parameters,
   roundTicks: 3,
   rests: () => true,
+  timing: {
+    work: {
+      count: "changes",
+      lasts: ({ parameters: given }) => (given.changes - 1) * given.changeRounds,
+    },
+  },
   payloadWords: 2,
   fields: ({ nodes, shards }) => [
     {

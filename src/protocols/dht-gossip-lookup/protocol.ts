@@ -5,6 +5,7 @@ import { delayCells, lastValues, quantile } from "../shared/items.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { groupCount, memberCount, tableCount } from "./steps/shape.js";
 import { cellReader, measure, sums } from "../shared/measure.js";
+import { growingWork } from "../shared/work.js";
 
 const HEADER_BYTES = 28;
 const PERIOD_MS = 2000;
@@ -127,6 +128,7 @@ export const dhtGossipLookup = defineProtocol({
   length: ({ after, lookups, interval }) =>
     Math.ceil((after + lookups * interval + REST_MS) / PERIOD_MS),
   rests: () => true,
+  timing: growingWork("lookups", "interval", "after"),
   choosesPeers: false,
   findsPeers: true,
   overTcp: true,

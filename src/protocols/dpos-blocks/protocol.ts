@@ -12,6 +12,7 @@ import { shardField } from "../shared/fields.js";
 import { lastValues } from "../shared/items.js";
 import { choice, whole } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
+import { growingWork } from "../shared/work.js";
 
 type FieldSpec = ReturnType<Protocol["fields"]>[number];
 /** Blocks that a node remembers, and of these the ones whose votes it counts. */
@@ -229,6 +230,7 @@ export const dposBlocks = defineProtocol({
   choosesPeers: false,
   endless: true,
   rests: () => true,
+  timing: growingWork("slots", "slotTime"),
   length: ({ slots }) => slots,
   periodMs: ({ slotTime }) => slotTime,
   timesInMs: true,

@@ -15,6 +15,7 @@ import { choice, onOff, whole } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
 import { shardField } from "../shared/fields.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
+import { evenWork } from "../shared/work.js";
 
 const share = (description: string, byDefault: number): ParameterSpec => {
   return { description, default: byDefault, min: 0, max: 1, integer: false, unit: "" };
@@ -122,6 +123,7 @@ export const gossipsub = defineProtocol({
   parameters,
   clocks: ["event"],
   dies: true,
+  timing: evenWork("items", "interval"),
   choosesPeers: false,
   needsLinks: true,
   redials: true,

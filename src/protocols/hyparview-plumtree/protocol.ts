@@ -4,6 +4,7 @@ import type { Measures, ProtocolSettings, TrafficBounds } from "../protocol.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { ROW_WORDS, SHUFFLED_MAX } from "./steps/shape.js";
 import { cellReader, measure, sums } from "../shared/measure.js";
+import { growingWork } from "../shared/work.js";
 
 /** IPv4 and TCP. */
 const HEADER_BYTES = 40;
@@ -132,6 +133,7 @@ export const hyparviewPlumtree = defineProtocol({
   endless: true,
   length: ({ broadcasts, interval }) => Math.ceil((broadcasts * interval + REST_MS) / PERIOD_MS),
   rests: () => true,
+  timing: growingWork("broadcasts", "interval"),
   choosesPeers: false,
   findsPeers: true,
   overTcp: true,

@@ -140,8 +140,8 @@ describe("gossip", () => {
     const ms = delayMs(measures.changesHappened, measures.changesKnownByAll, 1, 20);
     expect(ms).toBeGreaterThan(((200 * Math.log(1000)) / Math.log(4)) * 0.5);
     expect(ms).toBeLessThan(200 * (Math.log(1000) / Math.log(4) + 8));
-    // 4 times the digits of 1000 is 16: six intervals of three packets, of every node that knows.
-    expect(sum(series.sent)).toBe(1000 * 6 * 3);
+    // 4 times the digits of 1000 is 16 packets, of every node that knows.
+    expect(sum(series.sent)).toBe(1000 * 16);
   });
 
   it("exchanges everything more seldom where there are more nodes, as memberlist does", async () => {

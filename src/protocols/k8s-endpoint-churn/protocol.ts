@@ -32,6 +32,7 @@ const parameters = {
       "nodes",
     ),
     distinctPeers: true,
+    countsSelf: true,
   },
   mode: choice(
     "watch: an API server informs all; gossip: over memberlist; consul: agents and servers",
@@ -103,9 +104,9 @@ function words({ changes }: Parameters<Name>): number {
   return Math.ceil(changes / 32) + 2;
 }
 function rowWords(nodes: number, given: Parameters<Name>): number {
-  const { mode, retransmitMult, fanout: peers } = given;
+  const { mode, retransmitMult } = given;
   const transmits = retransmitMult * Math.ceil(Math.log10(nodes + 1));
-  const digits = 32 - Math.clz32(Math.ceil(transmits / peers));
+  const digits = 32 - Math.clz32(transmits);
   return words(given) * (mode === GOSSIP ? 3 + digits : 2) + 2;
 }
 function periodMs({ mode, gossipInterval, proxySync }: Parameters<Name>): number {

@@ -19,7 +19,7 @@ import {
 import {
   EXCHANGE_PERIODS, GOSSIP, REPORT_PERIODS, SERVER_UP_PERIODS, SYNC_PERIODS, WATCH, changesOf, deathOf, detectTicks,
   digitWords, downFor, drawChanges, drawnWords, hasHappened, isBornNow, isDrained, listBytes, modeOf, noteTruth,
-  ownerOf, recordBytes, returnOf, rowWords, standsFor, stillServing, subjectsOf, transmitIntervals, truthOf, wordsOf,
+  ownerOf, recordBytes, returnOf, rowWords, standsFor, stillServing, subjectsOf, transmitsOf, truthOf, wordsOf,
 } from "./steps/truth";
 import { Cell, Parameter } from "./names";
 
@@ -255,40 +255,40 @@ function tell(c: u32, node: u32, kind: u32): u32 {
   return sendSized(c, hub, node, kind | CONTROL, delay, 0, 0);
 }
 
-/** Sends the news with transmits left to all peers of this interval, up to the size of a packet. */
+/** Sends the news with transmits left to the peers of this interval, up to the size of a packet. */
 function gossip(c: u32, node: u32): void {
   const row = heardOf(c, node);
   const exchanges = isDue(c, node, getU32(truthOf(c), EXCHANGE_PERIODS), EXCHANGE_PHASE);
-  const bytes = choose(c, node, row);
+  let bytes = choose(c, node, row);
   if (bytes == 0.0 && !exchanges) return;
   const peers = choosePeers(c, node);
   if (peers > 0 && exchanges) {
     const peer = chosenPeer(c, 0);
     sendAll(c, peer, node, EXCHANGE, delayOf(c, node, peer, chosenEdge(c, 0)));
   }
-  if (bytes == 0.0) return;
+  // memberlist's queue.go, GetBroadcasts: the packet to each peer is one transmit, lost or not.
+  for (let index: u32 = 0; index < peers && bytes > 0.0; index++) {
+    sendPacket(c, node, row, index, bytes);
+    if (index + 1 < peers) bytes = choose(c, node, row);
+  }
+}
+function sendPacket(c: u32, node: u32, row: u32, index: u32, bytes: f64): void {
   const words = wordsOf(c);
   const chosen = chosenOf(c, row);
-  for (let index: u32 = 0; index < peers; index++) {
-    const peer = chosenPeer(c, index);
-    countSent(c, SENT);
-    countBytes(c, bytes);
-    if (isMessageLost(c, node, peer, PACKET) == 1) {
-      countSent(c, LOST);
-      continue;
-    }
+  const peer = chosenPeer(c, index);
+  countSent(c, SENT);
+  countBytes(c, bytes);
+  if (isMessageLost(c, node, peer, PACKET) == 1) countSent(c, LOST);
+  else {
     const delay = delayOf(c, node, peer, chosenEdge(c, index));
     const m = sendSized(c, peer, node, PACKET | COPY, delay, 0, toU32(bytes));
     copy(m + (BITS << 2), chosen, words << 2);
   }
-  if (peers == 0) return;
   const digits = digitWords(c);
-  for (let word: u32 = 0; word < words; word++) {
-    lower(digitsOf(c, row, word), digits, getU32(chosen, word));
-  }
+  for (let word: u32 = 0; word < words; word++) lower(digitsOf(c, row, word), digits, getU32(chosen, word));
 }
 /**
- * Marks the changes that this interval's packet holds, from a word on that moves from interval to interval. Where
+ * Marks the changes that the next packet holds, from a word on that moves from interval to interval. Where
  * more nodes are gone than fit, a draw says whether the tracked one's own news is in. @returns bytes; 0 for none
  */
 function choose(c: u32, node: u32, row: u32): f64 {
@@ -336,7 +336,7 @@ function learn(c: u32, node: u32, slot: u32): bool {
   setBit(row, slot);
   if (modeOf(c) == GOSSIP) {
     const bit: u32 = 1 << (slot & 31);
-    setCountdown(digitsOf(c, row, slot >>> 5), digitWords(c), bit, transmitIntervals(c));
+    setCountdown(digitsOf(c, row, slot >>> 5), digitWords(c), bit, transmitsOf(c));
   }
   return true;
 }

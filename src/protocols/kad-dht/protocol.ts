@@ -14,6 +14,7 @@ import {
 } from "./steps/shape.js";
 import { cellReader, measure, sums } from "../shared/measure.js";
 import { shardField } from "../shared/fields.js";
+import { growingWork } from "../shared/work.js";
 
 const RULE_WORDS = 80;
 /** IPv4 and UDP; the rest is counted message by message. */
@@ -190,6 +191,7 @@ export const kadDht = defineProtocol({
     return Math.ceil((after + lookups * interval + REST_MS) / periodMs(given));
   },
   rests: () => true,
+  timing: growingWork("lookups", "interval", "after"),
   choosesPeers: false,
   findsPeers: true,
   periodMs,

@@ -1,7 +1,7 @@
 /** The median-counter rule: all are informed, and then it falls silent at a bounded cost. */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
-import type { TrialSeries } from "../../simulator/engine/trial-run.js";
+import type { TrialSeries } from "../../simulator/engine/series.js";
 
 async function play(options: Partial<InlineOptions>, runs: number): Promise<TrialSeries[]> {
   const player = await inlinePlayer("wasm", {

@@ -1,7 +1,7 @@
 /** MetalLB's speakers over memberlist; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import type { Measures } from "../protocol.js";
-import { memberlistModel, memberlistParameters } from "../shared/memberlist.js";
+import { memberlistModel, memberlistParameters, memberlistSettles } from "../shared/memberlist.js";
 import { swimMeasures } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
 import { measure, sums, numbered } from "../shared/measure.js";
@@ -101,4 +101,9 @@ export const metallbMemberlist = defineProtocol({
   parameters,
   measures,
   ...memberlistModel,
+  timing: {
+    ...memberlistModel.timing,
+    settles: (run) =>
+      memberlistSettles(run) + (run.hasReturns ? run.parameters.joinInterval / run.periodMs : 0),
+  },
 });

@@ -9,7 +9,7 @@ import {
 } from "../../../assembly/steps";
 import { startMemberlist } from "../shared/steps/memberlist";
 import { DEAD_BITS, hasBit, rowOf } from "../shared/steps/swim-rows";
-import { join } from "../shared/steps/swim-probe";
+import { join, swimNextWork } from "../shared/steps/swim-probe";
 import { SUBJECTS, rulesAt, ticksOf } from "../shared/steps/swim-rules";
 import { actAll, measureAll, receiveAll } from "../shared/steps/swim-run";
 import { Cell, Parameter } from "./names";
@@ -29,12 +29,27 @@ export function act(c: u32): void {
   actAll(c);
   if (setting(c, Parameter.joinInterval) == 0) return;
   const speakers = getU32(rulesAt(c), SUBJECTS);
-  const ticks = ticksOf(c, parameter(c, Parameter.joinInterval), parameter(c, Parameter.probeInterval));
   for (let s: u32 = 0; s < speakers; s++) {
     const node = subjectNode(c, speakers, s);
     if (node < getU32(c, FIRST) || node >= getU32(c, END) || isAwake(c, node) == 0) continue;
-    if ((getU32(c, TICK) + (phaseWord(c, JOINS, node) % ticks)) % ticks == 0) joinMissing(c, speakers, node);
+    if (nextJoin(c, node, getU32(c, TICK)) == getU32(c, TICK)) joinMissing(c, speakers, node);
   }
+}
+export function nextWork(c: u32): u32 {
+  let next = swimNextWork(c);
+  if (setting(c, Parameter.joinInterval) == 0) return next;
+  const speakers = getU32(rulesAt(c), SUBJECTS);
+  for (let s: u32 = 0; s < speakers; s++) {
+    const tick = nextJoin(c, subjectNode(c, speakers, s), getU32(c, TICK) + 1);
+    if (tick < next) next = tick;
+  }
+  return next;
+}
+/** The first tick from `from` on at which a speaker looks for missing ones. */
+function nextJoin(c: u32, node: u32, from: u32): u32 {
+  const ticks = ticksOf(c, parameter(c, Parameter.joinInterval), parameter(c, Parameter.probeInterval));
+  const since = (from + (phaseWord(c, JOINS, node) % ticks)) % ticks;
+  return since == 0 ? from : from + ticks - since;
 }
 
 /** speakerlist.go, mlJoin: a speaker calls all those that memberlist has given up. */

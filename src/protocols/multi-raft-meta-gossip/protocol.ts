@@ -12,6 +12,7 @@ import { LATENCY_CELLS, latencyCells, latencyFigures } from "../shared/latencies
 import { onOff, whole } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
 import { shardField } from "../shared/fields.js";
+import { growingWork } from "../shared/work.js";
 
 const GROUP_WORDS = 8;
 /** Of an info: its stamp, and what it says. */
@@ -193,8 +194,11 @@ export const multiRaftMetaGossip = defineProtocol({
   needsLinks: true,
   choosesPeers: false,
   endless: true,
-  length: () => 60,
+  // All writes, and time for an election.
+  length: ({ writes, writeInterval, electionTimeout }) =>
+    Math.max(60, (writes * writeInterval + 4 * electionTimeout) / 1000),
   rests: () => true,
+  timing: growingWork("writes", "writeInterval"),
   periodMs: () => 1000,
   timesInMs: true,
   linkWords: infosOf,

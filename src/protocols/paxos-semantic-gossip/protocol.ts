@@ -6,6 +6,7 @@ import {
   decisionMeasures,
   decisionMessages,
   decisionParameters,
+  decisionTiming,
   decisionWaves,
 } from "../shared/decisions.js";
 import { choice, whole } from "../shared/parameters.js";
@@ -128,6 +129,7 @@ export const paxosSemanticGossip = defineProtocol({
   needsLinks: true,
   choosesPeers: false,
   rests: () => true,
+  timing: decisionTiming("ballotTimeout"),
   periodMs: ({ pullInterval }) => pullInterval,
   never: { twoValues: "two values decided for one entry" },
   notesLaws: true,

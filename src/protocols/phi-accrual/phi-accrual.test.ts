@@ -90,7 +90,8 @@ describe("direct heartbeats", () => {
     });
     const { falseBeliefs = [], retractions = [] } = series;
     expect(falseBeliefs[72 * STEPS]).toBe(0);
-    expect(retractions.at(-1)).toBe(NODES - 1);
+    // The subject stands for itself alone.
+    expect(retractions.at(-1)).toBeCloseTo(((NODES - 1) * parameters.subjects) / NODES, 9);
   });
 });
 

@@ -1,8 +1,15 @@
 /** The phi accrual detector alone; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import type { Measures, ProtocolSettings, TrafficBounds } from "../protocol.js";
-import { arrivalFields, arrivalMeasures, sum, threshold, windowSize } from "../shared/arrivals.js";
-import { detectorLength, subjects } from "../shared/detector.js";
+import {
+  arrivalFields,
+  arrivalMeasures,
+  SPREAD_PERIODS,
+  sum,
+  threshold,
+  windowSize,
+} from "../shared/arrivals.js";
+import { CALM_NODE_ROUNDS, detectorLength, subjects } from "../shared/detector.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
@@ -58,6 +65,11 @@ export const phiAccrual = defineProtocol({
   rests: () => true,
   endless: true,
   length: detectorLength,
+  timing: {
+    settles: ({ parameters: given }) =>
+      SPREAD_PERIODS + given.threshold * Math.LN10 * Math.max(given.longest, given.deviationMin),
+    calmNodeRounds: CALM_NODE_ROUNDS / 2,
+  },
   payloadWords: ({ spreading, subjects: count }) => (spreading === DIRECT ? 1 : count),
   fields: (settings) => [
     ...arrivalFields(settings),

@@ -6,6 +6,7 @@ import {
   decisionMeasures,
   decisionMessages,
   decisionParameters,
+  decisionTiming,
   decisionWaves,
   learnerTraffic,
 } from "../shared/decisions.js";
@@ -13,6 +14,7 @@ import { choice, whole } from "../shared/parameters.js";
 import { measure } from "../shared/measure.js";
 import { shardField } from "../shared/fields.js";
 import { DECISION_ANSWERS } from "../shared/answers.js";
+import { systems } from "./systems.js";
 
 /** Terms of a trial, as many as a message has bits for; afterwards nobody asks for votes. */
 const TERMS = 16_384;
@@ -186,6 +188,13 @@ export const raftGossip = defineProtocol({
   // Log, round and what is decided.
   payloadWords: 4,
   rests: () => true,
+  timing: { ...decisionTiming("electionTimeoutMax"), waits: true },
+  systems,
+  refuses: ({ parameters: { electionTimeoutMin: least, electionTimeoutMax: most } }) =>
+    least > most
+      ? `electionTimeoutMin (${least} ms) must not exceed electionTimeoutMax (${most} ms): ` +
+        `set both, such as --set electionTimeoutMax=${2 * least}`
+      : undefined,
   periodMs: ({ pullInterval }) => pullInterval,
   never: {
     twoLeaders: "two leaders in one term",

@@ -4,20 +4,20 @@
  * the decisions. The rest: steps/.
  */
 import {
-  FIRST, MORTAL, NONE, REDUNDANT, REQUESTS_ARRIVED, TICK, TIMER, addCell, countArrived, drawWhole, field, firstActor,
-  getF64, getU32, isAwake, messageKind, messagePayload, messageTo, nextActor, nextMessage, openInbox, setting,
-  startTimers, timerFires,
+  CHURN, CUT_END, CUT_FIRST, FIRST, MORTAL, NONE, REDUNDANT, REQUESTS_ARRIVED, TICK, TIMER, addCell, countArrived,
+  drawWhole, field, firstActor, getF64, getU32, isAwake, messageKind, messagePayload, messageTo, nextActor, nextMessage,
+  nextTurn, openInbox, setting, startTimers, timerFires,
 } from "../../../assembly/steps";
-import { nextAlarm } from "../shared/steps/alarms";
+import { nextAlarm, nextAlarmTick } from "../shared/steps/alarms";
 import {
-  NEWS, PULL, answerPull, askAround, askFor, knownTo, measureDecisions, receiveNews, spreadNews,
+  NEWS, PULL, answerPull, askAround, askFor, knownTo, measureDecisions, nextRequestTick, receiveNews, spreadNews,
 } from "../shared/steps/decisions";
 import { Cell, Field, Parameter } from "./names";
 import { answerCandidate, receiveVote, seekElection } from "./steps/elections";
 import { APPEND, APPENDED, ASK, GIVE_VOTE, PROMISE, REQUEST_VOTE } from "./steps/messages";
 import { beat, drawBeat, lead, receiveAnswer, receiveAppend, serveClients } from "./steps/replicate";
-import { ELECTION_COUNTS, newestLeader, watchLeader } from "./steps/truth";
-import { LEADER, ROLE, alarmsAt, follow, rowOf, startIfNew, votersOf } from "./steps/voters";
+import { ELECTION_COUNTS, isVacant, newestLeader, watchLeader } from "./steps/truth";
+import { LEADER, ROLE, alarmsAt, follow, isCutOff, rowOf, startIfNew, votersOf } from "./steps/voters";
 
 /** Number of a draw: whom a learner asks. */
 const ASKED: u32 = 4;
@@ -91,8 +91,8 @@ function actAsVoters(c: u32, voters: u32): void {
     for (let voter: u32 = 0; voter < voters; voter++) {
       if (isAwake(c, voter) == 1) startIfNew(c, voter);
     }
-    watchLeader(c, isLed(c));
   }
+  if (mayBeVacant(c)) watchLeader(c, isLed(c));
   const alarms = alarmsAt(c);
   for (let voter = nextAlarm(c, alarms, 0, voters); voter != NONE; voter = nextAlarm(c, alarms, voter + 1, voters)) {
     if (getU32(rowOf(c, voter), ROLE) == LEADER) beat(c, voter);
@@ -100,10 +100,24 @@ function actAsVoters(c: u32, voters: u32): void {
   }
   serveClients(c);
 }
-/** Whether the newest leader is up and still leads. */
+export function nextWork(c: u32): u32 {
+  // Churn changes who is up in any tick, and a leader that has just stepped down is noted in the next one.
+  const isUnnoted = mayBeVacant(c) && isLed(c) == isVacant(c);
+  if (getU32(c, CHURN) != 0 || isUnnoted) return getU32(c, TICK) + 1;
+  const alarm = nextAlarmTick(c, alarmsAt(c), votersOf(c));
+  const request = nextRequestTick(c);
+  const turn = nextTurn(c, 0);
+  const next = alarm < request ? alarm : request;
+  return turn < next ? turn : next;
+}
+/** The time without a leader is measured where nodes fail, and from a partition on. */
+function mayBeVacant(c: u32): bool {
+  return getU32(c, MORTAL) == 1 || getU32(c, CUT_FIRST) != getU32(c, CUT_END) || isVacant(c);
+}
+/** Whether the newest leader is up, reaches a majority, and still leads. */
 function isLed(c: u32): bool {
   const leader = newestLeader(c);
-  if (leader == 0 || isAwake(c, leader - 1) == 0) return false;
+  if (leader == 0 || isAwake(c, leader - 1) == 0 || isCutOff(c, leader - 1)) return false;
   return getU32(rowOf(c, leader - 1), ROLE) == LEADER;
 }
 

@@ -7,12 +7,19 @@ import type {
   ProtocolSettings,
   TrafficBounds,
 } from "../protocol.js";
-import { believerField, detectorLength, detectorMeasures, subjects } from "../shared/detector.js";
+import {
+  believerField,
+  CALM_NODE_ROUNDS,
+  detectorLength,
+  detectorMeasures,
+  subjects,
+} from "../shared/detector.js";
 import { real, whole } from "../shared/parameters.js";
 import { hasBit } from "../shared/knows.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 import { sharedField, stateField } from "../shared/fields.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
+import { systems } from "./systems.js";
 
 /** Parameters that memory and traffic depend on. */
 type Name =
@@ -113,7 +120,12 @@ function fields({ nodes, parameters, shards }: ProtocolSettings<Name>): readonly
       shared: true,
       meaning: "for each shard: false PFAIL, elections, promotions, adoptions, mentions, pings",
     },
-    sharedField("shape", "u32", 8, "columns of a table, and what follows from the parameters"),
+    sharedField(
+      "shape",
+      "u32",
+      8 + (columns < nodes ? columns : 0),
+      "columns of a table and their nodes, and what follows from the parameters",
+    ),
   ];
 }
 
@@ -259,10 +271,10 @@ export const redisCluster = defineProtocol({
     ),
     replicas: whole("replicas of each master; ids of a group are neighbours", [1, 0, 15], "nodes"),
     nodeTimeout: {
-      ...whole("cluster-node-timeout", [15_000, 1000, 600_000], "ms"),
+      ...whole("silence after which a node is suspected", [15_000, 200, 1_800_000], "ms"),
       tunable: [2000, 5000, 10_000, 15_000, 30_000],
     },
-    gossipDivisor: whole("a section tells of nodes / gossipDivisor nodes", [10, 2, 1000], ""),
+    gossipDivisor: whole("a section tells of nodes / gossipDivisor nodes", [10, 1, 1000], ""),
     trustPongs: {
       ...whole("whether a pong reported by another node counts like an own pong", [1, 0, 1], ""),
       choices: ["off", "on"],
@@ -281,6 +293,12 @@ export const redisCluster = defineProtocol({
   overTcp: true,
   endless: true,
   length: detectorLength,
+  timing: {
+    // FAIL takes up to two timeouts. An election follows, or two more until a master that returns is cleared.
+    settles: ({ parameters, periodMs }) => (4 * parameters.nodeTimeout) / periodMs,
+    calmNodeRounds: CALM_NODE_ROUNDS / 5,
+  },
+  systems,
   outsideDomain: ({ nodes }) =>
     nodes > DESIGN_NODES
       ? `${nodes} nodes are outside its design domain of about ${DESIGN_NODES}`

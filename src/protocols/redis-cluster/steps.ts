@@ -7,15 +7,15 @@
 import {
   ARRIVED, END, FIRST, NODES, NONE, PERIOD, REQUESTS_ARRIVED, SEED, TICK, TIMER, TIMER_KIND, addCell, countArrived,
   countBeliever, drawBelow, field, firstLate, forgetBelievers, getF64, getU16, getU32, isDownNow, lowestBit,
-  measureBeliefs, messageFrom, messageKind, messagePayload, messageTo, nextLate, nextMessage, nextUp, openInbox,
-  setU32, startTimers, subjectNode, timerFires, toF64, toU32,
+  measureBeliefs, messageFrom, messageKind, messagePayload, messageTo, nextLate, nextMessage, nextTurn, nextUp,
+  openInbox, setU32, startTimers, subjectNode, timerFires, toF64, toU32,
 } from "../../../assembly/steps";
 import { isGone } from "../shared/steps/reach";
 import {
   PING, PONG, UPDATE, condemnIfMany, hearFrom, readBeat, receivePong, receiveUpdate, sendBeat,
 } from "./steps/bus";
 import { AUTH_REQUEST, FAIL, countVote, failOver, receiveFail, tellAll, vote } from "./steps/failover";
-import { ageReports, countReporters } from "./steps/reports";
+import { ageReports, countReporters, isMarked } from "./steps/reports";
 import {
   CURRENT_EPOCH, FAILS, OPEN, OWED, PFAILS, PONGS, RUNS, TALLIES, WATCHES, ageOf, bitsAt, burstOf, cellOf, columnNode,
   columnOf, columnsOf, groupsOf, hasBit, nodeTimeout, putBit, raise, rowOf, setStamp, shapeTable, stampIn, stampOf,
@@ -91,12 +91,27 @@ export function act(c: u32): void {
   if (getU32(c, TICK) == 0) startTimers(c);
   countReporters(c);
   if (getU32(c, TIMER_KIND) != 0) return;
-  const period = getU32(c, PERIOD);
-  const runs: u32 = period < RUNS ? 1 : RUNS;
-  for (let index: u32 = 0; index < runs; index++) {
-    const lag = toU32((toF64(index) * toF64(period)) / toF64(runs));
+  for (let index: u32 = 0; index < runsOf(c); index++) {
+    const lag = lagOf(c, index);
     for (let node = firstLate(c, lag); node != NONE; node = nextLate(c, lag)) run(c, node, index);
   }
+}
+export function nextWork(c: u32): u32 {
+  // Reporters are counted in each tick, and with a node for each tick of a run few ticks are empty.
+  const isBusy = !isMarked(c) || getU32(c, NODES) >= lagOf(c, 1);
+  let next = isBusy ? getU32(c, TICK) + 1 : NONE;
+  for (let index: u32 = 0; index < runsOf(c) && !isBusy; index++) {
+    const tick = nextTurn(c, lagOf(c, index));
+    if (tick < next) next = tick;
+  }
+  return next;
+}
+function runsOf(c: u32): u32 {
+  return getU32(c, PERIOD) < RUNS ? 1 : RUNS;
+}
+/** Ticks from the start of a node's period to a run of its cron. */
+function lagOf(c: u32, index: u32): u32 {
+  return toU32((toF64(index) * toF64(getU32(c, PERIOD))) / toF64(runsOf(c)));
 }
 
 /** One run of a node's cron. */

@@ -1,7 +1,7 @@
 /** A ring in a gossiped key-value store; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec } from "../protocol.js";
-import { believerField, detectorMeasures, subjects } from "../shared/detector.js";
+import { believerField, CALM_NODE_ROUNDS, detectorMeasures, subjects } from "../shared/detector.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
@@ -9,10 +9,15 @@ import { believes } from "../shared/knows.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 import { field } from "../shared/fields.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
+import { systems } from "./systems.js";
 
 /** memberlist's shortest suspicion at 1000 members, first probes and its GossipToTheDeadTime come to less, its longest to more. */
 const APART_MS = 90_000;
 const ROW_WORDS = 2;
+/** Time for a heartbeat to reach all nodes, and for one exchange to repair what it missed. */
+const SPREAD_MS = 60_000;
+/** An entry counts heartbeats in 16 bits. */
+const HEARTBEATS_MAX = 65_000;
 const TALLIES = ["offered", "dropped", "leftOut"] as const;
 const STEPS = ["ages", "known", "ghosts", "backlog"] as const;
 
@@ -104,8 +109,17 @@ export const ringKv = defineProtocol({
   clocks: ["event"],
   overTcp: true,
   endless: true,
-  // An instance that stops is unhealthy after one timeout.
-  length: ({ heartbeatTimeout, gossipInterval }) => (2 * heartbeatTimeout) / gossipInterval,
+  // An instance that stops is unhealthy after one timeout. One that returns is healthy with its next heartbeat.
+  length: ({ heartbeatTimeout, heartbeatInterval, gossipInterval }) =>
+    (heartbeatTimeout + Math.max(SPREAD_MS, heartbeatInterval + SPREAD_MS / 2)) / gossipInterval,
+  timing: { calmNodeRounds: CALM_NODE_ROUNDS / 2 },
+  systems,
+  refuses: ({ rounds, parameters: { gossipInterval, heartbeatInterval } }) => {
+    const most = Math.floor((HEARTBEATS_MAX * heartbeatInterval) / gossipInterval);
+    return rounds > most
+      ? `a trial may have ${HEARTBEATS_MAX} heartbeats: use --max-rounds ${most} or less`
+      : undefined;
+  },
   rests: () => true,
   periodMs: ({ gossipInterval }) => gossipInterval,
   payloadWords: ({ subjects: count }) => Math.ceil(count / 2),

@@ -4,11 +4,11 @@
  * Each tracked instance represents several instances: its entry takes the room, the bytes and the work of them all.
  */
 import {
-  ARRIVED, CONTROL, COPY, END, FIRST, NODES, OWN_CELLS, REDUNDANT, REQUESTED, REQUESTS_ARRIVED, SENT, TICK, acquit,
-  addCell, addF64, choosePeers, chosenEdge, chosenPeer, convict, countArrived, countBeliever, countBytes, countSent,
-  delayOf, field, forgetBelievers, getF64, getU32, hasTurn, isGone, measureBeliefs, messageFrom, messageKind,
-  messagePayload, mul32, nextUp, parameter, pushPullFactor, replyDelay, resendTicks, retransmitLimit, sendSized,
-  setU32, setting, shardTallies, subjectNode, subjectOf, ticksPerMs, toF64, toU32,
+  ARRIVED, CONTROL, COPY, EDGES_AT, END, FIRST, NODES, OWN_CELLS, PEERS_AT, REDUNDANT, REQUESTED, REQUESTS_ARRIVED, SENT,
+  TICK, acquit, addCell, addF64, choosePeers, chosenEdge, chosenPeer, convict, countArrived, countBeliever, countBytes,
+  countSent, delayOf, field, forgetBelievers, getF64, getU32, hasTurn, isGone, measureBeliefs, messageFrom, messageKind,
+  messagePayload, mul32, nextUp, parameter, phaseWord, pushPullFactor, replyDelay, resendTicks, retransmitLimit,
+  sendSized, setU32, setting, shardTallies, subjectNode, subjectOf, ticksPerMs, toF64, toU32,
 } from "../../../assembly/steps";
 import { coin } from "../shared/steps/coin";
 import { Cell, Field, Parameter } from "./names";
@@ -42,6 +42,8 @@ const TALLY_COUNT: u32 = 3;
 /** Purposes of draws: entries that a packet has room for, entries that the queue has room for. */
 const ROOM_DRAW: u32 = 0xfc100000;
 const QUEUE_DRAW: u32 = 0xfc100001;
+/** What tells the phases of heartbeats from others. */
+const BEAT_PHASE: u32 = 1;
 
 export function start(c: u32): void {
   const cells = mul32(getU32(c, END), setting(c, Parameter.subjects));
@@ -53,26 +55,65 @@ export function start(c: u32): void {
 export function measure(c: u32): void {
   const subjects = setting(c, Parameter.subjects);
   const end = getU32(c, END);
-  const tick = toF64(getU32(c, TICK));
-  const hasLeft = leaves(c);
-  forgetBelievers(c, subjects);
-  for (let node = nextUp(c, getU32(c, FIRST), end); node < end; node = nextUp(c, node + 1, end)) {
-    addCell(c, Cell.backlog, waitingNow(c, node));
-    for (let s: u32 = 0; s < subjects; s++) {
-      const cell = getU32(cellsOf(c, node), s);
-      if ((cell & DOWN) != 0) countBeliever(c, subjects, s);
-      if ((cell & BEAT_MASK) == 0 || (cell & LEFT) != 0) continue;
-      if (hasLeft && s == subjects - 1) {
-        addCell(c, Cell.ghosts, 1.0);
-        continue;
-      }
-      if (isGone(c, subjectNode(c, subjects, s)) == 1) continue;
-      addCell(c, Cell.known, 1.0);
-      addCell(c, Cell.ages, tick - beatTick(c, subjects, s, cell & BEAT_MASK));
-    }
+  // Instances whose age does not count, in a list; and for each instance the nodes that know no heartbeat of it.
+  const gone = getU32(c, PEERS_AT);
+  const unknowing = getU32(c, EDGES_AT);
+  let goneCount: u32 = 0;
+  for (let s: u32 = 0; s < subjects; s++) {
+    setU32(unknowing, s, 0);
+    setU32(gone, goneCount, s);
+    if (!hasAge(c, subjects, s)) goneCount++;
   }
+  forgetBelievers(c, subjects);
+  let live: u32 = 0;
+  let beats: f64 = 0;
+  for (let node = nextUp(c, getU32(c, FIRST), end); node < end; node = nextUp(c, node + 1, end)) {
+    const cells = cellsOf(c, node);
+    let own = measureEntries(c, subjects, cells, unknowing);
+    for (let i: u32 = 0; i < goneCount; i++) own -= beatsOf(getU32(cells, getU32(gone, i)));
+    beats = beats + toF64(own);
+    live++;
+    if (getU32(rowOf(c, node), WAITING) != 0) addCell(c, Cell.backlog, waitingNow(c, node));
+  }
+  if (leaves(c)) addCell(c, Cell.ghosts, toF64(live - getU32(unknowing, subjects - 1)));
+  // An age is the time since heartbeat 0, less an interval for each heartbeat.
+  let ages = -beats * beatTicks(c);
+  for (let s: u32 = 0; s < subjects; s++) {
+    if (!hasAge(c, subjects, s)) continue;
+    const known = toF64(live - getU32(unknowing, s));
+    addCell(c, Cell.known, known);
+    ages = ages + known * (toF64(getU32(c, TICK)) - beatTick(c, s, 0));
+  }
+  addCell(c, Cell.ages, ages);
   measureBeliefs(c, subjects);
   for (let i: u32 = 0; i < TALLY_COUNT; i++) addCell(c, OWN_CELLS + i, getF64(tallies(c), i));
+}
+/** Counts a node's verdicts, and its entries without a heartbeat. @returns the sum of its heartbeats */
+function measureEntries(c: u32, subjects: u32, cells: u32, unknowing: u32): u32 {
+  let beats: u32 = 0;
+  let unusual: u32 = 0;
+  // Most rows have only heartbeats, so this loop has no branch. A heartbeat of 0 less 1 has all bits.
+  for (let s: u32 = 0; s < subjects; s++) {
+    const cell = getU32(cells, s);
+    beats += cell & BEAT_MASK;
+    unusual = unusual | (cell & (LEFT | DOWN)) | (((cell & BEAT_MASK) - 1) & LEFT);
+  }
+  for (let s: u32 = 0; s < subjects && unusual != 0; s++) {
+    const cell = getU32(cells, s);
+    if ((cell & DOWN) != 0) countBeliever(c, subjects, s);
+    if (beatsOf(cell) != 0) continue;
+    beats -= cell & BEAT_MASK;
+    setU32(unknowing, s, getU32(unknowing, s) + 1);
+  }
+  return beats;
+}
+/** Heartbeats + 1 of an entry; 0 when it is unknown or has left. */
+function beatsOf(cell: u32): u32 {
+  return (cell & LEFT) != 0 ? 0 : cell & BEAT_MASK;
+}
+/** false for an instance that is down or has left. */
+function hasAge(c: u32, subjects: u32, s: u32): bool {
+  return isGone(c, subjectNode(c, subjects, s)) == 0 && (s != subjects - 1 || !leaves(c));
 }
 
 export function onMessage(c: u32, node: u32, m: u32): void {
@@ -90,7 +131,7 @@ export function onTurn(c: u32, node: u32): void {
   const subjects = setting(c, Parameter.subjects);
   const ownSubject = subjectOf(c, subjects, node);
   if (ownSubject < subjects) beat(c, subjects, node, ownSubject);
-  const hot = review(c, subjects, node, ownSubject);
+  let hot = review(c, subjects, node, ownSubject);
   const exchangeMs = parameter(c, Parameter.pushPullInterval) * toF64(pushPullFactor(getU32(c, NODES)));
   const exchanges = hasTurn(c, node, exchangeMs / parameter(c, Parameter.gossipInterval));
   if (hot == 0 && !exchanges) return;
@@ -100,9 +141,11 @@ export function onTurn(c: u32, node: u32): void {
     const peer = chosenPeer(c, 0);
     sendRing(c, peer, node, EXCHANGE, delayOf(c, node, peer, chosenEdge(c, 0)));
   }
-  if (hot == 0) return;
-  sendEntries(c, node, peers, hot);
-  countTransmits(c, subjects, node);
+  // memberlist's queue.go, GetBroadcasts: the packet to each peer is one transmit.
+  for (let index: u32 = 0; index < peers && hot > 0; index++) {
+    sendEntries(c, node, index, hot);
+    hot = countTransmits(c, subjects, node);
+  }
 }
 
 /** An instance rewrites its entry: alive, or gone for good. */
@@ -114,7 +157,7 @@ function beat(c: u32, subjects: u32, node: u32, ownSubject: u32): void {
     if (isThere) setU32(cells, ownSubject, fresh(c, cell & BEAT_MASK) | LEFT);
     return;
   }
-  const now = beatNow(c, subjects, ownSubject);
+  const now = beatNow(c, ownSubject);
   if (now > (cell & BEAT_MASK)) setU32(cells, ownSubject, fresh(c, now));
 }
 
@@ -125,6 +168,8 @@ function review(c: u32, subjects: u32, node: u32, ownSubject: u32): u32 {
   const timeout = parameter(c, Parameter.heartbeatTimeout) * perMs;
   const tick = toF64(getU32(c, TICK));
   const isOver = tick > (parameter(c, Parameter.leaveAt) + parameter(c, Parameter.tombstone)) * perMs;
+  // From this heartbeat on none is too old, whatever its phase.
+  const recent: u32 = tick > timeout ? toU32((tick - timeout) / beatTicks(c)) + 3 : 2;
   let hot: u32 = 0;
   for (let s: u32 = 0; s < subjects; s++) {
     const cell = getU32(cells, s);
@@ -134,15 +179,15 @@ function review(c: u32, subjects: u32, node: u32, ownSubject: u32): u32 {
     }
     if ((cell & TRANSMITS_MASK) != 0) hot++;
     if (s == ownSubject || (cell & BEAT_MASK) == 0 || (cell & (LEFT | DOWN)) != 0) continue;
-    if (tick - beatTick(c, subjects, s, cell & BEAT_MASK) <= timeout) continue;
+    if ((cell & BEAT_MASK) >= recent || tick - beatTick(c, s, cell & BEAT_MASK) <= timeout) continue;
     setU32(cells, s, cell | DOWN);
     convict(c, subjects, node, s);
   }
   return hot;
 }
 
-/** Sends entries with transmits left to all chosen peers, as many as a packet takes; packets go over TCP, too. */
-function sendEntries(c: u32, node: u32, peers: u32, hot: u32): void {
+/** Sends entries with transmits left to one of the chosen peers, as many as a packet takes; packets go over TCP, too. */
+function sendEntries(c: u32, node: u32, index: u32, hot: u32): void {
   const subjects = setting(c, Parameter.subjects);
   const weight = standsFor(c);
   // Heartbeats do not come together: an entry competes with what the other tracked ones stand for.
@@ -153,7 +198,7 @@ function sendEntries(c: u32, node: u32, peers: u32, hot: u32): void {
   let count: u32 = 0;
   for (let s: u32 = 0; s < subjects; s++) {
     if ((getU32(cells, s) & TRANSMITS_MASK) == 0) continue;
-    if (room < 1.0 && coin(c, ROOM_DRAW | (s << 1), node) >= room) {
+    if (room < 1.0 && coin(c, ROOM_DRAW | (index << 8) | (s << 1), node) >= room) {
       addF64(tallies(c), LEFT_OUT, weight);
       continue;
     }
@@ -166,14 +211,11 @@ function sendEntries(c: u32, node: u32, peers: u32, hot: u32): void {
   const payload = departed(c, subjects, cells);
   // Whole bytes: their sum then does not depend on the order of shards.
   const size: u32 = bytes < 4294967295.0 ? toU32(bytes) : 0xffffffff;
-  for (let index: u32 = 0; index < peers; index++) {
-    const peer = chosenPeer(c, index);
-    countSent(c, SENT);
-    countBytes(c, toF64(size));
-    const delay = delayOf(c, node, peer, chosenEdge(c, index)) + resendTicks(c, node, peer, ENTRIES);
-    const m = sendSized(c, peer, node, ENTRIES | COPY, delay, payload, size);
-    writeBeats(m, cells, subjects, low, high);
-  }
+  const peer = chosenPeer(c, index);
+  countSent(c, SENT);
+  countBytes(c, toF64(size));
+  const delay = delayOf(c, node, peer, chosenEdge(c, index)) + resendTicks(c, node, peer, ENTRIES);
+  writeBeats(sendSized(c, peer, node, ENTRIES | COPY, delay, payload, size), cells, subjects, low, high);
 }
 
 /** The whole ring. */
@@ -267,33 +309,33 @@ function leaves(c: u32): bool {
   return at > 0.0 && toF64(getU32(c, TICK)) >= at * ticksPerMs(c, parameter(c, Parameter.gossipInterval));
 }
 
-function countTransmits(c: u32, subjects: u32, node: u32): void {
+/** @returns entries with transmits left after this one */
+function countTransmits(c: u32, subjects: u32, node: u32): u32 {
   const cells = cellsOf(c, node);
+  let hot: u32 = 0;
   for (let s: u32 = 0; s < subjects; s++) {
     const cell = getU32(cells, s);
-    if ((cell & TRANSMITS_MASK) != 0) setU32(cells, s, cell - (1 << TRANSMITS_SHIFT));
+    if ((cell & TRANSMITS_MASK) == 0) continue;
+    setU32(cells, s, cell - (1 << TRANSMITS_SHIFT));
+    if ((cell & TRANSMITS_MASK) > 1 << TRANSMITS_SHIFT) hot++;
   }
+  return hot;
 }
 /** A cell of a new heartbeat, to be sent as often as memberlist's limit says. */
 function fresh(c: u32, beats: u32): u32 {
-  const fanout = setting(c, 1);
-  const limit = retransmitLimit(setting(c, Parameter.retransmitMult), getU32(c, NODES));
-  // A transmit is one packet; each interval sends one to every peer.
-  const intervals = toU32(toF64(limit + fanout - 1) / toF64(fanout));
-  return beats | (intervals << TRANSMITS_SHIFT);
+  return beats | (retransmitLimit(setting(c, Parameter.retransmitMult), getU32(c, NODES)) << TRANSMITS_SHIFT);
 }
 
 /** Heartbeats + 1 of an instance by now, when it never stopped; its first comes at a phase of its own. */
-function beatNow(c: u32, subjects: u32, s: u32): u32 {
+function beatNow(c: u32, s: u32): u32 {
   const tick = toF64(getU32(c, TICK));
-  const first = phaseOf(c, subjects, s);
+  const first = beatTick(c, s, 2);
   return tick < first ? 1 : toU32((tick - first) / beatTicks(c)) + 2;
 }
-function beatTick(c: u32, subjects: u32, s: u32, beats: u32): f64 {
-  return phaseOf(c, subjects, s) + (toF64(beats) - 2.0) * beatTicks(c);
-}
-function phaseOf(c: u32, subjects: u32, s: u32): f64 {
-  return (beatTicks(c) * toF64(s)) / toF64(subjects);
+/** The phase of an instance is drawn in each trial. */
+function beatTick(c: u32, s: u32, beats: u32): f64 {
+  const phase = toF64(phaseWord(c, BEAT_PHASE, s)) / 4294967296.0;
+  return (phase + toF64(beats) - 2.0) * beatTicks(c);
 }
 function beatTicks(c: u32): f64 {
   return parameter(c, Parameter.heartbeatInterval) * ticksPerMs(c, parameter(c, Parameter.gossipInterval));

@@ -1,7 +1,7 @@
 /** Laws of rumor mongering that hold for every rule, and what each of its options must do. */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
-import type { TrialSeries } from "../../simulator/engine/trial-run.js";
+import type { TrialSeries } from "../../simulator/engine/series.js";
 import type { Network } from "../../simulator/network/network.js";
 
 const [PULL, BOTH] = [1, 2];

@@ -232,6 +232,12 @@ export const rumorStream = defineProtocol({
   source: "Bloom 1970, Space/Time Trade-offs in Hash Coding, used as gossip's duplicate filter",
   parameters,
   dies: true,
+  timing: {
+    work: {
+      count: "rumors",
+      lasts: ({ parameters: given }) => given.rumors / given.rumorsPerRound + given.lifetimeRounds,
+    },
+  },
   roundTicks: 1,
   fields,
   traffic,

@@ -9,7 +9,7 @@ import {
 import { writeNetwork } from "../../simulator/engine/network-memory.js";
 import { drawOrigin } from "../../simulator/engine/origin.js";
 import { planTrial } from "../../simulator/engine/plan.js";
-import type { TrialSeries } from "../../simulator/engine/trial-run.js";
+import type { TrialSeries } from "../../simulator/engine/series.js";
 import { falsePositiveRate, type BloomShape } from "../../library/filters/sizing.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
 import { createMemory } from "../../shared/memory/memory.js";

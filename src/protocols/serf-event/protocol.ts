@@ -9,10 +9,12 @@ import type {
   TrafficBounds,
 } from "../protocol.js";
 import { memberSizes, refusedState } from "../shared/swim.js";
+import { consul } from "../shared/consul.js";
 import { choice, whole } from "../shared/parameters.js";
 import { listed } from "../shared/knows.js";
 import { measure, numbered, sums } from "../shared/measure.js";
 import { sharedField } from "../shared/fields.js";
+import { evenWork } from "../shared/work.js";
 
 /** IPv4 and UDP headers; everything else varies, and is counted as it is sent. */
 const HEADER_BYTES = 28;
@@ -181,7 +183,7 @@ const parameters = {
   eventInterval: whole("between two events", [1000, 1, 600_000], "ms"),
   gossipInterval: whole(
     "between packets of gossip; it is the period of the clock",
-    [200, 100, 10_000],
+    [200, 20, 60_000],
     "ms",
   ),
   source: choice("sender of the events: a random member each time, or always the same one", [
@@ -247,6 +249,8 @@ export const serfEvent = defineProtocol({
   fields,
   traffic,
   dies: true,
+  systems: [consul(parameters)],
+  timing: evenWork("events", "eventInterval"),
   // Whom a node gossips with is the protocol itself.
   choosesPeers: false,
   periodMs: ({ gossipInterval }) => gossipInterval,

@@ -28,6 +28,9 @@ export const threshold: ParameterSpec = {
   unit: "",
 };
 
+/** Periods in which the last heartbeat of a node reaches all others. */
+export const SPREAD_PERIODS = 20;
+
 export const windowSize: ParameterSpec = whole(
   "intervals between arrivals that the mean is taken of",
   [1000, 2, 1000],
@@ -112,7 +115,8 @@ export function arrivalMeasures(more: {
       const own = more.derive(cells.slice(first), settings);
       const values = base.derive(cells, start, settings);
       const [subjects = 0] = settings.parameters;
-      const pairsUp = observers * (subjects - (values.subjectsDown ?? 0));
+      // Alarms are weighted, as if tracked nodes were up as often as all nodes.
+      const pairsUp = (observers * subjects * observers) / settings.nodes;
       return { ...values, pairsUp, ...own };
     },
     summary(series) {

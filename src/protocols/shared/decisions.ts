@@ -8,6 +8,7 @@ import type {
   Parameters,
   ParameterSpec,
   ProtocolSettings,
+  Timing,
   TrafficBounds,
 } from "../protocol.js";
 import { lastValues } from "./items.js";
@@ -37,6 +38,21 @@ export const decisionParameters = {
   ),
 } satisfies Record<string, ParameterSpec>;
 type Name = keyof typeof decisionParameters;
+
+/** Attempts to find a new leader that a trial has time for. */
+const ATTEMPTS = 4;
+
+/** @param timeout the parameter with the longest wait before a node asks for another leader */
+export function decisionTiming(timeout: string): Timing<Name> {
+  return {
+    settles: ({ parameters, periodMs }) => (ATTEMPTS * parameters[timeout]!) / periodMs,
+    work: {
+      count: "entries",
+      lasts: ({ parameters, periodMs }) =>
+        ((parameters.entries - 1) * parameters.entryInterval) / periodMs,
+    },
+  };
+}
 
 /** Counts of a shard, then two histograms. */
 const TALLIES = ["leaderBytes", "allBytes"] as const;

@@ -18,6 +18,7 @@ export const subjects: ParameterSpec = {
   integer: true,
   unit: "nodes",
   distinctPeers: true,
+  countsSelf: true,
 };
 
 /** Ids of subjects are multiples of this. */
@@ -29,6 +30,9 @@ export function subjectStride(nodes: number, count: number): number {
 export function detectorLength(): number {
   return 60;
 }
+
+/** A trial of so many nodes times periods takes some tenths of a second. */
+export const CALM_NODE_ROUNDS = 100_000;
 
 /** The first field of such a model. */
 export function believerField({

@@ -10,6 +10,7 @@ import type {
 import { hasItems } from "./knows.js";
 import { whole } from "./parameters.js";
 import { measure, numbered, sums } from "./measure.js";
+import { evenWork } from "./work.js";
 
 /** The first parameters of such a protocol. */
 export const itemParameters = {
@@ -108,6 +109,7 @@ export function quantile(bins: readonly number[], share: number): number {
 export const itemRelay = {
   clocks: ["event"],
   dies: true,
+  timing: evenWork("items", "interval"),
   choosesPeers: false,
   needsLinks: true,
   redials: true,

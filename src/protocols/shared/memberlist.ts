@@ -2,8 +2,8 @@
  * What the models that run over memberlist share on the host: its parameters, in the order in which
  * steps/memberlist.ts reads them, and all that follows from these.
  */
-import type { Parameters, Protocol } from "../protocol.js";
-import { detectorLength, subjects } from "./detector.js";
+import type { Parameters, Protocol, TimedRun } from "../protocol.js";
+import { CALM_NODE_ROUNDS, detectorLength, subjects } from "./detector.js";
 import {
   backgroundLoad,
   DATAGRAM_BYTES,
@@ -23,6 +23,8 @@ import { onOff, whole } from "./parameters.js";
 
 /** An accusation without names: its fields, and its length in a compound message. */
 const ALARM_BYTES = 33;
+/** A cell counts the transmits that are left in six bits. */
+const TRANSMITS_MAX = 63;
 
 /** Packets of gossip in a period, and the timers between them. */
 function gossipPerPeriod(parameters: Parameters<Name>): number {
@@ -38,7 +40,7 @@ export const memberlistParameters = {
   suspicionMult: {
     ...whole(
       "shortest suspicion in log10(nodes) probe intervals; 2 less are the confirmations",
-      [4, 1, 9],
+      [4, 1, 100],
       "",
     ),
     tunable: [2, 3, 4, 5, 6],
@@ -51,15 +53,15 @@ export const memberlistParameters = {
   ),
   retransmitMult: whole(
     "a node sends an item of news this number times log10(nodes) times",
-    [4, 0, 8],
+    [4, 0, 20],
     "",
   ),
-  gossipInterval: whole("between packets of gossip, while there is news", [200, 100, 10_000], "ms"),
-  gossipNodes: whole("nodes that each beat of gossip goes to", [3, 0, 16], "nodes"),
-  gossipToTheDeadTime: whole("for so long the dead still get gossip", [30_000, 0, 600_000], "ms"),
+  gossipInterval: whole("between packets of gossip, while there is news", [200, 20, 60_000], "ms"),
+  gossipNodes: whole("nodes that each beat of gossip goes to", [3, 0, 24], "nodes"),
+  gossipToTheDeadTime: whole("for so long the dead still get gossip", [30_000, 0, 3_600_000], "ms"),
   pushPullInterval: whole(
     "between exchanges of full state with one other, up to 32 nodes; 0 = never",
-    [30_000, 0, 600_000],
+    [30_000, 0, 3_600_000],
     "ms",
   ),
   udpBufferSize: whole("bytes of a packet", [1400, 500, 65_000], "bytes"),
@@ -71,6 +73,32 @@ export const memberlistParameters = {
 } satisfies Protocol["parameters"];
 type Name = keyof typeof memberlistParameters;
 
+/** Periods until a crashed node is probed, with few exceptions, and beats of gossip until news has reached all. */
+const PROBED_PERIODS = 18;
+const SPREAD_BEATS = 10;
+/** Up to here exchanges have their own interval, and a suspicion may lack the confirmations that shorten it. */
+const FEW_NODES = 32;
+
+/** A probe, a suspicion and its gossip. A node that returns may wait for an exchange of full state. */
+export function memberlistSettles({ nodes, parameters, hasReturns }: TimedRun<Name>): number {
+  const { suspicionMult, suspicionMaxTimeoutMult, gossipInterval, pushPullInterval } = parameters;
+  const shortest = suspicionMult * Math.max(1, Math.log10(nodes));
+  const suspicion = shortest * (nodes <= FEW_NODES ? suspicionMaxTimeoutMult : 2);
+  const exchangeMs = pushPullInterval * (1 + Math.max(0, Math.ceil(Math.log2(nodes / FEW_NODES))));
+  const waitMs = SPREAD_BEATS * gossipInterval + (hasReturns ? exchangeMs : 0);
+  return PROBED_PERIODS + suspicion + waitMs / parameters.probeInterval;
+}
+
+/** The model sends news less often than memberlist would. */
+function manyTransmits({
+  nodes,
+  parameters,
+}: Pick<TimedRun<Name>, "nodes" | "parameters">): string | undefined {
+  const transmits = parameters.retransmitMult * String(nodes).length;
+  if (transmits <= TRANSMITS_MAX) return undefined;
+  return `memberlist sends news ${transmits} times (retransmitMult), the model only ${TRANSMITS_MAX} times`;
+}
+
 /** All of such a model but its names and measures. */
 export const memberlistModel = {
   clocks: ["event"],
@@ -80,11 +108,13 @@ export const memberlistModel = {
   traffic: (settings) => swimTraffic(settings, gossipPerPeriod(settings.parameters)),
   endless: true,
   length: detectorLength,
+  timing: { settles: memberlistSettles, calmNodeRounds: CALM_NODE_ROUNDS },
   // Whom a node probes and gossips with is the protocol itself.
   choosesPeers: false,
   timerTicks: swimTimerTicks,
   periodMs: ({ probeInterval: ms }) => ms,
-  outsideDomain: (settings) => hastyProbe(settings) ?? refusedState(settings),
+  outsideDomain: (settings) =>
+    hastyProbe(settings) ?? refusedState(settings) ?? manyTransmits(settings),
   wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),
   messages: swimMessages,
   knows: believesStatus,

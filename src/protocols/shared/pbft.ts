@@ -11,6 +11,7 @@ import {
   decisionMeasures,
   decisionMessages,
   decisionParameters,
+  decisionTiming,
   decisionWaves,
   learnerTraffic,
 } from "./decisions.js";
@@ -162,6 +163,7 @@ export const pbftShared = {
   overTcp: true,
   hasHubs: true,
   rests: () => true,
+  timing: decisionTiming("viewTimeout"),
   periodMs: ({ pullInterval }) => pullInterval,
   never: { twoDecisions: "two decisions for one entry" },
   messages: {

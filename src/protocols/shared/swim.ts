@@ -34,12 +34,12 @@ export const DATAGRAM_BYTES = 28 + 13;
 
 export const probeInterval = whole(
   "a node's period: one probe in each; it is the period of the clock",
-  [1000, 500, 60_000],
+  [1000, 20, 600_000],
   "ms",
 );
 export const probeTimeout = whole(
   "wait for the answer to a ping before others are asked",
-  [500, 10, 30_000],
+  [500, 10, 300_000],
   "ms",
 );
 export const backgroundLoad = onOff(
@@ -196,12 +196,21 @@ const SWIM_MEASURES: Measures["named"] = {
   unhealthyNodesMax: measure("number", "most nodes that judged themselves slow"),
 };
 
+/** Cells as values. A simulated day calls it a million times, and copying an object is faster than building one. */
+function byName(names: readonly string[]): (cells: readonly number[]) => Record<string, number> {
+  const zeros = Object.fromEntries(names.map((name) => [name, 0]));
+  return (cells) => {
+    const values = { ...zeros };
+    for (let index = 0; index < names.length; index++) values[names[index]!] = cells[index] ?? 0;
+    return values;
+  };
+}
+
 export const swimMeasures: Measures = (() => {
   const detector = detectorMeasures({
     named: SWIM_MEASURES,
     cells: sums([...TALLIES, ...OWN]),
-    derive: (cells) =>
-      Object.fromEntries([...TALLIES, ...OWN].map((name, index) => [name, cells[index] ?? 0])),
+    derive: byName([...TALLIES, ...OWN]),
   });
   return {
     ...detector,

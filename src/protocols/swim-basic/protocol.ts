@@ -1,6 +1,6 @@
 /** SWIM as its paper has it; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import { detectorLength, subjects } from "../shared/detector.js";
+import { CALM_NODE_ROUNDS, detectorLength, subjects } from "../shared/detector.js";
 import {
   backgroundLoad,
   DATAGRAM_BYTES,
@@ -56,6 +56,11 @@ export const swimBasic = defineProtocol({
   traffic: (settings) => swimTraffic(settings, 0),
   endless: true,
   length: detectorLength,
+  timing: {
+    // A probe finds the crash, and pings carry the suspicion and then the verdict.
+    settles: ({ nodes, parameters }) => parameters.suspicionPeriods + 20 + 2 * Math.log2(nodes),
+    calmNodeRounds: CALM_NODE_ROUNDS,
+  },
   // Whom a node probes and gossips with is the protocol itself.
   choosesPeers: false,
   timerTicks: swimTimerTicks,

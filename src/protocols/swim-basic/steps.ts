@@ -5,6 +5,7 @@
  * shared/steps/swim-*.ts.
  */
 import { NODES, PERIOD, getU32, mul32, parameter, setU32, setting } from "../../../assembly/steps";
+import { swimNextWork } from "../shared/steps/swim-probe";
 import { actAll, measureAll, receiveAll } from "../shared/steps/swim-run";
 import {
   ACK_BYTES, ALARM_BYTES, ALIVE_BYTES, BACKGROUND, INDIRECT_CHECKS, PACKET_BYTES, PING_BYTES, REQUEST_BYTES,
@@ -42,6 +43,9 @@ export function receive(c: u32): void {
 }
 export function act(c: u32): void {
   actAll(c);
+}
+export function nextWork(c: u32): u32 {
+  return swimNextWork(c);
 }
 export function measure(c: u32): void {
   measureAll(c);

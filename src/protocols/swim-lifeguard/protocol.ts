@@ -1,5 +1,6 @@
 /** SWIM with Lifeguard as memberlist runs it; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
+import { consul } from "../shared/consul.js";
 import { memberlistModel, memberlistParameters } from "../shared/memberlist.js";
 import { swimMeasures } from "../shared/swim.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
@@ -12,6 +13,7 @@ export const swimLifeguard = defineProtocol({
   source: "Dadgar, Phillips, Currey 2018, Lifeguard; hashicorp/memberlist",
   follows: "memberlist 0.6.0",
   parameters: memberlistParameters,
+  systems: [consul(memberlistParameters)],
   measures: swimMeasures,
   ...memberlistModel,
 });

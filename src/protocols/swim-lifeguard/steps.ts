@@ -5,6 +5,7 @@
  * shared/steps/swim-*.ts, with memberlist's settings of shared/steps/memberlist.ts.
  */
 import { startMemberlist } from "../shared/steps/memberlist";
+import { swimNextWork } from "../shared/steps/swim-probe";
 import { actAll, measureAll, receiveAll } from "../shared/steps/swim-run";
 
 export function start(c: u32): void {
@@ -15,6 +16,9 @@ export function receive(c: u32): void {
 }
 export function act(c: u32): void {
   actAll(c);
+}
+export function nextWork(c: u32): u32 {
+  return swimNextWork(c);
 }
 export function measure(c: u32): void {
   measureAll(c);

@@ -167,7 +167,8 @@ describe("leaving", () => {
       expect(last(measures.healthyAccused), `seed ${seed}`).toBe(0);
       // Back with a later incarnation, everybody takes it for alive again.
       expect(last(measures.falseBeliefs), `seed ${seed}`).toBe(0);
-      expect(last(measures.retractions), `seed ${seed}`).toBe(63);
+      // The node stands for itself alone: 1 of 64, where the mean of the 8 tracked nodes is 8.
+      expect(last(measures.retractions), `seed ${seed}`).toBe(63 / 8);
     }
   });
 

@@ -5,6 +5,7 @@ import { delayQuantile } from "../shared/delays.js";
 import { onOff, whole } from "../shared/parameters.js";
 import { lastOf, measure, numbered, sums } from "../shared/measure.js";
 import { field, shardField, sharedField } from "../shared/fields.js";
+import { evenWork } from "../shared/work.js";
 
 /** mesh/peer.go, peerShortIDBits: 12 bits. */
 const PEERS_MAX = 4096;
@@ -124,6 +125,7 @@ export const weaveMeshTopology = defineProtocol({
   parameters,
   clocks: ["event"],
   rests: () => true,
+  timing: evenWork("changes", "changeInterval"),
   choosesPeers: false,
   needsLinks: true,
   overTcp: true,

@@ -16,6 +16,8 @@ export interface Steps {
   act(context: number): void;
   /** Looks for broken laws at all nodes; for a protocol whose own loops do not. */
   never?(context: number): void;
+  /** The next tick at which `receive` or `act` has work beside messages. Without it every tick is played. */
+  nextWork?(context: number): number;
 }
 
 export interface Backend {
@@ -35,11 +37,13 @@ export function findSteps(exports: Record<string, unknown>, symbol: string): Ste
   const start = exports[`${symbol}Start`] as Steps["start"];
   const measure = exports[`${symbol}Measure`] as Steps["measure"];
   const never = exports[`${symbol}Never`] as Steps["never"];
+  const nextWork = exports[`${symbol}NextWork`] as Steps["nextWork"];
   return {
     receive: receive as Steps["receive"],
     act: act as Steps["act"],
     ...(start === undefined ? {} : { start }),
     ...(measure === undefined ? {} : { measure }),
     ...(never === undefined ? {} : { never }),
+    ...(nextWork === undefined ? {} : { nextWork }),
   };
 }

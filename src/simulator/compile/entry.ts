@@ -9,15 +9,21 @@ import { declaredNames } from "./names.js";
 /** Settings of one module's text. @param assembly path from the module to the folder assembly/ */
 export function entryImports(assembly: string): string {
   return `import {
-  END, FIRST, NONE, TICK, TIMER, countLoad, firstActor, getU32, messageKind, messageTo, nextActor, nextMessage, noteBroken,
-  openInbox, startRumor, startTimers, timerFires,
+  END, FIRST, NONE, TICK, TIMER, countLoad, firstActor, getU32, messageKind, messageTo, nextActor, nextMessage, nextTurn,
+  noteBroken, openInbox, startRumor, startTimers, timerFires,
 } from "${assembly}/steps";
 `;
 }
 
 const EACH_NODE = "for (let node = getU32(c, FIRST); node < getU32(c, END); node++)";
 /** Functions of steps.ts that the engine calls directly, and the ends of the names under which it finds them. */
-const PASSED = { start: "Start", measure: "Measure", receive: "Receive", act: "Act" };
+const PASSED = {
+  start: "Start",
+  measure: "Measure",
+  receive: "Receive",
+  act: "Act",
+  nextWork: "NextWork",
+};
 
 /**
  * @param text of steps.ts
@@ -46,6 +52,7 @@ export function entryText(protocol: Protocol, text: string, place: string): stri
     lawsText(symbol, laws),
     has("receive") ? "" : receiveLoop(symbol, isRumor, check),
     has("act") ? "" : actLoop(symbol, isRumor, check),
+    ["receive", "act", "nextWork"].some(has) ? "" : turnsText(symbol),
     isScanned ? `export function ${symbol}Never(c: u32): void {\n  ${EACH_NODE} ${check}\n}\n` : "",
   ];
   return parts.join("").replace(/\n\s+\n/g, "\n");
@@ -77,6 +84,11 @@ function actLoop(symbol: string, isRumor: boolean, check: string): string {
   }
 }
 `;
+}
+
+/** These loops have work only where a message arrives or a node has its turn. */
+function turnsText(symbol: string): string {
+  return `export function ${symbol}NextWork(c: u32): u32 {\n  return nextTurn(c, 0);\n}\n`;
 }
 
 /** Notes which law of the declaration a node breaks. */

@@ -76,9 +76,14 @@ describe("the entry of a protocol", () => {
   });
 
   it.each<[string, Partial<ProtocolDeclaration>, string]>([
-    ["onTurn onMessage", {}, "Receive countLoad Act startRumor"],
-    ["onTurn onMessage measure", { fields: () => [] }, "ownMeasure Receive Act startTimers"],
+    ["onTurn onMessage", {}, "Receive countLoad Act startRumor NextWork"],
+    [
+      "onTurn onMessage measure",
+      { fields: () => [] },
+      "ownMeasure Receive Act startTimers NextWork",
+    ],
     ["receive act", {}, "ownReceive ownAct"],
+    ["receive act nextWork", {}, "ownReceive ownAct ownNextWork"],
     ["receive act", { never, notesLaws: true }, "ownReceive ownAct"],
     ["receive onTurn", { never }, "ownReceive Check Act startRumor Never"],
     ["act onTurn onMessage", { never }, "ownAct Check Receive countLoad Never"],

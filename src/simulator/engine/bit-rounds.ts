@@ -5,7 +5,7 @@
 import { BIT_PADDING } from "../../shared/memory/layout.js";
 import { PARTS_MAX } from "./barrier.js";
 import { ownRange } from "./shards.js";
-import type { TrialResult, TrialRun } from "./trial-run.js";
+import type { PackedResult, TrialRun } from "./trial-run.js";
 import { COUNTERS, bucketBytes, bucketCapacity, markWords } from "./bit-plan.js";
 
 const BLOCK_NODES = 1024;
@@ -20,7 +20,7 @@ const MARKED_SHARE = 0.5;
 export function playBits(
   run: TrialRun,
   directions: { readonly push: boolean; readonly pull: boolean },
-): TrialResult {
+): PackedResult {
   const { task, barrier } = run;
   const { plan, worker, seed } = task;
   const round = kernelOf(run, directions);
@@ -57,13 +57,14 @@ export function playBits(
       crossDcBytes: 0,
       crossRackBytes: 0,
     });
-    run.series.inFlight.push(0);
+    run.writer.counts.inFlight.add(0);
     stopped = run.stopReason(rounds);
   }
   const elapsedMs = task.now() - start;
   const digest = worker === 0 ? run.digest() : "";
   const { origin } = task;
-  const { series, digests } = run;
+  const { digests } = run;
+  const series = run.writer.packed;
   const spread = { ticks: [], informed: [] };
   return {
     seed,

@@ -4,33 +4,54 @@
  */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import type { Measures, MeasureSettings } from "../../protocols/protocol.js";
+import type { Column } from "./series.js";
 import type { TrialRun } from "./trial-run.js";
+
+/** The value with which a cell begins. */
+const NEUTRAL = { sum: 0, min: Infinity, max: -Infinity } as const;
 
 export class Cells {
   readonly #run: TrialRun;
   readonly #measures: Measures;
   readonly #settings: MeasureSettings;
   readonly #count: number;
+  readonly #neutral: Float64Array;
+  /** Index of the cells of all shards in `doubles`, and these cells by parity and shard. */
+  readonly #shards: number;
+  readonly #rows: readonly (readonly Float64Array[])[];
+  /** Index of this worker's combined cells of the start; those of the last step follow, and are #table. */
+  readonly #own: number;
+  readonly #table: Float64Array;
   #first: readonly number[] = [];
+  readonly #last: number[];
+  /** The values that were derived last: their names, and their series. */
+  readonly #names: string[] = [];
+  readonly #columns: Column[] = [];
 
   constructor(run: TrialRun, measures: Measures, settings: MeasureSettings) {
     this.#run = run;
     this.#measures = measures;
     this.#settings = settings;
     this.#count = measures.cells.length;
+    this.#neutral = Float64Array.from(measures.cells, ({ combine }) => NEUTRAL[combine]);
+    this.#last = measures.cells.map(() => NaN);
+    this.#shards = run.at("cells") / 8;
+    this.#own = run.at("allCells") / 8 + run.task.worker * 2 * this.#count;
+    const { shards } = run.task.plan;
+    const row = (first: number): Float64Array => run.doubles.subarray(first, first + this.#count);
+    this.#table = row(this.#own + this.#count);
+    this.#rows = [0, 1].map((parity) =>
+      Array.from({ length: shards }, (_, shard) =>
+        row(this.#shards + (parity * shards + shard) * this.#count),
+      ),
+    );
   }
 
   /** Points the context at the zeroed cells of a shard. @param parity of the step that is measured */
   open(context: number, shard: number, parity: number): void {
-    const { plan } = this.#run.task;
-    const at = this.#run.at("cells") + (parity * plan.shards + shard) * this.#count * 8;
-    this.#run.doubles.fill(0, at / 8, at / 8 + this.#count);
-    this.#measures.cells.forEach(({ combine }, index) => {
-      if (combine !== "sum") {
-        this.#run.doubles[at / 8 + index] = combine === "min" ? Infinity : -Infinity;
-      }
-    });
-    this.#run.words[(context >>> 2) + CONTEXT.CELLS_AT] = at;
+    const first = this.#shards + (parity * this.#run.task.plan.shards + shard) * this.#count;
+    this.#run.doubles.set(this.#neutral, first);
+    this.#run.words[(context >>> 2) + CONTEXT.CELLS_AT] = 8 * first;
   }
 
   /**
@@ -39,35 +60,69 @@ export class Cells {
    * @returns nodes that count as covered
    */
   close(parity: number, isStart: boolean): number {
-    const cells = this.#combined(parity);
-    if (this.#run.task.worker === 0) this.#run.addToDigest(cells);
-    if (isStart) this.#first = cells;
-    const own = this.#own();
-    if (isStart) this.#run.doubles.set(cells, own);
-    this.#run.doubles.set(cells, own + this.#count);
-    this.#run.noteMeasures(this.#measures.derive(cells, this.#first, this.#settings));
+    const run = this.#run;
+    const cells = this.#last;
+    const hasChanged = this.#combine(parity);
+    if (run.task.worker === 0) run.addTableToDigest(this.#own + this.#count, this.#count);
+    if (isStart) {
+      this.#first = [...cells];
+      run.doubles.set(cells, this.#own);
+    }
+    if (hasChanged || isStart) {
+      // At the start both are one array.
+      const values = this.#measures.derive(
+        isStart ? this.#first : cells,
+        this.#first,
+        this.#settings,
+      );
+      this.#note(values);
+    } else for (const column of this.#columns) column.repeat();
     return cells[this.#measures.covered ?? 0] ?? 0;
   }
 
   /** The truth is not known before the first figures: whatever depends on it must not count. */
   clear(): void {
-    this.#run.doubles.fill(NaN, this.#own(), this.#own() + 2 * this.#count);
+    this.#run.doubles.fill(NaN, this.#own, this.#own + 2 * this.#count);
   }
 
-  /** Index of this worker's table of combined cells. */
-  #own(): number {
-    return this.#run.at("allCells") / 8 + this.#run.task.worker * 2 * this.#count;
+  /** Values nearly always come in the same order, so their series need not be looked up. */
+  #note(values: Readonly<Record<string, number>>): void {
+    let index = 0;
+    for (const name in values) {
+      if (this.#names[index] !== name) {
+        this.#names[index] = name;
+        this.#columns[index] = this.#run.writer.measure(name);
+      }
+      this.#columns[index++]!.add(values[name]!);
+    }
+    if (index < this.#names.length) this.#names.length = this.#columns.length = index;
   }
 
-  #combined(parity: number): number[] {
-    const { plan } = this.#run.task;
-    const base = this.#run.at("cells") / 8 + parity * plan.shards * this.#count;
-    return this.#measures.cells.map(({ combine }, index) => {
-      let value = this.#run.doubles[base + index]!;
-      for (let shard = 1; shard < plan.shards; shard++) {
-        const own = this.#run.doubles[base + shard * this.#count + index]!;
-        if (combine === "sum") value += own;
-        else value = combine === "min" ? Math.min(value, own) : Math.max(value, own);
+  /** Writes the cells of all nodes into #last and into this worker's table. @returns true when one has changed */
+  #combine(parity: number): boolean {
+    const rows = this.#rows[parity]!;
+    const cells = rows.length === 1 ? rows[0]! : this.#ofAllShards(rows);
+    const table = this.#table;
+    let hasChanged = false;
+    for (let index = 0; index < table.length; index++) {
+      const value = cells[index]!;
+      if (value === table[index]) continue;
+      // A NaN has many forms; the literal is one.
+      if (Number.isNaN(value)) table[index] = NaN;
+      else table[index] = value;
+      this.#last[index] = value;
+      hasChanged = true;
+    }
+    return hasChanged;
+  }
+
+  #ofAllShards([first, ...others]: readonly Float64Array[]): Float64Array {
+    return first!.map((own, index) => {
+      const { combine } = this.#measures.cells[index]!;
+      let value = own;
+      for (const row of others) {
+        if (combine === "sum") value += row[index]!;
+        else value = Math[combine](value, row[index]!);
       }
       return value;
     });

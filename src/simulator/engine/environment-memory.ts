@@ -63,7 +63,7 @@ export function environmentWords(
     [CONTEXT.OBSTRUCTED, Number(isObstructed)],
     [CONTEXT.WATCHED, Number(isObstructed || plan.zones.dc > 0)],
     [CONTEXT.OUTAGE_HITS_AT, address("outageHits")],
-    [CONTEXT.TRACKED_AT, address("tracked")],
+    [CONTEXT.TRACKED_WEIGHTS_AT, address("trackedWeights")],
     [CONTEXT.PAUSING_OUTAGES, pausingOutages(plan.environment)],
     [CONTEXT.LIVES_AT, address("lives")],
     [CONTEXT.CHANGES_AT, address("changes")],

@@ -123,7 +123,11 @@ describe("the plan of an environment", () => {
     const plan = planEnvironment(settings);
     expect(plan).toMatchObject(expected);
     expect(isQuiet(plan)).toBe(false);
-    const own = environmentFields(plan, settings.network, { nodes: NODES, halfLinks: 0 });
+    const own = environmentFields(plan, settings.network, {
+      nodes: NODES,
+      shards: 2,
+      halfLinks: 0,
+    });
     const fields = [...own, ...lossFields(settings)];
     expect(fields.map(({ name, count }) => `${name} ${count}`).join(", ")).toBe(names);
     expect(lossFields({ ...settings, observe: false })).toEqual([]);
@@ -132,13 +136,13 @@ describe("the plan of an environment", () => {
   it("keeps the first links and the tracked nodes where nodes can be down", () => {
     const namesOf = (given: Partial<Environment>): string => {
       const settings = settingsWith(given, "swim-basic");
-      const place = { nodes: NODES, halfLinks: 1 };
+      const place = { nodes: NODES, shards: 2, halfLinks: 1 };
       const fields = environmentFields(planEnvironment(settings), settings.network, place);
       return fields.map(({ name, count }) => `${name} ${count}`).join(", ");
     };
     expect(namesOf({ duplicateRatio: 0.1 })).toBe("");
     expect(namesOf({ outages: [outage({ from: 1 }, { tracked: true })] })).toBe(
-      "fieldWidths 32, firstLinks 2, outageHits 10, tracked 2",
+      "fieldWidths 32, firstLinks 2, outageHits 10, tracked 2, trackedWeights 8",
     );
   });
 

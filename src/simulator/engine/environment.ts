@@ -6,7 +6,6 @@ import { InputError } from "../../shared/errors.js";
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import type { Duration, Environment, Network, Outage } from "../network/network.js";
 import { SESSION_ENTRIES } from "../network/sessions.js";
-import { trackedByTable } from "./tracked.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 
 interface Span {
@@ -29,7 +28,7 @@ export interface EnvironmentPlan {
   readonly duplicateBelow: number;
   readonly partitions: readonly (Span & { readonly first: number; readonly end: number })[];
   readonly outages: readonly PlannedOutage[];
-  /** Tracked nodes that a table names; 0 = they are spread over the ids. */
+  /** Tracked nodes that a table names and weighs; 0 = no event hits a node, so they are spread over the ids. */
   readonly tracked: number;
   /** Codes of CONTEXT.CHURN. */
   readonly churn: 0 | 1 | 2;
@@ -51,6 +50,9 @@ const WAIT_STEP = 8192;
 /** Tables of lengths, in the order of lives.ts: down, up, rest of down, rest of up. */
 export const SESSION_TABLES = 4;
 
+/** False alarms, those of slow nodes, and retractions; see assembly/runtime/subjects.ts. */
+const ALARM_TALLIES = 3;
+
 type Clock = TrialSettings["clock"];
 
 /** @throws InputError when a rumor does not fit through a link in the time it may wait */
@@ -69,6 +71,7 @@ export function planEnvironment(settings: TrialSettings): EnvironmentPlan {
     downlink: rate(bandwidth?.downlinkKbps ?? 0),
     waitTicks: bandwidth === undefined ? 0 : Math.ceil(bandwidth.queueMs / clock.tickMs),
   };
+  const isHit = environment.outages.length + partitions.length > 0;
   checkFits(links, protocol.wireBytes(parameters).rumor, clock);
   return {
     mortal: outages.length > 0 || churn !== undefined,
@@ -80,7 +83,7 @@ export function planEnvironment(settings: TrialSettings): EnvironmentPlan {
       const notice = outage.notice === null ? 0 : ticksOf(outage.notice, clock);
       return { ...span(outage), every, notice, stateLost, nodes, effect, tracked };
     }),
-    tracked: trackedByTable(environment.outages, settings.nodes, parameters["subjects"]),
+    tracked: isHit ? (parameters[protocol.tracks ?? "subjects"] ?? 0) : 0,
     churn: churn === undefined ? 0 : churn.kind === "sessions" ? 1 : 2,
     churnForgets: churn?.stateLost ?? false,
     upBelow: upBelow(environment),
@@ -123,7 +126,7 @@ export function isQuiet(plan: EnvironmentPlan): boolean {
 export function environmentFields(
   plan: EnvironmentPlan,
   { environment }: Network,
-  { nodes, halfLinks }: { readonly nodes: number; readonly halfLinks: number },
+  { nodes, shards, halfLinks }: Readonly<Record<"nodes" | "shards" | "halfLinks", number>>,
 ): FieldSpec[] {
   const fields: FieldSpec[] = [];
   const add = (name: string, type: FieldSpec["type"], count: number, meaning: string): void => {
@@ -134,7 +137,11 @@ export function environmentFields(
     add("firstLinks", "u32", 2 * halfLinks, "half-links as a trial begins: peer, mirror");
   }
   if (plan.outages.length > 0) add("outageHits", "u32", nodes, "which outages hit a node");
-  if (plan.tracked > 0) add("tracked", "u32", plan.tracked, "ids of the tracked nodes");
+  if (plan.tracked > 0) {
+    add("tracked", "u32", plan.tracked, "ids of the tracked nodes");
+    const count = plan.tracked + ALARM_TALLIES * shards;
+    add("trackedWeights", "f64", count, "weight of each tracked node; weighted alarms by shard");
+  }
   if (plan.churn > 0) add("lives", "u32", nodes, "up or down, and until when");
   if (plan.churn === 1)
     add("sessions", "f64", SESSION_TABLES * SESSION_ENTRIES, "lengths in ticks");
@@ -215,6 +222,17 @@ export function forgettingAt({ outages }: EnvironmentPlan, tick: number): number
     const begins = tick === from || (every > 0 && tick > from && (tick - from) % every === 0);
     return stateLost && begins ? mask | (1 << index) : mask;
   }, 0);
+}
+
+/** The first tick after this one at which an outage, its notice or a partition begins or ends. */
+export function nextChange({ outages, partitions }: EnvironmentPlan, tick: number): number {
+  const ofOutages = outages.flatMap(({ from, until, every, notice }) => {
+    const last = every > 0 && tick > from ? tick - ((tick - from) % every) : from;
+    const repeated = every > 0 ? [last + every - notice, last + every] : [];
+    return [last - notice, last, last + until - from, ...repeated];
+  });
+  const ofCuts = partitions.flatMap(({ from, until }) => [from, until]);
+  return Math.min(...[...ofOutages, ...ofCuts].filter((change) => change > tick));
 }
 
 /** The range of ids that is cut off at a tick; empty when none is. */

@@ -4,7 +4,6 @@ import { completeGraph } from "../../../bench/inline-trial.js";
 import type { Environment, Network, Outage } from "../network/network.js";
 import { drawOrigin } from "./origin.js";
 import { eachHit } from "./outage-hits.js";
-import { trackedByTable, trackedNodes } from "./tracked.js";
 
 const SEEDS = Array.from({ length: 60 }, (_, seed) => seed);
 const range = (first: number, end: number) => ({ kind: "range", first, end }) as const;
@@ -101,40 +100,5 @@ describe("an outage", () => {
         "3,7,10,11",
       ]
     `);
-  });
-});
-
-describe("the table of tracked nodes", () => {
-  const down = (first: number, end: number, tracked = false) =>
-    ({ effect: "down", nodes: range(first, end), tracked }) as const;
-
-  // Without a table nodes 0, 5, 10 and 15 of 23 are tracked.
-  it.each([
-    ["a range between two", [down(1, 5)], 4],
-    ["a range that begins at one", [down(5, 6)], 0],
-    ["a range behind the last", [down(16, 23)], 4],
-    ["an empty range", [down(3, 3)], 0],
-    ["one range of two", [down(5, 6), down(6, 7)], 4],
-    ["a range that asks for it", [down(5, 6, true)], 4],
-    ["a pause", [{ ...down(1, 5, true), effect: "paused" } as const], 0],
-  ])("is needed or not for %s", (_, outages, count) => {
-    expect(trackedByTable(outages, 23, 4)).toBe(count);
-  });
-
-  it("gives half of its places to the outages that ask, and one place to any other", () => {
-    const trackedOf = (subjects: number, ...outages: ReturnType<typeof down>[]): string => {
-      const words = new Uint32Array(90);
-      outages.forEach(({ nodes }, index) => {
-        for (let node = nodes.first; node < nodes.end; node++) words[node]! |= 1 << index;
-      });
-      return trackedNodes(outages, words, subjects).join(" ");
-    };
-    expect(trackedByTable([down(1, 2)], 23, 1)).toBe(1);
-    expect(trackedOf(9, down(21, 29, true))).toBe("0 10 21 23 25 27 30 50 70");
-    expect(trackedOf(9, down(21, 29))).toBe("0 10 20 21 30 40 50 60 70");
-    const three = [down(0, 1), down(21, 28, true), down(84, 90, true)];
-    expect(trackedOf(9, ...three)).toBe("0 10 21 24 30 50 70 84 87");
-    expect(trackedOf(2, down(7, 9, true), down(3, 5, true), down(1, 2, true))).toBe("3 7");
-    expect(trackedOf(3, down(30, 31, true))).toBe("0 30 60");
   });
 });

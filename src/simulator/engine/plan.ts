@@ -41,7 +41,7 @@ import { findRemedies } from "./remedies.js";
 import { planSelection, type SelectionPlan } from "./selection.js";
 import { contactCut, shardCut, type ShardCut } from "./shards.js";
 import { planResends } from "./tcp.js";
-import type { TrialSettings } from "../scenario/scenario.js";
+import { TICKS_MAX, type TrialSettings } from "../scenario/scenario.js";
 
 export interface TrialPlan extends ShardCut {
   readonly protocolId: string;
@@ -121,8 +121,6 @@ const MESSAGE_HEADER_BYTES = 16;
 const CONTACT_BYTES = 8;
 const CONTACT_KIND_BITS = 2;
 const WINDOWS_PER_PERIOD = 10;
-/** Models keep times in words that they share with other things: 29 bits are left. */
-const TICKS_MAX = 2 ** 29;
 
 /** Points of a trial's series in a round, or in a period. */
 export function stepsPerRound(clock: "round" | "event"): number {
@@ -238,7 +236,11 @@ function placeTrial(settings: TrialSettings, environment: EnvironmentPlan) {
     ? []
     : [
         ...topologyFields(settings, tables, cut.shards),
-        ...environmentFields(environment, network, { nodes, halfLinks: redials ? edges : 0 }),
+        ...environmentFields(environment, network, {
+          nodes,
+          shards: cut.shards,
+          halfLinks: redials ? edges : 0,
+        }),
       ];
   const windowTicks = Math.max(1, Math.round(clock.periodTicks / WINDOWS_PER_PERIOD));
   const places = path === "contacts" ? 2 ** (Math.clz32(nodes - 1) - CONTACT_KIND_BITS) : Infinity;

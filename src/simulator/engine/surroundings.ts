@@ -1,50 +1,46 @@
 /** What lasts at a tick (outages, pauses, a cut) in the words of a worker's context. */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
-import { cutAt, noticedAt, outagesAt, pausedUntil } from "./environment.js";
+import {
+  cutAt,
+  forgettingAt,
+  nextChange,
+  noticedAt,
+  outagesAt,
+  pausedUntil,
+  type EnvironmentPlan,
+} from "./environment.js";
 import type { TrialRun } from "./trial-run.js";
 
-const WORDS = [
-  CONTEXT.OUTAGES_NOW,
-  CONTEXT.LEAVING_NOW,
-  CONTEXT.PAUSES_NOW,
-  CONTEXT.PAUSED_UNTIL,
-  CONTEXT.CUT_FIRST,
-  CONTEXT.CUT_END,
-];
-
 export class Surroundings {
-  readonly #run: TrialRun;
-  readonly #context: number;
-  /** Of each tick from #from on, in the order of WORDS; empty when nothing ever happens. */
-  #ticks: readonly (readonly number[])[] = [];
+  /** The words hold for the ticks from #from until this one. */
+  until = 0;
   #from = 0;
+  #forgetting = 0;
+  readonly #environment: EnvironmentPlan;
+  readonly #words: Uint32Array;
 
   /** @param context address of the worker's context */
   constructor(run: TrialRun, context: number) {
-    this.#run = run;
-    this.#context = context;
+    this.#environment = run.task.plan.environment;
+    this.#words = run.words.subarray(context >>> 2);
   }
 
-  /** Works out what lasts at ticks [from, until), once for all shards. */
-  prepare(from: number, until: number): void {
-    const { environment } = this.#run.task.plan;
-    if (environment.outages.length + environment.partitions.length === 0) return;
-    this.#from = from;
-    this.#ticks = Array.from({ length: until - from }, (_, index) => {
-      const tick = from + index;
-      const [down, paused] = (["down", "paused"] as const).map((effect) =>
-        outagesAt(environment, effect, tick),
-      );
-      const left = pausedUntil(environment, tick);
-      return [down!, noticedAt(environment, tick), paused!, left, ...cutAt(environment, tick)];
-    });
+  /** @returns outages that begin at this tick and take the state of those they hit, by bit */
+  write(tick: number): number {
+    if (tick < this.#from || tick >= this.until) this.#change(tick);
+    return tick === this.#from ? this.#forgetting : 0;
   }
 
-  write(tick: number): void {
-    if (this.#ticks.length === 0) return;
-    const values = this.#ticks[tick - this.#from]!;
-    for (let i = 0; i < WORDS.length; i++) {
-      this.#run.words[(this.#context >>> 2) + WORDS[i]!] = values[i]!;
-    }
+  #change(tick: number): void {
+    const environment = this.#environment;
+    const words = this.#words;
+    words[CONTEXT.OUTAGES_NOW] = outagesAt(environment, "down", tick);
+    words[CONTEXT.LEAVING_NOW] = noticedAt(environment, tick);
+    words[CONTEXT.PAUSES_NOW] = outagesAt(environment, "paused", tick);
+    words[CONTEXT.PAUSED_UNTIL] = pausedUntil(environment, tick);
+    [words[CONTEXT.CUT_FIRST], words[CONTEXT.CUT_END]] = cutAt(environment, tick);
+    this.#forgetting = forgettingAt(environment, tick);
+    this.#from = tick;
+    this.until = nextChange(environment, tick);
   }
 }

@@ -7,7 +7,7 @@ import { CURSOR_BYTES, FAR_LISTS, LIST_BYTES } from "./message-memory.js";
 import { eachHit } from "./outage-hits.js";
 import { CONTEXT_WORDS, stepTicksOf, type TrialPlan } from "./plan.js";
 import { ownRange } from "./shards.js";
-import { trackedNodes } from "./tracked.js";
+import { spreadNodes, trackedNodes, trackedWeights } from "./tracked.js";
 import type { TrialRun } from "./trial-run.js";
 
 /** Codes of CONTEXT.TIMER_KIND. */
@@ -18,7 +18,7 @@ const KEYS_DRAW = 0x33000000;
 /** All workers call it. */
 export function clearState(run: TrialRun): void {
   const others = ["contexts", "counts", "wheels", "farLists", "cursors", "outageHits", "lives"];
-  const kept = ["uplinks", "downlinks", "changes", "lostAt"];
+  const kept = ["uplinks", "downlinks", "changes", "lostAt", "trackedWeights"];
   run.clear([...run.task.plan.protocolFields, ...others, ...kept]);
 }
 
@@ -32,6 +32,7 @@ export function prepareState(run: TrialRun): void {
   run.words.set(plan.fanoutTable, run.at("fanoutTable") / 4);
   if (plan.environment.mortal) run.words.set(fieldWidths(plan), run.at("fieldWidths") / 4);
   writeHits(run);
+  writeTracked(run);
   writeStretchPlaces(run);
 }
 
@@ -66,10 +67,27 @@ function writeHits(run: TrialRun): void {
       hits[node]! |= 1 << index;
     });
   });
-  const { outages, tracked } = plan.environment;
-  if (tracked === 0) return;
-  const ids = trackedNodes(outages, hits.subarray(0, plan.nodes), tracked);
+}
+
+function writeTracked(run: TrialRun): void {
+  const { nodes, fields, environment } = run.task.plan;
+  if (environment.tracked === 0) return;
+  const at = fields.outageHits?.at;
+  const byNode =
+    at === undefined ? new Uint32Array(nodes) : run.words.subarray(at / 4, at / 4 + nodes);
+  const hits = { ...environment, byNode };
+  const ids = trackedNodes(hits, environment.tracked);
   run.words.set(ids, run.at("tracked") / 4);
+  run.doubles.set(trackedWeights(hits, ids), run.at("trackedWeights") / 8);
+}
+
+/** Address of the table of tracked nodes; 0 where they are spread evenly, which steps work out faster. */
+function trackedTable(run: TrialRun): number {
+  const { nodes, environment } = run.task.plan;
+  if (environment.tracked === 0) return 0;
+  const at = run.at("tracked");
+  const spread = spreadNodes(nodes, environment.tracked);
+  return spread.every((node, subject) => run.words[at / 4 + subject] === node) ? 0 : at;
 }
 
 /** Fills this worker's context; returns its address. */
@@ -119,6 +137,7 @@ export function prepareContext(run: TrialRun): number {
     [CONTEXT.PEERS_AT, lists],
     [CONTEXT.EDGES_AT, lists + 256],
     [CONTEXT.SLOTS, plan.fanout],
+    [CONTEXT.TRACKED_AT, trackedTable(run)],
     [CONTEXT.ROWS_AT, run.at("rowTable")],
     [CONTEXT.ROWS, rowsAhead(plan).length / 2],
     [CONTEXT.FIRST_CELLS_AT, run.at("allCells") + worker * 2 * plan.cells * 8],

@@ -2,14 +2,13 @@
  * The general path: portable steps over a timing wheel of messages. In each tick a shard first receives what is due,
  * then acts. No message to another node takes fewer ticks than a stretch has: a worker plays one shard after the other
  * through all its ticks, and a barrier ends it. Serves round clocks (a round is roundTicks ticks, a stretch is one) and
- * event clocks (latency, phases, timers) alike.
+ * event clocks (latency, phases, timers) alike. The clock of a single shard jumps over ticks without work.
  */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import { BrokenLaw, MailboxesFull, TrialFailure } from "../../shared/errors.js";
 import type { Steps } from "../../shared/kernels/backend.js";
 import type { MeasureSettings, Protocol } from "../../protocols/protocol.js";
 import { Cells } from "./cells.js";
-import { forgettingAt } from "./environment.js";
 import { BLOCK_TICKS } from "./message-memory.js";
 import { Overlay } from "./overlay.js";
 import { COUNT_RING, stepTicksOf, type TrialPlan } from "./plan.js";
@@ -17,7 +16,7 @@ import { firstNodeOf, ownRange } from "./shards.js";
 import { Surroundings } from "./surroundings.js";
 import { clearState, prepareContext, prepareState } from "./tick-memory.js";
 import { Totals } from "./totals.js";
-import type { TrialResult, TrialRun } from "./trial-run.js";
+import type { PackedResult, TrialResult, TrialRun } from "./trial-run.js";
 import { COUNTERS } from "./bit-plan.js";
 
 /** What a worker needs to play its shards. */
@@ -37,6 +36,10 @@ interface Stage {
   readonly counts: number;
   readonly gains: number;
   readonly mendsLinks: boolean;
+  /** true: ticks without work are left out. */
+  readonly jumps: boolean;
+  /** Then the next tick at which the shard has work beside its messages. */
+  wake: number;
 }
 
 /** Ticks that are played without a barrier; `closing` when the last of them ends a step. */
@@ -50,7 +53,7 @@ export function playTicks(
   run: TrialRun,
   steps: Steps,
   { measures, never = {} }: Pick<Protocol, "measures" | "never">,
-): TrialResult {
+): PackedResult {
   const laws = Object.values(never);
   const { task, barrier } = run;
   const { plan, worker, seed, origin } = task;
@@ -68,6 +71,8 @@ export function playTicks(
   const cells = measures && new Cells(run, measures, measuredSettings(run));
   const stage = stageOf(run, steps, context, cells);
   const { stepTicks } = stage;
+  // A single shard waits for no other.
+  const stretchTicks = stage.jumps ? stepTicks : plan.stretchTicks;
   const totals = new Totals(run, stepTicks);
   const { kernels } = run.backend;
   if (plan.fields.phaseNodes !== undefined) eachShard(stage, () => kernels.sortPhases(context));
@@ -80,7 +85,7 @@ export function playTicks(
   let last = 0;
   for (let from = 0; stopped === undefined;) {
     const step = Math.floor(from / stepTicks);
-    const until = Math.min(from + plan.stretchTicks, (step + 1) * stepTicks);
+    const until = Math.min(from + stretchTicks, (step + 1) * stepTicks);
     // On a round clock the answers of a round arrive with the first tick of the next one, which closes it.
     const closing = isRound ? from > 0 && from % stepTicks === 0 : until % stepTicks === 0;
     playStretch(stage, { from, until, closing }, last);
@@ -93,13 +98,14 @@ export function playTicks(
     const closed = isRound ? step - 1 : step;
     stopped = totals.close(closed, cells?.close(closed & 1, false));
     overlay?.note();
-    if (stopped === undefined && endsRound(plan, until)) overlay?.play(until);
+    if (overlay && stopped === undefined && endsRound(plan, until)) overlay.play(until);
     // Worker 0 reads the state for its digest: the others must not go on changing it.
     if (task.digestEachRound) barrier.wait();
   }
   const elapsedMs = task.now() - start;
   const digest = worker === 0 ? run.digest() : "";
-  const { series, digests } = run;
+  const { digests } = run;
+  const series = run.writer.packed;
   const { rounds, lastInformedTick, spread } = totals;
   return {
     seed,
@@ -133,6 +139,8 @@ function stageOf(run: TrialRun, steps: Steps, context: number, cells: Cells | un
     counts: run.at("counts") + worker * COUNT_RING * COUNTERS * 8,
     gains: run.at("gains") + worker * COUNT_RING * stepTicks * 8,
     mendsLinks: plan.fields.firstLinks !== undefined,
+    jumps: plan.clock.kind === "event" && plan.shards === 1 && steps.nextWork !== undefined,
+    wake: 0,
   };
 }
 
@@ -144,7 +152,7 @@ function endsRound({ clock, windowTicks }: TrialPlan, tick: number): boolean {
 
 /** Plays a stretch of all shards of this worker. @param last first tick of the stretch before */
 function playStretch(stage: Stage, stretch: Stretch, last: number): void {
-  const { run, context, stepTicks, surroundings, counts } = stage;
+  const { run, context, stepTicks, counts } = stage;
   const { words } = run;
   const { plan } = run.task;
   const { from, until } = stretch;
@@ -154,8 +162,8 @@ function playStretch(stage: Stage, stretch: Stretch, last: number): void {
   const arrival = event ? step : Math.max(0, Math.floor((from - 1) / stepTicks));
   if (from % stepTicks === 0) {
     const fresh = (counts + ((step + 1) % COUNT_RING) * COUNTERS * 8) / 8;
-    run.doubles.fill(0, fresh, fresh + COUNTERS);
-    if (event) run.doubles.fill(0, gainsOf(stage, step), gainsOf(stage, step) + stepTicks);
+    clear(run.doubles, fresh, COUNTERS);
+    if (event) clear(run.doubles, gainsOf(stage, step), stepTicks);
   }
   words[c + CONTEXT.TICK] = from;
   words[c + CONTEXT.STRETCH_END] = until;
@@ -166,13 +174,17 @@ function playStretch(stage: Stage, stretch: Stretch, last: number): void {
   run.backend.kernels.openStretch(context, last);
   // A long stretch may reach into the block of ticks that was just dealt out: others must not read it before.
   if (plan.stretchTicks > BLOCK_TICKS / 2) run.barrier.wait();
-  surroundings.prepare(from, until);
   eachShard(stage, (shard) => playShard(stage, stretch, shard));
   if (stretch.closing && plan.linkWords > 0) {
     // Signed: what this worker read may be more than what it wrote.
     run.doubles[words[c + CONTEXT.SENT_COUNTS_AT]! / 8 + CONTEXT.WAITING] =
       words[c + CONTEXT.WAITING_BYTES]! | 0;
   }
+}
+
+/** `fill` is a call into the runtime, which costs more than a short loop. */
+function clear(doubles: Float64Array, first: number, count: number): void {
+  for (let index = first; index < first + count; index++) doubles[index] = 0;
 }
 
 /** One shard through the ticks of a stretch. */
@@ -187,10 +199,13 @@ function playShard(stage: Stage, { from, until, closing }: Stretch, shard: numbe
   const gains = isEvent ? gainsOf(stage, step) : 0;
   const informed = words[c + CONTEXT.ARRIVED_COUNTS_AT]! / 8 + CONTEXT.INFORMED;
   for (let tick = from; tick < until; tick++) {
+    // The last tick of a step is always played: it measures.
+    if (stage.jumps) {
+      tick = run.backend.kernels.skipToMessages(context, tick, Math.min(stage.wake, until - 1));
+    }
     words[c + CONTEXT.TICK] = tick;
     words[c + CONTEXT.DRAWN_BLOCK] = 0xffffffff;
-    surroundings.write(tick);
-    const forgetting = mortal ? forgettingAt(environment, tick) : 0;
+    const forgetting = surroundings.write(tick);
     if (forgetting !== 0) run.backend.kernels.forgetHit(context, forgetting);
     if (mendsLinks && tick % clock.periodTicks === 0) run.backend.kernels.mendLinks(context);
     const before = doubles[informed]!;
@@ -207,7 +222,15 @@ function playShard(stage: Stage, { from, until, closing }: Stretch, shard: numbe
     steps.never?.(context);
     if (isEvent && doubles[informed] !== before)
       doubles[gains + tick - step * stepTicks]! += doubles[informed]! - before;
+    if (stage.jumps) stage.wake = nextWork(stage, tick);
   }
+}
+
+/** The first tick after this one at which the model, its surroundings or its links have work. */
+function nextWork({ run, steps, context, surroundings, mendsLinks }: Stage, tick: number): number {
+  const { periodTicks } = run.task.plan.clock;
+  const mending = mendsLinks ? tick + periodTicks - (tick % periodTicks) : Infinity;
+  return Math.min(steps.nextWork!(context) >>> 0, surroundings.until, mending);
 }
 
 /** Index of this worker's table of nodes informed in each tick of a step. */
@@ -238,7 +261,6 @@ function eachShard(stage: Stage, visit: (shard: number) => void): void {
 function startMeasured(stage: Stage, cells: Cells): void {
   const { run, steps, context, surroundings } = stage;
   cells.clear();
-  surroundings.prepare(0, 1);
   surroundings.write(0);
   // Parity 1: the first step that closes has 0, and slow readers come before another does.
   eachShard(stage, (shard) => {

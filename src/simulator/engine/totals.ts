@@ -25,6 +25,9 @@ export class Totals {
   /** With links: what waits in the timing wheel, timers among it. */
   #waiting = 0;
   readonly #kinds: number[];
+  /** The counters of a step, of all workers; as many as the protocol uses. */
+  readonly #total: Float64Array;
+  readonly #countsAt: number;
 
   constructor(run: TrialRun, stepTicks: number) {
     this.#run = run;
@@ -32,6 +35,8 @@ export class Totals {
     const { clock, environment } = run.task.plan;
     this.#isExact = clock.kind === "event" && !environment.mortal;
     this.#kinds = new Array<number>(2 * run.task.plan.kinds.length).fill(0);
+    this.#total = new Float64Array(CONTEXT.KIND_COUNTS + 2 + this.#kinds.length);
+    this.#countsAt = run.at("counts") / 8;
     this.#noteKinds();
   }
 
@@ -43,10 +48,11 @@ export class Totals {
     const { plan } = this.#run.task;
     const cells = this.#sum(step % COUNT_RING);
     const at = (counter: number): number => cells[counter]!;
-    const [gained, sent, requests] = [CONTEXT.INFORMED, CONTEXT.SENT, CONTEXT.REQUESTED].map(
-      at,
-    ) as [number, number, number];
-    const [lost, redundant] = [at(CONTEXT.LOST), at(CONTEXT.REDUNDANT)];
+    const gained = at(CONTEXT.INFORMED);
+    const sent = at(CONTEXT.SENT);
+    const requests = at(CONTEXT.REQUESTED);
+    const lost = at(CONTEXT.LOST);
+    const redundant = at(CONTEXT.REDUNDANT);
     const ended = lost + at(CONTEXT.REQUESTS_LOST) + redundant + at(CONTEXT.REQUESTS_ARRIVED);
     const event = plan.clock.kind === "event";
     const time = event ? (step + 1) * this.#stepTicks : step + 1;
@@ -69,12 +75,13 @@ export class Totals {
     this.rounds = event ? time / plan.clock.periodTicks : time;
     this.#inFlight +=
       sent + requests + at(CONTEXT.DUPLICATED) - ended - gained - at(CONTEXT.ARRIVED);
-    this.#run.series.inFlight.push(this.#inFlight);
+    this.#run.writer.counts.inFlight.add(this.#inFlight);
     this.#quietTicks = sent + requests > 0 ? 0 : this.#quietTicks + this.#stepTicks;
     this.#deadTicks = sent + at(CONTEXT.ACTIVE) > 0 ? 0 : this.#deadTicks + this.#stepTicks;
     this.#waiting = at(CONTEXT.WAITING);
     const first = CONTEXT.KIND_COUNTS + 2;
-    for (const index of this.#kinds.keys()) this.#kinds[index]! += at(first + index);
+    for (let index = 0; index < this.#kinds.length; index++)
+      this.#kinds[index]! += at(first + index);
     this.#noteKinds();
     const reason = this.#run.stopReason(this.rounds);
     if (reason !== undefined) return reason;
@@ -133,12 +140,14 @@ export class Totals {
     return this.#run.isCovered ? "coverage" : "quiescent";
   }
 
-  #sum(slot: number): number[] {
+  #sum(slot: number): Float64Array {
     const { doubles, task } = this.#run;
-    const total = new Array<number>(COUNTERS).fill(0);
+    const total = this.#total;
     for (let worker = 0; worker < task.plan.workers; worker++) {
-      const cell = this.#run.at("counts") / 8 + (worker * COUNT_RING + slot) * COUNTERS;
-      for (let i = 0; i < COUNTERS; i++) total[i]! += doubles[cell + i]!;
+      const cell = this.#countsAt + (worker * COUNT_RING + slot) * COUNTERS;
+      for (let i = 0; i < total.length; i++) {
+        total[i] = (worker === 0 ? 0 : total[i]!) + doubles[cell + i]!;
+      }
       // Models that do not count nodes report themselves when the last item has arrived.
       const last = doubles[cell + CONTEXT.LAST_TICK]!;
       this.lastInformedTick = Math.max(this.lastInformedTick, last - 1);

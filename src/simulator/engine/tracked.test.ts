@@ -1,43 +1,49 @@
 import { describe, expect, it } from "vitest";
-import { trackedByTable, trackedNodes } from "./tracked.js";
+import { trackedNodes, trackedWeights, type Hits } from "./tracked.js";
 
-const crash = (first: number, end = first + 1, tracked = false) =>
-  ({ effect: "down", nodes: { kind: "range", first, end }, tracked }) as const;
-const share = {
-  effect: "down",
-  nodes: { kind: "share", share: 0.1, of: "nodes" },
-  tracked: true,
-} as const;
+type Range = readonly [first: number, end: number, tracked?: boolean];
 
-function hits(nodes: number, ...groups: (readonly number[])[]): Uint32Array {
-  const words = new Uint32Array(nodes);
-  groups.forEach((group, index) => {
-    for (const node of group) words[node]! |= 1 << index;
+function hitsOf(nodes: number, outages: readonly Range[], cuts: readonly Range[] = []): Hits {
+  const byNode = new Uint32Array(nodes);
+  outages.forEach(([first, end], index) => {
+    for (let node = first; node < end; node++) byNode[node]! |= 1 << index;
   });
-  return words;
+  return {
+    byNode,
+    outages: outages.map(([, , tracked = false]) => ({ tracked })),
+    partitions: cuts.map(([first, end]) => ({ first, end })),
+  };
 }
 
 describe("tracked nodes", () => {
-  it("need no table while the spread ones see every outage", () => {
-    expect(trackedByTable([crash(0)], 5000, 32)).toBe(0);
-    expect(trackedByTable([{ ...share, tracked: false }], 5000, 32)).toBe(0);
-    expect(trackedByTable([crash(17)], 5000, undefined)).toBe(0);
-    expect(trackedByTable([crash(17)], 5000, 32)).toBe(32);
+  // Without events nodes 0, 10, ... 80 of 90 are tracked.
+  it.each<[string, Range[], Range[], string]>([
+    ["a node among the spread ones", [[30, 31]], [], "0 10 20 30 40 50 60 70 80"],
+    ["a small group, whole", [[21, 24]], [], "0 10 21 22 23 30 40 60 70"],
+    ["one node of a larger group", [[21, 29]], [], "0 10 20 21 30 40 50 60 70"],
+    ["half of all for a group that asks", [[21, 29, true]], [], "0 10 21 23 25 27 30 50 70"],
+    ["the smaller side of a partition", [], [[0, 89]], "0 10 20 30 40 50 60 70 89"],
+    ["an outage and a cut", [[80, 81]], [[3, 4]], "0 3 10 20 30 40 50 60 80"],
+    ["no node of an empty group", [[3, 3]], [], "0 10 20 30 40 50 60 70 80"],
+  ])("include %s", (_, outages, cuts, ids) => {
+    expect(trackedNodes(hitsOf(90, outages, cuts), 9).join(" ")).toBe(ids);
   });
 
-  it("hold each crashed node, and keep the others spread", () => {
-    const nodes = trackedNodes([crash(17), crash(301)], hits(5000, [17], [301]), 32);
-    expect(nodes).toHaveLength(32);
-    expect(new Set(nodes).size).toBe(32);
-    expect(nodes).toEqual(expect.arrayContaining([17, 301]));
-    expect(nodes).toEqual(nodes.toSorted((a, b) => a - b));
-    expect(nodes.filter((node) => node % 156 === 0)).toHaveLength(30);
+  it("are those of the first outages where places are too few", () => {
+    const outages: Range[] = [
+      [7, 9, true],
+      [3, 5, true],
+      [1, 2, true],
+    ];
+    expect(trackedNodes(hitsOf(90, outages), 2)).toEqual([3, 7]);
   });
 
-  it("are up to a half of a large group", () => {
-    const group = Array.from({ length: 500 }, (_, index) => 10 * index + 3);
-    const nodes = trackedNodes([share], hits(5000, group), 64);
-    expect(nodes.filter((node) => group.includes(node))).toHaveLength(32);
-    expect(new Set(nodes).size).toBe(64);
+  it("stand for the nodes that the same events hit", () => {
+    const hits = hitsOf(100, [[7, 8]], [[0, 30]]);
+    const ids = trackedNodes(hits, 10);
+    expect(ids).toEqual([0, 7, 10, 20, 30, 40, 50, 60, 70, 80]);
+    // A weight of 1 is 10 nodes: node 7 alone, three for the other 29 of its side, six for 70.
+    const nodes = trackedWeights(hits, ids).map((weight) => Number((10 * weight).toFixed(2)));
+    expect(nodes).toEqual([9.67, 1, 9.67, 9.67, ...new Array<number>(6).fill(11.67)]);
   });
 });

@@ -1,54 +1,95 @@
 /**
- * Which nodes a failure detector's model tracks. They are spread evenly over the ids, and need no table, unless an
- * outage hits none of them or asks for its nodes to be among them: then a table names them, anew for each trial.
+ * Which nodes a failure detector's model tracks, and how many nodes each of them stands for. They are spread evenly
+ * over the ids. Where outages or partitions hit nodes, a table names them anew for each trial: every group that is hit
+ * has tracked nodes, and these stand for their own group alone.
  */
 import type { Outage } from "../network/network.js";
 
-type Outages = readonly Pick<Outage, "nodes" | "effect" | "tracked">[];
-
-/** Nodes that the table names; 0 = none is needed. */
-export function trackedByTable(outages: Outages, nodes: number, subjects = 0): number {
-  const isNeeded = outages.some((outage) => wantsPlace(outage, spreadNodes(nodes, subjects)));
-  return subjects > 0 && isNeeded ? subjects : 0;
+/** Who is hit in a trial. */
+export interface Hits {
+  /** u32[nodes]: bit i is set for a node that outage i hits. */
+  readonly byNode: Uint32Array;
+  readonly outages: readonly Pick<Outage, "tracked">[];
+  /** Each cuts the nodes [first, end) off from the others. */
+  readonly partitions: readonly { readonly first: number; readonly end: number }[];
 }
 
-function wantsPlace(
-  { nodes: who, effect, tracked }: Outages[number],
-  spread: readonly number[],
-): boolean {
-  if (effect === "paused") return false;
-  if (tracked === true || who.kind === "share") return tracked === true;
-  return who.first < who.end && !spread.some((node) => node >= who.first && node < who.end);
+interface Group {
+  readonly has: (node: number) => boolean;
+  /** true: it gets its part of the tracked nodes, however large it is. */
+  readonly isAsked: boolean;
 }
+
+/** Partitions that tell groups apart: their bits and those of outages fit into a double. */
+const PARTITIONS_MAX = 20;
 
 /** As assembly/runtime/subjects.ts has them without a table. */
-function spreadNodes(nodes: number, subjects: number): number[] {
+export function spreadNodes(nodes: number, subjects: number): number[] {
   const stride = Math.floor(nodes / subjects);
   return Array.from({ length: subjects }, (_, subject) => subject * stride);
 }
 
 /**
- * Up to half of the tracked nodes are ones that the outages hit, as many of each outage; the others stay where they
- * are spread, so that false alarms are still seen.
- * @param hits u32[nodes]: bit i is set for a node that outage i hits
+ * Up to half of the tracked nodes are chosen because they are hit: small groups whole, and at least one node of every
+ * other group. The rest stay where they are spread, so that false alarms are still seen.
  * @returns ids in ascending order, `subjects` of them
  */
-export function trackedNodes(outages: Outages, hits: Uint32Array, subjects: number): number[] {
-  const spread = spreadNodes(hits.length, subjects);
-  const asking = outages.flatMap((outage, index) => (wantsPlace(outage, spread) ? [index] : []));
-  const places = Math.max(1, Math.floor(subjects / 2 / Math.max(1, asking.length)));
+export function trackedNodes(hits: Hits, subjects: number): number[] {
+  const nodes = hits.byNode.length;
+  const spread = spreadNodes(nodes, subjects);
+  const events = hits.outages.length + hits.partitions.length;
+  const places = Math.max(1, Math.floor(subjects / 2 / events));
   const chosen = new Set(
-    asking.flatMap((index) => {
-      const hit: number[] = [];
-      for (let node = 0; node < hits.length; node++) {
-        if ((hits[node]! & (1 << index)) !== 0) hit.push(node);
-      }
-      return evenly(hit, outages[index]!.tracked === true ? places : 1);
+    groupsOf(hits).flatMap(({ has, isAsked }) => {
+      const members: number[] = [];
+      for (let node = 0; node < nodes; node++) if (has(node)) members.push(node);
+      if (isAsked || members.length <= places) return evenly(members, places);
+      return [spread.find(has) ?? members[0]!];
     }),
   );
   const others = spread.filter((node) => !chosen.has(node));
   const kept = evenly(others, Math.max(0, subjects - chosen.size));
   return [...chosen, ...kept].slice(0, subjects).sort((a, b) => a - b);
+}
+
+/** The nodes of each outage, and the smaller side of each partition. */
+function groupsOf({ byNode, outages, partitions }: Hits): Group[] {
+  const sides = partitions.map(({ first, end }) => {
+    const isInside = 2 * (end - first) <= byNode.length;
+    return { has: (node: number) => (node >= first && node < end) === isInside, isAsked: false };
+  });
+  const hit = outages.map(({ tracked = false }, index) => ({
+    has: (node: number) => (byNode[node]! & (1 << index)) !== 0,
+    isAsked: tracked,
+  }));
+  return [...hit, ...sides];
+}
+
+/**
+ * How much an alarm about each tracked node counts. Nodes that the same events hit share their tracked nodes, so a node
+ * that is hit alone counts once. The mean weight is 1: as if the tracked nodes had been drawn from all.
+ */
+export function trackedWeights({ byNode, partitions }: Hits, ids: readonly number[]): number[] {
+  const cuts = partitions.slice(0, PARTITIONS_MAX);
+  const fateOf = (node: number): number =>
+    cuts.reduce(
+      (fate, { first, end }, index) =>
+        node >= first && node < end ? fate + 2 ** (32 + index) : fate,
+      byNode[node]!,
+    );
+  const groups = new Map(ids.map((node) => [fateOf(node), { nodes: 0, tracked: 0 }]));
+  for (const node of ids) groups.get(fateOf(node))!.tracked++;
+  let represented = 0;
+  for (let node = 0; node < byNode.length; node++) {
+    const group = groups.get(fateOf(node));
+    if (group === undefined) continue;
+    group.nodes++;
+    represented++;
+  }
+  return ids.map((node) => {
+    const { nodes, tracked } = groups.get(fateOf(node))!;
+    return (nodes * ids.length) / (tracked * represented);
+  });
 }
 
 /** So many of a list, evenly spaced; all where it has no more. */

@@ -12,36 +12,8 @@ import {
   PROGRESS_ROUND,
 } from "./barrier.js";
 import type { TrialPlan } from "./plan.js";
+import { SeriesWriter, unpacked, type PackedSeries, type TrialSeries } from "./series.js";
 import { ownRange } from "./shards.js";
-
-/** What a trial counts per round or window; arrays of equal length. */
-export interface TrialSeries {
-  /** Rounds, or ticks at the end of the window. */
-  readonly time: number[];
-  /** Nodes informed by then, the origin included. */
-  readonly informed: number[];
-  /** Since the previous point: rumor copies sent, calls without one, copies lost. */
-  readonly sent: number[];
-  readonly requests: number[];
-  readonly lost: number[];
-  /** Copies that reached an informed node. */
-  readonly redundant: number[];
-  /** Bytes sent beyond the fixed sizes of messages. */
-  readonly bytes: number[];
-  /** Messages under way at the end of the step; 0 on a round clock. */
-  readonly inFlight: number[];
-  /** Nodes that were up; empty when none can be down. */
-  readonly live: number[];
-  /**
-   * With zones: bytes that the network took from senders, and of these into another data centre, into
-   * another rack of the same one.
-   */
-  readonly carriedBytes: number[];
-  readonly crossDcBytes: number[];
-  readonly crossRackBytes: number[];
-  /** Values that the protocol derives from its cells: the start at index 0, then one per step. */
-  readonly measures: Record<string, number[]>;
-}
 
 /** Counts of one round or window. */
 export interface StepCounts {
@@ -54,17 +26,6 @@ export interface StepCounts {
   readonly crossDcBytes: number;
   readonly crossRackBytes: number;
 }
-
-const COUNTED = [
-  "sent",
-  "requests",
-  "lost",
-  "redundant",
-  "bytes",
-  "carriedBytes",
-  "crossDcBytes",
-  "crossRackBytes",
-] as readonly (keyof StepCounts)[];
 
 export interface TrialResult {
   readonly seed: number;
@@ -85,6 +46,15 @@ export interface TrialResult {
   readonly spread: { readonly ticks: readonly number[]; readonly informed: readonly number[] };
 }
 
+/** A result as it leaves its worker. */
+export type PackedResult = Omit<TrialResult, "series"> & { readonly series: PackedSeries };
+
+export function withSeries<Result extends PackedResult>(
+  result: Result,
+): Omit<Result, "series"> & TrialResult {
+  return { ...result, series: unpacked(result.series) };
+}
+
 export interface TrialTask {
   readonly plan: TrialPlan;
   readonly seed: number;
@@ -103,21 +73,7 @@ export class TrialRun {
   readonly backend: Backend;
   readonly memory: WebAssembly.Memory;
   readonly barrier: Barrier;
-  readonly series: TrialSeries = {
-    time: [],
-    informed: [],
-    sent: [],
-    requests: [],
-    lost: [],
-    redundant: [],
-    bytes: [],
-    inFlight: [],
-    live: [],
-    carriedBytes: [],
-    crossDcBytes: [],
-    crossRackBytes: [],
-    measures: {},
-  };
+  readonly writer = new SeriesWriter();
   readonly digests: string[] = [];
   readonly words: Uint32Array;
   readonly doubles: Float64Array;
@@ -125,6 +81,9 @@ export class TrialRun {
   /** Nodes that are up. */
   live: number;
   readonly #progress: Float64Array;
+  /** Counts on their way into the digest, and the address of its state. */
+  readonly #room: Float64Array;
+  readonly #courseAt: number;
   /** true: trials before this one left something in memory. */
   readonly #isUsed: boolean;
 
@@ -139,6 +98,13 @@ export class TrialRun {
     this.#isUsed = this.words[this.at("control") / 4 + CONTROL_WORDS.trials]! > 1;
     this.doubles = new Float64Array(memory.buffer);
     this.#progress = new Float64Array(memory.buffer, this.at("control"), 4);
+    this.#room = new Float64Array(memory.buffer, this.at("control") + COUNTS_OFFSET, COUNTS_LENGTH);
+    this.#courseAt = this.at("control") + COURSE_STATE_OFFSET;
+  }
+
+  /** The series until now. */
+  get series(): TrialSeries {
+    return unpacked(this.writer.packed);
   }
 
   /** Address of a field of the plan. */
@@ -165,32 +131,43 @@ export class TrialRun {
   /** Adds one point to the series; every worker keeps the same one. */
   note(time: number, gained: number, counts: StepCounts): void {
     this.informed += gained;
-    this.series.time.push(time);
-    this.series.informed.push(this.informed);
-    for (const name of COUNTED) this.series[name].push(counts[name]);
-    if (this.task.plan.environment.mortal) this.series.live.push(this.live);
-    if (this.task.worker === 0) {
-      this.#progress[PROGRESS_ROUND] = time;
-      this.#progress[PROGRESS_INFORMED] = this.informed;
-      this.addToDigest([time, this.informed, this.live, ...COUNTED.map((name) => counts[name])]);
-      if (this.task.digestEachRound) this.digests.push(this.digest());
-    }
+    const columns = this.writer.counts;
+    const { sent, requests, lost, redundant, bytes } = counts;
+    const { carriedBytes, crossDcBytes, crossRackBytes } = counts;
+    columns.time.add(time);
+    columns.informed.add(this.informed);
+    columns.sent.add(sent);
+    columns.requests.add(requests);
+    columns.lost.add(lost);
+    columns.redundant.add(redundant);
+    columns.bytes.add(bytes);
+    columns.carriedBytes.add(carriedBytes);
+    columns.crossDcBytes.add(crossDcBytes);
+    columns.crossRackBytes.add(crossRackBytes);
+    if (this.task.plan.environment.mortal) columns.live.add(this.live);
+    if (this.task.worker !== 0) return;
+    this.#progress[PROGRESS_ROUND] = time;
+    this.#progress[PROGRESS_INFORMED] = this.informed;
+    // prettier-ignore
+    this.addToDigest([
+      time, this.informed, this.live, sent, requests, lost, redundant, bytes, carriedBytes, crossDcBytes, crossRackBytes,
+    ]);
+    if (this.task.digestEachRound) this.digests.push(this.digest());
   }
 
   /** Adds the protocol's values of a step, or of the start. */
   noteMeasures(values: Readonly<Record<string, number>>): void {
-    for (const [name, value] of Object.entries(values)) {
-      (this.series.measures[name] ??= []).push(value);
-    }
+    for (const name in values) this.writer.measure(name).add(values[name]!);
   }
 
   /** Why the trial ends now, undefined while it goes on. */
   stopReason(rounds: number): TrialResult["stopped"] | undefined {
     const { plan, reachable } = this.task;
-    if (plan.dies || plan.endless) return rounds >= plan.stop.maxRounds ? "round-limit" : undefined;
+    const atLimit = rounds >= plan.stop.maxRounds ? "round-limit" : undefined;
+    if (plan.dies || plan.endless || rounds < (plan.stop.minRounds ?? 0)) return atLimit;
     if (this.isCovered) return "coverage";
     if (this.informed >= reachable && !plan.environment.mortal) return "quiescent";
-    return rounds >= plan.stop.maxRounds ? "round-limit" : undefined;
+    return atLimit;
   }
 
   /** true when the share of the nodes that are up, at which a trial ends, is reached. */
@@ -205,16 +182,29 @@ export class TrialRun {
 
   /** Takes counts of a step into the digest of the course. Worker 0 only. */
   addToDigest(counts: readonly number[]): void {
-    const control = this.at("control");
-    const room = new Float64Array(this.memory.buffer, control + COUNTS_OFFSET, COUNTS_LENGTH);
+    const room = this.#room;
     for (let first = 0; first < counts.length; first += COUNTS_LENGTH) {
-      room.fill(0);
-      // A NaN has many forms; the literal is one.
-      const part = counts.slice(first, first + COUNTS_LENGTH);
-      room.set(part.map((count) => (Number.isNaN(count) ? NaN : count)));
-      const { digestRange } = this.backend.kernels;
-      digestRange(room.byteOffset, room.byteLength, control + COURSE_STATE_OFFSET);
+      for (let index = 0; index < COUNTS_LENGTH; index++) {
+        const count = first + index < counts.length ? counts[first + index]! : 0;
+        // A NaN has many forms; the literal is one.
+        if (Number.isNaN(count)) room[index] = NaN;
+        else room[index] = count;
+      }
+      this.backend.kernels.digestRange(room.byteOffset, 8 * COUNTS_LENGTH, this.#courseAt);
     }
+  }
+
+  /** The same for counts that are in memory, where each NaN is the literal. @param first index in `doubles` */
+  addTableToDigest(first: number, count: number): void {
+    const { kernels } = this.backend;
+    const room = this.#room;
+    const whole = count - (count % COUNTS_LENGTH);
+    if (whole > 0) kernels.digestRange(8 * first, 8 * whole, this.#courseAt);
+    if (whole === count) return;
+    for (let index = 0; index < COUNTS_LENGTH; index++) {
+      room[index] = whole + index < count ? this.doubles[first + whole + index]! : 0;
+    }
+    kernels.digestRange(room.byteOffset, 8 * COUNTS_LENGTH, this.#courseAt);
   }
 
   /**
@@ -224,7 +214,7 @@ export class TrialRun {
   digest(): string {
     const stateAt = this.at("control") + DIGEST_STATE_OFFSET;
     const state = new Uint32Array(this.memory.buffer, stateAt, 4);
-    state.set(new Uint32Array(this.memory.buffer, this.at("control") + COURSE_STATE_OFFSET, 4));
+    state.set(new Uint32Array(this.memory.buffer, this.#courseAt, 4));
     const { digestFields, fields } = this.task.plan;
     for (const name of digestFields) {
       const field = fields[name];

@@ -7,17 +7,28 @@ import { symbolOf, type Protocol } from "../../protocols/protocol.js";
 import { playBits } from "./bit-rounds.js";
 import { kernelTimes } from "./kernel-times.js";
 import { playTicks } from "./ticks.js";
-import { TrialRun, type TrialResult, type TrialTask } from "./trial-run.js";
+import {
+  TrialRun,
+  withSeries,
+  type PackedResult,
+  type TrialResult,
+  type TrialTask,
+} from "./trial-run.js";
 
 /**
  * Plays the part of one worker; the result of worker 0 is the result of the trial. The network is already in memory.
  */
-export function playTrial(
+export function playTrial(...trial: Parameters<typeof playPacked>): TrialResult {
+  return withSeries(playPacked(...trial));
+}
+
+/** The same, for a result that goes to another thread. */
+export function playPacked(
   task: TrialTask,
   protocol: Protocol,
   backend: Backend,
   memory: WebAssembly.Memory,
-): TrialResult {
+): PackedResult {
   const run = new TrialRun(task, backend, memory);
   const { path } = task.plan;
   if (path === "bits") return playBits(run, protocol.bitRounds ?? { push: false, pull: false });

@@ -128,6 +128,8 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
 
 /** Data of a finished or stored trial. */
 export interface MeasuredTrial {
+  /** true: an alarm counts as much as the nodes that its tracked node stands for. Old records have no weights. */
+  readonly isWeighted?: boolean;
   readonly rounds: number;
   readonly elapsedMs: number;
   readonly nsPerNodeRound: number;
@@ -177,7 +179,7 @@ export function valueOf(
     if (countedIn(from) === "steps") return value * stepMs(series.time);
   }
   if (unit === "per hour") {
-    const hours = watchedHours(series, Number(parameters["subjects"] ?? parameters["writers"]));
+    const hours = watchedHours(trial, Number(parameters["subjects"] ?? parameters["writers"]));
     return hours > 0 ? value / hours : null;
   }
   return value;
@@ -204,11 +206,19 @@ function stepMs([from = 0, to = from]: readonly number[]): number {
  * Sum of the hours for which tracked nodes were up. They represent all nodes: the number of false beliefs about them,
  * divided by these hours, is the number of false beliefs about all nodes in an hour.
  */
-function watchedHours({ time, measures }: MeasuredTrial["series"], subjects: number): number {
+function watchedHours(
+  { series: { time, measures }, isWeighted }: MeasuredTrial,
+  subjects: number,
+): number {
   const down = measures?.["subjectsDown"] ?? [];
-  const ms = time.slice(1).reduce((sum, at, step) => {
-    return sum + (at - time[step]!) * (subjects - (down[step + 1] ?? 0));
-  }, 0);
+  const live = isWeighted === true ? measures?.["live"] : undefined;
+  let ms = 0;
+  for (let step = 1; step < time.length; step++) {
+    // By their weights, tracked nodes are up as often as all nodes.
+    const up =
+      live === undefined ? subjects - (down[step] ?? 0) : (subjects * live[step]!) / live[0]!;
+    ms += (time[step]! - time[step - 1]!) * up;
+  }
   return ms / MS_PER_HOUR;
 }
 

@@ -148,6 +148,8 @@ function lookedAt(backend: Backend, recorder: Recorder, memory: WebAssembly.Memo
       const steps = backend.steps(symbol);
       return {
         ...steps,
+        // Churn takes a node in any tick, so each tick is looked at.
+        nextWork: () => 0,
         act: (c) => {
           steps.act(c);
           look(c);

@@ -173,10 +173,9 @@ function rangeOf(
     );
   }
   if (share !== undefined) {
-    return {
-      first: 0,
-      end: Math.round(checkNumber(`${field}.share`, share, PARTITION.share.range) * nodes),
-    };
+    const end = Math.round(checkNumber(`${field}.share`, share, PARTITION.share.range) * nodes);
+    // Each side has a node, however few there are.
+    return { first: 0, end: share > 0 && share < 1 ? Math.min(nodes - 1, Math.max(1, end)) : end };
   }
   const dcs = zones?.dcs ?? 1;
   const range = {

@@ -12,6 +12,22 @@ export const NUMBERS_MAX = 40_000_000;
 /** Time, coverage and messages; who is up, and what crosses data centres. */
 const SERIES = 5;
 
+/** Series of more steps than this are thinned to about so many points, which no chart exceeds. */
+const STEPS_MAX = 10_000;
+const POINTS = 2000;
+
+/** Steps from one point of a record's series to the next. All trials of a scenario have the same. */
+export function stepsPerPoint({
+  protocol,
+  clock,
+  stop,
+}: Pick<Scenario, "protocol" | "clock" | "stop">): number {
+  const rounds =
+    protocol.endless === true ? stop.maxRounds : Math.min(stop.maxRounds, stop.minRounds ?? 0);
+  const steps = rounds * stepsPerRound(clock.kind);
+  return steps <= STEPS_MAX ? 1 : Math.ceil(steps / POINTS);
+}
+
 /**
  * The size of an endless model's record is known before the first trial, because it always plays to the last round.
  * @throws InputError with the trials that would fit
@@ -30,12 +46,13 @@ export function checkRecordSize({
   const zeros = measures.cells.map(() => 0);
   const own = measures.derive(zeros, zeros, { nodes, parameters: Object.values(parameters) });
   const steps = stop.maxRounds * stepsPerRound(clock.kind);
-  const each = steps * (SERIES + Object.keys(own).length) * backends.length;
+  const points = Math.ceil(steps / stepsPerPoint({ protocol, clock, stop }));
+  const each = points * (SERIES + Object.keys(own).length) * backends.length;
   if (each * trials <= NUMBERS_MAX) return;
   const fitting = Math.floor(NUMBERS_MAX / each);
   throw new InputError(
     `a record holds ${formatCount(NUMBERS_MAX)} numbers, and ${trials} trials of ${stop.maxRounds} rounds have ` +
       `${formatCount(each * trials)}: ` +
-      (fitting === 0 ? "lower --max-rounds" : `--trials ${fitting} fits, or fewer --max-rounds`),
+      `--trials ${fitting} fits`,
   );
 }

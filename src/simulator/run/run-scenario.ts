@@ -25,6 +25,7 @@ import { recordedMeasures } from "../metrics/measures.js";
 import { summarize } from "../metrics/summary.js";
 import { INSTANCES_MAX, memoryOfNodes } from "../programs/instances.js";
 import { ranParameters } from "../scenario/clock.js";
+import { stopRecord } from "../scenario/length.js";
 import { pairedRatio } from "../../shared/statistics/interval.js";
 import type { PlayedTrial } from "../workers/jobs.js";
 import { WorkerPool } from "../workers/pool.js";
@@ -127,6 +128,7 @@ export function scenarioRecord(scenario: Scenario): ScenarioRecord {
     seed: scenario.seed,
     trials: scenario.trials,
     ...(scenario.protocol.endless === true ? { endless: true } : {}),
+    stop: stopRecord(scenario.stop),
     ...(events.length === 0 ? {} : { events }),
   };
 }

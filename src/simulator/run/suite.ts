@@ -22,6 +22,7 @@ type Opened = Map<string, { readonly path: string; readonly protocol: Protocol }
  * @param mix other programs that some nodes of a program run; see loadProgram
  */
 export async function openSuite(name: string, mix: readonly string[] = []): Promise<LoadedSuite> {
+  if (name.includes(",") && !existsSync(name)) return openSeveral(name, mix);
   if (isProgramFile(name)) return suiteOf(await loadProgram(name, mix));
   const isFolder = isOwnFolder(name) && !builtinNames().includes(name);
   if (isFolder && mix.length === 0) return suiteOf(await loadProtocol(name));
@@ -32,7 +33,10 @@ export async function openSuite(name: string, mix: readonly string[] = []): Prom
   const scenarios: SettingsLayer[] = [];
   const opened: Opened = new Map();
   for (const layer of suite.scenarios) {
-    scenarios.push(await withOwnProtocol(layer, isMixable(layer) ? mix : [], opened));
+    scenarios.push({
+      ...layer,
+      ...(await withOwnProtocol(layer, isMixable(layer) ? mix : [], opened)),
+    });
   }
   return { ...suite, scenarios };
 }
@@ -41,6 +45,40 @@ export async function openSuite(name: string, mix: readonly string[] = []): Prom
 export function sameNameNote(name: string): string | undefined {
   if (!isOwnFolder(name)) return undefined;
   return `${name} is the built-in scenario; ./${name} runs the protocol in your folder`;
+}
+
+/** "push,pull,./mine": one suite with a run of each. */
+async function openSeveral(list: string, mix: readonly string[]): Promise<LoadedSuite> {
+  const names = [...new Set(list.split(",").map((name) => name.trim()))].filter(
+    (name) => name !== "",
+  );
+  if (names.length === 0) return findSuite(list);
+  const scenarios: SettingsLayer[] = [];
+  for (const name of names) {
+    const suite = await openSuite(name, mix);
+    if (suite.scenarios.length > 1) {
+      throw new InputError(
+        `${name} has ${suite.scenarios.length} scenarios, so it cannot be one of a list: run it alone`,
+      );
+    }
+    scenarios.push(suite.scenarios[0]!);
+  }
+  const own = scenarios.map(({ settings }) => settings.name ?? "");
+  const twice = own.find((name, index) => own.indexOf(name) < index);
+  if (twice !== undefined)
+    throw new InputError(`two runs of ${list} are called ${twice}: rename one`);
+  // Sizes that suit each system alone would not be comparable.
+  const sizes = names.flatMap((name, index) =>
+    isShipped(name) ? (scenarios[index]!.settings.nodes ?? []) : [],
+  );
+  const nodes = sizes.length === 0 ? {} : { nodes: sizes[0]! };
+  return {
+    name: own.join("-vs-"),
+    title: `${own.join(", ")}: how do they compare?`,
+    scenarios: scenarios.map((layer, index) =>
+      isShipped(names[index]!) ? { ...layer, settings: { ...layer.settings, ...nodes } } : layer,
+    ),
+  };
 }
 
 function programsOf({ protocol = [] }: SettingsLayer["settings"]): string[] {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol } from "../../protocols/registry.js";
-import type { TrialSeries } from "../engine/trial-run.js";
+import type { TrialSeries } from "../engine/series.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { PlayedTrial } from "../workers/jobs.js";
 import { hoursOf, measured } from "./goals.js";
@@ -143,9 +143,9 @@ it("refuses trials of an endless model whose series exceed 40 million numbers", 
       checkRecordSize({ ...scenario, trials, stop: { coverage: 1, maxRounds } });
     };
   expect(check(250, 1000)).not.toThrow();
-  expect(check(250, 1001)).toThrow(
-    "rounds have 40,040,000: --trials 249 fits, or fewer --max-rounds",
-  );
-  expect(check(1, 250_001)).toThrow("40,000,160: lower --max-rounds");
-  expect(check(250, 1001, false)).not.toThrow();
+  expect(check(251, 1000)).toThrow("rounds have 40,160,000: --trials 250 fits");
+  expect(check(251, 1000, false)).not.toThrow();
+  // A longer series is thinned to 2000 points.
+  expect(check(1250, 250_000)).not.toThrow();
+  expect(check(1251, 250_000)).toThrow("--trials 1250 fits");
 });

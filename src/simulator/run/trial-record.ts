@@ -8,6 +8,7 @@ import { measuresOf, namedMetrics } from "../metrics/measures.js";
 import { byteRate, trafficMetrics } from "../metrics/traffic.js";
 import { zoneMetrics } from "../metrics/zones.js";
 import type { PlayedTrial } from "../workers/jobs.js";
+import { stepsPerPoint } from "./record-size.js";
 import type { Scenario } from "../scenario/scenario.js";
 
 const NS_PER_MS = 1e6;
@@ -48,34 +49,60 @@ export function trialRecord(scenario: Scenario, result: PlayedTrial): TrialRecor
     ...viewTotals(series.measures),
   };
   if (result.said !== undefined) metrics["diedNodes"] = result.said.crashes.length;
-  const start = protocol.measures === undefined ? 1 : 0;
-  const trial: TrialRecord = {
+  const nsPerNodeRound = (elapsedMs * NS_PER_MS) / (nodes * Math.max(rounds, 1));
+  const measures = {
+    ...series.measures,
+    ...(series.live.length > 0 ? { live: [nodes].concat(series.live) } : {}),
+    ...(hasZones ? { crossDcBytes: [0].concat(series.crossDcBytes) } : {}),
+  };
+  const time = [0].concat(counts.time);
+  const whole = {
+    rounds,
+    elapsedMs,
+    nsPerNodeRound,
+    metrics,
+    isWeighted: true,
+    series: { time, measures },
+  };
+  return {
     seed: result.seed,
     digest: result.digest,
     rounds,
     stopped: result.stopped,
     elapsedMs,
     ...(result.kernelMs === undefined ? {} : { kernelMs: result.kernelMs }),
-    nsPerNodeRound: (elapsedMs * NS_PER_MS) / (nodes * Math.max(rounds, 1)),
-    metrics,
-    series: {
-      time: [0, ...counts.time],
-      coverage: [
-        start / nodes,
-        ...series.informed.map(
-          (informed, index) => informed / Math.max(1, series.live[index] ?? nodes),
-        ),
-      ],
-      messages: [0, ...series.sent],
-      ...measuredSeries({
-        ...series.measures,
-        ...(series.live.length > 0 ? { live: [nodes, ...series.live] } : {}),
-        ...(hasZones ? { crossDcBytes: [0, ...series.crossDcBytes] } : {}),
-      }),
-    },
+    nsPerNodeRound,
+    metrics: { ...metrics, ...namedMetrics(measuresOf(scenario), whole, scenario) },
+    series: keptSeries(scenario, series, whole.series),
   };
-  const named = namedMetrics(measuresOf(scenario), trial, scenario);
-  return { ...trial, metrics: { ...metrics, ...named } };
+}
+
+/** The points of the series that a record keeps. Measures were made from all steps. */
+function keptSeries(
+  scenario: Scenario,
+  { informed, live, sent }: PlayedTrial["series"],
+  { time, measures }: { readonly time: number[]; readonly measures: Record<string, number[]> },
+): TrialRecord["series"] {
+  const { nodes, protocol } = scenario;
+  const stride = stepsPerPoint(scenario);
+  const last = time.length - 1;
+  const steps = Array.from({ length: Math.ceil(last / stride) + 1 }, (_, point) =>
+    Math.min(last, point * stride),
+  );
+  const start = protocol.measures === undefined ? 1 : 0;
+  const kept = Object.entries(measures).map(([name, values]) => {
+    return [name, stride === 1 ? values : steps.map((step) => values[step]!)] as const;
+  });
+  return {
+    time: steps.map((step) => time[step]!),
+    coverage: steps.map((step) =>
+      step === 0 ? start / nodes : informed[step - 1]! / Math.max(1, live[step - 1] ?? nodes),
+    ),
+    messages: steps.map((step, point) =>
+      sent.slice(steps[point - 1] ?? 0, step).reduce((sum, count) => sum + count, 0),
+    ),
+    ...measuredSeries(Object.fromEntries(kept)),
+  };
 }
 
 /** Cost of the upkeep of an overlay until the end, for networks whose views change. */

@@ -3,7 +3,7 @@ import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { NetworkSpec } from "../network/build.js";
 import type { Protocol } from "../../protocols/protocol.js";
-import { CLOCK, STOP } from "../settings/table.js";
+import { CLOCK } from "../settings/table.js";
 import type { PlainSettings } from "./schema.js";
 import type { ClockSettings, Scenario } from "./scenario.js";
 
@@ -98,7 +98,11 @@ function periodParameter(protocol: Protocol, parameters: Parameters): string | u
  * Parameters with the times that were really played. When the period of a file differs from the parameter that sets it,
  * all times of the model are scaled. These parameters with that period give the same trial.
  */
-export function ranParameters({ protocol, parameters, clock }: Scenario): Record<string, number> {
+export function ranParameters({
+  protocol,
+  parameters,
+  clock,
+}: Pick<Scenario, "protocol" | "parameters" | "clock">): Record<string, number> {
   const ownMs = protocol.periodMs?.(parameters);
   if (ownMs === undefined || clock.kind === "round") return { ...parameters };
   const scale = (clock.tickMs * clock.periodTicks) / ownMs;
@@ -118,23 +122,4 @@ function crashNotes(crashes: readonly string[], periodMs: number, label: Label):
     .map(
       (text) => `${label("crash")} ${text}: a time without a unit counts periods of ${periodMs} ms`,
     );
-}
-
-/**
- * Number of rounds of a trial without a setting for it. An endless model has its own length, which begins after the
- * last event at its nodes and links.
- */
-export function lengthOf(
-  protocol: Protocol,
-  parameters: Parameters,
-  { network, clock }: Pick<Scenario, "network" | "clock">,
-): number {
-  const length = Math.min(protocol.length?.(parameters) ?? Infinity, STOP.maxRounds.default);
-  if (protocol.length === undefined) return length;
-  const { outages = [], partitions = [] } = network.environment ?? {};
-  const last = [...outages, ...partitions]
-    .flatMap(({ from, until }) => (until === null ? [from] : [from, until]))
-    .map((time) => ("rounds" in time ? time.rounds : time.ms / (clock.tickMs * clock.periodTicks)))
-    .reduce((most, rounds) => Math.max(most, rounds), 0);
-  return Math.min(STOP.maxRounds.range.max, Math.max(1, Math.ceil(last + length)));
 }

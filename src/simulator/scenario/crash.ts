@@ -1,7 +1,9 @@
 /** "17@60s", "10%@60s", "dc:3@60s": crashes in a few characters, as outages. */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { formatShare } from "../../shared/units.js";
 import type { OutageSpec } from "../network/environment.js";
+import type { Environment } from "../network/network.js";
 
 const FORM = /^(?:([\d.]+)%|dc:(\d+)|(.+))@\s*(\S.*)$/;
 
@@ -22,4 +24,18 @@ export function parseCrash(field: string, text: string, hasNames: boolean): Outa
     `${field} must be WHO@TIME, where WHO is a node's id, a share such as 10% or a data centre ` +
       `such as dc:3, got ${shown(text)}`,
   );
+}
+
+/** Notes on outages whose share is less than half a node. They hit one, so that something happens. */
+export function smallShares({ outages }: Environment, nodes: number): string[] {
+  return outages.flatMap(({ nodes: who }) => {
+    const isSmall =
+      who.kind === "share" &&
+      who.of === "nodes" &&
+      who.share > 0 &&
+      Math.round(who.share * nodes) === 0;
+    return isSmall
+      ? [`${formatShare(who.share)} of ${nodes} nodes is less than one: one is hit`]
+      : [];
+  });
 }

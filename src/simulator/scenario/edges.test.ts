@@ -5,7 +5,8 @@ import { orRefusal } from "../../../test/made-up.js";
 import { findProtocol } from "../../protocols/registry.js";
 import { DELAY_TICKS_MAX } from "../network/latency.js";
 import type { Latency, Network } from "../network/network.js";
-import { lengthOf, ranParameters } from "./clock.js";
+import { ranParameters } from "./clock.js";
+import { stopRuleOf } from "./length.js";
 import { resolveScenario, resolveVariants, sizedTitle, type SettingsLayer } from "./resolve.js";
 import type { Scenario } from "./scenario.js";
 import { tickCaution, withFineTick } from "./tick.js";
@@ -66,7 +67,7 @@ it.each<[string, Settings, string]>([
   ],
   [
     "the crash of a group",
-    { protocol: "swim-basic", crash: ["1@5s", "10%@5s"] },
+    { protocol: "swim-basic", nodes: 65, crash: ["1@5s", "10%@5s"] },
     "64 nodes are tracked (subjects), up to half of them nodes that crash",
   ],
   [
@@ -196,10 +197,11 @@ describe("a scenario", () => {
       };
       const environment = { duplicateRatio: 0, outages: [], partitions: until === 0 ? [] : [cut] };
       const protocol = { ...findProtocol("push")!, length: () => length };
-      return lengthOf(protocol, {}, { clock, network: { ...completeGraph(5), environment } });
+      const network = { ...completeGraph(5), environment };
+      return stopRuleOf({ protocol, parameters: {}, nodes: 5, clock, network }).maxRounds;
     };
     const lengths = [lengthAt(0, 0), lengthAt(5000, 0), lengthAt(10), lengthAt(10, 720)];
-    expect(lengths).toEqual([1, 1000, 14, 18]);
+    expect(lengths).toEqual([1, 5000, 14, 18]);
     expect(lengthAt(10, 1e15)).toBe(lengthAt(10, 1e16));
   });
 });

@@ -7,8 +7,10 @@ describe("findSuite", () => {
   it("knows the preset of a system, which names the protocol", async () => {
     const { scenarios } = await findSuite("consul-lan");
     expect(resolveScenario(scenarios)).toMatchObject({ name: "consul-lan", nodes: 100_000 });
-    await expect(findSuite("consul")).rejects.toThrow(
-      /there are consul-lan, consul-wan, serf-lan, serf-wan, consul-catalog, consul-crash$/,
+    expect(resolveScenario((await findSuite("valkey")).scenarios)).toMatchObject({ nodes: 6 });
+    await expect(findSuite("gossipsub-v1")).rejects.toThrow(/did you mean "?gossipsub-v1\.1/);
+    await expect(findSuite("memberlist")).rejects.toThrow(
+      /there are .*consul-lan, .*memberlist-local/,
     );
   });
 

@@ -26,7 +26,9 @@ export function builtinNames(): string[] {
 
 /** Loads a built-in; messages name it by its file name alone. */
 export async function loadBuiltin(name: string): Promise<LoadedSuite> {
-  return { ...(await loadSuite(join(builtinFolder, `${name}.yaml`))), isBuiltin: true };
+  const suite = await loadSuite(join(builtinFolder, `${name}.yaml`));
+  const scenarios = suite.scenarios.map((layer) => ({ ...layer, isShipped: true }));
+  return { ...suite, scenarios, isBuiltin: true };
 }
 
 /** true for a name that means something without any file of the user's. */
@@ -60,7 +62,8 @@ export async function findSuite(name: string): Promise<LoadedSuite> {
   // The preset of a system also contains its protocol.
   const system = SYSTEM_PRESETS.includes(name) ? PRESETS[name] : undefined;
   if (system !== undefined) {
-    const settings = { name, preset: name, title: name };
+    const { usualNodes: nodes } = system;
+    const settings = { name, preset: name, title: name, ...(nodes === undefined ? {} : { nodes }) };
     return {
       name,
       title: sentence(system.summary),

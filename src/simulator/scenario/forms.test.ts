@@ -4,7 +4,7 @@ import { hashOf } from "../../../test/outcomes.js";
 import { orRefusal } from "../../../test/made-up.js";
 import { findProtocol } from "../../protocols/registry.js";
 import { parseCrash } from "./crash.js";
-import { looseZones, withFittingZones } from "./fitting-zones.js";
+import { fitted, looseFields } from "./fitting.js";
 import { jobOf } from "./job.js";
 import { checkShares, parseMix } from "./mix.js";
 import { PRESETS } from "./presets.js";
@@ -112,14 +112,15 @@ describe("programs", () => {
 
 it("fits zones of an earlier layer to the nodes of a later layer", () => {
   const layers = [{ network: { dcs: 4 } }, { nodes: 9, network: { racks: 3 } }];
-  expect(looseZones(layers.map((settings) => ({ settings })))).toEqual(["dcs"]);
-  const fitted = (nodes: number, network: object, loose = ["dcs", "racks"] as const) =>
-    withFittingZones({ nodes, network }, loose).network;
-  expect(fitted(11, { dcs: 4, racks: 3 })).toEqual({ dcs: 4, racks: 2 });
-  expect(fitted(3, { dcs: 4, racks: 3 })).toEqual({ dcs: 3, racks: 1 });
-  expect(fitted(5, { racks: 9 })).toStrictEqual({ racks: 5 });
-  expect(fitted(3, { topology: "file", dcs: 4 })).toEqual({ topology: "file", dcs: 4 });
-  expect(withFittingZones({ nodes: 3, network: { dcs: 4, racks: 2 } }, ["racks"]).network).toEqual({
+  const isLoose = looseFields(layers.map((settings) => ({ settings })));
+  expect([isLoose("network", "dcs"), isLoose("network", "racks")]).toEqual([true, false]);
+  const fit = (nodes: number, network: object) => fitted({ nodes, network }, () => true).network;
+  expect(fit(11, { dcs: 4, racks: 3 })).toEqual({ dcs: 4, racks: 2 });
+  expect(fit(3, { dcs: 4, racks: 3, degree: 8 })).toEqual({ dcs: 3, racks: 1, degree: 2 });
+  expect(fit(5, { racks: 9 })).toStrictEqual({ racks: 5 });
+  expect(fit(3, { topology: "file", dcs: 4 })).toEqual({ topology: "file", dcs: 4 });
+  const network = { dcs: 4, racks: 2 };
+  expect(fitted({ nodes: 3, network }, (_, name) => name === "racks").network).toEqual({
     dcs: 4,
     racks: 1,
   });
@@ -138,7 +139,7 @@ it("has a key for a job that only the deciding settings change", () => {
 
 it("has the presets that it had, with the values that a small scenario replaces", () => {
   const settings = Object.values(PRESETS).map(({ summary: _, ...preset }) => preset);
-  expect(hashOf(settings)).toMatchInlineSnapshot(`"281c852507"`);
+  expect(hashOf(settings)).toMatchInlineSnapshot(`"9a91f6ad28"`);
 });
 
 describe("the schema of a file", () => {

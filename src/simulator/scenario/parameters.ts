@@ -18,7 +18,10 @@ export function resolveParameters(
   const names = Object.keys(protocol.parameters);
   for (const name of Object.keys(given)) {
     if (Object.hasOwn(protocol.parameters, name)) continue;
-    const hint = meantName(name, names);
+    const keys = (protocol.systems ?? []).flatMap((system) => Object.keys(system.keys));
+    const hint = meantName(name, [
+      ...new Set([...names, ...keys.map((key) => key.replace(/.*\./, ""))]),
+    ]);
     const allowed = names.length === 0 ? "none" : names.join(", ");
     const field = label(`parameters.${name}`);
     throw new InputError(
@@ -44,11 +47,20 @@ export function withoutUnits(
 ): Record<string, OrList<number | string>> {
   const entries = Object.entries(given).map(([name, value]) => {
     const unit = protocol.parameters[name]?.unit ?? "";
-    const plain = (each: number | string): number | string =>
-      typeof each === "string" ? (quantityIn(unit, each) ?? each) : each;
+    const plain = (each: number | string): number | string => inUnit(unit, each);
     return [name, Array.isArray(value) ? value.map(plain) : plain(value as number | string)];
   });
   return Object.fromEntries(entries) as Record<string, OrList<number | string>>;
+}
+
+/** "1.5 s", or parts as Go writes a duration ("1m30s"), as a number in a unit; all other values stay. */
+export function inUnit(unit: string, value: number | string): number | string {
+  if (typeof value !== "string") return value;
+  const parts = /^(?:[\d.]+(?:h|m|s|ms)){2,}$/.test(value)
+    ? value.split(/(?<=[a-z])(?=[\d.])/)
+    : [value];
+  const sum = parts.reduce((all, part) => all + (quantityIn(unit, part) ?? NaN), 0);
+  return Number.isNaN(sum) ? value : sum;
 }
 
 /** When a large group crashes, more nodes are tracked than by default. */
@@ -62,10 +74,12 @@ export function trackingNotes(
     readonly asked: Readonly<Record<string, unknown>>;
   },
   crashes: readonly string[],
+  nodes: number,
 ): string[] {
   const isGroup = crashes.some((text) => /^(dc:|.*%)/.test(text));
   if (!isGroup || subjects === undefined || asked["subjects"] !== undefined) return [];
   parameters["subjects"] = subjects.max;
+  if (nodes <= subjects.max) return [];
   return [`${subjects.max} nodes are tracked (subjects), up to half of them nodes that crash`];
 }
 
@@ -90,9 +104,16 @@ function parameterValue(spec: ParameterSpec, value: number | string, field: stri
   return checkNumber(field, value, { min, max, integer, unit });
 }
 
+/** The largest value of a parameter that so many nodes allow. */
+export function mostFor(spec: ParameterSpec, nodes: number): number {
+  if (spec.distinctPeers !== true) return Infinity;
+  return Math.max(spec.min, spec.countsSelf === true ? nodes : nodes - 1);
+}
+
 /**
  * Adapts parameters to the number of nodes. A node cannot contact more distinct peers than there are: a default becomes
- * smaller, and a value of the user is refused.
+ * smaller. So does a value of the user where a real system would run with it; elsewhere it is refused.
+ * @returns notes for the user
  */
 export function fitToNodes(
   protocol: Protocol,
@@ -105,21 +126,25 @@ export function fitToNodes(
   },
   nodes: number,
   label: Label,
-): void {
+): string[] {
+  const notes: string[] = [];
   for (const [name, value] of Object.entries(protocol.defaultsAt?.(nodes) ?? {})) {
     if (asked[name] === undefined) parameters[name] = value;
   }
   for (const [name, spec] of Object.entries(protocol.parameters)) {
     const value = parameters[name]!;
-    if (spec.distinctPeers !== true || value <= nodes - 1) continue;
-    if (asked[name] === undefined) {
-      parameters[name] = Math.max(spec.min, nodes - 1);
-      continue;
+    const max = mostFor(spec, nodes);
+    if (value <= max) continue;
+    parameters[name] = max;
+    if (asked[name] === undefined) continue;
+    const field = label(`parameters.${name}`);
+    if (protocol.systems === undefined) {
+      throw new InputError(
+        `${field} must be ${spec.integer ? "a whole number" : "a number"} ` +
+          `from ${spec.min} to ${max} with ${nodes} nodes, got ${shown(value)}`,
+      );
     }
-    const max = Math.min(spec.max, nodes - 1);
-    throw new InputError(
-      `${label(`parameters.${name}`)} must be ${spec.integer ? "a whole number" : "a number"} ` +
-        `from ${spec.min} to ${max} with ${nodes} nodes, got ${shown(value)}`,
-    );
+    notes.push(`${field} ${value} counts as ${max} with ${nodes} nodes`);
   }
+  return notes;
 }

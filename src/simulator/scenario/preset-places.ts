@@ -7,6 +7,8 @@ export interface Preset extends Pick<
   "network" | "environment" | "clock" | "protocol" | "parameters"
 > {
   readonly summary: string;
+  /** Nodes of `hearsay run NAME` without --nodes, for a system whose clusters are small. */
+  readonly usualNodes?: number;
 }
 
 export const PLACES: Readonly<Record<string, Preset>> = {

@@ -40,13 +40,53 @@ const HOMES: ScenarioSettings["network"] = {
   lossRatio: 0.01,
 };
 
+const REDIS_CLUSTER = {
+  protocol: "redis-cluster",
+  parameters: { nodeTimeout: 15_000, replicas: 1 },
+  network: DATA_CENTRE,
+  clock: { tickMs: 10 },
+} satisfies Partial<Preset>;
+const CONSUL_LAN = {
+  protocol: "swim-lifeguard",
+  parameters: MEMBERLIST_LAN,
+  network: DATA_CENTRE,
+} satisfies Partial<Preset>;
+const CHITCHAT = {
+  protocol: "chitchat-scuttlebutt",
+  parameters: { fanout: 3, seeds: 3, threshold: 8, graceRounds: 7200, resets: "on" },
+  network: DATA_CENTRE,
+  clock: { tickMs: 5, periodMs: 1000 },
+} satisfies Partial<Preset>;
+/** The model has dskit's defaults. */
+const RING = {
+  protocol: "ring-kv",
+  network: DATA_CENTRE,
+  usualNodes: 30,
+} satisfies Partial<Preset>;
+
 export const SYSTEMS: Readonly<Record<string, Preset>> = {
   "redis-cluster": {
     summary: "a Redis Cluster in one data centre: the defaults of its config.c",
-    protocol: "redis-cluster",
-    parameters: { nodeTimeout: 15_000, replicas: 1 },
-    network: DATA_CENTRE,
-    clock: { tickMs: 10 },
+    ...REDIS_CLUSTER,
+  },
+  valkey: {
+    summary:
+      "a Valkey cluster in one data centre, with the rules of Redis: elections wait as long as there",
+    ...REDIS_CLUSTER,
+    usualNodes: 6,
+  },
+  cometbft: {
+    summary:
+      "CometBFT's validators with the defaults of config.toml: 10 peers dialled, 40 ms apart",
+    protocol: "cometbft-reactor",
+    network: {
+      topology: "k-out",
+      degree: 10,
+      latency: "lognormal",
+      latencyMs: 40,
+      latencySigma: 0.6,
+    },
+    usualNodes: 30,
   },
   etcd: {
     summary: "etcd's members in one data centre: heartbeats of 100 ms, timeouts of 1 to 2 s",
@@ -59,8 +99,11 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
       electionTimeoutMin: 1000,
       electionTimeoutMax: 2000,
       tellCommits: "at once",
+      // Since etcd 3.5.
+      preVote: "on",
     },
     network: DATA_CENTRE,
+    usualNodes: 3,
   },
   dynamo: {
     summary: "the store of the Dynamo paper: three homes a key, two for each read and write",
@@ -71,9 +114,12 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
   // The three sets of defaults in memberlist's config.go.
   "consul-lan": {
     summary: "members of one data centre as Consul and Serf run them: memberlist's LAN defaults",
-    protocol: "swim-lifeguard",
-    parameters: MEMBERLIST_LAN,
-    network: DATA_CENTRE,
+    ...CONSUL_LAN,
+  },
+  consul: {
+    summary: "Consul's agents in one data centre: consul-lan",
+    ...CONSUL_LAN,
+    usualNodes: 100,
   },
   "consul-wan": {
     summary: "servers of all data centres in one pool, as Consul sets memberlist up for the WAN",
@@ -175,10 +221,12 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
   chitchat: {
     summary:
       "Quickwit's nodes: three peers and their share of a seed a second, tombstones for 2 hours",
-    protocol: "chitchat-scuttlebutt",
-    parameters: { fanout: 3, seeds: 3, threshold: 8, graceRounds: 7200, resets: "on" },
-    network: DATA_CENTRE,
-    clock: { tickMs: 5, periodMs: 1000 },
+    ...CHITCHAT,
+  },
+  quickwit: {
+    summary: "a Quickwit cluster in one data centre: chitchat",
+    ...CHITCHAT,
+    usualNodes: 30,
   },
   "memberlist-local": {
     summary: "members on one machine: memberlist's defaults for loopback",
@@ -267,24 +315,33 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
     environment: { uplinkKbps: 50_000, queueMs: 60_000 },
   },
   alertmanager: {
-    summary: "Alertmanager's peers: 15 s a position, gossip every 200 ms to half of ten",
+    summary:
+      "Alertmanager's peers: 15 s a position, gossip every 200 ms to half of them, at least 3",
     protocol: "alertmanager-ha",
-    parameters: { peerTimeout: 15_000, gossipInterval: 200, fanout: 5, retransmitMult: 5 },
+    parameters: { peerTimeout: 15_000, gossipInterval: 200 },
     network: DATA_CENTRE,
   },
-  // dskit's defaults; Mimir's own flags differ in the heartbeats.
   loki: {
     summary:
       "a ring of ingesters as Loki's: heartbeats every 5 s, 128 tokens, exchanges every 30 s",
-    protocol: "ring-kv",
+    ...RING,
     parameters: { heartbeatInterval: 5000, tokens: 128, pushPullInterval: 30_000 },
-    network: DATA_CENTRE,
   },
   mimir: {
-    summary: "a ring of ingesters as Mimir's: heartbeats every 15 s, 512 tokens",
-    protocol: "ring-kv",
-    parameters: { heartbeatInterval: 15_000, tokens: 512, pushPullInterval: 30_000 },
-    network: DATA_CENTRE,
+    summary: "a ring of ingesters as Mimir's: heartbeats every 15 s, 128 tokens",
+    ...RING,
+    parameters: { heartbeatInterval: 15_000, tokens: 128, pushPullInterval: 30_000 },
+  },
+  "mimir-helm": {
+    summary:
+      "the same as Mimir's Helm chart sets it: heartbeats every 2 min, unhealthy after 10 min, 512 tokens",
+    ...RING,
+    parameters: { heartbeatInterval: 120_000, heartbeatTimeout: 600_000, tokens: 512 },
+  },
+  tempo: {
+    summary: "a ring of ingesters as Tempo's: gossip each second to 2 nodes, unhealthy after 5 min",
+    ...RING,
+    parameters: { gossipInterval: 1000, fanout: 2, retransmitMult: 2, heartbeatTimeout: 300_000 },
   },
   bittorrent: {
     summary:

@@ -57,14 +57,14 @@ describe("resolveScenario", () => {
       const scenario = await resolveScenario([layer("flags", { nodes: 8, ...settings })]).build();
       return scenario.stop.maxRounds;
     };
-    expect(await rounds({ protocol: "redis-cluster" })).toBe(60);
+    expect(await rounds({ protocol: "redis-cluster", nodes: 1000 })).toBe(60);
     expect(await rounds({ protocol: "redis-cluster", stop: { maxRounds: 7 } })).toBe(7);
-    expect(await rounds({ protocol: "ring-kv" })).toBe(600);
+    expect(await rounds({ protocol: "ring-kv", nodes: 1000 })).toBe(600);
     // It begins when the last node has crashed.
     expect(await rounds({ protocol: "swim-basic", crash: ["3@90s"] })).toBe(150);
-    // However long its timeouts are, no model takes longer than others may.
+    // However long its timeouts are, they run out.
     const parameters = { heartbeatTimeout: 3_600_000 };
-    expect(await rounds({ protocol: "ring-kv", parameters })).toBe(1000);
+    expect(await rounds({ protocol: "ring-kv", parameters })).toBe(18_300);
     const endless = protocols.filter((protocol) => protocol.endless === true);
     expect(endless.filter(({ length }) => length === undefined)).toEqual([]);
   });
@@ -104,9 +104,9 @@ describe("resolveScenario", () => {
   it("shrinks a default number of peers to a small population, not one that was asked for", async () => {
     const file = { protocol: "swim-basic", nodes: 10, network: { latency: "round" } } as const;
     const { parameters } = await resolveScenario([layer("file", file)]).build();
-    expect(parameters.subjects).toBe(9);
+    expect(parameters.subjects).toBe(10);
     const asked = layer("file", { ...file, parameters: { subjects: 32 } });
-    expect(() => resolveScenario([asked])).toThrow(/subjects must be .* 1 to 9 with 10 nodes/);
+    expect(() => resolveScenario([asked])).toThrow(/subjects must be .* 1 to 10 with 10 nodes/);
   });
 
   it("refuses a network for nodes that find their peers themselves", () => {

@@ -12,12 +12,13 @@ import type { Network } from "../network/network.js";
 import type { BuildNetwork } from "../network/shared-networks.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol, protocols } from "../../protocols/registry.js";
-import { looseZones, withFittingZones, type Zone } from "./fitting-zones.js";
+import { fitted, looseFields } from "./fitting.js";
 import { dependentsOf } from "../settings/setting.js";
-import { NETWORK, RUN, STOP, type NetworkValues } from "../settings/table.js";
+import { NETWORK, RUN, type NetworkValues } from "../settings/table.js";
 import { formatCount } from "../../shared/units.js";
-import { lengthOf, resolveClock } from "./clock.js";
-import { parseCrash } from "./crash.js";
+import { resolveClock } from "./clock.js";
+import { parseCrash, smallShares } from "./crash.js";
+import { stopRuleOf, withEnoughWork } from "./length.js";
 import {
   choiceNotes,
   fitToNodes,
@@ -29,6 +30,7 @@ import { PRESET_NAMES, PRESETS } from "./presets.js";
 import { programNotes, withRestarts } from "./programs.js";
 import { checkVariants, rangesOf, variantsOf, type Range, type Value } from "./ranges.js";
 import type { NetworkSettings, PlainSettings, ScenarioSettings } from "./schema.js";
+import { implied, systemRefusal, withoutKeys } from "./system-keys.js";
 import { withFineTick } from "./tick.js";
 import type { Scenario } from "./scenario.js";
 
@@ -37,6 +39,8 @@ export interface SettingsLayer {
   readonly settings: Readonly<Partial<ScenarioSettings>>;
   /** @param field dotted path, such as "nodes", "network.degree", "parameters.fanout" */
   readonly label: (field: string) => string;
+  /** true: a preset or a built-in scenario, whose values the user did not choose. */
+  readonly isShipped?: boolean;
 }
 
 /** A scenario with checked settings, whose network has not been built yet. */
@@ -47,6 +51,8 @@ export interface ResolvedScenario {
   readonly trials: number;
   /** Notes about settings that could have another meaning, one line each. */
   readonly notes: readonly string[];
+  /** Why the real system would not start with these values. The model runs them, and `notes` has this line. */
+  readonly refusal?: string;
   /** Work before the first trial that takes a while. */
   readonly preparing?: string;
   /** Builds the network, which takes memory and time. Throws InputError for errors that only building shows. */
@@ -89,10 +95,10 @@ export function resolveVariants(given: readonly SettingsLayer[]): ResolvedVarian
   const presets = naming?.settings.preset;
   if (naming !== undefined && typeof presets === "object")
     return overPresets(given, naming, presets);
-  const { settings, label, loose } = mergeLayers(given);
+  const { settings, complete, ...origin } = mergeLayers(given);
   const variants = variantsOf(settings).map((variant) => {
-    const plain = withFittingZones(variant.settings, loose);
-    return { values: variant.values, settings: plain, scenario: resolvePlain(plain, label) };
+    const plain = complete(variant.settings);
+    return { values: variant.values, settings: plain, scenario: resolvePlain(plain, origin) };
   });
   return { ranges: rangesOf(settings), variants };
 }
@@ -115,34 +121,57 @@ function overPresets(
 
 /** As resolveVariants, where every setting has one value. */
 export function resolveScenario(given: readonly SettingsLayer[]): ResolvedScenario {
-  const { settings, label, loose } = mergeLayers(given);
+  const { settings, complete, ...origin } = mergeLayers(given);
   const [range] = rangesOf(settings);
   if (range !== undefined) {
-    throw new InputError(`${label(range.field)} must have one value here, got a list`);
+    throw new InputError(`${origin.label(range.field)} must have one value here, got a list`);
   }
-  return resolvePlain(withFittingZones(settings as PlainSettings, loose), label);
+  return resolvePlain(complete(settings as PlainSettings), origin);
 }
 
-function mergeLayers(given: readonly SettingsLayer[]): {
-  readonly settings: Settings;
+/** Where settings come from. */
+interface Origin {
   readonly label: Label;
-  readonly loose: readonly Zone[];
-} {
-  const layers = [...presetLayer(given), ...given];
+  readonly hasShippedTimes: boolean;
+}
+
+interface Merged extends Origin {
+  readonly settings: Settings;
+  /** Adds what follows from one combination of values, and fits it to its number of nodes. */
+  readonly complete: (settings: PlainSettings) => PlainSettings;
+}
+
+function mergeLayers(given: readonly SettingsLayer[]): Merged {
+  const typed = [...presetLayer(given), ...given];
+  const { protocol: id } = merge(typed.map((layer) => layer.settings));
+  const protocol = typeof id === "string" ? findProtocol(id) : undefined;
+  const layers = typed.map((layer) => (protocol ? withoutKeys(layer, protocol) : layer));
   const merged = merge(layers.map((layer) => layer.settings));
-  const protocol = typeof merged.protocol === "string" ? findProtocol(merged.protocol) : undefined;
   const { parameters } = merged;
   const settings =
     protocol === undefined || parameters === undefined
       ? merged
       : { ...merged, parameters: withoutUnits(protocol, parameters) };
-  return { settings, label: labelOf(layers), loose: looseZones(layers) };
+  const withImplied = protocol && implied(typed, protocol);
+  const isLoose = looseFields(layers);
+  const isBuiltin = given.some(({ isShipped }) => isShipped === true);
+  return {
+    settings,
+    complete: (plain) => fitted(withImplied?.(plain) ?? plain, isLoose, isBuiltin),
+    label: labelOf(layers),
+    hasShippedTimes: !layers.some(choosesTimes),
+  };
+}
+
+/** Whether the user sets latencies or the tick in a layer. */
+function choosesTimes({ settings: { network = {}, clock }, isShipped }: SettingsLayer): boolean {
+  const hasLatency = Object.keys(network).some((name) => /^(latency|file)/.test(name));
+  return isShipped !== true && (hasLatency || clock?.tickMs !== undefined);
 }
 
 /** A scenario before its network is built. */
-interface Choice {
+interface Choice extends Origin {
   readonly settings: PlainSettings;
-  readonly label: Label;
   readonly protocol: Protocol;
   readonly spec: NetworkSpec;
   readonly nodes: number;
@@ -152,7 +181,8 @@ interface Choice {
   readonly usual: Scenario["clock"];
 }
 
-function resolvePlain(settings: PlainSettings, label: Label): ResolvedScenario {
+function resolvePlain(settings: PlainSettings, origin: Origin): ResolvedScenario {
+  const { label } = origin;
   const protocol = resolveProtocol(settings.protocol ?? "", label);
   const spec = networkSpec(settings.network ?? {}, protocol);
   checkNetwork(protocol, spec, label);
@@ -166,8 +196,10 @@ function resolvePlain(settings: PlainSettings, label: Label): ResolvedScenario {
   });
   const asked = settings.parameters ?? {};
   const parameters = resolveParameters(protocol, asked, label);
-  const tracking = trackingNotes(protocol, { parameters, asked }, settings.crash ?? []);
-  if (spec.topology !== "file") fitToNodes(protocol, { parameters, asked }, nodes, label);
+  const tracking = trackingNotes(protocol, { parameters, asked }, settings.crash ?? [], nodes);
+  const refusal = systemRefusal(protocol, settings.preset, parameters);
+  const fitting =
+    spec.topology === "file" ? [] : fitToNodes(protocol, { parameters, asked }, nodes, label);
   const { clock: usual, notes: clockNotes } = resolveClock(
     protocol,
     { settings, parameters },
@@ -177,7 +209,7 @@ function resolvePlain(settings: PlainSettings, label: Label): ResolvedScenario {
   for (const measure of settings.answer ?? []) {
     checkChoice(label("answer"), measure, measureNames());
   }
-  const choice = { settings, label, protocol, spec, nodes, seed, trials, parameters, usual };
+  const choice = { ...origin, settings, protocol, spec, nodes, seed, trials, parameters, usual };
   return {
     name: settings.name ?? protocol.id,
     title: sizedTitle(settings.title ?? protocol.title, [nodes]),
@@ -186,8 +218,11 @@ function resolvePlain(settings: PlainSettings, label: Label): ResolvedScenario {
     ...(isOverlay(spec.topology) && nodes >= SLOW_OVERLAY_NODES
       ? { preparing: `${formatCount(nodes)} nodes build their ${spec.topology} overlay first` }
       : {}),
+    ...(refusal === undefined ? {} : { refusal }),
     notes: [
       ...choiceNotes(protocol, asked, label),
+      ...(refusal === undefined ? [] : [refusal]),
+      ...fitting,
       ...stillness,
       ...tracking,
       ...clockNotes,
@@ -224,7 +259,10 @@ async function buildScenario(choice: Choice, buildOne: BuildNetwork): Promise<Sc
     const got = `got ${settings.nodes}`;
     throw new InputError(`${label("nodes")} must be ${nodes}, as ${spec.file} has it, ${got}`);
   }
-  fitToNodes(protocol, { parameters, asked: settings.parameters ?? {} }, nodes, label);
+  const asked = settings.parameters ?? {};
+  fitToNodes(protocol, { parameters, asked }, nodes, label);
+  const short = { protocol, parameters, nodes, network, clock };
+  const planned = { ...short, parameters: withEnoughWork(short, asked) };
   const goals = (settings.goals ?? []).map((text) =>
     parseGoal(label("goals"), text, { protocol, clock, network }),
   );
@@ -235,20 +273,14 @@ async function buildScenario(choice: Choice, buildOne: BuildNetwork): Promise<Sc
   return {
     name: settings.name ?? protocol.id,
     title: sizedTitle(settings.title ?? protocol.title, [nodes]),
-    protocol,
-    parameters,
-    nodes,
-    network,
-    clock,
+    ...planned,
     seed,
     trials,
     backends: backend === "both" ? ["wasm", "ts"] : [backend],
     // One thread plays a trial of programs; trials run side by side.
     workers: isProgram ? 1 : (settings.workers ?? RUN.workers.default),
-    stop: {
-      coverage: settings.stop?.coverage ?? STOP.coverage.default,
-      maxRounds: settings.stop?.maxRounds ?? lengthOf(protocol, parameters, { network, clock }),
-    },
+    stop: stopRuleOf(planned, settings.stop),
+    hasShippedTimes: choice.hasShippedTimes,
     observe: settings.observe ?? nodes <= OBSERVED_NODES_MAX,
     ...(goals.length === 0 ? {} : { goals }),
     ...(answer === undefined ? {} : { answer }),
@@ -272,13 +304,13 @@ function presetLayer(given: readonly SettingsLayer[]): SettingsLayer[] {
   if (naming === undefined) return [];
   const name = checkChoice(naming.label("preset"), String(naming.settings.preset), PRESET_NAMES);
   const label = (field: string): string => `preset ${name}: ${field}`;
-  const { summary: _, ...settings } = PRESETS[name]!;
+  const { summary: _, usualNodes: ___, ...settings } = PRESETS[name]!;
   const { protocol } = merge(given.map((layer) => layer.settings));
   const program = typeof protocol === "string" ? findProtocol(protocol) : undefined;
-  if (program?.program === undefined) return [{ settings, label }];
+  if (program?.program === undefined) return [{ settings, label, isShipped: true }];
   // A program has other parameters than the model of its system, so it takes the surroundings alone.
   const { parameters: __, ...surroundings } = settings;
-  return [{ settings: surroundings, label }];
+  return [{ settings: surroundings, label, isShipped: true }];
 }
 
 /**
@@ -396,6 +428,7 @@ function withEnvironment(
     return {
       ...network,
       environment: built.environment,
+      notes: [...(network.notes ?? []), ...smallShares(built.environment, topology.nodes)],
       description: { ...description, ...built.description },
     };
   } catch (error) {

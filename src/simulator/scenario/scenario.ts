@@ -3,6 +3,9 @@ import type { Goal } from "../metrics/goals.js";
 import type { Network } from "../network/network.js";
 import type { Protocol } from "../../protocols/protocol.js";
 
+/** Models keep times in words that they share with other things: 29 bits are left. */
+export const TICKS_MAX = 2 ** 29;
+
 export type BackendName = "wasm" | "ts";
 
 /** A scenario after parsing, defaulting and checking: nothing optional is left. */
@@ -28,6 +31,8 @@ export interface Scenario {
   readonly against?: string;
   /** Trace one extra trial per scenario: hops, load per node, the picture. */
   readonly observe: boolean;
+  /** true: latencies and tick are those of a preset or a built-in scenario, and suit their model. */
+  readonly hasShippedTimes?: boolean;
   /** Judged when the trials are over. */
   readonly goals?: readonly Goal[];
 }
@@ -46,6 +51,10 @@ export interface StopRule {
   /** Share of nodes informed at which a trial ends, 0 < coverage <= 1. */
   readonly coverage: number;
   readonly maxRounds: number;
+  /** No trial ends at its coverage before this round, because events are still to come. */
+  readonly minRounds?: number;
+  /** By then every planned event has happened, and the model's own timers have run out. */
+  readonly neededRounds?: number;
 }
 
 /** The part of a scenario that the engine needs. */

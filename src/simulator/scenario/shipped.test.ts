@@ -37,7 +37,8 @@ async function lineAt(layer: SettingsLayer, count: number): Promise<string> {
   const built: Scenario = await scenario.build();
   const { name, protocol, parameters, nodes, network, clock, goals, stop, trials } = built;
   const { description, environment } = network;
-  const settings = hashOf([parameters, description, environment, clock, goals, stop, trials]);
+  const limits = { coverage: stop.coverage, maxRounds: stop.maxRounds };
+  const settings = hashOf([parameters, description, environment, clock, goals, limits, trials]);
   const notes = scenario.notes.map((note) => `\n  ${placeless(note)}`).join("");
   return `${name}: ${variants.length} x ${protocol.id}, ${nodes} nodes, ${settings}${notes}`;
 }

@@ -63,12 +63,13 @@ function isOnTick({ latency }: Network, tickMs: number): boolean {
   return latency.kind !== "constant" || isNearlyWhole(latency.ms / tickMs, 0.01);
 }
 
-/** Note for the user when the tick is longer than latencies; undefined when it is not. */
+/** Note for the user when the tick is longer than latencies, and the user chose one of them. */
 export function tickCaution({
   clock,
   network,
-}: Pick<Scenario, "clock" | "network">): string | undefined {
-  if (clock.kind === "round") return undefined;
+  hasShippedTimes = false,
+}: Pick<Scenario, "clock" | "network" | "hasShippedTimes">): string | undefined {
+  if (clock.kind === "round" || hasShippedTimes) return undefined;
   const share = shareShorter(network, clock.tickMs);
   if (share <= SHORT_SHARE_MAX) return undefined;
   const percent = Math.round(share * 100);

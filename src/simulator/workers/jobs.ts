@@ -1,5 +1,5 @@
 /** Data that is passed between threads: plain data, shared memory and the compiled module, never a function. */
-import type { TrialResult, TrialTask } from "../engine/trial-run.js";
+import type { PackedResult, TrialResult, TrialTask } from "../engine/trial-run.js";
 import type { Said } from "../programs/host.js";
 import type { Program } from "../../protocols/protocol.js";
 
@@ -28,9 +28,10 @@ export interface SentJob extends Omit<TrialJob, keyof Ground> {
 
 /** The result of a trial, and the output of its nodes if they are programs. */
 export type PlayedTrial = TrialResult & { readonly said?: Said };
+export type PackedTrial = PackedResult & { readonly said?: Said };
 
 /** The class of an error is lost between threads, so failures are passed as data. */
 export type TrialOutcome =
   | { readonly needsGround: true }
-  | { readonly result: PlayedTrial }
+  | { readonly result: PackedTrial }
   | { readonly failure: { readonly name: string; readonly message: string } };

@@ -5,6 +5,7 @@
 import { Piscina } from "piscina";
 import { artifact } from "../../shared/artifacts.js";
 import { TrialAborted, abortTrial, resetControl } from "../engine/barrier.js";
+import { withSeries } from "../engine/trial-run.js";
 import { BrokenLaw, InputError, MailboxesFull, TrialFailure } from "../../shared/errors.js";
 import type { Ground, PlayedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
 
@@ -75,7 +76,7 @@ export class WorkerPool {
   async #run(job: SentJob, ground: Ground): Promise<PlayedTrial> {
     const outcome = (await this.#pool.run(job, { name: "work" })) as TrialOutcome;
     if ("needsGround" in outcome) return this.#run({ ...job, ground }, ground);
-    if ("result" in outcome) return outcome.result;
+    if ("result" in outcome) return withSeries(outcome.result);
     throw failureOf(outcome.failure);
   }
 

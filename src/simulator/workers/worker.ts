@@ -3,7 +3,7 @@
  * worker during its trial, and hang:WORKER makes it hang.
  */
 import { performance } from "node:perf_hooks";
-import { playTrial } from "../engine/trial.js";
+import { playPacked } from "../engine/trial.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { tsBackend } from "../../shared/kernels/ts.js";
 import { wasmBackend } from "../../shared/kernels/wasm.js";
@@ -12,7 +12,7 @@ import { programProtocol } from "../programs/protocol.js";
 import { readBuilt } from "../../protocols/built.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { Backend } from "../../shared/kernels/backend.js";
-import type { Ground, PlayedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
+import type { Ground, PackedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
 
 interface Kept {
   readonly id: number;
@@ -33,7 +33,7 @@ export async function work({ groundId, ground, ...job }: SentJob): Promise<Trial
   }
 }
 
-async function play(job: TrialJob, cache: Kept): Promise<PlayedTrial> {
+async function play(job: TrialJob, cache: Kept): Promise<PackedTrial> {
   const { built, program } = job;
   const protocol =
     program !== undefined
@@ -47,10 +47,10 @@ async function play(job: TrialJob, cache: Kept): Promise<PlayedTrial> {
       ? (cache.wasm ??= wasmBackend(job.module, job.memory, built))
       : await tsBackend(job.memory, built);
   const task = { ...job, now: faultyClock(job.worker) ?? (() => performance.now()) };
-  if (program === undefined) return playTrial(task, protocol, backend, job.memory);
+  if (program === undefined) return playPacked(task, protocol, backend, job.memory);
   // When nodes are programs, their host replaces the steps.
   const host = new ProgramHost(protocol, job, backend, job.memory);
-  const result = playTrial(task, protocol, { ...backend, steps: () => host.steps }, job.memory);
+  const result = playPacked(task, protocol, { ...backend, steps: () => host.steps }, job.memory);
   return { ...result, said: host.said() };
 }
 

@@ -93,7 +93,7 @@ export function digitWords(c: u32): u32 {
 function shapeRows(c: u32): void {
   const truth = truthOf(c);
   const drawn = (changesOf(c) + 31) >>> 5;
-  const digits = countdownWords(transmitIntervals(c));
+  const digits = countdownWords(transmitsOf(c));
   const mode = setting(c, Parameter.mode);
   setU32(truth, MODE_NOW, mode);
   setU32(truth, DRAWN_WORDS, drawn);
@@ -148,10 +148,9 @@ function periodsIn(c: u32, ms: f64): u32 {
   const periods = toU32((ms * perMs(c)) / toF64(getU32(c, PERIOD)) + 0.5);
   return periods == 0 ? 1 : periods;
 }
-/** Intervals in which a change is sent to `fanout` peers each. */
-export function transmitIntervals(c: u32): u32 {
-  const fanout = setting(c, Parameter.fanout);
-  return div32(retransmitLimit(setting(c, Parameter.retransmitMult), getU32(c, NODES)) + fanout - 1, fanout);
+/** Packets that carry a change. */
+export function transmitsOf(c: u32): u32 {
+  return retransmitLimit(setting(c, Parameter.retransmitMult), getU32(c, NODES));
 }
 
 export function truthOf(c: u32): u32 {

@@ -6,6 +6,7 @@ import { TICK, addF64, field, getU32, isUp, noteBroken, setF64, setU32, toF64 } 
 import { noteDecided } from "../../shared/steps/decisions";
 import { Cell, Field } from "../names";
 import { leaderOfTerm, openTerm, requestsIn, termAt } from "./log";
+import { isCutOff } from "./voters";
 
 /** Counts of elections: Cell.elections and all cells after it. */
 export const ELECTION_COUNTS: u32 = Cell.termsBegun + 1 - Cell.elections;
@@ -37,11 +38,16 @@ export function watchLeader(c: u32, isLed: bool): void {
   else if (getU32(truth, VACANT_SINCE) == 0) setU32(truth, VACANT_SINCE, getU32(c, TICK) + 1);
 }
 
+/** Whether watchLeader has noted that nobody leads. */
+export function isVacant(c: u32): bool {
+  return getU32(field(c, Field.truth), VACANT_SINCE) != 0;
+}
+
 /** A voter asks for votes: in vain where a leader is up that it has only not heard of. */
 export function noteCandidate(c: u32): void {
   countElection(c, Cell.candidacies, 1.0);
   const newest = newestLeader(c);
-  if (newest != 0 && isUp(c, newest - 1) == 1) countElection(c, Cell.needless, 1.0);
+  if (newest != 0 && isUp(c, newest - 1) == 1 && !isCutOff(c, newest - 1)) countElection(c, Cell.needless, 1.0);
   const truth = field(c, Field.truth);
   const since = getU32(truth, VACANT_SINCE);
   if (since == 0 || getU32(truth, IS_NOTICED) == 1) return;

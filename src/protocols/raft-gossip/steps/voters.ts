@@ -1,7 +1,7 @@
 /** What a voter keeps: its term, vote and log, which outlive a crash, and what it knows of leaders and of the other voters. */
 import {
-  FIRST_KEY, NODES, SECOND_KEY, TICK, clear, drawWhole, field, getBit, getU32, mixed, mul32, mulHigh, setBit, setU32,
-  setting, toF64,
+  CUT_END, CUT_FIRST, FIRST_KEY, NODES, SECOND_KEY, TICK, clear, drawWhole, field, getBit, getU32, isCut, mixed, mul32,
+  mulHigh, setBit, setU32, setting, toF64,
 } from "../../../../assembly/steps";
 import { setAlarm } from "../../shared/steps/alarms";
 import { ticksOfMs } from "../../shared/steps/decisions";
@@ -52,6 +52,13 @@ export function votersOf(c: u32): u32 {
 }
 export function majorityOf(c: u32): u32 {
   return (votersOf(c) >>> 1) + 1;
+}
+/** Whether a partition keeps a voter from a majority. */
+export function isCutOff(c: u32, voter: u32): bool {
+  if (getU32(c, CUT_FIRST) == getU32(c, CUT_END)) return false;
+  let reached: u32 = 0;
+  for (let other: u32 = 0; other < votersOf(c); other++) if (!isCut(c, voter, other)) reached++;
+  return reached < majorityOf(c);
 }
 export function rowOf(c: u32, voter: u32): u32 {
   return field(c, Field.voterRows) + mul32(voter, VOTER_WORDS << 2);

@@ -23,7 +23,7 @@ function cellsOf(c: u32): f64 {
 function isListed(c: u32): bool {
   return cellsOf(c) * toF64(groupsOf(c) << 1) <= reportRoom(c);
 }
-function isMarked(c: u32): bool {
+export function isMarked(c: u32): bool {
   return cellsOf(c) * toF64(windowWords(c) << 3) <= reportRoom(c);
 }
 /** Address of a cell's bits: the window of now, then the one before. */

@@ -5,8 +5,8 @@
  * that has just been started.
  */
 import {
-  NODES, PERIOD, TICK, acquit, addF64, clearBit, convict, div32, field, getBit, getU16, getU32, isDownNow, mul32,
-  parameter, setBit, setU16, setU32, setting, shardTallies, subjectOf, toF64, toU32,
+  NODES, PERIOD, TICK, TRACKED_AT, acquit, addF64, clearBit, convict, div32, field, getBit, getU16, getU32, isDownNow,
+  mul32, parameter, placeIn, setBit, setU16, setU32, setting, shardTallies, subjectNode, subjectOf, toF64, toU32,
 } from "../../../../assembly/steps";
 import { Cell, Field, Parameter } from "../names";
 
@@ -29,6 +29,8 @@ const TIMEOUT: u32 = 3;
 const GROUP_SIZE: u32 = 4;
 const ENTRIES: u32 = 5;
 const ROW_BYTES: u32 = 6;
+/** From here on the node of each column, when a table names the subjects. */
+const COLUMN_NODES: u32 = 8;
 
 /** Words of a node's row. */
 export const CURRENT_EPOCH: u32 = 0;
@@ -128,6 +130,37 @@ export function shapeTable(c: u32): void {
   setU32(shape, GROUP_SIZE, setting(c, Parameter.replicas) + 1);
   setU32(shape, ENTRIES, entriesOf(c));
   setU32(shape, ROW_BYTES, rowBytes(columns));
+  if (columns < nodes && getU32(c, TRACKED_AT) != 0) listColumns(c, shape, columns);
+}
+/** Every subject needs a column. One that lies between the spread columns takes the place of the next free one. */
+function listColumns(c: u32, shape: u32, columns: u32): void {
+  const subjects = subjectsOf(c);
+  let lacking: u32 = 0;
+  for (let s: u32 = 0; s < subjects; s++) {
+    if (spreadColumn(shape, columns, subjectNode(c, subjects, s)) == columns) lacking++;
+  }
+  let free = columns - (subjects - lacking);
+  let owed: u32 = 0;
+  let s: u32 = 0;
+  let spread: u32 = 0;
+  for (let column: u32 = 0; column < columns;) {
+    const subject = s < subjects ? subjectNode(c, subjects, s) : getU32(c, NODES);
+    const other = spread < columns ? spreadNode(shape, spread) : getU32(c, NODES);
+    if (other <= subject) spread++;
+    if (subject <= other) s++;
+    if (subject < other) owed++;
+    if (other < subject) {
+      const isTaken = lacking > 0 && (owed > 0 || free == lacking);
+      free--;
+      if (isTaken) {
+        lacking--;
+        if (owed > 0) owed--;
+        continue;
+      }
+    }
+    setU32(shape, COLUMN_NODES + column, subject < other ? subject : other);
+    column++;
+  }
 }
 /** As src/protocols/redis-cluster/protocol.ts has it; rows of one line of cache do not begin within one. */
 function rowBytes(columns: u32): u32 {
@@ -168,8 +201,12 @@ export function windowWords(c: u32): u32 {
 /** Column of a node, `columns` when it has none. */
 export function columnOf(c: u32, columns: u32, node: u32): u32 {
   const shape = field(c, SHAPE);
+  if (getU32(shape, STRIDE) == 0) return node;
+  if (getU32(c, TRACKED_AT) != 0) return placeIn(shape + (COLUMN_NODES << 2), columns, node);
+  return spreadColumn(shape, columns, node);
+}
+function spreadColumn(shape: u32, columns: u32, node: u32): u32 {
   const stride = getU32(shape, STRIDE);
-  if (stride == 0) return node;
   const each = getU32(shape, EACH);
   const s = div32(node, stride);
   const place = node - mul32(s, stride);
@@ -180,11 +217,14 @@ export function columnOf(c: u32, columns: u32, node: u32): u32 {
   if (index >= each || div32(mul32(index, stride), each) != place) return columns;
   return first < columns ? first + index : columns;
 }
-/** Subjects are spread over the ids, the other columns over the ids between them. */
 export function columnNode(c: u32, columns: u32, column: u32): u32 {
   const shape = field(c, SHAPE);
+  if (getU32(shape, STRIDE) == 0) return column;
+  return getU32(c, TRACKED_AT) != 0 ? getU32(shape, COLUMN_NODES + column) : spreadNode(shape, column);
+}
+/** Subjects are spread over the ids, the other columns over the ids between them. */
+function spreadNode(shape: u32, column: u32): u32 {
   const stride = getU32(shape, STRIDE);
-  if (stride == 0) return column;
   const each = getU32(shape, EACH);
   if (each == 1) return mul32(column, stride);
   return mul32(div32(column, each), stride) + div32(mul32(column % each, stride), each);

@@ -27,6 +27,15 @@ export function nextAlarm(c: u32, alarms: u32, from: u32, count: u32): u32 {
   findEarliest(alarms, count);
   return NONE;
 }
+/** The first tick at which nextAlarm has work, as long as the same nodes are awake. */
+export function nextAlarmTick(c: u32, alarms: u32, count: u32): u32 {
+  if (getU32(alarms, 0) > getU32(c, TICK)) return getU32(alarms, 0);
+  let earliest = NO_ALARM;
+  for (let node: u32 = 0; node < count; node++) {
+    if (getU32(alarms, 1 + node) < earliest && isAwake(c, node) == 1) earliest = getU32(alarms, 1 + node);
+  }
+  return earliest;
+}
 function findEarliest(alarms: u32, count: u32): void {
   let earliest = NO_ALARM;
   for (let node: u32 = 0; node < count; node++) {

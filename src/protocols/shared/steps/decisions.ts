@@ -4,7 +4,7 @@
  * asks for missed decisions. Declared in src/protocols/shared/decisions.ts.
  */
 import {
-  ARRIVED, CONTROL, COPY, END, FIRST, REDUNDANT, REQUESTED, REQUESTS_ARRIVED, SENT, TICK, addCell, addF64, bornBy,
+  ARRIVED, CONTROL, COPY, END, FIRST, NONE, REDUNDANT, REQUESTED, REQUESTS_ARRIVED, SENT, TICK, addCell, addF64, bornBy,
   bornTick, bytesOf, choosePeers, chosenPeer, countArrived, countBytes, countSent, delayOf, field, getF64, getU32,
   messageFrom, messagePayload, mul32, nextUp, parameter, raiseCell, resendTicks, sendSized, setU32, setting,
   shardTallies, ticksPerMs, toF64, toU32,
@@ -46,6 +46,11 @@ export function requestsBorn(c: u32): u32 {
 }
 export function requestTick(c: u32, request: u32): u32 {
   return bornTick(request, requestTicks(c));
+}
+/** The tick of the next request; NONE after the last. */
+export function nextRequestTick(c: u32): u32 {
+  const born = requestsBorn(c);
+  return born < setting(c, DecisionParameter.entries) ? requestTick(c, born) : NONE;
 }
 
 // --- What is true, for measures and laws

@@ -7,8 +7,8 @@ import { orderedPeersOf, permute } from "../../../../assembly/kernels/permutatio
 import {
   ARRIVED, ATTEMPTS, CONTROL, COPY, EXCHANGE, NODES, OUTAGE_HITS_AT, PARTNERS, PEERS_AT, PERIOD, REDUNDANT,
   REQUESTS_ARRIVED, SCRATCH_AT, SEED, TICK, TIMER_KIND, countArrived, div32, drawnMember, getF64, getU32, getU8,
-  isDownNow, isDue, isListed, isUp, listLate, messageFrom, messageKind, messagePayload, messageTo, mul32, openLateList,
-  phaseWord, send, setU32, setU8, subjectOf, threefry, threefrySecond, toF64,
+  isDownNow, isDue, isListed, isUp, listLate, messageFrom, messageKind, messagePayload, messageTo, mul32, nextTurn,
+  openLateList, phaseWord, send, setU32, setU8, subjectOf, threefry, threefrySecond, toF64,
 } from "../../../../assembly/steps";
 import { SUSPICION_TIMER, accuse, endSuspicions, tellOfLeaving, watchSuspects } from "./swim-news";
 import {
@@ -16,8 +16,8 @@ import {
 } from "./swim-packets";
 import {
   ALIVE, ASKED, DEAD, DEADLINE, GOSSIP_DUE, HEALTH, NACKS_GOT, PROBE_COUNT, RELAYS, RELAYS_MAX, SEQUENCE, SUSPECT,
-  SUSPICION_DUE, TARGET, believed, cellOf, hasNews, improve, isBusy, isProbing, ownRow, probeOf, rest, rowOf,
-  setProbing, sinceOf, worsen,
+  SUSPICION_DUE, TARGET, believed, cellOf, hasNews, improve, isAnyProbing, isBusy, isProbing, ownRow, probeOf, rest,
+  rowOf, setProbing, sinceOf, worsen,
 } from "./swim-rows";
 import {
   ACK_BYTES, BUDDY, EXCHANGES_REFUSED, FAILED_PROBES, FALSE_SUSPICIONS, GOSSIP_NODES, GOSSIP_TICKS, GOSSIP_TO_DEAD,
@@ -92,6 +92,15 @@ export function swimTimeouts(c: u32): void {
       if (isProbing(c, getU32(list, i)) == 1) probeIndirectly(c, r, getU32(list, i));
     }
   }
+}
+
+/** The next tick at which a node begins its period, or may have waited in vain for an answer. */
+export function swimNextWork(c: u32): u32 {
+  const r = rulesAt(c);
+  const turn = nextTurn(c, 0);
+  if (timesOutByPhase(c, r) == 0 || !isAnyProbing(c)) return turn;
+  const timeout = nextTurn(c, getU32(r, TIMEOUT));
+  return timeout < turn ? timeout : turn;
 }
 
 /** Handles a message that is due. */

@@ -5,7 +5,8 @@
  * heard nothing.
  */
 import {
-  OUTAGES_NOW, OUTAGE_HITS_AT, TICK, clearBit, field, getBit, getU32, getU8, mul32, setBit, setU32, setU8, subjectOf,
+  END, FIRST, OUTAGES_NOW, OUTAGE_HITS_AT, TICK, clearBit, field, getBit, getU32, getU8, mul32, setBit, setU32, setU8,
+  subjectOf,
 } from "../../../../assembly/steps";
 import { SwimField } from "../../../../assembly/runtime/names";
 import { CONFIRMATIONS, SUBJECTS, SUSPICION_TICKS, ZEROS, representative } from "./swim-rules";
@@ -176,6 +177,13 @@ export function setProbing(c: u32, node: u32, value: u32): void {
 }
 export function isProbing(c: u32, node: u32): u32 {
   return getBit(field(c, SwimField.probing), node);
+}
+/** Whether a node of the shard waits for an answer. */
+export function isAnyProbing(c: u32): bool {
+  for (let node = getU32(c, FIRST); node < getU32(c, END); node += 32) {
+    if (getU32(field(c, SwimField.probing), node >>> 5) != 0) return true;
+  }
+  return false;
 }
 
 /** What a node believes of a peer, tracked or not: ALIVE, SUSPECT or DEAD. */

@@ -146,8 +146,8 @@ export function writeSuspicion(c: u32, multiplier: u32, longest: f64, periodMs: 
   const scale = toF64(toU32((digits > 1.0 ? digits : 1.0) * 1000.0 + 1000.0 * ROUNDING));
   const least = (toF64(multiplier) * scale * periodMs) / 1000.0;
   let wanted: u32 = multiplier > 2 ? multiplier - 2 : 0;
-  if (wanted > CONFIRMATIONS_MAX) wanted = CONFIRMATIONS_MAX;
   if (nodes < wanted + 2) wanted = 0;
+  if (wanted > CONFIRMATIONS_MAX) wanted = CONFIRMATIONS_MAX;
   setU32(r, SUSPECTS, 1);
   setU32(r, CONFIRMATIONS, wanted);
   if (wanted == 0) setU32(r, SUSPICION_TICKS, ticksOf(c, least, periodMs));

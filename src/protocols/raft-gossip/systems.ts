@@ -1,0 +1,35 @@
+/** Flags of etcd 3.4 to 3.6. Its Config.Validate (server/embed/config.go) has the limits. */
+import type { System } from "../system.js";
+
+const ELECTION_MS_MAX = 50_000;
+const HEARTBEATS_MIN = 5;
+
+/** etcd counts in heartbeats: a timeout is drawn from e / h of them up to twice as many. */
+function timeouts({
+  heartbeatInterval = 1,
+  electionTimeoutMin = 1,
+}: Readonly<Record<string, number>>): Record<string, number> {
+  const least = heartbeatInterval * Math.max(1, Math.floor(electionTimeoutMin / heartbeatInterval));
+  return { clockStep: heartbeatInterval, electionTimeoutMin: least, electionTimeoutMax: 2 * least };
+}
+
+export const systems: readonly System[] = [
+  {
+    name: "etcd",
+    presets: ["etcd"],
+    keys: {
+      "heartbeat-interval": { sets: "heartbeatInterval", implies: timeouts },
+      "election-timeout": {
+        sets: "electionTimeoutMin",
+        accepts: [HEARTBEATS_MIN, ELECTION_MS_MAX],
+        implies: timeouts,
+      },
+      "pre-vote": { sets: "preVote" },
+    },
+    refuses: ({ heartbeatInterval = 0, electionTimeoutMin = 0 }) =>
+      electionTimeoutMin < HEARTBEATS_MIN * heartbeatInterval
+        ? `needs an election-timeout of at least ${HEARTBEATS_MIN} times the heartbeat-interval ` +
+          `of ${heartbeatInterval} ms, not ${electionTimeoutMin} ms`
+        : undefined,
+  },
+];

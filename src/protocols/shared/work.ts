@@ -1,0 +1,27 @@
+/** The timing of a model whose pieces of work begin at equal intervals. */
+import type { Timing } from "../protocol.js";
+
+/** Rounds of new work after an event, which show its effect. */
+const AFTER_ROUNDS = 10;
+
+/**
+ * @param count name of the parameter that counts the pieces
+ * @param interval name of the parameter with the ms between two of them
+ * @param start name of the parameter with the ms before the first
+ */
+export function evenWork(count: string, interval: string, start?: string): Timing {
+  return {
+    work: {
+      count,
+      lasts: ({ parameters, periodMs }) => {
+        const startMs = start === undefined ? 0 : parameters[start]!;
+        return (startMs + (parameters[count]! - 1) * parameters[interval]!) / periodMs;
+      },
+    },
+  };
+}
+
+/** The same for work that tests the network: it goes on until after the last event. */
+export function growingWork(count: string, interval: string, start?: string): Timing {
+  return { ...evenWork(count, interval, start), settles: () => AFTER_ROUNDS };
+}

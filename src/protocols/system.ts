@@ -1,0 +1,69 @@
+/** A real system that a model stands for: the keys of its configuration, and the values that it accepts. */
+
+type Values = Readonly<Record<string, number>>;
+
+export interface SystemKey {
+  /** The parameter that the key sets, or "clock.periodMs". */
+  readonly sets: string;
+  /** Least and most value of the parameter with which the system starts. */
+  readonly accepts?: readonly [min: number, max: number];
+  /** The parameter's value for a value of the key, where they differ. */
+  readonly convert?: (value: number) => number;
+  /** Other parameters that the system computes from the key. @param parameters with the key's value in them */
+  readonly implies?: (parameters: Values) => Values;
+}
+
+export interface System {
+  /** As its makers write it: "Cassandra". */
+  readonly name: string;
+  /** Presets that make the model this system. Without them the model is this system in every run. */
+  readonly presets?: readonly string[];
+  /** By their whole name in the system's configuration, with a dot after each section. */
+  readonly keys: Readonly<Record<string, SystemKey>>;
+  /** A rule over several keys that these values break, as the end of a sentence that begins with the name. */
+  readonly refuses?: (parameters: Values) => string | undefined;
+}
+
+/** Keys in one section of a configuration. @param parameters the parameter of each key */
+export function section(
+  name: string,
+  parameters: Readonly<Record<string, string>>,
+): System["keys"] {
+  const entries = Object.entries(parameters).map(([key, sets]) => [`${name}.${key}`, { sets }]);
+  return Object.fromEntries(entries) as System["keys"];
+}
+
+/** The key that a user means. Sections, dashes at the start and the case do not matter, and "-" is "_". */
+export function findKey(systems: readonly System[], typed: string): SystemKey | undefined {
+  const plain = (name: string): string =>
+    name.replace(/^-+/, "").replaceAll("-", "_").toLowerCase();
+  const wanted = `.${plain(typed)}`;
+  const keys = systems.flatMap(({ keys }) => Object.entries(keys));
+  return keys.find(([name]) => `.${plain(name)}`.endsWith(wanted))?.[1];
+}
+
+/** Why a system does not start with these values; undefined when it does. */
+export function refusalOf(system: System, parameters: Values): string | undefined {
+  for (const [key, { sets, accepts }] of Object.entries(system.keys)) {
+    const value = parameters[sets];
+    if (accepts === undefined || value === undefined) continue;
+    const [min, max] = accepts;
+    if (value >= min && value <= max) continue;
+    return `${system.name} accepts ${key} (${sets}) only from ${min} to ${max}, not ${value}`;
+  }
+  const rule = system.refuses?.(parameters);
+  return rule === undefined ? undefined : `${system.name} ${rule}`;
+}
+
+/** For the description of a parameter: "Cassandra: phi_convict_threshold, 5 to 16"; "" without a key. */
+export function keysText(systems: readonly System[], parameter: string): string {
+  const owners = new Map<string, string[]>();
+  for (const { name, keys } of systems) {
+    const [key, spec] = Object.entries(keys).find(([, { sets }]) => sets === parameter) ?? [];
+    if (key === undefined) continue;
+    const range = spec?.accepts === undefined ? "" : `, ${spec.accepts.join(" to ")}`;
+    const text = `${key.replace(/.*\./, "")}${range}`;
+    owners.set(text, [...(owners.get(text) ?? []), name]);
+  }
+  return [...owners].map(([text, names]) => `${names.join(", ")}: ${text}`).join("; ");
+}

@@ -1,0 +1,143 @@
+/**
+ * What a trial counts in each step. A simulated day has a million steps, and most values do not change from one to the
+ * next. So a value is kept once, with the number of its steps. In this form it also crosses threads.
+ */
+
+/** What a trial counts per round or window; arrays of equal length. */
+export interface TrialSeries {
+  /** Rounds, or ticks at the end of the window. */
+  readonly time: number[];
+  /** Nodes informed by then, the origin included. */
+  readonly informed: number[];
+  /** Since the previous point: rumor copies sent, calls without one, copies lost. */
+  readonly sent: number[];
+  readonly requests: number[];
+  readonly lost: number[];
+  /** Copies that reached an informed node. */
+  readonly redundant: number[];
+  /** Bytes sent beyond the fixed sizes of messages. */
+  readonly bytes: number[];
+  /** Messages under way at the end of the step; 0 on a round clock. */
+  readonly inFlight: number[];
+  /** Nodes that were up; empty when none can be down. */
+  readonly live: number[];
+  /**
+   * With zones: bytes that the network took from senders, and of these into another data centre, into
+   * another rack of the same one.
+   */
+  readonly carriedBytes: number[];
+  readonly crossDcBytes: number[];
+  readonly crossRackBytes: number[];
+  /** Values that the protocol derives from its cells: the start at index 0, then one per step. */
+  readonly measures: Record<string, number[]>;
+}
+
+type Counted = Exclude<keyof TrialSeries, "measures">;
+
+/** Pairs of a value and the number of steps that have it. */
+type Runs = Float64Array;
+
+export interface PackedSeries {
+  readonly counts: Readonly<Record<Counted, Runs>>;
+  readonly measures: Readonly<Record<string, Runs>>;
+}
+
+const FIRST_ROOM = 8;
+
+/** The values of one series. */
+export class Column {
+  #runs = new Float64Array(FIRST_ROOM);
+  #end = 0;
+  /** The run that is still open. */
+  #value = NaN;
+  #steps = 0;
+
+  add(value: number): void {
+    if (value !== this.#value && !Object.is(value, this.#value)) {
+      this.#close();
+      this.#value = value;
+    }
+    this.#steps++;
+  }
+
+  /** Adds the last value again. */
+  repeat(): void {
+    this.#steps++;
+  }
+
+  get runs(): Runs {
+    this.#close();
+    return this.#runs.slice(0, this.#end);
+  }
+
+  #close(): void {
+    if (this.#steps === 0) return;
+    if (this.#end === this.#runs.length) {
+      const runs = new Float64Array(2 * this.#end);
+      runs.set(this.#runs);
+      this.#runs = runs;
+    }
+    this.#runs[this.#end++] = this.#value;
+    this.#runs[this.#end++] = this.#steps;
+    this.#steps = 0;
+  }
+}
+
+/** The series of a trial while it runs. */
+export class SeriesWriter {
+  readonly counts: Readonly<Record<Counted, Column>> = {
+    time: new Column(),
+    informed: new Column(),
+    sent: new Column(),
+    requests: new Column(),
+    lost: new Column(),
+    redundant: new Column(),
+    bytes: new Column(),
+    inFlight: new Column(),
+    live: new Column(),
+    carriedBytes: new Column(),
+    crossDcBytes: new Column(),
+    crossRackBytes: new Column(),
+  };
+  readonly #measures: Record<string, Column> = {};
+
+  /** The series of a value of the protocol. */
+  measure(name: string): Column {
+    return (this.#measures[name] ??= new Column());
+  }
+
+  get packed(): PackedSeries {
+    const runsOf = ({ runs }: Column): Runs => runs;
+    return { counts: mapped(this.counts, runsOf), measures: mapped(this.#measures, runsOf) };
+  }
+}
+
+/** Series that are 0 in all steps share one array: read them, and change none. */
+export function unpacked({ counts, measures }: PackedSeries): TrialSeries {
+  const zeros = new Map<number, number[]>();
+  const valuesOf = (runs: Runs): number[] => {
+    if (runs.length !== 2 || !Object.is(runs[0], 0)) return expanded(runs);
+    if (!zeros.has(runs[1]!)) zeros.set(runs[1]!, expanded(runs));
+    return zeros.get(runs[1]!)!;
+  };
+  return { ...mapped(counts, valuesOf), measures: mapped(measures, valuesOf) };
+}
+
+function expanded(runs: Runs): number[] {
+  let length = 0;
+  for (let run = 1; run < runs.length; run += 2) length += runs[run]!;
+  const values = new Array<number>(length);
+  for (let run = 0, step = 0; run < runs.length; run += 2) {
+    const value = runs[run]!;
+    for (const end = step + runs[run + 1]!; step < end; step++) values[step] = value;
+  }
+  return values;
+}
+
+function mapped<Name extends string, From, To>(
+  values: Readonly<Record<Name, From>>,
+  map: (value: From) => To,
+): Record<Name, To> {
+  const entries = Object.entries<From>(values).map(([name, value]) => [name, map(value)]);
+  return Object.fromEntries(entries) as Record<Name, To>;
+}

@@ -1,0 +1,117 @@
+/**
+ * Settings that were written for more nodes than a later layer asks for, such as a preset or a file below --nodes. They
+ * become as large as these nodes allow. A value beside the number of nodes, or above it, stays and is checked.
+ */
+import { findProtocol } from "../../protocols/registry.js";
+import { mostFor } from "./parameters.js";
+import type { PlainSettings, ScenarioSettings } from "./schema.js";
+
+interface Layer {
+  readonly settings: Partial<ScenarioSettings>;
+}
+
+type Group = "network" | "parameters" | "environment";
+
+/** Whether a field comes from an earlier layer than the number of nodes. */
+export type IsLoose = (group: Group, name: string) => boolean;
+
+export function looseFields(layers: readonly Layer[]): IsLoose {
+  const last = layers.findLastIndex(({ settings }) => settings.nodes !== undefined);
+  return (group, name) => {
+    const sets = ({ settings }: Layer): boolean =>
+      (settings[group] as Record<string, unknown> | undefined)?.[name] !== undefined;
+    return layers.findLastIndex(sets) < last;
+  };
+}
+
+/** @param isBuiltin true: the events are those of a built-in scenario, so they may also hit other nodes than they name */
+export function fitted(
+  settings: PlainSettings,
+  isLoose: IsLoose,
+  isBuiltin = false,
+): PlainSettings {
+  const { nodes, network = {}, environment } = settings;
+  if (nodes === undefined || network.topology === "file") return settings;
+  const small = fittedNetwork(network, nodes, isLoose);
+  const { outages, partitions } = environment ?? {};
+  const moved = <Event extends Partition>(event: Event): Event =>
+    isBuiltin ? withinNetwork(event, nodes, small.dcs ?? 1) : event;
+  const events = {
+    ...(outages &&
+      isLoose("environment", "outages") && {
+        outages: outages.map((each) => fittedBatches(moved(each), nodes)),
+      }),
+    ...(partitions &&
+      isLoose("environment", "partitions") && { partitions: partitions.map(moved) }),
+  };
+  return {
+    ...settings,
+    network: small,
+    parameters: fittedParameters(settings, nodes, isLoose),
+    ...(environment && { environment: { ...environment, ...events } }),
+  };
+}
+
+type Network = NonNullable<PlainSettings["network"]>;
+
+/** Each data centre and rack has at least one node, and a node dials each peer once. */
+function fittedNetwork(network: Network, nodes: number, isLoose: IsLoose): Network {
+  const atMost = (name: "dcs" | "racks" | "degree", most: number): Partial<Network> => {
+    const value = network[name];
+    if (value === undefined || !isLoose("network", name)) return {};
+    return { [name]: Math.max(1, Math.min(value, Math.floor(most))) };
+  };
+  if (network.topology === "reachable" && nodes === 2 && isLoose("network", "topology")) {
+    // Of two nodes one dials the other.
+    const { reachable: _, ...others } = network;
+    return fittedNetwork({ ...others, topology: "k-out" }, nodes, isLoose);
+  }
+  const { dcs = 1 } = { ...network, ...atMost("dcs", nodes) };
+  const { topology = "k-out" } = network;
+  const isOneSided = topology === "k-out" || topology === "scale-free";
+  return {
+    ...network,
+    ...atMost("dcs", nodes),
+    ...atMost("racks", nodes / dcs),
+    ...atMost("degree", isOneSided ? nodes - 1 : (nodes - 1) / 2),
+  };
+}
+
+function fittedParameters(
+  { protocol = "", parameters = {} }: PlainSettings,
+  nodes: number,
+  isLoose: IsLoose,
+): PlainSettings["parameters"] {
+  const specs = findProtocol(protocol)?.parameters ?? {};
+  const entries = Object.entries(parameters).map(([name, value]) => {
+    const spec = specs[name];
+    if (spec === undefined || typeof value !== "number" || !isLoose("parameters", name)) {
+      return [name, value];
+    }
+    return [name, Math.min(value, mostFor(spec, nodes))];
+  });
+  return Object.fromEntries(entries) as PlainSettings["parameters"];
+}
+
+type Outage = NonNullable<NonNullable<PlainSettings["environment"]>["outages"]>[number];
+type Partition = Pick<Outage, "from" | "first" | "dc">;
+
+/** An event at the last node or data centre, where it names one beyond. */
+function withinNetwork<Event extends Partition>(event: Event, nodes: number, dcs: number): Event {
+  const { first, dc } = event;
+  return {
+    ...event,
+    ...(typeof first === "number" && { first: Math.min(first, nodes - 1) }),
+    ...(dc !== undefined && { dc: Math.min(dc, dcs - 1) }),
+  };
+}
+
+/** A batch has at least one node. */
+function fittedBatches(outage: Outage, nodes: number): Outage {
+  const { batches, ...once } = outage;
+  if (batches === undefined || outage.share === undefined) return outage;
+  const first = typeof outage.first === "number" ? outage.first : 0;
+  const before = first < 1 ? Math.round(first * nodes) : first;
+  const most = Math.min(nodes - before, Math.round(outage.share * nodes));
+  return most < 2 ? once : { ...once, batches: Math.min(batches, most) };
+}

@@ -1,0 +1,120 @@
+/**
+ * How long the trials of a scenario last: until every planned event has happened, all work of the model is done, and
+ * its timers have run out. A model says what it needs in `length` and `timing`.
+ */
+import { InputError } from "../../shared/errors.js";
+import type { Protocol, TimedRun } from "../../protocols/protocol.js";
+import type { Duration } from "../network/network.js";
+import { STOP } from "../settings/table.js";
+import { ranParameters } from "./clock.js";
+import { TICKS_MAX, type Scenario, type StopRule } from "./scenario.js";
+import type { PlainSettings } from "./schema.js";
+
+type Planned = Pick<Scenario, "protocol" | "parameters" | "nodes" | "network" | "clock">;
+
+/** No trial without events is made longer than this to look for false alarms. */
+const CALM_MS = 3_600_000;
+/** A step of an event clock: the nodes that an event hits are counted at its end. */
+const STEP_ROUNDS = 0.1;
+
+/** In rounds. Of an outage that repeats, the first time counts. */
+interface Events {
+  readonly lastStart: number;
+  /** The last start or end. */
+  readonly last: number;
+  readonly hasReturns: boolean;
+}
+
+function eventsOf({ network, clock }: Planned): Events | undefined {
+  const { outages = [], partitions = [] } = network.environment ?? {};
+  const events = [...outages, ...partitions];
+  if (events.length === 0) return undefined;
+  const rounds = (time: Duration): number =>
+    "rounds" in time ? time.rounds : time.ms / (clock.tickMs * clock.periodTicks);
+  return {
+    lastStart: Math.max(...events.map(({ from }) => rounds(from))),
+    last: Math.max(...events.map(({ from, until }) => rounds(until ?? from))),
+    hasReturns: events.some(({ until }) => until !== null),
+  };
+}
+
+function timedRun(planned: Planned, events: Events | undefined): TimedRun {
+  const { protocol, nodes, clock } = planned;
+  const isInMs = protocol.timesInMs === true;
+  const parameters = isInMs ? ranParameters(planned) : planned.parameters;
+  // Another period than its own scales all times of a model, unless they count in ms.
+  const ownMs = isInMs ? undefined : protocol.periodMs?.(parameters);
+  const periodMs = clock.kind === "round" ? 1 : (ownMs ?? clock.tickMs * clock.periodTicks);
+  return { nodes, parameters, periodMs, hasReturns: events?.hasReturns ?? false };
+}
+
+/**
+ * The parameters, with more work where an event would come after all of it: such an event would have no effect.
+ * @param asked parameters that somebody chose; they stay
+ */
+export function withEnoughWork(planned: Planned, asked: object): Planned["parameters"] {
+  const { protocol, parameters } = planned;
+  const { work, settles } = protocol.timing ?? {};
+  const events = eventsOf(planned);
+  if (events === undefined || work === undefined || settles === undefined) return parameters;
+  const { count, lasts } = work;
+  const run = timedRun(planned, events);
+  if (count in asked || events.lastStart <= lasts(run)) return parameters;
+  const oneMore = { ...run.parameters, [count]: parameters[count]! + 1 };
+  const each = lasts({ ...run, parameters: oneMore }) - lasts(run);
+  const more = Math.ceil((events.last + settles(run) - lasts(run)) / each);
+  const most = protocol.parameters[count]!.max;
+  return { ...parameters, [count]: Math.min(most, parameters[count]! + more) };
+}
+
+/** @throws InputError when the model cannot run its parameters together, or not for so long */
+export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}): StopRule {
+  const { protocol, nodes, parameters, clock } = planned;
+  const events = eventsOf(planned);
+  const run = timedRun(planned, events);
+  const { settles, work, waits = false } = protocol.timing ?? {};
+  const settling = events === undefined ? 0 : (settles?.(run) ?? 0);
+  const length = protocol.length?.(parameters) ?? 0;
+  const last = events?.last ?? 0;
+  const longest = Math.floor((TICKS_MAX - 1) / clock.periodTicks);
+  const whole = (rounds: number): number =>
+    Math.min(STOP.maxRounds.range.max, longest, Math.max(1, Math.ceil(rounds)));
+  const neededRounds = whole(
+    Math.max(last + Math.max(length, settling), (work?.lasts(run) ?? 0) + settling),
+  );
+  // Work that an event holds up keeps the trial going by itself.
+  const isPending = events !== undefined && events.lastStart < (work?.lasts(run) ?? 0);
+  const calm = events === undefined ? calmRounds(planned) : 0;
+  const maxRounds = given.maxRounds ?? whole(usualRounds(protocol, neededRounds, calm));
+  const refusal = protocol.refuses?.({ nodes, parameters, rounds: maxRounds });
+  if (refusal !== undefined) throw new InputError(`${protocol.id}: ${refusal}`);
+  return {
+    coverage: given.coverage ?? STOP.coverage.default,
+    maxRounds,
+    neededRounds,
+    ...(waits && events !== undefined
+      ? { minRounds: isPending ? last + STEP_ROUNDS : whole(last + settling) }
+      : {}),
+  };
+}
+
+/** A model with a length runs to its limit. Others end by themselves, so their limit can be generous. */
+function usualRounds({ length }: Protocol, needed: number, calm: number): number {
+  return length === undefined
+    ? Math.max(STOP.maxRounds.default, 2 * needed)
+    : Math.max(needed, calm);
+}
+
+function calmRounds({ protocol, nodes, network, clock }: Planned): number {
+  if (network.environment?.churn !== undefined) return 0;
+  const hour = CALM_MS / (clock.tickMs * clock.periodTicks);
+  return Math.min(hour, (protocol.timing?.calmNodeRounds ?? 0) / nodes);
+}
+
+/** The length as a record has it. */
+export function stopRecord({ maxRounds, neededRounds = maxRounds }: StopRule): {
+  maxRounds: number;
+  neededRounds: number;
+} {
+  return { maxRounds, neededRounds };
+}

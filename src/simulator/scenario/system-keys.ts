@@ -1,0 +1,103 @@
+/** A system's own keys in the place of parameters, such as cluster-node-timeout, and the values that it accepts. */
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import type { Protocol } from "../../protocols/protocol.js";
+import { findKey, refusalOf, type SystemKey } from "../../protocols/system.js";
+import type { OrList } from "../settings/setting.js";
+import { inUnit } from "./parameters.js";
+import type { SettingsLayer } from "./resolve.js";
+import type { PlainSettings } from "./schema.js";
+
+type Value = number | string;
+
+const PERIOD = "clock.periodMs";
+/** Switches as configurations write them. */
+const SWITCHES: Readonly<Record<string, string>> = { true: "on", false: "off" };
+
+/** A key as it was typed. */
+interface Typed {
+  readonly name: string;
+  readonly key: SystemKey;
+  readonly value: OrList<Value>;
+}
+
+function keysIn({ settings }: SettingsLayer, { parameters, systems = [] }: Protocol): Typed[] {
+  return Object.entries(settings.parameters ?? {}).flatMap(([name, value]) => {
+    const key = Object.hasOwn(parameters, name) ? undefined : findKey(systems, name);
+    return key === undefined ? [] : [{ name, key, value }];
+  });
+}
+
+/**
+ * The layer with parameters in the place of keys. Messages still name the key.
+ * @throws InputError when two names give one parameter different values
+ */
+export function withoutKeys(layer: SettingsLayer, protocol: Protocol): SettingsLayer {
+  const typed = keysIn(layer, protocol);
+  if (typed.length === 0) return layer;
+  const isKey = (name: string): boolean => typed.some((each) => each.name === name);
+  const given = Object.entries(layer.settings.parameters ?? {});
+  const values = new Map(given.filter(([name]) => !isKey(name)));
+  for (const { name, key, value } of typed) {
+    const plain = (each: Value): Value => parameterValue(each, key, protocol);
+    const own = typeof value === "object" ? value.map(plain) : plain(value);
+    if (values.has(key.sets) && String(values.get(key.sets)) !== String(own)) {
+      const field = layer.label(`parameters.${name}`);
+      throw new InputError(
+        `${field} must be ${String(values.get(key.sets))}, as the model has one ${key.sets}, got ${shown(value)}`,
+      );
+    }
+    values.set(key.sets, own);
+  }
+  const { [PERIOD]: periodMs, ...parameters } = Object.fromEntries(values);
+  const clock = { ...layer.settings.clock, periodMs: periodMs as OrList<number> };
+  return {
+    ...layer,
+    settings: { ...layer.settings, parameters, ...(periodMs === undefined ? {} : { clock }) },
+    label(field) {
+      const as = typed.find(({ key }) => [key.sets, `parameters.${key.sets}`].includes(field));
+      return layer.label(as === undefined ? field : `parameters.${as.name}`);
+    },
+  };
+}
+
+function parameterValue(value: Value, { sets, convert }: SystemKey, protocol: Protocol): Value {
+  const plain = inUnit(sets === PERIOD ? "ms" : protocol.parameters[sets]!.unit, value);
+  if (typeof plain === "string") return SWITCHES[plain] ?? plain;
+  return convert === undefined ? plain : convert(plain);
+}
+
+/** Adds the parameters that a system computes from the keys in these layers. A parameter that is named itself stays. */
+export function implied(
+  layers: readonly SettingsLayer[],
+  protocol: Protocol,
+): (settings: PlainSettings) => PlainSettings {
+  const rules = layers.flatMap((layer) =>
+    keysIn(layer, protocol).flatMap(({ key }) => key.implies ?? []),
+  );
+  const named = layers.flatMap(({ settings, isShipped }) =>
+    isShipped === true ? [] : Object.keys(settings.parameters ?? {}),
+  );
+  const defaults = Object.entries(protocol.parameters).map(([name, spec]) => [name, spec.default]);
+  return (settings) =>
+    rules.reduce(({ parameters = {}, ...others }, rule) => {
+      const all = { ...Object.fromEntries(defaults), ...parameters } as Record<string, number>;
+      // A value that is no number is refused later, under its own name.
+      const more = Object.entries(rule(all)).filter(
+        ([name, value]) => !named.includes(name) && Number.isFinite(value),
+      );
+      return { ...others, parameters: { ...parameters, ...Object.fromEntries(more) } };
+    }, settings);
+}
+
+/** Why the system of a run would not start with these values; undefined when it would. */
+export function systemRefusal(
+  { systems = [] }: Protocol,
+  preset: string | undefined,
+  parameters: Readonly<Record<string, number>>,
+): string | undefined {
+  return systems
+    .filter(({ presets }) => presets?.includes(preset ?? "") ?? true)
+    .map((system) => refusalOf(system, parameters))
+    .find((refusal) => refusal !== undefined);
+}

@@ -1,0 +1,43 @@
+/** Trials of a scenario as `hearsay run` resolves it, played in this thread. */
+import type { TrialRecord } from "../src/records/run/record.js";
+import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
+import { playInline } from "../src/simulator/engine/inline.js";
+import { prepareTrial } from "../src/simulator/engine/prepare.js";
+import { trialRecord } from "../src/simulator/run/trial-record.js";
+import { resolveScenario, type SettingsLayer } from "../src/simulator/scenario/resolve.js";
+import type { Scenario } from "../src/simulator/scenario/scenario.js";
+
+export type Settings = SettingsLayer["settings"];
+
+const module = compileWasm();
+
+export function layerOf(settings: Settings): SettingsLayer {
+  return { settings, label: (field) => field };
+}
+
+export function scenarioOf(settings: Settings): Promise<Scenario> {
+  return resolveScenario([layerOf(settings)]).build();
+}
+
+export function stageOf(settings: Scenario) {
+  const { plan, memory } = prepareTrial(settings);
+  return { settings, plan, memory, backend: wasmBackend(module, memory) };
+}
+
+/** Trials on the seeds from 1 on. */
+export async function trialsOf(settings: Settings, count = 1): Promise<TrialRecord[]> {
+  const scenario = await scenarioOf(settings);
+  const stage = stageOf(scenario);
+  return Array.from({ length: count }, (_, seed) =>
+    trialRecord(scenario, playInline(stage, seed + 1)),
+  );
+}
+
+/** A measure of each trial; NaN where a trial lacks it. */
+export async function valuesOf(measure: string, settings: Settings, count = 1): Promise<number[]> {
+  return (await trialsOf(settings, count)).map(({ metrics }) => metrics[measure] ?? NaN);
+}
+
+export function meanOf(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0) / values.length;
+}
