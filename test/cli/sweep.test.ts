@@ -44,21 +44,21 @@ describe("run with ranges", () => {
     );
   });
 
-  it.each([SWEEP.join(" ")])(
-    "keeps the finished record and page of %s when it is stopped later",
-    async (line) => {
-      const cwd = emptyFolder();
-      expect((await hearsayHere(line.split(" "), cwd)).code).toBe(0);
-      const { file } = sweepIn(cwd);
-      const texts = () =>
-        [file, file.replace(/json$/, "html")].map((each) => readFileSync(each, "utf8"));
-      const before = texts();
-      const catchInterrupt = () => ({ signal: AbortSignal.abort(), release: () => undefined });
-      const stopped = await hearsayHere(line.split(" "), cwd, {}, undefined, { catchInterrupt });
-      expect([stopped.code, stopped.stdout]).toEqual([130, expect.stringMatching(/-2\.json/)]);
-      expect(texts()).toEqual(before);
-    },
-  );
+  it.each([
+    SWEEP.join(" "),
+    "tune push --nodes 50 --set fanout=1..3 --trials 3 --goal coverage>0.5 --least bytesPerNode",
+  ])("keeps the finished record and page of %s when it is stopped later", async (line) => {
+    const cwd = emptyFolder();
+    expect((await hearsayHere(line.split(" "), cwd)).code).toBe(0);
+    const { file } = sweepIn(cwd);
+    const texts = () =>
+      [file, file.replace(/json$/, "html")].map((each) => readFileSync(each, "utf8"));
+    const before = texts();
+    const catchInterrupt = () => ({ signal: AbortSignal.abort(), release: () => undefined });
+    const stopped = await hearsayHere(line.split(" "), cwd, {}, undefined, { catchInterrupt });
+    expect([stopped.code, stopped.stdout]).toEqual([130, expect.stringMatching(/-2\.json/)]);
+    expect(texts()).toEqual(before);
+  });
 
   it("prints what it has measured when a write fails", async () => {
     const cwd = emptyFolder();

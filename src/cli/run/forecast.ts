@@ -125,12 +125,15 @@ async function timedParts(scenario: Scenario, signal: AbortSignal): Promise<Part
 
 /** Between two samples by memory, which grows with the nodes; beyond the last in proportion. */
 function timeOf({ bytes }: Sized, samples: readonly Sample[]): number {
+  // Settings such as the fan-out change the time, but not the memory.
+  const alike = samples.filter((sample) => sample.bytes === bytes);
+  if (alike.length > 0) return alike.reduce((sum, { ms }) => sum + ms, 0) / alike.length;
   const above = samples.findIndex((sample) => sample.bytes >= bytes);
   const last = samples.at(-1);
   if (last === undefined) return 0;
   if (above < 0) return (last.ms * bytes) / last.bytes;
   const high = samples[above]!;
   const low = samples[above - 1];
-  if (low === undefined || high.bytes === low.bytes) return high.ms;
+  if (low === undefined) return high.ms;
   return low.ms + ((high.ms - low.ms) * (bytes - low.bytes)) / (high.bytes - low.bytes);
 }

@@ -17,7 +17,7 @@ import { playTune, type TuneOptions } from "../../simulator/run/tune.js";
 import { openSuite } from "../../simulator/run/suite.js";
 import { RUN } from "../../simulator/settings/table.js";
 import { EXIT } from "../terminal/exit.js";
-import { checkFolderWritable, writeWhole } from "../terminal/files.js";
+import { checkFolderWritable } from "../terminal/files.js";
 import { flagLayer, type TuneFlags } from "../run/options.js";
 import { titleOf } from "../run/title.js";
 import { repeatCommand } from "../run/sweep/repeat.js";
@@ -95,10 +95,12 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
     },
   };
   const file = join(flags.out, `tune-${suite.name}-${sweepId(tasks)}.json`);
-  writeWhole(file, `${JSON.stringify(record)}\n`);
+  const result = sweepResult(record, file, context);
   return {
-    ...sweepResult(record, file, context),
-    exit: interrupted ? EXIT.interrupted : exitOf(choice !== undefined, undecided.length, flags),
+    ...result,
+    exit:
+      result.exit ??
+      (interrupted ? EXIT.interrupted : exitOf(choice !== undefined, undecided.length, flags)),
   };
 }
 

@@ -54,7 +54,9 @@ const named: Measures["named"] = {
   }),
   varianceFactor: measure("number", "factor by which a round shrinks the variance", "lower"),
   variance: measure("number", "variance of the estimates at the end", "lower"),
-  sumDrift: measure("share", "change of the total of all values: what was lost"),
+  sumDrift: measure("share", "change of the total of all values: what was lost", undefined, {
+    signed: true,
+  }),
   sizeMean: measure("number", "estimate of the number of nodes, where the first values are a peak"),
 };
 

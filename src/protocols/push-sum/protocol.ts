@@ -16,8 +16,10 @@ const named: Measures["named"] = {
     meaning: "error of a node's estimate at the end, root of the mean square",
   },
   potentialFactor: measure("number", "factor by which a round shrinks the potential", "lower"),
-  sumDrift: measure("share", "change of the total of all sums: what was lost"),
-  weightDrift: measure("share", "change of the total of all weights"),
+  sumDrift: measure("share", "change of the total of all sums: what was lost", undefined, {
+    signed: true,
+  }),
+  weightDrift: measure("share", "change of the total of all weights", undefined, { signed: true }),
 };
 
 export const pushSum = defineProtocol({

@@ -20,7 +20,9 @@ const named: Measures["named"] = {
     meaning: "error of a node's estimate at the end, root of the mean square",
   },
   estimateMean: measure("number", "estimate of the quantile, mean over the nodes"),
-  massDrift: measure("share", "change of the total of all histograms: what was lost"),
+  massDrift: measure("share", "change of the total of all histograms: what was lost", undefined, {
+    signed: true,
+  }),
 };
 
 export const quantile = defineProtocol({

@@ -17,7 +17,9 @@ const named: Measures["named"] = {
     better: "lower",
     meaning: "error of a node's estimate at the end, root of the mean square",
   },
-  errorRelative: measure("share", "error of the mean estimate at the end"),
+  errorRelative: measure("share", "error of the mean estimate at the end", undefined, {
+    signed: true,
+  }),
 };
 
 export const sketch = defineProtocol({

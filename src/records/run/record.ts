@@ -245,6 +245,7 @@ export const measureTextSchema = z.strictObject({
   otherwise: z.string().optional(),
   label: z.string().optional(),
   total: z.boolean().optional(),
+  signed: z.literal(true).optional(),
   from: z.string().optional(),
   needs: z.enum(["crash", "return"]).optional(),
 });

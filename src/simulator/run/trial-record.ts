@@ -5,6 +5,7 @@ import { coverageMetrics } from "../metrics/coverage.js";
 import { energyMetrics } from "../metrics/energy.js";
 import { kindTotals } from "../metrics/kinds.js";
 import { measuresOf, namedMetrics } from "../metrics/measures.js";
+import { withNulls } from "../metrics/missing.js";
 import { byteRate, trafficMetrics } from "../metrics/traffic.js";
 import { zoneMetrics } from "../metrics/zones.js";
 import type { PlayedTrial } from "../workers/jobs.js";
@@ -72,7 +73,10 @@ export function trialRecord(scenario: Scenario, result: PlayedTrial): TrialRecor
     elapsedMs,
     ...(result.kernelMs === undefined ? {} : { kernelMs: result.kernelMs }),
     nsPerNodeRound,
-    metrics: { ...metrics, ...namedMetrics(measuresOf(scenario), whole, scenario) },
+    metrics: withNulls(
+      { ...metrics, ...namedMetrics(measuresOf(scenario), whole, scenario) },
+      scenario,
+    ),
     series: keptSeries(scenario, series, whole.series),
   };
 }

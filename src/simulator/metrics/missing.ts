@@ -1,0 +1,20 @@
+/**
+ * A measure without a value is null. The formulas of a model need no case for a trial in which nobody is up or nothing
+ * has arrived yet: what they give then is not finite, or is negative, and becomes null here.
+ */
+import type { Protocol } from "../../protocols/protocol.js";
+import type { Metrics } from "./counts.js";
+
+/** Measures that are declared `signed` may be negative. So may those of a user's protocol, which need no declaration. */
+export function withNulls(
+  metrics: Metrics,
+  { protocol }: { readonly protocol: Pick<Protocol, "measures" | "built"> },
+): Metrics {
+  const isSigned = (name: string): boolean =>
+    protocol.built !== undefined || protocol.measures?.named?.[name]?.signed === true;
+  const entries = Object.entries(metrics).map(([name, value]) => {
+    const hasValue = Number.isFinite(value) && (value! >= 0 || isSigned(name));
+    return [name, hasValue ? value : null] as const;
+  });
+  return Object.fromEntries(entries);
+}
