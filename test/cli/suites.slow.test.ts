@@ -202,7 +202,7 @@ describe("suites", () => {
     const rows = recordIn(join(cwd, "out")).rows.filter(({ scope }) => scope !== "canary");
     expect(rows.map(({ id, status }) => `${id} ${status}`)).toEqual([
       "x/one/a failed",
-      ...(flags.length === 0 ? [] : ["x/two/b-over-a failed", "x/two/c-over-a measured"]),
+      ...(flags.length === 0 ? [] : ["x/two/b-over-a failed", "x/two/c-over-a dead-code"]),
     ]);
   });
 
@@ -235,8 +235,8 @@ describe("hearsay/vitest", () => {
         export default benchmarkProvider({ out: "out", rounds: 1 });`,
       "vitest.config.js": `export default { test: { benchmark: { provider: "./provider.js" } } };`,
       "apart.bench.js": `import { expect, test } from "vitest";\n${compared("apart")}`,
-      // It asks for what only vitest's own processes know.
-      "within.bench.js": `import { expect, inject, test } from "vitest"; inject("port");\n${compared("within")}`,
+      // It uses what only vitest's own processes have.
+      "within.bench.js": `import { expect, test, vi } from "vitest"; vi.doUnmock("node:fs");\n${compared("within")}`,
     });
     const main = join(packageRoot, "node_modules", "vitest", "vitest.mjs");
     const { PATH, HOME } = process.env;
@@ -248,7 +248,7 @@ describe("hearsay/vitest", () => {
     );
     expect(status, stdout + stderr).toBe(0);
     expect(stdout).toMatch(/small +[\d,.]+ .* fastest/);
-    expect(stderr).toMatch(/within\.bench\.js has no processes of its own: .*internal state/);
+    expect(stderr).toMatch(/within\.bench\.js has no processes of its own: .*only in vitest's own/);
     const records = readdirSync(join(cwd, "out"));
     expect(records).toHaveLength(2);
     const page = hearsay(["report", join("out", records[0]!), "-o", "page.html"], { cwd });

@@ -129,7 +129,7 @@ describe("a claim stands only on evidence", () => {
       () => terminalText(benchContent([sureBench])),
     ],
     [
-      /End to end: TypeScript takes/,
+      /End to end, WASM is \S+ as fast as TypeScript/,
       () => pageOf(wasmContent([wasm])),
       () => pageOf(wasmContent([sureWasm])),
     ],

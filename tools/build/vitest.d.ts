@@ -8,8 +8,10 @@ export default provider;
 
 declare module "tinybench" {
   interface FnOptions {
-    /** From the result of a call: text, numbers, bytes or plain data that must be the same on both sides. */
+    /** From the result of a call: the data that must be the same on both sides. */
     digest?(result: unknown): unknown;
+    /** The input of a call, counted from 0. It is shown when results differ. */
+    input?(call: number): unknown;
   }
   interface TaskResultRuntimeInfo {
     /** Of results by this provider: how the task stands to the first of those it was compared with. */

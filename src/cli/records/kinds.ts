@@ -139,11 +139,12 @@ const RENDERERS: Renderers = {
   measure: {
     ...byContent(DOCUMENTS.measure),
     // A comment for a pull request, which has to fit.
-    md: async (records, options) =>
-      (await import("../../report/documents/timing/comment.js")).renderMeasureComment(
-        records,
-        options,
-      ),
+    md: async (records, options) => {
+      const { isOfTasks } = await import("../../report/documents/tasks/document.js");
+      if (isOfTasks(records)) return byContent(DOCUMENTS.measure).md(records, options);
+      const { renderMeasureComment } = await import("../../report/documents/timing/comment.js");
+      return renderMeasureComment(records, options);
+    },
     // JSON Lines, as the commands write them: what report and explain read again.
     json: async (records) => {
       const { renderMeasureRecord } = await import("../../records/timing/record.js");

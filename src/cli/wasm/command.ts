@@ -20,7 +20,7 @@ module, or a record of this command, whose functions are compared with today's.
 --quick is no basis for a verdict. With --samples 20 it takes some minutes.
 
 Examples:
-  hearsay new wasm my-function && hearsay wasm ./my-function
+  hearsay wasm ./my-function
   hearsay wasm
   hearsay wasm --only boundary --quick
   hearsay wasm --only size --against old.wasm --no-report

@@ -22,9 +22,14 @@ export function timingContent(
   records: readonly MeasureRecord[],
   options: MeasureOptions = {},
 ): ReportContent {
-  const [{ header, rows } = { header: null, rows: [] }, ...others] = records;
-  const isOfTasks = header?.commits.base === FIRST_TASK && rows.every(({ tasks }) => tasks);
-  return (isOfTasks && others.length === 0 ? tasksContent : measureContent)(records, options);
+  return (isOfTasks(records) ? tasksContent : measureContent)(records, options);
+}
+
+/** One record of `hearsay bench FILE`. Older ones lack the names of their tasks. */
+export function isOfTasks(records: readonly MeasureRecord[]): boolean {
+  const [first, ...others] = records;
+  const isOwn = first?.header.commits.base === FIRST_TASK && others.length === 0;
+  return isOwn && first.rows.every(({ tasks }) => tasks !== undefined);
 }
 
 export function tasksContent(

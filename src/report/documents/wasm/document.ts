@@ -138,15 +138,15 @@ function kernelsSentence(
   start: string,
   rows: readonly Pick<ScopeRow, "kernel" | "tsOverWasm">[],
 ): string {
-  const parts = rows.map(
-    ({ kernel, tsOverWasm }) =>
-      `${formatValue(tsOverWasm.ratio, "ratio")} in ${kernelName(kernel)}${isSure(tsOverWasm) ? "" : " (undecided)"}`,
-  );
+  const isDecided = rows.some(({ tsOverWasm }) => isSure(tsOverWasm));
+  const parts = rows.map(({ kernel, tsOverWasm }, at) => {
+    const ratio = formatValue(tsOverWasm.ratio, "ratio");
+    const doubt = isDecided && !isSure(tsOverWasm) ? " (undecided)" : "";
+    return `${ratio}${isDecided && at === 0 ? " as fast as TypeScript" : ""} in ${kernelName(kernel)}${doubt}`;
+  });
   const list = new Intl.ListFormat("en-GB").format(parts);
-  const doubt = rows.some(({ tsOverWasm }) => isSure(tsOverWasm))
-    ? ""
-    : " Too few rounds to decide.";
-  return `${start}, the speed of WASM over TypeScript is ${list}.${doubt}`;
+  if (isDecided) return `${start}, WASM is ${list}.`;
+  return `Too few rounds to decide. ${start}, the estimated gain of WASM is ${list}.`;
 }
 
 type Part = readonly [id: string, name: string, blocks: Block[]];
