@@ -43,7 +43,6 @@ async function expectSound({ line, scenario }: RandomLine): Promise<void> {
   expect([0, 2], `${context}: ${stderr.trimEnd().split("\n").at(-1)}`).toContain(code);
   expect(NO_VALUE.exec(stdout + (code === 0 ? stderr : ""))?.[0], context).toBeUndefined();
   if (code === 2) {
-    (await import("node:fs")).appendFileSync(`${line} :: ${stderr.trimEnd().split("\n").at(-1)}\n`);
     expect(stderr, context).toMatch(/(^|\n)hearsay: .*\n$/);
     return;
   }
