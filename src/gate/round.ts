@@ -181,8 +181,11 @@ async function runRound(
   // From here on times are compared, so only one side runs at a time.
   await machine.shareCore([a.pid, b.pid], random());
   const log: Block[] = [];
+  // A forced collection discards optimised code that uses short-lived objects. That slows only the JavaScript of a
+  // user's task, and a program would keep the code. hearsay's own kernels have no such objects.
+  const collects = tasks === undefined;
   const msMax = Math.max(QUADS_MS_MAX, machine.now() - start);
-  const quads = await runQuads(sides, calls, { ...plan, msMax }, random, log);
+  const quads = await runQuads(sides, calls, { ...plan, msMax, collects }, random, log);
   const [gcA, gcB] = [await a.ask({ ask: "collections" }), await b.ask({ ask: "collections" })];
   const figures = await figuresOf(sides, calls, plan, quads, random);
   const costMs = machine.now() - start;
@@ -389,7 +392,7 @@ function figuresOf(
 async function runQuads(
   sides: Sides,
   calls: SideCalls,
-  plan: RoundPlan & { readonly msMax: number },
+  plan: RoundPlan & { readonly msMax: number; readonly collects: boolean },
   random: () => number,
   log: Block[],
 ): Promise<Quad[]> {
@@ -407,7 +410,11 @@ async function runQuads(
       const side = letter === "A" ? "A" : "B";
       // Garbage is collected before a quad, in both processes, never inside a block.
       const blockCalls = side === "A" ? calls.base : calls.head;
-      const request = { ask: "block", calls: blockCalls, collects: place < 2 } as const;
+      const request = {
+        ask: "block",
+        calls: blockCalls,
+        collects: plan.collects && place < 2,
+      } as const;
       const { block } = await (side === "A" ? sides.a : sides.b).ask(request);
       plan.onBlock?.(side, block!);
       log.push(block!);

@@ -161,3 +161,14 @@ it("each side's blocks hold a whole number of its rare long calls", async () => 
     side === "A" && ask === "calibrate" ? { calls: 300, rare } : {};
   expect(await round()).toMatchObject({ blockCalls: 600, blockCallsHead: 512 });
 });
+
+it("forces no garbage collection for a task of a user", async () => {
+  const task = { file: "a", group: [], name: "t", notes: [], rare: null };
+  const facts = { ...task, loader: "node" as const, returnsNothing: false, isEmpty: false };
+  await round();
+  expect(asked("true")).not.toEqual([]);
+  world.log = [];
+  world.reply = () => ({ task: facts });
+  await round();
+  expect([asked("block").length, asked("true")]).toEqual([8, []]);
+});

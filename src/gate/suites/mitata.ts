@@ -69,7 +69,8 @@ export function collectMitata(collector: Collector): () => Batch[] {
 /** Each combination of arguments is a group of its own, so that only tasks of the same size are compared. */
 function batchesOf(declared: readonly Declared[], collector: Collector): Batch[] {
   const all = declared.flatMap(({ path, trial }) => {
-    if (trial._gc === "inner") collector.note("not used: gc (garbage is collected between blocks)");
+    if (trial._gc === "inner")
+      collector.note("not used: gc (V8 decides when garbage is collected)");
     return combinations(trial._args).map((args) => {
       const entries = Object.entries(args).map(([key, value]) => [key, String(value)] as const);
       const name = entries.reduce(

@@ -3,7 +3,13 @@ import { types } from "node:util";
 import { noteIgnored, type Batch, type Collector } from "./collector.js";
 import { standIn } from "./modules.js";
 import { Stop } from "./script.js";
-import { isPromise, withSetup, type SetupOptions, type SuiteTask, type TaskOptions } from "./task.js";
+import {
+  isPromise,
+  withSetup,
+  type SetupOptions,
+  type SuiteTask,
+  type TaskOptions,
+} from "./task.js";
 
 /** Bench of any version of tinybench, as far as it is used here. */
 interface AnyBench {

@@ -130,7 +130,6 @@ async function blocksOfTurn(
   const start = clock.now();
   const { blocks } = timer;
   const there = blocks.length;
-  clock.collectGarbage();
   for (let pass = 0; pass < (there || quads); pass++) {
     if (there === 0 && pass >= QUADS_MIN && clock.now() - start > msMax) break;
     const block = { place, ns: await timer.block() };
@@ -154,7 +153,6 @@ async function blocksInPasses(
   for (let pass = 0; pass < quads; pass++) {
     const isOver = clock.now() - start > msMax;
     if (pass >= QUADS_MIN && (isOver || isKnown())) break;
-    clock.collectGarbage();
     const order = shuffled(timers, random);
     const there = new Map<Timer, Placed>();
     for (const [place, timer] of order.entries()) {
