@@ -2,9 +2,18 @@
  * Bench files that differ between base and head. A bench with half the input would hide a library that is twice as
  * slow. So such a file runs in the head's form on both sides where it can, and else its rows are marked.
  */
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join, sep } from "node:path";
 import type { RowBench } from "../records/timing/work.js";
+import { InputError } from "../shared/errors.js";
 import { SideFolder } from "./count/folder.js";
 import { inOneProcess } from "./count/process.js";
 import { gitList } from "./git.js";
@@ -95,9 +104,19 @@ export function putFiles(root: string, files: ReadonlyMap<string, Buffer>): () =
     }
     forgetModules(root);
   };
+  for (const file of files.keys()) checkInside(root, file);
   const before = [...files.keys()].map((file) => [file, bytesOf(root, file)] as const);
   write(files);
   return () => write(before);
+}
+
+/** A folder on the way may be a link to files of the user, which must not be replaced. */
+function checkInside(root: string, file: string): void {
+  let folder = dirname(join(root, file));
+  while (!existsSync(folder)) folder = dirname(folder);
+  const top = realpathSync(new SideFolder(root).top);
+  if ((realpathSync(folder) + sep).startsWith(top + sep)) return;
+  throw new InputError(`${file} is outside the repository in an earlier commit: use --own-benches`);
 }
 
 /**
