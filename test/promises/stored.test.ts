@@ -72,7 +72,7 @@ describe("a measured record", () => {
     expect(await output(["export", file, "--bencher"], cwd)).toContain(
       '"random/raw-words/ts-over-ts"',
     );
-    expect(await output(["compare", file, file], cwd)).toContain("+0.00 %");
+    expect(await output(["compare", file, file], cwd)).toMatch(/17,317 +17,317 +0 %/);
   });
 
   it("enters a history, and is found in the histories of earlier versions", async () => {
