@@ -70,6 +70,19 @@ it("keeps every page of runs that end within one second", async () => {
   expect(readdirSync(at("")).filter((name) => /^push.*\.html$/.test(name))).toHaveLength(3);
 });
 
+it("keeps a finished search beside a stopped one, and beside one for another measure", async () => {
+  const line = "tune push --nodes 50 --set fanout=1..3 --trials 3 --goal coverage>0.5 --no-report";
+  await run(`${line} --least bytesPerNode`);
+  const [name = ""] = readdirSync(at(""));
+  const before = readFileSync(at(name), "utf8");
+  const catchInterrupt = () => ({ signal: AbortSignal.abort(), release: () => undefined });
+  const args = `${line} --least bytesPerNode`.split(" ");
+  expect((await hearsayHere(args, cwd, {}, undefined, { catchInterrupt })).code).toBe(130);
+  expect((await run(`${line} --least timeTo100`)).code).toBe(0);
+  expect(readFileSync(at(name), "utf8")).toBe(before);
+  expect(readdirSync(at(""))).toHaveLength(3);
+});
+
 it("does not replace a record by a report", async () => {
   for (const name of ["a.json", "b.json"]) copyFileSync(RECORD, at(name));
   expect(await run("report -o reports/a.json reports/b.json")).toMatchObject({
