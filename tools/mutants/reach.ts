@@ -28,7 +28,7 @@ const STORE = "node_modules/.cache/hearsay-mutants";
 const BATCH = 8;
 const BATCH_MS_MAX = 1_800_000;
 /** These tests read how code is written, not what it does. */
-const READS_SOURCES = /architecture|promises\/surface/;
+const READS_SOURCES = /architecture|promises\/surface|^tools\//;
 /** These tests need the real module, or take too long without it. */
 export const NEEDS_WASM = /^test\/(published|report|bench|ci|programs)\/|^src\/gate\/wasm\//;
 

@@ -91,7 +91,7 @@ describe("this repository", () => {
     expect(product.length).toBeGreaterThan(15);
     expect(product.flatMap(({ imports }) => imports).length).toBeGreaterThan(15);
     expect(modules.flatMap(({ functions }) => functions).length).toBeGreaterThan(50);
-    const own = modules.find(({ path }) => path === "test/architecture.test.ts");
+    const own = modules.find(({ path }) => path === "test/architecture.slow.test.ts");
     expect(own?.imports.map(({ target }) => target)).toContain("test/architecture/laws.ts");
   });
 

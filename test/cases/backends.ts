@@ -1,0 +1,25 @@
+/** A stored case on each backend. */
+import { watchedBackend } from "../../src/shared/kernels/ts.js";
+import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { prepareTrial } from "../../src/simulator/engine/prepare.js";
+import type { Scenario } from "../../src/simulator/scenario/scenario.js";
+import { MessageSum, outcomeOf } from "./run-case.js";
+
+const release = compileWasm();
+
+export async function runWatched(settings: Scenario): Promise<{ outcome: string; messages: string }> {
+  const { plan, memory } = prepareTrial(settings);
+  const { backend, bundle } = await watchedBackend(memory);
+  const messages = new MessageSum(memory);
+  bundle.listen(messages);
+  const outcome = outcomeOf({ settings, plan, memory, backend }, settings.seed);
+  return { outcome, messages: messages.toString() };
+}
+
+/** @param isUsed true: another trial uses the memory before, which must change nothing */
+export function runOnWasm(settings: Scenario, isUsed: boolean): string {
+  const { plan, memory } = prepareTrial(settings);
+  const stage = { settings, plan, memory, backend: wasmBackend(release, memory) };
+  if (isUsed) outcomeOf(stage, settings.seed + 1);
+  return outcomeOf(stage, settings.seed);
+}
