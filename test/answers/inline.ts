@@ -44,9 +44,10 @@ function trialsOf(scenario: Scenario): Promise<TrialRecord[]> {
 export async function recordOf(settings: Settings): Promise<RunRecord> {
   const scenario = await resolveScenario([layerOf(settings)]).build();
   const trials = await trialsOf(scenario);
-  const values = trials.map(
-    ({ metrics, rounds }) => ({ ...metrics, rounds }) as Record<string, number | null>,
-  );
+  const values: Record<string, number | null>[] = trials.map(({ metrics, rounds }) => ({
+    ...metrics,
+    rounds,
+  }));
   const summary = Object.fromEntries(
     Object.keys(values[0]!).map((name) => [
       name,

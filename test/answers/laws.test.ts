@@ -10,7 +10,7 @@ import type { SweepRecord } from "../../src/records/sweep/record.js";
 import type { ReportContent } from "../../src/report/content.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
-import { answerOfRun } from "../../src/simulator/metrics/answer.js";
+import { answerOfRun, checkAnswer } from "../../src/simulator/metrics/answer.js";
 import {
   countedIn,
   measuresOf,
@@ -83,7 +83,19 @@ describe("a declaration without an answer", () => {
   });
 });
 
-/** As 6d021e1c wrote it. */
+it("refuses a declared answer with a name that does not exist", () => {
+  const check = (declared: object) => () =>
+    checkAnswer({ ...findProtocol("push")!, ...declared }, "p.ts");
+  expect(check({ answer: { calm: ["timeTo98"] } })).toThrow(
+    /^p.ts: answer.calm must be .*timeTo98/,
+  );
+  expect(check({ answer: ["timeTo99"] })).toThrow("answer.calm must be a list of names");
+  expect(check({ answer: { calm: [], crashed: [] } })).toThrow(/answer must be .*crashed/);
+  expect(check({ workload: ["size"] })).toThrow(/workload must be .*size/);
+  for (const protocol of protocols) checkAnswer(protocol, protocol.id);
+});
+
+/** As an earlier release wrote it. */
 function asOld<T extends RunRecord | SweepRecord>(record: T): T {
   const { answer: _, omitted: __, workload: ___, stop: ____, ...scenario } = record.scenario;
   if (record.kind === "run") return { ...record, scenario };
@@ -131,7 +143,7 @@ describe("a measure that means nothing for a run", () => {
     const stored = JSON.parse(
       readFileSync(join(import.meta.dirname, "../promises/stored/run-1.json"), "utf8"),
     ) as RunRecord;
-    expect(runContent([stored]).data["records"]).toMatchObject([{ scenario: stored.scenario }]);
+    expect(runContent([stored]).data["records"]).toEqual([stored]);
   });
 });
 
@@ -184,6 +196,21 @@ describe("a value keeps its unit", () => {
     for (const each of [record, asOld(record)])
       expect(cells(sweepContent([each]))[0]![1]).toMatch(/^[\d.]+ ms/);
   });
+});
+
+it("does not take the end of a short trial for a result", async () => {
+  const answerOf = async (settings: Settings): Promise<string> =>
+    plain((await runOf(settings)).answer);
+  expect(await answerOf({ protocol: "push", nodes: 1000, stop: { maxRounds: 5 } })).toBe(
+    "Time until 99 % know: not within 5 rounds; try --max-rounds 1000.",
+  );
+  const swim: Settings = { protocol: "swim-lifeguard", nodes: 10, stop: { maxRounds: 4 } };
+  expect(await answerOf({ ...swim, crash: ["5@2s"] })).toMatch(
+    /^Time until all know of a crash: not within 4 s; try --max-rounds \d+\.$/,
+  );
+  expect(await answerOf({ ...swim, crash: ["5@9s"] })).toMatch(
+    /^The trials end after 4 s, before the event “node 5 down” at 9 s; try --max-rounds/,
+  );
 });
 
 describe("runs of different length", () => {
@@ -239,7 +266,7 @@ describe("a comparison", () => {
       parameters: { fanout },
     }));
     expect(said(await runOf(dying, ...slow))).toMatch(
-      /^Fanout 2 is the fastest of 2 runs that miss no node.*\nDying is faster .* not reached/s,
+      /^Fanout 2 is the fastest of 2 runs without a missed node.*\nDying is faster .* not reached/s,
     );
   });
 

@@ -88,10 +88,10 @@ it("tells the facts and the curve of a trial", () => {
   expect(words({ residue: 0.2, messagesPerNode: 2.25 }).split("\n").slice(2)).toEqual([
     "|Ended|after 3 rounds: all informed|",
     "|Never informed|2 nodes|",
-    "|Copies per node|2.25|",
+    "|Rumor messages per node|2.25|",
     "|Time in this browser|1.5 ms, 62.5 ns per node and round|",
   ]);
-  expect(words({})).toContain("|0 nodes|\n|Copies per node|0|");
+  expect(words({})).toContain("|0 nodes|\n|Rumor messages per node|0|");
   const curve = (coverage: number[]) =>
     curveOf(SETTINGS, finished({ series: { time: [0, 1, 2], coverage, messages: [] } }));
   expect(curve([0.125, 0.25, 0.375]).model.summary).toBe("pull on 8 nodes never reached half.");

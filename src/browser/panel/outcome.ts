@@ -98,7 +98,7 @@ export function factsOf(settings: PanelSettings, { record }: PanelTrial): string
     ["Same digest from", `<code id="try-command">${escape(commandOf(settings))}</code>`],
     ["Ended", escape(`after ${formatCount(rounds)} rounds: ${end}`)],
     ["Never informed", escape(`${formatCount(missed)} nodes`)],
-    ["Copies per node", escape(trimmed(metrics["messagesPerNode"] ?? 0))],
+    ["Rumor messages per node", escape(trimmed(metrics["messagesPerNode"] ?? 0))],
     [
       "Time in this browser",
       escape(`${trimmed(elapsedMs)} ms, ${trimmed(nsPerNodeRound)} ns per node and round`),

@@ -92,7 +92,7 @@ const named: Measures["named"] = {
   alertsNeverNotified: {
     label: "alerts without a notification",
     says: "# alerts without a notification",
-    none: "that notify of every alert",
+    none: "without a missed alert",
     unit: "number",
     better: "lower",
     meaning: "alerts whose group was ready, without a notification",

@@ -77,7 +77,7 @@ const named: Measures["named"] = {
   missingPerNodeEnd: measure("number", "missing updates of a node at the end", "lower", {
     label: "missing updates per node",
     says: "# missing updates per node at the end",
-    none: "that deliver every update",
+    none: "without a missing update",
   }),
   comparingBytesPerNodeRound: measure(
     "bytes",

@@ -89,7 +89,7 @@ const named: NonNullable<Measures["named"]> = {
   connectedMsTo99: time("99 %"),
   connectedShare: measure("share", "newcomers that got enough connections", "higher", {
     label: "share of connected newcomers",
-    none: "that connect every newcomer",
+    none: "without a newcomer left out",
     says: "# of the newcomers get enough connections",
   }),
   connections: measure("number", "connections of a peer, mean"),

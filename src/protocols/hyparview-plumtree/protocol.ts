@@ -57,7 +57,7 @@ const read = cellReader(cells);
 const named: NonNullable<Measures["named"]> = {
   delivery: {
     label: "reach of a broadcast",
-    none: "that reach every node",
+    none: "without a missed node",
     says: "a broadcast reaches # of the nodes",
     unit: "share",
     better: "higher",

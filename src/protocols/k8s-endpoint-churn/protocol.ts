@@ -148,7 +148,7 @@ const named: Measures["named"] = {
   crashKnownByAll: {
     label: "time until none uses a crashed node",
     says: "no node uses the endpoints of a crashed node after #",
-    never: "some nodes still use the endpoints of a crashed node",
+    never: "not all nodes drop the endpoints of a crashed node",
     unit: "time",
     better: "lower",
     meaning: "from a crash until no node uses the endpoints of that node",

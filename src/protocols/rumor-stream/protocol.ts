@@ -119,7 +119,7 @@ const CELLS = [
 const named: Measures["named"] = {
   deliveredShare: measure("share", "of all pairs of rumor and node, delivered", "higher", {
     label: "share of delivered rumors",
-    none: "that deliver every rumor",
+    none: "without a lost rumor",
     says: "# of the rumors are delivered",
   }),
   deliveryRoundsMean: measure("rounds", "from a birth of a rumor to a delivery, mean", "lower", {

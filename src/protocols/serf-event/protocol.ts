@@ -116,7 +116,7 @@ const named: Measures["named"] = {
   deliveredShare: measure("share", "of all pairs of event and member, delivered", "higher", {
     label: "share of delivered events",
     says: "# of the events are delivered",
-    none: "that deliver every event",
+    none: "without a lost event",
   }),
   eventsToAll: measure("number", "events that reached all members", "higher"),
   copiesPerDelivery: measure("number", "copies sent for each delivery", "lower"),

@@ -107,7 +107,7 @@ export const DETECTOR_MEASURES: Readonly<Record<string, MeasureText>> = {
     "lower",
     {
       label: "wrong verdicts at one time",
-      says: "up to # wrong verdicts at one time",
+      says: "# wrong verdicts at one time",
       none: "without a wrong verdict",
     },
   ),

@@ -118,7 +118,11 @@ export const weaveMeshTopology = defineProtocol({
   title: "Weave's mesh of peers that gossip their links",
   summary:
     "a peer sends changes of its links to its neighbours, which pass them on; at times peers exchange everything",
-  answer: { calm: ["learnMsP99", "residue", "bytesPerNodeSecond"] },
+  answer: {
+    calm: ["learnMsP99", "residue", "bytesPerNodeSecond"],
+    // Changes of a peer that is down reach nobody.
+    crash: ["learnMsP99", "bytesPerNodeSecond"],
+  },
   workload: ["changes", "changeInterval", "atOnce"],
   source: "weaveworks/mesh: router.go, peers.go, routes.go, gossip_channel.go",
   follows: "weaveworks/mesh of November 2019",

@@ -34,7 +34,8 @@ export function overviewContent(
     tables: parts.flatMap(({ question, tables }) =>
       tables.slice(0, 1).map(([, first]) => [question, first] as const),
     ),
-    data: {},
+    // The script of every page reads the records of runs.
+    data: { records: [] },
     client: "client",
   };
 }

@@ -1,8 +1,10 @@
 /** Which measures answer a run, and which mean nothing for it. Both follow from the model and from what happens to its nodes. */
 import type { Answers, Protocol } from "../../protocols/protocol.js";
 import { DETECTOR_ANSWERS, RUMOR_ANSWERS } from "../../protocols/shared/answers.js";
+import { checkChoice, shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
 import { spreadMeasures, type Measure, type MeasuredRun } from "./common.js";
-import { modelMeasures, whyAbsent } from "./measures.js";
+import { COMMON_MEASURES, modelMeasures, whyAbsent } from "./measures.js";
 
 /** What happens to the nodes of a run. A run may have several of these, or none. */
 export interface Faults {
@@ -140,4 +142,38 @@ export function workloadOf({
     ...names.map((name) => [name, parameters[name]!] as const),
     ...(size === undefined ? [] : [["bytes", parameters[size]!] as const]),
   ]);
+}
+
+const ENTRIES = [
+  "calm",
+  "crash",
+  "pause",
+  "restart",
+  "churn",
+  "spreads",
+] as const satisfies (keyof Answers)[];
+
+/**
+ * Checks what a user declares, with the default parameters. A misspelt name would leave the run without an answer.
+ * @throws InputError
+ */
+export function checkAnswer(protocol: Protocol, file: string): void {
+  const { answer, workload = [], parameters, clocks } = protocol;
+  const listed = (field: string, list: unknown, known: readonly string[]): void => {
+    if (!Array.isArray(list))
+      throw new InputError(`${file}: ${field} must be a list of names, got ${shown(list)}`);
+    for (const name of list) checkChoice(`${file}: ${field}`, String(name), known);
+  };
+  listed("workload", workload, Object.keys(parameters));
+  if (answer === undefined) return;
+  const defaults = Object.fromEntries(
+    Object.entries(parameters).map(([name, spec]) => [name, spec.default]),
+  );
+  const answers = typeof answer === "function" ? answer(defaults, clocks[0]!) : answer;
+  const names = [...modelMeasures(protocol), ...COMMON_MEASURES].map(({ name }) => name);
+  listed("answer.calm", answers.calm, names);
+  for (const [entry, list] of Object.entries(answers)) {
+    if (checkChoice(`${file}: answer`, entry, ENTRIES) !== "spreads")
+      listed(`answer.${entry}`, list, names);
+  }
 }

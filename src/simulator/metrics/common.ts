@@ -98,7 +98,7 @@ export function spreadMeasures(reached = "know"): Measure[] {
     says: isRumor
       ? "# of the nodes are not reached"
       : `# of the nodes do not ${reached} at the end`,
-    none: isRumor ? "that miss no node" : `in which all nodes ${reached}`,
+    none: isRumor ? "without a missed node" : `in which all nodes ${reached}`,
   };
   return [...times, coverage, residue];
 }

@@ -12,11 +12,21 @@ export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
   const entries = Object.entries(kinds).flatMap(([kind, meaning]): [string, MeasureText][] => [
     [
       named("messages", kind),
-      { unit: "number", total: true, meaning: `${kind} that a node sends: ${meaning}` },
+      {
+        unit: "number",
+        total: true,
+        label: `${kind} messages per node`,
+        meaning: `${kind} that a node sends: ${meaning}`,
+      },
     ],
     [
       named("bytes", kind),
-      { unit: "bytes", total: true, meaning: `of ${kind} that a node sends: ${meaning}` },
+      {
+        unit: "bytes",
+        label: `${kind} traffic per node`,
+        total: true,
+        meaning: `of ${kind} that a node sends: ${meaning}`,
+      },
     ],
   ]);
   return Object.fromEntries(entries);

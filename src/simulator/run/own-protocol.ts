@@ -4,6 +4,7 @@ import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
 import { completeNetwork } from "../network/complete.js";
 import type { Protocol } from "../../protocols/protocol.js";
+import { checkAnswer } from "../metrics/answer.js";
 import { addProtocol, protocols } from "../../protocols/registry.js";
 import { WorkerPool } from "../workers/pool.js";
 import { runUntried } from "./endless.js";
@@ -24,6 +25,7 @@ export async function loadProtocol(folder: string): Promise<Protocol> {
       `${folder}: ${protocol.id} is a protocol of the package; rename the folder`,
     );
   }
+  checkAnswer(protocol, `${folder}/protocol.ts`);
   addProtocol(protocol);
   return protocol;
 }

@@ -239,10 +239,7 @@ function planeChart(all: readonly Run[]): ChartWithTable | undefined {
       title: `${headOf(measure)}, and what it costs`,
       summary: `Further left is ${measure.better === "higher" ? "worse" : "better"}, further down is cheaper.`,
       x,
-      y: {
-        ...axisOf(textOf(record, cost)),
-        ...scaleOf(costs),
-      },
+      y: { ...axisOf(textOf(record, cost)), ...scaleOf(costs) },
       series: [
         {
           label: fault === undefined ? "a run" : `dot: ${none}; ring: the larger, the more`,

@@ -33,7 +33,9 @@ export function answerOf(all: readonly Run[]): Answer {
   const notes = [
     ...found.notes,
     // The advice stands once.
-    ...(runs.length === 1 && found.sentence.includes("--max-rounds") ? [] : roundLimitNotes(runs)),
+    ...(runs.length === 1 && /--max-rounds|before the event/.test(found.sentence)
+      ? []
+      : roundLimitNotes(runs)),
     found.left ?? "",
     speedNote(runs),
   ];
@@ -65,7 +67,10 @@ function resultOf(run: Run, names: readonly string[]): string {
   const happened = (run.record.scenario.events ?? []).filter(
     (event) => event.name !== "" && !late.includes(event),
   );
-  if (late.length > 0 && happened.length === 0) return lateText(run);
+  if (late.length > 0 && happened.length === 0) {
+    // A trial that ends by itself before the event has its result, but not that of the event.
+    return run.limit === undefined ? `${clauseOf(run, names)}; ${lateText(run)}` : lateText(run);
+  }
   const events = [
     ...happened.map(({ name, until }) => (until === null ? name : `${name} for a time`)),
     ...("churn" in run.record.scenario.network ? ["churn"] : []),

@@ -1,7 +1,7 @@
 /** The answer of several runs: the best of those that compete; with goals the cheapest that meets them. */
 import { plural } from "../../format.js";
 import { goalsOf } from "../../goals.js";
-import { listed, type Answer } from "./certainty.js";
+import { allOf, listed, type Answer } from "./certainty.js";
 import { bestOf, costName, placed, poolOf } from "./choice.js";
 import { clauseOf, unseenNote } from "./clause.js";
 import { alternativesOf, comparedNames, obstacleOf } from "./conditions.js";
@@ -74,7 +74,7 @@ export function judgedAnswer(runs: readonly Run[]): Answer {
   const open = runs.filter((run) => !meetsAll(run) && !misses(run));
   const count = runs.filter(meetsAll).length;
   return {
-    sentence: `${count === runs.length ? `all ${count}` : `${count} of ${runs.length}`} runs meet ${goalWord(goals)}${missed}`,
+    sentence: `${count === runs.length ? allOf(count, "run") : `${count} of ${runs.length} runs`} ${count === 1 ? "meets" : "meet"} ${goalWord(goals)}${missed}`,
     notes: open.length === 0 ? [] : [`undecided in ${listed(open.map(({ label }) => label))}`],
   };
 }

@@ -2,6 +2,7 @@
 import type { Summary } from "../../../records/run/record.js";
 import { ratioOfMeans } from "../../../shared/statistics/interval.js";
 import { formatCount } from "../../../shared/units.js";
+import { listInWords } from "../../../shared/words.js";
 import type { Run } from "./runs.js";
 
 export interface Answer {
@@ -32,9 +33,7 @@ const NAMES_MAX = 3;
 export function listed(names: readonly string[], most = NAMES_MAX): string {
   const shown = names.slice(0, most);
   if (names.length > most) shown.push(`${names.length - most} more`);
-  return shown.length < 2
-    ? shown.join("")
-    : `${shown.slice(0, -1).join(", ")} and ${shown.at(-1)!}`;
+  return listInWords(shown);
 }
 
 const TRIALS_MAX = 1000;
@@ -48,4 +47,11 @@ export function moreTrials(a: Summary & { mean: number }, b: Summary & { mean: n
   if (!Number.isFinite(trials)) return "more trials would decide";
   if (trials > TRIALS_MAX) return "the difference is too small to matter";
   return `about ${formatCount(Math.max(trials, a.count + 1))} trials of each would decide`;
+}
+
+/** "both runs", "all 3 runs". */
+export function allOf(count: number, noun: string): string {
+  return count === 1
+    ? `the ${noun}`
+    : `${count === 2 ? "both" : `all ${formatCount(count)}`} ${noun}s`;
 }

@@ -2,7 +2,7 @@
 import type { Summary } from "../../../records/run/record.js";
 import { plural } from "../../format.js";
 import { labelOf } from "../../measure-words.js";
-import { isApart, listed, moreTrials } from "./certainty.js";
+import { allOf, isApart, listed, moreTrials } from "./certainty.js";
 import { clauseOf } from "./clause.js";
 import {
   isCost,
@@ -102,7 +102,7 @@ export function bestOf<T extends Measured>(
   ) {
     if (rest.length === 1)
       return {
-        sentence: `all ${plural(runs.length, noun)} give the same: ${clauseOf(best, names)}`,
+        sentence: `${allOf(runs.length, noun)} give the same: ${clauseOf(best, names)}`,
         notes: [],
         best,
       };
@@ -150,7 +150,7 @@ function noBest<T extends Measured>(
   const main = names[0]!;
   const first = runs[0]!;
   if (runs.every((run) => meanOf(run, main) === null)) {
-    return { sentence: `in all ${plural(runs.length, noun)}: ${saying(first, main)}`, notes: [] };
+    return { sentence: `in ${allOf(runs.length, noun)}: ${saying(first, main)}`, notes: [] };
   }
   const shown = placed(runs, main)[0] ?? runs.find((run) => meanOf(run, main) !== null)!;
   return {

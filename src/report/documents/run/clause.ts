@@ -21,6 +21,20 @@ export function clauseOf(run: Measured, names: readonly string[]): string {
   const isOpen = (name: string): boolean => meanOf(run, name) === null;
   // The figures of a trial that was too short to answer would be taken for results.
   if (part(main).includes("--max-rounds")) return part(main);
+  const left = others.includes("residue") ? (meanOf(run, "residue") ?? 0) : 0;
+  const besides = names.filter((name) => name !== "residue");
+  // The share that was missed says more than a time without a value.
+  if (
+    left > 0 &&
+    isOpen(main) &&
+    main.startsWith("timeTo") &&
+    run.limit?.tryMaxRounds === undefined
+  ) {
+    return clauseOf(run, ["residue", ...besides.slice(1)]);
+  }
+  // Where no node finishes the work, the times are those of the work before the stop.
+  if (left === 1 && !isOpen(main))
+    return `${part("residue")}; of the work that is done: ${clauseOf(run, besides)}`;
   const rest = others
     .filter((name) => isWorthSaying(run, name))
     .filter(

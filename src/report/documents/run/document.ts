@@ -47,7 +47,8 @@ export function runContent(
   records: readonly RunRecord[],
   { title, views = [], own = [] }: RunContentOptions = {},
 ): ReportContent {
-  const runs = prepareRuns(records.map(withDeclarations));
+  const stored = new Map(records.map((record) => [{ ...withDeclarations(record) }, record]));
+  const runs = prepareRuns([...stored.keys()]);
   const pictures = readPictures(runs);
   const { sentence, notes, judged } = answerOf(runs);
   const isWrong = runs.some(({ record }) => record.agreement.digestsEqual === false);
@@ -73,7 +74,7 @@ export function runContent(
     terminal: () => terminalBlocks(runs),
     ...(lead === undefined ? {} : kernelAnswer(lead, runs)),
     data: {
-      records: withinPage(recordsWithin(runs, pictures)),
+      records: withinPage(recordsWithin(runs, pictures, stored)),
       ...(views.length === 0 ? {} : { "views-records": views }),
       labels: runs.map(({ label }) => label),
     },

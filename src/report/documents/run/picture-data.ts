@@ -52,9 +52,14 @@ export function readPictures(runs: readonly Run[]): Pictures {
 }
 
 /** The records without the pictures that were left out: what the page embeds. */
-export function recordsWithin(runs: readonly Run[], { leftOut }: Pictures): RunRecord[] {
+export function recordsWithin(
+  runs: readonly Run[],
+  { leftOut }: Pictures,
+  stored?: ReadonlyMap<RunRecord, RunRecord>,
+): RunRecord[] {
   return runs.map((run) => {
-    const { record } = run;
+    // An old record is downloaded as it was stored, without the declarations that its page adds.
+    const record = stored?.get(run.record) ?? run.record;
     if (!leftOut.includes(run) || record.observed === null) return record;
     const { picture: _, losses: __, ...observed } = record.observed;
     return { ...record, observed };

@@ -33,11 +33,17 @@ export function timeText({ clock }: ScenarioRecord, time: number): string {
   return unitText({ unit: clock.kind === "event" ? "ms" : "rounds" }, time);
 }
 
+/** The default limit of a trial that ends by itself. A lower limit may have cut it short. */
+const USUAL_ROUNDS_MAX = 1000;
+
 /** @param end of a trial that the round limit ended, in the unit of its series */
 export function limitOf(scenario: ScenarioRecord, end: number): Limit {
-  const { stop } = scenario;
-  const isShort = stop !== undefined && stop.maxRounds < stop.neededRounds;
-  return { end: timeText(scenario, end), tryMaxRounds: isShort ? roundsToTry(stop) : undefined };
+  const { stop, endless } = scenario;
+  if (stop === undefined) return { end: timeText(scenario, end), tryMaxRounds: undefined };
+  const neededRounds = Math.max(stop.neededRounds, endless === true ? 0 : USUAL_ROUNDS_MAX);
+  const tryMaxRounds =
+    stop.maxRounds < neededRounds ? roundsToTry({ ...stop, neededRounds }) : undefined;
+  return { end: timeText(scenario, end), tryMaxRounds };
 }
 
 /** Measures of the simulator's own speed. */

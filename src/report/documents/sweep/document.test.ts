@@ -68,9 +68,9 @@ const plain = (text: string): string => text.replaceAll("\u00a0", " ");
 it("names the cheapest combination for each condition", () => {
   const { answer, notes } = sweepContent([swept([2, 3, 4, 5, 6], [0, 0.1, 0.4])]);
   expect(plain(answer)).toBe(
-    "The cheapest that meets the goal is fanout 4 at 0 % loss, fanout 5 at 10 % loss and none at 40 % loss; fanout 2 at 0 % loss, fanout 2 to 3 at 10 % loss and fanout 2 to 6 at 40 % loss miss it.",
+    "The cheapest that meets the goal is fanout 4 at 0 % loss, fanout 5 at 10 % loss and none at 40 % loss; fanout 2 with 0 % loss, fanout 2 to 3 with 10 % loss and fanout 2 to 6 with 40 % loss miss it.",
   );
-  expect(plain(notes[0]!)).toMatch(/^Fanout 3 at 0 % loss .* are undecided after 2 trials/);
+  expect(plain(notes[0]!)).toMatch(/^Fanout 3 with 0 % loss .* are undecided after 2 trials/);
 });
 
 it("says what a choice does under one condition at a time, and what a condition does", () => {

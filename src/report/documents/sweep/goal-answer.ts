@@ -4,7 +4,7 @@ import { plural } from "../../format.js";
 import { goalsOf, type Goal } from "../../goals.js";
 import { labelOf } from "../../measure-words.js";
 import { goalWord, missersText } from "../run/best.js";
-import { listed } from "../run/certainty.js";
+import { allOf, listed } from "../run/certainty.js";
 import { placeOf, poolOf } from "../run/choice.js";
 import { clauseOf } from "../run/clause.js";
 import { isCost, isFault, isFlawless, meanOf, textOf } from "../run/values.js";
@@ -24,6 +24,9 @@ export interface Told {
   /** The goals of the chosen combinations; without a choice those of the closest one. */
   readonly goals?: readonly Goal[];
 }
+
+/** A sentence names the cheapest setting of so many conditions. */
+const CONDITIONS_MAX = 4;
 
 const goalsIn = (all: readonly Combination[]): number => all[0]!.run.goals?.length ?? 0;
 const inState = (all: readonly Combination[], state: Combination["state"]): Combination[] =>
@@ -61,14 +64,17 @@ export function goalAnswer(
   const [{ best, words } = found[0]!] = found;
   if (found.length === 1 && best !== undefined) {
     return {
-      answer: `${best.label} is the cheapest${words} that meets ${goal}: ${clauseOf(best, names)}${missed}`,
+      answer: `${best.label} is the cheapest that meets ${goal}${words}: ${clauseOf(best, names)}${missed}`,
       notes,
       goals,
     };
   }
-  const parts = found.map((each) => `${each.best?.label ?? "none"} at ${each.condition}`);
+  const parts = found.map(
+    (each) =>
+      `${each.best?.label.replaceAll(", ", " with ") ?? "none"} at ${each.condition.replaceAll(", ", " and ")}`,
+  );
   return {
-    answer: `the cheapest that meets ${goal} is ${listed(parts, parts.length)}${missed}`,
+    answer: `the cheapest that meets ${goal} is ${listed(parts, CONDITIONS_MAX)}${missed}`,
     notes,
     goals,
   };
@@ -101,11 +107,11 @@ function noneAnswer(all: readonly Combination[], names: readonly string[], misse
   const goals = judgedGoals(all, closest);
   if (open.length === 0)
     return {
-      answer: `all ${plural(all.length, "setting")} miss ${goalsIn(all) === 1 ? goal : "a goal"}; ${near}`,
+      answer: `${allOf(all.length, "setting")} ${all.length === 1 ? "misses" : "miss"} ${goalsIn(all) === 1 ? goal : "a goal"}; ${near}`,
       notes: [],
       goals,
     };
-  const more = `${listed(open.map(({ label }) => label))} ${open.length === 1 ? "is" : "are"} undecided: more trials (--trials) would decide`;
+  const more = `${open.length === 1 ? open[0]!.label : plural(open.length, "setting")} ${open.length === 1 ? "is" : "are"} undecided: more trials (--trials) would decide`;
   return { answer: `no setting is known to meet ${goal}${missed}`, notes: [near, more], goals };
 }
 
@@ -151,7 +157,7 @@ export function tuneAnswer(
     rivals > 0 || better === 0
       ? []
       : [
-          `${plural(better, "setting")} with a better ${labelOf(least)} ${better === 1 ? "misses" : "miss"} a goal`,
+          `${plural(better, isCost(least) ? "cheaper setting" : "better setting")} ${better === 1 ? "misses" : "miss"} a goal`,
         ];
   return {
     answer: `${best.label} ${place}${meets || (isCost(least) ? "" : " tried")}: ${clauseOf(best, names)}`,
@@ -180,7 +186,7 @@ function faultNote(
   );
   if (fault === undefined || pool.includes(best)) return [];
   return [
-    `Other settings that meet the goals have a better ${labelOf(textOf(best.record, fault))}: add a goal for ${fault} if that matters`,
+    `Other settings meet the goals with fewer faults (${labelOf(textOf(best.record, fault))}): add a goal for ${fault} if that matters`,
   ];
 }
 
@@ -193,13 +199,17 @@ function namesOfSome(
   const along = mainSetting(ranged);
   const chosen = new Set(some.map(({ run }) => run));
   if (along === undefined)
-    return all.filter(({ run }) => chosen.has(run)).map(({ label }) => label);
+    return all
+      .filter(({ run }) => chosen.has(run))
+      .map(({ label }) => label.replaceAll(", ", " with "));
   const lines = groupedBy(
     ranged.filter((setting) => setting !== along),
     all,
   );
   return [...lines].flatMap(([where, line]) =>
-    spansOf(along, some, line).map((span) => (where === "" ? span : `${span} at ${where}`)),
+    spansOf(along, some, line).map((span) =>
+      where === "" ? span : `${span} with ${where.replaceAll(", ", " and ")}`,
+    ),
   );
 }
 

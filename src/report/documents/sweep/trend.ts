@@ -29,10 +29,13 @@ export function trendOf(
   const range = `from ${valueWords(setting, first.run.values[setting.index]!, last.run.values[setting.index]!)}`;
   const [main = ""] = names;
   const open = points.filter((each) => valueOf(each, main)?.mean === null);
-  if (open.length === points.length) return `${range}: ${saying(last, main)}`;
+  const isShort = last.limit?.tryMaxRounds !== undefined;
+  if (open.length === points.length && (isShort || names.length === 1))
+    return `${range}: ${saying(last, main)}`;
   const effects = names
-    .filter((name) => points.some((each) => isWorthSaying(each, name)))
+    .filter((name) => name === main || points.some((each) => isWorthSaying(each, name)))
     .flatMap((name) => effectOf(points, name, at) ?? []);
+  if (effects.length === 0) return `${range}: ${saying(last, main)}`;
   const changes = effects.filter(({ isChange }) => isChange);
   const gap =
     open.length === 0
