@@ -90,6 +90,11 @@ it("watches a small calm cluster for an hour, and a large one for a minute", asy
   expect(await Promise.all([5, 100, 5000].map(roundsAt))).toEqual([3600, 1000, 60]);
 });
 
+it("keeps no more points of that hour than of a minute", async () => {
+  const [trial] = await trialsOf({ preset: "consul", nodes: 2 });
+  expect([trial!.series.time.length, trial!.series.time.at(-1)]).toEqual([601, 60 * MINUTE]);
+});
+
 it("keeps some points of a long series, and measures all of them", async () => {
   const crashed = { preset: "consul", nodes: 5, crash: ["1@10s"] };
   const [[short], [long]] = await Promise.all([

@@ -131,8 +131,7 @@ function storeRecording(recording: Recording, stem: string, { now }: Context): S
 /** A calm detector runs for up to an hour, to find false alarms. A page of messages shows only what it needs. */
 async function shortScenario(layers: readonly SettingsLayer[]): Promise<Scenario> {
   const scenario = await resolveScenario(layers).build();
-  const { protocol, stop } = scenario;
-  const isGiven = layers.some(({ settings }) => settings.stop?.maxRounds !== undefined);
-  if (isGiven || protocol.timing?.calmNodeRounds === undefined) return scenario;
+  const { stop } = scenario;
+  if (stop.isExtended !== true) return scenario;
   return { ...scenario, stop: { ...stop, maxRounds: stop.neededRounds ?? stop.maxRounds } };
 }

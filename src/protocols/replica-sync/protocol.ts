@@ -191,6 +191,12 @@ export const replicaSync = defineProtocol({
   }),
   dies: (given) => !hasTrees(given),
   rests: hasTrees,
+  timing: {
+    work: {
+      count: "updates",
+      lasts: ({ parameters: given }) => (given.updates - 1) / given.updatesPerRound,
+    },
+  },
   wireBytes: (given) => ({ ...rumorBytes(given), control: rumorBytes(given).control + HASH_BYTES }),
   overTcp: true,
   timerTicks: ({ delayTicksMax }) => 5 * delayTicksMax,

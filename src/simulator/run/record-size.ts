@@ -22,6 +22,8 @@ export function stepsPerPoint({
   clock,
   stop,
 }: Pick<Scenario, "protocol" | "clock" | "stop">): number {
+  // The extension adds no points, so that as many trials fit into a record as without it.
+  if (stop.isExtended === true) return Math.ceil(stop.maxRounds / (stop.neededRounds ?? 1));
   const rounds =
     protocol.endless === true ? stop.maxRounds : Math.min(stop.maxRounds, stop.minRounds ?? 0);
   const steps = rounds * stepsPerRound(clock.kind);

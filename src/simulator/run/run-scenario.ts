@@ -7,6 +7,7 @@ import { randomUUID } from "node:crypto";
 import { availableParallelism } from "node:os";
 import { basename } from "node:path";
 import { TrialFailure } from "../../shared/errors.js";
+import { freeBytes } from "../../shared/free-memory.js";
 import { readEnvironment } from "../../records/environment.js";
 import { RECORD_SCHEMA } from "../../records/head.js";
 import {
@@ -87,7 +88,7 @@ export function lanesOf({
   if (program === undefined) return lanes;
   // As many as have room for their nodes.
   const most = program.state === undefined ? INSTANCES_MAX / nodes : Infinity;
-  const fitting = process.availableMemory() / memoryOfNodes(program, nodes);
+  const fitting = freeBytes() / memoryOfNodes(program, nodes);
   return Math.max(1, Math.floor(Math.min(lanes, most, fitting)));
 }
 

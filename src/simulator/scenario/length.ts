@@ -92,6 +92,7 @@ export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}):
     coverage: given.coverage ?? STOP.coverage.default,
     maxRounds,
     neededRounds,
+    ...(given.maxRounds === undefined && calm > neededRounds ? { isExtended: true } : {}),
     ...(waits && events !== undefined
       ? { minRounds: isPending ? last + STEP_ROUNDS : whole(last + settling) }
       : {}),

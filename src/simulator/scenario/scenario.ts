@@ -55,6 +55,8 @@ export interface StopRule {
   readonly minRounds?: number;
   /** By then every planned event has happened, and the model's own timers have run out. */
   readonly neededRounds?: number;
+  /** true: nobody chose the length, and the trial goes on beyond `neededRounds` only to find rare false alarms. */
+  readonly isExtended?: boolean;
 }
 
 /** The part of a scenario that the engine needs. */
