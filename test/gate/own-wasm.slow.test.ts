@@ -45,7 +45,7 @@ const MODULE = Buffer.from(
   "hex",
 );
 
-function compared(wasm: string, { ts = "", second = "1 + (seed % 3)", files = {} as Files } = {}) {
+function compared(wasm: string, { ts = "", second = "1 + (seed % 3)", files = {} } = {}) {
   const cwd = projectWith([], {
     ...files,
     "f/first.wasm": MODULE,

@@ -23,7 +23,6 @@ export function shapeOf(value: unknown, outer: readonly unknown[] = []): Shape {
   }
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value === "function") throw hidden("a function");
-  // eslint-disable-next-line @typescript-eslint/no-base-to-string -- only primitives are left
   if (typeof value !== "object" || value === null) return String(value);
   if (outer.includes(value)) return `(cycle ${outer.length - outer.indexOf(value)})`;
   const path = [...outer, value];

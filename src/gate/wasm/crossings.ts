@@ -82,7 +82,7 @@ export function watchCrossings(): void {
         : value,
     ]);
     return Object.create(Instance.prototype, {
-      exports: { value: Object.fromEntries(wrapped), enumerable: true },
+      exports: { value: Object.fromEntries(wrapped) as object, enumerable: true },
     }) as WebAssembly.Instance;
   };
   const both = (
