@@ -131,6 +131,8 @@ describe.each([null, 2])("a file with %s rounds", (rounds) => {
       hash: ["sha1", "sha256", "sha512"].map((name) => world.task(name, 1)),
     }));
     expect(content.chart!.model.kind).toBe("lines");
+    // Without this element the script of the page fails before it paints.
+    expect(content.data).toHaveProperty("records");
     expect(content.chart!.table.rows).toEqual([
       ["64", "1 ms", "2 ms"],
       ["1,024", "3 ms", "2.5 ms"],

@@ -32,12 +32,14 @@ export interface SuiteTask {
   readonly self?: unknown;
   /** Makes the task when its turn begins. The result replaces these fields. */
   readonly start?: () => Promise<
-    Partial<Pick<SuiteTask, "run" | "options" | "compare" | "keepsResult">>
+    Partial<Pick<SuiteTask, "run" | "options" | "compare" | "keepsResult" | "explain">>
   >;
   /** Makes this number of calls in place of `run`, and returns their milliseconds. */
   readonly ownLoop?: (calls: number) => Promise<number>;
   /** Adds the results to compare, in place of the first calls: of one input, or of many. */
   readonly compare?: (results: KeptResults, isMany: boolean) => Promise<void>;
+  /** Adds to an error of a timed call what only the task knows, such as the input. */
+  readonly explain?: (error: unknown) => Error;
   /** It passes its result to a function that V8 cannot remove. */
   readonly keepsResult?: boolean;
 }
@@ -134,7 +136,8 @@ export async function prepareTask(
     empty,
     returnsNothing: first.result === undefined && !form.isAsync && !task.keepsResult && !ownLoop,
     results,
-    loop: () => (ownLoop ? loopOfOwn(ownLoop, empty, clock) : taskLoop(form, around)),
+    loop: () =>
+      ownLoop ? loopOfOwn(ownLoop, empty, clock) : explained(taskLoop(form, around), task),
     ...(results.digests.length > 0 && { digest: () => results.digests[0]! }),
     ...((hasHooks || timesItself || ownLoop) && { ownMs: () => clock.ms }),
     begin,
@@ -189,6 +192,21 @@ interface Around {
   readonly before: () => unknown;
   readonly after: () => unknown;
   readonly clock: { ms: number; now(): number };
+}
+
+function explained(loop: Loop, { explain }: SuiteTask): Loop {
+  if (explain === undefined) return loop;
+  const fail = (error: unknown): never => {
+    throw explain(error);
+  };
+  return (run, calls) => {
+    try {
+      const sum = loop(run, calls);
+      return typeof sum === "number" ? sum : sum.catch(fail);
+    } catch (error) {
+      return fail(error);
+    }
+  };
 }
 
 function loopOfOwn(

@@ -200,22 +200,22 @@ function inTurn(
   subject: Subject,
   cycle: readonly unknown[][],
   changes: boolean,
-): Pick<SuiteTask, "run" | "options" | "keepsResult"> {
+): Pick<SuiteTask, "run" | "options" | "keepsResult" | "explain"> {
   const { length } = cycle[0]!;
   const isEven = cycle.every((args) => args.length === length);
   const list = isEven ? Array.from({ length }, (_, at) => `args[${at}]`).join() : "...args";
   const next = `cycle[(at = at === ${cycle.length - 1} ? 0 : at + 1)]`;
+  // The call has no try block, because V8 makes slower code for a function that it inlines into one.
   const text =
-    `"use strict"; let at = -1, copied; return { beforeEach() { copied = restore(${next}); }, ` +
-    `run: function run${runs++}() { const args = ${changes ? "copied" : next}; ` +
-    `try { return work(${list}); } catch (error) { throw fail(at + 1, error); } } };`;
+    `"use strict"; let at = -1, copied; return { last: () => at, beforeEach() { copied = restore(${next}); }, ` +
+    `run: function run${runs++}() { const args = ${changes ? "copied" : next}; return work(${list}); } };`;
   // eslint-disable-next-line @typescript-eslint/no-implied-eval -- V8 keeps feedback for each source text
-  const make = new Function("work", "cycle", "restore", "fail", text) as (
+  const make = new Function("work", "cycle", "restore", text) as (
     ...parts: unknown[]
-  ) => Record<"run" | "beforeEach", () => unknown>;
-  const fail = (count: number, error: unknown): Error => failure(subject, count, error);
-  const { run, beforeEach } = make(direct(subject.work), cycle, restorer(), fail);
-  return { run, options: changes ? { beforeEach } : {}, keepsResult: changes };
+  ) => Record<"run" | "beforeEach" | "last", () => unknown>;
+  const { run, beforeEach, last } = make(direct(subject.work), cycle, restorer());
+  const explain = (error: unknown): Error => failure(subject, Number(last()) + 1, error);
+  return { run, explain, options: changes ? { beforeEach } : {}, keepsResult: changes };
 }
 
 /** Gives a copy of arguments. Typed arrays are used again, so that copying makes no garbage. */

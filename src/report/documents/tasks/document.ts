@@ -81,7 +81,8 @@ export function tasksContent(
     // The answer has the comparison of two tasks.
     terminal: () => table(terminalTable(tasks, tasks.length === 2 ? [] : comparisons)),
     tables: [["Every task", timesTable(tasks)]],
-    data: {},
+    // The script of the page reads this list. It has nothing to add from the rounds.
+    data: { records: [] },
     client: "client",
     records,
     csv: () => csvOf(records),
