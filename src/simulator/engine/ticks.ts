@@ -38,6 +38,8 @@ interface Stage {
   readonly mendsLinks: boolean;
   /** true: ticks without work are left out. */
   readonly jumps: boolean;
+  /** A shard that jumps is the only one and waits for no other, so its stretch is a whole step. */
+  readonly stretchTicks: number;
   /** Then the next tick at which the shard has work beside its messages. */
   wake: number;
 }
@@ -70,9 +72,7 @@ export function playTicks(
   const isRound = plan.clock.kind === "round";
   const cells = measures && new Cells(run, measures, measuredSettings(run));
   const stage = stageOf(run, steps, context, cells);
-  const { stepTicks } = stage;
-  // A single shard waits for no other.
-  const stretchTicks = stage.jumps ? stepTicks : plan.stretchTicks;
+  const { stepTicks, stretchTicks } = stage;
   const totals = new Totals(run, stepTicks);
   const { kernels } = run.backend;
   if (plan.fields.phaseNodes !== undefined) eachShard(stage, () => kernels.sortPhases(context));
@@ -104,18 +104,16 @@ export function playTicks(
   }
   const elapsedMs = task.now() - start;
   const digest = worker === 0 ? run.digest() : "";
-  const { digests } = run;
-  const series = run.writer.packed;
   const { rounds, lastInformedTick, spread } = totals;
   return {
     seed,
     origin,
     digest,
-    digests,
+    digests: run.digests,
     rounds,
     stopped,
     elapsedMs,
-    series,
+    series: run.writer.packed,
     lastInformedTick,
     spread,
   };
@@ -125,6 +123,7 @@ export function playTicks(
 function stageOf(run: TrialRun, steps: Steps, context: number, cells: Cells | undefined): Stage {
   const { plan, worker } = run.task;
   const stepTicks = stepTicksOf(plan);
+  const jumps = plan.clock.kind === "event" && plan.shards === 1 && steps.nextWork !== undefined;
   return {
     run,
     steps,
@@ -139,7 +138,8 @@ function stageOf(run: TrialRun, steps: Steps, context: number, cells: Cells | un
     counts: run.at("counts") + worker * COUNT_RING * COUNTERS * 8,
     gains: run.at("gains") + worker * COUNT_RING * stepTicks * 8,
     mendsLinks: plan.fields.firstLinks !== undefined,
-    jumps: plan.clock.kind === "event" && plan.shards === 1 && steps.nextWork !== undefined,
+    jumps,
+    stretchTicks: jumps ? stepTicks : plan.stretchTicks,
     wake: 0,
   };
 }
