@@ -5,7 +5,7 @@ import { allOf, listed, type Answer } from "./certainty.js";
 import { bestOf, costName, placed, poolOf } from "./choice.js";
 import { clauseOf, unseenNote } from "./clause.js";
 import { alternativesOf, comparedNames, obstacleOf } from "./conditions.js";
-import type { Run } from "./runs.js";
+import { quoted, type Run } from "./runs.js";
 import { answerNames, valueText } from "./values.js";
 
 /** So many further groups of runs get a note; the table has all. */
@@ -67,7 +67,7 @@ export function judgedAnswer(runs: readonly Run[]): Answer {
   const names = comparedNames(group, answerNames(group[0]!));
   const goals = Math.max(...runs.map((run) => statesOf(run).length));
   const missed = missersText(
-    runs.filter(misses).map(({ label }) => label),
+    runs.filter(misses).map(({ label }) => (label.includes(",") ? quoted(label) : label)),
     goals,
   );
   if (others.length === 0 && names.length > 0) return cheapestOf(group, names, { goals, missed });
