@@ -175,9 +175,10 @@ export class BlockTimer {
  * four. Results are added to a sum, so that V8 cannot remove the calls.
  */
 export function generatedLoop(): (run: () => unknown, calls: number) => number {
-  const call = "sum = (sum + (run() | 0)) | 0;";
+  // `| 0` would turn an array into text first, which takes longer than most kernels.
+  const call = `result = run(); sum = (sum + (typeof result === "number" ? result | 0 : 0)) | 0;`;
   const text =
-    `"use strict"; let sum = 0; const whole = calls - (calls & 3); ` +
+    `"use strict"; let sum = 0, result; const whole = calls - (calls & 3); ` +
     `for (let i = 0; i < whole; i += 4) { ${call.repeat(4)} } ` +
     `for (let i = whole; i < calls; i++) { ${call} } return sum;`;
   // eslint-disable-next-line @typescript-eslint/no-implied-eval -- see above

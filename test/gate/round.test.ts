@@ -1,5 +1,6 @@
 /** What a round asks of its two processes, and what it keeps of their answers. The processes and the clock are simulated. */
 import { beforeEach, expect, it } from "vitest";
+import { generatedLoop } from "../../src/gate/block-timer.js";
 import type { Reply, Request } from "../../src/gate/messages.js";
 import { probePair } from "../../src/gate/probe.js";
 import { measureRound, type Machine, type RoundPlan } from "../../src/gate/round.js";
@@ -171,4 +172,9 @@ it("forces no garbage collection for a task of a user", async () => {
   world.reply = () => ({ task: facts });
   await round();
   expect([asked("block").length, asked("true")]).toEqual([8, []]);
+});
+
+it("the loop of a kernel does not convert its result", () => {
+  const result = { toString: (): string => expect.unreachable() };
+  expect([generatedLoop()(() => result, 5), generatedLoop()(() => 2, 5)]).toEqual([0, 10]);
 });
