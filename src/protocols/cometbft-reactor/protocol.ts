@@ -157,6 +157,7 @@ export const cometbftReactor = defineProtocol({
   answer: { calm: ["blockIntervalMs", "committedMsP99", "residue"] },
   workload: ["blockBytes", "heights"],
   source: "cometbft/cometbft: consensus/reactor.go, consensus/state.go, config/config.go",
+  follows: "CometBFT of August 2026",
   parameters,
   clocks: ["event"],
   overTcp: true,
