@@ -17,14 +17,14 @@ import { recordHead, recordResult, recordTargets } from "../frame/record.js";
 import type { Result } from "../frame/result.js";
 import { chosenParts, readAgainst, SAMPLER, type WasmFlags } from "./wasm.js";
 
-/** A normal run has the rounds of a gate. A quick one has short blocks, and does not look for rare long calls. */
+/** A normal run has the rounds of a gate, with a longer warm-up. A quick one does not look for rare long calls. */
 const EFFORTS = {
-  normal: { samples: 7, rounds: 6, quads: QUADS },
+  normal: { samples: 7, rounds: 6, quads: QUADS, cold: { warmUpMs: 400, inspects: true } },
   quick: {
     samples: 2,
     rounds: 3,
     quads: 8,
-    cold: { warmUpMs: 50, length: { blockNs: 5e5, settledNs: 3e7 }, inspects: true },
+    cold: { warmUpMs: 250, length: { blockNs: 5e5, settledNs: 3e7 }, inspects: true },
   },
 } as const;
 

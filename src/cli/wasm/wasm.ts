@@ -45,9 +45,10 @@ export interface WasmFlags extends RecordFlags {
 export const SAMPLER = { machine: THIS_MACHINE, ask: askOnce, readVariants, moduleSize };
 export type Sampler = typeof SAMPLER;
 
+/** With shorter warm-ups the TypeScript of Merkle diff stays unoptimised on a busy machine, and reads ten times as slow. */
 const EFFORTS = {
-  quick: { samples: 3, rounds: 2, startMs: 20, coldMs: 40, warmMs: 5, quads: 2, blockMs: 0.3 },
-  normal: { samples: 20, rounds: 8, startMs: 60, coldMs: 150, warmMs: 15, quads: 5, blockMs: 0.7 },
+  quick: { samples: 3, rounds: 2, startMs: 200, coldMs: 250, warmMs: 5, quads: 2, blockMs: 0.3 },
+  normal: { samples: 20, rounds: 8, startMs: 300, coldMs: 400, warmMs: 15, quads: 5, blockMs: 0.7 },
 } as const;
 /** A process of its own for each: more would tell nothing new of counts that do not change. */
 const MEMORY_ROUNDS_MAX = 5;
