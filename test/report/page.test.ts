@@ -401,8 +401,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
         .locator("#change-ratios-data tbody tr", { hasText: name })
         .first()
         .textContent())!;
-    expect(await row("Rounds to 99")).toMatch(/×▲ higher$/);
-    expect(await row("Nodes that know at the end")).toMatch(/= the same$/);
+    expect(await row("Time until 99")).toMatch(/×▲ higher, which is worse$/);
+    expect(await row("Share of nodes that know")).toMatch(/= the same$/);
     expect(await row("Time that this machine took to simulate a trial")).toMatch(
       /not compared: other machine$/,
     );
