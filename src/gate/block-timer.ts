@@ -9,6 +9,7 @@ import { withRareCalls } from "./rare-calls.js";
 import { warmingUp } from "./steady.js";
 import { NOTHING, type Loop } from "./suites/task.js";
 import { moment, ranShare } from "./waiting.js";
+import type { Inspected } from "./suites/timed.js";
 
 export interface TimedArm {
   readonly run: () => unknown;
@@ -40,14 +41,6 @@ export const PROCESS_CLOCK: Clock = {
   },
   collectGarbage,
 };
-
-export interface Inspected {
-  /** Time of half a block, and of a block of empty calls, each relative to a whole block. */
-  readonly halving: number;
-  readonly overhead: number;
-  /** Bytes that one call allocates on the heap. */
-  readonly allocated: number;
-}
 
 /** Results are written here, so that V8 cannot remove a block. */
 const sink = new Int32Array(new SharedArrayBuffer(4));

@@ -6,8 +6,8 @@ import type { BlockLength } from "./block-size.js";
 import type { FigureReply, FigureRequest } from "./figure-messages.js";
 import type { QuickSource, TogetherPlan } from "./suites/plan.js";
 import type { ShownResult } from "./suites/difference.js";
-import type { TimedTask } from "./suites/together.js";
 import type { SurveyReply, SurveyRequest } from "./wasm/messages.js";
+import type { TimedTask } from "./suites/timed.js";
 
 export interface ArmSource {
   /** Folder of the built checkout with the bench; null: a canary, which is part of this package. */

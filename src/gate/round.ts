@@ -10,7 +10,6 @@ import { quadLogRatio } from "../shared/statistics/quads.js";
 import { median, medianError } from "../shared/statistics/quantile.js";
 import { ArmProcess, type ArmProcessOptions } from "./arm-process.js";
 import { callsOfSides, storedCalls, type BlockLength, type SideCalls } from "./block-size.js";
-import type { Inspected } from "./block-timer.js";
 import { disturbedShares, readDisturbance, shareCore } from "./cores.js";
 import type { FigureRequest } from "./figure-messages.js";
 import { measureFigures, type FigureName, type FigureValues } from "./figures.js";
@@ -18,6 +17,7 @@ import type { ArmSource, Block, Reply, WarmUpPlan } from "./messages.js";
 import { overlapsOf } from "./order.js";
 import { uniform } from "./random.js";
 import { findDifference, type SideResults } from "./suites/difference.js";
+import type { Inspected } from "./suites/timed.js";
 
 export interface Pair {
   readonly base: ArmSource;

@@ -8,12 +8,13 @@ import { providerOn, type ProviderOptions } from "../../src/gate/suites/provider
 import { recordOfRows } from "../../src/gate/suites/record.js";
 import { timeBenches } from "../../src/gate/suites/run.js";
 import type { SuiteTask, TaskOptions } from "../../src/gate/suites/task.js";
-import { timeTogether, type TimedTask } from "../../src/gate/suites/together.js";
+import { timeTogether } from "../../src/gate/suites/together.js";
 import { viteProjectOf } from "../../src/gate/suites/vite/project.js";
 import { parseMeasureRecord } from "../../src/records/timing/record.js";
 import { tasksContent } from "../../src/report/documents/tasks/document.js";
 import { terminalText } from "../terminal.js";
 import { Simulation } from "./simulated.js";
+import type { TimedTask } from "../../src/gate/suites/timed.js";
 
 const root = mkdtempSync(join(tmpdir(), "hearsay-suites-"));
 afterAll(() => rmSync(root, { recursive: true }));

@@ -5,7 +5,8 @@ import type { Reply, SuiteLoader } from "../messages.js";
 import { deadReason, inspectionOf } from "../round.js";
 import { emptyRow } from "../session.js";
 import type { QuickSource, TogetherPlan } from "./plan.js";
-import { quadsOf, timeTogether, type TimedTask } from "./together.js";
+import { quadsOf, timeTogether } from "./together.js";
+import type { TimedTask } from "./timed.js";
 
 export async function timeBatch(
   source: QuickSource,

@@ -9,8 +9,8 @@ import { emptyRow, withRound } from "../session.js";
 import type { ListedBench } from "./list.js";
 import { pairId, pairsOfTasks, PASSES_MS_MAX, QUADS } from "./plan.js";
 import { failedRow, rowOfPair } from "./quick.js";
-import type { TimedTask } from "./together.js";
 import { viteProjectOf } from "./vite/project.js";
+import type { TimedTask } from "./timed.js";
 
 export interface BenchesPlan {
   readonly root: string;

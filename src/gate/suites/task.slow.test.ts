@@ -5,7 +5,8 @@ import { pairEstimate } from "../../records/timing/estimate.js";
 import { rowOfPair } from "./quick.js";
 import { statisticsOf } from "./results.js";
 import { prepareTask } from "./task.js";
-import { quadsOf, timeTogether, type TimedTask } from "./together.js";
+import { quadsOf, timeTogether } from "./together.js";
+import type { TimedTask } from "./timed.js";
 
 it("calls a task between its hooks, as often as asked", async () => {
   const log: string[] = [];

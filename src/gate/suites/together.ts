@@ -4,11 +4,10 @@
  * all blocks of one, then of the next, and back. One process is a single draw of V8's decisions and of the position of
  * code, so it counts as one round, and gives no verdict.
  */
-import type { Quad, WarmUp } from "../../records/timing/record.js";
-import type { RareCalls, TaskFacts } from "../../records/timing/task-facts.js";
+import type { Quad } from "../../records/timing/record.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";
 import { medianError } from "../../shared/statistics/quantile.js";
-import { BlockTimer, PROCESS_CLOCK, type Clock, type Inspected } from "../block-timer.js";
+import { BlockTimer, PROCESS_CLOCK, type Clock } from "../block-timer.js";
 import { shuffled, uniform } from "../random.js";
 import {
   ERROR_MAX,
@@ -20,23 +19,7 @@ import {
 import type { SideResults } from "./difference.js";
 import type { TogetherPlan } from "./plan.js";
 import { hasTurns, prepareTask, type SuiteTask, type TaskArm } from "./task.js";
-
-/** A task's part: nanoseconds of one call. */
-export interface TimedTask extends Pick<TaskFacts, "name" | "returnsNothing"> {
-  /** Of its first results; none: they are not compared. */
-  readonly digests: readonly string[];
-  readonly calls: number;
-  readonly rare: RareCalls | null;
-  readonly inspected: Inspected;
-  readonly warmUp: WarmUp;
-  /** Two blocks a pass, with their places in it. */
-  readonly blocks: readonly (readonly [Placed, Placed])[];
-}
-
-interface Placed {
-  readonly place: number;
-  readonly ns: number;
-}
+import type { TimedTask, Placed } from "./timed.js";
 
 interface Timer {
   readonly arm: TaskArm;

@@ -9,22 +9,8 @@ import { shapeOf, weightOf } from "../suites/shape.js";
 import type { SuiteTask } from "../suites/task.js";
 import type { Arm } from "./messages.js";
 import { direct } from "./pointers.js";
-import { findSide, type Work } from "./side.js";
-
-/** The exports of the file. docs/your-wasm.md describes them. */
-export interface WasmInputs {
-  readonly file: string;
-  readonly importFile: (file: string) => Promise<unknown>;
-  readonly name: string | Readonly<Record<Arm, string>>;
-  readonly ts: string | Work;
-  readonly wasm: string | Work;
-  readonly sizes: readonly number[];
-  readonly unit: string;
-  readonly input: (size: number, seed: number) => unknown[];
-  readonly digest?: (result: unknown, args: unknown[]) => unknown;
-  readonly imports?: WebAssembly.Imports;
-  readonly ascFlags?: readonly string[];
-}
+import { findSide } from "./side.js";
+import { nameOf, type WasmInputs, type Work } from "./declaration.js";
 
 const SIZES_MAX = 32;
 /** Inputs of one size. */
@@ -66,10 +52,6 @@ export async function readInputs(
   );
   const sorted = [...new Set(sizes)].sort((a, b) => a - b);
   return { unit: "items", ...(given as Omit<WasmInputs, "unit">), file, importFile, sizes: sorted };
-}
-
-export function nameOf({ name }: WasmInputs, arm: Arm): string {
-  return typeof name === "string" ? name : name[arm];
 }
 
 export function batchesOf(inputs: WasmInputs): Batch[] {

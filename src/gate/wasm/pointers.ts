@@ -3,7 +3,7 @@
  * address and its length, or as its address alone where the function has no parameter for the length.
  */
 import { types } from "node:util";
-import type { Work } from "./side.js";
+import type { Work } from "./declaration.js";
 
 export interface LinearMemory {
   buffer(): ArrayBufferLike;

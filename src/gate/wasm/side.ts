@@ -4,11 +4,10 @@ import { createRequire } from "node:module";
 import { dirname, isAbsolute, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { compileAssemblyScript } from "./assemblyscript.js";
-import { nameOf, type WasmInputs } from "./inputs.js";
 import type { Arm } from "./messages.js";
 import { withPointers, type LinearMemory } from "./pointers.js";
+import { type Work, nameOf, type WasmInputs } from "./declaration.js";
 
-export type Work = (...args: unknown[]) => unknown;
 type Exports = Readonly<Record<string, unknown>>;
 
 export interface Side {

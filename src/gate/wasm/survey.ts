@@ -7,9 +7,10 @@ import type { SuiteLoader } from "../messages.js";
 import { startLoader } from "../suites/file.js";
 import { prepareTask, type SuiteTask } from "../suites/task.js";
 import { crossings, watchCrossings, wrapExport } from "./crossings.js";
-import { argumentsOf, nameOf, readInputs, taskOf, twice, type WasmInputs } from "./inputs.js";
+import { argumentsOf, readInputs, taskOf, twice } from "./inputs.js";
 import type { Arm, SurveyReply, SurveyRequest } from "./messages.js";
 import { findSide } from "./side.js";
+import { nameOf, type WasmInputs } from "./declaration.js";
 
 export async function survey(request: SurveyRequest, loader: SuiteLoader): Promise<SurveyReply> {
   const { root, suite } = request.source;

@@ -1,0 +1,28 @@
+/** What timing a task in one process gives. It passes from the child to its parent. */
+import type { WarmUp } from "../../records/timing/record.js";
+import type { RareCalls, TaskFacts } from "../../records/timing/task-facts.js";
+
+export interface Inspected {
+  /** Time of half a block, and of a block of empty calls, each relative to a whole block. */
+  readonly halving: number;
+  readonly overhead: number;
+  /** Bytes that one call allocates on the heap. */
+  readonly allocated: number;
+}
+
+/** A task's part: nanoseconds of one call. */
+export interface TimedTask extends Pick<TaskFacts, "name" | "returnsNothing"> {
+  /** Of its first results; none: they are not compared. */
+  readonly digests: readonly string[];
+  readonly calls: number;
+  readonly rare: RareCalls | null;
+  readonly inspected: Inspected;
+  readonly warmUp: WarmUp;
+  /** Two blocks a pass, with their places in it. */
+  readonly blocks: readonly (readonly [Placed, Placed])[];
+}
+
+export interface Placed {
+  readonly place: number;
+  readonly ns: number;
+}

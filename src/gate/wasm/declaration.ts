@@ -1,0 +1,23 @@
+/** What a file wasm-inputs.ts declares. */
+import type { Arm } from "./messages.js";
+
+export type Work = (...args: unknown[]) => unknown;
+
+/** The exports of the file. docs/your-wasm.md describes them. */
+export interface WasmInputs {
+  readonly file: string;
+  readonly importFile: (file: string) => Promise<unknown>;
+  readonly name: string | Readonly<Record<Arm, string>>;
+  readonly ts: string | Work;
+  readonly wasm: string | Work;
+  readonly sizes: readonly number[];
+  readonly unit: string;
+  readonly input: (size: number, seed: number) => unknown[];
+  readonly digest?: (result: unknown, args: unknown[]) => unknown;
+  readonly imports?: WebAssembly.Imports;
+  readonly ascFlags?: readonly string[];
+}
+
+export function nameOf({ name }: WasmInputs, arm: Arm): string {
+  return typeof name === "string" ? name : name[arm];
+}
