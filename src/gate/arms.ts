@@ -46,12 +46,13 @@ export async function openArm(
   source: ArmSource,
   loader: SuiteLoader,
   compares = false,
+  declared = benchesOf,
 ): Promise<OpenArm | null> {
   const { root, suite } = source;
   if (root !== null && typeof suite === "string" && !isProgram(suite)) {
     return openTask({ ...source, root, suite }, loader, compares);
   }
-  const bench = (await benchesOf(source)).find(({ id }) => id === source.bench);
+  const bench = (await declared(source)).find(({ id }) => id === source.bench);
   if (bench === undefined) return null;
   const { sizes, headlineSize } = bench;
   const size = source.smallest ? sizes[0]! : headlineSize;

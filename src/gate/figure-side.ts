@@ -1,8 +1,8 @@
 /** A child's answers about other figures than time: usage, latency under load, growth with size. */
 import { LatencyHistogram } from "../shared/statistics/latency-histogram.js";
 import { median } from "../shared/statistics/quantile.js";
+import { PROCESS_CLOCK, type Clock } from "./block-timer.js";
 import type { FigureReply, FigureRequest, SizedTime } from "./figure-messages.js";
-import { allocatedBytes } from "./garbage.js";
 import { serveStream } from "./open-loop.js";
 import { sum } from "../shared/statistics/sum.js";
 
@@ -35,11 +35,13 @@ const WARM_UP_MS = 30;
 /** State of one process: streams add up, and each size is prepared once. */
 export class FigureSide {
   readonly #arm: HeldArm;
+  readonly #clock: Clock;
   readonly #latencies = new LatencyHistogram();
   readonly #usageLoop: Loop;
   #sized: readonly Sized[] | undefined;
 
-  constructor(arm: HeldArm) {
+  constructor(arm: HeldArm, clock = PROCESS_CLOCK) {
+    this.#clock = clock;
     this.#arm = arm;
     this.#usageLoop = arm.newLoop();
   }
@@ -47,7 +49,7 @@ export class FigureSide {
   async answer(request: FigureRequest): Promise<FigureReply> {
     if (request.figure === "usage") return { usage: this.#usage(request.calls) };
     if (request.figure === "growth") return { growth: await this.#growth() };
-    serveStream(this.#arm.run, request.stream, this.#latencies);
+    serveStream(this.#arm.run, request.stream, this.#latencies, this.#clock.now);
     const [p50, p90, p99] = [0.5, 0.9, 0.99].map((share) => this.#latencies.percentile(share));
     const messages = this.#latencies.count;
     return { latencies: { messages, p50: p50!, p90: p90!, p99: p99! } };
@@ -57,14 +59,14 @@ export class FigureSide {
   #usage(calls: number): NonNullable<FigureReply["usage"]> {
     const { run } = this.#arm;
     const cpuNs: number[] = [];
-    const before = allocatedBytes();
+    const before = this.#clock.allocatedBytes();
     for (let block = 0; block < USAGE_BLOCKS; block++) {
       const start = process.cpuUsage();
       this.#usageLoop(run, calls);
       const { user, system } = process.cpuUsage(start);
       cpuNs.push(((user + system) * 1000) / calls);
     }
-    const heapBytes = Math.max(0, allocatedBytes() - before) / (USAGE_BLOCKS * calls);
+    const heapBytes = Math.max(0, this.#clock.allocatedBytes() - before) / (USAGE_BLOCKS * calls);
     return { cpuNs: sum(cpuNs) / USAGE_BLOCKS, heapBytes };
   }
 
@@ -72,7 +74,7 @@ export class FigureSide {
     if (this.#sized === undefined) {
       const sized: Sized[] = [];
       for (const size of growthSizes(this.#arm)) {
-        sized.push(sizedOf(size, await this.#arm.at(size), this.#arm.newLoop()));
+        sized.push(sizedOf(size, await this.#arm.at(size), this.#arm.newLoop(), this.#clock));
       }
       this.#sized = sized;
     }
@@ -105,11 +107,11 @@ interface Sized {
   readonly block: () => number;
 }
 
-function sizedOf(size: number, { run, digest }: SizedArm, loop: Loop): Sized {
+function sizedOf(size: number, { run, digest }: SizedArm, loop: Loop, { now }: Clock): Sized {
   const msOf = (calls: number): number => {
-    const start = performance.now();
+    const start = now();
     loop(run, calls);
-    return performance.now() - start;
+    return now() - start;
   };
   let calls = 1;
   while (msOf(calls) < BLOCK_MS) calls *= 2;

@@ -15,8 +15,8 @@ const CHANGE_MAX = 0.005;
 const TREND_P_MIN = 0.1;
 
 /** @param block runs a block and returns the nanoseconds of one call */
-export function warmUp(block: () => number, plan: WarmUpPlan): WarmUp {
-  const after = warmingUp(plan);
+export function warmUp(block: () => number, plan: WarmUpPlan, now?: () => number): WarmUp {
+  const after = warmingUp(plan, now);
   for (;;) {
     const ended = after(block());
     if (ended !== null) return ended;

@@ -1,5 +1,8 @@
 /** Code that times calls within one process, on a simulated clock: each call moves the clock by a known time. */
-import { beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { ArmServer } from "../../src/gate/arm-server.js";
+import { openArm } from "../../src/gate/arms.js";
+import type { Clock } from "../../src/gate/block-timer.js";
 import { callsOfBlock } from "../../src/gate/block-size.js";
 import { FigureSide } from "../../src/gate/figure-side.js";
 import type { Reply, Request } from "../../src/gate/messages.js";
@@ -8,31 +11,26 @@ import { warmUp } from "../../src/gate/steady.js";
 import { LatencyHistogram } from "../../src/shared/statistics/latency-histogram.js";
 import { lineOf } from "../outcomes.js";
 
-const world = vi.hoisted(() => ({ ms: 0, bytes: 0, calls: 0, collections: 0, arm: {} }));
+const world = { ms: 0, bytes: 0, calls: 0, collections: 0, arm: {} };
 
-vi.stubGlobal("performance", { now: () => world.ms });
-vi.mock(import("../../src/gate/garbage.js"), () => ({
-  allocatedBytes: () => world.bytes,
-  collectGarbage: () => void world.collections++,
-}));
-// The thread waits for a processor for a quarter of the time.
-vi.mock(import("../../src/gate/waiting.js"), async (real) => ({
-  ...(await real()),
+const clock: Clock = {
+  now: () => world.ms,
+  // The thread waits for a processor for a quarter of the time.
   moment: () => ({ ms: world.ms, waitedNs: world.ms * 250_000 }),
-}));
-vi.mock("../../src/gate/canaries.js", () => ({
-  canaries: [
-    {
-      id: "b",
-      sizes: [2, 32],
-      headlineSize: 32,
-      prepare: (size: number) =>
-        Promise.resolve({
-          arms: [{ name: "ts", run: taking(size / 64), digest: () => `d${size}`, ...world.arm }],
-        }),
-    },
-  ],
-}));
+  allocatedBytes: () => world.bytes,
+  heapBytes: () => world.bytes,
+  collectGarbage: () => void world.collections++,
+};
+
+const bench = {
+  id: "b",
+  sizes: [2, 32],
+  headlineSize: 32,
+  prepare: (size: number) =>
+    Promise.resolve({
+      arms: [{ name: "ts", run: taking(size / 64), digest: () => `d${size}`, ...world.arm }],
+    }),
+};
 
 /** A function that takes `ms` and allocates 24 bytes. */
 const taking = (ms: number) => (): number => {
@@ -53,13 +51,16 @@ it.each([
   ["rising for its blocks", 100, 1, 20, "no-steady-state"],
   ["too slow for its blocks", 500, 0, 10, "no-steady-state"],
 ])("a warm-up ends when it is %s", (_, ms, rise, blocks, state) => {
-  const found = warmUp(() => 1 + rise * taking(ms)(), { msMin: 100, blocksMin: 20 });
+  const found = warmUp(() => 1 + rise * taking(ms)(), { msMin: 100, blocksMin: 20 }, clock.now);
   expect([found.ns.length, found.state]).toEqual([blocks, state]);
 });
 
 it("blocks with hooks stop growing when two of them take more than 40 ms", async () => {
   const block = (calls: number): Promise<number> => Promise.resolve((taking(5 * calls)(), 1000));
-  expect([await callsOfBlock(block, true), await callsOfBlock(block, false)]).toEqual([8, 2048]);
+  expect([
+    await callsOfBlock(block, true, undefined, clock.now),
+    await callsOfBlock(block, false, undefined, clock.now),
+  ]).toEqual([8, 2048]);
 });
 
 it("a stream begins after one gap, and adds up its results", () => {
@@ -81,7 +82,10 @@ it("other figures are those of the calls", async () => {
   const newLoop = () => (run: () => unknown, calls: number) =>
     Array.from({ length: calls }, run).length;
   const at = (size: number) => Promise.resolve({ run: taking(size / 8), digest: `d${size}` });
-  const side = new FigureSide({ run: taking(1), newLoop, sizes: [2, 32], headlineSize: 32, at });
+  const side = new FigureSide(
+    { run: taking(1), newLoop, sizes: [2, 32], headlineSize: 32, at },
+    clock,
+  );
   const usage = vi.spyOn(process, "cpuUsage").mockReturnValue({ user: 30, system: 10 });
   expect([await side.answer({ figure: "usage", calls: 5 }), world.calls]).toEqual([
     { usage: { cpuNs: 8000, heapBytes: 24 } },
@@ -105,34 +109,23 @@ it("other figures are those of the calls", async () => {
 });
 
 describe("the process of an arm", () => {
-  /** Loads the entry of the process here, with a channel that leads to the test. */
-  async function child(): Promise<(request: Request) => Promise<Reply>> {
-    const listeners = new Map<string, (request: Request) => void>();
-    const real = process;
-    let send: (reply: Reply) => void;
-    const own = {
-      on: (name: string, listener: () => void) => listeners.set(name, listener),
-      send: (reply: Reply) => (vi.stubGlobal("process", real), send(reply)),
-      hrtime: { bigint: () => BigInt(world.ms * 1e6) },
-    };
-    const inside = new Proxy(real, {
-      get: (_, name): unknown => Reflect.get(name in own ? own : real, name),
-    });
-    vi.resetModules();
-    vi.stubGlobal("process", inside);
-    await import("../../src/gate/child.js");
-    vi.stubGlobal("process", real);
+  function child(): (request: Request) => Promise<Reply> {
+    const ticks = vi
+      .spyOn(process.hrtime, "bigint")
+      .mockImplementation(() => BigInt(world.ms * 1e6));
+    onTestFinished(() => ticks.mockRestore());
+    const server = new ArmServer(clock, (source, loader, compares) =>
+      openArm(source, loader, compares, ({ root }) =>
+        Promise.resolve(root === null ? [bench] : []),
+      ),
+    );
     return (request) =>
-      new Promise((resolve) => {
-        send = resolve;
-        vi.stubGlobal("process", inside);
-        listeners.get("message")!(request);
-      });
+      server.answer(request).catch((error: Error) => ({ failure: error.message }));
   }
   const source = { root: null, bench: "b", arm: "ts", smallest: false };
 
   it("answers each request with the calls that it needs", async () => {
-    const ask = await child();
+    const ask = child();
     const requests: Request[] = [
       { ask: "calibrate" },
       { ask: "prepare", source: { ...source, bench: "other" } },
@@ -159,7 +152,7 @@ describe("the process of an arm", () => {
   });
 
   it("uses the clock and the loop of an arm that has them, and refuses a wrong result", async () => {
-    const ask = await child();
+    const ask = child();
     const loop = () => (run: () => number, calls: number) =>
       Promise.resolve(Array.from({ length: calls }, run).length);
     world.arm = { loop, ownMs: () => 5 + world.calls / 8 };

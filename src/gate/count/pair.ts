@@ -31,7 +31,7 @@ export interface CountPlan {
 /** Steps of a row's calls, and a limit of processor time for calls that spend it in built-in functions. */
 const USUAL = { steps: 4e6, ms: 300 } as const;
 /** For all rows together whose new code has not run: it may be a flush that only every 10,000th call does. */
-const LONG = { steps: 4e8, ms: 4000 } as const;
+const LONG = { steps: 2e8, ms: 2000 } as const;
 
 /** @returns by the id of the row */
 export async function countTargets(plan: CountPlan): Promise<ReadonlyMap<string, Counted>> {

@@ -57,8 +57,10 @@ export class Script {
     return this.#folder.neutral(this.source.replace(this.#mapUrl, ""));
   }
 
-  /** @param name V8's name of the function that begins at `offset` */
-  placeAt(offset: number, name: string): Place {
+  /** @param inferred V8's name of the function that begins at `offset` */
+  placeAt(offset: number, inferred: string): Place {
+    // For a function without a name, V8 may join the words before it: "bench.add.digest".
+    const name = /\..*\./.test(inferred) && !inferred.includes(".prototype.") ? "" : inferred;
     // A bundler may have changed the name. The source map has the original where the name stands.
     const keyword = /^(async\s+)?function[\s*]*/.exec(this.source.slice(offset, offset + 40));
     const isDeclared =

@@ -1,4 +1,5 @@
 /** The child's side of a profile: V8 samples the stack of the main thread while an arm runs as it does when it is timed. */
+import { globSync, readFileSync, statSync } from "node:fs";
 import { Session, type Profiler, type Runtime } from "node:inspector";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -6,6 +7,8 @@ import { fileOf, SideFolder } from "../count/folder.js";
 import type { Place } from "../count/messages.js";
 import { isHarness, post, Scripts } from "../count/scripts.js";
 import type { ReadyArm } from "../count/side.js";
+import { WasmModule } from "../count/wasm-meter.js";
+import { wasmPlaces } from "../count/wasm-places.js";
 import { moment, ranShare } from "../waiting.js";
 
 export interface ArmProfile {
@@ -72,7 +75,10 @@ export async function profileArm(
     true,
     (url) => !isOwn && isHarness(url),
   );
-  const places = profile.nodes.map(({ callFrame }) => placeOf(callFrame, scripts));
+  const wasmPlaceOf = wasmFinder(session, root);
+  const places = profile.nodes.map(({ callFrame }) =>
+    callFrame.url.startsWith("wasm:") ? wasmPlaceOf(callFrame) : placeOf(callFrame, scripts),
+  );
   session.disconnect();
   const top = new SideFolder(repository).top;
   const nodes = profile.nodes.map((node, at) => inSource(node, places[at]!, top));
@@ -81,9 +87,6 @@ export async function profileArm(
 
 function placeOf(frame: Runtime.CallFrame, scripts: Scripts): Place {
   const { functionName: name, url, scriptId, lineNumber, columnNumber } = frame;
-  if (url.startsWith("wasm:")) {
-    return { name: name.replace(/^\$/, ""), file: "(WebAssembly)", line: null };
-  }
   if (url.startsWith("node:")) return { name, file: url, line: null };
   const script = scripts.get(scriptId);
   if (url === "" ? /^(loop\d+|keep)$/.test(name) : script === null) return HARNESS;
@@ -91,8 +94,47 @@ function placeOf(frame: Runtime.CallFrame, scripts: Scripts): Place {
   return script.placeAt(script.offsetOf(lineNumber, Math.max(0, columnNumber)), name);
 }
 
+/** V8 knows only the names of the name section. The column of a frame is an offset in its module. */
+function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) => Place {
+  const read = (scriptId: string): ((offset: number) => Place | undefined) => {
+    const source = post<{ bytecode: string }>(session, "Debugger.getScriptSource", { scriptId });
+    const bytes = Buffer.from(source.bytecode, "base64");
+    const path = globSync("**/*.wasm", { cwd: root, exclude: ["**/node_modules/**"] })
+      .map((file) => join(root, file))
+      .find((file) => statSync(file).size === bytes.length && readFileSync(file).equals(bytes));
+    const module = new WasmModule(bytes);
+    const places = wasmPlaces(new SideFolder(root), module, bytes, path);
+    const ends = module.functions.map(
+      ({ body }) => body.byteOffset - bytes.byteOffset + body.length,
+    );
+    return (offset) => places[ends.findIndex((end) => offset < end)];
+  };
+  const modules = new Map<string, ReturnType<typeof read>>();
+  return ({ functionName, scriptId, columnNumber }) => {
+    const unknown = { name: functionName.replace(/^\$/, ""), file: "(WebAssembly)", line: null };
+    // The code that calls into a module has a frame too, and is no function of it.
+    if (/^(js|wasm)-to-/.test(functionName)) return unknown;
+    try {
+      if (!modules.has(scriptId)) modules.set(scriptId, read(scriptId));
+    } catch {
+      // V8 has collected the module.
+      return unknown;
+    }
+    const place = modules.get(scriptId)!(columnNumber);
+    return place === undefined ? unknown : { ...place, name: place.name || unknown.name };
+  };
+}
+
 function inSource(node: Profiler.ProfileNode, place: Place, top: string): Profiler.ProfileNode {
-  if (fileOf(node.callFrame.url) === null || place.line === null) return node;
+  if (place.line === null || place.file.startsWith("(")) {
+    return {
+      ...node,
+      callFrame: {
+        ...node.callFrame,
+        functionName: place.file === "" ? node.callFrame.functionName : place.name,
+      },
+    };
+  }
   const url = pathToFileURL(fileOf(place.file) ?? join(top, place.file)).href;
   const isMoved = place.line !== node.callFrame.lineNumber + 1;
   const callFrame = {

@@ -38,7 +38,7 @@ import {
 } from "./tables.js";
 import { remarkBlocks, terminalBlocks } from "./remarks.js";
 import { profileSection, profilesOf } from "./profiles.js";
-import { workRemarks, workSection } from "./work.js";
+import { COUNT_LIMITS, workRemarks, workSection } from "./work.js";
 
 export function measureContent(
   records: readonly MeasureRecord[],
@@ -88,20 +88,12 @@ export function measureContent(
         ...rowSection(records, timed, raw()),
         ...exactSections(all),
         ...section("canaries", ["Canaries", "Canaries"], table(canaryTable(records))),
+        ...environmentSection(records, counted.length > 0),
         ...section(
-          "environment",
-          ["Environment", "Base, head, environment"],
-          [
-            text(
-              counted.length > 0
-                ? "Base and head were counted with the same Node and flags."
-                : "Base and head of a row took turns. Both had the same machine, Node and flags.",
-              "lead",
-            ),
-            folded("Commits, settings and machine", table(factsTable(records))),
-          ],
+          "data",
+          ["Data and method", "Data and method"],
+          dataBlocks(raw(), timed.length === 0 && counted.length > 0),
         ),
-        ...section("data", ["Data and method", "Data and method"], dataBlocks(raw())),
       ];
     },
     terminal: () => terminalBlocks(records, all, accepted),
@@ -115,6 +107,17 @@ export function measureContent(
     cases: () => casesOf(records, options),
     families: () => familiesOf(records),
   };
+}
+
+function environmentSection(records: readonly MeasureRecord[], isCount: boolean): Section[] {
+  const lead = isCount
+    ? "Base and head were counted with the same Node and flags."
+    : "Base and head of a row took turns. Both had the same machine, Node and flags.";
+  return section(
+    "environment",
+    ["Environment", "Base, head, environment"],
+    [text(lead, "lead"), folded("Commits, settings and machine", table(factsTable(records)))],
+  );
 }
 
 function stateOfRun(all: readonly Measured[], isPartial: boolean): ReportContent["state"] {
@@ -193,7 +196,8 @@ function exactSections(all: readonly Measured[]): readonly Section[] {
   });
 }
 
-function dataBlocks({ packed, quads, warmUps }: PackedRaw): readonly Block[] {
+/** @param isCount true: rows were counted, and none was timed */
+function dataBlocks({ packed, quads, warmUps }: PackedRaw, isCount: boolean): readonly Block[] {
   const count = packed.rows.length;
   const extent =
     warmUps === count
@@ -202,7 +206,7 @@ function dataBlocks({ packed, quads, warmUps }: PackedRaw): readonly Block[] {
   const precision = packed.isExact
     ? "as the record has them"
     : "times of a block rounded to the nanosecond";
-  return [
+  const blocks: readonly Block[] = [
     {
       kind: "html",
       html: '<p class="downloads"><button type="button" id="download-record">Download records (JSON Lines)</button> <button type="button" id="download-quads">Download every quad (CSV)</button></p>',
@@ -212,4 +216,7 @@ function dataBlocks({ packed, quads, warmUps }: PackedRaw): readonly Block[] {
       "A round starts a fresh process for base and head, warms both up and times quads of four blocks, ABBA or BAAB. A quad's change is half the difference of the logarithms of its blocks; the median of a round's quads is one sample, and the mean of the rounds with Student's interval is the change of the row. A row regresses when it is slower than its floor at a false discovery rate of 5 % over all rows, and again in new rounds.",
     ),
   ];
+  const counting =
+    "Both sides made the same calls, and every step of JavaScript and WebAssembly was counted. A row regresses when its steps grew by more than its floor.";
+  return isCount ? [blocks[0]!, text(counting), text(COUNT_LIMITS)] : blocks;
 }

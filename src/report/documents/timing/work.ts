@@ -30,7 +30,7 @@ export function placeText({
   line,
 }: Pick<FunctionWork, "name" | "file" | "line">): string {
   const where = line === null ? file : `${file}:${line}`;
-  return `${name || "(anonymous)"}${where === "" ? "" : ` (${where})`}`;
+  return `${name || "(anonymous)"}${where === "" ? "" : ` (${where.replace(/^\((.*)\)/, "$1")})`}`;
 }
 
 function changeOfWork({ row: { work } }: OfRow): number {

@@ -1,0 +1,101 @@
+/** Verdicts and texts of rows that were counted. test/gate/counting.slow.test.ts counts real code. */
+import { expect, it } from "vitest";
+import { countRow } from "../../src/cli/gate/counting.js";
+import { judgedAgain } from "../../src/gate/merged.js";
+import { withVerdicts } from "../../src/gate/verdicts.js";
+import { endingOf } from "../../src/records/timing/ending.js";
+import type { RowWork } from "../../src/records/timing/work.js";
+import { renderMeasureComment } from "../../src/report/documents/timing/comment.js";
+import { measureContent } from "../../src/report/documents/timing/document.js";
+import { terminalText } from "../terminal.js";
+import { drawnRecord } from "../cli/measured.js";
+import { rowOf, workOf } from "./drawn-rows.js";
+
+const source = { root: "", bench: "b", arm: "ts", smallest: true };
+const mix = { name: "mix", file: "src/hash.ts", line: 12, isEdited: true, hasIdleCode: false };
+const edited = { changedFileCount: 1, changedFiles: ["src/hash.ts"] };
+const changed = (head: number): Partial<RowWork> => ({
+  ...edited,
+  head,
+  isEqual: false,
+  functions: [{ ...mix, base: 400, head: head - 600 }],
+});
+
+function recordOf(works: Readonly<Record<string, Partial<RowWork>>>) {
+  const rows = Object.entries(works).map(([id, work]) =>
+    countRow({
+      id,
+      scope: "call",
+      floor: 0.02,
+      base: source,
+      head: source,
+      known: { work: workOf(work) },
+    }),
+  );
+  return { header: { ...drawnRecord([]).header, rows: rows.length, canaries: [] }, rows };
+}
+
+it.each<[string, Partial<RowWork>, string, string]>([
+  ["the same work", {}, "equivalent", "passed"],
+  ["an edited comment", edited, "equivalent", "passed"],
+  ["work within the floor", changed(1019), "equivalent", "passed"],
+  ["more work", changed(1021), "regressed", "regressed"],
+  ["less work", changed(970), "improved", "passed"],
+  [
+    "counts that do not repeat",
+    { ...changed(1500), isRepeatable: false },
+    "inconclusive",
+    "undecided",
+  ],
+  [
+    "work in another process",
+    { unseen: "starts", uncounted: "starts" },
+    "inconclusive",
+    "undecided",
+  ],
+])("--count --strict judges %s, also from the record", (_, work, state, ending) => {
+  const record = recordOf({ a: work });
+  expect([record.rows[0]!.verdict.state, endingOf(record, { strict: true })]).toEqual([
+    state,
+    ending,
+  ]);
+  expect(judgedAgain(record)).toEqual(record);
+});
+
+it("names the function in every format, and claims no time", () => {
+  const record = recordOf({ "a/more": changed(1050), "a/text": edited, "a/same": {} });
+  const content = measureContent([record]);
+  const texts = [
+    terminalText(content),
+    renderMeasureComment([record]),
+    JSON.stringify(content.sections),
+  ];
+  for (const text of [...texts, content.cases()[0]!.message]) {
+    expect(text).toContain("mix (src/hash.ts:12)");
+    expect(text).not.toMatch(/is slower|%\stime/);
+  }
+  for (const text of texts) expect(text.replaceAll("\n", " ")).toContain("but src/hash.ts changed");
+});
+
+it.each([
+  [0.2, "regressed"],
+  [0.05, "inconclusive"],
+])("with a little stolen time, a change of %d is %s", (change, state) => {
+  const row = rowOf("a", 8, { change, confirms: 8 });
+  const none = { ms: 0, majorBlocks: [] };
+  const evidence = { order: { blocks: 1, overlaps: 0 }, collections: { base: none, head: none } };
+  const rounds = row.rounds.map((round) => ({
+    ...round,
+    evidence: { ...evidence, waited: 0, steal: 0.015, throttled: 0 },
+  }));
+  expect(withVerdicts([{ ...row, rounds }], { looks: [8], seed: 1 })[0]!.verdict.state).toBe(state);
+});
+
+it("shows the estimate so far of a row with too few rounds, and the budget that would decide", () => {
+  const rows = withVerdicts([rowOf("a", 3, { change: 0.1 })], { looks: [8], seed: 1 });
+  const { header } = recordOf({});
+  const timed = { ...header, command: "hearsay gate --budget 1m", looks: [8], setupMs: 100_000 };
+  const text = terminalText(measureContent([{ header: timed, rows }]));
+  expect(text).toMatch(/^a +\+(10|9\.9)[\d.]* % +\+\d.* to \+\d.*inconclusive$/m);
+  expect(text).toContain("To decide 1 row: --budget 3m.");
+});
