@@ -4,7 +4,8 @@ import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
 import { playInline } from "../src/simulator/engine/inline.js";
 import { prepareTrial } from "../src/simulator/engine/prepare.js";
 import { trialRecord } from "../src/simulator/run/trial-record.js";
-import { resolveScenario, type SettingsLayer } from "../src/simulator/scenario/resolve.js";
+import type { SettingsLayer } from "../src/simulator/scenario/layer.js";
+import { resolveScenario } from "../src/simulator/scenario/resolve.js";
 import type { Scenario } from "../src/simulator/scenario/scenario.js";
 
 export type Settings = SettingsLayer["settings"];

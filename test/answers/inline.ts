@@ -18,7 +18,8 @@ import { measureTexts, scenarioRecord } from "../../src/simulator/run/run-scenar
 import { sweepRecord } from "../../src/simulator/run/sweep-record.js";
 import { sweptRun } from "../../src/simulator/run/sweep.js";
 import { trialRecord } from "../../src/simulator/run/trial-record.js";
-import { resolveScenario, type SettingsLayer } from "../../src/simulator/scenario/resolve.js";
+import type { SettingsLayer } from "../../src/simulator/scenario/layer.js";
+import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { makeRecord } from "../report/fixture.js";
 

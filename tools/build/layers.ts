@@ -12,7 +12,7 @@ const SHARED = "src/shared/";
 const RECORDS = "src/records/";
 const LIBRARY = "src/library/";
 /** What a protocol is, and what several protocols use; no protocol itself. */
-const CONTRACT = ["src/protocols/protocol.ts", "src/protocols/shared/"];
+const CONTRACT = ["src/protocols/protocol.ts", "src/protocols/system.ts", "src/protocols/shared/"];
 /** Also the list of all protocols, and the loader of a user's. */
 const PROTOCOLS = [...CONTRACT, "src/protocols/registry.ts", "src/protocols/built.ts"];
 /** Constants that both TypeScript and WebAssembly read. */
@@ -51,7 +51,14 @@ export const LAYERS: readonly Layer[] = [
   // The frame and the terminal know no command.
   {
     folder: "src/cli/frame/",
-    may: ["src/cli/terminal/", "src/report/", "src/gate/", RECORDS, SHARED],
+    may: [
+      "src/cli/terminal/",
+      "src/report/",
+      "src/gate/",
+      ...simulator("queue", "run"),
+      RECORDS,
+      SHARED,
+    ],
   },
   {
     folder: "src/cli/terminal/",
@@ -147,10 +154,11 @@ export const LAYERS: readonly Layer[] = [
   { folder: "src/protocols/", may: [...CONTRACT, SHARED] },
   {
     folder: "src/protocols/shared/",
-    may: ["src/protocols/shared/", "src/protocols/protocol.ts", SHARED],
+    may: [...CONTRACT, SHARED],
   },
   { folder: "src/protocols/shared/steps/", may: PORTABLE },
-  { folder: "src/protocols/protocol.ts", may: [SHARED] },
+  { folder: "src/protocols/protocol.ts", may: ["src/protocols/system.ts", SHARED] },
+  { folder: "src/protocols/system.ts", may: [] },
   { folder: LIBRARY, may: [SHARED, ...CONTEXTS] },
   { folder: RECORDS, may: [SHARED] },
   { folder: SHARED, may: [] },

@@ -1,7 +1,7 @@
 /** The demo adapts to its machine: it uses all cores, and takes fewer nodes where memory is short. */
 import { formatBytes, formatCount } from "../../shared/units.js";
 import type { LoadedSuite } from "../../simulator/scenario/load.js";
-import type { SettingsLayer } from "../../simulator/scenario/resolve.js";
+import type { SettingsLayer } from "../../simulator/scenario/layer.js";
 
 export interface Machine {
   readonly cores: number;

@@ -9,7 +9,7 @@ import { InputError } from "../../shared/errors.js";
 import { LATENCY_NAMES, TOPOLOGY_NAMES } from "../../simulator/network/build.js";
 import { PRESET_NAMES } from "../../simulator/scenario/presets.js";
 import { checkVariants, type Value } from "../../simulator/scenario/ranges.js";
-import type { SettingsLayer } from "../../simulator/scenario/resolve.js";
+import type { SettingsLayer } from "../../simulator/scenario/layer.js";
 import type { NetworkSettings } from "../../simulator/scenario/schema.js";
 import {
   choicesOf,

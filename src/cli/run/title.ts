@@ -1,7 +1,7 @@
 /** The title of a page of `run` or `tune`. */
 import type { LoadedSuite } from "../../simulator/scenario/load.js";
 import { PRESETS } from "../../simulator/scenario/presets.js";
-import type { SettingsLayer } from "../../simulator/scenario/resolve.js";
+import type { SettingsLayer } from "../../simulator/scenario/layer.js";
 
 /** A title may state values that --set replaces. So the values of a preset are left out then, and the given ones are named. */
 export function titleOf({ title, scenarios }: LoadedSuite, flags: SettingsLayer): string {

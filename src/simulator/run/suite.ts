@@ -9,7 +9,7 @@ import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol, protocols } from "../../protocols/registry.js";
 import { builtinNames, findSuite, isShipped, suiteOf } from "../scenario/find.js";
 import { isPath, isScript, SCRIPT_IS_NO_NODE, type LoadedSuite } from "../scenario/load.js";
-import type { SettingsLayer } from "../scenario/resolve.js";
+import type { SettingsLayer } from "../scenario/layer.js";
 import { isProgramFile, loadProgram } from "./own-program.js";
 import { loadProtocol } from "./own-protocol.js";
 

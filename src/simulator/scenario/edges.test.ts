@@ -7,7 +7,8 @@ import { DELAY_TICKS_MAX } from "../network/latency.js";
 import type { Latency, Network } from "../network/network.js";
 import { ranParameters } from "./clock.js";
 import { stopRuleOf } from "./length.js";
-import { resolveScenario, resolveVariants, sizedTitle, type SettingsLayer } from "./resolve.js";
+import type { SettingsLayer } from "./layer.js";
+import { resolveScenario, resolveVariants, sizedTitle } from "./resolve.js";
 import type { Scenario } from "./scenario.js";
 import { tickCaution, withFineTick } from "./tick.js";
 

@@ -9,7 +9,7 @@ import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { pathLabel, readFailure, readTextFile } from "../../shared/text/file.js";
 import type { OrList } from "../settings/setting.js";
-import type { SettingsLayer } from "./resolve.js";
+import type { SettingsLayer } from "./layer.js";
 import type { FieldPath, ScenarioSettings } from "./schema.js";
 
 /** A scenario file, checked against the schema but not yet resolved. */

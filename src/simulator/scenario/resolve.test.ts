@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { InputError } from "../../shared/errors.js";
 import { addProtocol, protocols } from "../../protocols/registry.js";
 import { programProtocol } from "../programs/protocol.js";
-import { resolveScenario, type SettingsLayer } from "./resolve.js";
+import type { SettingsLayer } from "./layer.js";
+import { resolveScenario } from "./resolve.js";
 
 function layer(place: string, settings: SettingsLayer["settings"]): SettingsLayer {
   return { settings, label: (field) => `${place} ${field}` };

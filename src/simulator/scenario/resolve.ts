@@ -30,18 +30,10 @@ import { PRESET_NAMES, PRESETS } from "./presets.js";
 import { programNotes, withRestarts } from "./programs.js";
 import { checkVariants, rangesOf, variantsOf, type Range, type Value } from "./ranges.js";
 import type { NetworkSettings, PlainSettings, ScenarioSettings } from "./schema.js";
+import type { SettingsLayer } from "./layer.js";
 import { implied, systemRefusal, withoutKeys } from "./system-keys.js";
 import { withFineTick } from "./tick.js";
 import type { Scenario } from "./scenario.js";
-
-/** Settings from one place, and how messages name a field of that place ("--nodes", "a.yaml:3: nodes"). */
-export interface SettingsLayer {
-  readonly settings: Readonly<Partial<ScenarioSettings>>;
-  /** @param field dotted path, such as "nodes", "network.degree", "parameters.fanout" */
-  readonly label: (field: string) => string;
-  /** true: a preset or a built-in scenario, whose values the user did not choose. */
-  readonly isShipped?: boolean;
-}
 
 /** A scenario with checked settings, whose network has not been built yet. */
 export interface ResolvedScenario {

@@ -8,7 +8,8 @@ import { packageRoot } from "../../shared/artifacts.js";
 import { InputError } from "../../shared/errors.js";
 import { builtinNames, loadBuiltin } from "./find.js";
 import { PRESET_NAMES, PRESETS } from "./presets.js";
-import { resolveVariants, type SettingsLayer } from "./resolve.js";
+import type { SettingsLayer } from "./layer.js";
+import { resolveVariants } from "./resolve.js";
 import type { Scenario } from "./scenario.js";
 
 const label = (field: string): string => field;

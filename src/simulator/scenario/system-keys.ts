@@ -5,7 +5,7 @@ import type { Protocol } from "../../protocols/protocol.js";
 import { findKey, refusalOf, type SystemKey } from "../../protocols/system.js";
 import type { OrList } from "../settings/setting.js";
 import { inUnit } from "./parameters.js";
-import type { SettingsLayer } from "./resolve.js";
+import type { SettingsLayer } from "./layer.js";
 import type { PlainSettings } from "./schema.js";
 
 type Value = number | string;

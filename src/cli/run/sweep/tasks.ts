@@ -15,11 +15,8 @@ import {
   valuesText,
   type Range,
 } from "../../../simulator/scenario/ranges.js";
-import {
-  resolveVariants,
-  type ResolvedVariant,
-  type SettingsLayer,
-} from "../../../simulator/scenario/resolve.js";
+import type { SettingsLayer } from "../../../simulator/scenario/layer.js";
+import { resolveVariants, type ResolvedVariant } from "../../../simulator/scenario/resolve.js";
 import { formatCount } from "../../../shared/units.js";
 import { scenarioNotes, settingNotes } from "../scenario-notes.js";
 import type { Scenario } from "../../../simulator/scenario/scenario.js";
