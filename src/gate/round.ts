@@ -18,6 +18,7 @@ import { overlapsOf } from "./order.js";
 import { uniform } from "./random.js";
 import { findDifference, type SideResults } from "./suites/difference.js";
 import type { Inspected } from "./suites/timed.js";
+import { mean } from "../shared/statistics/sum.js";
 
 export interface Pair {
   readonly base: ArmSource;
@@ -208,7 +209,7 @@ async function runRound(
       evidence: {
         order: { blocks: log.length, overlaps: overlapsOf(log) },
         collections: { base: gcA.collections!, head: gcB.collections! },
-        waited: log.reduce((sum, { waited }) => sum + waited, 0) / log.length,
+        waited: mean(log, ({ waited }) => waited),
         ...disturbedShares(before, machine.readDisturbance(), costMs),
       },
     },

@@ -5,6 +5,7 @@ import { plural } from "../../report/format.js";
 import { playSideBySide } from "../../simulator/run/side-by-side.js";
 import { formatBytes, formatCount, formatDuration } from "../../shared/units.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
+import { mean, sum } from "../../shared/statistics/sum.js";
 
 /** Trials that are played for the forecast, spread over the sizes. */
 const SAMPLES = 5;
@@ -26,7 +27,7 @@ export async function forecast(
   const sized = tasks
     .map(({ scenario }) => ({ scenario, bytes: memoryOf(scenario) }))
     .sort((a, b) => a.bytes - b.bytes);
-  const trials = sized.reduce((sum, { scenario }) => sum + scenario.trials, 0);
+  const trials = sum(sized, ({ scenario }) => scenario.trials);
   const largest = sized.at(-1)!;
   const lines = [
     `${plural(sized.length, "run")}, ${plural(trials, "trial")} in all`,
@@ -34,8 +35,8 @@ export async function forecast(
   ];
   const wanted = chosen(sized);
   const samples = await timed(wanted);
-  const played = samples.reduce((sum, { playedMs }) => sum + playedMs, 0);
-  const total = sized.reduce((sum, each) => sum + each.scenario.trials * timeOf(each, samples), 0);
+  const played = sum(samples, ({ playedMs }) => playedMs);
+  const total = sum(sized, (each) => each.scenario.trials * timeOf(each, samples));
   const isWhole = samples.length === wanted.length;
   lines.push(
     samples.length === 0
@@ -127,7 +128,7 @@ async function timedParts(scenario: Scenario, signal: AbortSignal): Promise<Part
 function timeOf({ bytes }: Sized, samples: readonly Sample[]): number {
   // Settings such as the fan-out change the time, but not the memory.
   const alike = samples.filter((sample) => sample.bytes === bytes);
-  if (alike.length > 0) return alike.reduce((sum, { ms }) => sum + ms, 0) / alike.length;
+  if (alike.length > 0) return mean(alike, ({ ms }) => ms);
   const above = samples.findIndex((sample) => sample.bytes >= bytes);
   const last = samples.at(-1);
   if (last === undefined) return 0;

@@ -1,5 +1,6 @@
 /** What a counting process is asked, and what it answers. */
 import type { ArmSource, SuiteLoader } from "../messages.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 /** V8 does not count the calls of a function that its optimising compilers have inlined. */
 export const COUNT_FLAGS: readonly string[] = ["--no-opt", "--no-maglev", "--no-flush-bytecode"];
@@ -64,7 +65,7 @@ export interface RowCounts extends Counts {
 }
 
 export function stepsOf({ functions }: Pick<Counts, "functions">): number {
-  return functions.reduce((sum, { steps }) => sum + steps, 0);
+  return sum(functions, ({ steps }) => steps);
 }
 
 /** Equal for the same function in all threads and processes of one commit. */

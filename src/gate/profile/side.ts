@@ -10,6 +10,7 @@ import type { ReadyArm } from "../count/side.js";
 import { WasmModule } from "../count/wasm-meter.js";
 import { wasmPlaces } from "../count/wasm-places.js";
 import { moment, ranShare } from "../waiting.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 export interface ArmProfile {
   /** The content of a .cpuprofile file. */
@@ -156,7 +157,7 @@ function ownTimes(
   const sampled = nodes
     .map(({ hitCount = 0 }, at) => ({ place: places[at]!, hitCount }))
     .filter(({ place, hitCount }) => hitCount > 0 && !IDLE.has(place.name));
-  const hitsOf = (all: typeof sampled): number => all.reduce((sum, one) => sum + one.hitCount, 0);
+  const hitsOf = (all: typeof sampled): number => sum(all, (one) => one.hitCount);
   const hits = hitsOf(sampled);
   return [...Map.groupBy(sampled, ({ place }) => JSON.stringify(place)).values()]
     .map((same) => ({ ...same[0]!.place, ns: (callNs * hitsOf(same)) / hits }))

@@ -11,6 +11,7 @@ import { pairId, pairsOfTasks, PASSES_MS_MAX, QUADS } from "./plan.js";
 import { failedRow, rowOfPair } from "./quick.js";
 import { viteProjectOf } from "./vite/project.js";
 import type { TimedTask } from "./timed.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 export interface BenchesPlan {
   readonly root: string;
@@ -32,7 +33,7 @@ export async function timeBenches(
   const { rounds, signal } = given;
   const stepsOf = ({ batches }: ListedBench): number =>
     rounds === null ? batches.length : rounds * pairsOfTasks(batches.flat()).length;
-  const planned = benches.reduce((sum, bench) => sum + stepsOf(bench), 0);
+  const planned = sum(benches, (bench) => stepsOf(bench));
   let done = 0;
   const step = (name: string): void => given.onStep(name, done++, Math.max(planned, done));
   const rows: MeasureRow[] = [];

@@ -5,6 +5,7 @@
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
 import { RECORD_SCHEMAS } from "../head.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const time = z.number().positive();
 /** A coarse clock measures 0 for some calls. */
@@ -54,8 +55,8 @@ export interface Found {
 /** A bench from its samples. @param samplesNs at least one */
 export function fromSamples(id: string, samplesNs: readonly number[]): ForeignBench {
   const count = samplesNs.length;
-  const meanNs = samplesNs.reduce((sum, ns) => sum + ns, 0) / count;
-  const squares = samplesNs.reduce((sum, ns) => sum + (ns - meanNs) ** 2, 0);
+  const meanNs = sum(samplesNs) / count;
+  const squares = sum(samplesNs, (ns) => (ns - meanNs) ** 2);
   const sorted = samplesNs.toSorted((a, b) => a - b);
   const half = (count - 1) / 2;
   return {

@@ -5,6 +5,7 @@ import { withFolderLock } from "../folder-lock.js";
 import { isRecordFile, ownName } from "../own-name.js";
 import { replaceWhole } from "../whole-file.js";
 import { sweepRecordSchema, type SweepRecord } from "./record.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 /**
  * @returns the file; it has a number when `wanted` has more results, those of another search, or something else
@@ -26,7 +27,7 @@ function supersedes(record: SweepRecord, stored: SweepRecord | undefined): boole
 /** The number of trials; infinite when nothing is left to do. A search that ran out of time has undecided settings. */
 function progressOf({ status, tune, runs }: SweepRecord): number {
   if (status === "complete" && (tune?.undecided.length ?? 0) === 0) return Infinity;
-  return runs.reduce((sum, { trials }) => sum + trials, 0);
+  return sum(runs, ({ trials }) => trials);
 }
 
 function readSweep(file: string): SweepRecord | undefined {

@@ -10,6 +10,7 @@ import { parseJson } from "../json-text.js";
 import { environmentSchema } from "../head.js";
 import { roundEvidenceSchema, rowEvidenceSchema } from "./round-evidence.js";
 import { rowBenchSchema, rowProfileSchema, rowWorkSchema } from "./work.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 /** Raised when a reader of the version before would misread the file. */
 export const MEASURE_SCHEMA = 1;
@@ -204,7 +205,7 @@ export function readMeasureRecord(name: string, text: string): ReadMeasure {
   const { record, planned } = collect(name, text);
   const { header, rows } = record;
   if (header.status === "complete" && rows.length === planned) return { record, partial: null };
-  const rounds = rows.reduce((sum, row) => sum + row.rounds.length, 0);
+  const rounds = sum(rows, (row) => row.rounds.length);
   const partial = `${name} is partial: ${rows.length} of ${planned} rows, ${rounds} rounds`;
   return {
     record: { header: { ...header, status: "partial", rows: rows.length }, rows },

@@ -7,6 +7,7 @@ import { goalResults } from "./goals.js";
 import { playSideBySide, type PlayTrials } from "./side-by-side.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import type { Scenario } from "../scenario/scenario.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 /** A combination of values: a job of its own, whose key names its outcome. */
 export interface SweepTask {
@@ -72,7 +73,7 @@ export function sweptRun(
     values: [...values],
     nodes: scenario.nodes,
     trials: trials.length,
-    elapsedMs: trials.reduce((sum, { elapsedMs }) => sum + elapsedMs, 0),
+    elapsedMs: sum(trials, ({ elapsedMs }) => elapsedMs),
     atRoundLimit: trials.filter(({ stopped }) => stopped === "round-limit").length,
     digest: digestOf(trials),
     summary: Object.fromEntries(summary),

@@ -11,6 +11,7 @@ import { zoneMetrics } from "../metrics/zones.js";
 import type { PlayedTrial } from "../workers/jobs.js";
 import { stepsPerPoint } from "./record-size.js";
 import type { Scenario } from "../scenario/scenario.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const NS_PER_MS = 1e6;
 
@@ -102,9 +103,7 @@ function keptSeries(
     coverage: steps.map((step) =>
       step === 0 ? start / nodes : informed[step - 1]! / Math.max(1, live[step - 1] ?? nodes),
     ),
-    messages: steps.map((step, point) =>
-      sent.slice(steps[point - 1] ?? 0, step).reduce((sum, count) => sum + count, 0),
-    ),
+    messages: steps.map((step, point) => sum(sent.slice(steps[point - 1] ?? 0, step))),
     ...measuredSeries(Object.fromEntries(kept)),
   };
 }

@@ -21,6 +21,7 @@ import { figuresTable, RECORD_CELLS, rowsTable, timeText } from "./tables.js";
 import { namedSeries, type NamedSeries, type Trend, type TrendBreak } from "./trend.js";
 import { isWork, workAnswer, workCharts, workTable } from "./work.js";
 import { COUNT_LIMITS } from "../timing/work.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 export interface TrendOptions {
   readonly title?: string;
@@ -149,7 +150,7 @@ function levelText(named: readonly NamedSeries[]): string {
 
 function statusOf({ references, ...trend }: Trend, entries: readonly HistoryEntry[]): string {
   const series = [...trend.series, ...trend.figures.filter(isWork)];
-  const points = series.reduce((sum, each) => sum + each.points.length, 0);
+  const points = sum(series, (each) => each.points.length);
   const last = references.at(-1);
   const against = last === undefined ? "" : `; reference ${shortCommit(last.commit)}`;
   return `${plural(entries.length, "record")}, ${plural(series.length, "row")}, ${plural(points, "point")}${against}.`;

@@ -4,6 +4,7 @@ import { formatDuration, trimmed } from "../../../shared/units.js";
 import { labelOf } from "../../measure-words.js";
 import type { Run } from "./runs.js";
 import { isCost, isFlawless, meanOf, saying, someTrials, textOf, type Measured } from "./values.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 /** Faults that did not happen go without saying. A rate of 0 is a result, because it depends on the time watched. */
 export function isWorthSaying(run: Measured, name: string): boolean {
@@ -51,7 +52,7 @@ export function unseenNote(run: Run, names: readonly string[]): string[] {
   const unseen = names.find(
     (name) => textOf(run.record, name).unit === "per hour" && meanOf(run, name) === 0,
   );
-  const hours = simulatedHours(run.record).reduce((sum, each) => sum + each, 0);
+  const hours = sum(simulatedHours(run.record));
   if (unseen === undefined || hours === 0) return [];
   const time = formatDuration(hours * 3_600_000);
   const what = labelOf(textOf(run.record, unseen));

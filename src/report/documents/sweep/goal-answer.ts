@@ -17,6 +17,7 @@ import {
   type Ranged,
 } from "./combinations.js";
 import { spansOf } from "./trend.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 export interface Told {
   readonly answer: string;
@@ -218,10 +219,8 @@ function closestOf(group: readonly Combination[], names: readonly string[]): Com
   const missed = ({ run }: Combination) =>
     (run.goals ?? []).filter(({ state }) => state === "missed");
   const distance = (each: Combination): number =>
-    missed(each).reduce(
-      (sum, { value, limit }) =>
-        sum + (value === null ? Infinity : Math.abs(value - limit) / (Math.abs(limit) || 1)),
-      0,
+    sum(missed(each), ({ value, limit }) =>
+      value === null ? Infinity : Math.abs(value - limit) / (Math.abs(limit) || 1),
     );
   return group.reduce((closest, each) => {
     const order =

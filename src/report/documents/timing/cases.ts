@@ -10,6 +10,7 @@ import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.j
 import { isPartOfFile } from "./listings.js";
 import { changeText, intervalText } from "./rows.js";
 import { causeWords } from "./work.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 export function casesOf(records: readonly MeasureRecord[], options: MeasureOptions): JunitCase[] {
   return records.flatMap((record) => {
@@ -32,7 +33,7 @@ function caseOf(row: MeasureRow, options: MeasureOptions): JunitCase {
     suite: slash > 0 ? row.id.slice(0, slash) : "rows",
     name: `${row.id.slice(slash + 1)} (${row.metric})`,
     // What measuring it took: a row has no other time that adds up.
-    seconds: row.rounds.reduce((sum, { costMs }) => sum + costMs, 0) / 1000,
+    seconds: sum(row.rounds, ({ costMs }) => costMs) / 1000,
     outcome,
     message,
   };

@@ -14,6 +14,7 @@ import { formatValue, plural } from "../../format.js";
 import { tableOf, type Cell, type Table } from "../../table.js";
 import { sideTime, type Measured } from "./rows.js";
 import { placeText } from "./work.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 type Place = Pick<FunctionWork, "name" | "file" | "line">;
 
@@ -38,7 +39,7 @@ export function profilesOf(all: readonly Measured[]): readonly ShownProfile[] {
     if (row.profile === undefined) return [];
     const { functions, files } = row.profile;
     const [base, head] = (["base", "head"] as const).map((side) => {
-      const sampled = functions.reduce((sum, one) => sum + one[side], 0);
+      const sampled = sum(functions, (one) => one[side]);
       return sampled === 0 ? 0 : (sideTime(row, side) ?? sampled) / sampled;
     });
     return [
@@ -55,7 +56,7 @@ export function profilesOf(all: readonly Measured[]): readonly ShownProfile[] {
 function profileTable({ name, sides, functions }: ShownProfile, count = Infinity): Table {
   type One = ShownProfile["functions"][number];
   const cells = sides.flatMap((side, at): Cell<One>[] => {
-    const all = functions.reduce((sum, { ns }) => sum + ns[at]!, 0);
+    const all = sum(functions, ({ ns }) => ns[at]!);
     return [
       [side, ({ ns }) => formatValue(ns[at], "nanoseconds")],
       [

@@ -7,6 +7,7 @@ import { InputError } from "../../../shared/errors.js";
 import { cellsOf, separatorOf, type Separator } from "./cells.js";
 import { LineDecoder, LineSplitter } from "./lines.js";
 import { decimalsOf, type Decimals } from "./values.js";
+import { sum } from "../../../shared/statistics/sum.js";
 
 /** A line that is neither blank nor a comment, as cells. */
 export interface Row {
@@ -89,7 +90,7 @@ function separatorIn(lines: readonly string[]): Separator {
 }
 
 export function filledCount(cells: readonly string[]): number {
-  return cells.reduce((count, cell) => count + Number(cell !== ""), 0);
+  return sum(cells, (cell) => Number(cell !== ""));
 }
 
 /** true for a row that repeats the header, as in files that were joined. */
