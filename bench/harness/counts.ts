@@ -9,7 +9,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { cpus, loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import type { MeasureRow } from "../../src/records/timing/record.js";
+import type { TimingRow } from "../../src/records/timing/record.js";
 
 const PACKAGE = join(import.meta.dirname, "../..");
 const { values, positionals } = parseArgs({
@@ -85,7 +85,7 @@ function repository(folder: string, files: Readonly<Record<string, string>>): vo
 
 interface Gated {
   readonly code: number | null;
-  readonly rows: readonly MeasureRow[];
+  readonly rows: readonly TimingRow[];
   /** Without the builds. */
   readonly seconds: number;
 }
@@ -104,7 +104,7 @@ function gate(folder: string, ...flags: string[]): Gated {
     .trim()
     .split("\n")
     .slice(1)
-    .map((line) => JSON.parse(line) as MeasureRow);
+    .map((line) => JSON.parse(line) as TimingRow);
   const built = Number(/built in (\d+) s/.exec(ran.stderr)?.[1] ?? 0);
   return {
     code: ran.status,

@@ -9,7 +9,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import type { MeasureRow } from "../../src/records/timing/record.js";
+import type { TimingRow } from "../../src/records/timing/record.js";
 import { root, runHearsay, temporaryFolder } from "../built.ts";
 import { builtCopy } from "./copies.ts";
 
@@ -143,7 +143,7 @@ function redOf(base: string, head: string, seed: number, folder: string): string
   if (paired.code !== 0 && paired.code !== 1) throw new Error(paired.stderr);
   const rows = paired.stdout.trim().split("\n").slice(1);
   const row = rows
-    .map((line) => JSON.parse(line) as MeasureRow)
+    .map((line) => JSON.parse(line) as TimingRow)
     .find(({ scope }) => scope !== "canary")!;
   const rises = tools.map(
     (name) => [name, timed(name, () => TOOLS[name]!(base, head, folder))] as const,

@@ -12,7 +12,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import type { MeasureHeader, MeasureRow } from "../../src/records/timing/record.js";
+import type { TimingHeader, TimingRow } from "../../src/records/timing/record.js";
 import type * as Quads from "../../src/shared/statistics/quads.js";
 import { loadBuilt, root, runHearsay, temporaryFolder } from "../built.ts";
 import { builtCopy } from "./copies.ts";
@@ -51,7 +51,7 @@ const ended = existsSync(journal)
   : [];
 
 /** A row that would be called slower or faster with more rounds: a run within a budget decides these first. */
-function isSuspect({ rounds, verdict }: MeasureRow): boolean {
+function isSuspect({ rounds, verdict }: TimingRow): boolean {
   const ratios = rounds.map(roundLogRatio);
   const sum = ratios.reduce((total, ratio) => total + ratio, 0);
   return verdict.look === 0 && Math.abs(sum) > ratios.length * verdict.floor;
@@ -69,9 +69,9 @@ function measured(copies: readonly string[], seed: number) {
   const [header, ...all] = found.stdout
     .trim()
     .split("\n")
-    .map((line): unknown => JSON.parse(line)) as [MeasureHeader, ...MeasureRow[]];
+    .map((line): unknown => JSON.parse(line)) as [TimingHeader, ...TimingRow[]];
   const rows = all.filter(({ scope, kind }) => scope !== "canary" && kind === "wall");
-  const idsOf = (test: (row: MeasureRow) => boolean) => rows.filter(test).map(({ id }) => id);
+  const idsOf = (test: (row: TimingRow) => boolean) => rows.filter(test).map(({ id }) => id);
   return {
     study,
     seed,

@@ -1,5 +1,5 @@
 /** The browser side of a page of paired measuring: charts, the chosen row unpacked, downloads. */
-import type { MeasureRow } from "../records/timing/record.js";
+import type { TimingRow } from "../records/timing/record.js";
 import { distributionChart, differencesChart } from "../report/documents/timing/row-charts.js";
 import { timeLineChart } from "../report/documents/timing/time-line.js";
 import {
@@ -57,7 +57,7 @@ async function mountRows(): Promise<void> {
 }
 
 /** null where the page leaves the row's quads out. */
-async function unpack({ quads, warmUps }: PackedRow): Promise<MeasureRow | null> {
+async function unpack({ quads, warmUps }: PackedRow): Promise<TimingRow | null> {
   if (quads === null) return null;
   const slim = (await parsed(quads)) as SlimRow;
   const times = warmUps === null ? null : ((await parsed(warmUps)) as WarmUpTimes);

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { measureRowSchema } from "../records/timing/record.js";
+import { timingRowSchema } from "../records/timing/record.js";
 import { behaviourRows } from "./behaviour.js";
 import { withVerdicts } from "./verdicts.js";
 
@@ -61,7 +61,7 @@ describe("behaviourRows", () => {
       "protocol/pull bytes measured same 128 128",
       "protocol/pull digest measured same 16 16",
     ]);
-    for (const row of await behaviourRows(base, head, "")) measureRowSchema.parse(row);
+    for (const row of await behaviourRows(base, head, "")) timingRowSchema.parse(row);
   });
 
   it("of changed protocols tell the mean change over seeds, which the record gives again", async () => {

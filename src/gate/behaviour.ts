@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual, promisify } from "node:util";
 import { packageRoot } from "../shared/artifacts.js";
-import type { MeasuredRound, MeasureRow } from "../records/timing/record.js";
+import type { MeasuredRound, TimingRow } from "../records/timing/record.js";
 import { valueRound } from "./figures.js";
 import { isProgram } from "./messages.js";
 import { plainVerdict } from "./verdicts.js";
@@ -138,7 +138,7 @@ export async function behaviourRows(
   part: string,
   whose: Whose = "ours",
   ask: Ask = asked,
-): Promise<readonly MeasureRow[]> {
+): Promise<readonly TimingRow[]> {
   const isMeant = (name: string): boolean => `${BEHAVIOUR_PREFIX}${name}`.includes(part);
   const ofPart = (root: string): Promise<Side> =>
     behavioursOf({ root, whose, ask }, 1, async (main) =>
@@ -260,11 +260,11 @@ function rowsOf(
   young: Side,
   oldSeeds: readonly Behaviour[],
   youngSeeds: readonly Behaviour[],
-): readonly MeasureRow[] {
+): readonly TimingRow[] {
   const [before, head] = [old.get(name)?.[0], young.found.get(name)?.[0]];
   const isOneKind = !before || !head || before.digestKind === head.digestKind;
   const metrics = Object.keys(before?.values ?? head?.values ?? UNITS);
-  return metrics.map((metric): MeasureRow => {
+  return metrics.map((metric): TimingRow => {
     const isDigest = metric === "digest";
     // When the digests of base and head have different content, they are not compared.
     const base = isDigest && !isOneKind ? undefined : before;
@@ -286,7 +286,7 @@ function rowsOf(
       rounds: isDigest ? [] : pairsOf(oldSeeds, youngSeeds, metric),
       exact: was === null || is === null ? null : { base: was, head: is },
     };
-    const verdict = { floor: 0 } as MeasureRow["verdict"];
+    const verdict = { floor: 0 } as TimingRow["verdict"];
     return { ...bare, verdict: plainVerdict({ ...bare, verdict }) };
   });
 }
@@ -296,7 +296,7 @@ function statusOf(
   base: Behaviour | undefined,
   head: Behaviour | undefined,
   failure: string | null,
-): MeasureRow["status"] {
+): TimingRow["status"] {
   // A base that is older than this command line is not the head's fault.
   if (head === undefined) return failure === null ? "missing-head" : "failed";
   return base === undefined ? "missing-base" : "measured";

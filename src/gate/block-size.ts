@@ -2,7 +2,7 @@
  * Finds the number of calls of a block. It is found once for each row. Both sides have the same number unless their
  * times differ widely.
  */
-import type { MeasureRow } from "../records/timing/record.js";
+import type { TimingRow } from "../records/timing/record.js";
 
 export interface SideCalls {
   readonly base: number;
@@ -24,7 +24,7 @@ export function callsOfSides(found: SideCalls): SideCalls {
 export function callsOfRow({
   blockCalls: base,
   blockCallsHead: head = base,
-}: Pick<MeasureRow, "blockCalls" | "blockCallsHead">): SideCalls {
+}: Pick<TimingRow, "blockCalls" | "blockCallsHead">): SideCalls {
   return { base, head };
 }
 
@@ -32,7 +32,7 @@ export function callsOfRow({
 export function storedCalls({
   base,
   head,
-}: SideCalls): Pick<MeasureRow, "blockCalls" | "blockCallsHead"> {
+}: SideCalls): Pick<TimingRow, "blockCalls" | "blockCallsHead"> {
   return head === base ? { blockCalls: base } : { blockCalls: base, blockCallsHead: head };
 }
 

@@ -1,5 +1,5 @@
 /** Explains the computation of one verdict: times, evidence, noise and tests. All values come from the record. */
-import { rowName, type MeasureRow } from "../records/timing/record.js";
+import { rowName, type TimingRow } from "../records/timing/record.js";
 import type { ArmTiers } from "../records/timing/round-evidence.js";
 import { intervalOf, trimmedEstimate } from "../shared/statistics/margin.js";
 import { callsOfRow } from "./block-size.js";
@@ -11,8 +11,8 @@ import { judgeRows, percent, ratiosOf } from "./verdicts.js";
 
 /** The arithmetic of one verdict, line by line. */
 export function explainLines(
-  rows: readonly MeasureRow[],
-  row: MeasureRow,
+  rows: readonly TimingRow[],
+  row: TimingRow,
   rule: JudgeRule,
 ): string[] {
   const judged = judgeRows(rows, rule);
@@ -72,7 +72,7 @@ export function explainLines(
 }
 
 /** Text for a row that is not judged by rounds. */
-function plainLine(row: MeasureRow): string {
+function plainLine(row: TimingRow): string {
   const { status, note, exact, unit, verdict } = row;
   if (exact === null && verdict.reason !== undefined) {
     return `${rowName(row)}: ${verdict.state} (${verdict.note}), not timed`;
@@ -84,7 +84,7 @@ function plainLine(row: MeasureRow): string {
   return `${rowName(row)}: ${verdict.state}${why}: ${exact.base} and ${exact.head} ${unit}${change}`;
 }
 
-function workLines({ work }: MeasureRow): string[] {
+function workLines({ work }: TimingRow): string[] {
   if (work === undefined) return [];
   const { calls, size, base, head, changedFileCount, changedFiles, functions } = work;
   return [
@@ -102,7 +102,7 @@ function digits(value: number): string {
 }
 
 /** Evidence that the rounds were measured correctly. */
-function evidenceLines(row: MeasureRow): string[] {
+function evidenceLines(row: TimingRow): string[] {
   const evidence = row.rounds.flatMap((round) => round.evidence ?? []);
   const lines: string[] = [];
   if (evidence.length > 0) {
@@ -149,7 +149,7 @@ function tierText({ run, loop, exports, deopts, blocks }: ArmTiers): string {
 }
 
 /** Times of both arms, the sources of the noise, and how to reduce it. */
-function noiseLines(row: MeasureRow, seed: number): string[] {
+function noiseLines(row: TimingRow, seed: number): string[] {
   const rounds = row.rounds.filter(({ confirms }) => !confirms);
   if (rounds.length < 2) return [];
   const time = (side: "A" | "B"): string => {
@@ -168,7 +168,7 @@ function noiseLines(row: MeasureRow, seed: number): string[] {
   ];
 }
 
-function blockText(row: MeasureRow): string {
+function blockText(row: TimingRow): string {
   const { base, head } = callsOfRow(row);
   return base === head ? String(base) : `${base} and ${head}`;
 }

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { measured } from "../../test/report/states.js";
 import { readForeign } from "../records/foreign/read.js";
-import { parseMeasureRecord } from "../records/timing/record.js";
+import { parseTimingRecord } from "../records/timing/record.js";
 import { diagnose, type Observed } from "./doctor.js";
 import { explainLines } from "./explain.js";
 import { compareForeign } from "./foreign-verdicts.js";
@@ -15,9 +15,9 @@ import { pastTimes, shardOf } from "./shards.js";
 import { statisticsOf } from "./suites/results.js";
 
 const TESTS = join(import.meta.dirname, "../../test");
-const stored = (): ReturnType<typeof parseMeasureRecord> => {
+const stored = (): ReturnType<typeof parseTimingRecord> => {
   const file = join(TESTS, "promises/stored/measure-1.jsonl");
-  return parseMeasureRecord(file, readFileSync(file, "utf8"));
+  return parseTimingRecord(file, readFileSync(file, "utf8"));
 };
 
 describe.each([

@@ -2,7 +2,7 @@
  * Other figures than the time of a call: CPU time and heap, latency under load, growth with size. Each round gives one
  * value for each side. Each figure has its own row, which is judged by the same rule as times.
  */
-import type { MeasuredRound, MeasureRow } from "../records/timing/record.js";
+import type { MeasuredRound, TimingRow } from "../records/timing/record.js";
 import { leastSquares } from "../shared/statistics/regression.js";
 import type { FigureReply, FigureRequest, SizedTime } from "./figure-messages.js";
 import type { Stream } from "./open-loop.js";
@@ -184,10 +184,10 @@ export function figureOfRow(
 
 /** Rows of the figures of a target, before its first round. */
 export function figureRows(
-  row: MeasureRow,
+  row: TimingRow,
   names: readonly FigureName[],
   floorOf: (name: string, least: number) => number,
-): readonly MeasureRow[] {
+): readonly TimingRow[] {
   return names.flatMap((name) =>
     FIGURES[name].metrics.map(({ metric, unit, floor: least }) => {
       const floor = floorOf(metric, least ?? row.verdict.floor);
@@ -199,10 +199,10 @@ export function figureRows(
 
 /** The rows with one more round. The target's own row already contains it. */
 export function withFigures(
-  rows: readonly MeasureRow[],
-  { status, size, note, blockCalls, digests, rounds }: MeasureRow,
+  rows: readonly TimingRow[],
+  { status, size, note, blockCalls, digests, rounds }: TimingRow,
   values: FigureValues,
-): readonly MeasureRow[] {
+): readonly TimingRow[] {
   const round = rounds.at(-1);
   return rows.map((row) => {
     const value = values[row.metric];

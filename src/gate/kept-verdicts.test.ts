@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { drawnRound, rowOf } from "../../test/gate/drawn-rows.js";
 import { hashOf, lineOf } from "../../test/outcomes.js";
-import type { MeasureRow } from "../records/timing/record.js";
+import type { TimingRow } from "../records/timing/record.js";
 import { explainLines } from "./explain.js";
 import { valueRound } from "./figures.js";
 import { judge, type Evidence } from "./judge.js";
@@ -87,7 +87,7 @@ describe("the rule", () => {
 });
 
 describe("a machine is unstable", () => {
-  const disturbed = (steal: number | null, throttled: number | null): MeasureRow => {
+  const disturbed = (steal: number | null, throttled: number | null): TimingRow => {
     const none = { ms: 0, majorBlocks: [] };
     const evidence = {
       order: { blocks: 4, overlaps: 0 },
@@ -159,7 +159,7 @@ it("noise is split, and times have intervals", () => {
 
 describe("an explanation", () => {
   const rule = { looks: [4, 8], seed: 1 };
-  const explained = (row: MeasureRow): string => {
+  const explained = (row: TimingRow): string => {
     const rows = withVerdicts([row], rule);
     return `${explainLines(rows, rows[0]!, rule).join("\n")}\n${lineOf(rows[0]!.verdict)}`;
   };
@@ -208,7 +208,7 @@ describe("an explanation", () => {
         { base: 2 + (seed % 2) / 100, head: 2.2 + seed / 500 },
       ),
     );
-    const rows: MeasureRow[] = [
+    const rows: TimingRow[] = [
       { ...rowOf("one", 1), halving: 0.5 },
       rowOf("two", 2, { noise: 0.1 }),
       { ...rowOf("slow", 0), rounds: grown, metric: "growth", unit: "x per doubling" },

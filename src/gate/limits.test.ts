@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { rowOf } from "../../test/gate/drawn-rows.js";
 import { lineOf } from "../../test/outcomes.js";
 import { fromSamples, type ForeignRun } from "../records/foreign/record.js";
-import type { MeasureRecord } from "../records/timing/record.js";
+import type { TimingRecord } from "../records/timing/record.js";
 import { callsOfBlock, callsOfSides } from "./block-size.js";
 import { canaries } from "./canaries.js";
 import { collectionsIn } from "./collections.js";
@@ -249,7 +249,7 @@ it("shards take the longest benchmark first, and unknown ones as the mean", () =
     ...rowOf(id, 0),
     rounds: [{ costMs: 2 }, { costMs: 3 }],
   }));
-  expect([...pastTimes([{ rows } as unknown as MeasureRecord])].join(" ")).toBe("a/b,10 ,5");
+  expect([...pastTimes([{ rows } as unknown as TimingRecord])].join(" ")).toBe("a/b,10 ,5");
 });
 
 it("a result for vitest has rates, a period and a total", () => {

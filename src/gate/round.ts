@@ -3,7 +3,7 @@
  * order. While anything is compared, the parent lets only one process run.
  */
 import { availableParallelism } from "node:os";
-import type { MeasuredRound, MeasureRow, Quad } from "../records/timing/record.js";
+import type { MeasuredRound, TimingRow, Quad } from "../records/timing/record.js";
 import type { RowEvidence } from "../records/timing/round-evidence.js";
 import type { TaskFacts } from "../records/timing/task-facts.js";
 import { quadLogRatio } from "../shared/statistics/quads.js";
@@ -84,7 +84,7 @@ export interface RoundResult {
   readonly allocated: RowEvidence["allocated"];
   readonly round: MeasuredRound | null;
   readonly figures?: FigureValues;
-  readonly tasks?: MeasureRow["tasks"];
+  readonly tasks?: TimingRow["tasks"];
 }
 
 interface Sides {

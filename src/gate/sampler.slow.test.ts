@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { measureRowSchema, type MeasureRow } from "../records/timing/record.js";
+import { timingRowSchema, type TimingRow } from "../records/timing/record.js";
 import { quadLogRatio } from "../shared/statistics/quads.js";
 import { explainLines } from "./explain.js";
 import type { Block } from "./messages.js";
@@ -181,7 +181,7 @@ describe("a session", () => {
       expect(side.exports).toBeNull(); // it makes no WASM instance
     }
     expect(allocated!.base).toBeLessThan(1000); // the loop allocates nothing
-    expect(measureRowSchema.parse(row)).toEqual(row);
+    expect(timingRowSchema.parse(row)).toEqual(row);
     const text = explainLines(rows, row!, { looks: [2], seed: 3 }).join("\n");
     expect(text).toContain("0 began before the one before had ended");
     expect(text).toMatch(/tiers, base: function (top|below|unknown)/);
@@ -234,7 +234,7 @@ describe("estimates", () => {
 });
 
 /** A row of eight rounds, all `percent` slower, and a confirmation of them. */
-function row(id: string, percent: number, scope: MeasureRow["scope"] = "call"): MeasureRow {
+function row(id: string, percent: number, scope: TimingRow["scope"] = "call"): TimingRow {
   const rounds = Array.from({ length: 16 }, (_, index) => {
     const head = (1 + percent / 100) * (1 + (index % 3) / 2000);
     const quad = { order: "ABBA" as const, ns: [1, head, head, 1] as [1, number, number, 1] };
@@ -258,7 +258,7 @@ function row(id: string, percent: number, scope: MeasureRow["scope"] = "call"): 
     rounds,
     exact: null,
   };
-  const verdict = { floor: 0.02 } as MeasureRow["verdict"];
+  const verdict = { floor: 0.02 } as TimingRow["verdict"];
   return { ...bare, verdict: plainVerdict({ ...bare, verdict }) };
 }
 

@@ -2,7 +2,7 @@
  * A whole run: measures all benchmarks in rounds, stops decided rows at each look, and confirms rows that seem slower,
  * within a budget of time if there is one.
  */
-import type { MeasuredRound, MeasureRow } from "../records/timing/record.js";
+import type { MeasuredRound, TimingRow } from "../records/timing/record.js";
 import type { ArmTiers, RowEvidence } from "../records/timing/round-evidence.js";
 import { workDelta } from "../records/timing/work.js";
 import { callsOfRow, type SideCalls } from "./block-size.js";
@@ -18,11 +18,11 @@ import { canariesOf, judgeRows, plainVerdict, ratiosOf, withVerdicts } from "./v
 
 export interface Target extends Pair {
   readonly id: string;
-  readonly scope: MeasureRow["scope"];
+  readonly scope: TimingRow["scope"];
   readonly floor: number;
   /** What is known of its row before it is timed. A row with another status than "measured" is not timed. */
   readonly known?: Partial<
-    Pick<MeasureRow, "status" | "note" | "digests" | "size" | "work" | "bench">
+    Pick<TimingRow, "status" | "note" | "digests" | "size" | "work" | "bench">
   >;
 }
 
@@ -60,7 +60,7 @@ export interface SessionHooks {
   onRound(id: string, done: number, planned: number): void;
   onBlock?(id: string, side: "A" | "B", block: Block): void;
   /** Called when a round has ended or failed, with the row and only this round. An exception ends the run. */
-  onRow?(row: MeasureRow): void;
+  onRow?(row: TimingRow): void;
 }
 
 /** Share of the budget that is reserved for confirmations, which come last. */
@@ -78,9 +78,9 @@ const CANARY_ROUNDS_MAX = 12;
 
 interface Work {
   readonly target: Target;
-  row: MeasureRow;
+  row: TimingRow;
   /** Other figures from the same rounds. */
-  figures: readonly MeasureRow[];
+  figures: readonly TimingRow[];
   /** Milliseconds of one more round; null before the first. */
   costMs: number | null;
 }
@@ -90,7 +90,7 @@ export async function measureSession(
   plan: SessionPlan,
   hooks: SessionHooks,
   world: SessionWorld = MACHINE,
-): Promise<readonly MeasureRow[]> {
+): Promise<readonly TimingRow[]> {
   const session = new Session(plan, hooks, world);
   await session.run();
   return withVerdicts(session.rows(), plan);
@@ -136,7 +136,7 @@ class Session {
     this.#canaries = canaryTargets(plan.canaryFloor).map(workOf);
   }
 
-  rows(): readonly MeasureRow[] {
+  rows(): readonly TimingRow[] {
     return [...this.#canaries, ...this.#works].flatMap(rowsOf);
   }
 
@@ -400,7 +400,7 @@ function byUrgency(works: readonly Work[]): readonly (readonly Work[])[] {
 }
 
 /** Rounds that are judged. Rounds of a confirmation are kept separately. */
-function roundsOf({ rounds }: MeasureRow): number {
+function roundsOf({ rounds }: TimingRow): number {
   return rounds.filter(({ confirms }) => !confirms).length;
 }
 
@@ -411,19 +411,19 @@ function seemsChanged({ row }: Work): boolean {
   return Math.abs(sum) > rounds.length * row.verdict.floor;
 }
 
-function rowsOf({ row, figures }: Work): readonly MeasureRow[] {
+function rowsOf({ row, figures }: Work): readonly TimingRow[] {
   return [row, ...figures];
 }
 
-function tiersOf({ evidence }: MeasureRow): readonly ArmTiers[] {
+function tiersOf({ evidence }: TimingRow): readonly ArmTiers[] {
   return Object.values(evidence?.tiers ?? {}).filter((side) => side !== null);
 }
 
 /** Keeps the figures of the first round, but also an error of any round. */
 export function withRound(
-  row: MeasureRow,
+  row: TimingRow,
   { round, allocated, figures: _, ...found }: RoundResult,
-): MeasureRow {
+): TimingRow {
   if (round === null) return { ...row, ...found };
   const rounds = [...row.rounds, round];
   if (row.rounds.length > 0) {
@@ -439,13 +439,13 @@ export function withRound(
  * The first round takes longer, because it finds the size of blocks and inspects the row. So it counts only while there
  * is no other round.
  */
-function nextCostMs({ rounds }: MeasureRow): number {
+function nextCostMs({ rounds }: TimingRow): number {
   const costs = rounds.slice(rounds.length > 1 ? 1 : 0).map(({ costMs }) => costMs);
   return costs.reduce((sum, ms) => sum + ms, 0) / costs.length;
 }
 
-export function emptyRow({ id, scope, floor, known }: Target): MeasureRow {
-  const row: Omit<MeasureRow, "verdict"> = {
+export function emptyRow({ id, scope, floor, known }: Target): TimingRow {
+  const row: Omit<TimingRow, "verdict"> = {
     id,
     metric: "wall",
     unit: "ns/call",
@@ -462,6 +462,6 @@ export function emptyRow({ id, scope, floor, known }: Target): MeasureRow {
     exact: null,
     ...known,
   };
-  const verdict = { floor } as MeasureRow["verdict"];
+  const verdict = { floor } as TimingRow["verdict"];
   return { ...row, verdict: plainVerdict({ ...row, verdict }) };
 }

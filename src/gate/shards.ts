@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { InputError } from "../shared/errors.js";
-import type { MeasureRecord } from "../records/timing/record.js";
+import type { TimingRecord } from "../records/timing/record.js";
 import { mean, sum } from "../shared/statistics/sum.js";
 
 export interface ShardChoice {
@@ -46,7 +46,7 @@ export function shardOf(
 }
 
 /** Time of a benchmark in past runs: all rounds of all its arms. */
-export function pastTimes(records: readonly MeasureRecord[]): Map<string, number> {
+export function pastTimes(records: readonly TimingRecord[]): Map<string, number> {
   const times = new Map<string, number>();
   for (const { id, scope, rounds } of records.flatMap(({ rows }) => rows)) {
     if (scope === "canary") continue;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { endingOf } from "../records/timing/ending.js";
-import { measureRowSchema, type MeasureRecord, type MeasureRow } from "../records/timing/record.js";
+import { timingRowSchema, type TimingRecord, type TimingRow } from "../records/timing/record.js";
 import { sizeRows } from "./sizes.js";
 import { withVerdicts } from "./verdicts.js";
 
@@ -25,7 +25,7 @@ function module(bytes: number): Uint8Array {
 }
 
 const plan = { limit: null, part: "" };
-const told = (rows: readonly MeasureRow[]): unknown[][] =>
+const told = (rows: readonly TimingRow[]): unknown[][] =>
   rows.map(({ metric, exact, verdict }) => [metric, exact?.base, exact?.head, verdict.state]);
 
 it("counts a bundle with the chunks that it imports, whatever they are called", async () => {
@@ -50,7 +50,7 @@ it("counts a bundle with the chunks that it imports, whatever they are called", 
     verdict: { state: "same", delta: 0 },
   });
   expect(rows[0]!.exact!.base).toBeGreaterThan(100);
-  for (const row of rows) expect(measureRowSchema.parse(row)).toEqual(row);
+  for (const row of rows) expect(timingRowSchema.parse(row)).toEqual(row);
 });
 
 it("tells growth, which fails only beyond a limit, and which sections it is in", async () => {
@@ -60,7 +60,7 @@ it("tells growth, which fails only beyond a limit, and which sections it is in",
     ["raw", 102, 122, "advisory"],
     ['section custom "x"', 94, 114, "advisory"],
   ]);
-  const raw = async (limit: number): Promise<MeasureRow> =>
+  const raw = async (limit: number): Promise<TimingRow> =>
     (await sizeRows(base, head, { ...plan, limit, files: ["*.wasm"] }))[0]!;
   expect((await raw(0.2)).verdict).toMatchObject({
     state: "advisory",
@@ -77,7 +77,7 @@ it("tells growth, which fails only beyond a limit, and which sections it is in",
   // Judged again, as merge and explain do, it stays what it was, and decides how the run ends.
   expect(withVerdicts([over], { looks: [8], seed: 1 })).toEqual([over]);
   const record = { header: { status: "complete", rows: 1, canaries: [] }, rows: [over] };
-  expect(endingOf(record as unknown as MeasureRecord)).toBe("regressed");
+  expect(endingOf(record as unknown as TimingRecord)).toBe("regressed");
   expect(told(await sizeRows(head, base, { ...plan, files: ["*.wasm"] }))[0]).toEqual([
     "raw",
     122,

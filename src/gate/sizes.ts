@@ -9,7 +9,7 @@ import { promisify } from "node:util";
 import { brotliCompress, gzip } from "node:zlib";
 import { shown } from "../shared/check.js";
 import { InputError } from "../shared/errors.js";
-import type { MeasureRow } from "../records/timing/record.js";
+import type { TimingRow } from "../records/timing/record.js";
 import { moversOf } from "../records/wasm/movers.js";
 import type { ModuleSize } from "../records/wasm/record.js";
 import { moduleSize } from "./wasm/module-size.js";
@@ -46,8 +46,8 @@ export async function sizeRows(
   base: string,
   head: string,
   { files, limit, part }: SizePlan,
-): Promise<readonly MeasureRow[]> {
-  const rows: MeasureRow[] = [];
+): Promise<readonly TimingRow[]> {
+  const rows: TimingRow[] = [];
   const compressed: Compressed = new Map();
   for (const pattern of new Set(files)) {
     if (isAbsolute(pattern)) {
@@ -147,7 +147,7 @@ function withImports(files: readonly string[]): ReadonlySet<string> {
 }
 
 /** Sections and functions whose size changed; no limit is set for them alone. */
-function movedRows(id: string, before: ModuleSize, after: ModuleSize): readonly MeasureRow[] {
+function movedRows(id: string, before: ModuleSize, after: ModuleSize): readonly TimingRow[] {
   const sections = (module: ModuleSize): ReadonlyMap<string, number> =>
     new Map(module.sections.map(({ name, bytes }) => [name, bytes]));
   const [old, young] = [sections(before), sections(after)];
@@ -168,7 +168,7 @@ function sizeRow(
   base: number | null,
   head: number | null,
   limit: number | null,
-): MeasureRow {
+): TimingRow {
   const isOnBoth = base !== null && head !== null;
   const status = head === null ? "missing-head" : base === null ? "missing-base" : "measured";
   return {
@@ -206,7 +206,7 @@ function judged(
   base: number,
   head: number,
   limit: number | null,
-): Pick<MeasureRow["verdict"], "state" | "note"> {
+): Pick<TimingRow["verdict"], "state" | "note"> {
   if (base === head) return { state: "same", note: null };
   const limitText = limit === null ? "" : `the limit of ${Number((100 * limit).toFixed(3))} %`;
   // The user's limit may be below the change that counts as equivalent.

@@ -1,5 +1,5 @@
 /** Finds the sources of a row's noise, the times of its arms, and the best number of quads in a round. */
-import type { MeasureRow, MeasuredRound, Quad } from "../records/timing/record.js";
+import type { TimingRow, MeasuredRound, Quad } from "../records/timing/record.js";
 import { median } from "../shared/statistics/quantile.js";
 import { bcaInterval } from "../shared/statistics/bootstrap.js";
 import type { SideCalls } from "./block-size.js";
@@ -48,7 +48,7 @@ export interface ArmTime {
  * An interval for display, never for a verdict. Rounds are resampled, and the quads inside each: the median of a round
  * is replaced by one of its own resamples. So the interval covers both layers.
  */
-export function armTime(row: MeasureRow, side: "A" | "B", seed: number): ArmTime {
+export function armTime(row: TimingRow, side: "A" | "B", seed: number): ArmTime {
   const rounds = row.rounds.filter(({ confirms }) => !confirms);
   const times = rounds.map(({ quads }) => quads.map((quad) => sideNs(quad, side)));
   const centres = times.map(median);

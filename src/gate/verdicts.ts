@@ -1,5 +1,5 @@
 /** Computes the verdicts of a record's rows, and their explanation. Both need only the raw quads. */
-import type { MeasuredRound, MeasureRow, Verdict } from "../records/timing/record.js";
+import type { MeasuredRound, TimingRow, Verdict } from "../records/timing/record.js";
 import { studentTQuantile } from "../shared/statistics/distributions.js";
 import { meanInterval } from "../shared/statistics/interval.js";
 import { trimmedEstimate, type MeanEstimate } from "../shared/statistics/margin.js";
@@ -21,12 +21,12 @@ interface Instability {
 }
 
 export interface Judged {
-  readonly row: MeasureRow;
+  readonly row: TimingRow;
   readonly judgement: Judgement;
 }
 
 /** Judges the timed rows without the canaries. Other rows are not part of the family. */
-export function judgeRows(rows: readonly MeasureRow[], rule: JudgeRule): Judged[] {
+export function judgeRows(rows: readonly TimingRow[], rule: JudgeRule): Judged[] {
   const timed = rows.filter(isJudged);
   const judgements = judge(
     timed.map((row) => ({
@@ -39,12 +39,12 @@ export function judgeRows(rows: readonly MeasureRow[], rule: JudgeRule): Judged[
   return timed.map((row, index) => ({ row, judgement: judgements[index]! }));
 }
 
-export function isJudged(row: MeasureRow): boolean {
+export function isJudged(row: TimingRow): boolean {
   const { kind, scope, status } = row;
   return kind === "wall" && scope !== "canary" && status === "measured" && !isSettled(row);
 }
 
-export function ratiosOf({ rounds }: MeasureRow): {
+export function ratiosOf({ rounds }: TimingRow): {
   readonly rounds: number[];
   readonly confirmRounds: number[];
 } {
@@ -54,7 +54,7 @@ export function ratiosOf({ rounds }: MeasureRow): {
 }
 
 /** The rows with their verdicts. Canaries and the counters of the machine decide whether times count at all. */
-export function withVerdicts(rows: readonly MeasureRow[], rule: JudgeRule): MeasureRow[] {
+export function withVerdicts(rows: readonly TimingRow[], rule: JudgeRule): TimingRow[] {
   const unstable = instabilityOf(rows);
   const judged = new Map(
     judgeRows(rows, rule).map(({ row, judgement }) => [row, verdictOf(row, judgement, unstable)]),
@@ -63,11 +63,11 @@ export function withVerdicts(rows: readonly MeasureRow[], rule: JudgeRule): Meas
 }
 
 /** null: the times of the run are usable. */
-export function unstableReason(rows: readonly MeasureRow[]): string | null {
+export function unstableReason(rows: readonly TimingRow[]): string | null {
   return instabilityOf(rows)?.reason ?? null;
 }
 
-function instabilityOf(rows: readonly MeasureRow[]): Instability | null {
+function instabilityOf(rows: readonly TimingRow[]): Instability | null {
   const moves = canariesOf(rows).flatMap(({ stable, delta }) => (stable ? [] : [Math.abs(delta)]));
   const rounds = rows.flatMap((row) => row.rounds);
   const share = (of: (round: MeasuredRound) => number): number => {
@@ -94,7 +94,7 @@ function isBeyond({ state, interval }: Judgement, floor: number, { size }: Insta
 
 /** true when a canary has moved by more than its floor (1 %, or as its past values require), and surely. */
 export function canariesOf(
-  rows: readonly MeasureRow[],
+  rows: readonly TimingRow[],
 ): { id: string; delta: number; stable: boolean }[] {
   const estimates = rows
     .filter(({ scope, rounds }) => scope === "canary" && rounds.length >= 2)
@@ -113,7 +113,7 @@ export function canariesOf(
   });
 }
 
-function verdictOf(row: MeasureRow, judgement: Judgement, unstable: Instability | null): Verdict {
+function verdictOf(row: TimingRow, judgement: Judgement, unstable: Instability | null): Verdict {
   const { estimate, interval, state, note, look } = judgement;
   const values = ratiosOf(row);
   const isMoved =
@@ -143,7 +143,7 @@ function earlyEstimate(rounds: readonly number[]): MeanEstimate | null {
  * Verdict of a row that is not judged by time. Exact metrics are equal or not. When an exact row has rounds, each is
  * another seed, and together they give the mean change. Rows of sizes keep their verdict. Counts decide others.
  */
-export function plainVerdict(row: MeasureRow): Verdict {
+export function plainVerdict(row: TimingRow): Verdict {
   if (row.kind === "size") return row.verdict;
   const { kind, exact, note, rounds, verdict } = row;
   const isExact = kind === "exact" && exact !== null;

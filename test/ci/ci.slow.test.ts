@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { COMMENT_MARKER } from "../../src/report/documents/timing/comment.js";
-import { parseMeasureRecord } from "../../src/records/timing/record.js";
+import { parseTimingRecord } from "../../src/records/timing/record.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import {
   actionFaults,
@@ -155,7 +155,7 @@ describe("a pull request on GitHub", () => {
       "metrics.txt",
       "rows.csv",
     ]);
-    const record = parseMeasureRecord("merged", readFileSync(join(kept, "merged.jsonl"), "utf8"));
+    const record = parseTimingRecord("merged", readFileSync(join(kept, "merged.jsonl"), "utf8"));
     expect(record.header.commits).toEqual({ base: commits.base, head: commits.merge });
     const ids = record.rows.filter(({ scope }) => scope !== "canary").map(({ id }) => id);
     expect(ids.sort()).toEqual(["b/one/ts", "b/one/wasm", "b/two/ts", "b/two/wasm"]);

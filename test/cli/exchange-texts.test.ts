@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { renderBencher } from "../../src/report/documents/foreign/exchange.js";
 import { isForeign } from "../../src/cli/import/files.js";
-import { renderMeasureRecord, type MeasureRow } from "../../src/records/timing/record.js";
+import { renderTimingRecord, type TimingRow } from "../../src/records/timing/record.js";
 import { rowOf } from "../gate/drawn-rows.js";
 import { hearsayHere } from "./in-process.js";
 import { drawnRecord, withMessages } from "./measured.js";
@@ -26,7 +26,7 @@ async function ran(...lines: string[]): Promise<string> {
   return texts.join("\n\n");
 }
 
-function measured(rows: readonly MeasureRow[]) {
+function measured(rows: readonly TimingRow[]) {
   const { header } = drawnRecord([]);
   return withMessages({ header: { ...header, rows: rows.length }, rows }, "p", [4, 5]);
 }
@@ -73,9 +73,9 @@ it("times of the head are exported, and compared with other records", async () =
     { ...rowOf("one", 2, draw), metric: "heap", unit: "bytes" },
     rowOf("none", 0),
   ];
-  write("m.jsonl", renderMeasureRecord(measured(rows)));
-  write("n.jsonl", renderMeasureRecord(measured([rowOf("one", 2)])));
-  write("exact.jsonl", renderMeasureRecord(measured([])));
+  write("m.jsonl", renderTimingRecord(measured(rows)));
+  write("n.jsonl", renderTimingRecord(measured([rowOf("one", 2)])));
+  write("exact.jsonl", renderTimingRecord(measured([])));
   const bench = JSON.parse(
     readFileSync(join(import.meta.dirname, "../promises/stored/bench-1.json"), "utf8"),
   ) as { rows: { id: string; arms: object[] }[] };

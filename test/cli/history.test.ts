@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { createProgram } from "../../src/cli/program.js";
-import { renderMeasureRecord, type MeasureHeader } from "../../src/records/timing/record.js";
+import { renderTimingRecord, type TimingHeader } from "../../src/records/timing/record.js";
 import type { Trend } from "../../src/report/documents/history/trend.js";
 import { benchModule, gateRepository } from "./gate-repository.js";
 import { emptyFolder } from "./hearsay.js";
@@ -11,7 +11,7 @@ import { hearsayHere } from "./in-process.js";
 import { drawnRecord, drawnText, withMessages } from "./measured.js";
 
 /** The record of a commit, whose row is so much slower than the reference. */
-function commitText(index: number, percent: number, header: Partial<MeasureHeader> = {}): string {
+function commitText(index: number, percent: number, header: Partial<TimingHeader> = {}): string {
   return drawnText(
     [{ id: "a/ts", percent }],
     {
@@ -99,7 +99,7 @@ describe("history", () => {
       const name = `${index}.jsonl`;
       writeFileSync(
         join(cwd, name),
-        renderMeasureRecord(withMessages(sent, "protocol/plumtree", [7, 7])),
+        renderTimingRecord(withMessages(sent, "protocol/plumtree", [7, 7])),
       );
       return name;
     });

@@ -2,7 +2,7 @@
 import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { renderMeasureRecord, type MeasureRecord } from "../../src/records/timing/record.js";
+import { renderTimingRecord, type TimingRecord } from "../../src/records/timing/record.js";
 import { HOSTILE_TEXTS, hostileRecord, makeRecord } from "../report/fixture.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
@@ -64,7 +64,7 @@ function importRecord(text: string): object {
   };
 }
 
-function timingRecord(text: string): MeasureRecord {
+function timingRecord(text: string): TimingRecord {
   const { header, rows } = drawnRecord([{ id: text, percent: 5 }]);
   const { commits: _, ...rest } = header;
   return { header: { ...rest, command: text, commits: { base: text, head: text } }, rows };
@@ -75,8 +75,8 @@ const KINDS: readonly (readonly [kind: string, text: string, args: readonly stri
   ["run", JSON.stringify(run), ["report", "FILE", "--md"]],
   ["bench", JSON.stringify(benchRecord("x")), ["report", "FILE", "--md"]],
   ["validate", JSON.stringify(validateRecord("x")), ["report", "FILE", "--md"]],
-  ["measure", renderMeasureRecord(timingRecord("x")), ["explain", "x", "FILE"]],
-  ["measure, merged", renderMeasureRecord(timingRecord("x")), ["merge", "FILE", "-o", "FILE.out"]],
+  ["measure", renderTimingRecord(timingRecord("x")), ["explain", "x", "FILE"]],
+  ["measure, merged", renderTimingRecord(timingRecord("x")), ["merge", "FILE", "-o", "FILE.out"]],
 ];
 
 /** A field of its first object. */
@@ -192,7 +192,7 @@ describe.each(TEXTS)("names like %j", (text) => {
 
   it("are harmless in what merge and explain print", async () => {
     const file = join(emptyFolder(), "record");
-    writeFileSync(file, renderMeasureRecord(timingRecord(text)));
+    writeFileSync(file, renderTimingRecord(timingRecord(text)));
     for (const args of [
       ["merge", file, "-o", `${file}.out`],
       ["explain", text, file],

@@ -1,9 +1,9 @@
 /** Records of measuring without measuring: rows of drawn quads, judged by the real rule. */
 import {
-  renderMeasureRecord,
-  type MeasureHeader,
-  type MeasureRecord,
-  type MeasureRow,
+  renderTimingRecord,
+  type TimingHeader,
+  type TimingRecord,
+  type TimingRow,
 } from "../../src/records/timing/record.js";
 import { judgedAgain } from "../../src/gate/merged.js";
 import { plainVerdict } from "../../src/gate/verdicts.js";
@@ -13,11 +13,11 @@ export interface RandomRow {
   readonly id: string;
   /** How much slower the head is. */
   readonly percent: number;
-  readonly scope?: MeasureRow["scope"];
+  readonly scope?: TimingRow["scope"];
 }
 
 /** A row of eight rounds and, where it is slower, eight of a confirmation; noise of 0.2 %. */
-export function randomRow({ id, percent, scope = "call" }: RandomRow, seed: number): MeasureRow {
+export function randomRow({ id, percent, scope = "call" }: RandomRow, seed: number): TimingRow {
   const random = lcg(seed);
   const noisy = (ns: number): number => ns * (1 + (random() - 0.5) / 250);
   const rounds = Array.from({ length: percent > 2 ? 16 : 8 }, (_, index) => {
@@ -51,15 +51,15 @@ export function randomRow({ id, percent, scope = "call" }: RandomRow, seed: numb
     rounds,
     exact: null,
   };
-  const verdict = { floor: 0.02 } as MeasureRow["verdict"];
+  const verdict = { floor: 0.02 } as TimingRow["verdict"];
   return { ...bare, verdict: plainVerdict({ ...bare, verdict }) };
 }
 
 export function drawnRecord(
   drawn: readonly RandomRow[],
-  header: Partial<MeasureHeader> = {},
+  header: Partial<TimingHeader> = {},
   seed = 1,
-): MeasureRecord {
+): TimingRecord {
   const canary: RandomRow = { id: "canary/x", percent: 0, scope: "canary" };
   const rows = [canary, ...drawn].map((each, index) => randomRow(each, seed * 1000 + index));
   return judgedAgain({
@@ -101,10 +101,10 @@ export function drawnRecord(
 
 /** The same with one more row: what a protocol sent on each side. */
 export function withMessages(
-  { header, rows }: MeasureRecord,
+  { header, rows }: TimingRecord,
   id: string,
   [base, head]: readonly [number, number],
-): MeasureRecord {
+): TimingRecord {
   const bare = {
     id,
     metric: "messages",
@@ -121,11 +121,11 @@ export function withMessages(
     halving: null,
     rounds: [],
   };
-  const verdict = { floor: 0 } as MeasureRow["verdict"];
-  const row: MeasureRow = { ...bare, verdict: plainVerdict({ ...bare, verdict }) };
+  const verdict = { floor: 0 } as TimingRow["verdict"];
+  const row: TimingRow = { ...bare, verdict: plainVerdict({ ...bare, verdict }) };
   return { header: { ...header, rows: rows.length + 1 }, rows: [...rows, row] };
 }
 
 export function drawnText(...args: Parameters<typeof drawnRecord>): string {
-  return renderMeasureRecord(drawnRecord(...args));
+  return renderTimingRecord(drawnRecord(...args));
 }

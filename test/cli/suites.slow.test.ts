@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { TrialFailure } from "../../src/shared/errors.js";
-import { parseMeasureRecord, type MeasureRecord } from "../../src/records/timing/record.js";
+import { parseTimingRecord, type TimingRecord } from "../../src/records/timing/record.js";
 import { declaredSuites } from "../../src/gate/suites/list.js";
 import { emptyFolder, hearsay } from "./hearsay.js";
 
@@ -26,9 +26,9 @@ function project(files: Readonly<Record<string, string>>): string {
   return cwd;
 }
 
-function recordIn(folder: string): MeasureRecord {
+function recordIn(folder: string): TimingRecord {
   const [name] = readdirSync(folder).filter((file) => file.endsWith(".jsonl"));
-  return parseMeasureRecord(name!, readFileSync(join(folder, name!), "utf8"));
+  return parseTimingRecord(name!, readFileSync(join(folder, name!), "utf8"));
 }
 
 /** One task that does `steps` steps, from source that a build copies into dist/. */

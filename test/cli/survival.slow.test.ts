@@ -17,7 +17,7 @@ import { buildSync } from "esbuild";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { artifact, packageRoot } from "../../src/shared/artifacts.js";
 import { splitRecord } from "../../src/records/timing/merge.js";
-import { readMeasureRecord, renderMeasureRecord } from "../../src/records/timing/record.js";
+import { readTimingRecord, renderTimingRecord } from "../../src/records/timing/record.js";
 import { recordSchema } from "../../src/records/run/record.js";
 import { validateRecordSchema } from "../../src/records/validate/record.js";
 import { lcg } from "../report/fixture.js";
@@ -51,7 +51,7 @@ function journalScript(cwd: string): string {
   const { header, rows } = record;
   const row = { ...rows[1]!, rounds: rows[1]!.rounds.slice(0, 1) };
   writeFileSync(join(cwd, "input.json"), JSON.stringify({ header, row }));
-  writeFileSync(join(cwd, "whole.txt"), renderMeasureRecord(record));
+  writeFileSync(join(cwd, "whole.txt"), renderTimingRecord(record));
   const script = join(cwd, "write.mjs");
   writeFileSync(
     script,
@@ -129,7 +129,7 @@ describe("kill -9", () => {
         continue;
       }
       const text = readFileSync(file, "utf8");
-      const { record: left, partial } = readMeasureRecord("left", text);
+      const { record: left, partial } = readTimingRecord("left", text);
       states.add(partial === null ? "whole" : "partial");
       if (partial === null) expect(text, where).toBe(whole);
       else {
@@ -145,7 +145,7 @@ describe("kill -9", () => {
   it(`at ${MOMENTS} moments of a merge leaves the old file or the new one`, async () => {
     const cwd = emptyFolder();
     const parts = splitRecord(record, 2).map((part, index) => {
-      writeFileSync(join(cwd, `${index}.jsonl`), renderMeasureRecord(part));
+      writeFileSync(join(cwd, `${index}.jsonl`), renderTimingRecord(part));
       return `${index}.jsonl`;
     });
     const random = lcg(seed + 1);
@@ -160,7 +160,7 @@ describe("kill -9", () => {
         return readFileSync(file, "utf8");
       }),
     );
-    const whole = renderMeasureRecord(record);
+    const whole = renderTimingRecord(record);
     for (const text of results) expect([old, whole], `seed ${seed}`).toContain(text);
     // The next one works beside what the killed ones left.
     expect(
@@ -216,14 +216,14 @@ describe("a disk that takes no more", () => {
     });
     expect({ status, lines: stderr.split("\n").length }).toEqual({ status: 2, lines: 1 });
     expect(stderr).toMatch(/^InputError: ".*" cannot be written \(ENOSPC\)$/);
-    const { record: left, partial } = readMeasureRecord("left", readFileSync(file, "utf8"));
+    const { record: left, partial } = readTimingRecord("left", readFileSync(file, "utf8"));
     expect(partial).toContain("left is partial");
     expect(left.rows[0]!.rounds.length).toBe(stdout.length);
     expect(stdout.length).toBeGreaterThan(2);
 
     // The command line, on the same full disk: a merge keeps what stood there.
     const parts = splitRecord(record, 1).map((part) => {
-      writeFileSync(join(cwd, "part.jsonl"), renderMeasureRecord(part));
+      writeFileSync(join(cwd, "part.jsonl"), renderTimingRecord(part));
       return "part.jsonl";
     });
     const merged = await hearsayHere(["merge", ...parts, "-o", file], cwd);
@@ -255,7 +255,7 @@ describe("a disk that takes no more", () => {
     if (disk === null) return context.skip(NO_MOUNT);
     const add = (index: number) => {
       const own = { ...record, header: { ...record.header, id: `r${index}` } };
-      writeFileSync(join(cwd, "own.jsonl"), renderMeasureRecord(own));
+      writeFileSync(join(cwd, "own.jsonl"), renderTimingRecord(own));
       return hearsayHere(["history", "add", "own.jsonl", "--store", join(disk, "store")], cwd);
     };
     let added = 0;
@@ -290,7 +290,7 @@ describe("a disk that takes no more", () => {
     );
     expect(run).toMatchObject({ code: 2, stdout: "" });
     expect(run.stderr).toMatch(/^hearsay: .*(EROFS|EACCES).*\n$/);
-    writeFileSync(join(cwd, "own.jsonl"), renderMeasureRecord(record));
+    writeFileSync(join(cwd, "own.jsonl"), renderTimingRecord(record));
     const add = await hearsayHere(["history", "add", "own.jsonl", "--store", join(disk, "x")], cwd);
     expect(add).toMatchObject({ code: 2, stdout: "" });
     expect(add.stderr).toMatch(/^hearsay: .*(EROFS|EACCES).*\n$/);

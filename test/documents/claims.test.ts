@@ -7,14 +7,14 @@ import { describe, expect, it } from "vitest";
 import { readRecords } from "../../src/cli/records/read.js";
 import type { ReportContent } from "../../src/report/content.js";
 import type { BenchRecord } from "../../src/records/bench/record.js";
-import type { MeasureRecord } from "../../src/records/timing/record.js";
+import type { TimingRecord } from "../../src/records/timing/record.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import type { ViewsRecord } from "../../src/records/views/record.js";
 import type { WasmRecord } from "../../src/records/wasm/record.js";
 import { benchContent } from "../../src/report/documents/bench/document.js";
 import { renderJunit } from "../../src/report/formats/junit.js";
-import { measureContent } from "../../src/report/documents/timing/document.js";
-import { renderMeasureComment } from "../../src/report/documents/timing/comment.js";
+import { pairedContent } from "../../src/report/documents/timing/document.js";
+import { renderTimingComment } from "../../src/report/documents/timing/comment.js";
 import { renderReport } from "../../src/report/documents/run/page.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { viewsContent } from "../../src/report/documents/views/document.js";
@@ -33,7 +33,7 @@ const stored = async <T>(name: string): Promise<T> => {
 };
 
 /** Two rounds and one: nothing they say is certain. */
-const noisy = await stored<MeasureRecord>("measure-1.jsonl");
+const noisy = await stored<TimingRecord>("measure-1.jsonl");
 const bench = await stored<BenchRecord>("bench-1.json");
 const wasm = await stored<WasmRecord>("wasm-2.json");
 const views = await stored<ViewsRecord>("views-2.json");
@@ -99,15 +99,15 @@ describe("a claim stands only on evidence", () => {
   it.each<[claim: RegExp, without: () => string, withEvidence: () => string]>([
     [
       /✓ No regression found/,
-      () => renderMeasureComment([noisy]),
-      () => renderMeasureComment([steady]),
+      () => renderTimingComment([noisy]),
+      () => renderTimingComment([steady]),
     ],
     [
       /&quot;state&quot;:&quot;fine&quot;/,
-      () => pageOf(measureContent([noisy])),
-      () => pageOf(measureContent([steady])),
+      () => pageOf(pairedContent([noisy])),
+      () => pageOf(pairedContent([steady])),
     ],
-    [/= held/, () => pageOf(measureContent([noisy])), () => pageOf(measureContent([steady]))],
+    [/= held/, () => pageOf(pairedContent([noisy])), () => pageOf(pairedContent([steady]))],
     [
       /TypeScript takes/,
       () => pageOf(benchContent([bench])),

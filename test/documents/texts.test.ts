@@ -6,7 +6,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
-import { renderMeasureSummary } from "../../src/cli/gate/summary.js";
+import { renderTimingSummary } from "../../src/cli/gate/summary.js";
 import { readRecords } from "../../src/cli/records/read.js";
 import { formatsOf, rendererOf, type Format, type Found } from "../../src/cli/records/kinds.js";
 import { runContent } from "../../src/report/documents/run/document.js";
@@ -106,7 +106,7 @@ function terminal(found: readonly Found[]): string {
     case "wasm":
       return terminalText(wasmContent([record]));
     case "measure":
-      return renderMeasureSummary(record, "record.jsonl", [], PIPE);
+      return renderTimingSummary(record, "record.jsonl", [], PIPE);
     case "import":
     case "messages":
       return "";

@@ -9,7 +9,7 @@ import { afterAll, beforeEach, describe, expect, it } from "vitest";
 import { emptyRow, type SessionPlan } from "../../src/gate/session.js";
 import type { Sampler } from "../../src/gate/sampler.js";
 import { withVerdicts } from "../../src/gate/verdicts.js";
-import type { MeasureRow } from "../../src/records/timing/record.js";
+import type { TimingRow } from "../../src/records/timing/record.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { drawnRecord, withMessages } from "../cli/measured.js";
 import { hashOf, lineOf } from "../outcomes.js";
@@ -53,7 +53,7 @@ function session({
   canaryFloor,
   figureFloor,
   ...plan
-}: SessionPlan): MeasureRow[] {
+}: SessionPlan): TimingRow[] {
   const floors = [canaryFloor!("canary/js-integer"), figureFloor!("k/slow/ts", "cpu", 0.03)];
   note(
     `session ${lineOf({ ...plan, floors, targets: targets.map(({ id, floor }) => `${id} ${lineOf(floor)}`) })}`,
@@ -63,7 +63,7 @@ function session({
   );
   world.ms += 2000;
   if (++world.sessions === world.stopsAt) world.stop.abort();
-  const rows = targets.map((target): MeasureRow => {
+  const rows = targets.map((target): TimingRow => {
     const isSlower =
       target.id.includes("slow") &&
       numberOf(target.base.root!) < 5 &&

@@ -5,8 +5,8 @@ import { judgedAgain } from "../../src/gate/merged.js";
 import { withVerdicts } from "../../src/gate/verdicts.js";
 import { endingOf } from "../../src/records/timing/ending.js";
 import type { RowWork } from "../../src/records/timing/work.js";
-import { renderMeasureComment } from "../../src/report/documents/timing/comment.js";
-import { measureContent } from "../../src/report/documents/timing/document.js";
+import { renderTimingComment } from "../../src/report/documents/timing/comment.js";
+import { pairedContent } from "../../src/report/documents/timing/document.js";
 import { terminalText } from "../terminal.js";
 import { drawnRecord } from "../cli/measured.js";
 import { rowOf, workOf } from "./drawn-rows.js";
@@ -64,10 +64,10 @@ it.each<[string, Partial<RowWork>, string, string]>([
 
 it("names the function in every format, and claims no time", () => {
   const record = recordOf({ "a/more": changed(1050), "a/text": edited, "a/same": {} });
-  const content = measureContent([record]);
+  const content = pairedContent([record]);
   const texts = [
     terminalText(content),
-    renderMeasureComment([record]),
+    renderTimingComment([record]),
     JSON.stringify(content.sections),
   ];
   for (const text of [...texts, content.cases()[0]!.message]) {
@@ -95,7 +95,7 @@ it("shows the estimate so far of a row with too few rounds, and the budget that 
   const rows = withVerdicts([rowOf("a", 3, { change: 0.1 })], { looks: [8], seed: 1 });
   const { header } = recordOf({});
   const timed = { ...header, command: "hearsay gate --budget 1m", looks: [8], setupMs: 100_000 };
-  const text = terminalText(measureContent([{ header: timed, rows }]));
+  const text = terminalText(pairedContent([{ header: timed, rows }]));
   expect(text).toMatch(/^a +\+(10|9\.9)[\d.]* % +\+\d.* to \+\d.*inconclusive$/m);
   expect(text).toContain("To decide 1 row: --budget 3m.");
 });

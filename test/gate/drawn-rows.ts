@@ -1,7 +1,7 @@
 /** Rows of measuring whose every number differs from the others, so that a value in the wrong place shows. */
 import { uniform } from "../../src/gate/random.js";
 import { emptyRow } from "../../src/gate/session.js";
-import type { MeasuredRound, MeasureRow, Quad } from "../../src/records/timing/record.js";
+import type { MeasuredRound, TimingRow, Quad } from "../../src/records/timing/record.js";
 import type { RowWork } from "../../src/records/timing/work.js";
 
 export interface Draw {
@@ -41,7 +41,7 @@ export function rowOf(
   id: string,
   rounds: number,
   draw: Draw & { readonly confirms?: number } = {},
-): MeasureRow {
+): TimingRow {
   const source = { root: null, bench: id, arm: "ts", smallest: false };
   const scope = id.startsWith("canary") ? "canary" : "call";
   const first = [...id].reduce((sum, letter) => sum + 31 * letter.charCodeAt(0), 0);

@@ -8,7 +8,7 @@ import { behaviourRows, ownProtocols, type Ask } from "../../src/gate/behaviour.
 import { installLine } from "../../src/gate/packages.js";
 import { sizeRows } from "../../src/gate/sizes.js";
 import { moduleSize } from "../../src/gate/wasm/module-size.js";
-import type { MeasureRow } from "../../src/records/timing/record.js";
+import type { TimingRow } from "../../src/records/timing/record.js";
 import { hashOf, lineOf, outcomesOf } from "../outcomes.js";
 
 const root = mkdtempSync(join(tmpdir(), "hearsay-exact-"));
@@ -23,7 +23,7 @@ function folder(files: Readonly<Record<string, string | Uint8Array>>, name = "si
   return path;
 }
 
-const shown = (rows: readonly MeasureRow[]): string[] =>
+const shown = (rows: readonly TimingRow[]): string[] =>
   rows.map(({ id, metric, verdict, exact, rounds, status }) =>
     [id, metric, status, verdict.state, exact?.base, exact?.head, rounds.length, verdict.note]
       .join(" ")
@@ -128,7 +128,7 @@ describe("sizes", () => {
   ])("from 1000 to %i bytes with the limit %s are %s", async (bytes, limit, wanted) => {
     const [base, head] = [1000, bytes].map((length) => folder({ a: "x".repeat(length) }));
     const [{ verdict }] = (await sizeRows(base!, head!, { files: ["a"], limit, part: "" })) as [
-      MeasureRow,
+      TimingRow,
     ];
     expect([`${verdict.state} ${verdict.note ?? ""}`.trim(), verdict.delta]).toEqual([
       wanted,

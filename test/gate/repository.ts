@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
-import { parseMeasureRecord, type MeasureRow } from "../../src/records/timing/record.js";
+import { parseTimingRecord, type TimingRow } from "../../src/records/timing/record.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { hearsayHere } from "../cli/in-process.js";
 
@@ -58,9 +58,9 @@ export class Repository {
   async gate(...flags: readonly string[]) {
     const { code, stdout, stderr } = await this.hearsay("gate", "--json", "--no-report", ...flags);
     if (stdout === "") throw new Error(stderr);
-    const record = parseMeasureRecord("stdout", stdout);
+    const record = parseTimingRecord("stdout", stdout);
     const own = record.rows.filter(({ scope }) => scope !== "canary");
-    const rows: Record<string, MeasureRow> = {};
+    const rows: Record<string, TimingRow> = {};
     for (const row of own) rows[row.id.split("/").at(-1)!] = row;
     return { code, stderr, record, rows };
   }

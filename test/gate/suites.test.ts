@@ -10,7 +10,7 @@ import { timeBenches } from "../../src/gate/suites/run.js";
 import type { SuiteTask, TaskOptions } from "../../src/gate/suites/task.js";
 import { timeTogether } from "../../src/gate/suites/together.js";
 import { viteProjectOf } from "../../src/gate/suites/vite/project.js";
-import { parseMeasureRecord } from "../../src/records/timing/record.js";
+import { parseTimingRecord } from "../../src/records/timing/record.js";
 import { tasksContent } from "../../src/report/documents/tasks/document.js";
 import { terminalText } from "../terminal.js";
 import { Simulation } from "./simulated.js";
@@ -184,7 +184,7 @@ describe("the provider", () => {
       "hearsay: bb takes 2.000 of a (2.000 to 2.000), 5 rounds of fresh processes",
     );
     const [name] = readdirSync(out);
-    const { rows } = parseMeasureRecord(name!, readFileSync(join(out, name!), "utf8"));
+    const { rows } = parseTimingRecord(name!, readFileSync(join(out, name!), "utf8"));
     expect(rows.map(({ id }) => id)).toEqual(["a/s/t/bb-over-a", "a/s/t/ccc-over-a"]);
   });
 

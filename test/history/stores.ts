@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { HistoryStore } from "../../src/records/history/store.js";
-import { renderMeasureRecord } from "../../src/records/timing/record.js";
+import { renderTimingRecord } from "../../src/records/timing/record.js";
 import { drawnRecord, withMessages } from "../cli/measured.js";
 
 const stored = (name: string): string =>
@@ -41,7 +41,7 @@ export function storeLaws(open: () => Promise<HistoryStore>): void {
     expect(entries.map(({ id }) => id)).toEqual(["old", "young"]);
     expect(entries[1]).toEqual(entry);
     expect(entry).toMatchObject({ purpose: "compare", base: "a", head: "b", rows: 2 });
-    expect(renderMeasureRecord(await store.read(entry.key))).toBe(renderMeasureRecord(young));
+    expect(renderTimingRecord(await store.read(entry.key))).toBe(renderTimingRecord(young));
     await store.close();
   });
 

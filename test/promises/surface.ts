@@ -13,7 +13,7 @@ import { NETWORKS } from "../../src/cli/list.js";
 import { createProgram } from "../../src/cli/program.js";
 import { schemasByKind } from "../../src/cli/records/read.js";
 import { acceptSchema } from "../../src/records/timing/accept.js";
-import { measureHeaderSchema, measureRowSchema } from "../../src/records/timing/record.js";
+import { timingHeaderSchema, timingRowSchema } from "../../src/records/timing/record.js";
 import { DECLARATION_ENTRIES } from "../../src/simulator/compile/declaration.js";
 import { protocols } from "../../src/protocols/registry.js";
 import { builtinNames } from "../../src/simulator/scenario/find.js";
@@ -28,8 +28,8 @@ export async function surface(): Promise<string[]> {
   const kinds = Object.entries(await schemasByKind());
   const records = {
     ...Object.fromEntries(kinds.map(([kind, { parse: schema }]) => [kind, schema])),
-    measure: measureHeaderSchema,
-    "measure row": measureRowSchema,
+    measure: timingHeaderSchema,
+    "measure row": timingRowSchema,
   };
   const files = {
     accept: acceptSchema,

@@ -1,7 +1,7 @@
 /** Pages in the states a reader may meet, for tools/states.ts; the tests have their own. */
 import type { RunRecord } from "../../src/records/run/record.js";
-import type { MeasureRecord } from "../../src/records/timing/record.js";
-import { measureContent } from "../../src/report/documents/timing/document.js";
+import type { TimingRecord } from "../../src/records/timing/record.js";
+import { pairedContent } from "../../src/report/documents/timing/document.js";
 import { renderPage } from "../../src/report/formats/render-page.js";
 import { renderReport } from "../../src/report/documents/run/page.js";
 import {
@@ -24,7 +24,7 @@ function named(record: RunRecord, name: string): RunRecord {
 }
 
 /** Paired measuring whose rounds tell of collections and whose rows tell of tiers. */
-export function measured(): MeasureRecord {
+export function measured(): TimingRecord {
   const names = ["bloom/insert/wasm", "merkle/build/ts", "peers/uniform/ts"];
   const record = timingRecord({ names, rounds: 8, quads: 12, changes: [0.05, 0, -0.04] });
   const side = { ms: 1.5, majorBlocks: [7] };
@@ -64,6 +64,6 @@ export function pages(): Record<string, string> {
     name,
     renderReport(records, OPTIONS),
   ]);
-  const ofRows = renderPage(measureContent([measured()]), OPTIONS.generatedAt);
+  const ofRows = renderPage(pairedContent([measured()]), OPTIONS.generatedAt);
   return Object.fromEntries([...runs, ["measured", ofRows]]);
 }

@@ -1,9 +1,9 @@
 /** Records of paired measuring as the sampler would write them: drawn times, real verdicts. */
 import {
-  parseMeasureRecord,
-  renderMeasureRecord,
-  type MeasureRecord,
-  type MeasureRow,
+  parseTimingRecord,
+  renderTimingRecord,
+  type TimingRecord,
+  type TimingRow,
   type WarmUp,
 } from "../../src/records/timing/record.js";
 import { canariesOf, withVerdicts } from "../../src/gate/verdicts.js";
@@ -21,7 +21,7 @@ export interface TimingSettings {
 
 const CALLS = 1024;
 
-export function timingRecord(settings: TimingSettings): MeasureRecord {
+export function timingRecord(settings: TimingSettings): TimingRecord {
   const { rounds, quads, text } = settings;
   const random = uniform(7);
   const looks = [rounds];
@@ -33,7 +33,7 @@ export function timingRecord(settings: TimingSettings): MeasureRecord {
   ];
   const judged = withVerdicts(rows, { looks, seed: 1 });
   const { environment } = makeRecord({ name: "x", mode: "push", nodes: 64, trials: 1 });
-  const record: MeasureRecord = {
+  const record: TimingRecord = {
     header: {
       schema: 1,
       kind: "measure",
@@ -55,7 +55,7 @@ export function timingRecord(settings: TimingSettings): MeasureRecord {
     rows: judged,
   };
   // Through the file, whose order of fields is that of its schema.
-  return parseMeasureRecord("fixture", renderMeasureRecord(record));
+  return parseTimingRecord("fixture", renderTimingRecord(record));
 }
 
 interface Draws {
@@ -64,7 +64,7 @@ interface Draws {
   readonly random: () => number;
 }
 
-function randomRow(id: string, change: number, { rounds, quads, random }: Draws): MeasureRow {
+function randomRow(id: string, change: number, { rounds, quads, random }: Draws): TimingRow {
   const base = 2000 + 1000 * random();
   const time = (side: "A" | "B"): number => {
     const noise = 0.004 * (random() + random() + random() - 1.5);

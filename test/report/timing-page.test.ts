@@ -6,12 +6,12 @@ import { HtmlValidate } from "html-validate";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
-  parseMeasureRecord,
-  renderMeasureRecord,
-  type MeasureRecord,
+  parseTimingRecord,
+  renderTimingRecord,
+  type TimingRecord,
 } from "../../src/records/timing/record.js";
 import { packRaw } from "../../src/report/documents/timing/pack.js";
-import { measureContent } from "../../src/report/documents/timing/document.js";
+import { pairedContent } from "../../src/report/documents/timing/document.js";
 import { renderPage } from "../../src/report/formats/render-page.js";
 import { decodeTimes, encodeTimes } from "../../src/report/documents/timing/raw.js";
 import { readHeading } from "../../src/report/read-heading.js";
@@ -34,7 +34,7 @@ const PAGE_BYTES_MAX = 2_000_000;
 const names = Array.from({ length: 200 }, (_, index) => `family-${index % 7}/bench-${index}/ts`);
 const large = timingRecord({ names, rounds: 20, quads: 20, changes: [0, 0.08, 0, -0.06] });
 const small = timingRecord({ names: ["a/one", "a/two"], rounds: 8, quads: 4, changes: [0.3] });
-const partial: MeasureRecord = { ...small, header: { ...small.header, status: "partial" } };
+const partial: TimingRecord = { ...small, header: { ...small.header, status: "partial" } };
 const hostile = HOSTILE_TEXTS.map((text) =>
   timingRecord({ names: [text, `${text}2`], rounds: 8, quads: 2, changes: [0.3], text }),
 );
@@ -42,9 +42,9 @@ const hostile = HOSTILE_TEXTS.map((text) =>
 const folder = mkdtempSync(join(tmpdir(), "hearsay-measure-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-function written(name: string, records: readonly MeasureRecord[]): string {
+function written(name: string, records: readonly TimingRecord[]): string {
   const file = join(folder, `${name}.html`);
-  writeFileSync(file, renderPage(measureContent(records), GENERATED_AT));
+  writeFileSync(file, renderPage(pairedContent(records), GENERATED_AT));
   return file;
 }
 
@@ -203,8 +203,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
       return readFileSync(await file.path(), "utf8");
     };
     const text = await download("#download-record");
-    expect(text).toBe(renderMeasureRecord(small));
-    expect(parseMeasureRecord("it", text)).toEqual(small);
+    expect(text).toBe(renderTimingRecord(small));
+    expect(parseTimingRecord("it", text)).toEqual(small);
     const lines = (await download("#download-quads")).trimEnd().split("\r\n");
     const blocks = small.rows.flatMap(({ rounds }) =>
       rounds.flatMap(({ quads }) => quads.flatMap(({ ns }) => ns)),

@@ -5,7 +5,7 @@ import { listedBenches } from "../../gate/suites/list.js";
 import { QUADS, ROUNDS } from "../../gate/suites/plan.js";
 import { recordOfRows } from "../../gate/suites/record.js";
 import { timeBenches } from "../../gate/suites/run.js";
-import { renderMeasureRecord } from "../../records/timing/record.js";
+import { renderTimingRecord } from "../../records/timing/record.js";
 import { commandText } from "../../report/command-text.js";
 import { tasksContent } from "../../report/documents/tasks/document.js";
 import { renderTerminal } from "../../report/formats/terminal.js";
@@ -41,9 +41,9 @@ export async function runTasks(file: string, flags: BenchFlags, context: Context
   const content = () => tasksContent([record]);
   const isWrong = rows.some((row) => row.status === "failed" || row.status === "incorrect");
   return {
-    files: [{ file: `${stem}.jsonl`, text: renderMeasureRecord(record) }],
+    files: [{ file: `${stem}.jsonl`, text: renderTimingRecord(record) }],
     pages: [{ file: `${stem}.html`, content, createdAt: record.header.createdAt }],
-    json: () => renderMeasureRecord(record),
+    json: () => renderTimingRecord(record),
     summary: () => renderTerminal(content(), context.stdout),
     exit: status === "partial" ? EXIT.interrupted : isWrong ? EXIT.wrong : EXIT.fine,
   };

@@ -1,7 +1,7 @@
 /** The work of bisect: one row, of time or exact, asked between two commits until the first slow one is left. */
 import { InputError } from "../../shared/errors.js";
 import { shown } from "../../shared/check.js";
-import { rowName, type MeasureRecord, type MeasureRow } from "../../records/timing/record.js";
+import { rowName, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
 import { BEHAVIOUR_METRICS, BEHAVIOUR_PREFIX } from "../../gate/behaviour.js";
 import { BuildFailure } from "../../gate/checkout.js";
 import { figureOfRow } from "../../gate/figures.js";
@@ -14,11 +14,11 @@ import { shownPath } from "../terminal/files.js";
 import { isExactName } from "../gate/sides.js";
 import { runCommits } from "../gate/commits.js";
 import { withBenches } from "../gate/find-benches.js";
-import type { MeasureFlags } from "../gate/measure.js";
+import type { TimingFlags } from "../gate/timing.js";
 import type { Context } from "../frame/context.js";
 import { type Result, jsonText } from "../frame/result.js";
 
-export interface BisectFlags extends MeasureFlags {
+export interface BisectFlags extends TimingFlags {
   readonly good: string;
   readonly bad: string;
 }
@@ -124,7 +124,7 @@ function isSize(row: string): boolean {
 }
 
 /** Figures besides time are told with the row that they belong to; tasks of a suite have times alone. */
-function targetOf(row: string, { suite, also = [], count }: MeasureFlags): Partial<MeasureFlags> {
+function targetOf(row: string, { suite, also = [], count }: TimingFlags): Partial<TimingFlags> {
   if (count === true) return { row: row.replace(/ work$/, "") };
   const id = EXACT_ROW.exec(row)?.[1];
   if (id !== undefined) {
@@ -195,7 +195,7 @@ function middleOf(suspects: readonly string[], tried: ReadonlySet<string>): stri
 export async function measuredStep(
   row: string,
   [against, commit]: readonly [string, string],
-  flags: MeasureFlags,
+  flags: TimingFlags,
   context: Context,
 ): Promise<Step | "interrupted"> {
   try {
@@ -210,7 +210,7 @@ export async function measuredStep(
   }
 }
 
-function findingOf(row: string, { rows }: MeasureRecord): Pick<Step, "finding" | "told" | "delta"> {
+function findingOf(row: string, { rows }: TimingRecord): Pick<Step, "finding" | "told" | "delta"> {
   const found = rows.find(
     (one) => rowName(one) === row || (one.kind === "count" && one.id === row),
   );
@@ -226,12 +226,12 @@ function findingOf(row: string, { rows }: MeasureRecord): Pick<Step, "finding" |
 }
 
 /** A bisection knows no base and head. */
-const MISSING: Readonly<Partial<Record<MeasureRow["status"], string>>> = {
+const MISSING: Readonly<Partial<Record<TimingRow["status"], string>>> = {
   "missing-base": "the good commit does not declare it",
   "missing-head": "it does not declare the row",
 };
 
-const FINDINGS: Readonly<Partial<Record<MeasureRow["verdict"]["state"], Finding>>> = {
+const FINDINGS: Readonly<Partial<Record<TimingRow["verdict"]["state"], Finding>>> = {
   regressed: "slow",
   // Faster is not slow: what makes it slower comes later.
   improved: "good",
@@ -240,7 +240,7 @@ const FINDINGS: Readonly<Partial<Record<MeasureRow["verdict"]["state"], Finding>
   same: "good",
 };
 
-function toldOf({ note, verdict }: MeasureRow): string {
+function toldOf({ note, verdict }: TimingRow): string {
   const { state, delta } = verdict;
   const change = delta === null ? "" : `, ${percent(delta)}`;
   const why = note ?? verdict.note;

@@ -1,7 +1,7 @@
 /** `hearsay bisect`: flags and help. The work is in bisect.ts. */
 import type { BisectFlags } from "./bisect.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
-import { buildFlag, countFlag, measureFlags, ownBenchesFlag } from "../gate/flags.js";
+import { buildFlag, countFlag, timingFlags, ownBenchesFlag } from "../gate/flags.js";
 
 const HELP = `
 Each step measures a commit between the last good and the first bad one, beside
@@ -20,7 +20,7 @@ export const bisectCommand = defineCommand({
   summary: "find the commit that made one row slower",
   description: "Measure one row between two commits until one commit is left.",
   flags: (command) =>
-    ownBenchesFlag(countFlag(buildFlag(measureFlags(command))))
+    ownBenchesFlag(countFlag(buildFlag(timingFlags(command))))
       .argument("<row>", "row of a record, whole")
       .requiredOption("--good <ref>", "a commit where it was fast")
       .requiredOption("--bad <ref>", "a later one where it is slow"),

@@ -10,9 +10,9 @@ import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { runCommits } from "../gate/commits.js";
 import { withBenches } from "../gate/find-benches.js";
-import { type MeasureFlags, reportOutcome } from "../gate/measure.js";
+import { type TimingFlags, reportOutcome } from "../gate/timing.js";
 
-export async function runCalibrate(flags: MeasureFlags, context: Context): Promise<Result> {
+export async function runCalibrate(flags: TimingFlags, context: Context): Promise<Result> {
   checkExports(flags);
   const { commitOf } = await context.git();
   const head = await commitOf(process.cwd(), "HEAD");

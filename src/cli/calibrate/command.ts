@@ -1,7 +1,7 @@
 /** `hearsay calibrate`: flags and help. The work is in calibrate.ts. */
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 import { judgeFlags, buildFlag } from "../gate/flags.js";
-import type { MeasureFlags } from "../gate/measure.js";
+import type { TimingFlags } from "../gate/timing.js";
 
 const HELP = `
 Floors count from the tenth run on, on one class of machine.
@@ -17,6 +17,6 @@ export const calibrateCommand = defineCommand({
   flags: (command) => buildFlag(judgeFlags(command)),
   common: RECORD_FLAGS,
   help: HELP,
-  run: async (context, flags: MeasureFlags) =>
+  run: async (context, flags: TimingFlags) =>
     (await import("./calibrate.js")).runCalibrate(flags, context),
 });

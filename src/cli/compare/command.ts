@@ -2,7 +2,7 @@
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 import { VERDICT_HELP, judgeFlags } from "../gate/flags.js";
 import { refuseExports } from "../gate/exports.js";
-import type { MeasureFlags } from "../gate/measure.js";
+import type { TimingFlags } from "../gate/timing.js";
 
 const EXAMPLES = `
 --also adds rows: usage (cpu, heap), tails (p50, p90, p99 from when a message
@@ -30,7 +30,7 @@ export const compareCommand = defineCommand({
       .option("--cross-class", "compare stored times of two classes of machine"),
   common: RECORD_FLAGS,
   help: `${VERDICT_HELP}${EXAMPLES}`,
-  run: async (context, a: string, b: string, flags: MeasureFlags & { crossClass?: true }) => {
+  run: async (context, a: string, b: string, flags: TimingFlags & { crossClass?: true }) => {
     const { isForeign } = await import("../import/files.js");
     // With --suite a name is a folder or a task, whatever else stands there.
     if (flags.suite === undefined && (isForeign(a) || isForeign(b))) {

@@ -6,16 +6,16 @@ import { loadAccept } from "../gate/outcome.js";
 import { sideOf, suiteSides } from "../gate/sides.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
-import { type MeasureFlags, reportOutcome, measureSides, checkMeasure } from "../gate/measure.js";
+import { type TimingFlags, reportOutcome, measureSides, checkTimingFlags } from "../gate/timing.js";
 
 export async function runCompare(
   a: string,
   b: string,
-  flags: MeasureFlags,
+  flags: TimingFlags,
   context: Context,
 ): Promise<Result> {
   checkExports(flags);
-  checkMeasure(flags);
+  checkTimingFlags(flags);
   const accept = loadAccept(flags.accept);
   const sides = flags.suite === undefined ? { base: sideOf(a), head: sideOf(b) } : suiteSides(a, b);
   if ((sides.base.arm === null) !== (sides.head.arm === null)) {

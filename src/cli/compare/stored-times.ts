@@ -4,11 +4,11 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { benchRecordSchema, type BenchRecord } from "../../records/bench/record.js";
 import { fromSamples, type ForeignRun } from "../../records/foreign/record.js";
-import { rowName, type MeasureRecord } from "../../records/timing/record.js";
+import { rowName, type TimingRecord } from "../../records/timing/record.js";
 import { RECORD_SCHEMA } from "../../records/head.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { loadForeign } from "../import/files.js";
-import { loadWholeMeasure, readRecordText } from "../gate/files.js";
+import { loadWholeTiming, readRecordText } from "../gate/files.js";
 
 export interface StoredTimes extends ForeignRun {
   /** Of the environment; left out where the tool does not tell it. */
@@ -19,7 +19,7 @@ export interface StoredTimes extends ForeignRun {
 export function loadTimes(path: string): StoredTimes {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return loadForeign(path);
   const kind = kindOf(readRecordText(path));
-  if (kind === "measure") return ofMeasure(path, loadWholeMeasure(path));
+  if (kind === "measure") return ofMeasure(path, loadWholeTiming(path));
   if (kind === "bench") return ofBench(path, parsedBench(path));
   if (kind === "run") {
     throw new InputError(
@@ -62,7 +62,7 @@ function ofBench(path: string, { createdAt, environment, rows }: BenchRecord): S
 }
 
 /** Canaries too: they tell how the machines differ. */
-function ofMeasure(path: string, { header, rows }: MeasureRecord): StoredTimes {
+function ofMeasure(path: string, { header, rows }: TimingRecord): StoredTimes {
   const benches = rows
     .filter(({ unit, rounds }) => unit.startsWith("ns") && rounds.length > 0)
     .map((row) => {

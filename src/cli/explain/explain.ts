@@ -1,15 +1,15 @@
 /** The work of `hearsay explain`: how the verdict of one row follows from its record. */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { rowName, type MeasureRow } from "../../records/timing/record.js";
+import { rowName, type TimingRow } from "../../records/timing/record.js";
 import { explainLines } from "../../gate/explain.js";
-import { loadMeasure } from "../gate/files.js";
+import { loadTiming } from "../gate/files.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { printableLines } from "../../report/escape.js";
 
 export function runExplain(id: string, file: string, context: Context): Result {
-  const { record, partial } = loadMeasure(file);
+  const { record, partial } = loadTiming(file);
   if (partial !== null) context.note(partial);
   const { header, rows } = record;
   const meant = rowsMeant(rows, id);
@@ -28,7 +28,7 @@ export function runExplain(id: string, file: string, context: Context): Result {
 }
 
 /** By the whole name, else by a part of it; of a row's times and other figures the times are meant. */
-function rowsMeant(rows: readonly MeasureRow[], id: string): readonly MeasureRow[] {
+function rowsMeant(rows: readonly TimingRow[], id: string): readonly TimingRow[] {
   const found = rows.filter((row) => rowName(row) === id);
   if (found.length > 0) return found;
   const parts = rows.filter((row) => rowName(row).includes(id));

@@ -2,7 +2,7 @@
 import { InputError } from "../../shared/errors.js";
 import { renderBencher, renderGithubAction } from "../../report/documents/foreign/exchange.js";
 import { checkFileWritable } from "../terminal/files.js";
-import { loadMeasure } from "../gate/files.js";
+import { loadTiming } from "../gate/files.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 
@@ -24,7 +24,7 @@ export function runExport(file: string, flags: ExportFlags, context: Context): R
     );
   }
   if (flags.output !== undefined) checkFileWritable("--output", flags.output);
-  const { record, partial } = loadMeasure(file);
+  const { record, partial } = loadTiming(file);
   if (partial !== null) throw new InputError(`${partial}: export needs a complete record`);
   const { text, omitted } = FORMATS[chosen[0]!](record);
   if (omitted > 0) context.note(`${omitted} rows have no time of the head and are left out`);

@@ -1,13 +1,13 @@
 /** Commits are built in folders of their own, measured, and removed. */
 import { InputError, Interrupted } from "../../shared/errors.js";
-import type { MeasureHeader } from "../../records/timing/record.js";
+import type { TimingHeader } from "../../records/timing/record.js";
 import type { Checkout } from "../../gate/checkout.js";
 import { LoadFailure } from "../../gate/suites/list.js";
 import { printable } from "../../report/escape.js";
 import type { Context } from "../frame/context.js";
-import { checkMeasure, measureSides, type Kept, type MeasureFlags } from "./measure.js";
+import { checkTimingFlags, measureSides, type Kept, type TimingFlags } from "./timing.js";
 
-type Purpose = Exclude<MeasureHeader["purpose"], "compare">;
+type Purpose = Exclude<TimingHeader["purpose"], "compare">;
 
 export interface Builds {
   /** All at once. @throws BuildFailure */
@@ -16,7 +16,7 @@ export interface Builds {
   readonly measure: (
     purpose: Purpose,
     sides: readonly [base: Checkout, head: Checkout],
-    flags: MeasureFlags,
+    flags: TimingFlags,
     start: number,
   ) => Promise<Kept>;
   /** Removes a folder before the others. */
@@ -27,7 +27,7 @@ export interface Builds {
 export function runCommits(
   purpose: Purpose,
   commits: readonly [string, string],
-  flags: MeasureFlags,
+  flags: TimingFlags,
   context: Context,
 ): Promise<Kept> {
   return withBuilds(flags, context, async ({ build, measure }) => {
@@ -39,11 +39,11 @@ export function runCommits(
 
 /** All folders are removed when `work` ends, also after Ctrl-C. */
 export async function withBuilds<T>(
-  flags: MeasureFlags,
+  flags: TimingFlags,
   context: Context,
   work: (builds: Builds) => Promise<T>,
 ): Promise<T> {
-  checkMeasure(flags);
+  checkTimingFlags(flags);
   if (flags.build !== undefined && flags.suite === undefined) {
     throw new InputError("--build can only be used with --suite");
   }
@@ -74,7 +74,7 @@ export async function withBuilds<T>(
 async function buildAll(
   commits: readonly string[],
   built: Set<Checkout>,
-  { suite, build }: MeasureFlags,
+  { suite, build }: TimingFlags,
   [context, signal]: readonly [Context, AbortSignal],
 ): Promise<readonly Checkout[]> {
   const recipe = suite === undefined ? {} : { build: build ?? null };
@@ -100,7 +100,7 @@ async function buildAll(
 async function measureBuilt(
   purpose: Purpose,
   [base, head]: readonly [Checkout, Checkout],
-  flags: MeasureFlags,
+  flags: TimingFlags,
   [context, signal, start]: readonly [Context, AbortSignal, number],
 ): Promise<Kept> {
   const sides = {

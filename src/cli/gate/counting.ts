@@ -1,6 +1,6 @@
 /** The count that comes before timing, and the rows of `--count`. */
 import { Interrupted } from "../../shared/errors.js";
-import type { MeasureRow } from "../../records/timing/record.js";
+import type { TimingRow } from "../../records/timing/record.js";
 import { WORK_METRIC, WORK_UNIT } from "../../records/timing/work.js";
 import { changedBenchParts } from "../../gate/bench-forms.js";
 import type { Counted } from "../../gate/count/pair.js";
@@ -60,11 +60,11 @@ function knownOf(target: Target, counted: Counted, isOnly: boolean): NonNullable
 }
 
 /** The row of a target that is judged by its counts alone. */
-export function countRow(target: Target): MeasureRow {
+export function countRow(target: Target): TimingRow {
   const empty = emptyRow(target);
   const { work, status, note } = empty;
   const isExact = work?.isRepeatable === true && work.uncounted === null;
-  const row: MeasureRow = {
+  const row: TimingRow = {
     ...empty,
     kind: "count",
     metric: WORK_METRIC,

@@ -3,14 +3,14 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import type { MeasureRow } from "../../records/timing/record.js";
+import type { TimingRow } from "../../records/timing/record.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { exactRows, type ExactFlags } from "./exact.js";
 import { targetsOf, type Side } from "./sides.js";
 import { SYSTEM } from "../frame/host.js";
 
 /** Two folders with an a.js of 100 and of `bytes` bytes, and no command line. */
-function asked(flags: ExactFlags, bytes = 100): Promise<readonly MeasureRow[]> {
+function asked(flags: ExactFlags, bytes = 100): Promise<readonly TimingRow[]> {
   const [base, head] = [100, bytes].map((length) => {
     const root = mkdtempSync(join(tmpdir(), "hearsay-exact-"));
     onTestFinished(() => rmSync(root, { recursive: true, force: true }));

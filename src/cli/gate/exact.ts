@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError, Interrupted } from "../../shared/errors.js";
-import type { MeasureHeader, MeasureRow } from "../../records/timing/record.js";
+import type { TimingHeader, TimingRow } from "../../records/timing/record.js";
 import { areSameBuilds } from "../../gate/same-builds.js";
 import { OWN_FILES, sizeRows } from "../../gate/sizes.js";
 import { isExactName, type Sides } from "./sides.js";
@@ -25,11 +25,11 @@ export interface ExactFlags {
 
 /** Of two commits or folders that are compared, not of arms, nor of equal code; a bisection asks for them by name. */
 export async function exactRows(
-  purpose: MeasureHeader["purpose"],
+  purpose: TimingHeader["purpose"],
   { base, head }: Sides,
   { only, suite, size, sizeLimit, count }: ExactFlags,
   host: Pick<Context, "catchInterrupt" | "sampler" | "note">,
-): Promise<readonly MeasureRow[]> {
+): Promise<readonly TimingRow[]> {
   if (base.arm !== null) {
     if (size === undefined) return [];
     throw new InputError("--size compares built files of two folders or commits, not two arms");

@@ -6,7 +6,7 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Accepted } from "../../records/timing/accept.js";
 import type { EndingFlags } from "../../records/timing/ending.js";
-import type { MeasureRecord } from "../../records/timing/record.js";
+import type { TimingRecord } from "../../records/timing/record.js";
 import { rendererOf } from "../records/kinds.js";
 import { checkFileWritable, writeWhole } from "../terminal/files.js";
 
@@ -68,7 +68,7 @@ export interface ExportPlan {
 
 /** @returns files that were written, in the order of the flags */
 export async function writeExports(
-  record: MeasureRecord,
+  record: TimingRecord,
   { accepted, flags, toSummary }: ExportPlan,
 ): Promise<string[]> {
   const options = { ...flags, accepted, generatedAt: record.header.createdAt };

@@ -4,22 +4,22 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { readTextFile } from "../../shared/text/file.js";
 import {
-  parseMeasureRecord,
-  readMeasureRecord,
-  type MeasureRecord,
-  type ReadMeasure,
+  parseTimingRecord,
+  readTimingRecord,
+  type TimingRecord,
+  type ReadTiming,
 } from "../../records/timing/record.js";
 import { judgedAgain } from "../../gate/merged.js";
 
 /** Whole or partial: verdicts of a partial one stand on the rounds that are there. */
-export function loadMeasure(file: string): ReadMeasure {
-  const read = readMeasureRecord(shown(file), measuredText(file));
+export function loadTiming(file: string): ReadTiming {
+  const read = readTimingRecord(shown(file), measuredText(file));
   return read.partial === null ? read : { ...read, record: judgedAgain(read.record) };
 }
 
 /** @throws InputError when it is not whole */
-export function loadWholeMeasure(file: string): MeasureRecord {
-  return parseMeasureRecord(shown(file), measuredText(file));
+export function loadWholeTiming(file: string): TimingRecord {
+  return parseTimingRecord(shown(file), measuredText(file));
 }
 
 /** Other records of ours are one value over many lines: their first line alone would tell a reader nothing. */

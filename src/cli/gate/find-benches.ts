@@ -6,10 +6,10 @@ import { WORKING_TREE } from "../../records/timing/record.js";
 import { BEHAVIOUR_PREFIX, ownProtocols } from "../../gate/behaviour.js";
 import { printable } from "../../report/escape.js";
 import type { Context } from "../frame/context.js";
-import type { MeasureFlags } from "./measure.js";
+import type { TimingFlags } from "./timing.js";
 
 /** Adds to the flags what another repository than that of hearsay has: its protocols, or its bench files. */
-export async function withBenches<Flags extends MeasureFlags>(
+export async function withBenches<Flags extends TimingFlags>(
   flags: Flags,
   head: string,
   context: Context,

@@ -22,7 +22,7 @@ results or a crash, 5 a bench is missing from the head (--require-all).
 `;
 
 /** What all commands have that measure in pairs. */
-export function measureFlags(command: Command): Command {
+export function timingFlags(command: Command): Command {
   return command
     .option("--only <part>", "benches with this in their name", "")
     .option("--also <figures>", "rows besides time: usage,tails,growth", alsoFlag)
@@ -54,7 +54,7 @@ export function ownBenchesFlag(command: Command): Command {
 
 /** What those have beside it that judge: their runs can be cut into shards, and their verdicts go to a CI. */
 export function judgeFlags(command: Command): Command {
-  return exportFlags(measureFlags(command))
+  return exportFlags(timingFlags(command))
     .option("--size <file>", "compare sizes of built files, e.g. 'dist/*.js'", appendFlag)
     .option("--size-limit <percent>", "growth that fails", numberFlag("--size-limit", SIZE_LIMIT))
     .option("--shard <i/n>", "measure part i of n; hearsay merge joins them", shardFlag)

@@ -9,9 +9,9 @@ import { withBenches } from "./find-benches.js";
 import { loadAccept } from "./outcome.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
-import { type MeasureFlags, reportOutcome } from "./measure.js";
+import { type TimingFlags, reportOutcome } from "./timing.js";
 
-export interface GateFlags extends MeasureFlags {
+export interface GateFlags extends TimingFlags {
   /** Left out: the working tree is compared with HEAD. */
   readonly base?: string;
   /** true: the head is the working tree, also with a base. */

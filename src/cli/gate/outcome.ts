@@ -10,8 +10,8 @@ import {
   type Accepted,
   type AcceptEntry,
 } from "../../records/timing/accept.js";
-import { endingOf, type Ending, type MeasureOptions } from "../../records/timing/ending.js";
-import { WORKING_TREE, type MeasureRecord } from "../../records/timing/record.js";
+import { endingOf, type Ending, type TimingOptions } from "../../records/timing/ending.js";
+import { WORKING_TREE, type TimingRecord } from "../../records/timing/record.js";
 import { isAncestor } from "../../gate/checkout.js";
 import { EXIT } from "../terminal/exit.js";
 
@@ -32,7 +32,7 @@ export function loadAccept(file: string | undefined): readonly AcceptEntry[] {
 
 export function acceptedOf(
   entries: readonly AcceptEntry[],
-  { header, rows }: MeasureRecord,
+  { header, rows }: TimingRecord,
 ): Promise<readonly Accepted[]> {
   const { head } = header.commits;
   const isHash = head !== null && /^[0-9a-f]{40,64}$/.test(head);
@@ -51,6 +51,6 @@ const CODES: Readonly<Record<Ending, number>> = {
   interrupted: EXIT.interrupted,
 };
 
-export function outcomeOf(record: MeasureRecord, options: MeasureOptions): number {
+export function outcomeOf(record: TimingRecord, options: TimingOptions): number {
   return CODES[endingOf(record, options)];
 }

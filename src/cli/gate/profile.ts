@@ -1,5 +1,5 @@
 /** `gate --profile`: profiles of base and head for the rows that changed most. */
-import type { MeasureRow } from "../../records/timing/record.js";
+import type { TimingRow } from "../../records/timing/record.js";
 import { isSameWork, workDelta } from "../../records/timing/work.js";
 import { sideBySide } from "../../gate/profile/files.js";
 import type { Target } from "../../gate/session.js";
@@ -11,11 +11,11 @@ const ROWS_MAX = 8;
 
 /** @param folder for the .cpuprofile files @returns the rows, some of them with a profile */
 export async function withProfiles(
-  rows: readonly MeasureRow[],
+  rows: readonly TimingRow[],
   targets: readonly Target[],
   folder: string,
   [context, { progress, signal }]: readonly [Context, Watched],
-): Promise<readonly MeasureRow[]> {
+): Promise<readonly TimingRow[]> {
   const byId = new Map(targets.map((target) => [target.id, target]));
   const own = rows.filter(
     ({ id, metric, status }) =>
@@ -51,7 +51,7 @@ export async function withProfiles(
 }
 
 /** Slower rows first, then by the change of work, then by the change of time. */
-function weightOf({ verdict, work }: MeasureRow): number {
+function weightOf({ verdict, work }: TimingRow): number {
   const decided = verdict.state === "regressed" ? 2e6 : verdict.state === "improved" ? 1e6 : 0;
   const counted = work === undefined ? 0 : (workDelta(work) ?? 0);
   return decided + 1e3 * Math.abs(counted) + Math.abs(verdict.delta ?? 0);

@@ -14,7 +14,7 @@ import { pastTimes, shardOf, type ShardChoice } from "../../gate/shards.js";
 import type { Target } from "../../gate/session.js";
 import { declaredSuites, LoadFailure } from "../../gate/suites/list.js";
 import { pairId, pairsOfTasks } from "../../gate/suites/plan.js";
-import { loadMeasure } from "./files.js";
+import { loadTiming } from "./files.js";
 
 export interface Side {
   readonly root: string;
@@ -200,7 +200,7 @@ export function targetsOfShard(
   past: readonly string[],
 ): readonly BenchTarget[] {
   if (shard.count === 1) return targets;
-  const records = past.map((file) => loadMeasure(file).record);
+  const records = past.map((file) => loadTiming(file).record);
   const names = shardOf(
     targets.map(({ bench }) => bench),
     pastTimes(records),

@@ -1,18 +1,18 @@
 /** What compare, gate, calibrate, merge and history print of a record: its document, and how to learn more. */
 import type { Accepted } from "../../records/timing/accept.js";
-import type { MeasureRecord } from "../../records/timing/record.js";
-import { measureContent } from "../../report/documents/timing/document.js";
+import type { TimingRecord } from "../../records/timing/record.js";
+import { pairedContent } from "../../report/documents/timing/document.js";
 import { renderTerminal, type Screen } from "../../report/formats/terminal.js";
 import { shownPath } from "../terminal/files.js";
 
 /** @param file of the record, where it has one */
-export function renderMeasureSummary(
-  record: MeasureRecord,
+export function renderTimingSummary(
+  record: TimingRecord,
   file: string | undefined,
   accepted: readonly Accepted[] = [],
   screen: Screen = process.stdout,
 ): string {
-  const summary = renderTerminal(measureContent([record], { accepted }), screen);
+  const summary = renderTerminal(pairedContent([record], { accepted }), screen);
   const isTimed = record.rows.some(
     ({ kind, scope, rounds }) => kind === "wall" && scope !== "canary" && rounds.length > 0,
   );

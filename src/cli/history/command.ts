@@ -1,7 +1,7 @@
 /** `hearsay history`: flags and help. The work is in history.ts. */
 import type { Command } from "commander";
-import { buildFlag, countFlag, measureFlags, ownBenchesFlag } from "../gate/flags.js";
-import type { HistoryMeasureFlags, StoreFlags, TrendFlags } from "./history.js";
+import { buildFlag, countFlag, timingFlags, ownBenchesFlag } from "../gate/flags.js";
+import type { HistoryTimingFlags, StoreFlags, TrendFlags } from "./history.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 import { numberFlag } from "../frame/flags.js";
 
@@ -86,12 +86,12 @@ const measureCommand = defineCommand({
   description:
     "Measure HEAD beside the pinned reference, and add the record. With --last or a range: measure each commit that has no record, with today's benches, and write trend.html.",
   flags: (command) =>
-    storeFlag(ownBenchesFlag(countFlag(buildFlag(measureFlags(command)))))
+    storeFlag(ownBenchesFlag(countFlag(buildFlag(timingFlags(command)))))
       .argument("[range]", "commits, e.g. v1.0..HEAD")
       .option("--last <count>", "the last commits of the branch", numberFlag("--last", LAST))
       .option("--reference <ref>", "the first time: the commit to pin"),
   common: RECORD_FLAGS,
-  run: async (context, range: string | undefined, flags: HistoryMeasureFlags) =>
+  run: async (context, range: string | undefined, flags: HistoryTimingFlags) =>
     (await import("./history.js")).runHistoryMeasure(range, flags, context),
 });
 
@@ -100,9 +100,9 @@ const anchorCommand = defineCommand({
   summary: "move the pinned reference, measuring old and new",
   description: "Measure a new reference beside the old one and pin it.",
   flags: (command) =>
-    storeFlag(countFlag(buildFlag(measureFlags(command)))).argument("<ref>", "the new reference"),
+    storeFlag(countFlag(buildFlag(timingFlags(command)))).argument("<ref>", "the new reference"),
   common: RECORD_FLAGS,
-  run: async (context, reference: string, flags: HistoryMeasureFlags) =>
+  run: async (context, reference: string, flags: HistoryTimingFlags) =>
     (await import("./history.js")).runHistoryAnchor(reference, flags, context),
 });
 

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { InputError } from "../../shared/errors.js";
 import { shown } from "../../shared/check.js";
-import { renderMeasureRecord, rowName, type MeasureRecord } from "../../records/timing/record.js";
+import { renderTimingRecord, rowName, type TimingRecord } from "../../records/timing/record.js";
 import { openStore } from "../../records/history/open.js";
 import type { HistoryStore } from "../../records/history/store.js";
 import { ownName, readHead } from "../../records/own-name.js";
@@ -16,11 +16,11 @@ import { RECORD_CELLS } from "../../report/documents/history/tables.js";
 import { referencesOf, trendOf, type Trend } from "../../report/documents/history/trend.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFileWritable, shownPath } from "../terminal/files.js";
-import { loadWholeMeasure } from "../gate/files.js";
-import { renderMeasureSummary } from "../gate/summary.js";
+import { loadWholeTiming } from "../gate/files.js";
+import { renderTimingSummary } from "../gate/summary.js";
 import { runCommits } from "../gate/commits.js";
 import { withBenches } from "../gate/find-benches.js";
-import type { MeasureFlags } from "../gate/measure.js";
+import type { TimingFlags } from "../gate/timing.js";
 import { commitsIn, measurePast, type PastPlan } from "./past.js";
 import type { Context } from "../frame/context.js";
 import { type Result, jsonText } from "../frame/result.js";
@@ -36,7 +36,7 @@ export interface TrendFlags extends StoreFlags {
   readonly output?: string;
 }
 
-export interface HistoryMeasureFlags extends MeasureFlags {
+export interface HistoryTimingFlags extends TimingFlags {
   readonly store: string;
   readonly reference?: string;
   /** Number of commits to measure. */
@@ -52,7 +52,7 @@ export async function runHistoryAdd(
   { stdout }: Context,
 ): Promise<Result> {
   // All are read before one is added.
-  const records = files.map(loadWholeMeasure);
+  const records = files.map(loadWholeTiming);
   return withStore(store, "write", async (history) => {
     for (const [index, record] of records.entries()) {
       const { entry, isNew } = await history.add(record);
@@ -81,8 +81,8 @@ export function runHistoryShow(prefix: string, { store }: StoreFlags): Promise<R
     const { key } = await history.find(prefix);
     const record = await history.read(key);
     return {
-      json: () => renderMeasureRecord(record),
-      summary: () => renderMeasureSummary(record, undefined),
+      json: () => renderTimingRecord(record),
+      summary: () => renderTimingSummary(record, undefined),
     };
   });
 }
@@ -90,7 +90,7 @@ export function runHistoryShow(prefix: string, { store }: StoreFlags): Promise<R
 export function runHistoryExport({ store }: StoreFlags, { stdout }: Context): Promise<Result> {
   return withStore(store, "read", async (history) => {
     for (const { key } of await history.entries()) {
-      stdout.write(renderMeasureRecord(await history.read(key)));
+      stdout.write(renderTimingRecord(await history.read(key)));
     }
     return {};
   });
@@ -163,7 +163,7 @@ async function suiteFlagsOf(
 /** HEAD, or each commit of a range, beside the pinned reference: a point of every row's trend. */
 export async function runHistoryMeasure(
   range: string | undefined,
-  flags: HistoryMeasureFlags,
+  flags: HistoryTimingFlags,
   context: Context,
 ): Promise<Result> {
   const { commitOf } = await context.git();
@@ -193,7 +193,7 @@ export async function runHistoryMeasure(
 
 export async function runHistoryAnchor(
   reference: string,
-  flags: HistoryMeasureFlags,
+  flags: HistoryTimingFlags,
   context: Context,
 ): Promise<Result> {
   return withStore(flags.store, "read", async (history) => {
@@ -212,23 +212,23 @@ async function measured(
   purpose: "history" | "anchor",
   commits: readonly [string, string],
   history: HistoryStore,
-  flags: HistoryMeasureFlags,
+  flags: HistoryTimingFlags,
   context: Context,
 ): Promise<Result> {
-  const measureFlags = await completed(flags, commits[1], context);
-  const { record, file } = await runCommits(purpose, commits, measureFlags, context);
+  const timingFlags = await completed(flags, commits[1], context);
+  const { record, file } = await runCommits(purpose, commits, timingFlags, context);
   if (record.header.status === "partial") return { exit: EXIT.interrupted };
   const { entry } = await history.add(record);
   return {
     written: [file],
-    json: () => renderMeasureRecord(record),
-    summary: () => `${renderMeasureSummary(record, file)}\nadded to ${entry.key} of the history`,
+    json: () => renderTimingRecord(record),
+    summary: () => `${renderTimingSummary(record, file)}\nadded to ${entry.key} of the history`,
     exit: isSound(record) ? EXIT.fine : EXIT.wrong,
   };
 }
 
 /** With the benches of a commit, and the rounds of a history. */
-function completed(flags: MeasureFlags, commit: string, context: Context): Promise<MeasureFlags> {
+function completed(flags: TimingFlags, commit: string, context: Context): Promise<TimingFlags> {
   const rounds = flags.count === true ? {} : { rounds: flags.rounds ?? ROUNDS };
   return withBenches({ ...flags, ...rounds }, commit, context);
 }
@@ -236,7 +236,7 @@ function completed(flags: MeasureFlags, commit: string, context: Context): Promi
 async function measuredPast(
   plan: PastPlan,
   history: HistoryStore,
-  flags: HistoryMeasureFlags,
+  flags: HistoryTimingFlags,
   context: Context,
 ): Promise<Result> {
   const { commitOf } = await context.git();
@@ -271,7 +271,7 @@ function trendPage(folder: string): string {
   );
 }
 
-function isSound({ rows }: MeasureRecord): boolean {
+function isSound({ rows }: TimingRecord): boolean {
   return rows.every(({ status }) => status !== "incorrect" && status !== "failed");
 }
 

@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { HistoryStore } from "../../records/history/store.js";
-import type { MeasureRecord } from "../../records/timing/record.js";
+import type { TimingRecord } from "../../records/timing/record.js";
 import { isShareable, putFiles } from "../../gate/bench-forms.js";
 import { BuildFailure, SHALLOW_HINT, type Checkout } from "../../gate/checkout.js";
 import { LoadFailure, suiteFiles } from "../../gate/suites/list.js";
 import { printable } from "../../report/escape.js";
 import type { Context } from "../frame/context.js";
 import { withBuilds, type Builds } from "../gate/commits.js";
-import type { Kept, MeasureFlags } from "../gate/measure.js";
+import type { Kept, TimingFlags } from "../gate/timing.js";
 
 export interface PastPlan {
   /** Oldest first. */
@@ -60,7 +60,7 @@ export async function commitsIn(
 export async function measurePast(
   { commits, reference }: PastPlan,
   history: HistoryStore,
-  flags: MeasureFlags,
+  flags: TimingFlags,
   context: Context,
 ): Promise<Past> {
   const recorded = await recordedCommits(history, commits, flags.count === true);
@@ -115,7 +115,7 @@ async function recordedCommits(
 async function todaysBenches({
   suite = [],
   ownBenches,
-}: MeasureFlags): Promise<Map<string, Buffer>> {
+}: TimingFlags): Promise<Map<string, Buffer>> {
   const files = new Map<string, Buffer>();
   for (const file of ownBenches === true ? [] : suiteFiles(process.cwd(), suite)) {
     const bytes = readFileSync(join(process.cwd(), file));
@@ -127,7 +127,7 @@ async function todaysBenches({
 interface Step {
   readonly builds: Builds;
   readonly benches: ReadonlyMap<string, Buffer>;
-  readonly flags: MeasureFlags;
+  readonly flags: TimingFlags;
   readonly start: number;
 }
 
@@ -172,7 +172,7 @@ async function withTodaysBenches(
 }
 
 /** A record without any figure would make its commit count as measured. */
-function problemOf({ header, rows }: MeasureRecord): string | null {
+function problemOf({ header, rows }: TimingRecord): string | null {
   const own = rows.filter(({ scope }) => scope !== "canary");
   const hasFigure = own.some(({ exact, verdict }) => exact !== null || verdict.delta !== null);
   if (hasFigure || header.status === "partial") return null;

@@ -2,14 +2,14 @@
 import { shown } from "../../shared/check.js";
 import type { EndingFlags } from "../../records/timing/ending.js";
 import { mergeParts, splitRecord } from "../../records/timing/merge.js";
-import { renderMeasureRecord } from "../../records/timing/record.js";
+import { renderTimingRecord } from "../../records/timing/record.js";
 import { judgedAgain } from "../../gate/merged.js";
 import { InputError } from "../../shared/errors.js";
 import { checkRecordWritable } from "../terminal/files.js";
 import { checkExports, refuseExports, writeExports, type ExportFlags } from "../gate/exports.js";
-import { loadWholeMeasure } from "../gate/files.js";
+import { loadWholeTiming } from "../gate/files.js";
 import { acceptedOf, loadAccept, outcomeOf } from "../gate/outcome.js";
-import { renderMeasureSummary } from "../gate/summary.js";
+import { renderTimingSummary } from "../gate/summary.js";
 import type { Result } from "../frame/result.js";
 
 export interface MergeFlags extends EndingFlags, ExportFlags {
@@ -23,15 +23,15 @@ export async function runMerge(files: readonly string[], flags: MergeFlags): Pro
   const accept = loadAccept(flags.accept);
   checkRecordWritable("--output", flags.output);
   checkExports(flags);
-  const parts = files.map((file) => ({ name: shown(file), record: loadWholeMeasure(file) }));
+  const parts = files.map((file) => ({ name: shown(file), record: loadWholeTiming(file) }));
   const record = judgedAgain(mergeParts(parts));
   const accepted = await acceptedOf(accept, record);
   const classes = new Set(parts.map((part) => part.record.header.environment.class)).size;
   const note = classes > 1 ? `\nShards ran on ${classes} classes of machine.` : "";
   return {
-    files: [{ file: flags.output, text: renderMeasureRecord(record) }],
+    files: [{ file: flags.output, text: renderTimingRecord(record) }],
     exports: () => writeExports(record, { accepted, flags, toSummary: true }),
-    summary: () => renderMeasureSummary(record, flags.output, accepted) + note,
+    summary: () => renderTimingSummary(record, flags.output, accepted) + note,
     exit: outcomeOf(record, { ...flags, accepted }),
   };
 }
@@ -40,11 +40,11 @@ export async function runMerge(files: readonly string[], flags: MergeFlags): Pro
 function runSplit(files: readonly string[], count: number, flags: MergeFlags): Result {
   refuseExports(flags, "--split");
   if (files.length !== 1) throw new InputError(`--split takes one record, got ${files.length}`);
-  const parts = splitRecord(loadWholeMeasure(files[0]!), count);
+  const parts = splitRecord(loadWholeTiming(files[0]!), count);
   return {
     files: parts.map((part, index) => ({
       file: flags.output.replace(/(\.jsonl)?$/, `-${index + 1}-of-${count}.jsonl`),
-      text: renderMeasureRecord(part),
+      text: renderTimingRecord(part),
     })),
   };
 }

@@ -1,8 +1,8 @@
 /** What becomes of records: one table of kinds and formats; each renderer is loaded when it is asked for. */
 import type { BenchRecord } from "../../records/bench/record.js";
 import type { ForeignRun } from "../../records/foreign/record.js";
-import type { MeasureOptions } from "../../records/timing/ending.js";
-import type { MeasureRecord } from "../../records/timing/record.js";
+import type { TimingOptions } from "../../records/timing/ending.js";
+import type { TimingRecord } from "../../records/timing/record.js";
 import type { RunRecord } from "../../records/run/record.js";
 import type { Recording } from "../../records/microscope/record.js";
 import type { SweepRecord } from "../../records/sweep/record.js";
@@ -17,7 +17,7 @@ export const FORMATS = ["html", "md", "csv", "json", "junit", "openmetrics"] as 
 export type Format = (typeof FORMATS)[number];
 
 /** A title, and what records of measuring do not contain: accepted slowdowns and how strict a run is. */
-export interface RenderOptions extends MeasureOptions {
+export interface RenderOptions extends TimingOptions {
   /** ISO 8601. */
   readonly generatedAt: string;
 }
@@ -33,7 +33,7 @@ interface Records {
   readonly sweep: SweepRecord;
   readonly bench: BenchRecord;
   readonly validate: ValidateRecord;
-  readonly measure: MeasureRecord;
+  readonly measure: TimingRecord;
   readonly views: ViewsRecord;
   readonly wasm: WasmRecord;
   readonly import: ForeignRun;
@@ -142,13 +142,13 @@ const RENDERERS: Renderers = {
     md: async (records, options) => {
       const { isOfTasks } = await import("../../report/documents/tasks/document.js");
       if (isOfTasks(records)) return byContent(DOCUMENTS.measure).md(records, options);
-      const { renderMeasureComment } = await import("../../report/documents/timing/comment.js");
-      return renderMeasureComment(records, options);
+      const { renderTimingComment } = await import("../../report/documents/timing/comment.js");
+      return renderTimingComment(records, options);
     },
     // JSON Lines, as the commands write them: what report and explain read again.
     json: async (records) => {
-      const { renderMeasureRecord } = await import("../../records/timing/record.js");
-      return records.map(renderMeasureRecord).join("");
+      const { renderTimingRecord } = await import("../../records/timing/record.js");
+      return records.map(renderTimingRecord).join("");
     },
   },
 };

@@ -79,7 +79,7 @@ function headerKind(line: string): unknown {
 
 /** One record, or several, one after another. */
 async function readMeasured(name: string, text: string): Promise<Found[]> {
-  const { parseMeasureRecord } = await import("../../records/timing/record.js");
+  const { parseTimingRecord } = await import("../../records/timing/record.js");
   const starts: string[][] = [];
   for (const line of text.split("\n").filter((each) => each.trim() !== "")) {
     if (starts.length === 0 || line.includes('"kind":"measure"')) starts.push([line]);
@@ -87,7 +87,7 @@ async function readMeasured(name: string, text: string): Promise<Found[]> {
   }
   return starts.map((lines, index) => ({
     kind: "measure",
-    record: parseMeasureRecord(
+    record: parseTimingRecord(
       starts.length === 1 ? shown(name) : `${shown(name)}, record ${index + 1}`,
       lines.join("\n"),
     ),

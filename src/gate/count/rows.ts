@@ -1,15 +1,15 @@
 /** Verdicts from counts: rows that do the same work, and the rows of `--count`. */
-import type { MeasureRow, Verdict } from "../../records/timing/record.js";
+import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { isSameWork, workDelta } from "../../records/timing/work.js";
 
 /** true for a row of times that need not be timed. */
-export function isSettled({ kind, status, work }: MeasureRow): boolean {
+export function isSettled({ kind, status, work }: TimingRow): boolean {
   return kind === "wall" && status === "measured" && isSameWork(work);
 }
 
 /** @returns null: counts do not decide this row */
 export function countVerdict(
-  row: MeasureRow,
+  row: TimingRow,
 ): Pick<Verdict, "state" | "note" | "delta" | "reason"> | null {
   const { kind, status, work, verdict } = row;
   if (work === undefined || status !== "measured") return null;

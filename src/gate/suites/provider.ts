@@ -6,7 +6,7 @@
 import { randomUUID } from "node:crypto";
 import { join, relative } from "node:path";
 import { blocksOfSide, pairEstimate } from "../../records/timing/estimate.js";
-import { renderMeasureRecord, type MeasureRow } from "../../records/timing/record.js";
+import { renderTimingRecord, type TimingRow } from "../../records/timing/record.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { callsOfRow } from "../block-size.js";
@@ -84,16 +84,16 @@ export function providerOn(
   host: ProviderHost,
   { out, rounds = ROUNDS, seed = 1 }: ProviderOptions,
 ): ReturnType<typeof benchmarkProvider> {
-  const kept: MeasureRow[] = [];
+  const kept: TimingRow[] = [];
   const id = randomUUID().slice(0, 8);
-  const keep = (rows: readonly MeasureRow[]): void => {
+  const keep = (rows: readonly TimingRow[]): void => {
     if (out === undefined || rows.length === 0) return;
     kept.push(...rows);
     const command = "vitest bench";
     const look = Math.max(2, rounds);
     const options = { id, command, name: command, seed, quads: QUADS, look };
     const record = recordOfRows(kept, options);
-    replaceWhole(join(out, `vitest-${id}.jsonl`), renderMeasureRecord(record));
+    replaceWhole(join(out, `vitest-${id}.jsonl`), renderTimingRecord(record));
   };
   return {
     async run(group) {
@@ -122,7 +122,7 @@ async function inProcesses(
   rounds: number,
   seed: number,
   host: ProviderHost,
-): Promise<MeasureRow[] | null> {
+): Promise<TimingRow[] | null> {
   const root = process.cwd();
   const suite = relative(root, test.file.filepath).replaceAll("\\", "/");
   const bench = benchId(suite, pathOf(test));
@@ -179,7 +179,7 @@ async function inThisOne(
   { test, registrations, options = {} }: Group,
   seed: number,
   clock: Clock,
-): Promise<{ readonly alone: PairedResult | null; readonly pairs: readonly MeasureRow[] }> {
+): Promise<{ readonly alone: PairedResult | null; readonly pairs: readonly TimingRow[] }> {
   const start = clock.now();
   const tasks = registrations.map(({ name, fn, fnOpts = {} }) => {
     return withSetup({ name, run: fn, options: fnOpts }, options);
@@ -196,7 +196,7 @@ async function inThisOne(
   }
   const id = benchId(relative(process.cwd(), test.file.filepath), pathOf(test));
   const costMs = (clock.now() - start) / others.length;
-  const pairs: MeasureRow[] = [];
+  const pairs: TimingRow[] = [];
   for (const other of others) {
     const row = rowOfPair(pairId(id, first!.name, other.name), first!, other, { seed, costMs });
     const difference = await findDifference(first!.results, other.results);
@@ -211,7 +211,7 @@ async function inThisOne(
  * The time of the first task is the median of its blocks. The times of the others follow from the ratio of their blocks
  * to those of the first.
  */
-function resultsOf(names: readonly string[], rows: readonly MeasureRow[]): PairedResult[] {
+function resultsOf(names: readonly string[], rows: readonly TimingRow[]): PairedResult[] {
   const [first, ...others] = names;
   const firstMs = msOf(rows[0]!, "A");
   const centre = median(firstMs);
@@ -229,6 +229,6 @@ function resultsOf(names: readonly string[], rows: readonly MeasureRow[]): Paire
 }
 
 /** All blocks of one side, milliseconds of one call. */
-function msOf(row: MeasureRow, side: "A" | "B"): number[] {
+function msOf(row: TimingRow, side: "A" | "B"): number[] {
   return blocksOfSide(row, side).flatMap((blocks) => blocks.map((ns) => ns / 1e6));
 }

@@ -1,5 +1,5 @@
 /** Times the tasks of one batch in this process, and makes rows of one round from such times. */
-import type { MeasuredRound, MeasureRow } from "../../records/timing/record.js";
+import type { MeasuredRound, TimingRow } from "../../records/timing/record.js";
 import { storedCalls } from "../block-size.js";
 import type { Reply, SuiteLoader } from "../messages.js";
 import { deadReason, inspectionOf } from "../round.js";
@@ -27,13 +27,13 @@ export async function timeBatch(
   }
 }
 
-function rowOf(id: string): MeasureRow {
+function rowOf(id: string): TimingRow {
   const source = { root: null, bench: id, arm: "", smallest: false };
   return emptyRow({ id, scope: "end-to-end", floor: 0.02, base: source, head: source });
 }
 
 /** A row without times, because one of its tasks threw an error. */
-export function failedRow(id: string, note: string): MeasureRow {
+export function failedRow(id: string, note: string): TimingRow {
   return { ...rowOf(id), status: "failed", note };
 }
 
@@ -43,7 +43,7 @@ export function rowOfPair(
   base: TimedTask,
   head: TimedTask,
   round: Pick<MeasuredRound, "seed" | "costMs">,
-): MeasureRow {
+): TimingRow {
   const { allocated, ...inspection } = inspectionOf(base.inspected, head.inspected);
   const dead = deadReason(inspection);
   const warmUp = { base: base.warmUp, head: head.warmUp };

@@ -1,18 +1,14 @@
 /** Writes rows that were not measured by a session of the sampler as a record that report and explain can read. */
 import { createHash, randomUUID } from "node:crypto";
 import { readEnvironment } from "../../records/environment.js";
-import {
-  MEASURE_SCHEMA,
-  type MeasureRecord,
-  type MeasureRow,
-} from "../../records/timing/record.js";
+import { TIMING_SCHEMA, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
 import { FIRST_TASK } from "../../records/timing/estimate.js";
 import { withVerdicts } from "../verdicts.js";
 
 export interface RecordOptions {
   readonly id?: string;
   /** Left out: complete. */
-  readonly status?: MeasureRecord["header"]["status"];
+  readonly status?: TimingRecord["header"]["status"];
   readonly command: string;
   /** Whose tasks they are. */
   readonly name: string;
@@ -23,14 +19,14 @@ export interface RecordOptions {
 }
 
 /** There are no canaries, so changes of the machine during the measurement are unknown. */
-export function recordOfRows(rows: readonly MeasureRow[], options: RecordOptions): MeasureRecord {
+export function recordOfRows(rows: readonly TimingRow[], options: RecordOptions): TimingRecord {
   const { id = randomUUID().slice(0, 8), status = "complete" } = options;
   const { command, name, seed, quads, look } = options;
   const looks = [look];
   const config = JSON.stringify({ rows: rows.map((row) => row.id), looks, quads });
   return {
     header: {
-      schema: MEASURE_SCHEMA,
+      schema: TIMING_SCHEMA,
       kind: "measure",
       id,
       createdAt: new Date().toISOString(),

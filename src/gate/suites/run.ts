@@ -1,5 +1,5 @@
 /** Times the benches of one folder: each task in turns with the first of its group that works. */
-import type { MeasureRow } from "../../records/timing/record.js";
+import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";
 import { callsOfRow } from "../block-size.js";
 import type { ArmSource } from "../messages.js";
@@ -29,14 +29,14 @@ type Plan = BenchesPlan & { readonly step: (name: string) => void };
 export async function timeBenches(
   benches: readonly ListedBench[],
   given: BenchesPlan,
-): Promise<MeasureRow[]> {
+): Promise<TimingRow[]> {
   const { rounds, signal } = given;
   const stepsOf = ({ batches }: ListedBench): number =>
     rounds === null ? batches.length : rounds * pairsOfTasks(batches.flat()).length;
   const planned = sum(benches, (bench) => stepsOf(bench));
   let done = 0;
   const step = (name: string): void => given.onStep(name, done++, Math.max(planned, done));
-  const rows: MeasureRow[] = [];
+  const rows: TimingRow[] = [];
   for (const bench of benches) {
     if (signal.aborted) break;
     const plan = { ...given, step };
@@ -70,7 +70,7 @@ function failed(
   bench: ListedBench,
   names: readonly [string, string],
   why: string,
-): MeasureRow {
+): TimingRow {
   const tasks = { base: factsOf(plan, bench, names[0]), head: factsOf(plan, bench, names[1]) };
   return { ...failedRow(pairId(bench.id, ...names), why), tasks };
 }
@@ -81,9 +81,9 @@ async function inRounds(
   bench: ListedBench,
   plan: Plan,
   names: readonly string[] = bench.batches.flat(),
-): Promise<MeasureRow[]> {
+): Promise<TimingRow[]> {
   const pairs = pairsOfTasks(names);
-  const rows: MeasureRow[] = [];
+  const rows: TimingRow[] = [];
   for (let round = 0; round < plan.rounds!; round++) {
     for (const [at, pair] of pairs.entries()) {
       const row = rows[at];
@@ -103,9 +103,9 @@ async function inRounds(
 async function nextRound(
   bench: ListedBench,
   names: readonly [string, string],
-  row: MeasureRow | undefined,
+  row: TimingRow | undefined,
   plan: Plan,
-): Promise<MeasureRow | undefined> {
+): Promise<TimingRow | undefined> {
   const id = pairId(bench.id, ...names);
   const pair = pairOfTasks(plan.root, bench, ...names);
   plan.step(id);
@@ -133,7 +133,7 @@ async function nextRound(
 
 const GONE = "the file declares other tasks each time that it runs";
 
-async function inOneProcess(bench: ListedBench, plan: Plan): Promise<MeasureRow[]> {
+async function inOneProcess(bench: ListedBench, plan: Plan): Promise<TimingRow[]> {
   const start = plan.machine.now();
   const found = new Map<string, TimedTask | string>();
   for (const batch of bench.batches) {
@@ -145,7 +145,7 @@ async function inOneProcess(bench: ListedBench, plan: Plan): Promise<MeasureRow[
   const working = names.filter((name) => typeof found.get(name) !== "string");
   const [first] = working;
   const costMs = (plan.machine.now() - start) / Math.max(1, working.length - 1);
-  const rows: MeasureRow[] = [];
+  const rows: TimingRow[] = [];
   for (const [at, name] of names.entries()) {
     const timed = found.get(name)!;
     const base = first !== undefined && names.indexOf(first) < at ? first : name;
@@ -180,10 +180,10 @@ async function comparedRow(
   [base, head]: readonly [TimedTask, TimedTask],
   costMs: number,
   plan: Plan,
-): Promise<MeasureRow> {
+): Promise<TimingRow> {
   const { seed, machine } = plan;
   const names = [base.name, head.name] as const;
-  const row: MeasureRow = {
+  const row: TimingRow = {
     ...rowOfPair(pairId(bench.id, ...names), base, head, { seed, costMs }),
     tasks: {
       base: factsOf(plan, bench, base.name, base),

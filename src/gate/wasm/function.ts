@@ -1,6 +1,6 @@
 /** Measures a function that a file of inputs names: equal results first, then times by size, shares, start and memory. */
 import { basename, dirname, join } from "node:path";
-import type { MeasureRow } from "../../records/timing/record.js";
+import type { TimingRow } from "../../records/timing/record.js";
 import type { Boundary, WasmFunction, WasmPart } from "../../records/wasm/record.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import { childSeed, shuffled, uniform } from "../random.js";
@@ -24,7 +24,7 @@ export interface MeasuredFunction {
   /** The bytes of the module that it calls; null: none was seen. */
   readonly module: Uint8Array | null;
   /** The rounds behind the times, with their warnings. */
-  readonly rows: readonly MeasureRow[];
+  readonly rows: readonly TimingRow[];
 }
 
 type Plan = FunctionPlan & RowsPlan;

@@ -1,6 +1,6 @@
 /** WASM against TypeScript at one size or at many, in the rounds of the gate. */
 import { blocksOfSide } from "../../records/timing/estimate.js";
-import type { MeasureRow } from "../../records/timing/record.js";
+import type { TimingRow } from "../../records/timing/record.js";
 import type { Boundary, Sampled, ScopeRow } from "../../records/wasm/record.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { TrialFailure } from "../../shared/errors.js";
@@ -100,7 +100,7 @@ export async function measureSizes(
   { id, title }: { readonly id: string; readonly title: string },
   sizes: readonly number[],
   plan: RowsPlan,
-): Promise<{ readonly boundary: Boundary | null; readonly rows: readonly MeasureRow[] }> {
+): Promise<{ readonly boundary: Boundary | null; readonly rows: readonly TimingRow[] }> {
   const rows = await timePairs(
     id,
     sizes.map((size) => pairOfSize(file, size)),
@@ -116,7 +116,7 @@ async function timePairs(
   name: string,
   pairs: readonly Pair[],
   plan: RowsPlan,
-): Promise<MeasureRow[]> {
+): Promise<TimingRow[]> {
   const { quads, machine, cold, warm, signal } = plan;
   const rows = pairs.map((pair) =>
     emptyRow({ id: pair.base.bench, scope: "end-to-end", floor: 0, ...pair }),
@@ -126,7 +126,7 @@ async function timePairs(
     processes: Processes,
     at: number,
     effort: Effort | undefined,
-  ): Promise<MeasureRow> => {
+  ): Promise<TimingRow> => {
     const row = rows[at]!;
     const calls = row.rounds.length === 0 ? null : callsOfRow(row);
     const seed = childSeed(plan.seed, `${row.id} ${row.rounds.length}`);
@@ -162,7 +162,7 @@ async function timePairs(
   return rows.every(({ rounds }) => rounds.length > 0) ? rows : [];
 }
 
-function pointOf(row: MeasureRow, bytes: number, { seed }: RowsPlan): Boundary["points"][number] {
+function pointOf(row: TimingRow, bytes: number, { seed }: RowsPlan): Boundary["points"][number] {
   const { mean, ci95 } = meanInterval(row.rounds.map(roundLogRatio));
   const [low, high] = ci95;
   const timesOf = (side: "A" | "B"): Sampled =>

@@ -1,5 +1,5 @@
 /** What a history knows of a record without reading it again: its entry, and the result of each row. */
-import { rowName, type MeasureRecord } from "../timing/record.js";
+import { rowName, type TimingRecord } from "../timing/record.js";
 
 /** A record as the history lists it. */
 export interface HistoryEntry {
@@ -51,7 +51,7 @@ export interface Findings {
   readonly figures: readonly Placed<HistoryFigure>[];
 }
 
-export function findingsOf(key: string, { header, rows }: MeasureRecord): Findings {
+export function findingsOf(key: string, { header, rows }: TimingRecord): Findings {
   const { id, createdAt, purpose, commits, environment } = header;
   const count = rows.filter(({ scope }) => scope !== "canary").length;
   return {

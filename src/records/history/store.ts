@@ -4,7 +4,7 @@
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { parseMeasureRecord, renderMeasureRecord, type MeasureRecord } from "../timing/record.js";
+import { parseTimingRecord, renderTimingRecord, type TimingRecord } from "../timing/record.js";
 import { keyOf, type Archive } from "./archive.js";
 import {
   findingsOf,
@@ -20,12 +20,12 @@ export interface HistoryStore {
   /** For messages. It contains no address. */
   readonly name: string;
   /** @returns its entry, and whether it was there before. @throws InputError for a partial record or a shard */
-  add(record: MeasureRecord): Promise<{ readonly entry: HistoryEntry; readonly isNew: boolean }>;
+  add(record: TimingRecord): Promise<{ readonly entry: HistoryEntry; readonly isNew: boolean }>;
   /** Oldest first. */
   entries(): Promise<readonly HistoryEntry[]>;
   /** The record whose key or id begins so. @throws InputError when none or several do */
   find(prefix: string): Promise<HistoryEntry>;
-  read(key: string): Promise<MeasureRecord>;
+  read(key: string): Promise<TimingRecord>;
   points(): Promise<readonly HistoryPoint[]>;
   figures(): Promise<readonly HistoryFigure[]>;
   /** Makes the index anew from the records. @returns how many there are */
@@ -68,10 +68,10 @@ export class History implements HistoryStore {
     return (this.#index = index);
   }
 
-  async add(record: MeasureRecord): Promise<{ entry: HistoryEntry; isNew: boolean }> {
+  async add(record: TimingRecord): Promise<{ entry: HistoryEntry; isNew: boolean }> {
     checkWhole(record);
     const index = await this.prepare();
-    const text = renderMeasureRecord(record);
+    const text = renderTimingRecord(record);
     const findings = findingsOf(keyOf(text), record);
     const { entry } = findings;
     const isNew = !(await this.#place.archive.keys()).includes(entry.key);
@@ -97,8 +97,8 @@ export class History implements HistoryStore {
     throw new InputError(`${shown(prefix)} means ${count} of ${this.name}`);
   }
 
-  async read(key: string): Promise<MeasureRecord> {
-    return parseMeasureRecord(`${this.name}, record ${key}`, await this.#place.archive.get(key));
+  async read(key: string): Promise<TimingRecord> {
+    return parseTimingRecord(`${this.name}, record ${key}`, await this.#place.archive.get(key));
   }
 
   async points(): Promise<readonly HistoryPoint[]> {
@@ -140,7 +140,7 @@ function withoutPosition<Result>({ position: _, ...result }: Placed<Result>): Re
   return result as Result;
 }
 
-function checkWhole({ header }: MeasureRecord): void {
+function checkWhole({ header }: TimingRecord): void {
   if (header.status === "partial") {
     throw new InputError(
       `the record ${shown(header.id)} is partial: a history stores complete records only`,

@@ -8,7 +8,7 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { normalName } from "../../shared/text/decode.js";
 import { parseYaml } from "../../shared/text/yaml.js";
-import { rowName, type MeasureRow } from "./record.js";
+import { rowName, type TimingRow } from "./record.js";
 
 /** Read without being named, where it stands in the folder of the run. */
 export const ACCEPT_FILE = "hearsay.accept.yaml";
@@ -67,7 +67,7 @@ export interface Accepted {
   /** What became of it: "accepted", or why it does not count. */
   readonly outcome: "accepted" | "not slower" | "no such row" | "other commits" | "over its limit";
   /** The row it names; null where there is none. */
-  readonly row: MeasureRow | null;
+  readonly row: TimingRow | null;
 }
 
 /**
@@ -76,7 +76,7 @@ export interface Accepted {
  */
 export async function applyAccept(
   entries: readonly AcceptEntry[],
-  rows: readonly MeasureRow[],
+  rows: readonly TimingRow[],
   head: string | null,
   isAncestor: (earlier: string, later: string) => Promise<boolean>,
 ): Promise<Accepted[]> {

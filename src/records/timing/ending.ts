@@ -1,6 +1,6 @@
 /** How a run of paired measuring ended, in a word: one rule for exit codes, comments and outputs of CI. */
 import type { Accepted } from "./accept.js";
-import type { MeasureRecord, MeasureRow } from "./record.js";
+import type { TimingRecord, TimingRow } from "./record.js";
 
 /** The exit code of each word is in src/cli/gate/outcome.ts. */
 export type Ending = "passed" | "regressed" | "undecided" | "wrong" | "missing" | "interrupted";
@@ -13,7 +13,7 @@ export interface EndingFlags {
 }
 
 /** What a record does not contain, and reports of it need. */
-export interface MeasureOptions extends EndingFlags {
+export interface TimingOptions extends EndingFlags {
   readonly title?: string;
   /** Of the accept file. */
   readonly accepted?: readonly Accepted[];
@@ -21,11 +21,11 @@ export interface MeasureOptions extends EndingFlags {
 
 /** The worst of what happened decides: a fault of the harness never looks like no regression. */
 export function endingOf(
-  { header, rows }: MeasureRecord,
-  { accepted = [], strict, requireAll }: MeasureOptions = {},
+  { header, rows }: TimingRecord,
+  { accepted = [], strict, requireAll }: TimingOptions = {},
 ): Ending {
   const judged = rows.filter(({ scope }) => scope !== "canary");
-  const has = (test: (row: MeasureRow) => boolean): boolean => rows.some(test);
+  const has = (test: (row: TimingRow) => boolean): boolean => rows.some(test);
   if (has(({ status }) => status === "incorrect" || status === "failed")) return "wrong";
   if (header.status === "partial") return "interrupted";
   // Fewer rows than were planned, or none: the harness failed, whatever the others say.

@@ -1,5 +1,5 @@
 /** Estimates how much longer one side of a pair takes, without a verdict. */
-import type { MeasureRow } from "./record.js";
+import type { TimingRow } from "./record.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { meanInterval } from "../../shared/statistics/interval.js";
 import { quadLogRatio, roundLogRatio } from "../../shared/statistics/quads.js";
@@ -19,7 +19,7 @@ export interface PairEstimate {
 }
 
 /** null: nothing was timed. */
-export function pairEstimate(row: MeasureRow): PairEstimate | null {
+export function pairEstimate(row: TimingRow): PairEstimate | null {
   const rounds = row.rounds.filter(({ confirms }) => !confirms).map(roundLogRatio);
   if (rounds.length === 0) return null;
   if (rounds.length > 1) {
@@ -34,7 +34,7 @@ export function pairEstimate(row: MeasureRow): PairEstimate | null {
 }
 
 /** Nanoseconds of one call in each block of a side, round by round. */
-export function blocksOfSide({ rounds }: MeasureRow, side: "A" | "B"): number[][] {
+export function blocksOfSide({ rounds }: TimingRow, side: "A" | "B"): number[][] {
   return rounds.map(({ quads }) =>
     quads.flatMap(({ order, ns }) => ns.filter((_, at) => order[at] === side)),
   );
@@ -44,7 +44,10 @@ export function blocksOfSide({ rounds }: MeasureRow, side: "A" | "B"): number[][
  * The time of a call, and half the width of its 95 % interval as a logarithm: over rounds, or over the blocks of the
  * only one.
  */
-export function timeEstimate(rounds: readonly (readonly number[])[]): { ns: number; reach: number } {
+export function timeEstimate(rounds: readonly (readonly number[])[]): {
+  ns: number;
+  reach: number;
+} {
   const logs = rounds.map((blocks) => blocks.map(Math.log));
   if (logs.length > 1) {
     const { mean, ci95 } = meanInterval(logs.map(median));

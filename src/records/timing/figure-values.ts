@@ -1,6 +1,6 @@
 /** The values of rows that hold another figure than time, such as growth with size. */
 import { meanInterval } from "../../shared/statistics/interval.js";
-import type { MeasuredRound, MeasureRow } from "./record.js";
+import type { MeasuredRound, TimingRow } from "./record.js";
 
 /** Base and head of a round of such a row. */
 export function valuesOf({ quads: [quad] }: MeasuredRound): readonly [base: number, head: number] {
@@ -8,7 +8,7 @@ export function valuesOf({ quads: [quad] }: MeasuredRound): readonly [base: numb
 }
 
 /** The exponents of a row of growth, with their 95 % intervals over rounds, in one line for each side. */
-export function growthLines({ rounds }: MeasureRow): readonly string[] {
+export function growthLines({ rounds }: TimingRow): readonly string[] {
   const judged = rounds.filter(({ confirms }) => !confirms).map(valuesOf);
   return ["base", "head"].map((name, side) => {
     const { mean, ci95 } = meanInterval(judged.map((values) => Math.log2(values[side]!)));

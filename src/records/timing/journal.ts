@@ -5,16 +5,16 @@
  */
 import { closeSync, openSync } from "node:fs";
 import {
-  measureHeaderSchema,
-  measureRowSchema,
-  type MeasureHeader,
-  type MeasureRow,
+  timingHeaderSchema,
+  timingRowSchema,
+  type TimingHeader,
+  type TimingRow,
 } from "./record.js";
 import { cannotWrite, replaceWhole, writeAll } from "../whole-file.js";
 
 export interface TimingJournal {
   /** Returns when the row is on the disk. @param row with the new round alone, or with none */
-  append(row: MeasureRow): void;
+  append(row: TimingRow): void;
   /** The whole record instead of the journal: a reader sees either. @throws InputError; the journal stays */
   finish(text: string): void;
   /** Leaves the journal as it is. */
@@ -26,9 +26,9 @@ export interface TimingJournal {
  * @param header `rows` counts the rows that are planned
  * @throws InputError, one line, when it cannot be written: then there is none
  */
-export function openJournal(file: string, header: MeasureHeader): TimingJournal {
+export function openJournal(file: string, header: TimingHeader): TimingJournal {
   // The file comes to be with its header in it: none is ever empty.
-  replaceWhole(file, lineOf(measureHeaderSchema.parse({ ...header, status: "partial" })));
+  replaceWhole(file, lineOf(timingHeaderSchema.parse({ ...header, status: "partial" })));
   const handle = attempt(file, () => openSync(file, "a"));
   let isOpen = true;
   const close = (): void => {
@@ -36,7 +36,7 @@ export function openJournal(file: string, header: MeasureHeader): TimingJournal 
     isOpen = false;
   };
   return {
-    append: (row) => attempt(file, () => writeAll(handle, lineOf(measureRowSchema.parse(row)))),
+    append: (row) => attempt(file, () => writeAll(handle, lineOf(timingRowSchema.parse(row)))),
     finish: (whole) => {
       replaceWhole(file, whole);
       close();

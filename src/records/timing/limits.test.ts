@@ -7,11 +7,11 @@ import { benchRecordSchema } from "../bench/record.js";
 import { foreignRunSchema } from "../foreign/record.js";
 import { wasmRecordSchema } from "../wasm/record.js";
 import {
-  measureHeaderSchema,
-  measureRowSchema,
-  readMeasureRecord,
-  renderMeasureRecord,
-  type MeasureRecord,
+  timingHeaderSchema,
+  timingRowSchema,
+  readTimingRecord,
+  renderTimingRecord,
+  type TimingRecord,
 } from "./record.js";
 import { acceptSchema, applyAccept, parseAccept } from "./accept.js";
 import { floorOf, withRun } from "./floors.js";
@@ -34,8 +34,8 @@ function boundsOf(schema: unknown, path: readonly string[] = []): [bound: string
 
 it.each(
   Object.entries({
-    measureHeaderSchema,
-    measureRowSchema,
+    timingHeaderSchema,
+    timingRowSchema,
     acceptSchema,
     benchRecordSchema,
     foreignRunSchema,
@@ -55,7 +55,7 @@ const record = drawnRecord([
 ]);
 
 it("a cut or damaged record says what it lacks", async () => {
-  const [header, canary, a, b] = renderMeasureRecord(record).split("\n") as [
+  const [header, canary, a, b] = renderTimingRecord(record).split("\n") as [
     string,
     string,
     string,
@@ -71,7 +71,7 @@ it("a cut or damaged record says what it lacks", async () => {
     "a journal": [header.replace("complete", "partial"), canary, a, b, a, ""],
   };
   const read = await outcomesOf(Object.keys(texts) as (keyof typeof texts)[], (name) => {
-    const found = readMeasureRecord("f", texts[name].join("\n"));
+    const found = readTimingRecord("f", texts[name].join("\n"));
     return [found.partial, found.record.header.rows];
   });
   expect(read).toMatchSnapshot();
@@ -116,7 +116,7 @@ it("a slowdown is accepted up to its limit, from a file of up to a million chara
 });
 
 it("shards that ran apart get one id, the earliest time and a command without --shard", () => {
-  const parts = splitRecord(record, 2).map(({ header, rows }, at): MeasureRecord => ({
+  const parts = splitRecord(record, 2).map(({ header, rows }, at): TimingRecord => ({
     rows,
     header: {
       ...header,
@@ -125,7 +125,7 @@ it("shards that ran apart get one id, the earliest time and a command without --
       command: `gate --shard ${at + 1}/2 --quiet`,
     },
   }));
-  const merged = (...records: MeasureRecord[]) =>
+  const merged = (...records: TimingRecord[]) =>
     mergeParts(records.map((each, at) => ({ name: `p${at}`, record: each })));
   expect(merged(...parts).header).toMatchObject({
     id: "5cc3a655",

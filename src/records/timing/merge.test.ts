@@ -6,7 +6,7 @@ import { InputError } from "../../shared/errors.js";
 import { judgedAgain } from "../../gate/merged.js";
 import { pastTimes, shardOf } from "../../gate/shards.js";
 import { mergeParts, splitRecord, type Part } from "./merge.js";
-import { renderMeasureRecord, type MeasureHeader, type MeasureRecord } from "./record.js";
+import { renderTimingRecord, type TimingHeader, type TimingRecord } from "./record.js";
 
 const DRAWN = ["a/1/ts", "a/1/wasm", "b/2/ts", "c/3/ts", "d/4/ts"].map((id, index) => ({
   id,
@@ -14,23 +14,23 @@ const DRAWN = ["a/1/ts", "a/1/wasm", "b/2/ts", "c/3/ts", "d/4/ts"].map((id, inde
 }));
 const whole = drawnRecord(DRAWN);
 
-const named = (records: readonly MeasureRecord[]): Part[] =>
+const named = (records: readonly TimingRecord[]): Part[] =>
   records.map((record, index) => ({ name: `part ${index + 1}`, record }));
-const merged = (records: readonly MeasureRecord[]): MeasureRecord =>
+const merged = (records: readonly TimingRecord[]): TimingRecord =>
   judgedAgain(mergeParts(named(records)));
-const withHeader = (record: MeasureRecord, header: Partial<MeasureHeader>): MeasureRecord => ({
+const withHeader = (record: TimingRecord, header: Partial<TimingHeader>): TimingRecord => ({
   ...record,
   header: { ...record.header, ...header },
 });
 
 describe("split and merge", () => {
   it("give the same bytes, whatever the number and order of parts", () => {
-    const text = renderMeasureRecord(whole);
+    const text = renderTimingRecord(whole);
     fc.assert(
       fc.property(fc.integer({ min: 1, max: DRAWN.length }), fc.gen(), (count, draw) => {
         const parts = splitRecord(whole, count);
         const order = draw(fc.shuffledSubarray, parts, { minLength: count });
-        expect(renderMeasureRecord(merged(order))).toBe(text);
+        expect(renderTimingRecord(merged(order))).toBe(text);
       }),
       { numRuns: 20 },
     );
@@ -40,20 +40,20 @@ describe("split and merge", () => {
   it("split again what was merged, to the same bytes", () => {
     const command = "hearsay compare a b --shard 1/2 --out o1";
     const again = withHeader(whole, { command, plan: undefined });
-    const text = renderMeasureRecord(judgedAgain(again));
-    expect(renderMeasureRecord(merged(splitRecord(again, 2)))).toBe(text);
+    const text = renderTimingRecord(judgedAgain(again));
+    expect(renderTimingRecord(merged(splitRecord(again, 2)))).toBe(text);
   });
 
   it("keep rows of one benchmark and several metrics in their places", () => {
     const twice = whole.rows.map((row) => ({ ...row, metric: "cpu" }));
     const rows = [...whole.rows, ...twice];
     const record = judgedAgain({ header: { ...whole.header, rows: rows.length }, rows });
-    const text = renderMeasureRecord(record);
-    expect(renderMeasureRecord(merged(splitRecord(record, 3)))).toBe(text);
+    const text = renderTimingRecord(record);
+    expect(renderTimingRecord(merged(splitRecord(record, 3)))).toBe(text);
   });
 
-  const [one, two] = splitRecord(whole, 2) as [MeasureRecord, MeasureRecord];
-  const cases: readonly (readonly [string, readonly MeasureRecord[], string])[] = [
+  const [one, two] = splitRecord(whole, 2) as [TimingRecord, TimingRecord];
+  const cases: readonly (readonly [string, readonly TimingRecord[], string])[] = [
     ["a missing part", [one], "shard 2 of 2 is missing"],
     ["a part twice", [one, two, one], "both shard 1 of 2"],
     ["another seed", [one, withHeader(two, { seed: 2 })], "differ in their seed"],
@@ -93,7 +93,7 @@ describe("split and merge", () => {
 
 describe("shards that ran apart", () => {
   const plan = ["canary/x", "a", "b"];
-  const shard = (index: number, percent: number, canary: number): MeasureRecord => {
+  const shard = (index: number, percent: number, canary: number): TimingRecord => {
     const id = index === 1 ? "a" : "b";
     const record = drawnRecord(
       [{ id, percent }],

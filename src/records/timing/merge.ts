@@ -4,12 +4,12 @@
  */
 import { createHash } from "node:crypto";
 import { InputError } from "../../shared/errors.js";
-import { rowKey, type MeasureHeader, type MeasureRecord, type MeasureRow } from "./record.js";
+import { rowKey, type TimingHeader, type TimingRecord, type TimingRow } from "./record.js";
 
 export interface Part {
   /** Names the file in messages. */
   readonly name: string;
-  readonly record: MeasureRecord;
+  readonly record: TimingRecord;
 }
 
 /**
@@ -17,14 +17,14 @@ export interface Part {
  * `header.parts` says which rows they stand for.
  * @throws InputError, one line, where a part is missing, doubled, partial or of another run
  */
-export function mergeParts(parts: readonly Part[]): MeasureRecord {
+export function mergeParts(parts: readonly Part[]): TimingRecord {
   const ordered = checkedParts(parts);
   const first = ordered[0]!.record.header;
   const plan = first.plan ?? [];
   const shards = ordered.map((part) => withOwnCanaries(part, ordered[0]!));
   const rows = inOrder(plan, shards);
   const { plan: _, ...rest } = first;
-  const header: MeasureHeader = {
+  const header: TimingHeader = {
     ...rest,
     id: commonOr(ordered, ({ id }) => id) ?? joinedId(ordered),
     createdAt: ordered.map(({ record }) => record.header.createdAt).toSorted()[0]!,
@@ -41,7 +41,7 @@ export function mergeParts(parts: readonly Part[]): MeasureRecord {
 }
 
 /** Cuts a record into parts that merge into it again; canaries stand in each. */
-export function splitRecord({ header, rows }: MeasureRecord, count: number): MeasureRecord[] {
+export function splitRecord({ header, rows }: TimingRecord, count: number): TimingRecord[] {
   const ids = [...new Set(rows.filter((row) => row.scope !== "canary").map(({ id }) => id))];
   if (count > ids.length) {
     throw new InputError(`--split must be at most ${ids.length}, the rows there are, got ${count}`);
@@ -56,7 +56,7 @@ export function splitRecord({ header, rows }: MeasureRecord, count: number): Mea
 }
 
 /** What has to be the same in all parts. */
-const SAME: readonly (readonly [what: string, of: (header: MeasureHeader) => unknown])[] = [
+const SAME: readonly (readonly [what: string, of: (header: TimingHeader) => unknown])[] = [
   ["purpose", ({ purpose }) => purpose],
   ["commits", ({ commits }) => commits],
   ["config hash", ({ configHash }) => configHash],
@@ -105,7 +105,7 @@ function checkedParts(parts: readonly Part[]): Part[] {
 
 interface Shard {
   readonly part: Part;
-  readonly rows: readonly MeasureRow[];
+  readonly rows: readonly TimingRow[];
 }
 
 /** Canaries of a run are measured once and stand in all its parts; those of shards are their own. */
@@ -120,11 +120,11 @@ function withOwnCanaries(part: Part, first: Part): Shard {
 }
 
 /** The plan's order; several rows of one id follow each other unless the plan names it as often. */
-function inOrder(plan: readonly string[], shards: readonly Shard[]): MeasureRow[] {
+function inOrder(plan: readonly string[], shards: readonly Shard[]): TimingRow[] {
   if (plan.length === 0) return [...shards[0]!.rows];
-  const waiting = new Map<string, MeasureRow[]>();
+  const waiting = new Map<string, TimingRow[]>();
   const owner = new Map<string, Shard>();
-  const canaries: MeasureRow[] = [];
+  const canaries: TimingRow[] = [];
   const planned = new Set(plan);
   for (const shard of shards) {
     for (const row of shard.rows) {
@@ -155,7 +155,7 @@ function inOrder(plan: readonly string[], shards: readonly Shard[]): MeasureRow[
 }
 
 /** The value if it is the same in all parts, else null. */
-function commonOr(parts: readonly Part[], of: (header: MeasureHeader) => string): string | null {
+function commonOr(parts: readonly Part[], of: (header: TimingHeader) => string): string | null {
   const values = new Set(parts.map(({ record }) => of(record.header)));
   return values.size === 1 ? [...values][0]! : null;
 }

@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { InputError } from "../../shared/errors.js";
 import { floorOf, parseFloors } from "./floors.js";
-import { parseMeasureRecord, renderMeasureRecord, type MeasureRecord } from "./record.js";
+import { parseTimingRecord, renderTimingRecord, type TimingRecord } from "./record.js";
 
-const record: MeasureRecord = {
+const record: TimingRecord = {
   header: {
     schema: 1,
     kind: "measure",
@@ -69,13 +69,13 @@ const record: MeasureRecord = {
     },
   ],
 };
-const text = renderMeasureRecord(record);
+const text = renderTimingRecord(record);
 
 describe("measure record", () => {
   it("is read back as it was written, and written the same again", () => {
-    const read = parseMeasureRecord("r", text);
+    const read = parseTimingRecord("r", text);
     expect(read).toEqual(record);
-    expect(renderMeasureRecord(read)).toBe(text);
+    expect(renderTimingRecord(read)).toBe(text);
   });
 
   it.each([
@@ -88,9 +88,9 @@ describe("measure record", () => {
     ["a row twice", `${text.replace('"rows":1', '"rows":2')}${text.split("\n")[1]}`, "twice"],
     ["deep nesting", `${"[".repeat(1e5)}`, "line 1 is not valid JSON"],
   ])("refuses %s in one line", (_, damaged, message) => {
-    expect(() => parseMeasureRecord("r", damaged)).toThrow(InputError);
+    expect(() => parseTimingRecord("r", damaged)).toThrow(InputError);
     try {
-      parseMeasureRecord("r", damaged);
+      parseTimingRecord("r", damaged);
     } catch (error) {
       expect((error as Error).message).toContain(message);
       expect((error as Error).message).not.toContain("\n");

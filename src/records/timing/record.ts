@@ -13,7 +13,7 @@ import { rowBenchSchema, rowProfileSchema, rowWorkSchema } from "./work.js";
 import { sum } from "../../shared/statistics/sum.js";
 
 /** Raised when a reader of the version before would misread the file. */
-export const MEASURE_SCHEMA = 1;
+export const TIMING_SCHEMA = 1;
 
 /** The name of a head that is HEAD with the edits that are not committed. */
 export const WORKING_TREE = "working tree";
@@ -82,7 +82,7 @@ export const measuredRoundSchema = z.strictObject({
   evidence: roundEvidenceSchema.optional(),
 });
 
-export const measureRowSchema = z.strictObject({
+export const timingRowSchema = z.strictObject({
   /** Unique in a record with `metric`: "random/raw-words/wasm". */
   id: z.string(),
   metric: z.string(),
@@ -117,8 +117,8 @@ export const measureRowSchema = z.strictObject({
   profile: rowProfileSchema.optional(),
 });
 
-export const measureHeaderSchema = z.strictObject({
-  schema: z.literal(MEASURE_SCHEMA),
+export const timingHeaderSchema = z.strictObject({
+  schema: z.literal(TIMING_SCHEMA),
   kind: z.literal("measure"),
   id: z.string(),
   createdAt: z.string(),
@@ -163,36 +163,36 @@ export type Verdict = z.infer<typeof verdictSchema>;
 export type Quad = z.infer<typeof quadSchema>;
 export type WarmUp = z.infer<typeof warmUpSchema>;
 export type MeasuredRound = z.infer<typeof measuredRoundSchema>;
-export type MeasureRow = z.infer<typeof measureRowSchema>;
-export type MeasureHeader = z.infer<typeof measureHeaderSchema>;
+export type TimingRow = z.infer<typeof timingRowSchema>;
+export type TimingHeader = z.infer<typeof timingHeaderSchema>;
 
-export interface MeasureRecord {
-  readonly header: MeasureHeader;
-  readonly rows: readonly MeasureRow[];
+export interface TimingRecord {
+  readonly header: TimingHeader;
+  readonly rows: readonly TimingRow[];
 }
 
 /** Through the schema, whose order of fields is the file's: equal records are equal bytes. */
-export function renderMeasureRecord({ header, rows }: MeasureRecord): string {
+export function renderTimingRecord({ header, rows }: TimingRecord): string {
   const lines = [
-    measureHeaderSchema.parse(header),
-    ...rows.map((row) => measureRowSchema.parse(row)),
+    timingHeaderSchema.parse(header),
+    ...rows.map((row) => timingRowSchema.parse(row)),
   ];
   return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
 }
 
-export interface ReadMeasure {
+export interface ReadTiming {
   /** Of a partial file `header.status` says so, and `header.rows` counts the rows that are there. */
-  readonly record: MeasureRecord;
+  readonly record: TimingRecord;
   /** What is missing, as a line for the reader; null: it is whole. */
   readonly partial: string | null;
 }
 
 /**
- * Reads a whole record, as `renderMeasureRecord` wrote it.
+ * Reads a whole record, as `renderTimingRecord` wrote it.
  * @param name names the file in messages
  * @throws InputError, one line, for anything that is not such a record or lacks rows
  */
-export function parseMeasureRecord(name: string, text: string): MeasureRecord {
+export function parseTimingRecord(name: string, text: string): TimingRecord {
   const { record, planned } = collect(name, text);
   if (record.rows.length !== planned) {
     throw new InputError(`${name} is partial: it has ${record.rows.length} of ${planned} rows`);
@@ -201,7 +201,7 @@ export function parseMeasureRecord(name: string, text: string): MeasureRecord {
 }
 
 /** Reads a whole record or what a partial one holds. @throws InputError for anything else */
-export function readMeasureRecord(name: string, text: string): ReadMeasure {
+export function readTimingRecord(name: string, text: string): ReadTiming {
   const { record, planned } = collect(name, text);
   const { header, rows } = record;
   if (header.status === "complete" && rows.length === planned) return { record, partial: null };
@@ -213,7 +213,7 @@ export function readMeasureRecord(name: string, text: string): ReadMeasure {
   };
 }
 
-function collect(name: string, text: string): { record: MeasureRecord; planned: number } {
+function collect(name: string, text: string): { record: TimingRecord; planned: number } {
   const lines = text.split("\n");
   // What follows the last line break was not written to its end.
   const torn = lines.pop() ?? "";
@@ -224,10 +224,10 @@ function collect(name: string, text: string): { record: MeasureRecord; planned: 
     }
     kept.push(torn);
   } else if (torn.trim() !== "" && !isCut(torn)) kept.push(torn);
-  const header = parseLine(name, 1, kept[0]!, measureHeaderSchema);
+  const header = parseLine(name, 1, kept[0]!, timingHeaderSchema);
   const rows = kept
     .slice(1)
-    .map((line, index) => parseLine(name, index + 2, line, measureRowSchema));
+    .map((line, index) => parseLine(name, index + 2, line, timingRowSchema));
   const found = header.status === "partial" ? joined(rows) : rows;
   const keys = new Set(found.map(rowKey));
   if (keys.size !== found.length) throw new InputError(`${name} names a row twice`);
@@ -237,18 +237,18 @@ function collect(name: string, text: string): { record: MeasureRecord; planned: 
   return { record: { header, rows: found }, planned: header.rows };
 }
 
-export function rowKey({ id, metric }: Pick<MeasureRow, "id" | "metric">): string {
+export function rowKey({ id, metric }: Pick<TimingRow, "id" | "metric">): string {
   return JSON.stringify([id, metric]);
 }
 
 /** What a reader calls a row: times by their id alone, other metrics of the same id with their name. */
-export function rowName({ id, metric }: Pick<MeasureRow, "id" | "metric">): string {
+export function rowName({ id, metric }: Pick<TimingRow, "id" | "metric">): string {
   return metric === "wall" ? id : `${id} ${metric}`;
 }
 
 /** A journal names a row again with every round of it. */
-function joined(rows: readonly MeasureRow[]): MeasureRow[] {
-  const byKey = new Map<string, MeasureRow>();
+function joined(rows: readonly TimingRow[]): TimingRow[] {
+  const byKey = new Map<string, TimingRow>();
   for (const row of rows) {
     const before = byKey.get(rowKey(row))?.rounds ?? [];
     byKey.set(rowKey(row), { ...row, rounds: [...before, ...row.rounds] });
@@ -265,7 +265,7 @@ function isCut(line: string): boolean {
   }
 }
 
-function parseLine<T extends MeasureHeader | MeasureRow>(
+function parseLine<T extends TimingHeader | TimingRow>(
   name: string,
   line: number,
   text: string,

@@ -4,7 +4,7 @@
  * name, unit, value and, where there is one, range and extra (benchmark-action/github-action-benchmark README).
  */
 import { InputError } from "../../../shared/errors.js";
-import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
+import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { bcaInterval } from "../../../shared/statistics/bootstrap.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { isPartOfFile } from "../timing/listings.js";
@@ -21,13 +21,13 @@ export interface Exported {
 }
 
 interface Figure {
-  readonly row: MeasureRow;
+  readonly row: TimingRow;
   readonly value: number;
   /** 95 % of the centre over rounds; null where there are fewer than two. */
   readonly ci95: readonly [number, number] | null;
 }
 
-export function renderBencher(record: MeasureRecord): Exported {
+export function renderBencher(record: TimingRecord): Exported {
   const { figures, omitted } = figuresOf(record);
   const benchmarks = new Map<string, Record<string, object>>();
   for (const { row, value, ci95 } of figures) {
@@ -44,7 +44,7 @@ export function renderBencher(record: MeasureRecord): Exported {
   return { text: json(Object.fromEntries(benchmarks)), omitted };
 }
 
-export function renderGithubAction(record: MeasureRecord): Exported {
+export function renderGithubAction(record: TimingRecord): Exported {
   const { figures, omitted } = figuresOf(record);
   const { commits } = record.header;
   const entries = figures.map(({ row, value, ci95 }) => ({
@@ -57,7 +57,7 @@ export function renderGithubAction(record: MeasureRecord): Exported {
   return { text: json(entries), omitted };
 }
 
-function figuresOf({ rows }: MeasureRecord): { figures: Figure[]; omitted: number } {
+function figuresOf({ rows }: TimingRecord): { figures: Figure[]; omitted: number } {
   const listed = rows.filter((row) => row.scope !== "canary" && !isPartOfFile(row));
   const figures = listed.flatMap((row) => figureOf(row) ?? []);
   if (figures.length === 0) throw new InputError("the record has no row with a time of the head");
@@ -65,7 +65,7 @@ function figuresOf({ rows }: MeasureRecord): { figures: Figure[]; omitted: numbe
 }
 
 /** Median of the medians of rounds, the confirmation left out: it was made because something was slow. */
-function figureOf(row: MeasureRow): Figure | null {
+function figureOf(row: TimingRow): Figure | null {
   if (row.kind !== "wall") {
     return row.exact === null ? null : { row, value: row.exact.head, ci95: null };
   }

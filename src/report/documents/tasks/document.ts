@@ -1,14 +1,14 @@
 /** A record of `hearsay bench FILE` as a document: the time of each task, which is the fastest, and what to distrust. */
-import type { MeasureOptions } from "../../../records/timing/ending.js";
+import type { TimingOptions } from "../../../records/timing/ending.js";
 import { FIRST_TASK } from "../../../records/timing/estimate.js";
-import type { MeasureRecord } from "../../../records/timing/record.js";
+import type { TimingRecord } from "../../../records/timing/record.js";
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../chart.js";
 import { charts, folded, section, table, text, type ReportContent } from "../../content.js";
 import { formatValue, plural } from "../../format.js";
 import { logBounds } from "../../log-bounds.js";
 import { tableOf, withShort, type Table } from "../../table.js";
 import { casesOf } from "../timing/cases.js";
-import { measureContent } from "../timing/document.js";
+import { pairedContent } from "../timing/document.js";
 import { csvOf, familiesOf } from "../timing/figures.js";
 import { digestLines } from "../timing/remarks.js";
 import { factsTable } from "../timing/tables.js";
@@ -19,22 +19,22 @@ import { taskWarnings } from "./warnings.js";
 
 /** The document of any records of timings. */
 export function timingContent(
-  records: readonly MeasureRecord[],
-  options: MeasureOptions = {},
+  records: readonly TimingRecord[],
+  options: TimingOptions = {},
 ): ReportContent {
-  return (isOfTasks(records) ? tasksContent : measureContent)(records, options);
+  return (isOfTasks(records) ? tasksContent : pairedContent)(records, options);
 }
 
 /** One record of `hearsay bench FILE`. Older ones lack the names of their tasks. */
-export function isOfTasks(records: readonly MeasureRecord[]): boolean {
+export function isOfTasks(records: readonly TimingRecord[]): boolean {
   const [first, ...others] = records;
   const isOwn = first?.header.commits.base === FIRST_TASK && others.length === 0;
   return isOwn && first.rows.every(({ tasks }) => tasks !== undefined);
 }
 
 export function tasksContent(
-  records: readonly MeasureRecord[],
-  options: MeasureOptions = {},
+  records: readonly TimingRecord[],
+  options: TimingOptions = {},
 ): ReportContent {
   const { header, rows } = records[0]!;
   const tasks = tasksOf(rows);
@@ -107,7 +107,7 @@ function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): s
   return `${timed.length} tasks take ${least} to ${most} a call.`;
 }
 
-function statusOf({ header, rows }: MeasureRecord): string {
+function statusOf({ header, rows }: TimingRecord): string {
   const rounds = Math.max(0, ...rows.map((row) => row.rounds.length));
   const loaders = [...new Set(rows.map(({ tasks }) => tasks!.head.loader))].join(" and ");
   const parts = [

@@ -1,6 +1,6 @@
 /** The tasks of a record of `hearsay bench FILE`: its rows are pairs, and readers want a time for each task. */
 import { blocksOfSide, pairEstimate, timeEstimate } from "../../../records/timing/estimate.js";
-import type { MeasureRow } from "../../../records/timing/record.js";
+import type { TimingRow } from "../../../records/timing/record.js";
 import type { TaskFacts } from "../../../records/timing/task-facts.js";
 import { formatValue } from "../../format.js";
 
@@ -34,16 +34,16 @@ export function isTimed(task: Task): task is TimedTask {
 }
 
 /** @param rows all with `tasks` @returns in the order of their file */
-export function tasksOf(rows: readonly MeasureRow[]): Task[] {
+export function tasksOf(rows: readonly TimingRow[]): Task[] {
   const files = new Set(rows.map(({ tasks }) => tasks!.head.file));
-  const titleOf = ({ tasks }: MeasureRow): string => {
+  const titleOf = ({ tasks }: TimingRow): string => {
     const { file, group } = tasks!.head;
     return [...(files.size > 1 || group.length === 0 ? [file] : []), ...group].join(" > ");
   };
   return [...Map.groupBy(rows, titleOf)].flatMap(([title, group]) => tasksOfGroup(title, group));
 }
 
-function tasksOfGroup(title: string, rows: readonly MeasureRow[]): Task[] {
+function tasksOfGroup(title: string, rows: readonly TimingRow[]): Task[] {
   const timed = rows.filter(({ rounds }) => rounds.length > 0);
   // Rows of one process repeat the blocks of the first task.
   const independent = timed.every(({ rounds }) => rounds.length === 1) ? timed.slice(0, 1) : timed;
@@ -72,7 +72,7 @@ function tasksOfGroup(title: string, rows: readonly MeasureRow[]): Task[] {
   return [...tasks.values()];
 }
 
-function headTime(row: MeasureRow, first: TaskTime): TaskTime {
+function headTime(row: TimingRow, first: TaskTime): TaskTime {
   const { ratio, ci95 } = pairEstimate(row)!;
   return {
     ns: first.ns * ratio,

@@ -1,6 +1,6 @@
 /** Lines about timings of users' tasks that mean less than they seem to. For the gate's documents too. */
 import { blocksOfSide } from "../../../records/timing/estimate.js";
-import type { MeasureRow } from "../../../records/timing/record.js";
+import type { TimingRow } from "../../../records/timing/record.js";
 import type { RareCalls, TaskFacts } from "../../../records/timing/task-facts.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { mean } from "../../../shared/statistics/sum.js";
@@ -14,7 +14,7 @@ const MEAN_OVER_MEDIAN = 1.3;
 
 const nameOf = ({ group, name }: TaskFacts): string => [...group, name].join(" > ");
 
-export function taskWarnings(rows: readonly MeasureRow[]): string[] {
+export function taskWarnings(rows: readonly TimingRow[]): string[] {
   const sides = rows.flatMap((row) =>
     row.tasks === undefined || row.kind !== "wall" || row.metric !== "wall"
       ? []

@@ -1,5 +1,5 @@
 /** Records of paired measuring in sentences: what was asked, what came out, and how far it can be trusted. */
-import type { MeasureHeader, MeasureRecord } from "../../../records/timing/record.js";
+import type { TimingHeader, TimingRecord } from "../../../records/timing/record.js";
 import { asSentence, plural } from "../../format.js";
 import { decidingWords } from "./deciding.js";
 import { growthWords, listingsOf } from "./listings.js";
@@ -17,7 +17,7 @@ import { causeWords, COUNT_LIMITS } from "./work.js";
 
 /** What every format says first. */
 export function wordsOf(
-  records: readonly MeasureRecord[],
+  records: readonly TimingRecord[],
   all: readonly Measured[],
   title?: string,
 ): { readonly question: string; readonly answer: string; readonly notes: readonly string[] } {
@@ -41,7 +41,7 @@ export function wordsOf(
   };
 }
 
-function questionOf(headers: readonly MeasureHeader[]): string {
+function questionOf(headers: readonly TimingHeader[]): string {
   const [first, ...others] = headers;
   if (first === undefined) return "Nothing measured";
   if (others.length > 0) return plural(headers.length, "measurement");
@@ -55,7 +55,7 @@ function shortName(name: string | null): string {
 }
 
 /** One sentence from the verdicts. */
-export function answerOf(records: readonly MeasureRecord[], all: readonly Measured[]): string {
+export function answerOf(records: readonly TimingRecord[], all: readonly Measured[]): string {
   const rows = judgedRows(all);
   const inState = (state: RowState): readonly Measured[] =>
     rows.filter(({ row }) => stateOf(row) === state);
@@ -139,7 +139,7 @@ export function statusOf(all: readonly Measured[], isPartial: boolean): string {
 }
 
 /** Whether the machine was steady: equal code, measured against itself. */
-export function canaryWords(canaries: MeasureHeader["canaries"]): string {
+export function canaryWords(canaries: TimingHeader["canaries"]): string {
   if (canaries.length === 0) return "No canary has two rounds: nothing is known of the machine.";
   const moved = canaries.filter(({ stable }) => !stable);
   if (moved.length > 0) {

@@ -5,14 +5,14 @@
 import type { JunitCase } from "../../formats/junit.js";
 import { formatValue } from "../../format.js";
 import { acceptedText } from "../../../records/timing/accept.js";
-import { endingOf, type Ending, type MeasureOptions } from "../../../records/timing/ending.js";
-import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
+import { endingOf, type Ending, type TimingOptions } from "../../../records/timing/ending.js";
+import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { isPartOfFile } from "./listings.js";
 import { changeText, intervalText } from "./rows.js";
 import { causeWords } from "./work.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
-export function casesOf(records: readonly MeasureRecord[], options: MeasureOptions): JunitCase[] {
+export function casesOf(records: readonly TimingRecord[], options: TimingOptions): JunitCase[] {
   return records.flatMap((record) => {
     const prefix = records.length === 1 ? "" : `${record.header.id} `;
     const cases = record.rows
@@ -26,7 +26,7 @@ export function casesOf(records: readonly MeasureRecord[], options: MeasureOptio
 }
 
 /** "random/raw-words/ts" is the case "ts" of the suite "random/raw-words". */
-function caseOf(row: MeasureRow, options: MeasureOptions): JunitCase {
+function caseOf(row: TimingRow, options: TimingOptions): JunitCase {
   const slash = row.id.lastIndexOf("/");
   const [outcome, message] = judged(row, options);
   return {
@@ -40,8 +40,8 @@ function caseOf(row: MeasureRow, options: MeasureOptions): JunitCase {
 }
 
 function judged(
-  row: MeasureRow,
-  { accepted = [], requireAll }: MeasureOptions,
+  row: TimingRow,
+  { accepted = [], requireAll }: TimingOptions,
 ): readonly [outcome: JunitCase["outcome"], message: string] {
   const { status, note, verdict, exact, unit } = row;
   const reason = verdict.note ?? note ?? "";
@@ -88,9 +88,9 @@ const WHOLE: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], str
 
 /** Red where the run as a whole is, and no case of a row says so. */
 function wholeCase(
-  record: MeasureRecord,
+  record: TimingRecord,
   cases: readonly JunitCase[],
-  options: MeasureOptions,
+  options: TimingOptions,
 ): JunitCase {
   const isRed = cases.some(({ outcome }) => outcome === "failure" || outcome === "error");
   const ending = endingOf(record, options);

@@ -8,8 +8,8 @@ import { machineLine } from "../../heading.js";
 import { codeBlock, renderMarkdownTable } from "../../formats/markdown.js";
 import { tableOf, type Table } from "../../table.js";
 import { acceptedText } from "../../../records/timing/accept.js";
-import { endingOf, type Ending, type MeasureOptions } from "../../../records/timing/ending.js";
-import type { MeasureRecord } from "../../../records/timing/record.js";
+import { endingOf, type Ending, type TimingOptions } from "../../../records/timing/ending.js";
+import type { TimingRecord } from "../../../records/timing/record.js";
 import { countsOf, wordsOf } from "./answer.js";
 import { taskWarnings } from "../tasks/warnings.js";
 import { listingsOf } from "./listings.js";
@@ -43,9 +43,9 @@ const ENDINGS: Readonly<Record<Ending, string>> = {
 };
 
 /** @returns fewer than COMMENT_CHARS_MAX characters, whatever the records contain */
-export function renderMeasureComment(
-  records: readonly MeasureRecord[],
-  options: MeasureOptions = {},
+export function renderTimingComment(
+  records: readonly TimingRecord[],
+  options: TimingOptions = {},
 ): string {
   const { accepted = [] } = options;
   const all = measuredRows(records, accepted);
@@ -84,9 +84,9 @@ export function renderMeasureComment(
 }
 
 function endingText(
-  records: readonly MeasureRecord[],
+  records: readonly TimingRecord[],
   rows: readonly Measured[],
-  options: MeasureOptions,
+  options: TimingOptions,
 ): string {
   const endings = records.map((record) => endingOf(record, options));
   const worst = (Object.keys(ENDINGS) as Ending[]).find((ending) => endings.includes(ending));

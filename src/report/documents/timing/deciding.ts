@@ -1,5 +1,5 @@
 /** What would decide the rows that stayed open: a budget, more rounds, or a quieter machine. */
-import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
+import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { trimmedEstimate } from "../../../shared/statistics/margin.js";
 import { roundLogRatio } from "../../../shared/statistics/quads.js";
 import { plural } from "../../format.js";
@@ -35,16 +35,16 @@ export function decidingWords(rows: readonly Measured[]): string[] {
   ];
 }
 
-function isOpen({ status, verdict }: MeasureRow): boolean {
+function isOpen({ status, verdict }: TimingRow): boolean {
   return status === "measured" && verdict.state === "inconclusive";
 }
 
-function ratiosOf({ rounds }: MeasureRow): number[] {
+function ratiosOf({ rounds }: TimingRow): number[] {
   return rounds.filter(({ confirms }) => !confirms).map(roundLogRatio);
 }
 
 /** The error falls with the root of the rounds; 2.5 errors from the nearer edge of the floor are enough. */
-function roundsFor(row: MeasureRow): number {
+function roundsFor(row: TimingRow): number {
   const { delta, standardError, floor, rounds, note } = row.verdict;
   const ratios = ratiosOf(row);
   const early = ratios.length < 2 ? null : trimmedEstimate(ratios);
@@ -60,7 +60,7 @@ function roundsFor(row: MeasureRow): number {
 }
 
 /** The flags of a new run. It starts from nothing, so it also pays for the builds and the other rows again. */
-function flagsFor({ header, rows }: MeasureRecord, open: readonly MeasureRow[]): string {
+function flagsFor({ header, rows }: TimingRecord, open: readonly TimingRow[]): string {
   const most = Math.max(...open.map(roundsFor));
   const hadBudget = /--budget\b/.test(header.command);
   const fixesRounds = most > header.looks.at(-1)! || !hadBudget;
@@ -68,13 +68,13 @@ function flagsFor({ header, rows }: MeasureRecord, open: readonly MeasureRow[]):
     (row) =>
       row.metric === "wall" && row.scope !== "canary" && (row.rounds.length > 0 || isOpen(row)),
   );
-  const meanMs = (of: readonly MeasureRow[]): number | undefined => {
+  const meanMs = (of: readonly TimingRow[]): number | undefined => {
     const rounds = of.flatMap((row) => row.rounds);
     const ms = rounds.reduce((sum, { costMs }) => sum + costMs, 0);
     return rounds.length === 0 ? undefined : ms / rounds.length;
   };
   const usualMs = meanMs(rows) ?? USUAL_ROUND_MS;
-  const rowMs = (row: MeasureRow): number => {
+  const rowMs = (row: TimingRow): number => {
     const wanted = open.includes(row) ? roundsFor(row) : ratiosOf(row).length;
     const rounds = fixesRounds ? most : (header.looks.find((look) => look >= wanted) ?? wanted);
     const isSlower = ratiosOf(row).reduce((sum, ratio) => sum + ratio - row.verdict.floor, 0) > 0;

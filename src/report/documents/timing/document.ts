@@ -1,6 +1,6 @@
 /** Records of paired measuring -> what a report of them says: the rows that changed, and how sure that is. */
-import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
-import type { MeasureOptions } from "../../../records/timing/ending.js";
+import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
+import type { TimingOptions } from "../../../records/timing/ending.js";
 import {
   charts,
   folded,
@@ -40,9 +40,9 @@ import { remarkBlocks, terminalBlocks } from "./remarks.js";
 import { profileSection, profilesOf } from "./profiles.js";
 import { COUNT_LIMITS, workRemarks, workSection } from "./work.js";
 
-export function measureContent(
-  records: readonly MeasureRecord[],
-  options: MeasureOptions = {},
+export function pairedContent(
+  records: readonly TimingRecord[],
+  options: TimingOptions = {},
 ): ReportContent {
   const headers = records.map(({ header }) => header);
   const { accepted = [] } = options;
@@ -109,7 +109,7 @@ export function measureContent(
   };
 }
 
-function environmentSection(records: readonly MeasureRecord[], isCount: boolean): Section[] {
+function environmentSection(records: readonly TimingRecord[], isCount: boolean): Section[] {
   const lead = isCount
     ? "Base and head were counted with the same Node and flags."
     : "Base and head of a row took turns. Both had the same machine, Node and flags.";
@@ -134,12 +134,11 @@ const ROUND_TABLES = 8;
 
 /** The client fills the charts of the chosen row. */
 function rowSection(
-  records: readonly MeasureRecord[],
+  records: readonly TimingRecord[],
   rows: readonly Measured[],
   { packed }: PackedRaw,
 ): readonly Section[] {
-  const hasQuads = ({ rounds }: MeasureRow): boolean =>
-    rounds.some(({ quads }) => quads.length > 0);
+  const hasQuads = ({ rounds }: TimingRow): boolean => rounds.some(({ quads }) => quads.length > 0);
   const options = packed.rows.flatMap(({ name, quads, record, place }, index) => {
     const row = records[record]!.rows[place]!;
     const isShown = quads !== null && row.scope !== "canary" && hasQuads(row);

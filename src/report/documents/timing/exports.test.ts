@@ -3,30 +3,30 @@ import { describe, expect, it } from "vitest";
 import { drawnRecord } from "../../../../test/cli/measured.js";
 import { HOSTILE_TEXTS } from "../../../../test/report/fixture.js";
 import type { Accepted } from "../../../records/timing/accept.js";
-import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
+import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { csvText } from "../../formats/csv.js";
 import { renderJunit } from "../../formats/junit.js";
 import { renderOpenMetrics } from "../../formats/openmetrics.js";
-import { measureContent } from "./document.js";
-import type { MeasureOptions } from "../../../records/timing/ending.js";
-import { COMMENT_CHARS_MAX, COMMENT_MARKER, renderMeasureComment } from "./comment.js";
+import { pairedContent } from "./document.js";
+import type { TimingOptions } from "../../../records/timing/ending.js";
+import { COMMENT_CHARS_MAX, COMMENT_MARKER, renderTimingComment } from "./comment.js";
 
-const junit = (records: readonly MeasureRecord[], options?: MeasureOptions): string =>
-  renderJunit("hearsay measure", measureContent(records, options).cases());
-const csv = (records: readonly MeasureRecord[]): string => csvText(measureContent(records).csv());
-const openMetrics = (records: readonly MeasureRecord[]): string =>
-  renderOpenMetrics(measureContent(records).families());
+const junit = (records: readonly TimingRecord[], options?: TimingOptions): string =>
+  renderJunit("hearsay measure", pairedContent(records, options).cases());
+const csv = (records: readonly TimingRecord[]): string => csvText(pairedContent(records).csv());
+const openMetrics = (records: readonly TimingRecord[]): string =>
+  renderOpenMetrics(pairedContent(records).families());
 
 const record = drawnRecord([
   { id: "a/slow/ts", percent: 5 },
   { id: "a/same/ts", percent: 0 },
   { id: "a/fast/ts", percent: -6 },
 ]);
-const withRow = (row: Partial<MeasureRow>): MeasureRecord => {
+const withRow = (row: Partial<TimingRow>): TimingRecord => {
   const rows = [...record.rows, { ...record.rows[2]!, id: "a/new/ts", ...row }];
   return { header: { ...record.header, rows: rows.length }, rows };
 };
-const verdict = (more: Partial<MeasureRow["verdict"]>): MeasureRow["verdict"] => ({
+const verdict = (more: Partial<TimingRow["verdict"]>): TimingRow["verdict"] => ({
   ...record.rows[2]!.verdict,
   note: null,
   ...more,
@@ -68,7 +68,7 @@ function shownRows(comment: string): string[] {
 
 describe("the comment", () => {
   it("has marker, verdict, counts, rows by change over floor, environment, canaries and command", () => {
-    const text = renderMeasureComment([record]);
+    const text = renderTimingComment([record]);
     expect(text.startsWith(`${COMMENT_MARKER}\n\n### ▲ Regression · Compare: b against a\n`)).toBe(
       true,
     );
@@ -86,23 +86,23 @@ describe("the comment", () => {
     expect(text).not.toContain("<details>");
     const canaries = [{ id: "canary/x", delta: 0.05, stable: false }];
     const moved = { ...record, header: { ...record.header, canaries } };
-    expect(renderMeasureComment([moved])).toContain("Canaries: 1 of 1 moved (canary/x +5.13");
+    expect(renderTimingComment([moved])).toContain("Canaries: 1 of 1 moved (canary/x +5.13");
     // Off by a fifth, in rounds that scatter as widely: that is no steady machine.
     const noisy = { ...record.header, canaries: [{ id: "canary/x", delta: -0.2, stable: true }] };
-    const unsure = renderMeasureComment([{ ...record, header: noisy }]);
+    const unsure = renderTimingComment([{ ...record, header: noisy }]);
     expect(unsure).not.toContain("held");
     expect(unsure).toContain("Canaries: too noisy to tell whether the machine was steady.");
   });
 
   it("says how a run ended, by the rule of the exit codes", () => {
-    expect(renderMeasureComment([failed])).toContain("### ✗ Wrong results");
-    expect(renderMeasureComment([failed])).toContain("✗ failed: its process ended");
-    expect(renderMeasureComment([failed])).toContain("0 advisory · 1 failed\n");
+    expect(renderTimingComment([failed])).toContain("### ✗ Wrong results");
+    expect(renderTimingComment([failed])).toContain("✗ failed: its process ended");
+    expect(renderTimingComment([failed])).toContain("0 advisory · 1 failed\n");
     const header = { ...record.header, status: "partial" as const };
-    expect(renderMeasureComment([{ ...record, header }])).toContain("### △ Cut short");
-    expect(renderMeasureComment([])).toContain("### ✗ Wrong results, or nothing measured");
+    expect(renderTimingComment([{ ...record, header }])).toContain("### △ Cut short");
+    expect(renderTimingComment([])).toContain("### ✗ Wrong results, or nothing measured");
     const accepted = accepting("accepted");
-    const excused = renderMeasureComment([record], { accepted });
+    const excused = renderTimingComment([record], { accepted });
     expect(excused).toContain("### ✓ No regression found");
     expect(excused).toContain("▲ regressed, accepted |");
     expect(excused).toContain(
@@ -110,18 +110,18 @@ describe("the comment", () => {
     );
     const strict = { strict: true, accepted } as const;
     const unsure = { header: open.header, rows: [...record.rows, open.rows.at(-1)!] };
-    expect(renderMeasureComment([unsure], strict)).toContain("### ? Undecided");
-    const over = renderMeasureComment([record], { accepted: accepting("over its limit") });
+    expect(renderTimingComment([unsure], strict)).toContain("### ? Undecided");
+    const over = renderTimingComment([record], { accepted: accepting("over its limit") });
     expect(over).toContain("### ▲ Regression");
     expect(over).not.toContain("regressed, accepted");
   });
 
   it("tells what behaves otherwise apart from speed", () => {
-    const text = renderMeasureComment([changed]);
+    const text = renderTimingComment([changed]);
     expect(text).toContain(
       "#### Behaviour: 0 protocol metrics the same, 1 changed\n\n- a/new/ts: sent 41 → 43 messages\n",
     );
-    expect(renderMeasureComment([record])).not.toContain("Behaviour");
+    expect(renderTimingComment([record])).not.toContain("Behaviour");
   });
 
   it("shows the 20 of 200 rows that moved most, and all of them folded", () => {
@@ -130,7 +130,7 @@ describe("the comment", () => {
     );
     const fast = drawnRecord([{ id: "far/ts", percent: -30 }]).rows[1]!;
     const rows = [...many.rows, fast];
-    const text = renderMeasureComment([{ header: { ...many.header, rows: rows.length }, rows }]);
+    const text = renderTimingComment([{ header: { ...many.header, rows: rows.length }, rows }]);
     expect(text.length).toBeLessThan(COMMENT_CHARS_MAX);
     expect(shownRows(text)).toHaveLength(20);
     // The far one is an improvement: it stands last, and is not crowded out.
@@ -148,7 +148,7 @@ describe("the comment", () => {
         percent: index % 3,
       }));
       const made = drawnRecord(drawn, { command: long, commits: { base: long, head: long } });
-      const note = (row: MeasureRow): MeasureRow => ({
+      const note = (row: TimingRow): TimingRow => ({
         ...row,
         unit: long,
         metric: long,
@@ -169,7 +169,7 @@ describe("the comment", () => {
         header: { ...header, command: `${index}${"`".repeat(1400)}`, id: String(index) },
         rows: [],
       }));
-      const text = renderMeasureComment([{ header, rows }, ...others], { accepted });
+      const text = renderTimingComment([{ header, rows }, ...others], { accepted });
       expect(text.length, character).toBeLessThan(COMMENT_CHARS_MAX);
       expect(text.match(/<details>/g)).toHaveLength(1);
       expect(text.match(/<\/details>/g)).toHaveLength(1);
@@ -209,7 +209,7 @@ describe.each(TEXTS)("a name like %j", (text) => {
   const hostile = { header: made.header, rows };
 
   it("adds no line, no markup and no marker to a comment", () => {
-    const comment = renderMeasureComment([hostile]);
+    const comment = renderTimingComment([hostile]);
     expect(comment.split(COMMENT_MARKER).length).toBe(
       // In the fence of the command it is text; the first line alone is read as the marker.
       text.includes(COMMENT_MARKER) ? 3 : 2,

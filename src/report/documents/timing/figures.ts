@@ -1,9 +1,9 @@
 /** Measured rows for machines: a line of CSV each, and gauges of OpenMetrics. */
 import {
   verdictStateSchema,
-  type MeasureHeader,
-  type MeasureRecord,
-  type MeasureRow,
+  type TimingHeader,
+  type TimingRecord,
+  type TimingRow,
   type Verdict,
 } from "../../../records/timing/record.js";
 import type { Csv } from "../../formats/csv.js";
@@ -52,7 +52,7 @@ function share(logRatio: number | null | undefined): number | null {
   return logRatio === null || logRatio === undefined ? null : changeOf(logRatio);
 }
 
-const HEADER_COLUMNS: Readonly<Record<string, (header: MeasureHeader) => Value>> = {
+const HEADER_COLUMNS: Readonly<Record<string, (header: TimingHeader) => Value>> = {
   record: ({ id }) => id,
   created_at: ({ createdAt }) => createdAt,
   purpose: ({ purpose }) => purpose,
@@ -60,7 +60,7 @@ const HEADER_COLUMNS: Readonly<Record<string, (header: MeasureHeader) => Value>>
   head_commit: ({ commits }) => commits.head,
 };
 
-const ROW_COLUMNS: Readonly<Record<string, (row: MeasureRow) => Value>> = {
+const ROW_COLUMNS: Readonly<Record<string, (row: TimingRow) => Value>> = {
   row: ({ id }) => id,
   metric: ({ metric }) => metric,
   unit: ({ unit }) => unit,
@@ -72,7 +72,7 @@ const ROW_COLUMNS: Readonly<Record<string, (row: MeasureRow) => Value>> = {
   base: (row) => valueOf(row, "base"),
   head: (row) => valueOf(row, "head"),
   ...Object.fromEntries(
-    RATIOS.map(([column, , , of]) => [column, ({ verdict }: MeasureRow) => of(verdict)]),
+    RATIOS.map(([column, , , of]) => [column, ({ verdict }: TimingRow) => of(verdict)]),
   ),
   p_regressed: ({ verdict }) => verdict.pRegressed,
   p_improved: ({ verdict }) => verdict.pImproved,
@@ -81,12 +81,12 @@ const ROW_COLUMNS: Readonly<Record<string, (row: MeasureRow) => Value>> = {
   look: ({ verdict }) => verdict.look,
 };
 
-function valueOf(row: MeasureRow, side: Side): number | null {
+function valueOf(row: TimingRow, side: Side): number | null {
   return row.exact === null ? sideTime(row, side) : row.exact[side];
 }
 
 /** One line per row and metric, canaries too; the raw quads are in the record. */
-export function csvOf(records: readonly MeasureRecord[]): Csv {
+export function csvOf(records: readonly TimingRecord[]): Csv {
   return {
     columns: [...Object.keys(HEADER_COLUMNS), ...Object.keys(ROW_COLUMNS)],
     rows: records.flatMap(({ header, rows }) => {
@@ -97,13 +97,13 @@ export function csvOf(records: readonly MeasureRecord[]): Csv {
 }
 
 interface Labelled {
-  readonly header: MeasureHeader;
+  readonly header: TimingHeader;
   readonly labels: Readonly<Record<string, string>>;
-  readonly rows: readonly MeasureRow[];
+  readonly rows: readonly TimingRow[];
 }
 
 /** Samples of a lone record do not carry its id, so that runs are one series; several records are told apart by it. */
-export function familiesOf(records: readonly MeasureRecord[]): readonly Family[] {
+export function familiesOf(records: readonly TimingRecord[]): readonly Family[] {
   const labelled = records.map(({ header, rows }) => ({
     header,
     labels: records.length === 1 ? {} : { record: header.id },
@@ -162,7 +162,7 @@ function rowFamilies(records: readonly Labelled[]): Family[] {
       return { row, labels: { ...record.labels, row: id, metric, scope } };
     }),
   );
-  const ofSides = (value: (row: MeasureRow, side: Side) => number | null): Sample[] =>
+  const ofSides = (value: (row: TimingRow, side: Side) => number | null): Sample[] =>
     (["base", "head"] as const).flatMap((side) =>
       rows.map(({ row, labels }) => ({ labels: { ...labels, side }, value: value(row, side) })),
     );

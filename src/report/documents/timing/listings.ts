@@ -1,5 +1,5 @@
 /** What a record compares apart from speed, in words: the behaviour of protocols and the sizes of built files. */
-import type { MeasureRow } from "../../../records/timing/record.js";
+import type { TimingRow } from "../../../records/timing/record.js";
 import { formatCount } from "../../../shared/units.js";
 import { plural } from "../../format.js";
 import { changeText, intervalText, STATE_WORDS, stateOf } from "./rows.js";
@@ -16,15 +16,15 @@ export interface Listing {
 const FUNCTIONS = 3;
 
 /** Sections and functions of a module: rows for the reader, not for services that follow files. */
-export function isPartOfFile({ metric }: Pick<MeasureRow, "metric">): boolean {
+export function isPartOfFile({ metric }: Pick<TimingRow, "metric">): boolean {
   return /^(section|function) /.test(metric);
 }
 
-export function listingsOf(rows: readonly MeasureRow[]): readonly Listing[] {
+export function listingsOf(rows: readonly TimingRow[]): readonly Listing[] {
   return [...behaviourOf(rows), ...sizesOf(rows)];
 }
 
-function behaviourOf(all: readonly MeasureRow[]): Listing[] {
+function behaviourOf(all: readonly TimingRow[]): Listing[] {
   const rows = all.filter(({ kind }) => kind === "exact");
   if (rows.length === 0) return [];
   const byState = Map.groupBy(rows, ({ status, verdict }) =>
@@ -48,7 +48,7 @@ function behaviourOf(all: readonly MeasureRow[]): Listing[] {
 }
 
 /** "messages 41 → 43", and the mean change where several seeds were compared. */
-function metricText({ metric, unit, exact, rounds, verdict: { delta, ci95 } }: MeasureRow): string {
+function metricText({ metric, unit, exact, rounds, verdict: { delta, ci95 } }: TimingRow): string {
   const mean =
     delta === null || ci95 === null
       ? ""
@@ -56,11 +56,11 @@ function metricText({ metric, unit, exact, rounds, verdict: { delta, ci95 } }: M
   return `${metric} ${valuesText(exact)}${unit === metric ? "" : ` ${unit}`}${mean}`;
 }
 
-function valuesText(exact: MeasureRow["exact"]): string {
+function valuesText(exact: TimingRow["exact"]): string {
   return exact === null ? "–" : `${formatCount(exact.base)} → ${formatCount(exact.head)}`;
 }
 
-function sizesOf(all: readonly MeasureRow[]): Listing[] {
+function sizesOf(all: readonly TimingRow[]): Listing[] {
   const files = wholeFiles(all);
   if (files.length === 0) return [];
   const changed = files.filter(({ verdict }) => verdict.state !== "same");
@@ -69,7 +69,7 @@ function sizesOf(all: readonly MeasureRow[]): Listing[] {
 }
 
 /** "▲ dist/x.wasm: 192,648 → 231,100 bytes, +20 %, over the limit of 5 %; gzip +18 %; function run: 10 → 90 bytes". */
-function fileText(file: MeasureRow, all: readonly MeasureRow[]): string {
+function fileText(file: TimingRow, all: readonly TimingRow[]): string {
   const sign = STATE_WORDS[stateOf(file)].slice(0, 1);
   if (file.status !== "measured") {
     const side = file.status === "missing-head" ? "base" : "head";
@@ -88,7 +88,7 @@ function fileText(file: MeasureRow, all: readonly MeasureRow[]): string {
 }
 
 /** "; dist/hearsay.wasm grew by 20 %", for the one sentence above all; "" where no file grew. */
-export function growthWords(rows: readonly MeasureRow[]): string {
+export function growthWords(rows: readonly TimingRow[]): string {
   const [first, ...others] = wholeFiles(rows)
     .filter(({ verdict }) => verdict.state === "regressed" || verdict.state === "advisory")
     .toSorted((a, b) => (b.verdict.delta ?? 0) - (a.verdict.delta ?? 0));
@@ -98,15 +98,15 @@ export function growthWords(rows: readonly MeasureRow[]): string {
   return `; ${fileName(first)}${rest} grew by ${change}${noteText(first)}`;
 }
 
-function wholeFiles(rows: readonly MeasureRow[]): readonly MeasureRow[] {
+function wholeFiles(rows: readonly TimingRow[]): readonly TimingRow[] {
   return rows.filter(({ kind, metric }) => kind === "size" && metric === "raw");
 }
 
 /** "size/dist/x.wasm" is a row, "dist/x.wasm" a file. */
-export function fileName({ id }: MeasureRow): string {
+export function fileName({ id }: TimingRow): string {
   return id.slice(id.indexOf("/") + 1);
 }
 
-function noteText({ verdict: { note } }: MeasureRow): string {
+function noteText({ verdict: { note } }: TimingRow): string {
   return note === null ? "" : `, ${note}`;
 }

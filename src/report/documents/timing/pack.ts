@@ -1,6 +1,6 @@
 /** Packs raw quads into a page: all of them as they are where they fit, else to the nanosecond, else the first. */
 import { deflateRawSync } from "node:zlib";
-import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
+import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { byWeight, measuredRows } from "./rows.js";
 import {
   encodeTimes,
@@ -18,7 +18,7 @@ interface Place {
   readonly record: number;
   readonly place: number;
   readonly name: string;
-  readonly row: MeasureRow;
+  readonly row: TimingRow;
 }
 
 export interface PackedRaw {
@@ -28,12 +28,12 @@ export interface PackedRaw {
   readonly warmUps: number;
 }
 
-export function packRaw(records: readonly MeasureRecord[], limit: number = RAW_MAX): PackedRaw {
+export function packRaw(records: readonly TimingRecord[], limit: number = RAW_MAX): PackedRaw {
   const exact = packRows(records, limit, true);
   return exact.warmUps === exact.packed.rows.length ? exact : packRows(records, limit, false);
 }
 
-function packRows(records: readonly MeasureRecord[], limit: number, isExact: boolean): PackedRaw {
+function packRows(records: readonly TimingRecord[], limit: number, isExact: boolean): PackedRaw {
   const places = placesOf(records);
   let room = limit;
   const fit = (text: string): string | null => {
@@ -41,7 +41,7 @@ function packRows(records: readonly MeasureRecord[], limit: number, isExact: boo
     room -= text.length;
     return text;
   };
-  const calls = (row: MeasureRow): number => (isExact ? 0 : row.blockCalls);
+  const calls = (row: TimingRow): number => (isExact ? 0 : row.blockCalls);
   const quads = new Map<number, string | null>();
   const warmUps = new Map<number, string | null>();
   const addQuads = ({ row }: Place, index: number): void => {
@@ -73,7 +73,7 @@ function packRows(records: readonly MeasureRecord[], limit: number, isExact: boo
 }
 
 /** Every row with where it stood; canaries last. */
-function placesOf(records: readonly MeasureRecord[]): Place[] {
+function placesOf(records: readonly TimingRecord[]): Place[] {
   const judged = byWeight(measuredRows(records)).map(({ row, record, name }) => ({
     record: records.indexOf(record),
     place: record.rows.indexOf(row),
@@ -88,7 +88,7 @@ function placesOf(records: readonly MeasureRecord[]): Place[] {
   return [...judged, ...canaries];
 }
 
-function warmUpsOf({ rounds }: MeasureRow, calls: number): WarmUpTimes {
+function warmUpsOf({ rounds }: TimingRow, calls: number): WarmUpTimes {
   return rounds.map(({ warmUp: { base, head } }) => ({
     base: encodeTimes(base.ns, calls),
     head: encodeTimes(head.ns, calls),

@@ -2,7 +2,7 @@
  * Raw quads and warm-ups of measured rows as they stand in a page: one row without its times as JSON, the times
  * packed apart, so that opening a page unpacks one row and not all. Read by the page and by its client.
  */
-import type { MeasureHeader, MeasureRow } from "../../../records/timing/record.js";
+import type { TimingHeader, TimingRow } from "../../../records/timing/record.js";
 
 /** What a page holds of one row; both texts are base64 of raw deflate of JSON. */
 export interface PackedRow {
@@ -10,14 +10,14 @@ export interface PackedRow {
   readonly record: number;
   readonly place: number;
   readonly name: string;
-  /** A MeasureRow whose warm-ups are empty and whose quads are times as `encodeTimes` has them; null: left out. */
+  /** A TimingRow whose warm-ups are empty and whose quads are times as `encodeTimes` has them; null: left out. */
   readonly quads: string | null;
   /** WarmUpTimes, round by round; null: left out. */
   readonly warmUps: string | null;
 }
 
 export interface PackedRecords {
-  readonly headers: readonly MeasureHeader[];
+  readonly headers: readonly TimingHeader[];
   /** The most important first. */
   readonly rows: readonly PackedRow[];
   /** true: every number as in the record; false: times of blocks to the nanosecond. */
@@ -34,7 +34,7 @@ export type WarmUpTimes = readonly { readonly base: EncodedTimes; readonly head:
 
 /** A row without times, and its times: all quads of all rounds in one list. */
 export interface SlimRow {
-  readonly row: MeasureRow;
+  readonly row: TimingRow;
   readonly times: EncodedTimes;
   /** Quads of each round; their orders stand in `row`. */
   readonly orders: readonly string[];
@@ -52,7 +52,7 @@ export function decodeTimes({ least, times }: EncodedTimes, calls: number): numb
   return calls === 0 ? [...times] : times.map((time) => Math.max(time + least, 1) / calls);
 }
 
-export function slimRow(row: MeasureRow, calls: number): SlimRow {
+export function slimRow(row: TimingRow, calls: number): SlimRow {
   const quads = row.rounds.flatMap((round) => round.quads);
   return {
     row: { ...row, rounds: row.rounds.map(withoutTimes) },
@@ -65,7 +65,7 @@ export function slimRow(row: MeasureRow, calls: number): SlimRow {
   };
 }
 
-function withoutTimes(round: MeasureRow["rounds"][number]): MeasureRow["rounds"][number] {
+function withoutTimes(round: TimingRow["rounds"][number]): TimingRow["rounds"][number] {
   const { base, head } = round.warmUp;
   return {
     ...round,
@@ -79,7 +79,7 @@ export function wholeRow(
   { row, times, orders }: SlimRow,
   warmUps: WarmUpTimes | null,
   calls: number,
-): MeasureRow {
+): TimingRow {
   const ns = decodeTimes(times, calls);
   let next = 0;
   const rounds = row.rounds.map((round, index) => {

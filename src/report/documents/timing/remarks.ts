@@ -1,7 +1,7 @@
 /** Lines below the table of verdicts: on the page, and with the reasons and exact changes in the terminal. */
 import { acceptedText, type Accepted } from "../../../records/timing/accept.js";
 import { growthLines } from "../../../records/timing/figure-values.js";
-import type { MeasureRecord, MeasureRow } from "../../../records/timing/record.js";
+import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { table, text, type Block } from "../../content.js";
 import { plural } from "../../format.js";
 import { taskWarnings } from "../tasks/warnings.js";
@@ -16,7 +16,7 @@ const CHANGES_MAX = 10;
 
 /** A line for each row, those that changed most first. */
 export function terminalBlocks(
-  records: readonly MeasureRecord[],
+  records: readonly TimingRecord[],
   all: readonly Measured[],
   accepted: readonly Accepted[],
 ): Block[] {
@@ -79,7 +79,7 @@ function growthOf({ row, name }: Measured): string[] {
 }
 
 /** A suite of a user's may give no digest: a faster wrong answer would not be seen. */
-export function digestLines(rows: readonly MeasureRow[]): string[] {
+export function digestLines(rows: readonly TimingRow[]): string[] {
   const bare = rows.filter(({ rounds, digests }) => rounds.length > 0 && digests.head === null);
   if (bare.length === 0) return [];
   return [`results of ${plural(bare.length, "row")} were not compared: no digest is given`];

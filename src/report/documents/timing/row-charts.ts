@@ -1,5 +1,5 @@
 /** Charts of one measured row from its raw quads: how they are distributed, round by round, block by block. */
-import type { MeasureRow } from "../../../records/timing/record.js";
+import type { TimingRow } from "../../../records/timing/record.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
 import { quadLogRatio, roundLogRatio } from "../../../shared/statistics/quads.js";
 import type { Axis, ChartWithTable, ScatterPoint } from "../../chart.js";
@@ -13,7 +13,7 @@ const SPREAD = 0.6;
 const SHOWN_QUANTILES = [0.05, 0.25, 0.5, 0.75, 0.95] as const;
 
 /** Cumulative distribution of the quads' changes, and of the rounds'. */
-export function distributionChart({ rounds, verdict, id }: MeasureRow): ChartWithTable {
+export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWithTable {
   const quads = ascending(rounds.flatMap(({ quads: all }) => all.map(quadLogRatio)));
   const medians = ascending(rounds.map(roundLogRatio));
   const slower = quads.filter((change) => change > 0).length / quads.length;
@@ -69,12 +69,12 @@ function vertical(x: number): [number, number][] {
 }
 
 /** Ends of the changes that do not count. */
-function floorsOf({ floor }: MeasureRow["verdict"]): readonly number[] {
+function floorsOf({ floor }: TimingRow["verdict"]): readonly number[] {
   return [1 / (1 + floor) - 1, floor];
 }
 
 /** Every quad's change in time order, with the median of each round and the floor. */
-export function differencesChart(row: MeasureRow): ChartWithTable {
+export function differencesChart(row: TimingRow): ChartWithTable {
   const { rounds, verdict } = row;
   const changes = rounds.flatMap(({ quads }) => quads.map(quadLogRatio));
   const [low, high] = centre(ascending(changes), verdict.floor);
@@ -126,7 +126,7 @@ export function differencesChart(row: MeasureRow): ChartWithTable {
 }
 
 /** One line a round; stands in the page whether scripts run or not. */
-export function roundsTable({ rounds }: MeasureRow, name = "this row"): Table {
+export function roundsTable({ rounds }: TimingRow, name = "this row"): Table {
   return tableOf(`Rounds of ${name}`, rounds, [
     ["Round", (_, index) => String(index + 1)],
     ["Quads", ({ quads }) => String(quads.length)],

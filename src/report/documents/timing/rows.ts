@@ -1,7 +1,7 @@
 /** What a page says of measured rows: their states in words and shapes, their order, their times. */
 import type {
-  MeasureRecord,
-  MeasureRow,
+  TimingRecord,
+  TimingRow,
   Verdict,
   VerdictState,
 } from "../../../records/timing/record.js";
@@ -13,8 +13,8 @@ import { formatValue, type Format } from "../../format.js";
 
 /** A row with the record that it stands in. */
 export interface Measured {
-  readonly row: MeasureRow;
-  readonly record: MeasureRecord;
+  readonly row: TimingRow;
+  readonly record: TimingRecord;
   /** Unique in the page: its id, with metric and record where these are needed. */
   readonly name: string;
   /** Slower, and somebody answers for it in the accept file. */
@@ -36,13 +36,13 @@ export const STATE_WORDS: Readonly<Record<RowState, string>> = {
 };
 
 /** A row whose results differ, or that crashed, has no verdict by time. */
-export function stateOf({ status, verdict }: MeasureRow): RowState {
+export function stateOf({ status, verdict }: TimingRow): RowState {
   return status === "incorrect" || status === "failed" ? "wrong" : verdict.state;
 }
 
 /** Rows that are judged: canaries are shown apart. Worst first: slowest in units of its floor. */
 export function measuredRows(
-  records: readonly MeasureRecord[],
+  records: readonly TimingRecord[],
   accepted: readonly Accepted[] = [],
 ): readonly Measured[] {
   const excused = new Set(
@@ -68,7 +68,7 @@ export function measuredRows(
  * Change in units of the floor: what rows are sorted by. Wrong results stand above all, rows without a
  * finding below all.
  */
-export function rank(row: MeasureRow): number {
+export function rank(row: TimingRow): number {
   if (stateOf(row) === "wrong") return Infinity;
   if (row.verdict.state === "behaviour-changed") return 1e300;
   const [{ delta }, { floor }] = [estimateOf(row), row.verdict];
@@ -91,7 +91,7 @@ export function isNotable({ row }: Measured): boolean {
 }
 
 /** Change and interval of a row. Before its first verdict they come from the rounds so far. */
-export function estimateOf(row: MeasureRow): Pick<Verdict, "delta" | "ci95"> {
+export function estimateOf(row: TimingRow): Pick<Verdict, "delta" | "ci95"> {
   const { verdict, kind, status, rounds } = row;
   const isOpen = kind === "wall" && status === "measured" && verdict.state === "inconclusive";
   if (verdict.delta !== null || !isOpen) return verdict;
@@ -119,7 +119,7 @@ export function byWeight(rows: readonly Measured[]): readonly Measured[] {
 
 /** Median over all blocks of a side, in the row's unit: mostly ns of a call; null where nothing was timed. */
 export function sideTime(
-  { rounds }: Pick<MeasureRow, "rounds">,
+  { rounds }: Pick<TimingRow, "rounds">,
   side: "base" | "head",
 ): number | null {
   const letter = side === "base" ? "A" : "B";
@@ -130,7 +130,7 @@ export function sideTime(
 }
 
 /** Blocks hold times, but for the rows that `--also` adds. */
-export function formatOf({ unit }: MeasureRow): Format {
+export function formatOf({ unit }: TimingRow): Format {
   if (unit.startsWith("bytes")) return "bytes";
   return unit.startsWith("ns") ? "nanoseconds" : "number";
 }

@@ -1,5 +1,5 @@
 /** The tables of paired measuring, as data. */
-import type { MeasureRecord, Verdict } from "../../../records/timing/record.js";
+import type { TimingRecord, Verdict } from "../../../records/timing/record.js";
 import { environmentFacts } from "../../facts.js";
 import { formatValue } from "../../format.js";
 import { tableOf, type Cell, type Table, withShort } from "../../table.js";
@@ -135,7 +135,7 @@ function exactState({ row }: Measured): string {
   return row.verdict.note === null ? word : `${word}, ${row.verdict.note}`;
 }
 
-export function canaryTable(records: readonly MeasureRecord[]): Table {
+export function canaryTable(records: readonly TimingRecord[]): Table {
   const canaries = records.flatMap(({ header }) =>
     header.canaries.map((canary) => ({ ...canary, record: header.id })),
   );
@@ -153,7 +153,7 @@ export function canaryTable(records: readonly MeasureRecord[]): Table {
 }
 
 /** Base, head and machine of each record: a row a fact, a column a record. */
-export function factsTable(records: readonly MeasureRecord[]): Table {
+export function factsTable(records: readonly TimingRecord[]): Table {
   const facts = records.map(({ header }) => factsOf(header));
   return tableOf(
     "What was measured, and where",
@@ -169,7 +169,7 @@ export function factsTable(records: readonly MeasureRecord[]): Table {
   );
 }
 
-function factsOf(header: MeasureRecord["header"]): ReadonlyMap<string, string> {
+function factsOf(header: TimingRecord["header"]): ReadonlyMap<string, string> {
   const { id, createdAt, status, purpose, commits, looks, quads, seed, shard } = header;
   return new Map([
     ["record", id],
@@ -194,7 +194,7 @@ function factsOf(header: MeasureRecord["header"]): ReadonlyMap<string, string> {
 const ALWAYS_DIFFERENT = new Set(["record", "created", "class"]);
 
 /** What the records do not share; no rows for one record. */
-export function differencesTable(records: readonly MeasureRecord[]): Table {
+export function differencesTable(records: readonly TimingRecord[]): Table {
   const { columns, rows } = factsTable(records);
   return {
     caption: "What is not the same in these records",

@@ -1,13 +1,13 @@
 /** Marks among the blocks of a measured row: each stands on the block it speaks of. */
 import { describe, expect, it } from "vitest";
 import { timingRecord } from "../../../../test/report/timing-fixture.js";
-import type { MeasureRow } from "../../../records/timing/record.js";
+import type { TimingRow } from "../../../records/timing/record.js";
 import type { ScatterModel } from "../../chart.js";
 import { timeLineChart } from "./time-line.js";
 
 const [plain] = timingRecord({ names: ["a/b/ts"], rounds: 3, quads: 4, changes: [] }).rows;
 
-function seriesOf(row: MeasureRow): ScatterModel["series"] {
+function seriesOf(row: TimingRow): ScatterModel["series"] {
   return (timeLineChart(row).model as ScatterModel).series;
 }
 

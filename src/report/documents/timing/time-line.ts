@@ -1,5 +1,5 @@
 /** Blocks of one measured row in time order, round after round, with each round's warm-up shaded, and what V8 did. */
-import type { MeasuredRound, MeasureRow, WarmUp } from "../../../records/timing/record.js";
+import type { MeasuredRound, TimingRow, WarmUp } from "../../../records/timing/record.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
 import type { ChartWithTable, ScatterPoint, Shade } from "../../chart.js";
 import { formatValue, plural } from "../../format.js";
@@ -33,7 +33,7 @@ const EVENTS = {
   },
 } as const;
 
-export function timeLineChart(row: MeasureRow): ChartWithTable {
+export function timeLineChart(row: TimingRow): ChartWithTable {
   const blocks: Block[] = [];
   const shades: Shade[] = [];
   let end = 0;
@@ -95,7 +95,7 @@ interface Drawn extends Pick<Block, "side" | "event"> {
 }
 
 function warmUpBlocks(
-  { evidence }: MeasureRow,
+  { evidence }: TimingRow,
   { warmUp }: MeasuredRound,
   side: Block["side"],
 ): Drawn[] {
@@ -135,7 +135,7 @@ function thinned({ ns }: WarmUp): { readonly ns: number; readonly block: number 
 }
 
 /** The middle 96 % of the timed blocks, with air: a few that are far off stand at the edge. */
-function scaleOf({ rounds }: MeasureRow): readonly [min: number, max: number] {
+function scaleOf({ rounds }: TimingRow): readonly [min: number, max: number] {
   const times = rounds.flatMap(({ quads }) => quads.flatMap(({ ns }) => ns)).sort((a, b) => a - b);
   const [low, high] = [quantile(times, 0.02), quantile(times, 0.98)];
   const spread = Math.max(quantile(times, 0.5) * 0.02, high - low);
@@ -143,7 +143,7 @@ function scaleOf({ rounds }: MeasureRow): readonly [min: number, max: number] {
   return [Math.max(0, min), max];
 }
 
-function mediansTable(row: MeasureRow): Table {
+function mediansTable(row: TimingRow): Table {
   const medianOf = (round: MeasuredRound, side: Block["side"]): string =>
     formatValue(sideTime({ rounds: [round] }, side), formatOf(row));
   return tableOf("Median of the blocks by round", row.rounds, [

@@ -6,18 +6,18 @@ import { drawnRecord } from "../../../../test/cli/measured.js";
 import { briefLines, contentLines, partLines } from "../../../../test/content-lines.js";
 import { drawnRound, rowOf } from "../../../../test/gate/drawn-rows.js";
 import { lineOf } from "../../../../test/outcomes.js";
-import { renderMeasureSummary } from "../../../cli/gate/summary.js";
-import { measureContent } from "./document.js";
+import { renderTimingSummary } from "../../../cli/gate/summary.js";
+import { pairedContent } from "./document.js";
 import type {
-  MeasureHeader,
-  MeasureRecord,
-  MeasureRow,
+  TimingHeader,
+  TimingRecord,
+  TimingRow,
   Verdict,
 } from "../../../records/timing/record.js";
 import type { Accepted } from "../../../records/timing/accept.js";
 import { canaryWords } from "./answer.js";
 import { decidingWords } from "./deciding.js";
-import { COMMENT_CHARS_MAX, renderMeasureComment } from "./comment.js";
+import { COMMENT_CHARS_MAX, renderTimingComment } from "./comment.js";
 import { forestCharts } from "./forest.js";
 import { packRaw } from "./pack.js";
 import { decodeTimes, encodeTimes, wholeRow, type SlimRow, type WarmUpTimes } from "./raw.js";
@@ -32,8 +32,8 @@ function timed(
   state: Verdict["state"],
   delta: number | null,
   verdict: Partial<Verdict> = {},
-  more: Partial<MeasureRow> = {},
-): MeasureRow {
+  more: Partial<TimingRow> = {},
+): TimingRow {
   const row = rowOf(id, 2, { quads: 1, change: Math.expm1(delta ?? 0) });
   const numbers = {
     standardError: 0.004,
@@ -57,7 +57,7 @@ function exact(
   state: Verdict["state"],
   [base, head]: [number, number],
   verdict: Partial<Verdict> = {},
-): MeasureRow {
+): TimingRow {
   const kind = id.startsWith("size/") ? "size" : "exact";
   const delta = kind === "size" ? Math.log(head / base) : null;
   return timed(
@@ -69,7 +69,7 @@ function exact(
   );
 }
 
-function recordOf(rows: readonly MeasureRow[], header: Partial<MeasureHeader> = {}): MeasureRecord {
+function recordOf(rows: readonly TimingRow[], header: Partial<TimingHeader> = {}): TimingRecord {
   const canaries = [{ id: "canary/x", delta: 0.05, stable: true }];
   const all = [timed("canary/x", "inconclusive", null), ...rows];
   return {
@@ -95,7 +95,7 @@ const TIMES = [
     { status: "missing-head", note: "not declared", rounds: [] },
   ),
 ];
-const lacking = (row: MeasureRow, status: MeasureRow["status"]): MeasureRow => ({
+const lacking = (row: TimingRow, status: TimingRow["status"]): TimingRow => ({
   ...row,
   status,
   exact: null,
@@ -118,7 +118,7 @@ const EXACT = [
   lacking(exact("size/d/old.js", "raw", "inconclusive", [1, 1]), "missing-head"),
   lacking(exact("size/d/new.js", "raw", "inconclusive", [1, 1]), "missing-base"),
 ];
-const accepting = (row: MeasureRow, outcome: Accepted["outcome"]): Accepted => {
+const accepting = (row: TimingRow, outcome: Accepted["outcome"]): Accepted => {
   const entry = {
     benchmark: row.id,
     commits: { from: "a" },
@@ -139,9 +139,9 @@ describe("a report", () => {
       accepted: [accepting(TIMES[2]!, "accepted"), accepting(TIMES[3]!, "over its limit")],
       requireAll: true,
     } as const;
-    expect(contentLines(measureContent([record], options))).toMatchSnapshot();
-    expect(renderMeasureSummary(record, "a.jsonl", options.accepted, PIPE)).toMatchSnapshot();
-    expect(renderMeasureComment([record], options)).toMatchSnapshot();
+    expect(contentLines(pairedContent([record], options))).toMatchSnapshot();
+    expect(renderTimingSummary(record, "a.jsonl", options.accepted, PIPE)).toMatchSnapshot();
+    expect(renderTimingComment([record], options)).toMatchSnapshot();
   });
 
   it("has one answer and one state for each kind of record", () => {
@@ -150,7 +150,7 @@ describe("a report", () => {
       { id: "canary/y", delta: -0.2, stable: false },
     ];
     const failed = timed("f", "inconclusive", 0.5, {}, { status: "failed", note: "it ended" });
-    const cases: MeasureRecord[][] = [
+    const cases: TimingRecord[][] = [
       [],
       [recordOf([])],
       [recordOf([failed, { ...failed, id: "g", status: "incorrect" }, TIMES[2]!])],
@@ -165,7 +165,7 @@ describe("a report", () => {
       ],
     ];
     const comments = cases.map((records) =>
-      renderMeasureComment(
+      renderTimingComment(
         records,
         records[0]?.header.canaries.length === 2 ? { strict: true } : {},
       ),
@@ -173,7 +173,7 @@ describe("a report", () => {
     expect(comments.map((comment) => comment.split("\n")[2]).join("\n")).toMatchSnapshot();
     expect(
       briefLines(
-        cases.map((records) => measureContent(records)),
+        cases.map((records) => pairedContent(records)),
         comments,
       ),
     ).toMatchSnapshot();
@@ -211,7 +211,7 @@ describe("a report", () => {
 });
 
 describe("long lists", () => {
-  const many = (count: number, name = "r"): MeasureRow[] =>
+  const many = (count: number, name = "r"): TimingRow[] =>
     Array.from({ length: count }, (_, at) =>
       timed(`${name}${at}`, "equivalent", at === 3 ? null : ((at % 2) - 0.5) * 1e-4 * at ** 2),
     );
@@ -226,7 +226,7 @@ describe("long lists", () => {
     expect(
       lists.flatMap((rows) => partLines(forestCharts(measuredRows([recordOf(rows)])))).join("\n"),
     ).toMatchSnapshot();
-    expect(briefLines([measureContent([recordOf(many(10))])])).toMatchSnapshot();
+    expect(briefLines([pairedContent([recordOf(many(10))])])).toMatchSnapshot();
   });
 
   it("of rows, changes, machines and commands are cut in a comment and in the terminal", () => {
@@ -255,10 +255,7 @@ describe("long lists", () => {
       [recordOf(many(420, "n".repeat(79)))],
     ];
     const lines = cases.map((records) => {
-      const texts = [
-        renderMeasureComment(records),
-        renderMeasureSummary(records[0]!, "a", [], PIPE),
-      ];
+      const texts = [renderTimingComment(records), renderTimingSummary(records[0]!, "a", [], PIPE)];
       expect(texts[0]!.length).toBeLessThan(COMMENT_CHARS_MAX);
       return texts
         .map(
@@ -280,7 +277,7 @@ it("charts of one row have every quad and block in its place", () => {
     ...first!.warmUp,
     head: { state: "flat" as const, ns: Array.from({ length: 61 }, (_, at) => 800 - at) },
   };
-  const rows: MeasureRow[] = [
+  const rows: TimingRow[] = [
     {
       ...noisy,
       rounds: [{ ...first!, warmUp, quads: [{ ...wild, ns: [...wild.ns] }] }, ...others],

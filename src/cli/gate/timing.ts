@@ -6,12 +6,12 @@ import type { AcceptEntry } from "../../records/timing/accept.js";
 import { floorOf, type Floors } from "../../records/timing/floors.js";
 import { openJournal } from "../../records/timing/journal.js";
 import {
-  MEASURE_SCHEMA,
-  renderMeasureRecord,
+  TIMING_SCHEMA,
+  renderTimingRecord,
   rowName,
-  type MeasureHeader,
-  type MeasureRecord,
-  type MeasureRow,
+  type TimingHeader,
+  type TimingRecord,
+  type TimingRow,
 } from "../../records/timing/record.js";
 import { figureCount, type FigureName } from "../../gate/figures.js";
 import { canaryTargets, type SessionHooks, type SessionPlan } from "../../gate/session.js";
@@ -19,14 +19,14 @@ import type { ShardChoice } from "../../gate/shards.js";
 import { canariesOf } from "../../gate/verdicts.js";
 import { commandText } from "../../report/command-text.js";
 import { checkFolderWritable } from "../terminal/files.js";
-import { measureContent } from "../../report/documents/timing/document.js";
-import type { MeasureOptions } from "../../records/timing/ending.js";
+import { pairedContent } from "../../report/documents/timing/document.js";
+import type { TimingOptions } from "../../records/timing/ending.js";
 import { countRow, withCounts } from "./counting.js";
 import { exactRows, type ExactFlags } from "./exact.js";
 import { withoutExports, writeExports, type ExportFlags } from "./exports.js";
 import { acceptedOf, outcomeOf } from "./outcome.js";
 import { readFloors, targetsOf, targetsOfShard, type Sides, type TargetFlags } from "./sides.js";
-import { renderMeasureSummary } from "./summary.js";
+import { renderTimingSummary } from "./summary.js";
 import type { BenchTarget } from "./sides.js";
 import { withProfiles } from "./profile.js";
 import type { RecordFlags } from "../frame/command.js";
@@ -35,7 +35,7 @@ import type { Result } from "../frame/result.js";
 import type { ReportContent } from "../../report/content.js";
 
 /** What commander hands over. */
-export interface MeasureFlags extends ExportFlags, ExactFlags, TargetFlags, RecordFlags {
+export interface TimingFlags extends ExportFlags, ExactFlags, TargetFlags, RecordFlags {
   readonly budget?: number;
   readonly rounds?: number;
   readonly quads: number;
@@ -58,18 +58,26 @@ export interface MeasureFlags extends ExportFlags, ExactFlags, TargetFlags, Reco
 
 const LOOKS = [8, 14, 20];
 /** Verdicts may be had early for most rows; floors and trends are made of estimates, which want their rounds. */
-const LOOKS_OF: Readonly<Partial<Record<MeasureHeader["purpose"], readonly number[]>>> = {
+const LOOKS_OF: Readonly<Partial<Record<TimingHeader["purpose"], readonly number[]>>> = {
   compare: [4, ...LOOKS],
   gate: [4, ...LOOKS],
   bisect: [4, ...LOOKS],
 };
 /** These want verdicts. Floors and trends are made of times, also of rows that do the same work. */
-const COUNTING: readonly MeasureHeader["purpose"][] = ["gate", "bisect"];
+const COUNTING: readonly TimingHeader["purpose"][] = ["gate", "bisect"];
 const idOf = ({ id }: { readonly id: string }): string => id;
 const CANARY_IDS = canaryTargets().map(idOf);
 
 /** What would come to light only after minutes of building and measuring. */
-export function checkMeasure({ out, past, shard, suite, also, count, rounds }: MeasureFlags): void {
+export function checkTimingFlags({
+  out,
+  past,
+  shard,
+  suite,
+  also,
+  count,
+  rounds,
+}: TimingFlags): void {
   checkFolderWritable("--out", out);
   if (count === true && (also !== undefined || rounds !== undefined)) {
     const flag = also === undefined ? "--rounds" : "--also";
@@ -84,7 +92,7 @@ export function checkMeasure({ out, past, shard, suite, also, count, rounds }: M
 }
 
 export interface Kept {
-  readonly record: MeasureRecord;
+  readonly record: TimingRecord;
   readonly file: string;
 }
 
@@ -97,9 +105,9 @@ export interface Built {
 
 /** Measures, judges and keeps the record; prints no result. */
 export async function measureSides(
-  purpose: MeasureHeader["purpose"],
+  purpose: TimingHeader["purpose"],
   sides: Sides,
-  flags: MeasureFlags,
+  flags: TimingFlags,
   context: Context,
   built?: Built,
 ): Promise<Kept> {
@@ -126,9 +134,9 @@ export async function measureSides(
 }
 
 interface Run {
-  readonly purpose: MeasureHeader["purpose"];
+  readonly purpose: TimingHeader["purpose"];
   readonly sides: Sides;
-  readonly environment: MeasureHeader["environment"];
+  readonly environment: TimingHeader["environment"];
   readonly floors: Floors | null;
   /** Of all shards. */
   readonly all: readonly BenchTarget[];
@@ -136,7 +144,7 @@ interface Run {
   readonly signal: AbortSignal | undefined;
 }
 
-async function measureTargets(run: Run, flags: MeasureFlags, context: Context): Promise<Kept> {
+async function measureTargets(run: Run, flags: TimingFlags, context: Context): Promise<Kept> {
   const { purpose, sides, floors, all, start } = run;
   const shard = flags.shard ?? { index: 1, count: 1 };
   const chosen = targetsOfShard(all, shard, flags.past ?? []);
@@ -154,7 +162,7 @@ async function measureTargets(run: Run, flags: MeasureFlags, context: Context): 
   const { seed, quads, also: figures = [] } = flags;
   const canaries = isOnly ? [] : CANARY_IDS;
   const timedRows = isOnly ? 0 : canaries.length + targets.length * (1 + figureCount(figures));
-  const planned: MeasureHeader = {
+  const planned: TimingHeader = {
     ...headerOf(run, flags, context),
     shard,
     rows: timedRows + ready.length,
@@ -176,13 +184,13 @@ async function measureTargets(run: Run, flags: MeasureFlags, context: Context): 
 
 function headerOf(
   { purpose, sides, environment, all, start }: Run,
-  { rounds, seed, quads, also: figures = [], count }: MeasureFlags,
+  { rounds, seed, quads, also: figures = [], count }: TimingFlags,
   context: Context,
-): Omit<MeasureHeader, "shard" | "rows"> {
+): Omit<TimingHeader, "shard" | "rows"> {
   const looks = rounds === undefined ? [...(LOOKS_OF[purpose] ?? LOOKS)] : [rounds];
   const config = { targets: all.map(({ id, floor }) => [id, floor]), looks, quads, figures, count };
   return {
-    schema: MEASURE_SCHEMA,
+    schema: TIMING_SCHEMA,
     kind: "measure",
     id: context.newId(),
     createdAt: context.now().toISOString(),
@@ -202,10 +210,10 @@ function headerOf(
 
 /** Writes each round as it ends, and the whole record at the end. @param ready rows that need no timing */
 async function keepSession(
-  planned: MeasureHeader,
-  ready: readonly MeasureRow[],
+  planned: TimingHeader,
+  ready: readonly TimingRow[],
   session: Omit<SessionPlan, "signal">,
-  { out, count, profile }: MeasureFlags,
+  { out, count, profile }: TimingFlags,
   context: Context,
 ): Promise<Kept> {
   const name = join(out, `${planned.purpose}-${planned.id}`);
@@ -228,7 +236,7 @@ async function keepSession(
           ? await withProfiles(measured, session.targets, `${name}-profiles`, [context, watched])
           : measured;
       const record = { header: { ...planned, status, canaries: canariesOf(rows) }, rows } as const;
-      journal.finish(renderMeasureRecord(record));
+      journal.finish(renderTimingRecord(record));
       return { record, file };
     } finally {
       journal.close();
@@ -237,13 +245,13 @@ async function keepSession(
 }
 
 /** A stored record with its page. */
-export function timingResult({ record, file }: Kept, options: MeasureOptions = {}): Result {
+export function timingResult({ record, file }: Kept, options: TimingOptions = {}): Result {
   const page = file.replace(/\.jsonl$/, ".html");
-  const content = (): ReportContent => measureContent([record], options);
+  const content = (): ReportContent => pairedContent([record], options);
   return {
     written: [file],
     pages: [{ file: page, content, createdAt: record.header.createdAt }],
-    json: () => renderMeasureRecord(record),
+    json: () => renderTimingRecord(record),
   };
 }
 
@@ -251,7 +259,7 @@ export function timingResult({ record, file }: Kept, options: MeasureOptions = {
 export async function reportOutcome(
   kept: Kept,
   accept: readonly AcceptEntry[],
-  flags: MeasureFlags,
+  flags: TimingFlags,
 ): Promise<Result> {
   const { record, file } = kept;
   const accepted = await acceptedOf(accept, record);
@@ -259,7 +267,7 @@ export async function reportOutcome(
   return {
     ...timingResult(kept, { accepted }),
     exports: () => writeExports(record, { accepted, flags, toSummary }),
-    summary: () => renderMeasureSummary(record, file, accepted),
+    summary: () => renderTimingSummary(record, file, accepted),
     exit: outcomeOf(record, { ...flags, accepted }),
   };
 }
