@@ -1,6 +1,6 @@
 /** Runs trials of a protocol by its id, with defaults for all that a test or a bench leaves out. */
 import { createHash } from "node:crypto";
-import { playInline } from "../src/simulator/engine/inline.js";
+import { runInline } from "../src/simulator/engine/inline.js";
 import type { TrialPlan } from "../src/simulator/engine/plan.js";
 import { prepareTrial } from "../src/simulator/engine/prepare.js";
 import type { TrialResult } from "../src/simulator/engine/trial-run.js";
@@ -37,7 +37,7 @@ export interface InlineExecutor {
   readonly plan: TrialPlan;
   readonly memory: WebAssembly.Memory;
   /** @param from the origin, instead of one drawn by the seed */
-  readonly play: (seed: number, from?: number) => TrialResult;
+  readonly runTrial: (seed: number, from?: number) => TrialResult;
   /** The state in which the last trial ended, as a hash: where two trials may differ on their way there. */
   readonly state: () => string;
 }
@@ -67,7 +67,7 @@ export function settingsOf(options: InlineOptions, workers = 1): TrialSettings {
   };
 }
 
-export async function inlinePlayer(
+export async function inlineExecutor(
   backendName: "wasm" | "ts",
   options: InlineOptions,
 ): Promise<InlineExecutor> {
@@ -76,8 +76,8 @@ export async function inlinePlayer(
   const module = options.module ?? compileWasm();
   const backend = backendName === "wasm" ? wasmBackend(module, memory) : await tsBackend(memory);
   const { digestEachRound = false, untilQuiet = false } = options;
-  const play = (seed: number, from?: number): TrialResult =>
-    playInline({ settings, plan, backend, memory }, seed, {
+  const runTrial = (seed: number, from?: number): TrialResult =>
+    runInline({ settings, plan, backend, memory }, seed, {
       digestEachRound,
       ...(from === undefined ? {} : { origin: from }),
       ...(untilQuiet ? { reachable: Infinity } : {}),
@@ -90,7 +90,7 @@ export async function inlinePlayer(
     }
     return hash.digest("hex");
   };
-  return { plan, memory, play, state };
+  return { plan, memory, runTrial, state };
 }
 
 export interface EventsSetting extends Pick<InlineOptions, "protocol" | "nodes" | "parameters"> {
@@ -114,7 +114,7 @@ export function eventExecutor(
   const network = { ...completeNetwork(nodes, lossRatio), latency, environment };
   const periodTicks = periodMs / tickMs;
   const clock = { kind: "event", tickMs, periodTicks, timer: "periodic" } as const;
-  return inlinePlayer(backend, { ...options, network, clock });
+  return inlineExecutor(backend, { ...options, network, clock });
 }
 
 export interface RoundsSetting extends Pick<InlineOptions, "protocol" | "nodes" | "module"> {
@@ -132,5 +132,5 @@ export async function runRounds(
   const { nodes } = options;
   const { environment } = buildEnvironment(spec, { nodes, zones: undefined, clock: "round" });
   const network = { ...completeNetwork(nodes, lossRatio), environment };
-  return (await inlinePlayer("wasm", { ...options, network })).play(seed).series;
+  return (await inlineExecutor("wasm", { ...options, network })).runTrial(seed).series;
 }

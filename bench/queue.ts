@@ -35,7 +35,7 @@ interface Played {
   readonly digests: string;
 }
 
-async function play(
+async function runTrial(
   name: string,
   sweep: readonly string[],
   queue: readonly string[] = [],
@@ -81,10 +81,14 @@ const small = (seed: number): string[] => [
 async function measure(): Promise<void> {
   for (const count of [1, 2]) {
     const sweep = small(count * 1000);
-    const alone = await play(`alone-${count}`, [...sweep, "--workers", count === 1 ? "2" : "1"]);
+    const alone = await runTrial(`alone-${count}`, [
+      ...sweep,
+      "--workers",
+      count === 1 ? "2" : "1",
+    ]);
     const runners = Array.from({ length: count }, startRunner);
     await delay(3000);
-    const queued = await play(`queued-${count}`, sweep, ["--queue", url]);
+    const queued = await runTrial(`queued-${count}`, sweep, ["--queue", url]);
     await Promise.all(runners.map(ended));
     const overhead = ((queued.seconds - alone.seconds) * 1000 * count) / queued.trials;
     console.log(
@@ -96,7 +100,7 @@ async function measure(): Promise<void> {
 
 async function killRunners(): Promise<void> {
   const sweep = ["--set", "fanout=1..20", "--trials", "100", "--nodes", "20000", "--seed", "7"];
-  const alone = await play("alone", sweep);
+  const alone = await runTrial("alone", sweep);
   let [isOver, killed] = [false, 0];
   const killing = async (): Promise<void> => {
     while (!isOver) {
@@ -112,7 +116,7 @@ async function killRunners(): Promise<void> {
     }
   };
   const all = [killing(), killing()];
-  const queued = await play("killed", sweep, ["--queue", url]);
+  const queued = await runTrial("killed", sweep, ["--queue", url]);
   isOver = true;
   console.log(
     `${killed} runners killed; ${queued.trials} trials in ${queued.seconds.toFixed(0)} s; digests ${queued.digests === alone.digests ? "equal" : "DIFFER"}`,

@@ -4,7 +4,7 @@
  */
 import { compileWasm } from "../src/shared/kernels/wasm.js";
 import type { ShortScenario } from "../src/simulator/run/run-protocol.js";
-import { TrialPlayer } from "../src/simulator/run/trials.js";
+import { TrialExecutor } from "../src/simulator/run/trials.js";
 import { resolveScenario } from "../src/simulator/scenario/resolve.js";
 import type { Scenario } from "../src/simulator/scenario/scenario.js";
 import { WorkerPool } from "../src/simulator/workers/pool.js";
@@ -30,7 +30,7 @@ export async function timeWorkers(settings: ShortScenario, turns: number): Promi
       for (const side of seed % 2 === 0 ? sides : sides.toReversed()) {
         const start = performance.now();
         const trials = await Promise.all(
-          side.players.map((player) => player.play("wasm", seed, () => undefined)),
+          side.executors.map((executor) => executor.runTrial("wasm", seed, () => undefined)),
         );
         if (seed >= FIRST_TURNS) side.times.push((performance.now() - start) / trials.length);
         for (const { digest } of trials) digests.add(digest);
@@ -46,9 +46,9 @@ export async function timeWorkers(settings: ShortScenario, turns: number): Promi
 function sideOf(scenario: Scenario, workers: number, lanes: number) {
   const pool = new WorkerPool(workers * lanes);
   const module = compileWasm();
-  const players = Array.from(
+  const executors = Array.from(
     { length: lanes },
-    () => new TrialPlayer(scenario, pool, module, { workers, observe: false }),
+    () => new TrialExecutor(scenario, pool, module, { workers, observe: false }),
   );
-  return { pool, players, times: [] as number[] };
+  return { pool, executors, times: [] as number[] };
 }

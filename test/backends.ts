@@ -1,6 +1,6 @@
 /** Runs one trial on both backends, alone and with several workers, and compares every round. */
 import { afterAll, expect } from "vitest";
-import { inlinePlayer, settingsOf } from "../bench/inline-trial.js";
+import { inlineExecutor, settingsOf } from "../bench/inline-trial.js";
 import { compileWasm } from "../src/shared/kernels/wasm.js";
 import { drawOrigin } from "../src/simulator/engine/origin.js";
 import { prepareTrial, withRoom } from "../src/simulator/engine/prepare.js";
@@ -27,14 +27,18 @@ export async function runWithWorkers(
   const { plan, memory } = prepareTrial(settings);
   const start = drawOrigin(drawn.network, drawn.seed);
   const job = { backend, plan, memory, module: release, seed: drawn.seed, digestEachRound: true };
-  return pool.play({ ...job, ...start });
+  return pool.runTrial({ ...job, ...start });
 }
 
 async function compare(drawn: RandomCase): Promise<void> {
   const label = caseLabel(drawn);
   const { seed } = drawn;
-  const reference = facts((await inlinePlayer("wasm", { ...drawn, module: debug })).play(seed));
-  expect(facts((await inlinePlayer("ts", drawn)).play(seed)), `ts: ${label}`).toEqual(reference);
+  const reference = facts(
+    (await inlineExecutor("wasm", { ...drawn, module: debug })).runTrial(seed),
+  );
+  expect(facts((await inlineExecutor("ts", drawn)).runTrial(seed)), `ts: ${label}`).toEqual(
+    reference,
+  );
   expect(facts(await runWithWorkers(drawn, "wasm")), `wasm workers: ${label}`).toEqual(reference);
   expect(facts(await runWithWorkers(drawn, "ts")), `ts workers: ${label}`).toEqual(reference);
 }

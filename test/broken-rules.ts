@@ -9,7 +9,7 @@ import { pathToFileURL } from "node:url";
 import { build, type Plugin } from "esbuild";
 import { settingsOf, type InlineOptions } from "../bench/inline-trial.js";
 import { packageRoot } from "../src/shared/artifacts.js";
-import { playInline } from "../src/simulator/engine/inline.js";
+import { runInline } from "../src/simulator/engine/inline.js";
 import { writeNetwork } from "../src/simulator/engine/network-memory.js";
 import { planTrial } from "../src/simulator/engine/plan.js";
 import { BrokenLaw, TrialFailure } from "../src/shared/errors.js";
@@ -77,7 +77,7 @@ export async function withBrokenRule(
       bundle.bindMemory(memory.buffer);
       const backend = { name: "ts" as const, kernels: bundle, steps };
       try {
-        playInline({ settings, plan, backend, memory }, seed);
+        runInline({ settings, plan, backend, memory }, seed);
       } catch (error) {
         if (error instanceof BrokenLaw) return true;
         // Without its rule a protocol may also send without end.

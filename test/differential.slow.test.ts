@@ -1,6 +1,6 @@
 /** The law of both backends in large random cases, and in fixed cases that random ones seldom reach. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer, settingsOf } from "../bench/inline-trial.js";
+import { inlineExecutor, settingsOf } from "../bench/inline-trial.js";
 import { buildNetwork, type NetworkSpec } from "../src/simulator/network/build.js";
 import { buildEnvironment } from "../src/simulator/network/environment.js";
 import { expectEqualBackends, facts, runWithWorkers } from "./backends.js";
@@ -24,7 +24,7 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
       const { environment } = buildEnvironment({ outages }, place);
       const network = { ...bare, environment };
       const options = { protocol: "push-pull", nodes, network, digestEachRound: true };
-      const alone = (await inlinePlayer("ts", options)).play(3);
+      const alone = (await inlineExecutor("ts", options)).runTrial(3);
       expect(facts(await runWithWorkers({ ...options, seed: 3, workers: 2 }, "wasm"))).toEqual(
         facts(alone),
       );
@@ -44,12 +44,12 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
     const clock = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
     const parameters = { items: 8, interval: 1000 };
     const options = { protocol, nodes, network, clock, parameters, maxRounds: 10 };
-    const alone = await inlinePlayer("wasm", { ...options, digestEachRound: true });
-    const reference = facts(alone.play(5));
+    const alone = await inlineExecutor("wasm", { ...options, digestEachRound: true });
+    const reference = facts(alone.runTrial(5));
     // The links of the first trial are forgotten.
-    expect(facts(alone.play(5))).toEqual(reference);
-    const twin = await inlinePlayer("ts", { ...options, digestEachRound: true });
-    expect(facts(twin.play(5))).toEqual(reference);
+    expect(facts(alone.runTrial(5))).toEqual(reference);
+    const twin = await inlineExecutor("ts", { ...options, digestEachRound: true });
+    expect(facts(twin.runTrial(5))).toEqual(reference);
     expect(facts(await runWithWorkers({ ...options, seed: 5, workers: 3 }, "wasm"))).toEqual(
       reference,
     );
@@ -61,8 +61,8 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
     const network = await buildNetwork({ ...spec, latencyMsMin: 200, latencyMsMax: 500 }, nodes, 1);
     const clock = { kind: "event", tickMs: 1, periodTicks: 2000, timer: "periodic" } as const;
     const options = { protocol: "push-pull", nodes, network, clock, maxRounds: 5 };
-    const alone = await inlinePlayer("wasm", { ...options, digestEachRound: true });
-    const reference = facts(alone.play(5));
+    const alone = await inlineExecutor("wasm", { ...options, digestEachRound: true });
+    const reference = facts(alone.runTrial(5));
     for (let trial = 0; trial < 3; trial++) {
       expect(facts(await runWithWorkers({ ...options, seed: 5, workers: 2 }, "wasm"))).toEqual(
         reference,
@@ -85,10 +85,10 @@ describe("both ways to run an event clock", () => {
         const network = await buildNetwork(spec, nodes, 1);
         const clock = { kind: "event", tickMs: 1, periodTicks: 200, timer: "periodic" } as const;
         const options = { protocol, nodes, network, clock, digestEachRound: true };
-        const short = await inlinePlayer("wasm", options);
-        const single = await inlinePlayer("wasm", { ...options, observe: true });
+        const short = await inlineExecutor("wasm", options);
+        const single = await inlineExecutor("wasm", { ...options, observe: true });
         expect([short.plan.path, single.plan.path]).toEqual(["contacts", "mailbox"]);
-        expect(facts(single.play(7)), spec.latency).toEqual(facts(short.play(7)));
+        expect(facts(single.runTrial(7)), spec.latency).toEqual(facts(short.runTrial(7)));
       }
     });
   }
@@ -108,13 +108,13 @@ describe("both ways to run an event clock", () => {
         const clock = { kind: "event", tickMs: 1, periodTicks: 200, timer } as const;
         const parameters = { fanout: index === 0 ? 2 : 1 };
         const options = { protocol: "push", nodes, network, clock, parameters };
-        const chosen = await inlinePlayer("wasm", { ...options, digestEachRound: true });
-        const single = await inlinePlayer("wasm", {
+        const chosen = await inlineExecutor("wasm", { ...options, digestEachRound: true });
+        const single = await inlineExecutor("wasm", {
           ...options,
           digestEachRound: true,
           observe: true,
         });
-        expect(facts(chosen.play(7)), `${index}, ${timer}`).toEqual(facts(single.play(7)));
+        expect(facts(chosen.runTrial(7)), `${index}, ${timer}`).toEqual(facts(single.runTrial(7)));
       }
     }
   });
@@ -138,10 +138,10 @@ describe("both ways to run a round", () => {
             parameters: { fanout },
             digestEachRound: true,
           };
-          const bits = await inlinePlayer("wasm", options);
-          const mail = await inlinePlayer("wasm", { ...options, observe: true });
+          const bits = await inlineExecutor("wasm", options);
+          const mail = await inlineExecutor("wasm", { ...options, observe: true });
           expect([bits.plan.path, mail.plan.path]).toEqual(["bits", "mailbox"]);
-          expect(facts(mail.play(7)), `nodes ${nodes}`).toEqual(facts(bits.play(7)));
+          expect(facts(mail.runTrial(7)), `nodes ${nodes}`).toEqual(facts(bits.runTrial(7)));
         }
       });
     }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import * as CONTEXT from "../assembly/runtime/context.js";
 import { settingsOf } from "../bench/inline-trial.js";
-import { playInline } from "../src/simulator/engine/inline.js";
+import { runInline } from "../src/simulator/engine/inline.js";
 import { writeNetwork } from "../src/simulator/engine/network-memory.js";
 import { planTrial } from "../src/simulator/engine/plan.js";
 import type { TrialResult } from "../src/simulator/engine/trial-run.js";
@@ -37,26 +37,26 @@ function runPush(
     };
     return { ...own, act };
   };
-  return playInline({ settings, plan, memory, backend: { ...whole, steps } }, 1);
+  return runInline({ settings, plan, memory, backend: { ...whole, steps } }, 1);
 }
 
 describe("the digest", () => {
   it.each(protocols)(
     "$id: another seed gives another one, the same seed the same",
     async (protocol) => {
-      const player = await smallExecutor(protocol, { network: { lossRatio: 0.1 } });
+      const executor = await smallExecutor(protocol, { network: { lossRatio: 0.1 } });
       // One origin: who starts is no part of the course.
-      const digests = [1, 2, 3, 1].map((seed) => player.play(seed, 0).digest);
+      const digests = [1, 2, 3, 1].map((seed) => executor.runTrial(seed, 0).digest);
       expect(new Set(digests).size, digests.join(" ")).toBe(3);
       expect(digests[3]).toBe(digests[0]);
     },
   );
 
   it("says nothing of the seed itself: a flood without losses draws nothing", async () => {
-    const player = await smallExecutor(findProtocol("flood")!);
-    expect(player.play(2, 0).digest).toBe(player.play(1, 0).digest);
-    expect(player.play(1, 1).series).not.toEqual(player.play(1, 0).series);
-    expect(player.play(1, 1).digest).not.toBe(player.play(1, 0).digest);
+    const executor = await smallExecutor(findProtocol("flood")!);
+    expect(executor.runTrial(2, 0).digest).toBe(executor.runTrial(1, 0).digest);
+    expect(executor.runTrial(1, 1).series).not.toEqual(executor.runTrial(1, 0).series);
+    expect(executor.runTrial(1, 1).digest).not.toBe(executor.runTrial(1, 0).digest);
   });
 
   it("is another one when one node calls another peer on the way", () => {

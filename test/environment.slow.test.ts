@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { completeGraph, inlinePlayer, type InlineOptions } from "../bench/inline-trial.js";
+import { completeGraph, inlineExecutor, type InlineOptions } from "../bench/inline-trial.js";
 import { readChurnTrace } from "../src/simulator/network/churn-trace.js";
 import { buildEnvironment, type EnvironmentSpec } from "../src/simulator/network/environment.js";
 import type { Network, Zones } from "../src/simulator/network/network.js";
@@ -28,9 +28,9 @@ function network(
   };
 }
 
-async function play(options: Omit<InlineOptions, "nodes"> & { network: Network }, seed = 1) {
+async function runTrial(options: Omit<InlineOptions, "nodes"> & { network: Network }, seed = 1) {
   const nodes = options.network.topology.nodes;
-  return (await inlinePlayer("wasm", { ...options, nodes })).play(seed);
+  return (await inlineExecutor("wasm", { ...options, nodes })).runTrial(seed);
 }
 
 const total = (counts: readonly number[]): number => counts.reduce((sum, count) => sum + count, 0);
@@ -39,7 +39,7 @@ describe("outages", () => {
   it("take exactly their share, and give it back", async () => {
     // 6000.8 nodes, which is 6001.
     const world = network({ outages: [{ from: 3, until: 8, share: 0.30004 }] });
-    const { series } = await play({
+    const { series } = await runTrial({
       protocol: "push-pull",
       network: world,
       untilQuiet: true,
@@ -56,7 +56,7 @@ describe("outages", () => {
   it("in batches restart all nodes, a batch at a time", async () => {
     const roll = { from: 3, until: 5, first: 0, count: NODES, batches: 4, state: "lost" } as const;
     const world = network({ outages: [roll] });
-    const { series } = await play({
+    const { series } = await runTrial({
       protocol: "push-pull",
       network: world,
       untilQuiet: true,
@@ -73,11 +73,15 @@ describe("outages", () => {
   it("of racks take whole racks", async () => {
     const zones = { dcs: 4, racks: 25 };
     const world = network({ outages: [{ from: 0, share: 0.1, of: "racks" }] }, { zones });
-    const player = await inlinePlayer("wasm", { protocol: "push", nodes: NODES, network: world });
-    const result = player.play(3);
+    const executor = await inlineExecutor("wasm", {
+      protocol: "push",
+      nodes: NODES,
+      network: world,
+    });
+    const result = executor.runTrial(3);
     expect(result.stopped).toBe("coverage");
-    const { at } = player.plan.fields.outageHits!;
-    const hits = new Uint32Array(player.memory.buffer, at, NODES);
+    const { at } = executor.plan.fields.outageHits!;
+    const hits = new Uint32Array(executor.memory.buffer, at, NODES);
     const racks = Array.from({ length: 100 }, (_, rack) =>
       total([...hits.subarray(rack * 200, rack * 200 + 200)]),
     );
@@ -94,7 +98,7 @@ describe("outages", () => {
       ["lost", NODES / 2],
     ] as const) {
       const world = network({ outages: [{ from: 30, until: 31, share: 0.5, state }] });
-      const { series } = await play({
+      const { series } = await runTrial({
         protocol: "push-pull",
         network: world,
         untilQuiet: true,
@@ -116,8 +120,8 @@ describe("outages", () => {
       maxRounds: 9,
       parameters: { tolerance: 1e-12 },
     };
-    const before = (await play(options)).series.measures.weightDrift!;
-    const after = (await play({ ...options, maxRounds: 11 })).series.measures.weightDrift!;
+    const before = (await runTrial(options)).series.measures.weightDrift!;
+    const after = (await runTrial({ ...options, maxRounds: 11 })).series.measures.weightDrift!;
     expect(before.at(-1)).toBeCloseTo(0, 9);
     expect(after.at(-1)).toBeLessThan(-0.2);
   });
@@ -129,7 +133,7 @@ describe("pauses", () => {
     const world = network({ outages: [pause] }, { clock: "event", nodes: 4000 });
     const clock = { kind: "event", tickMs: 1, periodTicks: 50, timer: "periodic" } as const;
     const options = { protocol: "push", network: world, clock, untilQuiet: true, maxRounds: 60 };
-    const { series } = await play(options);
+    const { series } = await runTrial(options);
     const perRound = (counts: readonly number[], round: number): number =>
       total(counts.slice(10 * round, 10 * round + 10));
     expect(series.live.every((live) => live === 4000)).toBe(true);
@@ -149,7 +153,7 @@ describe("pauses", () => {
     const world = network({ outages: [pause] }, { clock: "event", nodes: 50, latencyMs: 256 });
     const clock = { kind: "event", tickMs: 1, periodTicks: 500_000, timer: "periodic" } as const;
     const options = { protocol: "push", network: world, clock, untilQuiet: true, maxRounds: 3 };
-    const { series } = await play(options);
+    const { series } = await runTrial(options);
     expect(total(series.lost)).toBe(0);
     expect(series.inFlight.at(-1)).toBeGreaterThan(0);
   });
@@ -159,7 +163,7 @@ describe("pauses", () => {
     const world = network({ outages: [pause] }, { clock: "event", latencyMs: 21 });
     const clock = { kind: "event", tickMs: 1, periodTicks: 200, timer: "periodic" } as const;
     const options = { protocol: "config-spread", parameters: { fanout: 2, method: 1 }, clock };
-    const { series } = await play({ ...options, network: world, maxRounds: 8 });
+    const { series } = await runTrial({ ...options, network: world, maxRounds: 8 });
     expect(Math.max(...series.sent)).toBeGreaterThan(NODES);
   });
 });
@@ -169,7 +173,7 @@ describe("churn", () => {
     "%s keeps a steady share up / (up + down)",
     async (law) => {
       const world = network({ churn: { law, session: 30, downtime: 10 } });
-      const { series } = await play({
+      const { series } = await runTrial({
         protocol: "push-pull",
         network: world,
         untilQuiet: true,
@@ -187,7 +191,7 @@ describe("churn", () => {
 
   it("without return thins the nodes out as the law says", async () => {
     const world = network({ churn: { law: "exponential", session: 20 } });
-    const { series } = await play({
+    const { series } = await runTrial({
       protocol: "push",
       network: world,
       untilQuiet: true,
@@ -206,7 +210,7 @@ describe("churn", () => {
     });
     const kept = network({ churn: { law: "exponential", session: 20, downtime: 5 } });
     const share = async (world: Network): Promise<number> => {
-      const { series } = await play({
+      const { series } = await runTrial({
         protocol: "push-pull",
         network: world,
         untilQuiet: true,
@@ -232,7 +236,7 @@ describe("churn", () => {
     const file = traceOf(["0,0,1800", "1,0,3600"]);
     const world = network({ churn: { law: "trace", file, hour: 40 } });
     const options = { protocol: "push-pull", untilQuiet: true, maxRounds: 38 };
-    const { series } = await play({ ...options, network: world });
+    const { series } = await runTrial({ ...options, network: world });
     const error = 4 * Math.sqrt((0.5 * 0.5) / (NODES / 2));
     for (const live of series.live) {
       expect(Math.abs((live - NODES / 2) / (NODES / 2) - 0.5)).toBeLessThan(error);
@@ -248,7 +252,7 @@ describe("churn", () => {
     const file = traceOf(sessions);
     const trace = readChurnTrace(file);
     const world = network({ churn: { law: "trace", file, hour: 1 } });
-    const { series } = await play({
+    const { series } = await runTrial({
       protocol: "push-pull",
       network: world,
       untilQuiet: true,
@@ -269,7 +273,7 @@ describe("churn", () => {
 describe("partitions", () => {
   it("let nothing through until they heal", async () => {
     const world = network({ partitions: [{ from: 0, until: 40, share: 0.3 }] });
-    const { series, origin } = await play({
+    const { series, origin } = await runTrial({
       protocol: "push-pull",
       network: world,
       untilQuiet: true,
@@ -285,7 +289,7 @@ describe("partitions", () => {
 describe("duplicates", () => {
   it("come at their ratio and are told from copies that were sent", async () => {
     const world = network({ duplicateRatio: 0.2 });
-    const { series } = await play({
+    const { series } = await runTrial({
       protocol: "push",
       network: world,
       untilQuiet: true,
@@ -306,7 +310,7 @@ describe("bandwidth", () => {
     const clock = { kind: "event", tickMs: 1, periodTicks: 200, timer: "poisson" } as const;
     const world = network(spec, { clock: "event", latencyMs, nodes });
     const options = { protocol: "push", network: world, clock, untilQuiet: true, maxRounds: 600 };
-    const { series } = await play({ ...options, parameters: { payloadBytes: 1198 } }, 5);
+    const { series } = await runTrial({ ...options, parameters: { payloadBytes: 1198 } }, 5);
     // All nodes are informed after some 20 periods; each then sends at the rate of its timer.
     const from = 500;
     const flying = series.inFlight.slice(from).map((count) => count * 20);
@@ -341,7 +345,7 @@ describe("bandwidth", () => {
         timer: "periodic",
       } as const;
       const parameters = { every: 0, k: 255, entryBytes: 1_050_000 };
-      const { series } = await play({
+      const { series } = await runTrial({
         protocol: "anti-entropy",
         network: world,
         clock,
@@ -357,7 +361,7 @@ describe("bandwidth", () => {
     const world = network({ uplinkKbps: 100, queueMs: 150 }, { clock: "event", nodes: 500 });
     const clock = { kind: "event", tickMs: 1, periodTicks: 50, timer: "poisson" } as const;
     const options = { protocol: "push", network: world, clock, untilQuiet: true, maxRounds: 200 };
-    const { series } = await play({ ...options, parameters: { payloadBytes: 1198 } });
+    const { series } = await runTrial({ ...options, parameters: { payloadBytes: 1198 } });
     // A link carries 10 messages a second of the 20 that are sent.
     const sent = total(series.sent.slice(800));
     expect(total(series.lost.slice(800)) / sent).toBeGreaterThan(0.45);
@@ -368,13 +372,13 @@ describe("bandwidth", () => {
 describe("an environment in which nothing happens", () => {
   it("changes no bit", async () => {
     const options = { protocol: "push-pull", digestEachRound: true, observe: true };
-    const plain = await play({ ...options, network: completeGraph(NODES) });
-    const quiet = await play({ ...options, network: network({ duplicateRatio: 0 }) });
+    const plain = await runTrial({ ...options, network: completeGraph(NODES) });
+    const quiet = await runTrial({ ...options, network: network({ duplicateRatio: 0 }) });
     const late = network({
       outages: [{ from: 1e6, share: 1 }],
       partitions: [{ from: 1e6, share: 0.5 }],
     });
     expect(quiet.digests).toEqual(plain.digests);
-    expect((await play({ ...options, network: late })).digests).toEqual(plain.digests);
+    expect((await runTrial({ ...options, network: late })).digests).toEqual(plain.digests);
   });
 });

@@ -1,9 +1,9 @@
 /** The event clock where small trials do not take it: long lists, very long timers, messages that come too early. */
 import { afterAll, describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer, settingsOf } from "../bench/inline-trial.js";
+import { completeGraph, inlineExecutor, settingsOf } from "../bench/inline-trial.js";
 import type { InlineOptions } from "../bench/inline-trial.js";
 import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
-import { playInline } from "../src/simulator/engine/inline.js";
+import { runInline } from "../src/simulator/engine/inline.js";
 import { drawOrigin } from "../src/simulator/engine/origin.js";
 import type { TrialPlan } from "../src/simulator/engine/plan.js";
 import { prepareTrial } from "../src/simulator/engine/prepare.js";
@@ -36,12 +36,12 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
       network,
       clock: clockOf(min === max ? 4 : max < 100 ? 20 : 200),
     };
-    const { digest } = (await inlinePlayer("wasm", { ...options, observe: true })).play(7);
+    const { digest } = (await inlineExecutor("wasm", { ...options, observe: true })).runTrial(7);
     for (const workers of [1, 2, 3]) {
       const { plan, memory } = prepareTrial(settingsOf(options, workers));
       expect(plan.path).toBe("contacts");
       const job = { plan, memory, module, seed: 7, digestEachRound: false };
-      const finished = await pool.play({ ...job, backend: "wasm", ...drawOrigin(network, 7) });
+      const finished = await pool.runTrial({ ...job, backend: "wasm", ...drawOrigin(network, 7) });
       expect(finished.digest, `${workers} workers`).toBe(digest);
     }
   });
@@ -57,7 +57,8 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
       const { plan, memory } = prepareTrial(settingsOf(options, 2));
       const job = { plan, memory, module, seed: 7, digestEachRound: false };
       return async () =>
-        (await pool.play({ ...job, backend: "wasm", ...drawOrigin(options.network, 7) })).digest;
+        (await pool.runTrial({ ...job, backend: "wasm", ...drawOrigin(options.network, 7) }))
+          .digest;
     });
     const digests: string[] = [];
     for (const index of [0, 0, 1, 0, 1, 1]) digests.push(await plays[index]!());
@@ -67,36 +68,36 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
 
 it("a timer that is longer than the wheel fires once in each period", async () => {
   const options = { protocol: "pull", nodes: 8, network: withLatency(8, 300), maxRounds: 1 };
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     ...options,
     clock: clockOf(6_000_000, "fresh"),
     untilQuiet: true,
   });
-  const { requests } = player.play(1).series;
+  const { requests } = executor.runTrial(1).series;
   // A step has 600,000 ticks, and the wheel has 4,194,303.
   expect(requests.reduce((sum, count) => sum + count, 0)).toBe(8);
   expect(requests.slice(7).some((count) => count > 0)).toBe(true);
 });
 
 describe("a message that the wheel cannot take ends the trial", () => {
-  function play(options: InlineOptions, wrong: Partial<TrialPlan>): void {
+  function runTrial(options: InlineOptions, wrong: Partial<TrialPlan>): void {
     const settings = settingsOf({ ...options, observe: true });
     const { plan, memory } = prepareTrial(settings);
     const backend = wasmBackend(module, memory);
-    playInline({ settings, plan: { ...plan, ...wrong }, backend, memory }, 3);
+    runInline({ settings, plan: { ...plan, ...wrong }, backend, memory }, 3);
   }
   const nodes = 3000;
   const events = { protocol: "pull", nodes, network: withLatency(nodes, 5), clock: clockOf(200) };
 
   it("when it is faster than the shortest latency", () => {
-    expect(() => play(events, {})).not.toThrow();
-    expect(() => play(events, { delayTicks: 4 })).toThrow(
+    expect(() => runTrial(events, {})).not.toThrow();
+    expect(() => runTrial(events, { delayTicks: 4 })).toThrow(
       "pull sent a message that takes fewer ticks than the network's shortest latency (worker 0, seed 3)",
     );
   });
 
   it("when it takes two ticks of a round clock", () => {
-    expect(() => play({ protocol: "pull", nodes }, { delayTicks: 2 })).toThrow(
+    expect(() => runTrial({ protocol: "pull", nodes }, { delayTicks: 2 })).toThrow(
       "pull sent a message that takes more than a tick, on a round clock (worker 0, seed 3)",
     );
   });

@@ -1,6 +1,6 @@
 /** Times to shares of the nodes on an event clock: to the tick, and none after that of a larger share. */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer } from "../bench/inline-trial.js";
+import { completeGraph, inlineExecutor } from "../bench/inline-trial.js";
 import type { Metrics } from "../src/simulator/metrics/counts.js";
 import { COVERAGE_PERCENTS, timeToName } from "../src/simulator/metrics/coverage.js";
 import { protocols } from "../src/protocols/registry.js";
@@ -13,8 +13,8 @@ async function metricsOf(given: Omit<ScenarioSettings, "name">, origin?: number)
   const settings = { ...given, name: "times" };
   const scenario = await resolveScenario([{ settings, label: (field) => field }]).build();
   const protocol = scenario.protocol.id;
-  const player = await inlinePlayer("wasm", { ...scenario, ...scenario.stop, protocol });
-  return trialRecord(scenario, player.play(1, origin)).metrics;
+  const executor = await inlineExecutor("wasm", { ...scenario, ...scenario.stop, protocol });
+  return trialRecord(scenario, executor.runTrial(1, origin)).metrics;
 }
 const timesOf = (metrics: Metrics): (number | null | undefined)[] =>
   COVERAGE_PERCENTS.map((percent) => metrics[timeToName("event", percent)]);
@@ -32,8 +32,8 @@ describe("times to shares of the nodes", () => {
     const clock = { kind: "event", tickMs: 1, periodTicks: 1024, timer: "poisson" } as const;
     const latency = { kind: "constant", ms: 1 } as const;
     const network = { ...completeGraph(100), latency };
-    const player = await inlinePlayer("wasm", { protocol: "push", nodes: 100, network, clock });
-    const { spread, lastInformedTick } = player.play(2);
+    const executor = await inlineExecutor("wasm", { protocol: "push", nodes: 100, network, clock });
+    const { spread, lastInformedTick } = executor.runTrial(2);
     expect(lastInformedTick).toBeGreaterThan(10_000);
     expect(spread.ticks.at(-1)).toBe(lastInformedTick);
     expect(spread.informed.at(-1)).toBe(100);

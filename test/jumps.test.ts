@@ -3,14 +3,14 @@ import { expect, it } from "vitest";
 import { symbolOf } from "../src/protocols/protocol.js";
 import { protocols } from "../src/protocols/registry.js";
 import type { Steps } from "../src/shared/kernels/backend.js";
-import { playInline } from "../src/simulator/engine/inline.js";
+import { runInline } from "../src/simulator/engine/inline.js";
 import type { Scenario } from "../src/simulator/scenario/scenario.js";
 import { randomSettings } from "./random-settings.js";
 import { smallScenario } from "./small-trial.js";
 import { scenarioOf, stageOf } from "./trials.js";
 
 /** The digest of a trial, and the ticks that were played. */
-function play(scenario: Scenario, jumps: boolean): { digest: string; ticks: number } {
+function runTrial(scenario: Scenario, jumps: boolean): { digest: string; ticks: number } {
   const stage = stageOf(scenario);
   const own = stage.backend.steps(symbolOf(scenario.protocol.id));
   let ticks = 0;
@@ -21,7 +21,7 @@ function play(scenario: Scenario, jumps: boolean): { digest: string; ticks: numb
   const steps: Steps = { ...own, act };
   if (!jumps) delete steps.nextWork;
   const backend = { ...stage.backend, steps: () => steps };
-  return { digest: playInline({ ...stage, backend }, 1).digest, ticks };
+  return { digest: runInline({ ...stage, backend }, 1).digest, ticks };
 }
 
 const { backend } = stageOf(await scenarioOf({ protocol: "push", nodes: 2 }));
@@ -42,7 +42,7 @@ it.each(jumping)(
       stop: { maxRounds: 12 },
     });
     expect(scenario.clock.kind).toBe("event");
-    expect(play(scenario, true).digest).toBe(play(scenario, false).digest);
+    expect(runTrial(scenario, true).digest).toBe(runTrial(scenario, false).digest);
   },
 );
 
@@ -51,7 +51,7 @@ it.each(["consul", "etcd", "valkey", "loki", "quickwit", "alertmanager", "metall
   async (preset) => {
     const stop = { maxRounds: 20 };
     const scenario = await scenarioOf({ preset, nodes: 3, crash: ["0@2"], stop });
-    const [jumped, all] = [play(scenario, true), play(scenario, false)];
+    const [jumped, all] = [runTrial(scenario, true), runTrial(scenario, false)];
     expect(jumped.digest).toBe(all.digest);
     expect(jumped.ticks).toBeLessThan(all.ticks / 2);
   },

@@ -12,7 +12,7 @@ import { resolveScenario } from "../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../src/simulator/scenario/schema.js";
 import { courseOf, Knowing } from "../src/report/documents/microscope/course.js";
 import { recordingLines } from "../src/report/documents/microscope/lines.js";
-import { inlinePlayer } from "../bench/inline-trial.js";
+import { inlineExecutor } from "../bench/inline-trial.js";
 import { emptyFolder } from "./cli/hearsay.js";
 import { hearsayHere } from "./cli/in-process.js";
 
@@ -43,7 +43,7 @@ it.each(Object.keys(CASES))("counts what the trial counts: %s", async (name) => 
   const layer = { settings: { trials: 1, ...CASES[name] }, label: (field: string) => field };
   const scenario = await resolveScenario([layer]).build();
   const { recording, digest } = await recordTrial(scenario, scenario.seed);
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol: scenario.protocol.id,
     nodes: scenario.nodes,
     parameters: scenario.parameters,
@@ -52,7 +52,7 @@ it.each(Object.keys(CASES))("counts what the trial counts: %s", async (name) => 
     coverage: scenario.stop.coverage,
     maxRounds: scenario.stop.maxRounds,
   });
-  const { series, digest: unseen } = player.play(scenario.seed);
+  const { series, digest: unseen } = executor.runTrial(scenario.seed);
   expect(digest).toBe(unseen);
   const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
   const messages = messagesOf(recording);

@@ -8,17 +8,17 @@ import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
 import { artifact, packageRoot } from "../src/shared/artifacts.js";
 import { resetControl } from "../src/simulator/engine/barrier.js";
-import { playTrial } from "../src/simulator/engine/trial.js";
+import { executeTrial } from "../src/simulator/engine/trial.js";
 import { findSteps } from "../src/shared/kernels/backend.js";
 import type { Kernels } from "../src/shared/kernels/functions.js";
-import { inlinePlayer, settingsOf } from "../bench/inline-trial.js";
+import { inlineExecutor, settingsOf } from "../bench/inline-trial.js";
 
 const OPTIONS = { protocol: "push-pull", nodes: 3001, observe: true, digestEachRound: true };
 
 describe("a mutant of one backend", () => {
   it("is caught by unequal digests", async () => {
-    const player = await inlinePlayer("wasm", OPTIONS);
-    const { digests: whole, origin } = player.play(11);
+    const executor = await inlineExecutor("wasm", OPTIONS);
+    const { digests: whole, origin } = executor.runTrial(11);
     const source = readFileSync(artifact("backend-ts.js"), "utf8");
     // The bundler numbers names that stand in several modules.
     const original = /since\(c, node\) <= (round\d*) \+ 1/g;
@@ -33,13 +33,13 @@ describe("a mutant of one backend", () => {
         const exports = (await import(pathToFileURL(file).href)) as Kernels & {
           bindMemory(buffer: ArrayBufferLike): void;
         };
-        exports.bindMemory(player.memory.buffer);
-        resetControl(player.memory.buffer, player.plan.fields.control!.at);
+        exports.bindMemory(executor.memory.buffer);
+        resetControl(executor.memory.buffer, executor.plan.fields.control!.at);
         const steps = (symbol: string): ReturnType<typeof findSteps> =>
           findSteps(exports as unknown as Record<string, unknown>, symbol);
         const backend = { name: "ts" as const, kernels: exports, steps };
         const task = {
-          plan: player.plan,
+          plan: executor.plan,
           seed: 11,
           origin,
           reachable: OPTIONS.nodes,
@@ -47,7 +47,12 @@ describe("a mutant of one backend", () => {
           digestEachRound: true,
           now: () => 0,
         };
-        const { digests } = playTrial(task, settingsOf(OPTIONS).protocol, backend, player.memory);
+        const { digests } = executeTrial(
+          task,
+          settingsOf(OPTIONS).protocol,
+          backend,
+          executor.memory,
+        );
         if (name === "unchanged") expect(digests).toEqual(whole);
         else expect(digests).not.toEqual(whole);
       } finally {

@@ -26,7 +26,7 @@ import { behaviourRows } from "../src/gate/behaviour.js";
 import { checkProtocol } from "../src/simulator/run/check-protocol.js";
 import { loadProtocol } from "../src/simulator/run/own-protocol.js";
 import { runProtocol } from "../src/simulator/run/run-protocol.js";
-import { playSweep } from "../src/simulator/run/sweep.js";
+import { runSweepTasks } from "../src/simulator/run/sweep.js";
 import { resolveVariants } from "../src/simulator/scenario/resolve.js";
 
 let folder = "";
@@ -126,7 +126,7 @@ describe("the protocol that hearsay new writes", () => {
     const settings = { protocol: id, nodes: [50, 100], trials: 1, backend: "wasm" as const };
     const { variants } = resolveVariants([{ settings, label: (field) => field }]);
     const coverages: (number | null | undefined)[] = [];
-    await playSweep(await buildTasks(variants, ""), ({ summary }) => {
+    await runSweepTasks(await buildTasks(variants, ""), ({ summary }) => {
       coverages.push(summary["coverage"]?.mean);
     });
     expect(coverages).toEqual([1, 1]);

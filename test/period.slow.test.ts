@@ -16,7 +16,7 @@ it.each(sample(timed, 10).map((protocol) => [protocol.id, protocol] as const))(
     const periodMs = 2 * own.clock.tickMs * own.clock.periodTicks;
     const scenario = await smallScenario(protocol, { clock: { kind: "event", periodMs } });
     const recorded = { ...scenario, parameters: ranParameters(scenario) };
-    const given = (await executorOf(scenario)).play(1);
-    expect((await executorOf(recorded)).play(1).digest).toBe(given.digest);
+    const given = (await executorOf(scenario)).runTrial(1);
+    expect((await executorOf(recorded)).runTrial(1).digest).toBe(given.digest);
   },
 );

@@ -12,8 +12,8 @@ describe.each(protocols)("$id in random settings", (protocol) => {
     const lines: string[] = [];
     for (let index = 0; index < DRAWN; index++) {
       const settings = randomSettings(protocol, index);
-      const player = await executorOf(await smallScenario(protocol, settings), "ts");
-      const { stopped, rounds, digest } = player.play(1);
+      const executor = await executorOf(await smallScenario(protocol, settings), "ts");
+      const { stopped, rounds, digest } = executor.runTrial(1);
       lines.push(`${index}: ${stopped} after ${rounds} rounds, ${digest}`);
     }
     expect(lines.join("\n")).toMatchSnapshot();

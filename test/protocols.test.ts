@@ -41,13 +41,13 @@ function loadsOf({ plan, memory }: InlineExecutor, rounds: number): Uint32Array 
 
 describe.each(cases)("$name", ({ protocol, kind }) => {
   it("receives what it sends, and tells the bytes that are carried", async () => {
-    const player = await smallExecutor(protocol, { network: ZONES, clock: { kind } });
-    const { series, rounds } = player.play(1);
+    const executor = await smallExecutor(protocol, { network: ZONES, clock: { kind } });
+    const { series, rounds } = executor.runTrial(1);
     const { sent, requests, bytes, carriedBytes, inFlight } = series;
     const messages = sum(sent) + sum(requests);
     expect(messages).toBeGreaterThan(0);
 
-    const { delayTicks, windowTicks, wireBytes } = player.plan;
+    const { delayTicks, windowTicks, wireBytes } = executor.plan;
     // Without losses, what is under way was sent within one delay.
     const steps = kind === "round" ? 0 : Math.ceil(delayTicks / windowTicks) + 1;
     inFlight.forEach((count, step) => {
@@ -63,7 +63,7 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
     expect(sum(carriedBytes)).toBeLessThanOrEqual(told);
     expect(sum(carriedBytes)).toBeGreaterThanOrEqual(told - cut);
 
-    const loads = loadsOf(player, rounds);
+    const loads = loadsOf(executor, rounds);
     if (loads !== undefined) expect(sum(loads)).toBe(2 * messages - inFlight.at(-1)!);
   });
 
@@ -72,10 +72,10 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
     // Both backends leave the same; test/differential.test.ts sees to it.
     // After the partition all missed decisions are sent at once; a run would then take more room, too.
     const roomy = { ...scenario, room: 4 };
-    const player = await executorOf(roomy, "ts");
-    const result = player.play(1);
+    const executor = await executorOf(roomy, "ts");
+    const result = executor.runTrial(1);
     const { digest, rounds, stopped, metrics } = trialRecord(scenario, result);
-    const loads = loadsOf(player, rounds);
+    const loads = loadsOf(executor, rounds);
     const load = loads && loadDistribution(loads);
     const figures = { rounds, ...metrics, ...(load && { loadP50: load.p50, loadMax: load.max }) };
     const short = Object.entries(figures).map(([name, value]) => {

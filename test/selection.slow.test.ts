@@ -3,7 +3,7 @@
  * selection does to a rumor. Replay a failure with HEARSAY_TEST_SEED=<seed>.
  */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer, type InlineOptions } from "../bench/inline-trial.js";
+import { inlineExecutor, type InlineOptions } from "../bench/inline-trial.js";
 import type { TrialPlan } from "../src/simulator/engine/plan.js";
 import type { TrialResult } from "../src/simulator/engine/trial-run.js";
 import { threefry } from "../src/shared/kernels/random.js";
@@ -45,12 +45,12 @@ async function drawnBy(
     parameters: { fanout, activeRounds: 1 },
     ...(event ? { clock: { kind: "event", tickMs: 1, periodTicks: 600, timer: "periodic" } } : {}),
   };
-  const player = await inlinePlayer(backend, options);
-  const { hops, since } = player.plan.fields;
-  const list = new Uint16Array(player.memory.buffer, hops!.at, nodes);
-  const times = new Uint32Array(player.memory.buffer, since!.at, nodes);
+  const executor = await inlineExecutor(backend, options);
+  const { hops, since } = executor.plan.fields;
+  const list = new Uint16Array(executor.memory.buffer, hops!.at, nodes);
+  const times = new Uint32Array(executor.memory.buffer, since!.at, nodes);
   return Array.from({ length: trials }, (_, trial) => {
-    player.play((testSeed + trial) >>> 0, origin);
+    executor.runTrial((testSeed + trial) >>> 0, origin);
     const peers = [...list.keys()].filter((node) => list[node] === 1);
     if (!event) return peers;
     return peers.sort((a, b) => times[a]! - times[b]!).slice(0, fanout);
@@ -270,27 +270,27 @@ interface Played {
 }
 
 describe("a rumor", () => {
-  const play = async (
+  const runTrial = async (
     spec: Partial<NetworkSpec>,
     nodes: number,
     options: Partial<InlineOptions> = {},
     trials = 3,
   ): Promise<Played> => {
     const network = await buildNetwork({ ...ROUNDS, ...spec }, nodes, 1);
-    const player = await inlinePlayer("wasm", {
+    const executor = await inlineExecutor("wasm", {
       protocol: "push-pull",
       nodes,
       network,
       observe: true,
       ...options,
     });
-    const results = Array.from({ length: trials }, (_, trial) => player.play(trial + 1));
+    const results = Array.from({ length: trials }, (_, trial) => executor.runTrial(trial + 1));
     const field = (name: string): Uint32Array => {
-      const { at, count } = player.plan.fields[name]!;
-      return new Uint32Array(player.memory.buffer, at, count);
+      const { at, count } = executor.plan.fields[name]!;
+      return new Uint32Array(executor.memory.buffer, at, count);
     };
     const load = loadOfNodes(field("load"), results.at(-1)!.rounds);
-    return { results, load, since: field("since"), size: player.plan.wireBytes };
+    return { results, load, since: field("since"), size: executor.plan.wireBytes };
   };
   const rounds = (result: TrialResult, share: number, nodes: number): number =>
     result.series.informed.findIndex((informed) => informed >= share * nodes) + 1;
@@ -298,16 +298,16 @@ describe("a rumor", () => {
   it("hubs first on a Barabasi-Albert graph: half of the nodes sooner, hubs busier", async () => {
     const nodes = 20_000;
     const graph: Partial<NetworkSpec> = { topology: "scale-free", degree: 4 };
-    const uniform = await play(graph, nodes);
-    const directed = await play({ ...graph, selection: "degree" }, nodes);
+    const uniform = await runTrial(graph, nodes);
+    const directed = await runTrial({ ...graph, selection: "degree" }, nodes);
     const half = ({ results }: { results: TrialResult[] }): number =>
       mean(results.map((result) => rounds(result, 0.5, nodes)));
     expect(half(directed)).toBeLessThanOrEqual(half(uniform) - 2);
     const most = (load: Uint32Array): number => load.reduce((max, each) => Math.max(max, each), 0);
     expect(most(directed.load)).toBeGreaterThan(2 * most(uniform.load));
     // Push alone: hubs call hubs, and leaves are left out.
-    const push = (spec: Partial<NetworkSpec>): ReturnType<typeof play> =>
-      play({ ...graph, ...spec }, nodes, { protocol: "push", maxRounds: 100 });
+    const push = (spec: Partial<NetworkSpec>): ReturnType<typeof runTrial> =>
+      runTrial({ ...graph, ...spec }, nodes, { protocol: "push", maxRounds: 100 });
     expect(half(await push({ selection: "degree" }))).toBeGreaterThan(half(await push({})));
   });
 
@@ -321,8 +321,8 @@ describe("a rumor", () => {
       const network = await buildNetwork({ ...graph, ...spec }, nodes, 1);
       const options = { protocol: "push-pull", nodes, coverage: 0.99, maxRounds: 100 };
       const surrounded = environment === undefined ? network : { ...network, environment };
-      const player = await inlinePlayer("wasm", { ...options, network: surrounded });
-      return mean([1, 2, 3].map((seed) => player.play(seed).rounds));
+      const executor = await inlineExecutor("wasm", { ...options, network: surrounded });
+      return mean([1, 2, 3].map((seed) => executor.runTrial(seed).rounds));
     };
     const uniform = (await rounds99({}, lost)) - (await rounds99({}));
     const byDegree = { selection: "degree" } as const;
@@ -337,7 +337,7 @@ describe("a rumor", () => {
     for (const outsideDc of [0.05, 0.5]) {
       for (const lossRatio of [0, 0.2]) {
         const zones = { selection: "zones", outsideDc, dcs: 5, lossRatio } as const;
-        const { results, size } = await play(zones, nodes, { ...options, protocol: "push" }, 1);
+        const { results, size } = await runTrial(zones, nodes, { ...options, protocol: "push" }, 1);
         const { sent, lost, carriedBytes, crossDcBytes } = results[0]!.series;
         const carried = sum(sent) - sum(lost);
         expect(sum(carriedBytes)).toBe(carried * size.rumor);
@@ -347,7 +347,7 @@ describe("a rumor", () => {
       }
     }
     // Uniform: four of five peers stand elsewhere, as do calls and answers of push-pull.
-    const { results, size } = await play({ dcs: 5 }, nodes, { maxRounds: 20 }, 1);
+    const { results, size } = await runTrial({ dcs: 5 }, nodes, { maxRounds: 20 }, 1);
     const { sent, requests, carriedBytes, crossDcBytes, crossRackBytes } = results[0]!.series;
     const all = sum(sent) * size.rumor + sum(requests) * size.control;
     expect(sum(carriedBytes)).toBe(all);
@@ -357,7 +357,7 @@ describe("a rumor", () => {
 
   it("is directed for the first rounds, then uniform", async () => {
     const zones = { selection: "zones", outsideDc: 0, dcs: 4, directedRounds: 6 } as const;
-    const { results } = await play(zones, 4000, { protocol: "push", maxRounds: 8 });
+    const { results } = await runTrial(zones, 4000, { protocol: "push", maxRounds: 8 });
     for (const { series } of results) {
       expect(series.crossDcBytes.slice(0, 6)).toEqual([0, 0, 0, 0, 0, 0]);
       expect(series.crossDcBytes[6]).toBeGreaterThan(0);
@@ -370,7 +370,7 @@ describe("a rumor", () => {
     const roundsAt = async (rho: number, distances: readonly number[]): Promise<number[]> => {
       const spec: Partial<NetworkSpec> = { selection: "spatial", rho };
       const options = { maxRounds: 4000, coverage: 0.6 };
-      const { results, since } = await play(spec, nodes, options, 1);
+      const { results, since } = await runTrial(spec, nodes, options, 1);
       return distances.map((distance) => {
         const heard = Array.from({ length: 2 * 32 }, (_, i) => {
           const step = i < 32 ? distance + i : -distance - i + 32;

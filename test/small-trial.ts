@@ -2,7 +2,7 @@
  * One small trial of any protocol, with the defaults that `hearsay run` has for it. What a protocol of a user's needs
  * to run is in its declaration, so a new one is covered by itself.
  */
-import { inlinePlayer, type InlineExecutor } from "../bench/inline-trial.js";
+import { inlineExecutor, type InlineExecutor } from "../bench/inline-trial.js";
 import type { Protocol } from "../src/protocols/protocol.js";
 import { resolveScenario } from "../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../src/simulator/scenario/schema.js";
@@ -50,7 +50,7 @@ export function executorOf(
   scenario: Scenario,
   backend: "wasm" | "ts" = "wasm",
 ): Promise<InlineExecutor> {
-  return inlinePlayer(backend, { ...scenario, ...scenario.stop, protocol: scenario.protocol.id });
+  return inlineExecutor(backend, { ...scenario, ...scenario.stop, protocol: scenario.protocol.id });
 }
 
 export async function smallExecutor(

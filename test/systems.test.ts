@@ -1,7 +1,7 @@
 /** Models of real systems have their defaults, their keys and their limits, and run with as few nodes as they do. */
 import { describe, expect, it } from "vitest";
 import { protocols } from "../src/protocols/registry.js";
-import { playInline } from "../src/simulator/engine/inline.js";
+import { runInline } from "../src/simulator/engine/inline.js";
 import { openSuite } from "../src/simulator/run/suite.js";
 import { PRESETS, SYSTEM_PRESETS } from "../src/simulator/scenario/presets.js";
 import { resolveScenario, resolveVariants } from "../src/simulator/scenario/resolve.js";
@@ -18,7 +18,7 @@ it.each([...SYSTEM_PRESETS, ...SUITES])("%s runs with 2 and with 3 nodes", async
       scenarios.map((layer) => resolveScenario([layer, flags]).build()),
     );
     expect(built.map((scenario) => scenario.nodes)).toEqual(scenarios.map(() => nodes));
-    expect(playInline(stageOf(built.at(-1)!), 1).rounds).toBeGreaterThan(0);
+    expect(runInline(stageOf(built.at(-1)!), 1).rounds).toBeGreaterThan(0);
   }
 });
 

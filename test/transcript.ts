@@ -51,7 +51,7 @@ export function refusals(...actions: (() => unknown)[]): string {
 
 /** The notes of `script`, and the memory that it asked for. The script must release all this memory. */
 export function transcript(script: (note: Note, backend: BackendName) => void): string {
-  const play = (backend: BackendName): { lines: string[]; sizes: number[] } => {
+  const runTrial = (backend: BackendName): { lines: string[]; sizes: number[] } => {
     const lines: string[] = [];
     const note: Note = (label, ...values) =>
       lines.push(`${label}: ${values.map(brief).join(", ")}`);
@@ -64,8 +64,8 @@ export function transcript(script: (note: Note, backend: BackendName) => void): 
     expect(unreleased).toEqual([]);
     return { lines, sizes };
   };
-  const { lines, sizes } = play("wasm");
-  expect(play("ts").lines).toEqual(lines);
+  const { lines, sizes } = runTrial("wasm");
+  expect(runTrial("ts").lines).toEqual(lines);
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
   return `\n${lines.join("\n")}\nallocated: ${bytes} bytes\n`;
 }

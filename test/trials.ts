@@ -1,7 +1,7 @@
 /** Trials of a scenario as `hearsay run` resolves it, played in this thread. */
 import type { TrialRecord } from "../src/records/run/record.js";
 import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
-import { playInline } from "../src/simulator/engine/inline.js";
+import { runInline } from "../src/simulator/engine/inline.js";
 import { prepareTrial } from "../src/simulator/engine/prepare.js";
 import { trialRecord } from "../src/simulator/run/trial-record.js";
 import type { SettingsLayer } from "../src/simulator/scenario/layer.js";
@@ -30,7 +30,7 @@ export async function trialsOf(settings: Settings, count = 1): Promise<TrialReco
   const scenario = await scenarioOf(settings);
   const stage = stageOf(scenario);
   return Array.from({ length: count }, (_, seed) =>
-    trialRecord(scenario, playInline(stage, seed + 1)),
+    trialRecord(scenario, runInline(stage, seed + 1)),
   );
 }
 

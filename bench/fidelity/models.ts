@@ -2,7 +2,7 @@
 import type { Samples } from "./samples.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";
 import { PRESETS } from "../../src/simulator/scenario/presets.js";
-import { completeGraph, inlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlineExecutor } from "../inline-trial.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 
 const TICK_MS = 1;
@@ -23,7 +23,7 @@ export async function modelDetection(nodes: number, seeds: number): Promise<Samp
     { outages: [{ from: crashPeriod, first: 0 }] },
     { nodes, zones: undefined, clock: "event" },
   );
-  const { play } = await inlinePlayer("wasm", {
+  const { runTrial } = await inlineExecutor("wasm", {
     protocol: "swim-lifeguard",
     nodes,
     maxRounds: crashPeriod + 40,
@@ -35,7 +35,7 @@ export async function modelDetection(nodes: number, seeds: number): Promise<Samp
   const first: number[] = [];
   const all: number[] = [];
   for (let seed = 1; seed <= seeds; seed++) {
-    const { measures } = play(seed).series;
+    const { measures } = runTrial(seed).series;
     for (const [samples, name] of [
       [first, "subjectsNoticed"],
       [all, "subjectsKnownByAll"],
@@ -57,7 +57,7 @@ export async function modelDetection(nodes: number, seeds: number): Promise<Samp
 export async function modelEvents(nodes: number, seeds: number): Promise<Samples> {
   const parameters = parametersOf("serf-lan");
   const periodMs = parameters.gossipInterval!;
-  const { play } = await inlinePlayer("wasm", {
+  const { runTrial } = await inlineExecutor("wasm", {
     protocol: "serf-event",
     nodes,
     maxRounds: 1000,
@@ -69,7 +69,7 @@ export async function modelEvents(nodes: number, seeds: number): Promise<Samples
   const half: number[] = [];
   const all: number[] = [];
   for (let seed = 1; seed <= seeds; seed++) {
-    const { informed } = play(seed).series;
+    const { informed } = runTrial(seed).series;
     const timeTo = (wanted: number): number =>
       (informed.findIndex((count) => count >= wanted) - 0.5) * stepMs;
     const whole = timeTo(nodes);
@@ -96,7 +96,7 @@ export async function modelCluster(
     { outages: [{ from: crash, first: 0 }] },
     { nodes, zones: undefined, clock: "event" },
   );
-  const { play } = await inlinePlayer("wasm", {
+  const { runTrial } = await inlineExecutor("wasm", {
     protocol: "redis-cluster",
     nodes,
     maxRounds: crash + (3 * nodeTimeout) / periodMs,
@@ -113,7 +113,7 @@ export async function modelCluster(
     newMasterMs: [],
   };
   for (let seed = 1; seed <= seeds; seed++) {
-    const { requests, measures } = play(seed).series;
+    const { requests, measures } = runTrial(seed).series;
     // At first all pongs are old: counting begins one timeout later.
     const from = (nodeTimeout / periodMs) * STEPS_PER_PERIOD + 1;
     const rest = requests.slice(from, crash * STEPS_PER_PERIOD);

@@ -48,7 +48,7 @@ function versionOf(name: string): string {
 }
 
 /** Runs a program of the folder some times, one after the other: each has the processor to itself. */
-async function play(
+async function runTrial(
   program: string,
   run: GossipsubRun | DhtRun,
   times: number,
@@ -87,7 +87,7 @@ async function compare(
   index: number,
 ): Promise<ValidatedCase> {
   const start = performance.now();
-  const real = await play(program, run, times, signal);
+  const real = await runTrial(program, run, times, signal);
   const elapsedMs = performance.now() - start;
   const outcome = await figures.measure(parameters, "normal");
   if (!("measures" in outcome)) throw new Error(`the model of ${label} has no figures`);

@@ -7,14 +7,14 @@ const BYTES_PER_NODE = 790;
 
 async function armOf(name: "wasm" | "ts", nodes: number): Promise<Arm> {
   // The other benches need no simulator.
-  const { completeGraph, inlinePlayer } = await import("../inline-trial.js");
+  const { completeGraph, inlineExecutor } = await import("../inline-trial.js");
   const network = completeGraph(nodes, LOSS);
-  const trials = await inlinePlayer(name, { protocol: "replica-sync", nodes, network });
+  const trials = await inlineExecutor(name, { protocol: "replica-sync", nodes, network });
   let digest = "";
   return {
     name,
     run: () => {
-      digest = trials.play(SEED).digest;
+      digest = trials.runTrial(SEED).digest;
     },
     digest: () => digest,
   };

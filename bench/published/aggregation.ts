@@ -1,5 +1,5 @@
 /** Averages by gossip: push-sum (Kempe 2003) and push-pull averaging (Jelasity 2005). */
-import { completeGraph, inlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlineExecutor } from "../inline-trial.js";
 import {
   meanOf,
   type Effort,
@@ -21,14 +21,15 @@ const RUNS: Readonly<Record<Effort, number>> = { quick: 1, normal: 2, full: 20 }
 
 /** Values of each round of each run, the start first. */
 async function measuredRounds(
-  options: Parameters<typeof inlinePlayer>[1],
+  options: Parameters<typeof inlineExecutor>[1],
   name: string,
   runs: number,
   maxRounds = ROUNDS,
 ): Promise<readonly (readonly number[])[]> {
-  const player = await inlinePlayer("wasm", { ...options, maxRounds });
+  const executor = await inlineExecutor("wasm", { ...options, maxRounds });
   const all: (readonly number[])[] = [];
-  for (let seed = 1; seed <= runs; seed++) all.push(player.play(seed).series.measures[name] ?? []);
+  for (let seed = 1; seed <= runs; seed++)
+    all.push(executor.runTrial(seed).series.measures[name] ?? []);
   return all;
 }
 

@@ -2,7 +2,7 @@
  * The event clock against an exact answer: Poisson clocks of rate 1 on the complete graph. A contact
  * takes one tick each way, which adds less to the means than their standard errors.
  */
-import { completeGraph, inlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlineExecutor } from "../inline-trial.js";
 import { meanOf, spreadOf, type Effort, type PublishedSource } from "./source.js";
 
 /** To a unit of time. Few runs have errors beside which longer ticks do not show. */
@@ -33,9 +33,9 @@ export const asynchronous: PublishedSource = {
     const protocols = mode === "pushpull" ? ["push-pull"] : ["push", "pull"];
     const times: number[] = [];
     for (const protocol of protocols) {
-      const player = await inlinePlayer("wasm", { protocol, nodes, network, clock });
+      const executor = await inlineExecutor("wasm", { protocol, nodes, network, clock });
       for (let seed = 1; seed <= runsFor(nodes, effort) / protocols.length; seed++) {
-        times.push(player.play(seed).lastInformedTick / ticks);
+        times.push(executor.runTrial(seed).lastInformedTick / ticks);
       }
     }
     return { measures: { mean_time: meanOf(times), sd_time: spreadOf(times) } };

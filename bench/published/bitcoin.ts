@@ -4,7 +4,7 @@ import { workspace } from "../../src/shared/kernels/workspace.js";
 import { buildNetwork, type NetworkSpec } from "../../src/simulator/network/build.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";
 import { paretoLatency } from "../../src/simulator/network/latency.js";
-import { inlinePlayer, type InlineExecutor } from "../inline-trial.js";
+import { inlineExecutor, type InlineExecutor } from "../inline-trial.js";
 import {
   exactly,
   meanOf,
@@ -45,7 +45,7 @@ async function executorOf(
   } as const;
   const network = await buildNetwork({ ...spec, ...latency }, nodes, 1);
   const clock = { kind: "event", tickMs: 1, periodTicks: SECOND, timer: "periodic" } as const;
-  return inlinePlayer("wasm", { protocol, nodes, network, clock, parameters, maxRounds: 2000 });
+  return inlineExecutor("wasm", { protocol, nodes, network, clock, parameters, maxRounds: 2000 });
 }
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 
@@ -81,7 +81,7 @@ async function hyperion(given: Parameters, effort: Effort): Promise<Outcome> {
   // Hyperion counts from its first event. With Erlay this is a reconciliation, as the transaction is born.
   const fromMs = isErlay ? 0 : undefined;
   const degree = Number(given.links_dialled);
-  const { play } = await executorOf(
+  const { runTrial } = await executorOf(
     isErlay ? "bitcoin-erlay" : "bitcoin-tx-trickle",
     { reachable, nodes, degree, latency: RELAY_LATENCY },
     isErlay ? { ...clocks, ...rounds } : clocks,
@@ -90,7 +90,7 @@ async function hyperion(given: Parameters, effort: Effort): Promise<Outcome> {
   const few = isErlay || given.figure !== undefined;
   const most = { quick: few ? 1 : 8, normal: few ? 6 : 30, full: few ? 30 : 340 }[effort];
   const runs = nodes < 50_000 ? 5 * most : most;
-  const results = Array.from({ length: runs }, (_, index) => play(index + 1));
+  const results = Array.from({ length: runs }, (_, index) => runTrial(index + 1));
   const mean = (value: (result: TrialResult) => number): Estimate => meanOf(results.map(value));
   if (given.figure !== undefined) {
     const least = nodes * degree + 2 * (nodes - 1);
@@ -127,12 +127,12 @@ async function closedForms(given: Parameters, effort: Effort): Promise<Outcome> 
   if (given.message === "inv") return invBytes(Number(given.entries));
   if (given.rule !== undefined) return loadLimit(given, effort);
   const latency = { latency: "constant", latencyMs: Number(given.latency_s) * SECOND } as const;
-  const { play } = await pairOf("bitcoin-tx-trickle", {}, latency);
+  const { runTrial } = await pairOf("bitcoin-tx-trickle", {}, latency);
   const origin = given.origin === "dialler" ? 1 : 0;
   const runs = { quick: 600, normal: 2000, full: 50_000 }[effort];
   const samples = Array.from(
     { length: runs },
-    (_, seed) => play(seed, origin).lastInformedTick / SECOND,
+    (_, seed) => runTrial(seed, origin).lastInformedTick / SECOND,
   );
   return { measures: { mean_time_s: meanOf(samples) } };
 }
@@ -149,14 +149,21 @@ async function pairOf(
     1,
   );
   const clock = { kind: "event", tickMs: 1, periodTicks: SECOND, timer: "periodic" } as const;
-  return inlinePlayer("wasm", { protocol, nodes: 2, network, clock, parameters, maxRounds: 2000 });
+  return inlineExecutor("wasm", {
+    protocol,
+    nodes: 2,
+    network,
+    clock,
+    parameters,
+    maxRounds: 2000,
+  });
 }
 
 async function blockBytes(given: Parameters): Promise<Estimate> {
   const transactions = Number(given.transactions);
   const coinbaseBytes = Number(given.coinbase_bytes);
   const parameters = { blocks: 1, missShare: 0, transactions, coinbaseBytes };
-  const result = (await pairOf("bitcoin-block-compact", parameters)).play(1);
+  const result = (await pairOf("bitcoin-block-compact", parameters)).runTrial(1);
   const bytes = last(result, "bytesCmpctblock") / last(result, "messagesCmpctblock");
   return exactly(bytes - FRAME_BYTES);
 }
@@ -179,9 +186,9 @@ async function loadLimit(given: Parameters, effort: Effort): Promise<Outcome> {
     const clocks = { dialledMs: 20, callersMs: 20, callerWaitMs: 0 };
     const stream = { items: 2 * BACKLOG, activeItems: 2 * BACKLOG, interval: 1 };
     const parameters = { ...stream, ...clocks, ...limits, limitBurst };
-    const { play } = await pairOf("bitcoin-tx-trickle", parameters);
+    const { runTrial } = await pairOf("bitcoin-tx-trickle", parameters);
     const seconds = Array.from({ length: runs }, (_, seed) => {
-      const { informed, time } = play(seed + 1).series;
+      const { informed, time } = runTrial(seed + 1).series;
       return time[informed.findIndex((count) => count > 2 - 1e-9)]! / SECOND / scale;
     });
     return meanOf(seconds);
@@ -211,7 +218,7 @@ async function invBytes(entries: number): Promise<Outcome> {
     dialledMs: 60_000,
     callersMs: 60_000,
   };
-  const result = (await pairOf("bitcoin-tx-trickle", parameters)).play(1);
+  const result = (await pairOf("bitcoin-tx-trickle", parameters)).runTrial(1);
   const invs = last(result, "messagesInv") * 2;
   const bytes = last(result, "bytesInv") * 2;
   return {
@@ -236,7 +243,7 @@ async function streamBytes(
 ): Promise<{ all: number; announced: number }> {
   const nodes = STREAM_NODES;
   const overlay = { reachable: Math.round(nodes / 7), nodes, degree, latency: RELAY_LATENCY };
-  const result = (await executorOf(protocol, overlay, STREAM)).play(1);
+  const result = (await executorOf(protocol, overlay, STREAM)).runTrial(1);
   const kinds = Object.keys(result.series.measures).filter((name) => name.startsWith("bytes"));
   const all = sum(kinds.map((name) => last(result, name)));
   return { all, announced: all - last(result, "bytesTx") - last(result, "bytesGetdata") };
@@ -293,9 +300,9 @@ async function txRelaySim(given: Parameters, effort: Effort): Promise<Outcome> {
   };
   const protocol = isErlay ? "bitcoin-erlay" : "bitcoin-tx-trickle";
   const parameters = isErlay ? { ...clocks, ...rounds } : clocks;
-  const { play } = await executorOf(protocol, overlay, parameters);
+  const { runTrial } = await executorOf(protocol, overlay, parameters);
   const runs = { quick: isErlay ? 1 : 5, normal: isErlay ? 6 : 20, full: 200 }[effort];
-  const results = Array.from({ length: runs }, (_, index) => play(index + 1));
+  const results = Array.from({ length: runs }, (_, index) => runTrial(index + 1));
   const t95 = meanOf(results.map((result) => secondsTo(result, 0.95, nodes)));
   // With Erlay the bytes differ by rule: there a free clock puts a transaction into the sets of all callers at once.
   if (isErlay) return { measures: { t95_s: t95 } };
@@ -329,9 +336,9 @@ async function sharesSaved(effort: Effort): Promise<Outcome> {
     const clock = { kind: "event", tickMs: 10, periodTicks: 6000, timer: "periodic" } as const;
     const parameters = { blocks: 1, compact: 0, transactions: 890 };
     const options = { protocol: "bitcoin-block-compact", nodes, network, clock, parameters };
-    const { play } = await inlinePlayer("wasm", { ...options, maxRounds: 2000 });
+    const { runTrial } = await inlineExecutor("wasm", { ...options, maxRounds: 2000 });
     const runs = { quick: 3, normal: 20, full: 200 }[effort];
-    const results = Array.from({ length: runs }, (_, index) => play(index + 1));
+    const results = Array.from({ length: runs }, (_, index) => runTrial(index + 1));
     const mean = (name: string) => meanOf(results.map((result) => last(result, name))).value;
     return [mean("deliveredMsTo50"), mean("deliveredMsTo90")] as const;
   };

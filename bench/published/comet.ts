@@ -1,6 +1,6 @@
 /** CometBFT's own test nets, and what a flush wait costs by arithmetic. */
 import { buildNetwork } from "../../src/simulator/network/build.js";
-import { inlinePlayer } from "../inline-trial.js";
+import { inlineExecutor } from "../inline-trial.js";
 import { exactly } from "./source.js";
 import type { Effort, Outcome, Parameters, PublishedSource } from "./source.js";
 
@@ -18,7 +18,7 @@ async function measure(parameters: Parameters, effort: Effort): Promise<Outcome>
   const degree = Math.min(Number(parameters.links_per_node ?? 40) / 2, Math.floor(size / 4));
   const latency = { latency: "constant", latencyMs: TICK_MS, lossRatio: 0 } as const;
   const network = await buildNetwork({ topology: "k-out", degree, ...latency }, size, 1);
-  const { play } = await inlinePlayer("wasm", {
+  const { runTrial } = await inlineExecutor("wasm", {
     protocol: "cometbft-reactor",
     nodes: size,
     network,
@@ -31,7 +31,7 @@ async function measure(parameters: Parameters, effort: Effort): Promise<Outcome>
     },
     clock: { kind: "event", tickMs: TICK_MS, periodTicks: 1000 / TICK_MS, timer: "periodic" },
   });
-  const series = play(1).series.measures;
+  const series = runTrial(1).series.measures;
   const seconds = (name: string): number => (series[name]!.at(-1)! * TICK_MS) / 1000;
   const interval = seconds("blockIntervalTicks");
   const precommit = seconds("precommitTicksMean");

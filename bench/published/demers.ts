@@ -3,7 +3,7 @@
  * 1987). The cases name a rule in words; every rule that these words make can be measured.
  */
 import { PeerSampler } from "../../src/library/peers/peer-sampler.js";
-import { inlinePlayer } from "../inline-trial.js";
+import { inlineExecutor } from "../inline-trial.js";
 import {
   meanOf,
   shareOf,
@@ -65,7 +65,7 @@ async function spreads(
   const known = finished.get(key) ?? [];
   if (known.length >= runs) return known.slice(0, runs);
   const pulls = parameters.mode === 1;
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol: "rumor-mongering",
     nodes,
     parameters,
@@ -73,7 +73,7 @@ async function spreads(
     ...(pulls ? { maxRounds: PULL_ROUNDS } : {}),
   });
   const all = Array.from({ length: runs }, (_, index): Spread => {
-    const { series, stopped } = player.play(index + 1);
+    const { series, stopped } = executor.runTrial(index + 1);
     const { informed, sent } = series;
     if (pulls ? sent.at(-1) !== 0 : stopped !== "quiescent") {
       throw new Error(`seed ${index + 1} did not come to rest: ${stopped}`);
@@ -140,10 +140,10 @@ async function measureEndPhase(parameters: Parameters, effort: Effort): Promise<
   };
   const measures: Record<string, Estimate> = {};
   for (const [index, protocol] of (parameters.protocols as readonly string[]).entries()) {
-    const player = await inlinePlayer("wasm", { protocol, nodes });
+    const executor = await inlineExecutor("wasm", { protocol, nodes });
     const ratios: number[] = [];
     for (let seed = 1; seed <= END_PHASE_RUNS[effort]; seed++) {
-      const shares = player.play(seed).series.informed.map((count) => 1 - count / nodes);
+      const shares = executor.runTrial(seed).series.informed.map((count) => 1 - count / nodes);
       for (const [round, share] of shares.slice(0, -1).entries()) {
         if (share <= END_PHASE.above || share >= END_PHASE.below) continue;
         ratios.push(shares[round + 1]! / laws[protocol]!(share));

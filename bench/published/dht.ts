@@ -5,7 +5,7 @@
 import { pexBytes } from "../../src/protocols/bt-pex/steps/sizes.js";
 import { kadDht } from "../../src/protocols/kad-dht/protocol.js";
 import { PRESETS } from "../../src/simulator/scenario/presets.js";
-import { completeGraph, inlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlineExecutor } from "../inline-trial.js";
 import {
   exactly,
   meanOf,
@@ -30,10 +30,10 @@ const JOIN_MS = 100;
 const JOINING = 20;
 
 /** Measures of some trials, each from its own seed. */
-async function play(nodes: number, parameters: Given, trials: number): Promise<Series[]> {
+async function runTrial(nodes: number, parameters: Given, trials: number): Promise<Series[]> {
   const defaults = Object.entries(kadDht.parameters).map(([name, spec]) => [name, spec.default]);
   const all = { ...(Object.fromEntries(defaults) as Given), ...parameters };
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol: "kad-dht",
     nodes,
     parameters,
@@ -41,7 +41,7 @@ async function play(nodes: number, parameters: Given, trials: number): Promise<S
     network: { ...completeGraph(nodes), latency: { kind: "constant", ms: LATENCY_MS } },
     clock: { kind: "event", tickMs: 5, periodTicks: 12_000, timer: "periodic" },
   });
-  return Array.from({ length: trials }, (_, seed) => player.play(1 + seed).series.measures);
+  return Array.from({ length: trials }, (_, seed) => executor.runTrial(1 + seed).series.measures);
 }
 const lastOf = (trials: readonly Series[], name: string): Estimate =>
   meanOf(trials.map((series) => series[name]!.at(-1)!));
@@ -52,7 +52,7 @@ function overStaticTables(nodes: number, rules: Given, effort: Effort): Promise<
   const key = JSON.stringify([nodes, rules, effort]);
   const trials = nodes < MILLION ? TRIALS[effort] : TRIALS[effort] / 2;
   const parameters = { ...rules, tables: 1, lookups: LOOKUPS[effort], interval: 1 };
-  const finished = staticTrials.get(key) ?? play(nodes, parameters, trials);
+  const finished = staticTrials.get(key) ?? runTrial(nodes, parameters, trials);
   staticTrials.set(key, finished);
   return finished;
 }
@@ -103,7 +103,7 @@ async function measureYoung(parameters: Parameters, effort: Effort): Promise<Out
   const nodes = Number(size);
   const earlier = Number(parameters.earlier_lookups_per_node ?? 0) * nodes;
   const joinMs = (nodes * JOIN_MS) / JOINING;
-  const trials = await play(
+  const trials = await runTrial(
     nodes,
     {
       k: Number(K),
@@ -152,7 +152,7 @@ async function measureSizes({ added, dropped, message }: Parameters): Promise<Ou
   if (message === undefined) {
     return { measures: { pex_message_bytes: exactly(pexBytes(Number(added), Number(dropped))) } };
   }
-  const [series] = await play(1000, { tables: 1, lookups: 100 }, 1);
+  const [series] = await runTrial(1000, { tables: 1, lookups: 100 }, 1);
   const sizeOf = (kind: string): Estimate =>
     exactly(series![`bytes${kind}`]!.at(-1)! / series![`messages${kind}`]!.at(-1)! - HEADER_BYTES);
   return { measures: { query_bytes: sizeOf("FindNode"), reply_8_nodes_bytes: sizeOf("Nodes") } };

@@ -1,6 +1,6 @@
 /** Turns, handovers and finality of Antelope's chains. */
 import { buildNetwork } from "../../src/simulator/network/build.js";
-import { inlinePlayer } from "../inline-trial.js";
+import { inlineExecutor } from "../inline-trial.js";
 import { exactly } from "./source.js";
 import type { Outcome, Parameters, PublishedSource } from "./source.js";
 import { sum } from "../../src/shared/statistics/sum.js";
@@ -30,7 +30,7 @@ async function measures({
     lossRatio: 0,
   } as const;
   const network = await buildNetwork(spec, nodes, 1);
-  const { play } = await inlinePlayer("wasm", {
+  const { runTrial } = await inlineExecutor("wasm", {
     protocol: "dpos-blocks",
     nodes,
     network,
@@ -38,7 +38,7 @@ async function measures({
     parameters: { producers, slots, ...rules },
     clock: { kind: "event", tickMs: 1, periodTicks: SLOT_MS, timer: "periodic" },
   });
-  const series = play(1).series.measures;
+  const series = runTrial(1).series.measures;
   return (name) => series[name]!.at(-1)!;
 }
 

@@ -2,7 +2,7 @@
 import { threefry } from "../../src/shared/kernels/random.js";
 import { buildCsr } from "../../src/simulator/network/csr.js";
 import type { Csr, Network } from "../../src/simulator/network/network.js";
-import { completeGraph, inlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlineExecutor } from "../inline-trial.js";
 import { exactly, meanOf } from "./source.js";
 import type { Effort, Outcome, Parameters, PublishedSource } from "./source.js";
 
@@ -16,7 +16,7 @@ async function executorOf(protocol: string, csr: Csr, ms: number, parameters: Se
     latency: { kind: "constant", ms },
   };
   const clock = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
-  return inlinePlayer("wasm", { protocol, nodes, network, clock, parameters, maxRounds: 200 });
+  return inlineExecutor("wasm", { protocol, nodes, network, clock, parameters, maxRounds: 200 });
 }
 
 /** A node with this number of peers. No peer hears of anything within the first second. */
@@ -24,7 +24,7 @@ async function firstNode(protocol: string, peers: number, parameters: Settings) 
   const sources = new Uint32Array(peers);
   const targets = Uint32Array.from(sources, (_, index) => index + 1);
   const star = buildCsr({ nodes: peers + 1, sources, targets }, { symmetric: true });
-  const { measures } = (await executorOf(protocol, star, 1500, parameters)).play(1, 0).series;
+  const { measures } = (await executorOf(protocol, star, 1500, parameters)).runTrial(1, 0).series;
   const sent = (name: string) => exactly(Math.round(measures[name]![1]! * (peers + 1)));
   return { whole: sent("messagesWhole"), hashes: sent("messagesHashes") };
 }
@@ -54,10 +54,10 @@ async function transactions(given: Parameters, effort: Effort): Promise<Outcome>
   }
   if (given.network !== undefined) {
     const csr = regularOverlay(40_000, peers);
-    const { play } = await executorOf("eth-tx-sqrt", csr, 20, { hashes: 0 });
+    const { runTrial } = await executorOf("eth-tx-sqrt", csr, 20, { hashes: 0 });
     const runs = { quick: 5, normal: 40, full: 200 }[effort];
     const missed = Array.from({ length: runs }, (_, seed) => {
-      return 1 - play(seed + 1).series.informed.at(-1)! / 40_000;
+      return 1 - runTrial(seed + 1).series.informed.at(-1)! / 40_000;
     });
     // A transaction that ends with its first node says nothing of the others.
     return { measures: { share_never_reached: meanOf(missed.filter((share) => share < 0.5)) } };

@@ -1,5 +1,5 @@
 /** Infect-and-die push: reached share, and the probability that all are reached (Kermarrec 2003). */
-import { inlinePlayer } from "../inline-trial.js";
+import { inlineExecutor } from "../inline-trial.js";
 import { meanOf, shareOf, type Effort, type PublishedSource } from "./source.js";
 
 /**
@@ -28,14 +28,14 @@ export const fanout: PublishedSource = {
     const parameters = isShare
       ? { activeRounds: 1, fanout: Number(f) }
       : { activeRounds: 1, fanoutMean: Number(fanoutMean) };
-    const player = await inlinePlayer("wasm", { protocol: "push", nodes, parameters });
+    const executor = await inlineExecutor("wasm", { protocol: "push", nodes, parameters });
     const runs = isShare ? RUNS[effort].share : RUNS[effort].probability(nodes);
     const reached: number[] = [];
     let complete = 0;
     const isKnown = (): boolean =>
       reached.length >= RUNS_MIN && shareOf(complete, reached.length).standardError < ERROR_MAX;
     for (let seed = 1; seed <= runs && (isShare || effort === "full" || !isKnown()); seed++) {
-      const share = (player.play(seed).series.informed.at(-1) ?? 1) / nodes;
+      const share = (executor.runTrial(seed).series.informed.at(-1) ?? 1) / nodes;
       reached.push(share);
       if (share === 1) complete++;
     }

@@ -2,7 +2,7 @@
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
 import { buildNetwork, type NetworkSpec } from "../../src/simulator/network/build.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";
-import { inlinePlayer } from "../inline-trial.js";
+import { inlineExecutor } from "../inline-trial.js";
 import { exactly, meanOf } from "./source.js";
 import type { Effort, Estimate, Outcome, Parameters, PublishedSource } from "./source.js";
 import { sum } from "../../src/shared/statistics/sum.js";
@@ -49,7 +49,7 @@ async function loopback(given: Parameters, effort: Effort): Promise<Outcome> {
       seed,
     );
     const options = { protocol: "gossipsub", nodes, network, clock, parameters, maxRounds: 500 };
-    results.push((await inlinePlayer("wasm", options)).play(seed).series);
+    results.push((await inlineExecutor("wasm", options)).runTrial(seed).series);
   }
   const mean = (name: string) => meanOf(results.map(({ measures }) => measures[name]!.at(-1)!));
   const delivered = results.map(({ informed }) => informed.at(-1)! / nodes);
@@ -91,7 +91,7 @@ async function spreadOf(mesh: Mesh, runs: number): Promise<Spread> {
   const place = { nodes, zones: undefined, clock: "event" } as const;
   const uplinks = { uplinkKbps: 1000 * uplinkMbps, queueMs: 60_000 };
   const { environment } = buildEnvironment(uplinks, place);
-  const { play } = await inlinePlayer("wasm", {
+  const { runTrial } = await inlineExecutor("wasm", {
     protocol: "gossipsub",
     nodes,
     network: { ...(await buildNetwork(spec, nodes, 1)), environment },
@@ -99,7 +99,7 @@ async function spreadOf(mesh: Mesh, runs: number): Promise<Spread> {
     parameters: { ...parameters, heartbeat: heartbeatMs, settle: SETTLE_BEATS },
     maxRounds: 100,
   });
-  const results = Array.from({ length: runs }, (_, index) => play(index + 1));
+  const results = Array.from({ length: runs }, (_, index) => runTrial(index + 1));
   const last = (name: string) => results.map(({ series }) => series.measures[name]!.at(-1)!);
   return {
     duplicates: meanOf(last("copiesPerDelivery").map((copies) => copies - 1)),

@@ -1,6 +1,6 @@
 /** Messages of PBFT for a decision, and for one that survives a change of the primary. */
 import { buildEnvironment, type EnvironmentSpec } from "../../src/simulator/network/environment.js";
-import { completeGraph, inlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlineExecutor } from "../inline-trial.js";
 import { exactly } from "./source.js";
 import type { Outcome, Parameters, PublishedSource } from "./source.js";
 import { sum } from "../../src/shared/statistics/sum.js";
@@ -13,7 +13,7 @@ async function counts(
 ): Promise<Readonly<Record<string, readonly number[]>>> {
   const { environment } = buildEnvironment(spec, { nodes, zones: undefined, clock: "event" });
   const latency = { kind: "constant" as const, ms: 1 };
-  const { play } = await inlinePlayer("wasm", {
+  const { runTrial } = await inlineExecutor("wasm", {
     protocol: "pbft-broadcast",
     nodes,
     maxRounds: 20,
@@ -22,7 +22,7 @@ async function counts(
     parameters: { validators: nodes, entries, entryInterval: 0.01, window: 32 },
     clock: { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" },
   });
-  return play(1).series.measures;
+  return runTrial(1).series.measures;
 }
 
 async function measure(parameters: Parameters): Promise<Outcome> {

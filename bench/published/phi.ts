@@ -5,7 +5,7 @@
 import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
 import { createMemory } from "../../src/shared/memory/memory.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";
-import { completeGraph, inlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlineExecutor } from "../inline-trial.js";
 import {
   exactly,
   meanOf,
@@ -34,7 +34,7 @@ function phi(name: string, elapsed: string | undefined, overMean: number): numbe
 
 /** Share of intervals in which a subject that was up was believed down. */
 async function wrongSuspicions(effort: Effort): Promise<Estimate> {
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol: "phi-accrual",
     nodes: NODES,
     parameters: { subjects: SUBJECTS, spreading: 1, threshold: THRESHOLD, longest: 8 },
@@ -42,7 +42,7 @@ async function wrongSuspicions(effort: Effort): Promise<Estimate> {
     clock: { kind: "event", tickMs: 1, periodTicks: MEAN_TICKS, timer: "poisson" },
     maxRounds: PERIODS[effort],
   });
-  const { measures } = player.play(1).series;
+  const { measures } = executor.runTrial(1).series;
   const last = (name: string): number => measures[name]!.at(-1)!;
   // Observers of one heartbeat see the same interval: only those of a subject count as runs.
   const intervals = Math.round(last("arrivals") / (NODES - 1));
@@ -81,7 +81,7 @@ async function detections(
   const { nodes } = options;
   const outages = [{ from: CRASH_PERIOD, first: 0 }];
   const place = { nodes, zones: undefined, clock: "event" } as const;
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     ...options,
     network: {
       ...completeGraph(nodes),
@@ -92,7 +92,7 @@ async function detections(
     maxRounds: CRASH_PERIOD + PERIODS_AFTER,
   });
   return Array.from({ length: RUNS[effort] }, (_, seed) => {
-    const { measures } = player.play(1 + seed).series;
+    const { measures } = executor.runTrial(1 + seed).series;
     const { subjectsDown = [], awareShare = [] } = measures;
     const missing = subjectsDown.map((down, step) => down * (1 - awareShare[step]!));
     const periods = sum(missing) / STEPS_PER_PERIOD;

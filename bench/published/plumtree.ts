@@ -1,6 +1,6 @@
 /** Broadcasts over connections of equal number: flooding, and Plumtree once its tree has settled (Leitao 2007). */
 import { hyparviewPlumtree } from "../../src/protocols/hyparview-plumtree/protocol.js";
-import { completeGraph, inlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlineExecutor } from "../inline-trial.js";
 import { meanOf, type Effort, type Estimate, type PublishedSource } from "./source.js";
 
 const NODES = 10_000;
@@ -11,12 +11,12 @@ const SETTLED = 5;
 const LATENCY_MS = 10;
 
 /** What each broadcast measured, or of a tree that has settled the later ones. */
-async function play(
+async function runTrial(
   parameters: Readonly<Record<string, number>>,
   effort: Effort,
 ): Promise<(name: string) => Estimate> {
   const broadcasts = BROADCASTS[effort];
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol: "hyparview-plumtree",
     nodes: NODES,
     parameters: { ...parameters, broadcasts },
@@ -24,7 +24,7 @@ async function play(
     network: { ...completeGraph(NODES), latency: { kind: "constant", ms: LATENCY_MS } },
     clock: { kind: "event", tickMs: 10, periodTicks: 100, timer: "periodic" },
   });
-  const { measures } = player.play(1).series;
+  const { measures } = executor.runTrial(1).series;
   // Ten steps a second, each with the figures of the latest broadcast that ended.
   return (name) =>
     meanOf(measures[name]!.filter((_, step) => step % 10 === 5 && step > 10 * SETTLED));
@@ -34,9 +34,9 @@ const plumtree: PublishedSource = {
   id: "leitao-2007-plumtree",
   async measure({ protocol }, effort) {
     if (String(protocol).startsWith("Plumtree")) {
-      return { measures: { rmr: (await play({}, effort))("redundancy") } };
+      return { measures: { rmr: (await runTrial({}, effort))("redundancy") } };
     }
-    const of = await play({ spread: FLOOD, senders: ANY_SENDER }, effort);
+    const of = await runTrial({ spread: FLOOD, senders: ANY_SENDER }, effort);
     return {
       measures: { rmr: of("redundancy"), last_delivery_hop: of("lastHop"), mean_hop: of("hops") },
     };

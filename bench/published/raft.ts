@@ -3,7 +3,7 @@ import { buildEnvironment, type EnvironmentSpec } from "../../src/simulator/netw
 import { uniformLatency } from "../../src/simulator/network/latency.js";
 import type { Latency } from "../../src/simulator/network/network.js";
 import { quantile } from "../../src/shared/statistics/quantile.js";
-import { completeGraph, inlinePlayer, type InlineExecutor } from "../inline-trial.js";
+import { completeGraph, inlineExecutor, type InlineExecutor } from "../inline-trial.js";
 import { exactly, meanOf, shareOf } from "./source.js";
 import type { Effort, Estimate, Outcome, Parameters, PublishedSource } from "./source.js";
 
@@ -17,7 +17,7 @@ interface Setting {
 }
 
 /** Plain Raft, voters alone. */
-function player({
+function executor({
   nodes,
   parameters,
   environment,
@@ -27,7 +27,7 @@ function player({
 }: Setting): Promise<InlineExecutor> {
   const place = { nodes, zones: undefined, clock: "event" } as const;
   const network = { ...completeGraph(nodes), latency, ...buildEnvironment(environment, place) };
-  return inlinePlayer("wasm", {
+  return inlineExecutor("wasm", {
     protocol: "raft-gossip",
     nodes,
     network,
@@ -56,7 +56,7 @@ async function elections(
 ): Promise<Election[]> {
   const { down = 0, tickMs, parameters } = setting;
   const gone = Array.from({ length: down }, (_, index) => ({ from: 0, first: index + 1 }));
-  const { play } = await player({
+  const { runTrial } = await executor({
     ...setting,
     // News that an entry is decided would pass for a heartbeat.
     parameters: { entries: 2, entryInterval: SECOND_MS, tellCommits: 0, ...parameters },
@@ -64,7 +64,7 @@ async function elections(
     seconds: 60,
   });
   return Array.from({ length: count }, (_, index) => {
-    const { noticedTicks, leaderlessTicks, terms } = play(index + 1).series.measures;
+    const { noticedTicks, leaderlessTicks, terms } = runTrial(index + 1).series.measures;
     return {
       noticed: noticedTicks!.at(-1)! * tickMs,
       elected: leaderlessTicks!.at(-1)! * tickMs,
@@ -161,7 +161,7 @@ async function measureEtcd(parameters: Parameters, effort: Effort): Promise<Outc
   if (bytes !== undefined) {
     const puts = { entries: 1000, entryInterval: 2, entryBytes: Number(bytes) };
     const setting = { ...shared, parameters: { ...rules, ...puts }, environment: {}, seconds: 10 };
-    const { leaderBytesPerEntry } = (await player(setting)).play(1).series.measures;
+    const { leaderBytesPerEntry } = (await executor(setting)).runTrial(1).series.measures;
     const each = leaderBytesPerEntry!.at(-1)! / (nodes - 1);
     return { measures: { leader_bytes_per_follower_and_put: exactly(each) } };
   }
@@ -196,7 +196,7 @@ async function decidedInTime(
   relay: 0 | 1,
 ): Promise<number> {
   const entryInterval = (copies * entryBytes) / UPLINK_BYTES / OVERLOAD;
-  const { play } = await player({
+  const { runTrial } = await executor({
     nodes: voters,
     tickMs: 1,
     seconds: SECONDS,
@@ -214,7 +214,7 @@ async function decidedInTime(
     },
     environment: { uplinkKbps: UPLINK_BYTES * 8, queueMs: 10_000 },
   });
-  return play(1).series.measures.decided!.at(-1)!;
+  return runTrial(1).series.measures.decided!.at(-1)!;
 }
 
 async function measureGain(parameters: Parameters): Promise<Outcome> {

@@ -5,7 +5,7 @@
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
 import { ksDistance, ksDistanceMax } from "../../src/shared/statistics/rank-tests.js";
-import { inlinePlayer } from "../inline-trial.js";
+import { inlineExecutor } from "../inline-trial.js";
 import { eventsExactly } from "./exact-events.js";
 import { meanOf, type Effort, type Law, type PublishedSource } from "./source.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
@@ -41,7 +41,7 @@ type Samples = Readonly<Record<string, readonly number[]>>;
 /** Figures of each trial by name; Infinity for what did not happen by its end. */
 async function sample(scenario: Scenario, firstSeed: number, trials: number): Promise<Samples> {
   const { protocol, nodes, parameters, network, clock, stop } = scenario;
-  const { play } = await inlinePlayer("wasm", {
+  const { runTrial } = await inlineExecutor("wasm", {
     protocol: protocol.id,
     nodes,
     parameters,
@@ -50,7 +50,7 @@ async function sample(scenario: Scenario, firstSeed: number, trials: number): Pr
     ...stop,
   });
   const summaries = Array.from({ length: trials }, (_, trial) =>
-    protocol.measures!.summary(play(firstSeed + trial).series.measures),
+    protocol.measures!.summary(runTrial(firstSeed + trial).series.measures),
   );
   return Object.fromEntries(
     Object.keys(summaries[0]!).map((name) => [

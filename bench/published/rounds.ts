@@ -1,5 +1,5 @@
 /** Rounds and copies of push, pull and push-pull on the complete graph: Pittel, Doerr, Karp. */
-import { completeGraph, inlinePlayer } from "../inline-trial.js";
+import { completeGraph, inlineExecutor } from "../inline-trial.js";
 import {
   meanOf,
   spreadOf,
@@ -48,12 +48,12 @@ async function measure(
 ): Promise<Outcome> {
   const { mode, n, sizes, delivery_probability: delivery } = parameters;
   const key = JSON.stringify([mode, n, sizes, delivery, effort]);
-  const outcome = finished.get(key) ?? (await play(parameters, effort));
+  const outcome = finished.get(key) ?? (await runTrial(parameters, effort));
   finished.set(key, outcome);
   return outcome;
 }
 
-async function play(
+async function runTrial(
   { mode, n, sizes, delivery_probability: delivery }: Readonly<Record<string, unknown>>,
   effort: Effort,
 ): Promise<Outcome> {
@@ -67,11 +67,11 @@ async function play(
     return { skipped: `${nodes} nodes take ${wanted}` };
   }
   const network = completeGraph(nodes, 1 - Number(delivery ?? 1));
-  const player = await inlinePlayer("wasm", { protocol, nodes, network });
+  const executor = await inlineExecutor("wasm", { protocol, nodes, network });
   const rounds: number[] = [];
   const copies: number[] = [];
   for (let seed = 1; seed <= runs(nodes); seed++) {
-    const result = player.play(seed);
+    const result = executor.runTrial(seed);
     if (result.stopped !== "coverage") throw new Error(`seed ${seed} stopped: ${result.stopped}`);
     rounds.push(result.rounds);
     copies.push(sum(result.series.sent) / nodes);
@@ -92,10 +92,10 @@ async function measureGrowth(sizes: readonly number[], effort: Effort): Promise<
   const copies: Estimate[] = [];
   for (const nodes of sizes) {
     const rule = { protocol: "median-counter", nodes, maxRounds: MEDIAN_COUNTER_ROUNDS };
-    const player = await inlinePlayer("wasm", { ...rule, untilQuiet: true });
+    const executor = await inlineExecutor("wasm", { ...rule, untilQuiet: true });
     const samples: number[] = [];
     for (let seed = 1; seed <= Math.ceil(runs(nodes) / 20); seed++) {
-      const { sent, informed } = player.play(seed).series;
+      const { sent, informed } = executor.runTrial(seed).series;
       if (sent.at(-1) !== 0) throw new Error(`seed ${seed} has not fallen silent`);
       if (informed.at(-1) !== nodes) throw new Error(`seed ${seed} left nodes without the rumor`);
       samples.push(sum(sent) / nodes);

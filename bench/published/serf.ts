@@ -2,7 +2,7 @@
  * Serf's events: what follows from memberlist's transmit limit (copies of each member, and whom they miss),
  * and, for reference, Serf's own convergence simulator. Neither pings nor exchanges of state carry events.
  */
-import { completeGraph, inlinePlayer, type InlineExecutor } from "../inline-trial.js";
+import { completeGraph, inlineExecutor, type InlineExecutor } from "../inline-trial.js";
 import { meanOf } from "./source.js";
 import type { Effort, Outcome, Parameters, PublishedSource } from "./source.js";
 
@@ -11,12 +11,12 @@ const GOSSIP_MS = 200;
 const COPIES_MULT = 8;
 const SPREAD = 0.99;
 
-function player(
+function executor(
   nodes: number,
   lossRatio: number,
   parameters: Readonly<Record<string, number>>,
 ): Promise<InlineExecutor> {
-  return inlinePlayer("wasm", {
+  return inlineExecutor("wasm", {
     protocol: "serf-event",
     nodes,
     maxRounds: 500,
@@ -31,15 +31,15 @@ async function limited(given: Parameters, effort: Effort): Promise<Outcome> {
   const nodes = Number(given.nodes);
   const runs = { quick: 40, normal: 100, full: 1000 }[effort];
   const mult = Number(given.retransmit_mult);
-  const { play } = await player(nodes, Number(given.loss ?? 0), { retransmitMult: mult });
+  const { runTrial } = await executor(nodes, Number(given.loss ?? 0), { retransmitMult: mult });
   if (given.figure === "copies") {
-    const { copiesPerDelivery } = play(1).series.measures;
+    const { copiesPerDelivery } = runTrial(1).series.measures;
     const copies = { value: last(copiesPerDelivery), standardError: 0, runs: nodes };
     return { measures: { copies_per_member: copies } };
   }
   const shares: number[] = [];
   for (let seed = 1; shares.length < runs; seed++) {
-    const share = last(play(seed).series.measures.deliveredShare);
+    const share = last(runTrial(seed).series.measures.deliveredShare);
     if (share > 0.5) shares.push(1 - share);
   }
   return { measures: { residue: meanOf(shares) } };
@@ -50,12 +50,12 @@ async function simulated(given: Parameters, effort: Effort): Promise<Outcome> {
   if (given.formula === undefined) return { skipped: "defaults of the page: nothing to measure" };
   const runs = { quick: 100, normal: 500, full: 5000 }[effort];
   const nodes = Number(given.n);
-  const { play } = await player(nodes, 0, {
+  const { runTrial } = await executor(nodes, 0, {
     gossipNodes: Number(given.fanout),
     retransmitMult: COPIES_MULT,
   });
   const samples = Array.from({ length: runs }, (_, index) => {
-    const { time, informed } = play(index + 1).series;
+    const { time, informed } = runTrial(index + 1).series;
     return time[informed.findIndex((count) => count >= SPREAD * nodes)]! / GOSSIP_MS;
   });
   return { measures: { rounds_to_99_percent: meanOf(samples) } };

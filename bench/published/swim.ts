@@ -5,7 +5,7 @@
 import { subjectStride } from "../../src/protocols/shared/detector.js";
 import { swimRules } from "../../src/protocols/shared/swim.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../src/simulator/network/environment.js";
-import { completeGraph, inlinePlayer, type InlineExecutor } from "../inline-trial.js";
+import { completeGraph, inlineExecutor, type InlineExecutor } from "../inline-trial.js";
 import { exactly, meanOf, shareOf } from "./source.js";
 import type { Effort, Estimate, Outcome, Parameters, PublishedSource } from "./source.js";
 import { sum } from "../../src/shared/statistics/sum.js";
@@ -25,7 +25,7 @@ const CRASHES_MAX = 29;
 const NODES_PER_CRASH = 200;
 const LARGE_NODES = 10_000;
 
-function player(
+function executor(
   nodes: number,
   parameters: Readonly<Record<string, number>>,
   spec: EnvironmentSpec,
@@ -36,7 +36,7 @@ function player(
   const latency = { kind: "constant" as const, ms: 1 };
   const network = { ...completeGraph(nodes, lossRatio), latency, environment };
   const clock = { kind: "event" as const, tickMs: 1, periodTicks: PERIOD_TICKS };
-  return inlinePlayer("wasm", {
+  return inlineExecutor("wasm", {
     protocol: "swim-basic",
     nodes,
     network,
@@ -73,10 +73,10 @@ async function firstPing(
   const others = alive < 1 ? [{ from: CRASH, share: 1 - alive }] : [];
   const rest = { outages: [...outages, ...others] };
   const maxRounds = alive < 1 ? PERIODS_OF_FEW : PERIODS;
-  const { play } = await player(nodes, { subjects, targets }, rest, { maxRounds });
+  const { runTrial } = await executor(nodes, { subjects, targets }, rest, { maxRounds });
   const samples: number[] = [];
   for (let seed = 1; samples.length < wanted; seed++) {
-    samples.push(...firstPings(play(seed).series.measures));
+    samples.push(...firstPings(runTrial(seed).series.measures));
   }
   return meanOf(samples);
 }
@@ -89,8 +89,8 @@ async function falseSuspicions(
   const nodes = 1000;
   const maxRounds = { quick: 30, normal: 200, full: 2000 }[effort];
   const parameters = { subjects: 1, targets: 0, indirectChecks: checks };
-  const { play } = await player(nodes, parameters, {}, { lossRatio, maxRounds });
-  const { probes = [], failedProbes = [] } = play(1).series.measures;
+  const { runTrial } = await executor(nodes, parameters, {}, { lossRatio, maxRounds });
+  const { probes = [], failedProbes = [] } = runTrial(1).series.measures;
   // Probes of the last period are still open.
   return shareOf(failedProbes.at(-1)!, probes.at(-1)! - nodes);
 }
@@ -98,8 +98,8 @@ async function falseSuspicions(
 async function load(): Promise<Estimate> {
   const nodes = 1000;
   const maxRounds = 50;
-  const { play } = await player(nodes, { subjects: 1 }, {}, { maxRounds });
-  const sent = sum(play(1).series.requests);
+  const { runTrial } = await executor(nodes, { subjects: 1 }, {}, { maxRounds });
+  const sent = sum(runTrial(1).series.requests);
   return { value: sent / nodes / maxRounds, standardError: 0, runs: nodes * maxRounds };
 }
 
@@ -129,7 +129,7 @@ async function measureLifeguard({ n, ...given }: Parameters): Promise<Outcome> {
   const nodes = Number(n);
   const network = { ...completeGraph(nodes), latency: { kind: "constant" as const, ms: 1 } };
   const clock = { kind: "event" as const, tickMs: 1, periodTicks: 1000 };
-  const { plan, memory, play } = await inlinePlayer("wasm", {
+  const { plan, memory, runTrial } = await inlineExecutor("wasm", {
     protocol: "swim-lifeguard",
     nodes,
     network,
@@ -142,7 +142,7 @@ async function measureLifeguard({ n, ...given }: Parameters): Promise<Outcome> {
       retransmitMult: Number(given.retransmit_mult ?? 4),
     },
   });
-  play(1);
+  runTrial(1);
   const rules = swimRules(memory.buffer, plan.fields.rules!.at);
   const seconds = rules.suspicionTicks.map((ticks) => exactly(ticks / 1000));
   return {

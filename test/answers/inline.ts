@@ -10,7 +10,7 @@ import type { ReportContent } from "../../src/report/content.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
-import { playInline } from "../../src/simulator/engine/inline.js";
+import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial, withRoom } from "../../src/simulator/engine/prepare.js";
 import { summarize } from "../../src/simulator/metrics/summary.js";
 import { goalResults } from "../../src/simulator/run/goals.js";
@@ -38,7 +38,7 @@ function trialsOf(scenario: Scenario): Promise<TrialRecord[]> {
     const { plan, memory } = prepareTrial(settings);
     const stage = { settings, plan, memory, backend: wasmBackend(module, memory) };
     const seeds = Array.from({ length: scenario.trials }, (_, trial) => scenario.seed + trial);
-    return Promise.resolve(seeds.map((seed) => trialRecord(scenario, playInline(stage, seed))));
+    return Promise.resolve(seeds.map((seed) => trialRecord(scenario, runInline(stage, seed))));
   });
 }
 

@@ -9,7 +9,7 @@ import { TICK } from "../../assembly/runtime/context.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { BrokenLaw } from "../../src/shared/errors.js";
 import type { Witness } from "../../src/shared/kernels/witness.js";
-import { playInline, type Stage } from "../../src/simulator/engine/inline.js";
+import { runInline, type Stage } from "../../src/simulator/engine/inline.js";
 import type { TrialPlan } from "../../src/simulator/engine/plan.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
@@ -55,7 +55,7 @@ export function outcomeOf(stage: Stage, seed: number): string {
   const plan = { ...stage.plan, digestFields: stateFields(stage.plan) };
   const digestEachRound = stateBytes(plan) <= EACH_STEP_BYTES_MAX;
   try {
-    const result = playInline({ ...stage, plan }, seed, { digestEachRound });
+    const result = runInline({ ...stage, plan }, seed, { digestEachRound });
     const { measures, inFlight } = result.series;
     const hash = createHash("sha1");
     hash.update(JSON.stringify([result.digest, result.digests, result.spread]));

@@ -10,7 +10,7 @@ import type { RunRecord } from "../../src/records/run/record.js";
 import { InputError, TrialFailure } from "../../src/shared/errors.js";
 import type { Said } from "../../src/simulator/programs/host.js";
 import type { runScenario } from "../../src/simulator/run/run-scenario.js";
-import type { PlayTrials } from "../../src/simulator/run/side-by-side.js";
+import type { RunTrials } from "../../src/simulator/run/side-by-side.js";
 import { goalRecords, makeRecord } from "../report/fixture.js";
 import { hearsayHere } from "./in-process.js";
 import type { Host } from "../../src/cli/frame/host.js";
@@ -41,7 +41,7 @@ const host: Partial<Host> = {
 };
 
 /** A trial takes 1 ms for each node. A higher fanout is faster and costs more. Seed 13 presses Ctrl-C at fanout 3. */
-const playSideBySide: PlayTrials = async (_, { next, keep, signal }) => {
+const runSideBySide: RunTrials = async (_, { next, keep, signal }) => {
   await Promise.resolve();
   for (let wanted = next(undefined); wanted !== undefined; wanted = next(wanted)) {
     const { nodes, parameters, seed } = wanted.scenario;
@@ -60,7 +60,7 @@ const playSideBySide: PlayTrials = async (_, { next, keep, signal }) => {
 vi.mock("../../src/simulator/run/side-by-side.js", async (original) => ({
   ...(await original()),
   lanesFor: (_: number, nodes: number) => (nodes > 1000 ? 2 : 4),
-  playSideBySide: (...given: Parameters<PlayTrials>) => playSideBySide(...given),
+  runSideBySide: (...given: Parameters<RunTrials>) => runSideBySide(...given),
 }));
 
 function pressCtrlC(): void {

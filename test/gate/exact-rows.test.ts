@@ -49,12 +49,12 @@ const answer: Ask = (main, [command, file]) => {
   const records = scenarios.map(({ name, protocol, trials }) => {
     const metrics = (seed: number) =>
       world.metrics(protocol, `${main}${protocol}`.includes("/head-"), seed);
-    const played = Array.from({ length: trials }, (__, seed) => ({
+    const finished = Array.from({ length: trials }, (__, seed) => ({
       digest: "123456789a",
       rounds: 7,
       metrics: metrics(seed),
     }));
-    return { scenario: { name }, arms: [{ trials: played }] };
+    return { scenario: { name }, arms: [{ trials: finished }] };
   });
   return Promise.resolve(JSON.stringify(records.length === 1 ? records[0] : records));
 };

@@ -1,5 +1,5 @@
 /** A traced trial of the engine, small, as the record has it: for tests of pictures. */
-import { inlinePlayer, type InlineOptions } from "../../bench/inline-trial.js";
+import { inlineExecutor, type InlineOptions } from "../../bench/inline-trial.js";
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
 import type { Observed } from "../../src/records/run/record.js";
 import { completeNetwork } from "../../src/simulator/network/complete.js";
@@ -18,7 +18,7 @@ export async function observedTrial(
   options: InlineOptions,
   seed: number,
 ): Promise<ObservedTrial> {
-  const player = await inlinePlayer(backend, { ...options, observe: true });
+  const player = await inlineExecutor(backend, { ...options, observe: true });
   const result = player.play(seed);
   const field = (name: string): Uint32Array => {
     const { at, count, type } = player.plan.fields[name]!;

@@ -90,8 +90,8 @@ describe("a traced trial", () => {
     expect(counted).toBeGreaterThanOrEqual(lost);
     expect(counted - lost).toBeLessThan(NODES / 3);
     expect(ts.observed).toEqual(wasm.observed);
-    const { inlinePlayer } = await import("../../bench/inline-trial.js");
-    expect((await inlinePlayer("wasm", options)).play(3).digest).toBe(wasm.result.digest);
+    const { inlineExecutor } = await import("../../bench/inline-trial.js");
+    expect((await inlineExecutor("wasm", options)).play(3).digest).toBe(wasm.result.digest);
   });
 
   it("is refused when the record says otherwise", async () => {

@@ -38,7 +38,7 @@ const places = placesOf(script);
 async function addCases(protocol: Protocol): Promise<void> {
   const stored: Found[] = [];
   for (const [index, settings] of readCases(protocol.id).entries()) {
-    const found = await search.play(protocol.id, settings, STORED_TURNS_MAX);
+    const found = await search.runTrial(protocol.id, settings, STORED_TURNS_MAX);
     if (found === undefined)
       throw new Error(`${fileOf(protocol.id)}:${index + 1} cannot be played`);
     stored.push(found);

@@ -46,7 +46,11 @@ export class Search {
   }
 
   /** @returns undefined for a case that is refused, too large or too long, or that fails */
-  async play(protocol: string, settings: Case, turnsMax = TURNS_MAX): Promise<Found | undefined> {
+  async runTrial(
+    protocol: string,
+    settings: Case,
+    turnsMax = TURNS_MAX,
+  ): Promise<Found | undefined> {
     try {
       const planned = await planCase(protocol, settings);
       const bytes = stateBytes(planned.plan);
@@ -91,7 +95,7 @@ export class Search {
     for (let spent = 0; spent < budget;) {
       const isFresh = goals.isEmpty || spent < FRESH_SHARE * budget || stream.unit() < FRESH_SHARE;
       const settings = isFresh ? drawer.fresh() : drawer.changed(goals.parent(stream).settings);
-      const finished = await this.play(protocol.id, settings);
+      const finished = await this.runTrial(protocol.id, settings);
       const wasTooLong = this.#machine.fuel[0]! < 0;
       this.#machine.fuel[0] = 0;
       spent += finished?.cost ?? (wasTooLong ? TOO_LONG_COST : REFUSED_COST);

@@ -2,7 +2,7 @@
  * A trial in the reader's browser: the engine that the command line runs, over the module's build for
  * unshared memory (a page opened from a file has no SharedArrayBuffer), in the page's own thread.
  */
-import { playInline, type Stage } from "../../simulator/engine/inline.js";
+import { runInline, type Stage } from "../../simulator/engine/inline.js";
 import { writeNetwork } from "../../simulator/engine/network-memory.js";
 import { planTrial } from "../../simulator/engine/plan.js";
 import type { TrialRecord } from "../../records/run/record.js";
@@ -59,10 +59,10 @@ export async function runInPage(
 ): Promise<PanelTrial> {
   const scenario = scenarioOf(settings);
   const timed = await prepareStage(modules, scenario, false);
-  const result = playInline(timed, settings.seed, { now: () => performance.now() });
+  const result = runInline(timed, settings.seed, { now: () => performance.now() });
   const traced =
     timed.plan.path === "mailbox" ? timed : await prepareStage(modules, scenario, true);
-  const trace = traced === timed ? result : playInline(traced, settings.seed);
+  const trace = traced === timed ? result : runInline(traced, settings.seed);
   const { at, count } = traced.plan.fields["since"]!;
   return {
     record: trialRecord(scenario, result),

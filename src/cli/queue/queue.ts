@@ -4,7 +4,7 @@ import { QueueDatabase } from "../../simulator/queue/database.js";
 import { engineName } from "../../simulator/queue/jobs.js";
 import { STATES, type VersionState } from "../../simulator/queue/state.js";
 import { submitTo, type Submission } from "../../simulator/queue/submit.js";
-import type { PlayTrials } from "../../simulator/run/side-by-side.js";
+import type { RunTrials } from "../../simulator/run/side-by-side.js";
 import { formatCount } from "../../shared/units.js";
 import { renderTable } from "../terminal/table.js";
 import type { Context } from "../frame/context.js";
@@ -21,7 +21,7 @@ export interface QueueFlags {
 export async function withRunners<T>(
   url: string,
   submission: Submission & { readonly signal: AbortSignal },
-  work: (playTrials: PlayTrials) => Promise<T>,
+  work: (runTrials: RunTrials) => Promise<T>,
 ): Promise<T> {
   const { note, signal } = submission;
   const database = await QueueDatabase.open(url, {

@@ -2,7 +2,7 @@
 import { planTrial } from "../../simulator/engine/plan.js";
 import { memoryOfNodes } from "../../simulator/programs/instances.js";
 import { plural } from "../../report/format.js";
-import { playSideBySide } from "../../simulator/run/side-by-side.js";
+import { runSideBySide } from "../../simulator/run/side-by-side.js";
 import { formatBytes, formatCount, formatDuration } from "../../shared/units.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import { mean, sum } from "../../shared/statistics/sum.js";
@@ -35,7 +35,7 @@ export async function forecast(
   ];
   const wanted = chosen(sized);
   const samples = await timed(wanted);
-  const played = sum(samples, ({ playedMs }) => playedMs);
+  const finished = sum(samples, ({ playedMs }) => playedMs);
   const total = sum(sized, (each) => each.scenario.trials * timeOf(each, samples));
   const isWhole = samples.length === wanted.length;
   lines.push(
@@ -43,7 +43,7 @@ export async function forecast(
       ? `time: a trial takes more than ${formatDuration(BUDGET_MS)}`
       : `time: ${isWhole ? "about" : "more than"} ${formatDuration(total / lanes)} on this machine, ` +
           `from ${samples.some(({ ms, playedMs }) => playedMs < ms) ? "the first rounds of " : ""}` +
-          `${plural(samples.length, "trial")} that took ${formatDuration(played)}`,
+          `${plural(samples.length, "trial")} that took ${formatDuration(finished)}`,
   );
   return lines.join("\n");
 }
@@ -108,12 +108,12 @@ async function timedParts(scenario: Scenario, signal: AbortSignal): Promise<Part
     return { scenario: part, trial: parts.length };
   };
   try {
-    await playSideBySide(workers, {
+    await runSideBySide(workers, {
       // One after the other.
       nodesMax: Infinity,
       next,
-      keep: (played) => {
-        parts.push({ rounds: played.scenario.stop.maxRounds, ms: performance.now() - startedAt });
+      keep: (finished) => {
+        parts.push({ rounds: finished.scenario.stop.maxRounds, ms: performance.now() - startedAt });
         startedAt = performance.now();
       },
       signal,

@@ -12,7 +12,7 @@ import { renderMicroscope } from "../../report/documents/microscope/page.js";
 import { storyOf } from "../../report/documents/microscope/words.js";
 import { runUntried } from "../../simulator/run/endless.js";
 import { openSuite } from "../../simulator/run/suite.js";
-import { TrialPlayer } from "../../simulator/run/trials.js";
+import { TrialExecutor } from "../../simulator/run/trials.js";
 import type { SettingsLayer } from "../../simulator/scenario/layer.js";
 import { resolveScenario } from "../../simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../simulator/scenario/schema.js";
@@ -105,8 +105,8 @@ async function runForDigest(scenario: Scenario): Promise<string | undefined> {
   const pool = new WorkerPool(1);
   try {
     const module = compileWasm();
-    const player = new TrialPlayer(scenario, pool, module, { workers: 1, observe: false });
-    return (await runUntried(player, "wasm", scenario.seed)).digest;
+    const executor = new TrialExecutor(scenario, pool, module, { workers: 1, observe: false });
+    return (await runUntried(executor, "wasm", scenario.seed)).digest;
   } catch (error) {
     if (error instanceof BrokenLaw) return undefined;
     throw error;

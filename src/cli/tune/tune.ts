@@ -10,10 +10,10 @@ import { commandText } from "../../report/command-text.js";
 import { plural } from "../../report/format.js";
 import type { Submission } from "../../simulator/queue/submit.js";
 import type { Race } from "../../simulator/run/race.js";
-import type { PlayTrials } from "../../simulator/run/side-by-side.js";
+import type { RunTrials } from "../../simulator/run/side-by-side.js";
 import { sweepId, sweepRecord } from "../../simulator/run/sweep-record.js";
 import type { SweepTask } from "../../simulator/run/sweep.js";
-import { playTune, type TuneOptions } from "../../simulator/run/tune.js";
+import { runSearch, type TuneOptions } from "../../simulator/run/tune.js";
 import { openSuite } from "../../simulator/run/suite.js";
 import { RUN } from "../../simulator/settings/table.js";
 import { EXIT } from "../terminal/exit.js";
@@ -68,7 +68,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
     }),
   );
   const command = commandText(context.args);
-  const played = sweepRecord({
+  const finished = sweepRecord({
     title: titleOf(suite, layer),
     command,
     environment,
@@ -80,9 +80,9 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   const unseen = race.unseenTrials();
   const undecided = race.rivals().map(({ setting }) => tasks[setting]!.key);
   const record: SweepRecord = {
-    ...played,
+    ...finished,
     status: interrupted ? "partial" : "complete",
-    measures: withText(played.measures, least),
+    measures: withText(finished.measures, least),
     tune: {
       least: least.name,
       choice: choice === undefined ? null : tasks[choice.setting]!.key,
@@ -151,27 +151,27 @@ async function search(
   race: Pick<TuneOptions, "tasks" | "least" | "trialsMin" | "trialsMax">,
   { budget, queue }: Pick<TuneFlags, "budget" | "queue">,
   { progress, signal: interrupt, ...names }: Pick<Submission, "wasmHash" | "titleOf"> & Watched,
-): Promise<Awaited<ReturnType<typeof playTune>> & { readonly interrupted: boolean }> {
+): Promise<Awaited<ReturnType<typeof runSearch>> & { readonly interrupted: boolean }> {
   const { tasks } = race;
   const signal = AbortSignal.any([interrupt, AbortSignal.timeout(budget)]);
-  const play = (playTrials?: PlayTrials): ReturnType<typeof playTune> =>
-    playTune({
+  const runTrial = (runTrials?: RunTrials): ReturnType<typeof runSearch> =>
+    runSearch({
       ...race,
       signal,
       onTrial: (now) => {
         const decided = tasks.length - now.rivals().length;
         progress.step(stateText(now), Math.min(decided, tasks.length - 1), tasks.length);
       },
-      ...(playTrials === undefined ? {} : { playTrials }),
+      ...(runTrials === undefined ? {} : { runTrials }),
     });
-  let tuned: Awaited<ReturnType<typeof playTune>>;
-  if (queue === undefined) tuned = await play();
+  let tuned: Awaited<ReturnType<typeof runSearch>>;
+  if (queue === undefined) tuned = await runTrial();
   else {
     const { withRunners } = await import("../queue/queue.js");
     tuned = await withRunners(
       queue,
       { ...names, tasks, signal, note: (line) => progress.note(line) },
-      play,
+      runTrial,
     );
   }
   return { ...tuned, interrupted: interrupt.aborted };

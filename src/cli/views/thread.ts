@@ -23,7 +23,7 @@ export type ViewsMessage =
 
 const NS_PER_MS = 1e6;
 
-function playAll({ names, trials, seed, backends, heal, ...plan }: ViewsWork): void {
+function runEvery({ names, trials, seed, backends, heal, ...plan }: ViewsWork): void {
   const say = (message: ViewsMessage): void => parentPort!.postMessage(message);
   for (const [overlay, name] of names.entries()) {
     for (let trial = 0; trial < trials; trial++) {
@@ -74,7 +74,7 @@ function trialOf(finished: OverlayTrial, seed: number, work: number): ViewTrial 
 }
 
 try {
-  playAll(workerData as ViewsWork);
+  runEvery(workerData as ViewsWork);
 } catch (error) {
   if (!(error instanceof InputError)) throw error;
   parentPort!.postMessage({ refused: error.message } satisfies ViewsMessage);

@@ -38,7 +38,7 @@ function runPhases(given: OverlaySettings): string {
       else kernels.joinContact(c, first, end, 2);
     };
     const states: Uint32Array[] = [];
-    const play = (phase: string, rounds: number): void => {
+    const runTrial = (phase: string, rounds: number): void => {
       for (let round = 0; round < rounds; round++) {
         states.push(words(memory.rows.at, memory.rows.bytes / 4));
         act(c, 0, NODES_MAX);
@@ -55,16 +55,16 @@ function runPhases(given: OverlaySettings): string {
         ({ random: "startRandom", lattice: "startLattice", star: "startStar" } as const)[start!]
       ](c, NODES, view);
     }
-    play("start", 3);
+    runTrial("start", 3);
     for (const node of span(0, NODES - 1)) memory.setAlive(node, node % 3 !== 1);
     join(NODES, NODES + 10);
-    play("deaths and joins", 2);
+    runTrial("deaths and joins", 2);
     memory.setWord(C.CUT_FIRST, 20);
     memory.setWord(C.CUT_END, 51);
     join(NODES + 10, NODES_MAX);
-    play("cut", 3);
+    runTrial("cut", 3);
     memory.setWord(C.CUT_END, 20);
-    play("healed", 2);
+    runTrial("healed", 2);
     const at = space.allocate(settings, 4 * (NODES_MAX * (view + 1) + 1));
     kernels.writeNeighbours(c, NODES_MAX, at, at + 4 * (NODES_MAX + 1));
     note("views", states, words(at, NODES_MAX * (view + 1) + 1));

@@ -18,9 +18,9 @@ interface Setting {
 
 type Series = Readonly<Record<string, readonly number[]>>;
 
-async function play(setting: Setting, seed = 1): Promise<Series> {
+async function runTrial(setting: Setting, seed = 1): Promise<Series> {
   const { parameters = {}, seconds: length = 300, ...rest } = setting;
-  const { play: trial } = await eventExecutor({
+  const { runTrial: trial } = await eventExecutor({
     protocol: "alertmanager-ha",
     nodes: 5,
     parameters: {
@@ -44,7 +44,7 @@ const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
 
 describe("notifications", () => {
   it("come once for every alert, at once, from the first peer", async () => {
-    const { notifications, alertsNotified, duplicates, alertsFired } = await play({});
+    const { notifications, alertsNotified, duplicates, alertsFired } = await runTrial({});
     expect(last(alertsFired)).toBe(3);
     expect(last(notifications)).toBe(3);
     expect(last(alertsNotified)).toBe(3);
@@ -55,7 +55,7 @@ describe("notifications", () => {
 
   it("come from every peer when nobody can hear the others", async () => {
     const nodes = 4;
-    const alone = await play({
+    const alone = await runTrial({
       nodes,
       seconds: 100,
       parameters: { alerts: 1, retransmitMult: 12 },
@@ -63,7 +63,7 @@ describe("notifications", () => {
     });
     // The first peer of either side notifies, and the others hear it.
     expect(last(alone.notifications)).toBe(2);
-    const deaf = await play({
+    const deaf = await runTrial({
       nodes,
       lossRatio: 0.999,
       seconds: 60,
@@ -76,16 +76,17 @@ describe("notifications", () => {
   it("are told again by every peer when turns are shorter than the news takes", async () => {
     const hasty = { nodes: 10, parameters: { peerTimeout: 0, alerts: 3 } };
     let duplicates = 0;
-    for (let seed = 1; seed <= 6; seed++) duplicates += last((await play(hasty, seed)).duplicates);
+    for (let seed = 1; seed <= 6; seed++)
+      duplicates += last((await runTrial(hasty, seed)).duplicates);
     // 9.9 a trial, of 27 that are possible; a single trial has 7 to 14.
     expect(duplicates / 6).toBeGreaterThan(8);
     expect(duplicates / 6).toBeLessThan(12);
-    const patient = await play({ nodes: 10, parameters: { peerTimeout: 5000, alerts: 3 } });
+    const patient = await runTrial({ nodes: 10, parameters: { peerTimeout: 5000, alerts: 3 } });
     expect(last(patient.duplicates)).toBe(0);
   });
 
   it("wait for the second peer's turn when the first is down", async () => {
-    const { alertsFired, alertsNotified, duplicates } = await play({
+    const { alertsFired, alertsNotified, duplicates } = await runTrial({
       environment: { outages: [{ from: "30 s", first: 0 }] },
     });
     expect(last(alertsNotified)).toBe(3);
@@ -100,7 +101,7 @@ describe("notifications", () => {
 describe("a turn", () => {
   it("begins when the cluster has settled", async () => {
     // The first peer is down from the start: the second waits for 10 s of settling, then for 15 s.
-    const { alertsNotified } = await play({
+    const { alertsNotified } = await runTrial({
       seconds: 40,
       parameters: { alerts: 1, settle: 50 },
       environment: { outages: [{ from: "0 s", first: 0 }] },
@@ -114,7 +115,7 @@ describe("a turn", () => {
 describe("a group", () => {
   it("is ready 30 s after its alert, at all peers alike", async () => {
     const parameters = { alerts: 2, settle: 50, groupWait: 30_000 };
-    const cut = await play({ seconds: 80, parameters });
+    const cut = await runTrial({ seconds: 80, parameters });
     const { alertsFired, alertsReady, alertsNotified, duplicates } = cut;
     // The second alert fires after 60 s: 20 s later it waits, and nobody has missed it.
     expect([last(alertsFired), last(alertsReady), last(alertsNotified)]).toEqual([2, 1, 1]);
@@ -131,7 +132,7 @@ describe("an entry", () => {
   it("is sent by each peer as often as memberlist's limit says, whatever the fan-out", async () => {
     for (const fanout of [2, 5]) {
       const parameters = { ...gossipOnly, alerts: 2, fanout, retransmitMult: 5 };
-      const { sent } = await play({ nodes: 10, seconds: 90, parameters });
+      const { sent } = await runTrial({ nodes: 10, seconds: 90, parameters });
       // 5 times the digits of 10. The first alert reaches nobody by gossip alone: peers exchange their logs as they start.
       const copies = sent!.slice(seconds(60) * 10).reduce((sum, count) => sum + count, 0);
       expect(copies).toBe(10 * 10);
@@ -144,7 +145,7 @@ describe("an entry", () => {
     let duplicates = 0;
     for (let seed = 1; seed <= 4; seed++) {
       duplicates += last(
-        (await play({ nodes: 3, lossRatio: 0.3, seconds: 390, parameters }, seed)).duplicates,
+        (await runTrial({ nodes: 3, lossRatio: 0.3, seconds: 390, parameters }, seed)).duplicates,
       );
     }
     expect(duplicates / 128).toBeGreaterThan(0.03);
@@ -158,15 +159,17 @@ describe("a peer that starts again", () => {
   it("tells old alerts again when it does not settle first", async () => {
     const environment = { outages: [restart] };
     // The first peer's turn is at once: the answer to its exchange comes too late.
-    expect(last((await play({ environment })).notifications)).toBe(6);
-    expect(last((await play({ environment, parameters: { settle: 10 } })).notifications)).toBe(3);
+    expect(last((await runTrial({ environment })).notifications)).toBe(6);
+    expect(last((await runTrial({ environment, parameters: { settle: 10 } })).notifications)).toBe(
+      3,
+    );
     const second = { outages: [{ ...restart, first: 1 }] };
-    expect(last((await play({ environment: second })).notifications)).toBe(3);
+    expect(last((await runTrial({ environment: second })).notifications)).toBe(3);
   });
 
   it("brings its log up to date when it missed alerts", async () => {
     const environment = { outages: [{ from: "30 s", until: "150 s", first: 0 }] };
-    const { duplicates, alertsNotified, logCompleteShare } = await play({
+    const { duplicates, alertsNotified, logCompleteShare } = await runTrial({
       environment,
       parameters: { settle: 10 },
     });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import {
   completeGraph,
-  inlinePlayer,
+  inlineExecutor,
   settingsOf,
   type InlineOptions,
 } from "../../../bench/inline-trial.js";
@@ -19,13 +19,13 @@ const [SHARE, SIDES] = [1, 2];
 type Rule = Readonly<Record<string, number>>;
 type Options = Partial<InlineOptions> & { readonly seed?: number };
 
-async function play(
+async function runTrial(
   parameters: Rule,
   { seed = 1, ...options }: Options = {},
 ): Promise<TrialResult & { readonly state: string }> {
   const base = { protocol: "anti-entropy", nodes: 2000, maxRounds: 200 };
-  const player = await inlinePlayer("wasm", { ...base, parameters, ...options });
-  return { ...player.play(seed), state: player.state() };
+  const executor = await inlineExecutor("wasm", { ...base, parameters, ...options });
+  return { ...executor.runTrial(seed), state: executor.state() };
 }
 
 const measure = ({ series }: TrialResult, name: string): readonly number[] =>
@@ -68,7 +68,7 @@ describe(`what is conserved (HEARSAY_TEST_SEED=${testSeed})`, () => {
 
   it.each(cases)("every pair has, lacks or lost an update: case $index", async (drawn) => {
     const { parameters, seed, ...options } = drawn;
-    const result = await play(parameters, { ...options, seed });
+    const result = await runTrial(parameters, { ...options, seed });
     const { nodes } = drawn;
     measure(result, "updatesBorn").forEach((born, step) => {
       const at = (name: string): number => Math.round(nodes * measure(result, name)[step]!);
@@ -81,7 +81,7 @@ describe(`what is conserved (HEARSAY_TEST_SEED=${testSeed})`, () => {
   });
 
   it.each(cases)("every message ends once: case $index", async ({ parameters, ...options }) => {
-    const { series } = await play(parameters, options);
+    const { series } = await runTrial(parameters, options);
     for (const count of series.inFlight) {
       if (options.clock === undefined) expect(count).toBe(0);
       else expect(count).toBeGreaterThanOrEqual(0);
@@ -90,7 +90,7 @@ describe(`what is conserved (HEARSAY_TEST_SEED=${testSeed})`, () => {
 });
 
 describe("methods", () => {
-  const facts = ({ state, rounds, series }: Awaited<ReturnType<typeof play>>): unknown => {
+  const facts = ({ state, rounds, series }: Awaited<ReturnType<typeof runTrial>>): unknown => {
     const { sent, requests, lost, redundant, informed, measures } = series;
     const { inSyncShare, missingPerNode, byExchangePerNode, learnRounds99 } = measures;
     const seen = { inSyncShare, missingPerNode, byExchangePerNode, learnRounds99 };
@@ -103,7 +103,7 @@ describe("methods", () => {
     { rule: { updatesPerRound: 2, every: 4, k: 2, slots: 32 }, options: eventClock(2000, 0.1) },
   ])("change bytes and round trips alone: $rule", async ({ rule, options }) => {
     const results = await Promise.all(
-      METHODS.map((_, method) => play({ ...rule, method }, { ...options, maxRounds: 60 })),
+      METHODS.map((_, method) => runTrial({ ...rule, method }, { ...options, maxRounds: 60 })),
     );
     for (const result of results) expect(facts(result)).toEqual(facts(results[0]!));
     const bytes = results.map((result) => total(result.series.bytes));
@@ -112,7 +112,13 @@ describe("methods", () => {
 
   it("count the bytes that the tallies tell", async () => {
     for (let method = 0; method < METHODS.length; method++) {
-      const result = await play({ method, updatesPerRound: 1, streamRounds: 20, k: 1, every: 2 });
+      const result = await runTrial({
+        method,
+        updatesPerRound: 1,
+        streamRounds: 20,
+        k: 1,
+        every: 2,
+      });
       const names = ["comparingBytesPerNode", "updateBytesPerNode", "rumorBytesPerNode"];
       const told = total(names.map((name) => Math.round(2000 * last(result, name))));
       const { sent, requests, bytes } = result.series;
@@ -124,9 +130,9 @@ describe("methods", () => {
     // Two nodes, one update between them: its leaf has 1e6 / 2^10 other keys, then one or none.
     const rule = { method: METHODS.indexOf("merkle"), keys: 1e6 };
     const once = { nodes: 2, maxRounds: 1, untilQuiet: true };
-    const coarse = last(await play({ ...rule, leafBits: 10 }, once), "overStreamedShare");
+    const coarse = last(await runTrial({ ...rule, leafBits: 10 }, once), "overStreamedShare");
     expect(coarse).toBeGreaterThan(0.999);
-    const fine = last(await play({ ...rule, leafBits: 24 }, once), "overStreamedShare");
+    const fine = last(await runTrial({ ...rule, leafBits: 24 }, once), "overStreamedShare");
     expect(fine).toBe(0);
   });
 });
@@ -136,7 +142,7 @@ describe("a gap", () => {
   const start = { initialUpdates: 64, initialAt: SHARE, initialShare: 0.7 };
   /** Share of the pairs that lack an update, round by round. */
   async function gaps(direction: number): Promise<number[]> {
-    const result = await play({ ...start, direction }, { nodes: NODES });
+    const result = await runTrial({ ...start, direction }, { nodes: NODES });
     return measure(result, "missingPerNode").map((missing) => missing / 64);
   }
 
@@ -166,7 +172,7 @@ describe("a gap", () => {
   it("takes log2 n + ln n rounds of push from one node, log3 n and little more of both", async () => {
     const rounds = async (direction: number): Promise<number> => {
       const finished = await Promise.all(
-        Array.from({ length: 12 }, (_, seed) => play({ direction }, { nodes: 1000, seed })),
+        Array.from({ length: 12 }, (_, seed) => runTrial({ direction }, { nodes: 1000, seed })),
       );
       return total(finished.map((result) => result.rounds)) / finished.length;
     };
@@ -175,7 +181,7 @@ describe("a gap", () => {
   });
 
   it("that a partition left closes wholly, and sides that were equal stay so", async () => {
-    const result = await play({ initialUpdates: 30, initialAt: SIDES, direction: BOTH });
+    const result = await runTrial({ initialUpdates: 30, initialAt: SIDES, direction: BOTH });
     expect(result.stopped).toBe("coverage");
     expect(measure(result, "missingPerNode")[0]).toBe(15);
     expect(last(result, "missingPerNode")).toBe(0);
@@ -187,7 +193,7 @@ describe("a gap", () => {
 
 describe("exchanges", () => {
   it("come once in so many rounds for every node", async () => {
-    const result = await play(
+    const result = await runTrial(
       { every: 7, updatesPerRound: 1 },
       { maxRounds: 21, untilQuiet: true },
     );
@@ -199,8 +205,8 @@ describe("exchanges", () => {
 
   it("whose answer is lost leave the callee as it was, and take longer", async () => {
     const rule = { initialUpdates: 16 };
-    const sound = await play(rule, { nodes: 2000 });
-    const lossy = await play(rule, { nodes: 2000, network: completeGraph(2000, 0.3) });
+    const sound = await runTrial(rule, { nodes: 2000 });
+    const lossy = await runTrial(rule, { nodes: 2000, network: completeGraph(2000, 0.3) });
     expect(lossy.stopped).toBe("coverage");
     expect(lossy.rounds).toBeGreaterThan(sound.rounds);
     expect(last(lossy, "byExchangePerNode")).toBe(last(sound, "byExchangePerNode"));
@@ -208,9 +214,9 @@ describe("exchanges", () => {
 
   it("cannot keep up when slots are too few, and then updates are lost", async () => {
     const stream = { updatesPerRound: 1, streamRounds: 60, initialUpdates: 0 };
-    const few = await play({ ...stream, slots: 8 }, { maxRounds: 80 });
+    const few = await runTrial({ ...stream, slots: 8 }, { maxRounds: 80 });
     expect(last(few, "overwritten")).toBeGreaterThan(0);
-    const enough = await play({ ...stream, slots: 32 }, { maxRounds: 80 });
+    const enough = await runTrial({ ...stream, slots: 32 }, { maxRounds: 80 });
     expect(last(enough, "overwritten")).toBe(0);
     expect(enough.stopped).toBe("coverage");
   });
@@ -221,8 +227,8 @@ describe("rumor mongering", () => {
   const seeds = Array.from({ length: 60 }, (_, seed) => seed + 1);
   async function spread(rule: Rule): Promise<{ residue: number; copies: number }> {
     const base = { protocol: "anti-entropy", nodes: NODES, maxRounds: 60, untilQuiet: true };
-    const player = await inlinePlayer("wasm", { ...base, parameters: { every: 0, ...rule } });
-    const finished = seeds.map((seed) => player.play(seed));
+    const executor = await inlineExecutor("wasm", { ...base, parameters: { every: 0, ...rule } });
+    const finished = seeds.map((seed) => executor.runTrial(seed));
     return {
       residue: total(finished.map((result) => last(result, "missingPerNode"))) / seeds.length,
       copies: total(finished.map(({ series }) => total(series.sent) / NODES)) / seeds.length,
@@ -240,8 +246,8 @@ describe("rumor mongering", () => {
 
   it("is completed by anti-entropy, which then has little to do", async () => {
     const stream = { updatesPerRound: 0.5, streamRounds: 60, every: 10 };
-    const alone = await play({ ...stream, k: 0 });
-    const backed = await play({ ...stream, k: 2 });
+    const alone = await runTrial({ ...stream, k: 0 });
+    const backed = await runTrial({ ...stream, k: 2 });
     for (const result of [alone, backed]) expect(result.stopped).toBe("coverage");
     expect(last(alone, "byRumorPerNode")).toBe(0);
     const byRumor = last(backed, "byRumorPerNode");
@@ -254,8 +260,8 @@ describe("rumor mongering", () => {
 
   it("starts again where an exchange found an update, if it may", async () => {
     const rule = { k: 1, every: 8, initialUpdates: 20 };
-    const cold = await play(rule);
-    const hot = await play({ ...rule, redistribute: 1 });
+    const cold = await runTrial(rule);
+    const hot = await runTrial({ ...rule, redistribute: 1 });
     expect(last(hot, "byRumorPerNode")).toBeGreaterThan(last(cold, "byRumorPerNode"));
     expect(last(hot, "rumorBytesPerNode")).toBeGreaterThan(last(cold, "rumorBytesPerNode"));
     expect(last(hot, "learnRounds99")).toBeLessThanOrEqual(last(cold, "learnRounds99"));
@@ -280,7 +286,7 @@ describe("nodes that lose their state", () => {
     const rule = { initialUpdates: 10, initialAt: SHARE, initialShare: 0.5, k: 1 };
     const parameters = { ...rule, updatesPerRound: 0.5, streamRounds: 40 };
     const options = { protocol: "anti-entropy", nodes, network, parameters };
-    const result = (await inlinePlayer(backend, options)).play(3);
+    const result = (await inlineExecutor(backend, options)).runTrial(3);
     const missing = measure(result, "missingPerNode");
     // All are up again as round 24 begins, and a quarter of them has nothing of some 20 updates.
     expect(missing[23]).toBeLessThan(4);
@@ -298,7 +304,7 @@ describe("a partition", () => {
     const cut = { from: { rounds: 0 }, until: { rounds: 30 }, first: 0, end: nodes / 2 };
     const network = { ...completeGraph(nodes), environment: { ...calm, partitions: [cut] } };
     const stream = { updatesPerRound: 1, streamRounds: 30, initialUpdates: 0 };
-    const result = await play(stream, { nodes, network });
+    const result = await runTrial(stream, { nodes, network });
     const missing = measure(result, "missingPerNode");
     // Half of the nodes lacks each update; the youngest are still on their way on their own side.
     expect(missing[30]).toBeGreaterThan(14.9);
@@ -328,14 +334,14 @@ describe("figures", () => {
 
   it("of delays of rarely compared databases stand in the right bins", async () => {
     // Two nodes and one update, learned in the round of the first turn of either.
-    const player = await inlinePlayer("wasm", {
+    const executor = await inlineExecutor("wasm", {
       protocol: "anti-entropy",
       nodes: 2,
       maxRounds: 400,
       parameters: { every: 300, direction: BOTH },
     });
     for (let seed = 1; seed <= 30; seed++) {
-      const result = player.play(seed);
+      const result = executor.runTrial(seed);
       const told = last(result, "learnRounds100");
       expect(told).toBeGreaterThanOrEqual(result.rounds);
       expect(told).toBeLessThan(result.rounds < 16 ? result.rounds + 1 : result.rounds * 1.25);

@@ -1,6 +1,6 @@
 /** The model's bytes and round trips beside those of the real reconcilers, on the same sets in size. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer } from "../../../bench/inline-trial.js";
+import { inlineExecutor } from "../../../bench/inline-trial.js";
 import { expectedCosts } from "../../../bench/published/merkle.js";
 import { differingSets } from "../../library/reconcile/curve.js";
 import { reconcile, type ReconcileOptions } from "../../library/reconcile/reconcile.js";
@@ -39,7 +39,7 @@ async function modelled(
   { keys, difference, runs }: Sets,
   more: Readonly<Record<string, number>> = {},
 ): Promise<Cost> {
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol: "anti-entropy",
     nodes: 2,
     maxRounds: 1,
@@ -54,7 +54,7 @@ async function modelled(
   });
   return costOf(
     Array.from({ length: runs }, (_, run) => {
-      const { measures } = player.play(run + 1).series;
+      const { measures } = executor.runTrial(run + 1).series;
       expect(measures.differencePerExchange?.[1]).toBe(difference);
       // Either calls the other, so a node's share is that of one exchange.
       const [bytes, trips] = [measures.comparingBytesPerNode, measures.tripsPerExchange];
@@ -156,7 +156,7 @@ describe("checksum", () => {
   });
 
   it("lists recent updates, and all keys only where older ones differ", async () => {
-    const player = await inlinePlayer("wasm", {
+    const executor = await inlineExecutor("wasm", {
       protocol: "anti-entropy",
       nodes: 2,
       maxRounds: 8,
@@ -166,7 +166,7 @@ describe("checksum", () => {
     });
     const kinds = new Set<string>();
     for (let seed = 1; seed <= 40; seed++) {
-      const { measures } = player.play(seed).series;
+      const { measures } = executor.runTrial(seed).series;
       const first = measures.exchangesPerNode!.findIndex((count) => count > 0);
       const bytes = measures.comparingBytesPerNode![first]! / measures.exchangesPerNode![first]!;
       // The update is as old as the round of the exchange.

@@ -1,12 +1,12 @@
 /** Compact blocks against sizes and times worked out by hand, and forks against their chance. Seeds are fixed. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer, type InlineExecutor } from "../../../bench/inline-trial.js";
+import { inlineExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork, type NetworkSpec } from "../../simulator/network/build.js";
 
 const clock = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
 
-async function player(
+async function executor(
   nodes: number,
   topology: Partial<NetworkSpec>,
   parameters: Readonly<Record<string, number>>,
@@ -20,7 +20,7 @@ async function player(
   } as const;
   const network = await buildNetwork(spec, nodes, 1);
   const options = { protocol: "bitcoin-block-compact", nodes, network, clock, parameters };
-  return inlinePlayer("wasm", { ...options, maxRounds: 10_000 });
+  return inlineExecutor("wasm", { ...options, maxRounds: 10_000 });
 }
 const last = (result: TrialResult, name: string): number => result.series.measures[name]!.at(-1)!;
 
@@ -33,9 +33,9 @@ describe("a pair of nodes", () => {
     ["on request", { highBandwidth: 0, missShare: 0 }, 150],
     ["whole", { compact: 0 }, 150],
   ])("has a block %s", async (_, parameters, ms) => {
-    const { play } = await player(2, {}, { blocks: 1, validationMs: 0, ...parameters });
+    const { runTrial } = await executor(2, {}, { blocks: 1, validationMs: 0, ...parameters });
     // The origin dialled the other, or was dialled: either is a high-bandwidth peer of one side only.
-    const delays = [0, 1].map((origin) => last(play(1, origin), "deliveredMsMean"));
+    const delays = [0, 1].map((origin) => last(runTrial(1, origin), "deliveredMsMean"));
     expect(Math.min(...delays)).toBe(ms);
   });
 });
@@ -43,8 +43,8 @@ describe("a pair of nodes", () => {
 describe("an overlay", () => {
   it("brings each block to all, and has as many stale ones as its delays make likely", async () => {
     const overlay = { topology: "reachable", reachable: 0.2 } as const;
-    const { play } = await player(300, overlay, { blocks: 400, interval: 4000, miners: 50 });
-    const result = play(1);
+    const { runTrial } = await executor(300, overlay, { blocks: 400, interval: 4000, miners: 50 });
+    const result = runTrial(1);
     expect(result.series.informed.at(-1)).toBeGreaterThan(0.99 * 300);
     const [stale, expected] = [last(result, "staleShare"), last(result, "staleExpected")];
     // 400 blocks: the share errs by about a sixth of itself.

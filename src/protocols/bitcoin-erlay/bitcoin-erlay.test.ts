@@ -1,6 +1,6 @@
 /** Erlay against flooding on the same overlay, and the length of a sketch. Seeds are fixed. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer } from "../../../bench/inline-trial.js";
+import { inlineExecutor } from "../../../bench/inline-trial.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 import { workspace } from "../../shared/kernels/workspace.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
@@ -8,7 +8,7 @@ import type { TrialResult } from "../../simulator/engine/trial-run.js";
 const NODES = 1100;
 const clock = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
 
-async function play(
+async function runTrial(
   protocol: string,
   parameters: Readonly<Record<string, number>>,
   degree = 8,
@@ -16,15 +16,15 @@ async function play(
   const spec = { topology: "reachable", degree, latency: "constant", lossRatio: 0 } as const;
   const network = await buildNetwork({ ...spec, latencyMs: 10 }, NODES, 1);
   const options = { protocol, nodes: NODES, network, clock, parameters, maxRounds: 400 };
-  return (await inlinePlayer("wasm", options)).play(1);
+  return (await inlineExecutor("wasm", options)).runTrial(1);
 }
 const last = (result: TrialResult, name: string): number => result.series.measures[name]!.at(-1)!;
 const STREAM = { items: 64, interval: 143 };
 
 describe("bitcoin-erlay", () => {
   it("reaches all with fewer announcements than a flood, and later", async () => {
-    const flood = await play("bitcoin-tx-trickle", STREAM);
-    const erlay = await play("bitcoin-erlay", STREAM);
+    const flood = await runTrial("bitcoin-tx-trickle", STREAM);
+    const erlay = await runTrial("bitcoin-erlay", STREAM);
     expect(erlay.series.informed.at(-1)).toBeCloseTo(NODES, 6);
     // Ends whose clocks have not fired yet tell of what both have: a good half of the ids is left.
     expect(last(erlay, "bytesInv")).toBeLessThan(0.7 * last(flood, "bytesInv"));
@@ -32,14 +32,14 @@ describe("bitcoin-erlay", () => {
   });
 
   it("is a flood where nobody speaks it", async () => {
-    const flood = await play("bitcoin-tx-trickle", {});
-    const erlay = await play("bitcoin-erlay", { adoption: 0 });
+    const flood = await runTrial("bitcoin-tx-trickle", {});
+    const erlay = await runTrial("bitcoin-erlay", { adoption: 0 });
     expect(erlay.spread).toEqual(flood.spread);
     expect(last(erlay, "messagesInv")).toBe(last(flood, "messagesInv"));
   });
 
   it("floods over eight of twelve links as backup", async () => {
-    const erlay = await play("bitcoin-erlay", { variant: 1, roundMs: 30_000 }, 12);
+    const erlay = await runTrial("bitcoin-erlay", { variant: 1, roundMs: 30_000 }, 12);
     expect(erlay.series.informed.at(-1)).toBe(NODES);
     expect(last(erlay, "messagesInv")).toBeGreaterThan(8);
     expect(last(erlay, "messagesInv")).toBeLessThan(9);

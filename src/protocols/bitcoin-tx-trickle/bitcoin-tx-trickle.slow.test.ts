@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import {
   completeGraph,
-  inlinePlayer,
+  inlineExecutor,
   type InlineOptions,
   type InlineExecutor,
 } from "../../../bench/inline-trial.js";
@@ -13,7 +13,7 @@ import { reachableOverlay } from "../../simulator/network/topology.js";
 
 const clock = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
 
-function player(
+function executor(
   csr: Csr,
   ms: number,
   {
@@ -28,7 +28,7 @@ function player(
     latency: { kind: "constant", ms },
     ...options.more,
   };
-  return inlinePlayer(backend, {
+  return inlineExecutor(backend, {
     protocol: "bitcoin-tx-trickle",
     nodes,
     network,
@@ -49,8 +49,11 @@ describe("two nodes", () => {
   ] as const)(
     "from the %s a transaction takes its clock, the wait and three latencies",
     async (_, origin, clockMs, rest) => {
-      const { play } = await player(pair, 50);
-      const times = Array.from({ length: 600 }, (_, seed) => play(seed, origin).lastInformedTick);
+      const { runTrial } = await executor(pair, 50);
+      const times = Array.from(
+        { length: 600 },
+        (_, seed) => runTrial(seed, origin).lastInformedTick,
+      );
       const mean = times.reduce((sum, time) => sum + time, 0) / times.length;
       // The mean of so many exponential times errs by 4.1 %.
       expect(Math.abs(mean - rest - clockMs)).toBeLessThan(4 * clockMs * 0.041);
@@ -68,10 +71,10 @@ it("releases no more than the load limit lets pass, on both backends", async () 
   const limits = { limitCallers: 20, limitDialled: 40, limitBurst: 28 };
   const parameters = { ...stream, ...limits, callerWaitMs: 0 };
   const [wasm, ts] = await Promise.all(
-    (["wasm", "ts"] as const).map((backend) => player(pair, 1, { backend, parameters })),
+    (["wasm", "ts"] as const).map((backend) => executor(pair, 1, { backend, parameters })),
   );
-  const { series, digest } = wasm!.play(1);
-  expect(ts!.play(1).digest).toBe(digest);
+  const { series, digest } = wasm!.runTrial(1);
+  expect(ts!.runTrial(1).digest).toBe(digest);
   // Half of the transactions are born at each node; (128 - 28) / 20 s for those of the dialled one.
   const all = series.time[series.informed.findIndex((count) => count > 2 - 1e-9)]!;
   expect(Math.abs(all - 5000)).toBeLessThan(1500);
@@ -81,7 +84,7 @@ describe("an overlay", () => {
   const csr = reachableOverlay(2200, 8, 200, 1);
 
   it("has an inv on each link, and a request and an answer for each node", async () => {
-    const { series } = (await player(csr, 1)).play(3);
+    const { series } = (await executor(csr, 1)).runTrial(3);
     const { messagesInv, messagesGetdata, messagesTx } = series.measures;
     expect(last(series.informed)).toBe(2200);
     // A second inv crosses the first on few links.
@@ -93,7 +96,7 @@ describe("an overlay", () => {
 
   it("spreads a stream whose slots are used again", async () => {
     const parameters = { items: 100, activeItems: 64, interval: 700 };
-    const { series } = (await player(csr, 1, { parameters })).play(3);
+    const { series } = (await executor(csr, 1, { parameters })).runTrial(3);
     expect(last(series.informed)).toBeCloseTo(2200, 6);
   });
 
@@ -102,11 +105,11 @@ describe("an overlay", () => {
     const isDown = (node: number): boolean => node >= 150 && node < 1150;
     const outages = [{ from: "1 s", first: 150, count: 1000 }];
     const { environment } = buildEnvironment({ outages }, where);
-    const { play, plan, memory } = await player(csr, 20, { more: { environment } });
+    const { runTrial, plan, memory } = await executor(csr, 20, { more: { environment } });
     const { links, ends } = plan.fields;
     const words = new Uint32Array(memory.buffer);
     for (const seed of [1, 2]) {
-      play(seed, 0);
+      runTrial(seed, 0);
       let [dialled, broken] = [0, 0];
       for (let node = 0; node < 2200; node++) {
         if (isDown(node)) continue;
@@ -127,8 +130,8 @@ describe("an overlay", () => {
     const { environment } = buildEnvironment({ outages: [{ from: "6 s", share: 0.33 }] }, where);
     // Half of the transactions are born later, at nodes that are up.
     const parameters = { items: 8, interval: 1500 };
-    const { play } = await player(csr, 300, { more: { environment }, parameters });
-    const ends = Array.from({ length: 6 }, (_, seed) => play(seed + 1));
+    const { runTrial } = await executor(csr, 300, { more: { environment }, parameters });
+    const ends = Array.from({ length: 6 }, (_, seed) => runTrial(seed + 1));
     for (const { series, stopped } of ends) {
       expect(last(series.informed)).toBe(last(series.live));
       // Clocks and requests of nodes that are gone do not keep it from ending.

@@ -12,7 +12,7 @@ async function swarm(
   parameters: Readonly<Record<string, number>>,
   environment: EnvironmentSpec = {},
 ): Promise<Readonly<Record<string, number>>> {
-  const { play } = await eventExecutor({
+  const { runTrial } = await eventExecutor({
     protocol: "bt-pex",
     nodes: NODES,
     parameters,
@@ -22,7 +22,7 @@ async function swarm(
     tickMs: 10,
     periodMs: 60_000,
   });
-  const { measures } = play(1).series;
+  const { measures } = runTrial(1).series;
   const last = Object.entries(measures).map(([name, values]) => [name, values.at(-1)!]);
   const { parts } = btPex.measures!.summary(measures);
   return { ...(Object.fromEntries(last) as Record<string, number>), parts: parts! };

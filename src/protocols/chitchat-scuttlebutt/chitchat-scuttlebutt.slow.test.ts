@@ -2,13 +2,13 @@
 import { describe, expect, it } from "vitest";
 import {
   completeGraph,
-  inlinePlayer,
+  inlineExecutor,
   runRounds,
   type RoundsSetting,
 } from "../../../bench/inline-trial.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
 
-const play = (setting: Partial<RoundsSetting>, seed = 1) =>
+const runTrial = (setting: Partial<RoundsSetting>, seed = 1) =>
   runRounds({ protocol: "chitchat-scuttlebutt", nodes: 300, maxRounds: 400, ...setting }, seed);
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
 const TIGHT = { packetBytes: 1400, fanout: 1 };
@@ -19,7 +19,7 @@ describe("every version", () => {
     ["in packets of 14 entries, the furthest behind first", { ...TIGHT, order: 0 }],
     ["in packets of 14 entries, all a little", { ...TIGHT, order: 1 }],
   ])("comes to all nodes %s", async (_, parameters) => {
-    const { informed, measures } = await play({ parameters });
+    const { informed, measures } = await runTrial({ parameters });
     expect(last(informed)).toBe(300);
     expect(last(measures.versionsBehindMean)).toBe(0);
     // 16 writers, 4 keys a round for 30 rounds, and the first: 121 entries each that 299 others lack.
@@ -30,7 +30,7 @@ describe("every version", () => {
 
   it("comes through loss and a partition", async () => {
     const environment = { partitions: [{ from: 0, until: 60, share: 0.5 }] };
-    const { measures } = await play({ lossRatio: 0.3, environment });
+    const { measures } = await runTrial({ lossRatio: 0.3, environment });
     expect(measures.pairsBehindShare![55]).toBeGreaterThan(0.4);
     expect(last(measures.pairsBehindShare)).toBe(0);
   });
@@ -42,7 +42,7 @@ describe("phi", () => {
 
   it("exceeds the threshold after so many mean intervals, and nobody errs before", async () => {
     for (const threshold of [6, 8, 12]) {
-      const { measures } = await play({
+      const { measures } = await runTrial({
         ...settings,
         parameters: { ...settings.parameters, threshold },
       });
@@ -60,7 +60,7 @@ describe("phi", () => {
 
   it("takes nodes on the other side of a cut for dead, and takes it back", async () => {
     const environment = { partitions: [{ from: 40, until: 70, share: 0.5 }] };
-    const { measures } = await play({ ...settings, environment });
+    const { measures } = await runTrial({ ...settings, environment });
     expect(measures.falseBeliefs![69]).toBe(16 * 150);
     expect(last(measures.falseBeliefs)).toBe(0);
     expect(last(measures.retractions)).toBeCloseTo(16 * 150, 6);
@@ -68,7 +68,7 @@ describe("phi", () => {
 
   it("forgets the intervals of a writer that restarts without state", async () => {
     const environment = { outages: [{ from: 40, until: 60, first: 0, state: "lost" }] } as const;
-    const { measures } = await play({ ...settings, environment });
+    const { measures } = await runTrial({ ...settings, environment });
     expect(measures.awareShare![59]).toBe(1);
     expect(last(measures.falseBeliefs)).toBe(0);
   });
@@ -81,7 +81,7 @@ describe("heartbeats on a clock", () => {
       zones: undefined,
       clock: "event",
     });
-    const { play: trial } = await inlinePlayer("wasm", {
+    const { runTrial: trial } = await inlineExecutor("wasm", {
       protocol: "chitchat-scuttlebutt",
       nodes: 100,
       maxRounds,
@@ -114,15 +114,15 @@ describe("heartbeats on a clock", () => {
 
 describe("a full packet", () => {
   it("is one only where less room is than what lacks", async () => {
-    expect(last((await play({})).measures.fullPacketsPerNode)).toBe(0);
-    expect(last((await play({ parameters: TIGHT })).measures.fullPacketsPerNode)).toBeGreaterThan(
-      1,
-    );
+    expect(last((await runTrial({})).measures.fullPacketsPerNode)).toBe(0);
+    expect(
+      last((await runTrial({ parameters: TIGHT })).measures.fullPacketsPerNode),
+    ).toBeGreaterThan(1);
   });
 
   it("lets nodes fall behind while more is written than it holds", async () => {
-    const roomy = await play({ parameters: { fanout: 1 } });
-    const tight = await play({ parameters: TIGHT });
+    const roomy = await runTrial({ parameters: { fanout: 1 } });
+    const tight = await runTrial({ parameters: TIGHT });
     const most = (series: readonly number[]): number => Math.max(...series);
     expect(most(tight.measures.versionsBehindMean!)).toBeGreaterThan(
       2 * most(roomy.measures.versionsBehindMean!),
@@ -145,7 +145,7 @@ describe("a deleted key", () => {
   });
   const zombies = async (rounds: number, resets: number) => {
     const environment = cutFor(rounds);
-    const { measures, informed } = await play({
+    const { measures, informed } = await runTrial({
       nodes: 100,
       environment,
       parameters: { ...parameters, resets },
@@ -176,7 +176,7 @@ describe("a deleted key", () => {
   it("is none where every version would delete one", async () => {
     const [all, none] = await Promise.all(
       [1, 0].map((deleteEvery) =>
-        play({
+        runTrial({
           nodes: 100,
           environment: cutFor(30),
           parameters: { ...parameters, deleteEvery },

@@ -1,6 +1,6 @@
 /** CometBFT: what a flush wait costs, and one decision for each height under faults; a broken rule must break that. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
+import { inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { withBrokenRule } from "../../../test/broken-rules.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
@@ -33,7 +33,7 @@ describe("a block", () => {
     const precommitMs = await Promise.all(
       [10, 100].map(async (flushWait) => {
         const setting = await options(40, 1, { validators: 30, heights: 4, flushWait });
-        const trial = (await inlinePlayer("wasm", setting)).play(1);
+        const trial = (await inlineExecutor("wasm", setting)).runTrial(1);
         expect([trial.stopped, last(trial, "roundsPerHeight")]).toEqual(["coverage", 1]);
         return last(trial, "precommitTicksMean");
       }),
@@ -46,10 +46,10 @@ describe("a block", () => {
 describe("the largest block, of 31 parts", () => {
   it("is decided on both backends alike", async () => {
     const setting = await options(20, 1, { validators: 10, heights: 2, blockBytes: 2_000_000 });
-    const [wasm, ts] = [await inlinePlayer("wasm", setting), await inlinePlayer("ts", setting)];
-    const trial = wasm.play(1);
+    const [wasm, ts] = [await inlineExecutor("wasm", setting), await inlineExecutor("ts", setting)];
+    const trial = wasm.runTrial(1);
     expect([trial.stopped, last(trial, "roundsPerHeight")]).toEqual(["coverage", 1]);
-    expect(ts.play(1).digest).toBe(trial.digest);
+    expect(ts.runTrial(1).digest).toBe(trial.digest);
   });
 });
 
@@ -76,7 +76,7 @@ describe("one decision for each height", () => {
   it("holds under crashes, restarts and partitions", async () => {
     for (let index = 0; index < 25; index++) {
       const setting = await faulty(index);
-      const trial = (await inlinePlayer("wasm", setting)).play(index + 1);
+      const trial = (await inlineExecutor("wasm", setting)).runTrial(index + 1);
       expect(trial.stopped, `chain ${index}`).toBe("coverage");
     }
   });
@@ -113,7 +113,7 @@ describe("one decision for each height", () => {
 
   it("needs the lock: who precommitted a block prevotes for no other", async () => {
     const setting = await alone();
-    const trial = (await inlinePlayer("wasm", setting)).play(1);
+    const trial = (await inlineExecutor("wasm", setting)).runTrial(1);
     expect(trial.stopped).toBe("coverage");
     const runBroken = await withBrokenRule({
       file: "cometbft-reactor/steps/rounds.ts",

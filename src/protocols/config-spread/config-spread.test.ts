@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { runRounds, type RoundsSetting } from "../../../bench/inline-trial.js";
 
-const play = (setting: Partial<RoundsSetting>, seed = 1) =>
+const runTrial = (setting: Partial<RoundsSetting>, seed = 1) =>
   runRounds({ protocol: "config-spread", nodes: 500, maxRounds: 200, ...setting }, seed);
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
 const EXCHANGE = { method: 1 };
@@ -14,7 +14,7 @@ describe("a change", () => {
     ["exchanged", EXCHANGE],
     ["exchanged in chunks", { ...EXCHANGE, chunks: 16, chunksPerMessage: 3 }],
   ])("comes to all nodes when it is %s", async (_, parameters) => {
-    const { informed, measures } = await play({ parameters });
+    const { informed, measures } = await runTrial({ parameters });
     expect(last(informed)).toBe(500);
     expect(last(measures.behindShare)).toBe(0);
     // Nobody can have it without one payload each, but the writer.
@@ -22,8 +22,8 @@ describe("a change", () => {
   });
 
   it("costs few payloads when nodes ask first, and many when they do not", async () => {
-    const asked = await play({ parameters: EXCHANGE });
-    const pushed = await play({ parameters: PUSH });
+    const asked = await runTrial({ parameters: EXCHANGE });
+    const pushed = await runTrial({ parameters: PUSH });
     expect(last(asked.measures.payloadsPerNode)).toBeLessThan(2);
     expect(last(pushed.measures.payloadsPerNode)).toBeGreaterThan(5);
   });
@@ -31,7 +31,7 @@ describe("a change", () => {
   it("is not in force before all its chunks are there", async () => {
     const nodes = 40;
     const chunked = { ...EXCHANGE, chunks: 32, chunksPerMessage: 1 };
-    const { informed, measures } = await play({ nodes, parameters: chunked });
+    const { informed, measures } = await runTrial({ nodes, parameters: chunked });
     // A node receives at most a few chunks a round: 32 take at least some rounds.
     expect(informed.findIndex((count) => count > 1)).toBeGreaterThan(5);
     expect(last(measures.payloadsPerNode)).toBeGreaterThanOrEqual((nodes - 1) / nodes);
@@ -39,7 +39,7 @@ describe("a change", () => {
 
   it("comes through loss and a partition", async () => {
     const environment = { partitions: [{ from: 0, until: 30, share: 0.5 }] };
-    const { measures } = await play({ lossRatio: 0.3, environment, parameters: EXCHANGE });
+    const { measures } = await runTrial({ lossRatio: 0.3, environment, parameters: EXCHANGE });
     expect(measures.behindShare![25]).toBeGreaterThan(0.3);
     expect(last(measures.behindShare)).toBe(0);
   });
@@ -49,18 +49,18 @@ describe("changes one after the other", () => {
   const stream = { ...EXCHANGE, changes: 5, changeRounds: 20 };
 
   it("leave no node more than one version behind when each has its time", async () => {
-    const { measures } = await play({ parameters: stream });
+    const { measures } = await runTrial({ parameters: stream });
     expect(last(measures.behindShare)).toBe(0);
     expect(Math.max(...measures.versionSkew!)).toBe(1);
   });
 
   it("leave those who are cut off behind, and two writers split versions", async () => {
     const environment = { partitions: [{ from: 5, until: 90, share: 0.5 }] };
-    const cut = await play({ parameters: stream, environment });
+    const cut = await runTrial({ parameters: stream, environment });
     expect(Math.max(...cut.measures.versionSkew!)).toBeGreaterThanOrEqual(3);
     expect(last(cut.measures.behindShare)).toBe(0);
     // With a writer on either side both go on, and the greater number wins in the end.
-    const both = await play({ parameters: { ...stream, writers: 2 }, environment });
+    const both = await runTrial({ parameters: { ...stream, writers: 2 }, environment });
     expect(Math.max(...both.measures.versionSkew!)).toBeLessThan(
       Math.max(...cut.measures.versionSkew!),
     );
@@ -72,7 +72,7 @@ describe("a bad change", () => {
   const bad = { ...EXCHANGE, badChange: 1, canaryRounds: 25 };
 
   it("reaches canaries only, and goes away", async () => {
-    const { measures } = await play({ parameters: { ...bad, canaryShare: 0.1 } });
+    const { measures } = await runTrial({ parameters: { ...bad, canaryShare: 0.1 } });
     const most = Math.max(...measures.onBadNodes!);
     // A tenth of 500, with a binomial standard deviation of 6.7.
     expect(most).toBeGreaterThan(20);
@@ -81,7 +81,7 @@ describe("a bad change", () => {
   });
 
   it("reaches everybody when there are no canaries, and goes away as fast as it came", async () => {
-    const { measures } = await play({ parameters: bad });
+    const { measures } = await runTrial({ parameters: bad });
     const counts = measures.onBadNodes!;
     expect(Math.max(...counts)).toBe(500);
     expect(last(counts)).toBe(0);

@@ -10,7 +10,7 @@ async function locate(
   method: number,
   environment: EnvironmentSpec = {},
 ): Promise<Record<string, number>> {
-  const { play } = await eventExecutor({
+  const { runTrial } = await eventExecutor({
     protocol: "dht-gossip-lookup",
     nodes: NODES,
     parameters: { method, lookups: 400, interval: 20, after: 100_000 },
@@ -20,7 +20,7 @@ async function locate(
     tickMs: 10,
     periodMs: 2000,
   });
-  const { measures } = play(1).series;
+  const { measures } = runTrial(1).series;
   return Object.fromEntries(Object.entries(measures).map(([name, all]) => [name, all.at(-1)!]));
 }
 

@@ -1,6 +1,6 @@
 /** Blocks in turn: handovers, links that prune themselves, elections, and one final block for each height under faults. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
+import { inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
@@ -33,21 +33,21 @@ async function options(
     clock: { kind: "event", tickMs: 1, periodTicks: slotTime, timer: "periodic" },
   };
 }
-async function play(
+async function runTrial(
   nodes: number,
   latencyMs: number,
   parameters: Parameters,
 ): Promise<TrialResult> {
   const setting = await options(nodes, latencyMs, parameters);
-  return (await inlinePlayer("wasm", setting)).play(1);
+  return (await inlineExecutor("wasm", setting)).runTrial(1);
 }
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 
 describe("a handover", () => {
   it("makes a fork where blocks take longer than the offset, and only there", async () => {
-    const near = await play(60, 50, { slots: 120 });
+    const near = await runTrial(60, 50, { slots: 120 });
     expect([last(near, "handoverForks"), last(near, "missedSlots")]).toEqual([0, 0]);
-    const far = await play(60, 400, { slots: 120 });
+    const far = await runTrial(60, 400, { slots: 120 });
     expect(last(far, "handoverForks")).toBeGreaterThan(5);
     // Far producers know neither of the last two blocks.
     expect(last(far, "missedSlots")).toBeGreaterThanOrEqual(last(far, "handoverForks"));
@@ -58,14 +58,14 @@ describe("an offset", () => {
   const turn = { repetitions: 3, slotTime: 100, slots: 30 };
   it("may be a whole turn, on both backends alike", async () => {
     const setting = await options(60, 10, { ...turn, offset: 300 });
-    const [wasm, ts] = [await inlinePlayer("wasm", setting), await inlinePlayer("ts", setting)];
-    const trial = wasm.play(1);
+    const [wasm, ts] = [await inlineExecutor("wasm", setting), await inlineExecutor("ts", setting)];
+    const trial = wasm.runTrial(1);
     expect(last(trial, "height")).toBe(30);
-    expect(ts.play(1).digest).toBe(trial.digest);
+    expect(ts.runTrial(1).digest).toBe(trial.digest);
   });
 
   it("longer than a turn is refused", async () => {
-    await expect(play(60, 10, { ...turn, offset: 301 })).rejects.toThrow(
+    await expect(runTrial(60, 10, { ...turn, offset: 301 })).rejects.toThrow(
       "offset must be at most a turn, 300 ms (repetitions x slotTime), got 301",
     );
   });
@@ -73,7 +73,7 @@ describe("an offset", () => {
 
 describe("slow checks", () => {
   it("have room for all blocks that wait", async () => {
-    const trial = await play(60, 10, { slots: 500, slotTime: 100, validation: 5000 });
+    const trial = await runTrial(60, 10, { slots: 500, slotTime: 100, validation: 5000 });
     // Producers that hear nothing of each other reach a height of 36.
     expect(last(trial, "height")).toBeGreaterThan(36);
   });
@@ -81,8 +81,8 @@ describe("slow checks", () => {
 
 describe("links", () => {
   it("prune themselves: most blocks come once", async () => {
-    const pruned = await play(100, 10, { slots: 240 });
-    const whole = await play(100, 10, { slots: 240, nacks: 0 });
+    const pruned = await runTrial(100, 10, { slots: 240 });
+    const whole = await runTrial(100, 10, { slots: 240, nacks: 0 });
     expect(last(whole, "duplicateShare")).toBeGreaterThan(0.75);
     expect(last(pruned, "duplicateShare")).toBeLessThan(0.5);
     expect(last(pruned, "bytesBlock")).toBeLessThan(last(whole, "bytesBlock") / 2);
@@ -93,7 +93,7 @@ describe("links", () => {
 describe("elections", () => {
   it("change the producers once the count is final", async () => {
     const given = { finality: 1, elections: 3, slots: 480, electionTime: 1000 };
-    const trial = await play(60, 20, given);
+    const trial = await runTrial(60, 20, given);
     const { schedules } = trial.series.measures;
     // The first count comes with block 120.
     expect(schedules!.findIndex((count) => count > 0)).toBeGreaterThan(1200);
@@ -139,7 +139,7 @@ describe("one final block for each height", () => {
   ])("holds under crashes, restarts and partitions: %s", async (_, finality) => {
     for (const index of sample(span(0, 24), 5)) {
       const setting = await faulty(index, finality);
-      const trial = (await inlinePlayer("wasm", setting)).play(index + 1);
+      const trial = (await inlineExecutor("wasm", setting)).runTrial(index + 1);
       expect(last(trial, "finalityLagMax"), `chain ${index}`).toBeGreaterThan(0);
     }
   });

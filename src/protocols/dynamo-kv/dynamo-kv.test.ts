@@ -1,6 +1,6 @@
 /** What the store owes its clients: quorums that overlap, hints that come home, replicas that agree in the end. */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
 import type { Zones } from "../../simulator/network/network.js";
@@ -29,7 +29,7 @@ async function trialOf(setting: Setting): Promise<TrialResult & { readonly state
     zones: undefined,
     clock: "event",
   });
-  const { play: trial, state } = await inlinePlayer("wasm", {
+  const { runTrial: trial, state } = await inlineExecutor("wasm", {
     protocol: "dynamo-kv",
     nodes,
     maxRounds: (setting.seconds * 1000) / PERIOD_MS,
@@ -50,7 +50,7 @@ async function trialOf(setting: Setting): Promise<TrialResult & { readonly state
   });
   return { ...trial(1), state: state() };
 }
-async function play(setting: Setting): Promise<Figures> {
+async function runTrial(setting: Setting): Promise<Figures> {
   const { series } = await trialOf(setting);
   return { ...series.measures, informed: series.informed };
 }
@@ -68,7 +68,10 @@ describe("quorums", () => {
       [1, 3],
       [3, 1],
     ] as const) {
-      const { reads, stale } = await play({ seconds: 60, parameters: { readQuorum, writeQuorum } });
+      const { reads, stale } = await runTrial({
+        seconds: 60,
+        parameters: { readQuorum, writeQuorum },
+      });
       expect(last(reads)).toBeGreaterThan(10_000);
       expect(last(stale)).toBe(0);
     }
@@ -77,7 +80,7 @@ describe("quorums", () => {
   it("lose nothing to lost packets, and wait for TCP to send them again", async () => {
     // A call and its answer: 20 ms, and for each 200 ms (p + 2 p^2 + 4 p^3) in the mean.
     const parameters = { replicas: 2, readQuorum: 2, writeShare: 0, requestTimeout: 900 };
-    const { reads, readTicks } = await play({ seconds: 60, parameters, lossRatio: 0.02 });
+    const { reads, readTicks } = await runTrial({ seconds: 60, parameters, lossRatio: 0.02 });
     const resent = 200 * (0.02 + 0.0008 + 0.000032);
     expect(last(reads)).toBeGreaterThan(10_000);
     // The standard error is about 0.4 ms; longer waits than 900 ms are one in 60,000.
@@ -85,7 +88,11 @@ describe("quorums", () => {
   });
 
   it("are checked at drawn times, too, where no phases are known", async () => {
-    const { reads, hintsStored } = await play({ seconds: 20, timer: "fresh", environment: CUT });
+    const { reads, hintsStored } = await runTrial({
+      seconds: 20,
+      timer: "fresh",
+      environment: CUT,
+    });
     expect(last(reads)).toBeGreaterThan(1000);
     expect(last(hintsStored)).toBeGreaterThan(0);
   });
@@ -93,8 +100,8 @@ describe("quorums", () => {
   it("that do not overlap read old versions, by as much as messages take", async () => {
     // A write reaches the others 10 ms after it was acknowledged; a key is written 0.08 times a second.
     const parameters = { readQuorum: 1, writeQuorum: 1, activeKeys: 1, tokens: 1, writeShare: 1 };
-    const near = await play({ seconds: 60, parameters });
-    const far = await play({ seconds: 60, parameters, latencyMs: 40 });
+    const near = await runTrial({ seconds: 60, parameters });
+    const far = await runTrial({ seconds: 60, parameters, latencyMs: 40 });
     expect(last(near.stale) / last(near.reads)).toBeGreaterThan(0);
     expect(last(far.stale) / last(far.reads)).toBeGreaterThan(
       2 * (last(near.stale) / last(near.reads)),
@@ -102,7 +109,7 @@ describe("quorums", () => {
   });
 
   it("answer after one round trip", async () => {
-    const { reads, readTicks, writes, writeTicks } = await play({ seconds: 20 });
+    const { reads, readTicks, writes, writeTicks } = await runTrial({ seconds: 20 });
     expect(last(readTicks) / last(reads)).toBe((2 * 10) / TICK_MS);
     expect(last(writeTicks) / last(writes)).toBe((2 * 10) / TICK_MS);
   });
@@ -111,7 +118,7 @@ describe("quorums", () => {
 describe("homes that are down", () => {
   it("get what they missed from hints", async () => {
     const { hintsStored, hintsDelivered, hintsLost, hintsHeld, informed, failedWrites, writes } =
-      await play({
+      await runTrial({
         seconds: 80,
         environment: CRASH,
         parameters: { repair: 0, readRepair: 0, hints: 16 },
@@ -127,8 +134,8 @@ describe("homes that are down", () => {
 
   it("get it from nobody when hints find no room and nothing compares replicas", async () => {
     const parameters = { hints: 0, repair: 0, readRepair: 0, tokens: 16, activeKeys: 4 };
-    const without = await play({ seconds: 80, environment: CRASH, parameters });
-    const repaired = await play({
+    const without = await runTrial({ seconds: 80, environment: CRASH, parameters });
+    const repaired = await runTrial({
       seconds: 160,
       environment: CRASH,
       parameters: { ...parameters, repair: 2, syncInterval: 1000 },
@@ -147,7 +154,7 @@ describe("homes that are down", () => {
       ],
     };
     const parameters = { repair: 0, readRepair: 0, hintInterval: 60_000, hints: 16 };
-    const { hintsStored, hintsDelivered, hintsHeld, hintsLost } = await play({
+    const { hintsStored, hintsDelivered, hintsHeld, hintsLost } = await runTrial({
       seconds: 200,
       environment,
       parameters,
@@ -160,8 +167,8 @@ describe("homes that are down", () => {
 describe("a partition", () => {
   it("lets both sides write, so that readers see several versions until they are merged", async () => {
     const parameters = { writeShare: 1, activeKeys: 1 };
-    const cut = await play({ seconds: 120, environment: CUT, parameters });
-    const whole = await play({ seconds: 120, parameters });
+    const cut = await runTrial({ seconds: 120, environment: CUT, parameters });
+    const whole = await runTrial({ seconds: 120, parameters });
     const several = ({ reads, oneVersion }: typeof cut): number => last(reads) - last(oneVersion);
     expect(several(cut)).toBeGreaterThan(10 * several(whole) + 50);
     expect(last(cut.stale)).toBeGreaterThan(last(whole.stale));
@@ -188,7 +195,7 @@ describe("anti-entropy", () => {
   it("costs 1.9 kB of hashes to find one key by a tree of depth 15", async () => {
     // A range has one recent key, so a walk finds one; its leaf holds one other on average.
     const tree = { repair: 2, activeKeys: 1, valueBytes: 0, leafBits: 15, keysPerRange: 32_768 };
-    const { syncBytes, syncs, streamedKeys, repairedKeys } = await play({
+    const { syncBytes, syncs, streamedKeys, repairedKeys } = await runTrial({
       seconds: 90,
       environment: CRASH,
       parameters: { ...parameters, ...tree },
@@ -205,7 +212,7 @@ describe("anti-entropy", () => {
   });
 
   it("streams whole leaves, so a coarse tree sends many keys that were equal", async () => {
-    const coarse = await play({
+    const coarse = await runTrial({
       seconds: 90,
       environment: CRASH,
       parameters: { ...parameters, repair: 2, leafBits: 10, keysPerRange: 65_536 },
@@ -217,7 +224,7 @@ describe("anti-entropy", () => {
 describe("removals", () => {
   it("spread to all by gossip, move ranges, and the new homes get their keys", async () => {
     const parameters = { removals: 4, removeAt: 20_000, syncInterval: 1000, treeRebuild: 3000 };
-    const figures = await play({ seconds: 120, parameters });
+    const figures = await runTrial({ seconds: 120, parameters });
     const { changesKnownShare, treesRebuilt, informed, movedShare } = figures;
     expect(changesKnownShare![stepOf(19)]).toBe(0);
     // Push and pull with a random peer each second: about log_3 n and ln ln n periods.
@@ -232,7 +239,7 @@ describe("removals", () => {
   it("of a node that is down leave its keys to be found by comparison", async () => {
     const environment = { outages: [{ from: "10 s", first: 0 }] } as const;
     const parameters = { removals: 1, readRepair: 0, hints: 0, syncInterval: 1000 };
-    const { movedShare, repairedKeys, informed } = await play({
+    const { movedShare, repairedKeys, informed } = await runTrial({
       seconds: 200,
       environment,
       parameters: { ...parameters, treeRebuild: 3000 },
@@ -265,7 +272,7 @@ describe("a node that joins", () => {
 
   it("has every write once the ranges have come, and not before", async () => {
     const late = { ...parameters, joins: 8, writeShare: 0.2, handoverTime: 15_000 };
-    const { informed, stale } = await play({ seconds: 100, parameters: late });
+    const { informed, stale } = await runTrial({ seconds: 100, parameters: late });
     expect(Math.min(...informed!.slice(stepOf(10), stepOf(20)))).toBe(NODES);
     expect(Math.min(...informed!.slice(stepOf(22), stepOf(34)))).toBeLessThan(NODES - 3);
     expect(meanOfLast(100, informed)).toBeGreaterThan(NODES - 1);
@@ -291,9 +298,9 @@ describe("a node that joins", () => {
       network: { ...completeGraph(60), latency: { kind: "constant" as const, ms: 10 } },
       clock: { kind: "event", tickMs: 5, periodTicks: 200, timer: "periodic" } as const,
     };
-    const [wasm, ts] = [await inlinePlayer("wasm", options), await inlinePlayer("ts", options)];
-    const result = wasm.play(1);
+    const [wasm, ts] = [await inlineExecutor("wasm", options), await inlineExecutor("ts", options)];
+    const result = wasm.runTrial(1);
     expect(last(result.series.measures.movedRanges)).toBeGreaterThan(5 * 3 * 4);
-    expect(ts.play(1).digest).toBe(result.digest);
+    expect(ts.runTrial(1).digest).toBe(result.digest);
   });
 });

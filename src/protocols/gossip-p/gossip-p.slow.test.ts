@@ -1,6 +1,6 @@
 /** Probabilistic propagation against the branching process, the mean field, and its own rules. */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 import { sample } from "../../../test/sample.js";
@@ -24,13 +24,13 @@ function optionsOf(parameters: Rule, options: Partial<InlineOptions> = {}): Inli
   };
 }
 
-async function play(
+async function runTrial(
   parameters: Rule,
   runs: number,
   options: Partial<InlineOptions> = {},
 ): Promise<TrialResult[]> {
-  const player = await inlinePlayer("wasm", optionsOf(parameters, options));
-  return Array.from({ length: runs }, (_, index) => player.play(index + 1));
+  const executor = await inlineExecutor("wasm", optionsOf(parameters, options));
+  return Array.from({ length: runs }, (_, index) => executor.runTrial(index + 1));
 }
 
 /** Root of r = 1 - exp(-mean r) above 0. */
@@ -60,7 +60,7 @@ describe("constant probability on the complete graph", () => {
     { fanout: 8, p0: 0.2 },
   ];
   it.each(sample(rules, 1))("%j: coverage given survival, chance of dying early", async (rule) => {
-    const runs = await play(rule, 300);
+    const runs = await runTrial(rule, 300);
     const share = survivingShare(rule.fanout * rule.p0);
     const survived = runs.map(reached).filter((count) => count > (share * NODES) / 2);
     expect(Math.abs(mean(survived) / NODES - share)).toBeLessThan(0.005);
@@ -72,7 +72,7 @@ describe("constant probability on the complete graph", () => {
   });
 
   it("follows the same law on an event clock", async () => {
-    const runs = await play({ fanout: 4, p0: 0.5 }, 40, eventClock);
+    const runs = await runTrial({ fanout: 4, p0: 0.5 }, 40, eventClock);
     const survived = runs.map(reached).filter((count) => count > NODES / 4);
     expect(survived.length).toBeGreaterThan(20);
     expect(Math.abs(mean(survived) / NODES - survivingShare(2))).toBeLessThan(0.01);
@@ -82,7 +82,7 @@ describe("constant probability on the complete graph", () => {
     { fanout: 4, p0: 0.2 },
     { fanout: 2, p0: 0.4 },
   ])("%j dies out: one over one minus the offspring", async ({ fanout, p0 }) => {
-    const runs = await play({ fanout, p0 }, 2000);
+    const runs = await runTrial({ fanout, p0 }, 2000);
     const counts = runs.map(reached);
     expect(Math.max(...counts)).toBeLessThan(NODES / 10);
     // The origin has `fanout` children, each of whom founds a family of 1 / (1 - fanout p0).
@@ -100,7 +100,7 @@ describe("probability that falls", () => {
   // In rounds without waiting a node is as many hops away as the rumor is old.
   it.each(factors)("%j follows the mean field from round to round", async (rule, probability) => {
     const nodes = 200_000;
-    const [run] = await play(rule, 1, { nodes });
+    const [run] = await runTrial(rule, 1, { nodes });
     const { informed, sent } = run!.series;
     let checked = 0;
     for (let round = 1; round + 1 < informed.length; round++) {
@@ -120,9 +120,9 @@ describe("probability that falls", () => {
 
   it("with copies heard while waiting: p0 / (1 + c)^b", async () => {
     const rule = { fanout: 6, p0: 0.9, wait: 2, copyPower: 1.5 };
-    const player = await inlinePlayer("wasm", optionsOf(rule, { nodes: 100_000 }));
-    player.play(3);
-    const { fates, repeats } = stateOf(player, 100_000);
+    const executor = await inlineExecutor("wasm", optionsOf(rule, { nodes: 100_000 }));
+    executor.runTrial(3);
+    const { fates, repeats } = stateOf(executor, 100_000);
     for (let copies = 0; copies < 4; copies++) {
       const nodes = fates.flatMap((fate, node) =>
         fate !== 0 && repeats[node] === copies ? [fate] : [],
@@ -137,10 +137,10 @@ describe("probability that falls", () => {
 
   it("to nothing once enough copies were heard", async () => {
     const rule = { fanout: 4, p0: 1, wait: 3, copiesMax: 3 };
-    const player = await inlinePlayer("wasm", optionsOf(rule));
-    const all = await play({ ...rule, copiesMax: 0 }, 1);
-    const run = player.play(1);
-    const { fates, repeats } = stateOf(player, NODES);
+    const executor = await inlineExecutor("wasm", optionsOf(rule));
+    const all = await runTrial({ ...rule, copiesMax: 0 }, 1);
+    const run = executor.runTrial(1);
+    const { fates, repeats } = stateOf(executor, NODES);
     for (const [node, fate] of fates.entries()) {
       if (fate !== 0 && node !== run.origin) expect(fate === 1).toBe(repeats[node]! < 2);
     }
@@ -155,13 +155,13 @@ describe("probability that falls", () => {
       20_000,
       5,
     );
-    const player = await inlinePlayer(
+    const executor = await inlineExecutor(
       "wasm",
       optionsOf({ fanout: 0, p0: 1, kappa: 3 }, { nodes: 20_000, network }),
     );
     const fates = [1, 2, 3, 4].map((seed) => {
-      player.play(seed);
-      return stateOf(player, 20_000).fates;
+      executor.runTrial(seed);
+      return stateOf(executor, 20_000).fates;
     });
     if (network.topology.kind !== "graph") throw new Error("scale-free is a graph");
     const { offsets } = network.topology.csr;
@@ -190,7 +190,7 @@ describe("probability that falls", () => {
 });
 
 function stateOf(
-  { plan, memory }: Awaited<ReturnType<typeof inlinePlayer>>,
+  { plan, memory }: Awaited<ReturnType<typeof inlineExecutor>>,
   nodes: number,
 ): { fates: number[]; repeats: number[] } {
   const bytes = (name: string): number[] => [
@@ -201,19 +201,19 @@ function stateOf(
 
 describe("first hops and repair", () => {
   it("passes on in any case within certainHops, and never later with p0 0", async () => {
-    for (const run of await play({ fanout: 3, p0: 0, certainHops: 4 }, 20)) {
+    for (const run of await runTrial({ fanout: 3, p0: 0, certainHops: 4 }, 20)) {
       const { sent, informed } = run.series;
       expect(sum(sent.slice(0, 4))).toBe(3 * (informed[2] ?? 0));
       expect(sum(sent.slice(4))).toBe(0);
     }
-    const [alone] = await play({ fanout: 3, p0: 0, certainHops: 0 }, 1);
+    const [alone] = await runTrial({ fanout: 3, p0: 0, certainHops: 0 }, 1);
     expect(reached(alone!)).toBe(1);
     expect(sum(alone!.series.sent)).toBe(0);
   });
 
   it("early hops save the rumor from dying early", async () => {
     const died = async (certainHops: number): Promise<number> => {
-      const runs = await play({ fanout: 4, p0: 0.4, certainHops }, 200);
+      const runs = await runTrial({ fanout: 4, p0: 0.4, certainHops }, 200);
       return runs.filter((run) => reached(run) < NODES / 4).length;
     };
     expect(await died(3)).toBeLessThan(0.2 * (await died(1)));
@@ -222,11 +222,11 @@ describe("first hops and repair", () => {
   it("leaves nobody silent who heard too few copies", async () => {
     for (const options of [{}, eventClock]) {
       const rule = { fanout: 4, p0: 0.3, repairCopies: 2, repairWait: 2 };
-      const player = await inlinePlayer("wasm", optionsOf(rule, options));
+      const executor = await inlineExecutor("wasm", optionsOf(rule, options));
       const { repairCopies: _, ...plain } = rule;
-      const without = await play(plain, 1, options);
-      const run = player.play(1);
-      const { fates, repeats } = stateOf(player, NODES);
+      const without = await runTrial(plain, 1, options);
+      const run = executor.runTrial(1);
+      const { fates, repeats } = stateOf(executor, NODES);
       expect(fates).not.toContain(2);
       const silent = fates.flatMap((fate, node) => (fate === 3 ? [repeats[node]!] : []));
       expect(silent.length).toBeGreaterThan(50);
@@ -246,7 +246,7 @@ describe("to all neighbours", () => {
       1,
     );
     const shares = async (p0: number): Promise<number[]> => {
-      const runs = await play({ fanout: 0, p0 }, 40, { nodes, network, maxRounds: 2000 });
+      const runs = await runTrial({ fanout: 0, p0 }, 40, { nodes, network, maxRounds: 2000 });
       return runs.map((run) => reached(run) / nodes);
     };
     expect(Math.max(...(await shares(0.5)))).toBeLessThan(0.1);
@@ -258,8 +258,8 @@ describe("to all neighbours", () => {
   it("is the same on both backends, with loss, and accounts for every copy", async () => {
     const rule = { fanout: 0, p0: 0.02, certainHops: 1, repairCopies: 3 };
     const options = optionsOf(rule, { nodes: 600, network: completeGraph(600, 0.2) });
-    const wasm = (await inlinePlayer("wasm", options)).play(4);
-    const ts = (await inlinePlayer("ts", options)).play(4);
+    const wasm = (await inlineExecutor("wasm", options)).runTrial(4);
+    const ts = (await inlineExecutor("ts", options)).runTrial(4);
     expect(ts).toEqual(wasm);
     const { informed, sent, lost, redundant } = wasm.series;
     expect(sum(sent)).toBe(reached(wasm) - 1 + sum(lost) + sum(redundant));
@@ -268,7 +268,7 @@ describe("to all neighbours", () => {
   });
 
   it("needs a topology above 4096 nodes", async () => {
-    await expect(inlinePlayer("ts", optionsOf({ fanout: 0 }, { nodes: 5000 }))).rejects.toThrow(
+    await expect(inlineExecutor("ts", optionsOf({ fanout: 0 }, { nodes: 5000 }))).rejects.toThrow(
       "gossip-p with fanout 0 on the complete graph needs nodes up to 4096, got 5000",
     );
   });

@@ -1,23 +1,23 @@
 /** gossipsub against the law of its copies, and its versions against each other. Seeds are fixed. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer } from "../../../bench/inline-trial.js";
+import { inlineExecutor } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 
 const NODES = 500;
 
-async function play(parameters: Readonly<Record<string, number>>): Promise<TrialResult> {
+async function runTrial(parameters: Readonly<Record<string, number>>): Promise<TrialResult> {
   const spec = { topology: "k-out", degree: 8, latency: "constant", lossRatio: 0 } as const;
   const network = await buildNetwork({ ...spec, latencyMs: 20 }, NODES, 1);
   const clock = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
   const options = { protocol: "gossipsub", nodes: NODES, network, clock, parameters };
-  return (await inlinePlayer("wasm", { ...options, maxRounds: 100 })).play(1);
+  return (await inlineExecutor("wasm", { ...options, maxRounds: 100 })).runTrial(1);
 }
 const last = (result: TrialResult, name: string): number => result.series.measures[name]!.at(-1)!;
 
 describe("gossipsub", () => {
   it("carries as many copies a delivery as a node has links in the mesh, less one", async () => {
-    const result = await play({ items: 20, interval: 500, floodPublish: 0 });
+    const result = await runTrial({ items: 20, interval: 500, floodPublish: 0 });
     expect(result.series.informed.at(-1)).toBeCloseTo(NODES, 6);
     const mesh = last(result, "meshDegree");
     expect(mesh).toBeGreaterThan(6);
@@ -29,16 +29,16 @@ describe("gossipsub", () => {
 
   it("prunes a mesh of dHigh links, or keeps it as js does", async () => {
     const most = async (keepHigh: number): Promise<number> =>
-      last(await play({ dHigh: 8, keepHigh }), "meshDegreeMax");
+      last(await runTrial({ dHigh: 8, keepHigh }), "meshDegreeMax");
     expect(await most(0)).toBe(7);
     expect(await most(1)).toBe(8);
   });
 
   it("spares copies by IDONTWANT where messages take time to check", async () => {
     const slow = { items: 20, interval: 500, checkMs: 300, messageBytes: 4096 };
-    const without = await play({ ...slow, version: 1 });
-    const half = await play({ ...slow, version: 2, adoption: 0.5 });
-    const all = await play({ ...slow, version: 2 });
+    const without = await runTrial({ ...slow, version: 1 });
+    const half = await runTrial({ ...slow, version: 2, adoption: 0.5 });
+    const all = await runTrial({ ...slow, version: 2 });
     expect(last(all, "copiesPerDelivery")).toBeLessThan(0.5 * last(without, "copiesPerDelivery"));
     expect(last(half, "copiesPerDelivery")).toBeGreaterThan(last(all, "copiesPerDelivery"));
     expect(last(half, "copiesPerDelivery")).toBeLessThan(last(without, "copiesPerDelivery"));
@@ -46,7 +46,7 @@ describe("gossipsub", () => {
   });
 
   it("brings messages by IHAVE and IWANT around nodes that pass nothing on", async () => {
-    const result = await play({ items: 20, interval: 500, hostile: 0.7, floodPublish: 0 });
+    const result = await runTrial({ items: 20, interval: 500, hostile: 0.7, floodPublish: 0 });
     expect(last(result, "messagesIwant")).toBeGreaterThan(0);
     expect(result.series.informed.at(-1)! / NODES).toBeGreaterThan(0.85);
   });

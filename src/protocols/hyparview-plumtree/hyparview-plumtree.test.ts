@@ -12,7 +12,7 @@ async function broadcast(
   parameters: Readonly<Record<string, number>>,
   environment: EnvironmentSpec = {},
 ): Promise<Readonly<Record<string, number | null>>> {
-  const { play } = await eventExecutor({
+  const { runTrial } = await eventExecutor({
     protocol: "hyparview-plumtree",
     nodes: NODES,
     parameters: { ...parameters, broadcasts: 24 },
@@ -22,7 +22,7 @@ async function broadcast(
     tickMs: 10,
     periodMs: 1000,
   });
-  return hyparviewPlumtree.measures!.summary(play(1).series.measures);
+  return hyparviewPlumtree.measures!.summary(runTrial(1).series.measures);
 }
 
 describe("a broadcast tree", () => {

@@ -16,10 +16,10 @@ interface Setting {
   readonly lossRatio?: number;
 }
 
-async function play(setting: Setting, seed = 1): Promise<TrialResult> {
+async function runTrial(setting: Setting, seed = 1): Promise<TrialResult> {
   const { mode, parameters = {}, seconds, ...rest } = setting;
   const periodMs = mode === GOSSIP ? 200 : 1000;
-  const { play: trial } = await eventExecutor({
+  const { runTrial: trial } = await eventExecutor({
     protocol: "k8s-endpoint-churn",
     nodes: 200,
     parameters: { mode, changes: 4, changeInterval: 3000, ...parameters },
@@ -47,7 +47,7 @@ describe("a watch", () => {
   it("sends each change to every watcher once, and the last waits for the uplink", async () => {
     // One service of all endpoints, so that every slice is full: 100 * 100 bytes and 400 of headers.
     const parameters = { changes: 1, services: 1, hubMbps: 10 };
-    const { measures } = (await play({ mode: WATCH, seconds: 40, parameters })).series;
+    const { measures } = (await runTrial({ mode: WATCH, seconds: 40, parameters })).series;
     expect(last(measures.hubMessages)).toBe(199);
     expect(last(measures.hubBytes)).toBe(199 * 10_400);
     const ms = delayMs(measures.changesHappened, measures.changesKnownByAll, 1);
@@ -56,7 +56,7 @@ describe("a watch", () => {
     expect(ms).toBeGreaterThan(serialized - 1000);
     expect(ms).toBeLessThan(serialized + 1200);
     const half = (
-      await play({ mode: WATCH, seconds: 60, parameters: { ...parameters, hubMbps: 5 } })
+      await runTrial({ mode: WATCH, seconds: 60, parameters: { ...parameters, hubMbps: 5 } })
     ).series;
     const slower = delayMs(half.measures.changesHappened, half.measures.changesKnownByAll, 1);
     expect(slower - ms).toBeGreaterThan(serialized - 1000);
@@ -68,8 +68,9 @@ describe("a watch", () => {
     for (const seed of [1, 2, 3]) {
       const environment = { outages: [{ from: "20 s", first: 100 }] };
       const parameters = { subjects: 2 };
-      const { measures } = (await play({ mode: WATCH, seconds: 80, environment, parameters }, seed))
-        .series;
+      const { measures } = (
+        await runTrial({ mode: WATCH, seconds: 80, environment, parameters }, seed)
+      ).series;
       const ms = delayMs(measures.crashes, measures.crashesKnownByAll, 1);
       expect(ms).toBeGreaterThanOrEqual(40_000);
       expect(ms).toBeLessThanOrEqual(56_200);
@@ -88,7 +89,7 @@ describe("a watch", () => {
     const requests = async (notice: object): Promise<number> => {
       const environment = { outages: [{ ...stop, ...notice }] };
       const { measures } = (
-        await play({ mode, seconds: 40, environment, parameters: { subjects: 2, changes: 1 } })
+        await runTrial({ mode, seconds: 40, environment, parameters: { subjects: 2, changes: 1 } })
       ).series;
       return Math.max(...measures.deadRequestShare!);
     };
@@ -101,7 +102,7 @@ describe("a watch", () => {
     const bytes = async (notice: object): Promise<number> => {
       const environment = { outages: [{ ...stop, ...notice }] };
       const parameters = { changes: 1, leaseDuration: 10_000 };
-      const { series } = await play({ mode: WATCH, seconds: 40, environment, parameters });
+      const { series } = await runTrial({ mode: WATCH, seconds: 40, environment, parameters });
       return last(series.measures.hubBytes);
     };
     // Those that are drained still watch.
@@ -111,7 +112,8 @@ describe("a watch", () => {
   it("is listed anew by all that restart, which takes the uplink as long as it takes", async () => {
     const environment = { outages: [{ from: "5 s", until: "9 s", first: 100, count: 100 }] };
     const parameters = { changes: 1, changeInterval: 1, hubMbps: 100 };
-    const { measures } = (await play({ mode: WATCH, seconds: 30, environment, parameters })).series;
+    const { measures } = (await runTrial({ mode: WATCH, seconds: 30, environment, parameters }))
+      .series;
     expect(last(measures.listsServed)).toBe(100);
     // 200 * 30 endpoints of 100 bytes in each list: 48 ms of 100 Mbit/s, less than the 10 ms at which they come.
     const listed = last(measures.hubBytes) - measures.hubBytes![60]!;
@@ -125,7 +127,8 @@ describe("a watch", () => {
   it("that was cut goes on where it stopped, without a list", async () => {
     const environment = { partitions: [{ from: "1 s", until: "20 s", share: 0.5 }] };
     const parameters = { changeInterval: 1000 };
-    const { measures } = (await play({ mode: WATCH, seconds: 40, environment, parameters })).series;
+    const { measures } = (await runTrial({ mode: WATCH, seconds: 40, environment, parameters }))
+      .series;
     expect(Math.max(...measures.staleChanges!)).toBeGreaterThan(0.4);
     expect(last(measures.staleChanges)).toBe(0);
     expect(last(measures.listsServed)).toBe(0);
@@ -135,7 +138,7 @@ describe("a watch", () => {
 describe("gossip", () => {
   it("tells all in about log4 n intervals, and as often as memberlist's limit says", async () => {
     const parameters = { changes: 1, pushPullInterval: 3_600_000, proxySync: 200 };
-    const { series } = await play({ mode: GOSSIP, seconds: 30, nodes: 1000, parameters });
+    const { series } = await runTrial({ mode: GOSSIP, seconds: 30, nodes: 1000, parameters });
     const { measures } = series;
     const ms = delayMs(measures.changesHappened, measures.changesKnownByAll, 1, 20);
     expect(ms).toBeGreaterThan(((200 * Math.log(1000)) / Math.log(4)) * 0.5);
@@ -147,14 +150,14 @@ describe("gossip", () => {
   it("exchanges everything more seldom where there are more nodes, as memberlist does", async () => {
     // 30 s up to 32 nodes, 90 s for 65 to 128: two exchanges of two messages each.
     const parameters = { changes: 1, changeInterval: 1 };
-    const { series } = await play({ mode: GOSSIP, seconds: 180, nodes: 100, parameters });
+    const { series } = await runTrial({ mode: GOSSIP, seconds: 180, nodes: 100, parameters });
     expect(sum(series.requests)).toBe(100 * 2 * 2);
   });
 
   it("hears of a dead node after a ping and the shortest suspicion", async () => {
     const environment = { outages: [{ from: "10 s", first: 100 }] };
     const { measures } = (
-      await play({ mode: GOSSIP, seconds: 40, environment, parameters: { subjects: 2 } })
+      await runTrial({ mode: GOSSIP, seconds: 40, environment, parameters: { subjects: 2 } })
     ).series;
     const ms = delayMs(measures.crashes, measures.crashesKnownByAll, 1, 20);
     const told = (1.58 + 1 + 4 * Math.log10(200)) * 1000;
@@ -165,10 +168,10 @@ describe("gossip", () => {
   it("that loses half of its packets is mended by exchanges", async () => {
     const parameters = { retransmitMult: 1, pushPullInterval: 5000 };
     const lossy = { mode: GOSSIP, seconds: 60, lossRatio: 0.5, parameters };
-    const { measures } = (await play(lossy)).series;
+    const { measures } = (await runTrial(lossy)).series;
     expect(last(measures.changesKnownByAll)).toBe(4);
     const never = { ...parameters, pushPullInterval: 3_600_000 };
-    const alone = (await play({ ...lossy, parameters: never })).series.measures;
+    const alone = (await runTrial({ ...lossy, parameters: never })).series.measures;
     expect(last(alone.staleChanges)).toBeGreaterThan(0);
   });
 });
@@ -181,7 +184,7 @@ describe("consul", () => {
       [300, 2.5],
     ] as const) {
       const parameters = { changes: 1, changeInterval: 3_600_000, reportInterval: 60_000 };
-      const { series } = await play({ mode: CONSUL, seconds: 60 * 6, nodes, parameters });
+      const { series } = await runTrial({ mode: CONSUL, seconds: 60 * 6, nodes, parameters });
       const reports = sum(series.requests);
       expect(Math.abs(reports - ((nodes - 1) * 6) / minutes)).toBeLessThanOrEqual(nodes / minutes);
     }
@@ -191,7 +194,7 @@ describe("consul", () => {
     const environment = { outages: [{ from: "1 s", until: "30 s", first: 0 }] };
     const parameters = { changes: 32, changeInterval: 250, reportInterval: 600_000, hubs: 1 };
     const { measures } = (
-      await play({ mode: CONSUL, seconds: 38, nodes: 100, environment, parameters })
+      await runTrial({ mode: CONSUL, seconds: 38, nodes: 100, environment, parameters })
     ).series;
     expect(measures.changesHappened![200]).toBe(32);
     expect(measures.changesKnownByAll![290]).toBeLessThan(10);
@@ -203,7 +206,7 @@ describe("consul", () => {
     const environment = { outages: [{ from: "1 s", until: "70 s", first: 0 }] };
     const parameters = { changes: 4, changeInterval: 2000, reportInterval: 60_000, hubs: 1 };
     const { measures } = (
-      await play({ mode: CONSUL, seconds: 240, nodes: 100, environment, parameters })
+      await runTrial({ mode: CONSUL, seconds: 240, nodes: 100, environment, parameters })
     ).series;
     expect(measures.changesHappened![600]).toBe(4);
     expect(measures.changesKnownByAll![650]).toBe(0);

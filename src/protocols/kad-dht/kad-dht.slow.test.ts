@@ -20,11 +20,11 @@ async function measured(
 ): Promise<{ readonly digest: string; readonly last: Readonly<Record<string, number>> }> {
   const given = { lookups: 2000, interval: 10, after: 0, ...parameters };
   const times = { maxRounds: kadDht.length!(given), latencyMs: 20, tickMs: 10, periodMs: 60_000 };
-  const { play } = await eventExecutor(
+  const { runTrial } = await eventExecutor(
     { protocol: "kad-dht", ...setting, parameters: given, ...times },
     backend,
   );
-  const { digest, series } = play(seed);
+  const { digest, series } = runTrial(seed);
   const last = Object.entries(series.measures).map(([name, values]) => [name, values.at(-1)!]);
   return { digest, last: Object.fromEntries(last) as Record<string, number> };
 }

@@ -7,12 +7,12 @@ const NODES = 24;
 const ADDRESSES = 32;
 const stepOf = (seconds: number): number => seconds * 10;
 
-async function play(
+async function runTrial(
   environment: EnvironmentSpec,
   seconds: number,
   joinInterval = 60_000,
 ): Promise<Readonly<Record<string, readonly number[]>>> {
-  const { play: trial } = await eventExecutor({
+  const { runTrial: trial } = await eventExecutor({
     protocol: "metallb-memberlist",
     nodes: NODES,
     parameters: { subjects: NODES, addresses: ADDRESSES, joinInterval },
@@ -28,16 +28,14 @@ const most = (values: readonly number[]): number => values.reduce((a, b) => Math
 
 describe("an address", () => {
   it("has one owner while nothing happens", async () => {
-    const { unownedAddresses, doublyOwnedAddresses } = await play({}, 30);
+    const { unownedAddresses, doublyOwnedAddresses } = await runTrial({}, 30);
     expect(most(unownedAddresses!)).toBe(0);
     expect(most(doublyOwnedAddresses!)).toBe(0);
   });
 
   it("of crashed speakers has none until they are declared dead, and then one again", async () => {
-    const { unownedAddresses, doublyOwnedAddresses, subjectsKnownByAll, subjectsDown } = await play(
-      { outages: [{ from: "10 s", first: 0, count: 8 }] },
-      50,
-    );
+    const { unownedAddresses, doublyOwnedAddresses, subjectsKnownByAll, subjectsDown } =
+      await runTrial({ outages: [{ from: "10 s", first: 0, count: 8 }] }, 50);
     const [none, two] = [unownedAddresses!, doublyOwnedAddresses!];
     // A third of the speakers: about as many of the addresses, which are drawn.
     const lost = none[stepOf(11)]!;
@@ -53,19 +51,19 @@ describe("an address", () => {
 
   it("has an owner on either side of a partition, and keeps both until speakers join again", async () => {
     const cut = { partitions: [{ from: "10 s", until: "60 s", share: 0.5 }] };
-    const { unownedAddresses, doublyOwnedAddresses } = await play(cut, 120);
+    const { unownedAddresses, doublyOwnedAddresses } = await runTrial(cut, 120);
     expect(doublyOwnedAddresses![stepOf(59)]).toBe(ADDRESSES);
     expect(unownedAddresses![stepOf(59)]).toBe(0);
     // Each tries once a minute, at a time of its own.
     expect(doublyOwnedAddresses![stepOf(61)]).toBe(ADDRESSES);
     expect(doublyOwnedAddresses!.at(-1)).toBe(0);
     // memberlist alone does not.
-    expect((await play(cut, 120, 0)).doublyOwnedAddresses!.at(-1)).toBe(ADDRESSES);
+    expect((await runTrial(cut, 120, 0)).doublyOwnedAddresses!.at(-1)).toBe(ADDRESSES);
   });
 
   it("keeps its one owner through a partition that ends before anybody is declared dead", async () => {
     const cut = { partitions: [{ from: "10 s", until: "13 s", share: 0.5 }] };
-    const { doublyOwnedAddresses } = await play(cut, 60);
+    const { doublyOwnedAddresses } = await runTrial(cut, 60);
     expect(most(doublyOwnedAddresses!)).toBe(0);
   });
 });

@@ -1,6 +1,6 @@
 /** Groups decide writes while gossip says who leads them: how far news is, what it saves clients, and one leader a term. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
+import { inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { withBrokenRule } from "../../../test/broken-rules.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
@@ -25,11 +25,11 @@ async function options(
     clock: { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" },
   };
 }
-const play = async (setting: InlineOptions, seed = 1): Promise<TrialResult> =>
-  (await inlinePlayer("wasm", setting)).play(seed);
+const runTrial = async (setting: InlineOptions, seed = 1): Promise<TrialResult> =>
+  (await inlineExecutor("wasm", setting)).runTrial(seed);
 
 it("tells all nodes within a few hops, and decides a write in two round trips", async () => {
-  const trial = await play(await options(500, {}));
+  const trial = await runTrial(await options(500, {}));
   // Links of 500 nodes with 8 each: no node is more than 5 hops away.
   expect(last(trial, "knownTicksP99")).toBeLessThanOrEqual(5 * 10 + 5);
   expect(last(trial, "written")).toBe(400);
@@ -42,7 +42,7 @@ it("tells all nodes within a few hops, and decides a write in two round trips", 
 it("spares clients the search for a new leader", async () => {
   const crash = { outages: [{ from: "10 s", first: 0, count: 12 }] };
   const [silent, told] = await Promise.all(
-    [0, 1].map(async (gossip) => play(await options(500, { gossip }, crash))),
+    [0, 1].map(async (gossip) => runTrial(await options(500, { gossip }, crash))),
   );
   expect(last(told!, "elections")).toBeGreaterThan(3);
   expect(last(silent!, "refusals") + last(silent!, "retries")).toBeGreaterThan(
@@ -68,7 +68,7 @@ describe("one leader a term", () => {
   it("holds under crashes, restarts and partitions", async () => {
     const setting = await faulty();
     for (let seed = 1; seed <= 2; seed++) {
-      expect(last(await play(setting, seed), "elections")).toBeGreaterThan(5);
+      expect(last(await runTrial(setting, seed), "elections")).toBeGreaterThan(5);
     }
   });
 

@@ -1,6 +1,6 @@
 /** Paxos over gossip: flooding without its two switches, less with them, and one value for each entry under faults. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer } from "../../../bench/inline-trial.js";
+import { inlineExecutor } from "../../../bench/inline-trial.js";
 import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
 import { faultyCluster } from "../../../test/faulty-clusters.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
@@ -11,7 +11,7 @@ const PROTOCOL = "paxos-semantic-gossip";
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
 
-async function play(
+async function runTrial(
   protocol: string,
   parameters: Readonly<Record<string, number>>,
 ): Promise<TrialResult> {
@@ -23,7 +23,7 @@ async function play(
     lossRatio: 0,
   } as const;
   const network = await buildNetwork(spec, NODES, 1);
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol,
     nodes: NODES,
     network,
@@ -31,13 +31,13 @@ async function play(
     maxRounds: 20,
     clock: { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" },
   });
-  return player.play(1);
+  return executor.runTrial(1);
 }
 
 describe("votes", () => {
   it("are flooded message for message when nodes neither filter nor merge", async () => {
-    const flooded = sum((await play("flood", {})).series.sent);
-    const trial = await play(PROTOCOL, { filter: 0, mergeWait: 0 });
+    const flooded = sum((await runTrial("flood", {})).series.sent);
+    const trial = await runTrial(PROTOCOL, { filter: 0, mergeWait: 0 });
     expect(last(trial, "votesSent")).toBe(20 * 31 * flooded);
     expect(last(trial, "filteredVotes")).toBe(0);
   });
@@ -48,7 +48,7 @@ describe("votes", () => {
       { filter: 1, mergeWait: 0 },
       { filter: 1, mergeWait: 5 },
     ];
-    const trials = await Promise.all(settings.map((setting) => play(PROTOCOL, setting)));
+    const trials = await Promise.all(settings.map((setting) => runTrial(PROTOCOL, setting)));
     const [all, filtered, merged] = trials.map((trial) => last(trial, "votesSent"));
     // A majority is 16 of 31.
     expect(filtered! / all!).toBeCloseTo(16 / 31, 1);
@@ -69,7 +69,7 @@ describe("one value for each entry under crashes, restarts, partitions, pauses a
   it("is decided, and all entries are in the end", async () => {
     for (let index = 0; index < 40; index++) {
       const { options, seed } = faultyCluster(PROTOCOL, index, rules);
-      const trial = (await inlinePlayer("wasm", options)).play(seed);
+      const trial = (await inlineExecutor("wasm", options)).runTrial(seed);
       expect(trial.stopped, `cluster ${index}`).toBe("coverage");
     }
   });

@@ -1,6 +1,6 @@
 /** Both models of PBFT: what their votes cost, and their law under faults and lies, which broken rules must break. */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
 import { faultyCluster, type Choices } from "../../../test/faulty-clusters.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
@@ -9,12 +9,12 @@ import { span } from "../../../test/draws.js";
 
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 
-async function play(
+async function runTrial(
   protocol: string,
   nodes: number,
   parameters: Readonly<Record<string, number>>,
 ): Promise<TrialResult> {
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol,
     nodes,
     parameters,
@@ -22,15 +22,15 @@ async function play(
     network: { ...completeGraph(nodes), latency: { kind: "constant", ms: 1 } },
     clock: { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" },
   });
-  return player.play(1);
+  return executor.runTrial(1);
 }
 
 describe("votes", () => {
   it("cost less than to everybody only when they are merged", async () => {
     const setting = { validators: 64 };
-    const direct = await play("pbft-broadcast", 64, setting);
-    const relayed = await play("pbft-gossip", 64, setting);
-    const merged = await play("pbft-gossip", 64, { ...setting, mergeWait: 5 });
+    const direct = await runTrial("pbft-broadcast", 64, setting);
+    const relayed = await runTrial("pbft-gossip", 64, setting);
+    const merged = await runTrial("pbft-gossip", 64, { ...setting, mergeWait: 5 });
     const votes = [direct, relayed, merged].map(
       (trial) => last(trial, "prepares") + last(trial, "commits"),
     );
@@ -58,7 +58,7 @@ describe.each(Object.entries(models))("the law of %s under faults and lies", (na
   it("holds", async () => {
     for (const index of sample(span(0, 39), 12)) {
       const { options, seed } = faultyCluster(name, index, choices);
-      const trial = (await inlinePlayer("wasm", options)).play(seed);
+      const trial = (await inlineExecutor("wasm", options)).runTrial(seed);
       // Gossip may need longer than the trial lasts.
       if (name === "pbft-broadcast") expect(trial.stopped, `cluster ${index}`).toBe("coverage");
       expect(last(trial, "decided"), `cluster ${index}`).toBeGreaterThan(50);

@@ -20,8 +20,8 @@ interface Settings {
 
 type Series = Readonly<Record<string, readonly number[]>>;
 
-async function play(settings: Settings, seed = 1): Promise<Series> {
-  const player = await eventExecutor({
+async function runTrial(settings: Settings, seed = 1): Promise<Series> {
+  const executor = await eventExecutor({
     protocol: "phi-accrual",
     nodes: NODES,
     maxRounds: 120,
@@ -30,7 +30,7 @@ async function play(settings: Settings, seed = 1): Promise<Series> {
     periodMs: 1000,
     ...settings,
   });
-  return player.play(seed).series.measures;
+  return executor.runTrial(seed).series.measures;
 }
 
 /** Mean periods from the crash of node 0 until an observer notices. */
@@ -47,7 +47,7 @@ describe("direct heartbeats", () => {
   it("are convicted after 18.4 intervals, by the next check: half a period later, less half since the last", async () => {
     const times = await Promise.all(
       [1, 2, 3, 4].map(async (seed) =>
-        meanDetection(await play({ parameters, environment: crash }, seed)),
+        meanDetection(await runTrial({ parameters, environment: crash }, seed)),
       ),
     );
     // The window still holds its first sample of 2 s among 60: the mean is 61/60.
@@ -57,11 +57,11 @@ describe("direct heartbeats", () => {
   });
 
   it("raise no alarm without loss, and with it as often as so many in a row are lost", async () => {
-    const quiet = await play({ parameters: { ...parameters, threshold: 1 } });
+    const quiet = await runTrial({ parameters: { ...parameters, threshold: 1 } });
     expect(quiet.falseAlarms!.at(-1)).toBe(0);
     // Phi above 1.37 is more than 3.15 means of 1 / (1 - loss) periods: more than 4.5 periods.
     const lossRatio = 0.3;
-    const lossy = await play({
+    const lossy = await runTrial({
       parameters: { ...parameters, threshold: 1.37, longest: 8 },
       lossRatio,
       maxRounds: 400,
@@ -73,9 +73,9 @@ describe("direct heartbeats", () => {
   });
 
   it("without any spread are noticed much sooner by the normal law", async () => {
-    const exponential = meanDetection(await play({ parameters, environment: crash }));
+    const exponential = meanDetection(await runTrial({ parameters, environment: crash }));
     const normal = meanDetection(
-      await play({ parameters: { ...parameters, law: 1 }, environment: crash }),
+      await runTrial({ parameters: { ...parameters, law: 1 }, environment: crash }),
     );
     // phi 8 lies 5.6 deviations above the mean; those are near 0.13 with a first sample of 2 among 60.
     expect(normal).toBeLessThan(3);
@@ -84,7 +84,7 @@ describe("direct heartbeats", () => {
   });
 
   it("of a subject that returns are believed at once", async () => {
-    const series = await play({
+    const series = await runTrial({
       parameters,
       environment: { outages: [{ from: 40, until: 70, first: 0, state: "lost" }] },
     });
@@ -97,7 +97,7 @@ describe("direct heartbeats", () => {
 
 describe("heartbeats by gossip", () => {
   it("reach all nodes, and are convicted later: their intervals are longer and vary", async () => {
-    const series = await play({ parameters: { subjects: 8, fanout: 2 }, environment: crash });
+    const series = await runTrial({ parameters: { subjects: 8, fanout: 2 }, environment: crash });
     const { meanInterval } = phiAccrual.measures!.summary(series);
     expect(meanInterval).toBeGreaterThan(1);
     expect(meanDetection(series)).toBeGreaterThan(18.4);
@@ -107,7 +107,7 @@ describe("heartbeats by gossip", () => {
   it("raise fewer false alarms the higher the threshold", async () => {
     const alarms: number[] = [];
     for (const threshold of [1, 1.5, 2, 3]) {
-      const { falseAlarms } = await play({
+      const { falseAlarms } = await runTrial({
         parameters: { subjects: 8, threshold },
         lossRatio: 0.1,
       });

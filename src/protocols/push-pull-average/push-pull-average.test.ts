@@ -1,16 +1,16 @@
 /** Perfect matchings, restart epochs and drift of push-pull averaging. */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 
 const NODES = 2000;
 type Rule = Readonly<Record<string, number>>;
 
-async function play(
+async function runTrial(
   parameters: Rule,
   options: Partial<InlineOptions> = {},
 ): Promise<Readonly<Record<string, readonly number[]>>> {
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol: "push-pull-average",
     nodes: NODES,
     untilQuiet: true,
@@ -18,7 +18,7 @@ async function play(
     parameters,
     ...options,
   });
-  return player.play(7).series.measures;
+  return executor.runTrial(7).series.measures;
 }
 
 const eventClock = {
@@ -29,24 +29,24 @@ const eventClock = {
 describe("perfect matchings", () => {
   it("pair every node with one other, but one of an odd number", async () => {
     for (const nodes of [2, 3, 100, 101, 5001]) {
-      const player = await inlinePlayer("wasm", {
+      const executor = await inlineExecutor("wasm", {
         protocol: "push-pull-average",
         nodes,
         parameters: { pairing: 1, tolerance: 1e-12 },
         untilQuiet: true,
         maxRounds: 4,
       });
-      const { sent } = player.play(3).series;
+      const { sent } = executor.runTrial(3).series;
       expect(sent).toEqual(sent.map(() => 2 * Math.floor(nodes / 2)));
       // A pair holds one value after one round.
-      const first = await inlinePlayer("wasm", {
+      const first = await inlineExecutor("wasm", {
         protocol: "push-pull-average",
         nodes,
         parameters: { pairing: 1, tolerance: 1e-12 },
         untilQuiet: true,
         maxRounds: 1,
       });
-      first.play(3);
+      first.runTrial(3);
       const { at } = first.plan.fields.value!;
       const values = new Float64Array(first.memory.buffer, at, nodes);
       expect(new Set(values).size).toBe(Math.ceil(nodes / 2));
@@ -54,7 +54,10 @@ describe("perfect matchings", () => {
   });
 
   it("are another one in each round: the variance halves in each", async () => {
-    const { variance, sumDrift } = await play({ pairing: 1, tolerance: 1e-12 }, { nodes: 50_000 });
+    const { variance, sumDrift } = await runTrial(
+      { pairing: 1, tolerance: 1e-12 },
+      { nodes: 50_000 },
+    );
     for (let round = 1; round < 20; round++) {
       expect(Math.abs(variance![round]! / variance![round - 1]! - 0.5)).toBeLessThan(0.02);
     }
@@ -67,7 +70,7 @@ describe("perfect matchings", () => {
       NODES,
       1,
     );
-    await expect(play({ pairing: 1 }, { network })).rejects.toThrow(
+    await expect(runTrial({ pairing: 1 }, { network })).rejects.toThrow(
       "pairing matching needs the complete graph; use pairing peers on a topology",
     );
   });
@@ -76,14 +79,14 @@ describe("perfect matchings", () => {
 describe("drift", () => {
   const drift = 0.01;
   it("without epochs the error grows by it in each round", async () => {
-    const { trackingError } = await play({ drift });
+    const { trackingError } = await runTrial({ drift });
     for (let round = 25; round <= 40; round++) {
       expect(Math.abs(trackingError![round]! - drift * round)).toBeLessThan(1e-6);
     }
   });
 
   it.each([0, 1, 2])("with epochs of 20 the error stays: drift (20 + j), %i", async (aggregate) => {
-    const { trackingError, sumDrift, estimateMean } = await play(
+    const { trackingError, sumDrift, estimateMean } = await runTrial(
       { drift, epochRounds: 20, aggregate },
       { maxRounds: 90 },
     );
@@ -100,7 +103,7 @@ describe("drift", () => {
   });
 
   it("with epochs keeps up on an event clock too", async () => {
-    const { trackingError } = await play(
+    const { trackingError } = await runTrial(
       { drift, epochRounds: 15 },
       { ...eventClock, maxRounds: 75 },
     );
@@ -117,8 +120,8 @@ describe("epochs", () => {
     const options = { network, maxRounds: 400 } as const;
     const spread = (values: readonly number[]): number =>
       Math.max(...values.map((value) => Math.abs(value)));
-    const once = await play(parameters, options);
-    const again = await play({ ...parameters, epochRounds: 20 }, options);
+    const once = await runTrial(parameters, options);
+    const again = await runTrial({ ...parameters, epochRounds: 20 }, options);
     // Once settled a wrong mean stays; an epoch's error is its own.
     const frozen = once.sumDrift!.slice(100);
     expect(Math.abs(Math.max(...frozen) - Math.min(...frozen))).toBeLessThan(1e-6);
@@ -128,7 +131,7 @@ describe("epochs", () => {
   });
 
   it("cost nothing while they are off", async () => {
-    const { plan } = await inlinePlayer("wasm", { protocol: "push-pull-average", nodes: NODES });
+    const { plan } = await inlineExecutor("wasm", { protocol: "push-pull-average", nodes: NODES });
     expect(plan.bytesPerNode).toBeLessThan(8.2);
   });
 
@@ -138,7 +141,9 @@ describe("epochs", () => {
       const all = { protocol: "push-pull-average", nodes: NODES, parameters, maxRounds: 15 };
       const results = await Promise.all(
         (["wasm", "ts"] as const).map(async (backend) =>
-          (await inlinePlayer(backend, { ...all, ...options, digestEachRound: true })).play(2),
+          (await inlineExecutor(backend, { ...all, ...options, digestEachRound: true })).runTrial(
+            2,
+          ),
         ),
       );
       expect(results[0]).toEqual(results[1]);

@@ -3,7 +3,7 @@
  * protocols with one broken rule, which must break it.
  */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
 import { faultyCluster } from "../../../test/faulty-clusters.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
@@ -28,13 +28,13 @@ interface Setting {
 }
 
 /** A trial with ticks and latencies of 1 ms. */
-async function play(
+async function runTrial(
   { nodes, parameters = {}, spec = {}, seconds = 30 }: Setting,
   seed = 1,
 ): Promise<TrialResult> {
   const { environment } = buildEnvironment(spec, { nodes, zones: undefined, clock: "event" });
   const latency = { kind: "constant" as const, ms: 1 };
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol: "raft-gossip",
     nodes,
     maxRounds: seconds,
@@ -42,7 +42,7 @@ async function play(
     network: { ...completeGraph(nodes), latency, environment },
     clock: { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" },
   });
-  return player.play(seed);
+  return executor.runTrial(seed);
 }
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
@@ -52,7 +52,7 @@ describe("plain Raft", () => {
 
   it("sends each entry once to each other voter, and each heartbeat; all are answered", async () => {
     // The last entry comes at 950 ms, and the heartbeat after it tells that it is decided.
-    const trial = await play({ nodes: 5, parameters: plain });
+    const trial = await runTrial({ nodes: 5, parameters: plain });
     expect(sum(trial.series.sent)).toBe(20 * 4);
     const steps = trial.series.requests;
     const [answers, heartbeats] = [20 * 4, sum(steps) - 20 * 4];
@@ -64,8 +64,8 @@ describe("plain Raft", () => {
   });
 
   it("is the same whatever the settings of gossip are", async () => {
-    const few = await play({ nodes: 7, parameters: { ...plain, voterFanout: 1, voters: 7 } });
-    const many = await play({ nodes: 7, parameters: { ...plain, voterFanout: 6, voters: 7 } });
+    const few = await runTrial({ nodes: 7, parameters: { ...plain, voterFanout: 1, voters: 7 } });
+    const many = await runTrial({ nodes: 7, parameters: { ...plain, voterFanout: 6, voters: 7 } });
     expect(few.digest).toBe(many.digest);
   });
 });
@@ -73,8 +73,8 @@ describe("plain Raft", () => {
 describe("gossip", () => {
   it("takes the load from the leader, and reaches a thousand learners", async () => {
     const shared = { nodes: 1000, seconds: 60 };
-    const direct = await play({ ...shared, parameters: { relay: 0 } });
-    const relayed = await play({ ...shared, parameters: { relay: 1 } });
+    const direct = await runTrial({ ...shared, parameters: { relay: 0 } });
+    const relayed = await runTrial({ ...shared, parameters: { relay: 1 } });
     expect([direct.stopped, relayed.stopped]).toEqual(["coverage", "coverage"]);
     const saved = last(direct, "leaderBytesPerEntry") / last(relayed, "leaderBytesPerEntry");
     expect(saved).toBeGreaterThan(100);
@@ -85,7 +85,7 @@ describe("gossip", () => {
     const spec = { outages: [{ from: "500 ms", first: 0 }] };
     const parameters = { voters: 25, voterFanout: 4, entries: 40 };
     for (let seed = 1; seed <= 5; seed++) {
-      const trial = await play({ nodes: 25, parameters, spec }, seed);
+      const trial = await runTrial({ nodes: 25, parameters, spec }, seed);
       expect(last(trial, "noticedTicks")).toBeLessThanOrEqual(300);
       expect(trial.stopped).toBe("coverage");
     }
@@ -96,7 +96,7 @@ describe("laws under crashes, restarts, partitions, pauses and losses", () => {
   it("hold, and all entries are decided in the end", async () => {
     for (const index of sample(span(0, 59), 20)) {
       const { options, seed } = faultyCluster("raft-gossip", index, rules);
-      const trial = (await inlinePlayer("wasm", options)).play(seed);
+      const trial = (await inlineExecutor("wasm", options)).runTrial(seed);
       expect(trial.stopped, `cluster ${index}`).toBe("coverage");
     }
   });
@@ -156,7 +156,7 @@ describe("laws under crashes, restarts, partitions, pauses and losses", () => {
 
   it("need that only an entry of the leader's own term decides those before", async () => {
     const options = figureEight();
-    const trial = (await inlinePlayer("wasm", options)).play(798);
+    const trial = (await inlineExecutor("wasm", options)).runTrial(798);
     expect(trial.stopped).toBe("coverage");
     const runBroken = await withBrokenRule({
       file: "raft-gossip/steps/replicate.ts",

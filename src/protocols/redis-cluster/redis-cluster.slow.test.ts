@@ -22,7 +22,7 @@ interface Settings {
 }
 
 /** 100 ticks of 10 ms to a second. */
-async function player(
+async function executor(
   { nodes, seconds, parameters = {}, ...rest }: Settings,
   backend: "wasm" | "ts" = "wasm",
 ): Promise<InlineExecutor> {
@@ -71,9 +71,9 @@ const crash = { outages: [{ from: 30, first: 0 }] };
 describe("a crash of a master", () => {
   it("is PFAIL after one timeout, FAIL within two, and ends with one new master", async () => {
     for (const nodes of [6, 60, 300]) {
-      const trial = await player({ nodes, seconds: 80, environment: crash });
+      const trial = await executor({ nodes, seconds: 80, environment: crash });
       for (const seed of sample([1, 2, 3], 1)) {
-        const summary = summaryOf(trial.play(seed));
+        const summary = summaryOf(trial.runTrial(seed));
         const fail = summary.firstDetectionSteps!;
         // The ping that is not answered may be as old as the crash.
         expect(summary.pfailFirstSteps).toBeGreaterThanOrEqual(TIMEOUT - 1);
@@ -93,9 +93,9 @@ describe("a crash of a master", () => {
   it("is found where most reports come from other shards, and are only counted", async () => {
     const parameters = { subjects: 8, columns: 32, nodeTimeout: 2000, reportMegabytes: 1 };
     const environment = { outages: [{ from: 2, first: 0 }] };
-    const trial = await player({ nodes: 2500, seconds: 8, environment, parameters });
+    const trial = await executor({ nodes: 2500, seconds: 8, environment, parameters });
     expect(trial.plan.shards).toBe(3);
-    const { pfailFirstSteps, firstDetectionSteps } = summaryOf(trial.play(1));
+    const { pfailFirstSteps, firstDetectionSteps } = summaryOf(trial.runTrial(1));
     expect(firstDetectionSteps).toBeGreaterThan(pfailFirstSteps!);
     expect(firstDetectionSteps).toBeLessThan(2 * 20);
   });
@@ -103,9 +103,9 @@ describe("a crash of a master", () => {
   it("leaves one owner of the slots, whom the old master follows when it returns", async () => {
     const environment = { outages: [{ from: 30, until: 70, first: 0 }] };
     const parameters = { replicas: 2 };
-    const trial = await player({ nodes: 45, seconds: 90, environment, parameters });
+    const trial = await executor({ nodes: 45, seconds: 90, environment, parameters });
     for (const seed of [1, 2, 3]) {
-      const summary = summaryOf(trial.play(seed));
+      const summary = summaryOf(trial.runTrial(seed));
       expect(summary.promotions).toBe(1);
       const owners = fieldOf(trial, "owners");
       const [own = 0] = owners;
@@ -118,16 +118,16 @@ describe("a crash of a master", () => {
   });
 
   it("has no election without replicas, and no end without a majority of masters", async () => {
-    const alone = await player({
+    const alone = await executor({
       nodes: 40,
       seconds: 80,
       environment: crash,
       parameters: { replicas: 0 },
     });
-    expect(summaryOf(alone.play(1))).toMatchObject({ elections: 0, promotions: 0 });
+    expect(summaryOf(alone.runTrial(1))).toMatchObject({ elections: 0, promotions: 0 });
     const environment = { outages: [{ from: 30, share: 0.7 }] };
-    const few = await player({ nodes: 60, seconds: 120, environment });
-    const { firstDetectionSteps, pfailFirstSteps, promotions } = summaryOf(few.play(1));
+    const few = await executor({ nodes: 60, seconds: 120, environment });
+    const { firstDetectionSteps, pfailFirstSteps, promotions } = summaryOf(few.runTrial(1));
     expect(pfailFirstSteps).toBeGreaterThan(0);
     expect([firstDetectionSteps, promotions]).toEqual([null, 0]);
   });
@@ -140,8 +140,8 @@ describe("verdicts about nodes that are up", () => {
       [75, 0.7],
       [150, 0],
     ] as const) {
-      const trial = await player({ nodes: 60, seconds, environment });
-      trial.play(1);
+      const trial = await executor({ nodes: 60, seconds, environment });
+      trial.runTrial(1);
       expect(nodesWith(trial, "fails").length).toBe(60 * share);
     }
   });
@@ -153,8 +153,8 @@ describe("verdicts about nodes that are up", () => {
       [62, true],
     ] as const) {
       const environment = { outages: [{ ...pause, from: 30, until }] };
-      const trial = await player({ nodes: 64, seconds: 110, environment });
-      const { series } = trial.play(1);
+      const trial = await executor({ nodes: 64, seconds: 110, environment });
+      const { series } = trial.runTrial(1);
       expect(series.measures.falsePfails!.at(-1)! > 0).toBe(isLate);
       expect(series.measures.wrongly!.at(-1)).toBe(0);
     }
@@ -167,8 +167,8 @@ describe("traffic", () => {
     const naive = (2 * nodes) / (TIMEOUT / STEPS);
     const rates: number[] = [];
     for (const trustPongs of [0, 1]) {
-      const trial = await player({ nodes, seconds: 60, parameters: { trustPongs } });
-      rates.push(pingRate(trial.play(1), nodes, 30));
+      const trial = await executor({ nodes, seconds: 60, parameters: { trustPongs } });
+      rates.push(pingRate(trial.runTrial(1), nodes, 30));
     }
     const [alone = 0, trusting = 0] = rates;
     expect(alone / naive).toBeGreaterThan(0.9);
@@ -178,8 +178,8 @@ describe("traffic", () => {
 
   it("tells of a node 0.8 N times in two timeouts, as the original's comment has it", async () => {
     const nodes = 200;
-    const trial = await player({ nodes, seconds: 90, parameters: { trustPongs: 0 } });
-    const { mentionsPerPair = [] } = trial.play(1).series.measures;
+    const trial = await executor({ nodes, seconds: 90, parameters: { trustPongs: 0 } });
+    const { mentionsPerPair = [] } = trial.runTrial(1).series.measures;
     const mentions = mentionsPerPair.at(-1)! - mentionsPerPair.at(-1 - 2 * TIMEOUT)!;
     // 8 packets from each of N nodes, a tenth of all nodes in each.
     expect(mentions / nodes).toBeGreaterThan(0.72);
@@ -204,9 +204,9 @@ describe("failure reports", () => {
     const bytes: number[] = [];
     for (const [form, reportMegabytes] of Object.entries(FORMS)) {
       const parameters = { reportMegabytes };
-      const trial = await player({ nodes: 60, seconds: 60, environment: crash, parameters });
+      const trial = await executor({ nodes: 60, seconds: 60, environment: crash, parameters });
       bytes.push(trial.plan.fields.reports!.bytes);
-      const results = Array.from({ length: 20 }, (_, seed) => summaryOf(trial.play(1 + seed)));
+      const results = Array.from({ length: 20 }, (_, seed) => summaryOf(trial.runTrial(1 + seed)));
       for (const { falseAlarms } of results) expect(falseAlarms).toBe(0);
       detected[form] = results.map(({ firstDetectionSteps }) => firstDetectionSteps!);
     }
@@ -224,10 +224,10 @@ describe("failure reports", () => {
     for (const reportMegabytes of Object.values(FORMS)) {
       const parameters = { reportMegabytes, nodeTimeout: 5000 };
       const settings = { nodes: 60, seconds: 30, environment: { outages }, parameters };
-      const [wasm, ts] = [await player(settings), await player(settings, "ts")];
-      const result = wasm.play(1);
+      const [wasm, ts] = [await executor(settings), await executor(settings, "ts")];
+      const result = wasm.runTrial(1);
       expect(summaryOf(result).falsePfails).toBeGreaterThan(0);
-      expect(ts.play(1).digest).toBe(result.digest);
+      expect(ts.runTrial(1).digest).toBe(result.digest);
       expect(fieldOf(ts, "reports")).toEqual(fieldOf(wasm, "reports"));
     }
   });
@@ -237,8 +237,8 @@ describe("tracked subjects", () => {
   it("are found as fast as with a cell for every node, by as many pings", async () => {
     const trialsWith = async (columns: number): Promise<{ times: number[]; rate: number }> => {
       const parameters = { subjects: 16, columns };
-      const trial = await player({ nodes: 64, seconds: 80, environment: crash, parameters });
-      const results = Array.from({ length: 40 }, (_, seed) => trial.play(1 + seed));
+      const trial = await executor({ nodes: 64, seconds: 80, environment: crash, parameters });
+      const results = Array.from({ length: 40 }, (_, seed) => trial.runTrial(1 + seed));
       return {
         times: results.map((result) => summaryOf(result).firstDetectionSteps!),
         rate: mean(results.map((result) => pingRate(result, 64, 15))),
@@ -255,8 +255,11 @@ describe("tracked subjects", () => {
     const trialsWith = async (columns: number): Promise<number[]> => {
       const parameters = { subjects: 16, columns };
       const environment = { outages };
-      const trial = await player({ nodes: 64, seconds: 60, parameters, environment });
-      return Array.from({ length: 24 }, (_, seed) => summaryOf(trial.play(1 + seed)).falsePfails!);
+      const trial = await executor({ nodes: 64, seconds: 60, parameters, environment });
+      return Array.from(
+        { length: 24 },
+        (_, seed) => summaryOf(trial.runTrial(1 + seed)).falsePfails!,
+      );
     };
     const [tracked, exact] = [await trialsWith(32), await trialsWith(64)];
     expect(mean(exact)).toBeGreaterThan(10);

@@ -1,6 +1,6 @@
 /** The kernels decide: filters lose updates at the rate of their formula, trees bring them back, and roots are those of the library. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
+import { inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { falsePositiveRate } from "../../library/filters/sizing.js";
 import { MerkleTree } from "../../library/merkle/merkle-tree.js";
 import { PeerSampler } from "../../library/peers/peer-sampler.js";
@@ -24,13 +24,13 @@ async function run(settings: Case, backend: "wasm" | "ts" = "wasm") {
     ...(clock === "event" ? { latency: { kind: "constant", ms: 3 } as const } : {}),
     environment: buildEnvironment(spec, { nodes, zones: undefined, clock }).environment,
   };
-  const trials = await inlinePlayer(backend, {
+  const trials = await inlineExecutor(backend, {
     protocol: "replica-sync",
     nodes,
     network,
     ...options,
   });
-  const result = trials.play(1);
+  const result = trials.runTrial(1);
   const { at, count } = trials.plan.fields["replicas"]!;
   const keys = options.parameters?.["keys"] ?? 64;
   const leaves = Math.min(64, 2 ** Math.floor(Math.log2(keys)));

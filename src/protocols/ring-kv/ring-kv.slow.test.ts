@@ -16,12 +16,12 @@ interface Setting {
   readonly lossRatio?: number;
 }
 
-async function play(
+async function runTrial(
   setting: Setting,
   seed = 1,
 ): Promise<Readonly<Record<string, readonly number[]>>> {
   const { parameters = {}, seconds, ...rest } = setting;
-  const { play: trial } = await eventExecutor({
+  const { runTrial: trial } = await eventExecutor({
     protocol: "ring-kv",
     nodes: 64,
     parameters: { subjects: 8, ...parameters },
@@ -39,7 +39,7 @@ const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
 
 describe("a ring", () => {
   it("knows heartbeats within little more than half an interval on average", async () => {
-    const { heartbeatAgeTicks, falseBeliefs, droppedShare } = await play({ seconds: 60 });
+    const { heartbeatAgeTicks, falseBeliefs, droppedShare } = await runTrial({ seconds: 60 });
     const later = heartbeatAgeTicks!.slice(stepOf(30));
     const meanMs = (sum(later) / later.length) * TICK_MS;
     // 2.5 s for the heartbeats, and what gossip takes: about log_4 of 64 intervals.
@@ -51,13 +51,13 @@ describe("a ring", () => {
 
   it("exchanges everything more seldom where there are more instances, as memberlist does", async () => {
     // 30 s up to 32 instances, 60 s up to 64: two exchanges of two messages each.
-    expect(sum((await play({ seconds: 120 })).requests)).toBe(64 * 2 * 2);
+    expect(sum((await runTrial({ seconds: 120 })).requests)).toBe(64 * 2 * 2);
   });
 
   it("loses no packet where the network does: they go over TCP, and come later", async () => {
     const [{ heartbeatAgeTicks }, lossy] = await Promise.all([
-      play({ seconds: 60 }),
-      play({ seconds: 60, lossRatio: 0.2 }),
+      runTrial({ seconds: 60 }),
+      runTrial({ seconds: 60, lossRatio: 0.2 }),
     ]);
     expect(sum(lossy.lost)).toBe(0);
     const older = sum(lossy.heartbeatAgeTicks) / sum(heartbeatAgeTicks);
@@ -67,7 +67,7 @@ describe("a ring", () => {
 
   it("calls a dead instance unhealthy a timeout after its last heartbeat", async () => {
     const environment = { outages: [{ from: "20 s", first: 0 }] };
-    const { subjectsNoticed, subjectsKnownByAll } = await play({ seconds: 100, environment });
+    const { subjectsNoticed, subjectsKnownByAll } = await runTrial({ seconds: 100, environment });
     const noticed = subjectsNoticed!.indexOf(1);
     const known = subjectsKnownByAll!.indexOf(1);
     // The last heartbeat came at 15 to 20 s.
@@ -77,7 +77,7 @@ describe("a ring", () => {
 
   it("takes live instances for dead where queues overflow", async () => {
     const few = { mergesPerSecond: 3, queue: 8, pushPullInterval: 3_600_000 };
-    const { droppedShare, falseAlarms } = await play({
+    const { droppedShare, falseAlarms } = await runTrial({
       seconds: 120,
       nodes: 200,
       parameters: { ...few, heartbeatTimeout: 15_000 },
@@ -87,9 +87,9 @@ describe("a ring", () => {
   });
 
   it("leaves entries out of packets that are full", async () => {
-    const { entriesLeftOut } = await play({ seconds: 30, parameters: { packetBytes: 1400 } });
+    const { entriesLeftOut } = await runTrial({ seconds: 30, parameters: { packetBytes: 1400 } });
     expect(last(entriesLeftOut)).toBeGreaterThan(0);
-    expect(last((await play({ seconds: 30 })).entriesLeftOut)).toBe(0);
+    expect(last((await runTrial({ seconds: 30 })).entriesLeftOut)).toBe(0);
   });
 });
 
@@ -101,19 +101,23 @@ describe("an instance that leaves", () => {
 
   it("is forgotten by all when its tombstone outlasts the partition and the exchanges after it", async () => {
     const often = { ...parameters, pushPullInterval: 2000 };
-    const { ghosts } = await play({ seconds: 90, parameters: often, environment: cut("30 s") });
+    const { ghosts } = await runTrial({ seconds: 90, parameters: often, environment: cut("30 s") });
     expect(ghosts![stepOf(29)]).toBe(16);
     expect(last(ghosts)).toBe(0);
   });
 
   it("comes back to life when one node has not exchanged by then", async () => {
     const seldom = { ...parameters, pushPullInterval: 30_000 };
-    const { ghosts } = await play({ seconds: 90, parameters: seldom, environment: cut("30 s") });
+    const { ghosts } = await runTrial({
+      seconds: 90,
+      parameters: seldom,
+      environment: cut("30 s"),
+    });
     expect(last(ghosts)).toBeGreaterThan(32);
   });
 
   it("comes back to life when the partition is longer", async () => {
-    const { ghosts } = await play({ seconds: 110, parameters, environment: cut("70 s") });
+    const { ghosts } = await runTrial({ seconds: 110, parameters, environment: cut("70 s") });
     expect(ghosts![stepOf(69)]).toBe(16);
     expect(last(ghosts)).toBeGreaterThan(32);
   });

@@ -1,6 +1,6 @@
 /** Laws of rumor mongering that hold for every rule, and what each of its options must do. */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import type { TrialSeries } from "../../simulator/engine/series.js";
 import type { Network } from "../../simulator/network/network.js";
 
@@ -12,12 +12,12 @@ const NODES = 1000;
 
 type Rule = Readonly<Record<string, number>>;
 
-async function play(
+async function runTrial(
   parameters: Rule,
   runs: number,
   options: Partial<InlineOptions> = {},
 ): Promise<TrialSeries[]> {
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol: "rumor-mongering",
     nodes: NODES,
     parameters,
@@ -25,7 +25,7 @@ async function play(
     maxRounds: 100,
     ...options,
   });
-  return Array.from({ length: runs }, (_, index) => player.play(index + 1).series);
+  return Array.from({ length: runs }, (_, index) => executor.runTrial(index + 1).series);
 }
 
 const sum = (values: readonly number[]): number =>
@@ -65,7 +65,7 @@ describe("every rule", () => {
   );
   it.each(rules)("%j: accepted + redundant + lost = sent in every round", async (rule) => {
     const network = { ...completeGraph(NODES), lossRatio: 0.2 };
-    for (const { informed, sent, lost, redundant } of await play(rule, 3, { network })) {
+    for (const { informed, sent, lost, redundant } of await runTrial(rule, 3, { network })) {
       informed.forEach((count, round) => {
         const accepted = count - (informed[round - 1] ?? 1);
         expect(accepted).toBeGreaterThanOrEqual(0);
@@ -77,13 +77,13 @@ describe("every rule", () => {
 
 describe("push", () => {
   it.each([1, 2, 5])("blind with counter %i: every informed node sends so often", async (k) => {
-    for (const series of await play({ ...BLIND, k }, 5)) {
+    for (const series of await runTrial({ ...BLIND, k }, 5)) {
       expect(sum(series.sent)).toBe(k * reached(series));
     }
   });
 
   it("infects and dies with activeRounds 1", async () => {
-    for (const series of await play({ k: 200, activeRounds: 1 }, 5)) {
+    for (const series of await runTrial({ k: 200, activeRounds: 1 }, 5)) {
       expect(sum(series.sent)).toBe(reached(series));
     }
   });
@@ -92,25 +92,25 @@ describe("push", () => {
     const options = { protocol: "rumor-mongering", nodes: NODES, untilQuiet: true };
     const digest = async (judgement: number): Promise<string> => {
       const parameters = { ...BLIND, k: 3, judgement };
-      return (await inlinePlayer("ts", { ...options, parameters })).play(9).digest;
+      return (await inlineExecutor("ts", { ...options, parameters })).runTrial(9).digest;
     };
     expect(await digest(1)).toBe(await digest(0));
   });
 
   it("follows s = exp(-m) on an event clock too", async () => {
     for (const rule of [{ k: 1 }, { k: 2, ...COIN }, { k: 3, ...BLIND }]) {
-      const series = await play(rule, 150, eventClock);
+      const series = await runTrial(rule, 150, eventClock);
       expect(Math.abs(Math.log(residue(series)) + traffic(series))).toBeLessThan(0.06);
     }
   });
 
   it("judges in sequence on an event clock: s = exp(-(k + 1)(1 - s)) with a coin", async () => {
-    expect(residue(await play({ k: 1, ...COIN }, 200, eventClock))).toBeCloseTo(0.2032, 2);
-    expect(residue(await play({ k: 2, ...COIN }, 200, eventClock))).toBeCloseTo(0.0595, 2);
+    expect(residue(await runTrial({ k: 1, ...COIN }, 200, eventClock))).toBeCloseTo(0.2032, 2);
+    expect(residue(await runTrial({ k: 2, ...COIN }, 200, eventClock))).toBeCloseTo(0.0595, 2);
   });
 
   it("counts without reset what a coin draws: the same law with a counter, in sequence", async () => {
-    const series = await play({ ...SEQUENTIAL, counterReset: 0, k: 3 }, 400);
+    const series = await runTrial({ ...SEQUENTIAL, counterReset: 0, k: 3 }, 400);
     expect(residue(series)).toBeGreaterThan(0.0188);
     expect(residue(series)).toBeLessThan(0.0208);
   });
@@ -122,12 +122,12 @@ describe("a connection limit", () => {
     const network = star(leaves);
     const parameters = { ...BLIND, mode: PULL, k: 200, connectionLimit: 3 };
     const options = { nodes: leaves + 1, network, parameters, maxRounds: 6 };
-    const player = await inlinePlayer("wasm", { ...options, protocol: "rumor-mongering" });
-    const { at } = player.plan.fields.since!;
-    const since = new Uint32Array(player.memory.buffer, at, leaves + 1);
+    const executor = await inlineExecutor("wasm", { ...options, protocol: "rumor-mongering" });
+    const { at } = executor.plan.fields.since!;
+    const since = new Uint32Array(executor.memory.buffer, at, leaves + 1);
     const firsts: number[] = [];
     for (let seed = 1; seed <= 3000; seed++) {
-      const { origin, series } = player.play(seed);
+      const { origin, series } = executor.runTrial(seed);
       if (origin !== 0) continue;
       // The hub answers three of its leaves, and asks one leaf, which by then may have the rumor.
       series.sent.forEach((sent, round) => expect(sent - 3).toBeOneOf(round === 0 ? [0] : [0, 1]));
@@ -142,13 +142,13 @@ describe("a connection limit", () => {
 
   it("makes push better than exp(-m) and pull worse; hunting brings them together", async () => {
     const rule = { k: 2, connectionLimit: 1 };
-    const push = await play(rule, 100);
-    const pull = await play({ ...rule, mode: PULL }, 100);
-    const unlimited = await play({ k: 2, mode: PULL }, 100);
+    const push = await runTrial(rule, 100);
+    const pull = await runTrial({ ...rule, mode: PULL }, 100);
+    const unlimited = await runTrial({ k: 2, mode: PULL }, 100);
     expect(residue(push)).toBeLessThan(0.6 * Math.exp(-traffic(push)));
     expect(residue(pull)).toBeGreaterThan(10 * residue(unlimited));
-    const huntingPush = await play({ ...rule, huntLimit: 7 }, 100);
-    const huntingPull = await play({ ...rule, huntLimit: 7, mode: PULL }, 100);
+    const huntingPush = await runTrial({ ...rule, huntLimit: 7 }, 100);
+    const huntingPull = await runTrial({ ...rule, huntLimit: 7, mode: PULL }, 100);
     expect(lastRound(huntingPush)).toBeLessThan(lastRound(push) - 1);
     expect(residue(huntingPull) / residue(huntingPush)).toBeLessThan(residue(pull) / residue(push));
   });
@@ -158,7 +158,7 @@ describe("minimization", () => {
   it("by the smaller counter leaves the smallest residue", async () => {
     const residues = await Promise.all(
       [0, 1, 2].map(async (minimization) =>
-        residue(await play({ mode: BOTH, k: 2, minimization }, 300, { maxRounds: 40 })),
+        residue(await runTrial({ mode: BOTH, k: 2, minimization }, 300, { maxRounds: 40 })),
       ),
     );
     expect(residues[1]).toBeLessThan(0.6 * residues[0]!);
@@ -167,8 +167,8 @@ describe("minimization", () => {
 
   it("does nothing without counters or without feedback", async () => {
     for (const rule of [{ ...COIN }, { ...BLIND }]) {
-      const [plain] = await play({ mode: BOTH, ...rule }, 1);
-      const [compared] = await play({ mode: BOTH, ...rule, minimization: 1 }, 1);
+      const [plain] = await runTrial({ mode: BOTH, ...rule }, 1);
+      const [compared] = await runTrial({ mode: BOTH, ...rule, minimization: 1 }, 1);
       expect(compared).toEqual(plain);
     }
   });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import {
   completeGraph,
-  inlinePlayer,
+  inlineExecutor,
   settingsOf,
   type InlineOptions,
 } from "../../../bench/inline-trial.js";
@@ -21,15 +21,15 @@ const NODES = 2000;
 
 type Rule = Readonly<Record<string, number>>;
 
-async function play(
+async function runTrial(
   parameters: Rule,
   runs: number,
   options: Partial<InlineOptions> = {},
   backend: "wasm" | "ts" = "wasm",
 ): Promise<TrialSeries[]> {
   const base = { protocol: "rumor-stream", nodes: NODES, parameters, ...options };
-  const player = await inlinePlayer(backend, base);
-  return Array.from({ length: runs }, (_, index) => player.play(index + 1).series);
+  const executor = await inlineExecutor(backend, base);
+  return Array.from({ length: runs }, (_, index) => executor.runTrial(index + 1).series);
 }
 
 const sum = (values: readonly number[]): number =>
@@ -60,8 +60,8 @@ describe("without a filter", () => {
     async (rounds) => {
       const rule = { fanout: 2, activeRounds: rounds };
       const single = { ...rule, filter: EXACT, rumors: 1, lifetimeRounds: 60 };
-      const [stream] = await play(single, 1);
-      const [push] = await play(rule, 1, { protocol: "push", untilQuiet: true });
+      const [stream] = await runTrial(single, 1);
+      const [push] = await runTrial(rule, 1, { protocol: "push", untilQuiet: true });
       const length = push!.sent.length;
       expect(length).toBeGreaterThan(10);
       expect(stream!.sent.slice(0, length)).toEqual(push!.sent);
@@ -73,7 +73,7 @@ describe("without a filter", () => {
   it.each([2, 3, 5])("fanout %i reaches r = 1 - exp(-fanout r) on average", async (fanout) => {
     const rule = { fanout, filter: EXACT, rumors: 40, rumorsPerRound: 2.5, lifetimeRounds: 30 };
     // Half a run's rumors die at once with fanout 2: judge those that came off the ground.
-    const runs = await play(rule, 12);
+    const runs = await runTrial(rule, 12);
     const shares = runs.map((series) => last(series, "deliveredShare"));
     const early = sum(runs.map((series) => last(series, "rumorsUnderHalf"))) / (12 * 40);
     const { mean, error } = estimate(shares);
@@ -94,7 +94,7 @@ describe("without a filter", () => {
         rumors: 9,
         rumorsPerRound: 0.7,
       };
-      const [series] = await play({ ...rule, lifetimeRounds: 80 }, 1, options);
+      const [series] = await runTrial({ ...rule, lifetimeRounds: 80 }, 1, options);
       const pairs = last(series!, "deliveredShare") * NODES * 9;
       expect(sum(series!.sent)).toBe(Math.round(pairs) * 2 * rounds);
     }
@@ -104,7 +104,7 @@ describe("without a filter", () => {
     const network = completeGraph(NODES, 0.2);
     for (const filter of [EXACT, SPLIT_BLOCK, CLASSIC, ROTATING]) {
       const rule = { filter, rotateRounds: 3, rumors: 30, rumorsPerRound: 3 };
-      const [series] = await play(rule, 1, { network });
+      const [series] = await runTrial(rule, 1, { network });
       // Rumors begin at a node without a copy.
       const accepted = last(series!, "deliveredShare") * NODES * 30 - 30;
       const ended = accepted + sum(series!.redundant) + sum(series!.lost);
@@ -120,7 +120,7 @@ describe("the stream", () => {
     const lifetimeRounds = 7;
     const rule = { filter: EXACT, rumorsPerRound: rate, rumors: 20, lifetimeRounds };
     for (const options of [{}, eventClock]) {
-      const [series] = await play(rule, 1, options);
+      const [series] = await runTrial(rule, 1, options);
       const { rumorsFinished } = series!.measures;
       // What a tick begins with is seen in the step that this tick belongs to or closes.
       const period = options === eventClock ? eventClock.clock.periodTicks : 1;
@@ -152,7 +152,7 @@ describe("the stream", () => {
     } as const;
     const network = { ...completeGraph(NODES), environment };
     const rule = { fanout: 6, activeRounds: 4, rumors: 40, filter: ROTATING, filterBits: 2048 };
-    const [series] = await play(rule, 1, { network });
+    const [series] = await runTrial(rule, 1, { network });
     const share = last(series!, "deliveredShare");
     expect(share).toBeGreaterThan(0.2);
     // Sessions of nine rounds against lifetimes of 24: many came too late.
@@ -179,7 +179,7 @@ describe("false positives", () => {
 
   it.each(shapes)("$kind of $bits bits loses what its formula says", async (shape) => {
     const rule = { ...flood, filter: shape.filter, filterBits: shape.bits, probes: shape.probes };
-    const runs = await play(rule, 10);
+    const runs = await runTrial(rule, 10);
     const { mean, error } = estimate(runs.map((each) => last(each, "falsePositiveShare")));
     // The n-th rumor to come meets a filter with the bits of n - 1 others.
     const rates = Array.from({ length: ITEMS }, (_, items) => falsePositiveRate(shape, items));
@@ -197,7 +197,7 @@ describe("false positives", () => {
     for (const [filter, bits] of least) {
       const losses = await Promise.all(
         [bits, 2 * bits, 3 * bits].map(async (filterBits) => {
-          const [series] = await play({ ...flood, filter, filterBits, rotateRounds: 100 }, 1);
+          const [series] = await runTrial({ ...flood, filter, filterBits, rotateRounds: 100 }, 1);
           const missed = 1 - last(series!, "deliveredShare");
           expect(missed).toBeGreaterThanOrEqual(last(series!, "lostToFilterShare"));
           expect(missed - last(series!, "lostToFilterShare")).toBeLessThan(0.001);
@@ -215,8 +215,8 @@ describe("false positives", () => {
     // One rumor after the other: all nodes have the same ones when the next comes.
     const slow = { ...flood, rumorsPerRound: 0.2 };
     const rule = { ...slow, filter: CLASSIC, filterBits: 192, probes: 5 };
-    const own = await play({ ...rule, salt: 0 }, 5);
-    const shared = await play({ ...rule, salt: 1 }, 5);
+    const own = await runTrial({ ...rule, salt: 0 }, 5);
+    const shared = await runTrial({ ...rule, salt: 1 }, 5);
     expect(sum(own.map((series) => last(series, "rumorsUnderHalf")))).toBe(0);
     expect(sum(shared.map((series) => last(series, "rumorsUnderHalf")))).toBeGreaterThan(5);
     for (const series of own) expect(last(series, "reachMin")).toBeGreaterThan(0.5);
@@ -228,7 +228,7 @@ describe("an endless stream", () => {
 
   it("fills a Bloom filter until nothing is new, while two that rotate go on", async () => {
     const half = async (filter: number): Promise<readonly [number, number]> => {
-      const [series] = await play({ ...stream, filter, rumors: 600 }, 1);
+      const [series] = await runTrial({ ...stream, filter, rumors: 600 }, 1);
       const finished = series!.measures.rumorsFinished!;
       const shares = series!.measures.deliveredShare!;
       const middle = finished.findIndex((count) => count >= 300);
@@ -248,15 +248,15 @@ describe("an endless stream", () => {
     const bytes = async (rumors: number): Promise<number> => {
       const parameters = { ...stream, filter: ROTATING, rumors };
       const options = { protocol: "rumor-stream", nodes: NODES, parameters };
-      return (await inlinePlayer("wasm", options)).plan.memoryBytes;
+      return (await inlineExecutor("wasm", options)).plan.memoryBytes;
     };
     expect(await bytes(1_000_000)).toBe(await bytes(1000));
   });
 
   it("comes back where filters forget before a rumor's end, and stops at that end", async () => {
     const rule = { ...stream, filter: ROTATING, filterBits: 8192, rumors: 40, lifetimeRounds: 30 };
-    const [forgetful] = await play({ ...rule, rotateRounds: 2 }, 1);
-    const [lasting] = await play({ ...rule, rotateRounds: 30 }, 1);
+    const [forgetful] = await runTrial({ ...rule, rotateRounds: 2 }, 1);
+    const [lasting] = await runTrial({ ...rule, rotateRounds: 30 }, 1);
     expect(last(lasting!, "acceptedAgain")).toBe(0);
     expect(last(lasting!, "redundancy")).toBeLessThan(2);
     expect(last(forgetful!, "acceptedAgain")).toBeGreaterThan(0.5);
@@ -277,7 +277,9 @@ describe("both backends", () => {
       const base = { ...options, protocol: "rumor-stream", nodes: NODES, parameters: rule };
       const [wasm, ts] = await Promise.all(
         (["wasm", "ts"] as const).map(async (name) =>
-          (await inlinePlayer(name, { ...base, digestEachRound: true, maxRounds: 60 })).play(11),
+          (await inlineExecutor(name, { ...base, digestEachRound: true, maxRounds: 60 })).runTrial(
+            11,
+          ),
         ),
       );
       expect({ ...ts, elapsedMs: 0 }).toEqual({ ...wasm, elapsedMs: 0 });
@@ -290,7 +292,7 @@ describe("both backends", () => {
     const nodes = 9000;
     const network = completeGraph(nodes, 0.05);
     const options = { protocol: "rumor-stream", nodes, parameters, network, maxRounds: 40 };
-    const alone = (await inlinePlayer("wasm", { ...options, digestEachRound: true })).play(5);
+    const alone = (await inlineExecutor("wasm", { ...options, digestEachRound: true })).runTrial(5);
     const pool = new WorkerPool(3);
     try {
       for (const backend of ["wasm", "ts"] as const) {
@@ -299,7 +301,7 @@ describe("both backends", () => {
         writeNetwork(plan, network, memory);
         const start = drawOrigin(network, 5);
         const job = { backend, plan, memory, module: compileWasm(), seed: 5, ...start };
-        const together = await pool.play({ ...job, digestEachRound: true });
+        const together = await pool.runTrial({ ...job, digestEachRound: true });
         expect({ ...together, elapsedMs: 0 }).toEqual({ ...alone, elapsedMs: 0 });
       }
     } finally {

@@ -3,7 +3,7 @@
  * comparison of times, spread times taken in steps. Same rules, other draws: distributions must agree.
  */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import { ksDistance, ksDistanceMax } from "../../shared/statistics/rank-tests.js";
 import { runExactly, type ExactOutcome, type ExactSettings } from "./exact-run.js";
 
@@ -30,7 +30,7 @@ const base: ExactSettings = {
 /** The same settings in the model: 8 transmits are 4 ceil(log10 61). */
 async function modelRuns(settings: ExactSettings): Promise<readonly ExactOutcome[]> {
   const { nodes, lossRatio, latencyMs } = settings;
-  const { play } = await inlinePlayer("wasm", {
+  const { runTrial } = await inlineExecutor("wasm", {
     protocol: "serf-event",
     nodes,
     maxRounds: settings.untilMs / GOSSIP_MS,
@@ -53,7 +53,7 @@ async function modelRuns(settings: ExactSettings): Promise<readonly ExactOutcome
     },
   });
   return Array.from({ length: RUNS }, (_, index) => {
-    const { measures } = play(index + 1).series;
+    const { measures } = runTrial(index + 1).series;
     const last = (name: string): number => measures[name]!.at(-1)!;
     const isWhole = last("eventsToAll") === settings.events;
     return {

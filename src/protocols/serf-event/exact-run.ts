@@ -56,7 +56,7 @@ const PART_BYTES = 3;
 
 export function runExactly(settings: ExactSettings, seed: number): ExactOutcome {
   const run = new ExactRun(settings, seed);
-  for (let ms = 0; ms < settings.untilMs; ms++) run.play(ms);
+  for (let ms = 0; ms < settings.untilMs; ms++) run.runTrial(ms);
   return run.outcome();
 }
 
@@ -89,7 +89,7 @@ class ExactRun {
     }));
   }
 
-  play(ms: number): void {
+  runTrial(ms: number): void {
     const { events, eventIntervalMs, gossipMs } = this.#settings;
     this.#now = ms;
     for (const delivery of this.#due[ms] ?? []) delivery();

@@ -17,12 +17,12 @@ interface Setting {
   readonly latencyMs?: number;
 }
 
-function player(setting: Setting): Promise<InlineExecutor> {
+function executor(setting: Setting): Promise<InlineExecutor> {
   const clock = { latencyMs: 1, tickMs: 1, periodMs: GOSSIP_MS };
   return eventExecutor({ protocol: "serf-event", nodes: 64, maxRounds: 400, ...clock, ...setting });
 }
-async function play(setting: Setting, seed = 1): Promise<Readonly<Record<string, number[]>>> {
-  return (await player(setting)).play(seed).series.measures;
+async function runTrial(setting: Setting, seed = 1): Promise<Readonly<Record<string, number[]>>> {
+  return (await executor(setting)).runTrial(seed).series.measures;
 }
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
 const QUIET = { probeInterval: 0, pushPullInterval: 0 };
@@ -31,7 +31,7 @@ describe("dissemination", () => {
   it("takes little longer for sixteen times as many nodes", async () => {
     const times: number[] = [];
     for (const nodes of [64, 1024, 16_384]) {
-      times.push(last((await play({ nodes, parameters: QUIET })).spreadMsTo99));
+      times.push(last((await runTrial({ nodes, parameters: QUIET })).spreadMsTo99));
     }
     const [small, middle, large] = times as [number, number, number];
     // A beat multiplies the nodes that have it by 4 at most: log4 16 = 2 beats of 200 ms at least.
@@ -40,7 +40,7 @@ describe("dissemination", () => {
   });
 
   it("ends: queues are empty, and nothing is gossiped any more", async () => {
-    const { plan, play: runSeed } = await player({ parameters: QUIET });
+    const { plan, runTrial: runSeed } = await executor({ parameters: QUIET });
     const { series, rounds, stopped } = runSeed(3);
     expect(plan.dies).toBe(true);
     expect(stopped).toBe("coverage");
@@ -51,7 +51,7 @@ describe("dissemination", () => {
   });
 
   it("ends while pings are always under way", async () => {
-    const { series, rounds, stopped } = (await player({ latencyMs: 100 })).play(3);
+    const { series, rounds, stopped } = (await executor({ latencyMs: 100 })).runTrial(3);
     expect(last(series.inFlight)).toBeGreaterThan(0);
     expect(stopped).toBe("coverage");
     expect(rounds).toBeLessThan(30);
@@ -60,7 +60,7 @@ describe("dissemination", () => {
   it("rides on pings and answers, too", async () => {
     // News of members takes all room in packets of gossip.
     const parameters = { membershipBytes: 1400, pushPullInterval: 0 };
-    const { deliveredShare, copiesPerDelivery } = await play({ parameters });
+    const { deliveredShare, copiesPerDelivery } = await runTrial({ parameters });
     expect(last(deliveredShare)).toBe(1);
     expect(last(copiesPerDelivery)).toBe(8);
   });
@@ -69,16 +69,16 @@ describe("dissemination", () => {
 describe("packets", () => {
   it("hold two events of the largest size: the third waits", async () => {
     const parameters = { ...QUIET, events: 3, eventInterval: 1, source: 1, eventBytes: 512 };
-    const { crowdedOut, queueDepthMax } = await play({ parameters });
+    const { crowdedOut, queueDepthMax } = await runTrial({ parameters });
     expect(last(crowdedOut)).toBeGreaterThan(0);
     expect(last(queueDepthMax)).toBe(3);
-    const small = await play({ parameters: { ...parameters, eventBytes: 100 } });
+    const small = await runTrial({ parameters: { ...parameters, eventBytes: 100 } });
     expect(last(small.crowdedOut)).toBe(0);
   });
 
   it("carry nothing where news of members takes all room", async () => {
     const parameters = { ...QUIET, membershipBytes: 1400 };
-    expect(last((await play({ parameters, maxRounds: 30 })).deliveredShare)).toBe(1 / 64);
+    expect(last((await runTrial({ parameters, maxRounds: 30 })).deliveredShare)).toBe(1 / 64);
   });
 
   it("refuse events above Serf's limit of 512 bytes", () => {
@@ -90,23 +90,23 @@ describe("packets", () => {
 describe("Lamport times", () => {
   it("of one source are never too old in a buffer that holds all", async () => {
     const parameters = { ...QUIET, events: 60, eventInterval: 20, source: 1 };
-    const { tooOld, deliveredShare } = await play({ parameters });
+    const { tooOld, deliveredShare } = await runTrial({ parameters });
     expect([last(tooOld), last(deliveredShare)]).toEqual([0, 1]);
   });
 
   it("are too old when the buffer is short: such events are lost for good", async () => {
     const parameters = { ...QUIET, events: 60, eventInterval: 20, source: 1, eventBuffer: 5 };
-    const { tooOld, deliveredShare } = await play({ parameters });
+    const { tooOld, deliveredShare } = await runTrial({ parameters });
     expect(last(tooOld)).toBeGreaterThan(0);
     expect(last(deliveredShare)).toBeLessThan(1);
   });
 
   it("of events with one name, fired at once, make one event of them", async () => {
     const parameters = { ...QUIET, events: 20, eventInterval: 1, eventNames: 1 };
-    const { merged, deliveredShare } = await play({ parameters });
+    const { merged, deliveredShare } = await runTrial({ parameters });
     expect(last(merged)).toBeGreaterThan(0);
     expect(last(deliveredShare)).toBeLessThan(0.7);
-    const told = await play({ parameters: { ...parameters, eventNames: 0 } });
+    const told = await runTrial({ parameters: { ...parameters, eventNames: 0 } });
     expect([last(told.merged), last(told.deliveredShare)]).toEqual([0, 1]);
   });
 });
@@ -116,12 +116,12 @@ describe("a cut", () => {
 
   it("holds events back until exchanges bring them across, unless there are none", async () => {
     const parameters = { probeInterval: 0, pushPullInterval: 2000 };
-    const { deliveredShare, repairedShare } = await play({ environment, parameters });
+    const { deliveredShare, repairedShare } = await runTrial({ environment, parameters });
     // Half of the copies meet the cut: those who sit on the event's side may still miss it.
     expect(deliveredShare![39 * 10]).toBeLessThanOrEqual(0.5);
     expect(last(deliveredShare)).toBe(1);
     expect(last(repairedShare)).toBeGreaterThan(0.45);
-    const none = await play({ environment, parameters: QUIET });
+    const none = await runTrial({ environment, parameters: QUIET });
     expect(last(none.deliveredShare)).toBeLessThanOrEqual(0.5);
     expect(last(none.deliveredShare)).toBeGreaterThan(0.4);
   });
@@ -130,7 +130,7 @@ describe("a cut", () => {
     const nodes = 6000;
     const parameters = { probeInterval: 0, pushPullInterval: 100, stateLimit: 1 };
     const setting = { nodes, environment, maxRounds: 60 };
-    const { deliveredShare, exchangesRefused } = await play({ ...setting, parameters });
+    const { deliveredShare, exchangesRefused } = await runTrial({ ...setting, parameters });
     expect(last(deliveredShare)).toBeCloseTo(0.5, 2);
     expect(last(exchangesRefused)).toBeGreaterThan(nodes);
     const asked = { nodes, parameters: { ...parameters, nameBytes: 12, metaBytes: 100 } };
@@ -146,7 +146,7 @@ describe("a node that was down", () => {
     const rare = { probeInterval: 0, pushPullInterval: 600_000, source: 1 };
     const parameters = { ...rare, events: 2, eventInterval: 8000 };
     for (let seed = 1; seed <= 5; seed++) {
-      const measures = await play({ environment: { outages }, parameters }, seed);
+      const measures = await runTrial({ environment: { outages }, parameters }, seed);
       expect(last(measures.deliveredShare), `seed ${seed}`).toBe(1);
       expect(last(measures.repairedShare), `seed ${seed}`).toBeGreaterThan(0);
     }

@@ -1,6 +1,6 @@
 /** Laws of the models that aggregate: mass, extremes, and what a size estimate tends to. */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import { factorPerRound } from "./aggregation.js";
 
 const NODES = 2000;
@@ -20,7 +20,7 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
             };
       const parameters = { tolerance: 1e-12, initial: 2 };
       const options = { protocol, nodes: NODES, parameters, maxRounds: 40, ...clock };
-      const { series } = (await inlinePlayer(backend, options)).play(5);
+      const { series } = (await inlineExecutor(backend, options)).runTrial(5);
       const { sumDrift, estimateMin, estimateMax } = series.measures;
       // On an event clock some mass is under way, for 3 ticks of 50; what all come to says that none was lost.
       const most = kind === "round" ? 1e-9 : 0.06;
@@ -35,7 +35,7 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
     const network = completeGraph(NODES, 0.1);
     const options = { protocol: "push-sum", nodes: NODES, network, maxRounds: 20 };
     const parameters = { tolerance: 1e-12 };
-    const { series } = (await inlinePlayer(backend, { ...options, parameters })).play(1);
+    const { series } = (await inlineExecutor(backend, { ...options, parameters })).runTrial(1);
     // Half of the mass travels in each round, and a tenth of it is lost.
     const kept = 1 + series.measures.weightDrift![20]!;
     expect(kept).toBeGreaterThan(0.9 * 0.95 ** 20);
@@ -49,7 +49,7 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
   ])("push-sum estimates the %s", async (_, aggregate, truth) => {
     const parameters = { aggregate, initial: 2, tolerance: 0.001 };
     const options = { protocol: "push-sum", nodes: NODES, parameters };
-    const result = (await inlinePlayer(backend, options)).play(3);
+    const result = (await inlineExecutor(backend, options)).runTrial(3);
     expect(result.stopped).toBe("coverage");
     const { estimateMin, estimateMax } = result.series.measures;
     expect(Math.abs(estimateMin!.at(-1)! / truth - 1)).toBeLessThan(0.0011);
@@ -62,7 +62,7 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
   ])("push-pull-average spreads the %s", async (_, aggregate, truth) => {
     const parameters = { aggregate, initial: 2, tolerance: 1e-9 };
     const options = { protocol: "push-pull-average", nodes: NODES, parameters };
-    const result = (await inlinePlayer(backend, options)).play(3);
+    const result = (await inlineExecutor(backend, options)).runTrial(3);
     expect(result.stopped).toBe("coverage");
     expect(result.rounds).toBeLessThan(20);
     expect(result.series.measures.estimateMin!.at(-1)).toBe(truth);

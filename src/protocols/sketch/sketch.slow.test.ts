@@ -1,25 +1,25 @@
 /** What the sketch estimates, how wrong it is, and how fast it spreads. */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer, type InlineOptions } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildEnvironment } from "../../simulator/network/environment.js";
 
 const NODES = 1000;
 type Rule = Readonly<Record<string, number>>;
 
-async function play(
+async function runTrial(
   parameters: Rule,
   runs: number,
   options: Partial<InlineOptions> = {},
 ): Promise<TrialResult[]> {
-  const player = await inlinePlayer("wasm", {
+  const executor = await inlineExecutor("wasm", {
     protocol: "sketch",
     nodes: NODES,
     parameters,
     maxRounds: 60,
     ...options,
   });
-  return Array.from({ length: runs }, (_, index) => player.play(index + 1));
+  return Array.from({ length: runs }, (_, index) => executor.runTrial(index + 1));
 }
 
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
@@ -33,7 +33,7 @@ describe("the estimate", () => {
     [{ variates: 32, aggregate: 1, initial: 2 }, 500],
     [{ variates: 32, aggregate: 1 }, 500],
   ] as const)("%j is unbiased, its error 1 / sqrt(variates - 2)", async (rule, runs) => {
-    const results = await play(rule, runs, { nodes: 150 });
+    const results = await runTrial(rule, runs, { nodes: 150 });
     const errors = results.map((result) => last(result, "errorRelative"));
     const deviation = 1 / Math.sqrt(rule.variates - 2);
     expect(Math.abs(mean(errors))).toBeLessThan((4 * deviation) / Math.sqrt(runs));
@@ -44,7 +44,7 @@ describe("the estimate", () => {
   });
 
   it("is the same at all nodes once they have converged, however many contacts follow", async () => {
-    const [result] = await play({ variates: 20 }, 1, { untilQuiet: true, maxRounds: 40 });
+    const [result] = await runTrial({ variates: 20 }, 1, { untilQuiet: true, maxRounds: 40 });
     const { convergedShare, estimateMin, estimateMax } = result!.series.measures;
     expect(convergedShare!.at(-1)).toBe(1);
     const full = convergedShare!.indexOf(1);
@@ -62,15 +62,15 @@ describe("the estimate", () => {
   it("is what the variates say: recomputed here from all nodes' first vectors", async () => {
     // Whole vectors of four words, and a rest.
     const variates = 15;
-    const player = await inlinePlayer("wasm", {
+    const executor = await inlineExecutor("wasm", {
       protocol: "sketch",
       nodes: 300,
       parameters: { variates },
       maxRounds: 60,
     });
-    const result = player.play(4);
-    const { at } = player.plan.fields.inverses!;
-    const vectors = new Float32Array(player.memory.buffer, at, 300 * variates);
+    const result = executor.runTrial(4);
+    const { at } = executor.plan.fields.inverses!;
+    const vectors = new Float32Array(executor.memory.buffer, at, 300 * variates);
     for (let node = 0; node < 300; node++) {
       expect(vectors.subarray(node * variates, (node + 1) * variates)).toEqual(
         vectors.subarray(0, variates),
@@ -85,7 +85,7 @@ describe("spreading", () => {
   it("takes about as long as a rumor, and messages may be lost", async () => {
     const rounds = async (lossRatio: number): Promise<number> =>
       mean(
-        (await play({ variates: 64 }, 20, { network: completeGraph(NODES, lossRatio) })).map(
+        (await runTrial({ variates: 64 }, 20, { network: completeGraph(NODES, lossRatio) })).map(
           (result) => result.rounds,
         ),
       );
@@ -103,7 +103,7 @@ describe("spreading", () => {
       { outages },
       { nodes, zones: undefined, clock: "round" },
     );
-    const [result] = await play({ variates: 32 }, 1, {
+    const [result] = await runTrial({ variates: 32 }, 1, {
       network: { ...completeGraph(nodes), environment },
       untilQuiet: true,
       maxRounds: 40,
@@ -116,7 +116,7 @@ describe("spreading", () => {
   });
 
   it("works on an event clock with latency", async () => {
-    const [result] = await play({ variates: 16 }, 1, {
+    const [result] = await runTrial({ variates: 16 }, 1, {
       clock: { kind: "event", tickMs: 1, periodTicks: 50, timer: "poisson" },
       network: { ...completeGraph(NODES), latency: { kind: "constant", ms: 7 } },
     });

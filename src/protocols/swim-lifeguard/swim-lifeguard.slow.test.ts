@@ -18,7 +18,7 @@ interface Setting {
   readonly maxRounds?: number;
 }
 
-function player(setting: Setting): Promise<InlineExecutor> {
+function executor(setting: Setting): Promise<InlineExecutor> {
   const clock = { latencyMs: 1, tickMs: 10, periodMs: 10 * TICKS };
   return eventExecutor({
     protocol: "swim-lifeguard",
@@ -29,11 +29,11 @@ function player(setting: Setting): Promise<InlineExecutor> {
   });
 }
 
-async function play(
+async function runTrial(
   setting: Setting,
   seed = 1,
 ): Promise<Readonly<Record<string, readonly number[]>>> {
-  const { series } = (await player(setting)).play(seed);
+  const { series } = (await executor(setting)).runTrial(seed);
   return series.measures;
 }
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
@@ -48,7 +48,7 @@ describe("detection", () => {
   it("is neither before the shortest suspicion nor long after it", async () => {
     // 4 * log10(64) = 7.22 periods; a period at most to the end of the first probe, and confirmations.
     for (let seed = 1; seed <= 5; seed++) {
-      const measures = await play({ environment: CRASH, parameters: { subjects: 8 } }, seed);
+      const measures = await runTrial({ environment: CRASH, parameters: { subjects: 8 } }, seed);
       const first = delay(measures.subjectsNoticed, 5);
       expect(first, `seed ${seed}`).toBeGreaterThan(7.2);
       expect(first, `seed ${seed}`).toBeLessThan(20);
@@ -60,7 +60,7 @@ describe("detection", () => {
   it("comes to every node within 2n - 1 periods when each keeps its verdicts to itself", async () => {
     const nodes = 12;
     for (let seed = 1; seed <= 10; seed++) {
-      const { awareShare } = await play(
+      const { awareShare } = await runTrial(
         {
           protocol: "swim-basic",
           nodes,
@@ -76,7 +76,7 @@ describe("detection", () => {
 
   it("takes the longest suspicion when nobody may confirm", async () => {
     const parameters = { subjects: 1, suspicionMult: 2, suspicionMaxTimeoutMult: 6 };
-    const { subjectsNoticed } = await play({ environment: CRASH, parameters });
+    const { subjectsNoticed } = await runTrial({ environment: CRASH, parameters });
     // suspicionMult - 2 = 0 confirmations are waited for: the timer is 2 * log10(64) = 3.6 periods.
     expect(delay(subjectsNoticed, 5)).toBeGreaterThan(3.6);
     expect(delay(subjectsNoticed, 5)).toBeLessThan(3.6 + 6);
@@ -85,14 +85,14 @@ describe("detection", () => {
 
 describe("false alarms", () => {
   it("do not come of lost datagrams, with TCP pings and indirect probes", async () => {
-    const measures = await play({ lossRatio: 0.2, nodes: 300 });
+    const measures = await runTrial({ lossRatio: 0.2, nodes: 300 });
     expect(last(measures.failedProbes)).toBe(0);
     expect(last(measures.falseAlarms)).toBe(0);
   });
 
   it("are refuted: suspects answer with a later incarnation", async () => {
     const parameters = { tcpPings: 0, indirectChecks: 0, subjects: 64 };
-    const measures = await play({ lossRatio: 0.03, nodes: 128, parameters });
+    const measures = await runTrial({ lossRatio: 0.03, nodes: 128, parameters });
     expect(last(measures.falseSuspicions)).toBeGreaterThan(200);
     expect(last(measures.refutations)).toBeGreaterThan(100);
     expect(last(measures.falseAlarms)).toBe(0);
@@ -100,7 +100,12 @@ describe("false alarms", () => {
 
   it("are told apart by verdict at once: without suspicion each failed probe is one", async () => {
     const parameters = { subjects: 32, indirectChecks: 0, retransmitMult: 0 };
-    const measures = await play({ protocol: "swim-basic", lossRatio: 0.1, nodes: 100, parameters });
+    const measures = await runTrial({
+      protocol: "swim-basic",
+      lossRatio: 0.1,
+      nodes: 100,
+      parameters,
+    });
     expect(last(measures.falseAlarms)).toBeGreaterThan(50);
   });
 
@@ -118,9 +123,9 @@ describe("false alarms", () => {
     const lifeguard = { ...plain, awarenessMaxMultiplier: 8, nacks: 1, buddy: 1 };
     let [without, having] = [0, 0];
     for (let seed = 1; seed <= 8; seed++) {
-      without += last((await play({ ...rest, parameters: plain }, seed)).healthyAccused);
+      without += last((await runTrial({ ...rest, parameters: plain }, seed)).healthyAccused);
       const dogpile = { ...lifeguard, suspicionMaxTimeoutMult: 6 };
-      having += last((await play({ ...rest, parameters: dogpile }, seed)).healthyAccused);
+      having += last((await runTrial({ ...rest, parameters: dogpile }, seed)).healthyAccused);
     }
     expect(without).toBeGreaterThan(20);
     expect(having).toBeLessThan(without / 3);
@@ -131,7 +136,7 @@ describe("return", () => {
   it("of a node that lost its state is known to all soon after its next exchange", async () => {
     const outages = [{ from: 5, until: 40, first: 0, state: "lost" as const }];
     const parameters = { subjects: 4, pushPullInterval: 5000 };
-    const measures = await play({ environment: { outages }, parameters, maxRounds: 80 });
+    const measures = await runTrial({ environment: { outages }, parameters, maxRounds: 80 });
     expect(measures.awareShare![39 * STEPS_PER_PERIOD]).toBe(1);
     expect(last(measures.refutations)).toBeGreaterThan(0);
     expect(last(measures.falseBeliefs)).toBe(0);
@@ -144,12 +149,12 @@ describe("exchanges of full state", () => {
     // 6000 members of 182 bytes are 1.04 MiB; every node exchanges in each period.
     const parameters = { subjects: 1, pushPullInterval: 100, gossipNodes: 1 };
     const setting = { nodes: 6000, environment: { outages }, maxRounds: 8 };
-    const { exchangesRefused } = await play({
+    const { exchangesRefused } = await runTrial({
       ...setting,
       parameters: { ...parameters, stateLimit: 1 },
     });
     expect(last(exchangesRefused)).toBeGreaterThan(6 * 6000);
-    const allowed = await play({ ...setting, parameters: { ...parameters, stateLimit: 2 } });
+    const allowed = await runTrial({ ...setting, parameters: { ...parameters, stateLimit: 2 } });
     expect(last(allowed.exchangesRefused)).toBe(0);
   });
 });
@@ -160,7 +165,7 @@ describe("leaving", () => {
   it("on purpose is known to all before it happens, and nobody's false alarm", async () => {
     for (let seed = 1; seed <= 5; seed++) {
       const outages = [{ from: 12, until: 30, first: 0, notice: 4 }];
-      const measures = await play({ environment: { outages }, parameters }, seed);
+      const measures = await runTrial({ environment: { outages }, parameters }, seed);
       const leaves = measures.subjectsDown!.indexOf(1);
       expect(measures.subjectsKnownByAll![leaves], `seed ${seed}`).toBe(1);
       expect(last(measures.falseAlarms), `seed ${seed}`).toBe(0);
@@ -175,7 +180,10 @@ describe("leaving", () => {
   it("goes on in swim-basic, on pings alone", async () => {
     const outages = [{ from: 30, first: 0, notice: 25 }];
     const setting = { protocol: "swim-basic", environment: { outages }, maxRounds: 35 };
-    const measures = await play({ ...setting, parameters: { subjects: 8, suspicionPeriods: 20 } });
+    const measures = await runTrial({
+      ...setting,
+      parameters: { subjects: 8, suspicionPeriods: 20 },
+    });
     expect(last(measures.subjectsKnownByAll)).toBe(1);
     expect(last(measures.failedProbes)).toBe(0);
   });

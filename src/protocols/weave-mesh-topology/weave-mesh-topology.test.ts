@@ -3,7 +3,7 @@
  * second, and passed on from peer to peer. Seeds are fixed.
  */
 import { describe, expect, it } from "vitest";
-import { completeGraph, inlinePlayer, type InlineExecutor } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
 import { buildEnvironment } from "../../simulator/network/environment.js";
 import type { Csr, Network } from "../../simulator/network/network.js";
 import { kOut } from "../../simulator/network/topology.js";
@@ -18,7 +18,7 @@ interface Setting {
   readonly backend?: "wasm" | "ts";
 }
 
-async function player({ backend = "wasm", nodes, ...rest }: Setting): Promise<InlineExecutor> {
+async function executor({ backend = "wasm", nodes, ...rest }: Setting): Promise<InlineExecutor> {
   const csr = kOut(nodes, 3, 1);
   const { environment } = buildEnvironment({}, { nodes, zones: undefined, clock: "event" });
   const network: Network = {
@@ -27,7 +27,7 @@ async function player({ backend = "wasm", nodes, ...rest }: Setting): Promise<In
     latency: { kind: "constant", ms: LATENCY_MS },
     environment,
   };
-  return inlinePlayer(backend, {
+  return inlineExecutor(backend, {
     protocol: "weave-mesh-topology",
     nodes,
     network,
@@ -62,8 +62,8 @@ describe("a link that goes", () => {
   it.each([100, 1500])(
     "is told a second later, and by each of %i peers within 0.1 s",
     async (nodes) => {
-      const trial = await player({ nodes, maxRounds: 4, parameters: change });
-      const { series, stopped } = trial.play(1);
+      const trial = await executor({ nodes, maxRounds: 4, parameters: change });
+      const { series, stopped } = trial.runTrial(1);
       expect(stopped).toBe("coverage");
       const ends = new Uint32Array(trial.memory.buffer, trial.plan.fields.ends!.at, 2);
       const graph = kOut(nodes, 3, 1);
@@ -86,8 +86,8 @@ describe("a link that goes", () => {
 
   it("waits for the exchange where nobody broadcasts, and then walks from peer to peer", async () => {
     const parameters = { ...change, gossipInterval: 10_000, broadcast: 0 };
-    const trial = await player({ nodes: 100, maxRounds: 12, parameters });
-    const { series, stopped } = trial.play(1);
+    const trial = await executor({ nodes: 100, maxRounds: 12, parameters });
+    const { series, stopped } = trial.runTrial(1);
     expect(stopped).toBe("coverage");
     expect(last(series.measures.byGossipPerPeer)).toBeCloseTo(198 / 100, 9);
     // Both ends have their turn within the interval.
@@ -104,9 +104,9 @@ describe("many changes", () => {
       maxRounds: 4,
       parameters: { ...parameters, gossipInterval: NEVER },
     };
-    const trial = await player(setting);
+    const trial = await executor(setting);
     for (const seed of [1, 2, 3]) {
-      const { series, stopped } = trial.play(seed);
+      const { series, stopped } = trial.runTrial(seed);
       expect(stopped).toBe("coverage");
       expect(series.informed.length / 10).toBeLessThan(2.5);
     }
@@ -120,14 +120,17 @@ describe("many changes", () => {
       gossipInterval: 1000,
     };
     const setting = { nodes: 40, maxRounds: 6, parameters };
-    const [wasm, ts] = await Promise.all([player(setting), player({ ...setting, backend: "ts" })]);
-    const result = wasm.play(7);
+    const [wasm, ts] = await Promise.all([
+      executor(setting),
+      executor({ ...setting, backend: "ts" }),
+    ]);
+    const result = wasm.runTrial(7);
     expect(result.stopped).toBe("coverage");
     // Links 0 and 1 changed 67 times, link 2 66 times; rows have 8 bytes, two of them unused.
     const { at, count } = wasm.plan.fields.versions!;
     const versions = [...new Uint8Array(wasm.memory.buffer, at, count)];
     const row = [67, 67, 67, 67, 66, 66, 0, 0];
     expect(versions).toEqual(Array.from({ length: 40 }, () => row).flat());
-    expect(ts.play(7).digest).toBe(result.digest);
+    expect(ts.runTrial(7).digest).toBe(result.digest);
   });
 });

@@ -55,14 +55,14 @@ export class Barrier {
    * All workers call this, and then wait.
    * @param first the first of this worker's own parts, whose data may still be in its cache
    */
-  share(parts: number, first: number, play: (part: number) => void): void {
+  share(parts: number, first: number, runTrial: (part: number) => void): void {
     const work = ++this.#works;
     let left = 2 * Math.ceil(parts / this.#workers);
     const plays = (part: number): boolean => {
       if (left === 0 || Atomics.load(this.#taken, part) === work) return false;
       if (Atomics.exchange(this.#taken, part, work) === work) return false;
       left--;
-      play(part);
+      runTrial(part);
       return true;
     };
     let next = first;

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { completeGraph, settingsOf } from "../../../bench/inline-trial.js";
 import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
-import { playInline } from "./inline.js";
+import { runInline } from "./inline.js";
 import { prepareTrial } from "./prepare.js";
 
 it("a trial with marks, or with buckets, takes the course of a trial without", () => {
@@ -18,7 +18,7 @@ it("a trial with marks, or with buckets, takes the course of a trial without", (
   expect([plan.bucketShift, plan.markShift]).toEqual([20, 6]);
   const backend = wasmBackend(compileWasm(), memory);
   const [marked, bucketed, plain] = [{}, { markShift: 0 }, { markShift: 0, bucketShift: 0 }].map(
-    (other) => playInline({ settings, plan: { ...plan, ...other }, backend, memory }, 1),
+    (other) => runInline({ settings, plan: { ...plan, ...other }, backend, memory }, 1),
   );
   expect(plain!.series.informed.at(-1)).toBeGreaterThan(50_000);
   expect([marked!.digest, bucketed!.digest]).toEqual([plain!.digest, plain!.digest]);

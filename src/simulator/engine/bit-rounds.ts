@@ -17,7 +17,7 @@ const BUCKETED_PARTS = 34;
 const MARKED_SHARE = 0.5;
 
 /** @param directions what the protocol's rounds do, from its `bitRounds` */
-export function playBits(
+export function runBits(
   run: TrialRun,
   directions: { readonly push: boolean; readonly pull: boolean },
 ): PackedResult {

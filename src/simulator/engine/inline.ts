@@ -3,7 +3,7 @@ import type { Backend } from "../../shared/kernels/backend.js";
 import { resetControl } from "./barrier.js";
 import { drawOrigin } from "./origin.js";
 import type { TrialPlan } from "./plan.js";
-import { playTrial } from "./trial.js";
+import { executeTrial } from "./trial.js";
 import type { TrialResult, TrialTask } from "./trial-run.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 
@@ -16,7 +16,7 @@ export interface Stage {
 }
 
 /** @param other settings that differ from those of a worker in a pool: the origin, the clock, the digests */
-export function playInline(
+export function runInline(
   { settings, plan, backend, memory }: Stage,
   seed: number,
   other: Partial<Omit<TrialTask, "plan" | "seed" | "worker">> = {},
@@ -31,5 +31,5 @@ export function playInline(
     ...drawOrigin(settings.network, seed),
     ...other,
   };
-  return playTrial(task, settings.protocol, backend, memory);
+  return executeTrial(task, settings.protocol, backend, memory);
 }

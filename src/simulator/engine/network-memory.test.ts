@@ -1,6 +1,6 @@
 /** A small graph in the memory of a trial: its links as records, and the rounds of an overlay that changes. */
 import { expect, it } from "vitest";
-import { completeGraph, inlinePlayer, settingsOf } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor, settingsOf } from "../../../bench/inline-trial.js";
 import { hashOf } from "../../../test/outcomes.js";
 import { buildNetwork } from "../network/build.js";
 import type { Environment, Network } from "../network/network.js";
@@ -51,8 +51,13 @@ it("plays a round of an overlay between two rounds, from the same views in each 
   for (const topology of ["cyclon", "newscast"] as const) {
     const built = await buildNetwork({ topology, latency: "round", lossRatio: 0 }, nodes, 1);
     const network = { ...built, environment: { ...calm, partitions } };
-    const { play } = await inlinePlayer("wasm", { protocol: "push", nodes, network, maxRounds: 6 });
-    const [first, , again] = [play(1), play(2), play(1)];
+    const { runTrial } = await inlineExecutor("wasm", {
+      protocol: "push",
+      nodes,
+      network,
+      maxRounds: 6,
+    });
+    const [first, , again] = [runTrial(1), runTrial(2), runTrial(1)];
     expect(again).toEqual(first);
     const { viewMessagesPerNode = [], viewBytesPerNode } = first.series.measures;
     const messages = viewMessagesPerNode.map((count) => Math.round(count * nodes));

@@ -54,7 +54,7 @@ export class Overlay {
   }
 
   /** Runs a round, for all workers. @param tick the next one of the trial */
-  play(tick: number): void {
+  runTrial(tick: number): void {
     const { task, barrier } = this.#run;
     if (task.worker === 0) this.#runRound(tick);
     barrier.wait();

@@ -1,6 +1,6 @@
 /** Room for messages: it grows where a trial needs more, changes no result, and has a limit. */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer } from "../../../bench/inline-trial.js";
+import { inlineExecutor } from "../../../bench/inline-trial.js";
 import { smallScenario } from "../../../test/small-trial.js";
 import { findProtocol } from "../../protocols/registry.js";
 import { MailboxesFull } from "../../shared/errors.js";
@@ -19,22 +19,26 @@ describe("room for messages", () => {
       trials: 1,
       observe: false,
     });
-    const player = await inlinePlayer("wasm", {
+    const executor = await inlineExecutor("wasm", {
       ...scenario,
       ...scenario.stop,
       protocol: scenario.protocol.id,
     });
-    expect(() => player.play(scenario.seed)).toThrow(MailboxesFull);
+    expect(() => executor.runTrial(scenario.seed)).toThrow(MailboxesFull);
     const { status, arms } = await runScenario(scenario);
     expect(status).toBe("complete");
-    expect(arms[0]!.memoryBytes).toBeGreaterThan(player.plan.memoryBytes);
+    expect(arms[0]!.memoryBytes).toBeGreaterThan(executor.plan.memoryBytes);
     expect(arms[0]!.trials[0]!.digest).toBe(arms[1]!.trials[0]!.digest);
   });
 
   it("changes no result", async () => {
     const digests = [1, 4].map(async (room) => {
-      const player = await inlinePlayer("wasm", { protocol: "rumor-mongering", nodes: 500, room });
-      return player.play(1).digest;
+      const executor = await inlineExecutor("wasm", {
+        protocol: "rumor-mongering",
+        nodes: 500,
+        room,
+      });
+      return executor.runTrial(1).digest;
     });
     const [usual, more] = await Promise.all(digests);
     expect(more).toBe(usual);
@@ -42,11 +46,11 @@ describe("room for messages", () => {
 
   it("has a limit, for messages that multiply without end", async () => {
     const rooms: number[] = [];
-    const play = (room: number): Promise<never> => {
+    const runTrial = (room: number): Promise<never> => {
       rooms.push(room);
       return Promise.reject(new MailboxesFull("mailboxes full"));
     };
-    await expect(withRoom(play)).rejects.toThrow("mailboxes full");
+    await expect(withRoom(runTrial)).rejects.toThrow("mailboxes full");
     expect(rooms).toEqual([1, 2, 4, 8, 16]);
   });
 

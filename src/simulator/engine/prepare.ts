@@ -25,10 +25,10 @@ export function prepareTrial(settings: TrialSettings): Prepared {
  * Runs a trial, and runs it again with twice the room as long as its mailboxes are full. The room changes no result.
  * @param run gets the room, in multiples of the room that the protocol states
  */
-export async function withRoom<T>(play: (room: number) => Promise<T>, first = 1): Promise<T> {
+export async function withRoom<T>(runTrial: (room: number) => Promise<T>, first = 1): Promise<T> {
   for (let room = first; ; room *= 2) {
     try {
-      return await play(room);
+      return await runTrial(room);
     } catch (error) {
       if (!(error instanceof MailboxesFull) || room >= ROOM_MAX) throw error;
     }

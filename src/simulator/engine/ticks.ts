@@ -51,7 +51,7 @@ interface Stretch {
   readonly closing: boolean;
 }
 
-export function playTicks(
+export function runTicks(
   run: TrialRun,
   steps: Steps,
   { measures, never = {} }: Pick<Protocol, "measures" | "never">,
@@ -88,7 +88,7 @@ export function playTicks(
     const until = Math.min(from + stretchTicks, (step + 1) * stepTicks);
     // On a round clock the answers of a round arrive with the first tick of the next one, which closes it.
     const closing = isRound ? from > 0 && from % stepTicks === 0 : until % stepTicks === 0;
-    playStretch(stage, { from, until, closing }, last);
+    runStretch(stage, { from, until, closing }, last);
     barrier.wait();
     checkMessages(run, context);
     checkLaws(run, context, laws);
@@ -98,7 +98,7 @@ export function playTicks(
     const closed = isRound ? step - 1 : step;
     stopped = totals.close(closed, cells?.close(closed & 1, false));
     overlay?.note();
-    if (overlay && stopped === undefined && endsRound(plan, until)) overlay.play(until);
+    if (overlay && stopped === undefined && endsRound(plan, until)) overlay.runTrial(until);
     // Worker 0 reads the state for its digest: the others must not go on changing it.
     if (task.digestEachRound) barrier.wait();
   }
@@ -151,7 +151,7 @@ function endsRound({ clock, windowTicks }: TrialPlan, tick: number): boolean {
 }
 
 /** Plays a stretch of all shards of this worker. @param last first tick of the stretch before */
-function playStretch(stage: Stage, stretch: Stretch, last: number): void {
+function runStretch(stage: Stage, stretch: Stretch, last: number): void {
   const { run, context, stepTicks, counts } = stage;
   const { words } = run;
   const { plan } = run.task;
@@ -174,7 +174,7 @@ function playStretch(stage: Stage, stretch: Stretch, last: number): void {
   run.backend.kernels.openStretch(context, last);
   // A long stretch may reach into the block of ticks that was just dealt out: others must not read it before.
   if (plan.stretchTicks > BLOCK_TICKS / 2) run.barrier.wait();
-  eachShard(stage, (shard) => playShard(stage, stretch, shard));
+  eachShard(stage, (shard) => runShard(stage, stretch, shard));
   if (stretch.closing && plan.linkWords > 0) {
     // Signed: what this worker read may be more than what it wrote.
     run.doubles[words[c + CONTEXT.SENT_COUNTS_AT]! / 8 + CONTEXT.WAITING] =
@@ -188,7 +188,7 @@ function clear(doubles: Float64Array, first: number, count: number): void {
 }
 
 /** One shard through the ticks of a stretch. */
-function playShard(stage: Stage, { from, until, closing }: Stretch, shard: number): void {
+function runShard(stage: Stage, { from, until, closing }: Stretch, shard: number): void {
   const { run, steps, context, stepTicks, cells, surroundings, mendsLinks } = stage;
   const { words, doubles } = run;
   const { environment, clock, overlay } = run.task.plan;
@@ -249,12 +249,12 @@ function openShard({ run: { words }, context, firstNodes }: Stage, shard: number
 /** Opens each shard of this worker in turn. Shards of contacts belong to no worker: all must wait after this. */
 function eachShard(stage: Stage, visit: (shard: number) => void): void {
   const { run, own } = stage;
-  const play = (shard: number): void => {
+  const runTrial = (shard: number): void => {
     openShard(stage, shard);
     visit(shard);
   };
-  if (run.task.plan.path === "contacts") run.barrier.share(run.task.plan.shards, own[0], play);
-  else for (let shard = own[0]; shard < own[1]; shard++) play(shard);
+  if (run.task.plan.path === "contacts") run.barrier.share(run.task.plan.shards, own[0], runTrial);
+  else for (let shard = own[0]; shard < own[1]; shard++) runTrial(shard);
 }
 
 /** Sets up the state of a model with measures and takes its first figures. */

@@ -4,9 +4,9 @@
  */
 import type { Backend, Steps } from "../../shared/kernels/backend.js";
 import { symbolOf, type Protocol } from "../../protocols/protocol.js";
-import { playBits } from "./bit-rounds.js";
+import { runBits } from "./bit-rounds.js";
 import { kernelTimes } from "./kernel-times.js";
-import { playTicks } from "./ticks.js";
+import { runTicks } from "./ticks.js";
 import {
   TrialRun,
   withSeries,
@@ -18,7 +18,7 @@ import {
 /**
  * Plays the part of one worker; the result of worker 0 is the result of the trial. The network is already in memory.
  */
-export function playTrial(...trial: Parameters<typeof playPacked>): TrialResult {
+export function executeTrial(...trial: Parameters<typeof playPacked>): TrialResult {
   return withSeries(playPacked(...trial));
 }
 
@@ -31,10 +31,10 @@ export function playPacked(
 ): PackedResult {
   const run = new TrialRun(task, backend, memory);
   const { path } = task.plan;
-  if (path === "bits") return playBits(run, protocol.bitRounds ?? { push: false, pull: false });
+  if (path === "bits") return runBits(run, protocol.bitRounds ?? { push: false, pull: false });
   const steps =
     path === "contacts" ? contactSteps(protocol, backend) : backend.steps(symbolOf(protocol.id));
-  return { ...playTicks(run, steps, protocol), ...kernelTimes(run) };
+  return { ...runTicks(run, steps, protocol), ...kernelTimes(run) };
 }
 
 /** Steps that play whole blocks of nodes: assembly/runtime/contacts.ts. */

@@ -1,7 +1,7 @@
 /** Runs a trial on the TypeScript backend, in this thread, and records every message. */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
-import { playInline } from "../engine/inline.js";
+import { runInline } from "../engine/inline.js";
 import { CONTEXT_WORDS, type TrialPlan } from "../engine/plan.js";
 import { prepareTrial, withRoom } from "../engine/prepare.js";
 import { RECORD_SCHEMA } from "../../records/head.js";
@@ -55,7 +55,7 @@ async function record(settings: TrialSettings, seed: number): Promise<RecordedTr
   let end: Ending;
   try {
     const stage = { settings, plan, backend: lookedAt(backend, recorder, memory), memory };
-    end = { digest: playInline(stage, seed).digest };
+    end = { digest: runInline(stage, seed).digest };
   } catch (error) {
     end = endingOf(error, plan, memory, clock);
   } finally {

@@ -7,7 +7,7 @@ import { hashOf, lineOf } from "../../../test/outcomes.js";
 import type { Program } from "../../protocols/protocol.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
-import { playInline } from "../engine/inline.js";
+import { runInline } from "../engine/inline.js";
 import { prepareTrial } from "../engine/prepare.js";
 import { completeNetwork } from "../network/complete.js";
 import { buildEnvironment, type EnvironmentSpec } from "../network/environment.js";
@@ -37,7 +37,7 @@ interface World {
 }
 
 /** A tick is 10 ms, a period 100 ms, and a message takes 30 ms. */
-function play({ nodes = 3, periods = 5, observe = false, ...world }: World, tape?: Tape) {
+function runTrial({ nodes = 3, periods = 5, observe = false, ...world }: World, tape?: Tape) {
   const protocol = programProtocol({ ...PROGRAM, ...world.program }, "a");
   const { environment } = buildEnvironment(world.environment ?? {}, {
     nodes,
@@ -65,7 +65,7 @@ function play({ nodes = 3, periods = 5, observe = false, ...world }: World, tape
   const engine = wasmBackend(ENGINE, memory);
   const host = new ProgramHost(protocol, { plan, seed: SEED }, engine, memory, tape);
   const backend = { ...engine, steps: () => host.steps };
-  const { digest, series } = playInline({ settings, plan, backend, memory }, SEED, {
+  const { digest, series } = runInline({ settings, plan, backend, memory }, SEED, {
     reachable: Infinity,
   });
   const words = (name: string): number[] => [
@@ -111,7 +111,7 @@ function scripted(world: World, script: Script) {
     };
     return { exports };
   };
-  const finished = play(world, tape);
+  const finished = runTrial(world, tape);
   return { ...finished, calls, whole: [...calls, finished.outcome].join("\n") };
 }
 
@@ -234,9 +234,13 @@ describe("compiled programs", () => {
 
   it("keep their digests", () => {
     const lines = [
-      play({ ...rough, nodes: 70, observe: true, program: { settings } }),
-      play({ ...rough, nodes: 40, program: { module: moduleOf("node"), spreads: true, settings } }),
-      play({
+      runTrial({ ...rough, nodes: 70, observe: true, program: { settings } }),
+      runTrial({
+        ...rough,
+        nodes: 40,
+        program: { module: moduleOf("node"), spreads: true, settings },
+      }),
+      runTrial({
         ...rough,
         nodes: 4,
         environment: { outages },
@@ -250,13 +254,15 @@ describe("compiled programs", () => {
 
   it("do the same in one instance as in many, also in two shards", () => {
     const program = { module: moduleOf("node"), spreads: true, settings };
-    const { outcome, state } = play({ ...rough, nodes: 40, program });
-    expect(play({ ...rough, nodes: 40, program: { ...program, state: state! } })).toMatchObject({
-      outcome,
-      instanceBytes: 0,
-    });
+    const { outcome, state } = runTrial({ ...rough, nodes: 40, program });
+    expect(runTrial({ ...rough, nodes: 40, program: { ...program, state: state! } })).toMatchObject(
+      {
+        outcome,
+        instanceBytes: 0,
+      },
+    );
     expect(
-      play({ ...rough, nodes: 1100, program: { ...program, state: state! } }).outcome,
+      runTrial({ ...rough, nodes: 1100, program: { ...program, state: state! } }).outcome,
     ).toMatchSnapshot();
   });
 
@@ -268,15 +274,15 @@ describe("compiled programs", () => {
     const environment = { outages: [{ from: 12, until: 20, first: 0, count: 3 }] };
     const lines = [0, 1, 2].map((node) => {
       const tape = new Tape(node);
-      play({ ...rough, environment, program }, tape);
+      runTrial({ ...rough, environment, program }, tape);
       let ms = 0;
       const replay = new Replay(program.module, tape, {
         seed: SEED,
         settings,
         clock: () => (ms += 2),
       });
-      replay.play();
-      replay.play();
+      replay.runTrial();
+      replay.runTrial();
       expect([replay.sent, replay.startMs]).toEqual([tape.sent, 8]);
       const calls = tape.calls.map((call) => lineOf({ ...call, bytes: call.bytes.bytes }));
       return lineOf({

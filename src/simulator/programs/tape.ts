@@ -124,7 +124,7 @@ export class Replay {
   }
 
   /** All calls of the tape. */
-  play(): void {
+  runTrial(): void {
     this.#draws = 0;
     this.sent = 0;
     let node!: NodeExports;

@@ -9,7 +9,7 @@ import { readBuilt } from "../../protocols/built.js";
 import { addProtocol } from "../../protocols/registry.js";
 import { loadProgram } from "../run/own-program.js";
 import { runOneTrial } from "../run/side-by-side.js";
-import { TrialPlayer } from "../run/trials.js";
+import { TrialExecutor } from "../run/trials.js";
 import type { SettingsLayer } from "../scenario/layer.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { PlainSettings } from "../scenario/schema.js";
@@ -48,12 +48,12 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
   const stop = new AbortController();
   const either = AbortSignal.any([signal, stop.signal]);
   const lane = async (): Promise<void> => {
-    const player = new JobExecutor(database);
+    const executor = new JobExecutor(database);
     try {
       while (!either.aborted) {
         const claim = await claims.take();
         if (claim !== undefined) {
-          const outcome = await player.play(claim, either);
+          const outcome = await executor.runTrial(claim, either);
           if (outcome === undefined) await claims.giveBack(claim);
           else {
             await claims.end(claim, outcome);
@@ -66,7 +66,7 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
       stop.abort();
       if (!signal.aborted) throw error;
     } finally {
-      await player.close();
+      await executor.close();
     }
   };
   try {
@@ -84,16 +84,16 @@ class JobExecutor {
   readonly #programs = new Map<string, string>();
   #key = "";
   #scenario: Scenario | undefined;
-  #player: TrialPlayer | undefined;
+  #executor: TrialExecutor | undefined;
 
   constructor(database: QueueDatabase) {
     this.#database = database;
   }
 
   /** @returns undefined when the signal aborted */
-  async play({ data }: Claim, signal: AbortSignal): Promise<TrialOutcome | undefined> {
+  async runTrial({ data }: Claim, signal: AbortSignal): Promise<TrialOutcome | undefined> {
     try {
-      return { trial: withoutCourse(await this.#play(data, signal)) };
+      return { trial: withoutCourse(await this.#runTrial(data, signal)) };
     } catch (error) {
       if (signal.aborted) return undefined;
       // After a thread has died, others of its trial may still run.
@@ -109,17 +109,17 @@ class JobExecutor {
     await this.#pool.close();
   }
 
-  async #play(job: TrialJob, signal: AbortSignal): Promise<TrialRecord> {
+  async #runTrial(job: TrialJob, signal: AbortSignal): Promise<TrialRecord> {
     if (job.key !== this.#key) {
       const scenario = await this.#scenarioOf(job);
-      this.#player = new TrialPlayer(scenario, this.#pool, compileWasm(), {
+      this.#executor = new TrialExecutor(scenario, this.#pool, compileWasm(), {
         workers: 1,
         observe: false,
       });
       this.#scenario = scenario;
       this.#key = job.key;
     }
-    return runOneTrial(this.#player!, this.#scenario!, job.trial, signal);
+    return runOneTrial(this.#executor!, this.#scenario!, job.trial, signal);
   }
 
   async #scenarioOf({ settings, parcels }: TrialJob): Promise<Scenario> {

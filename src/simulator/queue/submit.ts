@@ -4,7 +4,7 @@ import { planTrial } from "../engine/plan.js";
 import { InputError, Interrupted, TrialFailure } from "../../shared/errors.js";
 import { trialSchema, type TrialRecord } from "../../records/run/record.js";
 import { memoryOfNodes } from "../programs/instances.js";
-import type { PlayTrials } from "../run/side-by-side.js";
+import type { RunTrials } from "../run/side-by-side.js";
 import type { SweepTask } from "../run/sweep.js";
 import { formatBytes } from "../../shared/units.js";
 import type { QueueDatabase } from "./database.js";
@@ -34,7 +34,7 @@ export interface Submission {
 }
 
 /** @throws InputError when a run needs files or memory that no runner can have */
-export function submitTo(database: QueueDatabase, submission: Submission): PlayTrials {
+export function submitTo(database: QueueDatabase, submission: Submission): RunTrials {
   const engine = engineName(submission.wasmHash);
   const sender = new Sender(database, engine, submission.note);
   const jobs = jobsOf(submission, sender);

@@ -9,11 +9,11 @@ import { seededStream, type SeededStream } from "../../shared/seeded.js";
 import type { ParameterSpec, Protocol } from "../../protocols/protocol.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
-import type { PlayedTrial } from "../workers/jobs.js";
+import type { FinishedTrial } from "../workers/jobs.js";
 import { WorkerPool } from "../workers/pool.js";
 import { runUntried } from "./endless.js";
 import { simplestCase } from "./simplest-case.js";
-import { TrialPlayer } from "./trials.js";
+import { TrialExecutor } from "./trials.js";
 import type { Scenario } from "../scenario/scenario.js";
 
 /** Numbers of nodes: one shard, where a law sees the whole state, and several shards, which workers share. */
@@ -51,10 +51,10 @@ export async function checkProtocol(
       const own = seed + index;
       const settings = drawSettings(protocol, seededStream(own, 0));
       if (settings.environment !== undefined || settings.network?.lossRatio !== undefined) faulty++;
-      const play = (drawn: Settings): Promise<FailedCase | undefined> =>
+      const runTrial = (drawn: Settings): Promise<FailedCase | undefined> =>
         failureOf(() => checkCase(drawn, own, pool, module));
-      const failed = await play(settings);
-      if (failed !== undefined) throw await simplestCase(failed, play);
+      const failed = await runTrial(settings);
+      if (failed !== undefined) throw await simplestCase(failed, runTrial);
     }
   } finally {
     await pool.close();
@@ -104,23 +104,23 @@ async function checkCase(
   const fail = (law: string): never => {
     throw new FailedCase(law, seed, settings);
   };
-  const play = async (backend: "wasm" | "ts", workers: number): Promise<PlayedTrial> => {
-    const player = new TrialPlayer(scenario, pool, module, { workers, observe: true });
+  const runTrial = async (backend: "wasm" | "ts", workers: number): Promise<FinishedTrial> => {
+    const executor = new TrialExecutor(scenario, pool, module, { workers, observe: true });
     try {
-      return await runUntried(player, backend, scenario.seed);
+      return await runUntried(executor, backend, scenario.seed);
     } catch (error) {
       return fail((error as Error).message);
     }
   };
-  const alone = await play("wasm", 1);
-  const other = await play("ts", 1);
+  const alone = await runTrial("wasm", 1);
+  const other = await runTrial("ts", 1);
   if (scenario.protocol.program !== undefined) {
     if (other.digest !== alone.digest) fail("the same seed gives other messages");
     const [death] = alone.said?.crashes ?? [];
     if (death !== undefined) fail(`node ${death.node} dies after ${death.ms} ms: ${death.cause}`);
   } else {
     if (other.digest !== alone.digest) fail("WebAssembly and TypeScript differ");
-    if ((await play("wasm", 2)).digest !== alone.digest) fail("one worker and two differ");
+    if ((await runTrial("wasm", 2)).digest !== alone.digest) fail("one worker and two differ");
   }
   checkCounts(scenario, alone, fail);
 }

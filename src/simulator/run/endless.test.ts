@@ -8,7 +8,7 @@ it("ends a round that computes without end, not one that waits for a busy machin
   let open = true;
   const computes = runUntried(
     {
-      async play(_backend, _seed, watch) {
+      async runTrial(_backend, _seed, watch) {
         while (open) {
           const start = performance.now();
           while (performance.now() - start < 20);
@@ -24,7 +24,7 @@ it("ends a round that computes without end, not one that waits for a busy machin
   open = false;
   const waits = runUntried(
     {
-      async play(_backend, _seed, watch) {
+      async runTrial(_backend, _seed, watch) {
         for (let turn = 0; turn < 8; turn++) {
           watch(3, 0);
           await sleep(LIMIT_MS / 4);

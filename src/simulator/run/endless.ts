@@ -1,8 +1,8 @@
 /** Runs a first trial of new steps, which may contain an endless loop. */
 import { TrialFailure } from "../../shared/errors.js";
-import type { PlayedTrial } from "../workers/jobs.js";
+import type { FinishedTrial } from "../workers/jobs.js";
 import { cpuMs } from "./cpu-time.js";
-import type { TrialPlayer } from "./trials.js";
+import type { TrialExecutor } from "./trials.js";
 import type { BackendName } from "../scenario/scenario.js";
 
 /**
@@ -15,11 +15,11 @@ const STUCK_MS = 120_000;
 
 /** @throws TrialFailure for an endless loop; its thread runs until the pool is closed */
 export async function runUntried(
-  player: Pick<TrialPlayer, "play">,
+  executor: Pick<TrialExecutor, "runTrial">,
   backend: BackendName,
   seed: number,
   endlessMs = ENDLESS_MS,
-): Promise<PlayedTrial> {
+): Promise<FinishedTrial> {
   const endless = Promise.withResolvers<never>();
   let last = -1;
   let since = { cpu: 0, clock: 0 };
@@ -33,5 +33,5 @@ export async function runUntried(
       endless.reject(new TrialFailure("threads wait for each other without end"));
     }
   };
-  return await Promise.race([player.play(backend, seed, watch), endless.promise]);
+  return await Promise.race([executor.runTrial(backend, seed, watch), endless.promise]);
 }

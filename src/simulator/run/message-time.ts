@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
-import { playInline } from "../engine/inline.js";
+import { runInline } from "../engine/inline.js";
 import { prepareTrial } from "../engine/prepare.js";
 import { withPrograms } from "../programs/host.js";
 import { isGo } from "../programs/interface.js";
@@ -62,7 +62,7 @@ async function loadArm(file: string): Promise<MessageArm> {
   return {
     name: MESSAGE_ARM,
     run: () => {
-      replay.play();
+      replay.runTrial();
     },
     ownMs: () => (performance.now() - replay.startMs) / messages,
   };
@@ -86,7 +86,7 @@ export async function taped(
   const tape = new Tape(HEARD);
   const engine = wasmBackend(compileWasm(), memory);
   const backend = withPrograms(engine, protocol, { plan, seed: SEED, memory }, tape);
-  playInline({ settings, plan, backend, memory }, SEED, { reachable: Infinity });
+  runInline({ settings, plan, backend, memory }, SEED, { reachable: Infinity });
   const { messages, sent } = tape;
   if (messages === 0) throw new Error(`node ${HEARD} of ${NODES} gets no message`);
   const replay = new Replay(program.module, tape, {
@@ -94,7 +94,7 @@ export async function taped(
     settings: settings.parameters,
     clock: () => performance.now(),
   });
-  replay.play();
+  replay.runTrial();
   if (replay.sent !== sent) {
     throw new Error(`node ${HEARD} sends ${replay.sent} messages where it sent ${sent} before`);
   }

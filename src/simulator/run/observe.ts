@@ -6,32 +6,32 @@ import { loadDistribution, loadOfNodes } from "../metrics/load.js";
 import { packLosses, type KeptLosses } from "./losses.js";
 import { packPlaces } from "./places.js";
 import { rasterize } from "./raster.js";
-import type { TrialPlayer } from "./trials.js";
+import type { TrialExecutor } from "./trials.js";
 import type { Scenario } from "../scenario/scenario.js";
 
 /** Pictures of more nodes would not fit into a page. */
 export const PICTURE_NODES_MAX = 4_194_304;
 
 type Observable = Pick<Scenario, "nodes" | "clock" | "network">;
-type Traced = Pick<TrialPlayer, "plan" | "field">;
+type Traced = Pick<TrialExecutor, "plan" | "field">;
 
-export function observe(scenario: Observable, player: Traced, result: TrialResult): Observed {
-  const since = player.field("since") as Uint32Array;
-  const hops = player.field("hops") as Uint16Array;
+export function observe(scenario: Observable, executor: Traced, result: TrialResult): Observed {
+  const since = executor.field("since") as Uint32Array;
+  const hops = executor.field("hops") as Uint16Array;
   const observed: Observed = {
     seed: result.seed,
     digest: result.digest,
     hopHistogram: hopHistogram(since, hops),
     load: loadDistribution(
       loadOfNodes(
-        player.field("load") as Uint32Array,
+        executor.field("load") as Uint32Array,
         isEvent(scenario) ? Infinity : result.rounds,
       ),
     ),
     ...linksOf(scenario, since),
   };
   if (scenario.nodes > PICTURE_NODES_MAX) return observed;
-  const losses = keptLosses(player);
+  const losses = keptLosses(executor);
   const { series } = result;
   // The picture continues after the last node was informed, because nodes may still go down and come back.
   const end = losses === undefined ? 1 : (series.time.at(-1) ?? 0) + Number(!isEvent(scenario));
@@ -39,7 +39,7 @@ export function observe(scenario: Observable, player: Traced, result: TrialResul
   const data = deflateRawSync(pixels, { level: 9 }).toString("base64");
   const picture = { ...shape, data, ...packPlaces(scenario.network.cityPlaces) };
   if (losses === undefined) return { ...observed, picture };
-  const { environment, roundTicks } = player.plan;
+  const { environment, roundTicks } = executor.plan;
   const ticks = isEvent(scenario) ? 1 : roundTicks;
   return { ...observed, picture, losses: packLosses(losses, environment, time, ticks) };
 }
@@ -80,12 +80,12 @@ function isEvent({ clock }: Observable): boolean {
 }
 
 /** undefined where messages were lost only by links. */
-function keptLosses(player: Traced): KeptLosses | undefined {
-  const { fields } = player.plan;
+function keptLosses(executor: Traced): KeptLosses | undefined {
+  const { fields } = executor.plan;
   if (fields["lostAt"] === undefined) return undefined;
-  const lostAt = player.field("lostAt") as Uint32Array;
+  const lostAt = executor.field("lostAt") as Uint32Array;
   if (fields["changes"] === undefined) return { lostAt };
-  return { lostAt, changes: player.field("changes") as Uint32Array };
+  return { lostAt, changes: executor.field("changes") as Uint32Array };
 }
 
 function hopHistogram(since: Uint32Array, hops: Uint16Array): number[] {

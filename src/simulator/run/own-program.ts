@@ -11,9 +11,9 @@ import type { MixPart, Program, Protocol } from "../../protocols/protocol.js";
 import { addProtocol, findProtocol } from "../../protocols/registry.js";
 import { checkShares, parseMix } from "../scenario/mix.js";
 import { WorkerPool } from "../workers/pool.js";
-import type { PlayedTrial } from "../workers/jobs.js";
+import type { FinishedTrial } from "../workers/jobs.js";
 import { smallScenario } from "./own-protocol.js";
-import { TrialPlayer } from "./trials.js";
+import { TrialExecutor } from "./trials.js";
 
 /** The first trial: few nodes for ten seconds. */
 const NODES = 4;
@@ -154,12 +154,12 @@ function checkSettings({ file, settings }: Program): void {
     throw new InputError(`${file} may ask for at most ${SETTINGS_MAX} settings, got ${count}`);
 }
 
-async function runFirst(program: Program, pool: WorkerPool): Promise<PlayedTrial> {
+async function runFirst(program: Program, pool: WorkerPool): Promise<FinishedTrial> {
   const scenario = smallScenario(programProtocol(program, "program"), NODES);
   const clock = { ...scenario.clock, periodTicks: PERIOD_TICKS };
   const options = { workers: 1, observe: false };
-  const player = new TrialPlayer({ ...scenario, clock }, pool, compileWasm(), options);
-  const finished = await player.play("wasm", 1, () => undefined);
+  const executor = new TrialExecutor({ ...scenario, clock }, pool, compileWasm(), options);
+  const finished = await executor.runTrial("wasm", 1, () => undefined);
   const crashes = finished.said?.crashes ?? [];
   if (crashes.length < NODES) return finished;
   throw new InputError(

@@ -8,7 +8,7 @@ import { checkAnswer } from "../metrics/answer.js";
 import { addProtocol, protocols } from "../../protocols/registry.js";
 import { WorkerPool } from "../workers/pool.js";
 import { runUntried } from "./endless.js";
-import { TrialPlayer } from "./trials.js";
+import { TrialExecutor } from "./trials.js";
 import type { Scenario } from "../scenario/scenario.js";
 
 const NODES = 100;
@@ -35,12 +35,12 @@ async function tryOut(protocol: Protocol, folder: string): Promise<void> {
   const digests: string[] = [];
   for (const backend of ["wasm", "ts"] as const) {
     const pool = new WorkerPool(1);
-    const player = new TrialPlayer(scenario, pool, compileWasm(), {
+    const executor = new TrialExecutor(scenario, pool, compileWasm(), {
       workers: 1,
       observe: false,
     });
     try {
-      digests.push((await runUntried(player, backend, 1)).digest);
+      digests.push((await runUntried(executor, backend, 1)).digest);
     } catch (error) {
       if (!(error instanceof TrialFailure)) throw error;
       // Laws are checked in runs, where the user has chosen the settings.

@@ -8,9 +8,9 @@ import type { SweptRun } from "../../records/sweep/record.js";
 import type { Goal } from "../metrics/goals.js";
 import { smallScenario } from "./own-protocol.js";
 import { Race, type RaceOptions } from "./race.js";
-import type { PlayTrials } from "./side-by-side.js";
-import { playSweep, type SweepTask } from "./sweep.js";
-import { playTune } from "./tune.js";
+import type { RunTrials } from "./side-by-side.js";
+import { runSweepTasks, type SweepTask } from "./sweep.js";
+import { runSearch } from "./tune.js";
 
 const goalOf = (
   of: Goal["of"],
@@ -97,7 +97,7 @@ function taskOf(key: string, nodes: number, trials: number, goals?: Goal[]): Swe
 }
 
 /** Runs made-up trials in two slots, in turn. */
-function twoLanes(log: string[]): PlayTrials {
+function twoLanes(log: string[]): RunTrials {
   return (workers, { next, keep, nodesMax, ahead }) => {
     log.push(`${workers} worker, ${nodesMax} nodes, ${ahead} ahead`);
     let lanes = [next(undefined), next(undefined)];
@@ -128,7 +128,7 @@ it("a sweep keeps a lane at its scenario, and lets lanes help at the end", async
     taskOf("b", 30, 5),
     taskOf("c", 20, 1, [goalOf("max", "<", 5)]),
   ];
-  await playSweep(tasks, (run) => runs.push(run), undefined, twoLanes(log));
+  await runSweepTasks(tasks, (run) => runs.push(run), undefined, twoLanes(log));
   expect(log.join(" ")).toBe("1 worker, 30 nodes, undefined ahead a0 b0 c0 b1 b2 b3 b4");
   expect(runs.map(({ key, goals }) => `${key} ${goals?.[0]?.state}`)).toEqual([
     "a undefined",
@@ -150,14 +150,14 @@ it.each([
   const tasks = [taskOf("a", 10, 1, goals), taskOf("b", 30, 1, goals)];
   const log: string[] = [];
   let reported = 0;
-  const { race, runs } = await playTune({
+  const { race, runs } = await runSearch({
     tasks,
     least: { name: "value", unit: "number", meaning: "", better },
     trialsMin: 3,
     trialsMax: 4,
     signal: new AbortController().signal,
     onTrial: () => reported++,
-    playTrials: twoLanes(log),
+    runTrials: twoLanes(log),
   });
   expect(log.join(" ")).toBe(`1 worker, 30 nodes, 32 ahead ${order}`);
   expect([tasks[race.choice()!.setting]!.key, reported]).toEqual([key, race.trials]);

@@ -3,7 +3,7 @@
  * must find the setting that the grid names, with a fraction of the trials.
  */
 import { describe, expect, it } from "vitest";
-import { inlinePlayer } from "../../../bench/inline-trial.js";
+import { inlineExecutor } from "../../../bench/inline-trial.js";
 import { judgeGoal, parseGoal, worstState } from "../metrics/goals.js";
 import { findProtocol } from "../../protocols/registry.js";
 import { resolveVariants } from "../scenario/resolve.js";
@@ -63,10 +63,10 @@ async function gridOf({ settings, least }: Question) {
   for (const variant of resolveVariants([layer]).variants) {
     const scenario = await variant.scenario.build();
     const { protocol, seed, stop } = scenario;
-    const player = await inlinePlayer("wasm", { ...scenario, ...stop, protocol: protocol.id });
+    const executor = await inlineExecutor("wasm", { ...scenario, ...stop, protocol: protocol.id });
     trials.push(
       Array.from({ length: TRIALS }, (_, trial) =>
-        raceTrial(scenario, least, trialRecord(scenario, player.play(seed + trial))),
+        raceTrial(scenario, least, trialRecord(scenario, executor.runTrial(seed + trial))),
       ),
     );
     goals ??= scenario.goals;

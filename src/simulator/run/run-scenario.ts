@@ -28,7 +28,7 @@ import { INSTANCES_MAX, memoryOfNodes } from "../programs/instances.js";
 import { ranParameters } from "../scenario/clock.js";
 import { stopRecord } from "../scenario/length.js";
 import { pairedRatio } from "../../shared/statistics/interval.js";
-import type { PlayedTrial } from "../workers/jobs.js";
+import type { FinishedTrial } from "../workers/jobs.js";
 import { WorkerPool } from "../workers/pool.js";
 import { eventsOf } from "./events.js";
 import { goalResults } from "./goals.js";
@@ -37,7 +37,7 @@ import { NUMBERS_MAX } from "./record-size.js";
 import { LANE_NODES_MAX } from "./side-by-side.js";
 import { runInSlots } from "./slots.js";
 import { trialRecord } from "./trial-record.js";
-import { TrialPlayer } from "./trials.js";
+import { TrialExecutor } from "./trials.js";
 import type { RunHooks } from "./types.js";
 import type { BackendName, Scenario } from "../scenario/scenario.js";
 
@@ -52,21 +52,21 @@ export async function runScenario(scenario: Scenario, hooks: RunHooks = {}): Pro
   const session = new Session(scenario, hooks);
   try {
     const { workers } = scenario;
-    const players = Array.from(
+    const executors = Array.from(
       { length: lanes },
-      () => new TrialPlayer(scenario, pool, module, { workers, observe: false }),
+      () => new TrialExecutor(scenario, pool, module, { workers, observe: false }),
     );
-    const player = players[0]!;
+    const executor = executors[0]!;
     try {
-      await session.runTrials(players);
-      if (scenario.observe && !session.tracesTimedTrial(player)) {
-        await session.trace(new TrialPlayer(scenario, pool, module, { workers, observe: true }));
+      await session.runTrials(executors);
+      if (scenario.observe && !session.tracesTimedTrial(executor)) {
+        await session.trace(new TrialExecutor(scenario, pool, module, { workers, observe: true }));
       }
     } catch (error) {
       if (!isEarlyEnd(error)) throw error;
       session.endEarly(error as Error);
     }
-    return session.record(player);
+    return session.record(executor);
   } finally {
     await pool.close();
   }
@@ -148,25 +148,25 @@ class Session {
   }
 
   /** Each slot takes the next seed and runs it on all backends. Results are in the order of the seeds. */
-  async runTrials(players: readonly TrialPlayer[]): Promise<void> {
+  async runTrials(executors: readonly TrialExecutor[]): Promise<void> {
     const { trials, backends, seed, nodes } = this.#scenario;
-    const first = players[0]!;
-    if (players.length === 1 && nodes <= WARM_UP_NODES_MAX && first.plan.path === "bits") {
-      for (const backend of backends) await this.#play(first, backend, seed, 0);
+    const first = executors[0]!;
+    if (executors.length === 1 && nodes <= WARM_UP_NODES_MAX && first.plan.path === "bits") {
+      for (const backend of backends) await this.#runTrial(first, backend, seed, 0);
     }
     const results: Record<BackendName, TrialRecord[]> = { wasm: [], ts: [] };
     let next = 0;
     const run = async (trial: number, slot: number): Promise<void> => {
-      const player = players[slot]!;
+      const executor = executors[slot]!;
       // The order alternates (A B, B A, …), so a change in the speed of the machine affects both equally.
       for (const backend of trial % 2 === 0 ? backends : backends.toReversed()) {
-        const result = await this.#play(player, backend, (seed + trial) >>> 0, trial);
+        const result = await this.#runTrial(executor, backend, (seed + trial) >>> 0, trial);
         results[backend][trial] = this.#kept(result);
-        this.#traceHere(player, result);
+        this.#traceHere(executor, result);
       }
     };
     try {
-      await runInSlots(players.length, { next: () => (next < trials ? next++ : undefined), run });
+      await runInSlots(executors.length, { next: () => (next < trials ? next++ : undefined), run });
     } finally {
       // A trial that did not end leaves a gap.
       for (const backend of backends)
@@ -175,7 +175,7 @@ class Session {
   }
 
   /** @throws TrialFailure when the record is full: its trials can still be written and read again */
-  #kept(result: PlayedTrial): TrialRecord {
+  #kept(result: FinishedTrial): TrialRecord {
     const trial = trialRecord(this.#scenario, result);
     if (result.said !== undefined) this.#hooks.onSaid?.(result.seed, result.said);
     this.#numbers += numbersIn(trial);
@@ -187,7 +187,7 @@ class Session {
    * false when an extra trial gives more data: bit operations do not count hops, and outages of nodes are recorded only
    * on request. Protocols without a rumor have no picture.
    */
-  tracesTimedTrial({ plan }: TrialPlayer): boolean {
+  tracesTimedTrial({ plan }: TrialExecutor): boolean {
     const { network, nodes } = this.#scenario;
     // Only a trial that is observed keeps the load of each node.
     if (plan.path === "bits" || plan.fields["load"]?.count === 0) return false;
@@ -196,20 +196,20 @@ class Session {
   }
 
   /** The general path traces every trial, so the state of the first seed is read before its memory is used again. */
-  #traceHere(player: TrialPlayer, result: PlayedTrial): void {
+  #traceHere(executor: TrialExecutor, result: FinishedTrial): void {
     const { observe: wanted, seed } = this.#scenario;
-    if (!wanted || !this.tracesTimedTrial(player) || result.seed !== seed) return;
+    if (!wanted || !this.tracesTimedTrial(executor) || result.seed !== seed) return;
     // Hops, load and picture are of a rumor: a model of values has none.
-    if (!player.plan.protocolFields.includes("since")) return;
-    this.#observed ??= observe(this.#scenario, player, result);
+    if (!executor.plan.protocolFields.includes("since")) return;
+    this.#observed ??= observe(this.#scenario, executor, result);
   }
 
   /** The traced trial of the first seed; its digest must equal the timed one's. */
-  async trace(player: TrialPlayer): Promise<void> {
+  async trace(executor: TrialExecutor): Promise<void> {
     const { backends, seed, trials } = this.#scenario;
     const backend = backends[0] ?? "wasm";
-    const result = await this.#play(player, backend, seed, trials);
-    this.#observed = observe(this.#scenario, player, result);
+    const result = await this.#runTrial(executor, backend, seed, trials);
+    this.#observed = observe(this.#scenario, executor, result);
   }
 
   /** Keeps the finished trials, and reports why others are missing. */
@@ -218,9 +218,9 @@ class Session {
     if (error instanceof TrialFailure) this.#hooks.onFailure?.(error.message);
   }
 
-  record(player: TrialPlayer): RunRecord {
+  record(executor: TrialExecutor): RunRecord {
     const scenario = this.#scenario;
-    const arms = scenario.backends.map((backend) => this.#arm(backend, player));
+    const arms = scenario.backends.map((backend) => this.#arm(backend, executor));
     return {
       schema: RECORD_SCHEMA,
       kind: "run",
@@ -240,7 +240,7 @@ class Session {
     };
   }
 
-  #arm(backend: BackendName, player: TrialPlayer): Arm {
+  #arm(backend: BackendName, executor: TrialExecutor): Arm {
     const trials = this.#trials[backend];
     const names = Object.keys(trials[0]?.metrics ?? {});
     const summary: Arm["summary"] = Object.fromEntries(
@@ -249,7 +249,7 @@ class Session {
     for (const name of ["rounds", "elapsedMs", "nsPerNodeRound"] as const) {
       if (trials.length > 0) summary[name] = summarize(trials.map((trial) => trial[name]));
     }
-    const { bytesPerNode, memoryBytes } = player.plan;
+    const { bytesPerNode, memoryBytes } = executor.plan;
     return { backend, workers: this.#scenario.workers, bytesPerNode, memoryBytes, trials, summary };
   }
 
@@ -281,16 +281,16 @@ class Session {
     return pairedRatio(times(ts), times(wasm));
   }
 
-  async #play(
-    player: TrialPlayer,
+  async #runTrial(
+    executor: TrialExecutor,
     backend: BackendName,
     seed: number,
     trial: number,
-  ): Promise<PlayedTrial> {
+  ): Promise<FinishedTrial> {
     const trials = this.#scenario.trials + Number(this.#scenario.observe);
     const watch = (round: number, coverage: number): void => {
       this.#hooks.onProgress?.({ backend, trial, trials, round, coverage });
     };
-    return player.play(backend, seed, watch, this.#hooks.signal);
+    return executor.runTrial(backend, seed, watch, this.#hooks.signal);
   }
 }

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { findProtocol } from "../../protocols/registry.js";
 import { smallScenario } from "./own-protocol.js";
-import { playSideBySide } from "./side-by-side.js";
+import { runSideBySide } from "./side-by-side.js";
 
 it("ends all slots when a trial fails, and reports that failure", async () => {
   const good = smallScenario(findProtocol("push")!, 10);
@@ -10,7 +10,7 @@ it("ends all slots when a trial fails, and reports that failure", async () => {
   let asked = 0;
   const next = () => ({ scenario: ++asked === 2 ? unknown : good, trial: 0 });
   await expect(
-    playSideBySide(1, { nodesMax: 10, next, keep: () => undefined }),
+    runSideBySide(1, { nodesMax: 10, next, keep: () => undefined }),
   ).rejects.toMatchObject({
     name: "TrialFailure",
     message: "unknown protocol unknown",

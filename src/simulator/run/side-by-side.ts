@@ -9,7 +9,7 @@ import { compileWasm } from "../../shared/kernels/wasm.js";
 import { WorkerPool } from "../workers/pool.js";
 import { runInSlots } from "./slots.js";
 import { trialRecord } from "./trial-record.js";
-import { TrialPlayer } from "./trials.js";
+import { TrialExecutor } from "./trials.js";
 import type { Scenario } from "../scenario/scenario.js";
 
 /** A requested trial. `trial` counts from 0 and is added to the scenario's seed. */
@@ -33,7 +33,7 @@ export interface SideBySide<W extends WantedTrial> {
 }
 
 /** Runs all requested trials, on the cores of this machine or on runners. */
-export type PlayTrials = <W extends WantedTrial>(
+export type RunTrials = <W extends WantedTrial>(
   workers: number,
   wanted: SideBySide<W>,
 ) => Promise<void>;
@@ -51,22 +51,22 @@ export function lanesFor(workers: number, nodesMax: number): number {
  * Returns when all slots have ended.
  * @throws TrialFailure when a worker dies or the backends disagree; the signal's reason when it aborts
  */
-export async function playSideBySide<W extends WantedTrial>(
+export async function runSideBySide<W extends WantedTrial>(
   workers: number,
   { nodesMax, next, keep, signal }: SideBySide<W>,
 ): Promise<void> {
   const lanes = lanesFor(workers, nodesMax);
   const pool = new WorkerPool(lanes * workers);
   const module = compileWasm();
-  const players: { readonly scenario: Scenario; readonly player: TrialPlayer }[] = [];
+  const executors: { readonly scenario: Scenario; readonly executor: TrialExecutor }[] = [];
   const run = async (wanted: W, slot: number): Promise<void> => {
     signal?.throwIfAborted();
     const { scenario, trial } = wanted;
-    if (players[slot]?.scenario !== scenario) {
-      const player = new TrialPlayer(scenario, pool, module, { workers, observe: false });
-      players[slot] = { scenario, player };
+    if (executors[slot]?.scenario !== scenario) {
+      const executor = new TrialExecutor(scenario, pool, module, { workers, observe: false });
+      executors[slot] = { scenario, executor };
     }
-    keep(wanted, await runOneTrial(players[slot].player, scenario, trial, signal));
+    keep(wanted, await runOneTrial(executors[slot].executor, scenario, trial, signal));
   };
   try {
     await runInSlots(lanes, { next, run });
@@ -77,7 +77,7 @@ export async function playSideBySide<W extends WantedTrial>(
 
 /** On both backends where both are asked for; their digests must agree. */
 export async function runOneTrial(
-  player: TrialPlayer,
+  executor: TrialExecutor,
   scenario: Scenario,
   trial: number,
   signal: AbortSignal | undefined,
@@ -85,7 +85,7 @@ export async function runOneTrial(
   const seed = (scenario.seed + trial) >>> 0;
   const records: TrialRecord[] = [];
   for (const backend of scenario.backends) {
-    const result = await player.play(backend, seed, () => undefined, signal);
+    const result = await executor.runTrial(backend, seed, () => undefined, signal);
     records.push(trialRecord(scenario, result));
   }
   const [first, second = first] = records;

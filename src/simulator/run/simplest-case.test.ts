@@ -13,14 +13,14 @@ it("leaves out what a broken law does not need", async () => {
     },
   };
   // Only a partition of 9 voters breaks the law; fewer than 10 nodes are refused, and without loss another law breaks.
-  const play = (settings: BrokenCase["settings"]): BrokenCase | undefined => {
+  const runTrial = (settings: BrokenCase["settings"]): BrokenCase | undefined => {
     if (Number(settings.nodes) < 10) throw new InputError("too few nodes");
     if (settings.network?.lossRatio === undefined) return { law: "lost", settings };
     const breaks = settings.parameters?.["voters"] === 9 && settings.environment?.partitions;
     return breaks ? { law: `two leaders; node ${String(settings.nodes)}`, settings } : undefined;
   };
   expect(
-    await simplestCase(first, (settings) => Promise.resolve().then(() => play(settings))),
+    await simplestCase(first, (settings) => Promise.resolve().then(() => runTrial(settings))),
   ).toEqual({
     law: "two leaders; node 10",
     settings: {

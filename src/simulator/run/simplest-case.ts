@@ -23,7 +23,7 @@ const NETWORK: readonly (readonly string[])[] = [
 /** @param run says which law a case breaks, if any */
 export async function simplestCase<Case extends BrokenCase>(
   first: Case,
-  play: (settings: Settings) => Promise<Case | undefined>,
+  runTrial: (settings: Settings) => Promise<Case | undefined>,
 ): Promise<Case> {
   let simplest = first;
   let tries = 0;
@@ -31,7 +31,7 @@ export async function simplestCase<Case extends BrokenCase>(
     found = false;
     for (const settings of simplerSettings(simplest.settings)) {
       if (tries++ === TRIES_MAX) return simplest;
-      const simpler = await play(settings).catch(onlyRefused);
+      const simpler = await runTrial(settings).catch(onlyRefused);
       if (simpler === undefined || nameOf(simpler) !== nameOf(first)) continue;
       simplest = simpler;
       found = true;

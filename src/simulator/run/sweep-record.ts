@@ -9,7 +9,7 @@ import { sizedTitle } from "../scenario/resolve.js";
 import { measureTexts, scenarioRecord } from "./run-scenario.js";
 import type { SweepTask } from "./sweep.js";
 
-export interface PlayedSweep {
+export interface FinishedSweep {
   /** Of the suite. */
   readonly title: string;
   readonly command: string;
@@ -26,12 +26,12 @@ export function sweepId(tasks: readonly SweepTask[]): string {
   return hash.digest("hex").slice(0, 8);
 }
 
-export function sweepRecord(played: PlayedSweep): SweepRecord {
-  const { title, command, environment, ranges, tasks } = played;
+export function sweepRecord(finished: FinishedSweep): SweepRecord {
+  const { title, command, environment, ranges, tasks } = finished;
   const { scenario } = tasks[0]!;
   const first = scenarioRecord(scenario);
   const runs = tasks.flatMap((task) => {
-    const run = played.runs.get(task.key);
+    const run = finished.runs.get(task.key);
     if (run === undefined) return [];
     return [
       { ...run, values: task.values, scenario: differing(first, scenarioRecord(task.scenario)) },

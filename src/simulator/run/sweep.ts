@@ -4,7 +4,7 @@ import type { TrialRecord } from "../../records/run/record.js";
 import type { SweptRun } from "../../records/sweep/record.js";
 import { summarize } from "../metrics/summary.js";
 import { goalResults } from "./goals.js";
-import { playSideBySide, type PlayTrials } from "./side-by-side.js";
+import { runSideBySide, type RunTrials } from "./side-by-side.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import type { Scenario } from "../scenario/scenario.js";
 import { sum } from "../../shared/statistics/sum.js";
@@ -19,11 +19,11 @@ export interface SweepTask {
 }
 
 /** @param keep receives each run when its last trial has ended, in any order */
-export async function playSweep(
+export async function runSweepTasks(
   tasks: readonly SweepTask[],
   keep: (run: SweptRun) => void,
   signal?: AbortSignal,
-  playTrials: PlayTrials = playSideBySide,
+  runTrials: RunTrials = runSideBySide,
 ): Promise<void> {
   const open = tasks.map((task) => ({ task, begun: 0, ended: 0, trials: [] as TrialRecord[] }));
   type Open = (typeof open)[number];
@@ -41,7 +41,7 @@ export async function playSweep(
     const of = own ?? open[fresh++] ?? open.find(isLeft);
     return of === undefined ? undefined : { scenario: of.task.scenario, trial: of.begun++, of };
   };
-  await playTrials<Wanted>(tasks[0]?.scenario.workers ?? 1, {
+  await runTrials<Wanted>(tasks[0]?.scenario.workers ?? 1, {
     nodesMax: Math.max(...tasks.map(({ scenario }) => scenario.nodes)),
     next,
     keep({ trial, of }, record) {

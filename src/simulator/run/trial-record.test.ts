@@ -4,7 +4,7 @@ import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { TrialSeries } from "../engine/series.js";
 import type { Scenario } from "../scenario/scenario.js";
-import type { PlayedTrial } from "../workers/jobs.js";
+import type { FinishedTrial } from "../workers/jobs.js";
 import { hoursOf, measured } from "./goals.js";
 import { smallScenario } from "./own-protocol.js";
 import { checkRecordSize } from "./record-size.js";
@@ -19,7 +19,10 @@ const withModel = (more: Partial<Protocol>): Scenario => ({
   protocol: { ...push, ...more },
 });
 
-function played(series: Partial<TrialSeries> = {}, more: Partial<PlayedTrial> = {}): PlayedTrial {
+function finished(
+  series: Partial<TrialSeries> = {},
+  more: Partial<FinishedTrial> = {},
+): FinishedTrial {
   const none = [0, 0, 0];
   const counts = { sent: [3, 7, 10], requests: [1, 1, 0], lost: [0, 2, 1], bytes: [0, 36, 0] };
   const zones = { carriedBytes: [50, 30, 0], crossDcBytes: [8, 12, 0], crossRackBytes: none };
@@ -40,14 +43,14 @@ function played(series: Partial<TrialSeries> = {}, more: Partial<PlayedTrial> = 
 }
 
 /** Times until 50, 90 and 100 % are informed. */
-function timesOf(scenario: Scenario, result: PlayedTrial): unknown[] {
+function timesOf(scenario: Scenario, result: FinishedTrial): unknown[] {
   const { metrics } = trialRecord(scenario, result);
   return ["timeTo50", "timeTo90", "timeTo100"].map((name) => metrics[name]);
 }
 
 describe("the record of a trial", () => {
   it("has its course from time 0, and the cost of a node in a round", () => {
-    const { metrics, ...trial } = trialRecord(events, played());
+    const { metrics, ...trial } = trialRecord(events, finished());
     expect(trial).toEqual({
       seed: 5,
       digest: "d",
@@ -59,31 +62,31 @@ describe("the record of a trial", () => {
     });
     // 20 copies of 308 bytes, 2 requests of 52 bytes, and 36 bytes more.
     expect(metrics).toMatchObject({ bytes: 6300, bytesPerNodeSecond: 21_000, redundancy: 0.8 });
-    expect(trialRecord(events, played({}, { rounds: 0.5 })).nsPerNodeRound).toBe(600_000);
-    expect(trialRecord(rounds, played()).metrics).not.toHaveProperty("bytesPerNodeSecond");
+    expect(trialRecord(events, finished({}, { rounds: 0.5 })).nsPerNodeRound).toBe(600_000);
+    expect(trialRecord(rounds, finished()).metrics).not.toHaveProperty("bytesPerNodeSecond");
   });
 
   const spread = { ticks: [7, 23, 31, 44], informed: [4, 5, 9, 10] };
   // Half of a period of 10 ms, and 8 ms more.
   const late = withModel({ leadMs: (_, periodMs) => periodMs / 2 + 8 });
 
-  it.each<[string, Scenario, PlayedTrial, number[]]>([
-    ["rounds", rounds, played(), [40, 40, 60]],
-    ["the ends of steps", events, played(), [20, 20, 30]],
-    ["the last tick", events, played({}, { lastInformedTick: 45 }), [20, 20, 22.5]],
-    ["a last tick of 1", events, played({}, { lastInformedTick: 1 }), [0.5, 0.5, 0.5]],
-    ["each tick", events, played({}, { spread }), [11.5, 15.5, 22]],
-    ["one tick", events, played({}, { spread: { ticks: [9], informed: [10] } }), [4.5, 4.5, 4.5]],
+  it.each<[string, Scenario, FinishedTrial, number[]]>([
+    ["rounds", rounds, finished(), [40, 40, 60]],
+    ["the ends of steps", events, finished(), [20, 20, 30]],
+    ["the last tick", events, finished({}, { lastInformedTick: 45 }), [20, 20, 22.5]],
+    ["a last tick of 1", events, finished({}, { lastInformedTick: 1 }), [0.5, 0.5, 0.5]],
+    ["each tick", events, finished({}, { spread }), [11.5, 15.5, 22]],
+    ["one tick", events, finished({}, { spread: { ticks: [9], informed: [10] } }), [4.5, 4.5, 4.5]],
     [
       "nodes that are up",
       events,
-      played({ live: [8, 10, 10] }, { lastInformedTick: 45 }),
+      finished({ live: [8, 10, 10] }, { lastInformedTick: 45 }),
       [10, 20, 30],
     ],
-    ["steps after a lead", late, played({ informed: [5, 9, 10] }), [0, 7, 17]],
-    ["the last tick after a lead", late, played({}, { lastInformedTick: 45 }), [7, 7, 9.5]],
-    ["a last tick within a lead", late, played({}, { lastInformedTick: 5 }), [0, 0, 0]],
-    ["each tick after a lead", late, played({}, { spread }), [0, 2.5, 9]],
+    ["steps after a lead", late, finished({ informed: [5, 9, 10] }), [0, 7, 17]],
+    ["the last tick after a lead", late, finished({}, { lastInformedTick: 45 }), [7, 7, 9.5]],
+    ["a last tick within a lead", late, finished({}, { lastInformedTick: 5 }), [0, 0, 0]],
+    ["each tick after a lead", late, finished({}, { spread }), [0, 2.5, 9]],
   ])("has times by %s", (_, scenario, result, expected) => {
     expect(timesOf(scenario, result)).toEqual(expected);
   });
@@ -93,7 +96,7 @@ describe("the record of a trial", () => {
     const environment = { duplicateRatio: 0, partitions: [], outages: [], energy };
     const network = { ...events.network, environment, zones: { dcs: 2, racks: 1 } };
     const recordOf = (informed: number[]) =>
-      trialRecord({ ...events, network }, played({ live: [8, 0, 5], informed }));
+      trialRecord({ ...events, network }, finished({ live: [8, 0, 5], informed }));
     const { series, metrics } = recordOf([4, 1, 2]);
     expect(series.coverage).toEqual([0.1, 0.5, 1, 0.4]);
     expect(series.measures).toEqual({ live: [10, 8, 0, 5], crossDcBytes: [0, 8, 12, 0] });
@@ -115,7 +118,7 @@ describe("the record of a trial", () => {
       messagesPing: [0, 2, 3],
       viewBytesPerNode: [0, 4, 6],
     };
-    const { series, metrics } = trialRecord(model, played({ informed: [4, 9, 9], measures }));
+    const { series, metrics } = trialRecord(model, finished({ informed: [4, 9, 9], measures }));
     expect(series).toMatchObject({
       coverage: [0, 0.4, 0.9, 0.9],
       measures: { own: [null, 1, null] },
@@ -125,7 +128,7 @@ describe("the record of a trial", () => {
   });
 
   it("gives goals its values and its simulated hours", () => {
-    const trial = trialRecord(events, played({ time: [1, 2, 18e6] }));
+    const trial = trialRecord(events, finished({ time: [1, 2, 18e6] }));
     const names = ["rounds", "elapsedMs", "nsPerNodeRound", "messages", "unknown"];
     expect(names.map((name) => measured(trial, name))).toEqual([3, 6, 200_000, 20, null]);
     expect([hoursOf(events, trial), hoursOf(rounds, trial)]).toEqual([2.5, 0]);

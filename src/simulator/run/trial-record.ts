@@ -8,14 +8,14 @@ import { measuresOf, namedMetrics } from "../metrics/measures.js";
 import { withNulls } from "../metrics/missing.js";
 import { byteRate, trafficMetrics } from "../metrics/traffic.js";
 import { zoneMetrics } from "../metrics/zones.js";
-import type { PlayedTrial } from "../workers/jobs.js";
+import type { FinishedTrial } from "../workers/jobs.js";
 import { stepsPerPoint } from "./record-size.js";
 import type { Scenario } from "../scenario/scenario.js";
 import { sum } from "../../shared/statistics/sum.js";
 
 const NS_PER_MS = 1e6;
 
-export function trialRecord(scenario: Scenario, result: PlayedTrial): TrialRecord {
+export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRecord {
   const { clock, nodes, protocol, parameters, network } = scenario;
   const unit = clock.kind === "event" ? clock.tickMs : 1;
   const { series, elapsedMs, rounds } = result;
@@ -85,7 +85,7 @@ export function trialRecord(scenario: Scenario, result: PlayedTrial): TrialRecor
 /** The points of the series that a record keeps. Measures were made from all steps. */
 function keptSeries(
   scenario: Scenario,
-  { informed, live, sent }: PlayedTrial["series"],
+  { informed, live, sent }: FinishedTrial["series"],
   { time, measures }: { readonly time: number[]; readonly measures: Record<string, number[]> },
 ): TrialRecord["series"] {
   const { nodes, protocol } = scenario;
@@ -152,7 +152,7 @@ function energyOf({ network }: Scenario, traffic: Metrics, counts: TrialCounts):
 
 /** Times in ms that are known more exactly than by the ends of steps. */
 function exactTimes(
-  { series, spread, lastInformedTick }: PlayedTrial,
+  { series, spread, lastInformedTick }: FinishedTrial,
   tickMs: number,
 ): Pick<TrialCounts, "spread" | "lastTime"> {
   if (spread.ticks.length > 0) {

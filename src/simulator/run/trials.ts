@@ -6,7 +6,7 @@ import { prepareTrial, withRoom, type Prepared } from "../engine/prepare.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { CallWatch } from "../programs/deadline.js";
 import { checkNodes } from "../programs/defaults.js";
-import type { PlayedTrial } from "../workers/jobs.js";
+import type { FinishedTrial } from "../workers/jobs.js";
 import type { WorkerPool } from "../workers/pool.js";
 import { cpuMs } from "./cpu-time.js";
 import type { BackendName, Scenario, TrialSettings } from "../scenario/scenario.js";
@@ -14,7 +14,7 @@ import type { BackendName, Scenario, TrialSettings } from "../scenario/scenario.
 /** Progress is read from shared memory this often. */
 const WATCH_MS = 100;
 
-export class TrialPlayer {
+export class TrialExecutor {
   readonly #scenario: Scenario;
   readonly #settings: TrialSettings;
   readonly #pool: WorkerPool;
@@ -43,25 +43,25 @@ export class TrialPlayer {
   }
 
   /** @param watch called with (rounds or periods, share informed) while the trial runs */
-  play(
+  runTrial(
     backend: BackendName,
     seed: number,
     watch: (round: number, coverage: number) => void,
     signal?: AbortSignal,
-  ): Promise<PlayedTrial> {
+  ): Promise<FinishedTrial> {
     return withRoom((room) => {
       if (room > this.#room) this.#prepared = prepareTrial({ ...this.#settings, room });
       this.#room = room;
-      return this.#play(backend, seed, watch, signal);
+      return this.#runTrial(backend, seed, watch, signal);
     }, this.#room);
   }
 
-  async #play(
+  async #runTrial(
     backend: BackendName,
     seed: number,
     watch: (round: number, coverage: number) => void,
     signal?: AbortSignal,
-  ): Promise<PlayedTrial> {
+  ): Promise<FinishedTrial> {
     const { plan, memory } = this.#prepared;
     const controlAt = plan.fields.control?.at ?? 0;
     const cells = new Float64Array(memory.buffer, controlAt, 4);
@@ -92,7 +92,7 @@ export class TrialPlayer {
         built: this.#scenario.protocol.built,
         program: this.#scenario.protocol.program,
       };
-      return await Promise.race([this.#pool.play(job, signal), late.promise]);
+      return await Promise.race([this.#pool.runTrial(job, signal), late.promise]);
     } finally {
       clearInterval(timer);
       show();

@@ -6,7 +6,7 @@ import { withRate } from "../metrics/rates.js";
 import { goalRecord, hoursOf, measured } from "./goals.js";
 import { RaceAhead } from "./race-ahead.js";
 import { Race, type RaceTrial } from "./race.js";
-import { playSideBySide, type PlayTrials, type WantedTrial } from "./side-by-side.js";
+import { runSideBySide, type RunTrials, type WantedTrial } from "./side-by-side.js";
 import { sweptRun, type SweepTask } from "./sweep.js";
 import type { Scenario } from "../scenario/scenario.js";
 
@@ -19,7 +19,7 @@ export interface TuneOptions {
   readonly signal: AbortSignal;
   readonly onTrial: (race: Race) => void;
   /** Plays the trials, on the cores of this machine or on runners. */
-  readonly playTrials?: PlayTrials;
+  readonly runTrials?: RunTrials;
 }
 
 /** Number of trials that runners get at once. It is limited, because earlier results decide which trials are needed. */
@@ -35,8 +35,8 @@ interface Wanted extends WantedTrial {
   readonly setting: number;
 }
 
-export async function playTune(options: TuneOptions): Promise<Tuned> {
-  const { tasks, least, trialsMin, trialsMax, signal, playTrials = playSideBySide } = options;
+export async function runSearch(options: TuneOptions): Promise<Tuned> {
+  const { tasks, least, trialsMin, trialsMax, signal, runTrials = runSideBySide } = options;
   const scenarios = tasks.map(({ scenario }) => scenario);
   const { goals = [], workers } = scenarios[0]!;
   const direction = least.better === "higher" ? -1 : 1;
@@ -53,7 +53,7 @@ export async function playTune(options: TuneOptions): Promise<Tuned> {
   const over = new AbortController();
   const either = AbortSignal.any([signal, over.signal]);
   try {
-    await playTrials<Wanted>(workers, {
+    await runTrials<Wanted>(workers, {
       ahead: AHEAD,
       nodesMax: Math.max(...scenarios.map(({ nodes }) => nodes)),
       next() {
@@ -73,10 +73,10 @@ export async function playTune(options: TuneOptions): Promise<Tuned> {
   // The verdicts of the race: a few trials that agree do not yet prove that a goal is met.
   const decided = new Map(race.standings().map((each) => [each.setting, each.goals]));
   const runs = tasks.flatMap((task, setting) => {
-    const played = trials[setting]!;
-    if (played.length === 0) return [];
+    const finished = trials[setting]!;
+    if (finished.length === 0) return [];
     const goals = decided.get(setting)!.map(goalRecord);
-    const run = sweptRun(task, played);
+    const run = sweptRun(task, finished);
     return [[task.key, run.goals === undefined ? run : { ...run, goals }] as const];
   });
   return { race, runs: new Map(runs) };

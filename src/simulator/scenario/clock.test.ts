@@ -1,6 +1,6 @@
 /** A record says which times ran, also where a file's period scaled them. */
 import { expect, it } from "vitest";
-import { completeGraph, inlinePlayer } from "../../../bench/inline-trial.js";
+import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import { ranParameters } from "./clock.js";
 import { resolveScenario } from "./resolve.js";
 
@@ -18,7 +18,7 @@ it("stores the times that ran, with which a trial runs the same", async () => {
   expect(ran).toMatchObject({ suspicionMult: 4, subjects: 4 });
   const digests = await Promise.all(
     [scenario.parameters, ran].map(async (parameters) => {
-      const { play } = await inlinePlayer("wasm", {
+      const { runTrial } = await inlineExecutor("wasm", {
         protocol: "swim-lifeguard",
         nodes: 40,
         parameters,
@@ -26,7 +26,7 @@ it("stores the times that ran, with which a trial runs the same", async () => {
         clock: scenario.clock,
         network: { ...completeGraph(40, 0.2), latency: { kind: "constant", ms: 1 } },
       });
-      return play(1).digest;
+      return runTrial(1).digest;
     }),
   );
   expect(digests[0]).toBe(digests[1]);

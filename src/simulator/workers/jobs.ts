@@ -27,7 +27,7 @@ export interface SentJob extends Omit<TrialJob, keyof Ground> {
 }
 
 /** The result of a trial, and the output of its nodes if they are programs. */
-export type PlayedTrial = TrialResult & { readonly said?: Said };
+export type FinishedTrial = TrialResult & { readonly said?: Said };
 export type PackedTrial = PackedResult & { readonly said?: Said };
 
 /** The class of an error is lost between threads, so failures are passed as data. */

@@ -7,7 +7,7 @@ import { artifact } from "../../shared/artifacts.js";
 import { TrialAborted, abortTrial, resetControl } from "../engine/barrier.js";
 import { withSeries } from "../engine/trial-run.js";
 import { BrokenLaw, InputError, MailboxesFull, TrialFailure } from "../../shared/errors.js";
-import type { Ground, PlayedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
+import type { Ground, FinishedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
 
 /** Time in which the other workers of a trial must notice that one has died. */
 const ABORT_GRACE_MS = 500;
@@ -35,7 +35,7 @@ export class WorkerPool {
    * Plays one trial with `plan.workers` threads, which share the job's memory.
    * @throws TrialFailure within a second after a worker died; TrialAborted within a second after an abort. Workers that are still in a long step are left alone until the pool is closed.
    */
-  async play(job: Omit<TrialJob, "worker">, signal?: AbortSignal): Promise<PlayedTrial> {
+  async runTrial(job: Omit<TrialJob, "worker">, signal?: AbortSignal): Promise<FinishedTrial> {
     const { memory, module, built, ...rest } = job;
     const { plan } = job;
     const controlAt = plan.fields.control?.at ?? 0;
@@ -73,7 +73,7 @@ export class WorkerPool {
   }
 
   /** The pool chooses the thread. So a job is sent again, with its ground, when that thread has another. */
-  async #run(job: SentJob, ground: Ground): Promise<PlayedTrial> {
+  async #run(job: SentJob, ground: Ground): Promise<FinishedTrial> {
     const outcome = (await this.#pool.run(job, { name: "work" })) as TrialOutcome;
     if ("needsGround" in outcome) return this.#run({ ...job, ground }, ground);
     if ("result" in outcome) return withSeries(outcome.result);
@@ -85,9 +85,9 @@ export class WorkerPool {
    * some time, and are then left alone.
    */
   async #lead(
-    tasks: readonly Promise<PlayedTrial>[],
+    tasks: readonly Promise<FinishedTrial>[],
     signal: AbortSignal | undefined,
-  ): Promise<PlayedTrial> {
+  ): Promise<FinishedTrial> {
     const settled = Promise.allSettled(tasks);
     const ended = new AbortController();
     try {

@@ -26,14 +26,14 @@ export async function work({ groundId, ground, ...job }: SentJob): Promise<Trial
   if (ground !== undefined) kept = { id: groundId, ground };
   if (kept?.id !== groundId) return { needsGround: true };
   try {
-    return { result: await play({ ...job, ...kept.ground }, kept) };
+    return { result: await runTrial({ ...job, ...kept.ground }, kept) };
   } catch (error) {
     const { name, message } = error instanceof Error ? error : new Error(String(error));
     return { failure: { name, message } };
   }
 }
 
-async function play(job: TrialJob, cache: Kept): Promise<PackedTrial> {
+async function runTrial(job: TrialJob, cache: Kept): Promise<PackedTrial> {
   const { built, program } = job;
   const protocol =
     program !== undefined

@@ -8,9 +8,9 @@ import { openSweepJournal } from "../../../records/sweep/journal.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
 import { commandText } from "../../../report/command-text.js";
 import { plural } from "../../../report/format.js";
-import { lanesFor, type PlayTrials } from "../../../simulator/run/side-by-side.js";
+import { lanesFor, type RunTrials } from "../../../simulator/run/side-by-side.js";
 import { sweepId, sweepRecord } from "../../../simulator/run/sweep-record.js";
-import { playSweep, type SweepTask } from "../../../simulator/run/sweep.js";
+import { runSweepTasks, type SweepTask } from "../../../simulator/run/sweep.js";
 import type { LoadedSuite } from "../../../simulator/scenario/load.js";
 import { EXIT } from "../../terminal/exit.js";
 import { checkFolderWritable } from "../../terminal/files.js";
@@ -85,28 +85,28 @@ async function runRemaining(
   done: Map<string, SweptRun>,
   { progress, signal, keep, queue, wasmHash }: Running,
 ): Promise<number | Error | undefined> {
-  const unplayed = tasks.filter(({ key }) => !done.has(key));
+  const remainingTasks = tasks.filter(({ key }) => !done.has(key));
   const titleOf = ({ values }: Pick<SweepTask, "values">): string => combinationText(sweep, values);
-  const playAll = (playTrials?: PlayTrials): Promise<void> =>
-    playSweep(
-      unplayed,
+  const runEvery = (runTrials?: RunTrials): Promise<void> =>
+    runSweepTasks(
+      remainingTasks,
       (run) => {
         done.set(run.key, run);
         keep(run);
         progress.step(titleOf(run), done.size - 1, tasks.length);
       },
       signal,
-      playTrials,
+      runTrials,
     );
   try {
-    if (unplayed.length === 0) return undefined;
-    if (queue === undefined) await playAll();
+    if (remainingTasks.length === 0) return undefined;
+    if (queue === undefined) await runEvery();
     else {
       const { withRunners } = await import("../../queue/queue.js");
       await withRunners(
         queue,
-        { tasks: unplayed, wasmHash, titleOf, signal, note: (line) => progress.note(line) },
-        playAll,
+        { tasks: remainingTasks, wasmHash, titleOf, signal, note: (line) => progress.note(line) },
+        runEvery,
       );
     }
     return undefined;

@@ -1,7 +1,7 @@
 /** Runs whose courses fit on one axis of time: the line of a transaction is squeezed beside blocks that take an hour. */
 import type { ChartWithTable } from "../../chart.js";
 import { formatValue } from "../../format.js";
-import { playedRuns, type Clock } from "./charts/over-time.js";
+import { finishedRuns, type Clock } from "./charts/over-time.js";
 import type { Run } from "./runs.js";
 
 /** Longest course of a chart, as a multiple of its shortest. */
@@ -9,7 +9,7 @@ const LONGEST = 10;
 
 /** Runs of one clock in groups, short courses first; in a group they keep their order. */
 export function byLength(runs: readonly Run[], clock: Clock): (readonly Run[])[] {
-  const own = playedRuns(runs, clock);
+  const own = finishedRuns(runs, clock);
   const ends = new Map(own.map((run) => [run, endOf(run)]));
   const groups: Run[][] = [];
   let shortest = 0;

@@ -4,10 +4,10 @@ import { formatValue } from "../../../format.js";
 import { timeToName } from "../../../../simulator/metrics/coverage.js";
 import { coverageCurve } from "../curves.js";
 import { hasStream, meanOf, quoted, type Run } from "../runs.js";
-import { playedRuns, timeChart, type Clock } from "./over-time.js";
+import { finishedRuns, timeChart, type Clock } from "./over-time.js";
 
 export function coverageChart(runs: readonly Run[], clock: Clock): ChartWithTable | undefined {
-  const own = playedRuns(runs, clock);
+  const own = finishedRuns(runs, clock);
   if (own.length === 0) return undefined;
   const series: LineSeries[] = own.map((run) => ({
     label: run.label,

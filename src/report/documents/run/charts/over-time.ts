@@ -21,7 +21,7 @@ interface TimeChart {
   readonly caption: string;
 }
 
-export function playedRuns(runs: readonly Run[], clock: Clock): readonly Run[] {
+export function finishedRuns(runs: readonly Run[], clock: Clock): readonly Run[] {
   return runs.filter(
     ({ record, trials }) => record.scenario.clock.kind === clock && trials.length > 0,
   );

@@ -5,10 +5,10 @@ import { logBounds } from "../../../log-bounds.js";
 import { timeToName } from "../../../../simulator/metrics/coverage.js";
 import { remainingCurve } from "../curves.js";
 import { hasStream, meanOf, quoted, summaryOf, type Run } from "../runs.js";
-import { playedRuns, timeChart, type Clock } from "./over-time.js";
+import { finishedRuns, timeChart, type Clock } from "./over-time.js";
 
 export function remainingChart(runs: readonly Run[], clock: Clock): ChartWithTable | undefined {
-  const own = playedRuns(runs, clock);
+  const own = finishedRuns(runs, clock);
   const series = own.map((run): LineSeries => {
     const { points, band } = remainingCurve(run.trials);
     // A log axis cannot show 0: the line ends with the last node that waits.

@@ -3,10 +3,10 @@ import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
 import { trafficCurve } from "../curves.js";
 import { quoted, type Run } from "../runs.js";
-import { playedRuns, timeChart, type Clock } from "./over-time.js";
+import { finishedRuns, timeChart, type Clock } from "./over-time.js";
 
 export function trafficChart(runs: readonly Run[], clock: Clock): ChartWithTable | undefined {
-  const own = playedRuns(runs, clock);
+  const own = finishedRuns(runs, clock);
   if (own.length === 0) return undefined;
   const isRound = clock === "round";
   const series: LineSeries[] = own.map((run) => ({
