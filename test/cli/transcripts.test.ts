@@ -59,7 +59,7 @@ const runSideBySide: RunTrials = async (_, { next, keep, signal }) => {
 };
 vi.mock("../../src/simulator/run/side-by-side.js", async (original) => ({
   ...(await original()),
-  lanesFor: (_: number, nodes: number) => (nodes > 1000 ? 2 : 4),
+  slotsFor: (_: number, nodes: number) => (nodes > 1000 ? 2 : 4),
   runSideBySide: (...given: Parameters<RunTrials>) => runSideBySide(...given),
 }));
 
@@ -91,7 +91,7 @@ const runInvented: typeof runScenario = ({ name, nodes }, options = {}) => {
 };
 vi.mock("../../src/simulator/run/run-scenario.js", async (original) => ({
   ...(await original()),
-  lanesOf: ({ nodes }: { nodes: number }) => (nodes > 1000 ? 2 : 4),
+  slotsOf: ({ nodes }: { nodes: number }) => (nodes > 1000 ? 2 : 4),
   runScenario: (...given: Parameters<typeof runScenario>) => runInvented(...given),
 }));
 

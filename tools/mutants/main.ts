@@ -25,7 +25,7 @@ const { values: flags } = parseArgs({
     tests: { type: "string", default: "Infinity" },
     seconds: { type: "string", default: "60" },
     /** Errors that are tested side by side. Most tests use one core. */
-    lanes: { type: "string", default: "2" },
+    slots: { type: "string", default: "2" },
     /** Lists the code that no test reaches, and puts no errors in. */
     unreached: { type: "boolean", default: false },
   },
@@ -119,14 +119,14 @@ process.on("exit", () => {
   for (const sandbox of sandboxes) sandbox.end();
   for (const sandbox of sandboxes) sandbox.remove();
 });
-const lanes = Array.from({ length: Number(flags.lanes) }, newSandbox);
+const slots = Array.from({ length: Number(flags.slots) }, newSandbox);
 const testFiles = files.filter((file) => file.endsWith(".test.ts"));
-const tests = new Tests(sources, await readReach(testFiles, sources, lanes));
+const tests = new Tests(sources, await readReach(testFiles, sources, slots));
 if (flags.unreached) {
   const probed = chosen.filter(({ file }) => twinOf(file) === undefined);
   console.log(probed.flatMap((source) => unreached(source, tests)).join("\n"));
 } else {
   const queue = [...drawn];
-  await Promise.all(lanes.map((sandbox) => runSlot(sandbox, queue, tests)));
+  await Promise.all(slots.map((sandbox) => runSlot(sandbox, queue, tests)));
   console.log(report(verdicts, drawn.length));
 }

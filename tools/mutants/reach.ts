@@ -68,7 +68,7 @@ export async function readReach(
     const ofFile = keyOf(source.file);
     return allProbes(source).map(({ key }) => [key, ofFile]);
   });
-  const lane = async (sandbox: Sandbox): Promise<void> => {
+  const slot = async (sandbox: Sandbox): Promise<void> => {
     if (missing.length > 0) await putProbes(sandbox, probed, keys.length);
     while (missing.length > 0) {
       process.stderr.write(`recording the code that tests reach: ${missing.length} files left\n`);
@@ -82,7 +82,7 @@ export async function readReach(
       }
     }
   };
-  await Promise.all(sandboxes.map(lane));
+  await Promise.all(sandboxes.map(slot));
   return [...stores].flatMap(([file, store]) => {
     if (existsSync(store)) return deserialize(readFileSync(store)) as FileReach;
     process.stderr.write(`did not run with probes, and is left out: ${file}\n`);

@@ -19,10 +19,10 @@ interface Sized {
   readonly bytes: number;
 }
 
-/** @param lanes trials that are played at the same time */
+/** @param slots trials that are played at the same time */
 export async function forecast(
   tasks: readonly { readonly scenario: Scenario }[],
-  lanes: number,
+  slots: number,
 ): Promise<string> {
   const sized = tasks
     .map(({ scenario }) => ({ scenario, bytes: memoryOf(scenario) }))
@@ -31,7 +31,7 @@ export async function forecast(
   const largest = sized.at(-1)!;
   const lines = [
     `${plural(sized.length, "run")}, ${plural(trials, "trial")} in all`,
-    `memory: up to ${formatBytes(largest.bytes)} a trial, ${formatCount(lanes)} at a time on this machine`,
+    `memory: up to ${formatBytes(largest.bytes)} a trial, ${formatCount(slots)} at a time on this machine`,
   ];
   const wanted = chosen(sized);
   const samples = await timed(wanted);
@@ -41,7 +41,7 @@ export async function forecast(
   lines.push(
     samples.length === 0
       ? `time: a trial takes more than ${formatDuration(BUDGET_MS)}`
-      : `time: ${isWhole ? "about" : "more than"} ${formatDuration(total / lanes)} on this machine, ` +
+      : `time: ${isWhole ? "about" : "more than"} ${formatDuration(total / slots)} on this machine, ` +
           `from ${samples.some(({ ms, playedMs }) => playedMs < ms) ? "the first rounds of " : ""}` +
           `${plural(samples.length, "trial")} that took ${formatDuration(finished)}`,
   );

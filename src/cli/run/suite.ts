@@ -11,7 +11,7 @@ import type { RunRecord } from "../../records/run/record.js";
 import { recordText } from "../../records/record-text.js";
 import { ownModules } from "../records/own-modules.js";
 import { checkRecordSize } from "../../simulator/run/record-size.js";
-import { lanesOf, runScenario } from "../../simulator/run/run-scenario.js";
+import { slotsOf, runScenario } from "../../simulator/run/run-scenario.js";
 import { openSuite } from "../../simulator/run/suite.js";
 import type { TrialProgress } from "../../simulator/run/types.js";
 import {
@@ -61,8 +61,8 @@ export async function runSuite(name: string, flags: RunFlags, context: Context):
   const scenarios = await buildAll(resolved, context);
   if (flags.dryRun === true) {
     const tasks = scenarios.map((scenario) => ({ scenario }));
-    const lanes = Math.min(...scenarios.map(lanesOf));
-    return { output: `${await forecast(tasks, lanes)}\n` };
+    const slots = Math.min(...scenarios.map(slotsOf));
+    return { output: `${await forecast(tasks, slots)}\n` };
   }
   const page = join(flags.out, `${suite.name}.html`);
   checkFolderWritable("--out", flags.out);

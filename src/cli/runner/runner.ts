@@ -26,7 +26,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
   const { note } = context;
   const { open, engineName, serveQueue, versionStates } = await context.queue();
   const engine = engineName((await context.environment()).wasmHash);
-  const lanes = flags.threads ?? availableParallelism();
+  const slots = flags.threads ?? availableParallelism();
   const bytes = flags.memory ?? freeBytes() * MEMORY_SHARE;
   const memoryMib = Math.floor(bytes / MIB);
   if (memoryMib < SIZES_MIB[0]) {
@@ -38,12 +38,12 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
     try {
       checkVersion(engine, await versionStates(database));
       note(
-        `plays runs of version ${engine}: ${plural(lanes, "trial")} at a time, ${formatBytes(bytes)}`,
+        `plays runs of version ${engine}: ${plural(slots, "trial")} at a time, ${formatBytes(bytes)}`,
       );
       let count = 0;
       await serveQueue(database, {
         engine,
-        lanes,
+        slots,
         memoryMib,
         untilEmpty: flags.untilEmpty === true,
         signal,

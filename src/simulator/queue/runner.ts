@@ -33,7 +33,7 @@ const IDLE_MS = 250;
 export interface RunnerOptions {
   readonly engine: string;
   /** Trials at the same time, each on a thread of its own. */
-  readonly lanes: number;
+  readonly slots: number;
   readonly memoryMib: number;
   /** End when no trial waits. */
   readonly untilEmpty: boolean;
@@ -43,11 +43,11 @@ export interface RunnerOptions {
 
 /** Returns when the signal aborts or, with `untilEmpty`, when the queue is empty. */
 export async function serveQueue(database: QueueDatabase, options: RunnerOptions): Promise<void> {
-  const { engine, lanes, memoryMib, untilEmpty, signal, onEnd } = options;
+  const { engine, slots, memoryMib, untilEmpty, signal, onEnd } = options;
   const claims = new Claims(database, engine, memoryMib);
   const stop = new AbortController();
   const either = AbortSignal.any([signal, stop.signal]);
-  const lane = async (): Promise<void> => {
+  const slot = async (): Promise<void> => {
     const executor = new JobExecutor(database);
     try {
       while (!either.aborted) {
@@ -70,7 +70,7 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
     }
   };
   try {
-    await Promise.all(Array.from({ length: lanes }, lane));
+    await Promise.all(Array.from({ length: slots }, slot));
   } finally {
     claims.close();
   }

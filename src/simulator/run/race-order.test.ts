@@ -100,9 +100,9 @@ function taskOf(key: string, nodes: number, trials: number, goals?: Goal[]): Swe
 function twoLanes(log: string[]): RunTrials {
   return (workers, { next, keep, nodesMax, ahead }) => {
     log.push(`${workers} worker, ${nodesMax} nodes, ${ahead} ahead`);
-    let lanes = [next(undefined), next(undefined)];
-    while (lanes.some(Boolean)) {
-      lanes = lanes.map((wanted) => {
+    let slots = [next(undefined), next(undefined)];
+    while (slots.some(Boolean)) {
+      slots = slots.map((wanted) => {
         if (wanted === undefined) return undefined;
         const { scenario, trial } = wanted;
         log.push(`${scenario.name}${trial}`);

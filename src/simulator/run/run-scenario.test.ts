@@ -8,8 +8,8 @@ import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
 import type { Scenario } from "../scenario/scenario.js";
 import { runScenario as runShortOrWhole } from "./run-protocol.js";
-import { lanesOf, runScenario, scenarioRecord } from "./run-scenario.js";
-import { lanesFor } from "./side-by-side.js";
+import { slotsOf, runScenario, scenarioRecord } from "./run-scenario.js";
+import { slotsFor } from "./side-by-side.js";
 import type { RunHooks, TrialProgress } from "./types.js";
 
 function scenarioOf(settings: Partial<ScenarioSettings>): Promise<Scenario> {
@@ -148,17 +148,17 @@ it("stores a scenario with the parts that it has", async () => {
 it("runs trials side by side only where they are small and not compared", async () => {
   const cores = availableParallelism();
   const scenario = await scenarioOf({ backend: "wasm", trials: 5000 });
-  const lanes = (more: Partial<Scenario>): number => lanesOf({ ...scenario, ...more });
-  expect(lanes({ nodes: 1e7 })).toBe(cores);
+  const slots = (more: Partial<Scenario>): number => slotsOf({ ...scenario, ...more });
+  expect(slots({ nodes: 1e7 })).toBe(cores);
   const alone = [
     { nodes: 1e7 + 1 },
     { trials: 1 },
     { workers: 2 },
     { backends: ["wasm", "ts"] as const },
   ];
-  expect(alone.map(lanes)).toEqual([1, 1, 1, 1]);
+  expect(alone.map(slots)).toEqual([1, 1, 1, 1]);
   const programs = (nodes: number, program: Partial<Program>): number =>
-    lanes({
+    slots({
       nodes,
       protocol: { ...scenario.protocol, program: { instanceBytes: 1, ...program } as Program },
     });
@@ -168,9 +168,9 @@ it("runs trials side by side only where they are small and not compared", async 
     programs(2, { instanceBytes: 1e15 }),
   ]).toEqual([Math.min(cores, INSTANCES_MAX / 2), 1, 1]);
   expect([
-    lanesFor(1, 1e7),
-    lanesFor(1, 1e7 + 1),
-    lanesFor(cores, 5),
-    lanesFor(cores + 1, 5),
+    slotsFor(1, 1e7),
+    slotsFor(1, 1e7 + 1),
+    slotsFor(cores, 5),
+    slotsFor(cores + 1, 5),
   ]).toEqual([cores, 1, 1, 1]);
 });

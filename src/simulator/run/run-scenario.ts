@@ -34,7 +34,7 @@ import { eventsOf } from "./events.js";
 import { goalResults } from "./goals.js";
 import { observe, PICTURE_NODES_MAX } from "./observe.js";
 import { NUMBERS_MAX } from "./record-size.js";
-import { LANE_NODES_MAX } from "./side-by-side.js";
+import { SLOT_NODES_MAX } from "./side-by-side.js";
 import { runInSlots } from "./slots.js";
 import { trialRecord } from "./trial-record.js";
 import { TrialExecutor } from "./trials.js";
@@ -47,13 +47,13 @@ const WARM_UP_NODES_MAX = 2_000_000;
 /** @throws InputError before anything runs when the scenario does not fit into memory. */
 export async function runScenario(scenario: Scenario, hooks: RunHooks = {}): Promise<RunRecord> {
   const module = compileWasm();
-  const lanes = lanesOf(scenario);
-  const pool = new WorkerPool(scenario.workers * lanes);
+  const slots = slotsOf(scenario);
+  const pool = new WorkerPool(scenario.workers * slots);
   const session = new Session(scenario, hooks);
   try {
     const { workers } = scenario;
     const executors = Array.from(
-      { length: lanes },
+      { length: slots },
       () => new TrialExecutor(scenario, pool, module, { workers, observe: false }),
     );
     const executor = executors[0]!;
@@ -76,20 +76,20 @@ export async function runScenario(scenario: Scenario, hooks: RunHooks = {}): Pro
  * Trials that may run side by side, each on its own thread and memory. Only where nothing is compared:
  * beside a neighbour a trial is slower, so runs of both backends keep the machine to themselves.
  */
-export function lanesOf({
+export function slotsOf({
   backends,
   workers,
   trials,
   nodes,
   protocol: { program },
 }: Scenario): number {
-  if (backends.length > 1 || workers > 1 || nodes > LANE_NODES_MAX) return 1;
-  const lanes = Math.min(trials, availableParallelism());
-  if (program === undefined) return lanes;
+  if (backends.length > 1 || workers > 1 || nodes > SLOT_NODES_MAX) return 1;
+  const slots = Math.min(trials, availableParallelism());
+  if (program === undefined) return slots;
   // As many as have room for their nodes.
   const most = program.state === undefined ? INSTANCES_MAX / nodes : Infinity;
   const fitting = freeBytes() / memoryOfNodes(program, nodes);
-  return Math.max(1, Math.floor(Math.min(lanes, most, fitting)));
+  return Math.max(1, Math.floor(Math.min(slots, most, fitting)));
 }
 
 /** An abort or a dead worker ends the run early; what was finished is kept. */

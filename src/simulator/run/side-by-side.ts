@@ -39,11 +39,11 @@ export type RunTrials = <W extends WantedTrial>(
 ) => Promise<void>;
 
 /** Larger trials run one after another, so that only one of them needs its memory. */
-export const LANE_NODES_MAX = 10_000_000;
+export const SLOT_NODES_MAX = 10_000_000;
 
 /** Trials that this machine runs side by side, each on so many threads. @param nodesMax of the largest trial */
-export function lanesFor(workers: number, nodesMax: number): number {
-  if (nodesMax > LANE_NODES_MAX) return 1;
+export function slotsFor(workers: number, nodesMax: number): number {
+  if (nodesMax > SLOT_NODES_MAX) return 1;
   return Math.max(1, Math.floor(availableParallelism() / workers));
 }
 
@@ -55,8 +55,8 @@ export async function runSideBySide<W extends WantedTrial>(
   workers: number,
   { nodesMax, next, keep, signal }: SideBySide<W>,
 ): Promise<void> {
-  const lanes = lanesFor(workers, nodesMax);
-  const pool = new WorkerPool(lanes * workers);
+  const slots = slotsFor(workers, nodesMax);
+  const pool = new WorkerPool(slots * workers);
   const module = compileWasm();
   const executors: { readonly scenario: Scenario; readonly executor: TrialExecutor }[] = [];
   const run = async (wanted: W, slot: number): Promise<void> => {
@@ -69,7 +69,7 @@ export async function runSideBySide<W extends WantedTrial>(
     keep(wanted, await runOneTrial(executors[slot].executor, scenario, trial, signal));
   };
   try {
-    await runInSlots(lanes, { next, run });
+    await runInSlots(slots, { next, run });
   } finally {
     await pool.close();
   }

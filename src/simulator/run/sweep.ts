@@ -35,8 +35,8 @@ export async function runSweepTasks(
   let fresh = 0;
   const isLeft = (each: Open): boolean => each.begun < each.task.scenario.trials;
   const next = (last: Wanted | undefined): Wanted | undefined => {
-    // A lane continues with the same scenario, which needs no new memory. Then it takes one that no other lane plays.
-    // At the end all lanes help.
+    // A slot continues with the same scenario, which needs no new memory. Then it takes one that no other slot plays.
+    // At the end all slots help.
     const own = last !== undefined && isLeft(last.of) ? last.of : undefined;
     const of = own ?? open[fresh++] ?? open.find(isLeft);
     return of === undefined ? undefined : { scenario: of.task.scenario, trial: of.begun++, of };

@@ -14,16 +14,16 @@ export interface TrialJob extends Omit<TrialTask, "now"> {
 }
 
 /** The part of a job that all trials on one memory have in common. */
-export type Ground = Pick<TrialJob, "memory" | "module" | "built">;
+export type SharedSetup = Pick<TrialJob, "memory" | "module" | "built">;
 
 /**
  * A job as it is sent. Each time that a thread receives a memory, it counts it as new and soon collects garbage. That
  * takes a core from the workers. So a thread keeps the ground of its last job.
  */
-export interface SentJob extends Omit<TrialJob, keyof Ground> {
+export interface SentJob extends Omit<TrialJob, keyof SharedSetup> {
   /** Number of the ground in its pool. */
-  readonly groundId: number;
-  readonly ground?: Ground;
+  readonly setupId: number;
+  readonly setup?: SharedSetup;
 }
 
 /** The result of a trial, and the output of its nodes if they are programs. */
@@ -32,6 +32,6 @@ export type PackedTrial = PackedResult & { readonly said?: Said };
 
 /** The class of an error is lost between threads, so failures are passed as data. */
 export type TrialOutcome =
-  | { readonly needsGround: true }
+  | { readonly needsSetup: true }
   | { readonly result: PackedTrial }
   | { readonly failure: { readonly name: string; readonly message: string } };

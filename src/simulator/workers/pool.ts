@@ -1,5 +1,5 @@
 /**
- * The pool of threads: a thin wrapper over piscina. A trial over several workers is a gang of tasks
+ * The pool of threads: a thin wrapper over piscina. A trial over several workers is a group of tasks
  * that meet at barriers, so the pool holds one thread per worker.
  */
 import { Piscina } from "piscina";
@@ -7,7 +7,7 @@ import { artifact } from "../../shared/artifacts.js";
 import { TrialAborted, abortTrial, resetControl } from "../engine/barrier.js";
 import { withSeries } from "../engine/trial-run.js";
 import { BrokenLaw, InputError, MailboxesFull, TrialFailure } from "../../shared/errors.js";
-import type { Ground, FinishedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
+import type { SharedSetup, FinishedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
 
 /** Time in which the other workers of a trial must notice that one has died. */
 const ABORT_GRACE_MS = 500;
@@ -18,8 +18,8 @@ const FAILURES: Readonly<Record<string, typeof TrialFailure>> = { BrokenLaw, Mai
 export class WorkerPool {
   readonly threads: number;
   readonly #pool: Piscina;
-  readonly #grounds = new WeakMap<WebAssembly.Memory, Ground & { readonly id: number }>();
-  #groundCount = 0;
+  readonly #setups = new WeakMap<WebAssembly.Memory, SharedSetup & { readonly id: number }>();
+  #setupCount = 0;
 
   constructor(threads: number) {
     this.threads = threads;
@@ -44,11 +44,11 @@ export class WorkerPool {
       abortTrial(memory.buffer, controlAt);
     };
     signal?.addEventListener("abort", abort, { once: true });
-    const ground = { memory, module, built };
-    const groundId = this.#idOf(ground);
+    const setup = { memory, module, built };
+    const setupId = this.#idOf(setup);
     const tasks = Array.from({ length: plan.workers }, async (_, worker) => {
       try {
-        return await this.#run({ ...rest, groundId, worker }, ground);
+        return await this.#run({ ...rest, setupId, worker }, setup);
       } catch (error) {
         abort();
         throw error;
@@ -65,17 +65,17 @@ export class WorkerPool {
     await this.#pool.destroy();
   }
 
-  #idOf(ground: Ground): number {
-    const known = this.#grounds.get(ground.memory);
-    if (known?.module === ground.module && known.built === ground.built) return known.id;
-    this.#grounds.set(ground.memory, { ...ground, id: ++this.#groundCount });
-    return this.#groundCount;
+  #idOf(setup: SharedSetup): number {
+    const known = this.#setups.get(setup.memory);
+    if (known?.module === setup.module && known.built === setup.built) return known.id;
+    this.#setups.set(setup.memory, { ...setup, id: ++this.#setupCount });
+    return this.#setupCount;
   }
 
   /** The pool chooses the thread. So a job is sent again, with its ground, when that thread has another. */
-  async #run(job: SentJob, ground: Ground): Promise<FinishedTrial> {
+  async #run(job: SentJob, setup: SharedSetup): Promise<FinishedTrial> {
     const outcome = (await this.#pool.run(job, { name: "work" })) as TrialOutcome;
-    if ("needsGround" in outcome) return this.#run({ ...job, ground }, ground);
+    if ("needsSetup" in outcome) return this.#run({ ...job, setup }, setup);
     if ("result" in outcome) return withSeries(outcome.result);
     throw failureOf(outcome.failure);
   }

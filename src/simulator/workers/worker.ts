@@ -12,21 +12,21 @@ import { programProtocol } from "../programs/protocol.js";
 import { readBuilt } from "../../protocols/built.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { Backend } from "../../shared/kernels/backend.js";
-import type { Ground, PackedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
+import type { SharedSetup, PackedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
 
 interface Kept {
   readonly id: number;
-  readonly ground: Ground;
+  readonly setup: SharedSetup;
   wasm?: Backend;
 }
 let kept: Kept | undefined;
 
 /** Plays the job; errors come back as data. */
-export async function work({ groundId, ground, ...job }: SentJob): Promise<TrialOutcome> {
-  if (ground !== undefined) kept = { id: groundId, ground };
-  if (kept?.id !== groundId) return { needsGround: true };
+export async function work({ setupId, setup, ...job }: SentJob): Promise<TrialOutcome> {
+  if (setup !== undefined) kept = { id: setupId, setup };
+  if (kept?.id !== setupId) return { needsSetup: true };
   try {
-    return { result: await runTrial({ ...job, ...kept.ground }, kept) };
+    return { result: await runTrial({ ...job, ...kept.setup }, kept) };
   } catch (error) {
     const { name, message } = error instanceof Error ? error : new Error(String(error));
     return { failure: { name, message } };

@@ -8,7 +8,7 @@ import { openSweepJournal } from "../../../records/sweep/journal.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
 import { commandText } from "../../../report/command-text.js";
 import { plural } from "../../../report/format.js";
-import { lanesFor, type RunTrials } from "../../../simulator/run/side-by-side.js";
+import { slotsFor, type RunTrials } from "../../../simulator/run/side-by-side.js";
 import { sweepId, sweepRecord } from "../../../simulator/run/sweep-record.js";
 import { runSweepTasks, type SweepTask } from "../../../simulator/run/sweep.js";
 import type { LoadedSuite } from "../../../simulator/scenario/load.js";
@@ -36,8 +36,8 @@ export async function runSweep(
   const tasks = await buildTasks(variants, environment.wasmHash);
   if (flags.dryRun === true) {
     const nodesMax = Math.max(...tasks.map(({ scenario }) => scenario.nodes));
-    const lanes = lanesFor(tasks[0]!.scenario.workers, nodesMax);
-    return { output: `${await forecast(tasks, lanes)}\n` };
+    const slots = slotsFor(tasks[0]!.scenario.workers, nodesMax);
+    return { output: `${await forecast(tasks, slots)}\n` };
   }
   noteAll(suite, variants, tasks, context);
   const stem = join(flags.out, `${suite.name}-${sweepId(tasks)}`);
