@@ -46,7 +46,7 @@ export async function openArm(
   source: ArmSource,
   loader: SuiteLoader,
   compares = false,
-  declared = benchesOf,
+  declared = loadBenches,
 ): Promise<OpenArm | null> {
   const { root, suite } = source;
   if (root !== null && typeof suite === "string" && !isProgram(suite)) {
@@ -56,10 +56,10 @@ export async function openArm(
   if (bench === undefined) return null;
   const { sizes, headlineSize } = bench;
   const size = source.smallest ? sizes[0]! : headlineSize;
-  const arm = await armOf(bench, source.arm, size);
+  const arm = await loadArm(bench, source.arm, size);
   if (arm === undefined) return null;
   const at = async (other: number): Promise<DeclaredArm> =>
-    (await armOf(bench, source.arm, other))!;
+    (await loadArm(bench, source.arm, other))!;
   return { arm, size, sizes, headlineSize, at, close: async () => void (await arm.dispose?.()) };
 }
 
@@ -96,7 +96,7 @@ async function openTask(
   };
 }
 
-async function armOf(
+async function loadArm(
   bench: DeclaredBench,
   name: string,
   size: number,
@@ -108,7 +108,7 @@ async function armOf(
   return found;
 }
 
-async function benchesOf({ root, suite, bench }: ArmSource): Promise<readonly DeclaredBench[]> {
+async function loadBenches({ root, suite, bench }: ArmSource): Promise<readonly DeclaredBench[]> {
   if (root === null) return canaries;
   if (suite === null) return [];
   if (suite !== undefined) {

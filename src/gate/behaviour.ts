@@ -141,8 +141,8 @@ export async function behaviourRows(
 ): Promise<readonly TimingRow[]> {
   const isMeant = (name: string): boolean => `${BEHAVIOUR_PREFIX}${name}`.includes(part);
   const ofPart = (root: string): Promise<Side> =>
-    behavioursOf({ root, whose, ask }, 1, async (main) =>
-      (whose === "ours" ? await protocolsOf(main, ask) : ownProtocols(root)).filter(isMeant),
+    runBehaviours({ root, whose, ask }, 1, async (main) =>
+      (whose === "ours" ? await listProtocols(main, ask) : ownProtocols(root)).filter(isMeant),
     );
   const [old, young] = await Promise.all([ofPart(base), ofPart(head)]);
   const names = new Set([...old.found.keys(), ...young.found.keys()]);
@@ -151,7 +151,7 @@ export async function behaviourRows(
     return before && after && hasChanged(before, after);
   });
   const ofChanged = (root: string): Promise<Side> =>
-    behavioursOf({ root, whose, ask }, SEEDS, () =>
+    runBehaviours({ root, whose, ask }, SEEDS, () =>
       Promise.resolve(changed.slice(0, AVERAGED_MAX)),
     );
   const [oldSeeds, youngSeeds] = await Promise.all([ofChanged(base), ofChanged(head)]);
@@ -163,7 +163,7 @@ export async function behaviourRows(
   });
 }
 
-async function behavioursOf(
+async function runBehaviours(
   { root, whose, ask }: { readonly root: string; readonly whose: Whose; readonly ask: Ask },
   trials: number,
   choose: (main: string) => Promise<readonly string[]>,
@@ -200,7 +200,7 @@ async function behavioursOf(
   }
 }
 
-async function protocolsOf(main: string, ask: Ask): Promise<readonly string[]> {
+async function listProtocols(main: string, ask: Ask): Promise<readonly string[]> {
   const { protocols = [] } = JSON.parse(
     await ask(main, ["list", "protocols", "--json"]),
   ) as ListOutput;

@@ -35,7 +35,7 @@ export interface Checkout {
 }
 
 /** Full hash of a commit that a user named; throws InputError when there is none. */
-export async function commitOf(repository: string, reference: string): Promise<string> {
+export async function resolveCommit(repository: string, reference: string): Promise<string> {
   try {
     const argument = `${reference}^{commit}`;
     const { stdout } = await git(repository, [
@@ -55,7 +55,7 @@ export async function commitOf(repository: string, reference: string): Promise<s
 
 /** Clones of CI often have one commit, and no local branches. */
 async function hintFor(repository: string, reference: string): Promise<string> {
-  const isOutside = (await placeOf(repository).catch(() => null)) === null;
+  const isOutside = (await findPlace(repository).catch(() => null)) === null;
   if (isOutside) return ": it is no git repository, or git is not installed";
   const remote = `origin/${reference}`;
   if (await isAncestor(repository, remote, remote)) return `: try ${JSON.stringify(remote)}`;
@@ -117,7 +117,7 @@ export async function benchFiles(folder: string, commit: string): Promise<readon
 
 /** Files that differ from HEAD. @param out a folder of results, whose new files do not count */
 export async function uncommitted(folder: string, out: string): Promise<readonly Edit[]> {
-  const { top, part } = await placeOf(folder);
+  const { top, part } = await findPlace(folder);
   const results = resolvePath(top, part, out) + sep;
   return (await editsOf(folder)).filter(
     ({ path, isTracked }) => isTracked || !resolvePath(top, path).startsWith(results),
@@ -125,7 +125,7 @@ export async function uncommitted(folder: string, out: string): Promise<readonly
 }
 
 /** "1234abcd the subject", for people. */
-export async function subjectOf(repository: string, commit: string): Promise<string> {
+export async function readSubject(repository: string, commit: string): Promise<string> {
   const { stdout } = await git(repository, ["show", "--no-patch", "--format=%h %s", commit]);
   return stdout.trim();
 }
@@ -214,7 +214,7 @@ export async function buildCommit(
   signal?: AbortSignal,
 ): Promise<Checkout> {
   signal?.throwIfAborted();
-  const { top: repository, part } = await placeOf(folderInRepository);
+  const { top: repository, part } = await findPlace(folderInRepository);
   await sweepKilled(repository);
   const folder = await mkdtemp(join(tmpdir(), `${FOLDERS}${process.pid}-`));
   if (openFolders.size === 0) process.once("exit", sweep);
@@ -330,7 +330,7 @@ function inTurn<T>(work: () => Promise<T>): Promise<T> {
  * The top folder of the repository, and the path of the working directory below it. A part of a workspace can be
  * measured by itself.
  */
-async function placeOf(folder: string): Promise<{ readonly top: string; readonly part: string }> {
+async function findPlace(folder: string): Promise<{ readonly top: string; readonly part: string }> {
   const asked = ["rev-parse", "--show-toplevel", "--show-prefix"];
   const [top = folder, part = ""] = (await git(folder, asked)).stdout.split("\n");
   return { top, part };

@@ -1,6 +1,6 @@
 /** Every number of the rule for drawn rounds. Stored records are judged again, so these numbers must not move. */
 import { describe, expect, it } from "vitest";
-import { drawnRound, rowOf } from "../../test/gate/drawn-rows.js";
+import { randomRound, rowOf } from "../../test/gate/random-rows.js";
 import { hashOf, lineOf } from "../../test/outcomes.js";
 import type { TimingRow } from "../records/timing/record.js";
 import { explainLines } from "./explain.js";
@@ -60,7 +60,7 @@ describe("the rule", () => {
 
   it("counts a run once when rows of equal code are called slower", () => {
     // Only the recorded change says whether code is equal; these rounds are all slower.
-    const rounds = [drawnRound(1, false, { change: 0.5 })];
+    const rounds = [randomRound(1, false, { change: 0.5 })];
     const recorded = [-0.01, 0.5].map((change) => ({ task: `${change}`, change, rounds }));
     expect(drawRuns(recorded, { runs: 2, rows: 2, seed: 1 })).toMatchObject({
       falseRed: 1,
@@ -77,7 +77,7 @@ describe("the rule", () => {
       task: `task ${task}`,
       change,
       rounds: Array.from({ length: 5 }, (_, seed) =>
-        drawnRound(9 * task + seed, false, { change, drift: 0.04 + 0.2 * (task % 2) }),
+        randomRound(9 * task + seed, false, { change, drift: 0.04 + 0.2 * (task % 2) }),
       ),
     }));
     expect(
@@ -95,7 +95,7 @@ describe("a machine is unstable", () => {
       steal,
       throttled,
     };
-    const round = drawnRound(1, false);
+    const round = randomRound(1, false);
     return {
       ...rowOf("a", 0),
       rounds: [

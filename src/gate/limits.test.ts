@@ -1,6 +1,6 @@
 /** Small functions of the gate, on both sides of their limits. */
 import { describe, expect, it } from "vitest";
-import { rowOf } from "../../test/gate/drawn-rows.js";
+import { rowOf } from "../../test/gate/random-rows.js";
 import { lineOf } from "../../test/outcomes.js";
 import { fromSamples, type ForeignRun } from "../records/foreign/record.js";
 import type { TimingRecord } from "../records/timing/record.js";

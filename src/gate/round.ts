@@ -175,7 +175,7 @@ async function runRound(
     return { ...mismatch, digests, size, ...nothing, ...withFindings(tasks) };
   }
   const sized = isFirst ? await calibrateBoth(sides, effort) : undefined;
-  const calls = plan.calls ?? callsOf(sized!, pair.base.arm === pair.head.arm);
+  const calls = plan.calls ?? chooseCalls(sized!, pair.base.arm === pair.head.arm);
   const warmUp = await warmBoth(sides, calls, plan.probedBlocks, effort);
   const inspected = isFirst && effort.inspects ? await inspectBoth(sides, calls) : [];
   const found = inspectionOf(...inspected);
@@ -306,7 +306,7 @@ function calibrateBoth(sides: Sides, { length }: Effort): Promise<[Reply, Reply]
  * @param isSame both sides have the same task: blocks of different sizes would contain different numbers of slow first
  *   calls
  */
-function callsOf([base, head]: readonly [Reply, Reply], isSame: boolean): SideCalls {
+function chooseCalls([base, head]: readonly [Reply, Reply], isSame: boolean): SideCalls {
   const most = Math.max(base.calls!, head.calls!);
   const common = isSame
     ? { base: most, head: most }

@@ -5,7 +5,7 @@
 import { heightClass } from "./chart-heights.js";
 import { escape, escapeJson } from "./escape.js";
 import { asSentence, type Format } from "./format.js";
-import { renderTable, type Table } from "./table.js";
+import { htmlTable, type Table } from "./table.js";
 
 export interface Axis {
   /** With its unit: "copies per node". */
@@ -183,7 +183,7 @@ function chartMarkup({ model, table }: ChartWithTable, heading: "h2" | "h3"): st
 <ul class="key" id="${id}-key"${isLongKey(model) ? ' tabindex="0"' : ""}>${keyItems(model)}</ul>${nameList(model)}
 <p class="reading" id="${id}-reading" aria-live="polite"></p>
 <details class="data" id="${id}-data"><summary>Figures of this chart<span class="unseen">: ${escape(title)}</span></summary>
-${renderTable(table)}
+${htmlTable(table)}
 </details>
 <script type="application/json" data-model="${id}">${escapeJson(model)}</script>
 </figure>`;

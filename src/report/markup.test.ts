@@ -7,7 +7,7 @@ import { renderIndex } from "./formats/index-page.js";
 import { renderOpenMetrics } from "./formats/openmetrics.js";
 import { readHeading } from "./read-heading.js";
 import { renderPage } from "./formats/render-page.js";
-import { figureColumns, renderTable } from "./table.js";
+import { figureColumns, htmlTable } from "./table.js";
 
 it("moves equal columns into the caption from 8 columns and 2 rows on", () => {
   const captionOf = (columns: number, rows: number): string => {
@@ -23,14 +23,14 @@ it("moves equal columns into the caption from 8 columns and 2 rows on", () => {
       columns: figureColumns("a", ...titles),
       rows: [0, 1].slice(0, rows).map(row),
     };
-    return /<caption>(.*)</.exec(renderTable(table))![1]!;
+    return /<caption>(.*)</.exec(htmlTable(table))![1]!;
   };
   expect([captionOf(7, 2), captionOf(8, 1), captionOf(8, 2)]).toEqual(["T", "T", "T. b: 1"]);
 });
 
 it("breaks names of more than 24 characters, and folds legends of more than 3 words", () => {
   const htmlOf = (name: string, ...titles: string[]): string =>
-    renderTable({ caption: "T", columns: figureColumns("Run", ...titles), rows: [[name]] });
+    htmlTable({ caption: "T", columns: figureColumns("Run", ...titles), rows: [[name]] });
   expect([24, 25].map((length) => htmlOf("n".repeat(length)).includes(" long"))).toEqual([
     false,
     true,

@@ -1,6 +1,6 @@
 /** Columns without a figure are left out, those of text stay. */
 import { expect, it } from "vitest";
-import { figureColumns, renderTable } from "./table.js";
+import { figureColumns, htmlTable } from "./table.js";
 
 const titlesOf = (html: string): string[] =>
   [...html.matchAll(/<th scope="col"[^>]*>([^<]*)</g)].map(([, title]) => title!);
@@ -11,14 +11,14 @@ it("leaves out a measure that no run has", () => {
     ["push", "17", "–"],
     ["pull", "–", "–"],
   ];
-  expect(titlesOf(renderTable({ caption: "Runs", columns, rows }))).toEqual(["Run", "Rounds"]);
-  expect(titlesOf(renderTable({ caption: "Runs", columns, rows: [] }))).toHaveLength(3);
+  expect(titlesOf(htmlTable({ caption: "Runs", columns, rows }))).toEqual(["Run", "Rounds"]);
+  expect(titlesOf(htmlTable({ caption: "Runs", columns, rows: [] }))).toHaveLength(3);
 });
 
 it("says once what all rows of a wide table share, and explains its words", () => {
   const columns = figureColumns("Run", "a", "b", "c", "d", "e", "Floor", "Trials");
   const rows = ["push", "pull"].map((run) => [run, "1 ± 2", run, run, run, run, run, "3"]);
-  const html = renderTable({ caption: "Runs", columns, rows });
+  const html = htmlTable({ caption: "Runs", columns, rows });
   expect(titlesOf(html)).toEqual(["Run", "b", "c", "d", "e", "Floor"]);
   expect(html).toContain("<caption>Runs. a: 1 ± 2, Trials: 3</caption>");
   expect(html).toContain("<dt>Floor</dt> <dd>smaller changes do not count</dd>");
@@ -26,6 +26,6 @@ it("says once what all rows of a wide table share, and explains its words", () =
 
 it("keeps a run that has none of the settings in which two differ", () => {
   const columns = ["Setting", "plain", "lossy"].map((title) => ({ title, align: "left" as const }));
-  const html = renderTable({ caption: "Changed", columns, rows: [["network loss", "–", "0.1"]] });
+  const html = htmlTable({ caption: "Changed", columns, rows: [["network loss", "–", "0.1"]] });
   expect(titlesOf(html)).toEqual(["Setting", "plain", "lossy"]);
 });

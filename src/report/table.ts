@@ -129,7 +129,7 @@ function breakable(name: string): string {
 const LONG_NAME = 24;
 
 /** A table wider than the page scrolls within its own frame, which the keyboard can reach. */
-export function renderTable(table: Table): string {
+export function htmlTable(table: Table): string {
   const [shown, shared] = withoutShared(withoutEmpty(table));
   const { columns, rows } = shown;
   const caption = [shown.caption, ...(shared.length === 0 ? [] : [shared.join(", ")])].join(". ");

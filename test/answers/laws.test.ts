@@ -21,7 +21,7 @@ import { comparable, withRate } from "../../src/simulator/metrics/rates.js";
 import { terminalText } from "../terminal.js";
 import { plain, recordOf, runOf, sweepRecordOf, sweptOf, type Settings } from "./inline.js";
 
-const said = ({ answer, notes }: ReportContent): string => plain([answer, ...notes].join("\n"));
+const output = ({ answer, notes }: ReportContent): string => plain([answer, ...notes].join("\n"));
 const cells = ({ tables }: ReportContent): string[][] =>
   tables[0]![1].rows.map((row) => row.map(plain));
 const EVENTS = { clock: { kind: "event" }, network: { environment: { outages: [{}] } } } as const;
@@ -112,7 +112,7 @@ describe("a measure that means nothing for a run", () => {
 
   it("is in the record and the CSV, and in no table", async () => {
     const content = await runOf(raft);
-    expect(said(content)).toMatch(/^With node 0 down: a new leader is there after \d+ ms/);
+    expect(output(content)).toMatch(/^With node 0 down: a new leader is there after \d+ ms/);
     expect(JSON.stringify([content.sections, content.tables])).not.toMatch(
       /99 % of the nodes|timeTo99|Ticks|rumor/i,
     );
@@ -129,7 +129,7 @@ describe("a measure that means nothing for a run", () => {
   });
 
   it("is shown when the user asks for it", async () => {
-    expect(said(await runOf({ ...raft, answer: ["timeTo99"] }))).toMatch(
+    expect(output(await runOf({ ...raft, answer: ["timeTo99"] }))).toMatch(
       /99 % of the nodes have all entries after/,
     );
     expect(cells(await runOf({ ...raft, goals: ["timeTo99 <= 60 s"] })).at(-1)![0]).toMatch(
@@ -164,8 +164,8 @@ describe("a value keeps its unit", () => {
       "s",
       "s",
     ]);
-    expect(said(content)).not.toMatch(/best|fastest/);
-    expect(said(content)).toContain("another clock");
+    expect(output(content)).not.toMatch(/best|fastest/);
+    expect(output(content)).toContain("another clock");
     expect(content.chart!.model).toMatchObject({
       y: { format: "number" },
       series: [{ label: "scenario rounds" }],
@@ -184,7 +184,7 @@ describe("a value keeps its unit", () => {
       { ...clocks[0], nodes: 100 },
       { ...clocks[1], nodes: 100, against: "rounds" },
     );
-    expect(said(content)).not.toMatch(/rounds? instead|instead of [\d.]+ rounds|fastest/);
+    expect(output(content)).not.toMatch(/rounds? instead|instead of [\d.]+ rounds|fastest/);
   });
 
   it("of a model's own measure in a sweep", async () => {
@@ -223,7 +223,7 @@ describe("runs of different length", () => {
 
   it("are compared by rate", async () => {
     const content = await sweptOf({ ...swim, parameters: { probeInterval: [1000, 2000] } });
-    expect(said(content)).toMatch(
+    expect(output(content)).toMatch(
       /^From probeInterval 1 s to 2 s the send rate per node falls from [\d.]+ B\/s/,
     );
   });
@@ -247,7 +247,7 @@ describe("a comparison", () => {
   const push: Settings = { protocol: "push", nodes: 1000, trials: 5 };
 
   it("says what a parameter does", async () => {
-    expect(said(await sweptOf({ ...push, parameters: { fanout: [1, 2, 8] } }))).toMatch(
+    expect(output(await sweptOf({ ...push, parameters: { fanout: [1, 2, 8] } }))).toMatch(
       /^From fanout 1 to 8 the time until 99 % know falls from 1\d[\d.]* rounds to [\d.]+ rounds/,
     );
   });
@@ -265,7 +265,7 @@ describe("a comparison", () => {
       title: `Fanout ${fanout}`,
       parameters: { fanout },
     }));
-    expect(said(await runOf(dying, ...slow))).toMatch(
+    expect(output(await runOf(dying, ...slow))).toMatch(
       /^Fanout 2 is the fastest of 2 runs without a missed node.*\nDying is faster .* not reached/s,
     );
   });
@@ -277,10 +277,10 @@ describe("a comparison", () => {
       parameters: { payloadBytes },
       answer: ["bytesPerNode"],
     }));
-    expect(said(await runOf(...sized))).not.toMatch(/cheapest|best|fastest/);
+    expect(output(await runOf(...sized))).not.toMatch(/cheapest|best|fastest/);
     const goals = ["coverage >= 99%"];
     expect(
-      said(await sweptOf({ ...push, goals, parameters: { payloadBytes: [10, 1000] } })),
+      output(await sweptOf({ ...push, goals, parameters: { payloadBytes: [10, 1000] } })),
     ).toMatch(/^The goal is met with payloadBytes 10 B to 1000 B/);
   });
 

@@ -6,9 +6,9 @@ import { afterAll, expect, it } from "vitest";
 import { renderBencher } from "../../src/report/documents/foreign/exchange.js";
 import { isForeign } from "../../src/cli/import/files.js";
 import { renderTimingRecord, type TimingRow } from "../../src/records/timing/record.js";
-import { rowOf } from "../gate/drawn-rows.js";
+import { rowOf } from "../gate/random-rows.js";
 import { hearsayHere } from "./in-process.js";
-import { drawnRecord, withMessages } from "./measured.js";
+import { randomRecord, withMessages } from "./measured.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-exchange-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -27,7 +27,7 @@ async function ran(...lines: string[]): Promise<string> {
 }
 
 function measured(rows: readonly TimingRow[]) {
-  const { header } = drawnRecord([]);
+  const { header } = randomRecord([]);
   return withMessages({ header: { ...header, rows: rows.length }, rows }, "p", [4, 5]);
 }
 

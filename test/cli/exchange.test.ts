@@ -20,7 +20,7 @@ import { compareForeign } from "../../src/gate/foreign-verdicts.js";
 import { renderBencher, renderGithubAction } from "../../src/report/documents/foreign/exchange.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
-import { drawnRecord, drawnText } from "./measured.js";
+import { randomRecord, randomText } from "./measured.js";
 import { stripVTControlCharacters } from "node:util";
 
 const FOLDER = join(packageRoot, "test", "foreign");
@@ -174,14 +174,14 @@ describe("reading", () => {
     ],
     ["github-action-benchmark", "github-action.json", ["parse"], 1, 100.5],
   ])("takes %s", (_, file, ids, count, meanNs) => {
-    const told: string[] = [];
+    const reported: string[] = [];
     const text = readFileSync(sample(file), "utf8");
-    const run = readForeign(file, text, (line) => told.push(line));
+    const run = readForeign(file, text, (line) => reported.push(line));
     expect(run.benches.map(({ id }) => id)).toEqual(ids);
     expect(run.benches[0]!.count).toBe(count);
     expect(run.benches[0]!.meanNs).toBeCloseTo(meanNs, 6);
     const isPart = file === "vitest-failed.json";
-    expect(told).toEqual(
+    expect(reported).toEqual(
       isPart ? [`${file} of vitest has no result of a.bench.ts > parse > failing`] : [],
     );
   });
@@ -202,9 +202,9 @@ describe("reading", () => {
   ])("names tasks of %s that have no result", (tool, of) => {
     const latency = { mean: 1, sd: 0, min: 1, max: 1, samplesCount: 9 };
     const text = JSON.stringify(of({ name: "good", latency }, { name: "bad" }));
-    const told: string[] = [];
-    expect(readForeign("f", text, (line) => told.push(line)).benches).toHaveLength(1);
-    expect(told.join()).toMatch(new RegExp(`^f of ${tool} has no result of .*bad`));
+    const reported: string[] = [];
+    expect(readForeign("f", text, (line) => reported.push(line)).benches).toHaveLength(1);
+    expect(reported.join()).toMatch(new RegExp(`^f of ${tool} has no result of .*bad`));
   });
 
   it("takes the table that tinybench prints, saved as text or as JSON", async () => {
@@ -225,9 +225,9 @@ describe("reading", () => {
     const tasks = bench.tasks.map(({ name, result }) => ({ name, result }));
     const whole = readForeign("tasks", JSON.stringify(tasks)).benches[0]!;
     for (const text of [`# a benchmark\r\n${printed}done`, JSON.stringify(bench.table())]) {
-      const told: string[] = [];
-      const { benches } = readForeign("f", text, (line) => told.push(line));
-      expect(told).toEqual(["f of tinybench has no result of broken"]);
+      const reported: string[] = [];
+      const { benches } = readForeign("f", text, (line) => reported.push(line));
+      expect(reported).toEqual(["f of tinybench has no result of broken"]);
       expect(benches).toHaveLength(1);
       const { id, count, meanNs, medianNs, stddevNs } = benches[0]!;
       expect({ id, count }).toEqual({ id: "it's | 1,000", count: whole.count });
@@ -322,7 +322,7 @@ describe("comparing", () => {
 
   it("takes heads of paired records, of one class of machine unless it is asked for others", async () => {
     const cwd = emptyFolder();
-    const record = drawnRecord([{ id: "a/ts", percent: 5 }]);
+    const record = randomRecord([{ id: "a/ts", percent: 5 }]);
     const { environment } = record.header;
     const other = { ...record.header, environment: { ...environment, class: "other" } };
     writeFileSync(join(cwd, "here.jsonl"), renderTimingRecord(record));
@@ -348,11 +348,11 @@ describe("comparing", () => {
       const more = name === "a" ? [{ command: "gone", times: [1, 2] }] : [];
       writeFileSync(join(cwd, name), JSON.stringify({ results: [...results, ...more] }));
     }
-    const told = await hearsayHere(["compare", "a", "b"], cwd);
-    expect(told).toMatchObject({ code: 0, stderr: "" });
-    expect(told.stdout).toMatch(/\+200 % .* slower/);
-    expect(told.stdout).toContain("order lost");
-    expect(told.stdout).not.toContain("\u001b");
+    const reported = await hearsayHere(["compare", "a", "b"], cwd);
+    expect(reported).toMatchObject({ code: 0, stderr: "" });
+    expect(reported.stdout).toMatch(/\+200 % .* slower/);
+    expect(reported.stdout).toContain("order lost");
+    expect(reported.stdout).not.toContain("\u001b");
     const { stdout } = await hearsayHere(["compare", "a", "b"], cwd, { NO_COLOR: "1" }, 80);
     expect(
       Math.max(
@@ -383,7 +383,7 @@ describe("comparing", () => {
 });
 
 describe("exporting", () => {
-  const record = drawnRecord([
+  const record = randomRecord([
     { id: "a/ts", percent: 5 },
     { id: "b/ts", percent: 0 },
   ]);
@@ -421,7 +421,7 @@ describe("exporting", () => {
     expect(renderBencher({ ...record, rows }).omitted).toBe(1);
     expect(() => renderBencher({ ...record, rows: rows.slice(0, 2) })).toThrow(InputError);
     const cwd = emptyFolder();
-    const text = drawnText([{ id: "a/ts", percent: 0 }]);
+    const text = randomText([{ id: "a/ts", percent: 0 }]);
     writeFileSync(join(cwd, "whole"), text);
     writeFileSync(join(cwd, "cut"), text.slice(0, -9));
     expect((await hearsayHere(["export", "whole", "--bencher"], cwd)).code).toBe(0);

@@ -8,11 +8,11 @@ import type { Trend } from "../../src/report/documents/history/trend.js";
 import { benchModule, gateRepository } from "./gate-repository.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
-import { drawnRecord, drawnText, withMessages } from "./measured.js";
+import { randomRecord, randomText, withMessages } from "./measured.js";
 
 /** The record of a commit, whose row is so much slower than the reference. */
 function commitText(index: number, percent: number, header: Partial<TimingHeader> = {}): string {
-  return drawnText(
+  return randomText(
     [{ id: "a/ts", percent }],
     {
       purpose: "history",
@@ -89,7 +89,7 @@ describe("history", () => {
   it("tells which commit changed what is exact, and its value where it is asked for", async () => {
     const cwd = emptyFolder();
     const files = Array.from({ length: 4 }, (_, index) => {
-      const record = drawnRecord([{ id: "a/ts", percent: 0 }], {
+      const record = randomRecord([{ id: "a/ts", percent: 0 }], {
         purpose: "history",
         id: `r${index}`,
         commits: { base: "ref", head: `c${index}` },

@@ -6,7 +6,7 @@ import { renderTimingRecord, type TimingRecord } from "../../src/records/timing/
 import { HOSTILE_TEXTS, hostileRecord, makeRecord } from "../report/fixture.js";
 import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
-import { drawnRecord } from "./measured.js";
+import { randomRecord } from "./measured.js";
 
 const run = makeRecord({ name: "x", mode: "push", nodes: 64, trials: 1, observe: false });
 const { environment } = run;
@@ -65,7 +65,7 @@ function importRecord(text: string): object {
 }
 
 function timingRecord(text: string): TimingRecord {
-  const { header, rows } = drawnRecord([{ id: text, percent: 5 }]);
+  const { header, rows } = randomRecord([{ id: text, percent: 5 }]);
   const { commits: _, ...rest } = header;
   return { header: { ...rest, command: text, commits: { base: text, head: text } }, rows };
 }

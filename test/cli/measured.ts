@@ -55,7 +55,7 @@ export function randomRow({ id, percent, scope = "call" }: RandomRow, seed: numb
   return { ...bare, verdict: plainVerdict({ ...bare, verdict }) };
 }
 
-export function drawnRecord(
+export function randomRecord(
   drawn: readonly RandomRow[],
   header: Partial<TimingHeader> = {},
   seed = 1,
@@ -126,6 +126,6 @@ export function withMessages(
   return { header: { ...header, rows: rows.length + 1 }, rows: [...rows, row] };
 }
 
-export function drawnText(...args: Parameters<typeof drawnRecord>): string {
-  return renderTimingRecord(drawnRecord(...args));
+export function randomText(...args: Parameters<typeof randomRecord>): string {
+  return renderTimingRecord(randomRecord(...args));
 }

@@ -24,7 +24,7 @@ import { lcg } from "../report/fixture.js";
 import { builtFolder } from "./built-folder.js";
 import { emptyFolder, startHearsay } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
-import { drawnRecord } from "./measured.js";
+import { randomRecord } from "./measured.js";
 import { testSeed as seed } from "../sample.js";
 
 const MOMENTS = 10;
@@ -32,7 +32,7 @@ const ROUNDS = 30;
 /** A round of a real run takes longer; with less, a busy machine could miss all of the writing. */
 const ROUND_MS = 5;
 
-const record = drawnRecord([
+const record = randomRecord([
   { id: "a/ts", percent: 5 },
   { id: "b/ts", percent: 0 },
   { id: "c/ts", percent: 0 },

@@ -6,7 +6,7 @@ import { COMMENT_MARKER } from "../../src/report/documents/timing/comment.js";
 import { gateRepository } from "./gate-repository.js";
 import { emptyFolder, type Outcome } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
-import { drawnText } from "./measured.js";
+import { randomText } from "./measured.js";
 
 const FILES = {
   "--markdown": "ci/comment.md",
@@ -21,7 +21,7 @@ const DRAWN = [
 ];
 
 function merge(cwd: string, ...args: string[]): Promise<Outcome> {
-  writeFileSync(join(cwd, "run.jsonl"), drawnText(DRAWN));
+  writeFileSync(join(cwd, "run.jsonl"), randomText(DRAWN));
   return hearsayHere(["merge", "run.jsonl", "-o", "whole.jsonl", ...args], cwd);
 }
 
@@ -48,7 +48,7 @@ describe("merge", () => {
 
   it("appends the comment to the summary of a step, and lets no summary decide", async () => {
     const cwd = emptyFolder();
-    writeFileSync(join(cwd, "run.jsonl"), drawnText(DRAWN));
+    writeFileSync(join(cwd, "run.jsonl"), randomText(DRAWN));
     writeFileSync(join(cwd, "summary.md"), "before\n");
     const run = (file: string): Promise<Outcome> =>
       hearsayHere(["merge", "run.jsonl", "-o", "whole.jsonl", "--quiet"], cwd, {

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { InputError, TrialFailure } from "../../src/shared/errors.js";
-import type { Said } from "../../src/simulator/programs/host.js";
+import type { ProgramOutput } from "../../src/simulator/programs/host.js";
 import type { runScenario } from "../../src/simulator/run/run-scenario.js";
 import type { RunTrials } from "../../src/simulator/run/side-by-side.js";
 import { goalRecords, makeRecord } from "../report/fixture.js";
@@ -76,9 +76,10 @@ const runInvented: typeof runScenario = ({ name, nodes }, options = {}) => {
   if (name === "dies") options.onFailure?.("a worker died");
   if (name === "stopped") pressCtrlC();
   const crashes = [0, 1, 2, 3].map((node) => ({ node, ms: 1234.56, cause: "a trap" }));
-  if (name === "talks") options.onSaid?.(7, { crashes, log: ["hello"] } as unknown as Said);
   if (name === "talks")
-    options.onSaid?.(8, { crashes: crashes.slice(1), log: [] } as unknown as Said);
+    options.onSaid?.(7, { crashes, log: ["hello"] } as unknown as ProgramOutput);
+  if (name === "talks")
+    options.onSaid?.(8, { crashes: crashes.slice(1), log: [] } as unknown as ProgramOutput);
   const [goal] = goalRecords()[0]!.goals!;
   const record: RunRecord = {
     ...RECORD,

@@ -14,7 +14,7 @@ import { mean } from "../../src/shared/statistics/sum.js";
 import { demoRecords, goalRecords, manyRecords, suiteRecords } from "../report/fixture.js";
 import { measured } from "../report/states.js";
 import { terminalText } from "../terminal.js";
-import { drawnSweep, drawnValidations, drawnViews } from "./drawn-records.js";
+import { randomSweep, randomValidations, randomViews } from "./random-records.js";
 
 const AT = { generatedAt: "2026-03-14T09:20:00.000Z" };
 const STORED = join(import.meta.dirname, "../promises/stored");
@@ -39,9 +39,9 @@ const CASES: readonly Case[] = [
   ["many runs", of("run", manyRecords(14))],
   ["goals", of("run", goalRecords())],
   ...SEEDS.flatMap((seed): Case[] => [
-    [`views ${seed}`, of("views", drawnViews(seed))],
-    [`validation ${seed}`, of("validate", drawnValidations(seed))],
-    [`sweep ${seed}`, of("sweep", [drawnSweep(seed)])],
+    [`views ${seed}`, of("views", randomViews(seed))],
+    [`validation ${seed}`, of("validate", randomValidations(seed))],
+    [`sweep ${seed}`, of("sweep", [randomSweep(seed)])],
   ]),
 ];
 

@@ -7,10 +7,10 @@ import { validateRecordSchema } from "../../src/records/validate/record.js";
 import { viewsContent, viewsSection } from "../../src/report/documents/views/document.js";
 import { viewsRecordSchema } from "../../src/records/views/record.js";
 import { overlaysTable } from "../../src/report/documents/views/tables.js";
-import { renderTable } from "../../src/report/table.js";
+import { htmlTable } from "../../src/report/table.js";
 import type { ReportContent } from "../../src/report/content.js";
 import { addContent, addFormats } from "./content.js";
-import { drawnSweep, drawnValidations, drawnViews } from "./drawn-records.js";
+import { randomSweep, randomValidations, randomViews } from "./random-records.js";
 import { Outputs } from "./outputs.js";
 import { terminalText } from "../terminal.js";
 
@@ -23,7 +23,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
   sweep: {
     pages: 200,
     make(seed) {
-      const record = sweepRecordSchema.parse(drawnSweep(seed));
+      const record = sweepRecordSchema.parse(randomSweep(seed));
       const content = sweepContent([record]);
       return [content, terminalText(content)];
     },
@@ -31,14 +31,14 @@ const KINDS: Readonly<Record<string, Kind>> = {
   validate: {
     pages: 80,
     make(seed) {
-      const records = drawnValidations(seed).map((each) => validateRecordSchema.parse(each));
+      const records = randomValidations(seed).map((each) => validateRecordSchema.parse(each));
       return [validateContent(records), terminalText(validateContent([records[0]!]))];
     },
   },
   views: {
     pages: 80,
     make(seed) {
-      const records = drawnViews(seed).map((each) => viewsRecordSchema.parse(each));
+      const records = randomViews(seed).map((each) => viewsRecordSchema.parse(each));
       const content = viewsContent(records);
       const sections = seed % 4 === 0 ? viewsSection(records) : content.sections;
       return [{ ...content, sections }, terminalText(viewsContent([records[0]!]))];
@@ -60,13 +60,13 @@ it.each(Object.keys(KINDS))("%s: no broken text, and the stored wordings", async
 });
 
 it("calls the spread of overlays a standard deviation, and no interval", () => {
-  const overlay = drawnViews(1)[0]!.overlays[0]!;
+  const overlay = randomViews(1)[0]!.overlays[0]!;
   const first = overlay.trials[0]!;
   const trials = [1, 2, 3].map((inDegreeSd) => ({
     ...first,
     points: [{ ...first.points[0]!, inDegreeSd }],
   }));
-  const html = renderTable(
+  const html = htmlTable(
     overlaysTable([{ label: "a", style: 0, overlay: { ...overlay, trials } }]),
   );
   expect(html).toContain(">2 ± 1<");
@@ -75,7 +75,7 @@ it("calls the spread of overlays a standard deviation, and no interval", () => {
 });
 
 it("has no chart of clustering when it is always 0, which a log scale cannot show", () => {
-  const record = drawnViews(1)[0]!;
+  const record = randomViews(1)[0]!;
   for (const point of record.overlays.flatMap(({ trials }) =>
     trials.flatMap(({ points }) => points),
   )) {

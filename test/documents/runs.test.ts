@@ -8,16 +8,16 @@ import { recordSchema } from "../../src/records/run/record.js";
 import { terminalText } from "../terminal.js";
 import { addChart, addContent, addFormats } from "./content.js";
 import { times } from "../draws.js";
-import { drawnRuns } from "./drawn-runs.js";
+import { randomRuns } from "./random-runs.js";
 import { Outputs } from "./outputs.js";
 
 it("generates valid records", () => {
-  for (const record of times(20, (seed) => drawnRuns(seed)).flat()) recordSchema.parse(record);
+  for (const record of times(20, (seed) => randomRuns(seed)).flat()) recordSchema.parse(record);
 });
 
 function addWholeReports(outputs: Outputs): void {
   for (let seed = -1; seed < 140; seed++) {
-    const records = seed < 0 ? [] : drawnRuns(seed);
+    const records = seed < 0 ? [] : randomRuns(seed);
     const content = runContent(records);
     addContent(outputs, content);
     if (seed % 10 === 9 || seed < 0) addFormats(outputs, content);
@@ -25,7 +25,7 @@ function addWholeReports(outputs: Outputs): void {
   }
 }
 
-function addAnswer(outputs: Outputs, records: ReturnType<typeof drawnRuns>): void {
+function addAnswer(outputs: Outputs, records: ReturnType<typeof randomRuns>): void {
   const runs = prepareRuns(records);
   const { sentence, notes, judged } = answerOf(runs);
   outputs.add("answer", [sentence, ...notes, judged?.label ?? ""].join("\n"));
@@ -38,7 +38,7 @@ function addSeries(outputs: Outputs, varies: "nodes" | "loss" | "fanout"): void 
     const fixed = { family: "rumor", against: "none", hasGoals: false, varies, clock } as const;
     const asked = varies === "fanout" ? { answer: ["residue"] } : { levels: [1, 2, 2.25, 30] };
     const sizes = { group: 4 + (seed % 2), count: seed % 4 < 2 ? 5 : 10, gaps: seed % 5 ? 0 : 0.2 };
-    const content = runContent(drawnRuns(seed, { ...fixed, ...asked, ...sizes }));
+    const content = runContent(randomRuns(seed, { ...fixed, ...asked, ...sizes }));
     const sections = content.sections.filter(({ id }) => /growth|trade|backends/.test(id));
     addContent(outputs, { ...content, sections });
   }
@@ -56,14 +56,14 @@ function addComparisons(outputs: Outputs): void {
     const varies = seed % 4 === 0 ? "loss" : "fanout";
     const fixed = { family: "rumor", clock: "round", hasGoals: seed % 8 === 1, group: 8 } as const;
     const asked = { answer: answers[seed % 3], count: 2 + (seed % 5) };
-    addAnswer(outputs, drawnRuns(seed, { ...fixed, ...asked, against, varies }));
+    addAnswer(outputs, randomRuns(seed, { ...fixed, ...asked, against, varies }));
   }
 }
 
 it("has no broken text, and the stored wordings, in a thousand generated runs", async () => {
   const outputs = new Outputs();
   addWholeReports(outputs);
-  for (let seed = 1000; seed < 1550; seed++) addAnswer(outputs, drawnRuns(seed));
+  for (let seed = 1000; seed < 1550; seed++) addAnswer(outputs, randomRuns(seed));
   for (const varies of ["nodes", "loss", "fanout"] as const) addSeries(outputs, varies);
   addComparisons(outputs);
   expect.soft(outputs.flaws()).toEqual([]);
@@ -72,6 +72,6 @@ it("has no broken text, and the stored wordings, in a thousand generated runs", 
 
 it("counts the runs that meet their goals when no measure answers the question", () => {
   const fixed = { hasGoals: true, varies: "fanout", clock: "round" } as const;
-  const records = drawnRuns(1, { ...fixed, answer: ["unknown"], count: 3 });
+  const records = randomRuns(1, { ...fixed, answer: ["unknown"], count: 3 });
   expect(answerOf(prepareRuns(records)).sentence).toMatch(/^(All|\d of) 3 runs meet the goals\.$/);
 });

@@ -11,9 +11,9 @@ import type { Sampler } from "../../src/gate/sampler.js";
 import { withVerdicts } from "../../src/gate/verdicts.js";
 import type { TimingRow } from "../../src/records/timing/record.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { drawnRecord, withMessages } from "../cli/measured.js";
+import { randomRecord, withMessages } from "../cli/measured.js";
 import { hashOf, lineOf } from "../outcomes.js";
-import { rowOf } from "./drawn-rows.js";
+import { rowOf } from "./random-rows.js";
 import type { Host } from "../../src/cli/frame/host.js";
 import * as checkout from "../../src/gate/checkout.js";
 
@@ -89,7 +89,7 @@ const sampler: Sampler = {
     note(`behaviour of ${whose} with "${part}"`);
     world.ms += 300;
     const [before, after] = [base, head].map((side) => (numberOf(side) < 5 ? 40 : 43));
-    const row = withMessages(drawnRecord([]), "protocol/push", [before!, after!]).rows.at(-1)!;
+    const row = withMessages(randomRecord([]), "protocol/push", [before!, after!]).rows.at(-1)!;
     return Promise.resolve(part.startsWith("protocol/") && row.id.includes(part) ? [row] : []);
   },
   declaredSuites: (_, __, patterns) =>
@@ -112,14 +112,14 @@ const sampler: Sampler = {
 };
 const git: typeof checkout = {
   ...checkout,
-  commitOf: (_, name) => Promise.resolve(commit(name === "HEAD" ? 9 : name)),
+  resolveCommit: (_, name) => Promise.resolve(commit(name === "HEAD" ? 9 : name)),
   commitsTo: (_, tip, from = "") =>
     Promise.resolve(
       Array.from({ length: numberOf(tip) - numberOf(from) }, (__, at) =>
         commit(numberOf(from) + 1 + at),
       ),
     ),
-  subjectOf: (_, name) =>
+  readSubject: (_, name) =>
     Promise.resolve(
       `${name.slice(0, 2)} ${numberOf(name) === 9 ? "a long subject ".repeat(6) : "subject"}`,
     ),
@@ -152,7 +152,7 @@ const host: Partial<Host> = {
   now: () => new Date(world.date),
   clock: () => world.ms,
   newId: () => `${++world.ids}`.padEnd(8, "a"),
-  environment: () => Promise.resolve(drawnRecord([]).header.environment),
+  environment: () => Promise.resolve(randomRecord([]).header.environment),
   catchInterrupt: () => ({ signal: world.stop.signal, release: () => note("released") }),
   git: () => Promise.resolve(git),
   sampler: () => Promise.resolve(sampler),
@@ -194,9 +194,9 @@ async function ran(
   );
   const kept = lineOf(texts).replace(/\d\.\d{10,}/g, (digits) => digits.slice(0, 9));
   const sessions = world.log.filter((text) => /^session|^ {2}/.test(text)).slice(0, 2);
-  const said = `${stderr}${stdout}`.replace(/to \w{16} of|(?<=\.\d{6})\d+/g, "…").trimEnd();
+  const output = `${stderr}${stdout}`.replace(/to \w{16} of|(?<=\.\d{6})\d+/g, "…").trimEnd();
   const end = `exit ${code} after ${world.sessions} sessions #${hashOf([...world.log, kept].join())}`;
-  return [`$ ${line}`, ...(isBrief ? [] : sessions), ...(said === "" ? [] : [said]), end].join(
+  return [`$ ${line}`, ...(isBrief ? [] : sessions), ...(output === "" ? [] : [output]), end].join(
     "\n",
   );
 }

@@ -8,8 +8,8 @@ import type { RowWork } from "../../src/records/timing/work.js";
 import { renderTimingComment } from "../../src/report/documents/timing/comment.js";
 import { pairedContent } from "../../src/report/documents/timing/document.js";
 import { terminalText } from "../terminal.js";
-import { drawnRecord } from "../cli/measured.js";
-import { rowOf, workOf } from "./drawn-rows.js";
+import { randomRecord } from "../cli/measured.js";
+import { rowOf, workOf } from "./random-rows.js";
 
 const source = { root: "", bench: "b", arm: "ts", smallest: true };
 const mix = { name: "mix", file: "src/hash.ts", line: 12, isEdited: true, hasIdleCode: false };
@@ -32,7 +32,7 @@ function recordOf(works: Readonly<Record<string, Partial<RowWork>>>) {
       known: { work: workOf(work) },
     }),
   );
-  return { header: { ...drawnRecord([]).header, rows: rows.length, canaries: [] }, rows };
+  return { header: { ...randomRecord([]).header, rows: rows.length, canaries: [] }, rows };
 }
 
 it.each<[string, Partial<RowWork>, string, string]>([

@@ -10,7 +10,7 @@ import {
 } from "../../src/gate/session.js";
 import type { RowWork } from "../../src/records/timing/work.js";
 import { hashOf, lineOf } from "../outcomes.js";
-import { drawnRound, rowOf, workOf, type Draw } from "./drawn-rows.js";
+import { randomRound, rowOf, workOf, type Draw } from "./random-rows.js";
 
 const world = {
   ms: 0,
@@ -57,7 +57,7 @@ function measured(name: string, plan: RoundPlan): RoundResult {
     ...found,
     status: "measured",
     figures,
-    round: { ...drawnRound(plan.seed, plan.confirms, { ...draw, quads: 1 }), costMs },
+    round: { ...randomRound(plan.seed, plan.confirms, { ...draw, quads: 1 }), costMs },
   };
 }
 

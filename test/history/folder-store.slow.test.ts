@@ -11,7 +11,7 @@ import { describe, expect, it, beforeEach } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { openStore } from "../../src/records/history/open.js";
 import { emptyFolder } from "../cli/hearsay.js";
-import { drawnRecord, withMessages } from "../cli/measured.js";
+import { randomRecord, withMessages } from "../cli/measured.js";
 import { lcg } from "../report/fixture.js";
 import { OLD, storeLaws } from "./stores.js";
 import { testSeed as seed } from "../sample.js";
@@ -24,7 +24,7 @@ beforeEach(() => {
   folder = join(emptyFolder(), "history");
 });
 
-const record = drawnRecord([{ id: "a/ts", percent: 5 }]);
+const record = randomRecord([{ id: "a/ts", percent: 5 }]);
 
 function runSql(sql: string): void {
   const database = new DatabaseSync(join(folder, "index.sqlite"));

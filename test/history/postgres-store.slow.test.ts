@@ -5,7 +5,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { openStore } from "../../src/records/history/open.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { drawnRecord, drawnText } from "../cli/measured.js";
+import { randomRecord, randomText } from "../cli/measured.js";
 import { hasPostgres, postgresServer, query, type PostgresServer } from "../postgres.js";
 import { OLD, storeLaws } from "./stores.js";
 
@@ -48,7 +48,7 @@ async function read(address = url) {
 
 async function add(address = url, id = "new"): Promise<void> {
   const store = await openStore(address, "read");
-  await store.add(drawnRecord([{ id: "a/ts", percent: 5 }], { id })).finally(() => store.close());
+  await store.add(randomRecord([{ id: "a/ts", percent: 5 }], { id })).finally(() => store.close());
 }
 
 describe.skipIf(!hasPostgres("tests of the history in PostgreSQL"))("in PostgreSQL", () => {
@@ -66,7 +66,7 @@ describe.skipIf(!hasPostgres("tests of the history in PostgreSQL"))("in PostgreS
 
     it("is what the command line keeps records in", async () => {
       const cwd = emptyFolder();
-      const input = drawnText([{ id: "a/ts", percent: 5 }]);
+      const input = randomText([{ id: "a/ts", percent: 5 }]);
       writeFileSync(join(cwd, "r.jsonl"), input);
       const run = (...args: string[]) => hearsayHere(["history", ...args, "--store", url], cwd);
       expect(await run("add", "r.jsonl")).toMatchObject({ code: 0, stderr: "" });

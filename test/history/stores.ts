@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { HistoryStore } from "../../src/records/history/store.js";
 import { renderTimingRecord } from "../../src/records/timing/record.js";
-import { drawnRecord, withMessages } from "../cli/measured.js";
+import { randomRecord, withMessages } from "../cli/measured.js";
 
 const stored = (name: string): string =>
   readFileSync(join(import.meta.dirname, "..", "promises", "stored", name), "utf8");
@@ -17,7 +17,7 @@ export const OLD = {
 };
 
 const record = (id: string, day: number) =>
-  drawnRecord(
+  randomRecord(
     [
       { id: "a/ts", percent: 5 },
       { id: "b/ts", percent: 0 },

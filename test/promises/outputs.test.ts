@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
-import { drawnText } from "../cli/measured.js";
+import { randomText } from "../cli/measured.js";
 import { expectPromisedOutput, type Output } from "./outputs.js";
 
 const SMALL = "--nodes 20 --trials 2 --workers 1 --no-report --quiet";
@@ -40,7 +40,7 @@ it.each(OUTPUTS)("$name --json keeps its fields", async (output) => {
   write("suite.json", JSON.stringify({ scenarios }));
   copyFileSync(join(import.meta.dirname, "stored", "run-2.json"), join(cwd, "run.json"));
   const header = { id: "first", purpose: "history", commits: { base: "a", head: "b" } } as const;
-  write("record.jsonl", drawnText([{ id: "a/ts", percent: 5 }], header));
+  write("record.jsonl", randomText([{ id: "a/ts", percent: 5 }], header));
   if (output.command.startsWith("history")) {
     expect((await hearsayHere(["history", "add", "record.jsonl"], cwd)).code).toBe(0);
   }

@@ -20,7 +20,9 @@ export async function withProfiles(
 ): Promise<Result> {
   if (timed.exit === EXIT.interrupted || timed.exit instanceof Error) return timed;
   const sources =
-    "file" in wanted ? await tasksOf(wanted.file, context) : await kernelsOf(wanted.filter, flags);
+    "file" in wanted
+      ? await tasksOf(wanted.file, context)
+      : await listKernels(wanted.filter, flags);
   const arms = sources.map((source) => ({ name: `${source.bench}/${source.arm}`, source }));
   const { profileArms } = await context.sampler();
   const folder = join(flags.out, `profile-${context.newId()}`);
@@ -67,7 +69,7 @@ async function tasksOf(file: string, { sampler }: Context): Promise<ArmSource[]>
   );
 }
 
-async function kernelsOf(filter: string, { quick }: BenchFlags): Promise<ArmSource[]> {
+async function listKernels(filter: string, { quick }: BenchFlags): Promise<ArmSource[]> {
   const url = pathToFileURL(artifact("bench", "kernels.js")).href;
   const { kernelBenches } = (await import(url)) as { kernelBenches: readonly { id: string }[] };
   const ids = kernelBenches.map(({ id }) => id);

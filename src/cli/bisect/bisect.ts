@@ -61,9 +61,9 @@ export async function runBisect(
   context: Context,
 ): Promise<Result> {
   const repository = process.cwd();
-  const { commitOf, commitsTo } = await context.git();
-  const good = await commitOf(repository, flags.good);
-  const bad = await commitOf(repository, flags.bad);
+  const { resolveCommit, commitsTo } = await context.git();
+  const good = await resolveCommit(repository, flags.good);
+  const bad = await resolveCommit(repository, flags.bad);
   const commits = await commitsTo(repository, bad, good);
   if (commits.length === 0) {
     throw new InputError(
@@ -254,8 +254,8 @@ function indented(text: string): string {
 }
 
 async function subjectLine(commit: string, { git }: Context): Promise<string> {
-  const { subjectOf } = await git();
-  return printable(await subjectOf(process.cwd(), commit)).slice(0, 78);
+  const { readSubject } = await git();
+  return printable(await readSubject(process.cwd(), commit)).slice(0, 78);
 }
 
 async function endingText(row: string, found: Bisection, context: Context): Promise<string> {

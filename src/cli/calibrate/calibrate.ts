@@ -14,8 +14,8 @@ import { type TimingFlags, reportOutcome } from "../gate/timing.js";
 
 export async function runCalibrate(flags: TimingFlags, context: Context): Promise<Result> {
   checkExports(flags);
-  const { commitOf } = await context.git();
-  const head = await commitOf(process.cwd(), "HEAD");
+  const { resolveCommit } = await context.git();
+  const head = await resolveCommit(process.cwd(), "HEAD");
   const chosen = await withBenches(flags, head, context);
   const kept = await runCommits("calibrate", [head, head], chosen, context);
   const { header, rows } = kept.record;

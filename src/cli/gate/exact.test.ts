@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from "vitest";
 import type { TimingRow } from "../../records/timing/record.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { exactRows, type ExactFlags } from "./exact.js";
-import { targetsOf, type Side } from "./sides.js";
+import { listTargets, type Side } from "./sides.js";
 import { SYSTEM } from "../frame/host.js";
 
 /** Two folders with an a.js of 100 and of `bytes` bytes, and no command line. */
@@ -54,11 +54,11 @@ it("times the messages of a program that a commit changed, on the side that has 
   const base = side("a", { same: "node", changed: "node" });
   const head = side("b", { same: "node", changed: "watch", fresh: "watch" });
   const flags = { only: "protocol/", floor: 5, suite: [] };
-  const printed = await targetsOf({ base, head }, flags, null);
+  const printed = await listTargets({ base, head }, flags, null);
   expect(printed.map((one) => [one.id, one.base.suite, one.head.suite])).toEqual([
     ["protocol/changed.wasm/message", "changed.wasm", "changed.wasm"],
     ["protocol/fresh.wasm/message", null, "fresh.wasm"],
   ]);
   // Equal code shows the noise.
-  expect(await targetsOf({ base, head: base }, flags, null)).toHaveLength(2);
+  expect(await listTargets({ base, head: base }, flags, null)).toHaveLength(2);
 });

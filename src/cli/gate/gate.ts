@@ -31,9 +31,9 @@ export async function runGate(flags: GateFlags, context: Context): Promise<Resul
 
 async function commitsOf(flags: GateFlags, context: Context): Promise<readonly [string, string]> {
   const repository = process.cwd();
-  const { commitOf, uncommitted } = await context.git();
-  const base = await commitOf(repository, flags.base ?? "HEAD");
-  const head = await commitOf(repository, "HEAD");
+  const { resolveCommit, uncommitted } = await context.git();
+  const base = await resolveCommit(repository, flags.base ?? "HEAD");
+  const head = await resolveCommit(repository, "HEAD");
   const edits = await uncommitted(repository, flags.out);
   if (flags.base === undefined && edits.length === 0) {
     throw new InputError(

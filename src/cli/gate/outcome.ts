@@ -30,7 +30,7 @@ export function loadAccept(file: string | undefined): readonly AcceptEntry[] {
   return parseAccept(shown(named), readTextFile(named), today);
 }
 
-export function acceptedOf(
+export function findAccepted(
   entries: readonly AcceptEntry[],
   { header, rows }: TimingRecord,
 ): Promise<readonly Accepted[]> {

@@ -89,7 +89,7 @@ export function suiteSides(a: string, b: string): Sides {
 }
 
 /** Every arm of ours, or every task of users' suites, that either side declares. */
-export async function targetsOf(
+export async function listTargets(
   { base, head }: Sides,
   flags: TargetFlags,
   floors: Floors | null,
@@ -159,14 +159,14 @@ function declaredPrograms(base: Side, head: Side): readonly Declared[] {
 async function declaredKernels(base: string, head: string): Promise<readonly Declared[]> {
   const declared = new Map<string, Declared>();
   for (const [side, root] of Object.entries({ base, head })) {
-    for (const { id, scope } of await kernelsOf(root, side)) {
+    for (const { id, scope } of await listKernels(root, side)) {
       declared.set(id, { id, scope, arms: ARMS });
     }
   }
   return [...declared.values()];
 }
 
-async function kernelsOf(root: string, side: string): Promise<readonly Omit<Declared, "arms">[]> {
+async function listKernels(root: string, side: string): Promise<readonly Omit<Declared, "arms">[]> {
   const url = pathToFileURL(join(root, "dist", "bench", "kernels.js")).href;
   try {
     const { kernelBenches } = (await import(url)) as {

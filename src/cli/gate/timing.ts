@@ -24,8 +24,8 @@ import type { TimingOptions } from "../../records/timing/ending.js";
 import { countRow, withCounts } from "./counting.js";
 import { exactRows, type ExactFlags } from "./exact.js";
 import { withoutExports, writeExports, type ExportFlags } from "./exports.js";
-import { acceptedOf, outcomeOf } from "./outcome.js";
-import { readFloors, targetsOf, targetsOfShard, type Sides, type TargetFlags } from "./sides.js";
+import { findAccepted, outcomeOf } from "./outcome.js";
+import { readFloors, listTargets, targetsOfShard, type Sides, type TargetFlags } from "./sides.js";
 import { renderTimingSummary } from "./summary.js";
 import type { BenchTarget } from "./sides.js";
 import { withProfiles } from "./profile.js";
@@ -116,7 +116,7 @@ export async function measureSides(
   // Floors tell how much times vary. Counts do not vary.
   const floors = flags.count === true ? null : readFloors(flags.out, environment.class);
   const sampler = await context.sampler();
-  const declared = await targetsOf(sides, flags, floors, sampler);
+  const declared = await listTargets(sides, flags, floors, sampler);
   const { targets: all, restore } =
     built === undefined || flags.suite === undefined
       ? { targets: declared, restore: () => undefined }
@@ -262,7 +262,7 @@ export async function reportOutcome(
   flags: TimingFlags,
 ): Promise<Result> {
   const { record, file } = kept;
-  const accepted = await acceptedOf(accept, record);
+  const accepted = await findAccepted(accept, record);
   const toSummary = record.header.purpose === "gate";
   return {
     ...timingResult(kept, { accepted }),

@@ -127,7 +127,7 @@ async function trendResult(
     throw new InputError(`${shown(part)} names no row of ${shown(history.name)}`);
   }
   const trend = trendOf({ entries, points, figures }, await placesOfCommits(context));
-  const byKey = output === undefined ? undefined : await suiteFlagsOf(history, trend);
+  const byKey = output === undefined ? undefined : await readSuiteFlags(history, trend);
   const content = trendContent(trend, entries, {
     isChosen: part !== "",
     suiteFlags: (key) => byKey?.get(key) ?? [],
@@ -145,7 +145,7 @@ async function trendResult(
 }
 
 /** Of the records at which a level changes: how their command named a user's benches, by key. */
-async function suiteFlagsOf(
+async function readSuiteFlags(
   history: HistoryStore,
   { series }: Trend,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
@@ -166,8 +166,8 @@ export async function runHistoryMeasure(
   flags: HistoryTimingFlags,
   context: Context,
 ): Promise<Result> {
-  const { commitOf } = await context.git();
-  const wanted = flags.reference && (await commitOf(process.cwd(), flags.reference));
+  const { resolveCommit } = await context.git();
+  const wanted = flags.reference && (await resolveCommit(process.cwd(), flags.reference));
   const isMany = range !== undefined || flags.last !== undefined;
   const past = isMany ? await commitsIn(range, flags.last, context) : undefined;
   const mode = wanted === undefined && !isMany ? "read" : "write";
@@ -186,7 +186,7 @@ export async function runHistoryMeasure(
     if (reference === undefined) {
       throw new InputError("the history has no reference yet: pin one with --reference REF");
     }
-    const head = await commitOf(process.cwd(), "HEAD");
+    const head = await resolveCommit(process.cwd(), "HEAD");
     return measured("history", [reference, head], history, flags, context);
   });
 }
@@ -201,8 +201,8 @@ export async function runHistoryAnchor(
     if (old === undefined) {
       throw new InputError("the history has no reference yet: hearsay history measure pins one");
     }
-    const { commitOf } = await context.git();
-    const next = await commitOf(process.cwd(), reference);
+    const { resolveCommit } = await context.git();
+    const next = await resolveCommit(process.cwd(), reference);
     if (next === old) throw new InputError(`${shown(reference)} is already the reference`);
     return measured("anchor", [old, next], history, flags, context);
   });
@@ -239,8 +239,8 @@ async function measuredPast(
   flags: HistoryTimingFlags,
   context: Context,
 ): Promise<Result> {
-  const { commitOf } = await context.git();
-  const chosen = await completed(flags, await commitOf(process.cwd(), "HEAD"), context);
+  const { resolveCommit } = await context.git();
+  const chosen = await completed(flags, await resolveCommit(process.cwd(), "HEAD"), context);
   const { added, known, skipped, isInterrupted } = await measurePast(
     plan,
     history,

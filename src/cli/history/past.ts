@@ -38,12 +38,12 @@ export async function commitsIn(
   context: Context,
 ): Promise<{ readonly commits: readonly string[]; readonly from: string | undefined }> {
   const repository = process.cwd();
-  const { commitOf, mainLine, isShallow } = await context.git();
+  const { resolveCommit, mainLine, isShallow } = await context.git();
   const ends = (range ?? "HEAD").split("..");
   if (ends.length > 2 || ends[1]?.startsWith(".") === true) {
     throw new InputError(`a range of commits is written A..B, got ${shown(range)}`);
   }
-  const named = await Promise.all(ends.map((end) => commitOf(repository, end || "HEAD")));
+  const named = await Promise.all(ends.map((end) => resolveCommit(repository, end || "HEAD")));
   const [tip, from] = named.reverse();
   const count = last ?? (from === undefined ? 1 : undefined);
   const commits = await mainLine(repository, { tip: tip!, from, count });
@@ -68,12 +68,12 @@ export async function measurePast(
   const past = { added: [] as Kept[], known: recorded.size, skipped: 0, isInterrupted: false };
   if (wanted.length === 0) return past;
   const benches = await todaysBenches(flags);
-  const { subjectOf } = await context.git();
+  const { readSubject } = await context.git();
   const end = context.clock() + (flags.budget ?? Infinity);
   await withBuilds(flags, context, async (builds) => {
     let [base] = reference === undefined ? [] : await builds.build([reference]);
     for (const [at, commit] of wanted.entries()) {
-      const subject = printable(await subjectOf(process.cwd(), commit));
+      const subject = printable(await readSubject(process.cwd(), commit));
       context.note(`${at + 1}/${wanted.length} ${subject}`.slice(0, 79));
       const start = context.clock();
       const budget =

@@ -25,8 +25,8 @@ export function isForeign(path: string): boolean {
 /** @throws InputError, one line */
 export function loadForeign(path: string): ForeignRun {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    const tell = (line: string): void => void process.stderr.write(`${printable(line)}\n`);
-    return { ...readForeign(shown(path), readRecordText(path), tell), source: path };
+    const report = (line: string): void => void process.stderr.write(`${printable(line)}\n`);
+    return { ...readForeign(shown(path), readRecordText(path), report), source: path };
   }
   const folders = criterionFolders(path);
   if (folders.length === 0) {

@@ -8,7 +8,7 @@ import { InputError } from "../../shared/errors.js";
 import { checkRecordWritable } from "../terminal/files.js";
 import { checkExports, refuseExports, writeExports, type ExportFlags } from "../gate/exports.js";
 import { loadWholeTiming } from "../gate/files.js";
-import { acceptedOf, loadAccept, outcomeOf } from "../gate/outcome.js";
+import { findAccepted, loadAccept, outcomeOf } from "../gate/outcome.js";
 import { renderTimingSummary } from "../gate/summary.js";
 import type { Result } from "../frame/result.js";
 
@@ -25,7 +25,7 @@ export async function runMerge(files: readonly string[], flags: MergeFlags): Pro
   checkExports(flags);
   const parts = files.map((file) => ({ name: shown(file), record: loadWholeTiming(file) }));
   const record = judgedAgain(mergeParts(parts));
-  const accepted = await acceptedOf(accept, record);
+  const accepted = await findAccepted(accept, record);
   const classes = new Set(parts.map((part) => part.record.header.environment.class)).size;
   const note = classes > 1 ? `\nShards ran on ${classes} classes of machine.` : "";
   return {

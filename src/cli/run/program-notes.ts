@@ -1,10 +1,14 @@
 /** What nodes that are programs said in a trial, for a person: who died of what, and their logs. */
-import type { Said } from "../../simulator/programs/host.js";
+import type { ProgramOutput } from "../../simulator/programs/host.js";
 
 /** More deaths of one trial have the same few causes. */
 const DEATHS_MAX = 3;
 
-export function saidLines(seed: number, { crashes, log }: Said, isLogged: boolean): string[] {
+export function programOutputLines(
+  seed: number,
+  { crashes, log }: ProgramOutput,
+  isLogged: boolean,
+): string[] {
   const deaths = crashes.slice(0, DEATHS_MAX).map(({ node, ms, cause }) => {
     return `seed ${seed}: node ${node} died after ${(ms / 1000).toFixed(3)} s: ${cause}`;
   });

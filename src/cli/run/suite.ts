@@ -28,8 +28,8 @@ import { goalExit } from "../terminal/goal-lines.js";
 import { fitDemo } from "./demo.js";
 import { forecast } from "./forecast.js";
 import { flagLayer, type RunFlags } from "./options.js";
-import type { Said } from "../../simulator/programs/host.js";
-import { saidLines } from "./program-notes.js";
+import type { ProgramOutput } from "../../simulator/programs/host.js";
+import { programOutputLines } from "./program-notes.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 import type { OnRound } from "../../library/views/overlay.js";
 import type { Progress } from "../terminal/progress.js";
@@ -164,8 +164,8 @@ async function runAll(
       failures.push(new TrialFailure(text));
     };
     const before = failures.length;
-    const onSaid = (seed: number, said: Said): void => {
-      for (const line of saidLines(seed, said, isLogged)) progress.note(line);
+    const onSaid = (seed: number, output: ProgramOutput): void => {
+      for (const line of programOutputLines(seed, output, isLogged)) progress.note(line);
     };
     try {
       keep(await runScenario(scenario, { onProgress, onFailure, onSaid, signal, command }));

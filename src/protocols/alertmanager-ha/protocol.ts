@@ -5,7 +5,7 @@ import { meanDelay } from "../shared/detector.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
-import { listed } from "../shared/knows.js";
+import { bitNumbers } from "../shared/knows.js";
 import { lastOf, measure, numbered, sums } from "../shared/measure.js";
 import { sharedField } from "../shared/fields.js";
 import { systems } from "./systems.js";
@@ -187,5 +187,5 @@ export const alertmanagerHa = defineProtocol({
   measures,
   wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),
   messages: { 1: "notified", 2: "exchange", 3: "answer to an exchange" },
-  knows: ({ row }) => ({ "notified of": listed([row("rows")[0]!]) }),
+  knows: ({ row }) => ({ "notified of": bitNumbers([row("rows")[0]!]) }),
 });

@@ -11,7 +11,7 @@ import { meanDelay } from "../shared/detector.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { choice, real, whole } from "../shared/parameters.js";
-import { listed } from "../shared/knows.js";
+import { bitNumbers } from "../shared/knows.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 import { sharedField } from "../shared/fields.js";
 
@@ -307,5 +307,5 @@ export const k8sEndpointChurn = defineProtocol({
     7: "exchange",
     8: "answer to an exchange",
   },
-  knows: ({ row }) => ({ "changes 0 to 31": listed([row("rows")[0]!]) }),
+  knows: ({ row }) => ({ "changes 0 to 31": bitNumbers([row("rows")[0]!]) }),
 });

@@ -9,7 +9,7 @@ import type {
   TrafficBounds,
 } from "../protocol.js";
 import { kernelTimesField, shardField, sharedField, stateField, field } from "../shared/fields.js";
-import { listed } from "../shared/knows.js";
+import { bitNumbers } from "../shared/knows.js";
 import { cellReader, lastOf, measure, sums } from "../shared/measure.js";
 import { real, whole } from "../shared/parameters.js";
 import { fanout, payloadBytes, rumorBytes } from "../shared/rumor.js";
@@ -209,6 +209,6 @@ export const replicaSync = defineProtocol({
   timers: ["compareLater"],
   knows: ({ row }) => {
     const sets = Array.from(row("sets"));
-    return { has: listed(sets.slice(0, sets.length / SETS)) };
+    return { has: bitNumbers(sets.slice(0, sets.length / SETS)) };
   },
 });

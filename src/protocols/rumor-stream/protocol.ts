@@ -10,7 +10,7 @@ import type {
 } from "../protocol.js";
 import { activeRounds, contactTraffic, fanout, payloadBytes } from "../shared/rumor.js";
 import { choice, real, whole } from "../shared/parameters.js";
-import { listed } from "../shared/knows.js";
+import { bitNumbers } from "../shared/knows.js";
 import { measure } from "../shared/measure.js";
 import { sharedField } from "../shared/fields.js";
 
@@ -247,6 +247,6 @@ export const rumorStream = defineProtocol({
     const words = row("rows");
     const cells = slotCount(given) / 32;
     const each = words.length / cells;
-    return { has: listed(Array.from({ length: cells }, (_, cell) => words[cell * each]!)) };
+    return { has: bitNumbers(Array.from({ length: cells }, (_, cell) => words[cell * each]!)) };
   },
 });

@@ -11,7 +11,7 @@ import type {
 import { memberSizes, refusedState } from "../shared/swim.js";
 import { consul } from "../shared/consul.js";
 import { choice, whole } from "../shared/parameters.js";
-import { listed } from "../shared/knows.js";
+import { bitNumbers } from "../shared/knows.js";
 import { measure, numbered, sums } from "../shared/measure.js";
 import { sharedField } from "../shared/fields.js";
 import { evenWork } from "../shared/work.js";
@@ -263,6 +263,6 @@ export const serfEvent = defineProtocol({
     const cells = slotCount(given) / 32;
     const each = (words.length - ROW_WORDS) / cells;
     const held = Array.from({ length: cells }, (_, cell) => words[ROW_WORDS + cell * each]!);
-    return { clock: words[0]! + 1, events: listed(held) };
+    return { clock: words[0]! + 1, events: bitNumbers(held) };
   },
 });

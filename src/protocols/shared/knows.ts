@@ -28,7 +28,7 @@ export function hasBit(words: ArrayLike<number>, bit: number): boolean {
 }
 
 /** Numbers of the bits that are set: "0 2 5". */
-export function listed(words: ArrayLike<number>): string {
+export function bitNumbers(words: ArrayLike<number>): string {
   const numbers: number[] = [];
   for (let bit = 0; bit < words.length * 32; bit++) if (hasBit(words, bit)) numbers.push(bit);
   return numbers.join(" ");
@@ -38,5 +38,5 @@ export function listed(words: ArrayLike<number>): string {
 export const hasItems: Knows = ({ row }) => {
   const words = row("rows");
   const have = Array.from({ length: (words.length - 1) / 3 }, (_, index) => words[1 + index]!);
-  return { has: listed(have) };
+  return { has: bitNumbers(have) };
 };

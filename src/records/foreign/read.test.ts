@@ -2,11 +2,14 @@
 import { expect, it } from "vitest";
 import { readForeign } from "./read.js";
 
-const means = (content: string | object, tell?: (line: string) => void): Record<string, number> => {
+const means = (
+  content: string | object,
+  report?: (line: string) => void,
+): Record<string, number> => {
   const { benches } = readForeign(
     "f",
     typeof content === "string" ? content : JSON.stringify(content),
-    tell,
+    report,
   );
   return Object.fromEntries(benches.map(({ id, meanNs }) => [id, Math.round(meanNs)]));
 };

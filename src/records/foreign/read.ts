@@ -30,17 +30,17 @@ export const FOREIGN_TOOLS =
 
 /**
  * @param name names the file in messages
- * @param tell is told, in a line, of benchmarks that the file has without a result
+ * @param report is told, in a line, of benchmarks that the file has without a result
  * @throws InputError, one line
  */
 export function readForeign(
   name: string,
   text: string,
-  tell: (line: string) => void = () => undefined,
+  report: (line: string) => void = () => undefined,
 ): ForeignRun {
   const lines = text.trim().split("\n", 2);
   if (lines[0]!.startsWith('{"reason"') || /^\{\s*"reason"/.test(text)) {
-    return checkedRun(name, readCriterionMessages(name, messagesOf(name, text)), tell);
+    return checkedRun(name, readCriterionMessages(name, messagesOf(name, text)), report);
   }
   if (lines[0]!.includes('"kind":"measure"')) {
     throw new InputError(
@@ -48,13 +48,13 @@ export function readForeign(
     );
   }
   const printed = text.includes("│ (index) │") ? printedRows(text) : null;
-  if (printed !== null) return checkedRun(name, readTinybenchTable(name, printed), tell);
+  if (printed !== null) return checkedRun(name, readTinybenchTable(name, printed), report);
   const value = parseToolJson(name, text);
   const isObject = typeof value === "object" && value !== null;
   if (isObject && (value as { kind?: unknown }).kind === "import") {
     return checked(name, foreignRunSchema, value);
   }
-  if (Array.isArray(value)) return checkedRun(name, readList(name, value), tell);
+  if (Array.isArray(value)) return checkedRun(name, readList(name, value), report);
   const reader = READERS.find(({ fields, inner }) => {
     if (!isObject || !fields.every((field) => Object.hasOwn(value, field))) return false;
     const entries = (value as Record<string, unknown>)[fields.at(-1)!];
@@ -62,7 +62,7 @@ export function readForeign(
     return typeof first === "object" && first !== null && Object.hasOwn(first, inner);
   });
   if (reader === undefined) throw new InputError(`${name} is not a result of ${FOREIGN_TOOLS}`);
-  return checkedRun(name, reader.read(name, value), tell);
+  return checkedRun(name, reader.read(name, value), report);
 }
 
 function readList(name: string, value: readonly unknown[]): Found {
@@ -83,7 +83,7 @@ function messagesOf(name: string, text: string): unknown[] {
 function checkedRun(
   name: string,
   { tool, createdAt, machine, ...found }: Found,
-  tell: (line: string) => void = () => undefined,
+  report: (line: string) => void = () => undefined,
 ): ForeignRun {
   // A clock that is too coarse, or code that the compiler removed, gives only times of 0.
   const benches = found.benches
@@ -98,7 +98,7 @@ function checkedRun(
     const why = empty.length === 0 ? "no benchmark in it" : `no result: ${names}`;
     throw new InputError(`${name} of ${tool} has ${why}`);
   }
-  if (empty.length > 0) tell(`${name} of ${tool} has no result of ${names}`);
+  if (empty.length > 0) report(`${name} of ${tool} has no result of ${names}`);
   const seen = new Set<string>();
   for (const { id } of benches) {
     if (seen.has(id)) throw new InputError(`${name} of ${tool} names ${JSON.stringify(id)} twice`);

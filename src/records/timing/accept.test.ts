@@ -1,6 +1,6 @@
 /** The accept file: strict, for some commits, up to a limit, until a day. */
 import { describe, expect, it } from "vitest";
-import { drawnRecord } from "../../../test/cli/measured.js";
+import { randomRecord } from "../../../test/cli/measured.js";
 import { outcomeOf } from "../../cli/gate/outcome.js";
 import { InputError } from "../../shared/errors.js";
 import { applyAccept, parseAccept } from "./accept.js";
@@ -51,7 +51,7 @@ describe("an accept file", () => {
 });
 
 describe("what is accepted", () => {
-  const record = drawnRecord([
+  const record = randomRecord([
     { id: "a/ts", percent: 5 },
     { id: "b/ts", percent: 0 },
   ]);
@@ -77,7 +77,7 @@ describe("what is accepted", () => {
 });
 
 describe("exits", () => {
-  const same = drawnRecord([{ id: "a/ts", percent: 0 }]);
+  const same = randomRecord([{ id: "a/ts", percent: 0 }]);
   const [canary, row] = same.rows as [(typeof same.rows)[0], (typeof same.rows)[0]];
   const exit = (changes: object, flags: object = {}): number => {
     const rows = [canary, { ...row, ...changes }];

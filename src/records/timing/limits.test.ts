@@ -1,7 +1,7 @@
 /** Limits of the files of measuring: bounds of fields, cut records, floors, and what a merge refuses. */
 import { expect, it } from "vitest";
 import { z } from "zod";
-import { drawnRecord } from "../../../test/cli/measured.js";
+import { randomRecord } from "../../../test/cli/measured.js";
 import { lineOf, outcomesOf } from "../../../test/outcomes.js";
 import { benchRecordSchema } from "../bench/record.js";
 import { foreignRunSchema } from "../foreign/record.js";
@@ -49,7 +49,7 @@ it.each(
   expect(lines.sort().join("\n")).toMatchSnapshot();
 });
 
-const record = drawnRecord([
+const record = randomRecord([
   { id: "a", percent: 0 },
   { id: "b", percent: 0 },
 ]);

@@ -1,7 +1,7 @@
 /** Shards and the whole: what is cut is put together to the same bytes, what does not belong is refused. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { drawnRecord } from "../../../test/cli/measured.js";
+import { randomRecord } from "../../../test/cli/measured.js";
 import { InputError } from "../../shared/errors.js";
 import { judgedAgain } from "../../gate/merged.js";
 import { pastTimes, shardOf } from "../../gate/shards.js";
@@ -12,7 +12,7 @@ const DRAWN = ["a/1/ts", "a/1/wasm", "b/2/ts", "c/3/ts", "d/4/ts"].map((id, inde
   id,
   percent: index === 2 ? 5 : 0,
 }));
-const whole = drawnRecord(DRAWN);
+const whole = randomRecord(DRAWN);
 
 const named = (records: readonly TimingRecord[]): Part[] =>
   records.map((record, index) => ({ name: `part ${index + 1}`, record }));
@@ -95,12 +95,12 @@ describe("shards that ran apart", () => {
   const plan = ["canary/x", "a", "b"];
   const shard = (index: number, percent: number, canary: number): TimingRecord => {
     const id = index === 1 ? "a" : "b";
-    const record = drawnRecord(
+    const record = randomRecord(
       [{ id, percent }],
       { id: `s${index}`, plan, shard: { index, count: 2 } },
       index,
     );
-    const moved = drawnRecord([{ id: "canary/x", percent: canary }], {}, index + 5).rows[1]!;
+    const moved = randomRecord([{ id: "canary/x", percent: canary }], {}, index + 5).rows[1]!;
     const rows = record.rows.map((row) =>
       row.scope === "canary" ? { ...moved, scope: row.scope } : row,
     );
@@ -123,7 +123,7 @@ describe("shards that ran apart", () => {
   it("are judged as one family", () => {
     // Alone, p of about 0.005 passes at 0.05; among 40 rows without a change it does not.
     const weak = { id: "a", percent: 0 };
-    const rule = drawnRecord([
+    const rule = randomRecord([
       weak,
       ...Array.from({ length: 39 }, (_, i) => ({ id: `n${i}`, percent: 0 })),
     ]);

@@ -5,7 +5,7 @@ import { clientScript, inlineScript, renderDocument, type PageAbout } from "../d
 import { escape, escapeJson } from "../escape.js";
 import { goalItems } from "../goals.js";
 import { machineLines, MARKS, renderCommands } from "../heading.js";
-import { renderTable } from "../table.js";
+import { htmlTable } from "../table.js";
 
 /** Of several notes the first stands under the answer, the others beside the chart. */
 const NOTES_ABOVE = 1;
@@ -90,7 +90,7 @@ function renderBlock(block: Block, shown: string | undefined): string {
     case "text":
       return renderText(block.text, block.look);
     case "table":
-      return renderTable(block.table);
+      return htmlTable(block.table);
     case "charts": {
       const left = block.charts.filter(({ model }) => model.id !== shown);
       if (left.length === 0) return "";

@@ -78,7 +78,7 @@ async function record(settings: TrialSettings, seed: number): Promise<RecordedTr
       ...(protocol.kinds === undefined ? {} : { kinds: { ...protocol.kinds } }),
     },
     events: eventsUntil(
-      withDeaths(recorder.finish(), backend.host?.said().crashes ?? []),
+      withDeaths(recorder.finish(), backend.host?.output().crashes ?? []),
       until,
       broken,
     ),

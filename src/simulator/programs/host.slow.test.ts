@@ -72,7 +72,7 @@ function runTrial({ nodes = 3, periods = 5, observe = false, ...world }: World, 
     ...new Uint32Array(memory.buffer, plan.fields[name]?.at, plan.fields[name]?.count ?? 0),
   ];
   return {
-    ...host.said(),
+    ...host.output(),
     words,
     outcome: `${digest} ${hashOf(lineOf([series, words("load"), words("calls"), words("outageHits")]))}`,
   };

@@ -40,7 +40,7 @@ export interface Crash {
 }
 
 /** What nodes said in a trial beside its counts. */
-export interface Said {
+export interface ProgramOutput {
   readonly crashes: readonly Crash[];
   /** What nodes asked for by `setting`, with the values they have where nobody sets them. */
   readonly settings: Readonly<Record<string, number>>;
@@ -167,7 +167,7 @@ export class ProgramHost {
     this.#beliefs?.measure(this.#stage.at(CONTEXT.FIRST), this.#stage.at(CONTEXT.END));
   }
 
-  said(): Said {
+  output(): ProgramOutput {
     const { settings, log } = this.#calls;
     const state = this.#instances.state;
     const [spreads, instanceBytes] = [this.#spreads, this.#instanceBytes ?? 0];

@@ -116,7 +116,7 @@ async function checkCase(
   const other = await runTrial("ts", 1);
   if (scenario.protocol.program !== undefined) {
     if (other.digest !== alone.digest) fail("the same seed gives other messages");
-    const [death] = alone.said?.crashes ?? [];
+    const [death] = alone.output?.crashes ?? [];
     if (death !== undefined) fail(`node ${death.node} dies after ${death.ms} ms: ${death.cause}`);
   } else {
     if (other.digest !== alone.digest) fail("WebAssembly and TypeScript differ");

@@ -129,8 +129,8 @@ function freeId({ file, key, mixed }: Program): string {
 async function triedOut(program: Program): Promise<Program> {
   const pool = new WorkerPool(1);
   try {
-    const { said, digest } = await runFirst(program, pool);
-    const { settings, state, spreads = false, instanceBytes } = said!;
+    const { output, digest } = await runFirst(program, pool);
+    const { settings, state, spreads = false, instanceBytes } = output!;
     if (spreads && !program.spreads) return await triedOut({ ...program, spreads });
     const whole = { ...program, settings, instanceBytes };
     checkSettings(whole);
@@ -160,7 +160,7 @@ async function runFirst(program: Program, pool: WorkerPool): Promise<FinishedTri
   const options = { workers: 1, observe: false };
   const executor = new TrialExecutor({ ...scenario, clock }, pool, compileWasm(), options);
   const finished = await executor.runTrial("wasm", 1, () => undefined);
-  const crashes = finished.said?.crashes ?? [];
+  const crashes = finished.output?.crashes ?? [];
   if (crashes.length < NODES) return finished;
   throw new InputError(
     `${program.file}: all ${NODES} nodes of a first trial die: ${crashes[0]!.cause}`,

@@ -177,7 +177,7 @@ class Session {
   /** @throws TrialFailure when the record is full: its trials can still be written and read again */
   #kept(result: FinishedTrial): TrialRecord {
     const trial = trialRecord(this.#scenario, result);
-    if (result.said !== undefined) this.#hooks.onSaid?.(result.seed, result.said);
+    if (result.output !== undefined) this.#hooks.onSaid?.(result.seed, result.output);
     this.#numbers += numbersIn(trial);
     if (this.#numbers <= NUMBERS_MAX) return trial;
     throw new TrialFailure("the record is full: lower --trials or --max-rounds");

@@ -50,7 +50,7 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
     ...kindTotals(protocol.kinds, series.measures),
     ...viewTotals(series.measures),
   };
-  if (result.said !== undefined) metrics["diedNodes"] = result.said.crashes.length;
+  if (result.output !== undefined) metrics["diedNodes"] = result.output.crashes.length;
   const nsPerNodeRound = (elapsedMs * NS_PER_MS) / (nodes * Math.max(rounds, 1));
   const measures = {
     ...series.measures,

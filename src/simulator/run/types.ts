@@ -1,6 +1,6 @@
 /** The hooks that show the progress of a run. */
 import type { BackendName } from "../scenario/scenario.js";
-import type { Said } from "../programs/host.js";
+import type { ProgramOutput } from "../programs/host.js";
 
 /** Progress of one trial, for a person to watch. */
 export interface TrialProgress {
@@ -19,7 +19,7 @@ export interface RunHooks {
   /** Called once with the cause, in one line, when a worker dies and the record is partial. */
   readonly onFailure?: (cause: string) => void;
   /** Called after each trial whose nodes are programs. */
-  readonly onSaid?: (seed: number, output: Said) => void;
+  readonly onSaid?: (seed: number, output: ProgramOutput) => void;
   /** Aborting ends the run within a second; the record then has status "partial". */
   readonly signal?: AbortSignal;
   /** Command line to store in the record. */

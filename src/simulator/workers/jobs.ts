@@ -1,6 +1,6 @@
 /** Data that is passed between threads: plain data, shared memory and the compiled module, never a function. */
 import type { PackedResult, TrialResult, TrialTask } from "../engine/trial-run.js";
-import type { Said } from "../programs/host.js";
+import type { ProgramOutput } from "../programs/host.js";
 import type { Program } from "../../protocols/protocol.js";
 
 export interface TrialJob extends Omit<TrialTask, "now"> {
@@ -27,8 +27,8 @@ export interface SentJob extends Omit<TrialJob, keyof SharedSetup> {
 }
 
 /** The result of a trial, and the output of its nodes if they are programs. */
-export type FinishedTrial = TrialResult & { readonly said?: Said };
-export type PackedTrial = PackedResult & { readonly said?: Said };
+export type FinishedTrial = TrialResult & { readonly output?: ProgramOutput };
+export type PackedTrial = PackedResult & { readonly output?: ProgramOutput };
 
 /** The class of an error is lost between threads, so failures are passed as data. */
 export type TrialOutcome =

@@ -51,7 +51,7 @@ async function runTrial(job: TrialJob, cache: Kept): Promise<PackedTrial> {
   // When nodes are programs, their host replaces the steps.
   const host = new ProgramHost(protocol, job, backend, job.memory);
   const result = playPacked(task, protocol, { ...backend, steps: () => host.steps }, job.memory);
-  return { ...result, said: host.said() };
+  return { ...result, output: host.output() };
 }
 
 /** The clock ends the thread like a crash, or never returns, like an endless step. */

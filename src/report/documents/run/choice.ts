@@ -94,7 +94,7 @@ export function bestOf<T extends Measured>(
   if (best === undefined) return noBest(runs, names, noun);
   const rivals = order.slice(1).filter((other) => !isClearlyApart(best, other, main));
   const shown = [main, ...names.filter((name) => name !== main)];
-  const told = words === "" ? names : shown.filter((name) => rest.includes(name));
+  const printed = words === "" ? names : shown.filter((name) => rest.includes(name));
   if (
     words === "" &&
     rivals.length === runs.length - 1 &&
@@ -120,10 +120,10 @@ export function bestOf<T extends Measured>(
       ? `the only ${noun}${words}`
       : `${rivals.length > 0 ? "among " : ""}${superlative(best, main)} of ${plural(pool.length, noun)}${words}`;
   return {
-    sentence: `${best.label} is ${place.replace(`only ${noun} with the`, `${noun} with the`)}: ${clauseOf(best, told)}`,
+    sentence: `${best.label} is ${place.replace(`only ${noun} with the`, `${noun} with the`)}: ${clauseOf(best, printed)}`,
     notes: [
       ...rivalNote(best, rivals, main),
-      ...cheaperNote(order, told),
+      ...cheaperNote(order, printed),
       ...faultyNote(runs, pool, best, names),
     ],
     best,

@@ -46,9 +46,9 @@ export function growthOf(sweeps: readonly Sweep[], clock: "round" | "event"): Gr
 
 function growth(
   sweep: Sweep,
-  told: Pick<Growth, "style" | "clock" | "percent">,
+  printed: Pick<Growth, "style" | "clock" | "percent">,
 ): Growth | undefined {
-  const name = timeToName(told.clock, told.percent);
+  const name = timeToName(printed.clock, printed.percent);
   const means: { nodes: number; mean: number; trials: number }[] = [];
   const xs: number[] = [];
   const ys: number[] = [];
@@ -64,7 +64,8 @@ function growth(
   }
   const line = leastSquares(xs, ys);
   if (line === null || new Set(xs).size < SWEEP_VALUES_MIN) return undefined;
-  const rule = told.percent === 100 ? knownRounds(sweep.runs[0]!.run.record.scenario) : undefined;
+  const rule =
+    printed.percent === 100 ? knownRounds(sweep.runs[0]!.run.record.scenario) : undefined;
   const through =
     rule === undefined
       ? null
@@ -74,7 +75,7 @@ function growth(
         );
   const known = rule === undefined || through === null ? {} : { known: { ...rule, line: through } };
   const points = means.map((each) => ({ ...each, ...intervalOf(each, line) }));
-  return { label: sweep.label, ...told, points, line, ...known };
+  return { label: sweep.label, ...printed, points, line, ...known };
 }
 
 function intervalOf(

@@ -149,15 +149,15 @@ interface Told {
 
 export function pairsAnswer(runs: readonly Run[]): Answer | undefined {
   const pairs = pairsOf(runs);
-  const told = pairs.flatMap((pair): Told[] => {
+  const printed = pairs.flatMap((pair): Told[] => {
     const effects = comparedNames(pair, answerNames(pair[1]))
       .filter((name, at) => at === 0 || pair.some((side) => isWorthSaying(side, name)))
       .flatMap((name) => effectOf(pair, name) ?? []);
     return effects.length === 0 ? [] : [{ pair, effects }];
   });
-  if (told.length === 0) return undefined;
+  if (printed.length === 0) return undefined;
   // Changes to one run that are judged by one measure are told together.
-  const alike = Map.groupBy(told, ({ pair: [base], effects: [main] }) => {
+  const alike = Map.groupBy(printed, ({ pair: [base], effects: [main] }) => {
     return `${runs.indexOf(base)} ${main!.name}`;
   });
   const isNamed = pairs.some(([, run]) => run.record.scenario.against !== undefined);

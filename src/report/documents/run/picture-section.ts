@@ -5,7 +5,7 @@ import { escape } from "../../escape.js";
 import { formatValue } from "../../format.js";
 import type { Pictures, RunPicture } from "./picture-data.js";
 import { stepLength, stepText } from "./picture-steps.js";
-import { figureColumns, renderTable, type Table } from "../../table.js";
+import { figureColumns, htmlTable, type Table } from "../../table.js";
 
 /** Steps in a table; more are joined evenly. */
 const TABLE_ROWS = 60;
@@ -69,7 +69,7 @@ function pictureDetails(picture: RunPicture): string {
   return `<details class="data picture-table" id="picture-table-${index}"><summary>Figures of the picture: ${escape(label)}</summary>
 <p class="summary" id="picture-summary-${index}">${escape(pictureSummary(picture))}</p>
 ${lossWords(picture)}
-${renderTable(pictureTable(picture))}
+${htmlTable(pictureTable(picture))}
 </details>`;
 }
 

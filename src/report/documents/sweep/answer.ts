@@ -32,7 +32,7 @@ export function answerOf(
   const along = mainSetting(ranged);
   const contests = contestsOf(ranged, all).filter(({ group }) => group.length > 1);
   const isRanked = along?.isChoice !== true && contests.length > 0;
-  const told = isRanked
+  const printed = isRanked
     ? rankings(
         contests,
         names,
@@ -44,7 +44,7 @@ export function answerOf(
   const lone = all.every(({ run }) => run.trials === 1)
     ? ["One trial gives no interval, so any difference may be chance"]
     : [];
-  return { ...told, notes: [...told.notes, ...apartNote(ranged, all), ...lone] };
+  return { ...printed, notes: [...printed.notes, ...apartNote(ranged, all), ...lone] };
 }
 
 const ownNames = (each: Combination, names: readonly string[]): string[] =>

@@ -1,6 +1,6 @@
 /** Comment, CSV, JUnit and OpenMetrics of paired measuring: what they say, what fits, what names cannot do. */
 import { describe, expect, it } from "vitest";
-import { drawnRecord } from "../../../../test/cli/measured.js";
+import { randomRecord } from "../../../../test/cli/measured.js";
 import { HOSTILE_TEXTS } from "../../../../test/report/fixture.js";
 import type { Accepted } from "../../../records/timing/accept.js";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
@@ -17,7 +17,7 @@ const csv = (records: readonly TimingRecord[]): string => csvText(pairedContent(
 const openMetrics = (records: readonly TimingRecord[]): string =>
   renderOpenMetrics(pairedContent(records).families());
 
-const record = drawnRecord([
+const record = randomRecord([
   { id: "a/slow/ts", percent: 5 },
   { id: "a/same/ts", percent: 0 },
   { id: "a/fast/ts", percent: -6 },
@@ -125,10 +125,10 @@ describe("the comment", () => {
   });
 
   it("shows the 20 of 200 rows that moved most, and all of them folded", () => {
-    const many = drawnRecord(
+    const many = randomRecord(
       Array.from({ length: 200 }, (_, index) => ({ id: `b/${index}/ts`, percent: index % 2 })),
     );
-    const fast = drawnRecord([{ id: "far/ts", percent: -30 }]).rows[1]!;
+    const fast = randomRecord([{ id: "far/ts", percent: -30 }]).rows[1]!;
     const rows = [...many.rows, fast];
     const text = renderTimingComment([{ header: { ...many.header, rows: rows.length }, rows }]);
     expect(text.length).toBeLessThan(COMMENT_CHARS_MAX);
@@ -147,7 +147,7 @@ describe("the comment", () => {
         id: `${index}${long}`,
         percent: index % 3,
       }));
-      const made = drawnRecord(drawn, { command: long, commits: { base: long, head: long } });
+      const made = randomRecord(drawn, { command: long, commits: { base: long, head: long } });
       const note = (row: TimingRow): TimingRow => ({
         ...row,
         unit: long,
@@ -193,7 +193,7 @@ const TEXTS = [
 ];
 
 describe.each(TEXTS)("a name like %j", (text) => {
-  const made = drawnRecord([{ id: text, percent: 5 }], {
+  const made = randomRecord([{ id: text, percent: 5 }], {
     command: text,
     commits: { base: text, head: text },
     id: text,

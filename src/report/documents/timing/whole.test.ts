@@ -2,9 +2,9 @@
 import { PassThrough } from "node:stream";
 import { inflateRawSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { drawnRecord } from "../../../../test/cli/measured.js";
+import { randomRecord } from "../../../../test/cli/measured.js";
 import { briefLines, contentLines, partLines } from "../../../../test/content-lines.js";
-import { drawnRound, rowOf } from "../../../../test/gate/drawn-rows.js";
+import { randomRound, rowOf } from "../../../../test/gate/random-rows.js";
 import { lineOf } from "../../../../test/outcomes.js";
 import { renderTimingSummary } from "../../../cli/gate/summary.js";
 import { pairedContent } from "./document.js";
@@ -73,7 +73,7 @@ function recordOf(rows: readonly TimingRow[], header: Partial<TimingHeader> = {}
   const canaries = [{ id: "canary/x", delta: 0.05, stable: true }];
   const all = [timed("canary/x", "inconclusive", null), ...rows];
   return {
-    header: { ...drawnRecord([]).header, rows: all.length, canaries, ...header },
+    header: { ...randomRecord([]).header, rows: all.length, canaries, ...header },
     rows: all,
   };
 }
@@ -289,7 +289,7 @@ it("charts of one row have every quad and block in its place", () => {
       ...rowOf("d", 0),
       rounds: [
         {
-          ...drawnRound(1, false, { noise: 0, drift: 0 }),
+          ...randomRound(1, false, { noise: 0, drift: 0 }),
           warmUp: { base: { state: "flat", ns: [] }, head: { state: "flat", ns: [] } },
         },
       ],

@@ -13,7 +13,7 @@ export interface Draw {
   readonly quads?: number;
 }
 
-export function drawnRound(seed: number, confirms: boolean, draw: Draw = {}): MeasuredRound {
+export function randomRound(seed: number, confirms: boolean, draw: Draw = {}): MeasuredRound {
   const { change = 0, noise = 0.004, drift = 0.004, quads = 3 } = draw;
   const random = uniform(seed);
   const head = 1 + change + drift * (random() - 0.5);
@@ -51,7 +51,7 @@ export function rowOf(
     digests: { base: "d", head: "d" },
     blockCalls: 4096,
     rounds: Array.from({ length: rounds + (draw.confirms ?? 0) }, (_, index) =>
-      drawnRound(first + index, index >= rounds, draw),
+      randomRound(first + index, index >= rounds, draw),
     ),
   };
 }

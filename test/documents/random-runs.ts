@@ -79,7 +79,7 @@ const LEVELS = [
 ];
 
 /** @param fixed choices that are not drawn */
-export function drawnRuns(
+export function randomRuns(
   seed: number,
   fixed: Partial<Page> & { readonly count?: number } = {},
 ): RunRecord[] {

@@ -3,7 +3,7 @@ import type { SweepRecord, SweptRun, SweptSetting } from "../../src/records/swee
 import type { ValidatedCase, ValidateRecord } from "../../src/records/validate/record.js";
 import type { Overlay, ViewsRecord, ViewTrial } from "../../src/records/views/record.js";
 import { Draws, times } from "../draws.js";
-import { environmentOf, goalOf, scenarioOf, summariesOf } from "./drawn-runs.js";
+import { environmentOf, goalOf, scenarioOf, summariesOf } from "./random-runs.js";
 
 function headOf(draws: Draws) {
   return {
@@ -39,7 +39,7 @@ function settingsOf(draws: Draws, isLarge: boolean): SweptSetting[] {
   return times(draws.pick(1, 1, 2, 2, 3), () => all.splice(draws.int(0, all.length - 1), 1)[0]!);
 }
 
-export function drawnSweep(seed: number): SweepRecord {
+export function randomSweep(seed: number): SweepRecord {
   const draws = new Draws(seed);
   const settings = settingsOf(draws, seed % 16 === 15);
   const clock = draws.pick("round", "event");
@@ -97,7 +97,7 @@ export function drawnSweep(seed: number): SweepRecord {
 
 const SOURCES = ["pittel-1987-push", "demers-1987", "reductions", "one-two-2001-a-b", "fifth"];
 
-export function drawnValidations(seed: number): ValidateRecord[] {
+export function randomValidations(seed: number): ValidateRecord[] {
   const draws = new Draws(seed);
   const kind = draws.pick("validate", "validate", "fidelity");
   return times(draws.pick(1, 1, 1, 2), (): ValidateRecord => {
@@ -148,7 +148,7 @@ function casesOf(draws: Draws, source: string): ValidatedCase[] {
   });
 }
 
-export function drawnViews(seed: number): ViewsRecord[] {
+export function randomViews(seed: number): ViewsRecord[] {
   const draws = new Draws(seed);
   const crash = draws.pick(0, 0.5, 0.5);
   return times(draws.pick(1, 1, 1, 2, 3), (): ViewsRecord => {
