@@ -9,7 +9,7 @@ import { randomSettings } from "./random-settings.js";
 import { smallScenario } from "./small-trial.js";
 import { scenarioOf, stageOf } from "./trials.js";
 
-/** The digest of a trial, and the ticks that were played. */
+/** The digest of a trial, and the ticks that were run. */
 function runTrial(scenario: Scenario, jumps: boolean): { digest: string; ticks: number } {
   const stage = stageOf(scenario);
   const own = stage.backend.steps(symbolOf(scenario.protocol.id));
@@ -29,22 +29,19 @@ const jumping = protocols.filter(
   ({ id, clocks }) => clocks.includes("event") && "nextWork" in backend.steps(symbolOf(id)),
 );
 
-/** Drawn settings on an event clock with periodic timers: outages, pauses and notices; and with a partition. */
-it.each(jumping)(
-  "$id ends in the digest that it has when every tick is played",
-  async (protocol) => {
-    const drawn = randomSettings(protocol, protocol.clocks[0] === "event" ? 4 : 5);
-    const partitions = [{ from: 4, until: 7, share: 0.3 }];
-    const environment = { ...drawn.environment, partitions };
-    const scenario = await smallScenario(protocol, {
-      ...drawn,
-      environment,
-      stop: { maxRounds: 12 },
-    });
-    expect(scenario.clock.kind).toBe("event");
-    expect(runTrial(scenario, true).digest).toBe(runTrial(scenario, false).digest);
-  },
-);
+/** Random settings on an event clock with periodic timers: outages, pauses and notices; and with a partition. */
+it.each(jumping)("$id ends in the digest that it has when every tick is run", async (protocol) => {
+  const drawn = randomSettings(protocol, protocol.clocks[0] === "event" ? 4 : 5);
+  const partitions = [{ from: 4, until: 7, share: 0.3 }];
+  const environment = { ...drawn.environment, partitions };
+  const scenario = await smallScenario(protocol, {
+    ...drawn,
+    environment,
+    stop: { maxRounds: 12 },
+  });
+  expect(scenario.clock.kind).toBe("event");
+  expect(runTrial(scenario, true).digest).toBe(runTrial(scenario, false).digest);
+});
 
 it.each(["consul", "etcd", "valkey", "loki", "quickwit", "alertmanager", "metallb", "cometbft"])(
   "%s with 3 nodes and a crash leaves out most ticks",

@@ -1,4 +1,4 @@
-/** Trials of a scenario as `hearsay run` resolves it, played in this thread. */
+/** Trials of a scenario as `hearsay run` resolves it, run in this thread. */
 import type { TrialRecord } from "../src/records/run/record.js";
 import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
 import { runInline } from "../src/simulator/engine/inline.js";

@@ -129,7 +129,7 @@ function isNode(file: string): boolean {
 
 /**
  * One row for each protocol and metric of either side.
- * @param base root of a built folder, or of a user's repository, whose protocols this package plays
+ * @param base root of a built folder, or of a user's repository, whose protocols this package runs
  * @param part only rows with this in their id
  */
 export async function behaviourRows(
@@ -302,7 +302,7 @@ function statusOf(
   return base === undefined ? "missing-base" : "measured";
 }
 
-/** Reason why two sides cannot be compared although both were played. */
+/** Reason why two sides cannot be compared although both were run. */
 function lackOf(base: number | null, head: number | null): string | null {
   if (base !== null && head !== null) return null;
   const side = base !== null ? "head" : head !== null ? "base" : "trial of either side";

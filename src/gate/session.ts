@@ -216,7 +216,7 @@ class Session {
   }
 
   /**
-   * Runs rounds of all rows in turn, in drawn order, until each has enough, with canaries in between.
+   * Runs rounds of all rows in turn, in random order, until each has enough, with canaries in between.
    * @returns false when the time is over or the signal aborted
    */
   async #rounds(

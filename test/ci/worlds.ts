@@ -33,7 +33,7 @@ printf '::error::name of a bench\\n'
 exit "$STUB_CODE"`;
 
 /**
- * What `npx --no-install` comes to where the package is there. npm's own takes a second each time: it is played
+ * What `npx --no-install` comes to where the package is there. npm's own takes a second each time: it is run
  * where hearsay itself is.
  */
 const NPX = `shift; name="$1"; shift; exec "$(git rev-parse --show-toplevel)/node_modules/.bin/$name" "$@"`;

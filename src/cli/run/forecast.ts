@@ -7,10 +7,10 @@ import { formatBytes, formatCount, formatDuration } from "../../shared/units.js"
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import { mean, sum } from "../../shared/statistics/sum.js";
 
-/** Trials that are played for the forecast, spread over the sizes. */
+/** Trials that are run for the forecast, spread over the sizes. */
 const SAMPLES = 5;
 const BUDGET_MS = 20_000;
-/** A trial of known length is played in part, until a part takes this long. Each part has so many times the rounds. */
+/** A trial of known length is run in part, until a part takes this long. Each part has so many times the rounds. */
 const PART_MS = 1000;
 const GROWTH = 3;
 
@@ -19,7 +19,7 @@ interface Sized {
   readonly bytes: number;
 }
 
-/** @param slots trials that are played at the same time */
+/** @param slots trials that are run at the same time */
 export async function forecast(
   tasks: readonly { readonly scenario: Scenario }[],
   slots: number,
@@ -64,7 +64,7 @@ function chosen(sized: readonly Sized[]): readonly Sized[] {
 
 interface Sample {
   readonly bytes: number;
-  /** Time of a whole trial, and of the part that was played. */
+  /** Time of a whole trial, and of the part that was run. */
   readonly ms: number;
   readonly playedMs: number;
 }

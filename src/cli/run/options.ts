@@ -42,9 +42,9 @@ export interface RunFlags extends ScenarioFlags, RecordFlags {
   readonly log?: true;
   /** An undecided goal is a failure. */
   readonly strict?: true;
-  /** Address of the database whose runners play the trials. */
+  /** Address of the database whose runners run the trials. */
   readonly queue?: string;
-  /** Print runs, memory and time, and play nothing. */
+  /** Print runs, memory and time, and run nothing. */
   readonly dryRun?: true;
 }
 

@@ -1,4 +1,4 @@
-/** What protocols whose items spread over links declare alike; assembly/runtime/items.ts plays by it. */
+/** What protocols whose items spread over links declare alike; assembly/runtime/items.ts runs by it. */
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import type {
   Measures,

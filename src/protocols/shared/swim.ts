@@ -122,7 +122,7 @@ export function swimFields({ nodes, parameters, shards }: ProtocolSettings): rea
   ];
 }
 
-/** What a shard plays by, read from the words that its Start wrote; see steps/swim-rules.ts. */
+/** What a shard runs by, read from the words that its Start wrote; see steps/swim-rules.ts. */
 export function swimRules(
   memory: ArrayBufferLike,
   at: number,

@@ -1,7 +1,7 @@
 /**
  * The record of a sweep: settings that take several values, and for each combination of these the summaries of its
  * trials. A run of it is the result of one job, named by a key made from all that decides the outcome, so that it can
- * be played anywhere and put into place here.
+ * be run anywhere and put into place here.
  */
 import { z } from "zod";
 import { environmentSchema } from "../head.js";
@@ -22,7 +22,7 @@ export const sweptSettingSchema = z.strictObject({
 });
 
 export const sweptRunSchema = z.strictObject({
-  /** 32 hex digits over the settings, the files they name and the module that plays them. */
+  /** 32 hex digits over the settings, the files they name and the module that runs them. */
   key: z.string(),
   /** One for each setting, in their order. */
   values: z.array(value),

@@ -16,7 +16,7 @@ export interface Steps {
   act(context: number): void;
   /** Looks for broken laws at all nodes; for a protocol whose own loops do not. */
   never?(context: number): void;
-  /** The next tick at which `receive` or `act` has work beside messages. Without it every tick is played. */
+  /** The next tick at which `receive` or `act` has work beside messages. Without it every tick is run. */
   nextWork?(context: number): number;
 }
 

@@ -80,7 +80,7 @@ export function runBits(
   };
 }
 
-/** @param marksAt 0 = the round is played without marks */
+/** @param marksAt 0 = the round is run without marks */
 type RoundKernel = (round: number, resultAt: number, marksAt: number) => void;
 
 function kernelOf(run: TrialRun, { push, pull }: { push: boolean; pull: boolean }): RoundKernel {
@@ -111,7 +111,7 @@ function kernelOf(run: TrialRun, { push, pull }: { push: boolean; pull: boolean 
 
 /**
  * Marks the groups of nodes that are not alike, where most are: few nodes are informed, or few are not.
- * @returns address of the marks; 0 when this round is played without
+ * @returns address of the marks; 0 when this round is run without
  */
 function mark(run: TrialRun): number {
   const { plan, worker } = run.task;

@@ -1,5 +1,5 @@
 /**
- * The environment of a network as the engine plays it: times in ticks, memory, and what lasts at
+ * The environment of a network as the engine runs it: times in ticks, memory, and what lasts at
  * each tick. The rules themselves are in assembly/runtime/lives.ts and links.ts.
  */
 import { InputError } from "../../shared/errors.js";
@@ -113,7 +113,7 @@ export function pauseTicksMax({ outages }: EnvironmentPlan): number {
   return Math.min(longest, WAIT_STEP);
 }
 
-/** Nothing of it: the bit path may play the trial. */
+/** Nothing of it: the bit path may run the trial. */
 export function isQuiet(plan: EnvironmentPlan): boolean {
   const { mortal, duplicateBelow, partitions, uplink, downlink } = plan;
   return !mortal && duplicateBelow === 0 && partitions.length === 0 && uplink + downlink === 0;

@@ -1,5 +1,5 @@
 /**
- * The plan of a trial: the path that plays it, and the place of everything in memory. The plan is arithmetic only. So a
+ * The plan of a trial: the path that runs it, and the place of everything in memory. The plan is arithmetic only. So a
  * run knows its bytes, and can be refused, before any memory is allocated. A plan is sent between threads.
  */
 import { PARAMETERS_MAX } from "../../../assembly/runtime/context.js";
@@ -61,7 +61,7 @@ export interface TrialPlan extends ShardCut {
   readonly roundTicks: number;
   /** Ticks between two points of the series on an event clock. */
   readonly windowTicks: number;
-  /** Ticks that workers play without a barrier; see ticks.ts. */
+  /** Ticks that workers run without a barrier; see ticks.ts. */
   readonly stretchTicks: number;
   readonly stop: TrialSettings["stop"];
   readonly latencyKind: number;
@@ -341,7 +341,7 @@ function messageSize({ protocol: { payloadWords }, parameters, nodes }: TrialSet
 }
 
 /**
- * Whole blocks of nodes play uniform calls between all nodes: in rounds by the bit kernel, on an event clock by
+ * Whole blocks of nodes run uniform calls between all nodes: in rounds by the bit kernel, on an event clock by
  * assembly/runtime/contacts.ts. This is possible only when no figure needs the sender of a copy, the load of a node, or
  * the zones of a call.
  */

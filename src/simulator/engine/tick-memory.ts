@@ -1,4 +1,4 @@
-/** The memory of a trial that is played tick by tick: state, contexts of the workers, timers sorted by phase. */
+/** The memory of a trial that is run tick by tick: state, contexts of the workers, timers sorted by phase. */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import { threefry } from "../../shared/kernels/random.js";
 import { fieldBytes } from "../../shared/memory/layout.js";

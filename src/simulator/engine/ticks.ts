@@ -1,6 +1,6 @@
 /**
  * The general path: portable steps over a timing wheel of messages. In each tick a shard first receives what is due,
- * then acts. No message to another node takes fewer ticks than a stretch has: a worker plays one shard after the other
+ * then acts. No message to another node takes fewer ticks than a stretch has: a worker runs one shard after the other
  * through all its ticks, and a barrier ends it. Serves round clocks (a round is roundTicks ticks, a stretch is one) and
  * event clocks (latency, phases, timers) alike. The clock of a single shard jumps over ticks without work.
  */
@@ -19,7 +19,7 @@ import { Totals } from "./totals.js";
 import type { PackedResult, TrialResult, TrialRun } from "./trial-run.js";
 import { COUNTERS } from "./bit-plan.js";
 
-/** What a worker needs to play its shards. */
+/** What a worker needs to run its shards. */
 interface Stage {
   readonly run: TrialRun;
   readonly steps: Steps;
@@ -44,7 +44,7 @@ interface Stage {
   wake: number;
 }
 
-/** Ticks that are played without a barrier; `closing` when the last of them ends a step. */
+/** Ticks that are run without a barrier; `closing` when the last of them ends a step. */
 interface Stretch {
   readonly from: number;
   readonly until: number;
@@ -150,7 +150,7 @@ function endsRound({ clock, windowTicks }: TrialPlan, tick: number): boolean {
   return clock.kind === "round" || periods(tick) > periods(tick - windowTicks);
 }
 
-/** Plays a stretch of all shards of this worker. @param last first tick of the stretch before */
+/** Runs a stretch of all shards of this worker. @param last first tick of the stretch before */
 function runStretch(stage: Stage, stretch: Stretch, last: number): void {
   const { run, context, stepTicks, counts } = stage;
   const { words } = run;
@@ -199,7 +199,7 @@ function runShard(stage: Stage, { from, until, closing }: Stretch, shard: number
   const gains = isEvent ? gainsOf(stage, step) : 0;
   const informed = words[c + CONTEXT.ARRIVED_COUNTS_AT]! / 8 + CONTEXT.INFORMED;
   for (let tick = from; tick < until; tick++) {
-    // The last tick of a step is always played: it measures.
+    // The last tick of a step is always run: it measures.
     if (stage.jumps) {
       tick = run.backend.kernels.skipToMessages(context, tick, Math.min(stage.wake, until - 1));
     }

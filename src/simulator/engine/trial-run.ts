@@ -1,4 +1,4 @@
-/** What a trial takes and returns, and what its workers share while they play it. */
+/** What a trial takes and returns, and what its workers share while they run it. */
 import type { KernelTimes } from "../../protocols/shared/fields.js";
 import type { Backend } from "../../shared/kernels/backend.js";
 import {

@@ -1,5 +1,5 @@
 /**
- * One trial, as each of its workers plays it. A trial is a pure function of (plan, network, seed): the
+ * One trial, as each of its workers runs it. A trial is a pure function of (plan, network, seed): the
  * clock that is passed in only times it.
  */
 import type { Backend, Steps } from "../../shared/kernels/backend.js";
@@ -16,7 +16,7 @@ import {
 } from "./trial-run.js";
 
 /**
- * Plays the part of one worker; the result of worker 0 is the result of the trial. The network is already in memory.
+ * Runs the part of one worker; the result of worker 0 is the result of the trial. The network is already in memory.
  */
 export function executeTrial(...trial: Parameters<typeof playPacked>): TrialResult {
   return withSeries(playPacked(...trial));
@@ -37,7 +37,7 @@ export function playPacked(
   return { ...runTicks(run, steps, protocol), ...kernelTimes(run) };
 }
 
-/** Steps that play whole blocks of nodes: assembly/runtime/contacts.ts. */
+/** Steps that run whole blocks of nodes: assembly/runtime/contacts.ts. */
 function contactSteps({ bitRounds }: Protocol, { kernels }: Backend): Steps {
   const [pushes, pulls] = [Number(bitRounds?.push), Number(bitRounds?.pull)];
   return {

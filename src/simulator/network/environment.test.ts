@@ -85,7 +85,7 @@ describe("an environment", () => {
     expect(nodes(7, 0)).toEqual({ kind: "range", first: 7, end: 8 });
   });
 
-  it("plays a rolling restart as batches, one after the other", () => {
+  it("runs a rolling restart as batches, one after the other", () => {
     const roll = { from: "3 s", until: "5 s", first: 10, count: 25, batches: 3 } as const;
     const { environment, description } = build({ outages: [roll] });
     expect(environment.outages.map(({ from, until, nodes }) => [from, until, nodes])).toEqual([

@@ -31,7 +31,7 @@ export function stepsPerPoint({
 }
 
 /**
- * The size of an endless model's record is known before the first trial, because it always plays to the last round.
+ * The size of an endless model's record is known before the first trial, because it always runs to the last round.
  * @throws InputError with the trials that would fit
  */
 export function checkRecordSize({

@@ -1,7 +1,7 @@
 /**
  * Runs a scenario: trials on each backend, paired by seed and in alternating order, then one traced
  * trial; returns the record. Trials of both backends on one seed must end in equal digests, and so
- * must the traced trial, although it plays every message where the timed ones may play bits.
+ * must the traced trial, although it runs every message where the timed ones may run bits.
  */
 import { randomUUID } from "node:crypto";
 import { availableParallelism } from "node:os";
@@ -106,7 +106,7 @@ export function measureTexts(scenario: Scenario): Pick<RunRecord, "measures"> {
 /** The scenario as the record contains it. */
 export function scenarioRecord(scenario: Scenario): ScenarioRecord {
   const { built, program } = scenario.protocol;
-  // Hash of the played files.
+  // Hash of the ran files.
   const steps = built === undefined ? program?.key : basename(built);
   const events = eventsOf(scenario);
   return {
@@ -254,7 +254,7 @@ class Session {
   }
 
   /**
-   * false where trials of one seed ended in different states. true where both backends played a seed. null where there
+   * false where trials of one seed ended in different states. true where both backends ran a seed. null where there
    * is nothing to compare; a traced trial is no second backend.
    */
   #agreement(): boolean | null {

@@ -1,4 +1,4 @@
-/** Makes the record of a sweep from the combinations that were played. */
+/** Makes the record of a sweep from the combinations that were run. */
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import type { Environment } from "../../records/head.js";
@@ -16,7 +16,7 @@ export interface FinishedSweep {
   readonly environment: Environment;
   readonly ranges: readonly Range[];
   readonly tasks: readonly SweepTask[];
-  /** Results by key. A missing combination was not played. */
+  /** Results by key. A missing combination was not run. */
   readonly runs: ReadonlyMap<string, SweptRun>;
 }
 

@@ -1,4 +1,4 @@
-/** Plays the combinations of a sweep side by side, and keeps a summary of each. */
+/** Runs the combinations of a sweep side by side, and keeps a summary of each. */
 import { createHash } from "node:crypto";
 import type { TrialRecord } from "../../records/run/record.js";
 import type { SweptRun } from "../../records/sweep/record.js";
@@ -35,7 +35,7 @@ export async function runSweepTasks(
   let fresh = 0;
   const isLeft = (each: Open): boolean => each.begun < each.task.scenario.trials;
   const next = (last: Wanted | undefined): Wanted | undefined => {
-    // A slot continues with the same scenario, which needs no new memory. Then it takes one that no other slot plays.
+    // A slot continues with the same scenario, which needs no new memory. Then it takes one that no other slot runs.
     // At the end all slots help.
     const own = last !== undefined && isLeft(last.of) ? last.of : undefined;
     const of = own ?? open[fresh++] ?? open.find(isLeft);

@@ -1,4 +1,4 @@
-/** The search for the cheapest combination that meets all goals: a race whose trials are played side by side. */
+/** The search for the cheapest combination that meets all goals: a race whose trials are run side by side. */
 import type { TrialRecord } from "../../records/run/record.js";
 import type { SweptRun } from "../../records/sweep/record.js";
 import type { Measure } from "../metrics/common.js";
@@ -18,7 +18,7 @@ export interface TuneOptions {
   /** Aborted when the time is over. */
   readonly signal: AbortSignal;
   readonly onTrial: (race: Race) => void;
-  /** Plays the trials, on the cores of this machine or on runners. */
+  /** Runs the trials, on the cores of this machine or on runners. */
   readonly runTrials?: RunTrials;
 }
 

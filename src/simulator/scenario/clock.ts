@@ -95,7 +95,7 @@ function periodParameter(protocol: Protocol, parameters: Parameters): string | u
 }
 
 /**
- * Parameters with the times that were really played. When the period of a file differs from the parameter that sets it,
+ * Parameters with the times that were really run. When the period of a file differs from the parameter that sets it,
  * all times of the model are scaled. These parameters with that period give the same trial.
  */
 export function ranParameters({

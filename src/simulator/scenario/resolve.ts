@@ -269,7 +269,7 @@ async function buildScenario(choice: Choice, buildOne: BuildNetwork): Promise<Sc
     seed,
     trials,
     backends: backend === "both" ? ["wasm", "ts"] : [backend],
-    // One thread plays a trial of programs; trials run side by side.
+    // One thread runs a trial of programs; trials run side by side.
     workers: isProgram ? 1 : (settings.workers ?? RUN.workers.default),
     stop: stopRuleOf(planned, settings.stop),
     hasShippedTimes: choice.hasShippedTimes,

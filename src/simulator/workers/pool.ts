@@ -32,7 +32,7 @@ export class WorkerPool {
   }
 
   /**
-   * Plays one trial with `plan.workers` threads, which share the job's memory.
+   * Runs one trial with `plan.workers` threads, which share the job's memory.
    * @throws TrialFailure within a second after a worker died; TrialAborted within a second after an abort. Workers that are still in a long step are left alone until the pool is closed.
    */
   async runTrial(job: Omit<TrialJob, "worker">, signal?: AbortSignal): Promise<FinishedTrial> {

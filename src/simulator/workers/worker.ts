@@ -1,5 +1,5 @@
 /**
- * Entry of a thread: plays one worker's part of one trial. For tests of faults, HEARSAY_FAULT=exit:WORKER ends that
+ * Entry of a thread: runs one worker's part of one trial. For tests of faults, HEARSAY_FAULT=exit:WORKER ends that
  * worker during its trial, and hang:WORKER makes it hang.
  */
 import { performance } from "node:perf_hooks";
@@ -21,7 +21,7 @@ interface Kept {
 }
 let kept: Kept | undefined;
 
-/** Plays the job; errors come back as data. */
+/** Runs the job; errors come back as data. */
 export async function work({ setupId, setup, ...job }: SentJob): Promise<TrialOutcome> {
   if (setup !== undefined) kept = { id: setupId, setup };
   if (kept?.id !== setupId) return { needsSetup: true };

@@ -1,5 +1,5 @@
 /**
- * `hearsay run` with ranges: every combination of the values is played, side by side, and one record keeps the
+ * `hearsay run` with ranges: every combination of the values is run, side by side, and one record keeps the
  * summaries of all. An interrupted sweep goes on when the same command is given again.
  */
 import { join } from "node:path";
@@ -22,7 +22,7 @@ import type { Context, Watched } from "../../frame/context.js";
 import type { Result } from "../../frame/result.js";
 import { sweepResult } from "./result.js";
 
-/** Runs a sweep. Throws InputError before it plays or writes anything. */
+/** Runs a sweep. Throws InputError before it runs or writes anything. */
 export async function runSweep(
   suite: LoadedSuite,
   sweep: Sweep,
@@ -73,7 +73,7 @@ export async function runSweep(
 
 interface Running extends Watched {
   readonly keep: (run: SweptRun) => void;
-  /** Address of a queue; undefined: the cores of this machine play. */
+  /** Address of a queue; undefined: the cores of this machine run. */
   readonly queue: string | undefined;
   readonly wasmHash: string;
 }
