@@ -11,7 +11,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
   "Speed-up": "time of TypeScript ÷ time of WASM",
   "WASM / node·round": "time of a trial ÷ its nodes and rounds",
   "Same state": "whether the digests of both backends are equal",
-  Pairs: "seeds that both backends played",
+  Pairs: "seeds that both backends ran",
   Workers: "threads that share a trial",
   "Std. dev.": "standard deviation",
   p50: "half of the values are not above it",

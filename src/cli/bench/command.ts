@@ -8,7 +8,7 @@ const ROUNDS = { min: 1, max: 1000, integer: true };
 const HELP = `
 FILTER is kernels (all of them, the default), a family (bloom, merkle ...) or
 part of a bench's name. Each bench compares results before it takes times; its
-arms (WASM, TypeScript, npm packages, a C twin where gcc stands) run in drawn
+arms (WASM, TypeScript, npm packages, a C twin where gcc stands) run in random
 order, round by round, and ratios are paired by round. Times vary with the
 machine, ratios within one run much less. --quick is no basis for a verdict.
 
@@ -34,7 +34,7 @@ export const benchCommand = defineCommand({
       .option("--full", "all sizes, 9 long rounds; takes an hour")
       .option("--profile", "time by function, and .cpuprofile files")
       .option("--rounds <count>", "rounds per bench", numberFlag("--rounds", ROUNDS))
-      .option("--seed <number>", "draws the order of the arms", seedFlag, 1),
+      .option("--seed <number>", "seed of the random order", seedFlag, 1),
   common: RECORD_FLAGS,
   help: HELP,
   run: async (context, filter: string, flags: BenchFlags) => {

@@ -30,7 +30,7 @@ export function timingFlags(command: Command): Command {
     .option("--rounds <count>", "rounds of the first and only look", numberFlag("--rounds", ROUNDS))
     .option("--quads <count>", "quads per round", numberFlag("--quads", QUADS), 20)
     .option("--floor <percent>", "smallest change that counts", numberFlag("--floor", FLOOR), 2)
-    .option("--seed <number>", "draws all orders", seedFlag, 1)
+    .option("--seed <number>", "seed of all random orders", seedFlag, 1)
     .option("--smallest", "smallest size of each bench")
     .option(
       "--suite <file>",

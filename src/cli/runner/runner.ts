@@ -38,7 +38,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
     try {
       checkVersion(engine, await versionStates(database));
       note(
-        `plays runs of version ${engine}: ${plural(slots, "trial")} at a time, ${formatBytes(bytes)}`,
+        `runs trials of version ${engine}: ${plural(slots, "trial")} at a time, ${formatBytes(bytes)}`,
       );
       let count = 0;
       await serveQueue(database, {
@@ -53,7 +53,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
           else note(`${title}, seed ${outcome.trial.seed}`);
         },
       });
-      note(`played ${plural(count, "trial")}`);
+      note(`ran ${plural(count, "trial")}`);
       return { exit: signal.aborted ? EXIT.interrupted : EXIT.fine };
     } finally {
       await database.close();

@@ -16,8 +16,8 @@ const HELP = `
 OVERLAY is cyclon, newscast, scamp, hyparview, framework-blind, framework-healer
 or framework-swapper; without one, all of them. Each starts from its protocol's
 own start and runs ROUNDS rounds; then a share of the nodes crashes at once, and
-the links are watched while they heal. Clustering and path lengths are of drawn
-samples. Both backends play every trial, and their digests must be equal.
+the links are watched while they heal. Clustering and path lengths are of random
+samples. Both backends run every trial, and their digests must be equal.
 
 Examples:
   hearsay views

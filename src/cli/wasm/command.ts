@@ -46,7 +46,7 @@ export const wasmCommand = defineCommand({
         numberFlag("--rounds", SAMPLES),
       )
       .option("--against <file>", "module or record to compare sizes with")
-      .option("--seed <number>", "draws the orders", seedFlag, 1),
+      .option("--seed <number>", "seed of the random orders", seedFlag, 1),
   common: RECORD_FLAGS,
   help: HELP,
   run: async (context, folder: string | undefined, flags: WasmFlags) =>

@@ -53,7 +53,7 @@ const parameters = {
     [1e6, 1000, 2 ** 26],
     "keys",
   ),
-  updatesPerRound: real("updates born in a round, each at a drawn node", [0, 0, 64], "updates"),
+  updatesPerRound: real("updates born in a round, each at a random node", [0, 0, 64], "updates"),
   streamRounds: whole("rounds in which updates are born", [100, 0, 1e6], "rounds"),
   initialUpdates: whole("updates at the start", [1, 0, 512], "updates"),
   initialAt: choice(

@@ -196,7 +196,11 @@ const parameters = {
     max: 255,
     tunable: [1, 2, 3, 4],
   },
-  rumorsPerRound: real("rumors born in one round, each at a drawn node", [1, 0.001, 256], "rumors"),
+  rumorsPerRound: real(
+    "rumors born in one round, each at a random node",
+    [1, 0.001, 256],
+    "rumors",
+  ),
   rumors: whole("rumors in all", [64, 1, 1_000_000], "rumors"),
   lifetimeRounds: whole(
     "age at which a rumor is over: its copies are dropped, and it is judged",

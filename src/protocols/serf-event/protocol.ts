@@ -53,7 +53,7 @@ function fields({
       meaning: "Lamport clock, queue length; events held, transmits left of each",
       digest: true,
     },
-    sharedField("rules", "u32", shards * RULE_WORDS, "what the shard's nodes play by"),
+    sharedField("rules", "u32", shards * RULE_WORDS, "what the shard's nodes follow"),
     sharedField("tallies", "f64", shards * TALLY_ROW, "counts of each shard"),
     sharedField("times", "u32", 2 * slots, "Lamport times of the events"),
     sharedField("reached", "u32", shards * slots, "nodes that each event reached, by shard"),

@@ -105,7 +105,7 @@ export function swimFields({ nodes, parameters, shards }: ProtocolSettings): rea
       digest: true,
     },
     {
-      ...words("rules", shards * RULE_WORDS, "what the shard's nodes play by"),
+      ...words("rules", shards * RULE_WORDS, "what the shard's nodes follow"),
       shared: "by shard",
     },
     shardField("tallies", "f64", shards * TALLIES.length, "probes and what came of them"),

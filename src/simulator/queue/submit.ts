@@ -121,7 +121,7 @@ function trialOf({ state, output }: Ended, name: string): TrialRecord {
   if (state === "cancelled")
     throw new Interrupted(`the trials of ${name} were cancelled in the queue`);
   if (state === "failed") {
-    throw new TrialFailure(`${name}: ${RUNNERS_LOST_MAX} runners were lost while they played it`);
+    throw new TrialFailure(`${name}: ${RUNNERS_LOST_MAX} runners were lost while they ran it`);
   }
   if (output?.failure !== undefined) throw new TrialFailure(output.failure);
   const trial = trialSchema.safeParse(output?.trial);

@@ -18,7 +18,7 @@ export function programNotes(
   }
   if (workers === 1) return [];
   return [
-    `${label("workers")} ${workers}: one thread plays a trial of ${id}, trials run side by side`,
+    `${label("workers")} ${workers}: one thread runs a trial of ${id}, trials run side by side`,
   ];
 }
 

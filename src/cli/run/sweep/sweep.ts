@@ -48,7 +48,7 @@ export async function runSweep(
     if (run !== undefined) runs.set(key, run);
   }
   if (runs.size > 0) {
-    context.note(`goes on: ${runs.size} of ${tasks.length} combinations were played before`);
+    context.note(`goes on: ${runs.size} of ${tasks.length} combinations ran before`);
   }
   const stopped = await context.watch(
     (watched) =>

@@ -147,7 +147,7 @@ function methodOf([first]: readonly BenchRecord[]): Block[] {
   return [
     { kind: "downloads" },
     text(
-      `Each arm ran once before timing, and the results of a bench's arms were compared. Then ${plural(rounds, "round")} ran all arms in a drawn order; a block repeats an arm for at least ${formatValue(blockMs, "duration")}, and its median counts. Ratios are geometric means over rounds, intervals by Student's t.`,
+      `Each arm ran once before timing, and the results of a bench's arms were compared. Then ${plural(rounds, "round")} ran all arms in a random order; a block repeats an arm for at least ${formatValue(blockMs, "duration")}, and its median counts. Ratios are geometric means over rounds, intervals by Student's t.`,
     ),
   ];
 }

@@ -175,7 +175,7 @@ function methodOf(records: readonly ViewsRecord[]): Block[] {
       ),
     ),
     text(
-      `In-degree counts links of live nodes; clustering, paths and components take links as undirected. Clustering is the mean of 1,000 drawn nodes, paths lead from ${sourcesText(records)} drawn nodes to all others. Bands show the range of the trials. Times are those of the rounds, without the measuring.`,
+      `In-degree counts links of live nodes; clustering, paths and components take links as undirected. Clustering is the mean of 1,000 random nodes, paths lead from ${sourcesText(records)} random nodes to all others. Bands show the range of the trials. Times are those of the rounds, without the measuring.`,
     ),
   ];
 }

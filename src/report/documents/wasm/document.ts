@@ -255,7 +255,7 @@ function methodOf(samples: number, rounds: number): Block[] {
       ? []
       : [
           text(
-            `A start is a process of its own; in each of ${plural(samples, "round")} all starts of a kernel ran once, in drawn order. Intervals of medians are BCa bootstraps at 95 %, ratios are paired by round.`,
+            `A start is a process of its own; in each of ${plural(samples, "round")} all starts of a kernel ran once, in random order. Intervals of medians are BCa bootstraps at 95 %, ratios are paired by round.`,
           ),
         ]),
     ...(rounds === 0
