@@ -68,7 +68,6 @@ const INDEXES = [
   "assembly/protocols.ts",
   "assembly/steps.ts",
   "src/protocol.ts",
-  "src/cli/terminal/table.ts",
 ];
 
 const root = join(import.meta.dirname, "..");

@@ -45,7 +45,7 @@ const queue = {
     _: Database,
     options: Record<string, unknown> & { onEnd: (...given: unknown[]) => void },
   ) {
-    printed.push(options["lanes"], options["memoryMib"], options["untilEmpty"]);
+    printed.push(options["slots"], options["memoryMib"], options["untilEmpty"]);
     options.onEnd("a", { trial: { seed: 7 } });
     options.onEnd("b", { failure: "it died" });
   },

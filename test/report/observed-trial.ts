@@ -19,7 +19,7 @@ export async function observedTrial(
   seed: number,
 ): Promise<ObservedTrial> {
   const player = await inlineExecutor(backend, { ...options, observe: true });
-  const result = player.play(seed);
+  const result = player.runTrial(seed);
   const field = (name: string): Uint32Array => {
     const { at, count, type } = player.plan.fields[name]!;
     const Type = type === "u16" ? Uint16Array : Uint32Array;

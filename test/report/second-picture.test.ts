@@ -91,7 +91,7 @@ describe("a traced trial", () => {
     expect(counted - lost).toBeLessThan(NODES / 3);
     expect(ts.observed).toEqual(wasm.observed);
     const { inlineExecutor } = await import("../../bench/inline-trial.js");
-    expect((await inlineExecutor("wasm", options)).play(3).digest).toBe(wasm.result.digest);
+    expect((await inlineExecutor("wasm", options)).runTrial(3).digest).toBe(wasm.result.digest);
   });
 
   it("is refused when the record says otherwise", async () => {

@@ -6,7 +6,7 @@ import { STATES, type VersionState } from "../../simulator/queue/state.js";
 import { submitTo, type Submission } from "../../simulator/queue/submit.js";
 import type { RunTrials } from "../../simulator/run/side-by-side.js";
 import { formatCount } from "../../shared/units.js";
-import { renderTable } from "../terminal/table.js";
+import { renderTable } from "../../report/formats/text-table.js";
 import type { Context } from "../frame/context.js";
 import { type Result, jsonText } from "../frame/result.js";
 import { printableLines } from "../../report/escape.js";

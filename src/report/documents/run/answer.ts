@@ -12,7 +12,7 @@ import { spreadsNothing, type Run } from "./runs.js";
 import { speedNote } from "./speed.js";
 import { sweepsOf } from "./sweeps.js";
 import { answerNames, isFault, isFlawless, textOf, valueOf } from "./values.js";
-import { listed, type Answer } from "./certainty.js";
+import { firstInWords, type Answer } from "./certainty.js";
 import { judgedAnswer, rankedAnswer } from "./best.js";
 import { clauseOf, unseenNote } from "./clause.js";
 import { pairsAnswer } from "./pairs.js";
@@ -86,9 +86,9 @@ function resultOf(run: Run, names: readonly string[]): string {
   const verdict =
     missed.length === 0
       ? ""
-      : `; this misses the ${missed.length === 1 ? "goal" : "goals"} ${listed(missed)}`;
+      : `; this misses the ${missed.length === 1 ? "goal" : "goals"} ${firstInWords(missed)}`;
   const end = clause.includes("--max-rounds") ? "" : shortText(run, names);
-  return `${isNamed ? "" : `with ${listed([...new Set(events)])}: `}${clause}${end}${verdict}`;
+  return `${isNamed ? "" : `with ${firstInWords([...new Set(events)])}: `}${clause}${end}${verdict}`;
 }
 
 /** Work that is undone when a short trial ends looks like a fault. */

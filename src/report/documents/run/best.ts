@@ -1,7 +1,7 @@
 /** The answer of several runs: the best of those that compete; with goals the cheapest that meets them. */
 import { plural } from "../../format.js";
 import { goalsOf } from "../../goals.js";
-import { allOf, listed, type Answer } from "./certainty.js";
+import { allOf, firstInWords, type Answer } from "./certainty.js";
 import { bestOf, costName, placed, poolOf } from "./choice.js";
 import { clauseOf, unseenNote } from "./clause.js";
 import { alternativesOf, comparedNames, obstacleOf } from "./conditions.js";
@@ -29,7 +29,7 @@ export function rankedAnswer(all: readonly Run[]): Answer {
     ...(left.length === 0
       ? {}
       : {
-          left: `${left.length === 1 ? left[0]!.label : plural(left.length, "run")} ${verb} not compared with it, because of another ${listed(obstacles.length > 0 ? obstacles : ["workload"])}`,
+          left: `${left.length === 1 ? left[0]!.label : plural(left.length, "run")} ${verb} not compared with it, because of another ${firstInWords(obstacles.length > 0 ? obstacles : ["workload"])}`,
         }),
   };
 }
@@ -56,7 +56,7 @@ export function missersText(
   isMany = labels.length > 1,
 ): string {
   if (labels.length === 0) return "";
-  return `; ${listed(labels)} ${isMany ? "miss" : "misses"} ${goals === 1 ? "it" : "one"}`;
+  return `; ${firstInWords(labels)} ${isMany ? "miss" : "misses"} ${goals === 1 ? "it" : "one"}`;
 }
 
 export const goalWord = (goals: number): string => (goals === 1 ? "the goal" : "the goals");
@@ -75,7 +75,8 @@ export function judgedAnswer(runs: readonly Run[]): Answer {
   const count = runs.filter(meetsAll).length;
   return {
     sentence: `${count === runs.length ? allOf(count, "run") : `${count} of ${runs.length} runs`} ${count === 1 ? "meets" : "meet"} ${goalWord(goals)}${missed}`,
-    notes: open.length === 0 ? [] : [`undecided in ${listed(open.map(({ label }) => label))}`],
+    notes:
+      open.length === 0 ? [] : [`undecided in ${firstInWords(open.map(({ label }) => label))}`],
   };
 }
 

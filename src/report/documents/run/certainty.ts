@@ -30,7 +30,7 @@ export function isApart(a: Summary & { mean: number }, b: Summary & { mean: numb
 
 const NAMES_MAX = 3;
 
-export function listed(names: readonly string[], most = NAMES_MAX): string {
+export function firstInWords(names: readonly string[], most = NAMES_MAX): string {
   const shown = names.slice(0, most);
   if (names.length > most) shown.push(`${names.length - most} more`);
   return listInWords(shown);

@@ -2,7 +2,7 @@
 import type { Summary } from "../../../records/run/record.js";
 import { plural } from "../../format.js";
 import { labelOf } from "../../measure-words.js";
-import { allOf, isApart, listed, moreTrials } from "./certainty.js";
+import { allOf, isApart, firstInWords, moreTrials } from "./certainty.js";
 import { clauseOf } from "./clause.js";
 import {
   isCost,
@@ -169,7 +169,7 @@ function superlative(run: Measured, name: string): string {
 
 function rivalNote(best: Measured, rivals: readonly Measured[], name: string): string[] {
   if (rivals.length === 0) return [];
-  const names = listed(rivals.map(({ label }) => label));
+  const names = firstInWords(rivals.map(({ label }) => label));
   const open = rivals.find((run) => meanOf(run, name) !== meanOf(best, name));
   if (open === undefined) {
     return [

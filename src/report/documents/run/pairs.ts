@@ -5,7 +5,7 @@ import { trimmed } from "../../../shared/units.js";
 import { differencesOf, type Difference, type Pair } from "./comparison.js";
 import { formatValue } from "../../format.js";
 import { quoted, type Run } from "./runs.js";
-import { isApart, listed, moreTrials, type Answer } from "./certainty.js";
+import { isApart, firstInWords, moreTrials, type Answer } from "./certainty.js";
 import { isWorthSaying } from "./clause.js";
 import { comparedNames, isOtherCondition, isSameUnit } from "./conditions.js";
 import {
@@ -252,7 +252,7 @@ export function changedText([base, other]: Pair): string {
   if (protocol !== undefined) return `${protocol.values[1]} instead of ${protocol.values[0]}`;
   if (changes.length === 0) return "with the same settings";
   if (changes.length > CHANGES_MAX) return `${other.label} instead of ${base.label}`;
-  return `with ${listed(changes.map(changeText))}`;
+  return `with ${firstInWords(changes.map(changeText))}`;
 }
 
 function changeText({ name, values: [from, to] }: Difference): string {

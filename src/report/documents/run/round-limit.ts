@@ -1,7 +1,7 @@
 /** What the end of the trials means for the answer: trials that the round limit ended, and events that came after it. */
 import { lateEvents } from "../../../records/run/trial-end.js";
 import { formatCount } from "../../../shared/units.js";
-import { listed } from "./certainty.js";
+import { firstInWords } from "./certainty.js";
 import type { Run } from "./runs.js";
 import { timeText } from "./values.js";
 
@@ -18,7 +18,7 @@ export function lateText({ record, limit, trials }: Run): string {
   const end = Math.max(...trials.map(({ series }) => series.time.at(-1) ?? 0));
   const advice =
     limit?.tryMaxRounds === undefined ? "" : `; try --max-rounds ${limit.tryMaxRounds}`;
-  return `the ${trials.length === 1 ? "trial ends" : "trials end"} after ${timeText(scenario, end)}, before the ${late.length === 1 ? "event" : "events"} ${listed(late)}${advice}`;
+  return `the ${trials.length === 1 ? "trial ends" : "trials end"} after ${timeText(scenario, end)}, before the ${late.length === 1 ? "event" : "events"} ${firstInWords(late)}${advice}`;
 }
 
 /** A sentence for each run whose trials should have ended by themselves, or one for many such runs. */

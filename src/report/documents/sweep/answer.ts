@@ -1,6 +1,6 @@
 /** The answer of a sweep without goals: what its settings do. Only settings without an order are ranked. */
 import type { SweepRecord } from "../../../records/sweep/record.js";
-import { listed } from "../run/certainty.js";
+import { firstInWords } from "../run/certainty.js";
 import { bestOf } from "../run/choice.js";
 import { clauseOf } from "../run/clause.js";
 import { isSameUnit, obstacleOf } from "../run/conditions.js";
@@ -143,5 +143,7 @@ function apartNote(ranged: readonly Ranged[], all: readonly Combination[]): stri
   const obstacles = new Set(group.flatMap((each) => obstacleOf(group[0]!, each) ?? []));
   return obstacles.size === 0
     ? []
-    : [`Combinations with another ${listed([...obstacles])} are not compared with each other`];
+    : [
+        `Combinations with another ${firstInWords([...obstacles])} are not compared with each other`,
+      ];
 }

@@ -14,7 +14,7 @@ import { asSentence, plural } from "../../format.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
 import type { Table } from "../../table.js";
-import { listed } from "../run/certainty.js";
+import { firstInWords } from "../run/certainty.js";
 import { answerOf } from "./answer.js";
 import { combinationsOf, contestsOf, namesOf, rangedOf, type Combination } from "./combinations.js";
 import { frontChart } from "./front.js";
@@ -132,9 +132,9 @@ function questionOf(record: SweepRecord): string {
   // Nobody asks for a loss: a choice is asked for, where there is one.
   const choices = rangedOf(record).filter(({ isChoice }) => isChoice);
   const asked = choices.length > 0 ? choices : settings;
-  const names = listed(asked.map(({ name }) => name));
+  const names = firstInWords(asked.map(({ name }) => name));
   const goals = [...new Set((runs[0]?.goals ?? []).map(({ text: goal }) => goal))];
   if (goals.length === 0)
     return `${title}: what ${asked.length > 1 ? "do" : "does"} ${names} change?`;
-  return `${title}: which ${names} gives ${listed(goals)}?`;
+  return `${title}: which ${names} gives ${firstInWords(goals)}?`;
 }

@@ -4,7 +4,7 @@ import { plural } from "../../format.js";
 import { goalsOf, type Goal } from "../../goals.js";
 import { labelOf } from "../../measure-words.js";
 import { goalWord, missersText } from "../run/best.js";
-import { allOf, listed } from "../run/certainty.js";
+import { allOf, firstInWords } from "../run/certainty.js";
 import { placeOf, poolOf } from "../run/choice.js";
 import { clauseOf } from "../run/clause.js";
 import { isCost, isFault, isFlawless, meanOf, textOf } from "../run/values.js";
@@ -49,13 +49,13 @@ export function goalAnswer(
     open.length === 0
       ? []
       : [
-          `${listed(namesOfSome(ranged, open, all))} ${open.length === 1 ? "is" : "are"} undecided after ${plural(open[0]!.run.trials, "trial")}, and may meet ${goal} too: more trials (--trials) would decide`,
+          `${firstInWords(namesOfSome(ranged, open, all))} ${open.length === 1 ? "is" : "are"} undecided after ${plural(open[0]!.run.trials, "trial")}, and may meet ${goal} too: more trials (--trials) would decide`,
         ];
   const goals = found.flatMap(({ best, group }) =>
     judgedGoals(all, best ?? closestOf(group, names)),
   );
   if (found.every(({ group }) => group.length === 1)) {
-    const where = listed(namesOfSome(ranged, met, all));
+    const where = firstInWords(namesOfSome(ranged, met, all));
     return {
       answer: `${goal} ${goalsIn(all) === 1 ? "is" : "are"} met with ${where}${missed}`,
       notes,
@@ -75,7 +75,7 @@ export function goalAnswer(
       `${each.best?.label.replaceAll(", ", " with ") ?? "none"} at ${each.condition.replaceAll(", ", " and ")}`,
   );
   return {
-    answer: `the cheapest that meets ${goal} is ${listed(parts, CONDITIONS_MAX)}${missed}`,
+    answer: `the cheapest that meets ${goal} is ${firstInWords(parts, CONDITIONS_MAX)}${missed}`,
     notes,
     goals,
   };

@@ -1,7 +1,7 @@
 /** What a numeric setting does: "from fanout 1 to 8 the time until 99 % know falls from 22 rounds to 7 rounds". */
 import type { Summary } from "../../../records/run/record.js";
 import { labelOf } from "../../measure-words.js";
-import { isApart, listed } from "../run/certainty.js";
+import { isApart, firstInWords } from "../run/certainty.js";
 import { clauseOf, isWorthSaying } from "../run/clause.js";
 import { meanOf, saying, someTrials, textOf, valueOf, valueText } from "../run/values.js";
 import { valueWords, type Combination, type Ranged } from "./combinations.js";
@@ -40,7 +40,7 @@ export function trendOf(
   const gap =
     open.length === 0
       ? ""
-      : `; at ${listed(spansOf(setting, open, points))}: ${saying(open[0]!, main)}`;
+      : `; at ${firstInWords(spansOf(setting, open, points))}: ${saying(open[0]!, main)}`;
   const shown = [...changes, ...effects.filter(({ isChange }) => !isChange)].slice(0, EFFECTS_MAX);
   return `${range} ${shown.map(({ text }) => text).join("; ")}${gap}`;
 }
