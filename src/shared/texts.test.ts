@@ -60,7 +60,7 @@ it("a number is refused with its whole range", () => {
 it("long values and long lists are cut, and passwords are hidden", () => {
   expect(shown("x".repeat(58))).toBe(`"${"x".repeat(58)}"`);
   expect(shown("x".repeat(59))).toBe(`"${"x".repeat(56)}...`);
-  expect(shown("db://me:pw@host/?password=pw&a=1")).toBe('"db://me:…@host/?password=…&a=1"');
+  expect(shown("db://me:pw@host/?password=pw&a=1")).toBe("an address");
   expect(firstNames(["x".repeat(600), "b", "c", "d"])).toMatch(/x, b and 2 more$/);
   expect(firstNames(["x".repeat(601), "b"])).toMatch(/x and 1 more$/);
   expect(() => checkChoice("mode", "psuh", ["pull", "push"])).toThrow(

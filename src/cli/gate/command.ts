@@ -10,8 +10,8 @@ equal files is not timed. A slower row names the functions that do more.
 
 const EXAMPLES = `
 Examples:
-  hearsay gate                        did my edit help? (working tree, HEAD)
-  hearsay gate --base main --count    no timing: decides on any machine
+  hearsay gate
+  hearsay gate --base main --count
   hearsay gate --base main --budget 5m --profile
   hearsay gate --base main --suite "bench/*.bench.js" --build "npm run build"
 `;

@@ -181,7 +181,7 @@ describe("refusals", () => {
         "got topology complete",
     ],
     [{ topology: "file" }, "network.file must name an edge list for topology file, got nothing"],
-    [{ topology: "file", file: join(folder, "none") }, "none: no such file"],
+    [{ topology: "file", file: join(folder, "none") }, "none cannot be read: no such file"],
     [{ topology: "file", file: plainFile, directed: true }, /^plain.txt: node 8 has no outgoing/],
   ])("%j", async (spec, message) => {
     const got = await refusal(spec);

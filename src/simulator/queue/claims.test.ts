@@ -6,10 +6,9 @@ import type { QueueDatabase } from "./database.js";
 import * as jobs from "./jobs.js";
 import { Sender, type Ended, type Queued } from "./sender.js";
 
-function databaseOf(boss: object, members: readonly string[] = []): QueueDatabase {
+function databaseOf(boss: object): QueueDatabase {
   return {
     use: (work: (given: object) => unknown) => Promise.resolve(boss).then(work),
-    members: () => Promise.resolve(members.map((name) => ({ name, host: "" }))),
   } as unknown as QueueDatabase;
 }
 
@@ -104,11 +103,12 @@ describe("a sender", () => {
     });
     const boss = {
       getDb: () => ({ executeSql }),
+      getInstances: () => members.map((name) => ({ name, host: "", live: true })),
       insert: (queue: string, all: Queued[]) =>
         log.push(`insert ${queue} ${all[0]?.id} to ${all.at(-1)?.id}`),
       deleteJob: (queue: string, ids: string[]) => log.push(`delete ${queue} ${ids.join()}`),
     };
-    return { sender: new Sender(databaseOf(boss, members), "e", (line) => log.push(line)), log };
+    return { sender: new Sender(databaseOf(boss), "e", (line) => log.push(line)), log };
   }
 
   it("adds trials in batches, and removes earlier ends without a result first", async () => {
