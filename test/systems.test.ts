@@ -5,6 +5,7 @@ import { runInline } from "../src/simulator/engine/inline.js";
 import { openSuite } from "../src/simulator/run/suite.js";
 import { PRESETS, SYSTEM_PRESETS } from "../src/simulator/scenario/presets.js";
 import { resolveScenario, resolveVariants } from "../src/simulator/scenario/resolve.js";
+import { scenarioSettingsSchema } from "../src/simulator/scenario/schema.js";
 import { tickCaution } from "../src/simulator/scenario/tick.js";
 import { layerOf, scenarioOf, stageOf, valuesOf, type Settings } from "./trials.js";
 
@@ -178,4 +179,18 @@ it("runs a list of names as one suite, at one size", async () => {
   expect(scenarios.map(({ settings }) => settings.nodes)).toEqual([3, 3, 3]);
   await expect(openSuite("push,pul")).rejects.toThrow(/got "pul"/);
   await expect(openSuite("push,cassandra")).rejects.toThrow(/cassandra has \d+ scenarios/);
+});
+
+it.each([
+  ["pre-vote", true, 1],
+  ["pre-vote", false, 0],
+  ["preVote", false, 0],
+])("a file may have the switch %s: %s without quotes", async (name, value, preVote) => {
+  const { parameters } = scenarioSettingsSchema.parse({
+    name: "etcd",
+    protocol: "raft-gossip",
+    parameters: { [name]: value },
+  });
+  const scenario = await scenarioOf({ preset: "etcd", nodes: 3, parameters: parameters! });
+  expect(scenario.parameters).toMatchObject({ preVote });
 });

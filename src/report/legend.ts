@@ -26,7 +26,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
   // Benches and measuring
   Base: "the build that is compared with",
   Head: "the build that is judged",
-  Finds: "the smallest change that these rounds would find 4 times out of 5",
+  Detectable: "the smallest change that these rounds would find 4 times out of 5",
   Floor: "smaller changes do not count",
   "p slower": "how likely such rounds are if the head is not slower than the floor allows",
   "p faster": "the same if it is not faster",
@@ -37,7 +37,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
   Misfit: "about 1 where the line fits the times",
   "Surely faster from": "size from which the 95 % interval leaves no doubt",
   // Published figures
-  Kind: "a hard case must pass, a soft one may be off by three tolerances",
+  Kind: "a strict case must pass, an approximate one may be off by three tolerances",
   "May differ by": "the tolerance",
 };
 

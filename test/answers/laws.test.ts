@@ -297,3 +297,16 @@ describe("a comparison", () => {
     expect(terminalText(content, 80)).toMatch(/^fanout .*miss\sit\.$/s);
   });
 });
+
+describe("Raft without a new leader", () => {
+  const after = async (...crash: string[]): Promise<string> =>
+    output(await runOf({ protocol: "raft-gossip", nodes: 3, crash, trials: 1 }));
+
+  it("goes on after a follower's crash", async () => {
+    expect(await after("1@0.5s")).toContain("the entries are decided without a new leader");
+  });
+
+  it.each(["0@0.5s", "2@0.5s"])("stops without a majority: %s", async (second) => {
+    expect(await after("1@0.5s", second)).toContain("decisions stop, and no new leader is elected");
+  });
+});

@@ -3,11 +3,11 @@ import type { ValidateFlags } from "./validation.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 
 const HELP = `
-SOURCE is the name of a source or part of it; without one all are run. A hard
-case that is missed ends with exit code 1. A soft case beyond its tolerance is
-told as off, and fails beyond three times of it. Where half of the figure would
-pass too, a case is open: more runs decide. --quick takes under a minute and
-leaves out large sizes; --full takes as many runs as the tolerances ask.
+SOURCE is the name of a source or part of it; without one all are run. A strict
+case that is missed ends with exit code 1. An approximate case is "off" beyond
+its tolerance, and fails beyond three times of it. Where half of the figure
+would pass too, a case is open: more runs decide. --quick takes under a minute
+and leaves out large sizes; --full takes as many runs as the tolerances ask.
 The source reductions holds tracked nodes against exact runs of our own.
 
 Examples:

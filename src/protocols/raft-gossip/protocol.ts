@@ -98,7 +98,8 @@ const measures = decisionMeasures({
   named: {
     leaderlessMs: measure("ms", "from the loss of a leader until the next one, mean", "lower", {
       label: "time without a leader",
-      otherwise: "no new leader is elected",
+      otherwise: "the entries are decided without a new leader",
+      never: "decisions stop, and no new leader is elected",
       says: "a new leader is there after #",
       from: "leaderlessTicks",
     }),

@@ -89,7 +89,7 @@ const named: NonNullable<Measures["named"]> = {
   decisionMsP99: {
     label: "time of 99 % of the decisions",
     never: "nothing is decided",
-    says: "99 % of the entries are decided after #",
+    says: "99 % of the decisions are made within #",
     unit: "ms",
     better: "lower",
     meaning: "from a request until the first node knows that it is decided, 99th percentile",

@@ -46,15 +46,27 @@ export function withoutUnits(
   given: Readonly<Record<string, OrList<number | string>>>,
 ): Record<string, OrList<number | string>> {
   const entries = Object.entries(given).map(([name, value]) => {
-    const unit = protocol.parameters[name]?.unit ?? "";
-    const plain = (each: number | string): number | string => inUnit(unit, each);
+    const plain = (each: number | string): number | string =>
+      plainValue(protocol.parameters[name], each);
     return [name, Array.isArray(value) ? value.map(plain) : plain(value as number | string)];
   });
   return Object.fromEntries(entries) as Record<string, OrList<number | string>>;
 }
 
+/** Switches as configurations write them. */
+const SWITCHES: Readonly<Record<string, string>> = { true: "on", false: "off" };
+
+/** A value in the unit of its parameter. A switch also takes true and false. */
+export function plainValue(
+  spec: Pick<ParameterSpec, "unit" | "choices"> | undefined,
+  value: number | string,
+): number | string {
+  const choice = spec?.choices?.find((each) => each === SWITCHES[value]);
+  return choice ?? inUnit(spec?.unit ?? "", value);
+}
+
 /** "1.5 s", or parts as Go writes a duration ("1m30s"), as a number in a unit; all other values stay. */
-export function inUnit(unit: string, value: number | string): number | string {
+function inUnit(unit: string, value: number | string): number | string {
   if (typeof value !== "string") return value;
   const parts = /^(?:[\d.]+(?:h|m|s|ms)){2,}$/.test(value)
     ? value.split(/(?<=[a-z])(?=[\d.])/)

@@ -27,7 +27,7 @@ const name = z
   .string()
   .regex(new RegExp(`^[a-z0-9][a-z0-9-]{0,${NAME_LENGTH_MAX - 1}}$`), { error: NAME_RULE });
 
-const parameter = z.union([z.number(), z.string()], {
+const parameter = z.union([z.number(), z.string(), z.boolean().transform(String)], {
   error: "must be a number or the name of a choice",
 });
 

@@ -4,15 +4,13 @@ import { InputError } from "../../shared/errors.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { findKey, refusalOf, type SystemKey } from "../../protocols/system.js";
 import type { OrList } from "../settings/setting.js";
-import { inUnit } from "./parameters.js";
+import { plainValue } from "./parameters.js";
 import type { SettingsLayer } from "./layer.js";
 import type { PlainSettings } from "./schema.js";
 
 type Value = number | string;
 
 const PERIOD = "clock.periodMs";
-/** Switches as configurations write them. */
-const SWITCHES: Readonly<Record<string, string>> = { true: "on", false: "off" };
 
 /** A key as it was typed. */
 interface Typed {
@@ -62,8 +60,8 @@ export function withoutKeys(layer: SettingsLayer, protocol: Protocol): SettingsL
 }
 
 function parameterValue(value: Value, { sets, convert }: SystemKey, protocol: Protocol): Value {
-  const plain = inUnit(sets === PERIOD ? "ms" : protocol.parameters[sets]!.unit, value);
-  if (typeof plain === "string") return SWITCHES[plain] ?? plain;
+  const plain = plainValue(sets === PERIOD ? { unit: "ms" } : protocol.parameters[sets], value);
+  if (typeof plain === "string") return plain;
   return convert === undefined ? plain : convert(plain);
 }
 

@@ -380,7 +380,7 @@ export const STOP = {
     flag: "--max-rounds <count>",
     range: { min: 1, max: 1e6, integer: true },
     default: 1000,
-    sentence: "rounds that end a trial; a model may have fewer",
+    sentence: "most rounds of a trial; by default enough for its events and timers",
   },
 } as const satisfies Settings;
 

@@ -10,6 +10,7 @@ import {
   isFlawless,
   meanOf,
   saying,
+  mayBeMissing,
   textOf,
   valueOf,
   valueText,
@@ -23,9 +24,9 @@ const known = (run: Measured, name: string): Known => valueOf(run, name) as Know
 /** The lower the better; Infinity where a trial has no value, because the mean of the others would flatter. */
 export function placeOf(run: Measured, name: string): number {
   const value = valueOf(run, name);
-  const { better, otherwise } = textOf(run.record, name);
+  const { better } = textOf(run.record, name);
   if (value === undefined) return Infinity;
-  if (otherwise === undefined && (value.mean === null || value.count < run.trials.length))
+  if (!mayBeMissing(run, name) && (value.mean === null || value.count < run.trials.length))
     return Infinity;
   return (better === "higher" ? -1 : 1) * (value.mean ?? 0);
 }

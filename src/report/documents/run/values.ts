@@ -114,11 +114,16 @@ export function meanOf(run: Measured, name: string): number | null {
   return valueOf(run, name)?.mean ?? null;
 }
 
+/** Whether trials without a value are no failure: Raft needs no new leader, as long as its entries are decided. */
+export function mayBeMissing(run: Measured, name: string): boolean {
+  return textOf(run.record, name).otherwise !== undefined && valueOf(run, "residue")?.max !== 1;
+}
+
 /** Why the trials of a run give a measure no value: "never", "not within 260 s", "no crash". */
 export function missingText(run: Measured, name: string): string {
-  const { otherwise, needs, unit, never } = textOf(run.record, name);
+  const { needs, unit, never } = textOf(run.record, name);
   if (run.record.status === "partial") return "not yet";
-  if (otherwise !== undefined) return "none";
+  if (mayBeMissing(run, name)) return "none";
   if (needs !== undefined && run.outage === "none") return "no crash";
   if (needs === "crash" && run.outage === "returned") return "returned";
   if (run.record.scenario.omitted?.includes(name) === true) return "–";

@@ -108,9 +108,9 @@ function mostMoved(rows: readonly Measured[]): readonly Measured[] {
 function verdictTable(rows: readonly Measured[]): Table {
   const work = isCounted(rows) ? ["Work"] : [];
   const timed = tableOf(
-    "Rows by their change in units of their floor. Finds: the change that would have been found with 80 % power",
+    "Rows by their change in units of their floor. Detectable: the change that would have been found with 80 % power",
     rows,
-    cellsOf("Row", "Base", "Head", ...work, "Change", "95 % interval", "Finds", "Verdict"),
+    cellsOf("Row", "Base", "Head", ...work, "Change", "95 % interval", "Detectable", "Verdict"),
   );
   const table = rows.some(({ row }) => row.kind === "count") ? countTable(rows) : timed;
   const short = table.rows.map((cells) => cells.map((cell) => cut(cell, CELL_CHARS_MAX)));

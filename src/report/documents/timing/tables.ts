@@ -29,7 +29,7 @@ const CELLS: readonly Cell<Measured>[] = [
   ["Work", workText],
   ["Change", ({ row }) => changeText(estimateOf(row).delta)],
   ["95 % interval", ({ row }) => intervalText(estimateOf(row).ci95)],
-  ["Finds", ({ row }) => findsText(row.verdict)],
+  ["Detectable", ({ row }) => findsText(row.verdict)],
   ["Verdict", verdictText, "text"],
   ["Floor", ({ row }) => `±${formatValue(row.verdict.floor, "percent")}`],
   ["p slower", ({ row }) => probability(row.verdict.pRegressed)],
@@ -72,7 +72,7 @@ export function verdictTable(rows: readonly Measured[]): Table {
     Row: "Row",
     Change: "Change",
     "95 % interval": "95 % interval",
-    ...(isCounted(rows) ? { Work: "Work" } : { Finds: "Finds" }),
+    ...(isCounted(rows) ? { Work: "Work" } : { Detectable: "Detectable" }),
     Verdict: { title: "Verdict", upTo: ":" },
   });
 }

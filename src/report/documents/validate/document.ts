@@ -21,7 +21,7 @@ import {
 } from "../../../records/validate/record.js";
 import { deviationChart, publishedCharts } from "./charts.js";
 import { caseTable, sourceTable } from "./tables.js";
-import { inWords, sourceTitle, wordsOf, type Words } from "./words.js";
+import { CASE_KINDS, inWords, sourceTitle, wordsOf, type Words } from "./words.js";
 
 /** With more sources than this the tables of those that passed are folded. */
 const SOURCES_OPEN = 3;
@@ -74,7 +74,9 @@ function answerOf(cases: readonly ValidatedCase[], within: string): string {
       (each) => each.acceptance === acceptance && each.verdict !== "skipped",
     );
     const good = judged.filter(({ verdict }) => verdict === "pass").length;
-    return judged.length === 0 ? [] : `${good} of ${plural(judged.length, `${acceptance} case`)}`;
+    return judged.length === 0
+      ? []
+      : `${good} of ${plural(judged.length, `${CASE_KINDS[acceptance]} case`)}`;
   });
   const counted = (verdict: ValidatedCase["verdict"], one: string, many: string): string[] =>
     count(verdict) === 0

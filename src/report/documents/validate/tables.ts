@@ -1,7 +1,7 @@
 /** The table of a validation, as data. */
 import { CASE_VERDICTS, type ValidatedCase } from "../../../records/validate/record.js";
 import { figureColumns, type Table, withShort } from "../../table.js";
-import type { Words } from "./words.js";
+import { CASE_KINDS, type Words } from "./words.js";
 
 const VERDICTS = {
   pass: "✓ pass",
@@ -61,14 +61,14 @@ export function caseTable(id: string, cases: readonly ValidatedCase[], words: Wo
         ? [
             [
               label,
-              acceptance,
+              CASE_KINDS[acceptance],
               `${verdict === "skipped" ? "skipped" : "failed"}: ${note}`,
               ...Array<string>(both ? 7 : 6).fill("–"),
             ],
           ]
         : measures.map((measure) => [
             label,
-            acceptance,
+            CASE_KINDS[acceptance],
             measure.name,
             figure(measure.expected),
             ...(both ? [figure(measure.expectedError ?? null)] : []),

@@ -45,7 +45,9 @@ describe("what a validation prints", () => {
     expect(text).toContain("\na: a case of which a reader wants to know the whole name\n  rounds ");
     expect(text).toMatch(/rounds +12\.25 +12\.5 +0\.5 +✓ pass/);
     expect(text).toContain("whole name\n  skipped: it takes a day");
-    expect(text).toContain("1 of 1 soft case lie within the published tolerance; 1 was skipped.");
+    expect(text).toContain(
+      "1 of 1 approximate case lie within the published tolerance; 1 was skipped.",
+    );
   });
 
   it("counts cases of many sources, and prints in full what did not pass", () => {

@@ -1,6 +1,13 @@
 /** What the two kinds of validation call their sides: figures from papers, or from systems that ran here. */
 import type { ValidatedCase, ValidateRecord } from "../../../records/validate/record.js";
 
+/** The kinds of cases in records, and their names for readers. */
+export const CASE_KINDS = {
+  hard: "strict",
+  soft: "approximate",
+  "reference-only": "reference-only",
+} as const;
+
 interface Words {
   readonly title: string;
   readonly expected: string;
@@ -17,7 +24,7 @@ const WORDS: Readonly<Record<ValidateRecord["kind"], Words>> = {
     measured: "Measured",
     within: "the published tolerance",
     method:
-      "A measure passes when its difference from the published figure is within the tolerance: that of the source, and some standard errors of our own mean. When half of the published figure would pass too, the measure is open, and more trials decide it. A hard case must pass. A soft case that does not pass is off; beyond three times its tolerance it fails.",
+      "A measure passes when its difference from the published figure is within the tolerance: that of the source, and some standard errors of our own mean. When half of the published figure would pass too, the measure is open, and more trials decide it. A strict case must pass. An approximate case that does not pass is off; beyond three times its tolerance it fails.",
   },
   fidelity: {
     title: "Real systems beside their models",

@@ -45,7 +45,7 @@ export function detectorsChart(runs: readonly Run[]): ChartWithTable | undefined
         "Run",
         "First node knows after",
         "All know after",
-        "False alarms about tracked nodes in a trial",
+        "False alarms in a trial",
         "per node and hour",
         "of these by slow nodes",
         "Taken back per node and hour",
