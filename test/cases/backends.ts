@@ -7,7 +7,9 @@ import { MessageSum, outcomeOf } from "./run-case.js";
 
 const release = compileWasm();
 
-export async function runWatched(settings: Scenario): Promise<{ outcome: string; messages: string }> {
+export async function runWatched(
+  settings: Scenario,
+): Promise<{ outcome: string; messages: string }> {
   const { plan, memory } = prepareTrial(settings);
   const { backend, bundle } = await watchedBackend(memory);
   const messages = new MessageSum(memory);

@@ -79,7 +79,7 @@ describe("bad input", () => {
     ["compare a-folder ts", /"a-folder" is not an arm \(wasm, ts\) and has no built/],
     ["compare wasm ts --budget soon", /--budget must be a time from 1s to 24h/],
     ["compare wasm ts --only nothing-so-called", /names no bench/],
-    ["gate", /required option '--base <ref>' not specified/],
+    ["gate", /it is no git repository/],
     ["gate --base HEAD", /git knows no commit "HEAD"/],
     ["explain x gone.jsonl", /there is no record "gone.jsonl"/],
     ["compare wasm ts --shard 4/3", /--shard must be I\/N with I from 1 to N/],

@@ -152,7 +152,7 @@ describe("faults", () => {
     expect(stderr).toMatch(
       /node 3 died after \d\.\d{3} s: unreachable in lose_heart, in timer\(\)/,
     );
-    expect(stdout).toMatch(/diedNodes +1/);
+    expect(stdout).toMatch(/Nodes that die +1/);
     expect((await run(file("faults"), "--set", "fault=3")).stderr).toContain(
       "send() to node 5 of 5",
     );

@@ -121,7 +121,8 @@ export class Tests {
     const probes = allProbes(source);
     const reached = probes.filter(({ key }) => this.#reached.get(test)!.has(key));
     const share = (1 + reached.length) / (1 + probes.length);
-    const isNamesake = basename(test).replace(/(\.slow)?\.test\.ts$/, "") === basename(source.file, ".ts");
+    const isNamesake =
+      basename(test).replace(/(\.slow)?\.test\.ts$/, "") === basename(source.file, ".ts");
     const nearness = isNear || isNamesake ? 10 : dirname(test) === dirname(source.file) ? 3 : 1;
     const keeps = /toMatch\w*Snapshot/.test(readFileSync(test, "utf8")) ? 10 : 1;
     return share ** 2 * nearness * keeps;
