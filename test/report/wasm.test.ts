@@ -284,7 +284,7 @@ describe("the page", () => {
     const canvases = await drawnCanvases(page);
     expect(canvases.map(({ id }) => id)).toEqual([
       "scopes-ratios",
-      ...["boundary", ...KERNELS].map((kernel) => `boundary-${kernel}`),
+      ...[...KERNELS, "boundary"].map((kernel) => `boundary-${kernel}`),
       ...KERNELS.map((kernel) => `start-${kernel}`),
     ]);
     for (const canvas of canvases) {
