@@ -1,7 +1,7 @@
 /** Counting with real processes and commits. No assertion depends on a time. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { benchOf, Repository } from "./repository.js";
 
 const COUNT = ["--base", "HEAD~1", "--count"];
@@ -183,4 +183,28 @@ it("counts past commits with today's bench, once each, and writes their trend", 
   );
   const again = await repository.hearsay("history", "measure", "HEAD~2..", "--count");
   expect(again.stdout).toContain("0 commits measured, 2 had a record, 0 skipped");
+});
+
+it("names the functions of a user's AssemblyScript, and does not count its compiler", async () => {
+  const source = (passes: number): string => `export function f(n: i32): i32 {
+  return down(n + ${passes}) & 0;
+}
+function down(n: i32): i32 {
+  return n < 2 ? n : down(n - 1) + down(n - 2);
+}
+`;
+  const repository = new Repository({
+    "own/f.as.ts": source(5),
+    "own/wasm-inputs.ts": `export const name = "f", ts = { f: () => 0 }.f, wasm = "./f.as.ts";
+export const sizes = [4];
+export const input = (size: number) => [size];`,
+  });
+  repository.commit({ "own/f.as.ts": source(6) });
+  vi.stubEnv("XDG_CACHE_HOME", join(repository.folder, "node_modules", "empty-cache"));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { rows } = await repository.gate(...COUNT);
+  const { functions, changedFiles, ...work } = rows["wasm"]!.work!;
+  expect(functions[0]).toMatchObject({ name: "down", file: "own/f.as.ts", line: 4 });
+  expect(work).toMatchObject({ isRepeatable: true, unseen: null });
+  expect(changedFiles[0]).toBe("own/f.as.ts");
 });

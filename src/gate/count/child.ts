@@ -4,6 +4,7 @@
  */
 import { isMainThread } from "node:worker_threads";
 import { openArm, type OpenArm } from "../arms.js";
+import { inspection } from "../inspection.js";
 import { isProgram } from "../messages.js";
 import { profileArm } from "../profile/side.js";
 import { exit } from "../suites/script.js";
@@ -16,6 +17,7 @@ import { countWorker } from "./workers.js";
 let walk: Walk | undefined;
 
 if (isMainThread) {
+  inspection.isOn = true;
   const send = process.send!.bind(process);
   process.on("message", (request: ChildRequest) => {
     answer(request).then(

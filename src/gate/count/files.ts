@@ -44,7 +44,7 @@ export class FileLog {
     for (const name of READERS.presence) inAllForms(name, (path) => this.note(path, "presence"));
     for (const name of BULK_READERS) inAllForms(name, () => this.#hide(`calls fs.${name}`));
     const started = (): void => {
-      this.miss("starts another process");
+      if (!this.#isPaused) this.miss("starts another process");
     };
     before(childProcess.ChildProcess.prototype, "spawn", started);
     for (const name of ["spawnSync", "execSync", "execFileSync"]) {

@@ -5,11 +5,15 @@ import { SourceMap, type SourceMapPayload, type SourceMapping } from "node:modul
 import { join, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { packageRoot } from "../../shared/artifacts.js";
+import { cacheFolder } from "../../shared/cache-folder.js";
 import { fileOf, type SideFolder } from "./folder.js";
 import type { Place } from "./messages.js";
 
 /** The file of code from `eval` and `new Function`. */
 export const GENERATED = "(generated code)";
+
+/** The path of bindings in the cache changes with their source, and means nothing on another machine. */
+const BINDINGS = { folder: cacheFolder("wasm", "") + sep, name: "(AssemblyScript bindings)" };
 
 const HARNESS = ["measure", "chunks"].map((name) => join(packageRoot, "dist", name) + sep);
 
@@ -46,6 +50,7 @@ export class Script {
 
   get file(): string {
     const file = fileOf(this.url);
+    if (file?.startsWith(BINDINGS.folder) === true) return BINDINGS.name;
     if (file !== null) return this.#folder.nameOf(file) ?? file;
     return this.url === "" || this.url.startsWith("data:")
       ? GENERATED

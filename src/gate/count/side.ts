@@ -1,5 +1,6 @@
 /** The child's side of counting. One process counts all rows of a bench file, one after another. */
 import { artifact } from "../../shared/artifacts.js";
+import { inspection } from "../inspection.js";
 import {
   added,
   COUNT_FLAGS,
@@ -70,6 +71,7 @@ function started(root: string): NonNullable<typeof counters> {
   // Processes and threads that a bench starts must not inherit these.
   process.execArgv = process.execArgv.filter((flag) => !COUNT_FLAGS.includes(flag));
   const thread = new ThreadCounter(root);
+  inspection.unnoted = (work) => thread.files.unnoted(work);
   const entry = artifact("measure", "counter.js");
   return { thread, workers: new WorkerCounts(thread, root, entry) };
 }

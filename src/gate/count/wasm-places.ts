@@ -1,10 +1,16 @@
 /** Finds name, source file and line of the functions of a WebAssembly module. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { inspection } from "../inspection.js";
 import type { SideFolder } from "./folder.js";
 import type { Place } from "./messages.js";
 import { sourceFinder } from "./scripts.js";
 import { WasmModule } from "./wasm-meter.js";
+
+interface Source {
+  readonly file: string;
+  readonly text: string;
+}
 
 /**
  * A function without a name in the module takes that of the same code in NAME.named.wasm, where this file exists.
@@ -28,10 +34,17 @@ export function wasmPlaces(
     }
     return sources.get(name)!;
   };
+  const compiledIn = inspection.sourceFolder;
+  const starts = compiledIn === null ? [folder.top] : [compiledIn, folder.top];
+  const find = (path: string): Source | undefined =>
+    starts
+      .flatMap((start) => folder.nameOf(join(start, path)) ?? [])
+      .map((file) => ({ file, text: sourceOf(file) }))
+      .find((source): source is Source => source.text !== null);
   return module.functions.map(({ name: own, body }, place) => {
     const isTwin = named[place] !== undefined && Buffer.compare(named[place].body, body) === 0;
     const name = isTwin ? named[place]!.name : own;
-    const declared = declaration(name, sourceOf);
+    const declared = declaration(name.replace(/^export:/, ""), find);
     if (declared !== null) return declared;
     // The column of a map is the offset in the module. The end of a body belongs to the function itself.
     const found = mapped?.(0, body.byteOffset - bytes.byteOffset + body.length - 1) ?? null;
@@ -40,12 +53,12 @@ export function wasmPlaces(
 }
 
 /** AssemblyScript calls a function by its file and its name: "assembly/hash/mix", "assembly/list/List#add". */
-function declaration(name: string, sourceOf: (file: string) => string | null): Place | null {
+function declaration(name: string, find: (path: string) => Source | undefined): Place | null {
   const [, path, short, word] = /^([^<]+)\/((?:[^/<]*[#.:])?([\w$]+))/.exec(name) ?? [];
-  const source = path === undefined ? null : sourceOf(`${path}.ts`);
-  if (source === null) return null;
+  const source = path === undefined ? undefined : find(`${path}.ts`);
+  if (source === undefined) return null;
   const escaped = word!.replaceAll("$", "\\$");
   const pattern = new RegExp(`function\\s+${escaped}\\b|^[\\w\\s]*\\b${escaped}[(<].*\\{\\s*$`);
-  const line = source.split("\n").findIndex((text) => pattern.test(text));
-  return { name: short!, file: `${path}.ts`, line: line < 0 ? null : line + 1 };
+  const line = source.text.split("\n").findIndex((text) => pattern.test(text));
+  return { name: short!, file: source.file, line: line < 0 ? null : line + 1 };
 }

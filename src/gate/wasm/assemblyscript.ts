@@ -13,6 +13,8 @@ import {
 import { basename, dirname, join, resolve } from "node:path";
 import { packageRoot } from "../../shared/artifacts.js";
 import { cacheFolder } from "../../shared/cache-folder.js";
+import { Cursor } from "../count/wasm-code.js";
+import { inspection } from "../inspection.js";
 import { folderOf } from "../suites/vite/project.js";
 
 export interface Compiled {
@@ -49,15 +51,18 @@ export function compileAssemblyScript(file: string, ownFlags: readonly string[])
   const compiler = findCompiler(file);
   if (compiler === null)
     throw new Error(`${basename(file)} needs its compiler: ${installAssemblyScript()}`);
-  const flags = [...FLAGS, ...ownFlags];
+  // With -O3, --debug adds the names of functions and changes no code.
+  const flags = [...FLAGS, "--debug", ...ownFlags];
   const texts = [...sourcesOf(file, new Set([join(compiler, "package.json")]))].map((path) =>
     readFileSync(path, "utf8"),
   );
   const key = createHash("sha256").update(JSON.stringify([basename(file), flags, texts]));
   const folder = cacheFolder("wasm", key.digest("hex").slice(0, 32));
-  if (!existsSync(folder)) compile(compiler, file, flags, folder);
+  if (!existsSync(folder)) inspection.unnoted(() => compile(compiler, file, flags, folder));
+  inspection.sourceFolder = dirname(file);
+  const module = join(folder, inspection.isOn ? "module.named.wasm" : "module.wasm");
   const types = readFileSync(join(folder, "module.d.ts"), "utf8");
-  return { module: join(folder, "module.wasm"), bindings: join(folder, "module.mjs"), types };
+  return { module, bindings: join(folder, "module.mjs"), types };
 }
 
 /** The file and all that it imports. A package counts by its package.json, which has its version. */
@@ -76,6 +81,17 @@ function sourcesOf(file: string, found: Set<string>): Set<string> {
     else if (installed !== null) found.add(join(installed, "package.json"));
   }
   return found;
+}
+
+/** Names would add to the size and to the time to load. */
+function withoutNames(bytes: Uint8Array): Uint8Array {
+  const kept = [bytes.subarray(0, 8)];
+  for (const cursor = new Cursor(bytes, 8); cursor.at < bytes.length;) {
+    const [start, id, content] = [cursor.at, cursor.byte(), cursor.sized()];
+    const isNames = id === 0 && new Cursor(content).text() === "name";
+    if (!isNames) kept.push(bytes.subarray(start, cursor.at));
+  }
+  return Buffer.concat(kept);
 }
 
 /** The folder appears when it is complete, because several processes may compile the same file. */
@@ -103,6 +119,9 @@ function compile(compiler: string, file: string, flags: readonly string[], folde
       throw new Error(`${place ?? basename(file)} does not compile: ${error}`);
     }
     renameSync(join(work, "module.js"), join(work, "module.mjs"));
+    const named = readFileSync(join(work, "module.wasm"));
+    writeFileSync(join(work, "module.named.wasm"), named);
+    writeFileSync(join(work, "module.wasm"), withoutNames(named));
     renameSync(work, folder);
   } catch (error) {
     if (!existsSync(folder)) throw error;

@@ -3,6 +3,7 @@
  * becomes a bench with the tasks "ts" and "wasm", so every command that runs suites can time it.
  */
 import { isDeepStrictEqual, types } from "node:util";
+import { inspection } from "../inspection.js";
 import type { Batch } from "../suites/collector.js";
 import { previewOf, type KeptResults } from "../suites/difference.js";
 import { shapeOf, weightOf } from "../suites/shape.js";
@@ -149,8 +150,9 @@ export function taskOf(inputs: WasmInputs, arm: Arm, size: number): SuiteTask {
     while (cycle.length < CYCLE.least || (cycle.length < INPUTS && bytes < CYCLE.bytesMax)) {
       const count = cycle.length + 1;
       // Calls show whether it writes to its arguments. A slow function makes only the first.
-      const called =
-        performance.now() - begin < 100 || count === 1 ? await callWith(subject, count) : null;
+      // Calls also change the module's heap, so counts are repeatable only after a fixed number of them.
+      const hasTime = inspection.isOn ? count <= CYCLE.least : performance.now() - begin < 100;
+      const called = hasTime || count === 1 ? await callWith(subject, count) : null;
       changes ||= called?.changes ?? false;
       cycle.push(called?.before ?? argumentsOf(inputs, size, count));
       for (const arg of cycle.at(-1)!) bytes += bytesOf(arg);

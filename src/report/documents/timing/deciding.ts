@@ -18,8 +18,10 @@ const USUAL_ROUND_MS = 1500;
 export function decidingWords(rows: readonly Measured[]): string[] {
   const open = rows.filter(({ row }) => isOpen(row));
   if (open.length === 0) return [];
+  // With too few rounds the budget is the cause, also in an unstable run.
   const isHopeless = ({ row }: Measured): boolean =>
-    row.verdict.note?.startsWith("unstable") === true || roundsFor(row) > ROUNDS_WORTH;
+    (row.verdict.note?.startsWith("unstable") === true && row.verdict.look > 0) ||
+    roundsFor(row) > ROUNDS_WORTH;
   const [noisy, near] = [open.filter(isHopeless), open.filter((one) => !isHopeless(one))];
   const counts = open.some(({ row }) => row.work?.isRepeatable === true) ? ", --count" : "";
   const sentence = ({ length }: readonly Measured[], way: () => string): string[] =>
