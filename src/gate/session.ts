@@ -147,6 +147,10 @@ class Session {
     const timed = this.#works.filter(isTimed);
     for (const works of byUrgency(timed)) await this.#decide(works);
     if (this.#isCounted && timed.some(({ row }) => row.rounds.length > 0)) {
+      // A budget too small for a verdict still buys an estimate of the rows that changed.
+      const [first] = judgingLooks(this.plan);
+      const unjudged = this.#open().filter(({ row }) => roundsOf(row) < first!);
+      await this.#rounds(unjudged, () => first!, 1);
       await this.#rounds(this.#canaries, () => CANARY_ROUNDS_MIN, 1);
     }
     await this.#recheck();

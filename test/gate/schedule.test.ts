@@ -82,7 +82,7 @@ async function session(
   Object.assign(world, { ms: 1e6, order: "", log: [] });
   const targets = [...names].map((id): Target => {
     const source = { root: "", bench: id, arm: "ts", smallest: false };
-    const known = id in counts ? { known: { work: workOf(counts[id]!) } } : {};
+    const known = id in counts ? { known: { work: workOf(counts[id]) } } : {};
     return { id, scope: "call", floor: 0.02, base: source, head: source, ...known };
   });
   const note = (...parts: unknown[]): void => void world.log.push(parts);
@@ -171,5 +171,9 @@ it("after a count, more work is confirmed first, the same work is not timed, and
   expect(order.slice(0, order.lastIndexOf("q")).split(".")).toHaveLength(4 + 1);
   expect(states).toContain("equ equ imp reg");
   expect(await session("eqfs", { budgetMs: 2800 }, counts)).toMatch(/equ \w+ \w+ reg/);
+  // Too little for a verdict: the changed row still comes before a second round of any canary.
+  const [short = ""] = (await session("s", { budgetMs: 700 }, counts)).split("\n");
+  expect(short.split("s").length - 1).toBeGreaterThan(1);
+  expect(short.slice(0, short.lastIndexOf("s")).split(".").length - 1).toBeLessThanOrEqual(4);
   expect(await session("e", {}, counts)).toMatch(/^\n {2}0 ms, equ /);
 });

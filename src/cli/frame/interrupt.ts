@@ -4,7 +4,7 @@ import { EXIT } from "../terminal/exit.js";
 export interface Interrupt {
   readonly signal: AbortSignal;
   /** Gives Ctrl-C its usual meaning back. */
-  release(): void;
+  readonly release: () => void;
 }
 
 /** @param onFirst is called when the first Ctrl-C arrives */

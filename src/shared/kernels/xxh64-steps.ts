@@ -1,7 +1,7 @@
 /**
  * Steps of XXH64 that the twins xxhash.ts and merkle.ts share. V8 compiles BigInt.asUintN(64, …) to machine words, as
  * long as no BigInt lives across a loop or a call. Otherwise it allocates one at every step. So the steps are written
- * out, and take and leave their words in typed arrays. That is several times as fast as pairs of 32-bit words.
+ * out, and take and leave their words in typed arrays. That is up to three times as fast as pairs of 32-bit words.
  */
 
 export const PRIME_1 = 0x9e3779b185ebca87n;
