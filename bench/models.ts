@@ -136,8 +136,8 @@ export async function printModelsAgainst(
     for (let turn = 0; turn < TURNS && failure === undefined; turn++) {
       for (const side of turn % 2 === 0 ? [0, 1] : [1, 0]) {
         try {
-          const { arms } = run(name, out, { ...how, copy: side === 0 ? root : other });
-          const times = arms[0]!.trials.map(({ elapsedMs }) => elapsedMs);
+          const { arms: variants } = run(name, out, { ...how, copy: side === 0 ? root : other });
+          const times = variants[0]!.trials.map(({ elapsedMs }) => elapsedMs);
           least[side] = Math.min(least[side]!, ...times);
         } catch (error) {
           failure = `${side === 0 ? "this" : "the other"} build: ${(error as Error).message}`;
@@ -164,9 +164,9 @@ export async function printModels(names: readonly string[], nodes = NODES): Prom
       process.exitCode = 1;
       continue;
     }
-    const { arms, agreement, scenario } = record;
-    const [wasm, ts] = [timesOf(arms[0]!), timesOf(arms[1]!)];
-    const { bytesPerNode, memoryBytes, trials } = arms[0]!;
+    const { arms: variants, agreement, scenario } = record;
+    const [wasm, ts] = [timesOf(variants[0]!), timesOf(variants[1]!)];
+    const { bytesPerNode, memoryBytes, trials } = variants[0]!;
     const whole = [wasm[0], ts[0], wasm[1], ts[1]].map((ns) =>
       !Number.isFinite(ns) ? "-" : ns.toFixed(ns < 10 ? 1 : 0),
     );

@@ -22,8 +22,8 @@ const out = temporaryFolder("programs");
 for (const [file, nodes] of RUNS) {
   const flags = ["--nodes", nodes, "--trials", 1, "--json", "--quiet", "--no-report"];
   const { stdout } = runHearsay(["run", file, ...flags, "--out", out]);
-  const { arms, scenario } = JSON.parse(stdout) as RunRecord;
-  const { elapsedMs, metrics } = arms[0]!.trials[0]!;
+  const { arms: variants, scenario } = JSON.parse(stdout) as RunRecord;
+  const { elapsedMs, metrics } = variants[0]!.trials[0]!;
   const messages = metrics["messages"]!;
   const each = ((elapsedMs * 1000) / messages).toFixed(2);
   const seconds = (elapsedMs / 1000).toFixed(1);

@@ -119,18 +119,18 @@ async function timePushPull(
     stop: { coverage: 1, maxRounds: 1000 },
     observe: false,
   };
-  const { arms } = await runScenario(scenario, { onProgress });
-  const leastOf = (arm: (typeof arms)[number], name: keyof Cost) =>
-    Math.min(...arm.trials.map((_, trial) => costs.get(`${arm.backend} ${trial}`)![name]));
-  const results = arms.map((arm) => ({
-    cpuMs: leastOf(arm, "cpuMs"),
-    wallMs: leastOf(arm, "wallMs"),
-    ns: Math.min(...arm.trials.map(({ nsPerNodeRound }) => nsPerNodeRound)),
-    nsMedian: median(arm.trials.map(({ nsPerNodeRound }) => nsPerNodeRound)),
-    bytesPerNode: arm.bytesPerNode,
-    digest: arm.trials[0]!.digest,
+  const { arms: variants } = await runScenario(scenario, { onProgress });
+  const leastOf = (variant: (typeof variants)[number], name: keyof Cost) =>
+    Math.min(...variant.trials.map((_, trial) => costs.get(`${variant.backend} ${trial}`)![name]));
+  const results = variants.map((variant) => ({
+    cpuMs: leastOf(variant, "cpuMs"),
+    wallMs: leastOf(variant, "wallMs"),
+    ns: Math.min(...variant.trials.map(({ nsPerNodeRound }) => nsPerNodeRound)),
+    nsMedian: median(variant.trials.map(({ nsPerNodeRound }) => nsPerNodeRound)),
+    bytesPerNode: variant.bytesPerNode,
+    digest: variant.trials[0]!.digest,
   }));
-  return Object.fromEntries(arms.map(({ backend }, i) => [backend, results[i]!])) as Record<
+  return Object.fromEntries(variants.map(({ backend }, i) => [backend, results[i]!])) as Record<
     BackendName,
     Times
   >;
@@ -276,10 +276,10 @@ async function printReplicaSync({ runProtocol }: Library): Promise<void> {
       times.native.push(Number(/trial (\d+) ms/.exec(line)![1]));
     }
     const settings = { nodes: 1e6, network: { lossRatio: 0.1 }, trials: 1, seed };
-    const { arms, agreement } = await runProtocol("replica-sync", settings);
+    const { arms: variants, agreement } = await runProtocol("replica-sync", settings);
     if (agreement.digestsEqual !== true) throw new Error(`digests differ on seed ${seed}`);
-    for (const { backend, trials } of arms) times[backend].push(trials[0]!.elapsedMs);
-    memoryBytes = arms[0]!.memoryBytes;
+    for (const { backend, trials } of variants) times[backend].push(trials[0]!.elapsedMs);
+    memoryBytes = variants[0]!.memoryBytes;
   }
   console.log(`\nreplica-sync until all replicas are equal, ${ROUNDS} rounds: median (range)`);
   row("1e6 nodes, 1 worker, WASM: ms of a trial", spread(times.wasm, 0));

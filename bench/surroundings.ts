@@ -29,10 +29,10 @@ function ownNs(flags: string, out: string): number {
   const common =
     "--nodes 1e6 --workers 1 --backend wasm --period 200ms --trials 2 --no-observe --no-report --quiet --json";
   const args = ["run", "push-pull", ...`${common} ${flags}`.split(" "), "--out", out];
-  const { arms } = JSON.parse(
+  const { arms: variants } = JSON.parse(
     runHearsay(args, { nodeFlags: ["--import", THREAD_CLOCK] }).stdout,
   ) as RunRecord;
-  return Math.min(...arms[0]!.trials.map(({ nsPerNodeRound }) => nsPerNodeRound));
+  return Math.min(...variants[0]!.trials.map(({ nsPerNodeRound }) => nsPerNodeRound));
 }
 
 function nativeNs(binary: string, surroundings: string): number {

@@ -2,7 +2,7 @@
 import { afterAll, expect } from "vitest";
 import { inlineExecutor, settingsOf } from "../bench/inline-trial.js";
 import { compileWasm } from "../src/shared/kernels/wasm.js";
-import { drawOrigin } from "../src/simulator/engine/origin.js";
+import { pickOrigin } from "../src/simulator/engine/origin.js";
 import { prepareTrial, withRoom } from "../src/simulator/engine/prepare.js";
 import type { TrialResult } from "../src/simulator/engine/trial-run.js";
 import { WorkerPool } from "../src/simulator/workers/pool.js";
@@ -20,29 +20,29 @@ export function facts(result: TrialResult): unknown {
 }
 
 export async function runWithWorkers(
-  drawn: RandomCase,
+  sampled: RandomCase,
   backend: "wasm" | "ts",
 ): Promise<TrialResult> {
-  const settings = settingsOf(drawn, drawn.workers);
+  const settings = settingsOf(sampled, sampled.workers);
   const { plan, memory } = prepareTrial(settings);
-  const start = drawOrigin(drawn.network, drawn.seed);
-  const job = { backend, plan, memory, module: release, seed: drawn.seed, digestEachRound: true };
+  const start = pickOrigin(sampled.network, sampled.seed);
+  const job = { backend, plan, memory, module: release, seed: sampled.seed, digestEachRound: true };
   return pool.runTrial({ ...job, ...start });
 }
 
-async function compare(drawn: RandomCase): Promise<void> {
-  const label = caseLabel(drawn);
-  const { seed } = drawn;
+async function compare(sampled: RandomCase): Promise<void> {
+  const label = caseLabel(sampled);
+  const { seed } = sampled;
   const reference = facts(
-    (await inlineExecutor("wasm", { ...drawn, module: debug })).runTrial(seed),
+    (await inlineExecutor("wasm", { ...sampled, module: debug })).runTrial(seed),
   );
-  expect(facts((await inlineExecutor("ts", drawn)).runTrial(seed)), `ts: ${label}`).toEqual(
+  expect(facts((await inlineExecutor("ts", sampled)).runTrial(seed)), `ts: ${label}`).toEqual(
     reference,
   );
-  expect(facts(await runWithWorkers(drawn, "wasm")), `wasm workers: ${label}`).toEqual(reference);
-  expect(facts(await runWithWorkers(drawn, "ts")), `ts workers: ${label}`).toEqual(reference);
+  expect(facts(await runWithWorkers(sampled, "wasm")), `wasm workers: ${label}`).toEqual(reference);
+  expect(facts(await runWithWorkers(sampled, "ts")), `ts workers: ${label}`).toEqual(reference);
 }
 
-export function expectEqualBackends(drawn: RandomCase): Promise<void> {
-  return withRoom((room) => compare({ ...drawn, room }));
+export function expectEqualBackends(sampled: RandomCase): Promise<void> {
+  return withRoom((room) => compare({ ...sampled, room }));
 }

@@ -26,6 +26,6 @@ export function uniformZ(counts: ArrayLike<number>): number {
 }
 
 /** Deviate of a count of successes in `draws` draws of chance `share`. */
-export function binomialZ(count: number, draws: number, share: number): number {
-  return (count - draws * share) / Math.sqrt(draws * share * (1 - share));
+export function binomialZ(count: number, samples: number, share: number): number {
+  return (count - samples * share) / Math.sqrt(samples * share * (1 - share));
 }

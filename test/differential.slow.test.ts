@@ -4,13 +4,13 @@ import { inlineExecutor, settingsOf } from "../bench/inline-trial.js";
 import { buildNetwork, type NetworkSpec } from "../src/simulator/network/build.js";
 import { buildEnvironment } from "../src/simulator/network/environment.js";
 import { expectEqualBackends, facts, runWithWorkers } from "./backends.js";
-import { drawCase } from "./random-case.js";
-import { span } from "./draws.js";
+import { randomCase } from "./random-case.js";
+import { span } from "./random.js";
 import { sample, testSeed } from "./sample.js";
 
 describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`, () => {
   it.each(sample(span(0, 39), 10))("case %i", async (index) => {
-    await expectEqualBackends(await drawCase(index));
+    await expectEqualBackends(await randomCase(index));
   });
 
   it.each(["cyclon", "newscast", "hyparview", "framework-healer"] as const)(

@@ -4,12 +4,12 @@
  */
 import { describe, it } from "vitest";
 import { expectEqualBackends } from "./backends.js";
-import { drawSmallCase } from "./random-case.js";
-import { span } from "./draws.js";
+import { randomSmallCase } from "./random-case.js";
+import { span } from "./random.js";
 import { sample, testSeed } from "./sample.js";
 
 describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`, () => {
   it.each(sample(span(100, 139), 6))("small case %i", async (index) => {
-    await expectEqualBackends(await drawSmallCase(index));
+    await expectEqualBackends(await randomSmallCase(index));
   });
 });

@@ -4,7 +4,7 @@ import { completeGraph, inlineExecutor, settingsOf } from "../bench/inline-trial
 import type { InlineOptions } from "../bench/inline-trial.js";
 import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
 import { runInline } from "../src/simulator/engine/inline.js";
-import { drawOrigin } from "../src/simulator/engine/origin.js";
+import { pickOrigin } from "../src/simulator/engine/origin.js";
 import type { TrialPlan } from "../src/simulator/engine/plan.js";
 import { prepareTrial } from "../src/simulator/engine/prepare.js";
 import { buildNetwork } from "../src/simulator/network/build.js";
@@ -41,7 +41,7 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
       const { plan, memory } = prepareTrial(settingsOf(options, workers));
       expect(plan.path).toBe("contacts");
       const job = { plan, memory, module, seed: 7, digestEachRound: false };
-      const finished = await pool.runTrial({ ...job, backend: "wasm", ...drawOrigin(network, 7) });
+      const finished = await pool.runTrial({ ...job, backend: "wasm", ...pickOrigin(network, 7) });
       expect(finished.digest, `${workers} workers`).toBe(digest);
     }
   });
@@ -57,7 +57,7 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
       const { plan, memory } = prepareTrial(settingsOf(options, 2));
       const job = { plan, memory, module, seed: 7, digestEachRound: false };
       return async () =>
-        (await pool.runTrial({ ...job, backend: "wasm", ...drawOrigin(options.network, 7) }))
+        (await pool.runTrial({ ...job, backend: "wasm", ...pickOrigin(options.network, 7) }))
           .digest;
     });
     const digests: string[] = [];

@@ -46,7 +46,7 @@ export function faultyCluster(
     uniformLatency({ minMs: 1, maxMs: 60 }),
     logNormalLatency({ medianMs: 10, sigma: 1 }),
   ]);
-  const drawn: Parameters = Object.fromEntries(
+  const sampled: Parameters = Object.fromEntries(
     Object.entries(choices(nodes)).map(([name, values]) => [name, pick(values)]),
   );
   return {
@@ -54,7 +54,13 @@ export function faultyCluster(
       protocol,
       nodes,
       maxRounds: 60,
-      parameters: { entries: 200, entryInterval: 25, fanout: 2, pullInterval: PERIOD_MS, ...drawn },
+      parameters: {
+        entries: 200,
+        entryInterval: 25,
+        fanout: 2,
+        pullInterval: PERIOD_MS,
+        ...sampled,
+      },
       network: { ...completeGraph(nodes, pick([0, 0.05, 0.2])), latency, environment },
       clock: { kind: "event", tickMs: 1, periodTicks: PERIOD_MS, timer: "periodic" },
     },

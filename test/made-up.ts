@@ -1,13 +1,13 @@
 /** Made-up inputs for tests that compare many results with one digest. Equal names give equal inputs on every machine. */
 import type { ParameterSpec, Protocol } from "../src/protocols/protocol.js";
 import { InputError } from "../src/shared/errors.js";
-import { Draws } from "./draws.js";
+import { Random } from "./random.js";
 
-function valueOf({ min, max, integer, default: usual }: ParameterSpec, draws: Draws): number {
-  const way = draws.below(8);
+function valueOf({ min, max, integer, default: usual }: ParameterSpec, samples: Random): number {
+  const way = samples.below(8);
   if (way < 2) return way === 0 ? min : max;
-  if (integer) return draws.size(min, Math.min(max, 2 ** 31));
-  const value = way < 5 ? min + ((max - min) * draws.below(100)) / 100 : usual * (way - 4.5);
+  if (integer) return samples.size(min, Math.min(max, 2 ** 31));
+  const value = way < 5 ? min + ((max - min) * samples.below(100)) / 100 : usual * (way - 4.5);
   return Math.min(max, Math.max(min, value));
 }
 
@@ -17,12 +17,12 @@ function valueOf({ min, max, integer, default: usual }: ParameterSpec, draws: Dr
  */
 export function madeUpParameters(protocol: Protocol, count: number): Record<string, number>[] {
   const all = Object.entries(protocol.parameters).map(([name, spec]) => {
-    return { name, spec, draws: new Draws(name) };
+    return { name, spec, draws: new Random(name) };
   });
   return Array.from({ length: count }, (_, index) => {
-    const values = all.map(({ name, spec, draws }) => {
-      const isUsual = index === 0 || draws.below([6, 2, 1][index % 3]!) > 0;
-      return [name, isUsual ? spec.default : valueOf(spec, draws)] as const;
+    const values = all.map(({ name, spec, draws: samples }) => {
+      const isUsual = index === 0 || samples.below([6, 2, 1][index % 3]!) > 0;
+      return [name, isUsual ? spec.default : valueOf(spec, samples)] as const;
     });
     return Object.fromEntries(values);
   });

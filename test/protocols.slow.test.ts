@@ -5,12 +5,12 @@ import { randomSettings } from "./random-settings.js";
 import { executorOf, smallScenario } from "./small-trial.js";
 
 /** Each surroundings on each clock. */
-const DRAWN = 8;
+const SAMPLED = 8;
 
 describe.each(protocols)("$id in random settings", (protocol) => {
   it("has the stored digests", async () => {
     const lines: string[] = [];
-    for (let index = 0; index < DRAWN; index++) {
+    for (let index = 0; index < SAMPLED; index++) {
       const settings = randomSettings(protocol, index);
       const executor = await executorOf(await smallScenario(protocol, settings), "ts");
       const { stopped, rounds, digest } = executor.runTrial(1);

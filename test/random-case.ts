@@ -28,20 +28,20 @@ const SHARD_NODES = 1024;
  * Sizes of all magnitudes from 2 to `most`, seldom a power of two. Two of three have several shards, so that several
  * workers have something to do.
  */
-function drawNodes(most: number): number {
+function randomNodes(most: number): number {
   if (stream.below(3) === 0) return Math.max(4, 2 + stream.below(pick([3, 30, 1000])));
   const reach = Math.min(most, pick([3000, 3000, 3000, 3000, 10_000, 10_000, 60_000]));
   return SHARD_NODES + 1 + stream.below(reach - SHARD_NODES);
 }
 
 /** Case `index` of this run: protocol, parameters, network, environment, clock, size, workers. */
-export async function drawCase(index: number): Promise<RandomCase> {
+export async function randomCase(index: number): Promise<RandomCase> {
   stream = seededStream(testSeed, index);
   const protocol = pick(protocols).id;
   // Models of membership hold and send far more by node than those of a rumor.
   const { endless = false, notesLaws = false } = findProtocol(protocol)!;
   const isHeavy = endless || notesLaws;
-  const nodes = drawNodes(protocol === "redis-cluster" ? 1300 : isHeavy ? 3000 : 100_000);
+  const nodes = randomNodes(protocol === "redis-cluster" ? 1300 : isHeavy ? 3000 : 100_000);
   // On the complete graph a flood is too much, and a mesh has no links to speak of.
   const flooding = protocol === "flood";
   const isLinked = flooding || findProtocol(protocol)!.needsLinks === true;
@@ -50,8 +50,8 @@ export async function drawCase(index: number): Promise<RandomCase> {
       ? (["k-out", "grid"] as const)
       : (["complete", "complete", "k-out", "scale-free", "small-world", "ring"] as const),
   );
-  const drawnEvent = pick([false, false, true]);
-  const event = drawnEvent || !findProtocol(protocol)!.clocks.includes("round");
+  const randomEvent = pick([false, false, true]);
+  const event = randomEvent || !findProtocol(protocol)!.clocks.includes("round");
   // A Redis node may have all others to ping at once: on slow links more is under way than memory holds.
   const isCrowded = protocol === "redis-cluster" && nodes > 300;
   const delays = isCrowded
@@ -92,7 +92,7 @@ export async function drawCase(index: number): Promise<RandomCase> {
         timer: flooding ? ("periodic" as const) : pick(["periodic", "poisson", "fresh"] as const),
       }
     : undefined;
-  const drawn = fitting({
+  const sampled = fitting({
     protocol,
     nodes,
     parameters,
@@ -106,32 +106,32 @@ export async function drawCase(index: number): Promise<RandomCase> {
     ...(clock === undefined ? {} : { clock }),
   });
   // A case that no memory can hold makes place for another.
-  return drawn ?? drawCase(index + REPLACED_BY);
+  return sampled ?? randomCase(index + REPLACED_BY);
 }
 
 /** A case of few nodes. It may still have two shards, and so two workers. */
-export async function drawSmallCase(index: number): Promise<RandomCase> {
-  const drawn = await drawCase(index);
-  const { endless = false, notesLaws = false } = findProtocol(drawn.protocol)!;
+export async function randomSmallCase(index: number): Promise<RandomCase> {
+  const sampled = await randomCase(index);
+  const { endless = false, notesLaws = false } = findProtocol(sampled.protocol)!;
   const nodesMax = endless || notesLaws ? 300 : 2 * SHARD_NODES;
-  return drawn.nodes <= nodesMax ? drawn : drawSmallCase(index + REPLACED_BY);
+  return sampled.nodes <= nodesMax ? sampled : randomSmallCase(index + REPLACED_BY);
 }
 
 /**
  * Each worker has room for more than its share of the messages: where that is too much for memory, fewer run.
  * Where it is too much for one, a Redis node knows fewer others.
  */
-function fitting(drawn: RandomCase): RandomCase | undefined {
-  for (let workers = drawn.workers; workers > 0; workers--) {
-    if (fits(drawn, workers)) return { ...drawn, workers };
+function fitting(sampled: RandomCase): RandomCase | undefined {
+  for (let workers = sampled.workers; workers > 0; workers--) {
+    if (fits(sampled, workers)) return { ...sampled, workers };
   }
-  if (drawn.protocol !== "redis-cluster") return undefined;
-  return { ...drawn, workers: 1, parameters: { ...drawn.parameters, columns: 32 } };
+  if (sampled.protocol !== "redis-cluster") return undefined;
+  return { ...sampled, workers: 1, parameters: { ...sampled.parameters, columns: 32 } };
 }
 
-function fits(drawn: RandomCase, workers: number): boolean {
+function fits(sampled: RandomCase, workers: number): boolean {
   try {
-    planTrial({ ...settingsOf(drawn, workers), observe: true });
+    planTrial({ ...settingsOf(sampled, workers), observe: true });
     return true;
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
@@ -179,10 +179,10 @@ function randomParameters(id: string, nodes: number): Record<string, number> {
   return Object.fromEntries(
     own.map(([name, { min, max, integer, default: preset, distinctPeers }]) => {
       const reach = Math.min(max, min + (distinctPeers === true ? 1 : 8));
-      const drawn = integer
+      const sampled = integer
         ? min + stream.below(reach - min + 1)
         : min + ((reach - min) * stream.below(1000)) / 1000;
-      const picked = pick([preset, drawn]);
+      const picked = pick([preset, sampled]);
       return [name, distinctPeers === true ? Math.min(picked, nodes - 1) : picked];
     }),
   );
@@ -232,8 +232,8 @@ function selectionFields(
 }
 
 /** What a failure shows of a case. */
-export function caseLabel(drawn: RandomCase): string {
-  const { protocol, nodes, parameters, seed, workers, clock, network } = drawn;
+export function caseLabel(sampled: RandomCase): string {
+  const { protocol, nodes, parameters, seed, workers, clock, network } = sampled;
   const { description, environment } = network;
   return JSON.stringify({
     protocol,

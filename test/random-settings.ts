@@ -77,7 +77,7 @@ function networkFor(protocol: Protocol, network: Network): Network {
 
 /** Case `index` of a protocol; its clocks take turns. */
 export function randomSettings(protocol: Protocol, index: number): Partial<ScenarioSettings> {
-  const draw = (name: string, values: number): number =>
+  const random = (name: string, values: number): number =>
     createHash("sha256").update(`${index} ${name}`).digest().readUInt32LE() % values;
   const kind = protocol.clocks[index % protocol.clocks.length]!;
   const all = kind === "round" ? BY_ROUNDS : BY_EVENTS;
@@ -86,8 +86,8 @@ export function randomSettings(protocol: Protocol, index: number): Partial<Scena
     const others = othersOf(spec);
     // A perfect matching needs the complete graph.
     const fits = name !== "pairing" || network.topology === undefined;
-    const isOff = fits && others.length > 0 && draw(name, 2) === 1;
-    return isOff ? [[name, others[draw(`value of ${name}`, others.length)]!] as const] : [];
+    const isOff = fits && others.length > 0 && random(name, 2) === 1;
+    return isOff ? [[name, others[random(`value of ${name}`, others.length)]!] as const] : [];
   });
   return {
     protocol: protocol.id,
@@ -96,7 +96,7 @@ export function randomSettings(protocol: Protocol, index: number): Partial<Scena
     network: networkFor(protocol, network),
     clock: { ...clock, kind },
     // Bits of up to 32 nodes fit into a word; some cases have more.
-    nodes: NODES_MIN + draw("nodes", index % 4 === 3 ? 90 : 30),
+    nodes: NODES_MIN + random("nodes", index % 4 === 3 ? 90 : 30),
     // A minute has many ticks.
     stop: { maxRounds: usualPeriodMs(protocol) >= 60_000 ? 8 : 30 },
   };

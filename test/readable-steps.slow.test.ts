@@ -157,16 +157,16 @@ it("computes each rule of the form alike on both backends", async () => {
     "steps.ts": STEPS,
     "other.ts": OTHER,
   });
-  const { arms, agreement } = await runProtocol(own, {
+  const { arms: variants, agreement } = await runProtocol(own, {
     nodes: 4,
     trials: 1,
     stop: { maxRounds: 5 },
   });
-  expect([arms.length, agreement.digestsEqual]).toEqual([2, true]);
+  expect([variants.length, agreement.digestsEqual]).toEqual([2, true]);
   // An ask has 52 bytes of headers, and 20 of members.
   const rules = Object.entries(RULES).map(([name, [, value]]) => [name, value] as const);
   const expected = { ...Object.fromEntries(rules), asks: 4, bytesAsk: 72 };
-  for (const { summary } of arms) {
+  for (const { summary } of variants) {
     expect(
       Object.fromEntries(Object.keys(expected).map((name) => [name, summary[name]?.mean])),
     ).toEqual(expected);
@@ -197,8 +197,14 @@ export function onRing(node: Node): void { count.rings++; }
 export function starts(node: Node): u32 { return node.starts; }`;
   const own = write("restarts", { "protocol.ts": declaration(model), "steps.ts": steps });
   const outages = [{ from: "1 s", until: "1.5 s", share: 0.5, state: "lost" as const }];
-  const { arms } = await runProtocol(own, { nodes: 4, trials: 1, environment: { outages } });
-  expect([arms[0]!.summary["rings"]!.mean, arms[0]!.summary["starts"]!.mean]).toEqual([4, 1.5]);
+  const { arms: variants } = await runProtocol(own, {
+    nodes: 4,
+    trials: 1,
+    environment: { outages },
+  });
+  expect([variants[0]!.summary["rings"]!.mean, variants[0]!.summary["starts"]!.mean]).toEqual([
+    4, 1.5,
+  ]);
   // Under churn a timer may be the first to notice a restart.
   const churn = { law: "weibull", session: 9, downtime: 1, shape: 1, state: "lost" } as const;
   const churned = await runProtocol(own, { nodes: 100, trials: 1, environment: { churn } });
@@ -252,12 +258,12 @@ describe("the templates of hearsay new protocol", () => {
     expect(example("my-rumor/protocol.ts")).toBe(TEMPLATES.rumor.declaration);
     expect(example("my-rumor/steps.ts")).toBe(TEMPLATES.rumor.steps);
     const network = { topology: "k-out", degree: 3, lossRatio: 0.5 } as const;
-    const { arms } = await runProtocol(exampleFolder("send-once"), {
+    const { arms: variants } = await runProtocol(exampleFolder("send-once"), {
       nodes: 1000,
       trials: 1,
       network,
     });
-    const { lost, messages } = arms[0]!.summary;
+    const { lost, messages } = variants[0]!.summary;
     expect(lost!.mean! / messages!.mean!).toBeCloseTo(0.5, 1);
   });
 

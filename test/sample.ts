@@ -1,5 +1,5 @@
 /** The seed of all random tests, and the part of a large check that one run takes. */
-import { Draws } from "./draws.js";
+import { Random } from "./random.js";
 
 /** From the commit, see vitest.config.ts. HEARSAY_TEST_SEED=<seed> repeats a run. */
 export const testSeed = Number(process.env["HEARSAY_TEST_SEED"] ?? 1) >>> 0;
@@ -12,7 +12,7 @@ export const isFull = process.env["HEARSAY_FULL"] === "1";
  */
 export function sample<const T>(cases: readonly T[], count: number): T[] {
   const chosen = [...cases];
-  const draws = new Draws(`${testSeed} ${cases.length} ${count}`);
-  while (!isFull && chosen.length > count) chosen.splice(draws.below(chosen.length), 1);
+  const samples = new Random(`${testSeed} ${cases.length} ${count}`);
+  while (!isFull && chosen.length > count) chosen.splice(samples.below(chosen.length), 1);
   return chosen;
 }

@@ -27,7 +27,7 @@ const mean = (values: readonly number[]): number => sum(values) / values.length;
  * Nodes that `origin` addressed in its first action, for seeds from testSeed on: hops are 1 there. On an
  * event clock a later action may follow, a period after the first: it does not count.
  */
-async function drawnBy(
+async function pickedBy(
   backend: "wasm" | "ts",
   network: Network,
   origin: number,
@@ -68,9 +68,9 @@ async function expectLaw(
   fanout = 1,
 ): Promise<void> {
   const trials = network.latency.kind === "round" ? 4000 : 600;
-  const drawn = await drawnBy("wasm", network, origin, fanout, trials);
-  expect(await drawnBy("ts", network, origin, fanout, 200)).toEqual(drawn.slice(0, 200));
-  const counts = chances.map((_, node) => drawn.filter((peers) => peers.includes(node)).length);
+  const sampled = await pickedBy("wasm", network, origin, fanout, trials);
+  expect(await pickedBy("ts", network, origin, fanout, 200)).toEqual(sampled.slice(0, 200));
+  const counts = chances.map((_, node) => sampled.filter((peers) => peers.includes(node)).length);
   chances.forEach((chance, node) => {
     const label = `node ${node} from ${origin}`;
     if (chance === 0 || chance > 1 - 1e-9) {
@@ -199,8 +199,8 @@ describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
     const stays = await buildNetwork({ ...base, outsideDc: 0 }, 8, 1);
     await expectLaw(stays, 5, [0, 0, 0, 0, 1 / 3, 0, 1 / 3, 1 / 3]);
     await expectLaw(stays, 5, [0, 0, 0, 0, 1, 0, 1, 1], 3);
-    const drawn = await drawnBy("wasm", stays, 5, 5, 20);
-    expect(drawn).toEqual(new Array(20).fill([4, 6, 7]));
+    const sampled = await pickedBy("wasm", stays, 5, 5, 20);
+    expect(sampled).toEqual(new Array(20).fill([4, 6, 7]));
     const leaves = await buildNetwork({ ...base, outsideDc: 1 }, 8, 1);
     await expectLaw(leaves, 5, [0.25, 0.25, 0.25, 0.25, 0, 0, 0, 0]);
   });
@@ -392,8 +392,8 @@ describe("a rumor", () => {
 describe("draws", () => {
   it("are what they are for: another seed, other peers", async () => {
     const network = await buildNetwork({ ...ROUNDS, selection: "spatial", rho: 0.5 }, 1000, 1);
-    const drawn = await drawnBy("ts", network, 3, 4, 50);
-    expect(new Set(drawn.map((peers) => peers.join())).size).toBe(50);
+    const sampled = await pickedBy("ts", network, 3, 4, 50);
+    expect(new Set(sampled.map((peers) => peers.join())).size).toBe(50);
     expect(threefry(1, 2, 3, 4)).not.toBe(threefry(2, 2, 3, 4));
   });
 });

@@ -1,7 +1,7 @@
 /** The rules of links and connections, message by message. The round trip is 120 ms; times are worked out by hand. */
 import { describe, expect, it } from "vitest";
 import type { EnvironmentSpec } from "../src/simulator/network/environment.js";
-import { Draws } from "./draws.js";
+import { Random } from "./random.js";
 import { deliver, LATENCY_MS, type Message } from "./scripted-messages.js";
 
 const MB = { bytes: 1e6 };
@@ -158,20 +158,20 @@ it.each([{ uplinkKbps: KBPS }, { downlinkKbps: KBPS }])(
 );
 
 it("delivers no message, and no set of messages, faster than the links allow", () => {
-  const draws = new Draws(42);
+  const samples = new Random(42);
   for (let round = 0; round < 12; round++) {
     const environment = {
       ...LONG,
-      uplinkKbps: draws.oneOf([KBPS, 5 * KBPS]),
-      downlinkKbps: draws.oneOf([KBPS, 5 * KBPS]),
-      sharing: draws.oneOf(["fair", "queue"] as const),
+      uplinkKbps: samples.oneOf([KBPS, 5 * KBPS]),
+      downlinkKbps: samples.oneOf([KBPS, 5 * KBPS]),
+      sharing: samples.oneOf(["fair", "queue"] as const),
     };
     const messages = Array.from({ length: 150 }, (_, index) => ({
       at: index >>> 2,
-      from: draws.oneOf([0, 1, 2]),
-      to: draws.oneOf([3, 4, 5]),
-      bytes: draws.oneOf([200, 2000, 4000, 60_000]),
-      isDatagram: draws.oneOf([false, false, true]),
+      from: samples.oneOf([0, 1, 2]),
+      to: samples.oneOf([3, 4, 5]),
+      bytes: samples.oneOf([200, 2000, 4000, 60_000]),
+      isDatagram: samples.oneOf([false, false, true]),
     }));
     const { times } = deliver({ messages, environment });
     for (const [end, kbps] of [

@@ -6,15 +6,15 @@ import { crc32 } from "node:zlib";
 import { expect } from "vitest";
 import type { Kernels } from "../src/shared/kernels/functions.js";
 import { workspace, type Workspace } from "../src/shared/kernels/workspace.js";
-import { Draws } from "./draws.js";
+import { Random } from "./random.js";
 
 const ARENA_BYTES = 2 ** 19;
 /** Between two arrays: at least two vectors. */
 const GAP_BYTES = 32;
-const NOISE = new Uint8Array(new Draws(1).words(ARENA_BYTES / 4).buffer);
+const NOISE = new Uint8Array(new Random(1).words(ARENA_BYTES / 4).buffer);
 
 /** The memory of one case on one backend. Methods that make an array return its address. */
-export class Arena extends Draws {
+export class Arena extends Random {
   /** Each call is logged with its result and a checksum of the arena. */
   readonly kernels: Kernels;
   readonly #space: Workspace;

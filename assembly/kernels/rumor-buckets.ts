@@ -56,7 +56,7 @@ export function sortCalls(at: u32, calls: u32, pushes: u32): void {
 }
 
 /** Processes the contacts of all buckets, and sets each bucket back to its first contact. */
-export function playBuckets(at: u32, informedAt: u32, nextAt: u32): void {
+export function runBuckets(at: u32, informedAt: u32, nextAt: u32): void {
   const shift = load<u32>(at, SHIFT);
   const capacity = load<u32>(at, CAPACITY);
   const contacts = load<u32>(at, CONTACTS_AT);
@@ -66,7 +66,7 @@ export function playBuckets(at: u32, informedAt: u32, nextAt: u32): void {
     const offset = bucket << (shift - 3);
     for (let index = first; index < end; index += 32) {
       const count = min<u32>(32, end - index);
-      const answers = playContacts(informedAt + offset, nextAt + offset, contacts + (index << 2), count);
+      const answers = runContacts(informedAt + offset, nextAt + offset, contacts + (index << 2), count);
       store<u32>(load<u32>(at, ANSWERS_AT) + (index >>> 3), answers);
     }
     store<u32>(at + (bucket << 2), first, CURSORS);
@@ -74,7 +74,7 @@ export function playBuckets(at: u32, informedAt: u32, nextAt: u32): void {
 }
 
 /** @returns bit i: the peer of contact i is informed */
-function playContacts(informedAt: u32, nextAt: u32, contacts: u32, count: u32): u32 {
+function runContacts(informedAt: u32, nextAt: u32, contacts: u32, count: u32): u32 {
   let answers: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
     const contact = load<u32>(contacts + (i << 2));

@@ -6,7 +6,7 @@
  * nodes need half of the work. Twin: src/shared/kernels/rumor.ts.
  */
 import { BLOCK_WORDS, peerBlock, rawBlock } from "./random";
-import { openBuckets, playBuckets, roomOfBuckets, sortCalls, takeAnswers } from "./rumor-buckets";
+import { openBuckets, runBuckets, roomOfBuckets, sortCalls, takeAnswers } from "./rumor-buckets";
 import { pullMarked, pushMarked } from "./rumor-marks";
 
 /** Purposes of the loss draws; the slot of the fanout is added. */
@@ -48,7 +48,7 @@ export function rumorRound(
     for (let slot: u32 = 0; slot < fanout; slot++) {
       const peersAt = scratchAt + (slot << 12);
       peerBlock(peersAt, nodes, seed, slot, tick, block);
-      if (lossBelow != 0) drawLosses(lossPushAt, lossReplyAt, push, pull, seed, slot, tick, block);
+      if (lossBelow != 0) sampleLosses(lossPushAt, lossReplyAt, push, pull, seed, slot, tick, block);
       for (let node: u32 = 0; node < size; node += 32) {
         const mask: u32 = size - node >= 32 ? 0xffffffff : (1 << (size - node)) - 1;
         const wordAt = blockAt + (node >>> 3);
@@ -91,7 +91,7 @@ export function rumorRound(
 }
 
 /** Words that decide which pushes and which replies of a slot are lost, for a block of nodes. */
-function drawLosses(
+function sampleLosses(
   pushAt: u32, replyAt: u32, push: u32, pull: u32, seed: u32, slot: u32, tick: u32, block: u32,
 ): void {
   if (push != 0 || pull == 2) rawBlock(pushAt, seed, LOSS_OF_PUSH | slot, tick, block);
@@ -211,7 +211,7 @@ export function rumorRoundBucketed(
       end += size;
       if (--blocks == 0) blocks = roomOfBuckets(bucketsAt) / (fanout << 10);
     }
-    playBuckets(bucketsAt, informedAt, nextAt);
+    runBuckets(bucketsAt, informedAt, nextAt);
     rumorRound(informedAt, nextAt, first, end, nodes, push, pull, fanout, seed, tick, lossBelow, scratchAt, resultAt, 0, bucketsAt);
     first = end;
   }
@@ -228,7 +228,7 @@ function sortBlock(
   for (let slot: u32 = 0; slot < fanout; slot++) {
     const peersAt = scratchAt + (slot << 12);
     peerBlock(peersAt, nodes, seed, slot, tick, first >>> 10);
-    if (lossBelow != 0) drawLosses(lossAt, 0, push, 0, seed, slot, tick, first >>> 10);
+    if (lossBelow != 0) sampleLosses(lossAt, 0, push, 0, seed, slot, tick, first >>> 10);
     for (let node: u32 = 0; node < size; node += 32) {
       let pushes = push != 0 ? load<u32>(blockAt + (node >>> 3)) : 0;
       if (lossBelow != 0 && pushes != 0) pushes &= ~lossMask(lossAt + (node << 2), lossBelow);

@@ -8,7 +8,7 @@ import { NO_PEER, STRIP_NODES } from "./peer-sampling";
 import { rawWords, rejectBelow } from "./random";
 
 /** Purposes; the low byte is the slot. */
-const DRAW: u32 = 0x80000000;
+const STREAM: u32 = 0x80000000;
 const CHOICE: u32 = 0x90000000;
 const MEMBER: u32 = 0xa0000000;
 
@@ -20,11 +20,11 @@ const STRIP_BYTES: u32 = STRIP_NODES << 2;
  * @param wordsAt u32[2 * STRIP_NODES], may begin at `at`
  * @returns true when any is NO_PEER
  */
-export function drawItems(
+export function sampleItems(
   at: u32, wordsAt: u32, strip: u32, tableAt: u32, columns: u32, width: u32, seed: u32, slot: u32,
   tick: u32,
 ): bool {
-  rawWords(wordsAt, STRIP_NODES, seed, DRAW | slot, tick, strip);
+  rawWords(wordsAt, STRIP_NODES, seed, STREAM | slot, tick, strip);
   rawWords(wordsAt + STRIP_BYTES, STRIP_NODES, seed, CHOICE | slot, tick, strip);
   const bounds = i32x4.splat(columns);
   const rejects = i32x4.splat(rejectBelow(columns));
@@ -64,11 +64,11 @@ function cellsOf(tableAt: u32, first: u32, second: u32): v128 {
  * @param wordsAt u32[3 * STRIP_NODES], apart from `at`
  * @returns true when any may be NO_PEER
  */
-export function drawMembers(
+export function sampleMembers(
   at: u32, wordsAt: u32, strip: u32, groupsAt: u32, startsAt: u32, membersAt: u32, tablesAt: u32,
   groups: u32, seed: u32, slot: u32, tick: u32,
 ): bool {
-  rawWords(wordsAt, STRIP_NODES, seed, DRAW | slot, tick, strip);
+  rawWords(wordsAt, STRIP_NODES, seed, STREAM | slot, tick, strip);
   rawWords(wordsAt + STRIP_BYTES, STRIP_NODES, seed, CHOICE | slot, tick, strip);
   rawWords(wordsAt + 2 * STRIP_BYTES, STRIP_NODES, seed, MEMBER | slot, tick, strip);
   const bounds = i32x4.splat(groups);
@@ -106,14 +106,14 @@ export function drawMembers(
     const next = v128.shuffle<i32>(peers01, peers23, 1, 3, 5, 7);
     // Members ascend, so those from self on stand one place further.
     const self = i32x4.add(i32x4.splat(node), i32x4(0, 1, 2, 3));
-    const drawn = v128.bitselect(next, peer, v128.and(isOwn, i32x4.ge_u(peer, self)));
-    v128.store(at, v128.or(drawn, rejected));
+    const sampled = v128.bitselect(next, peer, v128.and(isOwn, i32x4.ge_u(peer, self)));
+    v128.store(at, v128.or(sampled, rejected));
     any = v128.or(any, v128.or(rejected, doubtful));
     let lanes: u32 = i32x4.bitmask(v128.andnot(doubtful, rejected));
     for (; lanes != 0; lanes &= lanes - 1) {
       const lane = ctz(lanes);
       const words = wordsAt + (lane << 2);
-      const again = memberDrawn(
+      const again = sampledMember(
         node + lane, groupsAt, startsAt, membersAt, tablesAt, groups, load<u32>(words),
         load<u32>(words, STRIP_BYTES), load<u32>(words, 2 * STRIP_BYTES),
       );
@@ -130,7 +130,7 @@ function pairsOf(listAt: u32, first: u32, second: u32): v128 {
 }
 
 /** The peer that three words give; NO_PEER when one of them has to be rejected. */
-export function memberDrawn(
+export function sampledMember(
   node: u32, groupsAt: u32, startsAt: u32, membersAt: u32, tablesAt: u32, groups: u32, word: u32,
   choice: u32, placeWord: u32,
 ): u32 {

@@ -12,7 +12,7 @@ import { countLoadSent } from "./infection";
 import { CONTROL, COPY, DROPPED, bytesOf, countSentLost, noteLost } from "./links";
 import { mirrorOf } from "./overlay";
 import { NOWHERE_TO, endWith } from "./redial";
-import { postWord } from "./short-draws";
+import { postWord } from "./short-random";
 import { departed, departure } from "./transport";
 import { sawLost } from "./witness";
 import { delayBits, writeMessage, writeTimer } from "./write";

@@ -12,7 +12,7 @@ import {
   REDUNDANT, SCALE_SHIFT, SCRATCH_AT, SHARD, SHARDS, SHARD_BLOCK_SHIFT, SHARD_SCALE, STEP_TICKS, STRETCH_PLACES_AT,
   STRETCH_TICKS, TICK, WHEELS_AT, WORKER, WORKERS,
 } from "./context";
-import { firstKey, secondKey } from "./short-draws";
+import { firstKey, secondKey } from "./short-random";
 import { CHUNK_HEADER_BYTES, CURSOR_BYTES, append, clearList, giveBack, listOffset, place } from "./wheel";
 
 /** Address of the list of all contacts that are due in this shard. The caller frees its chunks. */

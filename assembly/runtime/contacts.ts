@@ -16,7 +16,7 @@ import {
   CHUNK_BYTES, EVENT_PEER, INFORMED, NODES, ORIGIN, PHASE_NODES_AT, REDUNDANT, REQUESTED, REQUESTS_ARRIVED, SCRATCH_AT,
   SENT, SHARD, TICK,
 } from "./context";
-import { firstKey, mixedBelow, secondKey } from "./short-draws";
+import { firstKey, mixedBelow, secondKey } from "./short-random";
 import { lateRow } from "./timers";
 import { CHUNK_HEADER_BYTES, giveBack } from "./wheel";
 
@@ -143,6 +143,6 @@ function takePeers(first: u32, end: u32, others: u32): u32 {
   return end;
 }
 /** Numbers from the caller's own on mean the next node. The sign bit says so: V8 compiles a comparison to a branch. */
-function setPeer(draft: u32, drawn: u32): void {
-  setU32(draft + TO, 0, drawn + ((getU32(draft + FROM, 0) - 1 - drawn) >>> 31));
+function setPeer(draft: u32, sampled: u32): void {
+  setU32(draft + TO, 0, sampled + ((getU32(draft + FROM, 0) - 1 - sampled) >>> 31));
 }

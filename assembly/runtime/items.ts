@@ -14,7 +14,7 @@ import {
   TICK, TICKS_PER_MS,
 } from "./context";
 import { tell } from "./link-messages";
-import { isChosen } from "./draws";
+import { isChosen } from "./random";
 import { isUp, isUpAnywhere } from "./lives";
 import { later } from "./mailbox";
 import { messageFlags, messageTo } from "./message";

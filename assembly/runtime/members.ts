@@ -5,7 +5,7 @@
 import { div32, getU32, mul32, mulHigh, setU32, toF64, toU32 } from "../memory";
 import { drawBelow } from "../kernels/random";
 import { FIRST_KEY, NODES, PERIOD, SECOND_KEY, SEED, TICK, TURNS } from "./context";
-import { mixed } from "./short-draws";
+import { mixed } from "./short-random";
 
 /** Purposes of draws: partners of gossip and exchanges, and the phases of what is rarer than a period. */
 export const PARTNERS: u32 = 0xea000000;

@@ -26,7 +26,7 @@ const NOBODY: u32 = 0xffffffff;
 /** Draws of one slot, as many as ten bits number: then the slot stays empty. */
 const DRAWS: u32 = 1024;
 /** Draws from a row by its table; after that one over what is left of the row, which takes a pass. */
-const ROW_DRAWS: u32 = 64;
+const ROW_SAMPLES: u32 = 64;
 const WORD_SPAN: f64 = 4294967296.0;
 
 /** true while peers are not uniform. */
@@ -42,7 +42,7 @@ export function chooseSelected(c: u32, node: u32, wanted: u32): u32 {
   if (getU32(c, GRAPH) == 1) return chooseEdges(c, node, wanted);
   const list = getU32(c, PEERS_AT);
   for (let slot: u32 = 0; slot < wanted; slot++) {
-    const peer = drawAnyone(c, node, list, slot);
+    const peer = pickAnyone(c, node, list, slot);
     if (peer == NOBODY) return slot;
     setU32(list, slot, peer);
   }
@@ -57,7 +57,7 @@ export function isListed(list: u32, count: u32, value: u32): bool {
 }
 
 /** A peer on the complete graph that is none of the first `slot` of the list. */
-function drawAnyone(c: u32, node: u32, list: u32, slot: u32): u32 {
+function pickAnyone(c: u32, node: u32, list: u32, slot: u32): u32 {
   const kind = getU32(c, SELECTION);
   if (kind == NEAREST) return nearest(c, node, slot, list, 0, getU32(c, NODES) - 1);
   for (let draw: u32 = 0; draw < DRAWS; draw++) {
@@ -94,7 +94,7 @@ function chooseEdges(c: u32, node: u32, wanted: u32): u32 {
 function weightedEdge(c: u32, node: u32, slot: u32, row: u32, degree: u32): u32 {
   const edges = getU32(c, EDGES_AT);
   const table = getU32(c, SELECTION_AT) + (row << 3);
-  for (let draw: u32 = 0; draw < ROW_DRAWS; draw++) {
+  for (let draw: u32 = 0; draw < ROW_SAMPLES; draw++) {
     const word = threefry(getU32(c, SEED), CHOICE | (draw << 18) | slot, drawTick(c), node);
     const side = threefrySecond();
     const low = mul32(word, degree);

@@ -7,7 +7,7 @@ import {
 } from "./context";
 import { delayOfDot, latencyOf } from "./delay";
 import { edgeOfPost } from "./entries";
-import { firstKey, secondKey } from "./short-draws";
+import { firstKey, secondKey } from "./short-random";
 
 /** @param flags of all kinds in the batch */
 export function stageDelays(c: u32, first: u32, end: u32, flags: u32): void {

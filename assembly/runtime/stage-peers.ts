@@ -8,7 +8,7 @@ import {
 } from "./context";
 import { copyOwnWords, wordsOfPost } from "./entries";
 import { isListed } from "./selection";
-import { firstKey, mixedBelow, secondKey } from "./short-draws";
+import { firstKey, mixedBelow, secondKey } from "./short-random";
 
 /**
  * Until its peer is chosen, an entry has EVENT_PEER and its slot in the place of the receiver.

@@ -17,7 +17,7 @@ import {
 import { bytesOfPost, copyOwnWords, gatherPayloads, wordsOfPost } from "./entries";
 import { countLoadSent } from "./infection";
 import { CONTROL, COPY, bytesOf } from "./links";
-import { firstKey, secondKey } from "./short-draws";
+import { firstKey, secondKey } from "./short-random";
 import { stageDelays } from "./stage-delays";
 import { stagePeers } from "./stage-peers";
 import { departBatch, onlyCuts } from "./transport";

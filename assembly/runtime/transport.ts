@@ -25,7 +25,7 @@ import {
   BURST_FIRST, BURST_LAST, BURST_NEXT, BURST_START, FULL, HELD_UNTIL, LATE_UNTIL, openTransfer, queueDown, queueSmallUp,
   queueUp, trafficOf, transferTicks, uplinkTicks, wholeTicks,
 } from "./rates";
-import { postWord } from "./short-draws";
+import { postWord } from "./short-random";
 import { backoffTicks } from "./tcp";
 
 /** A message is large from two segments on. */

@@ -10,9 +10,9 @@ import {
   CHUNKS_LEFT, NO_PEER, P0, P1, ROUND, ROWS_AT, SCAMP_JOIN, SCAMP_PHASE, SCAMP_RENEWAL, SCRATCH_AT,
   SEED,
 } from "./context";
-import { drawContact, drawNext, openEvent } from "./draws";
+import { pickContact, nextRandom, openEvent } from "./random";
 import { LIST_BYTES, appendValue, listIndex, listLength, listValue, removeValueAt } from "./lists";
-import { drawOrder, nodeInOrder } from "./order";
+import { shuffleOrder, nodeInOrder } from "./order";
 import { isAlive } from "./rows";
 
 /** Steps after which a copy is dropped: when all views already have the new node, no view would keep it. */
@@ -37,7 +37,7 @@ function knownBy(c: u32, node: u32): u32 {
  */
 export function scampJoin(c: u32, first: u32, end: u32): u32 {
   for (let node = first; node < end; node++) {
-    const contact = drawContact(c, node);
+    const contact = pickContact(c, node);
     if (!hasRoom(c, contact)) return node;
     openEvent(c, SCAMP_JOIN, node);
     link(c, node, contact);
@@ -62,7 +62,7 @@ function subscribe(c: u32, newcomer: u32, contact: u32, more: u32): void {
   const walkers = getU32(c, SCRATCH_AT);
   let count: u32 = 0;
   for (let k: u32 = 0; k < known + more; k++) {
-    const start = listValue(view, k < known ? k : drawNext(c, known));
+    const start = listValue(view, k < known ? k : nextRandom(c, known));
     if (isAlive(c, start) == 0) continue;
     setU32(walkers, count++, start);
     if (count == WALKERS_MAX) {
@@ -107,16 +107,16 @@ function step(c: u32, at: u32, newcomer: u32): u32 {
   const view = scampView(c, at);
   const size = listLength(view);
   // One draw decides both: 0 keeps the copy, any other value is the index of the next node.
-  let drawn = drawNext(c, size + 1);
-  if (drawn == 0) {
+  let sampled = nextRandom(c, size + 1);
+  if (sampled == 0) {
     if (at != newcomer && listIndex(view, newcomer) == size) {
       link(c, at, newcomer);
       return NO_PEER;
     }
     if (size == 0) return NO_PEER;
-    drawn = 1 + drawNext(c, size);
+    sampled = 1 + nextRandom(c, size);
   }
-  const next = listValue(view, drawn - 1);
+  const next = listValue(view, sampled - 1);
   return isAlive(c, next) == 1 ? next : at;
 }
 
@@ -164,7 +164,7 @@ export function scampLeave(c: u32, node: u32): u32 {
 export function scampRound(c: u32, first: u32, end: u32): u32 {
   const lease = getU32(c, P1);
   if (lease == 0) return end;
-  drawOrder(c);
+  shuffleOrder(c);
   for (let position = first; position < end; position++) {
     const node = nodeInOrder(c, position);
     const phase = drawBelow(getU32(c, SEED), SCAMP_PHASE, 0, node, lease);
@@ -195,7 +195,7 @@ function liveContact(c: u32, node: u32): u32 {
   const view = scampView(c, node);
   const known = listLength(view);
   if (known == 0) return node;
-  const start = drawNext(c, known);
+  const start = nextRandom(c, known);
   for (let k: u32 = 0; k < known; k++) {
     const contact = listValue(view, (start + k) % known);
     if (isAlive(c, contact) == 1) return contact;

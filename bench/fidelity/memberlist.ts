@@ -65,10 +65,10 @@ function build(folder: string): string {
 async function detection(module: string, signal: AbortSignal): Promise<Samples> {
   const network = { latency: "constant", latencyMs: 1 } as const;
   const settings = { nodes: NODES, trials: TRIALS, crash: ["17@40s"], network };
-  const { arms } = await runProtocol(module, settings, { signal });
+  const { arms: variants } = await runProtocol(module, settings, { signal });
   signal.throwIfAborted();
   const times = (name: string): number[] =>
-    arms[0]!.trials.map(({ metrics }) => metrics[name]).filter((ms) => typeof ms === "number");
+    variants[0]!.trials.map(({ metrics }) => metrics[name]).filter((ms) => typeof ms === "number");
   return { detectionFirstMs: times("firstKnows"), detectionAllMs: times("allKnow") };
 }
 

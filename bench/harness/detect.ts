@@ -47,14 +47,14 @@ function withExtra(copy: string, change: number): void {
   writeFileSync(file, text.replace(place, place + extra(change)));
 }
 
-const [bench, arm] = [values.only.split("/").slice(0, 2).join("/"), values.only.split("/")[2]];
+const [bench, variant] = [values.only.split("/").slice(0, 2).join("/"), values.only.split("/")[2]];
 /** Text of a module's first lines: `run` is one call of the variant of the copy. */
-const armOf = (copy: string, name: string): string => `
+const variantOf = (copy: string, name: string): string => `
   const ${name} = await (async () => {
     const { kernelBenches } = await import(${JSON.stringify(join(copy, "dist/bench/kernels.js"))});
     const declared = kernelBenches.find(({ id }) => id === ${JSON.stringify(bench)});
     const { arms } = await declared.prepare(declared.headlineSize);
-    return arms.find(({ name }) => name === ${JSON.stringify(arm)}).run;
+    return arms.find(({ name }) => name === ${JSON.stringify(variant)}).run;
   })();`;
 const evaluate = (text: string): string =>
   execFileSync(process.execPath, ["--input-type=module", "--eval", text], {
@@ -67,7 +67,7 @@ const TOOLS: Readonly<Record<string, (base: string, head: string, folder: string
   tinybench(base, head) {
     const [before, after] = [base, head].map((copy) =>
       Number(
-        evaluate(`import { Bench } from "tinybench"; ${armOf(copy, "run")}
+        evaluate(`import { Bench } from "tinybench"; ${variantOf(copy, "run")}
           const task = new Bench({ time: 500 });
           task.add("arm", () => run());
           task.runSync();
@@ -82,7 +82,7 @@ const TOOLS: Readonly<Record<string, (base: string, head: string, folder: string
     writeFileSync(
       file,
       `import { writeFileSync } from "node:fs"; import { test } from "vitest";
-       ${armOf(base, "base")} ${armOf(head, "head")}
+       ${variantOf(base, "base")} ${variantOf(head, "head")}
        test("compared", async ({ bench }) => {
          const found = await bench.compare(bench("base", () => base()), bench("head", () => head()));
          const rise = found.get("head").latency.mean / found.get("base").latency.mean - 1;
@@ -107,7 +107,7 @@ const TOOLS: Readonly<Record<string, (base: string, head: string, folder: string
       const loop = "const start = performance.now(); for (let i = 0; i < CALLS; i++) run();";
       writeFileSync(
         script,
-        `${armOf(copy, "run")} ${loop.replace("CALLS", String(hyperfineCalls))}`,
+        `${variantOf(copy, "run")} ${loop.replace("CALLS", String(hyperfineCalls))}`,
       );
       return `${process.execPath} ${script}`;
     });
@@ -161,7 +161,7 @@ function redOf(base: string, head: string, seed: number, folder: string): string
 
 const folder = temporaryFolder("detect");
 const base = builtCopy(folder, "base");
-const once = `${armOf(base, "run")} for (let i = 0; i < 50; i++) run(); const start = performance.now();
+const once = `${variantOf(base, "run")} for (let i = 0; i < 50; i++) run(); const start = performance.now();
     for (let i = 0; i < 50; i++) run(); console.log((performance.now() - start) / 50);`;
 hyperfineCalls = Math.ceil(250 / Number(evaluate(once)));
 const names = ["paired", ...tools];

@@ -17,10 +17,10 @@ const TWIN_MS = 1200;
 const EDGES = [0, 15, 30, 60, 100, 150, 200, 300, 450, busyMs];
 
 /** ln(fresh / warm), by the edges' bins. */
-async function curve(bench: string, arm: string): Promise<number[]> {
+async function curve(bench: string, variant: string): Promise<number[]> {
   const [warm, fresh] = [new Child(), new Child()];
   try {
-    const source = { root, bench, arm, smallest: false };
+    const source = { root, bench, arm: variant, smallest: false };
     for (const side of [warm, fresh]) await side.ask({ ask: "prepare", source });
     for (const side of [warm, fresh]) side.moveTo(0);
     const { calls } = await warm.ask({ ask: "calibrate" });
@@ -46,12 +46,12 @@ const { kernelBenches } = await loadBuilt<typeof Kernels>("bench/kernels.js");
 const curves: number[][] = [];
 console.log(`% slower than the warm twin, from ms of busy time: ${EDGES.slice(0, -1).join(" ")}`);
 for (const { id } of kernelBenches) {
-  for (const arm of ["wasm", "ts"]) {
-    if (!`${id}/${arm}`.includes(values.only)) continue;
-    const found = await curve(id, arm);
+  for (const variant of ["wasm", "ts"]) {
+    if (!`${id}/${variant}`.includes(values.only)) continue;
+    const found = await curve(id, variant);
     curves.push(found);
     const cells = found.map((value) => (100 * value).toFixed(1).padStart(7));
-    console.log(`${`${id}/${arm}`.padEnd(38)}${cells.join("")}`);
+    console.log(`${`${id}/${variant}`.padEnd(38)}${cells.join("")}`);
   }
 }
 for (const [bin, edge] of EDGES.slice(0, -1).entries()) {

@@ -39,10 +39,10 @@ function stub(name: string): object {
 }
 
 /** Runs a variant. @returns the package that it needs and that is not installed */
-export function runOrMiss(arm: { run(): void }): string | undefined {
+export function runOrMiss(variant: { run(): void }): string | undefined {
   isRunning = true;
   try {
-    arm.run();
+    variant.run();
     return undefined;
   } catch (error) {
     if (error instanceof Absent) return error.message;

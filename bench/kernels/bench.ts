@@ -10,7 +10,7 @@ import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js
  */
 export type Scope = "compute" | "call" | "end-to-end";
 
-export interface Arm {
+export interface KernelVariant {
   /** "wasm" and "ts" for ours; a peer's package name; "plain" for straightforward typed-array code. */
   readonly name: string;
   /** Does all operations once. Every call does the same work and leaves the same result. */
@@ -27,7 +27,7 @@ export interface Arm {
 }
 
 export interface Prepared {
-  readonly arms: readonly Arm[];
+  readonly arms: readonly KernelVariant[];
   /** Operations that one `run` does. */
   readonly operations: number;
   /** Bytes that one `run` reads or writes. They show which cache the data fits in. */

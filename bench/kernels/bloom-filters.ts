@@ -10,7 +10,7 @@ import {
   digestOf,
   digestOfBytes,
   inputWords,
-  type Arm,
+  type KernelVariant,
   type KernelBench,
   type Prepared,
 } from "./bench.js";
@@ -26,8 +26,12 @@ interface PeerFilter<K> {
 }
 
 /** Adds the first half of the keys, then asks for all. */
-function peerArm<K>(name: string, keys: ArrayLike<K>, make: () => PeerFilter<K>): Arm {
-  return builtArm(name, keys, () => {
+function peerVariant<K>(
+  name: string,
+  keys: ArrayLike<K>,
+  make: () => PeerFilter<K>,
+): KernelVariant {
+  return builtVariant(name, keys, () => {
     const filter = make();
     for (let i = 0; i < keys.length / 2; i++) filter.add(keys[i]!);
     return filter;
@@ -35,11 +39,11 @@ function peerArm<K>(name: string, keys: ArrayLike<K>, make: () => PeerFilter<K>)
 }
 
 /** Answers must be right but for false positives. */
-function builtArm<K>(
+function builtVariant<K>(
   name: string,
   keys: ArrayLike<K>,
   build: () => Pick<PeerFilter<K>, "has">,
-): Arm {
+): KernelVariant {
   let missed = 0;
   let wrong = 0;
   const half = keys.length / 2;
@@ -58,12 +62,12 @@ function builtArm<K>(
 }
 
 /** Ours: all keys as one list, in memory made once. */
-function ownArm(
+function ownVariant(
   backend: "wasm" | "ts",
   keys: FilterKeys,
   firstHalf: FilterKeys,
   half: number,
-): Arm {
+): KernelVariant {
   const filter = new BloomFilter({ items: half, bits: half * BITS_PER_KEY, backend });
   let answers: Uint8Array = new Uint8Array(0);
   return {
@@ -83,10 +87,12 @@ async function strings(size: number): Promise<Prepared> {
   const half = size / 2;
   const bits = half * BITS_PER_KEY;
   const firstHalf = keys.slice(0, half);
-  const arms = (["wasm", "ts"] as const).map((backend) => ownArm(backend, keys, firstHalf, half));
+  const variants = (["wasm", "ts"] as const).map((backend) =>
+    ownVariant(backend, keys, firstHalf, half),
+  );
   const { BloomFilter: Bloomfilter } = await packageOf("bloomfilter", () => import("bloomfilter"));
-  arms.push(
-    peerArm("bloomfilter", keys, () => {
+  variants.push(
+    peerVariant("bloomfilter", keys, () => {
       const filter = new Bloomfilter(bits, 8);
       return { add: (key) => filter.add(key), has: (key) => filter.test(key) };
     }),
@@ -96,10 +102,10 @@ async function strings(size: number): Promise<Prepared> {
       "bloom-filters",
       () => import("bloom-filters"),
     );
-    arms.push(peerArm("bloom-filters", keys, () => SlowFilter.create(half, 0.0015)));
+    variants.push(peerVariant("bloom-filters", keys, () => SlowFilter.create(half, 0.0015)));
   }
   // Half of the keys are added, then all are asked for.
-  return { arms, operations: half * 3, workingSetBytes: bits / 8 + size * 8 };
+  return { arms: variants, operations: half * 3, workingSetBytes: bits / 8 + size * 8 };
 }
 
 /** What one writes by hand for integers: a Uint32Array of bits and eight places by double hashing. */
@@ -148,21 +154,27 @@ async function integers(size: number): Promise<Prepared> {
   const half = size / 2;
   const bits = half * BITS_PER_KEY;
   const firstHalf = keys.subarray(0, half);
-  const arms = (["wasm", "ts"] as const).map((backend) => ownArm(backend, keys, firstHalf, half));
-  arms.push(peerArm("plain", keys, () => new PlainFilter(bits)));
+  const variants = (["wasm", "ts"] as const).map((backend) =>
+    ownVariant(backend, keys, firstHalf, half),
+  );
+  variants.push(peerVariant("plain", keys, () => new PlainFilter(bits)));
   // bloomfilter takes text: turning numbers into it is part of its use.
   const { BloomFilter: Bloomfilter } = await packageOf("bloomfilter", () => import("bloomfilter"));
-  arms.push(
-    peerArm("bloomfilter", keys, () => {
+  variants.push(
+    peerVariant("bloomfilter", keys, () => {
       const filter = new Bloomfilter(bits, 8);
       return { add: (key) => filter.add(String(key)), has: (key) => filter.test(String(key)) };
     }),
   );
-  return Promise.resolve({ arms, operations: half * 3, workingSetBytes: bits / 8 + size * 4 });
+  return Promise.resolve({
+    arms: variants,
+    operations: half * 3,
+    workingSetBytes: bits / 8 + size * 4,
+  });
 }
 
 /** One kernel call per hash, as code that cannot wait for a batch does it. */
-function callArm(backend: "wasm" | "ts", size: number): Arm {
+function callVariant(backend: "wasm" | "ts", size: number): KernelVariant {
   const space = workspace(backend);
   const { kernels } = space;
   const owner = {};
@@ -187,8 +199,8 @@ function callArm(backend: "wasm" | "ts", size: number): Arm {
 }
 
 function calls(size: number): Promise<Prepared> {
-  const arms = [callArm("wasm", size), callArm("ts", size)];
-  return Promise.resolve({ arms, operations: size, workingSetBytes: size * 11 });
+  const variants = [callVariant("wasm", size), callVariant("ts", size)];
+  return Promise.resolve({ arms: variants, operations: size, workingSetBytes: size * 11 });
 }
 
 /** The set is built, then all of its keys and as many others are asked for. */
@@ -196,7 +208,7 @@ async function fixedSet(size: number): Promise<Prepared> {
   const all = inputWords(size, 1);
   const half = size / 2;
   const keys = all.subarray(0, half);
-  const arms = (["wasm", "ts"] as const).map((backend): Arm => {
+  const variants = (["wasm", "ts"] as const).map((backend): KernelVariant => {
     let answers: Uint8Array = new Uint8Array(0);
     return {
       name: backend,
@@ -211,15 +223,15 @@ async function fixedSet(size: number): Promise<Prepared> {
   if (size <= SLOW_PEER_KEYS_MAX) {
     const { XorFilter } = await packageOf("bloom-filters", () => import("bloom-filters"));
     const text = Array.from(all, String);
-    arms.push(
-      builtArm("bloom-filters", text, () => {
+    variants.push(
+      builtVariant("bloom-filters", text, () => {
         const filter = new XorFilter(half);
         filter.add(text.slice(0, half));
         return filter;
       }),
     );
   }
-  return { arms, operations: half * 3, workingSetBytes: half * 40 };
+  return { arms: variants, operations: half * 3, workingSetBytes: half * 40 };
 }
 
 export const bloomFilterBenches: readonly KernelBench[] = [

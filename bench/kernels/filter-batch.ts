@@ -4,7 +4,13 @@
  */
 import type { Kernels } from "../../src/shared/kernels/functions.js";
 import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
-import { digestOf, inputWords, type Arm, type KernelBench, type Prepared } from "./bench.js";
+import {
+  digestOf,
+  inputWords,
+  type KernelVariant,
+  type KernelBench,
+  type Prepared,
+} from "./bench.js";
 
 const BYTES_PER_KEY = 2;
 /** 8 KB, 200 KB, 2 MB and 8 MB of filter, nine bytes a key beside it: L1, L2, L3 and memory. */
@@ -88,7 +94,7 @@ function prepareCompute(rule: Rule, size: number): Prepared {
   const blocks = isPopulation ? 2 : Math.ceil((size * (rule.bytesPerKey ?? BYTES_PER_KEY)) / 32);
   let operations = size;
   let workingSetBytes = 0;
-  const arms = (["wasm", "ts"] as const).map((name): Arm => {
+  const variants = (["wasm", "ts"] as const).map((name): KernelVariant => {
     const own = batch(name, size, blocks, isPopulation ? size : 1);
     rule.setUp?.(own);
     operations = rule.operations?.(own) ?? size;
@@ -100,5 +106,5 @@ function prepareCompute(rule: Rule, size: number): Prepared {
       dispose: () => own.space.release(own.owner),
     };
   });
-  return { arms, operations, workingSetBytes };
+  return { arms: variants, operations, workingSetBytes };
 }

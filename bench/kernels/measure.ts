@@ -3,11 +3,11 @@
  * each, in a random order, so that drift of the machine falls on all variants alike.
  */
 import { Bench } from "tinybench";
-import type { BenchArm, BenchRow } from "../../src/records/bench/record.js";
+import type { BenchVariant, BenchRow } from "../../src/records/bench/record.js";
 import { pairedRatio } from "../../src/shared/statistics/interval.js";
 import { quantile } from "../../src/shared/statistics/quantile.js";
 import { runOrMiss } from "./absent.js";
-import type { Arm, KernelBench, Prepared } from "./bench.js";
+import type { KernelVariant, KernelBench, Prepared } from "./bench.js";
 import type { NativeTwins, NativeTime } from "./native.js";
 
 export interface MeasureOptions {
@@ -30,7 +30,7 @@ interface Timed {
 
 interface Contest {
   readonly timed: readonly Timed[];
-  readonly left: readonly BenchArm[];
+  readonly left: readonly BenchVariant[];
 }
 
 export async function measure(
@@ -42,9 +42,10 @@ export async function measure(
   try {
     const contest = admit(bench, size, prepared, options);
     const { timed } = contest;
-    for (const arm of timed) arm.block();
+    for (const variant of timed) variant.block();
     for (let round = 0; round < options.rounds && !options.signal.aborted; round++) {
-      for (const arm of shuffled(timed, options.seed + round)) arm.times.push(arm.block());
+      for (const variant of shuffled(timed, options.seed + round))
+        variant.times.push(variant.block());
       // Lets Ctrl-C and the progress line through.
       await new Promise((resolve) => setImmediate(resolve));
     }
@@ -60,10 +61,10 @@ export async function measure(
       headline: size === headlineSize,
       operations,
       workingSetBytes,
-      arms: [...timed.map((arm) => finished(arm, wasm)), ...contest.left],
+      arms: [...timed.map((variant) => finished(variant, wasm)), ...contest.left],
     };
   } finally {
-    for (const arm of prepared.arms) arm.dispose?.();
+    for (const variant of prepared.arms) variant.dispose?.();
   }
 }
 
@@ -71,25 +72,25 @@ export async function measure(
 function admit(
   bench: KernelBench,
   size: number,
-  { arms, operations }: Prepared,
+  { arms: variants, operations }: Prepared,
   { blockMs, natives }: MeasureOptions,
 ): Contest {
   const timed: Timed[] = [];
-  const left: BenchArm[] = [];
+  const left: BenchVariant[] = [];
   let agreed: string | undefined;
-  for (const arm of arms) {
-    const absent = runOrMiss(arm);
+  for (const variant of variants) {
+    const absent = runOrMiss(variant);
     if (absent !== undefined) {
-      left.push(untimed(arm.name, "missing", `npm install --save-dev ${absent}`, null));
+      left.push(untimed(variant.name, "missing", `npm install --save-dev ${absent}`, null));
       continue;
     }
-    const digest = arm.digest?.() ?? null;
-    const wrong = arm.check?.() ?? disagreement(digest, agreed);
+    const digest = variant.digest?.() ?? null;
+    const wrong = variant.check?.() ?? disagreement(digest, agreed);
     agreed ??= digest ?? undefined;
-    if (wrong !== undefined) left.push(untimed(arm.name, "wrong", wrong, digest));
+    if (wrong !== undefined) left.push(untimed(variant.name, "wrong", wrong, digest));
     else {
-      const block = (): number => blockNs(arm, blockMs) / operations;
-      timed.push({ name: arm.name, digest, block, times: [] });
+      const block = (): number => blockNs(variant, blockMs) / operations;
+      timed.push({ name: variant.name, digest, block, times: [] });
     }
   }
   if (bench.native === undefined) return { timed, left };
@@ -112,18 +113,21 @@ function disagreement(digest: string | null, agreed: string | undefined): string
 }
 
 /** Median time of one run in nanoseconds, by tinybench. */
-function blockNs(arm: Arm, blockMs: number): number {
+function blockNs(variant: KernelVariant, blockMs: number): number {
   const task = new Bench({ time: blockMs, iterations: 1, warmup: false });
-  task.add(arm.name, () => {
-    arm.run();
+  task.add(variant.name, () => {
+    variant.run();
   });
   task.runSync();
   const result = task.tasks[0]!.result;
-  if (!("latency" in result)) throw new Error(`${arm.name} was not timed: ${result.state}`);
+  if (!("latency" in result)) throw new Error(`${variant.name} was not timed: ${result.state}`);
   return result.latency.p50 * 1e6;
 }
 
-function finished({ name, digest, times }: Timed, wasm: readonly number[] | undefined): BenchArm {
+function finished(
+  { name, digest, times }: Timed,
+  wasm: readonly number[] | undefined,
+): BenchVariant {
   const sorted = times.toSorted((a, b) => a - b);
   const ratio =
     wasm === undefined || wasm.length === 0
@@ -148,7 +152,7 @@ function untimed(
   status: "wrong" | "missing",
   note: string,
   digest: string | null,
-): BenchArm {
+): BenchVariant {
   return { name, status, note, digest, nsPerOperation: [], summary: null, overWasm: null };
 }
 

@@ -7,7 +7,7 @@ import type { BackendName } from "../../src/shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
 import { MerkleTree } from "../../src/library/merkle/merkle-tree.js";
 import { merkleShape, writeForm, type MerkleFanout } from "../../src/library/merkle/shape.js";
-import { digestOf, inputWords, type Arm, type KernelBench } from "./bench.js";
+import { digestOf, inputWords, type KernelVariant, type KernelBench } from "./bench.js";
 import { packageOf } from "./absent.js";
 
 /** Leaves that differ between "nearly equal" trees, and comparisons per run. */
@@ -99,7 +99,7 @@ class Bed {
 const BACKENDS = ["wasm", "ts"] as const;
 
 /** What a variant does with its trees, and how much a run comes to. */
-interface Work extends Pick<Arm, "run" | "digest"> {
+interface Work extends Pick<KernelVariant, "run" | "digest"> {
   readonly operations: number;
   readonly workingSetBytes: number;
 }
@@ -126,11 +126,11 @@ function treeBench({ name, title, operation, ...bench }: TreeBench): KernelBench
     headlineSize: sizes[1]!,
     native: { source: "merkle.c", kernel },
     prepare: (size) => {
-      const arms = BACKENDS.map((backend) => {
+      const variants = BACKENDS.map((backend) => {
         const bed = bench.bed(backend, size);
         return { name: backend, ...bench.work(bed, size), dispose: () => bed.dispose() };
       });
-      return Promise.resolve({ arms, ...(arms[0] as Work) });
+      return Promise.resolve({ arms: variants, ...(variants[0] as Work) });
     },
   };
 }
@@ -257,9 +257,9 @@ function populationBench(what: "update" | "diff"): KernelBench {
       const { space, formAt, trees, treeBytes, keysAt, versionsAt, laterAt, scratchAt } = bed;
       const [firstAt, secondAt, comparedAt] = [1, 2, 3].map(() => space.allocate(bed, nodes * 4));
       const masksAt = space.allocate(bed, nodes * 8);
-      const drawn = (seed: number) => inputWords(nodes, seed).map((word) => word % nodes);
-      space.u32.set(drawn(2), firstAt! >>> 2);
-      space.u32.set(drawn(3), secondAt! >>> 2);
+      const sampled = (seed: number) => inputWords(nodes, seed).map((word) => word % nodes);
+      space.u32.set(sampled(2), firstAt! >>> 2);
+      space.u32.set(sampled(3), secondAt! >>> 2);
       space.u8.fill(0xff, versionsAt, versionsAt + nodes * 8);
       bed.hashLevels();
       for (let i = 1; i < nodes; i++) {
@@ -320,7 +320,7 @@ const endToEnd: KernelBench = {
     new Uint8Array(keys.buffer).set(bed.space.u8.subarray(bed.keysAt, bed.keysAt + size * 8));
     bed.dispose();
     const versions = Uint32Array.from(keys, (_, i) => i);
-    const ours = (name: string, tree: MerkleTree, expected?: string): Arm => ({
+    const ours = (name: string, tree: MerkleTree, expected?: string): KernelVariant => ({
       name,
       run: () => tree.build(keys, versions),
       ...(expected === undefined
@@ -336,7 +336,7 @@ const endToEnd: KernelBench = {
     });
     const sha256 = (bytes: Buffer): Buffer => hash("sha256", bytes, "buffer");
     const root = plainRoot(items).toString("hex");
-    const peer = (name: string, build: () => Buffer): Arm => {
+    const peer = (name: string, build: () => Buffer): KernelVariant => {
       let last: Buffer = Buffer.alloc(0);
       return {
         name,
@@ -346,14 +346,14 @@ const endToEnd: KernelBench = {
         check: () => (last.toString("hex") === root ? undefined : `its root is not ${root}`),
       };
     };
-    const arms = [
+    const variants = [
       ours("wasm", new MerkleTree({ leaves: size, fanout: 2 })),
       ours("ts", new MerkleTree({ leaves: size, fanout: 2, backend: "ts" })),
       ours("sha256", new MerkleTree({ leaves: size, fanout: 2, hash: "sha256" }), "sha256"),
       peer("merkletreejs", () => new PackageTree(items.map(sha256), sha256).getRoot()),
       peer("plain", () => plainRoot(items)),
     ];
-    return { arms, operations: size, workingSetBytes: size * 32 };
+    return { arms: variants, operations: size, workingSetBytes: size * 32 };
   },
 };
 

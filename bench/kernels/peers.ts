@@ -7,7 +7,13 @@ import type { BackendName } from "../../src/shared/kernels/backend.js";
 import { STRIP_NODES } from "../../src/shared/kernels/peer-sampling.js";
 import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
 import { PeerSampler } from "../../src/library/peers/peer-sampler.js";
-import { digestOf, digestOfBytes, inputWords, type Arm, type KernelBench } from "./bench.js";
+import {
+  digestOf,
+  digestOfBytes,
+  inputWords,
+  type KernelVariant,
+  type KernelBench,
+} from "./bench.js";
 import { builtinRandom } from "./random.js";
 import { packageOf } from "./absent.js";
 
@@ -23,9 +29,9 @@ const POSITION = 5;
 const SIZES = [2 ** 12, 2 ** 16, 2 ** 20, 2 ** 22];
 /** Where rows of a graph or orders are the cost. */
 const ROW_SIZES = [2 ** 12, 2 ** 16, 2 ** 20];
-/** Tables grow to what needs DRAM; peers are chosen for the first DRAWN_MAX nodes only. */
+/** Tables grow to what needs DRAM; peers are chosen for the first SAMPLED_MAX nodes only. */
 const TABLE_SIZES = [2 ** 12, 2 ** 16, 2 ** 20, 2 ** 23];
-const DRAWN_MAX = 2 ** 18;
+const SAMPLED_MAX = 2 ** 18;
 const BACKENDS = ["wasm", "ts"] as const;
 
 /** Memory of one variant: results, scratch, and what its law needs. */
@@ -45,14 +51,14 @@ function ours(
   nodes: number,
   resultBytes: number,
   prepare: (bed: Bed) => () => void,
-): Arm {
+): KernelVariant {
   const space = workspace(name);
   const owner = {};
   const outAt = space.allocate(owner, resultBytes);
   const scratchAt = space.allocate(owner, (K + 2) * 2 * STRIP_NODES * 4);
   return {
     name,
-    run: prepare({ space, owner, outAt, scratchAt, nodes, drawn: Math.min(nodes, DRAWN_MAX) }),
+    run: prepare({ space, owner, outAt, scratchAt, nodes, drawn: Math.min(nodes, SAMPLED_MAX) }),
     digest: () => digestOf(space, outAt, resultBytes),
     dispose: () => space.release(owner),
   };
@@ -102,7 +108,7 @@ function foreign(
   results: number,
   k: number,
   fill: (out: Uint32Array, k: number) => void,
-): Arm {
+): KernelVariant {
   const out = new Uint32Array(results * k);
   return {
     name,
@@ -167,7 +173,7 @@ interface Shape {
 }
 
 const all = (nodes: number): number => nodes;
-const some = (nodes: number): number => Math.min(nodes, DRAWN_MAX);
+const some = (nodes: number): number => Math.min(nodes, SAMPLED_MAX);
 
 /** A bench of a kernel that needs tables. */
 function tableBench(
@@ -175,7 +181,7 @@ function tableBench(
   bench: Pick<KernelBench, "title" | "operation">,
   shape: Shape,
   prepare: (bed: Bed) => () => void,
-  others: (nodes: number) => Promise<readonly Arm[]>,
+  others: (nodes: number) => Promise<readonly KernelVariant[]>,
 ): KernelBench {
   return {
     id: `peers/${id}`,
@@ -229,12 +235,12 @@ function randomTargets(nodes: number): Uint32Array {
 }
 
 function weighted(bed: Bed): () => void {
-  const { space, owner, nodes, drawn, outAt, scratchAt } = bed;
+  const { space, owner, nodes, drawn: sampled, outAt, scratchAt } = bed;
   const { kernels } = space;
   const weightsAt = storeWeights(bed, heavyWeights(nodes));
   const tableAt = space.allocate(owner, nodes * 8);
   kernels.aliasBuild(weightsAt, tableAt, nodes, space.allocate(owner, nodes * 4));
-  const strips = drawn / STRIP_NODES;
+  const strips = sampled / STRIP_NODES;
   return () => {
     kernels.weightedPeers(outAt, 0, strips, nodes, tableAt, nodes, 0, 1, 1, SEED, TICK, scratchAt);
   };
@@ -250,7 +256,7 @@ function aliasBuild(bed: Bed): () => void {
 }
 
 function byGroup(bed: Bed): () => void {
-  const { space, owner, nodes, drawn, outAt, scratchAt } = bed;
+  const { space, owner, nodes, drawn: sampled, outAt, scratchAt } = bed;
   const { kernels } = space;
   const groups = inputWords(nodes, 9).map((word) => word % GROUPS);
   const starts = new Uint32Array(GROUPS + 1);
@@ -271,7 +277,7 @@ function byGroup(bed: Bed): () => void {
     });
     kernels.aliasBuild(storeWeights(bed, row), tablesAt + own * GROUPS * 8, GROUPS, scratchAt);
   }
-  const strips = drawn / STRIP_NODES;
+  const strips = sampled / STRIP_NODES;
   return () => {
     kernels.groupPeers(
       outAt,
@@ -293,7 +299,7 @@ function byGroup(bed: Bed): () => void {
 }
 
 /** What one writes without alias tables: search in running sums. */
-async function searchArms(nodes: number): Promise<readonly Arm[]> {
+async function searchVariants(nodes: number): Promise<readonly KernelVariant[]> {
   const sums = heavyWeights(nodes);
   for (let node = 1; node < nodes; node++) sums[node]! += sums[node - 1]!;
   const total = sums[nodes - 1]!;
@@ -319,7 +325,7 @@ async function searchArms(nodes: number): Promise<readonly Arm[]> {
 }
 
 /** Three distinct places of a row, sampled again while one is repeated. */
-async function rowArms(nodes: number): Promise<readonly Arm[]> {
+async function rowVariants(nodes: number): Promise<readonly KernelVariant[]> {
   const targets = randomTargets(nodes);
   return (await generators()).map(([name, below]) => {
     const out = new Uint32Array(nodes * K);
@@ -341,11 +347,11 @@ async function rowArms(nodes: number): Promise<readonly Arm[]> {
   });
 }
 
-function samplerArm(
+function samplerVariant(
   name: BackendName,
   nodes: number,
   draw: (made: PeerSampler) => Uint32Array,
-): Arm {
+): KernelVariant {
   const made = new PeerSampler({ nodes, seed: SEED, backend: name });
   let last = new Uint32Array(0);
   return {
@@ -366,14 +372,14 @@ export const peersBenches: readonly KernelBench[] = [
     { title: "Three distinct of 16 neighbours per node", operation: "peer" },
     { sizes: ROW_SIZES, results: all, peers: K, resultBytes: K * 4, tableBytes: 4 + DEGREE * 4 },
     neighbours,
-    rowArms,
+    rowVariants,
   ),
   tableBench(
     "weighted",
     { title: "One weighted peer per node, alias table", operation: "peer" },
     { sizes: TABLE_SIZES, results: some, peers: 1, resultBytes: 4, tableBytes: 8 },
     weighted,
-    searchArms,
+    searchVariants,
   ),
   tableBench(
     "alias-build",
@@ -407,7 +413,7 @@ export const peersBenches: readonly KernelBench[] = [
     headlineSize: 2 ** 16,
     prepare: async (nodes) => ({
       arms: [
-        ...BACKENDS.map((name) => samplerArm(name, nodes, (made) => made.round(TICK))),
+        ...BACKENDS.map((name) => samplerVariant(name, nodes, (made) => made.round(TICK))),
         ...(await generators()).map(([name, below]) =>
           foreign(name, nodes, nodes, 1, (out, k) => fillDistinct(out, k, below)),
         ),
@@ -427,7 +433,7 @@ export const peersBenches: readonly KernelBench[] = [
       arms: [
         ...BACKENDS.map((name) => {
           const out = new Uint32Array(nodes);
-          return samplerArm(name, nodes, (made) => {
+          return samplerVariant(name, nodes, (made) => {
             for (let node = 0; node < nodes; node++) out[node] = made.peer(node, TICK);
             return out;
           });

@@ -5,7 +5,7 @@
 import type { BackendName } from "../../src/shared/kernels/backend.js";
 import { BLOCK_WORDS } from "../../src/shared/kernels/random.js";
 import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
-import { digestOf, type Arm, type KernelBench } from "./bench.js";
+import { digestOf, type KernelVariant, type KernelBench } from "./bench.js";
 import { packageOf } from "./absent.js";
 
 const SEED = 1;
@@ -20,7 +20,7 @@ const BACKENDS = ["wasm", "ts"] as const;
 export const builtinRandom = Math.random;
 
 /** A variant of ours: fills u32[size] at an address of its own. */
-function ours(name: BackendName, size: number, fill: (at: number) => void): Arm {
+function ours(name: BackendName, size: number, fill: (at: number) => void): KernelVariant {
   const space = workspace(name);
   const owner = {};
   const at = space.allocate(owner, size * 4);
@@ -33,12 +33,12 @@ function ours(name: BackendName, size: number, fill: (at: number) => void): Arm 
 }
 
 /** A variant that fills a typed array of its own, values of which should be uniform below `bound`. */
-export function peerArm(
+export function peerVariant(
   name: string,
   size: number,
   bound: number,
   fill: (out: Uint32Array) => void,
-): Arm {
+): KernelVariant {
   const out = new Uint32Array(size);
   return { name, run: () => fill(out), check: () => unbalanced(out, bound) };
 }
@@ -71,7 +71,7 @@ export function plainXoshiro(seed: number): () => number {
   };
 }
 
-async function wordArms(size: number): Promise<readonly Arm[]> {
+async function wordVariants(size: number): Promise<readonly KernelVariant[]> {
   const { xoroshiro128plus } = await packageOf(
     "pure-rand",
     () => import("pure-rand/generator/xoroshiro128plus"),
@@ -79,20 +79,23 @@ async function wordArms(size: number): Promise<readonly Arm[]> {
   const generator = xoroshiro128plus(SEED);
   const next = plainXoshiro(SEED);
   return [
-    peerArm("pure-rand", size, 2 ** 32, (out) => {
+    peerVariant("pure-rand", size, 2 ** 32, (out) => {
       for (let i = 0; i < out.length; i++) out[i] = generator.next();
     }),
-    peerArm("plain", size, 2 ** 32, (out) => {
+    peerVariant("plain", size, 2 ** 32, (out) => {
       for (let i = 0; i < out.length; i++) out[i] = next();
     }),
-    peerArm("Math.random", size, 2 ** 32, (out) => {
+    peerVariant("Math.random", size, 2 ** 32, (out) => {
       for (let i = 0; i < out.length; i++) out[i] = builtinRandom() * 2 ** 32;
     }),
   ];
 }
 
 /** Draws below `bound` by the packages, one call each. */
-export async function boundedArms(size: number, bound: number): Promise<readonly Arm[]> {
+export async function boundedVariants(
+  size: number,
+  bound: number,
+): Promise<readonly KernelVariant[]> {
   const { xoroshiro128plus } = await packageOf(
     "pure-rand",
     () => import("pure-rand/generator/xoroshiro128plus"),
@@ -104,13 +107,13 @@ export async function boundedArms(size: number, bound: number): Promise<readonly
   const generator = xoroshiro128plus(SEED);
   const next = plainXoshiro(SEED);
   return [
-    peerArm("pure-rand", size, bound, (out) => {
+    peerVariant("pure-rand", size, bound, (out) => {
       for (let i = 0; i < out.length; i++) out[i] = uniformInt(generator, 0, bound - 1);
     }),
-    peerArm("plain", size, bound, (out) => {
+    peerVariant("plain", size, bound, (out) => {
       for (let i = 0; i < out.length; i++) out[i] = next() * (bound / 2 ** 32);
     }),
-    peerArm("Math.random", size, bound, (out) => {
+    peerVariant("Math.random", size, bound, (out) => {
       for (let i = 0; i < out.length; i++) out[i] = builtinRandom() * bound;
     }),
   ];
@@ -123,7 +126,7 @@ type Fill = (space: Workspace, at: number, size: number) => void;
 function fillBench(
   bench: Omit<KernelBench, "headlineSize" | "prepare">,
   fill: Fill,
-  packages: (size: number) => Promise<readonly Arm[]>,
+  packages: (size: number) => Promise<readonly KernelVariant[]>,
 ): KernelBench {
   return {
     ...bench,
@@ -154,7 +157,7 @@ export const randomBenches: readonly KernelBench[] = [
         kernels.rawBlock(at + block * BLOCK_WORDS * 4, SEED, PURPOSE, TICK, block);
       }
     },
-    wordArms,
+    wordVariants,
   ),
   fillBench(
     {
@@ -170,7 +173,7 @@ export const randomBenches: readonly KernelBench[] = [
         kernels.peerBlock(at + block * BLOCK_WORDS * 4, size, SEED, 0, TICK, block);
       }
     },
-    (size) => boundedArms(size, size),
+    (size) => boundedVariants(size, size),
   ),
   fillBench(
     {
@@ -184,6 +187,6 @@ export const randomBenches: readonly KernelBench[] = [
       const out = u32.subarray(at / 4, at / 4 + size);
       for (let i = 0; i < size; i++) out[i] = kernels.drawBelow(SEED, PURPOSE, TICK, i, BOUND);
     },
-    (size) => boundedArms(size, BOUND),
+    (size) => boundedVariants(size, BOUND),
   ),
 ];

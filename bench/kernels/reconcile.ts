@@ -7,7 +7,13 @@ import type { BackendName } from "../../src/shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
 import { Iblt, type IbltDecoded } from "../../src/library/reconcile/iblt.js";
 import { bigintOf } from "../../src/library/reconcile/message.js";
-import { digestOf, digestOfBytes, type Arm, type KernelBench, type Prepared } from "./bench.js";
+import {
+  digestOf,
+  digestOfBytes,
+  type KernelVariant,
+  type KernelBench,
+  type Prepared,
+} from "./bench.js";
 import { packageOf } from "./absent.js";
 
 const BACKENDS = ["wasm", "ts"] as const;
@@ -72,7 +78,7 @@ const insertBench: KernelBench = {
     const partCells = Math.ceil(Math.floor(size * 1.5) / HASHES);
     const bytes = partCells * HASHES * CELL_BYTES;
     const ids = idsOf(size);
-    const arms = BACKENDS.map((name): Arm => {
+    const variants = BACKENDS.map((name): KernelVariant => {
       const bed = new Bed(name, ids, [bytes]);
       const { kernels } = bed.space;
       return {
@@ -86,18 +92,18 @@ const insertBench: KernelBench = {
       };
     });
     if (size <= PEER_SIZE_MAX && wants(only)) {
-      arms.push(await peerInsert(ids, partCells * HASHES));
+      variants.push(await peerInsert(ids, partCells * HASHES));
     }
-    return prepared(arms, size, bytes + size * 8);
+    return prepared(variants, size, bytes + size * 8);
   },
 };
 
 function prepared(
-  arms: readonly Arm[],
+  variants: readonly KernelVariant[],
   operations: number,
   workingSetBytes: number,
 ): Promise<Prepared> {
-  return Promise.resolve({ arms, operations, workingSetBytes });
+  return Promise.resolve({ arms: variants, operations, workingSetBytes });
 }
 
 /** bloom-filters wants an id as a Buffer. */
@@ -122,7 +128,7 @@ function peerTable(
   return table;
 }
 
-async function peerInsert(ids: BigUint64Array, cells: number): Promise<Arm> {
+async function peerInsert(ids: BigUint64Array, cells: number): Promise<KernelVariant> {
   const Table = await peerClass();
   const buffers = buffersOf(ids);
   let table: InvertibleBloomFilter;
@@ -150,7 +156,7 @@ const decodeBench: KernelBench = {
     const shared = size * SHARED_PER_DIFFERENCE;
     const half = Math.floor(size / 2);
     const ids = idsOf(shared + size);
-    const arms = BACKENDS.map((name): Arm => {
+    const variants = BACKENDS.map((name): KernelVariant => {
       const bed = new Bed(name, ids, [bytes, bytes, bytes, bytes, cells * HASHES * 4]);
       const [idsAt, ownAt, theirsAt, workAt, outAt, stackAt] = bed.parts as [
         ...[number, number, number, number, number, number],
@@ -172,7 +178,7 @@ const decodeBench: KernelBench = {
         dispose: () => bed.dispose(),
       };
     });
-    return prepared(arms, size, 3 * bytes);
+    return prepared(variants, size, 3 * bytes);
   },
 };
 
@@ -190,7 +196,7 @@ const reconcileBench: KernelBench = {
     const ids = idsOf(shared + size);
     const own = ids.subarray(0, shared + half);
     const theirs = BigUint64Array.of(...ids.subarray(0, shared), ...ids.subarray(shared + half));
-    const arms = BACKENDS.map((name): Arm => {
+    const variants = BACKENDS.map((name): KernelVariant => {
       const tables = [own, theirs].map((set) => {
         const table = new Iblt({ cells, hashes: HASHES, backend: name });
         table.insert(set);
@@ -210,9 +216,9 @@ const reconcileBench: KernelBench = {
       };
     });
     if (size <= PEER_SIZE_MAX / 10 && wants(only)) {
-      arms.push(await peerDecode(own, theirs, cells, size));
+      variants.push(await peerDecode(own, theirs, cells, size));
     }
-    return prepared(arms, size, 3 * cells * CELL_BYTES);
+    return prepared(variants, size, 3 * cells * CELL_BYTES);
   },
 };
 
@@ -221,7 +227,7 @@ async function peerDecode(
   theirs: BigUint64Array,
   cells: number,
   differences: number,
-): Promise<Arm> {
+): Promise<KernelVariant> {
   const Table = await peerClass();
   const left = peerTable(Table, buffersOf(own), cells);
   const right = peerTable(Table, buffersOf(theirs), cells);
@@ -255,7 +261,7 @@ const encodeBench: KernelBench = {
   prepare: (size) => {
     const { symbols, bytes, sizes } = ratelessSizes(size);
     const ids = idsOf(size);
-    const arms = BACKENDS.map((name): Arm => {
+    const variants = BACKENDS.map((name): KernelVariant => {
       const bed = new Bed(name, ids, sizes.slice(0, 2));
       const [idsAt, sourcesAt, cellsAt] = bed.parts as [number, number, number];
       const { ratelessPrepare, ratelessEncode } = bed.space.kernels;
@@ -270,7 +276,7 @@ const encodeBench: KernelBench = {
         dispose: () => bed.dispose(),
       };
     });
-    return prepared(arms, size, bytes + size * SOURCE_BYTES);
+    return prepared(variants, size, bytes + size * SOURCE_BYTES);
   },
 };
 
@@ -285,7 +291,7 @@ const ratelessDecodeBench: KernelBench = {
   prepare: (size) => {
     const { symbols, bytes, sizes } = ratelessSizes(size);
     const ids = idsOf(size);
-    const arms = BACKENDS.map((name): Arm => {
+    const variants = BACKENDS.map((name): KernelVariant => {
       const bed = new Bed(name, ids, sizes);
       const [idsAt, sourcesAt, cellsAt, workAt, plusAt, minusAt, stackAt, foundAt] = bed.parts as [
         ...[number, number, number, number, number, number, number, number],
@@ -307,7 +313,7 @@ const ratelessDecodeBench: KernelBench = {
         dispose: () => bed.dispose(),
       };
     });
-    return prepared(arms, size, 2 * bytes + size * SOURCE_BYTES);
+    return prepared(variants, size, 2 * bytes + size * SOURCE_BYTES);
   },
 };
 

@@ -1,11 +1,11 @@
 /** All three kernels at work in a gossip protocol: one trial of replica-sync with 10 % loss, set-up included. */
-import type { Arm, KernelBench } from "./bench.js";
+import type { KernelVariant, KernelBench } from "./bench.js";
 
 const LOSS = 0.1;
 const SEED = 1;
 const BYTES_PER_NODE = 790;
 
-async function armOf(name: "wasm" | "ts", nodes: number): Promise<Arm> {
+async function variantOf(name: "wasm" | "ts", nodes: number): Promise<KernelVariant> {
   // The other benches need no simulator.
   const { completeGraph, inlineExecutor } = await import("../inline-trial.js");
   const network = completeGraph(nodes, LOSS);
@@ -30,8 +30,8 @@ export const roundsBenches: readonly KernelBench[] = [
     headlineSize: 4096,
     async prepare(nodes, only) {
       const names = (["wasm", "ts"] as const).filter((name) => (only ?? name) === name);
-      const arms = await Promise.all(names.map((name) => armOf(name, nodes)));
-      return { arms, operations: nodes, workingSetBytes: nodes * BYTES_PER_NODE };
+      const variants = await Promise.all(names.map((name) => variantOf(name, nodes)));
+      return { arms: variants, operations: nodes, workingSetBytes: nodes * BYTES_PER_NODE };
     },
   },
 ];

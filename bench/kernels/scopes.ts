@@ -16,7 +16,7 @@ import { MerkleTree } from "../../src/library/merkle/merkle-tree.js";
 import { packTree } from "../../src/library/merkle/packed-tree.js";
 import { merkleShape, writeForm } from "../../src/library/merkle/shape.js";
 import { PeerSampler } from "../../src/library/peers/peer-sampler.js";
-import type { Arm, KernelBench } from "./bench.js";
+import type { KernelVariant, KernelBench } from "./bench.js";
 
 /** Kernels and a memory that they work on; a Workspace is one. */
 export interface KernelMemory {
@@ -256,7 +256,12 @@ export function resultDigest(result: Uint8Array): string {
 }
 
 /** One variant in one scope, over the workspace of its backend; its result is the same in all scopes. */
-export function scopeArm(kernel: string, scope: WasmScope, name: BackendName, bytes: number): Arm {
+export function scopeVariant(
+  kernel: string,
+  scope: WasmScope,
+  name: BackendName,
+  bytes: number,
+): KernelVariant {
   const work = workOf(kernel);
   if (scope === "end-to-end") {
     const { run, dispose } = wholeOf(kernel, name, bytes);
@@ -294,7 +299,7 @@ export const scopesBenches: readonly KernelBench[] = KERNEL_CASES.flatMap(({ id,
       Promise.resolve({
         arms: (["wasm", "ts"] as const)
           .filter((name) => only === undefined || only === name)
-          .map((name) => scopeArm(id, scope, name, bytes)),
+          .map((name) => scopeVariant(id, scope, name, bytes)),
         operations: 1,
         workingSetBytes: 2 * bytes,
       }),

@@ -5,7 +5,7 @@
 import type { BackendName } from "../../src/shared/kernels/backend.js";
 import type { PeerSamplingOptions } from "../../src/library/views/options.js";
 import { PeerSamplingService } from "../../src/library/views/service.js";
-import type { Arm, KernelBench, Prepared } from "./bench.js";
+import type { KernelVariant, KernelBench, Prepared } from "./bench.js";
 import { PlainViews, type PlainProtocol, type PlainShape } from "./views-plain.js";
 
 /** A round of a million nodes is too long for one run. */
@@ -17,7 +17,12 @@ type Setting<O = PeerSamplingOptions> = O extends PeerSamplingOptions
   ? Omit<O, "nodes" | "backend" | "seed">
   : never;
 
-function arm(setting: Setting, backend: BackendName, nodes: number, turns: number): Arm {
+function variant(
+  setting: Setting,
+  backend: BackendName,
+  nodes: number,
+  turns: number,
+): KernelVariant {
   const service = new PeerSamplingService({ ...setting, nodes, backend });
   let digest: string | undefined;
   return {
@@ -29,7 +34,12 @@ function arm(setting: Setting, backend: BackendName, nodes: number, turns: numbe
   };
 }
 
-function plainArm(protocol: PlainProtocol, shape: PlainShape, nodes: number, turns: number): Arm {
+function plainVariant(
+  protocol: PlainProtocol,
+  shape: PlainShape,
+  nodes: number,
+  turns: number,
+): KernelVariant {
   const views = new PlainViews(protocol, shape, nodes);
   return { name: "plain", run: () => views.runTurns(turns), check: () => views.check() };
 }
@@ -53,9 +63,9 @@ function bench(
       const rowBytes = 4 * Math.ceil(shape.view / 4) * 4 + 2 * Math.ceil(shape.view / 8) * 8;
       // A million views take a second to fill.
       const makers = {
-        wasm: () => arm(setting, "wasm", nodes, turns),
-        ts: () => arm(setting, "ts", nodes, turns),
-        plain: () => plainArm(protocol, shape, nodes, turns),
+        wasm: () => variant(setting, "wasm", nodes, turns),
+        ts: () => variant(setting, "ts", nodes, turns),
+        plain: () => plainVariant(protocol, shape, nodes, turns),
       };
       const chosen = Object.entries(makers).filter(([name]) => only === undefined || name === only);
       return Promise.resolve({

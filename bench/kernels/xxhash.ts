@@ -6,7 +6,13 @@
 import type { BackendName } from "../../src/shared/kernels/backend.js";
 import { workspace } from "../../src/shared/kernels/workspace.js";
 import { itemBuffer } from "../../src/library/merkle/items.js";
-import { digestOfBytes, inputWords, type Arm, type KernelBench, type Prepared } from "./bench.js";
+import {
+  digestOfBytes,
+  inputWords,
+  type KernelVariant,
+  type KernelBench,
+  type Prepared,
+} from "./bench.js";
 import { packageOf } from "./absent.js";
 
 /** Short inputs are hashed until so many bytes are done; as in bench/native/xxhash.c. */
@@ -22,7 +28,7 @@ function inputs(size: number): { bytes: Uint8Array; count: number } {
 }
 
 /** The variant that calls `hashAll` and hands out what it wrote. */
-function arm(name: string, count: number, hashAll: (hashes: Hashes) => void): Arm {
+function variant(name: string, count: number, hashAll: (hashes: Hashes) => void): KernelVariant {
   const hashes = new Uint32Array(count * 2);
   return {
     name,
@@ -31,14 +37,14 @@ function arm(name: string, count: number, hashAll: (hashes: Hashes) => void): Ar
   };
 }
 
-function inMemory(name: BackendName, size: number): Arm {
+function inMemory(name: BackendName, size: number): KernelVariant {
   const { bytes, count } = inputs(size);
   const space = workspace(name);
   const owner = {};
   const at = space.allocate(owner, bytes.length);
   space.u8.set(bytes, at);
   const { xxh64, xxh64High } = space.kernels;
-  const made = arm(name, count, (hashes) => {
+  const made = variant(name, count, (hashes) => {
     for (let i = 0; i < count; i++) {
       hashes[i * 2] = xxh64(at + i * size, size, 0, 0);
       hashes[i * 2 + 1] = xxh64High();
@@ -47,10 +53,10 @@ function inMemory(name: BackendName, size: number): Arm {
   return { ...made, dispose: () => space.release(owner) };
 }
 
-function endToEnd(name: BackendName, size: number): Arm {
+function endToEnd(name: BackendName, size: number): KernelVariant {
   const { bytes, count } = inputs(size);
   const buffer = itemBuffer(workspace(name));
-  return arm(name, count, (hashes) => {
+  return variant(name, count, (hashes) => {
     for (let i = 0; i < count; i++) {
       const { low, high } = buffer.hashOf(bytes.subarray(i * size, (i + 1) * size));
       hashes[i * 2] = low;
@@ -59,7 +65,7 @@ function endToEnd(name: BackendName, size: number): Arm {
   });
 }
 
-async function xxhashWasm(size: number): Promise<Arm> {
+async function xxhashWasm(size: number): Promise<KernelVariant> {
   const { default: load } = await packageOf("xxhash-wasm", () => import("xxhash-wasm"));
   const hasher = await load();
   const { bytes, count } = inputs(size);
@@ -76,11 +82,11 @@ async function xxhashWasm(size: number): Promise<Arm> {
 
 async function prepare(
   size: number,
-  ours: (name: BackendName, size: number) => Arm,
+  ours: (name: BackendName, size: number) => KernelVariant,
 ): Promise<Prepared> {
   const { bytes, count } = inputs(size);
-  const arms = [ours("wasm", size), ours("ts", size), await xxhashWasm(size)];
-  return { arms, operations: count, workingSetBytes: bytes.length };
+  const variants = [ours("wasm", size), ours("ts", size), await xxhashWasm(size)];
+  return { arms: variants, operations: count, workingSetBytes: bytes.length };
 }
 
 export const xxhashBenches: readonly KernelBench[] = [

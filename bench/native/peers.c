@@ -6,7 +6,7 @@
 #include "bench.h"
 #include "words.h"
 
-enum { STRIP = 128, SEED = 1, TICK = 3, K = 3, DEGREE = 16, GROUPS = 16, FEW = 64, DRAWN_MAX = 1 << 18 };
+enum { STRIP = 128, SEED = 1, TICK = 3, K = 3, DEGREE = 16, GROUPS = 16, FEW = 64, SAMPLED_MAX = 1 << 18 };
 #define DRAW 0x80000000u
 #define CHOICE 0x90000000u
 #define MEMBER 0xa0000000u
@@ -228,7 +228,7 @@ int main(int argc, char **argv) {
   if (argc < 3) return 2;
   const char *kernel = argv[1];
   nodes = strtoul(argv[2], 0, 10);
-  drawn = nodes < DRAWN_MAX ? nodes : DRAWN_MAX;
+  drawn = nodes < SAMPLED_MAX ? nodes : SAMPLED_MAX;
   k = strcmp(kernel, "distinct") == 0 ? K : 1;
   out = aligned_alloc(64, nodes * 4ul * K + 64);
   scratch = malloc(nodes * 4ul);

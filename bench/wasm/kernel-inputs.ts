@@ -3,13 +3,13 @@ import {
   BOUNDARY_CASE,
   bytesOfKernel,
   KERNEL_CASES,
-  type Arm,
+  type TimedBackend,
 } from "../../src/gate/wasm/messages.js";
 import { workOf, type Whole } from "../kernels/scopes.js";
 
 export function kernelInputs(name: string) {
   const work = workOf(name);
-  const side = (backend: Arm) => {
+  const side = (backend: TimedBackend) => {
     let whole: Whole | undefined;
     let size = -1;
     return (bytes: number, input: never): Uint8Array => {

@@ -17,7 +17,7 @@ import {
 } from "./labels.js";
 import { pointNames } from "./names.js";
 import { shadeNames } from "./shades.js";
-import { Draws, times } from "../../test/draws.js";
+import { Random, times } from "../../test/random.js";
 import { randomChart, namesOf, THEME } from "../../test/documents/random-charts.js";
 import { Outputs } from "../../test/documents/outputs.js";
 import { recordingPen } from "../../test/documents/pen.js";
@@ -60,10 +60,10 @@ function strokesOf(plugins: readonly Plugin[], plot: Plot): unknown[][] {
   return calls;
 }
 
-function strokeSums(count: number, draw: (draws: Draws, seed: number) => unknown): string {
+function strokeSums(count: number, draw: (draws: Random, seed: number) => unknown): string {
   const outputs = new Outputs();
   for (let seed = 0; seed < count; seed++)
-    outputs.addDrawing("strokes", draw(new Draws(seed), seed));
+    outputs.addDrawing("strokes", draw(new Random(seed), seed));
   expect(outputs.flaws()).toEqual([]);
   return outputs.text();
 }

@@ -228,8 +228,11 @@ async function asked(main: string, args: readonly string[]): Promise<string> {
 }
 
 /** One for each trial. */
-function behavioursIn({ digestKind, arms }: RunOutput, isOfProgram: boolean): Behaviour[] {
-  return (arms[0]?.trials ?? []).map(({ digest, rounds, metrics }) => {
+function behavioursIn(
+  { digestKind, arms: variants }: RunOutput,
+  isOfProgram: boolean,
+): Behaviour[] {
+  return (variants[0]?.trials ?? []).map(({ digest, rounds, metrics }) => {
     const { messages = 0, bytes = 0 } = metrics;
     const first = Number.parseInt(digest.slice(0, 8), 16);
     const { latencyMsTo99 = null, firstKnows = null, allKnow = null } = metrics;

@@ -17,9 +17,9 @@ import { InputError } from "../shared/errors.js";
 import { SideFolder } from "./count/folder.js";
 import { inOneProcess } from "./count/process.js";
 import { gitList } from "./git.js";
-import { isProgram, type ArmSource } from "./messages.js";
+import { isProgram, type VariantSource } from "./messages.js";
 import type { Target } from "./session.js";
-import { forgetModules } from "./arm-process.js";
+import { forgetModules } from "./variant-process.js";
 
 export interface FormPlan {
   /** false: each side runs its own file. */
@@ -156,7 +156,7 @@ function bytesOf(root: string, file: string): Buffer | null {
 
 async function tryAll<T>(
   rows: readonly T[],
-  sourceOf: (row: T) => ArmSource,
+  sourceOf: (row: T) => VariantSource,
   { signal }: FormPlan,
 ): Promise<readonly Outcome[]> {
   const requests = rows.map((row) => ({ ask: "try", source: sourceOf(row) }) as const);

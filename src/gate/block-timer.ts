@@ -11,7 +11,7 @@ import { NOTHING, type Loop } from "./suites/task.js";
 import { moment, ranShare } from "./waiting.js";
 import type { Inspected } from "./suites/timed.js";
 
-export interface TimedArm {
+export interface TimedVariant {
   readonly run: () => unknown;
   /** Of a task from a user's suite; see suites/task.ts. */
   loop?(): Loop;
@@ -59,19 +59,19 @@ const SAMPLES = 5;
 export class BlockTimer {
   /** It sees no other function than that of the variant. */
   readonly loop: Loop;
-  readonly #arm: TimedArm;
+  readonly #variant: TimedVariant;
   readonly #clock: Clock;
 
-  constructor(arm: TimedArm, clock = PROCESS_CLOCK) {
-    this.#arm = arm;
+  constructor(variant: TimedVariant, clock = PROCESS_CLOCK) {
+    this.#variant = variant;
     this.#clock = clock;
     this.loop = this.#newLoop();
   }
 
   /** Start and end are readings of the machine's monotonic clock, so blocks of both processes can be put into order. */
   async block(calls: number, run = this.#run(), loop = this.loop): Promise<Block> {
-    const arm = this.#arm;
-    const ownMs = arm.ownMs?.();
+    const variant = this.#variant;
+    const ownMs = variant.ownMs?.();
     const from = process.hrtime.bigint();
     const start = this.#clock.moment();
     const sum = loop(run, calls);
@@ -80,9 +80,9 @@ export class BlockTimer {
     const end = this.#clock.moment();
     const to = process.hrtime.bigint();
     const ran = ranShare(start, end);
-    const ms = ownMs === undefined ? end.ms - start.ms : arm.ownMs!() - ownMs;
+    const ms = ownMs === undefined ? end.ms - start.ms : variant.ownMs!() - ownMs;
     // A task whose own time is a small part of the block has seldom waited in that part.
-    const isSmall = arm.empty !== undefined && ms < OWN_SHARE_MIN * (end.ms - start.ms);
+    const isSmall = variant.empty !== undefined && ms < OWN_SHARE_MIN * (end.ms - start.ms);
     const ns = Math.max(ms * (isSmall ? 1 : ran) * 1e6, 1) / calls;
     return { ns, waited: 1 - ran, from: from.toString(), to: to.toString() };
   }
@@ -91,8 +91,8 @@ export class BlockTimer {
   async calibrate(length?: BlockLength): ReturnType<typeof withRareCalls> {
     const { now } = this.#clock;
     const timed = async (calls: number): Promise<number> => (await this.block(calls)).ns;
-    const calls = await callsOfBlock(timed, this.#arm.ownMs !== undefined, length, now);
-    const isSearched = this.#arm.empty !== undefined && length === undefined;
+    const calls = await callsOfBlock(timed, this.#variant.ownMs !== undefined, length, now);
+    const isSearched = this.#variant.empty !== undefined && length === undefined;
     return isSearched ? withRareCalls(timed, calls, now) : { calls };
   }
 
@@ -122,10 +122,10 @@ export class BlockTimer {
     const empty = await least(
       repeats,
       half * 2,
-      this.#arm.empty ?? NOTHING.number,
+      this.#variant.empty ?? NOTHING.number,
       this.#newLoop(),
     );
-    const floor = this.#arm.empty === undefined ? 0 : EMPTY_NS_MIN * half * 2;
+    const floor = this.#variant.empty === undefined ? 0 : EMPTY_NS_MIN * half * 2;
     return { halving, overhead: Math.max(empty, floor) / whole, allocated };
   }
 
@@ -133,7 +133,7 @@ export class BlockTimer {
   async #allocated(calls: number): Promise<number> {
     const { allocatedBytes, heapBytes } = this.#clock;
     const total = Math.max(0, await this.#growth(allocatedBytes, calls)) / calls;
-    if (this.#arm.empty === undefined || total > EXACT_BYTES_MAX) return total;
+    if (this.#variant.empty === undefined || total > EXACT_BYTES_MAX) return total;
     // The size of the heap is exact, unless garbage is collected in between. So a sample has few calls.
     let few = 1;
     while (few < calls / 8 && (await this.#growth(heapBytes, few)) < SAMPLE_BYTES) few *= 2;
@@ -154,12 +154,12 @@ export class BlockTimer {
 
   /** A user's task is called directly, as a plain loop would call it. */
   #run(): () => unknown {
-    const arm = this.#arm;
-    return arm.loop === undefined ? arm.run.bind(arm) : arm.run;
+    const variant = this.#variant;
+    return variant.loop === undefined ? variant.run.bind(variant) : variant.run;
   }
 
   #newLoop(): Loop {
-    return this.#arm.loop?.() ?? generatedLoop();
+    return this.#variant.loop?.() ?? generatedLoop();
   }
 }
 

@@ -10,7 +10,7 @@ import { basename, join, resolve as resolvePath, sep } from "node:path";
 import { InputError } from "../shared/errors.js";
 import { isRunning } from "../records/whole-file.js";
 import { WORKING_TREE } from "../records/timing/record.js";
-import { forgetModules } from "./arm-process.js";
+import { forgetModules } from "./variant-process.js";
 import { git, gitList } from "./git.js";
 import { installLine, sharePackages } from "./packages.js";
 import { fillSubmodules } from "./submodules.js";

@@ -2,13 +2,13 @@
  * Entry of a child process. It has one variant of one benchmark of a built checkout, and runs a block of calls when its
  * parent asks for it. It never starts by itself, so only one variant runs at a time.
  */
-import { ArmServer } from "./arm-server.js";
+import { VariantServer } from "./variant-server.js";
 import { compileLogFlags } from "./compile-log.js";
 import type { Request, SuiteLoader } from "./messages.js";
 import { exit } from "./suites/script.js";
 import { watchInstances } from "./tiers.js";
 
-const server = new ArmServer();
+const server = new VariantServer();
 const isProbe = process.execArgv.includes("--allow-natives-syntax");
 if (isProbe) {
   watchInstances();

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readlinkSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { ArmProcess } from "./arm-process.js";
+import { VariantProcess } from "./variant-process.js";
 import { compileLogFlags, withCompileLog } from "./compile-log.js";
 
 it("V8's log grows when a function of a child is compiled, and leaves no file", async (context) => {
@@ -41,7 +41,7 @@ it("a process that a probed function forks has no such log", async (context) => 
     };
     export const kernelBenches = [{ id: "b", sizes: [1], headlineSize: 1, prepare }];`;
   writeFileSync(join(root, "dist", "bench", "kernels.js"), module);
-  const probe = new ArmProcess({ isProbe: true });
+  const probe = new VariantProcess({ isProbe: true });
   onTestFinished(() => probe.stop());
   const source = { root, bench: "b", arm: "ts", smallest: false };
   expect(await probe.ask({ ask: "prepare", source })).toMatchObject({ digest: "0" });

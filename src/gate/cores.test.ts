@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
-import { ArmProcess } from "./arm-process.js";
+import { VariantProcess } from "./variant-process.js";
 import { canShareCore, coresOf, shareCore } from "./cores.js";
 
-const started: ArmProcess[] = [];
+const started: VariantProcess[] = [];
 afterEach(() => started.splice(0).forEach((side) => side.stop()));
 
 /** Cores that each thread of a process may use; the main thread comes first. */
@@ -26,7 +26,7 @@ describe("cores", () => {
 
   it("are shared by the main threads of both sides, and free to V8's own", async (context) => {
     if (!canShareCore()) return context.skip("needs two cores and taskset");
-    started.push(new ArmProcess(), new ArmProcess());
+    started.push(new VariantProcess(), new VariantProcess());
     const source = { root: null, bench: "canary/js-integer", arm: "same", smallest: true };
     for (const side of started) await side.ask({ ask: "prepare", source });
     const pids = started.map(({ pid }) => pid);

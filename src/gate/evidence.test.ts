@@ -8,7 +8,7 @@ import { coresOf, disturbedShares } from "./cores.js";
 import { diagnose, type Observed } from "./doctor.js";
 import { overlapsOf } from "./order.js";
 import { uniform } from "./random.js";
-import { armTime, varianceSplit } from "./variance.js";
+import { variantTime, varianceSplit } from "./variance.js";
 import { emptyRow } from "./session.js";
 
 /** Ends after short-lived objects have made V8 collect. */
@@ -170,11 +170,11 @@ describe("the doctor", () => {
 /** Rounds with normal-like noise of the given spreads, in ln units. */
 function noisyRounds(count: number, quads: number, between: number, within: number) {
   const random = uniform(7);
-  const draw = (): number => random() + random() + random() + random() - 2; // variance 1/3
+  const sample = (): number => random() + random() + random() + random() - 2; // variance 1/3
   const rounds = Array.from({ length: count }, (_, seed): MeasuredRound => {
-    const shift = Math.sqrt(3) * between * draw();
+    const shift = Math.sqrt(3) * between * sample();
     const made = Array.from({ length: quads }, (): Quad => {
-      const head = 100 * Math.exp(shift + Math.sqrt(3) * within * draw());
+      const head = 100 * Math.exp(shift + Math.sqrt(3) * within * sample());
       return { order: "ABBA", ns: [100, head, head, 100] };
     });
     const flat = { state: "flat" as const, ns: [1] };
@@ -199,11 +199,11 @@ describe("the split of noise", () => {
   it("shows an arm's time with an interval around it, the same each time", () => {
     const target = { id: "a", scope: "call", floor: 0.02 } as Parameters<typeof emptyRow>[0];
     const row = { ...emptyRow(target), rounds: noisyRounds(12, 10, 0.02, 0.02) };
-    const { ns, ci95 } = armTime(row, "B", 3);
+    const { ns, ci95 } = variantTime(row, "B", 3);
     expect(ci95![0]).toBeLessThan(ns);
     expect(ci95![1]).toBeGreaterThan(ns);
     expect(ci95![1] - ci95![0]).toBeLessThan(10);
-    expect(armTime(row, "B", 3).ci95).toEqual(ci95);
-    expect(armTime(row, "A", 3)).toEqual({ ns: 100, ci95: [100, 100] });
+    expect(variantTime(row, "B", 3).ci95).toEqual(ci95);
+    expect(variantTime(row, "A", 3)).toEqual({ ns: 100, ci95: [100, 100] });
   });
 });

@@ -1,12 +1,12 @@
 /** Explains the computation of one verdict: times, evidence, noise and tests. All values come from the record. */
 import { rowName, type TimingRow } from "../records/timing/record.js";
-import type { ArmTiers } from "../records/timing/round-evidence.js";
+import type { VariantTiers } from "../records/timing/round-evidence.js";
 import { intervalOf, trimmedEstimate } from "../shared/statistics/margin.js";
 import { callsOfRow } from "./block-size.js";
 import { growthLines, valuesOf } from "../records/timing/figure-values.js";
 import { confirmLow, detectable, judgingLooks, RATE, SETTLED_P, type JudgeRule } from "./judge.js";
 import { roundLogRatio } from "../shared/statistics/quads.js";
-import { armTime, varianceSplit } from "./variance.js";
+import { variantTime, varianceSplit } from "./variance.js";
 import { judgeRows, percent, ratiosOf } from "./verdicts.js";
 
 /** The arithmetic of one verdict, line by line. */
@@ -136,7 +136,7 @@ function evidenceLines(row: TimingRow): string[] {
   return lines;
 }
 
-function tierText({ run, loop, exports, deopts, blocks }: ArmTiers): string {
+function tierText({ run, loop, exports, deopts, blocks }: VariantTiers): string {
   const tierName = (value: boolean | "unknown"): string =>
     value === "unknown" ? "unknown" : value ? "top" : "below";
   return [
@@ -153,7 +153,7 @@ function noiseLines(row: TimingRow, seed: number): string[] {
   const rounds = row.rounds.filter(({ confirms }) => !confirms);
   if (rounds.length < 2) return [];
   const time = (side: "A" | "B"): string => {
-    const { ns, ci95 } = armTime(row, side, seed);
+    const { ns, ci95 } = variantTime(row, side, seed);
     return `${digits(ns)} ns${ci95 === null ? "" : ` (${digits(ci95[0])} to ${digits(ci95[1])})`}`;
   };
   const { within, between, bestQuads } = varianceSplit(rounds, callsOfRow(row));

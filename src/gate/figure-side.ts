@@ -9,20 +9,20 @@ import { sum } from "../shared/statistics/sum.js";
 type Run = () => unknown;
 type Loop = (run: Run, calls: number) => number;
 
-export interface SizedArm {
+export interface SizedVariant {
   readonly run: Run;
   readonly digest: string | null;
 }
 
 /** The variant of this process, as child.ts has prepared it. */
-export interface HeldArm {
+export interface HeldVariant {
   readonly run: Run;
   /** A new loop, whose call site has not seen any function. */
   readonly newLoop: () => Loop;
   readonly sizes: readonly number[];
   readonly headlineSize: number;
   /** The same variant at another size. */
-  readonly at: (size: number) => Promise<SizedArm>;
+  readonly at: (size: number) => Promise<SizedVariant>;
 }
 
 const USAGE_BLOCKS = 24;
@@ -34,22 +34,22 @@ const WARM_UP_MS = 30;
 
 /** State of one process: streams add up, and each size is prepared once. */
 export class FigureSide {
-  readonly #arm: HeldArm;
+  readonly #variant: HeldVariant;
   readonly #clock: Clock;
   readonly #latencies = new LatencyHistogram();
   readonly #usageLoop: Loop;
   #sized: readonly Sized[] | undefined;
 
-  constructor(arm: HeldArm, clock = PROCESS_CLOCK) {
+  constructor(variant: HeldVariant, clock = PROCESS_CLOCK) {
     this.#clock = clock;
-    this.#arm = arm;
-    this.#usageLoop = arm.newLoop();
+    this.#variant = variant;
+    this.#usageLoop = variant.newLoop();
   }
 
   async answer(request: FigureRequest): Promise<FigureReply> {
     if (request.figure === "usage") return { usage: this.#usage(request.calls) };
     if (request.figure === "growth") return { growth: await this.#growth() };
-    serveStream(this.#arm.run, request.stream, this.#latencies, this.#clock.now);
+    serveStream(this.#variant.run, request.stream, this.#latencies, this.#clock.now);
     const [p50, p90, p99] = [0.5, 0.9, 0.99].map((share) => this.#latencies.percentile(share));
     const messages = this.#latencies.count;
     return { latencies: { messages, p50: p50!, p90: p90!, p99: p99! } };
@@ -57,7 +57,7 @@ export class FigureSide {
 
   /** V8 counts allocations in steps of about 256 KiB, so many blocks together are more exact. */
   #usage(calls: number): NonNullable<FigureReply["usage"]> {
-    const { run } = this.#arm;
+    const { run } = this.#variant;
     const cpuNs: number[] = [];
     const before = this.#clock.allocatedBytes();
     for (let block = 0; block < USAGE_BLOCKS; block++) {
@@ -73,8 +73,10 @@ export class FigureSide {
   async #growth(): Promise<readonly SizedTime[] | null> {
     if (this.#sized === undefined) {
       const sized: Sized[] = [];
-      for (const size of growthSizes(this.#arm)) {
-        sized.push(sizedOf(size, await this.#arm.at(size), this.#arm.newLoop(), this.#clock));
+      for (const size of growthSizes(this.#variant)) {
+        sized.push(
+          sizedOf(size, await this.#variant.at(size), this.#variant.newLoop(), this.#clock),
+        );
       }
       this.#sized = sized;
     }
@@ -92,7 +94,7 @@ export class FigureSide {
 export function growthSizes({
   sizes,
   headlineSize,
-}: Pick<HeldArm, "sizes" | "headlineSize">): number[] {
+}: Pick<HeldVariant, "sizes" | "headlineSize">): number[] {
   const first = sizes[0]!;
   const last = sizes.find((size) => size >= headlineSize && size >= 2 ** (SIZES - 1) * first);
   if (last === undefined) return [];
@@ -107,7 +109,7 @@ interface Sized {
   readonly block: () => number;
 }
 
-function sizedOf(size: number, { run, digest }: SizedArm, loop: Loop, { now }: Clock): Sized {
+function sizedOf(size: number, { run, digest }: SizedVariant, loop: Loop, { now }: Clock): Sized {
   const msOf = (calls: number): number => {
     const start = now();
     loop(run, calls);

@@ -7,20 +7,20 @@ import { explainLines } from "./explain.js";
 import { valueRound } from "./figures.js";
 import { judge, type Evidence } from "./judge.js";
 import { childSeed, shuffled, uniform } from "./random.js";
-import { drawRuns, simulate } from "./simulation.js";
+import { simulateRuns, simulate } from "./simulation.js";
 import { pairEstimate } from "../records/timing/estimate.js";
-import { armTime, varianceSplit } from "./variance.js";
+import { variantTime, varianceSplit } from "./variance.js";
 import { canariesOf, percent, plainVerdict, unstableReason, withVerdicts } from "./verdicts.js";
 
 it("a seed gives the same draws", () => {
   const random = uniform(-5);
-  const draws = [
+  const samples = [
     random() * 2 ** 32,
     childSeed(-5, "né"),
     childSeed(-5, ""),
     shuffled([..."abcdefg"], random).join(""),
   ];
-  expect(lineOf(draws)).toMatchSnapshot();
+  expect(lineOf(samples)).toMatchSnapshot();
   expect(shuffled([1, 2], () => 0)).toEqual([2, 1]);
 });
 
@@ -30,12 +30,12 @@ describe("the rule", () => {
     const random = uniform(seed);
     return Array.from({ length: 12 }, (_, row) => {
       const [centre, noise] = [0.16 * (random() - 0.45), 0.2 * random() ** 2];
-      const draw = (share: number) => (): number =>
+      const sample = (share: number) => (): number =>
         share * centre + noise * (random() - 0.5) * (random() < 0.1 ? 6 : 1);
       return {
         id: `row ${row}`,
-        rounds: Array.from({ length: row === 0 ? seed % 5 : rounds }, draw(1)),
-        confirmRounds: Array.from({ length: row === 1 ? 7 : 8 }, draw(random())),
+        rounds: Array.from({ length: row === 0 ? seed % 5 : rounds }, sample(1)),
+        confirmRounds: Array.from({ length: row === 1 ? 7 : 8 }, sample(random())),
         floor: [0.02, 0.02, 0.02, 0.01, 0.1, 0.11][row % 6]!,
       };
     });
@@ -62,7 +62,7 @@ describe("the rule", () => {
     // Only the recorded change decides whether code is equal; these rounds are all slower.
     const rounds = [randomRound(1, false, { change: 0.5 })];
     const recorded = [-0.01, 0.5].map((change) => ({ task: `${change}`, change, rounds }));
-    expect(drawRuns(recorded, { runs: 2, rows: 2, seed: 1 })).toMatchObject({
+    expect(simulateRuns(recorded, { runs: 2, rows: 2, seed: 1 })).toMatchObject({
       falseRed: 1,
       found: 1,
     });
@@ -81,7 +81,7 @@ describe("the rule", () => {
       ),
     }));
     expect(
-      lineOf([...cells, drawRuns(recorded, { runs: 13, rows: 3, seed: 4 })]),
+      lineOf([...cells, simulateRuns(recorded, { runs: 13, rows: 3, seed: 4 })]),
     ).toMatchSnapshot();
   });
 });
@@ -139,21 +139,21 @@ describe("a machine is unstable", () => {
 });
 
 it("noise is split, and times have intervals", () => {
-  const draws = [
+  const samples = [
     { noise: 0.05, drift: 0.06, quads: 9 },
     { noise: 0.001, drift: 0.2, quads: 2 },
     { noise: 0.2, drift: 0, quads: 5 },
   ];
-  const lines = draws.flatMap((draw, index) => {
-    const row = rowOf("a", 6 - 2 * index, { ...draw, confirms: 1 });
+  const lines = samples.flatMap((random, index) => {
+    const row = rowOf("a", 6 - 2 * index, { ...random, confirms: 1 });
     const splits = [
       { base: 700, head: 100 },
       { base: 1, head: 1 },
     ].map((calls) => varianceSplit(row.rounds, calls));
-    return [lineOf(splits), lineOf([armTime(row, "A", 3), pairEstimate(row)])];
+    return [lineOf(splits), lineOf([variantTime(row, "A", 3), pairEstimate(row)])];
   });
   const short = [rowOf("a", 0), rowOf("a", 1, { quads: 1 }), rowOf("a", 1, { quads: 2 })];
-  lines.push(lineOf(short.map(pairEstimate)), lineOf(armTime(short[2]!, "B", 3)));
+  lines.push(lineOf(short.map(pairEstimate)), lineOf(variantTime(short[2]!, "B", 3)));
   expect(lines.join("\n")).toMatchSnapshot();
 });
 

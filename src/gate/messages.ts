@@ -1,6 +1,6 @@
 /** Messages between parent and child: one request, one reply. */
 import type { WarmUp } from "../records/timing/record.js";
-import type { ArmTiers, Collections } from "../records/timing/round-evidence.js";
+import type { VariantTiers, Collections } from "../records/timing/round-evidence.js";
 import type { RareCalls, TaskFacts } from "../records/timing/task-facts.js";
 import type { BlockLength } from "./block-size.js";
 import type { FigureReply, FigureRequest } from "./figure-messages.js";
@@ -9,7 +9,7 @@ import type { ShownResult } from "./suites/difference.js";
 import type { SurveyReply, SurveyRequest } from "./wasm/messages.js";
 import type { TimedTask } from "./suites/timed.js";
 
-export interface ArmSource {
+export interface VariantSource {
   /** Folder of the built checkout with the bench; null: a canary, which is part of this package. */
   readonly root: string | null;
   /**
@@ -63,7 +63,7 @@ export type Request =
   /** Asks to time all tasks of one batch in this process. */
   | { readonly ask: "together"; readonly source: QuickSource; readonly plan: TogetherPlan }
   /** `compares`: a task is called many times, and the reply has the digest of each result. */
-  | { readonly ask: "prepare"; readonly source: ArmSource; readonly compares?: boolean }
+  | { readonly ask: "prepare"; readonly source: VariantSource; readonly compares?: boolean }
   /** Asks for the result of one of these calls, counted from 0. */
   | { readonly ask: "result"; readonly call: number }
   | SurveyRequest
@@ -112,6 +112,6 @@ export interface Reply {
   readonly allocated?: number;
   readonly block?: Block;
   readonly collections?: Collections;
-  readonly tiers?: ArmTiers;
+  readonly tiers?: VariantTiers;
   readonly figure?: FigureReply;
 }

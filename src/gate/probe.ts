@@ -2,9 +2,9 @@
  * Runs both variants of a row in extra processes with V8's natives. They report which tiers the variants reach, and after how
  * many blocks.
  */
-import type { ArmTiers, RowEvidence } from "../records/timing/round-evidence.js";
+import type { VariantTiers, RowEvidence } from "../records/timing/round-evidence.js";
 import type { SideCalls } from "./block-size.js";
-import type { ArmSource } from "./messages.js";
+import type { VariantSource } from "./messages.js";
 import { THIS_MACHINE, type Child, type Machine, type Pair } from "./round.js";
 
 /**
@@ -23,7 +23,11 @@ export async function probePair(
   return { base: first, head: second };
 }
 
-async function probe(source: ArmSource, calls: number, machine: Machine): Promise<ArmTiers | null> {
+async function probe(
+  source: VariantSource,
+  calls: number,
+  machine: Machine,
+): Promise<VariantTiers | null> {
   let side: Child | undefined;
   try {
     side = machine.start({ isProbe: true });

@@ -8,12 +8,12 @@ import type { RowEvidence } from "../records/timing/round-evidence.js";
 import type { TaskFacts } from "../records/timing/task-facts.js";
 import { quadLogRatio } from "../shared/statistics/quads.js";
 import { median, medianError } from "../shared/statistics/quantile.js";
-import { ArmProcess, type ArmProcessOptions } from "./arm-process.js";
+import { VariantProcess, type VariantProcessOptions } from "./variant-process.js";
 import { callsOfSides, storedCalls, type BlockLength, type SideCalls } from "./block-size.js";
 import { disturbedShares, readDisturbance, shareCore } from "./cores.js";
 import type { FigureRequest } from "./figure-messages.js";
 import { measureFigures, type FigureName, type FigureValues } from "./figures.js";
-import type { ArmSource, Block, Reply, WarmUpPlan } from "./messages.js";
+import type { VariantSource, Block, Reply, WarmUpPlan } from "./messages.js";
 import { overlapsOf } from "./order.js";
 import { uniform } from "./random.js";
 import { findDifference, type SideResults } from "./suites/difference.js";
@@ -21,8 +21,8 @@ import type { Inspected } from "./suites/timed.js";
 import { mean } from "../shared/statistics/sum.js";
 
 export interface Pair {
-  readonly base: ArmSource;
-  readonly head: ArmSource;
+  readonly base: VariantSource;
+  readonly head: VariantSource;
 }
 
 export interface RoundPlan {
@@ -53,11 +53,11 @@ export interface Effort {
   readonly inspects: boolean;
 }
 
-export type Child = Pick<ArmProcess, "pid" | "ask" | "stop" | "close">;
+export type Child = Pick<VariantProcess, "pid" | "ask" | "stop" | "close">;
 
 /** All that a round uses of the system. */
 export interface Machine {
-  start(options: ArmProcessOptions): Child;
+  start(options: VariantProcessOptions): Child;
   now(): number;
   cores(): number;
   readonly shareCore: typeof shareCore;
@@ -65,7 +65,7 @@ export interface Machine {
 }
 
 export const THIS_MACHINE: Machine = {
-  start: (options) => new ArmProcess(options),
+  start: (options) => new VariantProcess(options),
   now: () => performance.now(),
   cores: availableParallelism,
   shareCore,

@@ -8,7 +8,7 @@ import { quadLogRatio } from "../shared/statistics/quads.js";
 import { explainLines } from "./explain.js";
 import type { Block } from "./messages.js";
 import { probePair } from "./probe.js";
-import { ArmProcess } from "./arm-process.js";
+import { VariantProcess } from "./variant-process.js";
 import { inspectionOf, measureRound, type RoundResult } from "./round.js";
 import { canaryTargets, measureSession, plannedRounds, type Target } from "./session.js";
 import { isSteady, kindOf } from "./steady.js";
@@ -101,7 +101,7 @@ describe("a round", () => {
       "() => { const end = performance.now() + 1; while (performance.now() < end); return ++x; }",
       '"d", ownMs: () => x / 1000',
     );
-    const child = new ArmProcess();
+    const child = new VariantProcess();
     const source = { root, bench: "b", arm: "ts", smallest: false };
     await child.ask({ ask: "prepare", source });
     const { calls } = await child.ask({ ask: "calibrate" });

@@ -2,7 +2,7 @@
 import { behaviourRows } from "./behaviour.js";
 import { alignBenches } from "./bench-forms.js";
 import { countTargets } from "./count/pair.js";
-import { profileArms } from "./profile/files.js";
+import { profileVariants } from "./profile/files.js";
 import { measureSession } from "./session.js";
 import { declaredSuites } from "./suites/list.js";
 
@@ -12,7 +12,7 @@ export const SAMPLER = {
   countTargets,
   declaredSuites,
   measureSession,
-  profileArms,
+  profileVariants,
 } as const;
 
 export type Sampler = typeof SAMPLER;

@@ -3,7 +3,7 @@
  * within a budget of time if there is one.
  */
 import type { MeasuredRound, TimingRow } from "../records/timing/record.js";
-import type { ArmTiers, RowEvidence } from "../records/timing/round-evidence.js";
+import type { VariantTiers, RowEvidence } from "../records/timing/round-evidence.js";
 import { workDelta } from "../records/timing/work.js";
 import { callsOfRow, type SideCalls } from "./block-size.js";
 import { canaries } from "./canaries.js";
@@ -419,7 +419,7 @@ function rowsOf({ row, figures }: Work): readonly TimingRow[] {
   return [row, ...figures];
 }
 
-function tiersOf({ evidence }: TimingRow): readonly ArmTiers[] {
+function tiersOf({ evidence }: TimingRow): readonly VariantTiers[] {
   return Object.values(evidence?.tiers ?? {}).filter((side) => side !== null);
 }
 

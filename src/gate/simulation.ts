@@ -40,14 +40,14 @@ export function simulate(
     const random = uniform(childSeed(seed, `run ${run}`));
     const evidence = Array.from({ length: rows }, (_, row) => {
       const centre = (row === 0 ? Math.log1p(change) : 0) + noise.biasSd * normal(random);
-      const draw = (): number => {
+      const sample = (): number => {
         const isNoisy = random() < noise.noisyShare;
         return centre + noise.sd * (isNoisy ? 5 : 1) * normal(random);
       };
       return {
         id: `row ${row}`,
-        rounds: Array.from({ length: LOOKS.at(-1)! }, draw),
-        confirmRounds: Array.from({ length: CONFIRM_ROUNDS }, draw),
+        rounds: Array.from({ length: LOOKS.at(-1)! }, sample),
+        confirmRounds: Array.from({ length: CONFIRM_ROUNDS }, sample),
         floor: FLOOR,
       };
     });
@@ -126,7 +126,7 @@ export interface SimulatedShares {
  * Judges runs whose rounds are resampled from recorded rounds. The first row has more work, the others have equal code. The
  * roles of two equal sides are also random. Otherwise the error of a few recorded rounds would be in every run.
  */
-export function drawRuns(
+export function simulateRuns(
   recorded: readonly RecordedRounds[],
   { runs, rows, seed }: Record<"runs" | "rows" | "seed", number>,
 ): SimulatedShares {
@@ -141,14 +141,14 @@ export function drawRuns(
   for (let run = 0; run < runs; run++) {
     const random = uniform(childSeed(seed, `drawn ${run}`));
     const one = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)]!;
-    const drawn = Array.from({ length: rows }, (_, row) => {
+    const sampled = Array.from({ length: rows }, (_, row) => {
       const { rounds, truth } = one(pools[row === 0 ? 1 : 0]!);
       const sign = (): number => (truth === 0 && random() < 0.5 ? -1 : 1);
-      const draw = (length: number) => Array.from({ length }, () => sign() * one(rounds));
-      const evidence = { rounds: draw(LOOKS.at(-1)!), confirmRounds: draw(CONFIRM_ROUNDS) };
+      const sample = (length: number) => Array.from({ length }, () => sign() * one(rounds));
+      const evidence = { rounds: sample(LOOKS.at(-1)!), confirmRounds: sample(CONFIRM_ROUNDS) };
       return { id: `row ${row}`, ...evidence, floor: FLOOR, truth };
     });
-    const judged = judge(drawn, { looks: LOOKS, seed });
+    const judged = judge(sampled, { looks: LOOKS, seed });
     if (judged[0]!.state === "regressed") counts.found++;
     if (judged.slice(1).some(({ state }) => state === "regressed")) counts.falseRed++;
     for (const [row, { interval }] of judged.entries()) {
@@ -156,7 +156,7 @@ export function drawRuns(
       const [low, high] = interval;
       const kind = row === 0 ? 1 : 0;
       counts.told[kind]!++;
-      if (low <= drawn[row]!.truth && drawn[row]!.truth <= high) counts.covered[kind]!++;
+      if (low <= sampled[row]!.truth && sampled[row]!.truth <= high) counts.covered[kind]!++;
     }
   }
   const covered = (kind: 0 | 1): number => counts.covered[kind]! / counts.told[kind]!;

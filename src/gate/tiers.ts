@@ -2,7 +2,7 @@
  * Finds the tier of V8 on which a variant runs, block by block, in an extra process (--allow-natives-syntax). The bits of
  * a status differ between versions of V8, so their meaning is learnt from a small function first.
  */
-import type { ArmTiers } from "../records/timing/round-evidence.js";
+import type { VariantTiers } from "../records/timing/round-evidence.js";
 import { compileLogBytes } from "./compile-log.js";
 
 type Status = (of: unknown) => number;
@@ -117,13 +117,13 @@ async function warmProbe(step: () => Promise<unknown>, logBytes: () => number): 
  * @param emptyBlock runs one call of nothing, in a loop of its own
  */
 export async function probeTiers(
-  arm: { readonly run: () => unknown },
+  variant: { readonly run: () => unknown },
   loop: unknown,
   calls: number,
   block: (run: () => unknown) => Promise<unknown>,
   emptyBlock: () => Promise<unknown>,
   watch = { now: (): number => performance.now(), logBytes: compileLogBytes },
-): Promise<ArmTiers | null> {
+): Promise<VariantTiers | null> {
   const status = native<Status>("GetOptimizationStatus");
   if (status === null) return null;
   const bits = learnBits(status);
@@ -133,11 +133,11 @@ export async function probeTiers(
     .flatMap((instance) => Object.values(instance.exports))
     .filter((value) => typeof value === "function");
   // Natives need the function itself. It is never called without its variant.
-  const armFunction: unknown = arm.run;
+  const variantFunction: unknown = variant.run;
   const countOf = (test: Test | null): number => exports.filter((f) => test?.(f)).length;
   let [call, frame] = [0, 0];
   const asking = (): unknown => {
-    const result = arm.run();
+    const result = variant.run();
     // The loop may run newer code than the code that belongs to its function. Its stack frame shows this.
     if (++call === calls) frame = status(loop);
     return result;
@@ -145,7 +145,7 @@ export async function probeTiers(
   const read = (): Reading => {
     const top = countOf(isTop);
     return {
-      run: bits.code === 0 ? null : (status(armFunction) & bits.code) !== 0,
+      run: bits.code === 0 ? null : (status(variantFunction) & bits.code) !== 0,
       loop: bits.frame === 0 ? null : (frame & bits.frame) !== 0,
       top,
       all: top + countOf(isBaseline),

@@ -38,7 +38,7 @@ export function varianceSplit(rounds: readonly MeasuredRound[], calls: SideCalls
   return { within, between, bestQuads };
 }
 
-export interface ArmTime {
+export interface VariantTime {
   /** Nanoseconds of one call: median of the medians of rounds. */
   readonly ns: number;
   readonly ci95: readonly [number, number] | null;
@@ -48,7 +48,7 @@ export interface ArmTime {
  * An interval for display, never for a verdict. Rounds are resampled, and the quads inside each: the median of a round
  * is replaced by one of its own resamples. So the interval covers both layers.
  */
-export function armTime(row: TimingRow, side: "A" | "B", seed: number): ArmTime {
+export function variantTime(row: TimingRow, side: "A" | "B", seed: number): VariantTime {
   const rounds = row.rounds.filter(({ confirms }) => !confirms);
   const times = rounds.map(({ quads }) => quads.map((quad) => sideNs(quad, side)));
   const centres = times.map(median);
@@ -57,14 +57,14 @@ export function armTime(row: TimingRow, side: "A" | "B", seed: number): ArmTime 
   const random = uniform(childSeed(seed, `${row.id} ${side}`));
   const indexes = times.map((_, index) => index);
   const seen = new Set(indexes);
-  const drawn = (index: number): number => {
+  const sampled = (index: number): number => {
     const values = times[index]!;
     return median(values.map(() => values[Math.floor(random() * values.length)]!));
   };
   // The original sample and the jackknife samples contain each round at most once. These are not resampled.
   const statistic = (sample: readonly number[]): number => {
     const isOwn = new Set(sample).size === sample.length && sample.length >= seen.size - 1;
-    return median(sample.map((index) => (isOwn ? centres[index]! : drawn(index))));
+    return median(sample.map((index) => (isOwn ? centres[index]! : sampled(index))));
   };
   const ci95 = bcaInterval(indexes, statistic, { level: 0.95, resamples: RESAMPLES, random });
   return { ns, ci95 };

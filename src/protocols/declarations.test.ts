@@ -3,7 +3,7 @@
  * snapshot has the values for the defaults, and a digest for each function. After a change on purpose, run it with -u.
  */
 import { describe, expect, it } from "vitest";
-import { Draws, EDGES } from "../../test/draws.js";
+import { Random, EDGES } from "../../test/random.js";
 import { hashOf } from "../../test/outcomes.js";
 import { madeUpParameters, orRefusal } from "../../test/made-up.js";
 import { fieldBytes } from "../shared/memory/layout.js";
@@ -17,28 +17,29 @@ const ROWS = 90;
 
 /** The first settings have the defaults and 1000 nodes. */
 function settingsOf(protocol: Protocol, count: number): ProtocolSettings[] {
-  const draws = new Draws("settings");
+  const samples = new Random("settings");
   return madeUpParameters(protocol, count).map((parameters, index) => {
     const isUsual = index === 0;
     const clock = protocol.clocks[index % protocol.clocks.length]!;
     // Limits often compare the number of nodes with a parameter.
-    const near = Math.round(draws.oneOf([2, ...Object.values(parameters)])) + draws.below(3) - 1;
-    const sizes = [draws.size(2, 100), draws.size(2, 100_000), draws.size(2, 1e9), near];
-    const nodes = isUsual ? 1000 : Math.min(1e9, Math.max(2, draws.oneOf(sizes)));
+    const near =
+      Math.round(samples.oneOf([2, ...Object.values(parameters)])) + samples.below(3) - 1;
+    const sizes = [samples.size(2, 100), samples.size(2, 100_000), samples.size(2, 1e9), near];
+    const nodes = isUsual ? 1000 : Math.min(1e9, Math.max(2, samples.oneOf(sizes)));
     const events = {
-      periodTicks: isUsual ? 1000 : draws.size(1, 100_000),
-      ticksPerMs: isUsual ? 1 : draws.oneOf([1, 1, 0.1, 2, 10]),
-      delayTicksMax: isUsual ? 50 : draws.size(1, 100_000),
+      periodTicks: isUsual ? 1000 : samples.size(1, 100_000),
+      ticksPerMs: isUsual ? 1 : samples.oneOf([1, 1, 0.1, 2, 10]),
+      delayTicksMax: isUsual ? 50 : samples.size(1, 100_000),
     };
     const rounds = { periodTicks: protocol.roundTicks, ticksPerMs: 1, delayTicksMax: 1 };
-    const degree = isUsual ? 8 : draws.size(1, 200);
+    const degree = isUsual ? 8 : samples.size(1, 200);
     const isGraph = protocol.needsLinks === true || index % 4 > 1;
     return {
       nodes,
       parameters,
       clock,
       ...(clock === "round" ? rounds : events),
-      shards: isUsual ? 1 : draws.size(1, 256),
+      shards: isUsual ? 1 : samples.size(1, 256),
       edges: isGraph ? nodes * Math.min(degree, nodes - 1) : 0,
       observe: index % 5 === 1,
     };
@@ -82,37 +83,37 @@ function dataOf(protocol: Protocol): string {
 }
 
 /** Cells that are empty, small, round, rare or of any size. Small and round values are often equal. */
-function cellsOf({ cells }: Measures, draws: Draws, index: number): number[] {
+function cellsOf({ cells }: Measures, samples: Random, index: number): number[] {
   const value = [
-    () => (index < 8 ? 0 : draws.below(2)),
-    () => draws.below(4),
-    () => draws.oneOf([0, 1, 2, 5, 10, 50, 99, 100, 1000]),
-    () => (draws.below(20) === 0 ? draws.size(1, 10_000) : 0),
-    () => draws.size(0, 1e6),
-    () => 1 + draws.below(1000),
+    () => (index < 8 ? 0 : samples.below(2)),
+    () => samples.below(4),
+    () => samples.oneOf([0, 1, 2, 5, 10, 50, 99, 100, 1000]),
+    () => (samples.below(20) === 0 ? samples.size(1, 10_000) : 0),
+    () => samples.size(0, 1e6),
+    () => 1 + samples.below(1000),
   ][index % 6]!;
   // The first cells are totals, by which other cells are divided.
-  return cells.map((_, cell) => (index % 12 === 3 && cell < 8 ? draws.size(1, 200) : value()));
+  return cells.map((_, cell) => (index % 12 === 3 && cell < 8 ? samples.size(1, 200) : value()));
 }
 
 function derivedOf(protocol: Protocol, measures: Measures) {
-  const draws = new Draws("cells");
+  const samples = new Random("cells");
   return settingsOf(protocol, CELLS).map(({ nodes, parameters }, index) => {
-    const cells = cellsOf(measures, draws, index);
+    const cells = cellsOf(measures, samples, index);
     // At the start of a trial both are the same array.
-    const first = index % 5 === 2 ? cells : cellsOf(measures, draws, index + 1);
+    const first = index % 5 === 2 ? cells : cellsOf(measures, samples, index + 1);
     return measures.derive(cells, first, { nodes, parameters: Object.values(parameters) });
   });
 }
 
 /** Many measures need series that end at 0, at 1, or at the same value as another series. */
-function seriesOf(name: string, draws: Draws, index: number): number[] {
+function seriesOf(name: string, samples: Random, index: number): number[] {
   const length = [1, 2, 3, 6, 11, 24, 41][index % 7]!;
   const isShare = /share/i.test(name);
-  const end = draws.oneOf([0, 1, 1, 3, 3, 3, 3, 17.5]);
+  const end = samples.oneOf([0, 1, 1, 3, 3, 3, 3, 17.5]);
   const last = isShare ? Math.min(1, end) : end;
-  const small = (): number => (isShare ? draws.below(5) / 4 : draws.below(4));
-  const wide = (): number => draws.size(0, 1e6) / 10 ** draws.below(13);
+  const small = (): number => (isShare ? samples.below(5) / 4 : samples.below(4));
+  const wide = (): number => samples.size(0, 1e6) / 10 ** samples.below(13);
   const values = Array.from({ length: length - 1 }, index % 5 === 4 ? wide : small);
   if (index % 5 >= 3) return [...values, index % 2 === 0 ? last : wide()];
   const rising = values.map((value) => Math.min(value, last)).sort((a, b) => a - b);
@@ -120,20 +121,24 @@ function seriesOf(name: string, draws: Draws, index: number): number[] {
 }
 
 function summariesOf(measures: Measures, names: readonly string[]) {
-  const all = names.map((name) => ({ name, draws: new Draws(name) }));
+  const all = names.map((name) => ({ name, draws: new Random(name) }));
   return Array.from({ length: SERIES }, (_, index) => {
-    const series = all.map(({ name, draws }) => [name, seriesOf(name, draws, index)] as const);
+    const series = all.map(
+      ({ name, draws: samples }) => [name, seriesOf(name, samples, index)] as const,
+    );
     return measures.summary(Object.fromEntries(series));
   });
 }
 
 /** States of a node in a small trial. Their words are small numbers, or have any bits. */
 function statesOf(protocol: Protocol): NodeState[] {
-  const draws = new Draws("rows");
+  const samples = new Random("rows");
   return settingsOf(protocol, ROWS).map((settings, index) => {
-    const nodes = draws.oneOf([5, 7, 32, 33, 70]);
+    const nodes = samples.oneOf([5, 7, 32, 33, 70]);
     const fields = protocol.fields({ ...settings, nodes });
-    const words = Array.from({ length: 251 }, () => draws.below([2, 3, 2 ** 32, 4, 2][index % 5]!));
+    const words = Array.from({ length: 251 }, () =>
+      samples.below([2, 3, 2 ** 32, 4, 2][index % 5]!),
+    );
     const value = (name: string, at: number): number => words[(name.length + at) % words.length]!;
     const row = (name: string): number[] => {
       const { count, type } = fields.find((field) => field.name === name)!;
@@ -141,7 +146,7 @@ function statesOf(protocol: Protocol): NodeState[] {
         type === "f64" ? (value(name, at) % 4) / 8 : value(name, at),
       );
     };
-    const node = draws.below(index % 2 === 0 ? 5 : nodes);
+    const node = samples.below(index % 2 === 0 ? 5 : nodes);
     return { node, nodes, parameters: settings.parameters, tracked: [0, 2, 4], row, value };
   });
 }
@@ -158,8 +163,8 @@ describe.each(protocols)("the declaration of $id", (protocol) => {
   });
 
   it("states memory, traffic and times", () => {
-    const drawn = settingsOf(protocol, SETTINGS);
-    const all = [...drawn, ...nearLimits(drawn[0]!)].map((each) => valuesAt(protocol, each));
+    const sampled = settingsOf(protocol, SETTINGS);
+    const all = [...sampled, ...nearLimits(sampled[0]!)].map((each) => valuesAt(protocol, each));
     const counts = all.flatMap(({ fields, payloadWords, linkWords = 0 }) => [
       ...fields.map(({ count }) => count),
       payloadWords,

@@ -16,21 +16,21 @@ describe("SeededStream", () => {
     // Without rejection, 3 * 2^30 as bound would give the lowest third twice the weight.
     const stream = seededStream(1, 2);
     const bound = 3 * 2 ** 30;
-    const draws = 30_000;
+    const samples = 30_000;
     let lowest = 0;
-    for (let draw = 0; draw < draws; draw++) {
+    for (let random = 0; random < samples; random++) {
       const value = stream.below(bound);
       expect(value).toBeLessThan(bound);
       if (value < 2 ** 30) lowest++;
     }
-    const sigma = Math.sqrt(draws * (1 / 3) * (2 / 3));
-    expect(Math.abs(lowest - draws / 3)).toBeLessThan(5 * sigma);
+    const sigma = Math.sqrt(samples * (1 / 3) * (2 / 3));
+    expect(Math.abs(lowest - samples / 3)).toBeLessThan(5 * sigma);
   });
 
   it("covers every value of a small bound evenly, and only 0 below 1", () => {
     const stream = seededStream(7, 0);
     const counts = new Uint32Array(10);
-    for (let draw = 0; draw < 100_000; draw++) counts[stream.below(10)]!++;
+    for (let random = 0; random < 100_000; random++) counts[stream.below(10)]!++;
     const chiSquare = counts.reduce((sum, count) => sum + (count - 10_000) ** 2 / 10_000, 0);
     expect(chiSquare).toBeLessThan(33.7); // 9 degrees of freedom, p = 1e-4
     expect(stream.below(1)).toBe(0);

@@ -66,11 +66,11 @@ it("results of other tools are imported and compared", async () => {
 });
 
 it("times of the head are exported, and compared with other records", async () => {
-  const draw = { change: 0.5, noise: 0.1, drift: 0.3 };
+  const random = { change: 0.5, noise: 0.1, drift: 0.3 };
   const rows = [
-    rowOf("many", 21, { ...draw, confirms: 2 }),
-    rowOf("one", 1, draw),
-    { ...rowOf("one", 2, draw), metric: "heap", unit: "bytes" },
+    rowOf("many", 21, { ...random, confirms: 2 }),
+    rowOf("one", 1, random),
+    { ...rowOf("one", 2, random), metric: "heap", unit: "bytes" },
     rowOf("none", 0),
   ];
   write("m.jsonl", renderTimingRecord(measured(rows)));
@@ -80,7 +80,7 @@ it("times of the head are exported, and compared with other records", async () =
     readFileSync(join(import.meta.dirname, "../promises/stored/bench-1.json"), "utf8"),
   ) as { rows: { id: string; arms: object[] }[] };
   const [row] = bench.rows;
-  const arms = [[3], [], [2, 4]].map((nsPerOperation, at) => ({
+  const variants = [[3], [], [2, 4]].map((nsPerOperation, at) => ({
     ...row!.arms[0],
     name: `arm${at}`,
     nsPerOperation,
@@ -89,7 +89,7 @@ it("times of the head are exported, and compared with other records", async () =
     "bench.json",
     JSON.stringify({
       ...bench,
-      rows: ["a", "b", "b"].map((id, at) => ({ ...row, id, arms, size: at + 1 })),
+      rows: ["a", "b", "b"].map((id, at) => ({ ...row, id, arms: variants, size: at + 1 })),
     }),
   );
   const exported = [

@@ -35,10 +35,12 @@ export interface BenchText {
 
 /** A module of two benches, "b/one" and "b/two", with the arms wasm and ts. */
 export function benchModule({ digest = "same", prepare = "" }: Partial<BenchText> = {}): string {
-  const arms = ["wasm", "ts"].map((arm) => `{ name: "${arm}", run, digest: () => "${digest}" }`);
+  const variants = ["wasm", "ts"].map(
+    (variant) => `{ name: "${variant}", run, digest: () => "${digest}" }`,
+  );
   return `let x = 1;
 const run = () => { for (let i = 0; i < 500; i++) x = (Math.imul(x, 5) + i) | 0; return x; };
-const prepare = async () => { ${prepare}; return { arms: [${arms.join()}] }; };
+const prepare = async () => { ${prepare}; return { arms: [${variants.join()}] }; };
 export const kernelBenches = ["b/one", "b/two"].map((id) => ({ id, scope: "call", sizes: [1], headlineSize: 1, prepare }));
 `;
 }

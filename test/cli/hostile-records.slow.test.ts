@@ -13,8 +13,8 @@ const { environment } = run;
 const shared = { schema: "hearsay.record/1", createdAt: "2026-01-01", status: "complete" };
 
 function benchRecord(text: string): object {
-  const arm = { name: text, status: "timed", note: text, digest: null, nsPerOperation: [1, 2] };
-  const arms = [{ ...arm, summary: { p50: 1, min: 1, max: 2 }, overWasm: null }];
+  const variant = { name: text, status: "timed", note: text, digest: null, nsPerOperation: [1, 2] };
+  const variants = [{ ...variant, summary: { p50: 1, min: 1, max: 2 }, overWasm: null }];
   const row = { id: text, title: text, scope: "call", operation: text, size: 1, headline: true };
   return {
     ...shared,
@@ -25,7 +25,7 @@ function benchRecord(text: string): object {
     rounds: 2,
     blockMs: 1,
     seed: 1,
-    rows: [{ ...row, operations: 1, workingSetBytes: 1, arms }],
+    rows: [{ ...row, operations: 1, workingSetBytes: 1, arms: variants }],
     reconciliation: [{ method: text, items: 1, differences: 1, bytes: 1, roundTrips: 1 }],
   };
 }

@@ -56,12 +56,12 @@ export function randomRow({ id, percent, scope = "call" }: RandomRow, seed: numb
 }
 
 export function randomRecord(
-  drawn: readonly RandomRow[],
+  sampled: readonly RandomRow[],
   header: Partial<TimingHeader> = {},
   seed = 1,
 ): TimingRecord {
   const canary: RandomRow = { id: "canary/x", percent: 0, scope: "canary" };
-  const rows = [canary, ...drawn].map((each, index) => randomRow(each, seed * 1000 + index));
+  const rows = [canary, ...sampled].map((each, index) => randomRow(each, seed * 1000 + index));
   return judgedAgain({
     header: {
       schema: 1,

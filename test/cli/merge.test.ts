@@ -7,7 +7,7 @@ import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
 import { randomText } from "./measured.js";
 
-const DRAWN = [
+const SAMPLED = [
   { id: "a/ts", percent: 5 },
   { id: "b/ts", percent: 0 },
 ];
@@ -15,7 +15,7 @@ const DRAWN = [
 describe("merge", () => {
   it("splits and joins to the same bytes, and exits as the run did", async () => {
     const cwd = emptyFolder();
-    writeFileSync(join(cwd, "run.jsonl"), randomText(DRAWN));
+    writeFileSync(join(cwd, "run.jsonl"), randomText(SAMPLED));
     expect(
       (await hearsayHere(["merge", "--split", "2", "run.jsonl", "-o", "part.jsonl"], cwd)).stdout,
     ).toBe("wrote part-1-of-2.jsonl\nwrote part-2-of-2.jsonl\n");
@@ -42,7 +42,7 @@ describe("merge", () => {
       return git("rev-parse", "HEAD");
     }) as [string, string];
     const commits = { base: first, head: second };
-    writeFileSync(join(cwd, "run.jsonl"), randomText(DRAWN, { commits }));
+    writeFileSync(join(cwd, "run.jsonl"), randomText(SAMPLED, { commits }));
     const merged = (from: string, expires: string) => {
       const entry = `benchmark: a/ts, commits: { from: ${from} }, limit: 8, reason: checks input, owner: ana`;
       writeFileSync(

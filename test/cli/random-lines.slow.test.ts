@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { protocols } from "../../src/protocols/registry.js";
 import { modelMeasures } from "../../src/simulator/metrics/measures.js";
-import { times } from "../draws.js";
+import { times } from "../random.js";
 import { sample } from "../sample.js";
 import { randomLine, type RandomLine } from "./random-lines.js";
 import { emptyFolder } from "./hearsay.js";

@@ -3,7 +3,7 @@ import type { Protocol } from "../../src/protocols/protocol.js";
 import { protocols } from "../../src/protocols/registry.js";
 import { PRESET_NAMES, PRESETS, SYSTEM_PRESETS } from "../../src/simulator/scenario/presets.js";
 import { NETWORK } from "../../src/simulator/settings/table.js";
-import { Draws } from "../draws.js";
+import { Random } from "../random.js";
 import { isLinked, usualPeriodMs } from "../small-trial.js";
 
 export interface RandomLine {
@@ -32,21 +32,22 @@ const ENVIRONMENTS: readonly object[] = [
 
 /** The same index gives the same line. Protocols and the presets of systems take turns. */
 export function randomLine(index: number): RandomLine {
-  const draws = new Draws(`line ${index}`);
+  const samples = new Random(`line ${index}`);
   const turn = index % (protocols.length + SYSTEM_PRESETS.length);
   const protocol = protocols[turn];
   const name = protocol?.id ?? SYSTEM_PRESETS[turn - protocols.length]!;
-  const maybe = (chance: number, flags: string): string[] => (draws.chance(chance) ? [flags] : []);
-  const environment = draws.chance(0.3) ? draws.oneOf(ENVIRONMENTS) : undefined;
+  const maybe = (chance: number, flags: string): string[] =>
+    samples.chance(chance) ? [flags] : [];
+  const environment = samples.chance(0.3) ? samples.oneOf(ENVIRONMENTS) : undefined;
   const isSlow = protocol === undefined || usualPeriodMs(protocol) > 5000;
   const flags = [
-    `--nodes ${protocol === undefined ? draws.pick(33, 60) : draws.pick(2, 3, 5, 9, 12, 17, 20, 30, 33, 40)}`,
-    `--trials ${draws.pick(1, 1, 2)} --seed ${draws.below(1000)}`,
-    `--max-rounds ${isSlow ? draws.pick(1, 2, 4) : draws.pick(1, 2, 4, 10, 25)}`,
-    `--backend ${draws.pick("wasm", "ts", "ts", "both")}`,
-    ...maybe(0.4, `--crash ${draws.oneOf(CRASHES)}`),
-    ...maybe(0.3, `--loss ${draws.pick(0.1, 0.5, 0.9, 0.99)}`),
-    ...(protocol === undefined ? [] : modelFlags(protocol, draws)),
+    `--nodes ${protocol === undefined ? samples.pick(33, 60) : samples.pick(2, 3, 5, 9, 12, 17, 20, 30, 33, 40)}`,
+    `--trials ${samples.pick(1, 1, 2)} --seed ${samples.below(1000)}`,
+    `--max-rounds ${isSlow ? samples.pick(1, 2, 4) : samples.pick(1, 2, 4, 10, 25)}`,
+    `--backend ${samples.pick("wasm", "ts", "ts", "both")}`,
+    ...maybe(0.4, `--crash ${samples.oneOf(CRASHES)}`),
+    ...maybe(0.3, `--loss ${samples.pick(0.1, 0.5, 0.9, 0.99)}`),
+    ...(protocol === undefined ? [] : modelFlags(protocol, samples)),
     ...maybe(0.7, "--no-observe"),
     ...maybe(0.7, "--no-report"),
   ];
@@ -60,24 +61,24 @@ export function randomLine(index: number): RandomLine {
 }
 
 /** Network, clock and parameters. Most of them are such that the protocol accepts them. */
-function modelFlags(protocol: Protocol, draws: Draws): string[] {
+function modelFlags(protocol: Protocol, samples: Random): string[] {
   const flags: string[] = [];
-  if (isLinked(protocol) && draws.chance(0.7)) flags.push("--network k-out --degree 1");
-  else if (protocol.findsPeers !== true && draws.chance(0.3)) {
-    flags.push(`--network ${draws.oneOf(TOPOLOGIES)}`);
+  if (isLinked(protocol) && samples.chance(0.7)) flags.push("--network k-out --degree 1");
+  else if (protocol.findsPeers !== true && samples.chance(0.3)) {
+    flags.push(`--network ${samples.oneOf(TOPOLOGIES)}`);
   }
   if (protocol.clocks.includes("event")) {
-    if (draws.chance(0.4)) flags.push(`--latency ${draws.oneOf(LATENCIES)}`);
-    else if (draws.chance(0.2)) flags.push(`--preset ${draws.oneOf(PLACES)}`);
+    if (samples.chance(0.4)) flags.push(`--latency ${samples.oneOf(LATENCIES)}`);
+    else if (samples.chance(0.2)) flags.push(`--preset ${samples.oneOf(PLACES)}`);
   }
-  if (draws.chance(0.1))
-    flags.push(draws.pick("--dcs 2", "--dcs 2 --selection zones", "--workers 2"));
+  if (samples.chance(0.1))
+    flags.push(samples.pick("--dcs 2", "--dcs 2 --selection zones", "--workers 2"));
   const parameters = Object.entries(protocol.parameters);
-  if (parameters.length > 0 && draws.chance(0.5)) {
-    const [name, { min, max, default: usual }] = draws.oneOf(parameters);
+  if (parameters.length > 0 && samples.chance(0.5)) {
+    const [name, { min, max, default: usual }] = samples.oneOf(parameters);
     // The larger value stays near the default: the largest ones take long.
     const values = [min, Math.min(max, 2 * usual + 1)];
-    flags.push(`--set ${name}=${draws.chance(0.15) ? values.join(",") : draws.oneOf(values)}`);
+    flags.push(`--set ${name}=${samples.chance(0.15) ? values.join(",") : samples.oneOf(values)}`);
   }
   return flags;
 }

@@ -37,9 +37,10 @@ it("views plays seeds that follow each other, and the backends in turns", async 
     2 ** 32 - 1,
     0,
   ]);
-  for (const { arms, inDegree, healing } of trials) {
-    expect(arms.map(({ backend }) => backend)).toEqual(["wasm", "ts"]);
-    for (const arm of arms) expect(arm.nsPerNodeRound).toBe((arm.elapsedMs * 1e6) / 200);
+  for (const { arms: variants, inDegree, healing } of trials) {
+    expect(variants.map(({ backend }) => backend)).toEqual(["wasm", "ts"]);
+    for (const variant of variants)
+      expect(variant.nsPerNodeRound).toBe((variant.elapsedMs * 1e6) / 200);
     expect(inDegree.reduce((sum, count) => sum + count)).toBe(100);
     expect(healing.map(({ round, largestShare }) => [round, largestShare])).toEqual([
       [0, 1],

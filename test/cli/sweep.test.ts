@@ -124,8 +124,8 @@ describe("--crash", () => {
     const line =
       "run swim-basic --nodes 60 --trials 2 --backend wasm --max-rounds 30 --no-report --json --quiet";
     const { stdout } = await hearsayHere([...line.split(" "), "--crash", "17@5s"], cwd);
-    const { arms, scenario } = recordSchema.parse(JSON.parse(stdout));
+    const { arms: variants, scenario } = recordSchema.parse(JSON.parse(stdout));
     expect(scenario.network["outages"]).toBe("nodes 17 to 17 down from 5 s, state kept");
-    for (const { metrics } of arms[0]!.trials) expect(metrics["allKnow"]).toBeGreaterThan(0);
+    for (const { metrics } of variants[0]!.trials) expect(metrics["allKnow"]).toBeGreaterThan(0);
   });
 });

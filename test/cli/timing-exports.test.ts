@@ -15,13 +15,13 @@ const FILES = {
   "--csv": "ci/rows.csv",
 };
 const EXPORTS = Object.entries(FILES).flat();
-const DRAWN = [
+const SAMPLED = [
   { id: "a/ts", percent: 5 },
   { id: "b/ts", percent: 0 },
 ];
 
 function merge(cwd: string, ...args: string[]): Promise<Outcome> {
-  writeFileSync(join(cwd, "run.jsonl"), randomText(DRAWN));
+  writeFileSync(join(cwd, "run.jsonl"), randomText(SAMPLED));
   return hearsayHere(["merge", "run.jsonl", "-o", "whole.jsonl", ...args], cwd);
 }
 
@@ -48,7 +48,7 @@ describe("merge", () => {
 
   it("appends the comment to the summary of a step, and lets no summary decide", async () => {
     const cwd = emptyFolder();
-    writeFileSync(join(cwd, "run.jsonl"), randomText(DRAWN));
+    writeFileSync(join(cwd, "run.jsonl"), randomText(SAMPLED));
     writeFileSync(join(cwd, "summary.md"), "before\n");
     const run = (file: string): Promise<Outcome> =>
       hearsayHere(["merge", "run.jsonl", "-o", "whole.jsonl", "--quiet"], cwd, {

@@ -44,9 +44,9 @@ const sureBench: BenchRecord = {
   ...bench,
   rows: bench.rows.map((row) => ({
     ...row,
-    arms: row.arms.map((arm) => ({
-      ...arm,
-      overWasm: arm.overWasm && { ...arm.overWasm, ...surely },
+    arms: row.arms.map((variant) => ({
+      ...variant,
+      overWasm: variant.overWasm && { ...variant.overWasm, ...surely },
     })),
   })),
 };

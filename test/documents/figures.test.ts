@@ -250,9 +250,9 @@ it("views has the geometric mean of the ratios in every format", async () => {
   const [overlay] = record.overlays;
   const trials = [2, 8].map((ratio) => ({
     ...overlay!.trials[0]!,
-    arms: overlay!.trials[0]!.arms.map((arm) => ({
-      ...arm,
-      nsPerNodeRound: arm.backend === "ts" ? 100 * ratio : 100,
+    arms: overlay!.trials[0]!.arms.map((variant) => ({
+      ...variant,
+      nsPerNodeRound: variant.backend === "ts" ? 100 * ratio : 100,
     })),
   }));
   const found = of("views", [{ ...record, overlays: [{ ...overlay!, trials }] }]);

@@ -13,7 +13,7 @@ import {
   timeText,
 } from "../../src/report/documents/microscope/words.js";
 import { parseRecording } from "../../src/records/microscope/record.js";
-import { Draws, times } from "../draws.js";
+import { Random, times } from "../random.js";
 import { randomRecording } from "./random-recordings.js";
 import { Outputs } from "./outputs.js";
 import { recordingPen } from "./pen.js";
@@ -96,22 +96,22 @@ it("knows the same at a step, whether it comes from the start or from the end", 
 it("strokes", () => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 400; seed++) {
-    const draws = new Draws(-seed);
+    const samples = new Random(-seed);
     const course = courseOf(randomRecording(seed));
     const { until, nodes } = course.heading;
-    const isTall = draws.chance(0.4);
+    const isTall = samples.chance(0.4);
     // Pixels between two nodes, on both sides of each limit.
-    const across = (isTall ? 74 : 54) + (nodes - 1) * draws.pick(0, 4, 11, 12, 13, 14, 22, 40);
-    const scale = 2 ** Math.ceil(Math.log2(draws.pick(100, 400, 1500) / (until || 1)));
-    const place = (): number => (draws.pick(...course.steps)?.at ?? 0) * scale;
-    const offset = draws.pick(0, place() + (isTall ? 32 : 40) + draws.pick(0, 10, 11));
-    const along = Math.max(50, place() - offset + draws.pick(0, -10, -11, 129, 130, 300));
+    const across = (isTall ? 74 : 54) + (nodes - 1) * samples.pick(0, 4, 11, 12, 13, 14, 22, 40);
+    const scale = 2 ** Math.ceil(Math.log2(samples.pick(100, 400, 1500) / (until || 1)));
+    const place = (): number => (samples.pick(...course.steps)?.at ?? 0) * scale;
+    const offset = samples.pick(0, place() + (isTall ? 32 : 40) + samples.pick(0, 10, 11));
+    const along = Math.max(50, place() - offset + samples.pick(0, -10, -11, 129, 130, 300));
     const [width, height] = isTall ? [across, along] : [along, across];
-    const step = draws.int(0, course.steps.length);
+    const step = samples.int(0, course.steps.length);
     const shown = {
-      kinds: course.kinds.map(() => draws.chance(0.9)),
-      ...draws.maybe(0.2, { node: draws.int(0, nodes - 1) }),
-      ...draws.maybe(0.6, { step, causes: causesOf(course, step) }),
+      kinds: course.kinds.map(() => samples.chance(0.9)),
+      ...samples.maybe(0.2, { node: samples.int(0, nodes - 1) }),
+      ...samples.maybe(0.6, { step, causes: causesOf(course, step) }),
     };
     const view = { isTall, width, height, offset, scale };
     outputs.addDrawing(isTall ? "tall" : "wide", strokesOf(course, view, shown));

@@ -23,7 +23,7 @@ import {
   type Raster,
 } from "../../src/browser/raster.js";
 import { deflated } from "../report/fixture.js";
-import { Draws, times } from "../draws.js";
+import { Random, times } from "../random.js";
 import { hashOf } from "../outcomes.js";
 import { Outputs } from "./outputs.js";
 import { recordingPen } from "./pen.js";
@@ -61,11 +61,11 @@ function placesOf(...places: (readonly [nodes: number, lat: number, lon: number]
 }
 
 /** The pixels that a function puts on a canvas of 3 by 2. */
-function painted(draw: (canvas: HTMLCanvasElement) => unknown): number[] {
+function painted(random: (canvas: HTMLCanvasElement) => unknown): number[] {
   const data = new Uint8Array(24);
   const { pen, calls } = recordingPen({ createImageData: { data } });
   const canvas = { getContext: () => pen } as unknown as HTMLCanvasElement;
-  draw(canvas);
+  random(canvas);
   expect([canvas.width, canvas.height]).toEqual([3, 2]);
   expect(calls).toEqual([
     ["createImageData", 3, 2],
@@ -197,10 +197,10 @@ describe("the map", () => {
 
   it("cells and strokes", async () => {
     const outputs = new Outputs();
-    const draws = new Draws(1);
+    const samples = new Random(1);
     const cities = times(
       40,
-      () => [draws.int(1, 60), draws.int(-9000, 9000), draws.int(-18000, 18000)] as const,
+      () => [samples.int(1, 60), samples.int(-9000, 9000), samples.int(-18000, 18000)] as const,
     );
     const edges = [0, 1, 2, 3].map(
       (at) => [40, [9000, -9000, 0, 0][at]!, [0, 0, 18000, -18000][at]!] as const,

@@ -1,7 +1,7 @@
 /** Models of charts with invented points, one of each kind for each seed. */
 import type { Axis, ChartModel, ScatterPoint, Shade } from "../../src/report/chart.js";
 import type { Theme } from "../../src/browser/theme.js";
-import { Draws, times } from "../draws.js";
+import { Random, times } from "../random.js";
 
 export const THEME: Theme = {
   ink: "#000001",
@@ -17,110 +17,117 @@ export const THEME: Theme = {
 const LINEAR: Axis = { label: "a linear axis", format: "number", scale: "linear", min: 0 };
 
 /** Names of rows: short, long, with a shared start, with a shared end. */
-export function namesOf(draws: Draws, count: number): string[] {
-  const [start, end] = draws.pick(
+export function namesOf(samples: Random, count: number): string[] {
+  const [start, end] = samples.pick(
     ["", ""],
     ["SWIM, slow, ", ""],
     ["merkle/build/", "/wasm"],
     ["", "/ts"],
   );
-  const words = draws.pick(1, 3, 14);
-  const word = (): string => draws.pick("a", "of", "run", "crash", "w".repeat(words * 2));
+  const words = samples.pick(1, 3, 14);
+  const word = (): string => samples.pick("a", "of", "run", "crash", "w".repeat(words * 2));
   return times(count, () => {
-    const own = times(draws.int(1, words), word).join(" ");
-    return draws.chance(0.1) ? own : `${start}${own}${end}`;
+    const own = times(samples.int(1, words), word).join(" ");
+    return samples.chance(0.1) ? own : `${start}${own}${end}`;
   });
 }
 
-function shadesOf(draws: Draws): { shades?: Shade[] } {
+function shadesOf(samples: Random): { shades?: Shade[] } {
   const shade = (): Shade => ({
     from: 1,
-    to: draws.pick(null, 3, 99),
-    ...draws.maybe(0.7, { name: "outage" }),
+    to: samples.pick(null, 3, 99),
+    ...samples.maybe(0.7, { name: "outage" }),
   });
-  return draws.maybe(0.4, { shades: times(draws.int(1, 2), shade) });
+  return samples.maybe(0.4, { shades: times(samples.int(1, 2), shade) });
 }
 
-function linesOf(draws: Draws) {
-  const faint = draws.pick(0, 0, 2);
-  const count = draws.pick(1, 2, 2, 3, 7, 8, 12, 13) + faint;
+function linesOf(samples: Random) {
+  const faint = samples.pick(0, 0, 2);
+  const count = samples.pick(1, 2, 2, 3, 7, 8, 12, 13) + faint;
   const series = times(count, (index) => {
-    const length = count > 6 ? 2 : draws.pick(0, 1, 4, 7, 8, 15, 22);
-    const points = times(length, (x) => [x, index * 3 + draws.int(0, 2)] as const);
+    const length = count > 6 ? 2 : samples.pick(0, 1, 4, 7, 8, 15, 22);
+    const points = times(length, (x) => [x, index * 3 + samples.int(0, 2)] as const);
     return {
-      label: draws.chance(0.1) ? "" : `l${index}`,
-      style: draws.int(0, 9),
+      label: samples.chance(0.1) ? "" : `l${index}`,
+      style: samples.int(0, 9),
       points,
-      ...draws.maybe(0.5, { band: points.map(([x, y]) => [x, y - 1, y + 2] as const) }),
+      ...samples.maybe(0.5, { band: points.map(([x, y]) => [x, y - 1, y + 2] as const) }),
       ...(index >= count - faint ? { isFaint: true } : {}),
     };
   });
-  const y = { ...LINEAR, label: draws.pick("y", "a long title ".repeat(12)) };
-  return { kind: "lines", x: LINEAR, y, series, ...shadesOf(draws) } as const;
+  const y = { ...LINEAR, label: samples.pick("y", "a long title ".repeat(12)) };
+  return { kind: "lines", x: LINEAR, y, series, ...shadesOf(samples) } as const;
 }
 
-function barsOf(draws: Draws) {
-  const rows = namesOf(draws, draws.pick(1, 2, 3, 12, 13));
-  const parts = times(draws.int(1, 4), (part) => ({
+function barsOf(samples: Random) {
+  const rows = namesOf(samples, samples.pick(1, 2, 3, 12, 13));
+  const parts = times(samples.int(1, 4), (part) => ({
     label: `part ${part}`,
-    values: rows.map(() => draws.pick(null, 1, 2.5, 7)),
+    values: rows.map(() => samples.pick(null, 1, 2.5, 7)),
   }));
   return { kind: "bars", x: LINEAR, rows, parts } as const;
 }
 
-function dotsOf(draws: Draws) {
-  const rows = namesOf(draws, draws.pick(1, 2, 3, 9));
-  const series = times(draws.int(1, 3), (index) => ({
+function dotsOf(samples: Random) {
+  const rows = namesOf(samples, samples.pick(1, 2, 3, 9));
+  const series = times(samples.int(1, 3), (index) => ({
     label: `s${index}`,
-    style: draws.int(0, 9),
-    values: rows.map(() => draws.pick(null, [2, 2, 2], [3, 1, 4], [7.5, 7, 9])),
+    style: samples.int(0, 9),
+    values: rows.map(() => samples.pick(null, [2, 2, 2], [3, 1, 4], [7.5, 7, 9])),
   }));
-  const reference = draws.maybe(0.5, { reference: { at: 1, label: "equal" } });
+  const reference = samples.maybe(0.5, { reference: { at: 1, label: "equal" } });
   return { kind: "dots", x: LINEAR, rows, series, ...reference } as const;
 }
 
-function scatterOf(draws: Draws) {
-  const named = draws.pick(0, 0, 0.8);
+function scatterOf(samples: Random) {
+  const named = samples.pick(0, 0, 0.8);
   const point = (index: number): ScatterPoint => ({
-    x: draws.pick(0, 0.5, 2, 5, 9),
-    y: draws.int(1, 5),
-    ...draws.pick({}, { low: 0.5, high: 6 }, { low: 1 }),
-    ...draws.maybe(named, { name: `point ${index}` }),
-    ...draws.maybe(0.3, { ring: 0.5 }),
+    x: samples.pick(0, 0.5, 2, 5, 9),
+    y: samples.int(1, 5),
+    ...samples.pick({}, { low: 0.5, high: 6 }, { low: 1 }),
+    ...samples.maybe(named, { name: `point ${index}` }),
+    ...samples.maybe(0.3, { ring: 0.5 }),
     words: ["title", "one", "two"],
   });
-  const series = times(draws.int(1, 3), (index) => ({
-    label: draws.pick("", `s${index}`),
-    style: draws.int(0, 9),
-    points: times(draws.int(1, 3), point),
-    ...draws.maybe(0.3, { isLarge: true }),
+  const series = times(samples.int(1, 3), (index) => ({
+    label: samples.pick("", `s${index}`),
+    style: samples.int(0, 9),
+    points: times(samples.int(1, 3), point),
+    ...samples.maybe(0.3, { isLarge: true }),
   }));
-  const lines = times(draws.int(0, 3), (index) => ({
-    label: draws.pick("", `l${index}`, `l${index}`),
-    style: draws.int(0, 9),
-    points: times(2, (at) => [1 + 7 * at, draws.int(1, 5)] as const),
-    ...draws.maybe(0.3, { isReference: true }),
+  const lines = times(samples.int(0, 3), (index) => ({
+    label: samples.pick("", `l${index}`, `l${index}`),
+    style: samples.int(0, 9),
+    points: times(2, (at) => [1 + 7 * at, samples.int(1, 5)] as const),
+    ...samples.maybe(0.3, { isReference: true }),
   }));
-  const x = { ...LINEAR, ...draws.maybe(0.4, { max: 10, gutter: { at: 9, label: "never" } }) };
-  const fine = draws.maybe(0.4, { isFine: true });
-  return { kind: "scatter", x, y: LINEAR, series, lines, ...fine, ...shadesOf(draws) } as const;
+  const x = { ...LINEAR, ...samples.maybe(0.4, { max: 10, gutter: { at: 9, label: "never" } }) };
+  const fine = samples.maybe(0.4, { isFine: true });
+  return { kind: "scatter", x, y: LINEAR, series, lines, ...fine, ...shadesOf(samples) } as const;
 }
 
-function forestOf(draws: Draws) {
-  const max = draws.pick(0.1, 0.15, 0.2, 0.45, 0.5);
-  const rows = namesOf(draws, draws.pick(1, 2, 2, 4)).map((name) => {
-    const value = draws.pick(0, 0.03, max, -max, 0.7, -0.7);
+function forestOf(samples: Random) {
+  const max = samples.pick(0.1, 0.15, 0.2, 0.45, 0.5);
+  const rows = namesOf(samples, samples.pick(1, 2, 2, 4)).map((name) => {
+    const value = samples.pick(0, 0.03, max, -max, 0.7, -0.7);
     return {
       name,
-      state: draws.pick("regressed", "improved", "equivalent", "inconclusive", "advisory", "other"),
+      state: samples.pick(
+        "regressed",
+        "improved",
+        "equivalent",
+        "inconclusive",
+        "advisory",
+        "other",
+      ),
       value,
       low: value - 0.02,
       high: value + 0.04,
-      band: draws.pick([-0.02, 0.03], [-0.6, 0.6]),
+      band: samples.pick([-0.02, 0.03], [-0.6, 0.6]),
       words: [name, "words"],
     };
   });
-  const label = draws.pick("change", "change of a time in a log", "a change of time");
+  const label = samples.pick("change", "change of a time in a log", "a change of time");
   const x = { label, format: "change", scale: "linear", min: -max, max } as const;
   return { kind: "forest", x, rows } as const;
 }
@@ -134,5 +141,5 @@ export const MAKERS = {
 };
 
 export function randomChart(kind: ChartModel["kind"], seed: number): ChartModel {
-  return { id: kind, title: `A <${kind}>`, summary: "a & b", ...MAKERS[kind](new Draws(seed)) };
+  return { id: kind, title: `A <${kind}>`, summary: "a & b", ...MAKERS[kind](new Random(seed)) };
 }

@@ -1,7 +1,7 @@
 /** Records of runs with invented figures: a page for each seed. Nothing is simulated, so any combination can occur. */
 import type { Environment } from "../../src/records/head.js";
 import type {
-  Arm,
+  RunVariant,
   GoalRecord,
   Observed,
   RunRecord,
@@ -10,13 +10,13 @@ import type {
   TrialRecord,
 } from "../../src/records/run/record.js";
 import { deflated, summarizeValues } from "../report/fixture.js";
-import { Draws, times } from "../draws.js";
+import { Random, times } from "../random.js";
 
 type Family = "rumor" | "detector" | "model";
 
 /** The choices that all runs of a page share. */
 interface Page {
-  readonly draws: Draws;
+  readonly draws: Random;
   readonly family: Family;
   readonly clock: "round" | "event" | "both";
   readonly varies: "nodes" | "loss" | "fanout" | "protocol" | "all" | "nothing";
@@ -83,33 +83,44 @@ export function randomRuns(
   seed: number,
   fixed: Partial<Page> & { readonly count?: number } = {},
 ): RunRecord[] {
-  const draws = new Draws(seed);
-  const family = fixed.family ?? draws.pick("rumor", "rumor", "rumor", "detector", "model");
+  const samples = new Random(seed);
+  const family = fixed.family ?? samples.pick("rumor", "rumor", "rumor", "detector", "model");
   const page: Page = {
-    draws,
+    draws: samples,
     family,
-    clock: family === "detector" ? "event" : draws.pick("round", "round", "event", "event", "both"),
-    varies: draws.pick("nodes", "loss", "fanout", "fanout", "protocol", "all", "nothing"),
-    group: draws.pick(2, 4, 4, 5, 8),
-    against: draws.pick("none", "none", "none", "none", "none", "first", "first", "before", "one"),
-    answer: draws.pick(...ANSWERS[family]),
-    hasGoals: draws.chance(0.2),
-    trials: draws.pick(1, 2, 3, 3),
-    levels: draws.pick(...LEVELS),
-    noise: draws.pick(0, 0.002, 0.03, 0.3),
-    gaps: draws.pick(0, 0, 0, 0.15, 0.5, 1),
+    clock:
+      family === "detector" ? "event" : samples.pick("round", "round", "event", "event", "both"),
+    varies: samples.pick("nodes", "loss", "fanout", "fanout", "protocol", "all", "nothing"),
+    group: samples.pick(2, 4, 4, 5, 8),
+    against: samples.pick(
+      "none",
+      "none",
+      "none",
+      "none",
+      "none",
+      "first",
+      "first",
+      "before",
+      "one",
+    ),
+    answer: samples.pick(...ANSWERS[family]),
+    hasGoals: samples.chance(0.2),
+    trials: samples.pick(1, 2, 3, 3),
+    levels: samples.pick(...LEVELS),
+    noise: samples.pick(0, 0.002, 0.03, 0.3),
+    gaps: samples.pick(0, 0, 0, 0.15, 0.5, 1),
     extras: {
-      ...draws.maybe(0.1, { voters: draws.pick(5, 5000) }),
-      ...draws.maybe(family === "detector" ? 0.8 : 0, { subjects: draws.pick(16, 1000) }),
+      ...samples.maybe(0.1, { voters: samples.pick(5, 5000) }),
+      ...samples.maybe(family === "detector" ? 0.8 : 0, { subjects: samples.pick(16, 1000) }),
     },
     ...fixed,
   };
-  const count = seed % 150 === 7 ? 41 : draws.pick(1, 1, 2, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8, 9);
+  const count = seed % 150 === 7 ? 41 : samples.pick(1, 1, 2, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8, 9);
   return times(fixed.count ?? count, (index) => recordOf(page, index));
 }
 
-export function environmentOf(draws: Draws): Environment {
-  const isOther = draws.chance(0.1);
+export function environmentOf(samples: Random): Environment {
+  const isOther = samples.chance(0.1);
   return {
     node: isOther ? "26.11.0" : "26.10.0",
     v8: "14.6",
@@ -118,44 +129,49 @@ export function environmentOf(draws: Draws): Environment {
     cpu: "A CPU",
     cores: 2,
     memoryBytes: 2 ** 33,
-    commit: isOther ? draws.pick(null, "fedcba9876543210") : "0123456789abcdef",
-    dirty: isOther ? draws.pick(null, true) : false,
+    commit: isOther ? samples.pick(null, "fedcba9876543210") : "0123456789abcdef",
+    dirty: isOther ? samples.pick(null, true) : false,
     wasmHash: "0011",
     flags: isOther ? ["--one", "--two"] : [],
-    class: isOther && draws.chance(0.6) ? "other" : "usual",
+    class: isOther && samples.chance(0.6) ? "other" : "usual",
   };
 }
 
-export function goalOf(draws: Draws, measure: string, unit: string): GoalRecord {
-  const state = draws.pick("met", "met", "met", "missed", "undecided");
-  const value = draws.pick(null, 0.5, 12, 12, 1500);
-  const half = draws.pick(null, 0, 0.25);
+export function goalOf(samples: Random, measure: string, unit: string): GoalRecord {
+  const state = samples.pick("met", "met", "met", "missed", "undecided");
+  const value = samples.pick(null, 0.5, 12, 12, 1500);
+  const half = samples.pick(null, 0, 0.25);
   return {
     text: `${measure} <= 12`,
     measure,
-    of: draws.pick("mean", "mean", "p90"),
+    of: samples.pick("mean", "mean", "p90"),
     comparison: "<=",
-    limit: draws.pick(0, 0.5, 12),
+    limit: samples.pick(0, 0.5, 12),
     unit,
     state,
     value,
     ci95: value === null || half === null ? [null, null] : [value - half, value + half],
     trials: 3,
-    trialsMissed: draws.int(0, 2),
+    trialsMissed: samples.int(0, 2),
   };
 }
 
 function recordOf(page: Page, index: number): RunRecord {
-  const { draws, family } = page;
+  const { draws: samples, family } = page;
   const scenario = scenarioOf(page, index);
-  const isOdd = draws.chance(0.12);
-  const trials = trialsOf(page, scenario, isOdd ? draws.int(0, 2) : page.trials);
-  const backends = draws.pick<Arm["backend"][]>(["wasm", "ts"], ["wasm", "ts"], ["wasm"], ["ts"]);
-  const ratio = draws.pick(0.5, 1, 1.25, 3);
-  const ends = draws.pick([null, null], [0.8, 1.1], [1, 2], [0.5, 1], [0, 2]);
+  const isOdd = samples.chance(0.12);
+  const trials = trialsOf(page, scenario, isOdd ? samples.int(0, 2) : page.trials);
+  const backends = samples.pick<RunVariant["backend"][]>(
+    ["wasm", "ts"],
+    ["wasm", "ts"],
+    ["wasm"],
+    ["ts"],
+  );
+  const ratio = samples.pick(0.5, 1, 1.25, 3);
+  const ends = samples.pick([null, null], [0.8, 1.1], [1, 2], [0.5, 1], [0, 2]);
   const [low, high] = ends.map((end) => (end === null ? null : end * ratio));
   const isPaired = backends.length > 1 && trials.length > 0;
-  const goals = times(draws.pick(1, 1, 2), (at) => goalOf(draws, `goal${at}`, "ms"));
+  const goals = times(samples.pick(1, 1, 2), (at) => goalOf(samples, `goal${at}`, "ms"));
   return {
     schema: "hearsay.record/2",
     kind: "run",
@@ -164,13 +180,13 @@ function recordOf(page: Page, index: number): RunRecord {
     status: isOdd ? "partial" : "complete",
     command: `hearsay run ${page.varies === "all" ? scenario.name : "suite"}`,
     scenario,
-    environment: environmentOf(draws),
+    environment: environmentOf(samples),
     arms: backends.map((backend, at) =>
-      armOf(page, backend, isOdd && at > 0 ? trials.slice(1) : trials),
+      variantOf(page, backend, isOdd && at > 0 ? trials.slice(1) : trials),
     ),
     ...(family === "model" && page.group !== 5 ? { measures: OWN_MEASURES } : {}),
-    observed: trials.length > 0 && draws.chance(0.4) ? observedOf(draws) : null,
-    agreement: { digestsEqual: isPaired ? !draws.chance(0.04) : draws.pick(null, null, true) },
+    observed: trials.length > 0 && samples.chance(0.4) ? observedOf(samples) : null,
+    agreement: { digestsEqual: isPaired ? !samples.chance(0.04) : samples.pick(null, null, true) },
     comparison: { speedup: isPaired ? { ratio, ci95: [low!, high!], rounds: page.trials } : null },
     ...(page.hasGoals ? { goals } : {}),
   };
@@ -180,22 +196,22 @@ export function scenarioOf(
   page: Pick<Page, "draws" | "varies" | "group" | "clock" | "against" | "answer" | "extras">,
   index: number,
 ): ScenarioRecord {
-  const { draws, varies, group, answer } = page;
+  const { draws: samples, varies, group, answer } = page;
   const step = (what: Page["varies"]): number =>
-    varies === what ? index % group : varies === "all" ? draws.pick(0, 0, 0, 1) : 0;
+    varies === what ? index % group : varies === "all" ? samples.pick(0, 0, 0, 1) : 0;
   const turn = varies === "protocol" ? index : Math.floor(index / group) + (group % 3);
   const protocol = ["push", "pull", "push-pull", "flood"][varies === "nothing" ? 0 : turn % 4]!;
-  const kind = page.clock === "both" ? draws.pick("round", "event") : page.clock;
+  const kind = page.clock === "both" ? samples.pick("round", "event") : page.clock;
   const base = { none: -1, first: 0, before: index - (index % 2), one: index === 1 ? 0 : -1 };
   const titles = [`Gossip, case ${index}`, `${protocol} with ${index}`, "", "Alike", `t${index}`];
   const latency = [{}, { latencyMs: 2.5 }, { latencyMsMin: 10, latencyMsMax: 90 }][group % 3];
-  const event = { name: draws.pick("outage", "outage", "outage", ""), from: 1, until: null };
+  const event = { name: samples.pick("outage", "outage", "outage", ""), from: 1, until: null };
   return {
     name: varies === "nodes" && group === 5 ? protocol : `${protocol}-${index}`,
     ...(answer === undefined ? {} : { answer }),
     ...(base[page.against] < 0 ? {} : { against: `${protocol}-${base[page.against]}` }),
     protocol,
-    ...draws.maybe(0.03, { steps: "0".repeat(32) }),
+    ...samples.maybe(0.03, { steps: "0".repeat(32) }),
     title: titles[(group + varies.length) % titles.length]!,
     parameters: { fanout: 1 + step("fanout"), ...page.extras },
     nodes: 1000 * 4 ** (group === 5 ? (step("nodes") * 3) % 5 : step("nodes")),
@@ -206,31 +222,37 @@ export function scenarioOf(
       ...(group === 8 ? { dcs: 2, edges: index } : {}),
     },
     clock: { kind, tickMs: kind === "event" ? 10 : 0, periodTicks: 100 },
-    seed: varies === "all" ? draws.int(1, 2) : 1,
+    seed: varies === "all" ? samples.int(1, 2) : 1,
     trials: 3,
-    ...draws.maybe(0.05, { endless: true }),
-    ...draws.maybe(group === 2 ? 0.7 : 0, { events: [event, { name: "cut", from: 2, until: 3 }] }),
+    ...samples.maybe(0.05, { endless: true }),
+    ...samples.maybe(group === 2 ? 0.7 : 0, {
+      events: [event, { name: "cut", from: 2, until: 3 }],
+    }),
   };
 }
 
 /** A value for each trial. */
-function columnOf({ draws, levels, noise, gaps }: Page, count: number, unit: number): number[] {
-  const mean = draws.pick(...levels) * unit;
-  const spread = draws.chance(gaps / 4) ? 0 : noise;
+function columnOf(
+  { draws: samples, levels, noise, gaps }: Page,
+  count: number,
+  unit: number,
+): number[] {
+  const mean = samples.pick(...levels) * unit;
+  const spread = samples.chance(gaps / 4) ? 0 : noise;
   return times(count, (trial) => mean * (1 + spread * [-1, 1, 0][trial]!));
 }
 
 function metricsOf(page: Page, scenario: ScenarioRecord, count: number) {
-  const { draws, family, gaps } = page;
+  const { draws: samples, family, gaps } = page;
   const isEvent = scenario.clock.kind === "event";
   const plain = (unit = 1): number[] => columnOf(page, count, unit);
   const gappy = (unit: number): (number | null)[] => {
-    const missing = draws.chance(gaps) ? draws.pick(1, count, count) : 0;
+    const missing = samples.chance(gaps) ? samples.pick(1, count, count) : 0;
     return plain(unit).map((value, trial) => (trial < missing ? null : value));
   };
-  const fault = (unit: number): number[] => plain(draws.pick(0, unit));
+  const fault = (unit: number): number[] => plain(samples.pick(0, unit));
   const [to, unit] = isEvent ? ["latencyMsTo", 500] : ["roundsTo", 1];
-  const residue = fault(draws.pick(1e-8, 1e-5, 1e-3));
+  const residue = fault(samples.pick(1e-8, 1e-5, 1e-3));
   const to99 = gappy(unit);
   const own = {
     rumor: {
@@ -264,23 +286,23 @@ function metricsOf(page: Page, scenario: ScenarioRecord, count: number) {
     messagesPerNode: plain(),
     messages: plain(1000),
     requests: fault(500),
-    lost: fault(draws.pick(2, 100)),
+    lost: fault(samples.pick(2, 100)),
     bytesPerNode: plain(64),
     ...(isEvent ? { bytesPerNodeSecond: plain(100) } : {}),
     ...(page.group === 8 ? { crossDcBytes: plain(900), crossDcShare: plain(0.001) } : {}),
-    ...draws.maybe(0.03, { viewBytesPerNode: plain() }),
+    ...samples.maybe(0.03, { viewBytesPerNode: plain() }),
   } satisfies Record<string, (number | null)[]>;
 }
 
 function trialsOf(page: Page, scenario: ScenarioRecord, count: number): TrialRecord[] {
-  const { draws, family } = page;
+  const { draws: samples, family } = page;
   const columns = Object.entries(metricsOf(page, scenario, count));
-  const unit = (scenario.clock.kind === "event" ? 500 : 1) * (draws.chance(0.08) ? 10 : 1);
-  const end = draws.pick(1, 1, 1, 0.75, 0.5, 0.25);
-  const down = draws.pick([0, 2, 2], [0, 2, 2], [0, 1, 0], [0, 0, 0], [0, null, 0]);
-  const isTimed = family !== "rumor" || draws.chance(0.1);
+  const unit = (scenario.clock.kind === "event" ? 500 : 1) * (samples.chance(0.08) ? 10 : 1);
+  const end = samples.pick(1, 1, 1, 0.75, 0.5, 0.25);
+  const down = samples.pick([0, 2, 2], [0, 2, 2], [0, 1, 0], [0, 0, 0], [0, null, 0]);
+  const isTimed = family !== "rumor" || samples.chance(0.1);
   return times(count, (trial) => {
-    const length = draws.int(3, 4);
+    const length = samples.int(3, 4);
     const time = times(length, (at) => at * unit);
     const share = (at: number): number => end * (at === length - 1 ? 1 : 4 ** (at - length));
     const measures = {
@@ -291,23 +313,23 @@ function trialsOf(page: Page, scenario: ScenarioRecord, count: number): TrialRec
     return {
       seed: trial + 1,
       digest: "0123456789abcdef",
-      rounds: length - draws.pick(1, 1.25, 1.5),
-      stopped: isTimed ? "round-limit" : draws.pick("coverage", "quiescent", ...rarely(draws)),
+      rounds: length - samples.pick(1, 1.25, 1.5),
+      stopped: isTimed ? "round-limit" : samples.pick("coverage", "quiescent", ...rarely(samples)),
       elapsedMs: 0,
       nsPerNodeRound: 0,
       metrics: Object.fromEntries(columns.map(([name, values]) => [name, values[trial] ?? null])),
       series: {
         time,
         coverage: times(length, (at) => (family === "rumor" ? share(at) : at > 0 ? 1 : trial % 2)),
-        messages: times(length, (at) => (at === 0 ? 0 : draws.pick(0, 500, 1000, 3000))),
+        messages: times(length, (at) => (at === 0 ? 0 : samples.pick(0, 500, 1000, 3000))),
         measures: measures as Record<string, (number | null)[]>,
       },
     };
   });
 }
 
-function rarely(draws: Draws): TrialRecord["stopped"][] {
-  return draws.chance(0.1) ? ["round-limit", "interrupted"] : [];
+function rarely(samples: Random): TrialRecord["stopped"][] {
+  return samples.chance(0.1) ? ["round-limit", "interrupted"] : [];
 }
 
 export function summariesOf(
@@ -317,7 +339,11 @@ export function summariesOf(
   return Object.fromEntries(entries.map(([name, values]) => [name, summarizeValues(values)]));
 }
 
-function armOf(page: Page, backend: Arm["backend"], given: readonly TrialRecord[]): Arm {
+function variantOf(
+  page: Page,
+  backend: RunVariant["backend"],
+  given: readonly TrialRecord[],
+): RunVariant {
   const noise = page.draws.pick(page.noise, page.noise, 0.9);
   const elapsedMs = columnOf({ ...page, noise }, given.length, 40);
   const nsPerNodeRound = columnOf({ ...page, noise }, given.length, 0.5);
@@ -333,58 +359,58 @@ function armOf(page: Page, backend: Arm["backend"], given: readonly TrialRecord[
   return { backend, workers: page.draws.int(1, 2), bytesPerNode: 12, memoryBytes, trials, summary };
 }
 
-function observedOf(draws: Draws): Observed {
-  const counts = (): number[] => times(draws.int(0, 5), () => draws.pick(0, 0, 1, 2, 7));
+function observedOf(samples: Random): Observed {
+  const counts = (): number[] => times(samples.int(0, 5), () => samples.pick(0, 0, 1, 2, 7));
   const bins = counts();
-  const nodes = draws.pick(4, 5, 60, 170);
-  const links = times(2 * draws.pick(3, 3, 300, 301), (at) => (at * at) % nodes);
+  const nodes = samples.pick(4, 5, 60, 170);
+  const links = times(2 * samples.pick(3, 3, 300, 301), (at) => (at * at) % nodes);
   return {
     seed: 1,
     digest: "0123456789abcdef",
     hopHistogram: counts(),
     load: {
       mean: 2.5,
-      p50: draws.int(0, 2),
+      p50: samples.int(0, 2),
       p99: 9,
-      max: draws.pick(12, 12, 12, 50, 51, 100),
-      ...draws.maybe(0.3, { topShare: 0.125 }),
+      max: samples.pick(12, 12, 12, 50, 51, 100),
+      ...samples.maybe(0.3, { topShare: 0.125 }),
       edges: times(bins.length + 1, (at) => at * at),
       bins,
     },
-    ...draws.maybe(0.3, { degreeHistogram: counts() }),
-    ...draws.maybe(0.06, { graph: { links, informed: times(nodes, () => draws.int(0, 3)) } }),
-    ...(draws.chance(0.3) ? pictureOf(draws) : {}),
+    ...samples.maybe(0.3, { degreeHistogram: counts() }),
+    ...samples.maybe(0.06, { graph: { links, informed: times(nodes, () => samples.int(0, 3)) } }),
+    ...(samples.chance(0.3) ? pictureOf(samples) : {}),
   };
 }
 
-function pictureOf(draws: Draws): Pick<Observed, "picture" | "losses"> {
+function pictureOf(samples: Random): Pick<Observed, "picture" | "losses"> {
   const bytes = (values: number[]): string => deflated(Uint8Array.from(values));
-  const steps = draws.pick(1, 2, 4, 4, 4, 6, 60, 61, 121);
-  const last = draws.pick(0, 1, steps, steps);
+  const steps = samples.pick(1, 2, 4, 4, 4, 6, 60, 61, 121);
+  const last = samples.pick(0, 1, steps, steps);
   const picture = {
     width: 3,
     height: 2,
-    order: draws.pick("id", "id", "hilbert"),
+    order: samples.pick("id", "id", "hilbert"),
     nodes: 6,
     steps,
-    stepUnit: draws.pick("round", "2 rounds", "12.5 ms"),
-    data: bytes(times(6, () => draws.int(0, last))),
+    stepUnit: samples.pick("round", "2 rounds", "12.5 ms"),
+    data: bytes(times(6, () => samples.int(0, last))),
   };
-  if (draws.chance(0.5)) return { picture };
-  const changes = times(6, () => times(draws.int(0, 3), () => draws.int(1, steps)));
+  if (samples.chance(0.5)) return { picture };
+  const changes = times(6, () => times(samples.int(0, 3), () => samples.int(1, steps)));
   const cut = {
-    first: draws.int(0, 3),
-    end: draws.int(3, 6),
+    first: samples.int(0, 3),
+    end: samples.int(3, 6),
     from: 1,
-    until: draws.int(1, steps + 1),
+    until: samples.int(1, steps + 1),
   };
   const losses = {
-    ...draws.maybe(0.7, {
+    ...samples.maybe(0.7, {
       changes: bytes(changes.flatMap((own) => [...own.sort((a, b) => a - b), 0])),
     }),
-    ...draws.maybe(0.5, { cutNodes: draws.int(0, 2) }),
-    cuts: times(draws.int(0, 2), () => cut),
-    lost: bytes(times(6, () => draws.int(0, 2))),
+    ...samples.maybe(0.5, { cutNodes: samples.int(0, 2) }),
+    cuts: times(samples.int(0, 2), () => cut),
+    lost: bytes(times(6, () => samples.int(0, 2))),
     lostMax: 2,
   };
   return { picture, losses };

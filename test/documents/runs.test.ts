@@ -7,7 +7,7 @@ import { prepareRuns } from "../../src/report/documents/run/runs.js";
 import { recordSchema } from "../../src/records/run/record.js";
 import { terminalText } from "../terminal.js";
 import { addChart, addContent, addFormats } from "./content.js";
-import { times } from "../draws.js";
+import { times } from "../random.js";
 import { randomRuns } from "./random-runs.js";
 import { Outputs } from "./outputs.js";
 

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { ArmProcess } from "../../src/gate/arm-process.js";
+import { VariantProcess } from "../../src/gate/variant-process.js";
 import type { Reply } from "../../src/gate/messages.js";
 import { listedBenches } from "../../src/gate/suites/list.js";
 import { projectWith, type Files } from "./project.js";
@@ -30,12 +30,17 @@ function runVitest(cwd: string, ...args: string[]): void {
 }
 
 /** Prepares one task in a process of its own, and lets the file clean up. */
-async function prepared(root: string, suite: string, bench: string, arm: string): Promise<Reply> {
-  const child = new ArmProcess();
+async function prepared(
+  root: string,
+  suite: string,
+  bench: string,
+  variant: string,
+): Promise<Reply> {
+  const child = new VariantProcess();
   try {
     return await child.ask({
       ask: "prepare",
-      source: { root, suite, bench, arm, smallest: false },
+      source: { root, suite, bench, arm: variant, smallest: false },
     });
   } finally {
     await child.close();

@@ -104,7 +104,7 @@ const sampler: Sampler = {
   alignBenches: (targets) => Promise.resolve({ targets, restore: () => undefined }),
   // Without counts every row is timed. test/gate/counting.slow.test.ts has real counts.
   countTargets: () => Promise.resolve(new Map()),
-  profileArms: () => Promise.resolve([]),
+  profileVariants: () => Promise.resolve([]),
   measureSession: (plan, hooks) => {
     hooks.onRound("first", 3, 2);
     return Promise.resolve(session(plan));

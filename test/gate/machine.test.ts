@@ -140,10 +140,12 @@ describe("a probe of tiers", () => {
     const construct = (_: unknown, parts: string[]) =>
       natives[/%(\w+)/.exec(parts.at(-1)!)?.[1] ?? ""] ?? Reflect.construct(real, parts);
     vi.stubGlobal("Function", new Proxy(real, { construct }));
-    const arm = { run: () => runs++ };
+    const variant = { run: () => runs++ };
     const block = (run: () => unknown): Promise<void> => {
       const [own, frame] = course.split(" ")[blocks++] ?? course.slice(-2);
-      statuses.set(arm.run, own === "1" ? TOP : OPTIMISED).set(loop, frame === "1" ? FRAME : TOP);
+      statuses
+        .set(variant.run, own === "1" ? TOP : OPTIMISED)
+        .set(loop, frame === "1" ? FRAME : TOP);
       for (let call = 0; call < calls; call++) run();
       clock += ms;
       if (blocks <= compilesUntil) world.logBytes++;
@@ -151,7 +153,7 @@ describe("a probe of tiers", () => {
     };
     const idle = (): Promise<void> =>
       Promise.resolve(void (world.logBytes += Number(++steps === compilesUntil)));
-    const tiers = await probeTiers(arm, loop, calls, block, idle, {
+    const tiers = await probeTiers(variant, loop, calls, block, idle, {
       now: () => clock,
       logBytes: () => world.logBytes,
     });

@@ -4,7 +4,7 @@ import { EventEmitter } from "node:events";
 import { constants } from "node:perf_hooks";
 import type { HeapInfo } from "node:v8";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { ArmProcess } from "../../src/gate/arm-process.js";
+import { VariantProcess } from "../../src/gate/variant-process.js";
 import { AskedProcess, type Fork } from "../../src/gate/asked-process.js";
 import { CollectionLog, type GcEntry } from "../../src/gate/collections.js";
 import { allocatedBytes, collector } from "../../src/gate/garbage.js";
@@ -60,7 +60,8 @@ describe("a child process", () => {
   it("of an arm has its padding, and natives only in a probe", () => {
     const forks: object[] = [];
     const fork: Fork = (_, options) => (forks.push(options), child() as unknown as ChildProcess);
-    for (const options of [{}, { padding: 3, isProbe: true }]) new ArmProcess(options, fork).stop();
+    for (const options of [{}, { padding: 3, isProbe: true }])
+      new VariantProcess(options, fork).stop();
     const [plain, probe] = forks as { execArgv: string[]; env: Record<string, string> }[];
     expect([plain!.execArgv, probe!.execArgv.slice(0, 2)]).toEqual([
       ["--expose-gc"],

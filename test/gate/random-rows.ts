@@ -13,8 +13,8 @@ export interface Draw {
   readonly quads?: number;
 }
 
-export function randomRound(seed: number, confirms: boolean, draw: Draw = {}): MeasuredRound {
-  const { change = 0, noise = 0.004, drift = 0.004, quads = 3 } = draw;
+export function randomRound(seed: number, confirms: boolean, sample: Draw = {}): MeasuredRound {
+  const { change = 0, noise = 0.004, drift = 0.004, quads = 3 } = sample;
   const random = uniform(seed);
   const head = 1 + change + drift * (random() - 0.5);
   const time = (side: string): number =>
@@ -40,7 +40,7 @@ export function randomRound(seed: number, confirms: boolean, draw: Draw = {}): M
 export function rowOf(
   id: string,
   rounds: number,
-  draw: Draw & { readonly confirms?: number } = {},
+  random: Draw & { readonly confirms?: number } = {},
 ): TimingRow {
   const source = { root: null, bench: id, arm: "ts", smallest: false };
   const scope = id.startsWith("canary") ? "canary" : "call";
@@ -50,8 +50,8 @@ export function rowOf(
     size: 5,
     digests: { base: "d", head: "d" },
     blockCalls: 4096,
-    rounds: Array.from({ length: rounds + (draw.confirms ?? 0) }, (_, index) =>
-      randomRound(first + index, index >= rounds, draw),
+    rounds: Array.from({ length: rounds + (random.confirms ?? 0) }, (_, index) =>
+      randomRound(first + index, index >= rounds, random),
     ),
   };
 }

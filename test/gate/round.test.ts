@@ -69,12 +69,12 @@ beforeEach(() => {
   Object.assign(world, { ms: 5000, cores: 2, log: [], reply: () => ({}) });
 });
 
-const pair = (headArm = "ts") => ({
+const pair = (headVariant = "ts") => ({
   base: { root: "A", bench: "b", arm: "ts", smallest: false },
-  head: { root: "B", bench: "b", arm: headArm, smallest: false },
+  head: { root: "B", bench: "b", arm: headVariant, smallest: false },
 });
-const round = (plan: Partial<RoundPlan> = {}, headArm?: string) =>
-  measureRound(pair(headArm), {
+const round = (plan: Partial<RoundPlan> = {}, headVariant?: string) =>
+  measureRound(pair(headVariant), {
     seed: 1,
     confirms: false,
     quads: 2,

@@ -35,7 +35,7 @@ const ROWS: Readonly<Record<string, Draw & { readonly ms: number }>> = {
 };
 
 function measured(name: string, plan: RoundPlan): RoundResult {
-  const { ms, ...draw } = ROWS[name] ?? { ms: 30 };
+  const { ms, ...random } = ROWS[name] ?? { ms: 30 };
   const costMs = ms * (plan.calls === null ? 2 : 1);
   world.ms += costMs;
   world.order += name in ROWS ? (plan.confirms ? name.toUpperCase() : name) : ".";
@@ -57,7 +57,7 @@ function measured(name: string, plan: RoundPlan): RoundResult {
     ...found,
     status: "measured",
     figures,
-    round: { ...randomRound(plan.seed, plan.confirms, { ...draw, quads: 1 }), costMs },
+    round: { ...randomRound(plan.seed, plan.confirms, { ...random, quads: 1 }), costMs },
   };
 }
 

@@ -5,7 +5,7 @@ import type { Child, Machine } from "../../src/gate/round.js";
 import {
   prepareTask,
   type SuiteTask,
-  type TaskArm,
+  type TaskVariant,
   type TaskOptions,
 } from "../../src/gate/suites/task.js";
 import { timeTogether } from "../../src/gate/suites/together.js";
@@ -52,7 +52,7 @@ export class Simulation {
   }
 
   #child(): Child {
-    let held: { arm: TaskArm; timer: BlockTimer };
+    let held: { arm: TaskVariant; timer: BlockTimer };
     const benches = this.#benches(this);
     const ask = async (request: Request): Promise<Reply> => {
       if (request.ask === "together") {
@@ -69,15 +69,15 @@ export class Simulation {
         const { suite, bench, arm: name } = request.source;
         const task = benches[bench]?.find((one) => one.name === name);
         if (task === undefined) return { missing: true };
-        const arm = await prepareTask(task, request.compares, this.clock.now);
-        held = { arm, timer: new BlockTimer(arm, this.clock) };
-        const { returnsNothing, results } = arm;
+        const variant = await prepareTask(task, request.compares, this.clock.now);
+        held = { arm: variant, timer: new BlockTimer(variant, this.clock) };
+        const { returnsNothing, results } = variant;
         const facts = { file: suite!, group: [bench], name, notes: [], isEmpty: false, rare: null };
         const digests = { digest: results.digests[0] ?? null, digests: results.digests };
         return { size: 1, ...digests, task: { ...facts, loader: "node", returnsNothing } };
       }
-      const { arm, timer } = held;
-      if (request.ask === "result") return { result: await arm.results.show(request.call) };
+      const { arm: variant, timer } = held;
+      if (request.ask === "result") return { result: await variant.results.show(request.call) };
       if (request.ask === "calibrate") return timer.calibrate(request.length);
       if (request.ask === "warm-up") return { warmUp: await timer.warmUp(request.calls, request) };
       if (request.ask === "inspect") return timer.inspect(request.calls);

@@ -1,7 +1,7 @@
 /** Code that times calls within one process, on a simulated clock: each call moves the clock by a known time. */
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { ArmServer } from "../../src/gate/arm-server.js";
-import { openArm } from "../../src/gate/arms.js";
+import { VariantServer } from "../../src/gate/variant-server.js";
+import { openVariant } from "../../src/gate/variants.js";
 import type { Clock } from "../../src/gate/block-timer.js";
 import { callsOfBlock } from "../../src/gate/block-size.js";
 import { FigureSide } from "../../src/gate/figure-side.js";
@@ -114,8 +114,8 @@ describe("the process of an arm", () => {
       .spyOn(process.hrtime, "bigint")
       .mockImplementation(() => BigInt(world.ms * 1e6));
     onTestFinished(() => ticks.mockRestore());
-    const server = new ArmServer(clock, (source, loader, compares) =>
-      openArm(source, loader, compares, ({ root }) =>
+    const server = new VariantServer(clock, (source, loader, compares) =>
+      openVariant(source, loader, compares, ({ root }) =>
         Promise.resolve(root === null ? [bench] : []),
       ),
     );

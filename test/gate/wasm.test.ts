@@ -56,8 +56,8 @@ function sizeOf(file: string, growth: number): ModuleSize {
   };
 }
 
-const nsOf = (arm: string, bytes: number): number =>
-  arm === "wasm" ? 900 + bytes / 4 : 200 + bytes;
+const nsOf = (variant: string, bytes: number): number =>
+  variant === "wasm" ? 900 + bytes / 4 : 200 + bytes;
 
 interface World {
   /** Requests after which Ctrl-C comes, and after which TypeScript has other results. */
@@ -71,19 +71,19 @@ function simulated(
   stop: AbortController,
 ): Sampler {
   let count = 0;
-  const next = (arm: string, bytes: number) => {
+  const next = (variant: string, bytes: number) => {
     if (++count >= stopsAt) stop.abort();
-    const digest = (count >= wrongAt && arm === "ts" ? "b" : "a").repeat(16);
-    return { digest, ns: nsOf(arm, bytes) * (1 + ((count * 0.618) % 1) / 100) };
+    const digest = (count >= wrongAt && variant === "ts" ? "b" : "a").repeat(16);
+    return { digest, ns: nsOf(variant, bytes) * (1 + ((count * 0.618) % 1) / 100) };
   };
   const start = (): Child => {
-    let [arm, bytes] = ["", 0];
+    let [variant, bytes] = ["", 0];
     const ask: Child["ask"] = (request) => {
       if (request.ask === "prepare") {
-        arm = request.source.arm;
+        variant = request.source.arm;
         bytes = Number(/\d+$/.exec(request.source.bench) ?? 2 ** 14);
       }
-      const { digest, ns } = next(arm, bytes);
+      const { digest, ns } = next(variant, bytes);
       const block = { ns, waited: 0, from: "0", to: "0" };
       const inspected = { halving: 0.5, overhead: 0, allocated: 32 };
       const rest = { warmUp: { state: "flat", ns: [ns] }, collections: { ms: 0, majorBlocks: [] } };
@@ -287,7 +287,7 @@ describe("a boundary", () => {
     const points = sizes.map((bytes) => {
       const around = (value: number): [number, number] | [null, null] =>
         width === null ? [null, null] : [value - width, value + width];
-      const arm = <N>(name: N, median: number) => ({
+      const variant = <N>(name: N, median: number) => ({
         name,
         digest: "",
         ns: [median, median * (1 + bytes / 1e6)],
@@ -299,7 +299,7 @@ describe("a boundary", () => {
       const off = sizes.length > 2 ? (bytes % 7) / 1000 : 0;
       return {
         bytes,
-        arms: [arm("wasm", wasm(bytes) + off), arm("ts", ts(bytes) + off)],
+        arms: [variant("wasm", wasm(bytes) + off), variant("ts", ts(bytes) + off)],
         tsOverWasm: { ratio, ci95: around(ratio) },
       };
     }) as Boundary["points"];

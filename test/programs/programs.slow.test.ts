@@ -15,8 +15,10 @@ import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import { hearsayHere } from "../cli/in-process.js";
 
 const file = (name: string): string => join(import.meta.dirname, `${name}.wasm`);
-const digests = ({ arms }: RunRecord): string[] => arms[0]!.trials.map(({ digest }) => digest);
-const mean = ({ arms }: RunRecord, name: string): number | null => arms[0]!.summary[name]!.mean;
+const digests = ({ arms: variants }: RunRecord): string[] =>
+  variants[0]!.trials.map(({ digest }) => digest);
+const mean = ({ arms: variants }: RunRecord, name: string): number | null =>
+  variants[0]!.summary[name]!.mean;
 
 let folder = "";
 beforeAll(() => {

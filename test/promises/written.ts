@@ -33,9 +33,9 @@ export async function expectReleasedResult(name: string): Promise<void> {
   const args = ["run", `./${name}`, ...flags.split(" "), "--json", "--no-report", "--quiet"];
   const { code, stdout, stderr } = await hearsayHere(args, cwd, { XDG_CACHE_HOME: cwd });
   expect(code, stderr).toBe(0);
-  const { arms } = JSON.parse(stdout) as RunRecord;
-  expect(arms).toHaveLength(name.endsWith(".wasm") ? 1 : 2);
-  for (const { summary, trials } of arms) {
+  const { arms: variants } = JSON.parse(stdout) as RunRecord;
+  expect(variants).toHaveLength(name.endsWith(".wasm") ? 1 : 2);
+  for (const { summary, trials } of variants) {
     const found = Object.keys(means).map((measure) => [measure, summary[measure]?.mean]);
     expect(Object.fromEntries(found)).toEqual(means);
     expect(trials.map(({ digest }) => digest)).toEqual(digests);

@@ -7,7 +7,7 @@ import { renderIndex } from "../../src/report/formats/index-page.js";
 import { renderPage } from "../../src/report/formats/render-page.js";
 import type { ChartModel } from "../../src/report/chart.js";
 import { figureColumns } from "../../src/report/table.js";
-import { times } from "../draws.js";
+import { times } from "../random.js";
 import { chromium, drive } from "./driven.js";
 import { deflated, makeRecord } from "./fixture.js";
 

@@ -6,7 +6,7 @@ import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { RECORD_SCHEMA } from "../../src/records/head.js";
 import { recordSchema } from "../../src/records/run/record.js";
 import type {
-  Arm,
+  RunVariant,
   Observed,
   Picture,
   RunRecord,
@@ -173,7 +173,7 @@ export function summarizeValues(values: readonly (number | null)[]): Summary {
   };
 }
 
-function armOf(backend: "wasm" | "ts", trials: readonly TrialRecord[]): Arm {
+function variantOf(backend: "wasm" | "ts", trials: readonly TrialRecord[]): RunVariant {
   const names = Object.keys(trials[0]?.metrics ?? {});
   const columns: [string, Summary][] = names.map((name) => [
     name,
@@ -267,7 +267,7 @@ export function makeRecord(settings: RunSettings): RunRecord {
   const timed = (base: number): TrialRecord[] =>
     simulated.map((each) => trialOf(settings, each, base * (1 + 0.08 * random())));
   const speed = 2.2 + random();
-  const arms = [armOf("wasm", timed(3.2)), armOf("ts", timed(3.2 * speed))];
+  const variants = [variantOf("wasm", timed(3.2)), variantOf("ts", timed(3.2 * speed))];
   const observe = settings.observe ?? true;
   return recordSchema.parse({
     schema: RECORD_SCHEMA,
@@ -306,7 +306,7 @@ export function makeRecord(settings: RunSettings): RunRecord {
       flags: [],
       class: "aabbccddeeff",
     },
-    arms,
+    arms: variants,
     observed: observe ? observedOf(settings, simulated[0]!) : null,
     agreement: { digestsEqual: true },
     comparison: {
@@ -361,17 +361,17 @@ export const HOSTILE_TEXTS: readonly string[] = [
 export function hostileRecord(text: string): RunRecord {
   const record = makeRecord({ name: "x", mode: "push-pull", nodes: 256, trials: 2 });
   const { scenario, environment } = record;
-  const arms = record.arms.map((arm) => ({
-    ...arm,
-    summary: { ...arm.summary, [text]: arm.summary["coverage"]! },
-    trials: arm.trials.map((trial) => ({ ...trial, metrics: { ...trial.metrics, [text]: 1 } })),
+  const variants = record.arms.map((variant) => ({
+    ...variant,
+    summary: { ...variant.summary, [text]: variant.summary["coverage"]! },
+    trials: variant.trials.map((trial) => ({ ...trial, metrics: { ...trial.metrics, [text]: 1 } })),
   }));
   return {
     ...record,
     id: text,
     createdAt: text,
     command: text,
-    arms,
+    arms: variants,
     scenario: {
       ...scenario,
       name: text,
@@ -485,8 +485,8 @@ export function withMeasures(
 ): RunRecord {
   const valueAt = (value: (typeof measures)[string], trial: number): number | null =>
     value === null || typeof value === "number" ? value : (value[trial] ?? null);
-  const arms = record.arms.map((arm) => {
-    const trials = arm.trials.map((trial, index) => ({
+  const variants = record.arms.map((variant) => {
+    const trials = variant.trials.map((trial, index) => ({
       ...trial,
       metrics: {
         ...trial.metrics,
@@ -501,7 +501,7 @@ export function withMeasures(
         summarizeValues(trials.map(({ metrics }) => metrics[name] ?? null)),
       ]),
     );
-    return { ...arm, trials, summary: { ...arm.summary, ...summary } };
+    return { ...variant, trials, summary: { ...variant.summary, ...summary } };
   });
-  return { ...record, arms, scenario: { ...record.scenario, ...scenario } };
+  return { ...record, arms: variants, scenario: { ...record.scenario, ...scenario } };
 }

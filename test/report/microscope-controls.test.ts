@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { renderMicroscope } from "../../src/report/documents/microscope/page.js";
 import type { Recording, SeenEvent } from "../../src/records/microscope/record.js";
-import { times } from "../draws.js";
+import { times } from "../random.js";
 import { randomRecording } from "../documents/random-recordings.js";
 import { Outputs } from "../documents/outputs.js";
 import { chromium, drive } from "./driven.js";

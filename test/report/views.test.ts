@@ -44,8 +44,8 @@ describe("the record", () => {
     for (const { trials, digestsEqual } of record.overlays) {
       expect(digestsEqual).toBe(true);
       expect(trials.map(({ seed }) => seed)).toEqual([1, 2]);
-      for (const { arms, points, inDegree, healing } of trials) {
-        expect(arms.map(({ backend }) => backend)).toEqual(["wasm", "ts"]);
+      for (const { arms: variants, points, inDegree, healing } of trials) {
+        expect(variants.map(({ backend }) => backend)).toEqual(["wasm", "ts"]);
         expect(points.at(-1)!.round).toBe(12);
         expect(inDegree.reduce((sum, count) => sum + count, 0)).toBe(400);
         expect(healing.map(({ round }) => round)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);

@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { HtmlValidate } from "html-validate";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { scopeArm } from "../../bench/kernels/scopes.js";
+import { scopeVariant } from "../../bench/kernels/scopes.js";
 import { artifact } from "../../src/shared/artifacts.js";
 import { main } from "../../src/cli/program.js";
 import { moversOf } from "../../src/records/wasm/movers.js";
@@ -54,10 +54,10 @@ describe("the work", () => {
     for (const bytes of [64, 1024, 2 ** 14]) {
       const digests = WASM_SCOPES.flatMap((scope) =>
         (["wasm", "ts"] as const).map((name) => {
-          const arm = scopeArm(kernel, scope, name, bytes);
-          arm.run();
-          const digest = arm.digest!();
-          arm.dispose!();
+          const variant = scopeVariant(kernel, scope, name, bytes);
+          variant.run();
+          const digest = variant.digest!();
+          variant.dispose!();
           return digest;
         }),
       );
@@ -104,19 +104,19 @@ describe("the record", () => {
       [kernel, "wasm", "baseline-only", "baseline"],
       [kernel, "wasm", "optimiser-only", "top"],
     ]);
-    expect(record.starts.map(({ kernel, arm, variant }) => [kernel, arm, variant])).toEqual(
-      starts.map((start) => start.slice(0, 3)),
-    );
+    expect(
+      record.starts.map(({ kernel, arm: member, variant }) => [kernel, member, variant]),
+    ).toEqual(starts.map((start) => start.slice(0, 3)));
     for (const [
       index,
-      { arm, variant, tier, phases, overDefault, tsOver },
+      { arm: member, variant, tier, phases, overDefault, tsOver },
     ] of record.starts.entries()) {
       expect(phases.map(({ phase }) => phase)).toEqual([...WASM_PHASES]);
       for (const { ns } of phases) expect(ns).toHaveLength(2);
       // A warm-up of 20 ms on a busy machine may end before the compiler does; flags decide the rest.
       if (variant.endsWith("-only")) expect(tier).toBe(starts[index]![3]);
       expect(overDefault === null).toBe(variant === "default");
-      expect(tsOver !== null).toBe(arm === "wasm" && variant === "default");
+      expect(tsOver !== null).toBe(member === "wasm" && variant === "default");
     }
   });
 
@@ -126,7 +126,7 @@ describe("the record", () => {
       expect(new Set(own.map(({ digest }) => digest)).size).toBe(1);
     }
     const rows = [...record.scopes, ...record.boundary.flatMap(({ points }) => points)];
-    for (const { arms } of rows) expect(arms[0].digest).toBe(arms[1].digest);
+    for (const { arms: variants } of rows) expect(variants[0].digest).toBe(variants[1].digest);
   });
 
   it("has three scopes a kernel, and lines over all sizes", () => {

@@ -5,7 +5,7 @@ import type { SeededStream } from "../../src/shared/seeded.js";
 import { stateBytes, type Case } from "../../test/cases/run-case.js";
 import { allProbes, withProbes } from "../mutants/probes.ts";
 import { Machine, TooLong, type Script } from "./bundle.ts";
-import { Drawer } from "./draw.ts";
+import { CaseMaker } from "./random.ts";
 import { MEMORY_BYTES, planCase, runOnBackend } from "./trial.ts";
 
 /** A case that was run. */
@@ -88,7 +88,7 @@ export class Search {
     budget: number,
     stream: SeededStream,
   ): Promise<Found[]> {
-    const drawer = new Drawer(protocol, stream);
+    const drawer = new CaseMaker(protocol, stream);
     const goals = new Goals();
     for (const each of known) goals.add(each);
     const found: Found[] = [];

@@ -34,19 +34,19 @@ const { values: flags } = parseArgs({
 /** Sources whose errors change no result: memory that is read early, data, numbers of words. */
 const LEFT_OUT = /\/data\/|runtime\/ahead\.ts$|^assembly\/runtime\/context\.ts$/;
 
-async function drawErrors(
+async function pickErrors(
   sources: readonly Source[],
   seed: string,
   count: number,
 ): Promise<SmallError[]> {
   const places = sources.flatMap(({ file, text }) => errorsIn(file, text));
-  const drawn = new Set<SmallError>();
-  for (let index = 0; drawn.size < Math.min(count, places.length); index++) {
+  const sampled = new Set<SmallError>();
+  for (let index = 0; sampled.size < Math.min(count, places.length); index++) {
     const word = createHash("sha256").update(`${seed} ${index}`).digest().readUInt32LE();
     const place = places[word % places.length]!;
-    if (await changesCode(place)) drawn.add(place);
+    if (await changesCode(place)) sampled.add(place);
   }
-  return [...drawn];
+  return [...sampled];
 }
 
 /** Some errors compile to what was there before. */
@@ -86,7 +86,7 @@ function newSandbox(): Sandbox {
 
 /** Prints the verdicts so far. */
 function stop(code: number): void {
-  process.stdout.write(`${report(verdicts, drawn.length)}\n`);
+  process.stdout.write(`${report(verdicts, sampled.length)}\n`);
   process.exit(code);
 }
 
@@ -103,7 +103,7 @@ const sources = files
 const chosen = sources.filter(
   ({ file }) => !LEFT_OUT.test(file) && new RegExp(flags.only).test(file),
 );
-const drawn = flags.unreached ? [] : await drawErrors(chosen, flags.seed, Number(flags.count));
+const sampled = flags.unreached ? [] : await pickErrors(chosen, flags.seed, Number(flags.count));
 const verdicts: Verdict[] = [];
 const sandboxes: Sandbox[] = [];
 process.on("SIGINT", () => stop(130));
@@ -126,7 +126,7 @@ if (flags.unreached) {
   const probed = chosen.filter(({ file }) => twinOf(file) === undefined);
   console.log(probed.flatMap((source) => unreached(source, tests)).join("\n"));
 } else {
-  const queue = [...drawn];
+  const queue = [...sampled];
   await Promise.all(slots.map((sandbox) => runSlot(sandbox, queue, tests)));
-  console.log(report(verdicts, drawn.length));
+  console.log(report(verdicts, sampled.length));
 }

@@ -56,7 +56,7 @@ export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Cur
     own: curve(record),
     pinned: isComparable ? curve(pinned) : undefined,
   });
-  const trials = ({ arms }: RunRecord) => arms[0]!.trials.slice(0, CURVE_TRIALS_MAX);
+  const trials = ({ arms: variants }: RunRecord) => variants[0]!.trials.slice(0, CURVE_TRIALS_MAX);
   const aware = of("Nodes that know of the crash", true, (each) =>
     measureCurve(trials(each), "awareShare"),
   );

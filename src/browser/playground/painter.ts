@@ -260,10 +260,10 @@ function chordsOf({ ids, layout }: Film, { xy }: Positions): Path2D {
 
 function addShape(path: Path2D, state: number, x: number, y: number, radius: number): void {
   if (state === STATE.down) {
-    const arm = radius * 0.75;
-    for (const side of [-arm, arm]) {
-      path.moveTo(x - arm, y - side);
-      path.lineTo(x + arm, y + side);
+    const variant = radius * 0.75;
+    for (const side of [-variant, variant]) {
+      path.moveTo(x - variant, y - side);
+      path.lineTo(x + variant, y + side);
     }
   } else if (state === STATE.bad) {
     const reach = radius * 1.2;

@@ -32,8 +32,8 @@ export function verdictOf(digest: string, address: Address, version: string | un
 }
 
 /** Of the first seed. */
-export function digestOf({ arms }: RunRecord): string {
-  return arms[0]!.trials[0]!.digest;
+export function digestOf({ arms: variants }: RunRecord): string {
+  return variants[0]!.trials[0]!.digest;
 }
 
 export class Receipt {

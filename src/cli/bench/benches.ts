@@ -80,8 +80,8 @@ export function chosenIds(filter: string, ids: readonly string[]): readonly stri
 
 /** A failure when any variant of ours or C gave another result. */
 function wrongResults(record: BenchRecord): TrialFailure | undefined {
-  const wrong = record.rows.flatMap(({ id, size, arms }) =>
-    arms
+  const wrong = record.rows.flatMap(({ id, size, arms: variants }) =>
+    variants
       .filter(({ status }) => status === "wrong")
       .map(({ name, note }) => `${id} at ${size}: ${name}: ${note ?? ""}`),
   );

@@ -2,7 +2,7 @@
 import { join, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { artifact, packageRoot } from "../../shared/artifacts.js";
-import type { ArmSource } from "../../gate/messages.js";
+import type { VariantSource } from "../../gate/messages.js";
 import { profileContent } from "../../report/documents/timing/profiles.js";
 import { printable } from "../../report/escape.js";
 import { renderBlocks } from "../../report/formats/terminal.js";
@@ -23,19 +23,19 @@ export async function withProfiles(
     "file" in wanted
       ? await tasksOf(wanted.file, context)
       : await listKernels(wanted.filter, flags);
-  const arms = sources.map((source) => ({ name: `${source.bench}/${source.arm}`, source }));
-  const { profileArms } = await context.sampler();
+  const variants = sources.map((source) => ({ name: `${source.bench}/${source.arm}`, source }));
+  const { profileVariants } = await context.sampler();
   const folder = join(flags.out, `profile-${context.newId()}`);
   const { found, isInterrupted } = await context.watch(async ({ progress, signal }) => {
-    const onArm = (name: string, done: number): void =>
-      progress.step(`profiling ${name}`, done, arms.length);
+    const onVariant = (name: string, done: number): void =>
+      progress.step(`profiling ${name}`, done, variants.length);
     return {
-      found: await profileArms(arms, { folder, signal, onArm }),
+      found: await profileVariants(variants, { folder, signal, onVariant }),
       isInterrupted: signal.aborted,
     };
   });
   const profiles = found.flatMap((one, at) => {
-    const { name } = arms[at]!;
+    const { name } = variants[at]!;
     if (typeof one !== "string") {
       const functions = one.functions.map((each) => ({ ...each, ns: [each.ns] }));
       return [{ name, sides: ["Time"], functions, files: [one.file] }];
@@ -60,20 +60,31 @@ export async function withProfiles(
   };
 }
 
-async function tasksOf(file: string, { sampler }: Context): Promise<ArmSource[]> {
+async function tasksOf(file: string, { sampler }: Context): Promise<VariantSource[]> {
   const root = process.cwd();
   const suite = relative(root, resolve(file));
   const benches = await (await sampler()).declaredSuites(root, root, [suite], () => undefined);
-  return benches.flatMap(({ id, arms, suites }) =>
-    arms.map((arm) => ({ root, suite: suites.head, bench: id, arm, smallest: false })),
+  return benches.flatMap(({ id, arms: variants, suites }) =>
+    variants.map((variant) => ({
+      root,
+      suite: suites.head,
+      bench: id,
+      arm: variant,
+      smallest: false,
+    })),
   );
 }
 
-async function listKernels(filter: string, { quick }: BenchFlags): Promise<ArmSource[]> {
+async function listKernels(filter: string, { quick }: BenchFlags): Promise<VariantSource[]> {
   const url = pathToFileURL(artifact("bench", "kernels.js")).href;
   const { kernelBenches } = (await import(url)) as { kernelBenches: readonly { id: string }[] };
   const ids = kernelBenches.map(({ id }) => id);
   return chosenIds(filter, ids).flatMap((bench) =>
-    ["wasm", "ts"].map((arm) => ({ root: packageRoot, bench, arm, smallest: quick === true })),
+    ["wasm", "ts"].map((variant) => ({
+      root: packageRoot,
+      bench,
+      arm: variant,
+      smallest: quick === true,
+    })),
   );
 }

@@ -51,8 +51,8 @@ function parsedBench(path: string): BenchRecord {
 /** One sample a round; a bench at several sizes has a row of each. */
 function ofBench(path: string, { createdAt, environment, rows }: BenchRecord): StoredTimes {
   const isLone = (id: string): boolean => rows.filter((row) => row.id === id).length === 1;
-  const benches = rows.flatMap(({ id, size, arms }) =>
-    arms
+  const benches = rows.flatMap(({ id, size, arms: variants }) =>
+    variants
       .filter(({ nsPerOperation }) => nsPerOperation.length > 0)
       .map(({ name, nsPerOperation }) =>
         fromSamples(`${id}/${name}${isLone(id) ? "" : ` ${size}`}`, nsPerOperation),

@@ -25,17 +25,17 @@ export async function withProfiles(
   const chosen = (changed.length > 0 ? changed : own)
     .toSorted((a, b) => weightOf(b) - weightOf(a))
     .slice(0, ROWS_MAX);
-  const arms = chosen.flatMap(({ id }) =>
+  const variants = chosen.flatMap(({ id }) =>
     (["base", "head"] as const).map((side) => ({
       name: `${id}.${side}`,
       source: byId.get(id)![side],
     })),
   );
-  const { profileArms } = await context.sampler();
-  const found = await profileArms(arms, {
+  const { profileVariants } = await context.sampler();
+  const found = await profileVariants(variants, {
     folder,
     signal,
-    onArm: (name, done) => progress.step(`profiling ${name}`, done, arms.length),
+    onVariant: (name, done) => progress.step(`profiling ${name}`, done, variants.length),
   });
   return rows.map((row) => {
     const at = chosen.indexOf(row);

@@ -56,10 +56,10 @@ export interface BenchTarget extends Target {
 }
 
 /** Our variants: the others are other people's code, which no commit of ours changes. */
-const ARMS = ["wasm", "ts"] as const;
+const BACKEND_VARIANTS = ["wasm", "ts"] as const;
 
 export function sideOf(text: string): Side {
-  if ((ARMS as readonly string[]).includes(text)) {
+  if ((BACKEND_VARIANTS as readonly string[]).includes(text)) {
     return { root: packageRoot, arm: text, commit: text };
   }
   const root = resolve(text);
@@ -104,12 +104,12 @@ export async function listTargets(
           )),
           ...declaredPrograms(base, head),
         ];
-  const targets = declared.flatMap(({ id, scope, arms, suites }) =>
-    pairsOf(arms, [base.arm, head.arm], flags.beside === true).map(([first, second]) => {
-      const source = (name: keyof Sides, side: Side, arm: string) => ({
+  const targets = declared.flatMap(({ id, scope, arms: variants, suites }) =>
+    pairsOf(variants, [base.arm, head.arm], flags.beside === true).map(([first, second]) => {
+      const source = (name: keyof Sides, side: Side, variant: string) => ({
         root: side.root,
         bench: id,
-        arm,
+        arm: variant,
         smallest: flags.smallest === true,
         ...(suites === undefined ? {} : { suite: suites[name] }),
       });
@@ -120,7 +120,9 @@ export async function listTargets(
     }),
   );
   if (targets.length === 0 && base.arm !== null) {
-    const tasks = [...new Set(declared.flatMap(({ arms }) => arms))].map(shown).join(", ");
+    const tasks = [...new Set(declared.flatMap(({ arms: variants }) => variants))]
+      .map(shown)
+      .join(", ");
     throw new InputError(
       `no bench has both ${shown(base.arm)} and ${shown(head.arm ?? "")}; tasks are ${tasks}`,
     );
@@ -160,7 +162,7 @@ async function declaredKernels(base: string, head: string): Promise<readonly Dec
   const declared = new Map<string, Declared>();
   for (const [side, root] of Object.entries({ base, head })) {
     for (const { id, scope } of await listKernels(root, side)) {
-      declared.set(id, { id, scope, arms: ARMS });
+      declared.set(id, { id, scope, arms: BACKEND_VARIANTS });
     }
   }
   return [...declared.values()];
@@ -183,14 +185,14 @@ async function listKernels(root: string, side: string): Promise<readonly Omit<De
 
 /** What is measured side by side: each variant and itself, the two that are named, or the first and each other. */
 function pairsOf(
-  arms: readonly string[],
+  variants: readonly string[],
   [base, head]: readonly [string | null, string | null],
   isBeside: boolean,
 ): readonly (readonly [string, string])[] {
   if (base !== null && head !== null) {
-    return arms.includes(base) && arms.includes(head) ? [[base, head]] : [];
+    return variants.includes(base) && variants.includes(head) ? [[base, head]] : [];
   }
-  return isBeside ? pairsOfTasks(arms) : arms.map((arm) => [arm, arm]);
+  return isBeside ? pairsOfTasks(variants) : variants.map((variant) => [variant, variant]);
 }
 
 /** Those of a shard: whole benchmarks. @param past records that show how long each takes */

@@ -40,8 +40,8 @@ export function linkOutput(
 ): Pick<Result, "output"> {
   if (link === undefined) return {};
   const command = commandOf(args.slice(args.indexOf("run") + 1));
-  const lines = records.map(({ scenario, arms }) => {
-    const digest = arms[0]?.trials.find(({ seed }) => seed === scenario.seed)?.digest;
+  const lines = records.map(({ scenario, arms: variants }) => {
+    const digest = variants[0]?.trials.find(({ seed }) => seed === scenario.seed)?.digest;
     const own = withValues(command, PART, isSuite ? [scenario.name] : []);
     return `${link.replace(/#.*/, "")}#${addressText({ ...own, version: packageVersion(), digest })}\n`;
   });

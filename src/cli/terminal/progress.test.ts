@@ -81,10 +81,10 @@ describe("progress", () => {
   it("draws one line on a terminal, with gauge and curve, within its width", () => {
     const seen = watch(true, false, 60);
     seen.run();
-    const drawn = seen.text.split("\r\x1b[K").filter((line) => line.includes("["));
-    expect(drawn.length).toBeGreaterThanOrEqual(20);
-    expect(drawn.at(-2)).toMatch(/ts\s+1\/2 \[■+·+\]/);
-    for (const line of drawn) {
+    const sampled = seen.text.split("\r\x1b[K").filter((line) => line.includes("["));
+    expect(sampled.length).toBeGreaterThanOrEqual(20);
+    expect(sampled.at(-2)).toMatch(/ts\s+1\/2 \[■+·+\]/);
+    for (const line of sampled) {
       const visible = line.replace(/\x1b\[\d+m/g, "").replace(/\n[^]*/, "");
       expect([...visible].length).toBeLessThan(60);
     }

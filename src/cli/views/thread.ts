@@ -45,10 +45,10 @@ function runEvery({ names, trials, seed, backends, heal, ...plan }: ViewsWork): 
 }
 
 function trialOf(finished: OverlayTrial, seed: number, work: number): ViewTrial {
-  const { arms, looks, healing, survivors } = finished;
+  const { arms: variants, looks, healing, survivors } = finished;
   return {
     seed,
-    arms: arms
+    arms: variants
       .map(({ backend, digests, elapsedMs }) => ({
         backend,
         digests: [...digests] as [string, string],

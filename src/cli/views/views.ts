@@ -83,6 +83,6 @@ async function runInThread(work: ViewsWork, { signal, progress }: Watched): Prom
   return overlays.filter(({ trials }) => trials.length > 0);
 }
 
-function isAgreed({ arms }: ViewTrial): boolean {
-  return new Set(arms.map(({ digests }) => digests.join(" "))).size === 1;
+function isAgreed({ arms: variants }: ViewTrial): boolean {
+  return new Set(variants.map(({ digests }) => digests.join(" "))).size === 1;
 }

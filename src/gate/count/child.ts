@@ -3,14 +3,14 @@
  * their own code.
  */
 import { isMainThread } from "node:worker_threads";
-import { openArm, type OpenArm } from "../arms.js";
+import { openVariant, type OpenVariant } from "../variants.js";
 import { inspection } from "../inspection.js";
 import { isProgram } from "../messages.js";
-import { profileArm } from "../profile/side.js";
+import { profileVariant } from "../profile/side.js";
 import { exit } from "../suites/script.js";
 import { prepareTask } from "../suites/task.js";
-import type { ArmReply, ChildRequest, OpenRequest } from "./messages.js";
-import { countRow, type ReadyArm } from "./side.js";
+import type { VariantReply, ChildRequest, OpenRequest } from "./messages.js";
+import { countRow, type ReadyVariant } from "./side.js";
 import { Walk } from "./walk.js";
 import { countWorker } from "./workers.js";
 
@@ -21,7 +21,7 @@ if (isMainThread) {
   const send = process.send!.bind(process);
   process.on("message", (request: ChildRequest) => {
     answer(request).then(
-      (value) => send({ value } satisfies ArmReply),
+      (value) => send({ value } satisfies VariantReply),
       (error: unknown) => send({ failure: String((error as Error)?.message ?? error) }),
     );
   });
@@ -31,31 +31,31 @@ if (isMainThread) {
 async function answer(request: ChildRequest): Promise<unknown> {
   // The rest of a file may clean up.
   if (request.ask === "close") return walk?.find(null, null);
-  if (request.ask === "count") return countRow(request, () => readyArm(request));
-  const arm = await readyArm(request);
-  if (arm === null) return null;
+  if (request.ask === "count") return countRow(request, () => readyVariant(request));
+  const variant = await readyVariant(request);
+  if (variant === null) return null;
   try {
     if (request.ask === "try") return true;
-    return await profileArm(arm, {
+    return await profileVariant(variant, {
       root: request.source.root!,
       repository: request.repository,
       isOwn: request.source.suite === undefined,
     });
   } finally {
-    await arm.dispose();
+    await variant.dispose();
   }
 }
 
-async function readyArm(request: OpenRequest): Promise<ReadyArm | null> {
+async function readyVariant(request: OpenRequest): Promise<ReadyVariant | null> {
   const found = await opened(request);
   if (found === null) return null;
-  const { arm, size } = found;
+  const { arm: variant, size } = found;
   return {
     size,
-    digest: arm.digest?.() ?? null,
-    empty: arm.ownMs === undefined ? null : (arm.empty ?? null),
-    run: arm.loop === undefined ? arm.run.bind(arm) : arm.run,
-    newLoop: () => arm.loop?.() ?? plainLoop,
+    digest: variant.digest?.() ?? null,
+    empty: variant.ownMs === undefined ? null : (variant.empty ?? null),
+    run: variant.loop === undefined ? variant.run.bind(variant) : variant.run,
+    newLoop: () => variant.loop?.() ?? plainLoop,
     dispose: () => found.close(),
   };
 }
@@ -64,15 +64,15 @@ async function opened({
   source,
   loader,
   isAlone,
-}: OpenRequest): Promise<Pick<OpenArm, "arm" | "size" | "close"> | null> {
+}: OpenRequest): Promise<Pick<OpenVariant, "arm" | "size" | "close"> | null> {
   const { root, suite } = source;
   if (isAlone || root === null || typeof suite !== "string" || isProgram(suite)) {
-    return openArm(source, loader);
+    return openVariant(source, loader);
   }
   const task = await (walk ??= new Walk({ root, suite }, loader)).find(source.bench, source.arm);
   if (task === null) return null;
-  const arm = await prepareTask(task);
-  return { arm, size: 1, close: () => arm.dispose() };
+  const variant = await prepareTask(task);
+  return { arm: variant, size: 1, close: () => variant.dispose() };
 }
 
 function plainLoop(run: () => unknown, calls: number): void {

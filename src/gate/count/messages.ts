@@ -1,5 +1,5 @@
 /** What a counting process is asked, and what it answers. */
-import type { ArmSource, SuiteLoader } from "../messages.js";
+import type { VariantSource, SuiteLoader } from "../messages.js";
 import { sum } from "../../shared/statistics/sum.js";
 
 /** V8 does not count the calls of a function that its optimising compilers have inlined. */
@@ -37,22 +37,25 @@ export interface Counts {
 
 export interface CountRequest {
   readonly ask: "count";
-  readonly source: ArmSource;
+  readonly source: VariantSource;
   /** A number of calls, or the steps that the calls should take together and a limit of their processor time. */
   readonly extent: { readonly calls: number } | { readonly steps: number; readonly ms: number };
 }
 
 /** try: runs the variant once, to learn whether the side has it and whether it works there. */
-export type ArmRequest =
+export type VariantRequest =
   | CountRequest
-  | { readonly ask: "try"; readonly source: ArmSource }
-  | { readonly ask: "profile"; readonly source: ArmSource; readonly repository: string };
+  | { readonly ask: "try"; readonly source: VariantSource }
+  | { readonly ask: "profile"; readonly source: VariantSource; readonly repository: string };
 
 /** isAlone: no other variant follows in this process. */
-export type OpenRequest = ArmRequest & { readonly loader: SuiteLoader; readonly isAlone: boolean };
+export type OpenRequest = VariantRequest & {
+  readonly loader: SuiteLoader;
+  readonly isAlone: boolean;
+};
 export type ChildRequest = OpenRequest | { readonly ask: "close" };
 
-export interface ArmReply {
+export interface VariantReply {
   readonly failure?: string;
   /** null: the side does not declare the variant. */
   readonly value?: unknown;

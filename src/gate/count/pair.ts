@@ -4,7 +4,7 @@
  */
 import { availableParallelism } from "node:os";
 import { workDelta, type RowWork } from "../../records/timing/work.js";
-import type { ArmSource } from "../messages.js";
+import type { VariantSource } from "../messages.js";
 import type { Target } from "../session.js";
 import { changedFilesOf, haveEqualCounts, workOf, type Sides } from "./compare.js";
 import type { CountRequest, RowCounts } from "./messages.js";
@@ -74,7 +74,7 @@ async function countFile(
   extent: CountRequest["extent"],
   counted: Map<string, Counted>,
 ): Promise<void> {
-  const request = (source: ArmSource, before?: Outcome<RowCounts>): CountRequest => ({
+  const request = (source: VariantSource, before?: Outcome<RowCounts>): CountRequest => ({
     ask: "count",
     source: { ...source, smallest: true },
     extent: before?.status === "done" ? { calls: before.value.calls } : extent,

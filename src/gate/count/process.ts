@@ -1,7 +1,12 @@
 /** The parent's side of a process that counts, tries or profiles several variants of one bench file. Its entry is child.ts. */
-import { suiteLoader } from "../arm-process.js";
+import { suiteLoader } from "../variant-process.js";
 import { AskedProcess, forkChild } from "../asked-process.js";
-import { COUNT_FLAGS, type ArmReply, type ArmRequest, type ChildRequest } from "./messages.js";
+import {
+  COUNT_FLAGS,
+  type VariantReply,
+  type VariantRequest,
+  type ChildRequest,
+} from "./messages.js";
 
 export type Outcome<Value> =
   | { readonly status: "done"; readonly value: Value }
@@ -16,7 +21,7 @@ const CLOSE_MS_MAX = 10_000;
  * @returns the outcome of each; none is rejected
  */
 export function inOneProcess<Value>(
-  requests: readonly (ArmRequest | Promise<ArmRequest>)[],
+  requests: readonly (VariantRequest | Promise<VariantRequest>)[],
   signal: AbortSignal,
 ): Promise<Outcome<Value>>[] {
   const child = new Child<Value>(signal);
@@ -40,7 +45,7 @@ export function inOneProcess<Value>(
 /** Starts a process whenever it is asked and has none. */
 class Child<Value> {
   readonly #signal: AbortSignal;
-  #process: AskedProcess<ChildRequest, ArmReply> | undefined;
+  #process: AskedProcess<ChildRequest, VariantReply> | undefined;
   readonly #stop = (): void => {
     this.#signal.removeEventListener("abort", this.#stop);
     this.#process?.stop();
@@ -51,7 +56,7 @@ class Child<Value> {
     this.#signal = signal;
   }
 
-  async ask(request: ArmRequest, isAlone: boolean): Promise<Outcome<Value>> {
+  async ask(request: VariantRequest, isAlone: boolean): Promise<Outcome<Value>> {
     try {
       this.#signal.throwIfAborted();
       const loader = await suiteLoader(request.source);

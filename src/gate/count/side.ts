@@ -17,7 +17,7 @@ import { WorkerCounts } from "./workers.js";
 type Loop = (run: () => unknown, calls: number) => unknown;
 
 /** A variant that has run once. */
-export interface ReadyArm {
+export interface ReadyVariant {
   readonly size: number;
   readonly digest: string | null;
   /** A function without work. The loop's hooks around it do not count; null: there are none. */
@@ -40,7 +40,7 @@ let counters: { readonly thread: ThreadCounter; readonly workers: WorkerCounts }
 /** @param prepare loads the bench, at its smallest size; null: the side does not have it */
 export async function countRow(
   { source, extent }: CountRequest,
-  prepare: () => Promise<ReadyArm | null>,
+  prepare: () => Promise<ReadyVariant | null>,
 ): Promise<RowCounts | null> {
   const { thread, workers } = (counters ??= started(source.root!));
   const take = async (isWanted = true): Promise<Counts> => {
@@ -48,22 +48,22 @@ export async function countRow(
     return added([thread.take(isWanted), others]);
   };
   thread.reseed();
-  const arm = await prepare();
-  if (arm === null) return null;
+  const variant = await prepare();
+  if (variant === null) return null;
   try {
-    const loop = thread.scripts.unnoted(() => arm.newLoop());
+    const loop = thread.scripts.unnoted(() => variant.newLoop());
     await take(false);
     thread.reseed();
-    await loop(arm.run, 1);
+    await loop(variant.run, 1);
     const first = await take();
-    const calls = await furtherCalls((count) => loop(arm.run, count), extent, stepsOf(first));
-    const { empty } = arm;
+    const calls = await furtherCalls((count) => loop(variant.run, count), extent, stepsOf(first));
+    const { empty } = variant;
     const all = calls === 1 ? first : added([first, await take()]);
     const hooks = empty === null ? null : await hooksAlone(() => loop(empty, calls), take);
     const counts = hooks === null ? all : without(all, hooks);
-    return { ...counts, calls, size: arm.size, digest: arm.digest };
+    return { ...counts, calls, size: variant.size, digest: variant.digest };
   } finally {
-    await arm.dispose();
+    await variant.dispose();
   }
 }
 

@@ -3,19 +3,19 @@ import { join } from "node:path";
 import { replaceWhole } from "../../records/whole-file.js";
 import type { RowProfile } from "../../records/timing/work.js";
 import { inOneProcess } from "../count/process.js";
-import type { ArmSource } from "../messages.js";
-import type { ArmProfile } from "./side.js";
+import type { VariantSource } from "../messages.js";
+import type { VariantProfile } from "./side.js";
 
 export interface Profiled {
   readonly file: string;
-  readonly functions: ArmProfile["functions"];
+  readonly functions: VariantProfile["functions"];
 }
 
 export interface ProfilePlan {
   /** Where the files go. */
   readonly folder: string;
   readonly signal: AbortSignal;
-  readonly onArm: (name: string, done: number) => void;
+  readonly onVariant: (name: string, done: number) => void;
 }
 
 /** A record names so many functions of a row. One more entry has the time of all others. */
@@ -23,16 +23,16 @@ const FUNCTIONS_MAX = 12;
 const NAME_CHARS_MAX = 120;
 
 /** One after another, so that they do not disturb each other. @returns for each variant its profile, or why it has none */
-export async function profileArms(
-  arms: readonly { readonly name: string; readonly source: ArmSource }[],
-  { folder, signal, onArm }: ProfilePlan,
+export async function profileVariants(
+  variants: readonly { readonly name: string; readonly source: VariantSource }[],
+  { folder, signal, onVariant }: ProfilePlan,
 ): Promise<readonly (Profiled | string)[]> {
   const found: (Profiled | string)[] = [];
   const taken = new Set<string>();
-  for (const { name, source } of arms) {
-    onArm(name, found.length);
+  for (const { name, source } of variants) {
+    onVariant(name, found.length);
     const request = { ask: "profile", source, repository: process.cwd() } as const;
-    const outcome = await inOneProcess<ArmProfile>([request], signal)[0]!;
+    const outcome = await inOneProcess<VariantProfile>([request], signal)[0]!;
     if (outcome.status !== "done") {
       found.push(outcome.status === "failed" ? outcome.reason : "it is not declared");
       continue;

@@ -6,13 +6,13 @@ import { pathToFileURL } from "node:url";
 import { fileOf, SideFolder } from "../count/folder.js";
 import type { Place } from "../count/messages.js";
 import { isHarness, post, Scripts } from "../count/scripts.js";
-import type { ReadyArm } from "../count/side.js";
+import type { ReadyVariant } from "../count/side.js";
 import { WasmModule } from "../count/wasm-meter.js";
 import { wasmPlaces } from "../count/wasm-places.js";
 import { moment, ranShare } from "../waiting.js";
 import { sum } from "../../shared/statistics/sum.js";
 
-export interface ArmProfile {
+export interface VariantProfile {
   /** The content of a .cpuprofile file. */
   readonly profile: Profiler.Profile;
   /** Nanoseconds of one call of the variant that each function took itself. */
@@ -37,15 +37,15 @@ export interface ProfileSide {
   readonly isOwn: boolean;
 }
 
-export async function profileArm(
-  arm: ReadyArm,
+export async function profileVariant(
+  variant: ReadyVariant,
   { root, repository, isOwn }: ProfileSide,
-): Promise<ArmProfile> {
+): Promise<VariantProfile> {
   const session = new Session();
   session.connect();
   post(session, "Profiler.enable");
   post(session, "Profiler.setSamplingInterval", { interval: INTERVAL_US });
-  const loop = arm.newLoop();
+  const loop = variant.newLoop();
   const block = { calls: 1 };
   const run = async (ms: number): Promise<number> => {
     const start = moment();
@@ -53,7 +53,7 @@ export async function profileArm(
     // Reading the waiting time is a system call, which would show in the profile.
     for (let leftMs = ms; leftMs > 0; leftMs = ms - (end.ms - start.ms) * ranShare(start, end)) {
       for (let now = end.ms, until = now + leftMs; now < until;) {
-        await loop(arm.run, block.calls);
+        await loop(variant.run, block.calls);
         calls += block.calls;
         if (performance.now() - now < BLOCK_MS) block.calls *= 2;
         now = performance.now();
@@ -153,7 +153,7 @@ function ownTimes(
   { nodes }: Profiler.Profile,
   places: readonly Place[],
   callNs: number,
-): ArmProfile["functions"] {
+): VariantProfile["functions"] {
   const sampled = nodes
     .map(({ hitCount = 0 }, at) => ({ place: places[at]!, hitCount }))
     .filter(({ place, hitCount }) => hitCount > 0 && !IDLE.has(place.name));

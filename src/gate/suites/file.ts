@@ -66,7 +66,7 @@ export function openBatch(
   source: SuiteFile & { readonly bench: string; readonly arm: string },
   loader: SuiteLoader,
 ): Promise<OpenBatch | null> {
-  const { suite, bench, arm } = source;
+  const { suite, bench, arm: variant } = source;
   const opened = Promise.withResolvers<OpenBatch | null>();
   const released = Promise.withResolvers<void>();
   const notes = new Set<string>();
@@ -78,7 +78,7 @@ export function openBatch(
   };
   const ended = runFile(source, loader, {
     visit(batch) {
-      const isWanted = batch.tasks.some(({ name }) => name === arm);
+      const isWanted = batch.tasks.some(({ name }) => name === variant);
       if (state !== "looking" || !isWanted || benchId(suite, batch.path) !== bench)
         return undefined;
       state = "open";

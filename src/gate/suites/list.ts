@@ -6,7 +6,7 @@ import { existsSync, globSync, statSync } from "node:fs";
 import { isAbsolute, join, normalize } from "node:path";
 import { shown } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
-import { ArmProcess } from "../arm-process.js";
+import { VariantProcess } from "../variant-process.js";
 import type { Listing } from "../messages.js";
 import { WASM_INPUTS } from "./plan.js";
 
@@ -128,7 +128,7 @@ export function suiteFiles(root: string, patterns: readonly string[]): string[] 
 export type ReadSuite = (root: string, suite: string) => Promise<Listing>;
 
 async function readSuite(root: string, suite: string): Promise<Listing> {
-  const process = new ArmProcess();
+  const process = new VariantProcess();
   try {
     return (await process.ask({ ask: "benches", root, suite })).listing!;
   } finally {

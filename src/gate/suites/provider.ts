@@ -126,7 +126,7 @@ async function inProcesses(
   const root = process.cwd();
   const suite = relative(root, test.file.filepath).replaceAll("\\", "/");
   const bench = benchId(suite, pathOf(test));
-  const source = (arm: string) => ({ root, suite, bench, arm, smallest: false });
+  const source = (variant: string) => ({ root, suite, bench, arm: variant, smallest: false });
   const [first, ...others] = registrations.map(({ name }) => name);
   const pairs = others.map((name) => {
     const target = { id: pairId(bench, first!, name), scope: "end-to-end", floor: 0.02 } as const;

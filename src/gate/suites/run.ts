@@ -2,7 +2,7 @@
 import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";
 import { callsOfRow } from "../block-size.js";
-import type { ArmSource } from "../messages.js";
+import type { VariantSource } from "../messages.js";
 import { childSeed } from "../random.js";
 import { deadReason, measureRound, withProcesses, type Machine, type Pair } from "../round.js";
 import { emptyRow, withRound } from "../session.js";
@@ -46,8 +46,8 @@ export async function timeBenches(
 }
 
 export function pairOfTasks(root: string, bench: ListedBench, base: string, head: string): Pair {
-  const source = (arm: string): ArmSource => {
-    return { root, suite: bench.suite, bench: bench.id, arm, smallest: false };
+  const source = (variant: string): VariantSource => {
+    return { root, suite: bench.suite, bench: bench.id, arm: variant, smallest: false };
   };
   return { base: source(base), head: source(head) };
 }

@@ -12,11 +12,11 @@ it("calls a task between its hooks, as often as asked", async () => {
   const log: string[] = [];
   const note = (word: string) => () => void log.push(word);
   const options = { beforeAll: note("all"), beforeEach: note("b"), afterEach: note("a") };
-  const arm = await prepareTask({ name: "x", run: note("run"), options });
+  const variant = await prepareTask({ name: "x", run: note("run"), options });
   expect(log.splice(0)).toEqual(["all", "b", "run", "a"]);
-  await arm.loop()(arm.run, 5);
+  await variant.loop()(variant.run, 5);
   expect(log.join(" ")).toBe(Array.from({ length: 5 }, () => "b run a").join(" "));
-  expect(arm.ownMs!()).toBeGreaterThan(0);
+  expect(variant.ownMs!()).toBeGreaterThan(0);
 });
 
 it("awaits what returns a promise, one call after the other, and nothing else", async () => {
@@ -26,8 +26,8 @@ it("awaits what returns a promise, one call after the other, and nothing else", 
     await Promise.resolve();
     running--;
   };
-  const arm = await prepareTask({ name: "x", run, options: {} });
-  const loop = arm.loop()(arm.run, 7);
+  const variant = await prepareTask({ name: "x", run, options: {} });
+  const loop = variant.loop()(variant.run, 7);
   expect(loop).toBeInstanceOf(Promise);
   await loop;
   expect([running, most]).toEqual([0, 1]);

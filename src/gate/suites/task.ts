@@ -48,7 +48,7 @@ export interface SuiteTask {
 export type Loop = (run: () => unknown, calls: number) => number | Promise<number>;
 
 /** A task that has run, with the digests of its results. */
-export interface TaskArm {
+export interface TaskVariant {
   readonly name: string;
   readonly run: () => unknown;
   readonly empty: () => unknown;
@@ -101,7 +101,7 @@ export async function prepareTask(
   declared: SuiteTask,
   isMany = false,
   now = (): number => performance.now(),
-): Promise<TaskArm> {
+): Promise<TaskVariant> {
   let task = declared;
   let isBegun = false;
   const hook = (of: HookName) => (): unknown => task.options[of]?.call(task.self, "run");

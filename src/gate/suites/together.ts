@@ -18,28 +18,28 @@ import {
 } from "../round.js";
 import type { SideResults } from "./difference.js";
 import type { TogetherPlan } from "./plan.js";
-import { hasTurns, prepareTask, type SuiteTask, type TaskArm } from "./task.js";
+import { hasTurns, prepareTask, type SuiteTask, type TaskVariant } from "./task.js";
 import type { TimedTask, Placed } from "./timed.js";
 
 interface Timer {
-  readonly arm: TaskArm;
+  readonly arm: TaskVariant;
   readonly timed: TimedTask;
   readonly blocks: [Placed, Placed][];
   /** Nanoseconds of one call. */
   block(): Promise<number>;
 }
 
-async function warmTimer(arm: TaskArm, clock: Clock): Promise<Timer> {
-  const timer = new BlockTimer(arm, clock);
+async function warmTimer(variant: TaskVariant, clock: Clock): Promise<Timer> {
+  const timer = new BlockTimer(variant, clock);
   const { calls, rare = null } = await timer.calibrate();
   const least = { msMin: WARM_UP_MS_MIN, blocksMin: WARM_UP_BLOCKS_MIN };
   const warmUp = await timer.warmUp(calls, least);
   const inspected = await inspectSurely(() => timer.inspect(calls));
-  const { name, returnsNothing, results } = arm;
+  const { name, returnsNothing, results } = variant;
   const blocks: Timer["blocks"] = [];
   const found = { calls, rare, inspected, warmUp, blocks };
   const timed = { name, returnsNothing, digests: results.digests, ...found };
-  return { arm, timed, blocks, block: async () => (await timer.block(calls)).ns };
+  return { arm: variant, timed, blocks, block: async () => (await timer.block(calls)).ns };
 }
 
 type Plan = TogetherPlan & { readonly clock: Clock };
@@ -55,7 +55,7 @@ export async function timeTogether(
 ): Promise<readonly ((TimedTask & { readonly results: SideResults }) | Error)[]> {
   const plan = { ...given, clock };
   const random = uniform(plan.seed);
-  const arms = new Map<SuiteTask, TaskArm>();
+  const variants = new Map<SuiteTask, TaskVariant>();
   const timers = new Map<SuiteTask, Timer>();
   const failures = new Map<SuiteTask, Error>();
   const attempt = async (task: SuiteTask, work: () => Promise<void>): Promise<void> => {
@@ -64,7 +64,7 @@ export async function timeTogether(
     } catch (error) {
       timers.delete(task);
       // The first error is the one to report.
-      await arms
+      await variants
         .get(task)
         ?.dispose()
         .catch(() => undefined);
@@ -72,8 +72,8 @@ export async function timeTogether(
     }
   };
   const prepared = (task: SuiteTask) => async (): Promise<void> => {
-    arms.set(task, await prepareTask(task, true, clock.now));
-    timers.set(task, await warmTimer(arms.get(task)!, clock));
+    variants.set(task, await prepareTask(task, true, clock.now));
+    timers.set(task, await warmTimer(variants.get(task)!, clock));
   };
   const order = shuffled(tasks, random);
   if (tasks.some(hasTurns)) {
@@ -100,7 +100,7 @@ export async function timeTogether(
   }
   return tasks.map(
     (task) =>
-      failures.get(task) ?? { ...timers.get(task)!.timed, results: arms.get(task)!.results },
+      failures.get(task) ?? { ...timers.get(task)!.timed, results: variants.get(task)!.results },
   );
 }
 
@@ -146,7 +146,7 @@ async function blocksInPasses(
       timer.blocks.push([there.get(timer)!, back]);
     }
   }
-  for (const { arm } of timers) await arm.dispose();
+  for (const { arm: variant } of timers) await variant.dispose();
 }
 
 function ownLogs({ blocks }: Pick<TimedTask, "blocks">): number[] {

@@ -32,10 +32,10 @@ export function fitBoundary(points: readonly Point[]): Fit {
 }
 
 function timesOf(
-  { arms }: Point,
+  { arms: variants }: Point,
   name: "wasm" | "ts",
 ): { readonly ns: number[]; readonly median: number } {
-  return arms.find((arm) => arm.name === name)!;
+  return variants.find((variant) => variant.name === name)!;
 }
 
 function lineOf(points: readonly Point[], name: "wasm" | "ts"): BoundaryLine | null {

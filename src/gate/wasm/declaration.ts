@@ -1,5 +1,5 @@
 /** What a file wasm-inputs.ts declares. */
-import type { Arm } from "./messages.js";
+import type { TimedBackend } from "./messages.js";
 
 export type Work = (...args: unknown[]) => unknown;
 
@@ -7,7 +7,7 @@ export type Work = (...args: unknown[]) => unknown;
 export interface WasmInputs {
   readonly file: string;
   readonly importFile: (file: string) => Promise<unknown>;
-  readonly name: string | Readonly<Record<Arm, string>>;
+  readonly name: string | Readonly<Record<TimedBackend, string>>;
   readonly ts: string | Work;
   readonly wasm: string | Work;
   readonly sizes: readonly number[];
@@ -18,6 +18,6 @@ export interface WasmInputs {
   readonly ascFlags?: readonly string[];
 }
 
-export function nameOf({ name }: WasmInputs, arm: Arm): string {
-  return typeof name === "string" ? name : name[arm];
+export function nameOf({ name }: WasmInputs, variant: TimedBackend): string {
+  return typeof name === "string" ? name : name[variant];
 }

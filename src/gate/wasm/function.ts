@@ -124,25 +124,27 @@ async function measureStarts(
   samples: number,
   plan: Plan,
 ): Promise<WasmFunction["starts"]> {
-  const arms = (["wasm", "ts"] as const).map((arm) => ({
-    arm,
+  const variants = (["wasm", "ts"] as const).map((variant) => ({
+    arm: variant,
     replies: [] as NonNullable<SurveyReply["start"]>[],
   }));
   const random = uniform(childSeed(plan.seed, "starts"));
   for (let sample = 0; sample < samples && !plan.signal.aborted; sample++) {
     plan.onStep(`start ${sample + 1} of ${samples}`);
-    for (const { arm, replies } of shuffled(arms, random)) {
+    for (const { arm: variant, replies } of shuffled(variants, random)) {
       await untilStopped(
         plan.signal,
-        async () => void replies.push((await ask(file, arm, plan)).start!),
+        async () => void replies.push((await ask(file, variant, plan)).start!),
       );
     }
   }
-  return arms.flatMap(({ arm, replies }) => {
+  return variants.flatMap(({ arm: variant, replies }) => {
     if (replies.length === 0) return [];
     const loads = replies.flatMap(({ loadNs }) => loadNs ?? []);
     const firstCalls = replies.map(({ firstCallNs }) => firstCallNs);
-    const load = loads.length === 0 ? null : sampled(loads, plan.seed, `load ${arm}`);
-    return [{ arm, load, firstCall: sampled(firstCalls, plan.seed, `first call ${arm}`) }];
+    const load = loads.length === 0 ? null : sampled(loads, plan.seed, `load ${variant}`);
+    return [
+      { arm: variant, load, firstCall: sampled(firstCalls, plan.seed, `first call ${variant}`) },
+    ];
   });
 }

@@ -8,7 +8,7 @@ import type { Batch } from "../suites/collector.js";
 import { previewOf, type KeptResults } from "../suites/difference.js";
 import { shapeOf, weightOf } from "../suites/shape.js";
 import type { SuiteTask } from "../suites/task.js";
-import type { Arm } from "./messages.js";
+import type { TimedBackend } from "./messages.js";
 import { direct } from "./pointers.js";
 import { findSide } from "./side.js";
 import { nameOf, type WasmInputs, type Work } from "./declaration.js";
@@ -30,10 +30,10 @@ export async function readInputs(
   const demand = (isRight: boolean, what: string): void => {
     if (!isRight) throw new Error(`it must export ${what}`);
   };
-  for (const arm of ["ts", "wasm"] as const) {
+  for (const variant of ["ts", "wasm"] as const) {
     demand(
-      ["string", "function"].includes(typeof given[arm]),
-      `${arm}: the path of a file, or a function`,
+      ["string", "function"].includes(typeof given[variant]),
+      `${variant}: the path of a file, or a function`,
     );
   }
   const { name, sizes } = given;
@@ -58,7 +58,7 @@ export async function readInputs(
 export function batchesOf(inputs: WasmInputs): Batch[] {
   return inputs.sizes.map((size) => ({
     path: [String(size)],
-    tasks: (["ts", "wasm"] as const).map((arm) => taskOf(inputs, arm, size)),
+    tasks: (["ts", "wasm"] as const).map((variant) => taskOf(inputs, variant, size)),
   }));
 }
 
@@ -94,15 +94,15 @@ export function argumentsOf({ input }: WasmInputs, size: number, count: number):
 /** One side at one size. */
 interface Subject {
   readonly inputs: WasmInputs;
-  readonly arm: Arm;
+  readonly arm: TimedBackend;
   readonly size: number;
   readonly work: Work;
 }
 
 /** "count([3, 1, … 64 items]) with input(64, 2)". */
-function callText({ inputs, arm, size }: Subject, count: number): string {
+function callText({ inputs, arm: variant, size }: Subject, count: number): string {
   const args = argumentsOf(inputs, size, count).map(previewOf).join(", ");
-  return `${nameOf(inputs, arm)}(${args}) from input(${size}, ${seedOf(count)})`;
+  return `${nameOf(inputs, variant)}(${args}) from input(${size}, ${seedOf(count)})`;
 }
 
 function failure(subject: Subject, count: number, error: unknown): Error {
@@ -141,9 +141,9 @@ async function compare(subject: Subject, results: KeptResults, isMany: boolean):
   }
 }
 
-export function taskOf(inputs: WasmInputs, arm: Arm, size: number): SuiteTask {
+export function taskOf(inputs: WasmInputs, variant: TimedBackend, size: number): SuiteTask {
   const start: SuiteTask["start"] = async () => {
-    const subject = { inputs, arm, size, work: await findSide(inputs, arm).load() };
+    const subject = { inputs, arm: variant, size, work: await findSide(inputs, variant).load() };
     const cycle: unknown[][] = [];
     let [bytes, changes] = [0, false];
     const begin = performance.now();
@@ -162,7 +162,7 @@ export function taskOf(inputs: WasmInputs, arm: Arm, size: number): SuiteTask {
       compare: (results, isMany) => compare(subject, results, isMany),
     };
   };
-  return { name: arm, run: () => undefined, options: {}, start };
+  return { name: variant, run: () => undefined, options: {}, start };
 }
 
 function bytesOf(value: unknown): number {

@@ -2,7 +2,7 @@
 import type { MemoryRow } from "../../records/wasm/record.js";
 import { childSeed, shuffled, uniform } from "../random.js";
 import { untilStopped, type askOnce } from "./child-process.js";
-import { KERNEL_CASES, MEMORY_BYTES, type Arm, type MemoryReply } from "./messages.js";
+import { KERNEL_CASES, MEMORY_BYTES, type TimedBackend, type MemoryReply } from "./messages.js";
 import { sampled } from "./sampled.js";
 
 export interface MemoryPlan {
@@ -16,7 +16,11 @@ export interface MemoryPlan {
 
 export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
   const jobs = KERNEL_CASES.flatMap(({ id }) =>
-    (["wasm", "ts"] as const).map((arm) => ({ id, arm, replies: [] as MemoryReply[] })),
+    (["wasm", "ts"] as const).map((variant) => ({
+      id,
+      arm: variant,
+      replies: [] as MemoryReply[],
+    })),
   );
   const random = uniform(childSeed(plan.seed, "memory"));
   for (let round = 0; round < plan.rounds && !plan.signal.aborted; round++) {
@@ -28,7 +32,7 @@ export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
       });
     }
   }
-  return jobs.flatMap(({ id, arm, replies }) => {
+  return jobs.flatMap(({ id, arm: variant, replies }) => {
     const [first] = replies;
     if (first === undefined) return [];
     // All but times is the same in every process.
@@ -36,13 +40,17 @@ export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
     const grow = sampled(
       replies.map(({ growNs }) => growNs),
       plan.seed,
-      `memory ${id} ${arm}`,
+      `memory ${id} ${variant}`,
     );
-    return [{ kernel: id, backend: arm, ...counts, grow }];
+    return [{ kernel: id, backend: variant, ...counts, grow }];
   });
 }
 
-async function once(kernel: string, arm: Arm, { ask }: MemoryPlan): Promise<MemoryReply> {
-  const source = { kernel, scope: "end-to-end", bytes: MEMORY_BYTES, arm } as const;
-  return (await ask(`memory, ${kernel}, ${arm}`, [], { ask: "memory", source })).memory!;
+async function once(
+  kernel: string,
+  variant: TimedBackend,
+  { ask }: MemoryPlan,
+): Promise<MemoryReply> {
+  const source = { kernel, scope: "end-to-end", bytes: MEMORY_BYTES, arm: variant } as const;
+  return (await ask(`memory, ${kernel}, ${variant}`, [], { ask: "memory", source })).memory!;
 }

@@ -1,7 +1,7 @@
 /** The work that is compared with TypeScript, and the messages between parent and child. */
 import type { Shares, WasmFunction, WasmPhase, WasmScope } from "../../records/wasm/record.js";
 
-export type Arm = "wasm" | "ts";
+export type TimedBackend = "wasm" | "ts";
 
 /** One kernel that does the same work in every scope; bench/kernels/scopes.ts has the work itself. */
 export interface KernelCase {
@@ -67,7 +67,7 @@ export interface RowSource {
   readonly kernel: string;
   readonly scope: WasmScope;
   readonly bytes: number;
-  readonly arm: Arm;
+  readonly arm: TimedBackend;
 }
 
 export type Request =
@@ -103,7 +103,7 @@ export interface Reply {
 export interface SurveyRequest {
   readonly ask: "survey";
   readonly source: { readonly root: string; readonly suite: string };
-  readonly of: "declaration" | "shares" | Arm;
+  readonly of: "declaration" | "shares" | TimedBackend;
 }
 
 export interface SurveyReply {

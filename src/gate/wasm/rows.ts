@@ -8,7 +8,7 @@ import { meanInterval } from "../../shared/statistics/interval.js";
 import { roundLogRatio } from "../../shared/statistics/quads.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { callsOfRow } from "../block-size.js";
-import type { ArmSource } from "../messages.js";
+import type { VariantSource } from "../messages.js";
 import { childSeed, shuffled, uniform } from "../random.js";
 import { withProcesses, type Effort, type Machine, type Pair, type Processes } from "../round.js";
 import { emptyRow, withRound } from "../session.js";
@@ -21,7 +21,7 @@ import {
   HEADLINE_BYTES,
   inputsOfKernel,
   KERNEL_CASES,
-  type Arm,
+  type TimedBackend,
 } from "./messages.js";
 import { sampled } from "./sampled.js";
 
@@ -46,8 +46,12 @@ export interface InputsFile {
 }
 
 /** WASM is the base, so a ratio above 1 means that it is faster. */
-function pairOf(source: Omit<ArmSource, "arm" | "smallest">): Pair {
-  const side = (arm: Arm): ArmSource => ({ ...source, arm, smallest: false });
+function pairOf(source: Omit<VariantSource, "arm" | "smallest">): Pair {
+  const side = (variant: TimedBackend): VariantSource => ({
+    ...source,
+    arm: variant,
+    smallest: false,
+  });
   return { base: side("wasm"), head: side("ts") };
 }
 

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { dirname, isAbsolute, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { compileAssemblyScript } from "./assemblyscript.js";
-import type { Arm } from "./messages.js";
+import type { TimedBackend } from "./messages.js";
 import { withPointers, type LinearMemory } from "./pointers.js";
 import { type Work, nameOf, type WasmInputs } from "./declaration.js";
 
@@ -20,21 +20,24 @@ export interface Side {
 const sides = new Map<string, Side>();
 
 /** Compiles AssemblyScript now, so that `load` does only what a program would. @throws Error, one line */
-export function findSide(inputs: WasmInputs, arm: Arm): Side {
-  const key = `${arm} ${inputs.file}`;
+export function findSide(inputs: WasmInputs, variant: TimedBackend): Side {
+  const key = `${variant} ${inputs.file}`;
   if (!sides.has(key)) {
-    const { kind, load } = newSide(inputs, arm);
+    const { kind, load } = newSide(inputs, variant);
     let work: Promise<Work> | undefined;
     sides.set(key, { kind, load: () => (work ??= load()) });
   }
   return sides.get(key)!;
 }
 
-function newSide(inputs: WasmInputs, arm: Arm): { kind: Side["kind"]; load: () => Promise<Work> } {
-  const given = inputs[arm];
+function newSide(
+  inputs: WasmInputs,
+  variant: TimedBackend,
+): { kind: Side["kind"]; load: () => Promise<Work> } {
+  const given = inputs[variant];
   if (typeof given === "function") return { kind: "given", load: () => Promise.resolve(given) };
   const file = fileOf(given, inputs.file);
-  const name = nameOf(inputs, arm);
+  const name = nameOf(inputs, variant);
   const pick = (exports: Exports): Work => functionOf(exports, name, given);
   if (file.endsWith(".wasm")) {
     const load = async (): Promise<Work> => {
@@ -43,7 +46,7 @@ function newSide(inputs: WasmInputs, arm: Arm): { kind: Side["kind"]; load: () =
     };
     return { kind: "module", load };
   }
-  if (arm === "wasm" && /\.as\.ts$|(^|[\\/])assembly[\\/].*\.ts$/.test(given)) {
+  if (variant === "wasm" && /\.as\.ts$|(^|[\\/])assembly[\\/].*\.ts$/.test(given)) {
     const { bindings, module, types } = compileAssemblyScript(file, inputs.ascFlags ?? []);
     const load = async (): Promise<Work> => {
       const glue = (await import(pathToFileURL(bindings).href)) as {
@@ -60,7 +63,7 @@ function newSide(inputs: WasmInputs, arm: Arm): { kind: Side["kind"]; load: () =
     return { kind: "AssemblyScript", load };
   }
   const load = async (): Promise<Work> => {
-    const exports = await started((await inputs.importFile(file)) as Exports, name, arm);
+    const exports = await started((await inputs.importFile(file)) as Exports, name, variant);
     const plain = exports[`_${name}`];
     if (name in exports || typeof plain !== "function") return pick(exports);
     return withPointers(plain as Work, name, () => linearMemoryOf(exports));
@@ -94,20 +97,20 @@ function functionOf(exports: Exports, name: string, file: string): Work {
 }
 
 /** Starts a module with glue, as its compiler wants it. @returns the object that has the function */
-async function started(module: Exports, name: string, arm: Arm): Promise<Exports> {
+async function started(module: Exports, name: string, variant: TimedBackend): Promise<Exports> {
   const main = module["default"] as Exports | Work | undefined;
   // wasm-pack --target web
   if (typeof module["initSync"] === "function" || (typeof main === "function" && isInit(main))) {
     await withFileFetch(main as Work);
   }
   if (name in module) return module;
-  if (typeof main === "function" && !(name in main) && arm === "wasm") {
+  if (typeof main === "function" && !(name in main) && variant === "wasm") {
     // Emscripten with MODULARIZE, and packages that export a factory.
     return { ...module, ...((await withFileFetch(main)) as object) };
   }
   const inner = Object(main) as Record<string, unknown>;
   // Emscripten without MODULARIZE adds its functions when the module has loaded.
-  if (arm === "wasm" && !(name in inner) && inner["calledRun"] !== true && main !== undefined) {
+  if (variant === "wasm" && !(name in inner) && inner["calledRun"] !== true && main !== undefined) {
     await new Promise((ready) => {
       inner["onRuntimeInitialized"] = ready;
       setTimeout(ready, RUNTIME_MS_MAX).unref();

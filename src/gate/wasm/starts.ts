@@ -9,7 +9,7 @@ import { untilStopped } from "./child-process.js";
 import {
   HEADLINE_BYTES,
   KERNEL_CASES,
-  type Arm,
+  type TimedBackend,
   type RowSource,
   type StartReply,
 } from "./messages.js";
@@ -24,7 +24,7 @@ export interface StartsPlan extends Omit<MemoryPlan, "rounds"> {
 }
 
 interface Start {
-  readonly arm: Arm;
+  readonly arm: TimedBackend;
   readonly variant: string;
   readonly flags: readonly string[];
   readonly replies: StartReply[];
@@ -72,12 +72,12 @@ export async function measureStarts(plan: StartsPlan): Promise<WasmStart[]> {
 
 async function once(
   kernel: string,
-  { arm, variant }: Start,
+  { arm: member, variant }: Start,
   flags: readonly string[],
   { ask, warmUpMs }: StartsPlan,
 ): Promise<StartReply> {
-  const source: RowSource = { kernel, scope: "compute", bytes: HEADLINE_BYTES, arm };
-  return (await ask(`${kernel}, ${arm}, ${variant}`, flags, { ask: "start", source, warmUpMs }))
+  const source: RowSource = { kernel, scope: "compute", bytes: HEADLINE_BYTES, arm: member };
+  return (await ask(`${kernel}, ${member}, ${variant}`, flags, { ask: "start", source, warmUpMs }))
     .start!;
 }
 
@@ -88,14 +88,14 @@ async function measureStart(
   plan: StartsPlan,
 ): Promise<WasmStart> {
   const { seed } = plan;
-  const { arm, variant, flags, replies } = start;
+  const { arm: member, variant, flags, replies } = start;
   const steadyOf = ({ replies: all }: Start): number[] => all.map(({ phases }) => phases.steady);
-  const base = starts.find((each) => each.arm === arm && each.variant === "default")!;
+  const base = starts.find((each) => each.arm === member && each.variant === "default")!;
   const ts = starts.find((each) => each.arm === "ts")!;
-  const isProduction = arm === "wasm" && flags.length === 0;
+  const isProduction = member === "wasm" && flags.length === 0;
   return {
     kernel,
-    arm,
+    arm: member,
     variant,
     digest: replies[0]!.digest,
     // An extra process, because natives would change the times.
@@ -105,7 +105,7 @@ async function measureStart(
       ...sampled(
         replies.map(({ phases }) => phases[phase]),
         seed,
-        `${kernel} ${arm} ${variant} ${phase}`,
+        `${kernel} ${member} ${variant} ${phase}`,
       ),
     })),
     overDefault: start === base ? null : ratioOf(steadyOf(start), steadyOf(base)),

@@ -8,7 +8,7 @@ import { startLoader } from "../suites/file.js";
 import { prepareTask, type SuiteTask } from "../suites/task.js";
 import { crossings, watchCrossings, wrapExport } from "./crossings.js";
 import { argumentsOf, readInputs, taskOf, twice } from "./inputs.js";
-import type { Arm, SurveyReply, SurveyRequest } from "./messages.js";
+import type { TimedBackend, SurveyReply, SurveyRequest } from "./messages.js";
 import { findSide } from "./side.js";
 import { nameOf, type WasmInputs } from "./declaration.js";
 
@@ -20,15 +20,18 @@ export async function survey(request: SurveyRequest, loader: SuiteLoader): Promi
   const inputs = await readInputs(join(root, suite), (file) => import(urlOf(file)));
   if (request.of === "shares") return { crossed: await crossed(inputs) };
   if (request.of !== "declaration") return { start: await startOf(inputs, request.of) };
-  for (const arm of ["ts", "wasm"] as const) await findSide(inputs, arm).load();
+  for (const variant of ["ts", "wasm"] as const) await findSide(inputs, variant).load();
   const { sizes, unit } = inputs;
   twice(inputs, sizes.at(-1)!, 1);
   const { kind } = findSide(inputs, "wasm");
   return { declaration: { name: nameOf(inputs, "ts"), sizes, unit: String(unit), kind } };
 }
 
-async function startOf(inputs: WasmInputs, arm: Arm): Promise<NonNullable<SurveyReply["start"]>> {
-  const side = findSide(inputs, arm);
+async function startOf(
+  inputs: WasmInputs,
+  variant: TimedBackend,
+): Promise<NonNullable<SurveyReply["start"]>> {
+  const side = findSide(inputs, variant);
   const args = argumentsOf(inputs, inputs.sizes[0]!, 1);
   // Glue for browsers uses this class. Node takes long to load it, and a browser has it.
   void new Response();

@@ -1,6 +1,6 @@
 /** Exact results of all filters: sizes, answers, stored bytes and memory. */
 import { describe, expect, it } from "vitest";
-import { Draws, span } from "../../../test/draws.js";
+import { Random, span } from "../../../test/random.js";
 import { guarded, transcript, type Note } from "../../../test/transcript.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
@@ -204,8 +204,8 @@ it.each([
   const text = transcript((note, backend) => {
     const filters = new BloomPopulation({ ...options, nodes: 300, backend });
     note("size", filters.bytesPerNode, filters.memoryBytes, filters.expectedFalsePositiveRate());
-    const draws = new Draws(1);
-    const [nodes, messages] = [draws.words(8200, () => draws.below(300)), draws.words(8200)];
+    const samples = new Random(1);
+    const [nodes, messages] = [samples.words(8200, () => samples.below(300)), samples.words(8200)];
     const missing = (): number[] => [...nodes.filter((_, i) => has[i] === 0)];
     filters.addMany(nodes.subarray(8100), messages.subarray(8100));
     if (filters.generations === 2) filters.turn();
@@ -258,7 +258,7 @@ describe.each(["wasm", "ts"] as const)("the buffer of keys on %s", (backend) => 
   }
 
   const FULL = 16_384;
-  const longs = new Draws(1).longs(1031);
+  const longs = new Random(1).longs(1031);
   it.each<[string, FilterKeys, number[]]>([
     ["no keys", [], []],
     ["words", keys(1, 2048), [1024, 1024]],

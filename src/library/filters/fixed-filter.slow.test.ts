@@ -34,13 +34,13 @@ function expectRate(filter: FixedFilter | CuckooFilter, expected: number, asked:
 
 describe.each(BACKENDS)("on %s", (backend) => {
   describe.each(KINDS)("a %s filter", (kind) => {
-    test.prop([keys])("holds every key, repeated ones too", (drawn) => {
-      const filter = new FixedFilter([...drawn, ...drawn], { kind, backend });
-      expect(sum(filter.hasMany(drawn))).toBe(drawn.length);
-      expect(drawn.every((each) => filter.has(each))).toBe(true);
+    test.prop([keys])("holds every key, repeated ones too", (sampled) => {
+      const filter = new FixedFilter([...sampled, ...sampled], { kind, backend });
+      expect(sum(filter.hasMany(sampled))).toBe(sampled.length);
+      expect(sampled.every((each) => filter.has(each))).toBe(true);
       const copy = FixedFilter.load(filter.serialise(), { backend });
       expect(copy.serialise()).toEqual(filter.serialise());
-      expect(sum(copy.hasMany(drawn))).toBe(drawn.length);
+      expect(sum(copy.hasMany(sampled))).toBe(sampled.length);
       filter.dispose();
       copy.dispose();
     });
@@ -61,18 +61,18 @@ describe.each(BACKENDS)("on %s", (backend) => {
   describe.each([8, 16] as const)("a cuckoo filter of %i bits", (fingerprintBits) => {
     test.prop([fc.uniqueArray(fc.nat(), { minLength: 1, maxLength: 300 }), fc.nat(300)])(
       "holds what was added and not taken back",
-      (drawn, cut) => {
-        const filter = new CuckooFilter({ items: 2 * drawn.length, fingerprintBits, backend });
-        filter.addMany(drawn);
-        const kept = drawn.slice(cut);
-        expect(filter.removeMany(drawn.slice(0, cut))).toBe(drawn.length - kept.length);
+      (sampled, cut) => {
+        const filter = new CuckooFilter({ items: 2 * sampled.length, fingerprintBits, backend });
+        filter.addMany(sampled);
+        const kept = sampled.slice(cut);
+        expect(filter.removeMany(sampled.slice(0, cut))).toBe(sampled.length - kept.length);
         expect(sum(filter.hasMany(kept))).toBe(kept.length);
         expect(filter.items).toBe(kept.length);
         expect(CuckooFilter.load(filter.serialise(), { backend }).serialise()).toEqual(
           filter.serialise(),
         );
         filter.removeMany(kept);
-        const empty = new CuckooFilter({ items: 2 * drawn.length, fingerprintBits, backend });
+        const empty = new CuckooFilter({ items: 2 * sampled.length, fingerprintBits, backend });
         expect(filter.serialise()).toEqual(empty.serialise());
         filter.dispose();
         empty.dispose();
@@ -126,8 +126,8 @@ it.each([8, 16] as const)(
 describe.each(["cuckoo", ...KINDS] as const)("a stored %s filter", (kind) => {
   test.prop([keys, fc.nat(), fc.integer({ min: 1, max: 255 })])(
     "is refused when a byte is altered or bytes are missing",
-    (drawn, place, change) => {
-      const [bytes, load] = kind === "cuckoo" ? storedCuckoo(drawn) : storedFixed(drawn, kind);
+    (sampled, place, change) => {
+      const [bytes, load] = kind === "cuckoo" ? storedCuckoo(sampled) : storedFixed(sampled, kind);
       const altered = bytes.slice();
       altered[place % bytes.length]! ^= change;
       expect(() => load(altered)).toThrow(InputError);
@@ -139,12 +139,12 @@ describe.each(["cuckoo", ...KINDS] as const)("a stored %s filter", (kind) => {
 
 type Stored = [bytes: Uint8Array, load: (bytes: Uint8Array) => unknown];
 
-function storedCuckoo(drawn: readonly FilterKey[]): Stored {
+function storedCuckoo(sampled: readonly FilterKey[]): Stored {
   const filter = new CuckooFilter({ items: 1000 });
-  filter.addMany(drawn);
+  filter.addMany(sampled);
   return [filter.serialise(), (bytes) => CuckooFilter.load(bytes)];
 }
 
-function storedFixed(drawn: readonly FilterKey[], kind: "xor" | "binary-fuse"): Stored {
-  return [new FixedFilter(drawn, { kind }).serialise(), (bytes) => FixedFilter.load(bytes)];
+function storedFixed(sampled: readonly FilterKey[], kind: "xor" | "binary-fuse"): Stored {
+  return [new FixedFilter(sampled, { kind }).serialise(), (bytes) => FixedFilter.load(bytes)];
 }

@@ -1,6 +1,6 @@
 /** The limits of all filters and of their stored form, with whole messages. */
 import { expect, it } from "vitest";
-import { span } from "../../../test/draws.js";
+import { span } from "../../../test/random.js";
 import { refusals } from "../../../test/transcript.js";
 import { BloomFilter } from "./bloom-filter.js";
 import { BloomPopulation } from "./bloom-population.js";

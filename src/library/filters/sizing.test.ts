@@ -1,6 +1,6 @@
 /** Rates and sizes of Bloom filters, against plain sums over all cases. */
 import { expect, it } from "vitest";
-import { grid } from "../../../test/draws.js";
+import { grid } from "../../../test/random.js";
 import { cardinalityOf, falsePositiveRate, shapeFor, shapeOf } from "./sizing.js";
 
 /** The chances that one of `blocks` blocks gets 0, 1, ... keys. Keys are added one by one. */

@@ -1,6 +1,6 @@
 /** Filters of awkward sizes and keys lose no key, and can be loaded again. */
 import { expect, it } from "vitest";
-import { span } from "../../../test/draws.js";
+import { span } from "../../../test/random.js";
 import { CountingBloomFilter } from "./counting-bloom-filter.js";
 import { FixedFilter } from "./fixed-filter.js";
 

@@ -1,6 +1,6 @@
 /** Exact results of Merkle trees and populations, and their limits with whole messages. */
 import { describe, expect, it } from "vitest";
-import { Draws, grid, span } from "../../../test/draws.js";
+import { Random, grid, span } from "../../../test/random.js";
 import { guarded, refusals, transcript } from "../../../test/transcript.js";
 import { workspace } from "../../shared/kernels/workspace.js";
 import { xxh64Of } from "../filters/hash-of.js";
@@ -58,12 +58,12 @@ it.each([
 ] as const)("a population %s", (_, options) => {
   const text = transcript((note, backend) => {
     const trees = new MerklePopulation({ ...options, nodes: 37, backend });
-    const draws = new Draws(2);
-    const [nodes, others] = [1, 2].map(() => draws.words(1030, () => draws.below(37)));
+    const samples = new Random(2);
+    const [nodes, others] = [1, 2].map(() => samples.words(1030, () => samples.below(37)));
     const keys = BigUint64Array.from(span(1, 1030), (key) => BigInt(4 * key));
     const none = Array.from(keys, () => undefined);
     note("empty", trees.root(0), trees.root(36), trees.memoryBytes);
-    trees.update({ nodes: nodes!, keys, oldVersions: none, newVersions: draws.longs(1030) });
+    trees.update({ nodes: nodes!, keys, oldVersions: none, newVersions: samples.longs(1030) });
     note(
       "roots",
       span(0, 36).map((node) => trees.root(node)),
@@ -86,7 +86,7 @@ describe.each(["wasm", "ts"] as const)("the buffer of items on %s", (backend) =>
   const space = workspace(backend);
 
   it("hashes bytes in pieces of 16 KiB, and its list grows only when it must", () => {
-    const bytes = new Uint8Array(new Draws(3).words(8210).buffer);
+    const bytes = new Uint8Array(new Random(3).words(8210).buffer);
     const lengths = [0, 16_383, 16_384, 16_385, 16_416, 32_768, 32_801];
     const expected = lengths.map((length) => xxh64Of(bytes.subarray(0, length)));
     const memory = guarded(space, () => {

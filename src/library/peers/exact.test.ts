@@ -1,6 +1,6 @@
 /** Exact draws of each law, exact weights, and the limits of samplers with whole messages. */
 import { describe, expect, it } from "vitest";
-import { grid, span } from "../../../test/draws.js";
+import { grid, span } from "../../../test/random.js";
 import { refusals, transcript } from "../../../test/transcript.js";
 import { PeerSampler, type PeerSamplerOptions } from "./peer-sampler.js";
 import {
@@ -218,15 +218,15 @@ describe("limits", () => {
     ["groups", { by: "group", groups: Uint8Array.of(0, 1, 1), weights: of(0, 1) }],
   ])("of %s with too few peers of any weight", (_, weights) => {
     const sampler = weighted(weights);
-    const drawn = (): number[] => span(0, 2).map((node) => sampler.peers(node, 7, 1)[0]!);
+    const sampled = (): number[] => span(0, 2).map((node) => sampler.peers(node, 7, 1)[0]!);
     // The buffer of the strip is large enough for two peers, so it does not move.
     sampler.peers(0, 7, 2, { replace: true });
-    const before = drawn();
+    const before = sampled();
     expect(() => sampler.peers(0, 8, 2)).toThrow(
       "k must be at most the number of peers whose weight counts: node 1 did not find 2 at tick 8",
     );
     // The failed draw has overwritten the strip.
-    expect(drawn()).toEqual(before);
+    expect(sampled()).toEqual(before);
     expect([...sampler.peers(0, 7, 2, { exclude: [1] })]).toEqual([2]);
     sampler.dispose();
   });

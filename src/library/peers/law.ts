@@ -22,13 +22,13 @@ export interface Law {
    * Draws for strips `strip` .. `strip + strips - 1` into u32[strips * STRIP_NODES * k] at `outAt`.
    * @returns NO_PEER, or the first node that finds no peer
    */
-  draw(outAt: number, strip: number, strips: number, draw: Draw): number;
+  draw(outAt: number, strip: number, strips: number, random: Draw): number;
   /**
    * Draws for one node into u32[k] at `outAt`, without those of u32[excluded] at `excludedAt`.
    * @param exclude the same, ascending, the node itself among them
    * @returns peers found; less than k when fewer are left
    */
-  drawExcept(outAt: number, node: number, exclude: Excluded, draw: Draw): number;
+  drawExcept(outAt: number, node: number, exclude: Excluded, random: Draw): number;
 }
 
 /** Ids that must not be chosen: ascending, in kernel memory. */

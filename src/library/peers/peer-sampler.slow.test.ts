@@ -86,13 +86,13 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
       const row = counts.subarray(node * nodes, (node + 1) * nodes);
       const shares = Array.from(row, (_, peer) => (peer === node ? 0 : share(node, peer)));
       const total = shares.reduce((sum, each) => sum + each, 0);
-      const draws = row.reduce((sum, each) => sum + each, 0);
+      const samples = row.reduce((sum, each) => sum + each, 0);
       shares.forEach(
         (each, peer) => each === 0 && expect([node, peer, row[peer]]).toEqual([node, peer, 0]),
       );
-      const drawn = row.filter((_, peer) => shares[peer]! > 0);
-      const expected = shares.filter((each) => each > 0).map((each) => (each / total) * draws);
-      if (drawn.length > 1) worst = Math.max(worst, Math.abs(chiSquareZ(drawn, expected)));
+      const sampled = row.filter((_, peer) => shares[peer]! > 0);
+      const expected = shares.filter((each) => each > 0).map((each) => (each / total) * samples);
+      if (sampled.length > 1) worst = Math.max(worst, Math.abs(chiSquareZ(sampled, expected)));
     }
     return worst;
   }
@@ -114,8 +114,8 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
       for (let step = 0; step < 40; step++) {
         const node = (step * 137) % nodes;
         const own = Array.from(all.subarray(node * k, node * k + k));
-        const drawn = own.filter((peer) => peer !== PeerSampler.NONE);
-        expect(Array.from(made.peers(node, tick, k, { replace }))).toEqual(drawn);
+        const sampled = own.filter((peer) => peer !== PeerSampler.NONE);
+        expect(Array.from(made.peers(node, tick, k, { replace }))).toEqual(sampled);
         expect(made.peer(node, tick)).toBe(own[0]);
         made.peer((node + 300) % nodes, (tick ^ 1) >>> 0);
       }
@@ -518,13 +518,13 @@ test.prop(
 )("both backends draw the same", (law, nodes, k, replace, seed, tick, exclude) => {
   const [wasm, ts] = BACKENDS.map((backend) => {
     const made = new PeerSampler({ nodes, seed, backend, ...lawOf(law, nodes) });
-    const drawn = [
+    const sampled = [
       made.round(tick, { k: Math.min(k, 2), replace }).slice(),
       made.roundRobinRound(tick).slice(),
       made.peers(3, tick, Math.min(k, 2), { exclude, replace }),
     ];
     made.dispose();
-    return drawn;
+    return sampled;
   });
   expect(ts).toEqual(wasm);
 });

@@ -191,7 +191,7 @@ export class PeerSampler {
     const strip = Math.floor(from / STRIP_NODES);
     const strips = Math.ceil(to / STRIP_NODES) - strip;
     const outAt = this.#round.reserve(strips * STRIP_NODES * k * 4);
-    this.#draw(outAt, strip, strips, tick, k, distinct);
+    this.#sample(outAt, strip, strips, tick, k, distinct);
     const start = outAt / 4 + (from - strip * STRIP_NODES) * k;
     return this.#space.u32.subarray(start, start + (to - from) * k);
   }
@@ -254,7 +254,7 @@ export class PeerSampler {
     const index = Math.floor(node / STRIP_NODES);
     const outAt = strip.buffer.reserve(STRIP_NODES * k * 4);
     strip.tick = -1; // nothing stands there while it is computed, or when that fails
-    this.#draw(outAt, index, 1, tick, k, distinct);
+    this.#sample(outAt, index, 1, tick, k, distinct);
     strip.first = index * STRIP_NODES;
     strip.tick = tick;
     strip.k = k;
@@ -265,7 +265,7 @@ export class PeerSampler {
     }
   }
 
-  #draw(
+  #sample(
     outAt: number,
     strip: number,
     strips: number,

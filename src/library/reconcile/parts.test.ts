@@ -1,6 +1,6 @@
 /** The parts of reconciliation alone: messages, bounds, fingerprints, tables, sketches and estimators. */
 import { describe, expect, it } from "vitest";
-import { Draws, span } from "../../../test/draws.js";
+import { Random, span } from "../../../test/random.js";
 import { refusals, transcript } from "../../../test/transcript.js";
 import { workspace } from "../../shared/kernels/workspace.js";
 import { readCells, writeCells } from "./cells.js";
@@ -112,7 +112,7 @@ describe("messages", () => {
 
 it("checksums and fingerprints do not depend on the ids before a range", () => {
   const text = transcript((note, backend) => {
-    const [space, ids] = [workspace(backend), new Draws(1).longs(40).sort()];
+    const [space, ids] = [workspace(backend), new Random(1).longs(40).sort()];
     const whole = new FingerprintedSet(space, ids);
     for (const [from, end] of [[0, 40], [7, 7], ...span(1, 9).map((i) => [i, 3 * i])]) {
       const part = new FingerprintedSet(space, ids.subarray(from, end));
@@ -130,7 +130,7 @@ it.each([{ cells: 21 }, { cells: 40, hashes: 3, seed: 2 ** 32 - 1 }])(
   "an IBLT of %j",
   (options) => {
     const text = transcript((note, backend) => {
-      const ids = new Draws(2).longs(70);
+      const ids = new Random(2).longs(70);
       const table = new Iblt({ ...options, backend });
       table.insert(ids.subarray(0, 3));
       table.delete(ids.subarray(3));
@@ -156,7 +156,7 @@ it.each([{ cells: 21 }, { cells: 40, hashes: 3, seed: 2 ** 32 - 1 }])(
 
 it("estimates of strata", () => {
   const text = transcript((note, backend) => {
-    const ids = new Draws(3).longs(1500);
+    const ids = new Random(3).longs(1500);
     const estimates = [1, 100, 170, 400, 1500].map((count) => {
       const [full, empty] = [new StrataEstimator({ backend }), new StrataEstimator({ backend })];
       full.insert(ids.subarray(0, count));
@@ -175,7 +175,7 @@ it("estimates of strata", () => {
 
 it.each([1, 64, 65, 300])("a rateless decoder that takes %i symbols at a time", (count) => {
   const text = transcript((note, backend) => {
-    const [space, ids] = [workspace(backend), new Draws(4).longs(130).sort()];
+    const [space, ids] = [workspace(backend), new Random(4).longs(130).sort()];
     const { idsAt } = placeIds(space, ids, ids);
     const own = new CodedSymbols(space, { at: idsAt, count: 70 }, 5);
     const theirs = new CodedSymbols(space, { at: idsAt + 8 * 60, count: 70 }, 5);

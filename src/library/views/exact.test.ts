@@ -1,6 +1,6 @@
 /** Exact results of the peer sampling service, of overlays and of trials; defaults and limits with whole messages. */
 import { describe, expect, it } from "vitest";
-import { grid, span } from "../../../test/draws.js";
+import { grid, span } from "../../../test/random.js";
 import { brief, refusals, transcript } from "../../../test/transcript.js";
 import { checkOptions, VIEW_PROTOCOLS, type PeerSamplingOptions } from "./options.js";
 import { buildOverlay } from "./overlay.js";
@@ -144,10 +144,10 @@ describe("a trial", () => {
       now: () => (ms += 3),
       onStep: (backend, step) => steps.push(`${backend}: ${step}`),
     });
-    const { arms, looks, healing, survivors, bytesPerNode } = trial;
+    const { arms: variants, looks, healing, survivors, bytesPerNode } = trial;
     expect([
       ...steps,
-      ...[...arms, looks, healing, survivors, bytesPerNode].map(brief),
+      ...[...variants, looks, healing, survivors, bytesPerNode].map(brief),
     ]).toMatchSnapshot();
   });
 

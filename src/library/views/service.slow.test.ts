@@ -261,7 +261,7 @@ describe("the order of a round", () => {
     words[(at >>> 2) + SEED] = 9;
     const result = Array.from({ length: rounds }, (_, round) => {
       words[(at >>> 2) + ROUND] = round;
-      kernels.drawOrder(at);
+      kernels.shuffleOrder(at);
       return Uint32Array.from({ length: nodes }, (_each, k) => kernels.nodeInOrder(at, k));
     });
     workspace(backend).release(owner);

@@ -150,7 +150,7 @@ export class PeerSamplingService {
    * @returns nodes that died
    */
   kill(which: number | Iterable<number>): number {
-    const victims = typeof which === "number" ? this.#drawShare(which) : this.#ids(which);
+    const victims = typeof which === "number" ? this.#sampleShare(which) : this.#ids(which);
     let died = 0;
     for (const node of victims) {
       if (!this.#memory.isAlive(node)) continue;
@@ -387,7 +387,7 @@ export class PeerSamplingService {
     return { round, deadLinksPerNode, components: components(graph) };
   }
 
-  #drawShare(share: number): Uint32Array {
+  #sampleShare(share: number): Uint32Array {
     const checked = checkNumber("share", share, { min: 0, max: 1 });
     const live = liveNodes(this.#source());
     // Every call draws anew.

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import * as C from "../../../assembly/views/context.js";
-import { Draws, span } from "../../../test/draws.js";
+import { Random, span } from "../../../test/random.js";
 import { transcript } from "../../../test/transcript.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
@@ -114,14 +114,14 @@ describe.each(["wasm", "ts"] as const)("lists on %s", (backend) => {
 
   it("behave as arrays, and use their chunks again", () => {
     const { memory, kernels, c, valuesOf, release } = scamp(2);
-    const [list, model, draws] = [memory.row(1), [] as number[], new Draws(1)];
+    const [list, model, samples] = [memory.row(1), [] as number[], new Random(1)];
     const first = memory.word(C.CHUNK_NEXT);
     for (const length of [47, 14, 15, 16, 0, 46]) {
       while (model.length !== length) {
         if (model.length < length)
-          kernels.appendValue(c, list, model[model.push(draws.below(2 ** 31)) - 1]!);
+          kernels.appendValue(c, list, model[model.push(samples.below(2 ** 31)) - 1]!);
         else {
-          const index = draws.below(model.length);
+          const index = samples.below(model.length);
           kernels.removeValueAt(c, list, index);
           model[index] = model.at(-1)!;
           model.pop();

@@ -27,14 +27,14 @@ describe.each(OVERLAY_NAMES)("%s", (name) => {
   };
 
   it("ends in the same views on both backends, and as if nobody had looked", () => {
-    const { arms, looks, healing, survivors } = runOverlay(plan);
-    expect(arms[0]!.digests).toEqual(arms[1]!.digests);
+    const { arms: variants, looks, healing, survivors } = runOverlay(plan);
+    expect(variants[0]!.digests).toEqual(variants[1]!.digests);
     const service = new PeerSamplingService({ ...plan.settings, nodes: 300, seed: 5 });
     service.run(12);
-    expect(service.digest()).toBe(arms[0]!.digests[0]);
+    expect(service.digest()).toBe(variants[0]!.digests[0]);
     expect(looks.at(-1)![1]).toEqual(service.measures());
     expect(service.healing(0.5, 8)).toEqual(healing);
-    expect(service.digest()).toBe(arms[0]!.digests[1]);
+    expect(service.digest()).toBe(variants[0]!.digests[1]);
     service.dispose();
     expect(survivors).toBe(150);
     // The dead cannot be known less than at once: about half of all entries.

@@ -21,7 +21,7 @@ export interface OverlayPlan {
   readonly onStep?: (backend: BackendName, step: string) => void;
 }
 
-export interface OverlayArm {
+export interface OverlayVariant {
   readonly backend: BackendName;
   /** Before the crash, and at the end. */
   readonly digests: readonly [string, string];
@@ -30,7 +30,7 @@ export interface OverlayArm {
 }
 
 export interface OverlayTrial {
-  readonly arms: readonly OverlayArm[];
+  readonly arms: readonly OverlayVariant[];
   readonly looks: readonly (readonly [round: number, measures: ViewMeasures])[];
   readonly healing: readonly HealingStep[];
   /** Nodes that live at the end. */
@@ -64,25 +64,25 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
   const looks: [number, ViewMeasures][] = [];
   const healing: HealingStep[] = [];
   let [bytesPerNode, survivors] = [0, 0];
-  const arms = plan.backends.map((backend, index) => {
+  const variants = plan.backends.map((backend, index) => {
     const report = (step: string): void => plan.onStep?.(backend, step);
     report("start");
     const service = new PeerSamplingService({ ...settings, nodes, seed, backend });
     try {
-      const arm = {
+      const variant = {
         backend,
         ...runVariant(plan, service, report, index === 0 ? looks : undefined),
       };
       if (index === 0) {
-        healing.push(...arm.healing);
+        healing.push(...variant.healing);
         ({ bytesPerNode, liveNodes: survivors } = service);
       }
-      return { backend, digests: arm.digests, elapsedMs: arm.elapsedMs };
+      return { backend, digests: variant.digests, elapsedMs: variant.elapsedMs };
     } finally {
       service.dispose();
     }
   });
-  return { arms, looks, healing, survivors, bytesPerNode };
+  return { arms: variants, looks, healing, survivors, bytesPerNode };
 }
 
 /** @param looks receives the measures; undefined: the overlay is run and not looked at */
@@ -91,7 +91,7 @@ function runVariant(
   service: PeerSamplingService,
   report: (step: string) => void,
   looks: [number, ViewMeasures][] | undefined,
-): Omit<OverlayArm, "backend"> & { readonly healing: readonly HealingStep[] } {
+): Omit<OverlayVariant, "backend"> & { readonly healing: readonly HealingStep[] } {
   const looked = new Set(lookedAt(rounds, nodes > MANY_NODES ? LOOKS_MAX_OF_MANY : LOOKS_MAX));
   const look = (round: number): void => {
     if (looks === undefined || !looked.has(round)) return;
@@ -108,14 +108,14 @@ function runVariant(
     look(round);
   }
   const before = service.digest();
-  const tellHealing = (round: number): void => report(`crash, round ${round} of ${healRounds}`);
+  const reportHealing = (round: number): void => report(`crash, round ${round} of ${healRounds}`);
   let healing: readonly HealingStep[] = [];
   if (crash > 0 && looks !== undefined) {
-    healing = service.healing(crash, healRounds, tellHealing);
+    healing = service.healing(crash, healRounds, reportHealing);
   } else if (crash > 0) {
     service.kill(crash);
     for (let round = 1; round <= healRounds; round++) {
-      tellHealing(round);
+      reportHealing(round);
       service.run(1);
     }
   }

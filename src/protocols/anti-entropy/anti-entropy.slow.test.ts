@@ -66,17 +66,17 @@ describe(`what is conserved (HEARSAY_TEST_SEED=${testSeed})`, () => {
     };
   });
 
-  it.each(cases)("every pair has, lacks or lost an update: case $index", async (drawn) => {
-    const { parameters, seed, ...options } = drawn;
+  it.each(cases)("every pair has, lacks or lost an update: case $index", async (sampled) => {
+    const { parameters, seed, ...options } = sampled;
     const result = await runTrial(parameters, { ...options, seed });
-    const { nodes } = drawn;
+    const { nodes } = sampled;
     measure(result, "updatesBorn").forEach((born, step) => {
       const at = (name: string): number => Math.round(nodes * measure(result, name)[step]!);
       const learned = at("byExchangePerNode") + at("byRumorPerNode");
       const overwritten = measure(result, "overwritten")[step]!;
       // The node at which an update is born has it without learning it.
       const accounted = born + learned + overwritten + at("missingPerNode");
-      expect(accounted, JSON.stringify(drawn)).toBe(born * nodes);
+      expect(accounted, JSON.stringify(sampled)).toBe(born * nodes);
     });
   });
 

@@ -18,7 +18,7 @@ export { measure, start } from "./steps/mining";
 
 const HEADER_BYTES: u32 = 82;
 const REQUEST_BYTES: u32 = 37;
-const MISSING_DRAW: u32 = 0x80010000;
+const MISSING_STREAM: u32 = 0x80010000;
 
 // --- Receiving
 
@@ -45,7 +45,7 @@ function isNew(node: Node, link: Link, block: Found): bool {
 }
 /** The same each time that a node is sent this block. */
 function lacksTransactions(node: Node, block: Found): bool {
-  return drawBelow(getU32(c, SEED), MISSING_DRAW, block.number, node, 1_000_000) < settings.missShare * 1_000_000.0;
+  return drawBelow(getU32(c, SEED), MISSING_STREAM, block.number, node, 1_000_000) < settings.missShare * 1_000_000.0;
 }
 /** The node has the whole block now. */
 function complete(node: Node, source: Link, block: Found): void {

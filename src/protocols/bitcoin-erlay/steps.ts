@@ -19,7 +19,7 @@ import { nextShare, sketchCapacity } from "./steps/sketch";
 
 export { onChecked, onDue, onGetdata, onInv, onTx } from "../shared/steps/transactions";
 
-const FIRST_ROUND_DRAW: u32 = 0x20000;
+const FIRST_ROUND_STREAM: u32 = 0x20000;
 /** q has 15 bits behind the point on the wire. */
 const Q_ONE: f64 = 32767.0;
 /** An element of a sketch, and a short id. */
@@ -144,7 +144,7 @@ export function act(): void {
   if (now != 0) return;
   for (const node of shard.nodes) {
     const between = roundTicks(node);
-    if (between != 0 && speaks(node)) node.inTicks.round(1 + node.drawBelow(FIRST_ROUND_DRAW, between));
+    if (between != 0 && speaks(node)) node.inTicks.round(1 + node.drawBelow(FIRST_ROUND_STREAM, between));
   }
 }
 /** Clocks and rounds go on while a node is down. */

@@ -18,8 +18,8 @@ import { deletes, missDeletions, writtenBy } from "./steps/tombstones";
 export { measure } from "./steps/measure";
 
 /** Purposes of random numbers: whether to call a dead node, a seed; with 1 added which one. */
-const DEAD_DRAW = 0xf3000000;
-const SEED_DRAW = 0xf3000002;
+const DEAD_STREAM = 0xf3000000;
+const SEED_STREAM = 0xf3000002;
 
 /** For speed: an ACK without entries needs no state of its receiver, so the engine does not read it ahead. */
 export function start(): void {
@@ -41,13 +41,13 @@ export function onTurn(node: Node): void {
   }
   const dead = node.downs.count();
   const live = nodes.length - 1 - dead;
-  if (dead > 0 && dead / (live + 1) > coin(c, DEAD_DRAW, node)) callDead(node, dead);
+  if (dead > 0 && dead / (live + 1) > coin(c, DEAD_STREAM, node)) callDead(node, dead);
   if (settings.seeds > 0 && (!hasMetSeed || live < settings.seeds)) callSeed(node, live);
 }
 
 /** With these calls two sides that have given each other up meet again. */
 function callDead(node: Node, dead: u32): void {
-  let index = pick(c, DEAD_DRAW | 1, node, dead);
+  let index = pick(c, DEAD_STREAM | 1, node, dead);
   for (const writer of node.downs) {
     if (index == 0) sendSyn(node, nodeOf(writer) as Node);
     index--;
@@ -55,8 +55,8 @@ function callDead(node: Node, dead: u32): void {
 }
 
 function callSeed(node: Node, live: u32): void {
-  if (live > 0 && coin(c, SEED_DRAW, node) > settings.seeds / (nodes.length - 1)) return;
-  const seed = seedNode(settings.seeds, pick(c, SEED_DRAW | 1, node, settings.seeds)) as Node;
+  if (live > 0 && coin(c, SEED_STREAM, node) > settings.seeds / (nodes.length - 1)) return;
+  const seed = seedNode(settings.seeds, pick(c, SEED_STREAM | 1, node, settings.seeds)) as Node;
   if (seed != node) sendSyn(node, seed);
 }
 

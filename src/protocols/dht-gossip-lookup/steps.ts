@@ -5,7 +5,7 @@
  * - A node forgets a contact that does not answer, and asks another one after a time-out.
  */
 import { bornBy, delayBin, startTimers } from "../../../assembly/steps";
-import { seededNode } from "../shared/steps/keyed-draws";
+import { seededNode } from "../shared/steps/keyed-random";
 import { exactTicks, msOf } from "../shared/steps/milliseconds";
 import { isAway } from "../shared/steps/presence";
 import {

@@ -7,7 +7,7 @@ import { buildNetwork } from "../../simulator/network/build.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
 import { seededStream } from "../../shared/seeded.js";
 import { sample } from "../../../test/sample.js";
-import { span } from "../../../test/draws.js";
+import { span } from "../../../test/random.js";
 
 type Parameters = Readonly<Record<string, number>>;
 

@@ -12,13 +12,13 @@ const memory = createMemory(65_536);
 const { kernels: ts } = await tsBackend(memory);
 const { kernels: wasm } = wasmBackend(compileWasm(), memory);
 /** As steps/merkle-walk.ts has it. */
-const LEAF_DRAW = 0xef000202;
+const LEAF_STREAM = 0xef000202;
 const HASH_BYTES = 32;
 const word = fc.integer({ min: 0, max: 0xffffffff });
 
 /** Two replicas of a range, as trees: recent keys where the model draws them, old ones wherever `old` says. */
 function replicas(seed: number, place: number, depth: number, clocks: number[][], old: number[]) {
-  const recent = clocks.map((_, key) => threefry(seed, LEAF_DRAW, place, key));
+  const recent = clocks.map((_, key) => threefry(seed, LEAF_STREAM, place, key));
   const rest = old.filter((key) => !recent.includes(key));
   return [0, 1].map((side) => {
     const tree = new MerkleTree({
@@ -79,8 +79,8 @@ describe("the counted walk", () => {
     for (const leaf of leafOf) held.set(leaf, (held.get(leaf) ?? 0) + 1);
     const beside = leafOf.reduce((sum, leaf) => sum + held.get(leaf)! - 1, 0) / keys;
     let counted = 0;
-    for (let draw = 0; draw < 2 ** depth; draw++)
-      counted += wasm.keysBeside(1, keys - 1, depth, draw);
+    for (let random = 0; random < 2 ** depth; random++)
+      counted += wasm.keysBeside(1, keys - 1, depth, random);
     expect(counted / 2 ** depth).toBe((keys - 1) / 2 ** depth);
     // Its deviation over draws of places is 4 sqrt(2 * 1024) / 4096 = 0.044.
     expect(Math.abs(beside - counted / 2 ** depth)).toBeLessThan(0.2);

@@ -5,7 +5,7 @@
  * This file starts the broadcasts, and measures each one when the next one begins.
  */
 import { bornBy, bornTick, startTimers } from "../../../assembly/steps";
-import { seededNode } from "../shared/steps/keyed-draws";
+import { seededNode } from "../shared/steps/keyed-random";
 import { exactTicks } from "../shared/steps/milliseconds";
 import { isAway } from "../shared/steps/presence";
 import { Node, Senders, actors, addTallies, c, cells, count, now, origin, settings, shard } from "./model";

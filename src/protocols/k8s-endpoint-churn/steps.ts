@@ -9,7 +9,7 @@ import {
 } from "./model";
 import { announceNodes, answerExchange, exchange, gossip, learn, learnAll } from "./steps/gossip";
 import { actHub, onList, onReport, onShare } from "./steps/hub";
-import { drawChanges, noteTruth } from "./steps/truth";
+import { sampleChanges, noteTruth } from "./steps/truth";
 
 export { measure } from "./steps/measure";
 
@@ -19,7 +19,7 @@ const REPORT_PHASE = 41;
 const SERVER_UP_PHASE = 43;
 
 export function start(): void {
-  drawChanges();
+  sampleChanges();
 }
 
 export function act(): void {

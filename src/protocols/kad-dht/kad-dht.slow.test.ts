@@ -35,11 +35,11 @@ const FIGURES = ["success", "hops", "queries", "roundsPerLookup", "lookupMs"] as
 
 describe("drawn tables", () => {
   it("answer as full ones do that nodes keep", async () => {
-    const [kept, drawn] = [
+    const [kept, sampled] = [
       await measured({ nodes: 700 }),
       await measured({ nodes: 700, parameters: LAZY }),
     ];
-    for (const name of FIGURES) expect(drawn.last[name], name).toBe(kept.last[name]);
+    for (const name of FIGURES) expect(sampled.last[name], name).toBe(kept.last[name]);
     expect(kept.last.success).toBe(1);
   });
 
@@ -47,15 +47,15 @@ describe("drawn tables", () => {
     const churn = { law: "exponential", session: "1 h", downtime: "20 min" } as const;
     const setting = { nodes: 600, environment: { churn } };
     const after = 3_600_000;
-    const [kept, drawn] = [
+    const [kept, sampled] = [
       await measured({ ...setting, parameters: { after } }),
       await measured({ ...setting, parameters: { after, ...LAZY } }),
     ];
     expect(kept.last.silentShare).toBeGreaterThan(0.05);
     expect(kept.last.success).toBeGreaterThan(0.99);
-    expect(drawn.last.success).toBeGreaterThan(0.99);
+    expect(sampled.last.success).toBeGreaterThan(0.99);
     for (const name of ["hops", "queries"]) {
-      expect(Math.abs(drawn.last[name]! / kept.last[name]! - 1), name).toBeLessThan(0.06);
+      expect(Math.abs(sampled.last[name]! / kept.last[name]! - 1), name).toBeLessThan(0.06);
     }
   });
 });

@@ -6,7 +6,7 @@
  * This file starts the lookups that are measured, and the stores of records.
  */
 import { bornBy, bornTick, startTimers, timerFires } from "../../../assembly/steps";
-import { seededNode, seededWord } from "../shared/steps/keyed-draws";
+import { seededNode, seededWord } from "../shared/steps/keyed-random";
 import { exactTicks, msOf } from "../shared/steps/milliseconds";
 import {
   Again, Announce, Comes, FindNode, Kind, LookupDue, Node, Nodes, PingOver, Purpose, actors, addTallies, c, cells, inbox,

@@ -6,7 +6,7 @@ import { faultyCluster, mustFinish, type Choices } from "../../../test/faulty-cl
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildEnvironment } from "../../simulator/network/environment.js";
 import { sample } from "../../../test/sample.js";
-import { span } from "../../../test/draws.js";
+import { span } from "../../../test/random.js";
 
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 

@@ -9,7 +9,7 @@ import { faultyCluster, mustFinish } from "../../../test/faulty-clusters.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
 import { sample } from "../../../test/sample.js";
-import { span } from "../../../test/draws.js";
+import { span } from "../../../test/random.js";
 
 const rules = (): Readonly<Record<string, readonly number[]>> => ({
   voters: [255],

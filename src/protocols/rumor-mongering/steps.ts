@@ -11,7 +11,7 @@ import {
 } from "./model";
 import { admitCallers, countBearers, isFirstCopy, isLimited, isRefused } from "./steps/admission";
 import { otherPeer } from "./steps/hunt";
-import { REMOVED, comparesCounters, drawConclusions, noteContact } from "./steps/interest";
+import { REMOVED, comparesCounters, sampleConclusions, noteContact } from "./steps/interest";
 
 export function receive(): void {
   // The calls of a round arrive together. A random number decides which one comes first, not their order in memory.
@@ -29,7 +29,7 @@ export function receive(): void {
 
 export function onTurn(node: Node): void {
   if (isLimited()) node.admitted = 0;
-  drawConclusions(node);
+  sampleConclusions(node);
   const isInfective = isInfectiveIn(node, round);
   if (isInfective) stayActive();
   else if (settings.mode == Mode.push) return;

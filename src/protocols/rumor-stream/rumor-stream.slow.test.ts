@@ -7,7 +7,7 @@ import {
   type InlineOptions,
 } from "../../../bench/inline-trial.js";
 import { writeNetwork } from "../../simulator/engine/network-memory.js";
-import { drawOrigin } from "../../simulator/engine/origin.js";
+import { pickOrigin } from "../../simulator/engine/origin.js";
 import { planTrial } from "../../simulator/engine/plan.js";
 import type { TrialSeries } from "../../simulator/engine/series.js";
 import { falsePositiveRate, type BloomShape } from "../../library/filters/sizing.js";
@@ -299,7 +299,7 @@ describe("both backends", () => {
         const plan = planTrial(settingsOf(options, 3));
         const memory = createMemory(plan.memoryBytes);
         writeNetwork(plan, network, memory);
-        const start = drawOrigin(network, 5);
+        const start = pickOrigin(network, 5);
         const job = { backend, plan, memory, module: compileWasm(), seed: 5, ...start };
         const together = await pool.runTrial({ ...job, digestEachRound: true });
         expect({ ...together, elapsedMs: 0 }).toEqual({ ...alone, elapsedMs: 0 });

@@ -19,9 +19,9 @@ const RECORD_BYTES: f64 = 50.0;
 const LINK_BYTES: f64 = 29.0;
 
 /** Purposes of random numbers: which link of a peer is tracked, when a peer gossips, with which neighbour it begins. */
-const LINK_DRAW: u32 = 0xf7000000;
-const TURN_DRAW: u32 = 0xf7100000;
-const NEIGHBOUR_DRAW: u32 = 0xf7200000;
+const LINK_STREAM: u32 = 0xf7000000;
+const TURN_STREAM: u32 = 0xf7100000;
+const NEIGHBOUR_STREAM: u32 = 0xf7200000;
 
 /** The first shard chooses the tracked links. */
 export function start(): void {
@@ -31,7 +31,7 @@ export function start(): void {
     const degree = peer.neighbours.length;
     world.ends[2 * link] = peer;
     // A peer without links has no link that could change, so it sends nothing.
-    world.ends[2 * link + 1] = degree == 0 ? peer : peer.neighbours[drawBelow(getU32(c, SEED), LINK_DRAW, 0, link, degree)];
+    world.ends[2 * link + 1] = degree == 0 ? peer : peer.neighbours[drawBelow(getU32(c, SEED), LINK_STREAM, 0, link, degree)];
   }
 }
 
@@ -71,7 +71,7 @@ function broadcast(node: Node): void {
 
 /** Once in an interval, in a second of its own, a peer sends all that it knows. */
 export function onTurn(node: Node): void {
-  const second = drawBelow(getU32(c, SEED), TURN_DRAW, 0, node, sizes.gossipPeriods);
+  const second = drawBelow(getU32(c, SEED), TURN_STREAM, 0, node, sizes.gossipPeriods);
   if (Math.floor(now / period) % sizes.gossipPeriods != second) return;
   scratch.records.clear();
   for (let record: u32 = 0; record < sizes.records; record++) scratch.records.add(record);
@@ -129,7 +129,7 @@ function gossip(node: Node, kind: Kind, records: Records, source: Node | null): 
   for (const record of records) versions[record] = node.versions[record];
   // The whole topology also has the records that never change.
   const bytes = kind == Kind.all ? RECORD_BYTES * nodes.length + LINK_BYTES * sizes.edges : bytesOf(records);
-  const first = drawBelow(getU32(c, SEED), NEIGHBOUR_DRAW, now, node, degree);
+  const first = drawBelow(getU32(c, SEED), NEIGHBOUR_STREAM, now, node, degree);
   const isCut = findLostLinks(node, scratch.lost);
   let remaining = sizes.gossipPeers;
   for (let i: u32 = 0; i < degree && remaining > 0; i++) {

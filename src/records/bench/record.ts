@@ -7,7 +7,7 @@ import { environmentSchema, RECORD_SCHEMAS } from "../head.js";
 
 const time = z.number().positive();
 
-export const benchArmSchema = z.strictObject({
+export const benchVariantSchema = z.strictObject({
   /** "wasm", "ts", "c", or a peer's package and version. */
   name: z.string(),
   /** wrong: its result differs, so it was not timed; missing: it is not installed here. */
@@ -38,7 +38,7 @@ export const benchRowSchema = z.strictObject({
   headline: z.boolean(),
   operations: z.int().min(1),
   workingSetBytes: z.number().min(0),
-  arms: z.array(benchArmSchema),
+  arms: z.array(benchVariantSchema),
 });
 
 /** Cost of finding the difference of two sets, by method. */
@@ -67,7 +67,7 @@ export const benchRecordSchema = z.strictObject({
   reconciliation: z.array(reconcileRowSchema),
 });
 
-export type BenchArm = z.infer<typeof benchArmSchema>;
+export type BenchVariant = z.infer<typeof benchVariantSchema>;
 export type BenchRow = z.infer<typeof benchRowSchema>;
 export type ReconcileRow = z.infer<typeof reconcileRowSchema>;
 export type BenchRecord = z.infer<typeof benchRecordSchema>;

@@ -140,7 +140,7 @@ export const observedSchema = z.strictObject({
   losses: lossesSchema.optional(),
 });
 
-export const armSchema = z.strictObject({
+export const runVariantSchema = z.strictObject({
   backend: z.enum(["wasm", "ts"]),
   workers: z.int().min(1),
   /** Model state, topology included, per node. */
@@ -268,7 +268,7 @@ export const recordSchema = z.strictObject({
   command: z.string(),
   scenario: scenarioSchema,
   environment: environmentSchema,
-  arms: z.array(armSchema),
+  arms: z.array(runVariantSchema),
   /** Measures that the model alone has, by their names in `metrics` and `summary`. */
   measures: z.record(z.string(), measureTextSchema).optional(),
   observed: observedSchema.nullable(),
@@ -284,6 +284,6 @@ export type TrialRecord = z.infer<typeof trialSchema>;
 export type Picture = z.infer<typeof pictureSchema>;
 export type Losses = z.infer<typeof lossesSchema>;
 export type Observed = z.infer<typeof observedSchema>;
-export type Arm = z.infer<typeof armSchema>;
+export type RunVariant = z.infer<typeof runVariantSchema>;
 export type ScenarioRecord = z.infer<typeof scenarioSchema>;
 export type RunRecord = z.infer<typeof recordSchema>;

@@ -38,8 +38,8 @@ export function lateEvents(record: Ended): NonNullable<ScenarioRecord["events"]>
   );
 }
 
-function trialsOf({ arms }: Ended): TrialRecord[] {
-  return arms.flatMap(({ trials }) => trials);
+function trialsOf({ arms: variants }: Ended): TrialRecord[] {
+  return variants.flatMap(({ trials }) => trials);
 }
 
 function endOf({ series }: TrialRecord): number {

@@ -8,11 +8,11 @@ import { pastTimes, shardOf } from "../../gate/shards.js";
 import { mergeParts, splitRecord, type Part } from "./merge.js";
 import { renderTimingRecord, type TimingHeader, type TimingRecord } from "./record.js";
 
-const DRAWN = ["a/1/ts", "a/1/wasm", "b/2/ts", "c/3/ts", "d/4/ts"].map((id, index) => ({
+const SAMPLED = ["a/1/ts", "a/1/wasm", "b/2/ts", "c/3/ts", "d/4/ts"].map((id, index) => ({
   id,
   percent: index === 2 ? 5 : 0,
 }));
-const whole = randomRecord(DRAWN);
+const whole = randomRecord(SAMPLED);
 
 const named = (records: readonly TimingRecord[]): Part[] =>
   records.map((record, index) => ({ name: `part ${index + 1}`, record }));
@@ -27,14 +27,14 @@ describe("split and merge", () => {
   it("give the same bytes, whatever the number and order of parts", () => {
     const text = renderTimingRecord(whole);
     fc.assert(
-      fc.property(fc.integer({ min: 1, max: DRAWN.length }), fc.gen(), (count, draw) => {
+      fc.property(fc.integer({ min: 1, max: SAMPLED.length }), fc.gen(), (count, random) => {
         const parts = splitRecord(whole, count);
-        const order = draw(fc.shuffledSubarray, parts, { minLength: count });
+        const order = random(fc.shuffledSubarray, parts, { minLength: count });
         expect(renderTimingRecord(merged(order))).toBe(text);
       }),
       { numRuns: 20 },
     );
-    expect(() => splitRecord(whole, DRAWN.length + 1)).toThrow(InputError);
+    expect(() => splitRecord(whole, SAMPLED.length + 1)).toThrow(InputError);
   });
 
   it("split again what was merged, to the same bytes", () => {

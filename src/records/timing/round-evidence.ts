@@ -26,7 +26,7 @@ export const roundEvidenceSchema = z.strictObject({
 const reached = z.union([z.boolean(), z.literal("unknown")]);
 
 /** From a process of its own with V8's natives on. */
-export const armTiersSchema = z.strictObject({
+export const variantTiersSchema = z.strictObject({
   /** The timed function has code of its own at the top tier; one that is inlined into its loop may never have. */
   run: reached,
   /** Its loop runs at the top tier. */
@@ -43,9 +43,12 @@ export const rowEvidenceSchema = z.strictObject({
   /** Bytes on the heap that one call allocates; null where it was not asked. */
   allocated: z.strictObject({ base: z.number(), head: z.number() }).nullable(),
   /** null: no probe ran. */
-  tiers: z.strictObject({ base: armTiersSchema.nullable(), head: armTiersSchema.nullable() }),
+  tiers: z.strictObject({
+    base: variantTiersSchema.nullable(),
+    head: variantTiersSchema.nullable(),
+  }),
 });
 
 export type Collections = z.infer<typeof collectionsSchema>;
-export type ArmTiers = z.infer<typeof armTiersSchema>;
+export type VariantTiers = z.infer<typeof variantTiersSchema>;
 export type RowEvidence = z.infer<typeof rowEvidenceSchema>;

@@ -28,7 +28,7 @@ const healingPointSchema = z.strictObject({
   largestShare: z.number().min(0).max(1),
 });
 
-const viewArmSchema = z.strictObject({
+const viewVariantSchema = z.strictObject({
   backend: z.enum(["wasm", "ts"]),
   /** Of all views before the crash and at the end. */
   digests: z.tuple([digest, digest]),
@@ -38,7 +38,7 @@ const viewArmSchema = z.strictObject({
 
 export const viewTrialSchema = z.strictObject({
   seed: z.int().min(0).max(0xffffffff),
-  arms: z.array(viewArmSchema).min(1),
+  arms: z.array(viewVariantSchema).min(1),
   points: z.array(viewPointSchema).min(1),
   /** histogram[d] = nodes that d nodes know, before the crash. */
   inDegree: z.array(z.int().min(0)),

@@ -57,8 +57,8 @@ const startSchema = z.strictObject({
   tsOver: ratioSchema.nullable(),
 });
 
-const armSchema = <N extends string>(arm: N) =>
-  sampledSchema.extend({ name: z.literal(arm), digest });
+const timedBackendSchema = <N extends string>(variant: N) =>
+  sampledSchema.extend({ name: z.literal(variant), digest });
 
 const scopeRowSchema = z.strictObject({
   kernel: name,
@@ -66,7 +66,7 @@ const scopeRowSchema = z.strictObject({
   /** Bytes that pass the boundary in one operation, both ways. */
   bytes: z.int().min(0),
   /** Time of one operation: the median block of each round. */
-  arms: z.tuple([armSchema("wasm"), armSchema("ts")]),
+  arms: z.tuple([timedBackendSchema("wasm"), timedBackendSchema("ts")]),
   /** Time of TypeScript over time of WASM: above 1, WASM is faster. */
   tsOverWasm: ratioSchema,
 });

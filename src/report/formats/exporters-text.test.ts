@@ -31,7 +31,7 @@ const shared = {
   environment,
 };
 
-const arm = (name: string, status: "timed" | "wrong" | "missing") => ({
+const variant = (name: string, status: "timed" | "wrong" | "missing") => ({
   name,
   status,
   note: status === "timed" ? null : `${status} <&>`,
@@ -59,7 +59,7 @@ const bench: BenchRecord = {
       headline: true,
       operations: 1,
       workingSetBytes: 8,
-      arms: [arm("wasm", "timed"), arm("ts", "wrong"), arm("c", "missing")],
+      arms: [variant("wasm", "timed"), variant("ts", "wrong"), variant("c", "missing")],
     },
   ],
 };

@@ -73,14 +73,14 @@ describe.each(["wasm", "ts"] as const)("alias tables on %s", (backend) => {
     const owner = {};
     const tableAt = space.allocate(owner, 400);
     space.u32.set(tableOf(space, weights), tableAt / 4);
-    const draws = 50_000;
+    const samples = 50_000;
     const counts = new Uint32Array(50);
-    for (let i = 0; i < draws; i++) {
+    for (let i = 0; i < samples; i++) {
       const column = space.kernels.drawBelow(3, 1, 0, i, 50);
       counts[space.kernels.aliasItem(tableAt, column, space.kernels.threefry(3, 2, 0, i))]!++;
     }
     space.release(owner);
-    const expected = weights.map((each) => (each / total) * draws);
+    const expected = weights.map((each) => (each / total) * samples);
     expect(Math.abs(chiSquareZ(counts, expected))).toBeLessThan(Z_MAX);
   });
 });

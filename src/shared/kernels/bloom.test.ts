@@ -104,8 +104,8 @@ const RUNS: Readonly<Record<string, Parameters<typeof played>[2]>> = {
 };
 
 describe.each(Object.entries(RUNS))("%s", (_, run) => {
-  test.prop([words])("leaves the same bytes on both backends", (drawn) => {
-    expect(played("ts", drawn, run)).toEqual(played("wasm", drawn, run));
+  test.prop([words])("leaves the same bytes on both backends", (sampled) => {
+    expect(played("ts", sampled, run)).toEqual(played("wasm", sampled, run));
   });
 });
 

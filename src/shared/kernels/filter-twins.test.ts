@@ -1,6 +1,6 @@
 /** The twins of all filter kernels leave the same bytes: for empty and full tables, and for each length of a tail. */
 import { expect, it } from "vitest";
-import { grid, span } from "../../../test/draws.js";
+import { grid, span } from "../../../test/random.js";
 import { constantOfTwins, onTwins, type Arena } from "../../../test/twins.js";
 
 /** A loop is skipped, runs once, or runs often. */

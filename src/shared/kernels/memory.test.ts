@@ -1,6 +1,6 @@
 /** The accessors and the integer operations of portable code in TypeScript, against DataView and BigInt. */
 import { expect, it } from "vitest";
-import { Draws, grid, span } from "../../../test/draws.js";
+import { Random, grid, span } from "../../../test/random.js";
 import * as memory from "./memory.js";
 
 /** 64 bytes of 0x11, bound to the accessors. */
@@ -58,7 +58,7 @@ it("raises words, and reports a change", () => {
 
 it("computes with unsigned words exactly", () => {
   const edges = [1, 2, 0xffff, 0x10000, 2 ** 21, 2 ** 21 + 1, 2 ** 22 - 1, 2 ** 31, 2 ** 32 - 1];
-  const words = [...edges, ...new Draws(1).words(20)];
+  const words = [...edges, ...new Random(1).words(20)];
   // The low word of these products has all bits set, so a double rounds them up to the next high word.
   const inverse = (odd: number): number =>
     span(1, 5).reduce((x) => Math.imul(x, 2 - Math.imul(odd, x)), 1);

@@ -12,7 +12,7 @@ export const SLOTS_MAX = 256;
 export const NO_PEER = 0xffffffff;
 
 /** Purposes of first draws, repeated draws, and draws for one node. The low byte is the slot. */
-const DRAW = 0x80000000;
+const STREAM = 0x80000000;
 const REDRAW = 0xb0000000;
 const SINGLE = 0xc0000000;
 /** The top bit, which turns an unsigned comparison into a signed one. */
@@ -86,7 +86,7 @@ function placesOfSlot(
   seed: number,
   tick: number,
 ): void {
-  rawWords(places * 4, STRIP_NODES, seed, DRAW | slot, tick, strip);
+  rawWords(places * 4, STRIP_NODES, seed, STREAM | slot, tick, strip);
   const words = u32;
   const ratio = left * TWO_TO_MINUS_32;
   const rejectFlipped = rejectBelow(left) ^ FLIP;
@@ -128,7 +128,7 @@ export function neighbourPeers(
   const offsets = offsetsAt >>> 2;
   for (let each = strip; each < strip + strips; each++) {
     for (let slot = 0; slot < k; slot++) {
-      rawWords(scratchAt + slot * STRIP_BYTES, STRIP_NODES, seed, DRAW | slot, tick, each);
+      rawWords(scratchAt + slot * STRIP_BYTES, STRIP_NODES, seed, STREAM | slot, tick, each);
     }
     const first = each * STRIP_NODES;
     const count = Math.min(STRIP_NODES, nodes - first);

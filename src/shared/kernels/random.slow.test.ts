@@ -103,11 +103,11 @@ describe.each(["wasm", "ts"] as const)("random on %s", (backend) => {
 
   // Plain multiply-shift gives some values one word more than others; those are counted.
   it.each([1e9, 3e9, 3 * 2 ** 30, 2 ** 32 - 1])("draws below %d favour no value", (bound) => {
-    const draws = 40_000;
+    const samples = 40_000;
     const buckets = new Uint32Array(1000);
     let favoured = 0;
     let favouredByPlain = 0;
-    for (let node = 0; node < draws; node++) {
+    for (let node = 0; node < samples; node++) {
       const value = kernels.drawBelow(12, 1, 3, node, bound) >>> 0;
       expect(value).toBeLessThan(bound);
       buckets[Math.floor((value / bound) * 1000)]!++;
@@ -117,10 +117,10 @@ describe.each(["wasm", "ts"] as const)("random on %s", (backend) => {
     }
     const share = (2 ** 32 % bound) / bound;
     expect(Math.abs(uniformZ(buckets))).toBeLessThan(Z_MAX);
-    expect(Math.abs(binomialZ(favoured, draws, share))).toBeLessThan(Z_MAX);
+    expect(Math.abs(binomialZ(favoured, samples, share))).toBeLessThan(Z_MAX);
     // At 2^32 - 1 the bias is too small to be seen; elsewhere the count must find it.
     if (bound < 2 ** 32 - 1)
-      expect(binomialZ(favouredByPlain, draws, share)).toBeGreaterThan(Z_MAX);
+      expect(binomialZ(favouredByPlain, samples, share)).toBeGreaterThan(Z_MAX);
   });
 });
 

@@ -237,7 +237,7 @@ function isRepeated(cell: number, slot: number): boolean {
   return false;
 }
 
-/** Words of short draws: out[i] = mixed(first, second, a[i], b[i]) of assembly/runtime/short-draws.ts. */
+/** Words of short draws: out[i] = mixed(first, second, a[i], b[i]) of assembly/runtime/short-random.ts. */
 export function mixWords(
   outAt: number,
   aAt: number,

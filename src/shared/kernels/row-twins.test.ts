@@ -1,6 +1,6 @@
 /** The twins of the kernels over rows leave the same bytes: for each length of a tail, and for equal values. */
 import { expect, it } from "vitest";
-import { grid, span } from "../../../test/draws.js";
+import { grid, span } from "../../../test/random.js";
 import { onTwins } from "../../../test/twins.js";
 
 const SIZES = [...span(1, 18), 31, 32, 33, 63, 64, 65, 127, 128];

@@ -52,7 +52,7 @@ export function sortCalls(at: number, calls: number, pushes: number): void {
 }
 
 /** Runs the contacts of all buckets, and sets each bucket back to its first contact. */
-export function playBuckets(at: number, informedAt: number, nextAt: number): void {
+export function runBuckets(at: number, informedAt: number, nextAt: number): void {
   const words = u32;
   const head = at >>> 2;
   const capacity = words[head + CAPACITY]!;
@@ -66,14 +66,14 @@ export function playBuckets(at: number, informedAt: number, nextAt: number): voi
     const next = (nextAt >>> 2) + offset;
     for (let index = first; index < end; index += 32) {
       const count = Math.min(32, end - index);
-      words[answers + (index >>> 5)] = playContacts(informed, next, contacts + index, count);
+      words[answers + (index >>> 5)] = runContacts(informed, next, contacts + index, count);
     }
     words[head + CURSORS + bucket] = first;
   }
 }
 
 /** @returns bit i: the peer of contact i is informed */
-function playContacts(informed: number, next: number, contacts: number, count: number): number {
+function runContacts(informed: number, next: number, contacts: number, count: number): number {
   const words = u32;
   let answers = 0;
   for (let i = 0; i < count; i++) {

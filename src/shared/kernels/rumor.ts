@@ -3,13 +3,7 @@
  */
 import { f64, popcount, u32 } from "./memory.js";
 import { BLOCK_WORDS, peerBlock, rawBlock } from "./random.js";
-import {
-  openBuckets,
-  playBuckets,
-  roomOfBuckets,
-  sortCalls,
-  takeAnswers,
-} from "./rumor-buckets.js";
+import { openBuckets, runBuckets, roomOfBuckets, sortCalls, takeAnswers } from "./rumor-buckets.js";
 import { pullMarked, pushMarked } from "./rumor-marks.js";
 
 /** Purposes of the loss draws; the slot of the fanout is added. */
@@ -69,7 +63,7 @@ export function rumorRound(
     for (let slot = 0; slot < fanout; slot++) {
       const peers = (scratchAt >>> 2) + slot * BLOCK_WORDS;
       peerBlock(peers << 2, nodes, seed, slot, tick, block);
-      if (lossBelow !== 0) drawLosses(lossPush, lossReply, push, pull, seed, slot, tick, block);
+      if (lossBelow !== 0) sampleLosses(lossPush, lossReply, push, pull, seed, slot, tick, block);
       for (let node = 0; node < size; node += 32) {
         const mask = size - node >= 32 ? -1 : (1 << (size - node)) - 1;
         const callers = push !== 0 ? words[informedBlock + (node >>> 5)]! | 0 : 0;
@@ -115,7 +109,7 @@ function addCounts(resultAt: number, pushed: number, replied: number, lost: numb
 }
 
 /** Words that decide which pushes and which replies of a slot are lost, for a block of nodes. */
-function drawLosses(
+function sampleLosses(
   pushes: number,
   replies: number,
   push: number,
@@ -244,7 +238,7 @@ export function rumorRoundBucketed(
       end += size;
       if (--blocks === 0) blocks = blocksIn(roomOfBuckets(bucketsAt));
     }
-    playBuckets(bucketsAt, informedAt, nextAt);
+    runBuckets(bucketsAt, informedAt, nextAt);
     rumorRound(informedAt, nextAt, first, end, ...rule, resultAt, 0, bucketsAt);
     first = end;
   }
@@ -271,7 +265,7 @@ function sortBlock(
   for (let slot = 0; slot < fanout; slot++) {
     const peers = (scratchAt >>> 2) + slot * BLOCK_WORDS;
     peerBlock(peers * 4, nodes, seed, slot, tick, first >>> 10);
-    if (lossBelow !== 0) drawLosses(losses, 0, push, 0, seed, slot, tick, first >>> 10);
+    if (lossBelow !== 0) sampleLosses(losses, 0, push, 0, seed, slot, tick, first >>> 10);
     for (let node = 0; node < size; node += 32) {
       let pushes = push !== 0 ? u32[informedBlock + (node >>> 5)]! | 0 : 0;
       if (lossBelow !== 0 && pushes !== 0) pushes &= ~lossMask(losses + node, lossBelow);

@@ -90,15 +90,15 @@ describe.each(["wasm", "ts"] as const)("view rows on %s", (backend) => {
 
   it("draws every ordered choice with the same frequency", () => {
     const counts = new Map<string, number>();
-    const draws = 60_000;
-    for (let node = 0; node < draws; node++) {
+    const samples = 60_000;
+    for (let node = 0; node < samples; node++) {
       kernels.listSlots(at, 5);
       kernels.shuffleFront(at, 0, 3, 5, 11, 0x99000000, 0, node);
       const choice = space.u8.slice(at, at + 3).join();
       counts.set(choice, (counts.get(choice) ?? 0) + 1);
     }
     expect(counts.size).toBe(60);
-    const mean = draws / 60;
+    const mean = samples / 60;
     const chiSquare = [...counts.values()].reduce((sum, n) => sum + (n - mean) ** 2 / mean, 0);
     // 59 degrees of freedom: 1e-4 of right generators lie above.
     expect(chiSquare).toBeLessThan(105);

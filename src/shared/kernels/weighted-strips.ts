@@ -5,7 +5,7 @@ import { NO_PEER, STRIP_NODES } from "./peer-sampling.js";
 import { rawWords, rejectBelow } from "./random.js";
 
 /** Purposes; the low byte is the slot. */
-const DRAW = 0x80000000;
+const STREAM = 0x80000000;
 const CHOICE = 0x90000000;
 const MEMBER = 0xa0000000;
 
@@ -20,7 +20,7 @@ const TWO_TO_MINUS_32 = 2 ** -32;
  * @param wordsAt u32[2 * STRIP_NODES], may begin at `at`
  * @returns true when any is NO_PEER
  */
-export function drawItems(
+export function sampleItems(
   at: number,
   wordsAt: number,
   strip: number,
@@ -31,21 +31,21 @@ export function drawItems(
   slot: number,
   tick: number,
 ): boolean {
-  rawWords(wordsAt, STRIP_NODES, seed, DRAW | slot, tick, strip);
+  rawWords(wordsAt, STRIP_NODES, seed, STREAM | slot, tick, strip);
   rawWords(wordsAt + STRIP_BYTES, STRIP_NODES, seed, CHOICE | slot, tick, strip);
   const words = u32;
   const first = at >>> 2;
-  const drawn = wordsAt >>> 2;
+  const sampled = wordsAt >>> 2;
   const ratio = columns * TWO_TO_MINUS_32;
   const rejectFlipped = rejectBelow(columns) ^ FLIP;
   const self = width === 0 ? strip * STRIP_NODES : NO_PEER;
   const step = width === 0 ? 1 : 0;
   let marks = 0;
   for (let i = 0; i < STRIP_NODES; i++) {
-    const word = words[drawn + i]!;
+    const word = words[sampled + i]!;
     const low = Math.imul(word, columns);
     const column = (word * ratio - (low >>> 0) * TWO_TO_MINUS_32 + 0.5) >>> 0;
-    const item = aliasItem(tableAt, column, words[drawn + i + STRIP_NODES]!);
+    const item = aliasItem(tableAt, column, words[sampled + i + STRIP_NODES]!);
     const mark = -(+((low ^ FLIP) < rejectFlipped) | +(item === self + i * step));
     words[first + i] = item | mark;
     marks |= mark;
@@ -58,7 +58,7 @@ export function drawItems(
  * @param wordsAt u32[3 * STRIP_NODES], apart from `at`
  * @returns true when any is NO_PEER
  */
-export function drawMembers(
+export function sampleMembers(
   at: number,
   wordsAt: number,
   strip: number,
@@ -71,24 +71,24 @@ export function drawMembers(
   slot: number,
   tick: number,
 ): boolean {
-  rawWords(wordsAt, STRIP_NODES, seed, DRAW | slot, tick, strip);
+  rawWords(wordsAt, STRIP_NODES, seed, STREAM | slot, tick, strip);
   rawWords(wordsAt + STRIP_BYTES, STRIP_NODES, seed, CHOICE | slot, tick, strip);
   rawWords(wordsAt + 2 * STRIP_BYTES, STRIP_NODES, seed, MEMBER | slot, tick, strip);
   const words = u32;
   const first = at >>> 2;
-  const drawn = wordsAt >>> 2;
+  const sampled = wordsAt >>> 2;
   let isRejected = false;
   for (let i = 0; i < STRIP_NODES; i++) {
-    const peer = memberDrawn(
+    const peer = sampledMember(
       strip * STRIP_NODES + i,
       groupsAt,
       startsAt,
       membersAt,
       tablesAt,
       groups,
-      words[drawn + i]!,
-      words[drawn + i + STRIP_NODES]!,
-      words[drawn + i + 2 * STRIP_NODES]!,
+      words[sampled + i]!,
+      words[sampled + i + STRIP_NODES]!,
+      words[sampled + i + 2 * STRIP_NODES]!,
     );
     words[first + i] = peer;
     if (peer === NO_PEER) isRejected = true;
@@ -97,7 +97,7 @@ export function drawMembers(
 }
 
 /** The peer that three words give; NO_PEER when one of them has to be rejected. */
-export function memberDrawn(
+export function sampledMember(
   node: number,
   groupsAt: number,
   startsAt: number,

@@ -16,12 +16,12 @@ export function bcaInterval(
   { level, resamples, random }: BootstrapOptions,
 ): [number, number] {
   const seen = statistic(values);
-  const draws = Array.from({ length: resamples }, () =>
+  const samples = Array.from({ length: resamples }, () =>
     statistic(values.map(() => values[Math.floor(random() * values.length)]!)),
   ).sort((a, b) => a - b);
-  if (draws[0] === draws.at(-1)) return [draws[0]!, draws[0]!];
-  const below = draws.filter((draw) => draw < seen).length;
-  const equal = draws.filter((draw) => draw === seen).length;
+  if (samples[0] === samples.at(-1)) return [samples[0]!, samples[0]!];
+  const below = samples.filter((draw) => draw < seen).length;
+  const equal = samples.filter((draw) => draw === seen).length;
   // Ties count half: a median resamples to itself often. Half a draw keeps both ends finite.
   const ratio = (below + equal / 2) / resamples;
   const half = 0.5 / resamples;
@@ -29,7 +29,7 @@ export function bcaInterval(
   const acceleration = skewOfJackknife(values, statistic);
   const end = (probability: number): number => {
     const shift = bias + normalQuantile(probability);
-    return quantile(draws, normalCdf(bias + shift / (1 - acceleration * shift)));
+    return quantile(samples, normalCdf(bias + shift / (1 - acceleration * shift)));
   };
   return [end((1 - level) / 2), end((1 + level) / 2)];
 }

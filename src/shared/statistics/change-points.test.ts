@@ -47,9 +47,9 @@ function noise(seed: number): () => number {
 }
 
 function seriesOf(levels: readonly (readonly [number, number])[], seed: number): SeriesPoint[] {
-  const draw = noise(seed);
+  const random = noise(seed);
   return levels.flatMap(([count, level]) =>
-    Array.from({ length: count }, () => ({ value: level + 0.01 * draw(), weight: 1 })),
+    Array.from({ length: count }, () => ({ value: level + 0.01 * random(), weight: 1 })),
   );
 }
 

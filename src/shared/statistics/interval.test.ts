@@ -54,8 +54,8 @@ describe("mean interval", () => {
   });
 
   it("is a point for equal values and open for one", () => {
-    const check = fc.property(value, fc.integer({ min: 2, max: 20 }), (drawn, count) => {
-      const x = drawn + 0; // -0 and 0 are one value here
+    const check = fc.property(value, fc.integer({ min: 2, max: 20 }), (sampled, count) => {
+      const x = sampled + 0; // -0 and 0 are one value here
       const equal = meanInterval(new Array<number>(count).fill(x));
       expect(equal).toEqual({ mean: x, stddev: 0, ci95: [x, x] });
       expect(meanInterval([x])).toEqual({ mean: x, stddev: null, ci95: [null, null] });

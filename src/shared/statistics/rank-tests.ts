@@ -39,7 +39,7 @@ export function signFlipP(values: readonly number[], random: () => number): numb
     }
     return hits / patterns;
   }
-  for (let draw = 0; draw < SAMPLED_FLIPS; draw++) if (reaches(() => random() < 0.5)) hits++;
+  for (let sample = 0; sample < SAMPLED_FLIPS; sample++) if (reaches(() => random() < 0.5)) hits++;
   return (hits + 1) / (SAMPLED_FLIPS + 1);
 }
 

@@ -94,11 +94,11 @@ describe("tests of samples", () => {
   });
 
   it("try all signs of 14 values, and draw 20,000 patterns of 15", () => {
-    let draws = 0;
+    let samples = 0;
     const ones = (count: number): number[] => Array<number>(count).fill(1);
-    const flipAll = (): number => (draws++, 0.499);
-    expect([ranks.signFlipP(ones(14), flipAll), draws]).toEqual([2 ** -14, 0]);
-    expect([ranks.signFlipP(ones(15), flipAll), draws]).toEqual([1 / 20_001, 15 * 20_000]);
+    const flipAll = (): number => (samples++, 0.499);
+    expect([ranks.signFlipP(ones(14), flipAll), samples]).toEqual([2 ** -14, 0]);
+    expect([ranks.signFlipP(ones(15), flipAll), samples]).toEqual([1 / 20_001, 15 * 20_000]);
     expect(ranks.signFlipP(ones(15), () => 0.5)).toBe(1);
     // 0.1 + 0.2 - 0.3 counts as zero with either sign.
     expect(ranks.signFlipP([0.1, 0.2, -0.3], flipAll)).toBe(5 / 8);

@@ -6,7 +6,7 @@ const COMMENTS = /\/\*[\s\S]*?\*\/|\/\/.*/g;
 const LOSS_NAMES = /\b(?:isMessageLost|isPushLost|isReplyLost|resendTicks|LOSS_BELOW)\b/;
 
 /** true when a file of the protocol's folder asks for the loss. */
-export function drawsLoss(folder: string): boolean {
+export function appliesLoss(folder: string): boolean {
   return globSync("**/*.ts", { cwd: folder, exclude: ["**/node_modules"] })
     .filter((file) => !file.endsWith(".test.ts"))
     .some((file) =>

@@ -10,7 +10,7 @@ import { batchOf } from "../network/batches.js";
 import type { Outage } from "../network/network.js";
 import { isChanging, nextBeginning, outagesAt, type PlannedOutage } from "./environment.js";
 import { readersOf, valuesOf } from "./node-state.js";
-import { OUTAGE_DRAW } from "./outage-hits.js";
+import { OUTAGE_STREAM } from "./outage-hits.js";
 import type { TrialRun } from "./trial-run.js";
 
 type Role = Outage["nodes"] & { kind: "role" };
@@ -106,7 +106,7 @@ export class ChangingHits {
         ? (count ?? Infinity)
         : Math.max(Math.ceil(share), Math.round(share * holders.length));
     const chosen = holders
-      .map((node) => ({ node, rank: threefry(seed, OUTAGE_DRAW | index, 1, node) >>> 0 }))
+      .map((node) => ({ node, rank: threefry(seed, OUTAGE_STREAM | index, 1, node) >>> 0 }))
       .sort((a, b) => a.rank - b.rank)
       .slice(0, wanted);
     for (let node = 0; node < hits.length; node++) hits[node]! &= ~(1 << index);

@@ -1,7 +1,7 @@
 /** Runs trials in the caller's own thread: one worker, either backend, no pool. */
 import type { Backend } from "../../shared/kernels/backend.js";
 import { resetControl } from "./barrier.js";
-import { drawOrigin } from "./origin.js";
+import { pickOrigin } from "./origin.js";
 import type { TrialPlan } from "./plan.js";
 import { executeTrial } from "./trial.js";
 import type { TrialResult, TrialTask } from "./trial-run.js";
@@ -28,7 +28,7 @@ export function runInline(
     worker: 0,
     digestEachRound: false,
     now: () => 0,
-    ...drawOrigin(settings.network, seed),
+    ...pickOrigin(settings.network, seed),
     ...other,
   };
   return executeTrial(task, settings.protocol, backend, memory);

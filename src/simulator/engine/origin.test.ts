@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { completeGraph } from "../../../bench/inline-trial.js";
 import type { Environment, Network, Outage } from "../network/network.js";
-import { drawOrigin } from "./origin.js";
+import { pickOrigin } from "./origin.js";
 import { eachHit } from "./outage-hits.js";
 
 const SEEDS = Array.from({ length: 60 }, (_, seed) => seed);
@@ -10,7 +10,7 @@ const range = (first: number, end: number) => ({ kind: "range", first, end }) as
 
 /** "0:3 2:1": each origin that the seeds draw, and the number of nodes that it reaches. */
 function originsOf(network: Network): string {
-  const all = SEEDS.map((seed) => Object.values(drawOrigin(network, seed)).join(":"));
+  const all = SEEDS.map((seed) => Object.values(pickOrigin(network, seed)).join(":"));
   return [...new Set(all)].sort().join(" ");
 }
 
@@ -33,7 +33,7 @@ function outage(from: Outage["from"], nodes: Outage["nodes"]): Outage {
 
 describe("the origin", () => {
   it("is the same node for a seed", () => {
-    const origins = [1, 2, 3].map((seed) => drawOrigin(completeGraph(1e9), seed).origin);
+    const origins = [1, 2, 3].map((seed) => pickOrigin(completeGraph(1e9), seed).origin);
     expect(origins).toMatchInlineSnapshot(`
       [
         154095754,
@@ -60,7 +60,7 @@ describe("the origin", () => {
       outage({ ms: 1 }, range(3, 4)),
     ];
     expect(originsOf(within({ outages }))).toBe("2:5 3:5");
-    expect(() => drawOrigin(within({ outages: [outage({ ms: 0 }, range(0, 5))] }), 1)).toThrow(
+    expect(() => pickOrigin(within({ outages: [outage({ ms: 0 }, range(0, 5))] }), 1)).toThrow(
       "environment must leave nodes up at the start",
     );
   });

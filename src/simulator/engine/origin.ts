@@ -8,7 +8,7 @@ import { zoneSizes } from "../network/zones.js";
 import { eachHit } from "./outage-hits.js";
 
 /** Purpose of the draw of the origin. */
-const ORIGIN_DRAW = 0x37000000;
+const ORIGIN_STREAM = 0x37000000;
 
 export interface Origin {
   readonly origin: number;
@@ -23,11 +23,11 @@ const ATTEMPTS_MAX = 100_000;
  * A node drawn by the seed that is up at the start; on a graph one that has a neighbour.
  * @throws InputError when outages or a trace leave none up
  */
-export function drawOrigin(network: Network, seed: number): Origin {
+export function pickOrigin(network: Network, seed: number): Origin {
   const { topology } = network;
   const isDown = downAtStart(network, seed);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    const origin = mulHigh(threefry(seed, ORIGIN_DRAW, 0, attempt), topology.nodes);
+    const origin = mulHigh(threefry(seed, ORIGIN_STREAM, 0, attempt), topology.nodes);
     if (isDown(origin)) continue;
     if (topology.kind === "complete" || topology.views !== undefined) {
       return { origin, reachable: topology.nodes };

@@ -5,7 +5,7 @@ import type { Outage } from "../network/network.js";
 import type { ZoneSizes } from "../network/zones.js";
 
 /** Purpose of the draw; the low byte numbers the outage. */
-export const OUTAGE_DRAW = 0xe8000000;
+export const OUTAGE_STREAM = 0xe8000000;
 
 export interface Place {
   readonly nodes: number;
@@ -34,7 +34,7 @@ export function eachHit(
   const units = starts?.length ?? nodes;
   let wanted = Math.max(who.share > 0 && who.of === "nodes" ? 1 : 0, Math.round(who.share * units));
   for (let unit = 0; unit < units && wanted > 0; unit++) {
-    if (mulHigh(threefry(seed, OUTAGE_DRAW | index, 0, unit), units - unit) >= wanted) continue;
+    if (mulHigh(threefry(seed, OUTAGE_STREAM | index, 0, unit), units - unit) >= wanted) continue;
     wanted--;
     const first = starts?.[unit] ?? unit;
     const end = starts === undefined ? unit + 1 : (starts[unit + 1] ?? nodes);

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import { completeGraph, settingsOf, type InlineOptions } from "../../../bench/inline-trial.js";
-import { Draws } from "../../../test/draws.js";
+import { Random } from "../../../test/random.js";
 import { hashOf } from "../../../test/outcomes.js";
 import { orRefusal } from "../../../test/made-up.js";
 import { findProtocol } from "../../protocols/registry.js";
@@ -97,17 +97,17 @@ const MODELS: readonly Pick<InlineOptions, "protocol" | "parameters">[] = [
   { protocol: "cometbft-reactor" },
 ];
 
-function randomSettings(name: string, draws: Draws, index: number): TrialSettings {
+function randomSettings(name: string, samples: Random, index: number): TrialSettings {
   const model = MODELS[index % MODELS.length]!;
   const { clocks, needsLinks } = findProtocol(model.protocol)!;
   const isGraph = needsLinks === true || /graph|overlay/.test(name);
-  const nodes = draws.size(40, isGraph ? 20_000 : draws.oneOf([5000, 1e6, 3e6]));
-  const isEvent = !clocks.includes("round") || draws.below(3) > 0;
+  const nodes = samples.size(40, isGraph ? 20_000 : samples.oneOf([5000, 1e6, 3e6]));
+  const isEvent = !clocks.includes("round") || samples.below(3) > 0;
   const clock = {
     ...EVENTS,
-    tickMs: draws.oneOf([1, 0.25, 3]),
-    periodTicks: draws.oneOf([1, 7, 15, 200, 1000, 9000]),
-    timer: draws.oneOf(["periodic", "periodic", "poisson", "fresh"]),
+    tickMs: samples.oneOf([1, 0.25, 3]),
+    periodTicks: samples.oneOf([1, 7, 15, 200, 1000, 9000]),
+    timer: samples.oneOf(["periodic", "periodic", "poisson", "fresh"]),
   };
   const network: Network = {
     ...completeGraph(nodes),
@@ -116,9 +116,9 @@ function randomSettings(name: string, draws: Draws, index: number): TrialSetting
     ...SURROUNDINGS[name]!(nodes),
   };
   const isTimed = isEvent || network.environment !== undefined;
-  const options = { observe: draws.below(4) === 0, room: draws.oneOf([1, 1, 4]) };
+  const options = { observe: samples.below(4) === 0, room: samples.oneOf([1, 1, 4]) };
   const given = { ...model, ...options, nodes, network, ...(isTimed ? { clock } : {}) };
-  return settingsOf(given, draws.oneOf([1, 1, 2, 3, 7]));
+  return settingsOf(given, samples.oneOf([1, 1, 2, 3, 7]));
 }
 
 /** Without texts for people. */
@@ -141,8 +141,8 @@ const planOf = (options: Partial<InlineOptions>, workers = 1): TrialPlan =>
 describe("whole plans", () => {
   it("are the same in all surroundings", () => {
     const lines = Object.keys(SURROUNDINGS).map((name) => {
-      const draws = new Draws(name);
-      const all = Array.from({ length: CASES }, (_, index) => randomSettings(name, draws, index));
+      const samples = new Random(name);
+      const all = Array.from({ length: CASES }, (_, index) => randomSettings(name, samples, index));
       return lineOf(name, all);
     });
     expect(lines.join("\n")).toMatchSnapshot();
@@ -168,7 +168,7 @@ describe("whole plans", () => {
 
 describe("a plan", () => {
   const network = (more: Partial<Network>): Network => ({ ...completeGraph(100), ...more });
-  const drawn = network(SURROUNDINGS["drawn delays"]!(100));
+  const sampled = network(SURROUNDINGS["drawn delays"]!(100));
   const uplink = { uplinkKbps: 9000, downlinkKbps: 0, queueMs: 100 };
 
   it.each<[string, TrialPlan["path"], Partial<InlineOptions>]>([
@@ -179,7 +179,7 @@ describe("a plan", () => {
     ["nodes that stop", "mailbox", { parameters: { activeRounds: 1 } }],
     ["a drawn fanout", "mailbox", { parameters: { fanoutMean: 1 } }],
     ["events", "contacts", { clock: EVENTS }],
-    ["drawn delays", "contacts", { clock: EVENTS, network: drawn }],
+    ["drawn delays", "contacts", { clock: EVENTS, network: sampled }],
     ["two calls", "mailbox", { clock: EVENTS, parameters: { fanout: 2 } }],
     ["events with losses", "mailbox", { clock: EVENTS, network: network({ lossRatio: 0.1 }) }],
     ["Poisson timers", "mailbox", { clock: { ...EVENTS, timer: "poisson" } }],

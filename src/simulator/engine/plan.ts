@@ -123,7 +123,7 @@ export const CONTEXT_WORDS = 448;
 /** Counter tables of one worker: a ring of rounds, so that a table is read long before its reuse. */
 export const COUNT_RING = 4;
 /** Drawn fanouts are cut here; the chance of more is below 1e-7 for the largest mean allowed. */
-const FANOUT_DRAWN_MAX = 64;
+const FANOUT_SAMPLED_MAX = 64;
 /** Contacts have a receiver, and a word of sender, place in the stretch and kind; see assembly/runtime/contact-words.ts. */
 const CONTACT_BYTES = 8;
 const CONTACT_KIND_BITS = 2;
@@ -413,7 +413,7 @@ function poissonTable(mean: number): number[] {
   const table: number[] = [];
   let term = Math.exp(-mean);
   let total = 0;
-  for (let k = 0; mean > 0 && k < FANOUT_DRAWN_MAX && total < 1 - 2 ** -32; k++) {
+  for (let k = 0; mean > 0 && k < FANOUT_SAMPLED_MAX && total < 1 - 2 ** -32; k++) {
     total += term;
     term *= mean / (k + 1);
     table.push(Math.min(0xffffffff, Math.floor(total * 2 ** 32)));
@@ -472,7 +472,7 @@ function tickMachine(settings: TrialSettings, machine: TickMachine): FieldSpec[]
     { name: "contexts", type: "u32", count: CONTEXT_WORDS * workers, meaning: "see context.ts" },
     { name: "parameters", type: "f64", count: 1.5 * PARAMETERS_MAX, meaning: "as declared" },
     { name: "rowTable", type: "u32", count: 64, meaning: "fields whose rows are read ahead" },
-    { name: "fanoutTable", type: "u32", count: FANOUT_DRAWN_MAX, meaning: "thresholds" },
+    { name: "fanoutTable", type: "u32", count: FANOUT_SAMPLED_MAX, meaning: "thresholds" },
     { name: "counts", type: "f64", count: COUNT_RING * COUNTERS * workers, meaning: "counters" },
     { name: "gains", type: "f64", count: gains, meaning: "nodes informed, by tick of a step" },
     // For each slot the peers, the lost pushes and the lost replies.

@@ -16,7 +16,7 @@ import type { TrialRun } from "./trial-run.js";
 /** Codes of CONTEXT.TIMER_KIND. */
 const TIMER_KINDS = { periodic: 0, poisson: 1, fresh: 2 } as const;
 /** Purpose of the draws of the keys of short draws. */
-const KEYS_DRAW = 0x33000000;
+const KEYS_STREAM = 0x33000000;
 
 /** All workers call it. */
 export function clearState(run: TrialRun): void {
@@ -229,7 +229,7 @@ function wheelWords(run: TrialRun): readonly (readonly [number, number])[] {
     [CONTEXT.STRETCH_TICKS, plan.stretchTicks],
     [CONTEXT.STEP_TICKS, stepTicksOf(plan)],
     [CONTEXT.STRETCH_PLACES_AT, plan.fields.stretchPlaces?.at ?? 0],
-    [CONTEXT.FIRST_KEY, threefry(seed, KEYS_DRAW, 0, 0)],
-    [CONTEXT.SECOND_KEY, threefry(seed, KEYS_DRAW, 0, 1)],
+    [CONTEXT.FIRST_KEY, threefry(seed, KEYS_STREAM, 0, 0)],
+    [CONTEXT.SECOND_KEY, threefry(seed, KEYS_STREAM, 0, 1)],
   ];
 }

@@ -19,12 +19,12 @@ import {
 /**
  * Runs the part of one worker; the result of worker 0 is the result of the trial. The network is already in memory.
  */
-export function executeTrial(...trial: Parameters<typeof playPacked>): TrialResult {
-  return withSeries(playPacked(...trial));
+export function executeTrial(...trial: Parameters<typeof runPacked>): TrialResult {
+  return withSeries(runPacked(...trial));
 }
 
 /** The same, for a result that goes to another thread. */
-export function playPacked(
+export function runPacked(
   task: TrialTask,
   protocol: Protocol,
   backend: Backend,

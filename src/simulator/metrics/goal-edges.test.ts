@@ -153,13 +153,16 @@ describe("a measure", () => {
 
   it("is read from the first backend with trials", () => {
     const other = { ...trial, rounds: 9, series: { time: [] } };
-    const arms = [{ trials: [] }, { trials: [other] }, { trials: [trial, trial] }];
+    const variants = [{ trials: [] }, { trials: [other] }, { trials: [trial, trial] }];
     expect(
-      measureValues({ scenario: events, arms }, { name: "rounds", unit: "rounds", meaning: "" }),
+      measureValues(
+        { scenario: events, arms: variants },
+        { name: "rounds", unit: "rounds", meaning: "" },
+      ),
     ).toEqual([9]);
-    expect(simulatedHours({ scenario: events, arms })).toEqual([0]);
+    expect(simulatedHours({ scenario: events, arms: variants })).toEqual([0]);
     const hours = [events, rounds].map(
-      (scenario) => simulatedHours({ scenario, arms: arms.slice(2) })[0],
+      (scenario) => simulatedHours({ scenario, arms: variants.slice(2) })[0],
     );
     expect(hours).toEqual([7 / 6, 0]);
   });

@@ -242,13 +242,13 @@ export interface MeasuredRecord {
  * trials is used. Times are in ms on an event clock and in rounds on a round clock.
  */
 export function measureValues(record: MeasuredRecord, measure: Measure): (number | null)[] {
-  const { trials } = record.arms.find((arm) => arm.trials.length > 0) ?? { trials: [] };
+  const { trials } = record.arms.find((variant) => variant.trials.length > 0) ?? { trials: [] };
   return trials.map((trial) => valueOf(measure, trial, record.scenario));
 }
 
 /** Simulated hours of each trial, in which an event could have happened. */
-export function simulatedHours({ arms, scenario }: MeasuredRecord): number[] {
-  const { trials } = arms.find((arm) => arm.trials.length > 0) ?? { trials: [] };
+export function simulatedHours({ arms: variants, scenario }: MeasuredRecord): number[] {
+  const { trials } = variants.find((variant) => variant.trials.length > 0) ?? { trials: [] };
   return trials.map(({ series }) =>
     scenario.clock.kind === "event" ? (series.time.at(-1) ?? 0) / MS_PER_HOUR : 0,
   );

@@ -96,9 +96,9 @@ export function betweenness(csr: Csr, sources: number, seed: number): Float64Arr
   const scores = new Float64Array(nodes);
   const paths = new ShortestPaths(csr);
   const stream = seededStream(seed, SOURCES_PURPOSE);
-  const drawn = new Set<number>();
-  while (drawn.size < count) drawn.add(stream.below(nodes));
-  for (const source of drawn) paths.addFrom(source, scores);
+  const sampled = new Set<number>();
+  while (sampled.size < count) sampled.add(stream.below(nodes));
+  for (const source of sampled) paths.addFrom(source, scores);
   return scores.map((score) => 1 + (score * nodes) / count);
 }
 

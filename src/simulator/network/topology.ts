@@ -15,7 +15,7 @@ const REACHABLE_PURPOSE = 4;
  * Number of draws for each node that can be reached. After so many draws, the chance that a free node was missed is
  * e^-20.
  */
-const DRAWS_MAX = 20;
+const ATTEMPTS_MAX = 20;
 
 /**
  * Each node picks `degree` distinct others uniformly; neighbours are those it picked and those that
@@ -135,12 +135,12 @@ export function reachableOverlay(
       const hasDialled = (peer: number): boolean =>
         peer < node && holds(targets, peer * degree, (peer + 1) * degree, node);
       let peer: number;
-      let draws = 0;
+      let samples = 0;
       do peer = Math.floor((stream.below(reachable) * nodes) / reachable);
       while (
         peer === node ||
         holds(targets, first, edge, peer) ||
-        (draws++ < DRAWS_MAX * reachable && hasDialled(peer))
+        (samples++ < ATTEMPTS_MAX * reachable && hasDialled(peer))
       );
       sources[edge] = node;
       targets[edge] = peer;

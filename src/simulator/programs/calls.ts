@@ -17,7 +17,7 @@ import type { Stage } from "./stage.js";
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 
 /** Purpose of the words that programs draw: the range of the one protocol that runs. */
-export const OWN_DRAW = 0x80000000;
+export const OWN_STREAM = 0x80000000;
 /** Values of the counter that distinguishes the datagrams of one pair in one tick. */
 const TURNS = 63;
 const TIMER_TICKS_MAX = 2 ** 30;
@@ -44,7 +44,7 @@ export class Calls {
   readonly #parts: Parts;
   readonly #values: ReadonlyMap<string, number>;
   /** Words that each node drew. */
-  readonly #draws: Uint32Array;
+  readonly #randomCount: Uint32Array;
   /** When the last bytes of a stream arrive, by sender and receiver. */
   readonly #streams = new Map<number, number>();
   /** Nodes that reported that they are informed. */
@@ -59,7 +59,7 @@ export class Calls {
     this.#parts = parts;
     this.#values = values;
     const { nodes } = stage.plan;
-    this.#draws = new Uint32Array(nodes);
+    this.#randomCount = new Uint32Array(nodes);
     this.#informed = new Uint8Array(nodes);
   }
 
@@ -138,7 +138,7 @@ export class Calls {
 
   #random(): number {
     const { seed, self } = this.#stage;
-    return threefry(seed, OWN_DRAW, self, this.#draws[self]!++);
+    return threefry(seed, OWN_STREAM, self, this.#randomCount[self]!++);
   }
 
   #setting(name: string, otherwise: number): number {

@@ -36,12 +36,12 @@ function startOne(
   nodes: number,
   defaults: Record<string, number>,
 ): number {
-  let draws = 0;
+  let samples = 0;
   const node = nodeAlone(module, {
     seed: 0,
     node: 0,
     now: () => 0,
-    random: () => threefry(0, 0, 0, draws++),
+    random: () => threefry(0, 0, 0, samples++),
     setting: (name, otherwise) => (defaults[name] = otherwise),
     send: () => undefined,
   });

@@ -210,7 +210,7 @@ describe("values in Go", () => {
     const [to, bytes] = [put(new Uint8Array(2)), made("Uint8Array", float(2))];
     call("getRandomData", ...to);
     method(get(GLOBAL, "crypto"), "getRandomValues", bytes);
-    const wanted = [0, 1, 2, 3].map((draw) => threefry(SEED, 0x80000002, NODE, draw) & 255);
+    const wanted = [0, 1, 2, 3].map((random) => threefry(SEED, 0x80000002, NODE, random) & 255);
     expect([...bytesAt(to[0]!, 2), read(bytes)].join()).toBe(wanted.join());
   });
 });

@@ -8,7 +8,7 @@ import { NodeFault } from "./fault.js";
 import { GO_MODULES, HOST_MODULE, type NodeExports } from "./interface.js";
 
 /** Purpose of the words that Go's runtime draws; those of programs and their versions have the two before. */
-const GO_DRAW = 0x80000002;
+const GO_STREAM = 0x80000002;
 /** The linker leaves these addresses free for arguments. */
 const ARGUMENTS_AT = 4096;
 const US_PER_S = 1e6;
@@ -81,7 +81,7 @@ class GoRuntime {
   readonly #seed: number;
   readonly #node: number;
   /** Words that Go itself drew. */
-  #draws = 0;
+  #randomCount = 0;
   readonly #handlers: Handlers = {};
   #exports!: GoExports;
   #view!: DataView;
@@ -191,7 +191,7 @@ class GoRuntime {
     "runtime.scheduleTimeoutEvent": (sp) => {
       this.#timeouts.set(++this.#timeout, this.#now() + this.#int(sp + 8) * US_PER_MS);
       this.#view.setInt32(sp + 16, this.#timeout, true);
-      this.#arm();
+      this.#variant();
     },
     "runtime.clearTimeoutEvent": (sp) => {
       this.#timeouts.delete(this.#view.getInt32(sp + 8, true));
@@ -266,12 +266,12 @@ class GoRuntime {
 
   #fill(to: Uint8Array): void {
     for (let i = 0; i < to.length; i++) {
-      to[i] = threefry(this.#seed, GO_DRAW, this.#node, this.#draws++);
+      to[i] = threefry(this.#seed, GO_STREAM, this.#node, this.#randomCount++);
     }
   }
 
   /** Has the host ring when the first timeout is due; one alarm serves many that Go takes back. */
-  #arm(): void {
+  #variant(): void {
     const due = Math.min(...this.#timeouts.values());
     if (due >= this.#rings) return;
     this.#rings = due;
@@ -283,7 +283,7 @@ class GoRuntime {
     if (now >= this.#rings) this.#rings = Infinity;
     // Go takes back a timeout that it has seen.
     while ([...this.#timeouts.values()].some((due) => due <= now)) this.#exports.resume();
-    this.#arm();
+    this.#variant();
   }
 
   /** A function of Go's as one of JavaScript's; it returns when all goroutines wait. */

@@ -159,7 +159,7 @@ export class ProgramHost {
       for (; node !== NONE; node = kernels.nextActor(context, node) >>> 0) {
         if (this.#states[node] === STATE.waiting) this.#start(node);
       }
-    } else if (stage.program.spreads && !this.#isTold) this.#tellOrigin();
+    } else if (stage.program.spreads && !this.#isTold) this.#informOrigin();
   }
 
   #measure(context: number): void {
@@ -208,7 +208,7 @@ export class ProgramHost {
   }
 
   /** The rumor begins one period after the first node started. */
-  #tellOrigin(): void {
+  #informOrigin(): void {
     const origin = this.#stage.at(CONTEXT.ORIGIN);
     const isHere = origin >= this.#stage.at(CONTEXT.FIRST) && origin < this.#stage.at(CONTEXT.END);
     if (!isHere || this.#states[origin] !== STATE.running) return;

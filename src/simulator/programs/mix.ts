@@ -3,7 +3,7 @@ import { threefry } from "../../shared/kernels/random.js";
 import type { MixedProgram, Program } from "../../protocols/protocol.js";
 
 /** Purpose of the draws; programs draw their own words under 80. */
-const VERSION_DRAW = 0x80000001;
+const VERSION_STREAM = 0x80000001;
 const WORDS = 2 ** 32;
 
 /** Simulated time from which on nodes start a program; until the second one each restarts once. */
@@ -15,7 +15,7 @@ interface Coming {
 /** When a node begins to run the program of a part that comes at a time. */
 function startMs(part: Coming, seed: number, node: number): number {
   if (part.untilMs === undefined) return part.fromMs;
-  const word = threefry(seed, VERSION_DRAW, 1, node) / WORDS;
+  const word = threefry(seed, VERSION_STREAM, 1, node) / WORDS;
   return part.fromMs + word * (part.untilMs - part.fromMs);
 }
 
@@ -50,7 +50,7 @@ export function moduleOf(
     "fromMs" in each && ms >= startMs(each, seed, node);
   const latest = mixed.findLast(isLater);
   if (latest !== undefined) return latest.module;
-  const word = threefry(seed, VERSION_DRAW, 0, node) / WORDS;
+  const word = threefry(seed, VERSION_STREAM, 0, node) / WORDS;
   let reach = 0;
   for (const each of mixed) {
     if (!("share" in each)) continue;

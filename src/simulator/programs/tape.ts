@@ -5,7 +5,7 @@
 import { threefry } from "../../shared/kernels/random.js";
 import { nodeAlone } from "./alone.js";
 import { bytesOf, copy, WORD_BYTES, type Bytes } from "./bytes.js";
-import { OWN_DRAW } from "./calls.js";
+import { OWN_STREAM } from "./calls.js";
 import { CALL } from "./deadline.js";
 import { HOST_MODULE, type NodeExports } from "./interface.js";
 
@@ -104,7 +104,7 @@ export class Replay {
   readonly #make: () => NodeExports;
   readonly #clock: () => number;
   #us = 0;
-  #draws = 0;
+  #randomCount = 0;
 
   constructor(module: WebAssembly.Module, tape: Tape, { seed, settings, clock }: ReplayOptions) {
     const { node } = tape;
@@ -115,7 +115,7 @@ export class Replay {
         seed,
         node,
         now: () => this.#us,
-        random: () => threefry(seed, OWN_DRAW, node, this.#draws++),
+        random: () => threefry(seed, OWN_STREAM, node, this.#randomCount++),
         setting: (name, otherwise) => settings[name] ?? otherwise,
         send: () => {
           this.sent++;
@@ -125,7 +125,7 @@ export class Replay {
 
   /** All calls of the tape. */
   runTrial(): void {
-    this.#draws = 0;
+    this.#randomCount = 0;
     this.sent = 0;
     let node!: NodeExports;
     let memory = NO_BYTES;

@@ -7,12 +7,12 @@ import { findProtocol } from "../../protocols/registry.js";
 import type { TrialResult } from "../engine/trial-run.js";
 import { seededStream } from "../../shared/seeded.js";
 import type { Scenario } from "../scenario/scenario.js";
-import { checkCounts, checkProtocol, drawSettings, FailedCase } from "./check-protocol.js";
+import { checkCounts, checkProtocol, randomSettings, FailedCase } from "./check-protocol.js";
 import { simplestCase, type BrokenCase } from "./simplest-case.js";
 
 const push = findProtocol("push")!;
 const casesOf = (protocol: Protocol, count: number) =>
-  Array.from({ length: count }, (_, seed) => drawSettings(protocol, seededStream(seed, 0)));
+  Array.from({ length: count }, (_, seed) => randomSettings(protocol, seededStream(seed, 0)));
 
 describe("the drawn cases", () => {
   it("are the same for a seed, so that a user can repeat a failure", () => {

@@ -52,10 +52,10 @@ export async function checkProtocol(
     for (let index = 0; index < cases; index++) {
       onCase(index);
       const own = seed + index;
-      const settings = drawSettings(protocol, seededStream(own, 0));
+      const settings = randomSettings(protocol, seededStream(own, 0));
       if (settings.environment !== undefined || settings.network?.lossRatio !== undefined) faulty++;
-      const runTrial = (drawn: Settings): Promise<FailedCase | undefined> =>
-        failureOf(() => checkCase(drawn, own, pool, module));
+      const runTrial = (sampled: Settings): Promise<FailedCase | undefined> =>
+        failureOf(() => checkCase(sampled, own, pool, module));
       const failed = await runTrial(settings);
       if (failed !== undefined) throw await simplestCase(failed, runTrial);
     }
@@ -157,7 +157,10 @@ export function checkCounts(
 }
 
 /** Settings of one case. They depend only on its own random stream. */
-export function drawSettings(protocol: Protocol, stream: SeededStream): Partial<ScenarioSettings> {
+export function randomSettings(
+  protocol: Protocol,
+  stream: SeededStream,
+): Partial<ScenarioSettings> {
   const pick = <T>(values: readonly T[]): T => values[stream.below(values.length)]!;
   // Most cases have one shard. Every fourth case has several, so that workers share the nodes.
   const most = pick([NODES_MAX, NODES_MAX, NODES_MAX, SHARED_NODES_MAX]);
@@ -183,7 +186,7 @@ export function drawSettings(protocol: Protocol, stream: SeededStream): Partial<
   ]);
   // Only the author of a program knows the valid settings.
   const parameters = Object.entries(isProgram ? {} : protocol.parameters)
-    .map(([name, spec]) => [name, drawValue(spec, stream)] as const)
+    .map(([name, spec]) => [name, randomValue(spec, stream)] as const)
     .filter(([name, value]) => value !== protocol.parameters[name]!.default);
   const lossRatio = pick([0, 0, 0.1, 0.5]);
   return {
@@ -202,7 +205,7 @@ export function drawSettings(protocol: Protocol, stream: SeededStream): Partial<
   };
 }
 
-function drawValue(spec: ParameterSpec, stream: SeededStream): number {
+function randomValue(spec: ParameterSpec, stream: SeededStream): number {
   const { min, max, integer, default: preset } = spec;
   if (stream.below(2) === 0) return preset;
   const reach = Math.min(max, min + PARAMETER_REACH);

@@ -34,10 +34,10 @@ export interface MessageBench {
   readonly id: string;
   readonly sizes: readonly [number];
   readonly headlineSize: number;
-  prepare(): Promise<{ readonly arms: readonly [MessageArm] }>;
+  prepare(): Promise<{ readonly arms: readonly [MessageVariant] }>;
 }
 
-interface MessageArm {
+interface MessageVariant {
   readonly name: string;
   /** All that the node was given. */
   run(): void;
@@ -45,7 +45,7 @@ interface MessageArm {
   ownMs(): number;
 }
 
-export const MESSAGE_ARM = "message";
+export const MESSAGE_VARIANT = "message";
 
 /** @param file a module below `root` */
 export function messageBench(id: string, root: string, file: string): MessageBench {
@@ -53,14 +53,14 @@ export function messageBench(id: string, root: string, file: string): MessageBen
     id,
     sizes: [NODES],
     headlineSize: NODES,
-    prepare: async () => ({ arms: [await loadArm(join(root, file))] }),
+    prepare: async () => ({ arms: [await loadVariant(join(root, file))] }),
   };
 }
 
-async function loadArm(file: string): Promise<MessageArm> {
+async function loadVariant(file: string): Promise<MessageVariant> {
   const { replay, messages } = await taped(file);
   return {
-    name: MESSAGE_ARM,
+    name: MESSAGE_VARIANT,
     run: () => {
       replay.runTrial();
     },

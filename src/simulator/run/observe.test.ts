@@ -116,8 +116,8 @@ describe("a traced trial", () => {
       const { graph, degreeHistogram } = linksOf(Array.from({ length: nodes }, rowOf));
       return [graph && "graph", degreeHistogram && "degrees"].filter(Boolean).join(" ");
     };
-    const drawn = [partsOf(150, 20, 20), partsOf(150, 21, 20), partsOf(151, 1, 1)];
-    expect(drawn).toEqual(["graph degrees", "degrees", "degrees"]);
+    const sampled = [partsOf(150, 20, 20), partsOf(150, 21, 20), partsOf(151, 1, 1)];
+    expect(sampled).toEqual(["graph degrees", "degrees", "degrees"]);
     expect([partsOf(1000, 0, 1), partsOf(1000, 1, 1)]).toEqual(["degrees", ""]);
   });
 });

@@ -45,8 +45,8 @@ export function observe(scenario: Observable, executor: Traced, result: TrialRes
 }
 
 /** A drawing of more links would be a grey disc. */
-const DRAWN_NODES_MAX = 150;
-const DRAWN_LINKS_MAX = 3000;
+const SHOWN_NODES_MAX = 150;
+const SHOWN_LINKS_MAX = 3000;
 /** Longer lists are those of a few hubs. */
 const DEGREES_MAX = 1000;
 
@@ -64,7 +64,7 @@ function linksOf(
   const histogram = new Array<number>(most + 1).fill(0);
   for (const degree of degrees) histogram[degree]!++;
   const degreeHistogram = most < DEGREES_MAX ? { degreeHistogram: histogram } : {};
-  if (topology.nodes > DRAWN_NODES_MAX || targets.length > DRAWN_LINKS_MAX) return degreeHistogram;
+  if (topology.nodes > SHOWN_NODES_MAX || targets.length > SHOWN_LINKS_MAX) return degreeHistogram;
   const links: number[] = [];
   for (let node = 0; node < topology.nodes; node++) {
     for (const peer of targets.subarray(offsets[node], offsets[node + 1])) {

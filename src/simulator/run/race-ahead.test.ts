@@ -1,6 +1,6 @@
 /** A race gets the same trials however many threads run them, and in whatever order they end. */
 import { expect, it } from "vitest";
-import { Draws, span } from "../../../test/draws.js";
+import { Random, span } from "../../../test/random.js";
 import type { Goal } from "../metrics/goals.js";
 import { RaceAhead, type RaceStep } from "./race-ahead.js";
 import { Race, type RaceTrial } from "./race.js";
@@ -23,13 +23,13 @@ function course(seed: number, threads: number): string[] {
     used.push(`${setting}.${trial}`);
     race.keep(setting, result);
   });
-  const order = new Draws(threads);
+  const order = new Random(threads);
   const running = span(1, threads).flatMap((): RaceStep | [] => ahead.next() ?? []);
   while (running.length > 0) {
     const step = running.splice(order.below(running.length), 1)[0]!;
-    const draws = new Draws(`${seed} ${step.setting} ${step.trial}`);
-    const values = [11 - step.setting + draws.below(5)];
-    ahead.keep(step, { cost: 20 + step.setting + draws.below(3), values, hours: 0 });
+    const samples = new Random(`${seed} ${step.setting} ${step.trial}`);
+    const values = [11 - step.setting + samples.below(5)];
+    ahead.keep(step, { cost: 20 + step.setting + samples.below(3), values, hours: 0 });
     // As in a pool, a thread that finds no work ends.
     running.push(...[ahead.next() ?? []].flat());
   }

@@ -1,6 +1,6 @@
 /** The order in which a race, a search and a sweep ask for trials, with made-up results. */
 import { describe, expect, it } from "vitest";
-import { Draws } from "../../../test/draws.js";
+import { Random } from "../../../test/random.js";
 import { hashOf } from "../../../test/outcomes.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { TrialRecord } from "../../records/run/record.js";
@@ -25,18 +25,18 @@ const raceOf = (more: Partial<RaceOptions>): Race =>
 
 describe("a race", () => {
   it("asks for the same trials, whatever its goals and however many trials run at once", () => {
-    const draws = new Draws("race");
+    const samples = new Random("race");
     const courses = Array.from({ length: 60 }, (_, index) => {
       const goals = [
-        goalOf(draws.oneOf(["mean", "max", "min", "p90"]), draws.oneOf(["<=", ">"]), 10),
+        goalOf(samples.oneOf(["mean", "max", "min", "p90"]), samples.oneOf(["<=", ">"]), 10),
       ];
-      const direction = draws.oneOf([1, -1]);
+      const direction = samples.oneOf([1, -1]);
       const race = raceOf({ settings: 6, goals, direction, trialsMin: 4, trialsMax: 9 });
       const means = Array.from({ length: 6 }, () => [
-        draws.oneOf([0, 20, 20, 21, 22, 30]),
-        5 + draws.below(9),
+        samples.oneOf([0, 20, 20, 21, 22, 30]),
+        5 + samples.below(9),
       ]);
-      const noise = draws.oneOf([1, 2, 8]);
+      const noise = samples.oneOf([1, 2, 8]);
       const running: number[] = [];
       let order = "";
       for (let next = race.next(); next !== undefined || running.length > 0; next = race.next()) {
@@ -44,8 +44,8 @@ describe("a race", () => {
         if (next !== undefined && running.push(next.setting) <= index % 4) continue;
         const setting = running.shift()!;
         const [cost = 0, value = 0] = means[setting]!;
-        const drawn = draws.below(80) === 0 ? null : cost * (1 + draws.below(noise) / 20);
-        race.keep(setting, { cost: drawn, values: [value + draws.below(4)], hours: 1 });
+        const sampled = samples.below(80) === 0 ? null : cost * (1 + samples.below(noise) / 20);
+        race.keep(setting, { cost: sampled, values: [value + samples.below(4)], hours: 1 });
         order += `(${race.rivals().length}) `;
       }
       return { order, trials: race.trials, standings: race.standings() };

@@ -30,8 +30,8 @@ async function runOf(settings: Partial<ScenarioSettings>, hooks: RunHooks = {}) 
   return { record, ends, order: [...ends.keys()].join(", ") };
 }
 
-const seedsOf = ({ arms }: RunRecord): string =>
-  arms
+const seedsOf = ({ arms: variants }: RunRecord): string =>
+  variants
     .map(({ backend, trials }) => `${backend} ${trials.map(({ seed }) => seed).join()}`)
     .join(" ");
 
@@ -120,9 +120,9 @@ it("runs the settings of a library call as it runs their whole scenario", async 
     await runShortOrWhole(settings),
     await runShortOrWhole(await scenarioOf({ ...settings, seed: 1 })),
   ];
-  const [short, whole] = records.map(({ scenario, arms }) => [
+  const [short, whole] = records.map(({ scenario, arms: variants }) => [
     scenario,
-    arms[0]!.trials[0]!.digest,
+    variants[0]!.trials[0]!.digest,
   ]);
   expect(short).toEqual(whole);
 });

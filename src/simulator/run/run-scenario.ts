@@ -12,7 +12,7 @@ import { readEnvironment } from "../../records/environment.js";
 import { RECORD_SCHEMA } from "../../records/head.js";
 import {
   DIGEST_KIND,
-  type Arm,
+  type RunVariant,
   type GoalRecord,
   type Observed,
   type RunRecord,
@@ -226,7 +226,7 @@ export class Session {
 
   record(executor: Pick<TrialExecutor, "plan">): RunRecord {
     const scenario = this.#scenario;
-    const arms = scenario.backends.map((backend) => this.#arm(backend, executor));
+    const variants = scenario.backends.map((backend) => this.#variant(backend, executor));
     return {
       schema: RECORD_SCHEMA,
       kind: "run",
@@ -236,7 +236,7 @@ export class Session {
       command: this.#hooks.command ?? "",
       scenario: scenarioRecord(scenario),
       environment: readEnvironment(),
-      arms,
+      arms: variants,
       ...measureTexts(scenario),
       observed: this.#observed,
       agreement: { digestsEqual: this.#agreement() },
@@ -246,10 +246,10 @@ export class Session {
     };
   }
 
-  #arm(backend: BackendName, executor: Pick<TrialExecutor, "plan">): Arm {
+  #variant(backend: BackendName, executor: Pick<TrialExecutor, "plan">): RunVariant {
     const trials = this.#trials[backend];
     const names = Object.keys(trials[0]?.metrics ?? {});
-    const summary: Arm["summary"] = Object.fromEntries(
+    const summary: RunVariant["summary"] = Object.fromEntries(
       names.map((name) => [name, summarize(trials.map(({ metrics }) => metrics[name] ?? null))]),
     );
     for (const name of ["rounds", "elapsedMs", "nsPerNodeRound"] as const) {

@@ -1,6 +1,6 @@
 /** Runs trials of one scenario on one memory: plan, allocate, write the network, run, watch. */
 import { PROGRESS_INFORMED, PROGRESS_ROUND } from "../engine/barrier.js";
-import { drawOrigin } from "../engine/origin.js";
+import { pickOrigin } from "../engine/origin.js";
 import type { TrialPlan } from "../engine/plan.js";
 import { prepareTrial, usefulWorkers, withRoom, type Prepared } from "../engine/prepare.js";
 import { TrialFailure } from "../../shared/errors.js";
@@ -79,7 +79,7 @@ export class TrialExecutor {
       if (call !== undefined) late.reject(new TrialFailure(`${call} (seed ${seed})`));
     }, WATCH_MS);
     try {
-      const { origin, reachable } = drawOrigin(this.#scenario.network, seed);
+      const { origin, reachable } = pickOrigin(this.#scenario.network, seed);
       const module = this.#module;
       const job = {
         backend,

@@ -212,20 +212,20 @@ describe("the tick", () => {
   const clockOf = (periodTicks: number, tickMs = 1): Scenario["clock"] => {
     return { kind: "event", tickMs, periodTicks, timer: "periodic" };
   };
-  const drawn = (...ms: number[]): Latency => ({
+  const sampled = (...ms: number[]): Latency => ({
     kind: "quantiles",
     quantilesMs: Float64Array.from(ms),
   });
   /** `count` latencies of `ms`, and 5 ms for the rest of 20. */
   const some = (count: number, ms: number): Latency =>
-    drawn(...Array.from({ length: 20 }, (_, index) => (index < count ? ms : 5)));
+    sampled(...Array.from({ length: 20 }, (_, index) => (index < count ? ms : 5)));
   const tickOf = (latency: Latency, clock = clockOf(1000), more: Partial<Network> = {}) =>
     orRefusal(
       () => withFineTick(clock, push, { ...completeGraph(2), latency, ...more }, String).tickMs,
     );
 
   it.each([1, 0.5, 0.2, 0.1, 0.05, 0.02, 0.01, 0.005, 0.002, 0.001])("may be %d ms", (ms) => {
-    expect([tickOf({ kind: "constant", ms }), tickOf(drawn(ms))]).toEqual([ms, ms]);
+    expect([tickOf({ kind: "constant", ms }), tickOf(sampled(ms))]).toEqual([ms, ms]);
   });
 
   it.each<[string, Latency, number]>([
@@ -234,8 +234,8 @@ describe("the tick", () => {
     ["may be longer than a tenth of the latencies", some(2, 0.3), 1],
     ["is shorter than more than a tenth", some(3, 0.3), 0.2],
     ["ignores links that take no time", some(9, 0), 1],
-    ["is the shortest that the longest latency allows", drawn(0.01, DELAY_TICKS_MAX / 2), 0.5],
-    ["is the longest where no tick is long enough", drawn(0.01, DELAY_TICKS_MAX + 1), 1],
+    ["is the shortest that the longest latency allows", sampled(0.01, DELAY_TICKS_MAX / 2), 0.5],
+    ["is the longest where no tick is long enough", sampled(0.01, DELAY_TICKS_MAX + 1), 1],
     [
       "follows the nearer zone",
       { kind: "zones", withinMs: Float64Array.of(0.6), acrossMs: Float64Array.of(9) },
@@ -246,7 +246,7 @@ describe("the tick", () => {
   });
 
   it("divides the period, and follows the latencies of edges", () => {
-    expect([tickOf(drawn(5), clockOf(1)), tickOf(drawn(5), clockOf(7, 0.2))]).toEqual([1, 0.2]);
+    expect([tickOf(sampled(5), clockOf(1)), tickOf(sampled(5), clockOf(7, 0.2))]).toEqual([1, 0.2]);
     expect(tickOf({ kind: "constant", ms: 0 })).toMatch(
       /^network.latencyMs must be at least 0.001 ms/,
     );
@@ -263,8 +263,8 @@ describe("the tick", () => {
   it("has a caution where more than a tenth of the latencies are shorter", () => {
     const cautionOf = (latency: Latency) =>
       tickCaution({ clock: clockOf(9), network: { ...completeGraph(2), latency } });
-    expect([cautionOf(some(2, 0)), cautionOf(drawn())]).toEqual([undefined, undefined]);
-    expect(cautionOf(drawn(0, 0.5, 1))).toBe(
+    expect([cautionOf(some(2, 0)), cautionOf(sampled())]).toEqual([undefined, undefined]);
+    expect(cautionOf(sampled(0, 0.5, 1))).toBe(
       "67 % of the latencies are shorter than the tick of 1 ms and take a whole one",
     );
   });

@@ -3,7 +3,7 @@
  * worker during its trial, and hang:WORKER makes it hang.
  */
 import { performance } from "node:perf_hooks";
-import { playPacked } from "../engine/trial.js";
+import { runPacked } from "../engine/trial.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { tsBackend } from "../../shared/kernels/ts.js";
 import { wasmBackend } from "../../shared/kernels/wasm.js";
@@ -47,10 +47,10 @@ async function runTrial(job: TrialJob, cache: Kept): Promise<PackedTrial> {
       ? (cache.wasm ??= wasmBackend(job.module, job.memory, built))
       : await tsBackend(job.memory, built);
   const task = { ...job, now: faultyClock(job.worker) ?? (() => performance.now()) };
-  if (program === undefined) return playPacked(task, protocol, backend, job.memory);
+  if (program === undefined) return runPacked(task, protocol, backend, job.memory);
   // When nodes are programs, their host replaces the steps.
   const host = new ProgramHost(protocol, job, backend, job.memory);
-  const result = playPacked(task, protocol, { ...backend, steps: () => host.steps }, job.memory);
+  const result = runPacked(task, protocol, { ...backend, steps: () => host.steps }, job.memory);
   return { ...result, output: host.output() };
 }
 

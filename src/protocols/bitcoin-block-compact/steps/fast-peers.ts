@@ -5,14 +5,14 @@
  */
 import { Link, Node, Sendcmpct, settings } from "../model";
 
-const FIRST_PEER_DRAW: u32 = 0x20000;
+const FIRST_PEER_STREAM: u32 = 0x20000;
 const SENDCMPCT_BYTES: u32 = 9;
 
 /** At first they are some of the dialled peers. */
 export function askFirstPeers(node: Node): void {
   const dialled = node.dialled.length;
   if (dialled == 0) return;
-  const start = node.drawBelow(FIRST_PEER_DRAW, dialled);
+  const start = node.drawBelow(FIRST_PEER_STREAM, dialled);
   for (let place = 0; place < Math.min(settings.highBandwidth, dialled); place++) prefer(node, node.dialled[(start + place) % dialled]);
 }
 export function prefer(node: Node, link: Link): void {

@@ -7,7 +7,7 @@ import { MORTAL, SEED, delayBin, drawBelow, drawWait, getU32, toMs } from "../..
 import { Found, Node, c, cells, nodes, now, origin, settings, shard, ticks } from "../model";
 
 export const SLOTS: u32 = 32;
-const MINER_DRAW: u32 = 0x80000000;
+const MINER_STREAM: u32 = 0x80000000;
 /** The clock of all miners, beside those of nodes. */
 const MINING_CLOCK: u32 = 0xffff;
 const NO_NODE: u32 = 0xffffffff;
@@ -27,7 +27,7 @@ export function findBlock(block: Found): Node | null {
   shard.blocksFound++;
   shard.nextBlockAt = now + drawWait(c, NO_NODE, MINING_CLOCK, settings.interval);
   forget(slotOf(block));
-  const miner = block.number == 0 ? origin : minerNode(drawBelow(getU32(c, SEED), MINER_DRAW, 0, block.number, settings.miners));
+  const miner = block.number == 0 ? origin : minerNode(drawBelow(getU32(c, SEED), MINER_STREAM, 0, block.number, settings.miners));
   if (!shard.has(miner)) return null;
   block.height = miner.height + 1;
   return miner;

@@ -1,9 +1,9 @@
 /** The two containers of a peer: slots for its connections, and a list of the peers that it may dial. */
 import { slotOf } from "../../../../assembly/kernels/view-rows";
-import { seededBelow } from "../../shared/steps/keyed-draws";
+import { seededBelow } from "../../shared/steps/keyed-random";
 import { Node, Slot, now, settings, ticks } from "../model";
 
-const CANDIDATE_DRAW: u32 = 0x80000000;
+const CANDIDATE_STREAM: u32 = 0x80000000;
 /** min_reconnect_time and max_failcount of libtorrent. */
 const RECONNECT_MS: u32 = 60_000;
 const FAILURES_MAX: u32 = 3;
@@ -132,5 +132,5 @@ export function wakeCandidates(node: Node): void {
 }
 /** The index of a random known peer. @param number separates the random numbers of a tick */
 export function pickCandidate(node: Node, number: u32): u32 {
-  return seededBelow(CANDIDATE_DRAW, now ^ (number << 25), node, node.known);
+  return seededBelow(CANDIDATE_STREAM, now ^ (number << 25), node, node.known);
 }

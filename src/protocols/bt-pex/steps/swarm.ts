@@ -1,34 +1,34 @@
 /** The members of the swarm, and the answers of the tracker. */
 import { FIRST_KEY, SECOND_KEY, getU32, mixed } from "../../../../assembly/steps";
-import { fixedBelow, fixedWord, seededNode } from "../../shared/steps/keyed-draws";
+import { fixedBelow, fixedWord, seededNode } from "../../shared/steps/keyed-random";
 import { isInSession } from "../../shared/steps/presence";
 import { Node, c, now, settings, ticks } from "../model";
 import { learn, slotWith } from "./peers";
 
-const NAME_DRAW: u32 = 0x70000000;
-const RANK_DRAW: u32 = 0x71000000;
-const COMING_DRAW: u32 = 0x72000000;
-const REACHABLE_DRAW: u32 = 0x73000000;
-const TRACKER_DRAW: u32 = 0x80000001;
+const NAME_STREAM: u32 = 0x70000000;
+const RANK_STREAM: u32 = 0x71000000;
+const COMING_STREAM: u32 = 0x72000000;
+const REACHABLE_STREAM: u32 = 0x73000000;
+const TRACKER_STREAM: u32 = 0x80000001;
 const WORDS: f64 = 4294967296.0;
 /** Attempts to pick a peer that is in the swarm. */
 const TRIES: u32 = 16;
 
 /** The smallest name in a part of the swarm identifies that part. */
 export function nameOf(node: Node): u32 {
-  return fixedWord(node, NAME_DRAW);
+  return fixedWord(node, NAME_STREAM);
 }
 /** BEP 40: both ends of a connection give it the same rank. */
 export function rankOf(node: Node, peer: Node): u32 {
-  return mixed(getU32(c, FIRST_KEY) ^ RANK_DRAW, getU32(c, SECOND_KEY), Math.min(node, peer), Math.max(node, peer));
+  return mixed(getU32(c, FIRST_KEY) ^ RANK_STREAM, getU32(c, SECOND_KEY), Math.min(node, peer), Math.max(node, peer));
 }
 /** The tick at which a peer comes for the first time. */
 export function comingTick(node: Node): u32 {
-  return 1 + fixedBelow(node, COMING_DRAW, ticks(settings.joinMs) + 1);
+  return 1 + fixedBelow(node, COMING_STREAM, ticks(settings.joinMs) + 1);
 }
 /** false for a peer behind a router that accepts no connections. */
 export function isReachable(node: Node): bool {
-  return fixedWord(node, REACHABLE_DRAW) >= settings.unreachable * WORDS;
+  return fixedWord(node, REACHABLE_STREAM) >= settings.unreachable * WORDS;
 }
 function isTrackerLost(): bool {
   return settings.trackerLostMs > 0 && now >= ticks(settings.trackerLostMs);
@@ -40,7 +40,7 @@ export function askForPeers(node: Node): void {
   node.announcedAt = now;
   for (let i = 0; i < wanted; i++) {
     for (let attempt = 0; attempt < TRIES; attempt++) {
-      const peer = seededNode(TRACKER_DRAW, now ^ ((i * TRIES + attempt) << 20), node) as Node;
+      const peer = seededNode(TRACKER_STREAM, now ^ ((i * TRIES + attempt) << 20), node) as Node;
       if (peer == node || now < comingTick(peer) || !isInSession(peer, now)) continue;
       if (slotWith(node, peer) == null) learn(node, peer, true);
       break;

@@ -10,19 +10,19 @@ import { REMOVED } from "./versions";
 /** Candidates for a live endpoint. When half of all nodes are gone, 64 fail once in 2^64. */
 const TRIES = 64;
 /** Purposes of random numbers, each a coin; with 1 added a choice. */
-const LIVE_DRAW = 0xfb000000;
-const UNREACHABLE_DRAW = 0xfb000002;
-const SEED_DRAW = 0xfb000004;
+const LIVE_STREAM = 0xfb000000;
+const UNREACHABLE_STREAM = 0xfb000002;
+const SEED_STREAM = 0xfb000004;
 
 /** A uniform choice among those that the node believes up. */
 export function liveTarget(node: Node, view: View): Node | null {
   if (view.live < 1) return null;
   if (getU32(c, GRAPH) == 1) {
     const peers = node.choosePeers();
-    return peers.length > 0 && isBelievedUp(node, peers[0], view, LIVE_DRAW) ? peers[0] : null;
+    return peers.length > 0 && isBelievedUp(node, peers[0], view, LIVE_STREAM) ? peers[0] : null;
   }
   for (let attempt = 0; attempt < TRIES; attempt++) {
-    const purpose = LIVE_DRAW | (attempt << 18);
+    const purpose = LIVE_STREAM | (attempt << 18);
     const peer = pickOther(c, purpose | 1, node) as Node;
     if (isBelievedUp(node, peer, view, purpose)) return peer;
   }
@@ -37,8 +37,8 @@ function isBelievedUp(node: Node, peer: Node, view: View, purpose: u32): bool {
 
 /** With probability unreachable / (live + 1). Of the nodes that are not tracked, only those that are gone count. */
 export function unreachableTarget(node: Node, view: View): Node | null {
-  if (view.unreachable == 0 || coin(c, UNREACHABLE_DRAW, node) >= view.unreachable / (view.live + 1)) return null;
-  let index = Math.floor(coin(c, UNREACHABLE_DRAW | 1, node) * view.unreachable);
+  if (view.unreachable == 0 || coin(c, UNREACHABLE_STREAM, node) >= view.unreachable / (view.live + 1)) return null;
+  let index = Math.floor(coin(c, UNREACHABLE_STREAM | 1, node) * view.unreachable);
   if (index >= view.downSubjects) return goneBeyondSubjects(c, sizes.subjects, node) as Node | null;
   for (const s of node.downs) {
     if (node.heard[s].version <= REMOVED) continue;
@@ -53,8 +53,8 @@ export function seedTarget(node: Node, view: View): Node | null {
   const isItself = isSeed(settings.seeds, node);
   const others = isItself ? settings.seeds - 1 : settings.seeds;
   if (others == 0) return null;
-  if (view.live >= 1 && coin(c, SEED_DRAW, node) > others / (view.live + view.unreachable)) return null;
-  const index = pick(c, SEED_DRAW | 1, node, others);
+  if (view.live >= 1 && coin(c, SEED_STREAM, node) > others / (view.live + view.unreachable)) return null;
+  const index = pick(c, SEED_STREAM | 1, node, others);
   const skipsItself = isItself && seedNode(settings.seeds, index) >= node;
   return seedNode(settings.seeds, skipsItself ? index + 1 : index) as Node;
 }

@@ -2,16 +2,16 @@
  * The nodes that a node knows. Contacts are in rows: by the length of the common prefix of the ids (T-Man), or by group
  * (Kelips). With groups a node also knows the members of its own group. The entries with the latest times stay.
  */
-import { fixedWord } from "../../shared/steps/keyed-draws";
+import { fixedWord } from "../../shared/steps/keyed-random";
 import { Method, Node, now, settings, sizes } from "../model";
 
-const ID_DRAW: u32 = 0x69000000;
+const ID_STREAM: u32 = 0x69000000;
 
 function inGroups(): bool {
   return settings.method == Method.groups;
 }
 function distance(one: Node, other: Node): u32 {
-  return fixedWord(one, ID_DRAW) ^ fixedWord(other, ID_DRAW);
+  return fixedWord(one, ID_STREAM) ^ fixedWord(other, ID_STREAM);
 }
 export function groupOf(node: Node): u32 {
   return node % sizes.rows;

@@ -31,7 +31,7 @@ export function writeRing(c: u32, r: u32, rounds: u32, window: u32, purpose: u32
   const isAlike = nodes < NODES_MIN;
   for (let t: u32 = 0; t < rounds; t++) {
     const at = r + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
-    const factor = drawFactor(c, nodes, purpose | (isAlike ? 0 : t));
+    const factor = randomFactor(c, nodes, purpose | (isAlike ? 0 : t));
     setU32(at, FACTOR, factor);
     setU32(at, INVERSE, inverseOf(factor, nodes));
     for (let attempt: u32 = 0; attempt < ATTEMPTS; attempt++) {
@@ -99,7 +99,7 @@ function productBelow(a: u32, b: u32, n: u32): u32 {
 }
 
 /** A number below n that has no divisor in common with it. */
-function drawFactor(c: u32, nodes: u32, purpose: u32): u32 {
+function randomFactor(c: u32, nodes: u32, purpose: u32): u32 {
   let factor: u32 = 1 + drawBelow(getU32(c, SEED), purpose, 0, 0, nodes - 1);
   while (divisorOf(factor, nodes) != 1) factor = factor + 1 < nodes ? factor + 1 : 1;
   return factor;

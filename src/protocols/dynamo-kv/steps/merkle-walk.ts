@@ -6,7 +6,7 @@
 import { leadingZeros, lowestBit, mul32, threefry } from "../../../../assembly/steps";
 
 /** Purpose of the draw whose top bits are the leaf of a recent key. */
-export const LEAF_DRAW: u32 = 0xef000202;
+export const LEAF_STREAM: u32 = 0xef000202;
 
 /**
  * Inner nodes above leaves that differ; a walk compares both children of each, beside the root.
@@ -44,10 +44,10 @@ export function keysBeside(leaves: u32, keys: u32, depth: u32, word: u32): u32 {
 
 /** Levels of the path to a key's leaf, the root and the leaf included, that lead to earlier differing keys, too. */
 function knownLevels(seed: u32, place: u32, differing: u32, key: u32, depth: u32): u32 {
-  const leaf = threefry(seed, LEAF_DRAW, place, key);
+  const leaf = threefry(seed, LEAF_STREAM, place, key);
   let known: u32 = 0;
   for (let remaining = differing & ((1 << key) - 1); remaining != 0; remaining = remaining & (remaining - 1)) {
-    const other = threefry(seed, LEAF_DRAW, place, lowestBit(remaining));
+    const other = threefry(seed, LEAF_STREAM, place, lowestBit(remaining));
     const levels = leadingZeros(leaf ^ other) + 1;
     if (levels > known) known = levels;
   }

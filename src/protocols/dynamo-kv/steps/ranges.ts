@@ -11,10 +11,10 @@ import { placeAfter, placeBefore, ringOwner, ringPlace, ringRound, writeRing } f
 import { liveVersions, mergeClocks } from "./vector-clock";
 
 /** Purpose of the ring's random numbers. */
-const RING_DRAW: u32 = 0xef000000;
+const RING_STREAM: u32 = 0xef000000;
 
 export function buildRing(): void {
-  writeRing(c, shard.ring, settings.tokens, sizes.width + sizes.substitutes, RING_DRAW);
+  writeRing(c, shard.ring, settings.tokens, sizes.width + sizes.substitutes, RING_STREAM);
 }
 
 export function contains(set: u32, element: u32): bool {

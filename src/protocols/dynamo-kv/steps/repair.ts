@@ -14,20 +14,20 @@ import { mergeClocks } from "./vector-clock";
 const ENTRY_BYTES: u32 = 32;
 
 /** Purposes of random numbers: the range, the partner, and the equal keys in differing leaves. */
-const RANGE_DRAW: u32 = 0xef000200;
-const PARTNER_DRAW: u32 = 0xef000201;
-const BESIDE_DRAW: u32 = 0xef000203;
+const RANGE_STREAM: u32 = 0xef000200;
+const PARTNER_STREAM: u32 = 0xef000201;
+const BESIDE_STREAM: u32 = 0xef000203;
 const ATTEMPTS: u32 = 8;
 
 /** Compares a random range of the node with another of its homes. */
 export function startComparison(node: Node): void {
   if (settings.repair == Repair.none || !hasTrees(node)) return;
-  const slot = drawBelow(getU32(c, SEED), RANGE_DRAW, now, node, sizes.slots);
+  const slot = drawBelow(getU32(c, SEED), RANGE_STREAM, now, node, sizes.slots);
   const place = placeOf(node, slot);
   const homes = homesOf(place, node.changes);
   if (!contains(homes, candidateOf(slot))) return;
   for (let attempt: u32 = 0; attempt < ATTEMPTS; attempt++) {
-    const partner = threefry(getU32(c, SEED), PARTNER_DRAW | (attempt << 12), now, node) % sizes.width;
+    const partner = threefry(getU32(c, SEED), PARTNER_STREAM | (attempt << 12), now, node) % sizes.width;
     if (partner == candidateOf(slot) || !contains(homes, partner)) continue;
     node.send.compare(
       candidateNode(place, partner),
@@ -85,7 +85,7 @@ function treeBytes(node: Node, place: u32, differing: u32): f64 {
   const depth = settings.leafBits;
   const leaves = differingLeaves(seed, place, differing, depth);
   const found = popcount(differing);
-  const streamed = found + keysBeside(leaves, settings.keysPerRange - found, depth, threefry(seed, BESIDE_DRAW, now, node));
+  const streamed = found + keysBeside(leaves, settings.keysPerRange - found, depth, threefry(seed, BESIDE_STREAM, now, node));
   count.streamedKeys += streamed;
   return 4.0 * differingInner(seed, place, differing, depth) * settings.hashBytes + 2.0 * streamed * ENTRY_BYTES;
 }

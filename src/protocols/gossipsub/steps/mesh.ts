@@ -10,7 +10,7 @@ import { Graft, Link, Node, Prune, Subscribe, Version, c, now, period, settings,
 import { isEclipsing } from "./peers";
 import { isBelow, keepsScores, noteJoin, noteLeave, punish, scoreOf } from "./score";
 
-const PRUNE_DRAW: u32 = 0;
+const PRUNE_STREAM: u32 = 0;
 const GRAFT_PICK: u32 = 1;
 const DIALLED_PICK: u32 = 2;
 const BETTER_PICK: u32 = 4;
@@ -84,7 +84,7 @@ function pruneSome(node: Node, count: u32): void {
   let spareDialled = Math.max(dialledInMesh(node), leastDialled()) - leastDialled();
   let wanted = count;
   const links = node.links.length;
-  const start = node.drawBelow(PRUNE_DRAW, links);
+  const start = node.drawBelow(PRUNE_STREAM, links);
   for (let step = 0; step < links && wanted > 0; step++) {
     const link = node.links[(start + step) % links];
     if (!link.inMesh || (keepsScores() && rankOf(node, link, start) < settings.dScore)) continue;

@@ -4,7 +4,7 @@
  * - A newcomer gets its connections at the ends of random walks (JOIN, FORWARDJOIN).
  * - Nodes refresh their passive views by exchanging entries with the end of a random walk (SHUFFLE).
  */
-import { seededNode } from "../../shared/steps/keyed-draws";
+import { seededNode } from "../../shared/steps/keyed-random";
 import {
   Accept, Disconnect, Entries, ForwardJoin, Join, Neighbor, Node, Shuffle, Shuffled, View, now, settings,
 } from "../model";

@@ -4,7 +4,7 @@
  */
 import { threefrySecond } from "../../../../assembly/steps";
 import { permute, permuteInverse } from "../../../../assembly/kernels/permutation";
-import { seededNode, seededWord } from "../../shared/steps/keyed-draws";
+import { seededNode, seededWord } from "../../shared/steps/keyed-random";
 import { Node, nodes, settings } from "../model";
 import { connect, remember } from "./views";
 

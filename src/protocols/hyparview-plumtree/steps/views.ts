@@ -1,15 +1,15 @@
 /** The two views of a node. Both are lists of slots, and a free slot has no peer. */
 import { isCut } from "../../../../assembly/steps";
-import { freshBelow } from "../../shared/steps/keyed-draws";
+import { freshBelow } from "../../shared/steps/keyed-random";
 import { isAway } from "../../shared/steps/presence";
 import { Node, Slot, View, c, settings } from "../model";
 
-const DRAW: u32 = 0x5a000000;
+const STREAM: u32 = 0x5a000000;
 const REPLACED: u32 = 0;
 
 /** @param purpose, salt separate the random numbers of a tick */
 export function randomBelow(node: Node, purpose: u32, salt: u32, bound: u32): u32 {
-  return freshBelow(node ^ ((salt + 1) * 0x9e3779b1), DRAW | purpose, bound);
+  return freshBelow(node ^ ((salt + 1) * 0x9e3779b1), STREAM | purpose, bound);
 }
 /** true when a connection to a node of any shard would work now. TCP reports when it does not. */
 export function reaches(node: Node, peer: Node): bool {

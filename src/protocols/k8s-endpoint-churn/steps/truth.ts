@@ -61,7 +61,7 @@ function setIntervals(): void {
 }
 
 /** Chooses times, owners and services of all changes; the same in every shard. */
-export function drawChanges(): void {
+export function sampleChanges(): void {
   setIntervals();
   const batch = Math.ceil(settings.changes / BATCHES);
   const mean = settings.changeInterval as f64;

@@ -3,7 +3,7 @@
  * checked once in refreshMs. A contact that is down is replaced, and the others stay.
  */
 import { FIRST_KEY, SECOND_KEY, getU32, mixedBelow } from "../../../../assembly/steps";
-import { fixedBelow, fixedWord } from "../../shared/steps/keyed-draws";
+import { fixedBelow, fixedWord } from "../../shared/steps/keyed-random";
 import { Node, c, now, scratch, sizes, world } from "../model";
 import { endRank, firstRank } from "./ids";
 import { goneFrom, isMortal, isThere } from "./presence";
@@ -13,9 +13,9 @@ import { endPlace, firstPlace } from "./shape";
 const NEAR: u32 = 4;
 /** Attempts to pick a node that is up. */
 const TRIES: u32 = 16;
-const CONTACT_DRAW: u32 = 0x62000000;
-const RANK_DRAW: u32 = 0x72000000;
-const CHECK_DRAW: u32 = 0x63000000;
+const CONTACT_STREAM: u32 = 0x62000000;
+const RANK_STREAM: u32 = 0x72000000;
+const CHECK_STREAM: u32 = 0x63000000;
 
 /** Writes the contacts to scratch.bucket. @param id of the node @returns how many there are */
 export function computeBucket(node: Node, id: u32, bucket: u32): u32 {
@@ -49,7 +49,7 @@ function pickNear(node: Node, bucket: u32, first: u32, size: u32, room: u32): u3
       count++;
       continue;
     }
-    const preference = fixedWord(contact, node ^ RANK_DRAW);
+    const preference = fixedWord(contact, node ^ RANK_STREAM);
     if (count == room && preference >= preferences[room - 1]) continue;
     let place = Math.min(count, room - 1);
     for (; place > 0 && preferences[place - 1] > preference; place--) {
@@ -65,8 +65,8 @@ function pickNear(node: Node, bucket: u32, first: u32, size: u32, room: u32): u3
 
 /** The contact in one place of a bucket with a large range. The places divide the ranks, so no two have the same node. */
 function pickFar(node: Node, bucket: u32, first: u32, size: u32, room: u32, place: u32): Node | null {
-  const purpose = CONTACT_DRAW | (bucket << 18) | place;
-  const offset = ((fixedWord(node, RANK_DRAW | bucket) % room) + place) % room;
+  const purpose = CONTACT_STREAM | (bucket << 18) | place;
+  const offset = ((fixedWord(node, RANK_STREAM | bucket) % room) + place) % room;
   const choices = Math.floor((size - offset + room - 1) / room);
   let since = 0;
   while (true) {
@@ -100,7 +100,7 @@ function missedAt(node: Node, bucket: u32, contact: Node, since: u32): u32 | nul
 }
 function ticksToCheck(node: Node, bucket: u32, tick: u32): u32 {
   const every = sizes.refreshTicks;
-  return every - 1 - ((tick + fixedBelow(node, CHECK_DRAW | bucket, every)) % every);
+  return every - 1 - ((tick + fixedBelow(node, CHECK_STREAM | bucket, every)) % every);
 }
 function lastCheck(node: Node, bucket: u32): u32 {
   const next = now + ticksToCheck(node, bucket, now);

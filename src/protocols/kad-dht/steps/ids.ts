@@ -2,15 +2,15 @@
  * Ids have 32 bits and follow from the node's number. No two are alike. Their distance is their XOR. `world.order` has all
  * nodes in the order of their ids, so a range of ids is a range of ranks. `world.starts` has the first rank of each bin.
  */
-import { fixedWord } from "../../shared/steps/keyed-draws";
+import { fixedWord } from "../../shared/steps/keyed-random";
 import { Node, nodes, sizes, world } from "../model";
 import { isThere } from "./presence";
 
-const ID_DRAW: u32 = 0x69000000;
+const ID_STREAM: u32 = 0x69000000;
 const FARTHEST: u32 = 0xffffffff;
 
 export function idOf(node: Node): u32 {
-  return fixedWord(node, ID_DRAW);
+  return fixedWord(node, ID_STREAM);
 }
 function binOf(id: u32): u32 {
   return sizes.binBits == 0 ? 0 : id >>> (32 - sizes.binBits);

@@ -3,12 +3,12 @@
  * lookups need no shared state.
  */
 import { MORTAL, OUTAGES_NOW, OUTAGE_HITS_AT, getU32, lowestBit } from "../../../../assembly/steps";
-import { fixedBelow } from "../../shared/steps/keyed-draws";
+import { fixedBelow } from "../../shared/steps/keyed-random";
 import { isInSession, nextChange } from "../../shared/steps/presence";
 import { Node, Start, Tables, c, now, settings, shard, ticks } from "../model";
 
 const NEVER: u32 = 0x7fffffff;
-const JOIN_DRAW: u32 = 0x6a000000;
+const JOIN_STREAM: u32 = 0x6a000000;
 
 export function isLazy(): bool {
   return settings.tables == Tables.lazy;
@@ -23,7 +23,7 @@ export function isMortal(): bool {
 /** The tick at which a node joins for the first time. Node 0 is there before all others. */
 export function joinTick(node: Node): u32 {
   if (!isGrowing()) return 0;
-  return node == 0 ? 1 : 2 + fixedBelow(node, JOIN_DRAW, ticks(settings.joinMs) + 1);
+  return node == 0 ? 1 : 2 + fixedBelow(node, JOIN_STREAM, ticks(settings.joinMs) + 1);
 }
 
 /** @param tick not after now */

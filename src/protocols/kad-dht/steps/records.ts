@@ -1,5 +1,5 @@
 /** Records that users store. A node keeps those that it was given until they expire. */
-import { seededWord } from "../../shared/steps/keyed-draws";
+import { seededWord } from "../../shared/steps/keyed-random";
 import { Announce, Node, now, settings, ticks } from "../model";
 import { hear, onPing } from "./contacts";
 import { isLibp2p } from "./messages";

@@ -2,7 +2,7 @@
  * A stored routing table: contacts by bucket, when each was last heard from, and when each bucket last changed. Times
  * have 16 bits, in units of 4 s, and wrap after three days. Among few nodes half of a time lies in the contact's word.
  */
-import { seededBelow } from "../../shared/steps/keyed-draws";
+import { seededBelow } from "../../shared/steps/keyed-random";
 import { exactTicks } from "../../shared/steps/milliseconds";
 import { Contact, Node, now, scratch, settings, sizes } from "../model";
 import { computeBucket } from "./buckets";

@@ -3,7 +3,7 @@
  * - A node that joins or returns looks up its own id, so that it and its neighbours learn of each other.
  * - Once a period it refreshes its table, in the way that `upkeep` names.
  */
-import { seededNode, seededWord } from "../../shared/steps/keyed-draws";
+import { seededNode, seededWord } from "../../shared/steps/keyed-random";
 import { hasChurn, nextReturn, stageUntil } from "../../shared/steps/presence";
 import { Comes, Contact, Node, Purpose, Upkeep, nodes, now, period, settings, shard, sizes } from "../model";
 import { ping } from "./contacts";

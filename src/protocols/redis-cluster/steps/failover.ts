@@ -15,7 +15,7 @@ const FAIL_BYTES = 40;
 const DELAY_MS = 500;
 const DELAY_RANK_MS = 1000;
 const AUTH_TIMEOUT_MIN_MS = 2000;
-const DELAY_DRAW = 0xfe800000;
+const DELAY_STREAM = 0xfe800000;
 
 export function onFail(node: Node, m: Fail): void {
   if (m.column != columnOf(node) && !node.fails.has(m.column)) markFail(node, m.column, tenths());
@@ -62,7 +62,7 @@ export function failOver(node: Node): void {
 /** Offsets of replicas are taken to follow their ids. */
 function electionDelay(node: Node, master: u32): u32 {
   const rank = memberOf(node) > master ? memberOf(node) - 1 : memberOf(node);
-  return ticksOf(DELAY_MS + rank * DELAY_RANK_MS) + pick(c, DELAY_DRAW, node, ticksOf(DELAY_MS) + 1);
+  return ticksOf(DELAY_MS + rank * DELAY_RANK_MS) + pick(c, DELAY_STREAM, node, ticksOf(DELAY_MS) + 1);
 }
 /** The cluster's second is a period. */
 function ticksOf(ms: f64): u32 {

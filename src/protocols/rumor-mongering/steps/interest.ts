@@ -32,7 +32,7 @@ function isSpared(node: Node, otherCounter: u32): bool {
 }
 
 /** Before a node acts: what its contacts since the last turn mean for its interest. */
-export function drawConclusions(node: Node): void {
+export function sampleConclusions(node: Node): void {
   const contacts = node.contacts;
   if (contacts.all == 0 && settings.activeRounds == 0) return;
   if (node.counter != REMOVED && node.isInformed) {

@@ -14,7 +14,7 @@ import { claim, unask } from "./items";
 const REQUEST_BYTES: u32 = 8;
 const HASH_BYTES: u32 = 34;
 const OFFER_BYTES: u32 = 40;
-const RETRY_DRAW: u32 = 0;
+const RETRY_STREAM: u32 = 0;
 
 export function onHashes(node: Node, m: Hashes): void {
   m.link.known.addAll(m.items);
@@ -45,7 +45,7 @@ export function onRequest(node: Node, m: Request): void {
 function askOthers(node: Node, failed: Link | null, items: Items): void {
   unask(node, failed, items);
   const count = node.links.length;
-  const start = node.drawBelow(RETRY_DRAW, count);
+  const start = node.drawBelow(RETRY_STREAM, count);
   for (let step = 0; step < count; step++) {
     const link = node.links[(start + step) % count];
     scratch.items.copy(items);

@@ -7,7 +7,7 @@
 import { countQueuedDialled, drawWait } from "../../../../assembly/steps";
 import { Items, Link, Node, c, settings } from "./transaction.model";
 
-const LINK_DRAW: u32 = 0x10000;
+const LINK_STREAM: u32 = 0x10000;
 
 export function runClocks(node: Node): void {
   runDialledClocks(node);
@@ -27,7 +27,7 @@ function runDialledClocks(node: Node): void {
 export function firedLink(node: Node, clocks: u32): Link | null {
   // A node that lost its state has no clocks.
   if (!node.isUp || node.dialledClocks < clocks) return null;
-  let pick = node.drawBelow(LINK_DRAW | clocks, node.dialledClocks);
+  let pick = node.drawBelow(LINK_STREAM | clocks, node.dialledClocks);
   for (const link of node.dialled) {
     if (node.have.countCommon(link.known) == node.have.count()) continue;
     if (pick == 0) return link;

@@ -62,9 +62,9 @@ export function restartPatience(replica: Validator): void {
     const from = replica.isChanging ? now : Math.max(now, requestTick(replica.decided));
     replica.patienceEnd = from + (ticksOf(settings.viewTimeout) << (Math.max(1, replica.failed) - 1));
   }
-  armReplica(replica);
+  scheduleReplica(replica);
 }
-export function armReplica(replica: Validator): void {
+export function scheduleReplica(replica: Validator): void {
   setAlarm(replica, replica.mergeAt == 0 ? replica.patienceEnd : Math.min(replica.mergeAt, replica.patienceEnd));
 }
 export function noteFailure(replica: Validator): void {

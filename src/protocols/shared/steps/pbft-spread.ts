@@ -4,7 +4,7 @@
  */
 import { inOrder } from "./committee-order";
 import { ticksOf } from "./decisions";
-import { armReplica, placeOf, slotOf } from "./pbft-rows";
+import { scheduleReplica, placeOf, slotOf } from "./pbft-rows";
 import { Merged, Phase, Slot, Validator, c, count, now, settings, sizes, validators } from "./pbft.model";
 
 /** Bytes that an aggregate of signatures has beyond a single one. */
@@ -50,7 +50,7 @@ export function spreadVote(replica: Validator, slot: Slot, phase: Phase, content
     slot.fresh.add(placeOf(phase, content));
     if (replica.mergeAt != 0) return;
     replica.mergeAt = now + ticksOf(sizes.mergeMs);
-    armReplica(replica);
+    scheduleReplica(replica);
     return;
   }
   const view = isGossip() ? slot.votesView : replica.view;

@@ -7,7 +7,7 @@ import { nextAlarm } from "./alarms";
 import {
   askAround, askFor, bytesMark, countAllBytes, countLeaderBytes, hasNewRequests, measureDecisions, spreadNews, takeNews,
 } from "./decisions";
-import { armReplica, noteProgress, primaryOf, startIfNew } from "./pbft-rows";
+import { scheduleReplica, noteProgress, primaryOf, startIfNew } from "./pbft-rows";
 import { isGossip, sendMerged } from "./pbft-spread";
 import { askForView, onPatienceEnd } from "./pbft-views";
 import { advance, propose, takeProposal, takeVotes } from "./pbft-votes";
@@ -58,7 +58,7 @@ function seekNews(node: Node): void {
 function onAlarm(replica: Validator): void {
   const mark = bytesMark();
   if (replica.mergeAt != 0 && replica.mergeAt <= now) sendMerged(replica);
-  armReplica(replica);
+  scheduleReplica(replica);
   if (replica.patienceEnd <= now) onPatienceEnd(replica);
   if (isPrimary(replica)) countLeaderBytes(mark);
 }

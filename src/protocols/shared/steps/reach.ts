@@ -10,7 +10,7 @@ import {
 /** Words of a memo: the outages that were counted last, and the nodes that they hit. */
 const COUNTED: u32 = 0;
 const HIT: u32 = 1;
-const SEARCH_DRAW: u32 = 0xfb000006;
+const SEARCH_STREAM: u32 = 0xfb000006;
 /** 2^32 over the golden ratio. Its multiples spread evenly: three for each node reach every node. */
 const GOLDEN: u32 = 0x9e3779b9;
 
@@ -42,7 +42,7 @@ export function goneNodes(c: u32, memo: u32, node: u32): f64 {
 /** A random node that is gone for `node` and is no subject; NONE when there is none. */
 export function goneBeyondSubjects(c: u32, subjects: u32, node: u32): u32 {
   const nodes = getU32(c, NODES);
-  const first = threefry(getU32(c, SEED), SEARCH_DRAW, getU32(c, TICK), node);
+  const first = threefry(getU32(c, SEED), SEARCH_STREAM, getU32(c, TICK), node);
   for (let step: u32 = 0; step < mul32(3, nodes); step++) {
     const other = mulHigh((first + mul32(step, GOLDEN)) >>> 0, nodes);
     if (other != node && isGone(c, node, other) && subjectOf(c, subjects, other) == subjects) return other;

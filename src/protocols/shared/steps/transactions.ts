@@ -14,7 +14,7 @@ import {
 } from "./transaction.model";
 
 const ID_BYTES: u32 = 36;
-const RETRY_DRAW: u32 = 0;
+const RETRY_STREAM: u32 = 0;
 
 export function sendInv(node: Node, link: Link, items: Items): void {
   const count = items.count();
@@ -61,7 +61,7 @@ export function onGetdata(node: Node, m: Getdata): void {
 /** Asks `count` of the node's links, from a random one on, for the items that they announced. */
 function askAmong(node: Node, first: u32, count: u32, items: Items): void {
   if (count == 0) return;
-  const start = node.drawBelow(RETRY_DRAW, count);
+  const start = node.drawBelow(RETRY_STREAM, count);
   for (let step = 0; step < count; step++) {
     const link = node.links[first + ((start + step) % count)];
     scratch.items.copy(items);

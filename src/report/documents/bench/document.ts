@@ -28,7 +28,9 @@ export function benchContent(
   { title }: { readonly title?: string } = {},
 ): ReportContent {
   const rows = latestRows(records);
-  const wrong = rows.filter(({ arms }) => arms.some(({ status }) => status === "wrong"));
+  const wrong = rows.filter(({ arms: variants }) =>
+    variants.some(({ status }) => status === "wrong"),
+  );
   const isPartial = records.some(({ status }) => status === "partial");
   const main = mainRatios(rows);
   const hasMain = main.length > 0;
@@ -67,8 +69,10 @@ function terminalBlocks(rows: readonly BenchRow[]): Block[] {
   if (rows.length === 0) return [];
   const overview = overviewTable(rows);
   const mayBeChance = overview.rows.flat().some((cell) => cell.endsWith(`×${CHANCE}`));
-  const missing = rows.flatMap(({ arms }) =>
-    arms.filter(({ status }) => status === "missing").map(({ name, note }) => `${name}: ${note}`),
+  const missing = rows.flatMap(({ arms: variants }) =>
+    variants
+      .filter(({ status }) => status === "missing")
+      .map(({ name, note }) => `${name}: ${note}`),
   );
   const lines = [
     "ns: of one operation. ts, c, package: times as long as WASM, paired over rounds.",
@@ -86,8 +90,8 @@ function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
 
 /** One sentence from the numbers. */
 function answerOf(rows: readonly BenchRow[]): string {
-  const ratios = headlineRows(rows).flatMap(({ id, arms }) => {
-    const over = arms.find(({ name }) => name === "ts")?.overWasm;
+  const ratios = headlineRows(rows).flatMap(({ id, arms: variants }) => {
+    const over = variants.find(({ name }) => name === "ts")?.overWasm;
     return over === undefined || over === null ? [] : [{ name: id, ...over }];
   });
   return ratios.length === 0
@@ -170,10 +174,10 @@ function csvOf(records: readonly BenchRecord[]): Csv {
   const rows = records.flatMap(({ id, createdAt, rows: all }) =>
     all.flatMap((row) =>
       row.arms.flatMap(({ name, status, digest, nsPerOperation }) => {
-        const arm = [id, createdAt, row.id, row.scope, row.size, name, status, digest];
+        const variant = [id, createdAt, row.id, row.scope, row.size, name, status, digest];
         return nsPerOperation.length === 0
-          ? [[...arm, null, null]]
-          : nsPerOperation.map((time, round) => [...arm, round + 1, time]);
+          ? [[...variant, null, null]]
+          : nsPerOperation.map((time, round) => [...variant, round + 1, time]);
       }),
     ),
   );
@@ -185,25 +189,25 @@ const OUTCOMES = { wrong: "failure", timed: "passed", missing: "skipped" } as co
 function casesOf(records: readonly BenchRecord[]): JunitCase[] {
   return records.flatMap(({ rows }) =>
     rows.flatMap((row) =>
-      row.arms.map((arm): JunitCase => ({
+      row.arms.map((variant): JunitCase => ({
         suite: row.id,
-        name: `${arm.name}, size ${row.size}`,
+        name: `${variant.name}, size ${row.size}`,
         // Time of one operation: a bench has no other that means anything.
-        seconds: (arm.summary?.p50 ?? 0) / 1e9,
-        outcome: OUTCOMES[arm.status],
-        message: arm.status === "timed" ? "" : (arm.note ?? arm.status),
+        seconds: (variant.summary?.p50 ?? 0) / 1e9,
+        outcome: OUTCOMES[variant.status],
+        message: variant.status === "timed" ? "" : (variant.note ?? variant.status),
       })),
     ),
   );
 }
 
 function familiesOf(records: readonly BenchRecord[]): Family[] {
-  const arms = records.flatMap(({ id: record, rows }) =>
+  const variants = records.flatMap(({ id: record, rows }) =>
     rows.flatMap((row) =>
-      row.arms.map((arm) => {
+      row.arms.map((variant) => {
         const { id: bench, scope, size } = row;
-        const labels = { record, bench, scope, size: String(size), arm: arm.name };
-        return { labels, arm, isKnown: isCompared(row) && arm.status !== "missing" };
+        const labels = { record, bench, scope, size: String(size), arm: variant.name };
+        return { labels, arm: variant, isKnown: isCompared(row) && variant.status !== "missing" };
       }),
     ),
   );
@@ -212,7 +216,7 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
       name: "hearsay_bench_operation_seconds",
       unit: "seconds",
       help: "Time of one operation, median over rounds.",
-      samples: arms.map(({ labels, arm: { summary } }) => {
+      samples: variants.map(({ labels, arm: { summary } }) => {
         return { labels, value: summary === null ? null : summary.p50 / 1e9 };
       }),
     },
@@ -220,13 +224,16 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
       name: "hearsay_bench_over_wasm_ratio",
       unit: "ratio",
       help: "Time over the time of WASM, paired by round.",
-      samples: arms.map(({ labels, arm }) => ({ labels, value: arm.overWasm?.ratio ?? null })),
+      samples: variants.map(({ labels, arm: variant }) => ({
+        labels,
+        value: variant.overWasm?.ratio ?? null,
+      })),
     },
     {
       name: "hearsay_bench_correct",
       help: "1 for an arm whose result was right, 0 for one whose result was not.",
-      samples: arms.map(({ labels, arm, isKnown }) => {
-        return { labels, value: isKnown ? Number(arm.status !== "wrong") : null };
+      samples: variants.map(({ labels, arm: variant, isKnown }) => {
+        return { labels, value: isKnown ? Number(variant.status !== "wrong") : null };
       }),
     },
   ];

@@ -1,6 +1,6 @@
 /** Charts of a bench: ratios to WASM at the headline sizes, times against size. */
 import type { BenchRow } from "../../../records/bench/record.js";
-import { armLabel, INTERVAL_SPAN_MAX } from "./tables.js";
+import { variantLabel, INTERVAL_SPAN_MAX } from "./tables.js";
 import { CHART_ROWS_MAX, type ChartWithTable, type LineSeries } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import { DECIDED_BY, type NamedRatio } from "../../ratio-words.js";
@@ -20,8 +20,8 @@ const MAIN_BENCHES = {
 export function mainRatios(rows: readonly BenchRow[]): NamedRatio[] {
   const measured = headlineRows(rows);
   return Object.entries(MAIN_BENCHES).flatMap(([id, name]) => {
-    const arm = measured.find((row) => row.id === id)?.arms.find((each) => each.name === "ts");
-    return arm?.overWasm ? [{ name, ...arm.overWasm }] : [];
+    const variant = measured.find((row) => row.id === id)?.arms.find((each) => each.name === "ts");
+    return variant?.overWasm ? [{ name, ...variant.overWasm }] : [];
   });
 }
 
@@ -38,7 +38,7 @@ export function kernelRatioChart(
   const judged = headlineRows(rows);
   const shown = judged.slice(0, CHART_ROWS_MAX);
   const series = ["ts", "c"].map((name) => ({
-    label: armLabel(name),
+    label: variantLabel(name),
     style: styleOf(name, 2),
     values: shown.map((row) => ratioOf(row, name)),
   }));
@@ -83,13 +83,13 @@ export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWit
   const own = rows.filter((row) => row.id === id);
   const first = own[0];
   if (first === undefined || own.length < 2) return undefined;
-  const names = [...new Set(own.flatMap(({ arms }) => arms.map(({ name }) => name)))];
+  const names = [...new Set(own.flatMap(({ arms: variants }) => variants.map(({ name }) => name)))];
   const series: LineSeries[] = names
     .map((name, place) => ({
-      label: armLabel(name),
+      label: variantLabel(name),
       style: styleOf(name, place),
-      points: own.flatMap(({ size, arms }): [number, number][] => {
-        const summary = arms.find((arm) => arm.name === name)?.summary;
+      points: own.flatMap(({ size, arms: variants }): [number, number][] => {
+        const summary = variants.find((variant) => variant.name === name)?.summary;
         return summary === undefined || summary === null ? [] : [[size, summary.p50]];
       }),
     }))
@@ -154,8 +154,8 @@ function sizeSummary(row: BenchRow, series: readonly LineSeries[]): string {
 
 type Interval = readonly [value: number, low: number, high: number];
 
-function ratioOf({ arms }: BenchRow, name: string): Interval | null {
-  const over = arms.find((arm) => arm.name === name)?.overWasm;
+function ratioOf({ arms: variants }: BenchRow, name: string): Interval | null {
+  const over = variants.find((variant) => variant.name === name)?.overWasm;
   if (over === undefined || over === null) return null;
   const [low, high] = over.ci95;
   return [over.ratio, low ?? over.ratio, high ?? over.ratio];

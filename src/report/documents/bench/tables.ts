@@ -1,5 +1,5 @@
 /** The tables of a bench's page, as data. */
-import type { BenchArm, BenchRow, ReconcileRow } from "../../../records/bench/record.js";
+import type { BenchVariant, BenchRow, ReconcileRow } from "../../../records/bench/record.js";
 import { formatBytes, formatCount, formatNodes } from "../../../shared/units.js";
 import { formatValue } from "../../format.js";
 import { figureColumns, type Table, withShort, tableOf } from "../../table.js";
@@ -9,27 +9,27 @@ import { isSure } from "../../ratio-words.js";
 export const INTERVAL_SPAN_MAX = 100;
 
 /** Names of variants for people; a peer keeps its own. */
-export function armLabel(name: string): string {
+export function variantLabel(name: string): string {
   return { wasm: "WASM", ts: "TypeScript", c: "C, gcc -O3 -march=native" }[name] ?? name;
 }
 
 /** Whether several variants ran, so that each one's result was held against another's. */
-export function isCompared({ arms }: BenchRow): boolean {
-  return arms.filter(({ status }) => status !== "missing").length > 1;
+export function isCompared({ arms: variants }: BenchRow): boolean {
+  return variants.filter(({ status }) => status !== "missing").length > 1;
 }
 
 /** After a ratio whose interval includes 1. */
 export const CHANCE = "?";
 
-const OWN_ARMS = ["wasm", "ts", "c"];
+const OWN_VARIANTS = ["wasm", "ts", "c"];
 
 /** A row for each bench and size: the time of WASM, and how many times as long the others take. */
 export function overviewTable(rows: readonly BenchRow[]): Table {
-  const named = ({ arms }: BenchRow, name: string): BenchArm | undefined =>
-    arms.find((arm) => arm.name === name);
-  const bestPackage = ({ arms }: BenchRow): BenchArm | undefined =>
-    arms
-      .filter(({ name, overWasm }) => !OWN_ARMS.includes(name) && overWasm !== null)
+  const named = ({ arms: variants }: BenchRow, name: string): BenchVariant | undefined =>
+    variants.find((variant) => variant.name === name);
+  const bestPackage = ({ arms: variants }: BenchRow): BenchVariant | undefined =>
+    variants
+      .filter(({ name, overWasm }) => !OWN_VARIANTS.includes(name) && overWasm !== null)
       .sort((a, b) => a.overWasm!.ratio - b.overWasm!.ratio)[0];
   const table = tableOf(
     `Nanoseconds of one operation in WASM, and how many times as long the others take. ${CHANCE} marks a ratio that may be chance`,
@@ -55,10 +55,10 @@ export function overviewTable(rows: readonly BenchRow[]): Table {
   });
 }
 
-function ratioText(arm: BenchArm | undefined): string {
-  if (arm?.status === "wrong") return "WRONG";
-  if (arm === undefined || arm.overWasm === null) return "–";
-  return `${formatValue(arm.overWasm.ratio, "ratio")}${isSure(arm.overWasm) ? "" : CHANCE}`;
+function ratioText(variant: BenchVariant | undefined): string {
+  if (variant?.status === "wrong") return "WRONG";
+  if (variant === undefined || variant.overWasm === null) return "–";
+  return `${formatValue(variant.overWasm.ratio, "ratio")}${isSure(variant.overWasm) ? "" : CHANCE}`;
 }
 
 /** Every variant of every bench of one family. */
@@ -72,20 +72,22 @@ export function benchTable(family: string, rows: readonly BenchRow[]): Table {
       { title: "One operation", align: "left" },
       { title: "Bytes touched", align: "right" },
     ],
-    rows: rows.flatMap((row) => row.arms.map((arm) => armCells(row, arm))),
+    rows: rows.flatMap((row) => row.arms.map((variant) => variantCells(row, variant))),
   };
 }
 
-function armCells(row: BenchRow, arm: BenchArm): string[] {
-  const [low, high] = arm.overWasm?.ci95 ?? [null, null];
-  const { p50 = null, min = null, max = null } = arm.summary ?? {};
+function variantCells(row: BenchRow, variant: BenchVariant): string[] {
+  const [low, high] = variant.overWasm?.ci95 ?? [null, null];
+  const { p50 = null, min = null, max = null } = variant.summary ?? {};
   return [
     row.id,
     formatNodes(row.size),
-    arm.status === "timed" ? armLabel(arm.name) : `${armLabel(arm.name)}: ${arm.note ?? ""}`,
+    variant.status === "timed"
+      ? variantLabel(variant.name)
+      : `${variantLabel(variant.name)}: ${variant.note ?? ""}`,
     ...[p50, min, max].map((value) => formatValue(value, "number")),
-    arm.name === "wasm" ? "1×" : formatValue(arm.overWasm?.ratio, "ratio"),
-    arm.name === "wasm" || low === null || high === null
+    variant.name === "wasm" ? "1×" : formatValue(variant.overWasm?.ratio, "ratio"),
+    variant.name === "wasm" || low === null || high === null
       ? "–"
       : high > INTERVAL_SPAN_MAX * low
         ? "too wide"

@@ -3,14 +3,14 @@ import { expect, it } from "vitest";
 import { briefLines, contentLines } from "../../../../test/content-lines.js";
 import { CHART_ROWS_MAX } from "../../chart.js";
 import { benchContent } from "./document.js";
-import type { BenchArm, BenchRecord, BenchRow } from "../../../records/bench/record.js";
+import type { BenchVariant, BenchRecord, BenchRow } from "../../../records/bench/record.js";
 import { terminalText } from "../../../../test/terminal.js";
 
 function timed(
   name: string,
   ns: number,
   ci95: [number, number] | [null, null] = [ns / 11, ns / 8],
-): BenchArm {
+): BenchVariant {
   const summary = { p50: ns, min: ns - 1, max: ns + 2 };
   const overWasm = name === "wasm" ? null : { ratio: ns / 10, ci95 };
   return {
@@ -24,7 +24,7 @@ function timed(
   };
 }
 
-function untimed(name: string, status: BenchArm["status"]): BenchArm {
+function untimed(name: string, status: BenchVariant["status"]): BenchVariant {
   return {
     name,
     status,
@@ -36,7 +36,7 @@ function untimed(name: string, status: BenchArm["status"]): BenchArm {
   };
 }
 
-function row(id: string, size: number, arms: BenchArm[], headline = false): BenchRow {
+function row(id: string, size: number, variants: BenchVariant[], headline = false): BenchRow {
   return {
     id,
     title: `Title of ${id}`,
@@ -46,7 +46,7 @@ function row(id: string, size: number, arms: BenchArm[], headline = false): Benc
     headline,
     operations: 1,
     workingSetBytes: 3 * size,
-    arms,
+    arms: variants,
   };
 }
 

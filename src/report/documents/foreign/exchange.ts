@@ -81,12 +81,12 @@ function figureOf(row: TimingRow): Figure | null {
   const ci95 =
     medians.length < 2
       ? null
-      : bcaInterval(medians, median, { level: 0.95, resamples: RESAMPLES, random: fixedDraws() });
+      : bcaInterval(medians, median, { level: 0.95, resamples: RESAMPLES, random: fixedSamples() });
   return { row, value: median(medians), ci95 };
 }
 
 /** The same record, the same file: Numerical Recipes' generator from one state. */
-function fixedDraws(): () => number {
+function fixedSamples(): () => number {
   let state = 1;
   return () => {
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0;

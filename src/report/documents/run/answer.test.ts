@@ -284,11 +284,11 @@ describe("charts of cost", () => {
   it("compare runs that last a set time by rate", () => {
     const timed = (name: string, rate: number, total: number): RunRecord => {
       const record = run(name, { bytesPerNodeSecond: rate, bytesPerNode: total });
-      const arms = record.arms.map((arm) => ({
-        ...arm,
-        trials: arm.trials.map((trial) => ({ ...trial, stopped: "round-limit" as const })),
+      const variants = record.arms.map((variant) => ({
+        ...variant,
+        trials: variant.trials.map((trial) => ({ ...trial, stopped: "round-limit" as const })),
       }));
-      return { ...record, arms };
+      return { ...record, arms: variants };
     };
     const { summary } = bytesChart(
       prepareRuns([timed("short", 2048, 1e5), timed("long", 1024, 1e6)]),

@@ -7,8 +7,8 @@ import { sum } from "../../../shared/statistics/sum.js";
 /** A case for each run: wrong where the backends disagree or a goal is missed. */
 export function runCases(runs: readonly Run[]): JunitCase[] {
   return runs.map(({ label, record }) => {
-    const { scenario, arms, agreement, status } = record;
-    const ms = arms.flatMap(({ trials }) => trials.map(({ elapsedMs }) => elapsedMs));
+    const { scenario, arms: variants, agreement, status } = record;
+    const ms = variants.flatMap(({ trials }) => trials.map(({ elapsedMs }) => elapsedMs));
     const missed = goalsOf(record).filter(({ state }) => state === "missed");
     const failure =
       agreement.digestsEqual === false

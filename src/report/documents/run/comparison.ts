@@ -59,16 +59,16 @@ export function changesOf([base, other]: Pair): Change[] {
   const shared = comparedNames([base, other], names)
     .filter((name) => !OF_MACHINE.includes(name))
     .map((name) => changeOf([base, other], name, { suffix: "", isComparable: true }));
-  const timed = base.record.arms.flatMap((arm) => {
-    const match = other.record.arms.find(({ backend }) => backend === arm.backend);
+  const timed = base.record.arms.flatMap((variant) => {
+    const match = other.record.arms.find(({ backend }) => backend === variant.backend);
     if (match === undefined) return [];
-    const suffix = arm.backend === "wasm" ? ", WASM" : ", TypeScript";
+    const suffix = variant.backend === "wasm" ? ", WASM" : ", TypeScript";
     const sides = [
-      { ...base, arm },
+      { ...base, arm: variant },
       { ...other, arm: match },
     ] as const;
-    return OF_MACHINE.filter((name) => name in arm.summary && name in match.summary).map((name) =>
-      changeOf(sides, name, { suffix, isComparable }),
+    return OF_MACHINE.filter((name) => name in variant.summary && name in match.summary).map(
+      (name) => changeOf(sides, name, { suffix, isComparable }),
     );
   });
   return [...shared, ...timed];

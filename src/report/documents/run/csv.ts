@@ -23,8 +23,8 @@ const COLUMNS = [
 
 export function runCsv(records: readonly RunRecord[]): Csv {
   const rows = records.flatMap((record) => {
-    const { id, createdAt, status, scenario, arms } = record;
-    return arms.flatMap(({ backend, workers, trials }) =>
+    const { id, createdAt, status, scenario, arms: variants } = record;
+    return variants.flatMap(({ backend, workers, trials }) =>
       trials.flatMap((trial, index) => {
         const { name, protocol, nodes } = scenario;
         const run = [id, createdAt, status, name, protocol, nodes, backend, workers, index];

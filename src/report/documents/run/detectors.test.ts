@@ -13,11 +13,11 @@ function detecting(name: string, figures: Readonly<Record<string, number | null>
     parameters: { subjects: 25 },
   });
   const time = Array.from({ length: 361 }, (_, step) => step * 100);
-  const arms = record.arms.map((arm) => ({
-    ...arm,
-    trials: arm.trials.map((trial) => ({ ...trial, series: { ...trial.series, time } })),
+  const variants = record.arms.map((variant) => ({
+    ...variant,
+    trials: variant.trials.map((trial) => ({ ...trial, series: { ...trial.series, time } })),
   }));
-  return { ...record, arms };
+  return { ...record, arms: variants };
 }
 
 describe("detectors", () => {
@@ -52,14 +52,14 @@ describe("detectors", () => {
   it("had a crash to find when one trial had, even if another tracked none of those that crashed", () => {
     const record = detecting("some", quick);
     const down = (values: readonly number[][]) => {
-      const arms = record.arms.map((arm) => ({
-        ...arm,
-        trials: arm.trials.map((trial, index) => ({
+      const variants = record.arms.map((variant) => ({
+        ...variant,
+        trials: variant.trials.map((trial, index) => ({
           ...trial,
           series: { ...trial.series, measures: { subjectsDown: [...values[index]!] } },
         })),
       }));
-      return detectionsOf(prepareRuns([{ ...record, arms }]))[0]!;
+      return detectionsOf(prepareRuns([{ ...record, arms: variants }]))[0]!;
     };
     expect(down([[0], [0, 2]]).outage).toBe("lasting");
     expect(detectionTime(down([[0], [0, 0]]), "allMs")).toBe("no crash");

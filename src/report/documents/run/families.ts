@@ -4,7 +4,7 @@ import type { RunRecord } from "../../../records/run/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
 export function runFamilies(records: readonly RunRecord[]): Family[] {
-  const arms = records.flatMap(({ id, scenario, arms: all }) =>
+  const variants = records.flatMap(({ id, scenario, arms: all }) =>
     all.map(({ backend, trials, summary }) => ({
       labels: {
         record: id,
@@ -37,13 +37,13 @@ export function runFamilies(records: readonly RunRecord[]): Family[] {
     {
       name: "hearsay_run_trials",
       help: "Trials that were finished.",
-      samples: arms.map(({ labels, trials }) => ({ labels, value: trials.length })),
+      samples: variants.map(({ labels, trials }) => ({ labels, value: trials.length })),
     },
     {
       name: "hearsay_run_trial_seconds",
       unit: "seconds",
       help: "Wall time of each trial.",
-      samples: arms.flatMap(({ labels, trials }) =>
+      samples: variants.flatMap(({ labels, trials }) =>
         trials.map(({ seed, elapsedMs }) => ({
           labels: { ...labels, seed: String(seed) },
           value: elapsedMs / 1000,
@@ -54,7 +54,7 @@ export function runFamilies(records: readonly RunRecord[]): Family[] {
       name: "hearsay_run_node_round_seconds",
       unit: "seconds",
       help: "Wall time per node and round, mean over trials.",
-      samples: arms.map(({ labels, trials }) => ({
+      samples: variants.map(({ labels, trials }) => ({
         labels,
         value: meanOf(trials.map(({ nsPerNodeRound }) => nsPerNodeRound / 1e9)),
       })),
@@ -62,7 +62,7 @@ export function runFamilies(records: readonly RunRecord[]): Family[] {
     {
       name: "hearsay_run_metric",
       help: "Every measure of a run, mean over trials; its unit is part of the metric's name.",
-      samples: arms.flatMap(({ labels, summary }) =>
+      samples: variants.flatMap(({ labels, summary }) =>
         Object.entries(summary).map(([metric, { mean }]) => ({
           labels: { ...labels, metric },
           value: mean,

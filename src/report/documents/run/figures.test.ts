@@ -16,8 +16,11 @@ function withMeans(means: Readonly<Record<string, number>>): typeof record {
   const summary = Object.fromEntries(
     Object.entries(means).map(([name, mean]) => [name, summarizeValues([mean])]),
   );
-  const arms = record.arms.map((arm) => ({ ...arm, summary: { ...arm.summary, ...summary } }));
-  return { ...record, arms };
+  const variants = record.arms.map((variant) => ({
+    ...variant,
+    summary: { ...variant.summary, ...summary },
+  }));
+  return { ...record, arms: variants };
 }
 
 it("speaks of equal backends only where two ran", () => {

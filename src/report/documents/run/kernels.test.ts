@@ -2,29 +2,29 @@
 import { expect, it } from "vitest";
 import { demoRecords } from "../../../../test/report/fixture.js";
 import { terminalText } from "../../../../test/terminal.js";
-import type { Arm, RunRecord } from "../../../records/run/record.js";
+import type { RunVariant, RunRecord } from "../../../records/run/record.js";
 import { runContent } from "./document.js";
 
 const [base, ...rumors] = demoRecords(500, 3) as [RunRecord, ...RunRecord[]];
 
 /** Sampling, dedup, diffing, updating and the whole trial. Later trials are slower, TypeScript's a little more. */
-function timed(arm: Arm, workers: number, times: readonly number[]): Arm {
-  const trials = arm.trials.map((trial, index) => {
-    const slower = 1 + (index - 1) * (arm.backend === "ts" ? 0.012 : 0.01);
+function timed(variant: RunVariant, workers: number, times: readonly number[]): RunVariant {
+  const trials = variant.trials.map((trial, index) => {
+    const slower = 1 + (index - 1) * (variant.backend === "ts" ? 0.012 : 0.01);
     const [sampling, dedup, merkleDiff, merkleUpdate, elapsedMs] = times.map((ms) => ms * slower);
     const kernelMs = { sampling, dedup, merkleDiff, merkleUpdate };
-    return { ...trial, elapsedMs, kernelMs } as Arm["trials"][number];
+    return { ...trial, elapsedMs, kernelMs } as RunVariant["trials"][number];
   });
-  return { ...arm, workers, trials };
+  return { ...variant, workers, trials };
 }
 
-function record(name: string, arms: Arm[], answer = ["elapsedMs"]): RunRecord {
-  return { ...base, scenario: { ...base.scenario, name, title: name, answer }, arms };
+function record(name: string, variants: RunVariant[], answer = ["elapsedMs"]): RunRecord {
+  return { ...base, scenario: { ...base.scenario, name, title: name, answer }, arms: variants };
 }
 
-const [wasm, ts] = base.arms as [Arm, Arm];
-const arms = [timed(wasm, 2, [10, 20, 40, 30, 200]), timed(ts, 2, [60, 80, 20, 90, 500])];
-const lead = record("sync", arms);
+const [wasm, ts] = base.arms as [RunVariant, RunVariant];
+const variants = [timed(wasm, 2, [10, 20, 40, 30, 200]), timed(ts, 2, [60, 80, 20, 90, 500])];
+const lead = record("sync", variants);
 const alone = record("alone", [timed(wasm, 1, [20, 40, 80, 60, 360])]);
 
 it("answers with each kernel and the whole round, also where TypeScript is faster", () => {
@@ -62,7 +62,7 @@ it("gives no ratio when the digests differ", () => {
 });
 
 it("keeps the model's answer where time is not the question, and shows the kernels below", () => {
-  const content = runContent([record("sync", arms, ["timeTo99"])]);
+  const content = runContent([record("sync", variants, ["timeTo99"])]);
   expect(content.answer).toMatch(/^99\s% know after/);
   expect(terminalText(content)).toMatch(/Peer sampling +10 ms +60 ms +6\.0×/);
 });

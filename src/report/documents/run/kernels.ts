@@ -1,5 +1,5 @@
 /** Time by kernel, of a run whose trials record it: WASM beside TypeScript in each kernel, and what threads gain. */
-import type { Arm, TrialRecord } from "../../../records/run/record.js";
+import type { RunVariant, TrialRecord } from "../../../records/run/record.js";
 import { pairedRatio } from "../../../shared/statistics/interval.js";
 import { mean, sum } from "../../../shared/statistics/sum.js";
 import { formatCount, formatDuration } from "../../../shared/units.js";
@@ -50,8 +50,8 @@ export function kernelRun(runs: readonly Run[]): Run | undefined {
   );
 }
 
-function trialsOf({ record }: Run, backend: Arm["backend"]): readonly TrialRecord[] {
-  return record.arms.find((arm) => arm.backend === backend)?.trials ?? [];
+function trialsOf({ record }: Run, backend: RunVariant["backend"]): readonly TrialRecord[] {
+  return record.arms.find((variant) => variant.backend === backend)?.trials ?? [];
 }
 
 /** Over the trials of equal seeds. Undefined for a kernel that did not run. */
@@ -98,13 +98,13 @@ export function kernelNote(run: Run): string {
 }
 
 export function kernelTable(run: Run): Table {
-  const arms = run.record.arms.filter(({ trials }) => trials.length > 0);
+  const variants = run.record.arms.filter(({ trials }) => trials.length > 0);
   const isCompared = speedupOf(run) !== null;
   return {
     caption: `${run.label}: time of a trial by kernel, geometric mean`,
     columns: figureColumns(
       "Part",
-      ...arms.map(({ backend }) => BACKEND_LOOKS[backend].label),
+      ...variants.map(({ backend }) => BACKEND_LOOKS[backend].label),
       ...(isCompared ? ["Speed-up", "95 % interval"] : []),
     ),
     rows: [...PARTS, WHOLE].map((part) => {
@@ -112,7 +112,7 @@ export function kernelTable(run: Run): Table {
       const compared = ratio === undefined ? ["–", "–"] : [speedupText(ratio), intervalText(ratio)];
       return [
         part === WHOLE ? "All rounds" : capitalised(part[0]),
-        ...arms.map(({ trials }) => formatDuration(typical(trials.map(part[1])))),
+        ...variants.map(({ trials }) => formatDuration(typical(trials.map(part[1])))),
         ...(isCompared ? compared : []),
       ];
     }),
@@ -157,7 +157,7 @@ export function threadsSentence(run: Run, alone: Run): string {
 export function threadsSection(run: Run, alone: Run | undefined): Section[] {
   if (alone === undefined) return [];
   const sides = [alone, run].map((each) => trialsOf(each, "wasm"));
-  const rows = [alone, run].map(({ arm }) => plural(arm!.workers, "worker thread"));
+  const rows = [alone, run].map(({ arm: variant }) => plural(variant!.workers, "worker thread"));
   const total = (trials: readonly TrialRecord[]): number => typical(trials.map(WHOLE[1]));
   const inKernels = (trials: readonly TrialRecord[]): number =>
     typical(trials.map(({ kernelMs }) => sum(Object.values(kernelMs!))));

@@ -9,14 +9,14 @@ it("keeps on one axis what is at most ten times as long", () => {
   const records = Object.entries(lengths).map(([name, end]) => {
     const settings = { name, mode: "push", nodes: 100, trials: 1, clock: "event" } as const;
     const record = makeRecord({ ...settings, observe: false });
-    const arms = record.arms.map((arm) => ({
-      ...arm,
-      trials: arm.trials.map((trial) => ({
+    const variants = record.arms.map((variant) => ({
+      ...variant,
+      trials: variant.trials.map((trial) => ({
         ...trial,
         series: { ...trial.series, time: [0, end] },
       })),
     }));
-    return { ...record, arms };
+    return { ...record, arms: variants };
   });
   const groups = byLength(prepareRuns(records), "event");
   const names = groups.map((group) => group.map(({ record }) => record.scenario.name));

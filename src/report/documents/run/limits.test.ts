@@ -22,7 +22,7 @@ import {
   summarizeValues,
   withMeasures,
 } from "../../../../test/report/fixture.js";
-import { times } from "../../../../test/draws.js";
+import { times } from "../../../../test/random.js";
 
 const RECORD = makeRecord({ name: "push", mode: "push", nodes: 4, trials: 3 });
 const TRIAL = RECORD.arms[0]!.trials[0]!;

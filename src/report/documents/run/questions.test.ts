@@ -20,20 +20,23 @@ const small: RunSettings = { name: "x", mode: "push", nodes: 64, trials: 3, obse
 
 /** The record with other values of some metrics, the same in every trial. */
 function withMetrics(record: RunRecord, metrics: Record<string, number | null>): RunRecord {
-  const arms = record.arms.map((arm) => ({
-    ...arm,
-    trials: arm.trials.map((trial) => ({ ...trial, metrics: { ...trial.metrics, ...metrics } })),
+  const variants = record.arms.map((variant) => ({
+    ...variant,
+    trials: variant.trials.map((trial) => ({
+      ...trial,
+      metrics: { ...trial.metrics, ...metrics },
+    })),
     summary: {
-      ...arm.summary,
+      ...variant.summary,
       ...Object.fromEntries(
         Object.entries(metrics).map(([name, value]) => [
           name,
-          { ...arm.summary["coverage"]!, count: value === null ? 0 : 3, mean: value },
+          { ...variant.summary["coverage"]!, count: value === null ? 0 : 3, mean: value },
         ]),
       ),
     },
   }));
-  return { ...record, arms };
+  return { ...record, arms: variants };
 }
 
 /** A run on each size whose every trial takes rounds(nodes). */

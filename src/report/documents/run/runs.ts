@@ -1,6 +1,6 @@
 /** Records as the report speaks of them: each with a label that no other has, and its trials. */
 import type {
-  Arm,
+  RunVariant,
   RunRecord,
   ScenarioRecord,
   Summary,
@@ -19,7 +19,7 @@ export interface Run extends Measured {
   /** Unique within the report, printable, at most LABEL_MAX characters. */
   readonly label: string;
   /** The variant that supplies the spread: both backends leave the same bytes, so the first with trials. */
-  readonly arm: Arm | undefined;
+  readonly arm: RunVariant | undefined;
   readonly trials: readonly TrialRecord[];
 }
 
@@ -29,11 +29,19 @@ export function prepareRuns(given: readonly RunRecord[]): Run[] {
   const records = inOrderOfSize(given);
   const labels = uniqueLabels(records.map(({ scenario }) => scenario));
   return records.map((record, index) => {
-    const arm = record.arms.find(({ trials }) => trials.length > 0);
-    const trials = arm?.trials ?? [];
+    const variant = record.arms.find(({ trials }) => trials.length > 0);
+    const trials = variant?.trials ?? [];
     const cut = cutShort(record);
     const limit = cut && limitOf(record.scenario, cut.end);
-    return { record, index, label: labels[index]!, arm, trials, limit, outage: outageOf(trials) };
+    return {
+      record,
+      index,
+      label: labels[index]!,
+      arm: variant,
+      trials,
+      limit,
+      outage: outageOf(trials),
+    };
   });
 }
 

@@ -9,7 +9,7 @@ const NUMBERS_MAX = 500_000;
 /** Whether the page's records come without their series. */
 export function areSeriesLeftOut(records: readonly RunRecord[]): boolean {
   const numbers = sum(
-    records.flatMap(({ arms }) => arms.flatMap(({ trials }) => trials)),
+    records.flatMap(({ arms: variants }) => variants.flatMap(({ trials }) => trials)),
     (trial) => numbersIn(trial),
   );
   return numbers > NUMBERS_MAX;
@@ -20,9 +20,9 @@ export function withinPage(records: readonly RunRecord[]): readonly RunRecord[] 
   const series = { time: [], coverage: [], messages: [] };
   return records.map((record) => ({
     ...record,
-    arms: record.arms.map((arm) => ({
-      ...arm,
-      trials: arm.trials.map((trial) => ({ ...trial, series })),
+    arms: record.arms.map((variant) => ({
+      ...variant,
+      trials: variant.trials.map((trial) => ({ ...trial, series })),
     })),
   }));
 }

@@ -12,11 +12,13 @@ export function asksForSpeed(runs: readonly Run[]): boolean {
 
 /** "WASM simulates a trial in 27 ms", for the first backend; "" without a trial. */
 export function trialTime(runs: readonly Run[]): string {
-  const arms = runs.flatMap(({ arm }) => arm ?? []);
-  const times = arms.flatMap(({ summary }) => summary["elapsedMs"]?.mean ?? []);
+  const variants = runs.flatMap(({ arm: variant }) => variant ?? []);
+  const times = variants.flatMap(({ summary }) => summary["elapsedMs"]?.mean ?? []);
   if (times.length === 0) return "";
   const ends = new Set([Math.min(...times), Math.max(...times)].map(formatDuration));
-  const backends = new Set(arms.map(({ backend }) => (backend === "wasm" ? "WASM" : "TypeScript")));
+  const backends = new Set(
+    variants.map(({ backend }) => (backend === "wasm" ? "WASM" : "TypeScript")),
+  );
   return `${backends.size === 1 ? [...backends].join() : "hearsay"} simulates a trial in ${[...ends].join(" to ")}`;
 }
 

@@ -33,8 +33,8 @@ export function statusText(runs: readonly Run[]): string {
 }
 
 /** Records from before it was checked have "equal" for one backend, too. */
-export function hasBothBackends({ arms }: Pick<RunRecord, "arms">): boolean {
-  return arms.filter(({ trials }) => trials.length > 0).length > 1;
+export function hasBothBackends({ arms: variants }: Pick<RunRecord, "arms">): boolean {
+  return variants.filter(({ trials }) => trials.length > 0).length > 1;
 }
 
 function names(runs: readonly Run[]): string {

@@ -137,9 +137,9 @@ export function backendTable(runs: readonly Run[]): Table {
       "Memory per node",
     ),
     rows: runs.map((run) => {
-      const { arms, agreement } = run.record;
+      const { arms: variants, agreement } = run.record;
       const [wasm, ts] = (["wasm", "ts"] as const).map((backend) =>
-        arms.find((arm) => arm.backend === backend),
+        variants.find((variant) => variant.backend === backend),
       );
       const speedup = speedupOf(run);
       const [low, high] = speedup?.ci95 ?? [null, null];
@@ -149,15 +149,15 @@ export function backendTable(runs: readonly Run[]): Table {
         low === null || high === null
           ? "–"
           : `${formatValue(low, "number")} to ${formatValue(high, "ratio")}`,
-        ...[wasm, ts].map((arm) =>
-          meanText(arm?.summary["elapsedMs"], "duration", arm?.trials.length ?? 0),
+        ...[wasm, ts].map((variant) =>
+          meanText(variant?.summary["elapsedMs"], "duration", variant?.trials.length ?? 0),
         ),
-        ...[wasm, ts].map((arm) =>
-          meanText(arm?.summary["nsPerNodeRound"], "nanoseconds", arm?.trials.length ?? 0),
+        ...[wasm, ts].map((variant) =>
+          meanText(variant?.summary["nsPerNodeRound"], "nanoseconds", variant?.trials.length ?? 0),
         ),
         agreementText(hasBothBackends(run.record) ? agreement.digestsEqual : null),
         formatValue(speedup?.rounds, "count"),
-        formatValue(arms[0]?.workers, "count"),
+        formatValue(variants[0]?.workers, "count"),
         formatValue((wasm ?? ts)?.bytesPerNode, "bytes"),
       ];
     }),
@@ -218,9 +218,13 @@ export function metricsTable(run: Run): Table {
   };
   const rows = [
     ...shownNames(run).flatMap((name) => (OF_MACHINE.includes(name) ? [] : [rowOf(run, name)])),
-    ...run.record.arms.flatMap((arm) =>
-      OF_MACHINE.filter((name) => name in arm.summary).map((name) =>
-        rowOf({ ...run, arm }, name, `, ${arm.backend === "wasm" ? "WASM" : "TypeScript"}`),
+    ...run.record.arms.flatMap((variant) =>
+      OF_MACHINE.filter((name) => name in variant.summary).map((name) =>
+        rowOf(
+          { ...run, arm: variant },
+          name,
+          `, ${variant.backend === "wasm" ? "WASM" : "TypeScript"}`,
+        ),
       ),
     ),
   ];

@@ -33,10 +33,10 @@ ${packedEngine(own)}`;
 
 /** The run of a record, with its digest. Undefined where a page cannot repeat it. */
 function addressOf(record: RunRecord): Address | undefined {
-  const { scenario, arms, digestKind } = record;
+  const { scenario, arms: variants, digestKind } = record;
   const { protocol, steps, nodes, seed, network, clock, parameters } = scenario;
   const name = steps === undefined ? protocol : `./${protocol}`;
-  const first = arms.flatMap(({ trials }) => trials).find((trial) => trial.seed === seed);
+  const first = variants.flatMap(({ trials }) => trials).find((trial) => trial.seed === seed);
   const digest = digestKind === "course" ? first?.digest : undefined;
   const [verb, ...args] = argumentsOf(record.command);
   const typed = commandOf(args);

@@ -1,5 +1,10 @@
 /** The measures of a run as a report shows them: which ones answer, their values with intervals, and their words. */
-import type { Arm, RunRecord, ScenarioRecord, Summary } from "../../../records/run/record.js";
+import type {
+  RunVariant,
+  RunRecord,
+  ScenarioRecord,
+  Summary,
+} from "../../../records/run/record.js";
 import { roundsToTry } from "../../../records/run/trial-end.js";
 import { undeclaredAnswers } from "../../../simulator/metrics/answer.js";
 import type { Measure } from "../../../simulator/metrics/common.js";
@@ -13,7 +18,7 @@ import { formatOf, labelOf, meanWords, unitText } from "../../measure-words.js";
 export interface Measured {
   readonly label: string;
   readonly record: Pick<RunRecord, "scenario" | "status" | "measures" | "arms">;
-  readonly arm: Pick<Arm, "summary"> | undefined;
+  readonly arm: Pick<RunVariant, "summary"> | undefined;
   readonly trials: { readonly length: number };
   /** Where the round limit stopped a trial. */
   readonly limit?: Limit | undefined;

@@ -65,7 +65,7 @@ export function viewsContent(
         name: label,
         seconds:
           sum(
-            trials.flatMap(({ arms }) => arms),
+            trials.flatMap(({ arms: variants }) => variants),
             ({ elapsedMs }) => elapsedMs,
           ) / 1000,
         outcome: digestsEqual === false ? "failure" : "passed",

@@ -112,8 +112,8 @@ function ratioCells(trials: Overlay["trials"]): [ratio: string, interval: string
 }
 
 function timeOf(backend: "wasm" | "ts") {
-  return ({ arms }: ViewTrial): number | undefined =>
-    arms.find((arm) => arm.backend === backend)?.nsPerNodeRound;
+  return ({ arms: variants }: ViewTrial): number | undefined =>
+    variants.find((variant) => variant.backend === backend)?.nsPerNodeRound;
 }
 
 /** A mean with its standard deviation over trials; a dash where any trial has no value. */

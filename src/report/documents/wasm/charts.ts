@@ -36,8 +36,8 @@ export function startCharts(starts: readonly WasmStart[]): ChartWithTable[] {
         ({ median }) => median / 1e6,
       );
     const totals = own.map((start) => sum(START_PARTS, ({ phases }) => medianMs(start, phases)));
-    const of = (arm: "wasm" | "ts"): number | undefined =>
-      totals[own.findIndex((start) => start.arm === arm && start.variant === "default")];
+    const of = (variant: "wasm" | "ts"): number | undefined =>
+      totals[own.findIndex((start) => start.arm === variant && start.variant === "default")];
     const [wasm, ts] = [of("wasm"), of("ts")];
     const compared =
       wasm === undefined || ts === undefined
@@ -191,12 +191,12 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
   const { kernel, points, breakEven } = each;
   // A log axis has no place for 0 bytes; the table has it.
   const drawn = points.filter(
-    ({ bytes, arms }) => bytes > 0 && arms.every(({ median }) => median > 0),
+    ({ bytes, arms: variants }) => bytes > 0 && variants.every(({ median }) => median > 0),
   );
   const first = drawn[0];
   if (first === undefined) return undefined;
   const [from, to] = [first.bytes, drawn.at(-1)!.bytes];
-  const times = drawn.flatMap(({ arms }) => arms.map(({ median }) => median));
+  const times = drawn.flatMap(({ arms: variants }) => variants.map(({ median }) => median));
   const bounds = logBounds(times);
   const at = breakEven?.bytes ?? null;
   const isMarked = at !== null && at >= from / 1.3 && at <= to * 1.3;
@@ -225,11 +225,11 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
       max: to * 1.3,
     },
     y: { label: "time of a call, log scale", format: "nanoseconds", scale: "log", ...bounds },
-    series: ARMS.map(({ arm, label }, style) => ({
+    series: BACKEND_VARIANTS.map(({ arm: variant, label }, style) => ({
       label,
       style,
-      points: drawn.map(({ bytes, arms }) => {
-        const { median, ci95 } = arms.find(({ name }) => name === arm)!;
+      points: drawn.map(({ bytes, arms: variants }) => {
+        const { median, ci95 } = variants.find(({ name }) => name === variant)!;
         const [low, high] = ci95;
         return {
           x: bytes,
@@ -240,8 +240,8 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
       }),
     })),
     lines: [
-      ...ARMS.flatMap(({ arm, label }, style) =>
-        curveOf(each[arm], label, style, from, to, bounds),
+      ...BACKEND_VARIANTS.flatMap(({ arm: variant, label }, style) =>
+        curveOf(each[variant], label, style, from, to, bounds),
       ),
       ...mark,
     ],
@@ -249,7 +249,7 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
   return { model, table: pointsTable(each) };
 }
 
-const ARMS = [
+const BACKEND_VARIANTS = [
   { arm: "wasm", label: "WASM" },
   { arm: "ts", label: "TypeScript" },
 ] as const;
@@ -308,11 +308,11 @@ function pointsTable({ kernel, points, wasm, ts }: Boundary): ChartWithTable["ta
       ] as const),
       "95 % interval",
     ),
-    rows: points.map(({ bytes, arms, tsOverWasm: { ratio, ci95 } }) => [
+    rows: points.map(({ bytes, arms: variants, tsOverWasm: { ratio, ci95 } }) => [
       formatBytes(bytes),
-      timeText(arms[0].median),
+      timeText(variants[0].median),
       fitted(wasm, bytes),
-      timeText(arms[1].median),
+      timeText(variants[1].median),
       fitted(ts, bytes),
       formatValue(ratio, "ratio"),
       ci95[0] === null || ci95[1] === null

@@ -73,10 +73,10 @@ function kernelsContent(records: readonly WasmRecord[], title: string | undefine
     // A record is written only where the results of both sides were equal.
     cases: () =>
       records.flatMap(({ scopes }) =>
-        scopes.map(({ kernel, scope, arms }) => ({
+        scopes.map(({ kernel, scope, arms: variants }) => ({
           suite: kernel,
           name: scope,
-          seconds: sum(arms, ({ median }) => median) / 1e9,
+          seconds: sum(variants, ({ median }) => median) / 1e9,
           outcome: "passed",
           message: "",
         })),

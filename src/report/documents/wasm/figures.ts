@@ -19,11 +19,11 @@ interface Value {
 function valuesOf({ starts, scopes, boundary, memory, size }: WasmRecord): Value[] {
   const time = { measure: "time", unit: "ns" } as const;
   return [
-    ...starts.flatMap(({ kernel, arm, variant, phases }) =>
+    ...starts.flatMap(({ kernel, arm: member, variant, phases }) =>
       phases.map(({ phase, ns }): Value => ({
         part: "phases",
         kernel,
-        arm,
+        arm: member,
         of: variant,
         bytes: null,
         measure: phase,
@@ -31,8 +31,8 @@ function valuesOf({ starts, scopes, boundary, memory, size }: WasmRecord): Value
         samples: ns,
       })),
     ),
-    ...scopes.flatMap(({ kernel, scope, bytes, arms }) =>
-      arms.map(({ name, ns }): Value => ({
+    ...scopes.flatMap(({ kernel, scope, bytes, arms: variants }) =>
+      variants.map(({ name, ns }): Value => ({
         part: "scopes",
         kernel,
         arm: name,
@@ -43,8 +43,8 @@ function valuesOf({ starts, scopes, boundary, memory, size }: WasmRecord): Value
       })),
     ),
     ...boundary.flatMap(({ kernel, points }) =>
-      points.flatMap(({ bytes, arms }) =>
-        arms.map(({ name, ns }): Value => ({
+      points.flatMap(({ bytes, arms: variants }) =>
+        variants.map(({ name, ns }): Value => ({
           part: "boundary",
           kernel,
           arm: name,
@@ -109,10 +109,12 @@ const COLUMNS = [
 
 export function csvOf(records: readonly WasmRecord[]): Csv {
   const rows = records.flatMap((record) =>
-    valuesOf(record).flatMap(({ part, kernel, arm, of, measure, bytes, unit, samples }) => {
-      const place = [record.id, record.createdAt, part, kernel, arm, of, measure, bytes];
-      return samples.map((value, index) => [...place, index + 1, value, unit]);
-    }),
+    valuesOf(record).flatMap(
+      ({ part, kernel, arm: variant, of, measure, bytes, unit, samples }) => {
+        const place = [record.id, record.createdAt, part, kernel, variant, of, measure, bytes];
+        return samples.map((value, index) => [...place, index + 1, value, unit]);
+      },
+    ),
   );
   return { columns: COLUMNS, rows };
 }
@@ -120,15 +122,15 @@ export function csvOf(records: readonly WasmRecord[]): Csv {
 /** Medians and sizes. */
 export function familiesOf(records: readonly WasmRecord[]): Family[] {
   const timed = records.flatMap(({ id, starts, scopes, boundary }) => [
-    ...starts.flatMap(({ kernel, arm, variant, phases }) =>
+    ...starts.flatMap(({ kernel, arm: member, variant, phases }) =>
       phases.map(({ phase, median }) => ({
-        labels: { record: id, part: "phases", kernel, arm, variant, phase },
+        labels: { record: id, part: "phases", kernel, arm: member, variant, phase },
         ns: median,
       })),
     ),
     ...[...scopes.map((row) => ({ part: "scopes", ...row })), ...boundary.flatMap(rowsOf)].flatMap(
-      ({ part, kernel, scope, bytes, arms }) =>
-        arms.map(({ name, median }: Sampled & { name: string }) => ({
+      ({ part, kernel, scope, bytes, arms: variants }) =>
+        variants.map(({ name, median }: Sampled & { name: string }) => ({
           labels: { record: id, part, kernel, arm: name, scope, bytes: String(bytes) },
           ns: median,
         })),

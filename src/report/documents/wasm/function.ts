@@ -34,7 +34,7 @@ export function functionsContent(records: readonly WasmRecord[], title: string |
     sizes.length === 0
       ? "No results were compared"
       : `Results were equal for ${inputs} inputs at each size`;
-  const rounds = Math.min(...points.map(({ arms }) => arms[0].ns.length));
+  const rounds = Math.min(...points.map(({ arms: variants }) => variants[0].ns.length));
   const status = [
     record.status === "partial" && "Interrupted: parts are missing",
     compared,
@@ -125,7 +125,7 @@ function sizesTable({ boundary, function: own }: WasmRecord): Table {
 
 function startsTable({ function: own }: WasmRecord): Table {
   const whole = tableOf("Time to start: medians of new processes", own!.starts.toReversed(), [
-    ["Side", ({ arm }) => (arm === "ts" ? "TypeScript" : "WASM")],
+    ["Side", ({ arm: variant }) => (variant === "ts" ? "TypeScript" : "WASM")],
     ["Load", ({ load }) => timeText(load?.median)],
     ["First call", ({ firstCall }) => timeText(firstCall.median)],
   ]);
@@ -163,7 +163,7 @@ function timesChart(
 ): ChartWithTable | undefined {
   const points = all.filter(({ bytes }) => bytes > 0);
   if (points.length < 2) return undefined;
-  const times = points.flatMap(({ arms }) => arms.map(({ median }) => median));
+  const times = points.flatMap(({ arms: variants }) => variants.map(({ median }) => median));
   return {
     model: {
       id: `times-by-size${suffix}`,
@@ -186,13 +186,15 @@ function timesChart(
       series: ["WASM", "TypeScript"].map((label, style) => ({
         label,
         style,
-        points: points.map(({ bytes, arms }) => [bytes, arms[style]!.median] as const),
+        points: points.map(
+          ({ bytes, arms: variants }) => [bytes, variants[style]!.median] as const,
+        ),
       })),
     },
     table: tableOf("Median time of a call", points, [
       ["Size", ({ bytes }) => formatCount(bytes)],
-      ["WASM", ({ arms }) => timeText(arms[0].median)],
-      ["TypeScript", ({ arms }) => timeText(arms[1].median)],
+      ["WASM", ({ arms: variants }) => timeText(variants[0].median)],
+      ["TypeScript", ({ arms: variants }) => timeText(variants[1].median)],
     ]),
   };
 }

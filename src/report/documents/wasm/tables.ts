@@ -58,8 +58,8 @@ function ratioCells(ratio: Ratio | null, missing = "–"): [string, string] {
 }
 
 /** "WASM, lazy-off", "TypeScript". */
-export function startLabel({ arm, variant }: Pick<WasmStart, "arm" | "variant">): string {
-  if (arm === "ts") return "TypeScript";
+export function startLabel({ arm: member, variant }: Pick<WasmStart, "arm" | "variant">): string {
+  if (member === "ts") return "TypeScript";
   return variant === "default" ? "WASM" : `WASM, ${variant}`;
 }
 
@@ -97,7 +97,7 @@ export function phasesTable(starts: readonly WasmStart[]): Table {
 }
 
 export function tiersTable(starts: readonly WasmStart[], variants: readonly WasmVariant[]): Table {
-  const own = starts.filter(({ arm }) => arm === "wasm");
+  const own = starts.filter(({ arm: member }) => member === "wasm");
   const table: Table = {
     caption:
       "Tiers of V8: steady time over that of default, paired by round. A ratio to TypeScript stands only beside the flags of production",
@@ -154,11 +154,11 @@ export function scopesTable(scopes: readonly ScopeRow[]): Table {
       ).slice(1),
       ...figureColumns("", "TypeScript over WASM", "95 % interval of the ratio").slice(1),
     ],
-    rows: scopes.map(({ kernel, scope, bytes, arms, tsOverWasm }) => [
+    rows: scopes.map(({ kernel, scope, bytes, arms: variants, tsOverWasm }) => [
       kernel,
       SCOPE_LABELS[scope],
       formatBytes(bytes),
-      ...arms.flatMap(({ median, ci95 }) => [timeText(median), intervalText(ci95, timeText)]),
+      ...variants.flatMap(({ median, ci95 }) => [timeText(median), intervalText(ci95, timeText)]),
       ...ratioCells(tsOverWasm),
     ]),
   };
@@ -209,12 +209,12 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
       ...figureColumns("", "Exponent", "WASM is faster", "Surely faster from").slice(1),
     ],
     rows: boundary.flatMap((each) =>
-      (["wasm", "ts"] as const).map((arm) => [
+      (["wasm", "ts"] as const).map((variant) => [
         each.kernel,
-        arm === "wasm" ? "WASM" : "TypeScript",
-        ...lineCells(each[arm]),
-        exponent(each.exponents?.[arm]),
-        ...(arm === "ts"
+        variant === "wasm" ? "WASM" : "TypeScript",
+        ...lineCells(each[variant]),
+        exponent(each.exponents?.[variant]),
+        ...(variant === "ts"
           ? ["", ""]
           : [
               breakEvenText(each),

@@ -1,5 +1,5 @@
 /** Time per node and round on each backend, with the interval of its mean. */
-import type { Arm } from "../../../../records/run/record.js";
+import type { RunVariant } from "../../../../records/run/record.js";
 import { CHART_ROWS_MAX, type ChartWithTable, type DotsModel } from "../../../chart.js";
 import { formatValue, type Format } from "../../../format.js";
 import type { Run } from "../runs.js";
@@ -43,7 +43,7 @@ export function backendTimeCharts(runs: readonly Run[]): ChartWithTable[] {
 
 function backendTimeChart(runs: readonly Run[], measure: Measure): ChartWithTable | undefined {
   const rows = runs.filter(({ record }) =>
-    record.arms.some((arm) => timeOf(arm, measure) !== null),
+    record.arms.some((variant) => timeOf(variant, measure) !== null),
   );
   if (rows.length === 0) return undefined;
   const shown = rows.slice(0, CHART_ROWS_MAX);
@@ -52,7 +52,7 @@ function backendTimeChart(runs: readonly Run[], measure: Measure): ChartWithTabl
     style,
     values: shown.map(({ record }) =>
       timeOf(
-        record.arms.find((arm) => arm.backend === backend),
+        record.arms.find((variant) => variant.backend === backend),
         measure,
       ),
     ),
@@ -80,7 +80,7 @@ function backendTimeChart(runs: readonly Run[], measure: Measure): ChartWithTabl
         label,
         ...BACKENDS.flatMap(({ backend }) => {
           const time = timeOf(
-            record.arms.find((arm) => arm.backend === backend),
+            record.arms.find((variant) => variant.backend === backend),
             measure,
           );
           if (time === null) return ["–", "–"];
@@ -93,8 +93,11 @@ function backendTimeChart(runs: readonly Run[], measure: Measure): ChartWithTabl
 }
 
 /** Mean and interval; where one trial leaves no interval, the mean three times. */
-function timeOf(arm: Arm | undefined, { metric }: Measure): [number, number, number] | null {
-  const summary = arm?.summary[metric];
+function timeOf(
+  variant: RunVariant | undefined,
+  { metric }: Measure,
+): [number, number, number] | null {
+  const summary = variant?.summary[metric];
   const mean = summary?.mean ?? null;
   if (summary === undefined || mean === null || mean <= 0) return null;
   const [low, high] = summary.ci95;
@@ -110,7 +113,7 @@ function fastest(
   const all = runs.flatMap(({ label, record }) =>
     BACKENDS.flatMap(({ backend, label: name }) => {
       const time = timeOf(
-        record.arms.find((arm) => arm.backend === backend),
+        record.arms.find((variant) => variant.backend === backend),
         measure,
       );
       return time === null ? [] : [{ label, backend: name, value: time[0] }];

@@ -84,13 +84,14 @@ export function scalingChart(sweeps: readonly Sweep[]): ChartWithTable | undefin
 }
 
 function pointOf({ record }: Run, nodes: number, backend: Backend): Point | undefined {
-  const arm = record.arms.find((each) => each.backend === backend);
-  const summary = arm?.summary["nsPerNodeRound"];
+  const variant = record.arms.find((each) => each.backend === backend);
+  const summary = variant?.summary["nsPerNodeRound"];
   const mean = summary?.mean ?? null;
-  if (arm === undefined || summary === undefined || mean === null || mean <= 0) return undefined;
+  if (variant === undefined || summary === undefined || mean === null || mean <= 0)
+    return undefined;
   const [low, high] = summary.ci95;
   const floor = summary.min !== null && summary.min > 0 ? summary.min : mean;
-  const { memoryBytes } = arm;
+  const { memoryBytes } = variant;
   return {
     nodes,
     mean,

@@ -6,7 +6,7 @@ import { getU32, toF64 } from "../memory";
 import { drawBelow, threefry } from "../kernels/random";
 import { drawTick } from "./access";
 import { SEED } from "./context";
-import { mixed } from "./short-draws";
+import { mixed } from "./short-random";
 
 const OWN: u32 = 0x80000000;
 

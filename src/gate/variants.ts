@@ -3,14 +3,14 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { TaskFacts } from "../records/timing/task-facts.js";
 import { artifact } from "../shared/artifacts.js";
-import type { TimedArm } from "./block-timer.js";
+import type { TimedVariant } from "./block-timer.js";
 import { canaries } from "./canaries.js";
-import { isProgram, type ArmSource, type SuiteLoader } from "./messages.js";
+import { isProgram, type VariantSource, type SuiteLoader } from "./messages.js";
 import type { SideResults } from "./suites/difference.js";
 import { prepareTask } from "./suites/task.js";
 
 /** The part of a bench's declaration that is used here. bench/kernels/bench.ts has the full type. */
-interface DeclaredArm extends TimedArm {
+interface DeclaredVariant extends TimedVariant {
   readonly name: string;
   /** Describes the result of the first call. */
   digest?(): string;
@@ -22,15 +22,15 @@ interface DeclaredBench {
   readonly headlineSize: number;
   readonly sizes: readonly number[];
   /** `only`: the variant that will run. The bench may omit the others. */
-  prepare(size: number, only?: string): Promise<{ readonly arms: readonly DeclaredArm[] }>;
+  prepare(size: number, only?: string): Promise<{ readonly arms: readonly DeclaredVariant[] }>;
 }
 
-export interface OpenArm extends Pick<DeclaredBench, "sizes" | "headlineSize"> {
+export interface OpenVariant extends Pick<DeclaredBench, "sizes" | "headlineSize"> {
   /** It has run once. */
-  readonly arm: DeclaredArm;
+  readonly arm: DeclaredVariant;
   readonly size: number;
   /** The same variant at another size. */
-  at(size: number): Promise<DeclaredArm>;
+  at(size: number): Promise<DeclaredVariant>;
   /** Of a task of a user's suite. */
   readonly task?: { readonly facts: TaskFacts; readonly results: SideResults };
   /** Runs what the bench does after its calls. */
@@ -42,12 +42,12 @@ export interface OpenArm extends Pick<DeclaredBench, "sizes" | "headlineSize"> {
  * @param compares a task is called many times, and keeps the digest of each result
  * @returns null when the source has no such variant
  */
-export async function openArm(
-  source: ArmSource,
+export async function openVariant(
+  source: VariantSource,
   loader: SuiteLoader,
   compares = false,
   declared = loadBenches,
-): Promise<OpenArm | null> {
+): Promise<OpenVariant | null> {
   const { root, suite } = source;
   if (root !== null && typeof suite === "string" && !isProgram(suite)) {
     return openTask({ ...source, root, suite }, loader, compares);
@@ -56,22 +56,29 @@ export async function openArm(
   if (bench === undefined) return null;
   const { sizes, headlineSize } = bench;
   const size = source.smallest ? sizes[0]! : headlineSize;
-  const arm = await loadArm(bench, source.arm, size);
-  if (arm === undefined) return null;
-  const at = async (other: number): Promise<DeclaredArm> =>
-    (await loadArm(bench, source.arm, other))!;
-  return { arm, size, sizes, headlineSize, at, close: async () => void (await arm.dispose?.()) };
+  const variant = await loadVariant(bench, source.arm, size);
+  if (variant === undefined) return null;
+  const at = async (other: number): Promise<DeclaredVariant> =>
+    (await loadVariant(bench, source.arm, other))!;
+  return {
+    arm: variant,
+    size,
+    sizes,
+    headlineSize,
+    at,
+    close: async () => void (await variant.dispose?.()),
+  };
 }
 
 async function openTask(
-  source: ArmSource & { readonly root: string; readonly suite: string },
+  source: VariantSource & { readonly root: string; readonly suite: string },
   loader: SuiteLoader,
   compares: boolean,
-): Promise<OpenArm | null> {
+): Promise<OpenVariant | null> {
   const batch = await (await import("./suites/file.js")).openBatch(source, loader);
   if (batch === null) return null;
   const task = batch.tasks.find(({ name }) => name === source.arm)!;
-  const arm = await prepareTask(task, compares).catch(async (error: unknown) => {
+  const variant = await prepareTask(task, compares).catch(async (error: unknown) => {
     await batch.close();
     throw error;
   });
@@ -79,28 +86,28 @@ async function openTask(
     file: source.suite,
     loader: typeof loader.vite === "string" ? "vite" : "node",
     group: [...batch.path],
-    name: arm.name,
+    name: variant.name,
     notes: batch.notes(),
-    returnsNothing: arm.returnsNothing,
+    returnsNothing: variant.returnsNothing,
     isEmpty: false,
     rare: null,
   };
   return {
-    arm,
+    arm: variant,
     size: 1,
     sizes: [1],
     headlineSize: 1,
-    at: () => Promise.resolve(arm),
-    task: { facts, results: arm.results },
-    close: () => arm.dispose().finally(() => batch.close()),
+    at: () => Promise.resolve(variant),
+    task: { facts, results: variant.results },
+    close: () => variant.dispose().finally(() => batch.close()),
   };
 }
 
-async function loadArm(
+async function loadVariant(
   bench: DeclaredBench,
   name: string,
   size: number,
-): Promise<DeclaredArm | undefined> {
+): Promise<DeclaredVariant | undefined> {
   const found = (await bench.prepare(size, name)).arms.find((one) => one.name === name);
   if (found?.loop === undefined) found?.run();
   const wrong = found?.check?.();
@@ -108,7 +115,11 @@ async function loadArm(
   return found;
 }
 
-async function loadBenches({ root, suite, bench }: ArmSource): Promise<readonly DeclaredBench[]> {
+async function loadBenches({
+  root,
+  suite,
+  bench,
+}: VariantSource): Promise<readonly DeclaredBench[]> {
   if (root === null) return canaries;
   if (suite === null) return [];
   if (suite !== undefined) {

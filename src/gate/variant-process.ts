@@ -3,14 +3,14 @@ import { AskedProcess, forkChild, type Fork } from "./asked-process.js";
 import { compileLogFlags, withCompileLog } from "./compile-log.js";
 import {
   isProgram,
-  type ArmSource,
+  type VariantSource,
   type Reply,
   type Request,
   type SuiteLoader,
 } from "./messages.js";
 import { stopVite, viteSocket } from "./suites/vite/process.js";
 
-export interface ArmProcessOptions {
+export interface VariantProcessOptions {
   /**
    * Length of a meaningless environment variable. It moves the stack, which a build would otherwise keep in one place.
    */
@@ -19,10 +19,10 @@ export interface ArmProcessOptions {
   readonly isProbe?: boolean;
 }
 
-export class ArmProcess extends AskedProcess<Request & SuiteLoader, Reply> {
+export class VariantProcess extends AskedProcess<Request & SuiteLoader, Reply> {
   #hasSuite = false;
 
-  constructor({ padding = 0, isProbe = false }: ArmProcessOptions = {}, fork?: Fork) {
+  constructor({ padding = 0, isProbe = false }: VariantProcessOptions = {}, fork?: Fork) {
     const source = {
       file: ["measure", "child.js"],
       env: { ...process.env, HEARSAY_PADDING: "x".repeat(padding) },
@@ -63,7 +63,7 @@ const endless = new Set<string>();
 export async function suiteLoader({
   root,
   suite,
-}: Pick<ArmSource, "root" | "suite">): Promise<SuiteLoader> {
+}: Pick<VariantSource, "root" | "suite">): Promise<SuiteLoader> {
   if (root === null || typeof suite !== "string" || isProgram(suite)) return {};
   return { vite: await viteSocket(root, suite), neverEnds: endless.has(`${root}/${suite}`) };
 }

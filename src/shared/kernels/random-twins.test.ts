@@ -1,6 +1,6 @@
 /** The twins of all kernels that draw leave the same bytes, also where a word is rejected and sampled again. */
 import { expect, it } from "vitest";
-import { grid, span } from "../../../test/draws.js";
+import { grid, span } from "../../../test/random.js";
 import { constantOfTwins, onTwins, type Arena } from "../../../test/twins.js";
 import { workspace } from "./workspace.js";
 
@@ -9,7 +9,7 @@ const STRIP = 128;
 /** A quarter of all words is rejected at this bound, and another quarter is exactly at the limit. */
 const AWKWARD = 3 * 2 ** 30;
 /** Purposes of the streams of a strip. */
-const DRAW = 0x80000000;
+const STREAM = 0x80000000;
 const MEMBER = 0xa0000000;
 
 it("words and bounded draws", () => {
@@ -189,7 +189,7 @@ interface Rare {
  * Draws at tick 0 of strip 1 whose product has a low word below a small bound: one in a million. Such a word is
  * rejected, or needs a division to be accepted. The list has both kinds for each lane of a vector.
  */
-function rareDraws(purpose: number): Rare[] {
+function rareSamples(purpose: number): Rare[] {
   const space = workspace("wasm");
   const found = new Map<string, Rare>();
   const at = space.allocate(found, 4 * STRIP);
@@ -209,7 +209,7 @@ function rareDraws(purpose: number): Rare[] {
 }
 
 it("rare draws of a neighbour, a column and a group", () => {
-  const digest = onTwins(rareDraws(DRAW), (a, { seed, node, bound }) => {
+  const digest = onTwins(rareSamples(STREAM), (a, { seed, node, bound }) => {
     const [out, scratch] = [a.noise(4 * STRIP), a.scratch(16 * STRIP)];
     const draw = [1, 1, seed, 0, scratch] as const;
     const degrees = a.words(256, (each) => (each === node ? bound : 2));
@@ -224,7 +224,7 @@ it("rare draws of a neighbour, a column and a group", () => {
 });
 
 it("rare draws of a member, in the own group and in another group", () => {
-  const digest = onTwins(grid(rareDraws(MEMBER), [0, 1]), (a, [{ seed, bound }, own]) => {
+  const digest = onTwins(grid(rareSamples(MEMBER), [0, 1]), (a, [{ seed, bound }, own]) => {
     // All nodes draw from group 1. A node does not count in its own group.
     const ofNodes = span(1, own === 1 ? bound + 1 : bound + 256).map((n) => (n > 256 ? 1 : own));
     const law = groupsOf(a, ofNodes, 2, [0, 1, 0, 1]);

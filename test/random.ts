@@ -7,7 +7,7 @@ export const EDGES = [
 ];
 
 /** SplitMix32. */
-export class Draws {
+export class Random {
   #state: number;
 
   /** @param seed equal seeds, or equal names, give equal numbers */

@@ -22,7 +22,7 @@ const PERIOD_MS = 200;
 const SHARD_NODES = 1024;
 const TICKS_MAX = 12_000;
 
-export class Drawer {
+export class CaseMaker {
   readonly #protocol: Protocol;
   readonly #stream: SeededStream;
   #draft!: Draft;

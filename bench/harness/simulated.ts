@@ -1,7 +1,7 @@
 /**
- * `node bench/harness/drawn.ts record FILE [--runs 20]`: runs of equal code, and of a head that does 5 % more real work,
+ * `node bench/harness/simulated.ts record FILE [--runs 20]`: runs of equal code, and of a head that does 5 % more real work,
  * round by round as a gate times them; once on a quiet machine and once beside other work.
- * `node bench/harness/drawn.ts FILE ...`: 1,000 runs of 50 rows resampled from the rounds of each file, judged as a gate judges:
+ * `node bench/harness/simulated.ts FILE ...`: 1,000 runs of 50 rows resampled from the rounds of each file, judged as a gate judges:
  * runs with a false alarm, runs that find the slowdown, and how often the interval holds the true change.
  */
 import { appendFileSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import type * as Simulation from "../../src/gate/simulation.js";
 import { loadBuilt, root, temporaryFolder } from "../built.ts";
 
-const { drawRuns, recordRounds } = await loadBuilt<typeof Simulation>("measure/simulation.js");
+const { simulateRuns, recordRounds } = await loadBuilt<typeof Simulation>("measure/simulation.js");
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -71,7 +71,11 @@ else {
       .trim()
       .split("\n")
       .map((text) => JSON.parse(text) as Simulation.RecordedRounds);
-    const { falseRed, found, covered, off } = drawRuns(lines, { runs: 1000, rows: 50, seed: 11 });
+    const { falseRed, found, covered, off } = simulateRuns(lines, {
+      runs: 1000,
+      rows: 50,
+      seed: 11,
+    });
     const shares = [falseRed, found, ...covered].map((value) => percent(value));
     line([
       ...shares,

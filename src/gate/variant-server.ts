@@ -1,23 +1,23 @@
 /** Answers the requests of a child process, which holds one variant at a time. */
-import { openArm, type OpenArm } from "./arms.js";
+import { openVariant, type OpenVariant } from "./variants.js";
 import { BlockTimer, generatedLoop, PROCESS_CLOCK, type Clock } from "./block-timer.js";
 import { CollectionLog } from "./collections.js";
 import { FigureSide } from "./figure-side.js";
-import type { ArmSource, Reply, Request, SuiteLoader } from "./messages.js";
+import type { VariantSource, Reply, Request, SuiteLoader } from "./messages.js";
 import { probeTiers } from "./tiers.js";
 
-interface Held extends OpenArm {
+interface Held extends OpenVariant {
   readonly timer: BlockTimer;
   readonly figures: FigureSide;
 }
 
-export class ArmServer {
+export class VariantServer {
   readonly #clock: Clock;
-  readonly #open: typeof openArm;
+  readonly #open: typeof openVariant;
   readonly #log = new CollectionLog();
   #held: Held | undefined;
 
-  constructor(clock = PROCESS_CLOCK, open = openArm) {
+  constructor(clock = PROCESS_CLOCK, open = openVariant) {
     this.#clock = clock;
     this.#open = open;
   }
@@ -36,7 +36,7 @@ export class ArmServer {
     if (request.ask === "prepare") return this.#prepare(request.source, request, request.compares);
     if (request.ask === "close") return this.close();
     if (this.#held === undefined) throw new Error("no arm was prepared");
-    const { arm, timer, figures, task } = this.#held;
+    const { arm: variant, timer, figures, task } = this.#held;
     switch (request.ask) {
       case "result":
         return { result: await task!.results.show(request.call) };
@@ -58,7 +58,7 @@ export class ArmServer {
         const other = generatedLoop();
         const block = (run: () => unknown) => timer.block(calls, run);
         const empty = () => timer.block(1, () => 0, other);
-        const tiers = await probeTiers(arm, timer.loop, calls, block, empty);
+        const tiers = await probeTiers(variant, timer.loop, calls, block, empty);
         return tiers === null ? {} : { tiers };
       }
       case "block": {
@@ -71,14 +71,14 @@ export class ArmServer {
     }
   }
 
-  async #prepare(source: ArmSource, loader: SuiteLoader, compares = false): Promise<Reply> {
+  async #prepare(source: VariantSource, loader: SuiteLoader, compares = false): Promise<Reply> {
     await this.close();
     const open = await this.#open(source, loader, compares);
     if (open === null) return { missing: true };
-    const { arm, size, sizes, headlineSize, task } = open;
+    const { arm: variant, size, sizes, headlineSize, task } = open;
     const figures = new FigureSide(
       {
-        run: arm.run.bind(arm),
+        run: variant.run.bind(variant),
         newLoop: generatedLoop,
         sizes,
         headlineSize,
@@ -89,9 +89,9 @@ export class ArmServer {
       },
       this.#clock,
     );
-    this.#held = { ...open, figures, timer: new BlockTimer(arm, this.#clock) };
+    this.#held = { ...open, figures, timer: new BlockTimer(variant, this.#clock) };
     const ofTask = task && { task: task.facts, digests: task.results.digests };
-    return { digest: arm.digest?.() ?? null, size, ...ofTask };
+    return { digest: variant.digest?.() ?? null, size, ...ofTask };
   }
 
   async close(): Promise<Reply> {

@@ -15,14 +15,14 @@ export function openEvent(c: u32, purpose: u32, node: u32): void {
 }
 
 /** The event's next draw, unbiased below `bound`. */
-export function drawNext(c: u32, bound: u32): u32 {
+export function nextRandom(c: u32, bound: u32): u32 {
   const count = getU32(c, EVENT + 2);
   setU32(c, EVENT + 2, count + 1);
   return drawBelow(getU32(c, EVENT), IN_EVENT, count, getU32(c, EVENT + 1), bound);
 }
 
 /** A live node below `newcomer`, uniform over them; there must be one. */
-export function drawContact(c: u32, newcomer: u32): u32 {
+export function pickContact(c: u32, newcomer: u32): u32 {
   let attempt: u32 = 0;
   while (true) {
     const contact = drawBelow(getU32(c, SEED), CONTACT, attempt, newcomer, newcomer);
