@@ -39,7 +39,7 @@ export function trafficOf(c: u32, node: u32): u32 {
 }
 
 /** Bytes per tick. @param direction UP or DOWN */
-export function rateOf(c: u32, node: u32, direction: u32): f64 {
+function rateOf(c: u32, node: u32, direction: u32): f64 {
   const classes = getU32(c, RATE_CLASSES_AT);
   if (classes == 0) return getF64(getU32(c, BANDWIDTH_AT), direction);
   return getF64(getU32(c, BANDWIDTH_AT), CLASS_RATES + (getU8(classes, node) << 1) + direction);

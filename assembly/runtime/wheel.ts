@@ -19,7 +19,7 @@ export const CURSOR_BYTES: u32 = 32;
 /** Ticks of a block, as a power of two. */
 const BLOCK_SHIFT: u32 = 8;
 /** Lists of later blocks; what waits for more ticks than they have passes them again. */
-export const FAR_LISTS: u32 = 16384;
+const FAR_LISTS: u32 = 16384;
 /** Longest delay that a message can say it had. */
 export const WAIT_MAX: u32 = 0x3fffff;
 /** Due tick and a spare word, which keeps doubles aligned. */
@@ -28,8 +28,8 @@ const DUE_BYTES: u32 = 8;
 const COPIED_BY_WORD: u32 = 64;
 
 /** Values of OVERFLOW: the host ends the trial and says why. On a round clock every message takes one tick. */
-export const POOL_FULL: u32 = 1;
-export const NOT_IN_A_TICK: u32 = 2;
+const POOL_FULL: u32 = 1;
+const NOT_IN_A_TICK: u32 = 2;
 export const SENT_TOO_LATE: u32 = 3;
 
 /**

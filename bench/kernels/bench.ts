@@ -8,7 +8,7 @@ import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js
  * compute: the kernel with data that is already in its memory. call: one call for each operation, with arguments.
  * end-to-end: the public method of the class, with its checks and copies.
  */
-export type Scope = "compute" | "call" | "end-to-end";
+type Scope = "compute" | "call" | "end-to-end";
 
 export interface KernelVariant {
   /** "wasm" and "ts" for ours; a peer's package name; "plain" for straightforward typed-array code. */

@@ -33,7 +33,7 @@ function ours(name: BackendName, size: number, fill: (at: number) => void): Kern
 }
 
 /** A variant that fills a typed array of its own, values of which should be uniform below `bound`. */
-export function peerVariant(
+function peerVariant(
   name: string,
   size: number,
   bound: number,
@@ -44,7 +44,7 @@ export function peerVariant(
 }
 
 /** Reports an error when the mean of u32 values is 6 standard errors off bound / 2. */
-export function unbalanced(values: Uint32Array, bound: number): string | undefined {
+function unbalanced(values: Uint32Array, bound: number): string | undefined {
   let sum = 0;
   for (const value of values) {
     if (value >= bound) return `${value} is not below ${bound}`;
@@ -55,7 +55,7 @@ export function unbalanced(values: Uint32Array, bound: number): string | undefin
 }
 
 /** Plain typed-array xoshiro128** (Blackman, Vigna 2018): what one would write by hand. */
-export function plainXoshiro(seed: number): () => number {
+function plainXoshiro(seed: number): () => number {
   const s = Int32Array.of(seed, 0x9e3779b9, 0x243f6a88, 0xb7e15162);
   return () => {
     const five = Math.imul(s[1]!, 5);
@@ -92,10 +92,7 @@ async function wordVariants(size: number): Promise<readonly KernelVariant[]> {
 }
 
 /** Draws below `bound` by the packages, one call each. */
-export async function boundedVariants(
-  size: number,
-  bound: number,
-): Promise<readonly KernelVariant[]> {
+async function boundedVariants(size: number, bound: number): Promise<readonly KernelVariant[]> {
   const { xoroshiro128plus } = await packageOf(
     "pure-rand",
     () => import("pure-rand/generator/xoroshiro128plus"),

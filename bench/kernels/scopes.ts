@@ -27,7 +27,7 @@ export interface KernelMemory {
 }
 
 /** One operation in its steps; what `compute` leaves does not depend on how often it ran. */
-export interface Steps {
+interface Steps {
   /** The export that does most of the work: its tier is asked. */
   readonly exportName: string;
   readonly marshalIn: () => void;

@@ -112,7 +112,7 @@ const FAILURE_RUNS: Readonly<Record<Effort, number>> = {
   full: 200_000,
 };
 
-export const ibltFigures: PublishedSource = {
+const ibltFigures: PublishedSource = {
   id: "eppstein-2011-iblt",
   measure({ k, difference, cells }, effort) {
     if (difference === undefined) {
@@ -179,7 +179,7 @@ function ratelessRuns(differences: number, effort: Effort): number {
   return Math.max(3, Math.round(work / differences / Math.log2(differences + 2)));
 }
 
-export const ratelessFigures: PublishedSource = {
+const ratelessFigures: PublishedSource = {
   id: "yang-2024-rateless-iblt",
   measure(given, effort) {
     if (given.difference === undefined) return Promise.resolve({ skipped: "speed and systems" });
@@ -219,7 +219,7 @@ function rangeTraces(parameters: Parameters, ids: number, runs: number): RangeTr
   });
 }
 
-export const rangeFigures: PublishedSource = {
+const rangeFigures: PublishedSource = {
   id: "meyer-2023-range-based-reconciliation",
   measure(parameters, effort) {
     const ids = Number(parameters.n);
@@ -268,7 +268,7 @@ function decodesUpTo(bits: FieldBits, capacity: number, runs: number): number {
   return 0;
 }
 
-export const sketchFigures: PublishedSource = {
+const sketchFigures: PublishedSource = {
   id: "minisketch-pinsketch",
   measure({ field_bits: fieldBits, capacity, compare }, effort) {
     if (compare === "CPISync") {

@@ -26,7 +26,7 @@ interface Panel {
 }
 
 /** The description of the visible picture. */
-export interface Caption {
+interface Caption {
   /** File it is saved as, without its end. */
   readonly name: string;
   /** One sentence, for who does not see it. */
@@ -36,7 +36,7 @@ export interface Caption {
 }
 
 /** A picture with its slider: the controls that pictureControls(prefix) made. */
-export interface PictureView {
+interface PictureView {
   /** Shows the end of an epidemic. */
   show(raster: Raster, caption: Caption): void;
   /** Puts the nodes elsewhere; the moment stays. */
@@ -98,7 +98,7 @@ function nameOf(record: RunRecord | undefined): string {
 }
 
 /** @param onStep hears what is painted, and where */
-export function mountPictureView(
+function mountPictureView(
   prefix: string,
   onStep: (layout: CellLayout, step: number) => void = () => undefined,
 ): PictureView {

@@ -9,7 +9,7 @@ import { sum } from "../shared/statistics/sum.js";
 type Run = () => unknown;
 type Loop = (run: Run, calls: number) => number;
 
-export interface SizedVariant {
+interface SizedVariant {
   readonly run: Run;
   readonly digest: string | null;
 }

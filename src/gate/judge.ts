@@ -19,7 +19,7 @@ import { childSeed, uniform } from "./random.js";
 /** False discovery rate over all rows and looks. Each look that may find a change has an equal share of it. */
 export const RATE = 0.05;
 /** Rows whose noise requires a higher floor are shown, but not judged. */
-export const FLOOR_MAX = 0.1;
+const FLOOR_MAX = 0.1;
 /**
  * An early look with fewer rounds than this may only call a row equivalent, at the level SETTLED_P. Most rows are not
  * affected by a change, so they end early.

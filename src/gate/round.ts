@@ -216,7 +216,7 @@ async function runRound(
   };
 }
 
-export interface Compared extends Pick<RoundResult, "digests" | "size" | "tasks"> {
+interface Compared extends Pick<RoundResult, "digests" | "size" | "tasks"> {
   /** Reason why the times of the two sides cannot be compared; null: they can. */
   readonly mismatch: Pick<RoundResult, "status" | "note"> | null;
   /** Number of calls whose results were compared. */

@@ -33,7 +33,7 @@ export function readEnvironment(): Environment {
   };
 }
 
-export function sha256(data: string | Uint8Array): string {
+function sha256(data: string | Uint8Array): string {
   return createHash("sha256").update(data).digest("hex");
 }
 

@@ -5,7 +5,7 @@ import type { Module } from "./modules.js";
 /** Which files a third-party package may be imported from. */
 export type PackagePlaces = Readonly<Record<string, readonly string[]>>;
 
-export const FILE_LINES_MAX = 500;
+const FILE_LINES_MAX = 500;
 
 /** @param pattern a path in which `*` stands for any rest */
 function matches(pattern: string, path: string): boolean {

@@ -9,7 +9,7 @@ import ts from "typescript";
 /** Path from the repository's root, with forward slashes, to the text of the module. */
 export type Sources = ReadonlyMap<string, string>;
 
-export interface Import {
+interface Import {
   readonly specifier: string;
   /** The module that is meant, when it is one of ours; undefined for packages and node: modules. */
   readonly target: string | undefined;
@@ -18,12 +18,12 @@ export interface Import {
   readonly line: number;
 }
 
-export interface ExportedFunction {
+interface ExportedFunction {
   readonly name: string;
   readonly parameters: number;
 }
 
-export interface LongFunction {
+interface LongFunction {
   readonly name: string;
   readonly line: number;
   readonly lines: number;
@@ -41,7 +41,7 @@ export interface Module {
 }
 
 /** STYLE: budget of a function, first line to last. */
-export const FUNCTION_LINES_MAX = 70;
+const FUNCTION_LINES_MAX = 70;
 
 /** The project's own modules, tests included; `root` is the repository. */
 export function readSources(root: string, folders: readonly string[]): Sources {

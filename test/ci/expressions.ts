@@ -103,11 +103,11 @@ function same(a: Value, b: Value): boolean {
   return textOf(a).toLowerCase() === textOf(b).toLowerCase();
 }
 
-export function isTrue(value: Value): boolean {
+function isTrue(value: Value): boolean {
   return value !== null && value !== false && value !== "" && value !== 0;
 }
 
-export function textOf(value: Value): string {
+function textOf(value: Value): string {
   if (value === null) return "";
   return typeof value === "object" ? "Object" : String(value);
 }

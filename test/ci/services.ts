@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
 
-export interface Comment {
+interface Comment {
   readonly id: number;
   body: string;
   /** GitHub. */

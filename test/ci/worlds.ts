@@ -121,7 +121,7 @@ export function installStub(folder: string, script = STUB): void {
   }
 }
 
-export function pushEvent(): Event {
+function pushEvent(): Event {
   return { name: "push", payload: {}, ref: "refs/heads/main" };
 }
 

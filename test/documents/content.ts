@@ -1,5 +1,4 @@
 /** All parts of a report, and all its formats. */
-import { PassThrough } from "node:stream";
 import type { ChartWithTable } from "../../src/report/chart.js";
 import type { Block, PageContent, ReportContent } from "../../src/report/content.js";
 import { csvText } from "../../src/report/formats/csv.js";
@@ -10,9 +9,7 @@ import { renderPage } from "../../src/report/formats/render-page.js";
 import type { Table } from "../../src/report/table.js";
 import { CELLS, type Outputs } from "./outputs.js";
 
-export const AT = "2026-03-14T09:20:00.000Z";
-/** No terminal: texts have no colours. */
-export const PIPE = new PassThrough() as unknown as NodeJS.WriteStream;
+const AT = "2026-03-14T09:20:00.000Z";
 
 export function tableLines({ caption, columns, rows }: Table): string[] {
   return [caption, ...[columns.map(({ title }) => title), ...rows].map((row) => row.join(CELLS))];

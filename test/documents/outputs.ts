@@ -5,7 +5,7 @@
 import { hashOf } from "../outcomes.js";
 
 /** The last digits of a logarithm or a power may differ between machines. */
-export function rounded(value: number): number {
+function rounded(value: number): number {
   return Number.isInteger(value) ? value : Math.round(value * 2 ** 24 + 0.3) / 2 ** 24;
 }
 

@@ -14,7 +14,7 @@ import type {
   TrialRecord,
 } from "../../src/records/run/record.js";
 
-export type Mode = "push" | "pull" | "push-pull";
+type Mode = "push" | "pull" | "push-pull";
 
 export interface RunSettings {
   readonly name: string;

@@ -6,7 +6,7 @@ import { keyOf, listSources, type Part } from "./part.ts";
 import { bundleWorker } from "./playground.ts";
 
 /** Paths in dist/ and their sources. `hearsay gate` loads them from builds of other commits, so the paths stay. */
-const ENTRIES = {
+export const ENTRIES = {
   "cli/main": "src/cli/main.ts",
   "workers/worker": "src/simulator/workers/worker.ts",
   "workers/views": "src/cli/views/thread.ts",
@@ -51,7 +51,7 @@ const EXTERNAL = [
 ];
 
 /** Scripts in dist/report. */
-const PAGE_ENTRIES = {
+export const PAGE_ENTRIES = {
   client: "src/browser/main.ts",
   measure: "src/browser/measure.ts",
   index: "src/browser/find-reports.ts",

@@ -1,8 +1,7 @@
-/** `npm run check`: lint, types of both languages, format and architecture. Every check runs, also after a failure. */
+/** `npm run check`: lint, types of both languages, format, unused code and architecture. Every check runs, also after a failure. */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { generate } from "./generate.ts";
-import { packageFolder } from "./part.ts";
 
 const CACHE = "node_modules/.cache";
 const FOLDERS = "src test bench tools";
@@ -27,6 +26,7 @@ const CHECKS: readonly Check[] = [
   ["types of TypeScript", "typescript-7", typesOf(".", "tsc")],
   ["types of AssemblyScript", "typescript-7", typesOf("assembly", "assembly")],
   ["layers", "", "tools/build/check-layers.ts"],
+  ["unused code", "knip", "bin/knip.js -c tools/build/knip.config.ts --no-gitignore --no-progress"],
   ["architecture", "vitest", "vitest.mjs run test/architecture --reporter=dot"],
 ];
 
@@ -35,7 +35,7 @@ function run([name, tool, command]: Check): Promise<boolean> {
   const [script, ...args] = command.split(" ");
   const start = performance.now();
   return new Promise((resolve) => {
-    const file = tool === "" ? script! : join(packageFolder(tool), script!);
+    const file = tool === "" ? script! : join("node_modules", tool, script!);
     execFile(process.execPath, [file, ...args], { maxBuffer: 2 ** 28 }, (error, stdout, stderr) => {
       const seconds = ((performance.now() - start) / 1000).toFixed(1);
       const outcome = error === null ? "ok" : "FAILED";

@@ -5,7 +5,7 @@ import { listInWords } from "../../shared/words.js";
 import { MASTER, REPLICA } from "./redis.js";
 import { Text, type Entry, type SourceFile } from "./text.js";
 
-export const FAMILIES = ["consul", "redis", "etcd", "cassandra"] as const;
+const FAMILIES = ["consul", "redis", "etcd", "cassandra"] as const;
 export type Family = (typeof FAMILIES)[number];
 
 /** Paths with dots that only this system has, and the names of its programs and images. */

@@ -25,7 +25,7 @@ export interface Note {
 }
 
 /** A parameter that follows from a configuration, and is no value of one key. */
-export interface Fact {
+interface Fact {
   readonly key: string;
   /** Without any text of the file. */
   readonly shown: string;

@@ -95,7 +95,7 @@ export class Text {
 }
 
 /** How an entry is written. */
-export type Syntax =
+type Syntax =
   | "hcl"
   | "json"
   | "yaml"

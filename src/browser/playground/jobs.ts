@@ -111,7 +111,7 @@ export interface Messages {
   readonly cutAt: number | undefined;
 }
 
-export interface Message {
+interface Message {
   readonly at: number;
   readonly arrives: number;
   readonly from: number;

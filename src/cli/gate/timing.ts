@@ -245,7 +245,7 @@ async function keepSession(
 }
 
 /** A stored record with its page. */
-export function timingResult({ record, file }: Kept, options: TimingOptions = {}): Result {
+function timingResult({ record, file }: Kept, options: TimingOptions = {}): Result {
   const page = file.replace(/\.jsonl$/, ".html");
   const content = (): ReportContent => pairedContent([record], options);
   return {

@@ -10,7 +10,7 @@ import { fileOf, type SideFolder } from "./folder.js";
 import type { Place } from "./messages.js";
 
 /** The file of code from `eval` and `new Function`. */
-export const GENERATED = "(generated code)";
+const GENERATED = "(generated code)";
 
 /** The path of bindings in the cache changes with their source, and means nothing on another machine. */
 const BINDINGS = { folder: cacheFolder("wasm", "") + sep, name: "(AssemblyScript bindings)" };

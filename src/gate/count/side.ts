@@ -77,7 +77,7 @@ function started(root: string): NonNullable<typeof counters> {
 }
 
 /** The number of calls that take about `steps`: a power of two, so that inputs in turn count equally. */
-export function callsFor(steps: number, stepsOfCall: number): number {
+function callsFor(steps: number, stepsOfCall: number): number {
   const fitting = steps / Math.max(stepsOfCall, CALL_STEPS_MIN);
   const calls = Math.max(1, fitting, Math.min(CALLS_WANTED, STRETCH * fitting));
   return 2 ** Math.floor(Math.log2(calls));

@@ -45,7 +45,7 @@ export async function timeBenches(
   return rows;
 }
 
-export function pairOfTasks(root: string, bench: ListedBench, base: string, head: string): Pair {
+function pairOfTasks(root: string, bench: ListedBench, base: string, head: string): Pair {
   const source = (variant: string): VariantSource => {
     return { root, suite: bench.suite, bench: bench.id, arm: variant, smallest: false };
   };

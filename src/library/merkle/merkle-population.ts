@@ -20,9 +20,9 @@ import {
 import { hex64 } from "./xxh64-nodes.js";
 
 /** A bit per leaf of a tree fits into one word. */
-export const POPULATION_LEAVES_MAX = 64;
+const POPULATION_LEAVES_MAX = 64;
 /** With 2 leaves, the smallest trees, this is 1.5 GiB. */
-export const POPULATION_NODES_MAX = 2 ** 26;
+const POPULATION_NODES_MAX = 2 ** 26;
 
 export interface MerklePopulationOptions {
   /** Trees, 1 .. 2^26. */

@@ -30,7 +30,7 @@ import {
 } from "./shape.js";
 import { Xxh64Nodes } from "./xxh64-nodes.js";
 
-export const MERKLE_HASHES = ["xxh64", "sha256"] as const;
+const MERKLE_HASHES = ["xxh64", "sha256"] as const;
 /** xxh64: fast, 8 bytes, against chance. sha256: 32 bytes, against those who would forge items. */
 export type MerkleHash = (typeof MERKLE_HASHES)[number];
 /** 2^21 hashes of 32 bytes take 64 MiB of JavaScript's heap. */

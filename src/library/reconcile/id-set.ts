@@ -8,7 +8,7 @@ import type { Workspace } from "../../shared/kernels/workspace.js";
 import { bigintOf } from "./message.js";
 
 /** Ids of one set: 8 bytes each in the caller's array, up to 32 in a method's memory. */
-export const IDS_MAX = 2 ** 26;
+const IDS_MAX = 2 ** 26;
 const ID_MAX = 2n ** 64n - 1n;
 /** High seed word of the hashes of checksums; those of tables have 0 there. */
 const CHECKSUM_SEED_HIGH = 1;

@@ -13,7 +13,7 @@ const SOURCE_BYTES = 24;
 const SYMBOLS_START = 64;
 
 /** Ids in one symbol of a set of `count`, on average: what counts in messages are relative to. */
-export function expectedCount(count: number, symbol: number): number {
+function expectedCount(count: number, symbol: number): number {
   return Math.round(count / (1 + symbol / 2));
 }
 

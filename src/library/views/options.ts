@@ -2,7 +2,7 @@
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 
-export interface CommonOptions {
+interface CommonOptions {
   /** Nodes at the start, 2 .. 2^26. */
   readonly nodes: number;
   /** Most nodes there will ever be, joins included; default: `nodes`. */

@@ -21,7 +21,7 @@ export interface OverlayPlan {
   readonly onStep?: (backend: BackendName, step: string) => void;
 }
 
-export interface OverlayVariant {
+interface OverlayVariant {
   readonly backend: BackendName;
   /** Before the crash, and at the end. */
   readonly digests: readonly [string, string];

@@ -32,7 +32,7 @@ const COUNT_MAX = 32_768;
 const REPORT_FORMS = ["times", "marks", "counts"];
 
 /** Masters at first, each with its replicas. */
-export function groupsOf({ nodes, parameters }: Cluster): number {
+function groupsOf({ nodes, parameters }: Cluster): number {
   return Math.ceil(nodes / (1 + parameters.replicas));
 }
 

@@ -199,7 +199,7 @@ export function meanDelay(down: readonly number[], noticed: readonly number[]): 
  * null when none returned, or some are still doubted at the end. False alarms behind the first return count too.
  * @param doubted subjects that are up and believed down by some node, per step
  */
-export function rejoinDelay(down: readonly number[], doubted: readonly number[]): number | null {
+function rejoinDelay(down: readonly number[], doubted: readonly number[]): number | null {
   const returns = down.map((count, step) => Math.max(0, (down[step - 1] ?? 0) - count));
   const first = returns.findIndex((count) => count > 0);
   if (first < 0 || doubted.at(-1) !== 0) return null;

@@ -34,7 +34,7 @@ export const ethParameters = {
 };
 type Name = keyof typeof ethParameters;
 
-export const ethKinds = {
+const ethKinds = {
   hashes: "hashes of items on offer",
   request: "requests for items",
   whole: "items themselves",
@@ -48,7 +48,7 @@ export const ethModel: Model<Name> = {
 };
 
 /** An item is on a node's links once at most, beside a request and a wait; and each node checks it once. */
-export function ethTraffic({ nodes, edges, parameters }: ProtocolSettings<Name>): TrafficBounds {
+function ethTraffic({ nodes, edges, parameters }: ProtocolSettings<Name>): TrafficBounds {
   const { items, activeItems, interval, checkMs, importMs = 0 } = parameters;
   const atOnce = Math.min(items, activeItems, 4);
   const checked = Math.min(items, Math.ceil((checkMs + importMs) / interval));

@@ -75,7 +75,7 @@ export const pbftMeasures = decisionMeasures({
   },
 });
 
-export const validatorsOf = (nodes: number, { validators }: Parameters<Name>): number =>
+const validatorsOf = (nodes: number, { validators }: Parameters<Name>): number =>
   Math.min(nodes, validators);
 
 const VOTE = {

@@ -7,7 +7,7 @@ import { environmentSchema, RECORD_SCHEMAS } from "../head.js";
 
 const time = z.number().positive();
 
-export const benchVariantSchema = z.strictObject({
+const benchVariantSchema = z.strictObject({
   /** "wasm", "ts", "c", or a peer's package and version. */
   name: z.string(),
   /** wrong: its result differs, so it was not timed; missing: it is not installed here. */
@@ -42,7 +42,7 @@ export const benchRowSchema = z.strictObject({
 });
 
 /** Cost of finding the difference of two sets, by method. */
-export const reconcileRowSchema = z.strictObject({
+const reconcileRowSchema = z.strictObject({
   method: z.string(),
   /** Items that each side holds. */
   items: z.int().min(0),

@@ -11,7 +11,7 @@ const time = z.number().positive();
 /** A coarse clock measures 0 for some calls. */
 const sample = z.number().min(0);
 
-export const foreignBenchSchema = z.strictObject({
+const foreignBenchSchema = z.strictObject({
   id: z.string().min(1),
   /** Nanoseconds of one call, one value a sample, as the file has them; empty where it has figures only. */
   samplesNs: z.array(sample),

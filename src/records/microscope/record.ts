@@ -85,9 +85,9 @@ const breachSchema = z.strictObject({ at: time, node, broken: z.string() });
 export type RecordingHeading = Readonly<z.infer<typeof headingSchema>>;
 export type SeenMessage = Readonly<z.infer<typeof messageSchema>>;
 export type SeenChange = Readonly<z.infer<typeof changeSchema>>;
-export type SeenFate = Readonly<z.infer<typeof fateSchema>>;
-export type SeenCut = Readonly<z.infer<typeof cutSchema>>;
-export type SeenBreach = Readonly<z.infer<typeof breachSchema>>;
+type SeenFate = Readonly<z.infer<typeof fateSchema>>;
+type SeenCut = Readonly<z.infer<typeof cutSchema>>;
+type SeenBreach = Readonly<z.infer<typeof breachSchema>>;
 export type SeenEvent = SeenMessage | SeenChange | SeenFate | SeenCut | SeenBreach;
 /** What a node knows. */
 export type Known = SeenChange["knows"];

@@ -28,7 +28,7 @@ export const summarySchema = z.strictObject({
 });
 
 /** Per-round or per-interval curves of one trial; all arrays have the length of `time`. */
-export const seriesSchema = z.strictObject({
+const seriesSchema = z.strictObject({
   /** Rounds (round clock) or milliseconds of simulated time (event clock), ascending. */
   time: z.array(z.number()),
   /** Share of live nodes informed at `time`, 0..1. */
@@ -68,7 +68,7 @@ export const trialSchema = z.strictObject({
 });
 
 /** One pixel per node: the round (or time step) that informed it, 0 = never, 1 = the origin. */
-export const pictureSchema = z.strictObject({
+const pictureSchema = z.strictObject({
   width: z.int().min(1),
   height: z.int().min(1),
   /** How node ids map to pixels: by id row by row, or along a Hilbert curve. */
@@ -88,7 +88,7 @@ export const pictureSchema = z.strictObject({
 });
 
 /** What was lost in the traced trial, in the steps of its picture. */
-export const lossesSchema = z.strictObject({
+const lossesSchema = z.strictObject({
   /**
    * base64 of raw-deflated bytes: for each node the steps at which it was first seen to go down, come
    * back, go down, …, ascending, and a zero. Missing where no node could be down.
@@ -115,7 +115,7 @@ export const lossesSchema = z.strictObject({
 });
 
 /** What only a traced trial can measure; its digest equals the timed trial of the same seed. */
-export const observedSchema = z.strictObject({
+const observedSchema = z.strictObject({
   seed: z.int(),
   digest: z.string(),
   /** hopHistogram[h] = nodes first informed over h hops. */
@@ -140,7 +140,7 @@ export const observedSchema = z.strictObject({
   losses: lossesSchema.optional(),
 });
 
-export const runVariantSchema = z.strictObject({
+const runVariantSchema = z.strictObject({
   backend: z.enum(["wasm", "ts"]),
   workers: z.int().min(1),
   /** Model state, topology included, per node. */
@@ -172,7 +172,7 @@ export const goalSchema = z.strictObject({
 });
 
 /** The length of trials, in rounds or periods. Records made before it existed have none. */
-export const stopSchema = z.strictObject({
+const stopSchema = z.strictObject({
   /** No trial is longer. */
   maxRounds: z.number(),
   /** By then every planned event has happened, and the model's own timers have run out. */
@@ -217,7 +217,7 @@ export const scenarioSchema = z.strictObject({
     .optional(),
 });
 
-export const speedupSchema = z.strictObject({
+const speedupSchema = z.strictObject({
   /** Time of TypeScript divided by time of WASM: above 1, WASM is faster. */
   ratio: z.number(),
   ci95: z.tuple([measure, measure]),

@@ -15,7 +15,7 @@ export const TRIALS_KEPT_MAX = 100_000;
 const value = z.union([z.number(), z.string(), z.boolean()]);
 
 /** A setting that takes several values: a column of the table. */
-export const sweptSettingSchema = z.strictObject({
+const sweptSettingSchema = z.strictObject({
   /** Dotted path in a scenario file: "nodes", "parameters.fanout"; "scenario" where a suite is swept. */
   field: z.string(),
   /** As people call it: "fanout", "loss". */
@@ -48,7 +48,7 @@ export const sweptRunSchema = z.strictObject({
 });
 
 /** A search for the cheapest combination that meets all goals. Combinations have as many trials as they needed. */
-export const tuneSchema = z.strictObject({
+const tuneSchema = z.strictObject({
   /** The measure that is to be as good as possible. */
   least: z.string(),
   /** Key of the choice; null where none is known to meet all goals. */

@@ -6,7 +6,7 @@ import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
 
 /** Fewer values are not enough to estimate a spread. */
-export const FLOOR_VALUES_MIN = 10;
+const FLOOR_VALUES_MIN = 10;
 const FLOOR_VALUES_MAX = 1000;
 
 const schema = z.strictObject({

@@ -33,7 +33,7 @@ export const verdictStateSchema = z.enum([
   "same",
 ]);
 
-export const verdictSchema = z.strictObject({
+const verdictSchema = z.strictObject({
   state: verdictStateSchema,
   /** The reason, where the numbers do not show it: "budget", "unstable", "sign-flip" ... */
   note: z.string().nullable(),
@@ -57,19 +57,19 @@ export const verdictSchema = z.strictObject({
 });
 
 /** Four blocks in time order; `order` gives which variant each was: A is the base, B the head. */
-export const quadSchema = z.strictObject({
+const quadSchema = z.strictObject({
   order: z.enum(["ABBA", "BAAB"]),
   /** Nanoseconds of one call. */
   ns: z.tuple([time, time, time, time]),
 });
 
-export const warmUpSchema = z.strictObject({
+const warmUpSchema = z.strictObject({
   state: z.enum(["flat", "warm-up", "slowdown", "no-steady-state"]),
   /** Nanoseconds of one call, block by block. */
   ns: z.array(time),
 });
 
-export const measuredRoundSchema = z.strictObject({
+const measuredRoundSchema = z.strictObject({
   /** Decides the random orders of its quads and which variant starts first. */
   seed: z.int().min(0),
   /** true: of the confirmation, which is judged apart. */

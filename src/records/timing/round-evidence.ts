@@ -4,7 +4,7 @@ import { z } from "zod";
 const count = z.int().min(0);
 
 /** Garbage collections of one variant in the timed blocks of a round. */
-export const collectionsSchema = z.strictObject({
+const collectionsSchema = z.strictObject({
   /** Milliseconds in blocks, all kinds. */
   ms: z.number().min(0),
   /** Blocks of this variant that hold a full collection, counted from 0 in their order. */
@@ -26,7 +26,7 @@ export const roundEvidenceSchema = z.strictObject({
 const reached = z.union([z.boolean(), z.literal("unknown")]);
 
 /** From a process of its own with V8's natives on. */
-export const variantTiersSchema = z.strictObject({
+const variantTiersSchema = z.strictObject({
   /** The timed function has code of its own at the top tier; one that is inlined into its loop may never have. */
   run: reached,
   /** Its loop runs at the top tier. */

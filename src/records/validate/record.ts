@@ -9,7 +9,7 @@ import { environmentSchema, RECORD_SCHEMAS } from "../head.js";
 export const CASE_VERDICTS = ["pass", "open", "off", "fail", "shown", "skipped"] as const;
 const [pass, open, off, fail, shown] = CASE_VERDICTS;
 
-export const validatedMeasureSchema = z.strictObject({
+const validatedMeasureSchema = z.strictObject({
   /** Name in the source's file: "mean_rounds"; of a series, "ratio_series.3". */
   name: z.string(),
   expected: z.number(),
@@ -24,7 +24,7 @@ export const validatedMeasureSchema = z.strictObject({
   verdict: z.enum([pass, open, off, fail, shown]),
 });
 
-export const validatedCaseSchema = z.strictObject({
+const validatedCaseSchema = z.strictObject({
   source: z.string(),
   /** Position in the source's file, from zero. */
   index: z.int().min(0),

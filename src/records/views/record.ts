@@ -36,7 +36,7 @@ const viewVariantSchema = z.strictObject({
   nsPerNodeRound: z.number().min(0),
 });
 
-export const viewTrialSchema = z.strictObject({
+const viewTrialSchema = z.strictObject({
   seed: z.int().min(0).max(0xffffffff),
   arms: z.array(viewVariantSchema).min(1),
   points: z.array(viewPointSchema).min(1),
@@ -45,7 +45,7 @@ export const viewTrialSchema = z.strictObject({
   healing: z.array(healingPointSchema),
 });
 
-export const overlaySchema = z.strictObject({
+const overlaySchema = z.strictObject({
   name: z.string(),
   protocol: z.string(),
   parameters: z.record(z.string(), z.union([z.number(), z.string()])),

@@ -125,7 +125,7 @@ const memoryRowSchema = z.strictObject({
   externalAfter: z.int().min(0),
 });
 
-export const moduleSizeSchema = z.strictObject({
+const moduleSizeSchema = z.strictObject({
   file: z.string(),
   rawBytes: z.int().min(0),
   gzipBytes: z.int().min(0),

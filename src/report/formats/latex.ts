@@ -38,7 +38,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   µ: "$\\mu$",
 };
 
-export function escapeLatex(text: string): string {
+function escapeLatex(text: string): string {
   return printable(text.replace(/[\t\n\r]+/g, " ")).replace(
     /./gsu,
     (sign, at: number, all: string) => {

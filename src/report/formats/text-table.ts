@@ -47,26 +47,6 @@ export function widest(texts: readonly string[]): number {
   return texts.reduce((most, text) => Math.max(most, [...text].length), 0);
 }
 
-/** Rows and columns that have a value beside the name: a column of "-" takes room from the others. */
-export function filledOnly(
-  columns: readonly Column[],
-  rows: readonly (readonly string[])[],
-): [Column[], string[][]] {
-  const filled = rows.filter((row) => row.slice(1).some(isFilled));
-  const kept = columns.flatMap((_, index) =>
-    index === 0 || filled.some((row) => isFilled(row[index] ?? "")) ? [index] : [],
-  );
-  if (filled.length === 0) return [[], []];
-  return [
-    kept.map((index) => columns[index]!),
-    filled.map((row) => kept.map((at) => row[at] ?? "")),
-  ];
-}
-
-function isFilled(cell: string): boolean {
-  return cell !== "-" && cell !== "";
-}
-
 /** Takes characters from the widest left-aligned column until the table fits or nothing is left. */
 function shrink(widths: number[], columns: readonly Column[], width: number): void {
   const total = (): number =>

@@ -13,7 +13,7 @@ export interface TextLimits {
 }
 
 /** Half of the longest string of V8. */
-export const TEXT_BYTES_MAX = 2 ** 28;
+const TEXT_BYTES_MAX = 2 ** 28;
 const CHUNK_BYTES = 2 ** 16;
 /** Only the start decides whether a file is text: after a loss of power a journal may end in zeros. */
 const HEAD_BYTES = 512;

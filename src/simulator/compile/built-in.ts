@@ -37,7 +37,10 @@ export function modelFiles({ root, protocols, families }: BuiltIn): Map<string, 
   );
 }
 
-/** Files of steps and their names, below src/protocols. */
+/**
+ * Files of steps and their names, below src/protocols.
+ * @public tools/build/lower.ts calls it from a bundle, where knip does not see it.
+ */
 export function stepFiles(root: string): string[] {
   const files = globSync(["*/{steps,names}.ts", "*/steps/**/*.ts"], { cwd: join(root, FOLDER) });
   return files

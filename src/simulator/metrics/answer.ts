@@ -7,7 +7,7 @@ import { spreadMeasures, type Measure, type MeasuredRun } from "./common.js";
 import { COMMON_MEASURES, modelMeasures, whyAbsent } from "./measures.js";
 
 /** What happens to the nodes of a run. A run may have several of these, or none. */
-export interface Faults {
+interface Faults {
   readonly crash: boolean;
   readonly restart: boolean;
   readonly churn: boolean;
@@ -25,7 +25,7 @@ export interface AnsweredRun extends MeasuredRun {
   readonly goals?: readonly { readonly measure: string }[] | undefined;
 }
 
-export function faultsOf({ network }: Pick<AnsweredRun, "network">): Faults {
+function faultsOf({ network }: Pick<AnsweredRun, "network">): Faults {
   const { outages = [], partitions = [], churn } = network.environment ?? {};
   const lasts = ({ until }: { readonly until?: unknown }): boolean => until === null;
   const down = outages.filter(({ effect }) => effect === "down");
@@ -41,7 +41,7 @@ export function faultsOf({ network }: Pick<AnsweredRun, "network">): Faults {
 }
 
 /** Of several faults the gravest decides. */
-export function answerFor(answers: Answers, faults: Faults): readonly string[] {
+function answerFor(answers: Answers, faults: Faults): readonly string[] {
   const { calm, crash = calm, pause = calm, restart = pause, churn = pause } = answers;
   if (faults.churn) return churn;
   if (faults.crash) return crash;
@@ -50,7 +50,7 @@ export function answerFor(answers: Answers, faults: Faults): readonly string[] {
 }
 
 /** Whether the event that a measure is about takes place. */
-export function isPossible({ needs }: Pick<Measure, "needs">, faults: Faults): boolean {
+function isPossible({ needs }: Pick<Measure, "needs">, faults: Faults): boolean {
   if (needs === undefined || faults.churn) return true;
   return needs === "crash" ? faults.crash : faults.restart;
 }

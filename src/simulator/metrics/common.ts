@@ -58,7 +58,7 @@ const ofSpreadWithEnd: Absence = (run) =>
   (run.protocol.endless === true ? `${run.protocol.id} has no end at which all know` : undefined);
 
 /** "timeTo99_9". */
-export function timeToMeasure(percent: number): string {
+function timeToMeasure(percent: number): string {
   return `timeTo${String(percent).replace(".", "_")}`;
 }
 

@@ -43,7 +43,7 @@ export const TOPOLOGY_NAMES = choicesOf(NETWORK.topology);
 export type TopologyName = (typeof TOPOLOGY_NAMES)[number];
 
 export const LATENCY_NAMES = choicesOf(NETWORK.latency);
-export type LatencyName = (typeof LATENCY_NAMES)[number];
+type LatencyName = (typeof LATENCY_NAMES)[number];
 
 /** Settings of a network (src/simulator/settings/table.ts). A missing one has its default. */
 export interface NetworkSpec extends Omit<NetworkValues, "topology" | "latency" | "lossRatio"> {

@@ -31,7 +31,7 @@ export interface EnvironmentSpec extends TransportSpec {
   readonly churn?: ChurnSpec | undefined;
 }
 
-export type ChurnSpec = ValuesOf<typeof CHURN>;
+type ChurnSpec = ValuesOf<typeof CHURN>;
 
 export interface DescribedEnvironment {
   readonly environment: Environment;

@@ -14,7 +14,7 @@ export interface Place {
   readonly lon: number;
 }
 
-export const EARTH_RADIUS_KM = 6371;
+const EARTH_RADIUS_KM = 6371;
 /** Speed of light in fibre, two thirds of c. */
 export const FIBRE_KM_PER_MS = 199.86;
 

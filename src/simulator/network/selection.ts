@@ -12,7 +12,7 @@ import { betweenness, coreness, degrees, pagerank } from "./centrality.js";
 import type { Csr, Latency, Selection, SelectionRule, Topology, Zones } from "./network.js";
 
 export const SELECTION_NAMES = choicesOf(NETWORK.selection);
-export type SelectionName = (typeof SELECTION_NAMES)[number];
+type SelectionName = (typeof SELECTION_NAMES)[number];
 
 type Reader = SettingsReader<typeof NETWORK>;
 type Description = Record<string, number | string>;

@@ -21,7 +21,7 @@ const NODE_RATES_MAX = 255;
 const OF_RATES = ["uplinkKbps", "downlinkKbps", "nodeRates", "reachableKbps"] as const;
 const OF_QUEUES = ["queueMs", "sharing"] as const;
 /** Settings that act only on messages over connections. */
-export const OF_CONNECTIONS = ["connections", "handshakeRtts", "windowBytes"] as const;
+const OF_CONNECTIONS = ["connections", "handshakeRtts", "windowBytes"] as const;
 
 /** @throws InputError */
 export function transportOf(spec: TransportSpec, { clock, hasCallers }: Surroundings): Transport {

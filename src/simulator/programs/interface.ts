@@ -6,7 +6,7 @@ import { InputError } from "../../shared/errors.js";
 import { WASI_CALLS, WASI_MODULE } from "./wasi.js";
 
 /** Raised when a call is taken away or changes its meaning. The module that imports come from carries it. */
-export const INTERFACE_VERSION = 1;
+const INTERFACE_VERSION = 1;
 export const HOST_MODULE = `hearsay_${INTERFACE_VERSION}`;
 /** What Go's runtime imports from, until Go 1.20 and since. */
 export const GO_MODULES: readonly string[] = ["go", "gojs"];

@@ -45,7 +45,7 @@ export function packFolder(folder: string): Parcel {
 }
 
 /** Folder of the files of this parcel. */
-export function parcelFolder(id: string): string {
+function parcelFolder(id: string): string {
   return cacheFolder("queue", id);
 }
 

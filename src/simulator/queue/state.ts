@@ -4,7 +4,7 @@ import { runnerOf, type RunnerName, type TrialJob } from "./jobs.js";
 import { SCHEMA } from "./schema.js";
 
 export const STATES = ["waiting", "running", "done", "failed", "cancelled"] as const;
-export type QueueState = (typeof STATES)[number];
+type QueueState = (typeof STATES)[number];
 
 /** Trials of one version of the program by state. */
 export interface VersionState {

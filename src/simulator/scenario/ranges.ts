@@ -24,7 +24,7 @@ export interface Variant {
 }
 
 /** A table of more combinations is too long to read, and the results of all trials no longer fit into one file. */
-export const VARIANTS_MAX = 10_000;
+const VARIANTS_MAX = 10_000;
 
 /** Mappings whose fields may be lists; a list of mappings, such as outages, is one value. */
 const GROUPS = ["parameters", "network", "environment", "clock", "stop"] as const;

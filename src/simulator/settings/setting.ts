@@ -14,7 +14,7 @@ interface Described {
   readonly single?: true;
 }
 
-export interface NumberSetting extends Described {
+interface NumberSetting extends Described {
   readonly kind: "number";
   readonly range: NumberRange;
   /** Default for each choice of another setting. */

@@ -6,13 +6,13 @@
 import { addF64, exponential, getF64, naturalLog, normalBelow, setF64, toF64, toU32 } from "../../../../assembly/steps";
 
 /** Methods, in the order of src/protocols/anti-entropy/protocol.ts. */
-export const FULL: u32 = 0;
-export const CHECKSUM: u32 = 1;
-export const MERKLE: u32 = 2;
-export const IBLT: u32 = 3;
-export const RATELESS: u32 = 4;
-export const RANGE: u32 = 5;
-export const PINSKETCH: u32 = 6;
+const FULL: u32 = 0;
+const CHECKSUM: u32 = 1;
+const MERKLE: u32 = 2;
+const IBLT: u32 = 3;
+const RATELESS: u32 = 4;
+const RANGE: u32 = 5;
+const PINSKETCH: u32 = 6;
 
 /** Headers of a message, bytes of an id, and a byte for the type of the next part. */
 export const HEADER: f64 = 28;

@@ -6,7 +6,7 @@
 import { leadingZeros, lowestBit, mul32, threefry } from "../../../../assembly/steps";
 
 /** Purpose of the draw whose top bits are the leaf of a recent key. */
-export const LEAF_STREAM: u32 = 0xef000202;
+const LEAF_STREAM: u32 = 0xef000202;
 
 /**
  * Inner nodes above leaves that differ; a walk compares both children of each, beside the root.

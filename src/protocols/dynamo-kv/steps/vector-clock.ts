@@ -4,7 +4,7 @@
  * A coordinator's later write replaces its earlier one, as in Dynamo's list of (node, counter) pairs.
  */
 
-export const COORDINATORS_MAX: u32 = 4;
+const COORDINATORS_MAX: u32 = 4;
 /** Writes of a key that one coordinator can count. */
 export const CLOCK_MAX: u32 = 127;
 const LIVE_SHIFT: u32 = 28;

@@ -2,14 +2,9 @@
  * Small numbers that only count down, 32 to a cell: word k holds digit k of all of them, so that one pass
  * over the words lowers all at once. All zero words are numbers at rest.
  */
-import { getU32, leadingZeros, setU32 } from "../../../../assembly/steps";
+import { getU32, setU32 } from "../../../../assembly/steps";
 
-/** Words for numbers up to `most`. */
-export function countdownWords(most: u32): u32 {
-  return 32 - leadingZeros(most);
-}
-
-/** Sets the number at `bit`. @param at u32[countdownWords(most)], value <= most */
+/** Sets the number at `bit`. @param at u32[words], value < 2^words */
 export function setCountdown(at: u32, words: u32, bit: u32, value: u32): void {
   for (let word: u32 = 0; word < words; word++) {
     const others = getU32(at, word) & ~bit;

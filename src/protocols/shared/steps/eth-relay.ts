@@ -5,7 +5,7 @@
  * - Without an answer it asks another of these peers.
  */
 import {
-  drawWhole, firstKey, isHostile, leaveUnanswered, mixed, mulHigh, retiredItems, secondKey,
+  firstKey, isHostile, leaveUnanswered, mixed, mulHigh, retiredItems, secondKey,
 } from "../../../../assembly/steps";
 import { Due, Hashes, Items, Link, Node, Request, Whole, c, scratch, settings, sizes } from "./eth.model";
 import { claim, unask } from "./items";

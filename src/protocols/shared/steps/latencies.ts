@@ -6,7 +6,7 @@ import { addCell, addF64, getF64, leadingZeros, toF64 } from "../../../../assemb
 
 /** Bins of latencies below 2^22 ticks, which is more than a message may wait. */
 const LATENCY_BINS: u32 = 160;
-export const LATENCY_CELLS: u32 = LATENCY_BINS + 2;
+const LATENCY_CELLS: u32 = LATENCY_BINS + 2;
 const FINE_BINS: u32 = 16;
 
 export function addLatency(table: u32, ticks: u32): void {

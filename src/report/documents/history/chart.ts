@@ -83,7 +83,7 @@ function levelOf(points: readonly TrendPoint[]): number {
   );
 }
 
-export function trendSummary({ points, breaks, floor }: TrendSeries): string {
+function trendSummary({ points, breaks, floor }: TrendSeries): string {
   const count = `${plural(points.length, "point")}; smallest change that counts ±${formatValue(Math.expm1(floor), "percent")}`;
   if (breaks.length === 0) return `No change of level in ${count}.`;
   const changes = breaks.map(

@@ -44,7 +44,7 @@ export function figureChart(series: FigureSeries, id: string): ChartWithTable {
   };
 }
 
-export function figureSummary(series: FigureSeries): string {
+function figureSummary(series: FigureSeries): string {
   const { points, changes } = series;
   const last = changes.at(-1);
   if (last === undefined) return `The same at ${plural(points.length, "commit")}.`;

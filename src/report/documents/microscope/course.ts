@@ -38,7 +38,7 @@ export function toneOfNews(knows: Known): Tone {
   );
 }
 /** The same for all that it knows at a time. */
-export function toneOfState(knows: Known): Tone {
+function toneOfState(knows: Known): Tone {
   const tones = Object.values(knows).map(toneOf);
   return tones.reduce(
     (most, tone) => (ORDER.indexOf(tone) > ORDER.indexOf(most) ? tone : most),
@@ -58,7 +58,7 @@ export interface Line {
 }
 
 /** A time in which a node's state has one colour. */
-export interface Span {
+interface Span {
   readonly node: number;
   readonly from: number;
   readonly until: number;

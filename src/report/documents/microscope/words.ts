@@ -50,7 +50,7 @@ export function stepText({ heading, lines }: Course, step: SeenEvent): string {
 }
 
 /** "node 5 is suspected", "role leader, term 3". */
-export function knownText(knows: Known): string {
+function knownText(knows: Known): string {
   const parts = Object.entries(knows).map(([name, value]) =>
     isNode(name) ? `node ${name} is ${String(value)}` : `${name} ${valueText(value)}`,
   );

@@ -31,7 +31,7 @@ export function isSameWork({ record: a }: Measured, { record: b }: Measured): bo
 }
 
 /** Groups in which every two items belong together, in the order of their first items. */
-export function groupsOf<T>(items: readonly T[], isAlike: (a: T, b: T) => boolean): T[][] {
+function groupsOf<T>(items: readonly T[], isAlike: (a: T, b: T) => boolean): T[][] {
   const groups: T[][] = [];
   for (const item of items) {
     // The last member stands for the others, so that large sweeps stay cheap.
@@ -60,7 +60,7 @@ export function isOtherCondition([base, run]: readonly [Measured, Measured]): bo
 }
 
 /** Whether the runs last a set time, and not all the same. A total then shows only which trial was longer. */
-export function differInLength(runs: readonly Measured[]): boolean {
+function differInLength(runs: readonly Measured[]): boolean {
   if (!runs.some(({ record }) => record.scenario.endless === true)) return false;
   const lengths = runs.map((run) => {
     const { kind, tickMs, periodTicks } = run.record.scenario.clock;

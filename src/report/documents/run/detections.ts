@@ -28,7 +28,7 @@ export function detectionsOf(runs: readonly Run[]): Detection[] {
   return runs.flatMap((run) => detectionOf(run) ?? []);
 }
 
-export function detectionOf(run: Run): Detection | undefined {
+function detectionOf(run: Run): Detection | undefined {
   const { clock, name } = run.record.scenario;
   const alarms = meanOf(run, "falseAlarms");
   if (!detects(run) || clock.kind !== "event" || alarms === null) return undefined;

@@ -244,7 +244,7 @@ const UNTOLD = new Set(["status", "first seed", "trials asked for", "tick"]);
 const CHANGES_MAX = 2;
 
 /** "with 20 % loss instead of 0 %", "with fanout 3 instead of 1"; with more changes the names of both. */
-export function changedText([base, other]: Pair): string {
+function changedText([base, other]: Pair): string {
   const changes = differencesOf([base, other]).filter(
     ({ where, name }) => where === "scenario" && !UNTOLD.has(name),
   );

@@ -10,7 +10,7 @@ import { sum } from "../../../shared/statistics/sum.js";
 const PLACE_BYTES = 8;
 
 /** All pictures of a page together, in base64 characters: a page stays under 4 MB. */
-export const PICTURES_CHARACTERS_MAX = 3_400_000;
+const PICTURES_CHARACTERS_MAX = 3_400_000;
 /** A raster larger than this is no picture for a page, and would not be painted in time. */
 const PIXELS_MAX = 16_777_216;
 

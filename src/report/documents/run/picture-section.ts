@@ -52,7 +52,7 @@ const SECOND = `<div class="picture-second"><canvas id="losses-canvas" width="10
  * A picture with its slider and buttons, for mountPictureView(prefix).
  * @param details id of the element with the same figures
  */
-export function pictureControls(prefix: string, summary: string, details: string): string {
+function pictureControls(prefix: string, summary: string, details: string): string {
   return `<div class="picture-frame"><canvas id="${prefix}-canvas" width="1000" height="1000" role="img" aria-label="${escape(summary)}" aria-details="${details}"></canvas></div>
 <div class="picture-side">
 <p class="picture-now" id="${prefix}-now"></p>
@@ -74,7 +74,7 @@ ${htmlTable(pictureTable(picture))}
 }
 
 /** "push, 1,000,000 nodes: half were informed by round 20, the last by round 36; none were missed." */
-export function pictureSummary({ run, picture, stepCounts }: RunPicture): string {
+function pictureSummary({ run, picture, stepCounts }: RunPicture): string {
   const { nodes, stepUnit } = picture;
   const missed = stepCounts[0]!;
   let informed = 0;
@@ -94,7 +94,7 @@ export function pictureSummary({ run, picture, stepCounts }: RunPicture): string
 }
 
 /** "12,000 nodes were down at some time; …": what the second picture shows, in figures. */
-export function lossWords({ picture: { nodes }, lossCounts, stepCounts }: RunPicture): string {
+function lossWords({ picture: { nodes }, lossCounts, stepCounts }: RunPicture): string {
   if (lossCounts === undefined) {
     const missed = formatCount(stepCounts[0]!);
     return `<p class="summary">No node could be down or cut off in this run; ${missed} were never informed.</p>`;

@@ -142,7 +142,7 @@ export function valueWords(setting: Named, ...values: readonly Value[]): string 
 }
 
 /** The values that a combination has for some settings. */
-export function wordsOf(settings: readonly Ranged[], { run }: Pick<Combination, "run">): string {
+function wordsOf(settings: readonly Ranged[], { run }: Pick<Combination, "run">): string {
   return settings.map((setting) => valueWords(setting, run.values[setting.index]!)).join(", ");
 }
 

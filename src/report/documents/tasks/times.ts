@@ -13,7 +13,7 @@ export interface Task extends TaskFacts {
   readonly problem: string | null;
 }
 
-export interface TaskTime {
+interface TaskTime {
   /** Of one call. Apart from the first of a group, it is the first's time multiplied by their paired ratio. */
   readonly ns: number;
   /** Half the width of the 95 % interval, as a logarithm: of the time, and of its ratio to the first. */

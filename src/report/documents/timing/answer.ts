@@ -55,7 +55,7 @@ function shortName(name: string | null): string {
 }
 
 /** One sentence from the verdicts. */
-export function answerOf(records: readonly TimingRecord[], all: readonly Measured[]): string {
+function answerOf(records: readonly TimingRecord[], all: readonly Measured[]): string {
   const rows = judgedRows(all);
   const inState = (state: RowState): readonly Measured[] =>
     rows.filter(({ row }) => stateOf(row) === state);

@@ -11,7 +11,7 @@ import { StepFile, splitModel, type Sources } from "./source.js";
 import { block, mark, newLocal, variables, withLines } from "./statements.js";
 import type { Ast, Syntax } from "./syntax.js";
 
-export interface LowerOptions {
+interface LowerOptions {
   /** How the file imports assembly/steps.ts. */
   readonly steps: string;
   /** true: it is a protocol's steps.ts, so it gets the functions for the engine that it lacks. */

@@ -37,7 +37,7 @@ export interface Sending {
   readonly writes: (given: readonly string[]) => { payload: string; rest: string };
 }
 /** `for (const x of value)` counts `%1` from `from` while it is below `%2`, which is `end`. */
-export interface Walk {
+interface Walk {
   readonly type: string;
   readonly from: string;
   readonly end: string;

@@ -86,7 +86,7 @@ export function wordsOf(name: string): string[] {
 }
 
 /** The kind of latency that a name means: "latency_s", "delayMs", "rtt (us)"; undefined for "weight". */
-export function latencyColumn(name: string): LatencyColumn | undefined {
+function latencyColumn(name: string): LatencyColumn | undefined {
   const words = wordsOf(name);
   // "latencyms" is one word; the s of "delays" is none.
   const glued = /^(?:latency|delay|rtt|ping)(ns|us|µs|ms|sec)$/.exec(words.at(-1) ?? "")?.[1];

@@ -1,0 +1,62 @@
+/**
+ * What knip starts from when it looks for unused files, exports and dependencies. Part of `npm run check`, which writes
+ * the generated sources first. To run it alone: `npx knip -c tools/build/knip.config.ts --no-gitignore`.
+ */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import type { KnipConfig } from "knip";
+import { ENTRIES, PAGE_ENTRIES } from "./bundles.ts";
+
+/** The build puts these files in the place of their namesakes in assembly/. */
+const kernelTwins = readdirSync("assembly/kernels")
+  .concat("memory.ts", "witness.ts")
+  .map((name) => `src/shared/kernels/${name}`)
+  .filter((file) => existsSync(file));
+
+const entry = [
+  ...Object.values(ENTRIES),
+  ...Object.values(PAGE_ENTRIES),
+  ...kernelTwins,
+  "src/protocol.ts",
+  "src/playground/{main,twins/*}.ts",
+  // The exports of the module, what users' steps import, and the files whose exported handlers the build finds by name.
+  "assembly/{index,steps}.ts",
+  "src/protocols/*/steps.ts",
+  "src/protocols/shared/steps/pbft.ts",
+  // Users copy these.
+  "assembly/programs/typescript/*.ts",
+  "tools/ci/comment.mjs",
+  // Scripts that the docs name, and the files that they start.
+  "bench/{models,programs,queue,surroundings,sweeps,tune}.ts",
+  "bench/harness/{counts,detect,overhead,same,simulated,simulation,warm-up}.ts",
+  "bench/harness/vitest.config.ts",
+  "tools/{questions,sample,screenshots,states}.ts",
+];
+
+/** The build writes every name of a model, also those that its steps do not use. */
+const generated = readFileSync(".gitignore", "utf8")
+  .split("\n")
+  .filter((line) => /^\/.*(model|names)\.ts$/.test(line))
+  .map((line) => line.slice(1));
+
+export default {
+  workspaces: {
+    ".": {
+      entry,
+      // The build copies these two declarations to dist/, and their imports are relative to it.
+      project: [
+        "{assembly,bench,src,test,tools}/**/*.{ts,mjs}",
+        "!tools/build/{steps,vitest}.d.ts",
+      ],
+      ignore: generated,
+      // Programs of the system.
+      ignoreBinaries: ["hyperfine", "mount", "openssl", "taskset", "umount"],
+      // tools/build starts typescript-7 by its path. Tests write bench files that import mitata.
+      ignoreDependencies: ["mitata", "typescript-7"],
+    },
+    "bench/fidelity/npm": { entry: ["bittorrent-dht.ts", "gossipsub.ts"] },
+    // test/gate starts this vitest by its path.
+    "tools/vitest-4": { ignoreDependencies: ["vitest"] },
+  },
+  // One stub stands for several functions of Node.
+  ignoreIssues: { "src/playground/twins/files.ts": ["duplicates"] },
+} satisfies KnipConfig;
