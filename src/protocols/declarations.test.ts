@@ -17,29 +17,29 @@ const ROWS = 90;
 
 /** The first settings have the defaults and 1000 nodes. */
 function settingsOf(protocol: Protocol, count: number): ProtocolSettings[] {
-  const samples = new Random("settings");
+  const random = new Random("settings");
   return madeUpParameters(protocol, count).map((parameters, index) => {
     const isUsual = index === 0;
     const clock = protocol.clocks[index % protocol.clocks.length]!;
     // Limits often compare the number of nodes with a parameter.
     const near =
-      Math.round(samples.oneOf([2, ...Object.values(parameters)])) + samples.below(3) - 1;
-    const sizes = [samples.size(2, 100), samples.size(2, 100_000), samples.size(2, 1e9), near];
-    const nodes = isUsual ? 1000 : Math.min(1e9, Math.max(2, samples.oneOf(sizes)));
+      Math.round(random.oneOf([2, ...Object.values(parameters)])) + random.below(3) - 1;
+    const sizes = [random.size(2, 100), random.size(2, 100_000), random.size(2, 1e9), near];
+    const nodes = isUsual ? 1000 : Math.min(1e9, Math.max(2, random.oneOf(sizes)));
     const events = {
-      periodTicks: isUsual ? 1000 : samples.size(1, 100_000),
-      ticksPerMs: isUsual ? 1 : samples.oneOf([1, 1, 0.1, 2, 10]),
-      delayTicksMax: isUsual ? 50 : samples.size(1, 100_000),
+      periodTicks: isUsual ? 1000 : random.size(1, 100_000),
+      ticksPerMs: isUsual ? 1 : random.oneOf([1, 1, 0.1, 2, 10]),
+      delayTicksMax: isUsual ? 50 : random.size(1, 100_000),
     };
     const rounds = { periodTicks: protocol.roundTicks, ticksPerMs: 1, delayTicksMax: 1 };
-    const degree = isUsual ? 8 : samples.size(1, 200);
+    const degree = isUsual ? 8 : random.size(1, 200);
     const isGraph = protocol.needsLinks === true || index % 4 > 1;
     return {
       nodes,
       parameters,
       clock,
       ...(clock === "round" ? rounds : events),
-      shards: isUsual ? 1 : samples.size(1, 256),
+      shards: isUsual ? 1 : random.size(1, 256),
       edges: isGraph ? nodes * Math.min(degree, nodes - 1) : 0,
       observe: index % 5 === 1,
     };
@@ -83,37 +83,37 @@ function dataOf(protocol: Protocol): string {
 }
 
 /** Cells that are empty, small, round, rare or of any size. Small and round values are often equal. */
-function cellsOf({ cells }: Measures, samples: Random, index: number): number[] {
+function cellsOf({ cells }: Measures, random: Random, index: number): number[] {
   const value = [
-    () => (index < 8 ? 0 : samples.below(2)),
-    () => samples.below(4),
-    () => samples.oneOf([0, 1, 2, 5, 10, 50, 99, 100, 1000]),
-    () => (samples.below(20) === 0 ? samples.size(1, 10_000) : 0),
-    () => samples.size(0, 1e6),
-    () => 1 + samples.below(1000),
+    () => (index < 8 ? 0 : random.below(2)),
+    () => random.below(4),
+    () => random.oneOf([0, 1, 2, 5, 10, 50, 99, 100, 1000]),
+    () => (random.below(20) === 0 ? random.size(1, 10_000) : 0),
+    () => random.size(0, 1e6),
+    () => 1 + random.below(1000),
   ][index % 6]!;
   // The first cells are totals, by which other cells are divided.
-  return cells.map((_, cell) => (index % 12 === 3 && cell < 8 ? samples.size(1, 200) : value()));
+  return cells.map((_, cell) => (index % 12 === 3 && cell < 8 ? random.size(1, 200) : value()));
 }
 
 function derivedOf(protocol: Protocol, measures: Measures) {
-  const samples = new Random("cells");
+  const random = new Random("cells");
   return settingsOf(protocol, CELLS).map(({ nodes, parameters }, index) => {
-    const cells = cellsOf(measures, samples, index);
+    const cells = cellsOf(measures, random, index);
     // At the start of a trial both are the same array.
-    const first = index % 5 === 2 ? cells : cellsOf(measures, samples, index + 1);
+    const first = index % 5 === 2 ? cells : cellsOf(measures, random, index + 1);
     return measures.derive(cells, first, { nodes, parameters: Object.values(parameters) });
   });
 }
 
 /** Many measures need series that end at 0, at 1, or at the same value as another series. */
-function seriesOf(name: string, samples: Random, index: number): number[] {
+function seriesOf(name: string, random: Random, index: number): number[] {
   const length = [1, 2, 3, 6, 11, 24, 41][index % 7]!;
   const isShare = /share/i.test(name);
-  const end = samples.oneOf([0, 1, 1, 3, 3, 3, 3, 17.5]);
+  const end = random.oneOf([0, 1, 1, 3, 3, 3, 3, 17.5]);
   const last = isShare ? Math.min(1, end) : end;
-  const small = (): number => (isShare ? samples.below(5) / 4 : samples.below(4));
-  const wide = (): number => samples.size(0, 1e6) / 10 ** samples.below(13);
+  const small = (): number => (isShare ? random.below(5) / 4 : random.below(4));
+  const wide = (): number => random.size(0, 1e6) / 10 ** random.below(13);
   const values = Array.from({ length: length - 1 }, index % 5 === 4 ? wide : small);
   if (index % 5 >= 3) return [...values, index % 2 === 0 ? last : wide()];
   const rising = values.map((value) => Math.min(value, last)).sort((a, b) => a - b);
@@ -121,10 +121,10 @@ function seriesOf(name: string, samples: Random, index: number): number[] {
 }
 
 function summariesOf(measures: Measures, names: readonly string[]) {
-  const all = names.map((name) => ({ name, draws: new Random(name) }));
+  const all = names.map((name) => ({ name, random: new Random(name) }));
   return Array.from({ length: SERIES }, (_, index) => {
     const series = all.map(
-      ({ name, draws: samples }) => [name, seriesOf(name, samples, index)] as const,
+      ({ name, random }) => [name, seriesOf(name, random, index)] as const,
     );
     return measures.summary(Object.fromEntries(series));
   });
@@ -132,12 +132,12 @@ function summariesOf(measures: Measures, names: readonly string[]) {
 
 /** States of a node in a small trial. Their words are small numbers, or have any bits. */
 function statesOf(protocol: Protocol): NodeState[] {
-  const samples = new Random("rows");
+  const random = new Random("rows");
   return settingsOf(protocol, ROWS).map((settings, index) => {
-    const nodes = samples.oneOf([5, 7, 32, 33, 70]);
+    const nodes = random.oneOf([5, 7, 32, 33, 70]);
     const fields = protocol.fields({ ...settings, nodes });
     const words = Array.from({ length: 251 }, () =>
-      samples.below([2, 3, 2 ** 32, 4, 2][index % 5]!),
+      random.below([2, 3, 2 ** 32, 4, 2][index % 5]!),
     );
     const value = (name: string, at: number): number => words[(name.length + at) % words.length]!;
     const row = (name: string): number[] => {
@@ -146,7 +146,7 @@ function statesOf(protocol: Protocol): NodeState[] {
         type === "f64" ? (value(name, at) % 4) / 8 : value(name, at),
       );
     };
-    const node = samples.below(index % 2 === 0 ? 5 : nodes);
+    const node = random.below(index % 2 === 0 ? 5 : nodes);
     return { node, nodes, parameters: settings.parameters, tracked: [0, 2, 4], row, value };
   });
 }

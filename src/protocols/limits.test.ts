@@ -39,7 +39,7 @@ it.each<[string, string, Given, Given, string]>([
     "a digest",
     digest(5039),
     digest(5040),
-    "overflows a datagram, which has room for 5039",
+    "overflows a datagram, which holds 5039",
   ],
   ["swim-basic", "a timeout", probe(699), probe(700), "probeTimeout (700 ms)"],
   ["swim-lifeguard", "helpers", probe(700, 0), probe(700), "probeInterval (700 ms)"],

@@ -86,7 +86,7 @@ describe("a declaration with a model", () => {
     expect(fieldsWith("bool")).toThrow("the model needs bits[10]");
   });
 
-  it("has room in a message for its largest kind, and the kinds that go over connections", () => {
+  it("sizes a message for its largest kind, and names the kinds that go over connections", () => {
     const messages = { ping: { seq: "u32" }, state: { half: "f64", versions: "u16[keys]" } };
     const { payloadWords, overTcp } = declare({ messages, connections: ["state"] });
     expect((payloadWords as (...all: unknown[]) => number)(settings.parameters, 10)).toBe(4);
@@ -94,15 +94,15 @@ describe("a declaration with a model", () => {
   });
 
   it("keeps the places of its family's sizes, with its own formulas", () => {
-    const family: Model = { sizes: { room: () => 2 }, node: { entries: "u32[room]" } };
-    const member: Model = { extends: family, sizes: { more: () => 7, room: () => 5 } };
+    const family: Model = { sizes: { capacity: () => 2 }, node: { entries: "u32[capacity]" } };
+    const member: Model = { extends: family, sizes: { more: () => 7, capacity: () => 5 } };
     expect(declare(family).sizes!(settings)).toEqual([2, 8]);
     expect(declare(member).sizes!(settings)).toEqual([5, 20, 7]);
     expect(() => sizeOf({ sizes: { half: () => 0.5 } }, "half", settings)).toThrow("whole number");
   });
 });
 
-it("takes the mean of the gaps in a series, and none of a gap that has not ended", () => {
+it("takes the mean of the gaps in a series, and ignores a gap that is still open", () => {
   expect(meanGap([0, 0, 1, 0, 0, 0, 2, 0, 1])).toBe(2);
   expect(
     [

@@ -1,4 +1,4 @@
-/** What keeps an alert from being told twice, and what makes it told twice, or late. */
+/** When an alert gets one notification, several, or a late one. */
 import { describe, expect, it } from "vitest";
 import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
@@ -73,7 +73,7 @@ describe("notifications", () => {
     expect(last(deaf.notifications)).toBeGreaterThanOrEqual(1 + nodes);
   });
 
-  it("are told again by every peer when turns are shorter than the news takes", async () => {
+  it("are sent again by every peer when turns are shorter than the news takes", async () => {
     const hasty = { nodes: 10, parameters: { peerTimeout: 0, alerts: 3 } };
     let duplicates = 0;
     for (let seed = 1; seed <= 6; seed++)
@@ -129,7 +129,7 @@ describe("a group", () => {
 describe("an entry", () => {
   const gossipOnly = { pushPullInterval: 3_600_000 };
 
-  it("is sent by each peer as often as memberlist's limit says, whatever the fan-out", async () => {
+  it("is sent by each peer as often as memberlist's limit allows, whatever the fan-out", async () => {
     for (const fanout of [2, 5]) {
       const parameters = { ...gossipOnly, alerts: 2, fanout, retransmitMult: 5 };
       const { sent } = await runTrial({ nodes: 10, seconds: 90, parameters });
@@ -156,7 +156,7 @@ describe("an entry", () => {
 describe("a peer that starts again", () => {
   const restart = { from: "200 s", until: "210 s", first: 0, state: "lost" as const };
 
-  it("tells old alerts again when it does not settle first", async () => {
+  it("notifies of old alerts again when it does not settle first", async () => {
     const environment = { outages: [restart] };
     // The first peer's turn is at once: the answer to its exchange comes too late.
     expect(last((await runTrial({ environment })).notifications)).toBe(6);

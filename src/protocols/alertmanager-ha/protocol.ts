@@ -27,7 +27,7 @@ const HALF_MAX = 20;
 const parameters = {
   fanout: {
     ...fanout,
-    description: "peers gossiped to in an interval; Alertmanager takes half of all, at least 3",
+    description: "peers that get a packet in each interval; Alertmanager takes half of all, at least 3",
     default: 3,
   },
   alerts: whole("alerts that fire, one after the other", [8, 1, ALERTS_MAX], "alerts"),
@@ -43,7 +43,7 @@ const parameters = {
     "ms",
   ),
   retransmitMult: whole(
-    "times the digits of n: packets that carry an entry; half of all peers, at least 3",
+    "a peer sends an entry in this number times ceil(log10(n + 1)) packets; Alertmanager takes half of all peers, at least 3",
     [3, 1, HALF_MAX],
     "times",
   ),
@@ -53,7 +53,7 @@ const parameters = {
     "ms",
   ),
   entryBytes: whole(
-    "an entry of the notification log; above 700 real peers send it to all at once",
+    "size of an entry of the notification log; real peers send an entry above 700 bytes to all at once",
     [250, 1, 700],
     "bytes",
   ),
@@ -67,14 +67,14 @@ const parameters = {
     [30_000, 0, 3_600_000],
     "ms",
   ),
-  receiverDelay: whole("from a notification until the receiver accepts it", [0, 0, 300_000], "ms"),
+  receiverDelay: whole("time from a notification until the receiver accepts it", [0, 0, 300_000], "ms"),
   receiverFailsAt: whole(
     "when the receiver begins to answer with errors",
     [0, 0, 86_400_000],
     "ms",
   ),
   receiverFailsFor: whole(
-    "how long it does so; peers try again until it works",
+    "how long the receiver answers with errors; peers retry until it accepts",
     [0, 0, 3_600_000],
     "ms",
   ),
@@ -180,7 +180,7 @@ export const alertmanagerHa = defineProtocol({
   systems,
   outsideDomain: ({ parameters: given }) =>
     given.receiverFailsFor > GROUP_INTERVAL_MS
-      ? "real peers end their attempts after group_interval (5 min) and take new turns; here they go on"
+      ? "real peers stop retrying after group_interval (5 min) and take new turns; the model keeps retrying"
       : undefined,
   rests: () => true,
   periodMs: ({ gossipInterval }) => gossipInterval,

@@ -110,7 +110,7 @@ describe("methods", () => {
     expect(new Set(bytes).size).toBe(METHODS.length);
   });
 
-  it("count the bytes that the tallies tell", async () => {
+  it("count the same bytes as the tallies", async () => {
     for (let method = 0; method < METHODS.length; method++) {
       const result = await runTrial({
         method,
@@ -120,9 +120,9 @@ describe("methods", () => {
         every: 2,
       });
       const names = ["comparingBytesPerNode", "updateBytesPerNode", "rumorBytesPerNode"];
-      const told = total(names.map((name) => Math.round(2000 * last(result, name))));
+      const reported = total(names.map((name) => Math.round(2000 * last(result, name))));
       const { sent, requests, bytes } = result.series;
-      expect(total(bytes) + 28 * (total(sent) + total(requests))).toBe(told);
+      expect(total(bytes) + 28 * (total(sent) + total(requests))).toBe(reported);
     }
   });
 
@@ -342,9 +342,9 @@ describe("figures", () => {
     });
     for (let seed = 1; seed <= 30; seed++) {
       const result = executor.runTrial(seed);
-      const told = last(result, "learnRounds100");
-      expect(told).toBeGreaterThanOrEqual(result.rounds);
-      expect(told).toBeLessThan(result.rounds < 16 ? result.rounds + 1 : result.rounds * 1.25);
+      const reported = last(result, "learnRounds100");
+      expect(reported).toBeGreaterThanOrEqual(result.rounds);
+      expect(reported).toBeLessThan(result.rounds < 16 ? result.rounds + 1 : result.rounds * 1.25);
     }
   });
 

@@ -161,7 +161,7 @@ describe("checksum", () => {
       nodes: 2,
       maxRounds: 8,
       untilQuiet: true,
-      // Exchanges begin late: the turn of each node is drawn among 8 rounds.
+      // Exchanges begin late: each node has its turn in a random one of 8 rounds.
       parameters: { method: 1, keys: 2000, initialUpdates: 40, every: 8, recentRounds: 4 },
     });
     const kinds = new Set<string>();

@@ -84,18 +84,18 @@ const named: Measures["named"] = {
   }),
   comparingBytesPerNodeRound: measure(
     "bytes",
-    "of comparing that a node sends in a round",
+    "that a node sends in a round to compare",
     "lower",
   ),
-  updateBytesPerNodeRound: measure("bytes", "of updates that a node sends in a round", "lower"),
-  rumorBytesPerNodeRound: measure("bytes", "of rumors that a node sends in a round", "lower"),
+  updateBytesPerNodeRound: measure("bytes", "that a node sends in a round as updates", "lower"),
+  rumorBytesPerNodeRound: measure("bytes", "that a node sends in a round as rumors", "lower"),
   byRumorShare: measure("share", "updates that were learned as rumors"),
   exchangesPerNode: measure("number", "comparisons that a node begins"),
-  tripsPerExchange: measure("number", "messages one after another in a comparison", "lower"),
+  tripsPerExchange: measure("number", "sequential messages of a comparison", "lower"),
   differencePerExchange: measure("number", "updates in which two nodes differ"),
-  overStreamedShare: measure("share", "updates sent that the other had already", "lower"),
+  overStreamedShare: measure("share", "sent updates that the receiver had already", "lower"),
   sentAllShare: measure("share", "comparisons that sent the whole database", "lower"),
-  overwritten: measure("number", "updates that newer ones replaced on their way"),
+  overwritten: measure("number", "updates that were replaced before they arrived"),
 };
 
 export const measures: Measures = {

@@ -15,14 +15,14 @@ const LIMIT = "max" as const;
 const parameters = {
   blocks: whole("blocks that miners find in all", [10, 1, 100_000], "blocks"),
   interval: whole("mean time between two blocks", [600_000, 100, 86_400_000], "ms"),
-  miners: whole("nodes that find blocks, each as often", [20, 1, 10_000], "nodes"),
-  compact: onOff("blocks go as ids of transactions that the peer has", 1),
-  highBandwidth: whole("peers that send a block before they were asked", [3, 0, 8], "peers"),
-  transactions: whole("in a block", [2500, 1, 20_000], ""),
+  miners: whole("nodes that find blocks, all at the same rate", [20, 1, 10_000], "nodes"),
+  compact: onOff("a node sends a block as the ids of its transactions", 1),
+  highBandwidth: whole("peers that send a block without a request", [3, 0, 8], "peers"),
+  transactions: whole("transactions in a block", [2500, 1, 20_000], ""),
   txBytes: whole("size of a transaction", [600, 60, 400_000], "bytes"),
-  coinbaseBytes: whole("of the miner's own transaction", [250, 60, 100_000], "bytes"),
+  coinbaseBytes: whole("size of the miner's own transaction", [250, 60, 100_000], "bytes"),
   missShare: real("share of compact blocks whose receiver lacks some transactions", [0.1, 0, 1]),
-  missing: whole("number of transactions that it then lacks", [10, 1, 20_000], ""),
+  missing: whole("transactions that such a receiver lacks", [10, 1, 20_000], ""),
   validationMs: whole("time to check a block", [200, 0, 60_000], "ms"),
 };
 
@@ -74,7 +74,7 @@ const OWN = itemCells.length;
 
 const named: NonNullable<Measures["named"]> = {
   ...itemMeasures,
-  deliveredMsMean: measure("ms", "from a block's birth until a node has it, mean", "lower"),
+  deliveredMsMean: measure("ms", "from the mining of a block until a node has it, mean", "lower"),
   staleShare: measure("share", "blocks that are not part of the longest chain", "lower", {
     label: "share of stale blocks",
     says: "# of the blocks are stale",
@@ -85,7 +85,7 @@ const named: NonNullable<Measures["named"]> = {
     says: "# of the blocks would become stale",
     unit: "share",
     better: "lower",
-    meaning: "blocks that others find before they know of one, from the delays to miners",
+    meaning: "blocks that would become stale, computed from the delays to the miners",
   },
 };
 
@@ -115,7 +115,7 @@ function traffic({ nodes, edges }: ProtocolSettings): TrafficBounds {
 
 export const bitcoinBlockCompact = defineProtocol({
   title: "Relay of Bitcoin blocks",
-  summary: "three peers send a block at once, as ids of its transactions; others are asked for it",
+  summary: "three peers send a block at once, as ids of its transactions; others send it on request",
   answer: { calm: ["deliveredMsTo99", "residue", "staleShare", "bytesPerNode"], spreads: true },
   workload: ["txBytes", "transactions", "blocks", "interval", "missShare"],
   source: "BIP 152; Bitcoin Core: net_processing.cpp",

@@ -26,7 +26,7 @@ describe("bitcoin-erlay", () => {
     const flood = await runTrial("bitcoin-tx-trickle", STREAM);
     const erlay = await runTrial("bitcoin-erlay", STREAM);
     expect(erlay.series.informed.at(-1)).toBeCloseTo(NODES, 6);
-    // Ends whose clocks have not fired yet tell of what both have: a good half of the ids is left.
+    // Ends whose clocks have not fired yet announce ids that both have: a good half of the ids is left.
     expect(last(erlay, "bytesInv")).toBeLessThan(0.7 * last(flood, "bytesInv"));
     expect(last(erlay, "deliveredMsTo50")).toBeGreaterThan(last(flood, "deliveredMsTo50"));
   });
@@ -63,7 +63,7 @@ describe("bitcoin-erlay", () => {
     expect(last(erlay, "messagesInv")).toBeLessThan(9);
   });
 
-  it("has sketches as long as BIP 330 says", () => {
+  it("has sketches of the length in BIP 330", () => {
     const { kernels } = workspace("wasm");
     const share = kernels.nextShare(30, 20, 12);
     expect(share).toBeCloseTo(0.1, 9);

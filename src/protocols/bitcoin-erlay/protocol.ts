@@ -24,13 +24,13 @@ const variant: ParameterSpec = choice(
 const parameters = {
   ...transactionParameters,
   variant,
-  adoption: share("nodes that speak Erlay; a link reconciles where both ends do", 1),
-  roundMs: whole("between two reconciliations of a link", [8000, 100, 600_000], "ms"),
+  adoption: share("nodes that support Erlay; a link reconciles when both ends support it", 1),
+  roundMs: whole("time between two reconciliations of a link", [8000, 100, 600_000], "ms"),
   invToDialled: whole("hybrid: dialled peers that get an id at once", [1, 0, 64], "peers"),
   invToCallers: share("hybrid: callers that get an id at once", 0.1),
   floodLinks: whole("backup, paper: dialled links that flood", [8, 0, 64], "links"),
   firstQ: share("expected difference of two sets at first, as a share of the smaller", 0.25),
-  settleMs: whole("reconciliations go on after the last birth", [40_000, 0, 600_000], "ms"),
+  settleMs: whole("time for which reconciliations continue after the last new transaction", [40_000, 0, 600_000], "ms"),
   setsAtOnce: onOff("an id enters the set of a link at once, not when the link's clock fires", 0),
 };
 
@@ -53,7 +53,7 @@ const model: Model<keyof typeof parameters> = {
 export const bitcoinErlay = defineProtocol({
   ...transactionRelay,
   title: "Relay of Bitcoin transactions with Erlay",
-  summary: "few links flood ids, the others compare sets of them by sketches",
+  summary: "a few links flood ids; the other links compare sets of ids by sketches",
   answer: ITEM_ANSWERS,
   workload: ["txBytes", "items", "interval", "hostile"],
   source: "BIP 330; Bitcoin Core: net_processing.cpp",

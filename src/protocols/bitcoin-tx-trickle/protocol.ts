@@ -20,9 +20,9 @@ const limit = (who: string, byDefault: number) => {
 };
 const parameters = {
   ...transactionParameters,
-  limitCallers: limit("all that dialled the node", 14),
-  limitDialled: limit("all that the node dialled", 35),
-  limitBurst: whole("transactions that these limits let pass at once", [420, 1, 100_000], ""),
+  limitCallers: limit("all peers that dialled the node", 14),
+  limitDialled: limit("all peers that the node dialled", 35),
+  limitBurst: whole("largest burst of transactions that these limits allow", [420, 1, 100_000], ""),
 };
 type Name = keyof typeof parameters;
 

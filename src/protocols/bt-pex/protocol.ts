@@ -17,47 +17,47 @@ const HOUR_PERIODS = 60;
 const STEPS_TO_AGREE = 100;
 
 const parameters = {
-  connections: whole("connections of a peer, most", [50, 4, 200], "peers"),
-  candidates: whole("other peers that it keeps in mind", [100, 4, 3000], "peers"),
+  connections: whole("most connections of a peer", [50, 4, 200], "peers"),
+  candidates: whole("most addresses that a peer stores for later connections", [100, 4, 3000], "peers"),
   pexMs: whole(
     "time between two messages over a connection; it is the period of the clock",
     [60_000, 1000, 600_000],
     "ms",
   ),
   added: whole(
-    "peers that a message names as new, the first up to 100; 0 = peers do not report others",
+    "most new peers in a message; the first message has up to 100; 0 = peers do not report others",
     [50, 0, 100],
     "peers",
   ),
   accepted: whole(
-    "peers that it accepts from one connection, less those reported as lost",
+    "most addresses that a peer accepts from one connection; those reported as lost do not count",
     [50, 1, 100],
     "peers",
   ),
   unreachable: real("share of peers that can dial, but not be dialled", [0.5, 0, 0.99]),
-  joinMs: whole("time in which all peers come for the first time", [60_000, 1, 86_400_000], "ms"),
-  after: whole("newcomers that come earlier are not measured", [0, 0, 1_000_000_000], "ms"),
+  joinMs: whole("time in which all peers join", [60_000, 1, 86_400_000], "ms"),
+  after: whole("only newcomers that join after this time are measured", [0, 0, 1_000_000_000], "ms"),
   enough: whole("connections with which a newcomer counts as connected", [10, 1, 200], "peers"),
-  trackerPeers: whole("peers that the tracker names", [50, 0, 200], "peers"),
+  trackerPeers: whole("peers in an answer of the tracker", [50, 0, 200], "peers"),
   announceMs: whole(
-    "time between two questions to it; a peer with few connections asks every five periods",
+    "time between two requests to the tracker; a peer with few connections asks every five periods",
     [1_800_000, 10_000, 86_400_000],
     "ms",
   ),
-  trackerLostMs: whole("when the tracker is lost; 0 = never", [0, 0, 1_000_000_000], "ms"),
-  dhtPeers: whole("peers that the DHT names in its place from then on", [8, 0, 50], "peers"),
-  dials: whole("peers that a peer dials in a second, most", [30, 1, 100], "peers"),
+  trackerLostMs: whole("when the tracker fails; 0 = never", [0, 0, 1_000_000_000], "ms"),
+  dhtPeers: whole("peers in an answer of the DHT, which replaces the failed tracker", [8, 0, 50], "peers"),
+  dials: whole("most peers that a peer dials in a second", [30, 1, 100], "peers"),
   timeoutMs: whole(
-    "time until a dialled peer that is silent is given up",
+    "time until a dial without an answer fails",
     [15_000, 100, 60_000],
     "ms",
   ),
   silenceMs: whole("silence after which a connection is closed", [120_000, 1000, 3_600_000], "ms"),
   ranking: onOff(
-    "a full peer gives up its connection of the lowest rank for a higher one (BEP 40)",
+    "a full peer replaces its connection of the lowest rank by a higher one (BEP 40)",
     1,
   ),
-  turnover: onOff("each fifth period a nearly full peer gives up 4 % of its connections", 1),
+  turnover: onOff("in every fifth period a nearly full peer closes 4 % of its connections", 1),
 } as const;
 type Name = keyof typeof parameters;
 
@@ -97,8 +97,8 @@ const tallies = {
 };
 const model: Model<Name> = {
   sizes: {
-    linkedRoom: ({ parameters: given }) => 4 * Math.ceil(given.connections / 4),
-    peerRoom: ({ parameters: given }) => Math.min(given.connections, FIRST_MAX) + LOST_MAX,
+    linkedCapacity: ({ parameters: given }) => 4 * Math.ceil(given.connections / 4),
+    peerCapacity: ({ parameters: given }) => Math.min(given.connections, FIRST_MAX) + LOST_MAX,
   },
   types: {
     // An awaited peer was dialled and has not answered. `hasList`: it got the list of all connections.
@@ -116,7 +116,7 @@ const model: Model<Name> = {
     Row: row,
     Tallies: tallies,
   },
-  node: { rows: row, linked: "Node?[linkedRoom]" },
+  node: { rows: row, linked: "Node?[linkedCapacity]" },
   tallies: { tallies },
   scratch: { gained: "Node[200]", all: "Node[200]" },
   messages: {
@@ -130,7 +130,7 @@ const model: Model<Name> = {
       isFirst: "bool:1",
       leader: "u32",
       leaderAt: "u32",
-      peers: "Node[peerRoom]",
+      peers: "Node[peerCapacity]",
     },
     keepAlive: "pex",
   },
@@ -163,11 +163,11 @@ const named: NonNullable<Measures["named"]> = {
   connections: measure("number", "connections of a peer, mean"),
   knownPeers: measure("number", "other peers that a peer could dial, mean"),
   aloneShare: measure("share", "peers without a connection", "lower"),
-  parts: measure("number", "parts of the swarm without a way between them", "lower"),
+  parts: measure("number", "parts of the swarm that are not connected to each other", "lower"),
   goneShare: measure("share", "connections to peers that are gone", "lower"),
   failedDialShare: measure("share", "dialled peers that never answered", "lower"),
-  refusedDialShare: measure("share", "dialled peers that had no room", "lower"),
-  clustering: measure("share", "peers named over a new connection that were connected already"),
+  refusedDialShare: measure("share", "dialled peers that had no free slot", "lower"),
+  clustering: measure("share", "peers in the first list of a connection that the receiver was connected to already"),
 };
 
 const measures: Measures = {
@@ -223,11 +223,11 @@ export const btPex = defineProtocol({
   periodMs: ({ pexMs }) => pexMs,
   timesInMs: true,
   kinds: {
-    dial: "to peers that it wants to connect to",
-    accept: "to those that dialled it",
-    close: "to those it has no room for",
+    dial: "requests for a connection",
+    accept: "answers that accept a connection",
+    close: "messages that refuse or close a connection",
     pex: "peers gained and lost",
-    keepAlive: "in place of these where there are none",
+    keepAlive: "keep-alives, when there is no change to report",
   },
   timers: ["dialDue", "comes"],
   model,
@@ -244,7 +244,7 @@ export const btPex = defineProtocol({
     {
       name: "linked",
       type: "u32",
-      count: settings.nodes * sizeOf(model, "linkedRoom", settings),
+      count: settings.nodes * sizeOf(model, "linkedCapacity", settings),
       meaning: "peers of the connections alone, to find one quickly",
     },
     {
@@ -253,7 +253,7 @@ export const btPex = defineProtocol({
       shared: "by shard",
       digest: true,
       count: (settings.shards * sizeOf(model, "Tallies", settings)) / 8,
-      meaning: "newcomers and how long they waited, dials and what came of them",
+      meaning: "newcomers and their waits, dials and their results",
     },
   ],
   measures,

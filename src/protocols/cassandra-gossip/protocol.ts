@@ -135,7 +135,7 @@ const named: Measures["named"] = {
 export const cassandraGossip = defineProtocol({
   title: "Cassandra gossip",
   summary:
-    "digests to a live node, an unreachable one and a seed each second; down by phi, up by echo",
+    "a node sends digests to a live node, an unreachable one and a seed; phi marks a node down, an echo marks it up",
   answer: DETECTOR_ANSWERS,
   source: "Apache Cassandra, org.apache.cassandra.gms: Gossiper, FailureDetector, verb handlers",
   follows: "Cassandra 3.11",
@@ -156,14 +156,14 @@ export const cassandraGossip = defineProtocol({
       "periods",
     ),
     quarantine: whole(
-      "time for which news of a removed endpoint are refused",
+      "time for which a node ignores news of a removed endpoint",
       [60, 1, 3600],
       "periods",
     ),
     windowSize,
-    digestBytes: whole("address, generation and version of an endpoint", [15, 1, 64], "bytes"),
-    heartbeatBytes: whole("an endpoint of which only the heartbeat is new", [20, 1, 256], "bytes"),
-    stateBytes: whole("the whole state of an endpoint", [600, 1, 65_536], "bytes"),
+    digestBytes: whole("size of the address, generation and version of an endpoint", [15, 1, 64], "bytes"),
+    heartbeatBytes: whole("size of an endpoint of which only the heartbeat is new", [20, 1, 256], "bytes"),
+    stateBytes: whole("size of the whole state of an endpoint", [600, 1, 65_536], "bytes"),
   },
   clocks: ["event"],
   roundTicks: 3,

@@ -115,7 +115,7 @@ describe("heartbeats on a clock", () => {
 });
 
 describe("a full packet", () => {
-  it("is one only where less room is than what lacks", async () => {
+  it("occurs only when the missing entries do not fit", async () => {
     expect(last((await runTrial({})).measures.fullPacketsPerNode)).toBe(0);
     expect(
       last((await runTrial({ parameters: TIGHT })).measures.fullPacketsPerNode),
@@ -148,7 +148,7 @@ describe("a digest", () => {
     expect(note?.includes("504 nodes") ?? false).toBe(overflows);
   });
 
-  it("of dead nodes leaves less room for entries", async () => {
+  it("of dead nodes leaves fewer bytes for entries", async () => {
     const full = async (deadNodes: number) =>
       last((await runTrial({ nodes: 50, parameters: { deadNodes } })).measures.fullPacketsPerNode);
     expect(await full(0)).toBe(0);
@@ -165,7 +165,7 @@ describe("a deleted key", () => {
     deleteEvery: 4,
     keyVersions: 20,
     graceRounds: 10,
-    // One packet has room for all that a partition held back.
+    // All entries that a partition held back fit into one packet.
     entryBytes: 8,
   };
   const cutFor = (rounds: number) => ({

@@ -29,7 +29,7 @@ const TALLIES = ["entries", "wasted", "full", "resets"] as const;
 const parameters = {
   writers: {
     ...whole(
-      "nodes that write, each its own keys, and whose heartbeats are followed",
+      "nodes that write their own keys; the model tracks only their heartbeats",
       [16, 1, WRITERS_MAX],
       "nodes",
     ),
@@ -43,24 +43,24 @@ const parameters = {
     "order in a full packet: the writer that is furthest behind, or some entries of each",
     ["depth", "breadth"],
   ),
-  packetBytes: whole("room for entries in a packet", [UDP_BYTES_MAX, 1400, 1_048_576], "bytes"),
-  entryBytes: whole("a key, its value and its version", [100, 8, 1400], "bytes"),
+  packetBytes: whole("most bytes of entries in a packet", [UDP_BYTES_MAX, 1400, 1_048_576], "bytes"),
+  entryBytes: whole("size of a key with its value and version", [100, 8, 1400], "bytes"),
   // A datagram was full at 500 nodes in quickwit-oss/quickwit 6653.
-  digestBytes: whole("a node in a digest", [130, 0, 1000], "bytes"),
+  digestBytes: whole("size of a node's entry in a digest", [130, 0, 1000], "bytes"),
   threshold,
   initialInterval: real(
-    "mean interval between heartbeats before any was seen",
+    "assumed mean interval before the first heartbeats arrive",
     [5, 0.1, 60],
     "periods",
   ),
   longestInterval: real("longest interval that counts", [10, 0.5, 16], "periods"),
   windowSize,
   seeds: {
-    ...whole("nodes that are called when no other call of a round met one", [3, 0, 64], "nodes"),
+    ...whole("seed nodes; a node may call one when no other call of its round went to a seed", [3, 0, 64], "nodes"),
     distinctPeers: true,
   },
   deleteEvery: whole(
-    "one in this number of versions deletes a key; below 2 none does",
+    "one in this number of versions deletes a key; below 2 = no deletions",
     [0, 0, 1000],
     "versions",
   ),
@@ -143,13 +143,13 @@ const named: Measures["named"] = {
     says: "a node is # versions behind",
   }),
   versionsBehindMax: measure("number", "missing versions of a writer at a node, most", "lower"),
-  entriesPerNode: measure("number", "entries that a node is sent"),
-  wastedPerNode: measure("number", "entries that a node is sent and has already", "lower"),
-  fullPacketsPerNode: measure("number", "packets that had no room for all entries"),
+  entriesPerNode: measure("number", "entries that a node receives"),
+  wastedPerNode: measure("number", "entries that a node receives and has already", "lower"),
+  fullPacketsPerNode: measure("number", "packets that were too small for all entries"),
   zombieKeysPerNode: measure("number", "deleted keys that a node still has at the end", "lower"),
   resetsPerNode: measure(
     "number",
-    "times that a node drops a writer's keys to get them anew",
+    "times that a node drops a writer's keys and fetches them again",
     "lower",
   ),
 };
@@ -198,7 +198,7 @@ const measures: Measures = {
 };
 
 export const chitchatScuttlebutt = defineProtocol({
-  title: "Scuttlebutt as chitchat has it",
+  title: "Scuttlebutt as in chitchat",
   summary:
     "nodes compare the versions of each writer, and send missing entries in packets of limited size",
   answer: (_, clock) => {
@@ -232,8 +232,8 @@ export const chitchatScuttlebutt = defineProtocol({
   systems,
   outsideDomain({ nodes, parameters: given }) {
     if (digestBytes({ nodes, parameters: given }) <= UDP_BYTES_MAX) return undefined;
-    const room = Math.floor(UDP_BYTES_MAX / given.digestBytes);
-    return `a digest of ${nodes + given.deadNodes} nodes, dead ones included, overflows a datagram, which has room for ${room}: real nodes cannot send it, the model does`;
+    const capacity = Math.floor(UDP_BYTES_MAX / given.digestBytes);
+    return `a digest of ${nodes + given.deadNodes} nodes, dead ones included, overflows a datagram, which holds ${capacity}: real nodes cannot send it, but the model does`;
   },
   model,
   fields: ({ shards, parameters: { writers } }) => [

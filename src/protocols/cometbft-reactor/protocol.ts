@@ -18,7 +18,7 @@ const SHORT_BYTES = 20;
 
 const parameters = {
   validators: whole(
-    "nodes that vote, the first ones; all others are full nodes",
+    "nodes that vote (the first nodes); the others are full nodes",
     [100, 1, 200],
     "nodes",
   ),
@@ -26,10 +26,10 @@ const parameters = {
   blockBytes: whole("size of a block; parts of 64 KiB", [20_000, 0, 2_000_000], "bytes"),
   partNotices: choice("whether nodes announce their parts, as branch v1.x does", ["off", "on"], 0),
   gossipSleep: whole("how long an idle loop of a link sleeps", [100, 1, 60_000], "ms"),
-  flushWait: whole("how long a connection gathers what is written to it", [10, 0, 60_000], "ms"),
+  flushWait: whole("how long a connection buffers messages before it sends them", [10, 0, 60_000], "ms"),
   timeoutPropose: whole("wait for a proposal", [3000, 1, 600_000], "ms"),
   timeoutVotes: whole("wait for more prevotes, and for more precommits", [1000, 1, 600_000], "ms"),
-  timeoutDelta: whole("how much longer these are in each further round", [500, 0, 60_000], "ms"),
+  timeoutDelta: whole("time that each further round adds to these waits", [500, 0, 60_000], "ms"),
   timeoutCommit: whole("wait for late precommits before the next height", [1000, 0, 600_000], "ms"),
 };
 type Name = keyof typeof parameters;
@@ -55,7 +55,7 @@ const named: NonNullable<Measures["named"]> = {
     meaning: "from a proposal until a node has the block and its commit, mean over all nodes",
     from: "committedTicks",
   },
-  committedMsP99: measure("ms", "the same for 99 % of all nodes and blocks", "lower", {
+  committedMsP99: measure("ms", "from a proposal until a node has the block and its commit, 99th percentile", "lower", {
     label: "time until 99 % have a block",
     says: "99 % have a block after #",
     from: "committedTicksP99",
@@ -70,7 +70,7 @@ const named: NonNullable<Measures["named"]> = {
     from: "precommitTicksMean",
   }),
   roundsPerHeight: measure("number", "rounds until a height is decided", "lower"),
-  duplicateShare: measure("share", "votes that their receiver had, of all that arrived", "lower"),
+  duplicateShare: measure("share", "received votes that were duplicates", "lower"),
 };
 
 const measures: Measures = {
@@ -99,7 +99,7 @@ const model: Model<Name> = {
   sizes: {
     voters: ({ nodes, parameters: given }) => Math.min(nodes, given.validators),
     parts: ({ parameters: given }) => Math.max(1, Math.ceil(given.blockBytes / PART_BYTES)),
-    heightRoom: ({ parameters: given }) => given.heights + 1,
+    heightCapacity: ({ parameters: given }) => given.heights + 1,
   },
   enums: { Step: ["newHeight", "propose", "prevote", "precommit"] },
   types: {
@@ -147,7 +147,7 @@ const model: Model<Name> = {
     precommits: "Voters",
   },
   scratch: { missingParts: "Parts", knownBefore: "Voters", lastVotes: "VoteSet" },
-  firstShard: { heights: "Height[heightRoom]" },
+  firstShard: { heights: "Height[heightCapacity]" },
   tallies: {
     tallies: { ...Object.fromEntries(TALLIES.map((name) => [name, "f64"])), committed: LATENCIES },
   },
@@ -206,7 +206,7 @@ export const cometbftReactor = defineProtocol({
     state: "notices of height, round, parts and votes",
     proposal: "proposals",
     part: "parts of blocks",
-    votes: "votes, all that go out together as one",
+    votes: "votes; those that leave together count as one message",
     stored: "blocks with their commits, for peers far behind",
   },
   timerTicks: ({ parameters: given, ticksPerMs }) => {

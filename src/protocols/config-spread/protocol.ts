@@ -42,19 +42,19 @@ const parameters = {
   activeRounds: whole("push: rounds in which a node passes a revision on", [4, 1, 1000], "rounds"),
   payloadBytes: whole("size of the configuration", [65_536, 0, 16_777_216], "bytes"),
   chunks: whole("pieces of the payload", [1, 1, 32], "pieces"),
-  chunksPerMessage: whole("pieces that one message brings", [8, 1, 32], "pieces"),
+  chunksPerMessage: whole("most pieces in one message", [8, 1, 32], "pieces"),
   changes: whole("changes, one after the other", [1, 1, 10_000], "changes"),
   changeRounds: rounds("rounds from one change to the next", 40),
   writers: whole("nodes that publish changes in turn, spread over the ids", [1, 1, 64], "nodes"),
   canaryShare: share("share of the nodes that try a change before the others; 1 = all at once", 1),
-  canaryRounds: rounds("rounds until a change that is tried is promoted or rolled back", 20),
-  badChange: whole("number of the change that is bad; 0 = none is", [0, 0, 10_000], ""),
+  canaryRounds: rounds("rounds until a change on the canaries is promoted or rolled back", 20),
+  badChange: whole("number of the bad change; 0 = no bad change", [0, 0, 10_000], ""),
 } satisfies Record<string, ParameterSpec>;
 
 const named: Measures["named"] = {
   versionSkewMax: measure(
     "number",
-    "versions between the newest and the oldest in force, most",
+    "largest distance between the newest and the oldest running version",
     "lower",
   ),
   versionsBehindMean: measure("number", "versions that a node is behind, mean", "lower", {
@@ -71,8 +71,8 @@ const named: Measures["named"] = {
   onBadNodeTime: measure("time", "that nodes ran the bad change, added up", "lower", {
     from: "onBadNodeSteps",
   }),
-  payloadsPerNode: measure("number", "whole configurations that a node is sent", "lower"),
-  wastedPerNode: measure("number", "configurations that a node is sent and has already", "lower"),
+  payloadsPerNode: measure("number", "whole configurations that a node receives", "lower"),
+  wastedPerNode: measure("number", "configurations that a node receives and has already", "lower"),
 };
 
 const measures: Measures = {
@@ -125,7 +125,7 @@ const measures: Measures = {
 
 export const configSpread = defineProtocol({
   title: "Spread of a versioned configuration",
-  summary: "nodes run the newest revision they have whole; canaries first, chunks, rollback",
+  summary: "a node runs its newest complete revision; changes spread in chunks, reach canaries first, and can be rolled back",
   answer: ({ changes, badChange }) => ({
     // With several changes the time until all have the last one is mostly the time between the changes.
     calm: [

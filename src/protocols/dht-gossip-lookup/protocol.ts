@@ -14,14 +14,14 @@ const PERIOD_MS = 2000;
 const REST_MS = 30_000;
 
 const parameters = {
-  method: choice("ever nearer contacts, or groups whose members know each other", [
+  method: choice("a lookup goes over ever closer contacts, or through groups whose members know each other", [
     "contacts",
     "groups",
   ]),
   lookups: whole("lookups that are measured", [1000, 1, 1_000_000], "lookups"),
-  interval: real("time between the beginnings of two", [50, 0.01, 3_600_000], "ms"),
+  interval: real("time between the starts of two lookups", [50, 0.01, 3_600_000], "ms"),
   after: whole(
-    "time until the first begins; until then nodes find each other",
+    "time until the first lookup; before it nodes find each other",
     [120_000, 0, 1_000_000_000],
     "ms",
   ),
@@ -30,13 +30,13 @@ const parameters = {
     [4, 1, 16],
     "nodes",
   ),
-  entries: whole("nodes that a message names", [16, 2, 64], "nodes"),
+  entries: whole("nodes listed in a message", [16, 2, 64], "nodes"),
   expiryMs: whole(
-    "age at which what was heard of a node is forgotten",
+    "time without news after which a node forgets a contact",
     [120_000, 1000, 86_400_000],
     "ms",
   ),
-  timeoutMs: whole("silence after which another contact is asked", [2000, 100, 60_000], "ms"),
+  timeoutMs: whole("time without an answer after which a node asks another contact", [2000, 100, 60_000], "ms"),
 } as const;
 type Name = keyof typeof parameters;
 
@@ -100,12 +100,12 @@ const time = (share: string) =>
     says: `${share} of the nodes that are found answer after #`,
   });
 const named: NonNullable<Measures["named"]> = {
-  success: measure("share", "lookups of nodes that are there which found them", "higher", {
+  success: measure("share", "lookups of live nodes that succeeded", "higher", {
     label: "share of successful lookups",
     none: "without a failed lookup",
     says: "# of the lookups find their node",
   }),
-  hops: measure("number", "messages on the way to the node, mean", "lower", {
+  hops: measure("number", "messages on the path to the target, mean", "lower", {
     says: "after # hops on average",
   }),
   foundMsTo50: time("half"),
@@ -116,7 +116,7 @@ const named: NonNullable<Measures["named"]> = {
   }),
   silentShare: measure("share", "contacts that did not answer", "lower"),
   contacts: measure("number", "nodes that a node knows, mean"),
-  upkeep: measure("bytes/s", "that a node sends and receives to know others", "lower", {
+  upkeep: measure("bytes/s", "that a node sends and receives to maintain its contacts", "lower", {
     label: "upkeep per node",
     says: "# of upkeep per node",
   }),
@@ -147,7 +147,7 @@ const measures: Measures = {
 export const dhtGossipLookup = defineProtocol({
   title: "Lookups by gossip",
   summary:
-    "nodes learn by gossip of those near them, or of all in their group, and lookups go that way",
+    "nodes learn their closest nodes, or their whole group, by gossip; lookups follow these contacts",
   answer: { calm: ["foundMsTo90", "success", "upkeep"] },
   workload: ["lookups", "interval"],
   source:
@@ -165,10 +165,10 @@ export const dhtGossipLookup = defineProtocol({
   periodMs: () => PERIOD_MS,
   timesInMs: true,
   kinds: {
-    swap: "nodes that the sender knows",
-    swapped: "answers to these",
-    query: "lookups on their way",
-    found: "answers of the nodes that were looked for",
+    swap: "lists of the sender's contacts",
+    swapped: "answers with the receiver's contacts",
+    query: "forwarded lookups",
+    found: "answers from the targets of lookups",
   },
   timers: ["again"],
   model,
@@ -179,7 +179,7 @@ export const dhtGossipLookup = defineProtocol({
       type: "u32",
       digest: true,
       count: (settings.nodes * sizeOf(model, "Row", settings)) / 4,
-      meaning: "nodes that a node knows, and when it was last heard that they are there",
+      meaning: "a node's contacts, and when each was last known to be up",
     },
     {
       name: "tallies",
@@ -187,7 +187,7 @@ export const dhtGossipLookup = defineProtocol({
       shared: "by shard",
       digest: true,
       count: (settings.shards * sizeOf(model, "Tallies", settings)) / 8,
-      meaning: "what came of lookups, and bytes of upkeep",
+      meaning: "results of lookups, and bytes of upkeep",
     },
   ],
   inOrder: true,

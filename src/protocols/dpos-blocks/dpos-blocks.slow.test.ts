@@ -125,7 +125,7 @@ describe("an offset", () => {
 });
 
 describe("slow checks", () => {
-  it("have room for all blocks that wait", async () => {
+  it("keep all blocks that wait", async () => {
     const trial = await runTrial(60, 10, { slots: 500, slotTime: 100, validation: 5000 });
     // Producers that hear nothing of each other reach a height of 36.
     expect(last(trial, "height")).toBeGreaterThan(36);

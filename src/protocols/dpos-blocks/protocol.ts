@@ -16,17 +16,17 @@ const CONTROL_BYTES = 41;
 
 const parameters = {
   producers: whole("nodes that make blocks", [21, 1, 101], "nodes"),
-  repetitions: whole("blocks of a turn", [12, 1, 100], "blocks"),
+  repetitions: whole("blocks in one turn of a producer", [12, 1, 100], "blocks"),
   slotTime: whole("time between two blocks", [500, 10, 60_000], "ms"),
   offset: whole(
-    "how long before its time the last block of a turn is ready; blocks of a turn share it",
+    "how early the last block of a turn is ready; each block of the turn gains an equal part",
     [450, 0, 60_000],
     "ms",
   ),
   blockBytes: whole("size of a block", [50_000, 0, 16_777_216], "bytes"),
   validation: whole("time to check a block before it is passed on", [5, 0, 60_000], "ms"),
   nacks: choice(
-    "whether a node that has a block already answers so, and then gets notices instead of blocks",
+    "whether a node reports duplicate blocks, and then gets notices instead of blocks",
     ["off", "on"],
     1,
   ),
@@ -36,7 +36,7 @@ const parameters = {
     0,
   ),
   elections: whole(
-    "producers that votes replace by others, one after the other",
+    "elections; each replaces one producer",
     [0, 0, 26],
     "nodes",
   ),
@@ -59,7 +59,7 @@ const parameters = {
     0,
   ),
   spread: choice(
-    "on: producers lie at equal distances among the first 1024 ids, and so all over a map; off: they are the first nodes",
+    "on: producers are spread evenly over the first 1024 ids, and so over the map; off: they are the first nodes",
     ["off", "on"],
     0,
   ),
@@ -89,7 +89,7 @@ const named: NonNullable<Measures["named"]> = {
     never: "no block is final",
     unit: "ms",
     better: "lower",
-    meaning: "from a block's time until the chain says that it is final, mean",
+    meaning: "from the slot of a block until the block is final, mean",
   },
   finalityLagBlocks: measure(
     "number",
@@ -113,7 +113,7 @@ const named: NonNullable<Measures["named"]> = {
     none: "without a fork at a handover",
     unit: "number",
     better: "lower",
-    meaning: "producers that did not know the last block of the one before",
+    meaning: "producers that lacked the last block of the previous producer",
   },
   handoverSpareMs: {
     unit: "ms",
@@ -121,7 +121,7 @@ const named: NonNullable<Measures["named"]> = {
     meaning: "time that the last block of a turn has left when the next producer gets it, mean",
     from: "handoverSpareTicks",
   },
-  duplicateShare: measure("share", "blocks that their receiver had, of all that arrived", "lower"),
+  duplicateShare: measure("share", "received blocks that were duplicates", "lower"),
   weakVotes: measure(
     "number",
     "votes of producers that make nothing final, because they have just changed the branch",
@@ -265,7 +265,7 @@ function checkedOffset({ parameters: given, periodTicks, ticksPerMs }: SizeSetti
 export const dposBlocks = defineProtocol({
   title: "Delegated proof of stake",
   summary:
-    "elected producers make blocks in turn, which nodes relay along links that prune themselves",
+    "elected producers make blocks in turn; nodes relay them, and prune links that bring duplicates",
   answer: { calm: ["finalityLagMs", "missedSlots", "bytesPerNodeSecond"] },
   workload: ["blockBytes", "slots"],
   source:
@@ -286,7 +286,7 @@ export const dposBlocks = defineProtocol({
     notice: "notices of blocks that the peer gets from others",
     nack: "answers that the block was known",
     request: "requests for missing blocks",
-    missing: "answers to these",
+    missing: "answers with missing blocks",
     vote: "votes for blocks",
     election: "votes for producers",
     directBlock: "blocks straight from their producer to the others",

@@ -87,7 +87,7 @@ describe("quorums", () => {
     expect(Math.abs((TICK_MS * last(readTicks)) / last(reads) - 20 - 2 * resent)).toBeLessThan(1.6);
   });
 
-  it("are checked at drawn times, too, where no phases are known", async () => {
+  it("are checked with random timers, too, where no phases are known", async () => {
     const { reads, hintsStored } = await runTrial({
       seconds: 20,
       timer: "fresh",
@@ -132,7 +132,7 @@ describe("homes that are down", () => {
     expect(last(failedWrites) / last(writes)).toBeLessThan(0.01);
   });
 
-  it("get it from nobody when hints find no room and nothing compares replicas", async () => {
+  it("get it from nobody when no hints are stored and nothing compares replicas", async () => {
     const parameters = { hints: 0, repair: 0, readRepair: 0, tokens: 16, activeKeys: 4 };
     const without = await runTrial({ seconds: 80, environment: CRASH, parameters });
     const repaired = await runTrial({
@@ -140,7 +140,7 @@ describe("homes that are down", () => {
       environment: CRASH,
       parameters: { ...parameters, repair: 2, syncInterval: 1000 },
     });
-    // A step looks at one range of a node in each of eight: the mean says more than the last.
+    // A step looks at one range of a node in each of eight: so the mean is more exact than the last value.
     expect(meanOfLast(100, without.informed)).toBeLessThan(197);
     expect(meanOfLast(100, repaired.informed)).toBeGreaterThan(199);
     expect(last(repaired.repairedKeys)).toBeGreaterThan(0);

@@ -16,7 +16,7 @@ const LEAF_STREAM = 0xef000202;
 const HASH_BYTES = 32;
 const word = fc.integer({ min: 0, max: 0xffffffff });
 
-/** Two replicas of a range, as trees: recent keys where the model draws them, old ones wherever `old` says. */
+/** Two replicas of a range, as trees: recent keys at the model's random places, old ones at the places in `old`. */
 function replicas(seed: number, place: number, depth: number, clocks: number[][], old: number[]) {
   const recent = clocks.map((_, key) => threefry(seed, LEAF_STREAM, place, key));
   const rest = old.filter((key) => !recent.includes(key));
@@ -82,7 +82,7 @@ describe("the counted walk", () => {
     for (let random = 0; random < 2 ** depth; random++)
       counted += wasm.keysBeside(1, keys - 1, depth, random);
     expect(counted / 2 ** depth).toBe((keys - 1) / 2 ** depth);
-    // Its deviation over draws of places is 4 sqrt(2 * 1024) / 4096 = 0.044.
+    // Its deviation over random places is 4 sqrt(2 * 1024) / 4096 = 0.044.
     expect(Math.abs(beside - counted / 2 ** depth)).toBeLessThan(0.2);
     tree.dispose();
   });

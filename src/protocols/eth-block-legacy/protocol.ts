@@ -8,7 +8,7 @@ import { ITEM_ANSWERS } from "../shared/answers.js";
 export const ethBlockLegacy = defineProtocol({
   ...ethRelay,
   title: "Relay of Ethereum blocks before the Merge",
-  summary: "a block goes whole to the square root of the peers, later its hash to the others",
+  summary: "a node sends a block to the square root of its peers, and later its hash to the others",
   answer: ITEM_ANSWERS,
   workload: ["payloadBytes", "items", "interval", "hostile"],
   source: "ethereum/devp2p: caps/eth.md, Block Propagation",

@@ -60,7 +60,7 @@ describe.each(["eth-tx-sqrt", "eth-block-legacy"])("%s", (protocol) => {
     expect(last(result, "messagesHashes")).toBeGreaterThan(0);
   });
 
-  it("has room for all items that wait for their check", async () => {
+  it("keeps all items that wait for their check", async () => {
     const parameters = { items: 20_000, interval: 1, checkMs: 20_000 };
     const result = await runTrial(protocol, ring(20, 2), parameters);
     expect(last(result, "messagesWhole")).toBeGreaterThan(0);

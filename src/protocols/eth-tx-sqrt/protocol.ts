@@ -7,15 +7,15 @@ import { ITEM_ANSWERS } from "../shared/answers.js";
 export const ethTxSqrt = defineProtocol({
   ...ethRelay,
   title: "Relay of Ethereum transactions",
-  summary: "a transaction goes whole to the square root of the peers, its hash to the others",
+  summary: "a node sends a transaction to the square root of its peers, and its hash to the others",
   answer: ITEM_ANSWERS,
   workload: ["payloadBytes", "items", "interval", "hostile", "blobs"],
   source: "go-ethereum: eth/handler.go, eth/fetcher/tx_fetcher.go",
   follows: "go-ethereum, August 2026",
   parameters: {
     ...ethParameters,
-    blobs: onOff("transactions carry blobs: only hashes are sent, and asked for at once", 0),
-    push: onOff("some peers get a small transaction whole, without asking", 1),
+    blobs: onOff("transactions carry blobs: nodes send only hashes, and request the transaction at once", 0),
+    push: onOff("a node sends a small transaction to some peers without a request", 1),
   },
   outsideDomain: ({ parameters: { blobs } }) =>
     blobs === 1

@@ -9,7 +9,7 @@ import { Fate, Node, Rumor, c, now, period, round, settings, stayActive } from "
 
 /** Further copies are counted up to here. */
 const REPEATS_MAX = 255;
-/** Purpose of the draw of a node's one decision. */
+/** Purpose of the random number for a node's one decision. */
 const DECISION = 0x3e000000;
 
 /** Copies count where, and as long as, they may still change what the node does. */

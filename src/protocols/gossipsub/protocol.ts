@@ -28,27 +28,27 @@ const share = (description: string, byDefault: number): ParameterSpec => {
 const parameters = {
   ...itemParameters,
   version: choice(
-    "v1.1 adds backoff, flood publishing, links that a node dialled; v1.2 IDONTWANT",
+    "v1.1 adds backoff, flood publishing and a quota of outbound links; v1.2 adds IDONTWANT",
     ["v1.0", "v1.1", "v1.2"],
     1,
   ),
-  heartbeat: whole("a node's period; it is the period of the clock", [1000, 50, 60_000], "ms"),
-  d: whole("links that the mesh is mended to", [6, 1, 64], "links"),
-  dLow: whole("fewer links are mended", [5, 0, 64], "links"),
-  dHigh: whole("number of links from which on some are pruned", [12, 1, 128], "links"),
-  keepHigh: onOff("a node with exactly dHigh links prunes none (as js has it)", 0),
-  dOut: whole("links of the mesh that the node itself dialled, at least", [2, 0, 64], "links"),
+  heartbeat: whole("time between two heartbeats; it is the period of the clock", [1000, 50, 60_000], "ms"),
+  d: whole("target number of a node's mesh links", [6, 1, 64], "links"),
+  dLow: whole("with fewer mesh links a node grafts new ones", [5, 0, 64], "links"),
+  dHigh: whole("with this number of mesh links or more a node prunes some", [12, 1, 128], "links"),
+  keepHigh: onOff("a node with exactly dHigh links prunes none (as in js-libp2p)", 0),
+  dOut: whole("least number of mesh links that the node itself dialled", [2, 0, 64], "links"),
   dLazy: whole("least number of peers outside the mesh that receive ids", [6, 0, 64], "peers"),
   gossipFactor: share("share of the peers outside the mesh that receive ids", 0.25),
   gossipBeats: whole("heartbeats whose ids are sent", [3, 1, 16], "heartbeats"),
-  backoff: whole("after a prune, without a new graft", [60_000, 0, 600_000], "ms"),
-  floodPublish: onOff("a message of one's own goes to all peers, not to the mesh alone", 1),
+  backoff: whole("time after a prune in which neither end grafts the link", [60_000, 0, 600_000], "ms"),
+  floodPublish: onOff("a node sends its own messages to all peers, not only to its mesh", 1),
   skipSenders: onOff(
-    "who sends a copy while the first is checked gets none (as js, rust and nim have it)",
+    "a node does not forward a message to a peer that sent it during the check (as in js-, rust- and nim-libp2p)",
     0,
   ),
   graftAtOnce: onOff(
-    "a new link joins the mesh while an end has fewer than dLow (as js has it)",
+    "a new link joins the mesh while an end has fewer than dLow (as in js-libp2p)",
     0,
   ),
   messageBytes: whole("size of a message", [1024, 1, 10_485_760], "bytes"),
@@ -60,9 +60,9 @@ const parameters = {
   ),
   checkMs: whole("time to check a message before it is passed on", [0, 0, 60_000], "ms"),
   settle: whole("heartbeats before the first message", [12, 0, 1000], "heartbeats"),
-  adoption: share("nodes that speak IDONTWANT, where the version has it", 1),
-  hostile: share("nodes that pass nothing on", 0),
-  attack: choice("hostile nodes keep the rules of the mesh, or graft every peer", [
+  adoption: share("nodes that support IDONTWANT, if the version has it", 1),
+  hostile: share("nodes that forward nothing", 0),
+  attack: choice("hostile nodes follow the rules of the mesh, or graft every peer", [
     "silent",
     "eclipse",
   ]),
@@ -98,7 +98,7 @@ const model: Model<Name> = {
     // For each message, the last tick at which a copy counts for P3.
     inTimeUntil: "u32[scoredSlots]",
   },
-  // `known` has the messages that the peer has or does not want.
+  // `known` has the messages that the peer has or has declined.
   link: { inMesh: "bool:1", backoffUntil: "u32:31", seen: "Seen" },
   messages: {
     // The kind `message`, whose name the form keeps for itself.
@@ -140,7 +140,7 @@ const named: NonNullable<Measures["named"]> = {
   meshDegree: measure("number", "links of a node in the mesh, mean"),
   meshDegreeMin: measure("number", "links of a node in the mesh, fewest"),
   meshDegreeMax: measure("number", "links of a node in the mesh, most"),
-  hopsMean: measure("number", "nodes that a message passed on its way, its own end among them"),
+  hopsMean: measure("number", "hops of a message to a node, mean"),
   hostileMeshShare: measure(
     "share",
     "mesh links of honest nodes that lead to a hostile node, at the end",
@@ -159,7 +159,7 @@ const named: NonNullable<Measures["named"]> = {
       says: "# of the honest nodes have only hostile mesh peers",
     },
   ),
-  honestMsMean: measure("ms", "from a message's birth until an honest node has it, mean", "lower", {
+  honestMsMean: measure("ms", "from the publishing of a message until an honest node has it, mean", "lower", {
     label: "mean time to an honest node",
     says: "honest nodes have a message after # on average",
   }),
@@ -227,7 +227,7 @@ function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
 
 export const gossipsub = defineProtocol({
   title: "gossipsub",
-  summary: "messages go along a mesh of links that both ends agreed on; ids go to some others",
+  summary: "nodes forward messages over a mesh of links, and send their ids to some other peers",
   answer: ({ hostile, slow }) => {
     if (hostile > 0)
       return { calm: ["honestMsMean", "hostileMeshShare", "residue", "eclipsedShare"] };
@@ -257,8 +257,8 @@ export const gossipsub = defineProtocol({
     ihave: "ids that others may lack",
     iwant: "requests by id",
     graft: "links that join the mesh",
-    prune: "links that leave it",
-    idontwant: "ids that need not come again",
+    prune: "links that leave the mesh",
+    idontwant: "ids of messages that the sender has already",
     subscribe: "links that came up and did not join the mesh",
   },
   timerTicks: ({ parameters: given, ticksPerMs }) =>

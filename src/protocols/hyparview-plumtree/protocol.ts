@@ -14,24 +14,24 @@ const PERIOD_MS = 1000;
 const REST_MS = 1000;
 
 const parameters = {
-  spread: choice("along a tree, to all connections, or to `fanout` peers of the passive view", [
+  spread: choice("a node forwards along a tree, to all connections, or to `fanout` peers of the passive view", [
     "tree",
     "flood",
     "gossip",
   ]),
   broadcasts: whole("broadcasts in all", [60, 1, 1024], "broadcasts"),
-  interval: real("time between the beginnings of two", [1000, 1, 600_000], "ms"),
+  interval: real("time between the starts of two broadcasts", [1000, 1, 600_000], "ms"),
   senders: choice("origin of a broadcast: always the same node, or a random one", ["one", "any"]),
-  active: whole("connections of a node, most", [5, 1, 32], "peers"),
-  passive: whole("further nodes that it knows, most", [30, 1, 64], "peers"),
-  activeWalk: whole("steps of the walks of joins and shuffles", [6, 1, 32], "steps"),
+  active: whole("most connections of a node (the active view)", [5, 1, 32], "peers"),
+  passive: whole("most further nodes that a node knows (the passive view)", [30, 1, 64], "peers"),
+  activeWalk: whole("length of the random walks of joins and shuffles", [6, 1, 32], "steps"),
   passiveWalk: whole("steps left when a join enters a passive view", [3, 0, 32], "steps"),
-  fanout: whole("gossip: peers to which a node sends what is new to it", [4, 1, 32], "peers"),
+  fanout: whole("gossip: peers to which a node forwards a new broadcast", [4, 1, 32], "peers"),
   graftMs: whole("time that a node waits for an announced broadcast", [500, 1, 60_000], "ms"),
   payloadBytes: whole("size of a broadcast", [1024, 0, 1_000_000], "bytes"),
 } as const;
 
-/** Of all that ended, then of the latest: nodes that were up, that got it, copies sent, hops. */
+/** Of all finished broadcasts, then of the latest: nodes that were up, that got it, copies sent, hops. */
 const JUDGED = ["owed", "delivered", "live", "got", "copies", "hops"] as const;
 const row = {
   // Requests for a connection that have no answer yet, and all attempts since the node's last turn.
@@ -106,7 +106,7 @@ const named: NonNullable<Measures["named"]> = {
   ),
   deliveryLeast: measure(
     "share",
-    "nodes that get the broadcast that reaches the fewest",
+    "nodes that get the broadcast with the lowest reach",
     "higher",
     {
       label: "reach of the worst broadcast",
@@ -117,8 +117,8 @@ const named: NonNullable<Measures["named"]> = {
     label: "reach of the last broadcast",
     says: "the last broadcast reaches # of the nodes",
   }),
-  hops: measure("number", "nodes on the way of the last broadcast, mean", "lower"),
-  lastHop: measure("number", "the same to the node that gets it last", "lower"),
+  hops: measure("number", "hops of the last broadcast to a node, mean", "lower"),
+  lastHop: measure("number", "hops of the last broadcast to the last node", "lower"),
   connections: measure("number", "connections of a node, mean"),
   aloneShare: measure("share", "nodes without a connection", "lower"),
 };
@@ -152,7 +152,7 @@ const measures: Measures = {
 
 export const hyparviewPlumtree = defineProtocol({
   title: "Broadcast tree over HyParView",
-  summary: "broadcasts follow a tree of few connections, which are replaced as nodes fail",
+  summary: "broadcasts follow a tree; nodes replace their connections when peers fail",
   answer: {
     calm: ["delivery", "redundancy"],
     crash: ["delivery", "deliveryLeast", "redundancy"],
@@ -174,17 +174,17 @@ export const hyparviewPlumtree = defineProtocol({
   timesInMs: true,
   kinds: {
     copy: "broadcasts",
-    have: "words that a node has a broadcast",
-    graft: "requests for one, which make a link part of the tree",
+    have: "announcements of a broadcast",
+    graft: "requests for a broadcast, which add a link to the tree",
     prune: "answers to a second copy, which take a link out of the tree",
     neighbor: "requests for a connection",
-    accept: "answers that grant one",
-    refuse: "answers that do not",
-    disconnect: "ends of connections",
-    shuffle: "entries of views on a walk",
-    shuffled: "answers to these",
-    join: "first words of a node that knows nobody",
-    forwardJoin: "these on a walk",
+    accept: "answers that accept a connection",
+    refuse: "answers that refuse a connection",
+    disconnect: "messages that close a connection",
+    shuffle: "entries of views on a random walk",
+    shuffled: "answers to a shuffle",
+    join: "join requests of a node that knows no peer",
+    forwardJoin: "join requests on a random walk",
   },
   timers: ["missing"],
   model,

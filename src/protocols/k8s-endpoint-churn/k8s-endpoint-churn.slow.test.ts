@@ -136,7 +136,7 @@ describe("a watch", () => {
 });
 
 describe("gossip", () => {
-  it("tells all in about log4 n intervals, and as often as memberlist's limit says", async () => {
+  it("reaches all in about log4 n intervals, and as often as memberlist's limit allows", async () => {
     const parameters = { changes: 1, pushPullInterval: 3_600_000, proxySync: 200 };
     const { series } = await runTrial({ mode: GOSSIP, seconds: 30, nodes: 1000, parameters });
     const { measures } = series;
@@ -160,12 +160,12 @@ describe("gossip", () => {
       await runTrial({ mode: GOSSIP, seconds: 40, environment, parameters: { subjects: 2 } })
     ).series;
     const ms = delayMs(measures.crashes, measures.crashesKnownByAll, 1, 20);
-    const told = (1.58 + 1 + 4 * Math.log10(200)) * 1000;
-    expect(ms).toBeGreaterThan(told);
-    expect(ms).toBeLessThan(told + 200 * 12 + 1000);
+    const expected = (1.58 + 1 + 4 * Math.log10(200)) * 1000;
+    expect(ms).toBeGreaterThan(expected);
+    expect(ms).toBeLessThan(expected + 200 * 12 + 1000);
   });
 
-  it("that loses half of its packets is mended by exchanges", async () => {
+  it("that loses half of its packets is repaired by exchanges", async () => {
     const parameters = { retransmitMult: 1, pushPullInterval: 5000 };
     const lossy = { mode: GOSSIP, seconds: 60, lossRatio: 0.5, parameters };
     const { measures } = (await runTrial(lossy)).series;
@@ -190,7 +190,7 @@ describe("consul", () => {
     }
   });
 
-  it("tells a server that is back of all changes within 3 s", async () => {
+  it("sends all changes to a server that is back within 3 s", async () => {
     const environment = { outages: [{ from: "1 s", until: "30 s", first: 0 }] };
     const parameters = { changes: 32, changeInterval: 250, reportInterval: 600_000, hubs: 1 };
     const { measures } = (

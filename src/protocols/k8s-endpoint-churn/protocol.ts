@@ -37,19 +37,19 @@ const parameters = {
     "watch: an API server informs all; gossip: over memberlist; consul: agents and servers",
     ["watch", "gossip", "consul"],
   ),
-  fanout: { ...fanout, description: "peers of a gossip interval", default: 3 },
+  fanout: { ...fanout, description: "peers that get a packet in each gossip interval", default: 3 },
   hubs: {
     ...whole("API servers or Consul servers, the first nodes", [1, 1, HUBS_MAX], "nodes"),
     distinctPeers: true,
   },
-  hubMbps: whole("uplink of each of them", [10_000, 1, 1_000_000], "Mbit/s"),
+  hubMbps: whole("uplink of each server", [10_000, 1, 1_000_000], "Mbit/s"),
   changes: whole(
-    "endpoints that are added or removed in a trial, by turns",
+    "changes in a trial; they add and remove an endpoint in turn",
     [64, 1, 256],
     "changes",
   ),
   changeInterval: whole(
-    "mean time between two of them; of a rolling update, between its four batches",
+    "mean time between two changes, or between the four batches of a rolling update",
     [500, 1, 3_600_000],
     "ms",
   ),
@@ -59,7 +59,7 @@ const parameters = {
   ]),
   services: whole("services; their sizes follow Zipf's law", [1000, 1, 10_000_000], "services"),
   endpointsPerNode: whole("pods behind services on a node", [30, 1, 1000], "endpoints"),
-  endpointBytes: whole("an endpoint in a message", [100, 1, 10_000], "bytes"),
+  endpointBytes: whole("size of an endpoint in a message", [100, 1, 10_000], "bytes"),
   sliceSize: whole("endpoints of a slice, which is sent whole", [100, 1, 1000], "endpoints"),
   proxySync: whole(
     "time between two updates of a node's proxy; without gossip the period of the clock",
@@ -72,25 +72,25 @@ const parameters = {
     "ms",
   ),
   leaseDuration: whole(
-    "silence after which a node is given up (node-monitor-grace-period)",
+    "silence after which a node counts as down (node-monitor-grace-period)",
     [50_000, 10, 3_600_000],
     "ms",
   ),
-  monitorInterval: whole("time between two looks at the leases", [5000, 10, 600_000], "ms"),
+  monitorInterval: whole("time between two checks of the leases", [5000, 10, 600_000], "ms"),
   gossipInterval: whole(
     "time between packets; with gossip the period of the clock",
     [200, 10, 60_000],
     "ms",
   ),
-  retransmitMult: whole("times the digits of n: packets that carry a change", [4, 1, 20], "times"),
+  retransmitMult: whole("a node sends a change in this number times ceil(log10(n + 1)) packets", [4, 1, 20], "times"),
   pushPullInterval: whole(
-    "between exchanges of everything, up to 32 nodes",
+    "time between two exchanges of full state; it grows above 32 nodes",
     [30_000, 200, 3_600_000],
     "ms",
   ),
-  packetBytes: whole("endpoints in a packet of gossip", [1300, 100, 65_000], "bytes"),
+  packetBytes: whole("most bytes of endpoints in a packet of gossip", [1300, 100, 65_000], "bytes"),
   suspicionMult: whole(
-    "times log10 n seconds: shortest suspicion of a dead node",
+    "the shortest suspicion lasts this number times log10(n) seconds",
     [4, 1, 20],
     "times",
   ),
@@ -107,14 +107,14 @@ const model: Model<Name> = {
   sizes: {
     words: ({ parameters: given }) => wordsOf(given),
     endpointWords: ({ parameters: given }) => wordsOf(given) - 2,
-    changeRoom: ({ parameters: given }) => 32 * wordsOf(given),
+    changeCapacity: ({ parameters: given }) => 32 * wordsOf(given),
     gossipWords: ({ parameters: given }) => gossipWords(given),
-    packetRoom: ({ parameters: given }) => 32 * gossipWords(given),
+    packetCapacity: ({ parameters: given }) => 32 * gossipWords(given),
     transmits: retransmitLimit,
     digits: (settings) => 32 - Math.clz32(retransmitLimit(settings)),
   },
   types: {
-    Changes: "bits[changeRoom]",
+    Changes: "bits[changeCapacity]",
     Change: { tick: "u32", owner: "Node", serviceSize: "u32" },
     // The tick since which a tracked node's endpoints are gone. A drained node lost them before it stopped.
     Gone: { since: "u32?:31", isDrained: "bool:1" },
@@ -138,7 +138,7 @@ const model: Model<Name> = {
       afterLastTurn: "u32",
       hasReportFailed: "bool",
       // With gossip: the changes of the next packet, and the transmits left as in shared/steps/countdown.ts.
-      packet: "bits[packetRoom]",
+      packet: "bits[packetCapacity]",
       transmits: "u32[gossipWords][digits]",
     },
     restarted: "bool",
@@ -250,7 +250,7 @@ const measures: Measures = {
     const [, live = 0, stale = 0, deadRequests = 0, listsWaiting = 0, ...rest] = cells;
     const happened = rest.slice(TALLIES.length, TALLIES.length + FOLLOWED);
     const unknown = rest.slice(TALLIES.length + FOLLOWED);
-    /** Of the drawn changes, or of the crashes behind them: those unknown to at most such a share. */
+    /** Of the random changes, or of the crashes behind them: those unknown to at most such a share. */
     const known = (from: number, share: number): number =>
       happened
         .slice(from, from + TRACKED)
@@ -295,7 +295,7 @@ const measures: Measures = {
 export const k8sEndpointChurn = defineProtocol({
   title: "Service discovery under churn",
   summary:
-    "endpoints of services come and go: watches of an API server, gossip, or Consul's agents",
+    "nodes learn of changed endpoints from an API server, by gossip, or through Consul's agents",
   answer: {
     calm: ["knownByAll", "deadRequestShare", "bytesPerNodeSecond"],
     crash: ["crashKnownByAll", "deadRequestShare", "bytesPerNodeSecond"],

@@ -1,4 +1,4 @@
-/** Lookups over tables that are kept and drawn, what upkeep is good for, sizes. Published figures: test/published/dht.test.ts. */
+/** Lookups over stored and lazy tables, what upkeep is good for, sizes. Published figures: test/published/dht.test.ts. */
 import { describe, expect, it } from "vitest";
 import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
@@ -33,7 +33,7 @@ async function measured(
 const LAZY = { tables: 1 };
 const FIGURES = ["success", "hops", "queries", "roundsPerLookup", "lookupMs"] as const;
 
-describe("drawn tables", () => {
+describe("lazy tables", () => {
   it("answer as full ones do that nodes keep", async () => {
     const [kept, sampled] = [
       await measured({ nodes: 700 }),

@@ -1,7 +1,7 @@
 /** The state and the messages of kad-dht. */
 import type { Model, SizeSettings } from "../model.js";
 import { delayCells } from "../shared/items.js";
-import { bucketRoom } from "./steps/rooms.js";
+import { bucketCapacity } from "./steps/capacities.js";
 
 type Settings = SizeSettings<Name>;
 type Name =
@@ -32,14 +32,14 @@ const inTicks = (name: Name) => (settings: Settings) =>
 
 function places(settings: Settings): number {
   const { k, wideBuckets } = settings.parameters;
-  const rooms = Array.from({ length: buckets(settings) }, (_, bucket) =>
-    bucketRoom(settings.nodes, k, wideBuckets, bucket),
+  const capacities = Array.from({ length: buckets(settings) }, (_, bucket) =>
+    bucketCapacity(settings.nodes, k, wideBuckets, bucket),
   );
-  return rooms.reduce((sum, room) => sum + room);
+  return capacities.reduce((sum, capacity) => sum + capacity);
 }
 
 /** Lookups of a shard at once. Stored tables need lookups for their upkeep. */
-function lookupRoom(settings: Settings): number {
+function lookupSlots(settings: Settings): number {
   const { nodes, shards, parameters } = settings;
   const shardNodes = shards === 1 ? nodes : 2 ** Math.ceil(Math.log2(nodes / shards));
   const forUpkeep = shardNodes >>> (parameters.upkeep === CYCLE ? 1 : 2);
@@ -50,13 +50,13 @@ const table = {
   contactCount: "u32",
   isJoining: "bool",
   contacts: "Contact[places]",
-  lowStamps: "u8[lowStampRoom]",
-  stamps: "u16[stampRoom]",
+  lowStamps: "u8[lowStampCapacity]",
+  stamps: "u16[stampCapacity]",
   changes: "u16[buckets]",
 };
 const rules = {
   bucketStarts: "u32[34]",
-  nextRoom: "u32",
+  nextSlot: "u32",
   lastSerial: "u32",
   outages: "u32",
   outageSince: "u32[32]",
@@ -69,10 +69,10 @@ const tallies = {
   hops: `f64[${HOPS}]`,
   upkeepBytes: "f64",
 };
-/** A mark names a lookup: an answer may come when its room has another one. It is 0 after the end. */
+/** A mark names a lookup: an answer may come when its slot has another lookup. It is 0 after the end. */
 const markAt = (word: number) => ({
   mark: `u32 @${word}`,
-  room: `u32:20 @${word}`,
+  slot: `u32:20 @${word}`,
   serial: `u32:11 @${word}.20`,
   // The lookup is no upkeep.
   isUsers: `bool:1 @${word}.31`,
@@ -84,11 +84,11 @@ export const model: Model<Name> = {
     binBits,
     binStarts: (settings) => 2 ** binBits(settings) + 2,
     places,
-    lowStampRoom: (settings) => (settings.nodes < FEW_NODES ? places(settings) : 0),
-    stampRoom: (settings) => (settings.nodes < FEW_NODES ? 0 : places(settings)),
-    lookupRoom,
+    lowStampCapacity: (settings) => (settings.nodes < FEW_NODES ? places(settings) : 0),
+    stampCapacity: (settings) => (settings.nodes < FEW_NODES ? 0 : places(settings)),
+    lookupSlots,
     // A lookup knows more than the K nearest nodes, because some will not answer.
-    entryRoom: ({ parameters: { k, alpha } }) => alpha + 2 * k + 8,
+    entryCapacity: ({ parameters: { k, alpha } }) => alpha + 2 * k + 8,
     refreshTicks: inTicks("refreshMs"),
     slowTicks: inTicks("slowMs"),
     lostTicks: inTicks("timeoutMs"),
@@ -129,9 +129,9 @@ export const model: Model<Name> = {
       open: "u32",
       size: "u32",
       record: "u32?",
-      entries: "Entry[entryRoom]",
+      entries: "Entry[entryCapacity]",
     },
-    Lookups: "Lookup[lookupRoom]",
+    Lookups: "Lookup[lookupSlots]",
     Table: table,
     Rules: rules,
     Tallies: tallies,
@@ -156,7 +156,7 @@ export const model: Model<Name> = {
     pong: {},
   },
   timers: {
-    lookupDue: { room: "u32" },
+    lookupDue: { slot: "u32" },
     pingOver: { peer: "Node", newcomer: "Node?" },
     comes: { tick: "u32" },
     again: { lookup: "u32" },

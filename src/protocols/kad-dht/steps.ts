@@ -77,7 +77,7 @@ function beginLookups(since: u32): void {
     if (node != null) begin(node, lookup);
   }
 }
-/** Without room a lookup waits, and the wait counts. */
+/** Without a free slot a lookup waits, and the wait counts. */
 function begin(node: Node, lookup: u32): void {
   const record = settings.records == 0 ? null : lookup % settings.records;
   const target = record == null ? seededWord(TARGET, 0, lookup) : keyOf(record);

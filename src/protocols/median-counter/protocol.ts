@@ -28,13 +28,13 @@ const model: Model = {
 
 export const medianCounter = defineProtocol({
   title: "Median-counter push-pull",
-  summary: "push-pull whose nodes fall silent once most of their contacts are as far as they are",
+  summary: "push-pull with a counter: a node stops sending after most of its contacts have reached its count",
   answer: RUMOR_ANSWERS,
   workload: ["payloadBytes"],
   source: "Karp et al. 2000, Randomized Rumor Spreading",
   parameters: {
     counterMax: whole(
-      "counter at which a node passes to state C; 0 = ln ln n rounded up, and 2 more",
+      "counter at which a node enters state C; 0 = ceil(ln ln n) + 2",
       [0, 0, STAGES_MAX],
       "counts",
     ),

@@ -37,7 +37,7 @@ describe("an address", () => {
     const { unownedAddresses, doublyOwnedAddresses, subjectsKnownByAll, subjectsDown } =
       await runTrial({ outages: [{ from: "10 s", first: 0, count: 8 }] }, 50);
     const [none, two] = [unownedAddresses!, doublyOwnedAddresses!];
-    // A third of the speakers: about as many of the addresses, which are drawn.
+    // A third of the speakers: about the same share of the addresses, which have random orders.
     const lost = none[stepOf(11)]!;
     expect(lost).toBeGreaterThan(ADDRESSES / 8);
     expect(lost).toBeLessThan(ADDRESSES * 0.7);

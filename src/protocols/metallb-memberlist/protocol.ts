@@ -18,7 +18,7 @@ const parameters = {
     "addresses",
   ),
   joinInterval: whole(
-    "between attempts of a speaker to join those that are missing; 0 = never",
+    "time between two attempts of a speaker to join missing speakers; 0 = never",
     [60_000, 0, 3_600_000],
     "ms",
   ),
@@ -34,7 +34,7 @@ const named: Measures["named"] = {
     says: "an address is silent for # at most",
     from: "unownedStepsMax",
   }),
-  doublyOwnedMax: measure("time", "longest time in which two announced some address", "lower", {
+  doublyOwnedMax: measure("time", "longest time in which two speakers announced one address", "lower", {
     label: "longest time with two speakers",
     says: "two speakers announce an address for # at most",
     none: "without two speakers for an address",
@@ -43,13 +43,13 @@ const named: Measures["named"] = {
   unownedAddressTime: {
     unit: "time",
     better: "lower",
-    meaning: "in which nobody announced an address, all added up",
+    meaning: "in which no speaker announced an address, sum over all addresses",
     from: "unownedAddressSteps",
   },
   doublyOwnedAddressTime: {
     unit: "time",
     better: "lower",
-    meaning: "in which two announced an address, all added up",
+    meaning: "in which two speakers announced an address, sum over all addresses",
     from: "doublyOwnedAddressSteps",
   },
 };

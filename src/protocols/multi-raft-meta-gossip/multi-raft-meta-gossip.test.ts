@@ -1,4 +1,4 @@
-/** Groups decide writes while gossip says who leads them: how far news is, what it saves clients, and one leader a term. */
+/** Groups decide writes while gossip spreads their leaders: how far news is, what it saves clients, and one leader a term. */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { withBrokenRule } from "../../../test/broken-rules.js";
@@ -28,7 +28,7 @@ async function options(
 const runTrial = async (setting: InlineOptions, seed = 1): Promise<TrialResult> =>
   (await inlineExecutor("wasm", setting)).runTrial(seed);
 
-it("tells all nodes within a few hops, and decides a write in two round trips", async () => {
+it("reaches all nodes within a few hops, and decides a write in two round trips", async () => {
   const trial = await runTrial(await options(500, {}));
   // Links of 500 nodes with 8 each: no node is more than 5 hops away.
   expect(last(trial, "knownTicksP99")).toBeLessThanOrEqual(5 * 10 + 5);
@@ -41,12 +41,12 @@ it("tells all nodes within a few hops, and decides a write in two round trips", 
 
 it("spares clients the search for a new leader", async () => {
   const crash = { outages: [{ from: "10 s", first: 0, count: 12 }] };
-  const [silent, told] = await Promise.all(
+  const [silent, gossiping] = await Promise.all(
     [0, 1].map(async (gossip) => runTrial(await options(500, { gossip }, crash))),
   );
-  expect(last(told!, "elections")).toBeGreaterThan(3);
+  expect(last(gossiping!, "elections")).toBeGreaterThan(3);
   expect(last(silent!, "refusals") + last(silent!, "retries")).toBeGreaterThan(
-    1.5 * (last(told!, "refusals") + last(told!, "retries")),
+    1.5 * (last(gossiping!, "refusals") + last(gossiping!, "retries")),
   );
 });
 

@@ -1,4 +1,4 @@
-/** Many small groups that decide writes, and gossip that says where their leaders are; its steps are in steps.ts. */
+/** Many small groups that decide writes, and gossip that spreads the addresses of their leaders; its steps are in steps.ts. */
 import { roles } from "./roles.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
@@ -16,9 +16,9 @@ const INFO_BYTES = 110;
 const CONTROL_BYTES = 60;
 
 const parameters = {
-  stores: whole("nodes that have data, the first ones", [64, 1, 1024], "nodes"),
+  stores: whole("nodes that store data; they are the first nodes", [64, 1, 1024], "nodes"),
   ranges: whole(
-    "parts of the data that are written, each with a group of its own",
+    "parts of the data; each has its own Raft group",
     [16, 1, 64],
     "",
   ),
@@ -27,7 +27,7 @@ const parameters = {
   writeInterval: whole("time between two writes", [100, 1, 600_000], "ms"),
   capacities: whole("stores whose capacity is gossiped and tracked", [16, 0, 64], "nodes"),
   renewInterval: whole(
-    "time after which the writer of an info writes it again",
+    "time after which a node gossips its own info again",
     [60_000, 100, 3_600_000],
     "ms",
   ),
@@ -37,7 +37,7 @@ const parameters = {
   ),
   heartbeatInterval: whole("time between two heartbeats of a group", [1000, 10, 60_000], "ms"),
   electionTimeout: whole(
-    "shortest silence after which a store asks for votes; twice that is the longest",
+    "shortest silence after which a store asks for votes; the longest is twice this time",
     [3000, 20, 600_000],
     "ms",
   ),
@@ -61,7 +61,7 @@ const named: NonNullable<Measures["named"]> = {
     meaning: "from a new leader or capacity until a node knows it, mean over all nodes",
     from: "knownTicks",
   },
-  knownMsP99: measure("ms", "the same for 99 % of them", "lower", { from: "knownTicksP99" }),
+  knownMsP99: measure("ms", "from a new leader or capacity until a node knows it, 99th percentile", "lower", { from: "knownTicksP99" }),
   writtenMs: {
     label: "time of a write",
     says: "a write is done after #",
@@ -71,7 +71,7 @@ const named: NonNullable<Measures["named"]> = {
     meaning: "from a client's write until it hears that a majority stored it, mean",
     from: "writtenTicks",
   },
-  writtenMsP99: measure("ms", "the same for 99 % of the writes", "lower", {
+  writtenMsP99: measure("ms", "from a client's write until it hears that a majority stored it, 99th percentile", "lower", {
     label: "time of 99 % of the writes",
     says: "99 % of the writes are done after #",
     never: "no write is done",
@@ -82,7 +82,7 @@ const named: NonNullable<Measures["named"]> = {
     says: "# writes are done",
   }),
   refusals: measure("number", "writes that came to a store that did not lead", "lower"),
-  retries: measure("number", "times that a client waited in vain", "lower"),
+  retries: measure("number", "times that a client got no answer in time", "lower"),
   elections: measure("number", "leaders that were elected"),
 };
 
@@ -122,7 +122,7 @@ const model: Model<Name> = {
     keys: ({ parameters: given }) => infosOf(given),
     storeCount: ({ nodes, parameters: given }) => Math.min(nodes, given.stores),
     places: ({ nodes, parameters: given }) => Math.min(nodes, given.stores, given.replicas),
-    writeRoom: ({ parameters: given }) => given.writes + 1,
+    writeCapacity: ({ parameters: given }) => given.writes + 1,
   },
   enums: { Role: ["follower", "candidate", "leader"] },
   types: {
@@ -161,7 +161,7 @@ const model: Model<Name> = {
     // The writes that wait for their majority at a leader, by their index.
     pending: "u32[ranges][replicas][1024] scratch",
     // Only the shard of a write's client touches its entry.
-    tries: "u8[writeRoom]",
+    tries: "u8[writeCapacity]",
   },
   tallies: {
     tallies: {

@@ -21,14 +21,14 @@ const VOTE_BYTES = 64;
 const parameters = {
   ...decisionParameters,
   acceptors: whole(
-    "nodes that vote, the first ones; all nodes pass messages on",
+    "nodes that vote (the first nodes); all nodes forward messages",
     [31, 1, 1001],
     "nodes",
   ),
-  window: whole("entries under way at once", [16, 1, 64], "entries"),
+  window: whole("most undecided entries at one time", [16, 1, 64], "entries"),
   filter: choice("whether nodes leave out votes that can change nothing", ["off", "on"], 1),
   mergeWait: whole(
-    "how long equal votes are gathered into one message; 0 = each goes on its own",
+    "how long a node collects equal votes for one message; 0 = one message for each vote",
     [0, 0, 60_000],
     "ms",
   ),
@@ -52,10 +52,10 @@ const measures = decisionMeasures({
   }),
   named: {
     votesSent: measure("number", "votes that were sent, over all links", "lower"),
-    filteredVotes: measure("number", "votes that nodes left out, by links"),
+    filteredVotes: measure("number", "votes that nodes did not forward, counted for each link"),
     duplicateShare: measure(
       "share",
-      "votes that brought nothing new, of all that arrived",
+      "received votes that were duplicates",
       "lower",
     ),
     ballots: measure("number", "times that a node began to lead", "lower"),
@@ -118,7 +118,7 @@ const model: Model<Name> = {
 
 export const paxosSemanticGossip = defineProtocol({
   title: "Paxos over semantic gossip",
-  summary: "Paxos whose messages are flooded by nodes that filter and merge votes on the way",
+  summary: "nodes flood the messages of Paxos, and filter and merge the votes",
   answer: DECISION_ANSWERS,
   workload: ["entries", "entryInterval", "entryBytes"],
   source: "Lamport 2001, Paxos Made Simple; gossip after Cason et al. 2021, by its abstract",

@@ -9,7 +9,7 @@ export const pbftBroadcast = defineProtocol({
   ...pbftShared,
   title: "PBFT",
   summary:
-    "validators vote twice on what a primary proposes, each vote sent to all; a third may lie",
+    "validators vote twice on a primary's proposal, and send each vote to all; fewer than a third may lie",
   answer: DECISION_ANSWERS,
   workload: ["entries", "entryInterval", "entryBytes", "liars"],
   parameters,

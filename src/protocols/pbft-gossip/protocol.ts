@@ -6,7 +6,7 @@ import { DECISION_ANSWERS } from "../shared/answers.js";
 export const pbftGossip = defineProtocol({
   ...pbftShared,
   title: "PBFT with gossip",
-  summary: "PBFT whose votes go to a few validators, which pass them on, one by one or merged",
+  summary: "PBFT with gossip: a vote goes to a few validators, which forward it alone or merged with others",
   answer: DECISION_ANSWERS,
   workload: ["entries", "entryInterval", "entryBytes", "liars"],
   parameters: pbftParameters,

@@ -62,7 +62,7 @@ function traffic(settings: ProtocolSettings<"subjects">): TrafficBounds {
 }
 
 const named: Measures["named"] = {
-  arrivalsPerPairPeriod: measure("number", "news of one node at another in a period"),
+  arrivalsPerPairPeriod: measure("number", "new heartbeats of one node that reach another node in a period"),
   falseDownsPerArrival: measure("number", "wrong verdicts for each arrival", "lower"),
 };
 
@@ -82,13 +82,13 @@ export const phiAccrual = defineProtocol({
     fanout,
     threshold,
     law: choice(
-      "law that intervals are taken to follow: exponential (Cassandra), normal (the paper), or normal with the rules of Akka",
+      "assumed distribution of the intervals: exponential (Cassandra), normal (the paper), or normal with the rules of Akka",
       ["exponential", "normal", "akka"],
     ),
     windowSize,
-    longest: real("intervals that are longer do not count", [2, 0.5, 8], "periods"),
-    deviationMin: real("least standard deviation of the normal law", [0.1, 0.01, 8], "periods"),
-    heartbeatBytes: whole("subject and version of a heartbeat", [8, 1, 256], "bytes"),
+    longest: real("longest interval that counts", [2, 0.5, 8], "periods"),
+    deviationMin: real("least standard deviation of the normal distribution", [0.1, 0.01, 8], "periods"),
+    heartbeatBytes: whole("size of a heartbeat: subject and version", [8, 1, 256], "bytes"),
     acceptedPause: {
       ...whole("silence that does not count for phi", [0, 0, 600_000], "ms"),
       tunable: [0, 1000, 3000, 5000, 10_000],

@@ -9,7 +9,7 @@ const DIGEST_BYTES = 12;
 export const pushPull3msg = defineProtocol({
   title: "Push-pull, three messages",
   summary:
-    "digest, answer, second answer (SYN, ACK, ACK2): the rumor travels only where it is missing",
+    "nodes compare digests first (SYN, ACK, ACK2), and send the rumor only to a node that lacks it",
   answer: RUMOR_ANSWERS,
   workload: ["payloadBytes"],
   source: "Apache Cassandra's gossip exchange; Demers et al. 1987 for digests",

@@ -54,7 +54,7 @@ const named: Measures["named"] = {
   }),
   varianceFactor: measure("number", "factor by which a round shrinks the variance", "lower"),
   variance: measure("number", "variance of the estimates at the end", "lower"),
-  sumDrift: measure("share", "change of the total of all values: what was lost", undefined, {
+  sumDrift: measure("share", "change of the sum of all values, caused by lost messages", undefined, {
     signed: true,
   }),
   sizeMean: measure("number", "estimate of the number of nodes, where the first values are a peak"),
@@ -62,7 +62,7 @@ const named: Measures["named"] = {
 
 export const pushPullAverage = defineProtocol({
   title: "Push-pull averaging",
-  summary: "two nodes in contact both take their mean; also the largest or smallest value",
+  summary: "two nodes in contact both take the mean of their values, or the larger or the smaller one",
   answer: ({ drift }) =>
     drift > 0 ? { calm: ["trackingError", "bytesPerNode"] } : ESTIMATE_ANSWERS,
   workload: ["initial", "aggregate", "tolerance", "drift"],
@@ -75,7 +75,7 @@ export const pushPullAverage = defineProtocol({
     ),
     tolerance,
     failedExchanges: real(
-      "probability that an exchange fails whole, before either node changes",
+      "probability that an exchange fails before it changes either node",
       [0, 0, 0.99],
     ),
     pairing: choice(
@@ -83,11 +83,11 @@ export const pushPullAverage = defineProtocol({
       ["peers", "matching"],
     ),
     epochRounds: whole(
-      "rounds after which all nodes begin anew with their input; 0 = never",
+      "rounds after which all nodes start again from their input; 0 = never",
       [0, 0, 65_535],
       "rounds",
     ),
-    drift: real("by how much the inputs of all nodes grow in each round", [0, 0, 1_000_000]),
+    drift: real("growth of each node's input in a round", [0, 0, 1_000_000]),
   },
   fields,
   traffic,

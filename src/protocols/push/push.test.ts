@@ -28,7 +28,7 @@ describe("push that stops by itself", () => {
     },
   );
 
-  it("does not end while a node may still send that drew no peer in this round", async () => {
+  it("does not end while a node may still send that chose no peer in this round", async () => {
     // One peer every other round on average: in many rounds of the start nobody sends.
     const executor = await inlineExecutor("wasm", {
       protocol: "push",

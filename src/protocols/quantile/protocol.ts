@@ -20,7 +20,7 @@ const named: Measures["named"] = {
     meaning: "error of a node's estimate at the end, root of the mean square",
   },
   estimateMean: measure("number", "estimate of the quantile, mean over the nodes"),
-  massDrift: measure("share", "change of the total of all histograms: what was lost", undefined, {
+  massDrift: measure("share", "change of the total of all histograms, caused by lost messages", undefined, {
     signed: true,
   }),
 };
@@ -38,12 +38,12 @@ export const quantile = defineProtocol({
       "bins",
     ),
     level: real(
-      "share of the values that lie below what is estimated; 0.5 = the median",
+      "share of the values below the estimated quantile; 0.5 = the median",
       [0.5, 0.001, 0.999],
     ),
     initial,
     skew: whole(
-      "power to which the first values are raised: more makes small values common",
+      "exponent of the first values; a larger one gives more small values",
       [1, 1, 16],
     ),
     tolerance,

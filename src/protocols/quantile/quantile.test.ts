@@ -53,7 +53,7 @@ describe("the estimate", () => {
       const result = await runTrial({ bins: 128, tolerance: 1e-9 }, { nodes });
       const estimate = result.series.measures.estimateMean!.at(-1)!;
       expect(Math.abs(estimate - median)).toBeLessThan(1 / 128);
-      // Far enough from 1/2 to tell the two apart.
+      // Far enough from 1/2 to distinguish the two.
       if (nodes === 101) expect(Math.abs(median - 0.5)).toBeGreaterThan(1 / 128);
     }
   });

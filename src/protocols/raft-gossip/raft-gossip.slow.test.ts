@@ -52,7 +52,7 @@ describe("plain Raft", () => {
   const plain = { relay: 0, tellCommits: 0 };
 
   it("sends each entry once to each other voter, and each heartbeat; all are answered", async () => {
-    // The last entry comes at 950 ms, and the heartbeat after it tells that it is decided.
+    // The last entry comes at 950 ms, and the heartbeat after it announces that it is decided.
     const trial = await runTrial({ nodes: 5, parameters: plain });
     expect(sum(trial.series.sent)).toBe(20 * 4);
     const steps = trial.series.requests;
@@ -184,7 +184,7 @@ describe("laws under crashes, restarts, partitions, pauses and losses", () => {
   });
 
   /**
-   * Figure 8 of the Raft paper. Nodes 0 and 1 have entries that the others lack; 4 leads a later term and tells nobody. Then 0
+   * Figure 8 of the Raft paper. Nodes 0 and 1 have entries that the others lack; 4 leads a later term and reaches nobody. Then 0
    * leads again, and its old entries reach 2 and 3 one by one. Before one of its own term does, 0 and 1 go, and 4 comes back.
    */
   const figureEight = (): InlineOptions => {

@@ -24,7 +24,7 @@ export { onAskPreVote, onAskVote, onPreVote, onVote } from "./steps/elections";
 export { onAppend } from "./steps/follower";
 export { onAppended } from "./steps/leader";
 
-/** Number of a draw: whom a learner asks. */
+/** Number of a random choice: whom a learner asks. */
 const ASKED = 4;
 
 // --- Learners

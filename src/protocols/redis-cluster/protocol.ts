@@ -162,7 +162,7 @@ function summary(series: Series): Record<string, number | null> {
 
 export const redisCluster = defineProtocol({
   title: "Redis Cluster bus",
-  summary: "pings with gossip; PFAIL, FAIL by a majority of masters, a replica elected by votes",
+  summary: "pings carry gossip; a majority of masters turns PFAIL into FAIL, and elects a replica",
   answer: ({ replicas }) => ({
     ...DETECTOR_ANSWERS,
     crash: DETECTOR_ANSWERS.crash.flatMap((name) =>
@@ -176,7 +176,7 @@ export const redisCluster = defineProtocol({
   parameters: {
     subjects,
     columns: whole(
-      "cells of a node: one for each other node up to so many, above for nodes that stand for all",
+      "most nodes in a node's table; in a larger cluster these nodes represent all others",
       [1024, 1, COLUMNS_MAX],
       "nodes",
     ),
@@ -185,9 +185,9 @@ export const redisCluster = defineProtocol({
       ...whole("silence after which a node is suspected", [15_000, 200, 1_800_000], "ms"),
       tunable: [2000, 5000, 10_000, 15_000, 30_000],
     },
-    gossipDivisor: whole("a section tells of nodes / gossipDivisor nodes", [10, 1, 1000], ""),
+    gossipDivisor: whole("the gossip section of a message has nodes / gossipDivisor entries", [10, 1, 1000], ""),
     trustPongs: {
-      ...whole("whether a pong reported by another node counts like an own pong", [1, 0, 1], ""),
+      ...whole("whether a pong that another node reports counts like a received pong", [1, 0, 1], ""),
       choices: ["off", "on"],
     },
     reportValidity: {
@@ -195,7 +195,7 @@ export const redisCluster = defineProtocol({
       integer: false,
     },
     reportMegabytes: real(
-      "memory for failure reports; large clusters have fewer columns, or count them",
+      "memory for failure reports; a cluster that needs more gets fewer columns, or only counts of reports",
       [256, 0, 2048],
       "MiB",
     ),

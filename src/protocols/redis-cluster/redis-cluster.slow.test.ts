@@ -162,7 +162,7 @@ describe("verdicts about nodes that are up", () => {
 });
 
 describe("traffic", () => {
-  it("is far below two pings a timeout for each other node, thanks to what others tell", async () => {
+  it("is far below two pings a timeout for each other node, because of the gossip of others", async () => {
     const nodes = 200;
     const naive = (2 * nodes) / (TIMEOUT / STEPS);
     const rates: number[] = [];
@@ -176,7 +176,7 @@ describe("traffic", () => {
     expect(trusting / naive).toBeLessThan(0.4);
   });
 
-  it("tells of a node 0.8 N times in two timeouts, as the original's comment has it", async () => {
+  it("mentions a node 0.8 N times in two timeouts, as a comment in Redis computes", async () => {
     const nodes = 200;
     const trial = await executor({ nodes, seconds: 90, parameters: { trustPongs: 0 } });
     const { mentionsPerPair = [] } = trial.runTrial(1).series.measures;
@@ -226,7 +226,7 @@ describe("shards without a master", () => {
 });
 
 describe("failure reports", () => {
-  /** Memory that has room for a time of each report, for bits alone, and for neither, at 60 nodes. */
+  /** Memory that is enough for a time of each report, for bits alone, and for neither, at 60 nodes. */
   const FORMS = { times: 1, bits: 0.1, counts: 0 };
 
   it("end in the same verdicts as times, as bits and as counts", async () => {

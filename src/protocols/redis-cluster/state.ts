@@ -40,26 +40,26 @@ function groupsOf({ nodes, parameters }: Cluster): number {
 function reportBytes(cluster: Cluster): readonly [number, number, number] {
   return [2 * groupsOf(cluster), 8 * Math.ceil(groupsOf(cluster) / 32), 4];
 }
-function reportRoom({ nodes, parameters }: Cluster): number {
+function reportCapacity({ nodes, parameters }: Cluster): number {
   return (parameters.reportMegabytes * 2 ** 20) / nodes;
 }
 /** The larger the cluster, the less of a report is kept. */
 function reportForm(cluster: Cluster): 0 | 1 | 2 {
   const [times, marks] = reportBytes(cluster).map(
-    (bytes) => bytes * columnsOf(cluster) <= reportRoom(cluster),
+    (bytes) => bytes * columnsOf(cluster) <= reportCapacity(cluster),
   );
   return times ? 0 : marks ? 1 : 2;
 }
 
 /**
- * All nodes, or each subject and as many nodes behind it as leave room for marks of reports. The fewer columns, the
+ * All nodes, or each subject and as many nodes behind it as leave memory for marks of reports. The fewer columns, the
  * larger the waves in which nodes are pinged.
  */
 export function columnsOf(cluster: Cluster): number {
   const { columns, subjects } = cluster.parameters;
   if (cluster.nodes <= columns) return cluster.nodes;
-  const room = Math.floor(reportRoom(cluster) / reportBytes(cluster)[1]);
-  return subjects * Math.max(1, Math.floor(Math.min(room, columns) / subjects));
+  const capacity = Math.floor(reportCapacity(cluster) / reportBytes(cluster)[1]);
+  return subjects * Math.max(1, Math.floor(Math.min(capacity, columns) / subjects));
 }
 const columnWords = (cluster: Cluster): number => Math.ceil(columnsOf(cluster) / 32);
 const usedWords = (cluster: Cluster): number => ROW_WORDS + ROW_PARTS * columnWords(cluster);
@@ -91,7 +91,7 @@ export const model: Model<Name> = {
     validity: (cluster) => Math.floor(cluster.parameters.reportValidity * timeoutOf(cluster)),
     burst: ({ nodes }) => Math.max(BURST_MIN, Math.floor(BURST_TOTAL / nodes)),
     entries: entriesOf,
-    entryRoom: (cluster) =>
+    entryCapacity: (cluster) =>
       Math.ceil(columnsOf(cluster) * (entriesOf(cluster) / Math.max(1, cluster.nodes - 2))) + 1,
     reportForm,
     reportBytes: (cluster) => columnsOf(cluster) * reportBytes(cluster)[reportForm(cluster)],
@@ -117,7 +117,7 @@ export const model: Model<Name> = {
       hasPfails: "bool:1",
       hasFails: "bool:1",
       pfails: "Columns",
-      entries: "Entry[entryRoom]",
+      entries: "Entry[entryCapacity]",
     },
   },
   node: {

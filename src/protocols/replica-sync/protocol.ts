@@ -18,7 +18,7 @@ import { TALLIES, model } from "./state.js";
 
 const HASH_BYTES = 8;
 const SETS = 3;
-/** A trial of few nodes gets room for its worst case, up to this number of messages. */
+/** A trial of few nodes gets memory for its worst case, up to this number of messages. */
 const SPARE_MESSAGES = 2 ** 18;
 
 const parameters = {
@@ -75,7 +75,7 @@ function fields(settings: ProtocolSettings<Name>): ReturnType<Protocol["fields"]
 /**
  * The first size of the pool of messages, which would otherwise grow during a timed trial.
  * A node pushes an update once, and pulls a key about once. So the worst case is bounded by the updates. Large trials
- * get room for the usual case: a quarter more pushes than the rate of updates causes, and 8 keys for each comparison.
+ * get memory for the usual case: a quarter more pushes than the rate of updates causes, and 8 keys for each comparison.
  */
 function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, parameters: given, clock, periodTicks, delayTicksMax } = settings;
@@ -127,7 +127,7 @@ const measures: Measures = {
       label: "updates lost to a filter",
       says: "a node's filter loses # updates",
     }),
-    falsePositiveShare: measure("share", "first pushes that a filter took for seen", "lower", {
+    falsePositiveShare: measure("share", "first pushes that a filter wrongly reported as seen", "lower", {
       label: "false-positive rate",
     }),
   },
@@ -165,7 +165,7 @@ const hasTrees = ({ compareEvery }: Parameters<Name>): boolean => compareEvery >
 
 export const replicaSync = defineProtocol({
   title: "Replica sync",
-  summary: "updates are pushed once past Bloom filters; Merkle trees repair what is missing",
+  summary: "nodes push each update once, Bloom filters drop duplicates, and Merkle trees repair the rest",
   source:
     "Demers et al. 1987, rumor mongering backed up by anti-entropy; Merkle trees as in Dynamo",
   parameters,

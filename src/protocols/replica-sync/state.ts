@@ -25,7 +25,7 @@ const treeBytes: Size = (s) => LINE_BYTES * (1 + Math.ceil(leaves(s) / 8));
 const filterBlocks: Size = ({ parameters }) => Math.ceil(parameters["filterBits"]! / 256);
 const sampledPeers: Size = ({ parameters }) => BATCH * parameters["fanout"]!;
 
-/** A list has room for a batch of u64. The spare cache line keeps the lists in different sets of the cache. */
+/** A list holds a batch of u64. The spare cache line keeps the lists in different sets of the cache. */
 const list = (entry: string, words = 1): string =>
   `${entry}[${(2 * BATCH + LINE_BYTES / 4) / words}]`;
 
@@ -86,7 +86,7 @@ export const model: Model = {
       oldVersions: "Longs",
       newVersions: "Longs",
       spare: "Numbers",
-      // The updates that every live node must have, with room for all. So a shard's lists have a constant size.
+      // The updates that every live node must have, with space for all. So a shard's lists have a constant size.
       wanted: "bits[4096]",
     },
   },

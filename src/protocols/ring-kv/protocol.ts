@@ -26,7 +26,7 @@ const STEPS = ["ages", "known", "ghosts", "backlog", "oldest", "watchers"] as co
 
 const parameters = {
   subjects,
-  fanout: { ...fanout, description: "nodes gossiped to in an interval", default: 3 },
+  fanout: { ...fanout, description: "nodes that get a packet in each interval", default: 3 },
   gossipInterval: whole(
     "time between two packets; it is the period of the clock",
     [200, 10, 60_000],
@@ -42,16 +42,16 @@ const parameters = {
     [60_000, 200, 3_600_000],
     "ms",
   ),
-  retransmitMult: whole("times the digits of n: packets that carry an entry", [4, 1, 20], "times"),
+  retransmitMult: whole("a node sends an entry in this number times ceil(log10(n + 1)) packets", [4, 1, 20], "times"),
   pushPullInterval: whole(
-    "between exchanges of the whole ring, up to 32 nodes",
+    "time between two exchanges of the whole ring; it grows above 32 nodes",
     [30_000, 200, 3_600_000],
     "ms",
   ),
   tokens: whole("tokens of an instance, 5 bytes each, in its entry", [128, 0, 4096], "tokens"),
-  packetBytes: whole("room in a packet", [10_485_760, 512, 1_073_741_824], "bytes"),
+  packetBytes: whole("largest size of a packet", [10_485_760, 512, 1_073_741_824], "bytes"),
   queue: whole(
-    "messages received that may wait; more are dropped",
+    "received messages that may wait in the queue; a node drops further ones",
     [1024, 1, 1_000_000],
     "messages",
   ),
@@ -61,13 +61,13 @@ const parameters = {
     "messages/s",
   ),
   leaveAt: whole(
-    "when the last tracked instance leaves for good; 0 = never",
+    "when the last tracked instance leaves the ring; 0 = never",
     [0, 0, 86_400_000],
     "ms",
   ),
-  tombstone: whole("time that its entry is kept as left", [300_000, 0, 86_400_000], "ms"),
+  tombstone: whole("time for which nodes keep the entry of an instance that has left", [300_000, 0, 86_400_000], "ms"),
   rejoinInterval: whole(
-    "between attempts of an instance to join all members again; 0 = never",
+    "time between two attempts of an instance to join all members again; 0 = never",
     [0, 0, 3_600_000],
     "ms",
   ),
@@ -75,7 +75,7 @@ const parameters = {
 
 const named: Measures["named"] = {
   droppedShare: measure("share", "entries dropped from full queues", "lower"),
-  entriesLeftOut: measure("number", "entries that packets had no room for", "lower", {
+  entriesLeftOut: measure("number", "entries that did not fit into a packet", "lower", {
     total: true,
   }),
   heartbeatAge: {

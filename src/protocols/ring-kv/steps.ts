@@ -4,7 +4,7 @@
  * - A node that receives a newer entry passes it on in its next packets. Now and then it exchanges the whole ring.
  * - Received entries wait in a queue, which drops them when it is full.
  * - An instance whose heartbeat is older than the timeout is unhealthy.
- * Each tracked instance represents several: its entry takes the room, the bytes and the work of all of them.
+ * Each tracked instance represents several: its entry takes the bytes and the work of all of them.
  */
 import { REDUNDANT, acquit, convict, countArrived, hasTurn, subjectOf } from "../../../assembly/steps";
 import { coin } from "../shared/steps/coin";
@@ -14,9 +14,9 @@ import { beatTick, beatTicks, beatsByNow, leaver, leaverHasLeft, ticksOf, waitin
 import { measureRing } from "./steps/measure";
 import { hasForgotten, meet, memberToRejoin, watchPartition } from "./steps/partitions";
 
-/** Purposes of random numbers: whether a packet has room for an entry, and whether the queue has. */
-const PACKET_ROOM = 0xfc100000;
-const QUEUE_ROOM = 0xfc100001;
+/** Purposes of random numbers: whether an entry fits into a packet, and whether it fits into the queue. */
+const PACKET_PLACE = 0xfc100000;
+const QUEUE_PLACE = 0xfc100001;
 
 /** At the start every node knows a first heartbeat of every instance. */
 export function start(): void {
@@ -83,7 +83,7 @@ function review(node: Node, own: u32): u32 {
 /** Sends the entries with transmits left, as many as a packet takes. @param number of the packet in this turn */
 function sendEntries(node: Node, peer: Node, number: u32, queued: u32): void {
   // Heartbeats do not come together: an entry competes with all that the other tracked ones represent.
-  const room = settings.packetBytes / sizes.entryBytes / (1.0 + (queued - 1) * weight());
+  const capacity = settings.packetBytes / sizes.entryBytes / (1.0 + (queued - 1) * weight());
   const entries = node.entries;
   const subjects = settings.subjects;
   const beats = scratch.beats;
@@ -91,7 +91,7 @@ function sendEntries(node: Node, peer: Node, number: u32, queued: u32): void {
   for (let s = 0; s < subjects; s++) {
     beats[s] = 0;
     if (entries[s].transmits == 0) continue;
-    if (room < 1.0 && coin(c, PACKET_ROOM | (number << 8) | (s << 1), node) >= room) count.leftOut += weight();
+    if (capacity < 1.0 && coin(c, PACKET_PLACE | (number << 8) | (s << 1), node) >= capacity) count.leftOut += weight();
     else {
       beats[s] = entries[s].beats;
       packed++;
@@ -112,14 +112,14 @@ function countTransmit(node: Node): u32 {
   return queued;
 }
 
-/** The queue takes the share of the entries that it has room for. */
+/** The queue takes the share of the entries that fits. */
 export function onEntries(node: Node, m: Entries): void {
   let tracked = 0;
   for (const beats of m.beats) if (beats > 0) tracked++;
   const arriving = tracked * weight();
   const waiting = waitingNow(node);
-  const room = settings.queue - waiting;
-  const share = room >= arriving ? 1.0 : Math.max(room / arriving, 0.0);
+  const capacity = settings.queue - waiting;
+  const share = capacity >= arriving ? 1.0 : Math.max(capacity / arriving, 0.0);
   node.waiting = Math.floor(waiting + share * arriving);
   node.countedAt = now;
   count.offered += arriving;
@@ -157,7 +157,7 @@ function merge(node: Node, m: Entries, share: f64): bool {
   for (let s = 0; s < subjects; s++) {
     const beats = m.beats[s];
     if (beats == 0) continue;
-    if (share < 1.0 && coin(c, QUEUE_ROOM | (s << 1), node) >= share) {
+    if (share < 1.0 && coin(c, QUEUE_PLACE | (s << 1), node) >= share) {
       count.dropped += weight();
       continue;
     }

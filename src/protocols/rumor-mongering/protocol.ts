@@ -10,7 +10,7 @@ import { RUMOR_ANSWERS } from "../shared/answers.js";
 /** Parameters that memory depends on. */
 type Name = "connectionLimit" | "judgement";
 
-/** Retries within one round; a round has room for a call, an answer to each and a last word. */
+/** Retries within one round; a round has ticks for a call, an answer to each and the feedback. */
 const HUNTS_MAX = 7;
 /** Counters are u8, 255 means removed. */
 const K_MAX = 254;
@@ -68,7 +68,7 @@ const model: Model = {
 
 export const rumorMongering = defineProtocol({
   title: "Rumor mongering",
-  summary: "nodes spread the rumor until contacts that brought nothing make them lose interest",
+  summary: "a node spreads the rumor until useless contacts make it lose interest",
   answer: RUMOR_ANSWERS,
   workload: ["payloadBytes"],
   source: "Demers et al. 1987, Epidemic Algorithms for Replicated Database Maintenance",
@@ -78,26 +78,26 @@ export const rumorMongering = defineProtocol({
       "pull",
       "push-pull",
     ]),
-    interest: choice("which contacts cost interest: those that were useless, or any", [
+    interest: choice("contacts that make a node lose interest: the useless ones, or all", [
       "feedback",
       "blind",
     ]),
     removal: choice(
-      "how interest is lost: after k such rounds, or with chance 1/k at each contact",
+      "a node stops after k rounds with such contacts, or with probability 1/k at each one",
       ["counter", "coin"],
     ),
     k: whole(
-      "rounds of useless contacts until removal, or 1/k the chance of it at each",
+      "rounds with useless contacts until a node stops; with a coin it stops with probability 1/k",
       [2, 1, K_MAX],
       "contacts",
     ),
     counterReset: choice("whether a useful contact sets the counter to 0", ["off", "on"], 1),
     judgement: choice(
-      "useful is a copy the receiver lacked as the round began, or when it came (event clock: always)",
+      "a copy is useful if the receiver lacked the rumor at the start of the round, or at its arrival (always so on an event clock)",
       ["snapshot", "sequential"],
     ),
     minimization: choice(
-      "of two infective nodes in contact count it only for the smaller or larger counter",
+      "a contact of two infective nodes counts only for the smaller counter, or only for the larger one",
       ["off", "smaller", "larger"],
     ),
     connectionLimit: whole(

@@ -109,7 +109,7 @@ describe("push", () => {
     expect(residue(await runTrial({ k: 2, ...COIN }, 200, eventClock))).toBeCloseTo(0.0595, 2);
   });
 
-  it("counts without reset what a coin draws: the same law with a counter, in sequence", async () => {
+  it("follows the law of a coin with a counter that is never reset, in sequence", async () => {
     const series = await runTrial({ ...SEQUENTIAL, counterReset: 0, k: 3 }, 400);
     expect(residue(series)).toBeGreaterThan(0.0188);
     expect(residue(series)).toBeLessThan(0.0208);

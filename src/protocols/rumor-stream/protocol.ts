@@ -28,7 +28,7 @@ function aliveMax({ rumors, rumorsPerRound, lifetimeRounds }: Parameters<Name>):
   return Math.min(rumors, Math.ceil(rumorsPerRound * lifetimeRounds) + 1);
 }
 
-/** What a real node keeps to tell which rumors it has seen. */
+/** What a real node keeps to recognise the rumors that it has seen. */
 function filterBytes(parameters: Parameters<Name>): number {
   if (parameters.filter === EXACT) return EXACT_ENTRY_BYTES * aliveMax(parameters);
   return generationBytes(parameters) * (parameters.filter === ROTATING ? 2 : 1);
@@ -115,7 +115,7 @@ const named: Measures["named"] = {
     none: "without a lost rumor",
     says: "# of the rumors are delivered",
   }),
-  deliveryRoundsMean: measure("rounds", "from a birth of a rumor to a delivery, mean", "lower", {
+  deliveryRoundsMean: measure("rounds", "from the start of a rumor to a delivery, mean", "lower", {
     label: "time of a delivery",
     says: "a rumor arrives after # on average",
     never: "no rumor arrives",
@@ -124,14 +124,14 @@ const named: Measures["named"] = {
   rumorsUnderHalf: measure("number", "rumors that reached less than half of the nodes", "lower"),
   lostToFilterShare: measure(
     "share",
-    "deliveries lost because a filter took the rumor for known",
+    "deliveries lost because a filter wrongly reported the rumor as seen",
     "lower",
   ),
-  falsePositiveShare: measure("share", "new rumors that a filter took for known", "lower"),
+  falsePositiveShare: measure("share", "new rumors that a filter wrongly reported as seen", "lower"),
   redundancy: measure("number", "copies beyond the first, for each rumor and node", "lower"),
   acceptedAgain: measure(
     "number",
-    "repeats that a filter let in, for each rumor and node",
+    "duplicates that a filter accepted, for each rumor and node",
     "lower",
   ),
   expired: measure("number", "copies that came too late, for each rumor and node", "lower"),
@@ -139,7 +139,7 @@ const named: Measures["named"] = {
     label: "memory of a filter",
     says: "# of memory per node",
   }),
-  rumorsFinished: measure("number", "rumors that were judged"),
+  rumorsFinished: measure("number", "rumors whose lifetime is over"),
 };
 
 const measures: Measures = {
@@ -183,20 +183,20 @@ const parameters = {
   fanout: { ...fanout, default: 3 },
   activeRounds: {
     ...activeRounds,
-    description: "actions in which a node forwards a rumor it accepted; 1 = infect and die",
+    description: "rounds in which a node forwards an accepted rumor; 1 = infect and die",
     default: 1,
     min: 1,
     max: 255,
     tunable: [1, 2, 3, 4],
   },
   rumorsPerRound: real(
-    "rumors born in one round, each at a random node",
+    "new rumors in a round, each at a random node",
     [1, 0.001, 256],
     "rumors",
   ),
   rumors: whole("rumors in all", [64, 1, 1_000_000], "rumors"),
   lifetimeRounds: whole(
-    "age at which a rumor is over: its copies are dropped, and it is judged",
+    "lifetime of a rumor; after it nodes drop its copies, and the model measures its reach",
     [24, 1, 10_000],
     "rounds",
   ),
@@ -212,7 +212,7 @@ const parameters = {
   ),
   probes: whole("bits that a rumor sets in a classic filter", [7, 1, 32], "bits"),
   rotateRounds: whole("rounds until the two generations change places", [32, 1, 10_000], "rounds"),
-  salt: choice("own: every node hashes in its own way; shared: all take the same rumors for seen", [
+  salt: choice("own: each node has its own hash function; shared: all nodes have the same false positives", [
     "own",
     "shared",
   ]),
@@ -223,7 +223,7 @@ const NAMES = Object.keys(parameters);
 
 export const rumorStream = defineProtocol({
   title: "Stream of rumors",
-  summary: "many rumors at once, each pushed on by nodes whose filters take it for new",
+  summary: "many rumors at once; a node forwards a rumor when its filter reports it as new",
   answer: { calm: ["deliveryRoundsMean", "deliveredShare", "bytesPerNode"] },
   workload: ["payloadBytes", "rumors", "rumorsPerRound"],
   source: "Bloom 1970, Space/Time Trade-offs in Hash Coding, used as gossip's duplicate filter",

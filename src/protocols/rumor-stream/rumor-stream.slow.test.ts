@@ -107,8 +107,8 @@ describe("without a filter", () => {
       const [series] = await runTrial(rule, 1, { network });
       // Rumors begin at a node without a copy.
       const accepted = last(series!, "deliveredShare") * NODES * 30 - 30;
-      const ended = accepted + sum(series!.redundant) + sum(series!.lost);
-      expect(Math.round(ended)).toBe(sum(series!.sent));
+      const arrivedOrLost = accepted + sum(series!.redundant) + sum(series!.lost);
+      expect(Math.round(arrivedOrLost)).toBe(sum(series!.sent));
       const lostShare = sum(series!.lost) / sum(series!.sent);
       expect(Math.abs(lostShare - 0.2)).toBeLessThan(0.01);
     }
@@ -177,7 +177,7 @@ describe("false positives", () => {
     })),
   ];
 
-  it.each(shapes)("$kind of $bits bits loses what its formula says", async (shape) => {
+  it.each(shapes)("$kind of $bits bits loses the share of its formula", async (shape) => {
     const rule = { ...flood, filter: shape.filter, filterBits: shape.bits, probes: shape.probes };
     const runs = await runTrial(rule, 10);
     const { mean, error } = estimate(runs.map((each) => last(each, "falsePositiveShare")));

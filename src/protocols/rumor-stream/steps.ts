@@ -12,7 +12,7 @@ import {
   Filter, Node, Rumor, actors, c, count, inbox, nodes, now, origin, scratch, settings, shard, sizes, stayActive,
 } from "./model";
 import { askFilters, rotateFilters } from "./steps/filters";
-import { birthInterval, bitOf, bornBefore, cellOf, endedBefore, slotOf } from "./steps/lives";
+import { birthInterval, bitOf, bornBefore, cellOf, retiredBefore, slotOf } from "./steps/lives";
 import { retire } from "./steps/measure";
 
 export { measure } from "./steps/measure";
@@ -22,9 +22,9 @@ const BIRTHPLACE = 0xf4000000;
 
 /** Collects the copies that arrive into batches. */
 export function receive(): void {
-  const ended = endedBefore(now + 1);
+  const retired = retiredBefore(now + 1);
   rotateFilters();
-  for (let rumor = endedBefore(now); rumor < ended; rumor++) retire(rumor);
+  for (let rumor = retiredBefore(now); rumor < retired; rumor++) retire(rumor);
   const batch = scratch.batch;
   let copies = 0;
   let expired = 0;
@@ -32,7 +32,7 @@ export function receive(): void {
     const hasTurn = m.kind == TIMER && timerFires(c, m, m.to) == 1;
     if (m.kind != TIMER) {
       const rumor = (m as Rumor).number;
-      if (rumor < ended) expired++;
+      if (rumor < retired) expired++;
       else {
         batch.receivers[copies] = m.to;
         batch.rumors[copies] = rumor;
@@ -43,7 +43,7 @@ export function receive(): void {
       takeBatch(copies);
       copies = 0;
     }
-    if (hasTurn) forward(m.to, ended);
+    if (hasTurn) forward(m.to, retired);
   }
   takeBatch(copies);
   count.expired += expired;
@@ -52,12 +52,12 @@ export function receive(): void {
 
 export function act(): void {
   if (now == 0) startTimers(c);
-  const ended = endedBefore(now + 1);
+  const retired = retiredBefore(now + 1);
   const born = bornBefore(now + 1);
   for (let rumor = bornBefore(now); rumor < born; rumor++) giveBirth(rumor);
   // The trial goes on until the last rumor's lifetime is over.
-  if (ended < settings.rumors && shard.isFirst) stayActive();
-  for (const node of actors) forward(node, ended);
+  if (retired < settings.rumors && shard.isFirst) stayActive();
+  for (const node of actors) forward(node, retired);
 }
 
 /** When the node of a new rumor is down, no node ever receives it. */
@@ -73,7 +73,7 @@ function giveBirth(rumor: u32): void {
 }
 
 /** A turn: sends every rumor that has turns left to every chosen peer. */
-function forward(node: Node, ended: u32): void {
+function forward(node: Node, retired: u32): void {
   let any = 0;
   for (const cell of node.rows) any |= countingDown(cell.turnsLeft, sizes.digits);
   if (any == 0) return;
@@ -81,7 +81,7 @@ function forward(node: Node, ended: u32): void {
     for (let index = 0; index < node.rows.length; index++) {
       for (let bits = countingDown(node.rows[index].turnsLeft, sizes.digits); bits != 0; bits &= bits - 1) {
         // Of the rumors that share a slot only one is alive.
-        node.send.rumor(peer, { number: ended + slotOf(32 * index + lowestBit(bits) - ended) });
+        node.send.rumor(peer, { number: retired + slotOf(32 * index + lowestBit(bits) - retired) });
       }
     }
   }

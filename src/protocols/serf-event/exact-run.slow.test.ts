@@ -1,6 +1,6 @@
 /**
  * The model's reductions against a run without them: bits and transmit counters, event slots, the buffer by
- * comparison of times, spread times taken in steps. Same rules, other draws: distributions must agree.
+ * comparison of times, spread times taken in steps. Same rules, other random numbers: distributions must agree.
  */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";

@@ -1,7 +1,7 @@
 /**
  * The rules of serf-event once more, as Serf and memberlist write them: objects in place of bits, a ring of
  * Lamport times in place of a comparison, queues that are sorted. For tests of the model's reductions: slow,
- * and with draws of its own, so that only distributions can agree.
+ * and with its own random numbers, so that only distributions can agree.
  */
 import { seededStream } from "../../shared/seeded.js";
 
@@ -163,9 +163,9 @@ class ExactRun {
   /** memberlist's GetBroadcasts: fewest transmits first, of these the newest; all are as long. */
   #packet(member: Member): UserEvent[] {
     const { eventBytes, transmitLimit } = this.#settings;
-    const room = Math.floor((UDP_BYTES - COMPOUND_BYTES) / (eventBytes + PART_BYTES));
+    const capacity = Math.floor((UDP_BYTES - COMPOUND_BYTES) / (eventBytes + PART_BYTES));
     member.queue.sort((a, b) => a.transmits - b.transmits || b.order - a.order);
-    const taken = member.queue.slice(0, room);
+    const taken = member.queue.slice(0, capacity);
     for (const queued of taken) queued.transmits++;
     member.queue = member.queue.filter(({ transmits }) => transmits < transmitLimit);
     return taken.map(({ event }) => event);

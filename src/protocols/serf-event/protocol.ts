@@ -36,9 +36,9 @@ const ackBytes = ({ parameters: given }: Sized): number => 10 + given.coordinate
 const partBytes = ({ parameters: given }: Sized): number =>
   LENGTH_BYTES + USER_BYTES + given.eventBytes;
 /** Events that fit into a packet beside other content. */
-function roomBeside(taken: number, settings: Sized): number {
-  const room = settings.parameters.udpBufferSize - COMPOUND_BYTES - taken;
-  return Math.max(0, Math.floor(room / partBytes(settings)));
+function capacityBeside(taken: number, settings: Sized): number {
+  const capacity = settings.parameters.udpBufferSize - COMPOUND_BYTES - taken;
+  return Math.max(0, Math.floor(capacity / partBytes(settings)));
 }
 
 /** Cells that the steps add up. */
@@ -78,10 +78,10 @@ const named: Measures["named"] = {
   eventsToAll: measure("number", "events that reached all members", "higher"),
   copiesPerDelivery: measure("number", "copies sent for each delivery", "lower"),
   repairedShare: measure("share", "deliveries by exchanges of full state"),
-  tooOld: measure("number", "copies that members dropped as too old and lacked", "lower"),
+  tooOld: measure("number", "copies of unknown events that members dropped as too old", "lower"),
   merged: measure("number", "events that came with an exchange of full state"),
-  expired: measure("number", "copies of events that are over"),
-  crowdedOut: measure("number", "events that packets had no room for", "lower"),
+  expired: measure("number", "copies of events that the model no longer tracks"),
+  crowdedOut: measure("number", "events that did not fit into a packet", "lower"),
   exchangesRefused: measure("number", "exchanges of full state that were too long", "lower"),
   queueDepth: measure("number", "events that wait at a member, most", "lower"),
   queueDepthMax: measure("number", "events that wait at one member, most", "lower"),
@@ -127,7 +127,7 @@ const measures: Measures = {
     const held =
       cells.slice(OWN, OWN + SLOTS_MAX).reduce((sum, count) => sum + count, 0) + at("delivered");
     const periodMs = parameters[GOSSIP_INTERVAL]!;
-    const [sent = 0, waits = 0, timeouts = 0, ended = 0, unaware = 0] = cells.slice(
+    const [sent = 0, waits = 0, timeouts = 0, left = 0, unaware = 0] = cells.slice(
       OWN + SLOTS_MAX,
     );
     const spreads = SHARES.map((share, index) => {
@@ -150,7 +150,7 @@ const measures: Measures = {
       ...(parameters[LEAVES] === 1 && {
         leaveMs: (waits / sent) * periodMs,
         leaveTimeoutShare: timeouts / sent,
-        takenForFailedShare: unaware / ended,
+        takenForFailedShare: unaware / left,
       }),
     };
   },
@@ -166,9 +166,9 @@ const measures: Measures = {
 
 const parameters = {
   events: whole("user events in all", [1, 1, 1_000_000], "events"),
-  eventInterval: whole("between two events", [1000, 1, 600_000], "ms"),
+  eventInterval: whole("time between two events", [1000, 1, 600_000], "ms"),
   gossipInterval: whole(
-    "between packets of gossip; it is the period of the clock",
+    "time between two packets of gossip; it is the period of the clock",
     [200, 20, 60_000],
     "ms",
   ),
@@ -177,44 +177,44 @@ const parameters = {
     "one",
   ]),
   eventNames: whole(
-    "names that events share: those of the same name and Lamport time pass for one; 0 = all differ",
+    "number of event names; events with the same name and Lamport time count as one; 0 = all names differ",
     [0, 0, 1_000_000],
     "names",
   ),
   eventBytes: whole(
-    "an event as it is sent: type, Lamport time, name, payload; Serf's limit is 512",
+    "size of an event with type, Lamport time, name and payload; Serf's limit is 512",
     [100, 32, 512],
     "bytes",
   ),
-  eventBuffer: whole("Lamport times that a member remembers events of", [512, 1, 512], "times"),
+  eventBuffer: whole("latest Lamport times whose events a member remembers", [512, 1, 512], "times"),
   activeEvents: whole(
-    "latest events that the model follows; older ones are judged and forgotten",
+    "latest events that the model tracks; it measures and forgets older ones",
     [64, 32, SLOTS_MAX],
     "events",
   ),
-  gossipNodes: whole("members that each beat of gossip goes to", [3, 1, 16], "nodes"),
+  gossipNodes: whole("members that get a packet in each gossip interval", [3, 1, 16], "nodes"),
   retransmitMult: whole(
     "a member sends an event this number times log10(nodes) times",
     [4, 1, 8],
     "",
   ),
   probeInterval: whole(
-    "between pings, which carry events as do their answers; 0 = none",
+    "time between two pings; pings and their answers carry events; 0 = no pings",
     [1000, 0, 60_000],
     "ms",
   ),
   pushPullInterval: whole(
-    "between exchanges of full state with one other, up to 32 nodes; 0 = never",
+    "time between two exchanges of full state; it grows above 32 nodes; 0 = never",
     [30_000, 0, 600_000],
     "ms",
   ),
-  udpBufferSize: whole("bytes of a packet", [1400, 600, 65_000], "bytes"),
+  udpBufferSize: whole("largest size of a packet", [1400, 600, 65_000], "bytes"),
   membershipBytes: whole(
     "bytes of each packet of gossip that news of members takes",
     [0, 0, 65_000],
     "bytes",
   ),
-  coordinateBytes: whole("network coordinate in the answer to a ping", [100, 0, 400], "bytes"),
+  coordinateBytes: whole("size of the network coordinate in the answer to a ping", [100, 0, 400], "bytes"),
   ...memberSizes,
   leaves: onOff("whether the events are intents to leave, for which their senders wait", 0),
   broadcastTimeout: whole(
@@ -241,9 +241,9 @@ const model: Model<Name> = {
     transmits,
     digits,
     rowBytes: (settings) => 4 * (ROW_WORDS + cellCount(settings) * (1 + digits(settings))),
-    gossipRoom: (settings) => roomBeside(settings.parameters.membershipBytes, settings),
-    pingRoom: (settings) => roomBeside(pingBytes(settings), settings),
-    ackRoom: (settings) => roomBeside(ackBytes(settings), settings),
+    gossipCapacity: (settings) => capacityBeside(settings.parameters.membershipBytes, settings),
+    pingCapacity: (settings) => capacityBeside(pingBytes(settings), settings),
+    ackCapacity: (settings) => capacityBeside(ackBytes(settings), settings),
     pingBytes,
     ackBytes,
     partBytes,
@@ -298,7 +298,7 @@ const model: Model<Name> = {
     tier: "Events",
     readers: "Node[]",
   },
-  // `over` says which event each slot meant when the message was sent.
+  // `over` shows which event each slot meant when the message was sent.
   messages: {
     gossip: { over: "u32", events: "Events" },
     ping: "gossip",
@@ -325,7 +325,7 @@ function tooManyLeaves({
 
 export const serfEvent = defineProtocol({
   title: "Serf user events",
-  summary: "events with Lamport times in queues with a transmit limit, over memberlist's gossip",
+  summary: "members queue events by Lamport time, and send each a limited number of times over memberlist's gossip",
   answer: ({ events, leaves }) => ({
     calm:
       leaves === 1

@@ -58,7 +58,7 @@ describe("dissemination", () => {
   });
 
   it("rides on pings and answers, too", async () => {
-    // News of members takes all room in packets of gossip.
+    // News of members fills the packets of gossip.
     const parameters = { membershipBytes: 1400, pushPullInterval: 0 };
     const { deliveredShare, copiesPerDelivery } = await runTrial({ parameters });
     expect(last(deliveredShare)).toBe(1);
@@ -76,7 +76,7 @@ describe("packets", () => {
     expect(last(small.crowdedOut)).toBe(0);
   });
 
-  it("carry nothing where news of members takes all room", async () => {
+  it("carry nothing where news of members fills them", async () => {
     const parameters = { ...QUIET, membershipBytes: 1400 };
     expect(last((await runTrial({ parameters, maxRounds: 30 })).deliveredShare)).toBe(1 / 64);
   });
@@ -106,8 +106,8 @@ describe("Lamport times", () => {
     const { merged, deliveredShare } = await runTrial({ parameters });
     expect(last(merged)).toBeGreaterThan(0);
     expect(last(deliveredShare)).toBeLessThan(0.7);
-    const told = await runTrial({ parameters: { ...parameters, eventNames: 0 } });
-    expect([last(told.merged), last(told.deliveredShare)]).toEqual([0, 1]);
+    const distinct = await runTrial({ parameters: { ...parameters, eventNames: 0 } });
+    expect([last(distinct.merged), last(distinct.deliveredShare)]).toEqual([0, 1]);
   });
 });
 

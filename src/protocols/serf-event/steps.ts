@@ -2,7 +2,7 @@
  * User events of Serf over memberlist's gossip, as Consul runs them.
  * - An event gets the time of its member's Lamport clock, and goes into that member's queue (steps/events.ts).
  * - In each gossip interval a member sends packets from its queue to some members, which queue the events that are new.
- * - Pings and acks carry events where they have room.
+ * - Pings and acks carry the events that fit.
  * - An exchange of full state carries the clock and the event buffer. Its events are delivered, but not passed on.
  */
 import { readRows } from "../../../assembly/kernels/read-ahead";
@@ -30,7 +30,7 @@ const MIB = 1048576.0;
 function beat(node: Node, probes: bool, exchanges: bool): void {
   if (depthOf(node) > 0) gossip(node);
   if (probes) {
-    const bytes = sizes.pingBytes + pack(node, sizes.pingRoom);
+    const bytes = sizes.pingBytes + pack(node, sizes.pingCapacity);
     node.send.ping(drawnMember(c, TARGETS, node, 0) as Node, { over: shard.over, events: scratch.packet }, { bytes });
   }
   // A member that starts later than the others fetches the state of the group.
@@ -50,8 +50,8 @@ function gossip(node: Node): void {
     scratch.peers[chosen] = peer;
     chosen++;
   }
-  for (let i = 0; i < chosen && node.depth > 0 && sizes.gossipRoom > 0; i++) {
-    const bytes = settings.membershipBytes + pack(node, sizes.gossipRoom);
+  for (let i = 0; i < chosen && node.depth > 0 && sizes.gossipCapacity > 0; i++) {
+    const bytes = settings.membershipBytes + pack(node, sizes.gossipCapacity);
     node.send.gossip(scratch.peers[i], { over: shard.over, events: scratch.packet }, { bytes });
   }
 }
@@ -61,24 +61,24 @@ export function onGossip(node: Node, m: Gossip): void {
 }
 export function onPing(node: Node, m: Gossip): void {
   takeCopies(node, m.over, m.events, false);
-  const bytes = sizes.ackBytes + pack(node, sizes.ackRoom);
+  const bytes = sizes.ackBytes + pack(node, sizes.ackCapacity);
   node.send.ack(m.from, { over: shard.over, events: scratch.packet }, { bytes });
 }
 export function onAck(node: Node, m: Gossip): void {
   takeCopies(node, m.over, m.events, false);
 }
 
-/** Takes up to `room` events from the queue into `scratch.packet`. @returns their bytes */
-function pack(node: Node, room: u32): u32 {
+/** Takes up to `capacity` events from the queue into `scratch.packet`. @returns their bytes */
+function pack(node: Node, capacity: u32): u32 {
   const depth = depthOf(node);
   if (depth == 0) {
     scratch.packet.clear();
     return 0;
   }
-  takePacket(node, room);
-  if (depth > room) count.crowdedOut += depth - room;
+  takePacket(node, capacity);
+  if (depth > capacity) count.crowdedOut += depth - capacity;
   // One event alone goes without the frame of a compound message.
-  const taken = Math.min(depth, room);
+  const taken = Math.min(depth, capacity);
   return taken <= 1 ? taken * sizes.singleBytes : sizes.compoundBytes + taken * sizes.partBytes;
 }
 

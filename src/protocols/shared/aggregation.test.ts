@@ -22,7 +22,7 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
       const options = { protocol, nodes: NODES, parameters, maxRounds: 40, ...clock };
       const { series } = (await inlineExecutor(backend, options)).runTrial(5);
       const { sumDrift, estimateMin, estimateMax } = series.measures;
-      // On an event clock some mass is under way, for 3 ticks of 50; what all come to says that none was lost.
+      // On an event clock some mass is under way, for 3 ticks of 50; the final estimates show that none was lost.
       const most = kind === "round" ? 1e-9 : 0.06;
       for (const drift of sumDrift!) expect(Math.abs(drift)).toBeLessThan(most);
       for (const estimates of [estimateMin!, estimateMax!]) {

@@ -7,7 +7,7 @@ const HEADER_BYTES = 28 + 12;
 
 /** In the order of assembly/runtime/values.ts. */
 export const initial: ParameterSpec = choice(
-  "first values: drawn from (0, 1), 1 at one node and 0 elsewhere, or spread evenly",
+  "first values: random in (0, 1), 1 at one node and 0 elsewhere, or spread evenly",
   ["uniform", "peak", "linear"],
 );
 

@@ -30,12 +30,12 @@ export const threshold: ParameterSpec = {
 export const SPREAD_PERIODS = 20;
 
 export const windowSize: ParameterSpec = whole(
-  "intervals between arrivals that the mean is taken of",
+  "latest intervals between arrivals from which a node computes the mean",
   [1000, 2, 1000],
   "samples",
 );
 
-/** Tallies of a shard: phi of sampled pairs, then the model's own. Every model has the same room for them. */
+/** Tallies of a shard: phi of sampled pairs, then the model's own. Every model has the same space for them. */
 export function arrivalTallies(own: readonly string[]): { tallies: Members } {
   return {
     tallies: {

@@ -22,9 +22,9 @@ export const decisionParameters = {
     unit: "ms",
   },
   entryBytes: whole("size of a request", [256, 0, 1_048_576], "bytes"),
-  fanout: { ...fanout, description: "peers that a node passes news on to", default: 4 },
+  fanout: { ...fanout, description: "peers to which a node forwards decisions", default: 4 },
   pullInterval: whole(
-    "time between two questions of a node for decisions that it missed",
+    "time between two requests of a node for missed decisions",
     [1000, 10, 600_000],
     "ms",
   ),
@@ -164,4 +164,4 @@ export function decisionMeasures(own: {
 }
 
 /** The messages of `decisionModel`, for people. */
-export const decisionMessages = { 62: "news of decisions", 63: "question for decisions" } as const;
+export const decisionMessages = { 62: "news of decisions", 63: "request for decisions" } as const;

@@ -25,7 +25,7 @@ export const ethParameters = {
   payloadBytes: whole("size of an item", [300, 100, 10_000_000], "bytes"),
   checkMs: whole("time to check an item before it is passed on", [0, 0, 60_000], "ms"),
   waitMs: whole(
-    "wait for an item whose hash is known, before a peer is asked",
+    "how long a node waits for an announced item before it requests it",
     [500, 0, 60_000],
     "ms",
   ),
@@ -35,7 +35,7 @@ export const ethParameters = {
 type Name = keyof typeof ethParameters;
 
 const ethKinds = {
-  hashes: "hashes of items on offer",
+  hashes: "announcements of hashes",
   request: "requests for items",
   whole: "items themselves",
 };

@@ -20,25 +20,25 @@ const VOTE_BYTES = 128;
 /** The parameters of gossip come last. Without gossip they are 0, and each message is sent to all validators. */
 export const pbftParameters = {
   ...decisionParameters,
-  validators: whole("nodes that vote, the first ones; all others learn", [31, 1, 1023], "nodes"),
-  window: whole("entries under way at once", [16, 1, 32], "entries"),
+  validators: whole("nodes that vote (the first nodes); the others only learn the decisions", [31, 1, 1023], "nodes"),
+  window: whole("most undecided entries at one time", [16, 1, 32], "entries"),
   viewTimeout: whole(
     "how long a validator waits for a decision before it asks for another primary",
     [2000, 10, 600_000],
     "ms",
   ),
   liars: whole(
-    "validators that lie, the first ones, fewer than a third: two proposals, votes for both",
+    "Byzantine validators (the first ones, fewer than a third); they send two proposals and vote for both",
     [0, 0, 341],
     "nodes",
   ),
   voterFanout: whole(
-    "number of validators that a vote is sent to, and passed on to",
+    "validators to which a validator sends or forwards a vote",
     [4, 1, 64],
     "nodes",
   ),
   mergeWait: whole(
-    "how long votes are gathered into one message; 0 = each goes on its own",
+    "how long a validator collects votes for one message; 0 = one message for each vote",
     [0, 0, 60_000],
     "ms",
   ),
@@ -66,11 +66,11 @@ export const pbftMeasures = decisionMeasures({
   }),
   named: {
     prePrepares: measure("number", "proposals that were sent"),
-    prepares: measure("number", "votes of the first kind that were sent"),
-    commits: measure("number", "votes of the second kind that were sent"),
+    prepares: measure("number", "prepare votes that were sent"),
+    commits: measure("number", "commit votes that were sent"),
     viewChanges: measure("number", "requests for another primary that were sent"),
     newViews: measure("number", "messages in which a new primary took over"),
-    duplicateShare: measure("share", "votes that their receiver had, of all that arrived", "lower"),
+    duplicateShare: measure("share", "received votes that were duplicates", "lower"),
     views: measure("number", "primaries that took over from another", "lower"),
   },
 });
@@ -189,7 +189,7 @@ export const pbftShared = {
     3: "commit",
     4: "view change",
     5: "new view",
-    6: "question about the view",
+    6: "request for the view",
     ...decisionMessages,
   },
   roles,

@@ -19,12 +19,12 @@ const OWN = ["healthScores", "unhealthyNodes", "spreaders"] as const;
 export const DATAGRAM_BYTES = 28 + 13;
 
 export const probeInterval = whole(
-  "a node's period: one probe in each; it is the period of the clock",
+  "time between two probes of a node; it is the period of the clock",
   [1000, 20, 600_000],
   "ms",
 );
 export const probeTimeout = whole(
-  "wait for the answer to a ping before others are asked",
+  "how long a node waits for the answer to a ping before it asks helpers",
   [500, 10, 300_000],
   "ms",
 );
@@ -36,15 +36,15 @@ export const swimParameters = {
   indirectChecks: whole("helpers asked when a ping is not answered (k)", [3, 0, 32], "nodes"),
 };
 export const backgroundLoad = onOff(
-  "news about a tracked subject takes the room of news about all nodes it stands for",
+  "in a packet, news about a tracked node takes the bytes of news about all nodes that it represents",
   1,
 );
 
 export const memberSizes = {
   nameBytes: whole("length of a node's name", [12, 1, 128], "bytes"),
-  metaBytes: whole("what a node tells about itself", [100, 0, 512], "bytes"),
+  metaBytes: whole("size of a node's metadata", [100, 0, 512], "bytes"),
   stateLimit: whole(
-    "a longer exchange of full state is refused: 20 where it is encrypted, 40 after memberlist 0.6.0; 0 = none is",
+    "a longer exchange of full state is refused: 20 where it is encrypted, 40 after memberlist 0.6.0; 0 = no limit",
     [0, 0, 4096],
     "MiB",
   ),
@@ -128,10 +128,10 @@ export const FALSE_BELIEFS_AT_END = measure(
 );
 
 const SWIM_MEASURES: Measures["named"] = {
-  newsCrowdedOut: measure("number", "pieces of news without room", "lower", { total: true }),
+  newsCrowdedOut: measure("number", "pieces of news that did not fit into a packet", "lower", { total: true }),
   failedProbeRatio: measure("share", "probes without an answer", "lower"),
   falseSuspicions: measure("number", "suspicions of live nodes", "lower", { total: true }),
-  refutations: measure("number", "suspicions that the node itself denied"),
+  refutations: measure("number", "suspicions that the suspect refuted"),
   healthyAccused: measure(
     "number",
     "verdicts about nodes that are neither down nor slow",
@@ -142,7 +142,7 @@ const SWIM_MEASURES: Measures["named"] = {
     total: true,
   }),
   falseBeliefsAtEnd: FALSE_BELIEFS_AT_END,
-  unhealthyNodesMax: measure("number", "most nodes that judged themselves slow"),
+  unhealthyNodesMax: measure("number", "most nodes with a local health score above 0"),
 };
 
 /** Cells as values, but the first: `probes`. */

@@ -46,7 +46,7 @@ export const transactionParameters = {
     "ms",
   ),
   callerWaitMs: whole(
-    "wait before a caller is asked for an announced transaction",
+    "how long a node waits before it requests a transaction from a peer that dialled it",
     [2000, 0, 60_000],
     "ms",
   ),
@@ -56,7 +56,7 @@ export const transactionParameters = {
 };
 type Name = keyof typeof transactionParameters;
 
-export const transactionKinds = { inv: "ids on offer", getdata: "requests", tx: "transactions" };
+export const transactionKinds = { inv: "announcements of ids", getdata: "requests", tx: "transactions" };
 
 export const transactionModel: Model<Name> = {
   extends: itemModel,
@@ -115,7 +115,7 @@ const named: NonNullable<Measures["named"]> = {
   messagesPerOther: measure("number", "sent or received by a node that cannot be dialled", "lower"),
   idsPerLink: measure(
     "number",
-    "ids of a transaction that go over a link, requests among them",
+    "times that the id of a transaction crosses a link, requests included",
     "lower",
   ),
   firstInvMs: measure("ms", "until the first node announces a transaction"),

@@ -59,7 +59,7 @@ describe("the estimate", () => {
     }
   });
 
-  it("is what the variates say: recomputed here from all nodes' first vectors", async () => {
+  it("follows from the variates: recomputed here from all nodes' first vectors", async () => {
     // Whole vectors of four words, and a rest.
     const variates = 15;
     const executor = await inlineExecutor("wasm", {

@@ -36,7 +36,7 @@ export const swimBasic = defineProtocol({
     ),
     suspicionPeriods: {
       ...whole(
-        "periods in which a suspect may refute; 0 = a failed probe is a verdict",
+        "periods in which a suspect may refute; 0 = a node is dead after one failed probe",
         [0, 0, 1000],
         "periods",
       ),
@@ -47,7 +47,7 @@ export const swimBasic = defineProtocol({
       [4, 0, 8],
       "",
     ),
-    piggybackMax: whole("pieces of news that ride on one message", [6, 1, 100], "pieces"),
+    piggybackMax: whole("most pieces of news in one message", [6, 1, 100], "pieces"),
     backgroundLoad,
   },
   clocks: ["event"],

@@ -8,7 +8,7 @@ import { DETECTOR_ANSWERS } from "../shared/answers.js";
 export const swimLifeguard = defineProtocol({
   title: "SWIM with Lifeguard (memberlist)",
   summary:
-    "SWIM as Consul and Serf run it: local health, suspicion that confirmations shorten, gossip",
+    "SWIM as in Consul and Serf: with local health, suspicions that confirmations shorten, and extra gossip",
   answer: {
     ...DETECTOR_ANSWERS,
     pause: ["falseAlarmsPerNodeHour", "falseBeliefsAtEnd", "bytesPerNodeSecond"],

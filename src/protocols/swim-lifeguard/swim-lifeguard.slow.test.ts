@@ -101,7 +101,7 @@ describe("false alarms", () => {
     expect(last(measures.falseAlarms)).toBe(0);
   });
 
-  it("are told apart by verdict at once: without suspicion each failed probe is one", async () => {
+  it("are verdicts at once: without suspicion each failed probe is one", async () => {
     const parameters = { subjects: 32, indirectChecks: 0, retransmitMult: 0 };
     const measures = await runTrial({
       protocol: "swim-basic",
@@ -147,7 +147,7 @@ describe("return", () => {
 });
 
 describe("exchanges of full state", () => {
-  it("are refused beyond their limit, and tell nobody anything then", async () => {
+  it("are refused beyond their limit, and then spread no news", async () => {
     const outages = [{ from: 3, until: 6, first: 0, state: "lost" as const }];
     // 6000 members of 182 bytes are 1.04 MiB; every node exchanges in each period.
     const parameters = { subjects: 1, pushPullInterval: 100, gossipNodes: 1 };

@@ -19,12 +19,12 @@ const BINS = 72;
 const FIRST_BIN = STATE.length + SUMS.length;
 
 const parameters = {
-  links: whole("links that come and go, spread over the peers", [8, 1, 16], "links"),
-  changes: whole("changes of these links, in turn: gone, back and so on", [16, 1, 255], "changes"),
+  links: whole("links that go down and up, spread over the peers", [8, 1, 16], "links"),
+  changes: whole("changes of these links; a link goes down and up in turn", [16, 1, 255], "changes"),
   changeInterval: whole("time between changes", [5000, 1, 3_600_000], "ms"),
   atOnce: whole("links that change at the same time", [1, 1, 16], "links"),
   gossipInterval: whole(
-    "time between two exchanges of all a peer knows",
+    "time between two exchanges of the whole topology",
     [30_000, 1000, 3_600_000],
     "ms",
   ),
@@ -85,8 +85,8 @@ const named: Measures["named"] = {
     "share",
     "changes learned by periodic gossip, not from peers that pass changes on",
   ),
-  broadcastBytesPerPeerSecond: measure("bytes/s", "of changes that a peer passes on", "lower"),
-  gossipBytesPerPeerSecond: measure("bytes/s", "of periodic gossip that a peer sends", "lower"),
+  broadcastBytesPerPeerSecond: measure("bytes/s", "that a peer sends to forward changes", "lower"),
+  gossipBytesPerPeerSecond: measure("bytes/s", "that a peer sends as periodic gossip", "lower"),
 };
 
 const measures: Measures = {

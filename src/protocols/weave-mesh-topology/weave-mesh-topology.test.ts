@@ -1,5 +1,5 @@
 /**
- * What a mesh that gossips its topology owes its peers, against arithmetic on the graph itself: a change is told after a
+ * What a mesh that gossips its topology owes its peers, against arithmetic on the graph itself: a change is sent after a
  * second, and passed on from peer to peer. Seeds are fixed.
  */
 import { describe, expect, it } from "vitest";
@@ -60,7 +60,7 @@ describe("a link that goes", () => {
   const change = { links: 1, changes: 1, changeInterval: 500, gossipInterval: NEVER };
 
   it.each([100, 1500])(
-    "is told a second later, and by each of %i peers within 0.1 s",
+    "is sent a second later, and by each of %i peers within 0.1 s",
     async (nodes) => {
       const trial = await executor({ nodes, maxRounds: 4, parameters: change });
       const { series, stopped } = trial.runTrial(1);

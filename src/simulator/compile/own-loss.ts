@@ -1,4 +1,4 @@
-/** Steps that use `send` may draw the loss of their messages themselves. The engine must not lose these again. */
+/** Steps that use `send` may decide the loss of their messages themselves. The engine must not lose these again. */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 

@@ -26,7 +26,7 @@ const RULES: readonly Rule[] = [
   },
   {
     pattern: /\b(?:Math|Date|console|process|performance)\b/,
-    rule: "nothing of JavaScript: draws come from draw(c, number, node), logarithms from naturalLog(x)",
+    rule: "nothing of JavaScript: random numbers come from draw(c, number, node), logarithms from naturalLog(x)",
   },
   { pattern: /(?<!>)>>(?!>)/, rule: ">>> shifts whole numbers to the right, >> does not" },
   {

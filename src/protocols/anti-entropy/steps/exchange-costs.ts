@@ -137,7 +137,7 @@ function tagBytes(ids: f64, share: f64): f64 {
   return 1.0 + 2.0 * normalBelow(-63.5 / deviation) + 2.0 * normalBelow(-8191.5 / deviation);
 }
 
-/** b streams messages of `symbols` symbols, later a sixteenth of all before, until a says stop. */
+/** b streams messages of `symbols` symbols, later a sixteenth of all before, until a stops it. */
 function writeRateless(table: u32, keys: f64, most: u32, symbols: u32): void {
   const summary = summaryBytes(keys);
   const ends = HEADER + summary + HEADER + TAG;
@@ -212,7 +212,7 @@ export function skipBytes(table: u32): f64 {
   return boundBytes(table) + TAG;
 }
 
-/** Leading bytes that tell two neighbours among random ids apart, and the byte of their number. */
+/** Leading bytes that distinguish two neighbours among random ids, and the byte of their number. */
 function boundMean(keys: f64): f64 {
   let bytes: f64 = 1;
   let apart = keys;

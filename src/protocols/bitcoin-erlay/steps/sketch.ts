@@ -2,7 +2,7 @@
 import { toF64, toU32 } from "../../../../assembly/steps";
 
 /**
- * Differences that a sketch can name: what the sizes alone tell, the share `q` of the smaller set beyond it, and one.
+ * Differences that a sketch can name: the difference of the sizes, the share `q` of the smaller set beyond it, and one.
  * @param a elements of one set @param b elements of the other
  */
 export function sketchCapacity(a: u32, b: u32, q: f64): u32 {

@@ -64,7 +64,7 @@ export function onDial(node: Node, caller: Node): void {
   else {
     // A connected caller has been away, and has forgotten the connection.
     if (slot != null) freeSlot(node, slot);
-    if (freeSlots(node) == 0 && settings.ranking) makeRoomFor(node, caller);
+    if (freeSlots(node) == 0 && settings.ranking) freeSlotFor(node, caller);
     if (freeSlots(node) == 0) {
       node.send.close(caller);
       return;
@@ -74,7 +74,7 @@ export function onDial(node: Node, caller: Node): void {
   noteConnection(node);
   node.send.accept(caller, { bytes: HANDSHAKE_BYTES });
 }
-function makeRoomFor(node: Node, caller: Node): void {
+function freeSlotFor(node: Node, caller: Node): void {
   const lowest = lowestSlot(node);
   if (lowest != null && rankOf(node, lowest.peer!) < rankOf(node, caller)) close(node, lowest);
 }

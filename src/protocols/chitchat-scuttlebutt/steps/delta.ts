@@ -1,17 +1,17 @@
 /**
- * The entries for a packet. When they do not all fit, the writers compete for its room. Depth: first all entries of the
+ * The entries for a packet. When they do not all fit, the writers compete for its space. Depth: first all entries of the
  * writer that is furthest behind. Breadth: the same number of each writer, and the rest by depth.
  */
 import { widestGap, writeGaps } from "../../../../assembly/kernels/version-gaps";
 import { Node, Order, Syn, count, scratch, settings, sizes } from "../model";
 import { deletes, liveAgain } from "./tombstones";
 
-/** Chooses up to `room` entries that the sender of `m` lacks. @returns how many; with any, `scratch.delta` has them */
-export function chooseEntries(node: Node, m: Syn, room: u32): u32 {
+/** Chooses up to `capacity` entries that the sender of `m` lacks. @returns how many; with any, `scratch.delta` has them */
+export function chooseEntries(node: Node, m: Syn, capacity: u32): u32 {
   const chosen = scratch.chosen;
   const lacking = writeGaps(chosen, node.versions, m.versions, sizes.subjects);
-  if (lacking > room) shareRoom(room);
-  const entries = Math.min(lacking, room);
+  if (lacking > capacity) shareCapacity(capacity);
+  const entries = Math.min(lacking, capacity);
   if (entries == 0) return 0;
   count.entries += entries;
   const delta = scratch.delta;
@@ -23,15 +23,15 @@ export function chooseEntries(node: Node, m: Syn, room: u32): u32 {
   return entries;
 }
 
-function shareRoom(room: u32): void {
+function shareCapacity(capacity: u32): void {
   count.full++;
   scratch.lacking.copy(scratch.chosen);
   scratch.chosen.clear();
-  let left = room;
+  let left = capacity;
   if (settings.order == Order.breadth) {
     let writers = 0;
     for (const gap of scratch.lacking) writers += gap > 0 ? 1 : 0;
-    const share = Math.floor(room / writers);
+    const share = Math.floor(capacity / writers);
     for (let writer = 0; writer < sizes.subjects; writer++) left -= grant(writer, share);
   }
   while (left > 0) left -= grant(widestGap(scratch.lacking, sizes.subjects), left);

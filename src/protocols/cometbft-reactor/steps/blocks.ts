@@ -15,7 +15,7 @@ const PROPOSAL_BYTES = 180;
 const PART_BYTES = 65536;
 /** config.go: a connection sends 5.12 MB a second. */
 const BYTES_PER_MS = 5120;
-/** Number of a draw: which part a peer gets next. */
+/** Number of a random choice: which part a peer gets next. */
 const PART = 1;
 
 export function onDataTurn(node: Node, m: DataTurn): void {

@@ -8,7 +8,7 @@ import { isGone } from "../../shared/steps/reach";
 import { Link, Node, State, VoteSet, Voters, c, settings, ticks } from "../model";
 
 const HAS_VOTE_BYTES = 15;
-/** Numbers of draws: the phases of the two loops. */
+/** Numbers of random choices: the phases of the two loops. */
 const DATA_PHASE = 2;
 const VOTE_PHASE = 3;
 

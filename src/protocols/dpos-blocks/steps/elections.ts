@@ -6,7 +6,7 @@
 import { SEED, drawBelow, getU32 } from "../../../../assembly/steps";
 import { Block, Election, Link, Node, c, count, nodes, now, period, settings, shard, sizes, ticks } from "../model";
 
-/** Purpose of the draw of the node that casts a vote. */
+/** Purpose of the random number that chooses the node that casts a vote. */
 const VOTERS = 0x80000001;
 /** Bytes of a transaction, beyond a short message. */
 const ELECTION_MORE = 129;

@@ -2,7 +2,7 @@
  * A consistent hashing ring without a table. It has `tokens` rounds of n places; in round t place i belongs to
  * node (c_t i + b_t) mod n with a random c_t prime to n, so every node has one token in each round, every round
  * gives it other neighbours, and whose a place is and where a node's tokens are is arithmetic. b_t is
- * drawn until nodes stay distinct across the seams, too. Equal ranges: Dynamo's third strategy of partitioning.
+ * chosen again until nodes stay distinct across the seams, too. Equal ranges: Dynamo's third strategy of partitioning.
  */
 import { NODES, SEED, div32, drawBelow, getU32, mul32, setU32, toF64, toU32 } from "../../../../assembly/steps";
 

@@ -1,6 +1,6 @@
 /**
  * Hinted handoff. A substitute keeps a write for a home that did not answer, and offers it to the home from time to time.
- * It forgets the hint when the home has it, when it is too old, or when a newer hint needs the room.
+ * It forgets the hint when the home has it, when it is too old, or when a newer hint needs its place.
  */
 import { Hint, Node, PutHint, count, now, settings, sizes } from "../model";
 import { siblingBytes, takeWrite } from "./ranges";
@@ -15,7 +15,7 @@ export function onPutHint(node: Node, m: PutHint): void {
 /** Two writes of one key share a hint. */
 function keepHint(node: Node, m: PutHint): void {
   const found = findHint(node, m.home, m.slot, m.key);
-  const index = found != null ? found : makeRoom(node);
+  const index = found != null ? found : freeIndex(node);
   const hint = node.hints[index];
   hint.clock = found != null ? mergeClocks(hint.clock, m.clock) : m.clock;
   hint.home = m.home;
@@ -37,7 +37,7 @@ function isFor(node: Node, index: u32, home: Node, slot: u32, key: u32): bool {
 }
 
 /** A free index, or that of the oldest hint. */
-function makeRoom(node: Node): u32 {
+function freeIndex(node: Node): u32 {
   let oldest: u32 = 0;
   for (let index: u32 = 0; index < settings.hints; index++) {
     if (!node.held.has(index)) return index;

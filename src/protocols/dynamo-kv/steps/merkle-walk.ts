@@ -5,7 +5,7 @@
  */
 import { leadingZeros, lowestBit, mul32, threefry } from "../../../../assembly/steps";
 
-/** Purpose of the draw whose top bits are the leaf of a recent key. */
+/** Purpose of the random word whose top bits are the leaf of a recent key. */
 const LEAF_STREAM: u32 = 0xef000202;
 
 /**

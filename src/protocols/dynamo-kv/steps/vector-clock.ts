@@ -1,6 +1,6 @@
 /**
  * Vector clocks of a key with up to four coordinators, in one word: a counter of seven bits each, and above
- * them a bit that says whether the coordinator's latest write is a live version, that no other has replaced.
+ * them a bit that shows whether the coordinator's latest write is a live version, that no other has replaced.
  * A coordinator's later write replaces its earlier one, as in Dynamo's list of (node, counter) pairs.
  */
 

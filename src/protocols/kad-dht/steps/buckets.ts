@@ -1,5 +1,5 @@
 /**
- * The contacts of a bucket that is not stored: random nodes of its range, as many as it has room for. Each contact is
+ * The contacts of a bucket that is not stored: random nodes of its range, as many as it holds. Each contact is
  * checked once in refreshMs. A contact that is down is replaced, and the others stay.
  */
 import { FIRST_KEY, SECOND_KEY, getU32, mixedBelow } from "../../../../assembly/steps";
@@ -9,7 +9,7 @@ import { endRank, firstRank } from "./ids";
 import { goneFrom, isMortal, isThere } from "./presence";
 import { endPlace, firstPlace } from "./shape";
 
-/** A range of up to so many times the room is searched. In a larger one each contact is picked by itself. */
+/** A range of up to so many times the capacity is searched. In a larger one each contact is picked by itself. */
 const NEAR: u32 = 4;
 /** Attempts to pick a node that is up. */
 const TRIES: u32 = 16;
@@ -19,13 +19,13 @@ const CHECK_STREAM: u32 = 0x63000000;
 
 /** Writes the contacts to scratch.bucket. @param id of the node @returns how many there are */
 export function computeBucket(node: Node, id: u32, bucket: u32): u32 {
-  const room = endPlace(bucket) - firstPlace(bucket);
+  const capacity = endPlace(bucket) - firstPlace(bucket);
   const first = firstRank(id, bucket);
   const size = endRank(id, bucket) - first;
-  if (size <= room * NEAR) return pickNear(node, bucket, first, size, room);
+  if (size <= capacity * NEAR) return pickNear(node, bucket, first, size, capacity);
   let count = 0;
-  for (let place = 0; place < room; place++) {
-    const contact = pickFar(node, bucket, first, size, room, place);
+  for (let place = 0; place < capacity; place++) {
+    const contact = pickFar(node, bucket, first, size, capacity, place);
     if (contact == null || contact == node) continue;
     scratch.bucket[count] = contact;
     count++;
@@ -34,7 +34,7 @@ export function computeBucket(node: Node, id: u32, bucket: u32): u32 {
 }
 
 /** Each node prefers the nodes of a small range in an order of its own, which does not depend on who is up. */
-function pickNear(node: Node, bucket: u32, first: u32, size: u32, room: u32): u32 {
+function pickNear(node: Node, bucket: u32, first: u32, size: u32, capacity: u32): u32 {
   const list = scratch.bucket;
   const preferences = scratch.preferences;
   const mayBeDown = isMortal();
@@ -44,33 +44,33 @@ function pickNear(node: Node, bucket: u32, first: u32, size: u32, room: u32): u3
     const contact = world.order[rank];
     // A new node asks its neighbours first, so they know it at once.
     if (contact == node || (mayBeDown && !isThere(contact, now) && !isThere(contact, checked))) continue;
-    if (size <= room) {
+    if (size <= capacity) {
       list[count] = contact;
       count++;
       continue;
     }
     const preference = fixedWord(contact, node ^ RANK_STREAM);
-    if (count == room && preference >= preferences[room - 1]) continue;
-    let place = Math.min(count, room - 1);
+    if (count == capacity && preference >= preferences[capacity - 1]) continue;
+    let place = Math.min(count, capacity - 1);
     for (; place > 0 && preferences[place - 1] > preference; place--) {
       preferences[place] = preferences[place - 1];
       list[place] = list[place - 1];
     }
     preferences[place] = preference;
     list[place] = contact;
-    if (count < room) count++;
+    if (count < capacity) count++;
   }
   return count;
 }
 
 /** The contact in one place of a bucket with a large range. The places divide the ranks, so no two have the same node. */
-function pickFar(node: Node, bucket: u32, first: u32, size: u32, room: u32, place: u32): Node | null {
+function pickFar(node: Node, bucket: u32, first: u32, size: u32, capacity: u32, place: u32): Node | null {
   const purpose = CONTACT_STREAM | (bucket << 18) | place;
-  const offset = ((fixedWord(node, RANK_STREAM | bucket) % room) + place) % room;
-  const choices = Math.floor((size - offset + room - 1) / room);
+  const offset = ((fixedWord(node, RANK_STREAM | bucket) % capacity) + place) % capacity;
+  const choices = Math.floor((size - offset + capacity - 1) / capacity);
   let since = 0;
   while (true) {
-    const contact = pickThere(node, purpose, first + offset, choices, room, since);
+    const contact = pickThere(node, purpose, first + offset, choices, capacity, since);
     if (contact == null || !isMortal()) return contact;
     const missed = missedAt(node, bucket, contact, since);
     if (missed == null) return contact;

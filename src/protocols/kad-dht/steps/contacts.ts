@@ -1,6 +1,6 @@
 /**
  * How contacts enter and leave a table.
- * - A node enters those that it hears from where their bucket has room.
+ * - A node enters those that it hears from where their bucket is not full.
  * - Old contacts come first. A full bucket pings its oldest silent contact, and replaces it after two missed pings.
  * - A contact is dropped after `failures` questions in a row without an answer, or after one if it has never answered.
  */

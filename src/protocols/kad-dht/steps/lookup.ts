@@ -4,7 +4,7 @@
  * - The lookup ends when the nearest nodes have answered. Nodes that were silent for a time-out do not count.
  * - With `followUp` it then asks the rest of the K nearest at once, and waits for them (runLookupWithFollowup of IPFS).
  * - After `slowMs` without an answer, the node already asks another one.
- * A shard has rooms for its lookups. Each room has a timer, which frees it when it finds the lookup over.
+ * A shard has slots for its lookups. Each slot has a timer, which frees it when it finds the lookup over.
  */
 import { connect, delayBin } from "../../../../assembly/steps";
 import { msOf } from "../../shared/steps/milliseconds";
@@ -28,14 +28,14 @@ const PROTECTED_BUCKETS: u32 = 2;
  * @param record what is looked for or stored; null for the nearest node
  * @param contact is asked too, even if the table lacks it. A probe asks no other node
  * @param began the tick from which its time counts
- * @returns false when there is no room now
+ * @returns false when the view is full now
  */
 export function lookUp(node: Node, target: u32, purpose: Purpose, record: u32 | null, contact: Node | null, began: u32): bool {
-  const room = findRoom();
-  if (room == null) return false;
-  const lookup = shard.lookups[room];
+  const slot = findSlot();
+  if (slot == null) return false;
+  const lookup = shard.lookups[slot];
   shard.lastSerial = shard.lastSerial == SERIAL_MAX ? 1 : shard.lastSerial + 1;
-  lookup.room = room;
+  lookup.slot = slot;
   lookup.serial = shard.lastSerial;
   lookup.isUsers = purpose == Purpose.measured || purpose == Purpose.store;
   lookup.asker = node;
@@ -53,19 +53,19 @@ export function lookUp(node: Node, target: u32, purpose: Purpose, record: u32 | 
     const known = findNearest(node, target);
     for (let i = 0; i < known; i++) learn(lookup, scratch.nearest[i], 1);
   }
-  node.inTicks.lookupDue(firstLimit(), { room });
+  node.inTicks.lookupDue(firstLimit(), { slot });
   goOn(lookup);
   return true;
 }
-function findRoom(): u32 | null {
-  let room = shard.nextRoom;
-  for (let tried = 0; tried < sizes.lookupRoom; tried++) {
-    if (room >= sizes.lookupRoom) room = 0;
-    if (shard.lookups[room].purpose == Purpose.none) {
-      shard.nextRoom = room + 1;
-      return room;
+function findSlot(): u32 | null {
+  let slot = shard.nextSlot;
+  for (let tried = 0; tried < sizes.lookupSlots; tried++) {
+    if (slot >= sizes.lookupSlots) slot = 0;
+    if (shard.lookups[slot].purpose == Purpose.none) {
+      shard.nextSlot = slot + 1;
+      return slot;
     }
-    room++;
+    slot++;
   }
   return null;
 }
@@ -183,7 +183,7 @@ export function onQuestion(node: Node, m: FindNode): void {
 }
 
 export function onAnswer(node: Node, m: Nodes): void {
-  const lookup = shard.lookups[m.room];
+  const lookup = shard.lookups[m.slot];
   if (!m.isUsers) countUpkeep(Kind.nodes, m.size);
   hear(node, m.from, true);
   if (lookup.mark != m.mark || lookup.asker != node) return;
@@ -216,13 +216,13 @@ function setFate(lookup: Lookup, entry: Entry, fate: Fate): void {
 // --- Time-outs
 
 export function onLookupDue(node: Node, m: LookupDue): void {
-  const lookup = shard.lookups[m.room];
+  const lookup = shard.lookups[m.slot];
   if (isRunning(lookup) && !node.isUp) stop(lookup);
   if (isRunning(lookup)) {
     const wait = noteOverdue(lookup);
     goOn(lookup);
     if (isRunning(lookup)) {
-      node.inTicks.lookupDue(wait, { room: m.room });
+      node.inTicks.lookupDue(wait, { slot: m.slot });
       return;
     }
   }

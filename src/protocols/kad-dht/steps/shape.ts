@@ -1,11 +1,11 @@
 /** Where each bucket begins among the contacts of a table. */
 import { nodes, settings, shard, sizes } from "../model";
-import { bucketRoom } from "./rooms";
+import { bucketCapacity } from "./capacities";
 
 export function placeBuckets(): void {
   for (let bucket = 0; bucket < sizes.buckets; bucket++) {
-    const room = bucketRoom(nodes.length, settings.k, settings.wideBuckets ? 1 : 0, bucket);
-    shard.bucketStarts[bucket + 1] = shard.bucketStarts[bucket] + room;
+    const capacity = bucketCapacity(nodes.length, settings.k, settings.wideBuckets ? 1 : 0, bucket);
+    shard.bucketStarts[bucket + 1] = shard.bucketStarts[bucket] + capacity;
   }
 }
 export function firstPlace(bucket: u32): u32 {

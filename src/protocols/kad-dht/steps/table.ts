@@ -14,7 +14,7 @@ const STAMP_MS: f64 = 4000;
 const FIRST_AGE: u32 = 0x80000000;
 
 function hasFewNodes(): bool {
-  return sizes.stampRoom == 0;
+  return sizes.stampCapacity == 0;
 }
 export function isFree(contact: Contact): bool {
   return contact.word == 0;

@@ -11,7 +11,7 @@ import { openTerm, requestsIn, termAt } from "./log";
 import { noteLeader } from "./truth";
 import { after, follow, majority } from "./voters";
 
-/** Number of a draw: the first heartbeat. */
+/** Number of a random choice: the first heartbeat. */
 const BEAT = 5;
 
 /** A new leader adds an empty entry, since only entries of its own term decide those before. */

@@ -4,7 +4,7 @@ import { setAlarm } from "../../shared/steps/alarms";
 import { ticksOf } from "../../shared/steps/decisions";
 import { Role, Voter, c, now, settings, voters } from "../model";
 
-/** Number of a draw. */
+/** Number of a random choice. */
 const TIMEOUT = 1;
 /** Keeps the phases of the voters' clocks apart from other random words. */
 const CLOCK = 0x80000002;

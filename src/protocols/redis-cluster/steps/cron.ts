@@ -46,20 +46,20 @@ function awaitPong(node: Node, column: u32, stamp: u32): void {
  * Pongs only get younger. So each 32 columns have a time before which only their open pings need a look.
  */
 export function watchPongs(node: Node, run: u32, time: u32): void {
-  let room = sizes.burst;
+  let capacity = sizes.burst;
   for (let word = 0; word < node.nextWatch.length; word++) {
-    if (time >= node.nextWatch[word]) room -= watchColumns(node, word, run, time, room);
+    if (time >= node.nextWatch[word]) capacity -= watchColumns(node, word, run, time, capacity);
     else {
       for (let open = node.awaited.words[word]; open != 0; open &= open - 1) {
         watchOpenPing(node, 32 * word + lowestBit(open), run, time);
       }
     }
   }
-  if (isReduced()) pingOwed(node, room);
+  if (isReduced()) pingOwed(node, capacity);
 }
 
-/** @returns pings sent, at most `room` */
-function watchColumns(node: Node, word: u32, run: u32, time: u32, room: u32): u32 {
+/** @returns pings sent, at most `capacity` */
+function watchColumns(node: Node, word: u32, run: u32, time: u32, capacity: u32): u32 {
   const ownColumn = columnOf(node);
   const stamp = stampOf(time);
   const half = sizes.halfTimeout;
@@ -72,15 +72,15 @@ function watchColumns(node: Node, word: u32, run: u32, time: u32, room: u32): u3
     if (column == ownColumn) continue;
     const age = ageOf(stamp, pongs[column]);
     if (awaited.has(column)) watchOpenPing(node, column, run, time);
-    else if (age <= half || pinged >= room) oldest = Math.max(oldest, age);
+    else if (age <= half || pinged >= capacity) oldest = Math.max(oldest, age);
     else {
       awaitPong(node, column, stamp);
       ping(node, columnNode(column));
       pinged++;
-      if (isReduced()) pinged += pingBlock(node, column, room - pinged);
+      if (isReduced()) pinged += pingBlock(node, column, capacity - pinged);
     }
   }
-  // What the burst had no room for is due in the next run.
+  // What did not fit into the burst is due in the next run.
   node.nextWatch[word] = time + 1 + half - Math.min(oldest, half);
   return pinged;
 }
@@ -98,12 +98,12 @@ function watchOpenPing(node: Node, column: u32, run: u32, time: u32): void {
  * Pings the nodes that a column represents: those between its own node and that of the next column. Their pongs are
  * as old as that of its own node. It must be these nodes, because a node that all others ping at the same time learns
  * most.
- * @returns pings sent, at most `room`; the others are owed
+ * @returns pings sent, at most `capacity`; the others are owed
  */
-function pingBlock(node: Node, column: u32, room: u32): u32 {
+function pingBlock(node: Node, column: u32, capacity: u32): u32 {
   const first = columnNode(column) + 1;
   const size = (column + 1 < sizes.columns ? columnNode(column + 1) : nodes.length) - first;
-  const pings = Math.min(size, room);
+  const pings = Math.min(size, capacity);
   const offset = pings < size ? pick(c, BLOCK | column, node, size) : 0;
   for (let i = 0; i < pings; i++) {
     const peer = nodes[first + ((offset + i) % size)];
@@ -113,9 +113,9 @@ function pingBlock(node: Node, column: u32, room: u32): u32 {
   return pings;
 }
 
-/** Pings that earlier bursts had no room for go to random nodes. */
-function pingOwed(node: Node, room: u32): void {
-  const pings = Math.min(node.owedPings, room);
+/** Pings that did not fit into earlier bursts go to random nodes. */
+function pingOwed(node: Node, capacity: u32): void {
+  const pings = Math.min(node.owedPings, capacity);
   node.owedPings -= pings;
   for (let i = 0; i < pings; i++) {
     const peer = pickOther(c, OTHERS | ((i >>> 8) << 18) | (i & 255), node) as Node;

@@ -93,12 +93,12 @@ export function onAuthAck(node: Node, m: AuthAck): void {
  * FAIL. A broadcast that is interrupted starts again later.
  */
 export function broadcast(node: Node): void {
-  let room = sizes.burst;
-  while (room > 0 && hasBroadcast(node)) {
-    for (; node.nextReceiver < nodes.length && room > 0; node.nextReceiver++) {
+  let capacity = sizes.burst;
+  while (capacity > 0 && hasBroadcast(node)) {
+    for (; node.nextReceiver < nodes.length && capacity > 0; node.nextReceiver++) {
       if (node.nextReceiver == node) continue;
       announce(node, nodes[node.nextReceiver]);
-      room--;
+      capacity--;
     }
     if (node.nextReceiver < nodes.length) return;
     node.nextReceiver = 0;

@@ -1,4 +1,4 @@
-/** How a node loses interest: it notes its contacts, and draws the conclusion at its next turn. */
+/** How a node loses interest: it notes its contacts, and evaluates them at its next turn. */
 import { SEED, drawBelow, getU32, isActive } from "../../../../assembly/steps";
 import { Interest, Minimization, Node, Removal, c, now, settings } from "../model";
 

@@ -1,7 +1,7 @@
 /** Who has received which rumor. No node decides by these counts. */
 import { SHARDS, getU32, popcount } from "../../../../assembly/steps";
 import { c, cells, count, now, shard, world } from "../model";
-import { bitOf, bornBefore, cellOf, endedBefore, roundTicks, slotOf } from "./lives";
+import { bitOf, bornBefore, cellOf, retiredBefore, roundTicks, slotOf } from "./lives";
 
 /** The end of a rumor's lifetime: counts the nodes that it reached, and frees its slot. */
 export function retire(rumor: u32): void {
@@ -26,10 +26,10 @@ export function retire(rumor: u32): void {
   reach.owed = owed;
 }
 
-/** Adds up the rumors that have ended, and the deliveries of those that are alive. */
+/** Adds up the rumors that are over, and the deliveries of those that are alive. */
 export function measure(): void {
-  const ended = endedBefore(now + 1);
-  const alive = Math.max(bornBefore(now), ended) - ended;
+  const retired = retiredBefore(now + 1);
+  const alive = Math.max(bornBefore(now), retired) - retired;
   let up = 0.0;
   let given = 0.0;
   for (const node of shard.upNodes) {
@@ -48,16 +48,16 @@ export function measure(): void {
   cells.acceptedAgain += count.acceptedAgain;
   cells.expired += count.expired;
   cells.deliveryRounds += count.deliveryTicks / roundTicks();
-  cells.finished = Math.max(cells.finished, ended);
+  cells.finished = Math.max(cells.finished, retired);
   if (!shard.isFirst) return;
   judgeRumors();
   cells.missedMost = Math.max(cells.missedMost, count.missedMost);
   cells.unreached += count.unreached;
 }
 
-/** Counts the nodes reached by rumors that all shards have ended in an earlier tick. */
+/** Counts the nodes reached by rumors that all shards have retired in an earlier tick. */
 function judgeRumors(): void {
-  const end = endedBefore(now);
+  const end = retiredBefore(now);
   for (let rumor = Math.floor(count.judged); rumor < end; rumor++) {
     let delivered = 0.0;
     let owed = 0.0;

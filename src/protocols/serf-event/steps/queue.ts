@@ -41,12 +41,12 @@ export function release(node: Node, slot: u32): void {
   setCountdown(cell.transmits, sizes.digits, bitOf(slot), 0);
 }
 
-/** Puts the first `room` events of the queue into `scratch.packet`, and counts a transmit of each. */
-export function takePacket(node: Node, room: u32): void {
+/** Puts the first `capacity` events of the queue into `scratch.packet`, and counts a transmit of each. */
+export function takePacket(node: Node, capacity: u32): void {
   const packet = scratch.packet.words;
-  const allFit = node.depth <= room;
+  const allFit = node.depth <= capacity;
   for (let i = 0; i < sizes.cells; i++) packet[i] = allFit ? countingDown(node.cells[i].transmits, sizes.digits) : 0;
-  if (!allFit) pickFirst(node, room);
+  if (!allFit) pickFirst(node, capacity);
   let finished = 0;
   for (let i = 0; i < sizes.cells; i++) {
     if (packet[i] == 0) continue;
@@ -59,10 +59,10 @@ export function takePacket(node: Node, room: u32): void {
 }
 
 /** Picks tier by tier: a tier has the events with the same number of transmits left. */
-function pickFirst(node: Node, room: u32): void {
+function pickFirst(node: Node, capacity: u32): void {
   const packet = scratch.packet.words;
   const tier = scratch.tier;
-  for (let free = room; free > 0; ) {
+  for (let free = capacity; free > 0; ) {
     let most = 0;
     for (let i = 0; i < sizes.cells; i++) most = Math.max(most, highest(node.cells[i].transmits, sizes.digits, ~packet[i]));
     for (let i = 0; i < sizes.cells; i++) tier.words[i] = equalTo(node.cells[i].transmits, sizes.digits, most, ~packet[i]);

@@ -1,5 +1,5 @@
 /**
- * News rides on every datagram of the SWIM family while there is room (memberlist's queue.go). The least sent piece
+ * News rides on every datagram of the SWIM family while it fits (memberlist's queue.go). The least sent piece
  * goes first, then the longer one, then the newer one. A piece leaves the queue with its last transmit.
  * A sender calls `pack`, sends its message with the size that this returns, and passes the message to `attach`.
  */
@@ -12,10 +12,10 @@ import { Gossip, Member, Message, Node, Packet, Status, c, count, scratch, sizes
 const PLACES = 0xeb000000;
 
 /**
- * Takes news from the node's queue into `scratch.packet`. The news about a subject takes the room of the news about all
- * members that it represents. With less room than that, it gets a place by chance.
+ * Takes news from the node's queue into `scratch.packet`. The news about a subject takes the space of the news about all
+ * members that it represents. With less space than that, it gets a place by chance.
  * @param ownBytes of the message without news
- * @param number tells the node's packets of one tick apart
+ * @param number separates the node's packets of one tick
  * @returns bytes of the message with its news
  */
 export function pack(node: Node, ownBytes: u32, number: u32): u32 {
@@ -24,7 +24,7 @@ export function pack(node: Node, ownBytes: u32, number: u32): u32 {
 }
 function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
   const queued = sortQueue(node);
-  let room: f64 = sizes.packetBytes - ownBytes;
+  let capacity: f64 = sizes.packetBytes - ownBytes;
   let packed = 0;
   for (let i = 0; i < queued; i++) {
     const s = scratch.order[i];
@@ -33,13 +33,13 @@ function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
     const allBytes = bytes * newsWeight(s);
     // An outage is news of all its nodes at once. Other news comes one by one.
     const needed: f64 = isHit(s) ? allBytes : bytes;
-    if (needed <= room || (room >= bytes && coin(c, PLACES | (number << 8) | s, node) * needed < room)) {
+    if (needed <= capacity || (capacity >= bytes && coin(c, PLACES | (number << 8) | s, node) * needed < capacity)) {
       addPiece(s, member.status, member.incarnation, member.accuser);
-      packed += Math.floor(Math.min(allBytes, room));
+      packed += Math.floor(Math.min(allBytes, capacity));
       member.transmits--;
       if (member.transmits == 0) node.queued.delete(s);
     } else count.newsCrowdedOut++;
-    room = Math.max(room - allBytes, 0.0);
+    capacity = Math.max(capacity - allBytes, 0.0);
   }
   return packed;
 }

@@ -153,7 +153,7 @@ export function onPingRequest(node: Node, m: PingRequest): void {
 export function onRelayEnds(node: Node, m: RelayEnds): void {
   if (freeRelay(node, m.asker, m.sequence) && sizes.hasNacks == 1) node.send.nack(m.asker, { sequence: m.sequence });
 }
-/** @returns false when the relay has ended already */
+/** @returns false when the relay is over already */
 function freeRelay(node: Node, asker: Node, sequence: u32): bool {
   const relay = findRelay(node, asker & ASKER_MASK, sequence);
   if (relay != null) relay.clear();

@@ -1,5 +1,5 @@
 /**
- * Nodes keep a state only for a few tracked members, the subjects. This file says which subject represents any other
+ * Nodes keep a state only for a few tracked members, the subjects. This file decides which subject represents any other
  * member: one that the same outage hits, or one on the same side of a partition. It has no rule of SWIM.
  */
 import {
@@ -46,7 +46,7 @@ export function weighSubjects(): void {
     group.weight = group.subjects > 0 && sizes.backgroundLoad == 1 ? group.members / group.subjects : 1.0;
   }
 }
-/** The number of members whose news takes room in a packet when that of subject `s` does. */
+/** The number of members whose news takes space in a packet when that of subject `s` does. */
 export function newsWeight(s: u32): f64 {
   return shard.groups[groupOf(nodeOfSubject(s))].weight;
 }

@@ -3,8 +3,8 @@ import { INDEX, NONE, contextWord, method, range, scope } from "./shapes.js";
 import type { Member, Shape } from "./shapes.js";
 
 const [FIRST, END] = [contextWord("FIRST"), contextWord("END")];
-/** Numbers of draws that belong to a protocol. */
-const SAMPLES = "256";
+/** How many numbers of random choices a protocol has. */
+const RANDOM_CHOICES = "256";
 const value = (type: string, get: string): Member => ({ type, get });
 
 function nodeMembers(): Shape["members"] {
@@ -15,10 +15,10 @@ function nodeMembers(): Shape["members"] {
     wasInformed: value("bool", "$knewAtStart(c$, %0)"),
     hops: value("u32", "$hops(c$, %0)"),
     inform: method("bool", "($receiveRumor(c$, %0, %1) == 1)", "hopsOfSender u32 0"),
-    draw: { ...method("f64", "$draw(c$, %1, %0)", "number u32"), bound: SAMPLES },
+    draw: { ...method("f64", "$draw(c$, %1, %0)", "number u32"), bound: RANDOM_CHOICES },
     drawBelow: {
       ...method("u32", "$drawWhole(c$, %1, %0, %2)", "number u32", "bound u32"),
-      bound: SAMPLES,
+      bound: RANDOM_CHOICES,
     },
     choosePeers: method("Peers", "$choosePeers(c$, %0)"),
     neighbours: value("node.neighbours", "%0"),

@@ -140,7 +140,7 @@ export function slotMember(draft: Draft, slot: Slot, record: string, wordBits = 
   };
 }
 
-/** Members whose names begin with _ only take room. */
+/** Members whose names begin with _ are padding. */
 export function namedSlots({ slots }: RecordType): Slot[] {
   return slots.filter(({ name }) => !name.startsWith("_"));
 }
