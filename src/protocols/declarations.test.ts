@@ -22,8 +22,7 @@ function settingsOf(protocol: Protocol, count: number): ProtocolSettings[] {
     const isUsual = index === 0;
     const clock = protocol.clocks[index % protocol.clocks.length]!;
     // Limits often compare the number of nodes with a parameter.
-    const near =
-      Math.round(random.oneOf([2, ...Object.values(parameters)])) + random.below(3) - 1;
+    const near = Math.round(random.oneOf([2, ...Object.values(parameters)])) + random.below(3) - 1;
     const sizes = [random.size(2, 100), random.size(2, 100_000), random.size(2, 1e9), near];
     const nodes = isUsual ? 1000 : Math.min(1e9, Math.max(2, random.oneOf(sizes)));
     const events = {
@@ -123,9 +122,7 @@ function seriesOf(name: string, random: Random, index: number): number[] {
 function summariesOf(measures: Measures, names: readonly string[]) {
   const all = names.map((name) => ({ name, random: new Random(name) }));
   return Array.from({ length: SERIES }, (_, index) => {
-    const series = all.map(
-      ({ name, random }) => [name, seriesOf(name, random, index)] as const,
-    );
+    const series = all.map(({ name, random }) => [name, seriesOf(name, random, index)] as const);
     return measures.summary(Object.fromEntries(series));
   });
 }

@@ -27,7 +27,8 @@ const HALF_MAX = 20;
 const parameters = {
   fanout: {
     ...fanout,
-    description: "peers that get a packet in each interval; Alertmanager takes half of all, at least 3",
+    description:
+      "peers that get a packet in each interval; Alertmanager takes half of all, at least 3",
     default: 3,
   },
   alerts: whole("alerts that fire, one after the other", [8, 1, ALERTS_MAX], "alerts"),
@@ -67,7 +68,11 @@ const parameters = {
     [30_000, 0, 3_600_000],
     "ms",
   ),
-  receiverDelay: whole("time from a notification until the receiver accepts it", [0, 0, 300_000], "ms"),
+  receiverDelay: whole(
+    "time from a notification until the receiver accepts it",
+    [0, 0, 300_000],
+    "ms",
+  ),
   receiverFailsAt: whole(
     "when the receiver begins to answer with errors",
     [0, 0, 86_400_000],

@@ -82,11 +82,7 @@ const named: Measures["named"] = {
     says: "# missing updates per node at the end",
     none: "without a missing update",
   }),
-  comparingBytesPerNodeRound: measure(
-    "bytes",
-    "that a node sends in a round to compare",
-    "lower",
-  ),
+  comparingBytesPerNodeRound: measure("bytes", "that a node sends in a round to compare", "lower"),
   updateBytesPerNodeRound: measure("bytes", "that a node sends in a round as updates", "lower"),
   rumorBytesPerNodeRound: measure("bytes", "that a node sends in a round as rumors", "lower"),
   byRumorShare: measure("share", "updates that were learned as rumors"),

@@ -9,8 +9,6 @@ import { sharedField, stateField } from "../shared/fields.js";
 
 /** UDP over IPv4; the rest of a message is counted as it is sent. */
 const HEADER_BYTES = 28;
-/** A call, its answer, and the updates that go back. */
-const ROUND_TICKS = 3;
 
 /** In the order of steps/exchange-costs.ts; the names are those of src/library/reconcile. */
 export const METHODS = [
@@ -53,13 +51,19 @@ const parameters = {
     "nodes with an initial update: one node, a random share of the nodes, or one of two sides",
     ["node", "share", "sides"],
   ),
-  initialShare: real("share of the nodes that have an initial update, or that are on the first side", [0.5, 0, 1]),
+  initialShare: real(
+    "share of the nodes that have an initial update, or that are on the first side",
+    [0.5, 0, 1],
+  ),
   k: whole(
     "a node spreads a new update as a rumor until so many copies were not needed; 0 = no rumors",
     [0, 0, 255],
     "copies",
   ),
-  redistribute: choice("whether a node spreads an update from an exchange as a rumor too", ["off", "on"]),
+  redistribute: choice("whether a node spreads an update from an exchange as a rumor too", [
+    "off",
+    "on",
+  ]),
   recentRounds: whole(
     "checksum: a node first lists the updates up to this age, and only then all keys",
     [20, 1, 65_535],
@@ -90,7 +94,6 @@ const model: Model<Name> = {
   sizes: {
     rowBits: (settings) => rowBits(settings.parameters),
     hasRounds: ({ clock }) => (clock === "round" ? 1 : 0),
-    roundTicks: ({ clock, periodTicks }) => (clock === "round" ? ROUND_TICKS : periodTicks),
   },
   types: {
     // A set of updates, by their slots.
@@ -163,7 +166,8 @@ export const antiEntropy = defineProtocol({
   parameters,
   rests: ({ every, updatesPerRound }) => every > 1 || updatesPerRound > 0,
   timing: { work: { count: "streamRounds", lasts: (run) => run.parameters.streamRounds } },
-  roundTicks: ROUND_TICKS,
+  // A call, its answer, and the updates that go back.
+  roundTicks: 3,
   model,
   fields,
   measures,

@@ -11,7 +11,8 @@ import { REDUNDANT, SEED, countArrived, drawBelow, getU32, popcount, startTimers
 import { delayBin } from "../shared/steps/delay-bins";
 import { wireSize } from "../shared/steps/wire-bytes";
 import {
-  Call, Direction, Kind, Node, Updates, actors, addTallies, c, cells, count, deliver, inbox, now, settings, shard, sizes, world,
+  Call, Direction, Kind, Node, Updates, actors, addTallies, c, cells, count, deliver, inbox, now, period, settings, shard,
+  sizes, world,
 } from "./model";
 import { HEADER, firstBytes, writeCosts } from "./steps/exchange-costs";
 import { comparePair } from "./steps/pair-costs";
@@ -39,7 +40,7 @@ export function receive(): void {
 
 export function act(): void {
   if (now == 0) startTimers(c);
-  if (sizes.hasRounds == 0 || now % sizes.roundTicks == 0) {
+  if (sizes.hasRounds == 0 || now % period == 0) {
     joinLearned();
     bearDueUpdates();
   }
@@ -60,7 +61,7 @@ export function onTurn(node: Node): void {
 function isCalling(node: Node): bool {
   if (settings.every <= 1) return settings.every == 1;
   const phase = drawBelow(getU32(c, SEED), TURN, 0, node, settings.every);
-  return (Math.floor(now / sizes.roundTicks) + phase) % settings.every == 0;
+  return (Math.floor(now / period) + phase) % settings.every == 0;
 }
 
 // --- Exchanges
@@ -145,7 +146,7 @@ function learn(node: Node, updates: Updates, isHot: bool): u32 {
   else node.known.addAll(news);
   shard.hasLearned = sizes.hasRounds == 1;
   for (const slot of news) {
-    const rounds = Math.floor((now - shard.births[slot] + sizes.roundTicks - 1) / sizes.roundTicks);
+    const rounds = Math.floor((now - shard.births[slot] + period - 1) / period);
     count.delay[Math.min(delayBin(rounds), count.delay.length - 1)]++;
     if (isHot) heat(node, slot);
   }
@@ -171,7 +172,7 @@ export function measure(): void {
   const isOver = settings.updatesPerRound == 0 || elapsed >= settings.streamRounds;
   // Updates of the last round are too young to be expected everywhere.
   const settled = shard.updates;
-  collectBorn(settled, 0, now - Math.min(now, sizes.roundTicks));
+  collectBorn(settled, 0, now - Math.min(now, period));
   const used = shard.used;
   for (const node of shard.upNodes) {
     let lacking: u32 = 0;

@@ -2,7 +2,7 @@
 import { measure, sums } from "../shared/measure.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
-import type { Measures, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type { Measures } from "../protocol.js";
 import { deliveryTimes, itemCells, itemMeasures, lastValues } from "../shared/items.js";
 import { onOff, real, whole } from "../shared/parameters.js";
 import { shardField, stateField } from "../shared/fields.js";
@@ -108,14 +108,10 @@ const measures: Measures = {
   summary: lastValues(named),
 };
 
-/** One block may be on all links at once, and is asked for, sent and checked. */
-function traffic({ nodes, edges }: ProtocolSettings): TrafficBounds {
-  return { perTick: 2 * edges + nodes + 8192, inFlight: 4 * edges + 2 * nodes + 8192 };
-}
-
 export const bitcoinBlockCompact = defineProtocol({
   title: "Relay of Bitcoin blocks",
-  summary: "three peers send a block at once, as ids of its transactions; others send it on request",
+  summary:
+    "three peers send a block at once, as ids of its transactions; others send it on request",
   answer: { calm: ["deliveredMsTo99", "residue", "staleShare", "bytesPerNode"], spreads: true },
   workload: ["txBytes", "transactions", "blocks", "interval", "missShare"],
   source: "BIP 152; Bitcoin Core: net_processing.cpp",
@@ -160,7 +156,6 @@ export const bitcoinBlockCompact = defineProtocol({
     ),
     shardField("mining", "u32", shards * 2, "blocks found, tick of the next one"),
   ],
-  traffic,
   measures,
   wireBytes: () => ({ rumor: FRAME_BYTES, control: FRAME_BYTES }),
   knows: ({ row }) => ({ height: row("rows")[2]! }),

@@ -11,7 +11,6 @@ import {
   transactionParameters,
   transactionRelay,
   transactionModel,
-  transactionTraffic,
 } from "../shared/transactions.js";
 import { choice, onOff, whole } from "../shared/parameters.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
@@ -30,7 +29,11 @@ const parameters = {
   invToCallers: share("hybrid: callers that get an id at once", 0.1),
   floodLinks: whole("backup, paper: dialled links that flood", [8, 0, 64], "links"),
   firstQ: share("expected difference of two sets at first, as a share of the smaller", 0.25),
-  settleMs: whole("time for which reconciliations continue after the last new transaction", [40_000, 0, 600_000], "ms"),
+  settleMs: whole(
+    "time for which reconciliations continue after the last new transaction",
+    [40_000, 0, 600_000],
+    "ms",
+  ),
   setsAtOnce: onOff("an id enters the set of a link at once, not when the link's clock fires", 0),
 };
 
@@ -68,16 +71,5 @@ export const bitcoinErlay = defineProtocol({
     reconcildiff: "ids that a set lacks",
   },
   fields: transactionFields,
-  traffic: (settings) => {
-    const { perTick, inFlight } = transactionTraffic(settings);
-    const { nodes, edges, parameters: given, ticksPerMs, delayTicksMax } = settings;
-    // Each dialled link, half of all ends, has up to five messages in a round.
-    const perRound = 3 * edges + nodes;
-    const rounds = 1 / (given.roundMs * ticksPerMs);
-    return {
-      perTick: Math.ceil(perTick + perRound * Math.min(1, 4 * rounds)),
-      inFlight: Math.ceil(inFlight + nodes + perRound * Math.min(2, 4 * rounds * delayTicksMax)),
-    };
-  },
   measures: transactionMeasures,
 });

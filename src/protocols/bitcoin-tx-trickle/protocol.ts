@@ -10,7 +10,6 @@ import {
   transactionParameters,
   transactionRelay,
   transactionModel,
-  transactionTraffic,
 } from "../shared/transactions.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
 
@@ -59,6 +58,5 @@ export const bitcoinTxTrickle = defineProtocol({
   model,
   kinds: transactionKinds,
   fields: transactionFields,
-  traffic: transactionTraffic,
   measures: transactionMeasures,
 });

@@ -18,7 +18,11 @@ const STEPS_TO_AGREE = 100;
 
 const parameters = {
   connections: whole("most connections of a peer", [50, 4, 200], "peers"),
-  candidates: whole("most addresses that a peer stores for later connections", [100, 4, 3000], "peers"),
+  candidates: whole(
+    "most addresses that a peer stores for later connections",
+    [100, 4, 3000],
+    "peers",
+  ),
   pexMs: whole(
     "time between two messages over a connection; it is the period of the clock",
     [60_000, 1000, 600_000],
@@ -36,7 +40,11 @@ const parameters = {
   ),
   unreachable: real("share of peers that can dial, but not be dialled", [0.5, 0, 0.99]),
   joinMs: whole("time in which all peers join", [60_000, 1, 86_400_000], "ms"),
-  after: whole("only newcomers that join after this time are measured", [0, 0, 1_000_000_000], "ms"),
+  after: whole(
+    "only newcomers that join after this time are measured",
+    [0, 0, 1_000_000_000],
+    "ms",
+  ),
   enough: whole("connections with which a newcomer counts as connected", [10, 1, 200], "peers"),
   trackerPeers: whole("peers in an answer of the tracker", [50, 0, 200], "peers"),
   announceMs: whole(
@@ -45,13 +53,13 @@ const parameters = {
     "ms",
   ),
   trackerLostMs: whole("when the tracker fails; 0 = never", [0, 0, 1_000_000_000], "ms"),
-  dhtPeers: whole("peers in an answer of the DHT, which replaces the failed tracker", [8, 0, 50], "peers"),
-  dials: whole("most peers that a peer dials in a second", [30, 1, 100], "peers"),
-  timeoutMs: whole(
-    "time until a dial without an answer fails",
-    [15_000, 100, 60_000],
-    "ms",
+  dhtPeers: whole(
+    "peers in an answer of the DHT, which replaces the failed tracker",
+    [8, 0, 50],
+    "peers",
   ),
+  dials: whole("most peers that a peer dials in a second", [30, 1, 100], "peers"),
+  timeoutMs: whole("time until a dial without an answer fails", [15_000, 100, 60_000], "ms"),
   silenceMs: whole("silence after which a connection is closed", [120_000, 1000, 3_600_000], "ms"),
   ranking: onOff(
     "a full peer replaces its connection of the lowest rank by a higher one (BEP 40)",
@@ -167,7 +175,10 @@ const named: NonNullable<Measures["named"]> = {
   goneShare: measure("share", "connections to peers that are gone", "lower"),
   failedDialShare: measure("share", "dialled peers that never answered", "lower"),
   refusedDialShare: measure("share", "dialled peers that had no free slot", "lower"),
-  clustering: measure("share", "peers in the first list of a connection that the receiver was connected to already"),
+  clustering: measure(
+    "share",
+    "peers in the first list of a connection that the receiver was connected to already",
+  ),
 };
 
 const measures: Measures = {

@@ -161,8 +161,16 @@ export const cassandraGossip = defineProtocol({
       "periods",
     ),
     windowSize,
-    digestBytes: whole("size of the address, generation and version of an endpoint", [15, 1, 64], "bytes"),
-    heartbeatBytes: whole("size of an endpoint of which only the heartbeat is new", [20, 1, 256], "bytes"),
+    digestBytes: whole(
+      "size of the address, generation and version of an endpoint",
+      [15, 1, 64],
+      "bytes",
+    ),
+    heartbeatBytes: whole(
+      "size of an endpoint of which only the heartbeat is new",
+      [20, 1, 256],
+      "bytes",
+    ),
     stateBytes: whole("size of the whole state of an endpoint", [600, 1, 65_536], "bytes"),
   },
   clocks: ["event"],

@@ -20,7 +20,6 @@ import { lastOf, measure, sums } from "../shared/measure.js";
 import { systems } from "./systems.js";
 
 const WRITERS_MAX = 32;
-const ROUND_TICKS = 3;
 /** Largest payload of a UDP packet over IPv4. */
 const UDP_BYTES_MAX = 65_507;
 const CELLS = ["covered", "live", "behind", "pairsBehind", "mostBehind", "zombieKeys"] as const;
@@ -43,7 +42,11 @@ const parameters = {
     "order in a full packet: the writer that is furthest behind, or some entries of each",
     ["depth", "breadth"],
   ),
-  packetBytes: whole("most bytes of entries in a packet", [UDP_BYTES_MAX, 1400, 1_048_576], "bytes"),
+  packetBytes: whole(
+    "most bytes of entries in a packet",
+    [UDP_BYTES_MAX, 1400, 1_048_576],
+    "bytes",
+  ),
   entryBytes: whole("size of a key with its value and version", [100, 8, 1400], "bytes"),
   // A datagram was full at 500 nodes in quickwit-oss/quickwit 6653.
   digestBytes: whole("size of a node's entry in a digest", [130, 0, 1000], "bytes"),
@@ -56,7 +59,11 @@ const parameters = {
   longestInterval: real("longest interval that counts", [10, 0.5, 16], "periods"),
   windowSize,
   seeds: {
-    ...whole("seed nodes; a node may call one when no other call of its round went to a seed", [3, 0, 64], "nodes"),
+    ...whole(
+      "seed nodes; a node may call one when no other call of its round went to a seed",
+      [3, 0, 64],
+      "nodes",
+    ),
     distinctPeers: true,
   },
   deleteEvery: whole(
@@ -96,7 +103,6 @@ const model: Model<Name> = {
     subjects: ({ parameters: given }) => given.writers,
     firstInterval: ({ parameters: given }) => Math.floor(given.initialInterval * PERIOD_UNITS),
     longestInterval: ({ parameters: given }) => Math.floor(given.longestInterval * PERIOD_UNITS),
-    roundTicks: ({ clock, periodTicks }) => (clock === "event" ? periodTicks : ROUND_TICKS),
     totalWrites: ({ parameters: given }) =>
       Math.floor(given.writesPerRound * given.writeRounds) + 1,
     digestBytes: (settings) => Math.min(digestBytes(settings), 2 ** 31),
@@ -218,7 +224,7 @@ export const chitchatScuttlebutt = defineProtocol({
     "van Renesse, Dumitriu, Gough, Thomas 2008; quickwit-oss/chitchat: server.rs, state.rs, failure_detector.rs",
   follows: "chitchat 0.10.1",
   parameters,
-  roundTicks: ROUND_TICKS,
+  roundTicks: 3,
   rests: () => true,
   timing: {
     settles: ({ parameters: given }) =>

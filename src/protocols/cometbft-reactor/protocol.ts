@@ -26,7 +26,11 @@ const parameters = {
   blockBytes: whole("size of a block; parts of 64 KiB", [20_000, 0, 2_000_000], "bytes"),
   partNotices: choice("whether nodes announce their parts, as branch v1.x does", ["off", "on"], 0),
   gossipSleep: whole("how long an idle loop of a link sleeps", [100, 1, 60_000], "ms"),
-  flushWait: whole("how long a connection buffers messages before it sends them", [10, 0, 60_000], "ms"),
+  flushWait: whole(
+    "how long a connection buffers messages before it sends them",
+    [10, 0, 60_000],
+    "ms",
+  ),
   timeoutPropose: whole("wait for a proposal", [3000, 1, 600_000], "ms"),
   timeoutVotes: whole("wait for more prevotes, and for more precommits", [1000, 1, 600_000], "ms"),
   timeoutDelta: whole("time that each further round adds to these waits", [500, 0, 60_000], "ms"),
@@ -55,11 +59,16 @@ const named: NonNullable<Measures["named"]> = {
     meaning: "from a proposal until a node has the block and its commit, mean over all nodes",
     from: "committedTicks",
   },
-  committedMsP99: measure("ms", "from a proposal until a node has the block and its commit, 99th percentile", "lower", {
-    label: "time until 99 % have a block",
-    says: "99 % have a block after #",
-    from: "committedTicksP99",
-  }),
+  committedMsP99: measure(
+    "ms",
+    "from a proposal until a node has the block and its commit, 99th percentile",
+    "lower",
+    {
+      label: "time until 99 % have a block",
+      says: "99 % have a block after #",
+      from: "committedTicksP99",
+    },
+  ),
   blockIntervalMs: measure("ms", "between the proposals of two heights, mean", "lower", {
     label: "time between blocks",
     never: "no second block is decided",

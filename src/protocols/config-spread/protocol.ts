@@ -125,7 +125,8 @@ const measures: Measures = {
 
 export const configSpread = defineProtocol({
   title: "Spread of a versioned configuration",
-  summary: "a node runs its newest complete revision; changes spread in chunks, reach canaries first, and can be rolled back",
+  summary:
+    "a node runs its newest complete revision; changes spread in chunks, reach canaries first, and can be rolled back",
   answer: ({ changes, badChange }) => ({
     // With several changes the time until all have the last one is mostly the time between the changes.
     calm: [

@@ -6,8 +6,8 @@
  * A set of chunks is a word, with a bit for each chunk.
  */
 import { REDUNDANT, SEED, countArrived, getU32, lowestBit, popcount, startTimers, threefry } from "../../../assembly/steps";
-import { Method, Node, Push, actors, addTallies, c, cells, count, nodes, now, settings, shard, sizes } from "./model";
-import { changeOf, isRollback, lastRevision, publishedBy, roundTicks, versionOf } from "./steps/revisions";
+import { Method, Node, Push, actors, addTallies, c, cells, count, nodes, now, period, settings, shard, sizes } from "./model";
+import { changeOf, isRollback, lastRevision, publishedBy, versionOf } from "./steps/revisions";
 
 /** Purpose of the random words that choose the first chunk of a sender. */
 const FIRST_CHUNK = 0xfc200001;
@@ -40,7 +40,7 @@ export function onTurn(node: Node): void {
 /** Whether a node took its revision within its active rounds. */
 function isSpreading(node: Node): bool {
   if (node.running == 0 || node.running != node.newest) return false;
-  return now + 1 - node.runningSince < settings.activeRounds * roundTicks();
+  return now + 1 - node.runningSince < settings.activeRounds * period;
 }
 
 export function onPush(node: Node, m: Push): void {

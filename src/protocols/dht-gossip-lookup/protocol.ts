@@ -14,10 +14,10 @@ const PERIOD_MS = 2000;
 const REST_MS = 30_000;
 
 const parameters = {
-  method: choice("a lookup goes over ever closer contacts, or through groups whose members know each other", [
-    "contacts",
-    "groups",
-  ]),
+  method: choice(
+    "a lookup goes over ever closer contacts, or through groups whose members know each other",
+    ["contacts", "groups"],
+  ),
   lookups: whole("lookups that are measured", [1000, 1, 1_000_000], "lookups"),
   interval: real("time between the starts of two lookups", [50, 0.01, 3_600_000], "ms"),
   after: whole(
@@ -36,7 +36,11 @@ const parameters = {
     [120_000, 1000, 86_400_000],
     "ms",
   ),
-  timeoutMs: whole("time without an answer after which a node asks another contact", [2000, 100, 60_000], "ms"),
+  timeoutMs: whole(
+    "time without an answer after which a node asks another contact",
+    [2000, 100, 60_000],
+    "ms",
+  ),
 } as const;
 type Name = keyof typeof parameters;
 

@@ -35,11 +35,7 @@ const parameters = {
     ["legacy", "savanna"],
     0,
   ),
-  elections: whole(
-    "elections; each replaces one producer",
-    [0, 0, 26],
-    "nodes",
-  ),
+  elections: whole("elections; each replaces one producer", [0, 0, 26], "nodes"),
   electionTime: whole("when the first vote is cast", [30_000, 0, 86_400_000], "ms"),
   electionBlocks: whole("blocks between two counts of the votes", [120, 1, 100_000], "blocks"),
   slots: whole("length of a trial", [1000, 1, 100_000], "slots"),

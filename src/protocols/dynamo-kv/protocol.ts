@@ -15,7 +15,11 @@ const CELLS = ["inSync", "live", "hintsHeld", "changesKnown"] as const;
 const parameters = {
   fanout: { ...fanout, description: "peers with which a node exchanges its list of members" },
   replicas: whole("N: nodes that store a key (its homes)", [3, 1, 4], "nodes"),
-  readQuorum: whole("R: answers that a read waits for, including the coordinator's own", [2, 1, 4], ""),
+  readQuorum: whole(
+    "R: answers that a read waits for, including the coordinator's own",
+    [2, 1, 4],
+    "",
+  ),
   writeQuorum: whole("W: homes that have a write before it is acknowledged", [2, 1, 4], ""),
   tokens: whole("positions of a node on the ring", [4, 1, 16], "places"),
   activeKeys: whole("keys of a range that are read and written", [2, 1, 16], "keys"),
@@ -38,7 +42,11 @@ const parameters = {
     2,
   ),
   syncInterval: whole("time between two comparisons of a node", [60_000, 10, 86_400_000], "ms"),
-  keysPerRange: whole("all keys of a range; they change only the cost", [65_536, 1024, 1_048_576], "keys"),
+  keysPerRange: whole(
+    "all keys of a range; they change only the cost",
+    [65_536, 1024, 1_048_576],
+    "keys",
+  ),
   leafBits: whole("a tree has 2^leafBits leaves", [15, 0, 20], "bits"),
   hashBytes: whole("size of a hash in a tree", [32, 4, 64], "bytes"),
   membershipInterval: whole(
@@ -54,7 +62,11 @@ const parameters = {
   treeRebuild: whole("time to rebuild trees of ranges that moved", [10_000, 1, 86_400_000], "ms"),
   slowMs: whole("operations that take longer count as slow", [300, 1, 3_600_000], "ms"),
   joins: {
-    ...whole("nodes that join the ring during the trial; they count in --nodes", [0, 0, CHANGES_MAX], "nodes"),
+    ...whole(
+      "nodes that join the ring during the trial; they count in --nodes",
+      [0, 0, CHANGES_MAX],
+      "nodes",
+    ),
     distinctPeers: true,
   },
   joinAt: whole("time of the joins", [20_000, 1, 86_400_000], "ms"),
@@ -106,7 +118,11 @@ const named: Measures["named"] = {
   readRepairs: measure("number", "replicas that a read repaired"),
   repairedKeys: measure("number", "keys that reconciliation repaired"),
   syncBytesPerSync: measure("bytes", "that a reconciliation takes", "lower"),
-  syncBytesPerRepairedKey: measure("bytes", "that reconciliation takes for each repaired key", "lower"),
+  syncBytesPerRepairedKey: measure(
+    "bytes",
+    "that reconciliation takes for each repaired key",
+    "lower",
+  ),
   streamedPerRepairedKey: measure("number", "keys sent for each key repaired", "lower"),
   treesRebuilt: measure("number", "hash trees that were rebuilt", "lower", { total: true }),
   movedShare: measure("share", "ranges that moved to another node", "lower"),

@@ -14,7 +14,10 @@ export const ethTxSqrt = defineProtocol({
   follows: "go-ethereum, August 2026",
   parameters: {
     ...ethParameters,
-    blobs: onOff("transactions carry blobs: nodes send only hashes, and request the transaction at once", 0),
+    blobs: onOff(
+      "transactions carry blobs: nodes send only hashes, and request the transaction at once",
+      0,
+    ),
     push: onOff("a node sends a small transaction to some peers without a request", 1),
   },
   outsideDomain: ({ parameters: { blobs } }) =>

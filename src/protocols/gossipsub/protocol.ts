@@ -32,7 +32,11 @@ const parameters = {
     ["v1.0", "v1.1", "v1.2"],
     1,
   ),
-  heartbeat: whole("time between two heartbeats; it is the period of the clock", [1000, 50, 60_000], "ms"),
+  heartbeat: whole(
+    "time between two heartbeats; it is the period of the clock",
+    [1000, 50, 60_000],
+    "ms",
+  ),
   d: whole("target number of a node's mesh links", [6, 1, 64], "links"),
   dLow: whole("with fewer mesh links a node grafts new ones", [5, 0, 64], "links"),
   dHigh: whole("with this number of mesh links or more a node prunes some", [12, 1, 128], "links"),
@@ -41,7 +45,11 @@ const parameters = {
   dLazy: whole("least number of peers outside the mesh that receive ids", [6, 0, 64], "peers"),
   gossipFactor: share("share of the peers outside the mesh that receive ids", 0.25),
   gossipBeats: whole("heartbeats whose ids are sent", [3, 1, 16], "heartbeats"),
-  backoff: whole("time after a prune in which neither end grafts the link", [60_000, 0, 600_000], "ms"),
+  backoff: whole(
+    "time after a prune in which neither end grafts the link",
+    [60_000, 0, 600_000],
+    "ms",
+  ),
   floodPublish: onOff("a node sends its own messages to all peers, not only to its mesh", 1),
   skipSenders: onOff(
     "a node does not forward a message to a peer that sent it during the check (as in js-, rust- and nim-libp2p)",
@@ -159,10 +167,15 @@ const named: NonNullable<Measures["named"]> = {
       says: "# of the honest nodes have only hostile mesh peers",
     },
   ),
-  honestMsMean: measure("ms", "from the publishing of a message until an honest node has it, mean", "lower", {
-    label: "mean time to an honest node",
-    says: "honest nodes have a message after # on average",
-  }),
+  honestMsMean: measure(
+    "ms",
+    "from the publishing of a message until an honest node has it, mean",
+    "lower",
+    {
+      label: "mean time to an honest node",
+      says: "honest nodes have a message after # on average",
+    },
+  ),
   slowMeshShare: measure(
     "share",
     "mesh links of fast honest nodes that lead to a slow node, at the end",

@@ -25,7 +25,11 @@ export const scoreParameters = {
   meshThreshold: amount("P3: deliveries that a mesh peer needs", 3),
   meshCap: amount("P3: most deliveries that count", 30),
   meshDecayMs: decay("P3", 160_000),
-  meshWindowMs: whole("P3: time after the check in which a copy still counts", [200, 0, 60_000], "ms"),
+  meshWindowMs: whole(
+    "P3: time after the check in which a copy still counts",
+    [200, 0, 60_000],
+    "ms",
+  ),
   meshActivationMs: whole("P3: time in the mesh before it applies", [30_000, 0, DAY], "ms"),
   penaltyWeight: amount("P7: penalty for the square of the faults above penaltyThreshold", 15.92),
   penaltyThreshold: amount("P7: unanswered IWANTs and early grafts without a penalty", 6),

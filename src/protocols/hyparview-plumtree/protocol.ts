@@ -14,11 +14,10 @@ const PERIOD_MS = 1000;
 const REST_MS = 1000;
 
 const parameters = {
-  spread: choice("a node forwards along a tree, to all connections, or to `fanout` peers of the passive view", [
-    "tree",
-    "flood",
-    "gossip",
-  ]),
+  spread: choice(
+    "a node forwards along a tree, to all connections, or to `fanout` peers of the passive view",
+    ["tree", "flood", "gossip"],
+  ),
   broadcasts: whole("broadcasts in all", [60, 1, 1024], "broadcasts"),
   interval: real("time between the starts of two broadcasts", [1000, 1, 600_000], "ms"),
   senders: choice("origin of a broadcast: always the same node, or a random one", ["one", "any"]),
@@ -104,15 +103,10 @@ const named: NonNullable<Measures["named"]> = {
       says: "# redundant copies per node",
     },
   ),
-  deliveryLeast: measure(
-    "share",
-    "nodes that get the broadcast with the lowest reach",
-    "higher",
-    {
-      label: "reach of the worst broadcast",
-      says: "the worst broadcast reaches # of the nodes",
-    },
-  ),
+  deliveryLeast: measure("share", "nodes that get the broadcast with the lowest reach", "higher", {
+    label: "reach of the worst broadcast",
+    says: "the worst broadcast reaches # of the nodes",
+  }),
   deliveryLast: measure("share", "nodes that get the last broadcast", "higher", {
     label: "reach of the last broadcast",
     says: "the last broadcast reaches # of the nodes",

@@ -1,15 +1,9 @@
 /** Service discovery under churn; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
-import type {
-  Measures,
-  Parameters,
-  ParameterSpec,
-  ProtocolSettings,
-  TrafficBounds,
-} from "../protocol.js";
+import type { Measures, Parameters, ParameterSpec } from "../protocol.js";
 import { meanDelay } from "../shared/detector.js";
-import { contactTraffic, fanout } from "../shared/rumor.js";
+import { fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { retransmitLimit } from "../shared/swim-model.js";
 import { choice, real, whole } from "../shared/parameters.js";
@@ -82,7 +76,11 @@ const parameters = {
     [200, 10, 60_000],
     "ms",
   ),
-  retransmitMult: whole("a node sends a change in this number times ceil(log10(n + 1)) packets", [4, 1, 20], "times"),
+  retransmitMult: whole(
+    "a node sends a change in this number times ceil(log10(n + 1)) packets",
+    [4, 1, 20],
+    "times",
+  ),
   pushPullInterval: whole(
     "time between two exchanges of full state; it grows above 32 nodes",
     [30_000, 200, 3_600_000],
@@ -176,24 +174,6 @@ const model: Model<Name> = {
 
 function periodMs({ mode, gossipInterval, proxySync }: Parameters<Name>): number {
   return mode === GOSSIP ? gossipInterval : proxySync;
-}
-
-/** What nodes send, each a few times a period; and what the uplinks of the hubs let through. */
-function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
-  const { nodes, parameters: given, periodTicks, delayTicksMax } = settings;
-  const { mode, hubs, hubMbps, endpointBytes, fanout: peers } = given;
-  const calls = contactTraffic({
-    ...settings,
-    parameters: { fanout: mode === GOSSIP ? peers + 2 : 3 },
-  });
-  if (mode === GOSSIP) return calls;
-  const tickBytes = (hubMbps * 125 * periodMs(given)) / periodTicks;
-  const posts = Math.ceil(tickBytes / (HEADER_BYTES + endpointBytes)) + 1;
-  const perTick = hubs * Math.min(posts, Math.ceil(nodes / hubs) * 4);
-  return {
-    perTick: calls.perTick + perTick + 8 * given.changes,
-    inFlight: calls.inFlight + perTick * (delayTicksMax + 1),
-  };
 }
 
 const OWN = ["current", "live", "stale", "deadRequests", "listsWaiting"] as const;
@@ -328,7 +308,6 @@ export const k8sEndpointChurn = defineProtocol({
     sharedField("restarted", "bits", nodes, "1 for a watcher that waits for a list"),
     sharedField("behind", "bits", nodes, "1 for a watcher whose watch was cut"),
   ],
-  traffic,
   measures,
   wireBytes: ({ mode }) => {
     const bytes = mode === GOSSIP ? DATAGRAM_BYTES : HEADER_BYTES;

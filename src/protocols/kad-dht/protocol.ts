@@ -25,10 +25,10 @@ const parameters = {
   lookups: whole("lookups that are measured", [1000, 1, 10_000_000], "lookups"),
   interval: real("time between the starts of two lookups", [50, 0.01, 3_600_000], "ms"),
   after: whole("time until the first lookup", [0, 0, 1_000_000_000], "ms"),
-  tables: choice("each node stores its table, or the model generates random buckets when it needs them", [
-    "exact",
-    "lazy",
-  ]),
+  tables: choice(
+    "each node stores its table, or the model generates random buckets when it needs them",
+    ["exact", "lazy"],
+  ),
   start: choice("tables are full, or all nodes join within joinMs; lazy tables are full", [
     "full",
     "joins",
@@ -43,9 +43,16 @@ const parameters = {
     [0, 0, 32],
     "nodes",
   ),
-  followUp: onOff("after these answers a lookup asks the rest of the K nearest nodes, and waits for them", 0),
+  followUp: onOff(
+    "after these answers a lookup asks the rest of the K nearest nodes, and waits for them",
+    0,
+  ),
   transport: choice("bencoded datagrams, or protocol buffers over connections", ["udp", "libp2p"]),
-  slowMs: whole("time without an answer after which a lookup asks one more node; 0 = off", [0, 0, 60_000], "ms"),
+  slowMs: whole(
+    "time without an answer after which a lookup asks one more node; 0 = off",
+    [0, 0, 60_000],
+    "ms",
+  ),
   timeoutMs: whole("time without an answer after which a query fails", [2000, 100, 60_000], "ms"),
   failures: whole("failed queries in a row after which a contact is dropped", [3, 1, 30], ""),
   upkeep: choice(

@@ -28,7 +28,8 @@ const model: Model = {
 
 export const medianCounter = defineProtocol({
   title: "Median-counter push-pull",
-  summary: "push-pull with a counter: a node stops sending after most of its contacts have reached its count",
+  summary:
+    "push-pull with a counter: a node stops sending after most of its contacts have reached its count",
   answer: RUMOR_ANSWERS,
   workload: ["payloadBytes"],
   source: "Karp et al. 2000, Randomized Rumor Spreading",

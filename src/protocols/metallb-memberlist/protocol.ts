@@ -34,12 +34,17 @@ const named: Measures["named"] = {
     says: "an address is silent for # at most",
     from: "unownedStepsMax",
   }),
-  doublyOwnedMax: measure("time", "longest time in which two speakers announced one address", "lower", {
-    label: "longest time with two speakers",
-    says: "two speakers announce an address for # at most",
-    none: "without two speakers for an address",
-    from: "doublyOwnedStepsMax",
-  }),
+  doublyOwnedMax: measure(
+    "time",
+    "longest time in which two speakers announced one address",
+    "lower",
+    {
+      label: "longest time with two speakers",
+      says: "two speakers announce an address for # at most",
+      none: "without two speakers for an address",
+      from: "doublyOwnedStepsMax",
+    },
+  ),
   unownedAddressTime: {
     unit: "time",
     better: "lower",

@@ -17,11 +17,7 @@ const CONTROL_BYTES = 60;
 
 const parameters = {
   stores: whole("nodes that store data; they are the first nodes", [64, 1, 1024], "nodes"),
-  ranges: whole(
-    "parts of the data; each has its own Raft group",
-    [16, 1, 64],
-    "",
-  ),
+  ranges: whole("parts of the data; each has its own Raft group", [16, 1, 64], ""),
   replicas: whole("stores of a group", [3, 1, 7], "nodes"),
   writes: whole("writes of clients, at any node", [400, 0, 100_000], "writes"),
   writeInterval: whole("time between two writes", [100, 1, 600_000], "ms"),
@@ -61,7 +57,12 @@ const named: NonNullable<Measures["named"]> = {
     meaning: "from a new leader or capacity until a node knows it, mean over all nodes",
     from: "knownTicks",
   },
-  knownMsP99: measure("ms", "from a new leader or capacity until a node knows it, 99th percentile", "lower", { from: "knownTicksP99" }),
+  knownMsP99: measure(
+    "ms",
+    "from a new leader or capacity until a node knows it, 99th percentile",
+    "lower",
+    { from: "knownTicksP99" },
+  ),
   writtenMs: {
     label: "time of a write",
     says: "a write is done after #",
@@ -71,12 +72,17 @@ const named: NonNullable<Measures["named"]> = {
     meaning: "from a client's write until it hears that a majority stored it, mean",
     from: "writtenTicks",
   },
-  writtenMsP99: measure("ms", "from a client's write until it hears that a majority stored it, 99th percentile", "lower", {
-    label: "time of 99 % of the writes",
-    says: "99 % of the writes are done after #",
-    never: "no write is done",
-    from: "writtenTicksP99",
-  }),
+  writtenMsP99: measure(
+    "ms",
+    "from a client's write until it hears that a majority stored it, 99th percentile",
+    "lower",
+    {
+      label: "time of 99 % of the writes",
+      says: "99 % of the writes are done after #",
+      never: "no write is done",
+      from: "writtenTicksP99",
+    },
+  ),
   written: measure("number", "writes that were done", "higher", {
     label: "finished writes",
     says: "# writes are done",

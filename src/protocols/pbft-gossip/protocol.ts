@@ -6,7 +6,8 @@ import { DECISION_ANSWERS } from "../shared/answers.js";
 export const pbftGossip = defineProtocol({
   ...pbftShared,
   title: "PBFT with gossip",
-  summary: "PBFT with gossip: a vote goes to a few validators, which forward it alone or merged with others",
+  summary:
+    "PBFT with gossip: a vote goes to a few validators, which forward it alone or merged with others",
   answer: DECISION_ANSWERS,
   workload: ["entries", "entryInterval", "entryBytes", "liars"],
   parameters: pbftParameters,

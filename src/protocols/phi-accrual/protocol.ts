@@ -62,7 +62,10 @@ function traffic(settings: ProtocolSettings<"subjects">): TrafficBounds {
 }
 
 const named: Measures["named"] = {
-  arrivalsPerPairPeriod: measure("number", "new heartbeats of one node that reach another node in a period"),
+  arrivalsPerPairPeriod: measure(
+    "number",
+    "new heartbeats of one node that reach another node in a period",
+  ),
   falseDownsPerArrival: measure("number", "wrong verdicts for each arrival", "lower"),
 };
 
@@ -87,7 +90,11 @@ export const phiAccrual = defineProtocol({
     ),
     windowSize,
     longest: real("longest interval that counts", [2, 0.5, 8], "periods"),
-    deviationMin: real("least standard deviation of the normal distribution", [0.1, 0.01, 8], "periods"),
+    deviationMin: real(
+      "least standard deviation of the normal distribution",
+      [0.1, 0.01, 8],
+      "periods",
+    ),
     heartbeatBytes: whole("size of a heartbeat: subject and version", [8, 1, 256], "bytes"),
     acceptedPause: {
       ...whole("silence that does not count for phi", [0, 0, 600_000], "ms"),

@@ -5,7 +5,7 @@
  * all nodes begin anew with their input every so many rounds, and show the estimate of the epoch before.
  */
 import {
-  ARRIVAL_ROUND, EVENT_CLOCK, ROUND_TICKS, SEED, drawTick, firstValue, getU32, isWithin, threefry,
+  ARRIVAL_ROUND, EVENT_CLOCK, SEED, drawTick, firstValue, getU32, isWithin, threefry,
 } from "../../../assembly/steps";
 import {
   Aggregate, Call, Node, Pairing, c, cells, firstCells, lastCells, nodes, now, period, settings, shard,
@@ -87,7 +87,7 @@ function driftBy(epoch: u32): f64 {
  * taken around the mean of the last round, which keeps its digits when it is small.
  */
 export function measure(): void {
-  const rounds = now / (getU32(c, EVENT_CLOCK) == 1 ? period : getU32(c, ROUND_TICKS));
+  const rounds = now / period;
   const truth = firstTruth() + settings.drift * rounds;
   const target = truth == truth ? truth : 0.0;
   const mean = lastCells.sums / nodes.length;

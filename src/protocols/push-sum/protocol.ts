@@ -16,15 +16,21 @@ const named: Measures["named"] = {
     meaning: "error of a node's estimate at the end, root of the mean square",
   },
   potentialFactor: measure("number", "factor by which a round shrinks the potential", "lower"),
-  sumDrift: measure("share", "change of the total of all sums, caused by lost messages", undefined, {
-    signed: true,
-  }),
+  sumDrift: measure(
+    "share",
+    "change of the total of all sums, caused by lost messages",
+    undefined,
+    {
+      signed: true,
+    },
+  ),
   weightDrift: measure("share", "change of the total of all weights", undefined, { signed: true }),
 };
 
 export const pushSum = defineProtocol({
   title: "Push-sum",
-  summary: "a node sends half of its sum and weight to a peer; their ratio converges to the average",
+  summary:
+    "a node sends half of its sum and weight to a peer; their ratio converges to the average",
   answer: ESTIMATE_ANSWERS,
   workload: ["initial", "aggregate", "tolerance"],
   source: "Kempe, Dobra, Gehrke 2003, Gossip-Based Computation of Aggregate Information",

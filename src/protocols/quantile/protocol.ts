@@ -20,9 +20,14 @@ const named: Measures["named"] = {
     meaning: "error of a node's estimate at the end, root of the mean square",
   },
   estimateMean: measure("number", "estimate of the quantile, mean over the nodes"),
-  massDrift: measure("share", "change of the total of all histograms, caused by lost messages", undefined, {
-    signed: true,
-  }),
+  massDrift: measure(
+    "share",
+    "change of the total of all histograms, caused by lost messages",
+    undefined,
+    {
+      signed: true,
+    },
+  ),
 };
 
 export const quantile = defineProtocol({
@@ -42,10 +47,7 @@ export const quantile = defineProtocol({
       [0.5, 0.001, 0.999],
     ),
     initial,
-    skew: whole(
-      "exponent of the first values; a larger one gives more small values",
-      [1, 1, 16],
-    ),
+    skew: whole("exponent of the first values; a larger one gives more small values", [1, 1, 16]),
     tolerance,
   },
   fields: () => [],

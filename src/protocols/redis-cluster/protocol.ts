@@ -185,9 +185,17 @@ export const redisCluster = defineProtocol({
       ...whole("silence after which a node is suspected", [15_000, 200, 1_800_000], "ms"),
       tunable: [2000, 5000, 10_000, 15_000, 30_000],
     },
-    gossipDivisor: whole("the gossip section of a message has nodes / gossipDivisor entries", [10, 1, 1000], ""),
+    gossipDivisor: whole(
+      "the gossip section of a message has nodes / gossipDivisor entries",
+      [10, 1, 1000],
+      "",
+    ),
     trustPongs: {
-      ...whole("whether a pong that another node reports counts like a received pong", [1, 0, 1], ""),
+      ...whole(
+        "whether a pong that another node reports counts like a received pong",
+        [1, 0, 1],
+        "",
+      ),
       choices: ["off", "on"],
     },
     reportValidity: {

@@ -127,9 +127,14 @@ const measures: Measures = {
       label: "updates lost to a filter",
       says: "a node's filter loses # updates",
     }),
-    falsePositiveShare: measure("share", "first pushes that a filter wrongly reported as seen", "lower", {
-      label: "false-positive rate",
-    }),
+    falsePositiveShare: measure(
+      "share",
+      "first pushes that a filter wrongly reported as seen",
+      "lower",
+      {
+        label: "false-positive rate",
+      },
+    ),
   },
   cells,
   derive(values, _, { nodes, parameters: given }) {
@@ -165,7 +170,8 @@ const hasTrees = ({ compareEvery }: Parameters<Name>): boolean => compareEvery >
 
 export const replicaSync = defineProtocol({
   title: "Replica sync",
-  summary: "nodes push each update once, Bloom filters drop duplicates, and Merkle trees repair the rest",
+  summary:
+    "nodes push each update once, Bloom filters drop duplicates, and Merkle trees repair the rest",
   source:
     "Demers et al. 1987, rumor mongering backed up by anti-entropy; Merkle trees as in Dynamo",
   parameters,

@@ -42,7 +42,11 @@ const parameters = {
     [60_000, 200, 3_600_000],
     "ms",
   ),
-  retransmitMult: whole("a node sends an entry in this number times ceil(log10(n + 1)) packets", [4, 1, 20], "times"),
+  retransmitMult: whole(
+    "a node sends an entry in this number times ceil(log10(n + 1)) packets",
+    [4, 1, 20],
+    "times",
+  ),
   pushPullInterval: whole(
     "time between two exchanges of the whole ring; it grows above 32 nodes",
     [30_000, 200, 3_600_000],
@@ -65,7 +69,11 @@ const parameters = {
     [0, 0, 86_400_000],
     "ms",
   ),
-  tombstone: whole("time for which nodes keep the entry of an instance that has left", [300_000, 0, 86_400_000], "ms"),
+  tombstone: whole(
+    "time for which nodes keep the entry of an instance that has left",
+    [300_000, 0, 86_400_000],
+    "ms",
+  ),
   rejoinInterval: whole(
     "time between two attempts of an instance to join all members again; 0 = never",
     [0, 0, 3_600_000],

@@ -127,7 +127,11 @@ const named: Measures["named"] = {
     "deliveries lost because a filter wrongly reported the rumor as seen",
     "lower",
   ),
-  falsePositiveShare: measure("share", "new rumors that a filter wrongly reported as seen", "lower"),
+  falsePositiveShare: measure(
+    "share",
+    "new rumors that a filter wrongly reported as seen",
+    "lower",
+  ),
   redundancy: measure("number", "copies beyond the first, for each rumor and node", "lower"),
   acceptedAgain: measure(
     "number",
@@ -189,11 +193,7 @@ const parameters = {
     max: 255,
     tunable: [1, 2, 3, 4],
   },
-  rumorsPerRound: real(
-    "new rumors in a round, each at a random node",
-    [1, 0.001, 256],
-    "rumors",
-  ),
+  rumorsPerRound: real("new rumors in a round, each at a random node", [1, 0.001, 256], "rumors"),
   rumors: whole("rumors in all", [64, 1, 1_000_000], "rumors"),
   lifetimeRounds: whole(
     "lifetime of a rumor; after it nodes drop its copies, and the model measures its reach",
@@ -212,10 +212,10 @@ const parameters = {
   ),
   probes: whole("bits that a rumor sets in a classic filter", [7, 1, 32], "bits"),
   rotateRounds: whole("rounds until the two generations change places", [32, 1, 10_000], "rounds"),
-  salt: choice("own: each node has its own hash function; shared: all nodes have the same false positives", [
-    "own",
-    "shared",
-  ]),
+  salt: choice(
+    "own: each node has its own hash function; shared: all nodes have the same false positives",
+    ["own", "shared"],
+  ),
   payloadBytes,
 } satisfies Record<string, ParameterSpec>;
 type Name = keyof typeof parameters;

@@ -127,9 +127,7 @@ const measures: Measures = {
     const held =
       cells.slice(OWN, OWN + SLOTS_MAX).reduce((sum, count) => sum + count, 0) + at("delivered");
     const periodMs = parameters[GOSSIP_INTERVAL]!;
-    const [sent = 0, waits = 0, timeouts = 0, left = 0, unaware = 0] = cells.slice(
-      OWN + SLOTS_MAX,
-    );
+    const [sent = 0, waits = 0, timeouts = 0, left = 0, unaware = 0] = cells.slice(OWN + SLOTS_MAX);
     const spreads = SHARES.map((share, index) => {
       const [sum, count] = [cells[SPREADS + 2 * index]!, cells[SPREADS + 2 * index + 1]!];
       return [`spreadMsTo${share}`, (sum / count) * periodMs];
@@ -186,7 +184,11 @@ const parameters = {
     [100, 32, 512],
     "bytes",
   ),
-  eventBuffer: whole("latest Lamport times whose events a member remembers", [512, 1, 512], "times"),
+  eventBuffer: whole(
+    "latest Lamport times whose events a member remembers",
+    [512, 1, 512],
+    "times",
+  ),
   activeEvents: whole(
     "latest events that the model tracks; it measures and forgets older ones",
     [64, 32, SLOTS_MAX],
@@ -214,7 +216,11 @@ const parameters = {
     [0, 0, 65_000],
     "bytes",
   ),
-  coordinateBytes: whole("size of the network coordinate in the answer to a ping", [100, 0, 400], "bytes"),
+  coordinateBytes: whole(
+    "size of the network coordinate in the answer to a ping",
+    [100, 0, 400],
+    "bytes",
+  ),
   ...memberSizes,
   leaves: onOff("whether the events are intents to leave, for which their senders wait", 0),
   broadcastTimeout: whole(
@@ -325,7 +331,8 @@ function tooManyLeaves({
 
 export const serfEvent = defineProtocol({
   title: "Serf user events",
-  summary: "members queue events by Lamport time, and send each a limited number of times over memberlist's gossip",
+  summary:
+    "members queue events by Lamport time, and send each a limited number of times over memberlist's gossip",
   answer: ({ events, leaves }) => ({
     calm:
       leaves === 1

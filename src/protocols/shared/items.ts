@@ -17,7 +17,11 @@ import { evenWork } from "./work.js";
 export const itemParameters = {
   items: whole("transactions, blocks or messages in all", [1, 1, 1_000_000], "items"),
   interval: whole("time between two new items", [1000, 1, 3_600_000], "ms"),
-  activeItems: whole("latest items that the model tracks; it forgets older ones", [64, 32, 256], ""),
+  activeItems: whole(
+    "latest items that the model tracks; it forgets older ones",
+    [64, 32, 256],
+    "",
+  ),
 };
 type Name = keyof typeof itemParameters;
 

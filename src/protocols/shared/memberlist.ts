@@ -40,7 +40,11 @@ export const memberlistParameters = {
     ),
     tunable: [2, 3, 4, 5, 6],
   },
-  suspicionMaxTimeoutMult: whole("longest suspicion as a multiple of the shortest one", [6, 1, 20], ""),
+  suspicionMaxTimeoutMult: whole(
+    "longest suspicion as a multiple of the shortest one",
+    [6, 1, 20],
+    "",
+  ),
   awarenessMaxMultiplier: whole(
     "highest local health score plus 1; 1 = no local health",
     [8, 1, 16],
@@ -51,9 +55,17 @@ export const memberlistParameters = {
     [4, 0, 20],
     "",
   ),
-  gossipInterval: whole("time between two packets of gossip, while there is news", [200, 20, 60_000], "ms"),
+  gossipInterval: whole(
+    "time between two packets of gossip, while there is news",
+    [200, 20, 60_000],
+    "ms",
+  ),
   gossipNodes: whole("nodes that get a packet in each gossip interval", [3, 0, 24], "nodes"),
-  gossipToTheDeadTime: whole("time for which a dead node still gets gossip", [30_000, 0, 3_600_000], "ms"),
+  gossipToTheDeadTime: whole(
+    "time for which a dead node still gets gossip",
+    [30_000, 0, 3_600_000],
+    "ms",
+  ),
   pushPullInterval: whole(
     "time between two exchanges of full state; it grows above 32 nodes; 0 = never",
     [30_000, 0, 3_600_000],

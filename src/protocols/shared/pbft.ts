@@ -20,7 +20,11 @@ const VOTE_BYTES = 128;
 /** The parameters of gossip come last. Without gossip they are 0, and each message is sent to all validators. */
 export const pbftParameters = {
   ...decisionParameters,
-  validators: whole("nodes that vote (the first nodes); the others only learn the decisions", [31, 1, 1023], "nodes"),
+  validators: whole(
+    "nodes that vote (the first nodes); the others only learn the decisions",
+    [31, 1, 1023],
+    "nodes",
+  ),
   window: whole("most undecided entries at one time", [16, 1, 32], "entries"),
   viewTimeout: whole(
     "how long a validator waits for a decision before it asks for another primary",

@@ -128,7 +128,9 @@ export const FALSE_BELIEFS_AT_END = measure(
 );
 
 const SWIM_MEASURES: Measures["named"] = {
-  newsCrowdedOut: measure("number", "pieces of news that did not fit into a packet", "lower", { total: true }),
+  newsCrowdedOut: measure("number", "pieces of news that did not fit into a packet", "lower", {
+    total: true,
+  }),
   failedProbeRatio: measure("share", "probes without an answer", "lower"),
   falseSuspicions: measure("number", "suspicions of live nodes", "lower", { total: true }),
   refutations: measure("number", "suspicions that the suspect refuted"),

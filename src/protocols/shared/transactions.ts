@@ -2,13 +2,7 @@
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { Model } from "../model.js";
-import type {
-  Measures,
-  ParameterSpec,
-  Protocol,
-  ProtocolSettings,
-  TrafficBounds,
-} from "../protocol.js";
+import type { Measures, ParameterSpec, Protocol, ProtocolSettings } from "../protocol.js";
 import {
   deliveryTimes,
   itemCells,
@@ -56,7 +50,11 @@ export const transactionParameters = {
 };
 type Name = keyof typeof transactionParameters;
 
-export const transactionKinds = { inv: "announcements of ids", getdata: "requests", tx: "transactions" };
+export const transactionKinds = {
+  inv: "announcements of ids",
+  getdata: "requests",
+  tx: "transactions",
+};
 
 export const transactionModel: Model<Name> = {
   extends: itemModel,
@@ -152,22 +150,6 @@ export const transactionMeasures: Measures = {
     return { ...lastValues(named)(series), announcementBytes: sum(bytes) };
   },
 };
-
-/**
- * Timers of a node (two clocks, some waits), and what links carry, more of it as clocks are faster: an inv for each time that
- * the clock of an end fires, a request and its answer for some. Few messages take the longest delay.
- */
-export function transactionTraffic(settings: ProtocolSettings<Name>): TrafficBounds {
-  const { nodes, edges, parameters: given, ticksPerMs, delayTicksMax } = settings;
-  const { items, activeItems, dialledMs, callersMs } = given;
-  const perMs = (1 / dialledMs + 1 / callersMs) / 2;
-  const busy = (ticks: number): number => 3 * edges * Math.min(1, (ticks / ticksPerMs) * perMs);
-  return {
-    perTick: Math.ceil(nodes / 4 + busy(2)) + 8192,
-    inFlight:
-      Math.ceil(nodes * (4 + Math.min(items, activeItems, 12)) + busy(delayTicksMax / 2)) + 8192,
-  };
-}
 
 /** What is the same in each declaration of such a protocol. */
 export const transactionRelay = {

@@ -20,7 +20,11 @@ const FIRST_BIN = STATE.length + SUMS.length;
 
 const parameters = {
   links: whole("links that go down and up, spread over the peers", [8, 1, 16], "links"),
-  changes: whole("changes of these links; a link goes down and up in turn", [16, 1, 255], "changes"),
+  changes: whole(
+    "changes of these links; a link goes down and up in turn",
+    [16, 1, 255],
+    "changes",
+  ),
   changeInterval: whole("time between changes", [5000, 1, 3_600_000], "ms"),
   atOnce: whole("links that change at the same time", [1, 1, 16], "links"),
   gossipInterval: whole(

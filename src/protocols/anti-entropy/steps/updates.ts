@@ -3,7 +3,7 @@
  * of the slots, so that no shard waits for another.
  */
 import { NONE, SEED, drawBelow, getU32, threefry } from "../../../../assembly/steps";
-import { InitialAt, Method, Node, Updates, c, count, nodes, now, settings, shard, sizes } from "../model";
+import { InitialAt, Method, Node, Updates, c, count, nodes, now, period, settings, shard, sizes } from "../model";
 
 /** Purposes of random numbers: the first node of an update, the nodes that have it at the start, its place among the keys. */
 const BIRTH: u32 = 0x3f000000;
@@ -27,8 +27,8 @@ export function bearDueUpdates(): void {
 
 /** Rounds that have begun before a tick. An event clock counts parts of a round. */
 export function roundsUntil(tick: u32): f64 {
-  if (sizes.hasRounds == 0) return tick / sizes.roundTicks;
-  return Math.floor((tick + sizes.roundTicks - 1) / sizes.roundTicks);
+  if (sizes.hasRounds == 0) return tick / period;
+  return Math.floor((tick + period - 1) / period);
 }
 
 /** An update takes its slot, and one random node has it. */
@@ -95,7 +95,7 @@ export function dropReplaced(updates: Updates, born: u32): void {
 /** The checksum method lists the young updates before it lists all keys. */
 function markYoung(): void {
   if (settings.method != Method.checksum) return;
-  const window = settings.recentRounds * sizes.roundTicks;
+  const window = settings.recentRounds * period;
   collectBorn(shard.young, now < window ? 0 : now - window + 1, NONE);
 }
 

@@ -2,11 +2,11 @@
  * What the writers have written so far. One of `deleteEvery` versions is a tombstone, which nodes keep for a while. A
  * node that does not hear of it in this time keeps the deleted key, unless it is reset.
  */
-import { Node, count, now, settings, sizes } from "../model";
+import { Node, count, now, period, settings, sizes } from "../model";
 
 /** Versions that a writer has written by a tick. The first is written at once. */
 export function writtenBy(tick: u32): u32 {
-  return Math.min(Math.floor((tick / sizes.roundTicks) * settings.writesPerRound) + 1, sizes.totalWrites);
+  return Math.min(Math.floor((tick / period) * settings.writesPerRound) + 1, sizes.totalWrites);
 }
 
 /** Were every version a tombstone, there would be nothing to delete. */
@@ -16,7 +16,7 @@ export function deletes(): bool {
 
 /** The newest version that no node keeps any more if it is a tombstone. */
 function collected(): u32 {
-  const grace = settings.graceRounds * sizes.roundTicks;
+  const grace = settings.graceRounds * period;
   return now < grace ? 0 : writtenBy(now - Math.floor(grace));
 }
 

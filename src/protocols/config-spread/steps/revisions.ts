@@ -2,15 +2,11 @@
  * Revisions. A revision is a change, or the verdict on a change that canaries have tried. A verdict has no payload,
  * so the revisions of one change share their chunks.
  */
-import { EVENT_CLOCK, ROUND_TICKS, SEED, getU32, threefry } from "../../../../assembly/steps";
+import { SEED, getU32, threefry } from "../../../../assembly/steps";
 import { Node, c, period, settings } from "../model";
 
 /** Purpose of the random words that choose the canaries. */
 const CANARY = 0xfc200000;
-
-export function roundTicks(): u32 {
-  return getU32(c, EVENT_CLOCK) == 1 ? period : getU32(c, ROUND_TICKS);
-}
 
 /** Whether changes are tried and judged, so that each has two revisions. */
 function isStaged(): bool {
@@ -23,7 +19,7 @@ export function lastRevision(): u32 {
 
 /** Revisions published by a tick, that tick included: the first at once. */
 export function publishedBy(tick: u32): u32 {
-  const rounds = tick / roundTicks();
+  const rounds = tick / period;
   const change = Math.floor(rounds / settings.changeRounds);
   if (change >= settings.changes) return lastRevision();
   if (!isStaged()) return change + 1;

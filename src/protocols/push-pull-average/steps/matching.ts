@@ -3,15 +3,15 @@
  * node finds its own pair alone. On the complete graph only.
  */
 import { permute, permuteInverse } from "../../../../assembly/kernels/permutation";
-import { EVENT_CLOCK, SEED, getU32, threefry, threefrySecond } from "../../../../assembly/steps";
-import { Node, c, nodes, now, period, round } from "../model";
+import { SEED, getU32, threefry, threefrySecond } from "../../../../assembly/steps";
+import { Node, c, nodes, now, period } from "../model";
 
 /** Purpose of the keys of an order; counted by the round. */
 const MATCHING = 0x39100000;
 
 /** The number of the round that begins now; on an event clock of the period. */
 export function roundNumber(): u32 {
-  return getU32(c, EVENT_CLOCK) == 0 ? round : Math.floor(now / period);
+  return Math.floor(now / period);
 }
 
 /** The node that `node` calls in this round; null when the other of the pair calls, or the node is left over. */

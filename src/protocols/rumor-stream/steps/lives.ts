@@ -1,18 +1,14 @@
 /** When rumors are born and end. Rumors that are alive at once have different slots, and 32 slots share a cell. */
-import { EVENT_CLOCK, bornBy, getU32 } from "../../../../assembly/steps";
-import { Node, Slots, c, period, settings, sizes } from "../model";
-
-export function roundTicks(): u32 {
-  return getU32(c, EVENT_CLOCK) == 1 ? period : 1;
-}
+import { bornBy } from "../../../../assembly/steps";
+import { Node, Slots, period, settings, sizes } from "../model";
 
 /** Rounds as ticks, 2^31 - 1 at most. */
 export function ticksOf(rounds: f64): u32 {
-  return Math.floor(Math.min(rounds * roundTicks(), 2147483647.0));
+  return Math.floor(Math.min(rounds * period, 2147483647.0));
 }
 
 export function birthInterval(): f64 {
-  return roundTicks() / settings.rumorsPerRound;
+  return period / settings.rumorsPerRound;
 }
 
 export function bornBefore(tick: u32): u32 {

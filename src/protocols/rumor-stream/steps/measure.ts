@@ -1,7 +1,7 @@
 /** Who has received which rumor. No node decides by these counts. */
 import { SHARDS, getU32, popcount } from "../../../../assembly/steps";
-import { c, cells, count, now, shard, world } from "../model";
-import { bitOf, bornBefore, cellOf, retiredBefore, roundTicks, slotOf } from "./lives";
+import { c, cells, count, now, period, shard, world } from "../model";
+import { bitOf, bornBefore, cellOf, retiredBefore, slotOf } from "./lives";
 
 /** The end of a rumor's lifetime: counts the nodes that it reached, and frees its slot. */
 export function retire(rumor: u32): void {
@@ -47,7 +47,7 @@ export function measure(): void {
   cells.falseDrops += count.falseDrops;
   cells.acceptedAgain += count.acceptedAgain;
   cells.expired += count.expired;
-  cells.deliveryRounds += count.deliveryTicks / roundTicks();
+  cells.deliveryRounds += count.deliveryTicks / period;
   cells.finished = Math.max(cells.finished, retired);
   if (!shard.isFirst) return;
   judgeRumors();
