@@ -4,5 +4,6 @@
  */
 export { nextSlowly } from "./runtime/mailbox";
 export { postSlowly, postToSlots, replySlowly } from "./runtime/post-slowly";
+export { isReceived, listActors, takeMessages } from "./runtime/loops";
 export { findActor } from "./runtime/timers";
 export { gainRumor } from "./runtime/infection";

@@ -2,6 +2,7 @@
  * Loops over the columns of an outbox (assembly/runtime/stages.ts), four messages at a time. An entry is the address of
  * its word in the first column. Columns have room for a last group of four. Twin: src/shared/kernels/batch.ts.
  */
+import { heldWords } from "./held";
 import { mixWords } from "./random";
 
 /** Columns, lists and flags, as assembly/runtime/context.ts describes them. */
@@ -9,16 +10,48 @@ const POST_TO: u32 = 0;
 const POST_FROM: u32 = 1280;
 const POST_KIND: u32 = 2560;
 const POST_PAYLOAD: u32 = 3840;
+const POST_EDGE: u32 = 6400;
 const POST_DELAY: u32 = 7680;
 const POST_RANDOM: u32 = 8960;
+const POST_ROW: u32 = 10240;
 const POST_FULL_LIST: u32 = 14592;
 const POST_SINK_LIST: u32 = 14608;
 const SHARD_BLOCK_SHIFT: u32 = 10;
 const SCALE_SHIFT: u32 = 22;
 const OVER_TCP: u32 = 0x100;
 const SPARED: u32 = 0x400;
-const DOOMED: u32 = 0x800;
+const DOOMED_BIT: i32 = 11;
+const DOOMED: u32 = 1 << DOOMED_BIT;
 const HEADER_FLAGS: u32 = 0xc00000ff;
+
+/** Only a kernel can make these offsets part of the stores. */
+export function writeColumns(entry: u32, from: u32, to: u32, kind: u32): void {
+  store<u32>(entry, to, POST_TO);
+  store<u32>(entry, from, POST_FROM);
+  store<u32>(entry, kind, POST_KIND);
+}
+
+/** @returns the entries whose kind has `kind` as its low byte */
+export function countKind(first: u32, end: u32, kind: u32): u32 {
+  v128.store(end, i32x4.splat(~kind), POST_KIND);
+  const low = heldWords(0xff, first);
+  const kinds = i32x4.splat(kind);
+  let sums = i32x4.splat(0);
+  for (let entry = first; entry < end; entry += 16) {
+    sums = i32x4.sub(sums, i32x4.eq(v128.and(v128.load(entry, POST_KIND), low), kinds));
+  }
+  return sumOfLanes(sums);
+}
+function sumOfLanes(sums: v128): u32 {
+  return i32x4.extract_lane(sums, 0) + i32x4.extract_lane(sums, 1) + i32x4.extract_lane(sums, 2) + i32x4.extract_lane(sums, 3);
+}
+
+/** Gives each entry the delay at which its random word points, in a table of 1,024 u16. */
+export function takeQuantiles(first: u32, end: u32, table: u32): void {
+  for (let entry = first; entry < end; entry += 4) {
+    store<u32>(entry, load<u16>(table + ((load<u32>(entry, POST_RANDOM) >>> 22) << 1)), POST_DELAY);
+  }
+}
 
 /** @returns the low 16 bits that any kind has, and above them those that all kinds have */
 export function surveyKinds(first: u32, end: u32): u32 {
@@ -69,14 +102,15 @@ export function hasRepeats(first: u32, end: u32, slots: u32): bool {
  */
 export function markLost(first: u32, end: u32, number: u32, firstKey: u32, secondKey: u32, below: u32): void {
   let numbers = i32x4.add(i32x4.splat(number), i32x4(0, 1, 2, 3));
+  const four = heldWords(4, first);
   for (let entry = first; entry < end; entry += 16) {
     v128.store(entry, numbers, POST_RANDOM);
-    numbers = i32x4.add(numbers, i32x4.splat(4));
+    numbers = i32x4.add(numbers, four);
   }
   mixWords(first + POST_RANDOM, first + POST_FROM, first + POST_RANDOM, (end - first) >>> 2, firstKey, secondKey);
   const limit = i32x4.splat(below);
-  const doomed = i32x4.splat(DOOMED);
-  const safe = i32x4.splat(OVER_TCP | SPARED);
+  const doomed = heldWords(DOOMED, first);
+  const safe = heldWords(OVER_TCP | SPARED, first);
   for (let entry = first; entry < end; entry += 16) {
     const kinds = v128.load(entry, POST_KIND);
     const lost = v128.or(kinds, i32x4.lt_u(v128.load(entry, POST_RANDOM), limit));
@@ -92,28 +126,34 @@ export function markLost(first: u32, end: u32, number: u32, firstKey: u32, secon
 export function findLists(first: u32, end: u32, lists: u32, tick: u32, near: u32, mask: u32, shards: u32, scale: u32): void {
   const full = i32x4.splat(first + POST_FULL_LIST);
   const sink = i32x4.splat(first + POST_SINK_LIST);
+  const scales = i32x4.splat(scale), ticks = i32x4.splat(tick), masks = i32x4.splat(mask);
+  const rowLists = i32x4.splat(shards), base = i32x4.splat(lists), nears = i32x4.splat(near);
   for (let entry = first; entry < end; entry += 16) {
     const delays = v128.load(entry, POST_DELAY);
     const blocks = i32x4.shr_u(v128.load(entry, POST_TO), SHARD_BLOCK_SHIFT);
-    const shard = i32x4.shr_u(i32x4.mul(blocks, i32x4.splat(scale)), SCALE_SHIFT);
-    const row = i32x4.mul(v128.and(i32x4.add(delays, i32x4.splat(tick)), i32x4.splat(mask)), i32x4.splat(shards));
-    const list = i32x4.add(i32x4.shl(i32x4.add(row, shard), 4), i32x4.splat(lists));
-    const isKept = i32x4.eq(v128.and(v128.load(entry, POST_KIND), i32x4.splat(DOOMED)), i32x4.splat(0));
-    const isNear = i32x4.lt_s(delays, i32x4.splat(near));
-    v128.store(entry, v128.bitselect(v128.bitselect(list, full, isNear), sink, isKept), POST_RANDOM);
+    const shard = i32x4.shr_u(i32x4.mul(blocks, scales), SCALE_SHIFT);
+    // Both factors have 15 bits at most, and this product is the cheaper one.
+    const row = i32x4.dot_i16x8_s(v128.and(i32x4.add(delays, ticks), masks), rowLists);
+    const list = i32x4.add(i32x4.shl(i32x4.add(row, shard), 4), base);
+    const isLost = lanesWithBit(v128.load(entry, POST_KIND), DOOMED_BIT);
+    v128.store(entry, v128.bitselect(sink, v128.bitselect(list, full, i32x4.lt_s(delays, nears)), isLost), POST_RANDOM);
   }
+}
+function lanesWithBit(words: v128, bit: i32): v128 {
+  return i32x4.shr_s(i32x4.shl(words, 31 - bit), 31);
 }
 
 /** @returns the lost messages with CONTROL, and above 16 bits those with COPY */
 export function countDoomed(first: u32, end: u32): u32 {
   v128.store(end, i32x4.splat(0), POST_KIND);
-  let sums = i32x4.splat(0);
+  let controls = i32x4.splat(0), copies = controls;
   for (let entry = first; entry < end; entry += 16) {
     const kinds = v128.load(entry, POST_KIND);
-    const flags = v128.or(v128.and(i32x4.shr_u(kinds, 6), i32x4.splat(1)), v128.and(i32x4.shl(kinds, 9), i32x4.splat(0x10000)));
-    sums = i32x4.add(sums, v128.and(flags, i32x4.ne(v128.and(kinds, i32x4.splat(DOOMED)), i32x4.splat(0))));
+    const lost = v128.and(kinds, lanesWithBit(kinds, DOOMED_BIT));
+    controls = i32x4.sub(controls, lanesWithBit(lost, 6));
+    copies = i32x4.sub(copies, lanesWithBit(lost, 7));
   }
-  return i32x4.extract_lane(sums, 0) + i32x4.extract_lane(sums, 1) + i32x4.extract_lane(sums, 2) + i32x4.extract_lane(sums, 3);
+  return sumOfLanes(controls) | (sumOfLanes(copies) << 16);
 }
 
 /**
@@ -134,7 +174,7 @@ export function takePlaces(start: u32, end: u32, size: u32): u32 {
 /** Writes the header of each message to its place, with one store. Places after the last entry become `spare`. */
 export function writeHeaders(first: u32, end: u32, spare: u32): void {
   v128.store(end, i32x4.splat(spare), POST_RANDOM);
-  const flags = i32x4.splat(HEADER_FLAGS);
+  const flags = heldWords(HEADER_FLAGS, first);
   for (let entry = first; entry < end; entry += 16) {
     const to = v128.load(entry, POST_TO);
     const from = v128.load(entry, POST_FROM);
@@ -164,24 +204,74 @@ export function countMessages(first: u32, end: u32, size: u32): u32 {
   return (controls >>> 6) + (copies >>> 7);
 }
 
-/**
- * Moves together the messages of 16 bytes that go to nodes without a bit in `gone`. Timers stay. No branch depends on a
- * node, because a processor cannot predict it.
- * @param lostAt u32[2], which get the numbers of the others with CONTROL, and with COPY
- * @returns the new end
- */
-export function dropMarked(first: u32, end: u32, gone: u32, lostAt: u32): u32 {
-  let kept = first;
-  let controls: u32 = 0, copies: u32 = 0;
-  for (let m = first; m < end; m += 16) {
-    const to = load<u32>(m);
-    const lost = load<u32>(m, 8) & 0xc0 & (0 - ((load<u32>(gone + ((to >>> 5) << 2)) >>> to) & 1));
-    v128.store(kept, v128.load(m));
-    kept += ((lost - 1) >>> 31) << 4;
-    controls += lost & 0x40;
-    copies += lost & 0x80;
+/** Copies the nodes that have a bit in `marks` to `list`, without a branch. @returns the end of the list */
+export function keepMarked(first: u32, end: u32, marks: u32, list: u32): u32 {
+  let next = list;
+  for (let at = first; at < end; at += 4) {
+    const node = load<u32>(at);
+    store<u32>(next, node);
+    next += ((load<u32>(marks + ((node >>> 5) << 2)) >>> node) & 1) << 2;
   }
-  store<u32>(lostAt, controls >>> 6);
-  store<u32>(lostAt, copies >>> 7, 4);
-  return kept;
+  return next;
+}
+
+/** Notes where the row of each sender begins, and its length in the place of the delay. */
+export function readEdgeRows(first: u32, end: u32, offsets: u32): void {
+  for (let entry = first; entry < end; entry += 4) {
+    const at = offsets + (load<u32>(entry, POST_FROM) << 2);
+    store<u32>(entry, load<u32>(at), POST_ROW);
+    store<u32>(entry, load<u32>(at, 4) - load<u32>(at), POST_DELAY);
+  }
+}
+
+/**
+ * Makes an edge of its row of each random word, as mixedBelow does.
+ * @returns the first entry of the group of four in which a row is empty or a word may have to be sampled again, or `end`
+ */
+export function takeAnyEdges(first: u32, end: u32): u32 {
+  for (let entry = first; entry < end; entry += 16) {
+    const words = v128.load(entry, POST_RANDOM), degrees = v128.load(entry, POST_DELAY);
+    const low = i64x2.extmul_low_i32x4_u(words, degrees);
+    const high = i64x2.extmul_high_i32x4_u(words, degrees);
+    if (v128.any_true(i32x4.le_u(v128.shuffle<u32>(low, high, 0, 2, 4, 6), degrees))) return entry;
+    v128.store(entry, i32x4.add(v128.load(entry, POST_ROW), v128.shuffle<u32>(low, high, 1, 3, 5, 7)), POST_EDGE);
+  }
+  return end;
+}
+
+/** The receiver of each entry becomes the target of its edge. */
+export function readTargets(first: u32, end: u32, targets: u32): void {
+  for (let entry = first; entry < end; entry += 4) {
+    store<u32>(entry, load<u32>(targets + (load<u32>(entry, POST_EDGE) << 2)), POST_TO);
+  }
+}
+
+/**
+ * Gives each entry the delay that delayOfDot of assembly/runtime/delay.ts gives for the places of its two nodes.
+ * @param places i16[4] for each node; the last is 0
+ */
+export function takeDistances(
+  first: u32, end: u32, places: u32, table: u32, inflation: u32, firstKey: u32, secondKey: u32,
+): void {
+  v128.store(end, i32x4.splat(0), POST_FROM);
+  v128.store(end, i32x4.splat(0), POST_TO);
+  const zero = heldWords(0x10000000, first), last = heldWords(16384, first);
+  for (let entry = first; entry < end; entry += 16) {
+    const low = i32x4.dot_i16x8_s(twoPlaces(places, entry), twoPlaces(places, entry + POST_FROM));
+    const high = i32x4.dot_i16x8_s(twoPlaces(places, entry + 8), twoPlaces(places, entry + POST_FROM + 8));
+    const dots = i32x4.add(v128.shuffle<u32>(low, high, 0, 2, 4, 6), v128.shuffle<u32>(low, high, 1, 3, 5, 7));
+    v128.store(entry, i32x4.min_u(i32x4.shr_u(i32x4.add(dots, zero), 15), last), POST_DELAY);
+    const from = v128.load(entry, POST_FROM), to = v128.load(entry, POST_TO);
+    v128.store(entry, i32x4.min_u(from, to), POST_ROW);
+    v128.store(entry, i32x4.max_u(from, to), POST_RANDOM);
+  }
+  mixWords(first + POST_RANDOM, first + POST_ROW, first + POST_RANDOM, (end - first) >>> 2, firstKey, secondKey);
+  for (let entry = first; entry < end; entry += 4) {
+    const base = <u32>load<u16>(table + (load<u32>(entry, POST_DELAY) << 1));
+    const ticks = (base * load<u16>(inflation + (<u32>load<u8>(entry, POST_RANDOM + 3) << 1))) >>> 8;
+    store<u32>(entry, ticks + ((ticks - 1) >>> 31), POST_DELAY);
+  }
+}
+function twoPlaces(places: u32, nodes: u32): v128 {
+  return v128.load64_lane(places + (load<u32>(nodes, 4) << 3), v128.load64_zero(places + (load<u32>(nodes) << 3)), 1);
 }

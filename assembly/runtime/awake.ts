@@ -3,15 +3,8 @@
  * holds until the engine marks the shard again: after a period, or when an outage begins or ends. A node with neither
  * bit is paused or changes in this time, and lives.ts looks at its tables.
  */
-import { getBit, getU32, setU32, toF64 } from "../memory";
-import { dropMarked } from "../kernels/batch";
-import {
-  AWAKE_AT, END, FIRST, GONE_AT, LIVES_AT, LOST, MESSAGE_BYTES, OUTAGES_NOW, OUTAGE_HITS_AT, PAUSES_NOW, REQUESTS_LOST,
-  RESULTS,
-} from "./context";
-import { addArrived } from "./access";
-import { CONTROL, COPY } from "./links";
-import { isWatched, sawGone } from "./witness";
+import { getBit, getU32, setU32 } from "../memory";
+import { AWAKE_AT, END, FIRST, GONE_AT, LIVES_AT, MESSAGE_BYTES, OUTAGES_NOW, OUTAGE_HITS_AT, PAUSES_NOW } from "./context";
 
 /** 1 when the node, one of this shard, is known to be awake. */
 export function isSurelyAwake(c: u32, node: u32): u32 {
@@ -51,18 +44,6 @@ function steadyBits(lives: u32, count: u32, until: u32): u32 {
   let bits: u32 = 0;
   for (let index: u32 = 0; index < count; index++) bits |= ((until - 1 - (getU32(lives, index) >>> 1)) >>> 31) << index;
   return bits;
-}
-
-/** Counts and removes the messages of a run that go to nodes that are gone. They have 16 bytes. @returns the new end */
-export function dropGone(c: u32, first: u32, end: u32): u32 {
-  const gone = getU32(c, GONE_AT);
-  for (let m = first; isWatched() && m < end; m += 16) {
-    if (getBit(gone, getU32(m, 0)) == 1 && (getU32(m, 2) & (COPY | CONTROL)) != 0) sawGone(c, m);
-  }
-  const kept = dropMarked(first, end, gone, c + (RESULTS << 2));
-  addArrived(c, REQUESTS_LOST, toF64(getU32(c, RESULTS)));
-  addArrived(c, LOST, toF64(getU32(c, RESULTS + 1)));
-  return kept;
 }
 
 /** The first message from `first` on whose receiver is not known to be awake; `end` when there is none. */

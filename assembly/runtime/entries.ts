@@ -1,8 +1,9 @@
 /** Entries of the outbox (outbox.ts). An entry is the address of its word in the first column. */
 import { getU32, mul32, setU32 } from "../memory";
+import { writeColumns } from "../kernels/batch";
 import {
-  ANY_PEER, NO_EDGE, OUTBOX_AT, OUTBOX_COUNT, OWN_WORDS_END, POST_BYTES, POST_EDGE, POST_FROM, POST_KIND, POST_PAYLOAD,
-  POST_ROWS_AT, POST_ROW_BYTES, POST_TO, SAME_WORDS, SIZED, WITH_EDGE,
+  ANY_PEER, NO_EDGE, OUTBOX_AT, OUTBOX_COUNT, OWN_WORDS_END, POST_BYTES, POST_EDGE, POST_KIND, POST_PAYLOAD,
+  POST_ROWS_AT, POST_ROW_BYTES, SAME_WORDS, SIZED, WITH_EDGE,
 } from "./context";
 
 /** Writes the last entry of the outbox. @returns its row */
@@ -15,9 +16,7 @@ export function addPost(c: u32, index: u32, from: u32, to: u32, kind: u32, paylo
   return row;
 }
 export function writeEntry(entry: u32, from: u32, to: u32, kind: u32, bytes: u32): void {
-  setU32(entry + POST_TO, 0, to);
-  setU32(entry + POST_FROM, 0, from);
-  setU32(entry + POST_KIND, 0, kind | ((~kind & 0x80) >>> 1) | (bytes == 0 ? 0 : SIZED));
+  writeColumns(entry, from, to, kind | ((~kind & 0x80) >>> 1) | (bytes == 0 ? 0 : SIZED));
   if (bytes != 0) setU32(entry + POST_BYTES, 0, bytes);
 }
 

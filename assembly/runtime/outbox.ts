@@ -4,8 +4,8 @@
  */
 import { getU32, setU32 } from "../memory";
 import {
-  BATCH, NO_LINK, OUTBOX_AT, OUTBOX_COUNT, POST_FROM, POST_KIND, POST_TO, REPLY_STAGING, SAME_WORDS, STAGED_SLOTS,
-  STAGING,
+  BATCH, NO_LINK, OUTBOX_AT, OUTBOX_COUNT, PEER_STAGING, POST_FROM, POST_KIND, POST_TO, REPLY_STAGING, SAME_WORDS,
+  STAGED_SLOTS, STAGING,
 } from "./context";
 import { carry, countPosted, isPostLost, lose, wholeKind } from "./carry";
 import { latencyOf } from "./delay";
@@ -34,6 +34,7 @@ export function sendPostedFirst(c: u32): void {
   setU32(c, STAGING, 0);
   setU32(c, REPLY_STAGING, 0);
   setU32(c, STAGED_SLOTS, 0);
+  setU32(c, PEER_STAGING, 0);
 }
 
 /** Sends all messages of the outbox, in the order of posting. */

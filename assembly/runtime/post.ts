@@ -7,8 +7,8 @@
  */
 import { getU32 } from "../memory";
 import {
-  ANY_PEER, BATCH, BY_EDGE, EVENT_PEER, IN_ORDER, LATENCY, NO_EDGE, NO_LINK, OUTBOX_COUNT, REPLY_STAGING, STAGED_SLOTS,
-  STAGING, TARGETS_AT, WAITED,
+  ANY_PEER, BY_EDGE, EVENT_PEER, IN_ORDER, LATENCY, NO_EDGE, NO_LINK, OUTBOX_COUNT, PEER_STAGING, REPLY_STAGING, STAGING,
+  TARGETS_AT, WAITED,
 } from "./context";
 import { wholeKind } from "./carry";
 import { latencyOf, pairDelay } from "./delay";
@@ -67,6 +67,6 @@ export function postReply(c: u32, m: u32, kind: u32, payload: u32, bytes: u32): 
 /** Sends the same message to each peer that choosePeers gives. It may overwrite the list of chosen peers. */
 export function postToPeers(c: u32, from: u32, kind: u32, payload: u32, bytes: u32): u32 {
   const index = getU32(c, OUTBOX_COUNT);
-  if (getU32(c, STAGED_SLOTS) != 1 || index >= BATCH) return postToSlots(c, from, kind, payload, bytes);
+  if (index >= getU32(c, PEER_STAGING)) return postToSlots(c, from, kind, payload, bytes);
   return addPost(c, index, from, EVENT_PEER, kind | ANY_PEER, payload, bytes);
 }

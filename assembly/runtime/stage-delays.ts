@@ -1,11 +1,12 @@
 /** The stage of a batch (stages.ts) that gives each message the latency that latencyOf would give. */
 import { div32, getU16, getU32, mul32, setU32 } from "../memory";
+import { takeDistances, takeQuantiles } from "../kernels/batch";
 import { mixWords } from "../kernels/random";
 import {
   BY_DISTANCE, BY_EDGE, BY_ZONES, CONSTANT, DC_SIZE, DELAY_TABLE_AT, DELAY_TICKS, FIRST_KEY, INFLATION_AT, IN_ORDER,
-  LATENCY, PLACES_AT, POST_DELAY, POST_FROM, POST_KIND, POST_RANDOM, POST_TO, QUANTILE_ENTRIES, SECOND_KEY, TOUCHED,
+  LATENCY, PLACES_AT, POST_DELAY, POST_FROM, POST_KIND, POST_RANDOM, POST_TO, QUANTILE_ENTRIES, SECOND_KEY,
 } from "./context";
-import { delayOfDot, latencyOf } from "./delay";
+import { latencyOf } from "./delay";
 import { edgeOfPost } from "./entries";
 import { firstKey, secondKey } from "./short-random";
 
@@ -21,13 +22,7 @@ export function stageDelays(c: u32, first: u32, end: u32, flags: u32): void {
   else {
     mixWords(first + POST_RANDOM, first + POST_FROM, first + POST_TO, (end - first) >>> 2, firstKey(c), secondKey(c));
     if (latency == BY_ZONES) takeZoneQuantiles(table, getU32(c, DC_SIZE), first, end);
-    else takeQuantiles(table, first, end);
-  }
-}
-
-function takeQuantiles(table: u32, first: u32, end: u32): void {
-  for (let entry = first; entry < end; entry += 4) {
-    setU32(entry + POST_DELAY, 0, getU16(table, getU32(entry + POST_RANDOM, 0) >>> 22));
+    else takeQuantiles(first, end, table);
   }
 }
 
@@ -48,34 +43,6 @@ function stageSingly(c: u32, first: u32, end: u32): void {
 }
 
 function stageDistances(c: u32, first: u32, end: u32): void {
-  const places = getU32(c, PLACES_AT);
-  setU32(c, TOUCHED, readPlaces(places, first, end));
-  orderPairs(first, end);
-  const count = (end - first) >>> 2;
-  mixWords(first + POST_RANDOM, first + POST_DELAY, first + POST_RANDOM, count, getU32(c, FIRST_KEY), getU32(c, SECOND_KEY));
   const table = getU32(c, DELAY_TABLE_AT);
-  const inflation = getU32(c, INFLATION_AT);
-  for (let entry = first; entry < end; entry += 4) {
-    const a = places + (getU32(entry + POST_FROM, 0) << 3);
-    const b = places + (getU32(entry + POST_TO, 0) << 3);
-    setU32(entry + POST_DELAY, 0, delayOfDot(table, inflation, a, b, getU32(entry + POST_RANDOM, 0)));
-  }
-}
-/** This loop does nothing but load, so that many loads from main memory overlap. */
-function readPlaces(places: u32, first: u32, end: u32): u32 {
-  let all: u32 = 0;
-  for (let entry = first; entry < end; entry += 4) {
-    all = all ^ getU32(places, getU32(entry + POST_FROM, 0) << 1) ^ getU32(places, getU32(entry + POST_TO, 0) << 1);
-  }
-  return all;
-}
-/** Writes the lower node of each pair in the place of its delay, and the higher one in the place of its random word. */
-function orderPairs(first: u32, end: u32): void {
-  for (let entry = first; entry < end; entry += 4) {
-    const from = getU32(entry + POST_FROM, 0);
-    const to = getU32(entry + POST_TO, 0);
-    const swap = (from ^ to) & (0 - ((to - from) >>> 31));
-    setU32(entry + POST_DELAY, 0, from ^ swap);
-    setU32(entry + POST_RANDOM, 0, to ^ swap);
-  }
+  takeDistances(first, end, getU32(c, PLACES_AT), table, getU32(c, INFLATION_AT), getU32(c, FIRST_KEY), getU32(c, SECOND_KEY));
 }

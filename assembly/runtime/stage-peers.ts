@@ -1,6 +1,6 @@
 /** The first stage of a batch (stages.ts): messages to any peer get the peers that choosePeers would give. */
 import { getU32, mul32, mulHigh, setU32 } from "../memory";
-import { hasRepeats, takeAnyPeers } from "../kernels/batch";
+import { hasRepeats, readEdgeRows, readTargets, takeAnyEdges, takeAnyPeers } from "../kernels/batch";
 import { mixWords } from "../kernels/random";
 import {
   ANY_PEER, EVENT_PEER, GRAPH, NODES, OFFSETS_AT, POST_DELAY, POST_EDGE, POST_FROM, POST_KIND, POST_RANDOM, POST_ROW,
@@ -18,9 +18,11 @@ import { firstKey, mixedBelow, secondKey } from "./short-random";
 export function stagePeers(c: u32, first: u32, end: u32, areAll: bool): u32 {
   mixWords(first + POST_RANDOM, first + POST_FROM, first + POST_TO, (end - first) >>> 2, firstKey(c), secondKey(c));
   if (getU32(c, GRAPH) == 1) {
-    readRows(getU32(c, OFFSETS_AT), first, end);
-    const kept = chooseEdges(c, first, end) ? end : dropSurplus(c, first, end);
-    readTargets(getU32(c, TARGETS_AT), first, kept);
+    readEdgeRows(first, end, getU32(c, OFFSETS_AT));
+    const left = areAll && getU32(c, SLOTS) == 1 ? takeAnyEdges(first, end) : first;
+    const kept = chooseEdges(c, left, end) ? end : dropSurplus(c, first, end);
+    if (areAll) readTargets(first, kept, getU32(c, TARGETS_AT));
+    else readSomeTargets(getU32(c, TARGETS_AT), first, kept);
     return kept;
   }
   const others = getU32(c, NODES) - 1;
@@ -66,15 +68,6 @@ function choosePeerSlowly(c: u32, entry: u32, others: u32): void {
   }
 }
 
-/** Notes where the row of each sender begins, and its length in the place of the delay. */
-function readRows(offsets: u32, first: u32, end: u32): void {
-  for (let entry = first; entry < end; entry += 4) {
-    const at = offsets + (getU32(entry + POST_FROM, 0) << 2);
-    setU32(entry + POST_ROW, 0, getU32(at, 0));
-    setU32(entry + POST_DELAY, 0, getU32(at, 1) - getU32(at, 0));
-  }
-}
-
 /** A node with fewer neighbours than slots sends to all of them. Its other entries lose their kind. @returns true when none did */
 function chooseEdges(c: u32, first: u32, end: u32): bool {
   let isWhole = true;
@@ -116,7 +109,7 @@ function dropSurplus(c: u32, first: u32, end: u32): u32 {
   return kept;
 }
 
-function readTargets(targets: u32, first: u32, end: u32): void {
+function readSomeTargets(targets: u32, first: u32, end: u32): void {
   for (let entry = first; entry < end; entry += 4) {
     if ((getU32(entry + POST_KIND, 0) & ANY_PEER) != 0) setU32(entry + POST_TO, 0, getU32(targets, getU32(entry + POST_EDGE, 0)));
   }

@@ -4,7 +4,7 @@
  * nothing.
  */
 import { addF64, getF64, getU32, mul32, popcount, setF64, setU32, toF64 } from "../memory";
-import { countDoomed, findLists, markLost, surveyKinds, takePlaces, writeHeaders } from "../kernels/batch";
+import { countDoomed, countKind, findLists, markLost, surveyKinds, takePlaces, writeHeaders } from "../kernels/batch";
 import { addSent } from "./access";
 import { carry, lose, wholeKind } from "./carry";
 import {
@@ -69,21 +69,29 @@ function countLost(c: u32, doomed: u32): void {
  * @returns the declared flags of all kinds
  */
 function stageCounts(c: u32, first: u32, end: u32, any: u32, all: u32): u32 {
-  if ((any & 0xff) == all) setU32(first + POST_TALLIES, all, (end - first) >>> 2);
-  else tallyKinds(first, end);
+  // Each kind of the batch has the bits that all have, and some of those in which they differ.
+  const differing = (any & 0xff) ^ all;
+  tallyKinds(first, end, differing);
   if ((any & SIZED) != 0) {
     for (let entry = first; entry < end; entry += 4) {
       addF64(first + POST_SIZES, getU32(entry + POST_KIND, 0) & 0xff, toF64(bytesOfPost(entry)));
     }
   }
-  // Each kind of the batch has the bits that all have, and some of those in which they differ.
-  const differing = (any & 0xff) ^ all;
   let declared = countKindOf(c, first, all);
   for (let bits = differing; bits != 0; bits = (bits - 1) & differing) declared |= countKindOf(c, first, all | bits);
   if (declared != 0 || getU32(c, COUNTS_LOAD) != 0) completeEntries(c, first, end);
   return declared;
 }
-function tallyKinds(first: u32, end: u32): void {
+/** Most batches have one or two kinds. Then a pass of SIMD for each kind is faster than one pass for all. */
+function tallyKinds(first: u32, end: u32, differing: u32): void {
+  const count = (end - first) >>> 2;
+  const kind = getU32(first + POST_KIND, 0) & 0xff;
+  const same = differing == 0 ? count : countKind(first, end, kind);
+  if (same == count || same + countKind(first, end, kind ^ differing) == count) {
+    setU32(first + POST_TALLIES, kind ^ differing, count - same);
+    setU32(first + POST_TALLIES, kind, same);
+    return;
+  }
   for (let entry = first; entry < end; entry += 4) {
     const tally = first + POST_TALLIES + ((getU32(entry + POST_KIND, 0) & 0xff) << 2);
     setU32(tally, 0, getU32(tally, 0) + 1);

@@ -6,10 +6,8 @@ import { basename } from "node:path";
 import { parentPort, workerData } from "node:worker_threads";
 import binaryen from "assemblyscript/binaryen";
 import { unshared } from "../../src/shared/unshared.ts";
+import { inline } from "../../src/simulator/compile/inline.ts";
 import type { Files } from "./cache.ts";
-
-/** Functions of up to so many expressions are inlined. Models become up to a fifth faster, and the module larger by half. */
-const INLINED_SIZE = 120;
 
 /** The types of asc itself would redeclare Array in the whole project. */
 const ASC: string = "assemblyscript/asc";
@@ -23,7 +21,7 @@ interface Asc {
 const TARGETS = {
   async release(): Promise<Files> {
     const compiled = (await compile("release", "--debug"))["hearsay.wasm"]!;
-    const named = inline(compiled);
+    const named = inline(binaryen, compiled);
     return {
       "hearsay.wasm": withoutCustomSections(named),
       // The same code with the names of functions. `hearsay wasm` reports sizes by them.
@@ -51,33 +49,6 @@ async function compile(target: Target, ...flags: string[]): Promise<Files> {
   if (error !== null) throw new Error(`asc: ${error.message}\n${messages}`);
   if (messages !== "") console.error(messages);
   return files;
-}
-
-/** V8 inlines too few of the small functions of steps, and asc has no option for it. */
-function inline(bytes: Uint8Array): Uint8Array {
-  const { SIMD128, Atomics, BulkMemory, BulkMemoryOpt } = binaryen.Features;
-  const { SignExt, NontrappingFPToInt, MutableGlobals } = binaryen.Features;
-  const module = binaryen.readBinary(bytes);
-  module.setFeatures(
-    SIMD128 | Atomics | BulkMemory | BulkMemoryOpt | SignExt | NontrappingFPToInt | MutableGlobals,
-  );
-  // asc has left its own settings. These are Binaryen's defaults.
-  binaryen.setFastMath(false);
-  binaryen.setZeroFilledMemory(false);
-  binaryen.setGenerateStackIR(false);
-  binaryen.setOptimizeStackIR(false);
-  binaryen.setFlexibleInlineMaxSize(20);
-  binaryen.setOneCallerInlineMaxSize(-1);
-  binaryen.clearPassArguments();
-
-  binaryen.setDebugInfo(true);
-  binaryen.setOptimizeLevel(3);
-  binaryen.setShrinkLevel(0);
-  binaryen.setLowMemoryUnused(true);
-  binaryen.setAllowInliningFunctionsWithLoops(true);
-  binaryen.setAlwaysInlineMaxSize(INLINED_SIZE);
-  module.runPasses(["inlining-optimizing"]);
-  return module.emitBinary();
 }
 
 /** Custom sections have the id 0. They contain no code. */

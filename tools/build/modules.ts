@@ -8,7 +8,12 @@ import type { Target } from "./compile.ts";
 import { BuildError, keyOf, packageFolder, type Part } from "./part.ts";
 
 /** What decides the bytes of a module, beside its sources and the compiler. */
-const SETTINGS = ["asconfig.json", "tools/build/compile.ts", "src/shared/unshared.ts"];
+const SETTINGS = [
+  "asconfig.json",
+  "tools/build/compile.ts",
+  "src/shared/unshared.ts",
+  "src/simulator/compile/inline.ts",
+];
 
 export const RELEASE = modulePart("release", [
   "hearsay.wasm",

@@ -1,5 +1,5 @@
 /** Twin of assembly/kernels/batch.ts: one message after the other. */
-import { mulHigh, u32 } from "./memory.js";
+import { getI16, getU16, mulHigh, u32 } from "./memory.js";
 import { mixWords } from "./random.js";
 
 /** Columns, lists and flags, as assembly/runtime/context.ts describes them. */
@@ -7,8 +7,10 @@ const POST_TO = 0;
 const POST_FROM = 1280;
 const POST_KIND = 2560;
 const POST_PAYLOAD = 3840;
+const POST_EDGE = 6400;
 const POST_DELAY = 7680;
 const POST_RANDOM = 8960;
+const POST_ROW = 10240;
 const POST_FULL_LIST = 14592;
 const POST_SINK_LIST = 14608;
 const SHARD_BLOCK_SHIFT = 10;
@@ -22,6 +24,8 @@ const TO = POST_TO >>> 2;
 const FROM = POST_FROM >>> 2;
 const KIND = POST_KIND >>> 2;
 const PAYLOAD = POST_PAYLOAD >>> 2;
+const EDGE = POST_EDGE >>> 2;
+const ROW = POST_ROW >>> 2;
 const DELAY = POST_DELAY >>> 2;
 const RANDOM = POST_RANDOM >>> 2;
 
@@ -141,20 +145,96 @@ export function countMessages(first: number, end: number, size: number): number 
   return count;
 }
 
-export function dropMarked(first: number, end: number, gone: number, lostAt: number): number {
+export function writeColumns(entry: number, from: number, to: number, kind: number): void {
   const words = u32;
-  let kept = first >>> 2;
-  let controls = 0;
-  let copies = 0;
-  for (let m = first >>> 2; m < end >>> 2; m += 4) {
-    const to = words[m]!;
-    const lost = words[m + 2]! & 0xc0 & -((words[(gone >>> 2) + (to >>> 5)]! >>> to) & 1);
-    for (let word = 0; word < 4; word++) words[kept + word] = words[m + word]!;
-    kept += ((lost - 1) >>> 31) << 2;
-    controls += (lost >>> 6) & 1;
-    copies += lost >>> 7;
+  words[(entry >>> 2) + TO] = to;
+  words[(entry >>> 2) + FROM] = from;
+  words[(entry >>> 2) + KIND] = kind;
+}
+
+export function countKind(first: number, end: number, kind: number): number {
+  const words = u32;
+  let count = 0;
+  for (let entry = first >>> 2; entry < end >>> 2; entry++) {
+    if ((words[entry + KIND]! & 0xff) === kind) count++;
   }
-  words[lostAt >>> 2] = controls;
-  words[(lostAt >>> 2) + 1] = copies;
-  return kept * 4;
+  return count;
+}
+
+export function takeQuantiles(first: number, end: number, table: number): void {
+  const words = u32;
+  for (let entry = first >>> 2; entry < end >>> 2; entry++) {
+    words[entry + DELAY] = getU16(table, words[entry + RANDOM]! >>> 22);
+  }
+}
+
+export function keepMarked(first: number, end: number, marks: number, list: number): number {
+  const words = u32;
+  let next = list >>> 2;
+  for (let at = first >>> 2; at < end >>> 2; at++) {
+    const node = words[at]!;
+    words[next] = node;
+    next += (words[(marks >>> 2) + (node >>> 5)]! >>> node) & 1;
+  }
+  return next * 4;
+}
+
+export function readEdgeRows(first: number, end: number, offsets: number): void {
+  const words = u32;
+  for (let entry = first >>> 2; entry < end >>> 2; entry++) {
+    const at = (offsets >>> 2) + words[entry + FROM]!;
+    words[entry + ROW] = words[at]!;
+    words[entry + DELAY] = words[at + 1]! - words[at]!;
+  }
+}
+
+/** @returns the first entry whose row is empty or whose word may have to be sampled again, or `end` */
+export function takeAnyEdges(first: number, end: number): number {
+  const words = u32;
+  for (let entry = first >>> 2; entry < end >>> 2; entry++) {
+    const word = words[entry + RANDOM]!;
+    const degree = words[entry + DELAY]!;
+    if (Math.imul(word, degree) >>> 0 <= degree) return entry * 4;
+    words[entry + EDGE] = words[entry + ROW]! + mulHigh(word, degree);
+  }
+  return end;
+}
+
+export function readTargets(first: number, end: number, targets: number): void {
+  const words = u32;
+  for (let entry = first >>> 2; entry < end >>> 2; entry++) {
+    words[entry + TO] = words[(targets >>> 2) + words[entry + EDGE]!]!;
+  }
+}
+
+export function takeDistances(
+  first: number,
+  end: number,
+  places: number,
+  table: number,
+  inflation: number,
+  firstKey: number,
+  secondKey: number,
+): void {
+  const words = u32;
+  for (let entry = first >>> 2; entry < end >>> 2; entry++) {
+    const from = words[entry + FROM]!;
+    const to = words[entry + TO]!;
+    const dot =
+      getI16(places, from << 2) * getI16(places, to << 2) +
+      getI16(places, (from << 2) + 1) * getI16(places, (to << 2) + 1) +
+      getI16(places, (from << 2) + 2) * getI16(places, (to << 2) + 2);
+    words[entry + DELAY] = Math.min((dot + 0x10000000) >>> 15, 16384);
+    words[entry + ROW] = Math.min(from, to);
+    words[entry + RANDOM] = Math.max(from, to);
+  }
+  const count = (end - first) >>> 2;
+  mixWords(first + POST_RANDOM, first + POST_ROW, first + POST_RANDOM, count, firstKey, secondKey);
+  for (let entry = first >>> 2; entry < end >>> 2; entry++) {
+    const factor = getU16(inflation, words[entry + RANDOM]! >>> 24);
+    words[entry + DELAY] = Math.max(
+      1,
+      Math.imul(getU16(table, words[entry + DELAY]!), factor) >>> 8,
+    );
+  }
 }

@@ -9,9 +9,11 @@ import { declaredNames } from "./names.js";
 /** Settings of one module's text. @param assembly path from the module to the folder assembly/ */
 export function entryImports(assembly: string): string {
   return `import {
-  END, FIRST, NONE, TICK, TIMER, countLoad, firstActor, getU32, messageKind, messageTo, nextActor, nextMessage, nextTurn,
+  END, FIRST, MESSAGE_BYTES, TAKEN_END, TICK, TIMER, getBit, getU32, messageKind, messageTo, nextTurn,
   noteBroken, openInbox, startRumor, startTimers, timerFires,
 } from "${assembly}/steps";
+import { isReceived, listActors, marksToCheck, openActors, takeMessages } from "${assembly}/runtime/loops";
+import { sawTaken } from "${assembly}/runtime/witness";
 `;
 }
 
@@ -51,7 +53,7 @@ export function entryText(protocol: Protocol, text: string, place: string): stri
     passed.length === 0 ? "" : `export { ${passed.join(", ")} } from "${place}";\n`,
     lawsText(symbol, laws),
     isWhole ? "" : turnLoop(symbol, check),
-    has("receive") ? "" : receiveLoop(symbol, isRumor, check),
+    has("receive") ? "" : receiveLoop(symbol, check),
     has("act") ? "" : actLoop(symbol, isRumor),
     ["receive", "act", "nextWork"].some(has) ? "" : turnsText(symbol),
     isScanned ? `export function ${symbol}Never(c: u32): void {\n  ${EACH_NODE} ${check}\n}\n` : "",
@@ -59,19 +61,24 @@ export function entryText(protocol: Protocol, text: string, place: string): stri
   return parts.join("").replace(/\n\s+\n/g, "\n");
 }
 
-function receiveLoop(symbol: string, isRumor: boolean, check: string): string {
+function receiveLoop(symbol: string, check: string): string {
   return `export function ${symbol}Receive(c: u32): void {
   openInbox(c);
-  for (let m = nextMessage(c); m != 0; m = nextMessage(c)) {
-    const node = messageTo(m);
-    if (messageKind(m) == TIMER) {
-      if (timerFires(c, m, node) == 1) ${symbol}Turns(c, node, true);
-    } else {
-      ${isRumor ? "countLoad(c, node);" : ""}
-      ${symbol}Steps.onMessage(c, node, m);
+  const bytes = getU32(c, MESSAGE_BYTES);
+  const marks = marksToCheck(c);
+  for (let m = takeMessages(c, marks); m != 0; m = takeMessages(c, marks)) {
+    const end = getU32(c, TAKEN_END);
+    for (; m != end; m += bytes) {
+      const node = messageTo(m);
+      if (marks != 0 && getBit(marks, node) == 0 && !isReceived(c, m)) continue;
+      sawTaken(c, m);
+      if (messageKind(m) == TIMER) {
+        if (timerFires(c, m, node) == 1) ${symbol}Turns(c, m, m + 4);
+      } else ${symbol}Steps.onMessage(c, node, m);
+      ${check}
     }
-    ${check}
   }
+  sawTaken(c, 0);
 }
 `;
 }
@@ -79,15 +86,20 @@ function receiveLoop(symbol: string, isRumor: boolean, check: string): string {
 function actLoop(symbol: string, isRumor: boolean): string {
   return `export function ${symbol}Act(c: u32): void {
   if (getU32(c, TICK) == 0) ${isRumor ? "startRumor" : "startTimers"}(c);
-  ${symbol}Turns(c, firstActor(c), false);
+  openActors(c);
+  for (let list = listActors(c); list != 0; list = listActors(c)) ${symbol}Turns(c, list, getU32(c, TAKEN_END));
 }
 `;
 }
 
-/** The only caller of onTurn, so that the optimiser copies it into the loop. A random timer runs a single turn. */
+/**
+ * Runs the turns of a list of nodes. It is the only caller of onTurn, so the optimiser copies onTurn into the loop. The
+ * first word of a random timer is such a list.
+ */
 function turnLoop(symbol: string, check: string): string {
-  return `function ${symbol}Turns(c: u32, first: u32, isSingle: bool): void {
-  for (let node = first; node != NONE; node = isSingle ? NONE : nextActor(c, node)) {
+  return `function ${symbol}Turns(c: u32, list: u32, end: u32): void {
+  for (let at = list; at != end; at += 4) {
+    const node = getU32(at, 0);
     ${symbol}Steps.onTurn(c, node);
     ${check}
   }

@@ -232,6 +232,7 @@ function runShard(stage: Stage, { from, until, closing }: Stretch, shard: number
     words[c + CONTEXT.STAGING] = posts.isStaged ? CONTEXT.BATCH : 0;
     words[c + CONTEXT.REPLY_STAGING] = posts.stagesReplies ? CONTEXT.BATCH : 0;
     words[c + CONTEXT.STAGED_SLOTS] = posts.stagedSlots;
+    words[c + CONTEXT.PEER_STAGING] = posts.stagedSlots === 1 ? CONTEXT.BATCH : 0;
     const forgetting = surroundings.write(tick);
     stage.marks.update(shard, tick, surroundings.until);
     if (forgetting !== 0) run.backend.kernels.forgetHit(context, forgetting);

@@ -1,0 +1,37 @@
+/** The last step in compiling a module: that of the package, and that of a user's protocol. */
+import type Binaryen from "assemblyscript/binaryen";
+
+/** Functions of up to so many expressions are inlined. Models become up to a fifth faster, and the module larger by half. */
+const INLINED_SIZE = 120;
+
+/** V8 inlines too few of the small functions of steps, and asc has no option for it. */
+export function inline(binaryen: typeof Binaryen, bytes: Uint8Array): Uint8Array {
+  const { SIMD128, Atomics, BulkMemory, BulkMemoryOpt } = binaryen.Features;
+  const { SignExt, NontrappingFPToInt, MutableGlobals } = binaryen.Features;
+  const module = binaryen.readBinary(bytes);
+  module.setFeatures(
+    SIMD128 | Atomics | BulkMemory | BulkMemoryOpt | SignExt | NontrappingFPToInt | MutableGlobals,
+  );
+  // asc has left its own settings. These are Binaryen's defaults.
+  binaryen.setFastMath(false);
+  binaryen.setZeroFilledMemory(false);
+  binaryen.setGenerateStackIR(false);
+  binaryen.setOptimizeStackIR(false);
+  binaryen.setFlexibleInlineMaxSize(20);
+  binaryen.setOneCallerInlineMaxSize(-1);
+  binaryen.clearPassArguments();
+
+  binaryen.setDebugInfo(true);
+  binaryen.setOptimizeLevel(3);
+  binaryen.setShrinkLevel(0);
+  binaryen.setLowMemoryUnused(true);
+  // This removes loads whose value is not used.
+  binaryen.setTrapsNeverHappen(true);
+  binaryen.setAllowInliningFunctionsWithLoops(true);
+  binaryen.setAlwaysInlineMaxSize(INLINED_SIZE);
+  module.runPasses(["inlining-optimizing"]);
+  binaryen.setTrapsNeverHappen(false);
+  const inlined = module.emitBinary();
+  module.dispose();
+  return inlined;
+}
