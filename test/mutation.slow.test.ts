@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
 import { artifact, packageRoot } from "../src/shared/artifacts.js";
-import { resetControl } from "../src/simulator/engine/barrier.js";
+import { resetControl } from "../src/simulator/engine/control.js";
 import { executeTrial } from "../src/simulator/engine/trial.js";
 import { findSteps } from "../src/shared/kernels/backend.js";
 import type { Kernels } from "../src/shared/kernels/functions.js";

@@ -2,7 +2,7 @@
 import * as CONTEXT from "../../assembly/runtime/context.js";
 import type { Film, Messages } from "../browser/playground/jobs.js";
 import type { Backend } from "../shared/kernels/backend.js";
-import { PROGRESS_INFORMED } from "../simulator/engine/barrier.js";
+import { PROGRESS_INFORMED } from "../simulator/engine/control.js";
 import { runInline } from "../simulator/engine/inline.js";
 import type { TrialPlan } from "../simulator/engine/plan.js";
 import { prepareTrial, withRoom, type Prepared } from "../simulator/engine/prepare.js";

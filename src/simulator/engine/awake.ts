@@ -2,7 +2,10 @@
 import { NEVER } from "./environment.js";
 import type { TrialRun } from "./trial-run.js";
 
-/** Marks the nodes of a shard again when its marks no longer hold. */
+/**
+ * Marks the nodes of a shard again when its marks no longer hold. A thread does not see when another has renewed them, and
+ * then marks too early. That changes no result.
+ */
 export class AwakeMarks {
   readonly #run: TrialRun;
   readonly #context: number;

@@ -3,6 +3,7 @@ import { paddedBytes, UP_MOMENTS } from "./bit-plan.js";
 import { outagesAt } from "./environment.js";
 import { eachHit } from "./outage-hits.js";
 import { ownRange } from "./shards.js";
+import type { Job } from "./team.js";
 import type { TrialRun } from "./trial-run.js";
 
 export class BitLives {
@@ -11,13 +12,17 @@ export class BitLives {
   readonly #length: number;
   /** For each moment the outages that its field was made for. */
   readonly #outages = new Array<number | undefined>(UP_MOMENTS).fill(undefined);
+  readonly #writeAll: Job;
 
   constructor(run: TrialRun) {
     this.#run = run;
     this.#length = paddedBytes(run.task.plan.nodes) / 4;
+    this.#writeAll = run.team.define((worker, moment, outages) =>
+      this.#write(worker, moment, outages),
+    );
   }
 
-  /** Marks whom each outage hits. Worker 0 calls it when the fields are cleared. */
+  /** Marks whom each outage hits. Call it when the fields are cleared. */
   markHits(): void {
     const { words, task } = this.#run;
     task.plan.environment.outages.forEach(({ nodes }, index) => {
@@ -28,26 +33,24 @@ export class BitLives {
     });
   }
 
-  /** All workers call it before a round. */
+  /** Call it before a round. */
   update(round: number): void {
     const { roundTicks, environment } = this.#run.task.plan;
-    const ticks = [0, 1, roundTicks].map((tick) => round * roundTicks + tick);
-    const lasting = ticks.map((tick) => outagesAt(environment, "down", tick));
-    const changed = [...lasting.keys()].filter(
-      (moment) => lasting[moment] !== this.#outages[moment],
-    );
-    for (const moment of changed) this.#write(moment, (this.#outages[moment] = lasting[moment]!));
-    if (changed.length > 0) this.#run.barrier.wait();
+    [0, 1, roundTicks].forEach((tick, moment) => {
+      const outages = outagesAt(environment, "down", round * roundTicks + tick);
+      if (outages !== this.#outages[moment]) this.#writeAll(moment, outages);
+      this.#outages[moment] = outages;
+    });
   }
 
-  #write(moment: number, outages: number): void {
+  #write(worker: number, moment: number, outages: number): void {
     const { words, task } = this.#run;
     const { nodes, workers, environment } = task.plan;
     const upAt = this.#run.at("upBits") / 4 + moment * this.#length;
     const hits = [...environment.outages.keys()]
       .filter((index) => ((outages >>> index) & 1) === 1)
       .map((index) => this.#run.at("hitBits") / 4 + index * this.#length);
-    const [from, to] = ownRange(this.#length, task.worker, workers);
+    const [from, to] = ownRange(this.#length, worker, workers);
     for (let word = from; word < to; word++) {
       const left = nodes - 32 * word;
       let up = left >= 32 ? -1 : left > 0 ? 2 ** left - 1 : 0;

@@ -1,6 +1,6 @@
 /** The memory of a rumor that is run as bit operations. */
 import { BIT_PADDING, type FieldSpec } from "../../shared/memory/layout.js";
-import { CONTROL_BYTES } from "./barrier.js";
+import { CONTROL_BYTES } from "./control.js";
 
 /** Counters of one worker and round. */
 export const COUNTERS = 56;
@@ -23,7 +23,7 @@ export function controlField(): FieldSpec {
     name: "control",
     type: "u8",
     count: CONTROL_BYTES,
-    meaning: "barrier, progress, digest",
+    meaning: "jobs, progress, digest",
   };
 }
 
@@ -49,8 +49,8 @@ export function bitMachine(nodes: number, workers: number, fanout: number): Fiel
     {
       name: "results",
       type: "f64",
-      count: 2 * COUNTERS * workers,
-      meaning: "counts of two rounds",
+      count: COUNTERS * workers,
+      meaning: "counts of a round",
     },
   ];
   if (markShiftOf(nodes) > 0) {

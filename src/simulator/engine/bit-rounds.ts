@@ -2,9 +2,10 @@
  * The fast path: rounds of a rumor as bit operations. The workers share the callers, and each
  * writes its own `next` field; then each merges its own range of all of them.
  */
-import { PARTS_MAX } from "./barrier.js";
+import { PARTS_MAX } from "./control.js";
 import { BitLives } from "./bit-lives.js";
 import { ownRange } from "./shards.js";
+import type { Job } from "./team.js";
 import type { PackedResult, TrialRun } from "./trial-run.js";
 import { COUNTERS, bucketBytes, bucketCapacity, markWords, paddedBytes } from "./bit-plan.js";
 
@@ -24,36 +25,55 @@ interface Directions {
   readonly pull: boolean;
 }
 
-/** @param directions what the protocol's rounds do, from its `bitRounds` */
-export function runBits(run: TrialRun, directions: Directions): PackedResult {
-  const { task, barrier } = run;
-  const { plan, worker, seed } = task;
-  const round = kernelOf(run, directions);
-  const merge = mergeOf(run);
-  const lives = plan.fields.upBits && new BitLives(run);
-  run.clear(["informed", "next", "results", "hitBits"]);
-  barrier.wait();
-  if (worker === 0) {
-    run.words[(run.at("informed") >>> 2) + (task.origin >>> 5)]! |= 1 << task.origin;
-    lives?.markHits();
-  }
-  barrier.wait();
+interface Rounds {
+  readonly run: TrialRun;
+  readonly directions: Directions;
+  readonly lives: BitLives | undefined;
+  readonly clear: Job;
+  /** Takes the word of 32 plain nodes. */
+  readonly markGroups: Job;
+  /** Takes the round, and the address of the marks; 0 = the round is run without marks. */
+  readonly call: Job;
+  readonly merge: Job;
+}
+
+/**
+ * Defines the jobs of a trial; each thread calls it.
+ * @param directions what the protocol's rounds do, from its `bitRounds`
+ * @returns the loop of the trial, for thread 0
+ */
+export function bitLoop(run: TrialRun, directions: Directions): () => PackedResult {
+  const { team, task } = run;
+  const rounds: Rounds = {
+    run,
+    directions,
+    lives: task.plan.fields.upBits && new BitLives(run),
+    clear: team.define((worker) => run.clear(worker, ["informed", "next", "hitBits"])),
+    markGroups: team.define((worker, plain) => markGroups(run, worker, plain)),
+    call: team.define((worker, round, marksAt) => call(run, directions, worker, round, marksAt)),
+    merge: team.define((worker) => merge(run, worker)),
+  };
+  return () => runRounds(rounds);
+}
+
+function runRounds(parts: Rounds): PackedResult {
+  const { run, directions, lives } = parts;
+  const { task } = run;
+  const { seed, origin } = task;
+  parts.clear();
+  run.words[(run.at("informed") >>> 2) + (origin >>> 5)]! |= 1 << origin;
+  lives?.markHits();
   const start = task.now();
   let rounds = 0;
   let stopped = run.stopReason(rounds);
   while (stopped === undefined) {
-    const cell = run.at("results") / 8 + (worker * 2 + (rounds & 1)) * COUNTERS;
-    run.doubles.fill(0, cell, cell + COUNTERS);
     lives?.update(rounds);
-    round(rounds, cell * 8, lives === undefined ? mark(run) : 0);
-    barrier.wait();
-    merge(cell);
-    barrier.wait();
+    parts.call(rounds, lives === undefined ? mark(parts) : 0);
+    parts.merge();
     stopped = closeRound(run, directions, ++rounds);
   }
   const elapsedMs = task.now() - start;
-  const digest = worker === 0 ? run.digest() : "";
-  const { origin } = task;
+  const digest = run.digest();
   const { digests } = run;
   const series = run.writer.packed;
   const spread = { ticks: [], informed: [] };
@@ -78,10 +98,8 @@ function closeRound(
   rounds: number,
 ): PackedResult["stopped"] | undefined {
   const { plan } = run.task;
-  const [pushed = 0, replied = 0, lost = 0, gained = 0, counted = 0, live = 0, known = 0] = sum(
-    run,
-    (rounds - 1) & 1,
-  );
+  const [pushed = 0, replied = 0, lost = 0, gained = 0, counted = 0, live = 0, known = 0] =
+    sum(run);
   const sent = pushed + replied;
   // A call that carries the rumor is a copy.
   const silent = plan.nodes - (push ? run.informed : 0);
@@ -101,11 +119,20 @@ function closeRound(
   return run.stopReason(rounds) ?? (sent + requests === 0 && !plan.rests ? "quiescent" : undefined);
 }
 
-/** @param marksAt 0 = the round is run without marks */
-type RoundKernel = (round: number, resultAt: number, marksAt: number) => void;
+/** Address of a worker's counters. */
+function resultsOf(run: TrialRun, worker: number): number {
+  return run.at("results") + worker * COUNTERS * 8;
+}
 
-function kernelOf(run: TrialRun, { push, pull }: Directions): RoundKernel {
-  const { plan, worker, seed } = run.task;
+/** The calls of a round. */
+function call(
+  run: TrialRun,
+  { push, pull }: Directions,
+  worker: number,
+  round: number,
+  marksAt: number,
+): void {
+  const { plan, seed } = run.task;
   const { kernels } = run.backend;
   const { nodes, fanout, lossBelow, bucketShift, workers } = plan;
   const blocks = Math.ceil(nodes / BLOCK_NODES);
@@ -118,61 +145,69 @@ function kernelOf(run: TrialRun, { push, pull }: Directions): RoundKernel {
   const { upBits, offsets, targets } = plan.fields;
   const around =
     upBits && ([upBits.at, paddedBytes(nodes), offsets?.at ?? 0, targets?.at ?? 0] as const);
-  return (round, resultAt, marksAt) => {
-    const isBucketed = bucketShift !== 0 && marksAt === 0 && around === undefined;
-    const parts = isBucketed ? workers * Math.ceil(BUCKETED_PARTS / workers) : small;
-    run.barrier.share(parts, ownRange(parts, worker, workers)[0], (part) => {
-      const [first, end] = ownRange(blocks, part, parts);
-      const range = [first * BLOCK_NODES, Math.min(nodes, end * BLOCK_NODES)] as const;
-      const common = [
-        ...([run.at("informed"), nextAt, ...range, ...rule] as const),
-        ...([round, lossBelow, scratchAt, resultAt] as const),
-      ] as const;
-      if (around !== undefined) kernels.callRound(...common, ...around);
-      else if (!isBucketed) kernels.rumorRound(...common, marksAt, 0);
-      else kernels.rumorRoundBucketed(...common, bucketShift, bucketCapacity(fanout), bucketsAt);
-    });
-  };
+  const resultAt = resultsOf(run, worker);
+  run.doubles.fill(0, resultAt / 8, resultAt / 8 + ROUND_COUNTS);
+  const isBucketed = bucketShift !== 0 && marksAt === 0 && around === undefined;
+  const parts = isBucketed ? workers * Math.ceil(BUCKETED_PARTS / workers) : small;
+  run.team.share(parts, ownRange(parts, worker, workers)[0], (part) => {
+    const [first, end] = ownRange(blocks, part, parts);
+    const range = [first * BLOCK_NODES, Math.min(nodes, end * BLOCK_NODES)] as const;
+    const common = [
+      ...([run.at("informed"), nextAt, ...range, ...rule] as const),
+      ...([round, lossBelow, scratchAt, resultAt] as const),
+    ] as const;
+    if (around !== undefined) kernels.callRound(...common, ...around);
+    else if (!isBucketed) kernels.rumorRound(...common, marksAt, 0);
+    else kernels.rumorRoundBucketed(...common, bucketShift, bucketCapacity(fanout), bucketsAt);
+  });
 }
 
 /**
  * Marks the groups of nodes that are not alike, where most are: few nodes are informed, or few are not.
  * @returns address of the marks; 0 when this round is run without
  */
-function mark(run: TrialRun): number {
-  const { plan, worker } = run.task;
-  const { nodes, markShift, workers } = plan;
+function mark({ run, markGroups }: Rounds): number {
+  const { nodes, markShift } = run.task.plan;
   const few = Math.min(run.informed, nodes - run.informed);
   if (markShift === 0 || few * 2 ** markShift > nodes * MARKED_SHARE) return 0;
-  const marksAt = run.at("marks");
-  const plain = run.informed > nodes / 2 ? 0xffffffff : 0;
-  const [from, to] = ownRange(markWords(nodes), worker, workers);
-  run.backend.kernels.markGroups(run.at("informed"), nodes, marksAt, markShift, plain, from, to);
-  run.barrier.wait();
-  return marksAt;
+  markGroups(run.informed > nodes / 2 ? 0xffffffff : 0);
+  return run.at("marks");
 }
 
-/** @returns what ends a round for this worker's nodes, and writes their counts from `cell` on */
-function mergeOf(run: TrialRun): (cell: number) => void {
-  const { plan, worker } = run.task;
+function markGroups(run: TrialRun, worker: number, plain: number): void {
+  const { nodes, markShift, workers } = run.task.plan;
+  const [from, to] = ownRange(markWords(nodes), worker, workers);
+  run.backend.kernels.markGroups(
+    run.at("informed"),
+    nodes,
+    run.at("marks"),
+    markShift,
+    plain,
+    from,
+    to,
+  );
+}
+
+/** Ends a round for the nodes of a worker, and writes their counts. */
+function merge(run: TrialRun, worker: number): void {
+  const { plan } = run.task;
   const { kernels } = run.backend;
   const blocks = ownRange(Math.ceil(plan.nodes / BLOCK_NODES), worker, plan.workers);
   const [first, end] = [blocks[0] * (BLOCK_NODES / 32), blocks[1] * (BLOCK_NODES / 32)];
   const [informedAt, nextAt] = [run.at("informed"), run.at("next")];
   const stride = paddedBytes(plan.nodes);
-  return (cell) => {
-    run.doubles[cell + 3] =
-      kernels.mergeRound(informedAt, nextAt, stride, plan.workers, first, end) >>> 0;
-    if (plan.environment.mortal)
-      kernels.countUp(informedAt, run.at("upBits") + 2 * stride, first, end, cell * 8);
-  };
+  const resultAt = resultsOf(run, worker);
+  run.doubles[resultAt / 8 + 3] =
+    kernels.mergeRound(informedAt, nextAt, stride, plan.workers, first, end) >>> 0;
+  if (plan.environment.mortal)
+    kernels.countUp(informedAt, run.at("upBits") + 2 * stride, first, end, resultAt);
 }
 
-/** Sums the counters of all workers for a round of the given parity. */
-function sum(run: TrialRun, parity: number): number[] {
+/** Sums the counters of all workers. */
+function sum(run: TrialRun): number[] {
   const total = new Array<number>(ROUND_COUNTS).fill(0);
   for (let worker = 0; worker < run.task.plan.workers; worker++) {
-    const cell = run.at("results") / 8 + (worker * 2 + parity) * COUNTERS;
+    const cell = resultsOf(run, worker) / 8;
     for (let i = 0; i < ROUND_COUNTS; i++) total[i]! += run.doubles[cell + i]!;
   }
   return total;

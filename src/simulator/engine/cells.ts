@@ -1,6 +1,6 @@
 /**
- * What a protocol measures of its own state. Every shard adds up its cells; every worker combines all
- * shards in their order, so all see the same numbers and any number of workers gives the same bits.
+ * What a protocol measures of its own state. Every shard adds up its cells; thread 0 combines all
+ * shards in their order, so any number of workers gives the same bits.
  */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import type { Measures, MeasureSettings } from "../../protocols/protocol.js";
@@ -24,7 +24,7 @@ export class Cells {
   /** Index of the cells of all shards in `doubles`, and these cells by parity and shard. */
   readonly #shards: number;
   readonly #rows: readonly (readonly Float64Array[])[];
-  /** Index of this worker's combined cells of the start; those of the last step follow, and are #table. */
+  /** Index of the combined cells of the start; those of the last step follow, and are #table. */
   readonly #own: number;
   readonly #table: Float64Array;
   #first: readonly number[] = [];
@@ -47,7 +47,7 @@ export class Cells {
     }));
     this.#last = measures.cells.map(() => NaN);
     this.#shards = run.at("cells") / 8;
-    this.#own = run.at("allCells") / 8 + run.task.worker * 2 * this.#count;
+    this.#own = run.at("allCells") / 8;
     const { shards } = run.task.plan;
     const row = (first: number): Float64Array => run.doubles.subarray(first, first + this.#count);
     this.#table = row(this.#own + this.#count);
@@ -74,7 +74,7 @@ export class Cells {
     const run = this.#run;
     const cells = this.#last;
     const hasChanged = this.#combine(parity, isStart ? this.#all : this.#used);
-    if (run.task.worker === 0) run.addTableToDigest(this.#own + this.#count, this.#count);
+    run.addTableToDigest(this.#own + this.#count, this.#count);
     if (isStart) {
       this.#first = [...cells];
       run.doubles.set(cells, this.#own);
@@ -109,7 +109,7 @@ export class Cells {
     if (index < this.#names.length) this.#names.length = this.#columns.length = index;
   }
 
-  /** Writes the cells of all nodes into #last and into this worker's table. @returns true when one has changed */
+  /** Writes the cells of all nodes into #last and into #table. @returns true when one has changed */
   #combine(parity: number, indexes: Int32Array): boolean {
     const rows = this.#rows[parity]!;
     const cells = rows.length === 1 ? rows[0]! : this.#ofAllShards(rows);

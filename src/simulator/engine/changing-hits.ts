@@ -1,6 +1,6 @@
 /**
  * Outages whose nodes are marked during a trial: those of a role, and those that take turns in a long rolling restart.
- * A trial of one shard marks them in the tick in which they begin. With more shards worker 0 marks them before the
+ * A trial of one shard marks them in the tick in which they begin. With more shards thread 0 marks them before the
  * stretch of that tick, so a role is read less than one shortest latency earlier.
  */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
@@ -41,15 +41,12 @@ export class ChangingHits {
     });
   }
 
-  /**
-   * Passes the outages that need their nodes before tick `until`. Each worker calls it, and one of them marks.
-   * @param context of the worker that marks; 0 for the others
-   */
+  /** Marks the outages that need their nodes before tick `until`. @param context of any worker */
   pass(until: number, context: number): void {
     this.#outages.forEach((outage, index) => {
       const begins = this.#begins[index]!;
       if (begins - outage.notice >= until) return;
-      if (context !== 0) this.#mark(outage, index, begins, context);
+      this.#mark(outage, index, begins, context);
       this.#begins[index] = nextBeginning(outage, begins);
     });
     this.due = this.#nextDue();

@@ -1,6 +1,6 @@
 /** Runs trials in the caller's own thread: one worker, either backend, no pool. */
 import type { Backend } from "../../shared/kernels/backend.js";
-import { resetControl } from "./barrier.js";
+import { resetControl } from "./control.js";
 import { pickOrigin } from "./origin.js";
 import type { TrialPlan } from "./plan.js";
 import { executeTrial } from "./trial.js";

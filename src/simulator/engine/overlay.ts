@@ -1,6 +1,6 @@
 /**
- * An overlay whose views go on changing while a trial runs. Between two rounds of the protocol worker 0 runs a round of the
- * overlay and writes down whom each node knows from then on; the others wait.
+ * An overlay whose views go on changing while a trial runs. Between two rounds of the protocol thread 0 runs a round of the
+ * overlay and writes down whom each node knows from then on.
  */
 import * as VIEWS from "../../../assembly/views/context.js";
 import { cutAt } from "./environment.js";
@@ -23,7 +23,7 @@ export class Overlay {
     this.#context = run.at("overlayState");
   }
 
-  /** Puts the views back to those at the start. Worker 0 only. */
+  /** Puts the views back to those at the start. */
   open(): void {
     const { words, task } = this.#run;
     const { overlayRows, overlayStart, overlayAwake } = task.plan.fields;
@@ -53,14 +53,8 @@ export class Overlay {
     });
   }
 
-  /** Runs a round, for all workers. @param tick the next one of the trial */
-  runTrial(tick: number): void {
-    const { task, barrier } = this.#run;
-    if (task.worker === 0) this.#runRound(tick);
-    barrier.wait();
-  }
-
-  #runRound(tick: number): void {
+  /** @param tick the next one of the trial */
+  runRound(tick: number): void {
     const { task, backend, words } = this.#run;
     const { nodes, environment } = task.plan;
     const [cutFirst, cutEnd] = cutAt(environment, tick);

@@ -478,7 +478,7 @@ function tickMachine(settings: TrialSettings, machine: TickMachine): FieldSpec[]
     // For each slot the peers, the lost pushes and the lost replies.
     { name: "scratch", type: "u8", count: 3 * slots * BLOCK_BYTES * workers, meaning: "draws" },
     { name: "cells", type: "f64", count: 2 * cells * shards, meaning: "two rounds, by shard" },
-    { name: "allCells", type: "f64", count: 2 * cells * workers, meaning: "first and last round" },
+    { name: "allCells", type: "f64", count: 2 * cells, meaning: "first and last round" },
     { name: "lists", type: "u32", count: 128 * workers, meaning: "peers and edges of one action" },
     ...postFields(settings),
     ...messages,

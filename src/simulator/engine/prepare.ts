@@ -14,7 +14,7 @@ export interface Prepared {
   readonly memory: WebAssembly.Memory;
 }
 
-/** A worker without a shard has no work, and the others would still wait for it at every barrier. */
+/** A worker without a shard has no work. Whether the threads of the others help is decided during the trial: see team.ts. */
 export function usefulWorkers(settings: TrialSettings): number {
   if (settings.workers === 1) return 1;
   const { path, shards } = planTrial({ ...settings, workers: 1 });

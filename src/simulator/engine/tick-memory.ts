@@ -18,14 +18,14 @@ const TIMER_KINDS = { periodic: 0, poisson: 1, fresh: 2 } as const;
 /** Purpose of the draws of the keys of short draws. */
 const KEYS_STREAM = 0x33000000;
 
-/** All workers call it. */
-export function clearState(run: TrialRun): void {
+/** Clears a worker's part of the state. */
+export function clearState(run: TrialRun, worker: number): void {
   const others = ["contexts", "counts", "wheels", "farLists", "cursors", "outageHits", "lives"];
   const kept = [...TRANSPORT_STATE, "changes", "lostAt", "trackedWeights", "awakeBits", "outboxes"];
-  run.clear([...run.task.plan.protocolFields, ...others, ...kept]);
+  run.clear(worker, [...run.task.plan.protocolFields, ...others, ...kept]);
 }
 
-/** Worker 0 calls it when the state is cleared. */
+/** Call it when the state is cleared. */
 export function prepareState(run: TrialRun, changing: ChangingHits): void {
   const { plan } = run.task;
   run.doubles.set(plan.parameters, run.at("parameters") / 8);
@@ -97,11 +97,14 @@ function trackedTable(run: TrialRun): number {
   return spread.every((node, subject) => run.words[at / 4 + subject] === node) ? 0 : at;
 }
 
-/** Fills this worker's context; returns its address. */
-export function prepareContext(run: TrialRun): number {
-  const { plan, worker, seed, origin } = run.task;
+export function contextOf(run: TrialRun, worker: number): number {
+  return run.at("contexts") + worker * CONTEXT_WORDS * 4;
+}
+
+export function prepareContext(run: TrialRun, worker: number): void {
+  const { plan, seed, origin } = run.task;
   const address = (name: string): number => plan.fields[name]?.at ?? 0;
-  const context = run.at("contexts") + worker * CONTEXT_WORDS * 4;
+  const context = contextOf(run, worker);
   const scratch = plan.fields.scratch!;
   const lists = run.at("lists") + worker * 512;
   const values: readonly (readonly [number, number])[] = [
@@ -147,10 +150,10 @@ export function prepareContext(run: TrialRun): number {
     [CONTEXT.TRACKED_AT, trackedTable(run)],
     [CONTEXT.ROWS_AT, run.at("rowTable")],
     [CONTEXT.ROWS, rowsAhead(plan).length / 2],
-    [CONTEXT.FIRST_CELLS_AT, run.at("allCells") + worker * 2 * plan.cells * 8],
-    [CONTEXT.LAST_CELLS_AT, run.at("allCells") + (worker * 2 + 1) * plan.cells * 8],
-    ...wheelWords(run),
-    ...postWords(run),
+    [CONTEXT.FIRST_CELLS_AT, run.at("allCells")],
+    [CONTEXT.LAST_CELLS_AT, run.at("allCells") + plan.cells * 8],
+    ...wheelWords(run, worker),
+    ...postWords(run, worker),
     ...linkWords(plan, address),
     ...environmentWords(plan, address),
   ];
@@ -159,7 +162,6 @@ export function prepareContext(run: TrialRun): number {
   run.words.set(plan.sizes, (context >>> 2) + CONTEXT.SIZES);
   const { kind, tickMs } = plan.clock;
   run.doubles[context / 8 + CONTEXT.TICKS_PER_MS] = kind === "event" ? 1 / tickMs : 1;
-  return context;
 }
 
 /** Links with state; see assembly/runtime/overlay.ts. */
@@ -178,8 +180,8 @@ function linkWords(
 }
 
 /** See assembly/runtime/post.ts. */
-function postWords(run: TrialRun): readonly (readonly [number, number])[] {
-  const { plan, worker } = run.task;
+function postWords(run: TrialRun, worker: number): readonly (readonly [number, number])[] {
+  const { plan } = run.task;
   const { outboxes, load, awakeBits } = plan.fields;
   const outbox = outboxes!.at + (worker * outboxes!.count) / plan.workers;
   const hasWords = plan.posts.ownWords > 4;
@@ -198,9 +200,9 @@ function postWords(run: TrialRun): readonly (readonly [number, number])[] {
   ];
 }
 
-/** The timing wheel of this worker, and the keys of short draws. */
-function wheelWords(run: TrialRun): readonly (readonly [number, number])[] {
-  const { plan, worker, seed } = run.task;
+/** The timing wheel of a worker, and the keys of short draws. */
+function wheelWords(run: TrialRun, worker: number): readonly (readonly [number, number])[] {
+  const { plan, seed } = run.task;
   const before = plan.poolBytes.slice(0, worker);
   const pool = before.reduce((at, bytes) => at + bytes, run.at("messagePool"));
   const listsBytes = plan.shards * plan.nearLists * LIST_BYTES;

@@ -1,7 +1,7 @@
 /**
  * The general path: portable steps over a timing wheel of messages. In each tick a shard first receives what is due,
  * then acts. No message to another node takes fewer ticks than a stretch has: a worker runs one shard after the other
- * through all its ticks, and a barrier ends it. Serves round clocks (a round is roundTicks ticks, a stretch is one) and
+ * through all its ticks, and the next stretch begins when all are done. Serves round clocks (a round is roundTicks ticks, a stretch is one) and
  * event clocks (latency, phases, timers) alike. The clock of a single shard jumps over ticks without work.
  */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
@@ -16,12 +16,16 @@ import { Overlay } from "./overlay.js";
 import { COUNT_RING, stepTicksOf, type TrialPlan } from "./plan.js";
 import { firstNodeOf, ownRange } from "./shards.js";
 import { Surroundings } from "./surroundings.js";
-import { clearState, prepareContext, prepareState } from "./tick-memory.js";
+import type { Job } from "./team.js";
+import { clearState, contextOf, prepareContext, prepareState } from "./tick-memory.js";
 import { Totals } from "./totals.js";
 import type { PackedResult, TrialResult, TrialRun } from "./trial-run.js";
 import { COUNTERS } from "./bit-plan.js";
 
-/** What a worker needs to run its shards. */
+/** Parity of the cells of the start; the first step has 0. */
+const START_PARITY = 1;
+
+/** What a thread needs to run the shards of a worker. */
 interface Stage {
   readonly run: TrialRun;
   readonly steps: Steps;
@@ -30,7 +34,8 @@ interface Stage {
   readonly stepTicks: number;
   readonly cells: Cells | undefined;
   readonly surroundings: Surroundings;
-  readonly changing: ChangingHits;
+  /** Only a single shard marks the nodes of outages itself. */
+  readonly changing: ChangingHits | undefined;
   readonly marks: AwakeMarks;
   /** The first of this worker's shards, and the end of them. */
   readonly own: readonly [number, number];
@@ -39,7 +44,7 @@ interface Stage {
   /** Addresses of this worker's counters, and of its tables of nodes informed in each tick of a step. */
   readonly counts: number;
   readonly gains: number;
-  /** Which of these tables may have anything. */
+  /** Which of these tables may have anything. Only known where one thread runs all stretches. */
   readonly hasGains: boolean[];
   readonly mendsLinks: boolean;
   /** true: ticks without work are left out. */
@@ -50,73 +55,109 @@ interface Stage {
   wake: number;
 }
 
-/** Ticks that are run without a barrier; `closing` when the last of them ends a step. */
+/** Ticks that workers run without each other; `closing` when the last of them ends a step. */
 interface Stretch {
   readonly from: number;
   readonly until: number;
   readonly closing: boolean;
 }
 
-export function runTicks(
+/** What the loop of a trial has its workers do. */
+interface Jobs {
+  readonly clear: Job;
+  readonly prepare: Job;
+  readonly start: Job;
+  /** These take the first tick of a stretch, its end, and the first tick of the stretch before. */
+  readonly open: Job;
+  readonly runShards: Job;
+  readonly openAndRun: Job;
+}
+
+interface Ticks {
+  readonly run: TrialRun;
+  /** One for each worker. */
+  readonly stages: readonly Stage[];
+  readonly jobs: Jobs;
+  readonly changing: ChangingHits;
+  readonly laws: readonly string[];
+}
+
+/** Defines the jobs of a trial; each thread calls it. @returns the loop of the trial, for thread 0 */
+export function tickLoop(
   run: TrialRun,
   steps: Steps,
   protocol: Pick<Protocol, "measures" | "never"> & RoleReader,
-): PackedResult {
+): () => PackedResult {
   const { measures, never = {} } = protocol;
+  const { plan } = run.task;
   const changing = new ChangingHits(run, protocol);
-  const laws = Object.values(never);
-  const { task, barrier } = run;
-  const { plan, worker, seed, origin } = task;
-  const overlay = plan.overlay && new Overlay(run, plan.overlay);
-  clearState(run);
-  barrier.wait();
-  if (worker === 0) {
-    prepareState(run, changing);
-    overlay?.open();
-  }
-  barrier.wait();
-  const context = prepareContext(run);
-  barrier.wait();
-  const isRound = plan.clock.kind === "round";
   const cells = measures && new Cells(run, measures, measuredSettings(run));
-  const stage = stageOf(run, steps, context, cells, changing);
-  const { stepTicks, stretchTicks } = stage;
+  const stages = Array.from({ length: plan.workers }, (_, worker) =>
+    stageOf(run, steps, worker, cells, changing),
+  );
+  // The stage of a single shard keeps state that other threads do not see.
+  if (plan.shards === 1) run.team.stayAlone();
+  const jobs = jobsOf(run, stages);
+  return () => runTicks({ run, stages, jobs, changing, laws: Object.values(never) });
+}
+
+function jobsOf(run: TrialRun, stages: readonly Stage[]): Jobs {
+  const { team, task, backend } = run;
+  return {
+    clear: team.define((worker) => clearState(run, worker)),
+    prepare: team.define((worker) => {
+      const stage = stages[worker]!;
+      prepareContext(run, worker);
+      if (task.plan.fields.phaseNodes === undefined) return;
+      eachShard(stage, () => backend.kernels.sortPhases(stage.context));
+    }),
+    start: team.define((worker) => startShards(stages[worker]!)),
+    open: team.define((worker, from, until, last) =>
+      openStretch(stages[worker]!, from, until, last),
+    ),
+    runShards: team.define((worker, from, until) => runShards(stages[worker]!, from, until)),
+    openAndRun: team.define((worker, from, until, last) => {
+      openStretch(stages[worker]!, from, until, last);
+      runShards(stages[worker]!, from, until);
+    }),
+  };
+}
+
+function runTicks(ticks: Ticks): PackedResult {
+  const { run, stages, jobs, changing } = ticks;
+  const { task } = run;
+  const { plan, seed, origin } = task;
+  const { stepTicks, stretchTicks, cells } = stages[0]!;
+  const overlay = plan.overlay && new Overlay(run, plan.overlay);
+  jobs.clear();
+  prepareState(run, changing);
+  overlay?.open();
+  jobs.prepare();
   const totals = new Totals(run, stepTicks);
-  const { kernels } = run.backend;
-  if (plan.fields.phaseNodes !== undefined) eachShard(stage, () => kernels.sortPhases(context));
-  barrier.wait();
-  if (plan.linkWords > 0) eachShard(stage, () => kernels.clearLinks(context));
-  if (cells !== undefined) startMeasured(stage, cells);
+  cells?.clear();
+  jobs.start();
+  if (cells !== undefined) run.informed = cells.close(START_PARITY, true);
   overlay?.note();
   const start = task.now();
   let stopped: TrialResult["stopped"] | undefined;
-  let last = 0;
-  for (let from = 0; stopped === undefined;) {
+  for (let from = 0, last = 0; stopped === undefined;) {
     const step = Math.floor(from / stepTicks);
     const until = Math.min(from + stretchTicks, (step + 1) * stepTicks);
-    // On a round clock the answers of a round arrive with the first tick of the next one, which closes it.
-    const closing = isRound ? from > 0 && from % stepTicks === 0 : until % stepTicks === 0;
-    runStretch(stage, { from, until, closing }, last);
-    barrier.wait();
-    checkMessages(run, context);
-    checkLaws(run, context, laws);
+    runStretch(ticks, from, until, last);
     last = from;
     from = until;
-    if (!closing) continue;
-    const closed = isRound ? step - 1 : step;
+    if (!isClosing(stages[0]!, last, until)) continue;
+    const closed = plan.clock.kind === "round" ? step - 1 : step;
     stopped = totals.close(closed, cells?.close(closed & 1, false));
     overlay?.note();
-    if (overlay && stopped === undefined && endsRound(plan, until)) overlay.runTrial(until);
-    // Worker 0 reads the state for its digest: the others must not go on changing it.
-    if (task.digestEachRound) barrier.wait();
+    if (overlay && stopped === undefined && endsRound(plan, until)) overlay.runRound(until);
   }
   const elapsedMs = task.now() - start;
-  const digest = worker === 0 ? run.digest() : "";
   const { rounds, lastInformedTick, spread } = totals;
   return {
     seed,
     origin,
-    digest,
+    digest: run.digest(),
     digests: run.digests,
     rounds,
     stopped,
@@ -131,11 +172,12 @@ export function runTicks(
 function stageOf(
   run: TrialRun,
   steps: Steps,
-  context: number,
+  worker: number,
   cells: Cells | undefined,
   changing: ChangingHits,
 ): Stage {
-  const { plan, worker } = run.task;
+  const { plan } = run.task;
+  const context = contextOf(run, worker);
   const stepTicks = stepTicksOf(plan);
   const jumps = plan.clock.kind === "event" && plan.shards === 1 && steps.nextWork !== undefined;
   return {
@@ -144,7 +186,7 @@ function stageOf(
     context,
     stepTicks,
     cells,
-    changing,
+    changing: plan.shards === 1 ? changing : undefined,
     surroundings: new Surroundings(run, context),
     marks: new AwakeMarks(run, context),
     own: ownRange(plan.shards, worker, plan.workers),
@@ -167,12 +209,33 @@ function endsRound({ clock, windowTicks }: TrialPlan, tick: number): boolean {
   return clock.kind === "round" || periods(tick) > periods(tick - windowTicks);
 }
 
-/** Runs a stretch of all shards of this worker. @param last first tick of the stretch before */
-function runStretch(stage: Stage, stretch: Stretch, last: number): void {
+/** On a round clock the answers of a round arrive with the first tick of the next one, which closes it. */
+function isClosing({ run, stepTicks }: Stage, from: number, until: number): boolean {
+  if (run.task.plan.clock.kind === "event") return until % stepTicks === 0;
+  return from > 0 && from % stepTicks === 0;
+}
+
+/** Runs a stretch of all shards. @param last first tick of the stretch before */
+function runStretch(ticks: Ticks, from: number, until: number, last: number): void {
+  const { run, stages, jobs, changing, laws } = ticks;
+  const { shards, stretchTicks } = run.task.plan;
+  const marksHits = shards > 1 && changing.due < until;
+  // A long stretch may reach into the block of ticks that is dealt out now: others must not read it before.
+  if (marksHits || stretchTicks > BLOCK_TICKS / 2) {
+    jobs.open(from, until, last);
+    if (marksHits) changing.pass(until, stages[0]!.context);
+    jobs.runShards(from, until);
+  } else jobs.openAndRun(from, until, last);
+  for (let worker = 0; worker < stages.length; worker++) {
+    checkMessages(run, stages[worker]!.context, worker);
+    checkLaws(run, stages[worker]!.context, laws);
+  }
+}
+
+function openStretch(stage: Stage, from: number, until: number, last: number): void {
   const { run, context, stepTicks, counts } = stage;
   const { words } = run;
   const { plan } = run.task;
-  const { from, until } = stretch;
   const c = context >>> 2;
   const step = Math.floor(from / stepTicks);
   const event = plan.clock.kind === "event";
@@ -180,7 +243,8 @@ function runStretch(stage: Stage, stretch: Stretch, last: number): void {
   if (from % stepTicks === 0) {
     const fresh = (counts + ((step + 1) % COUNT_RING) * COUNTERS * 8) / 8;
     clear(run.doubles, fresh, COUNTERS);
-    if (stage.hasGains[step % COUNT_RING]) clear(run.doubles, gainsOf(stage, step), stepTicks);
+    const hasGains = stage.jumps ? stage.hasGains[step % COUNT_RING] : event;
+    if (hasGains) clear(run.doubles, gainsOf(stage, step), stepTicks);
     stage.hasGains[step % COUNT_RING] = false;
   }
   words[c + CONTEXT.TICK] = from;
@@ -190,14 +254,15 @@ function runStretch(stage: Stage, stretch: Stretch, last: number): void {
   words[c + CONTEXT.SENT_COUNTS_AT] = counts + (step % COUNT_RING) * COUNTERS * 8;
   words[c + CONTEXT.ARRIVED_COUNTS_AT] = counts + (arrival % COUNT_RING) * COUNTERS * 8;
   run.backend.kernels.openStretch(context, last);
-  // A long stretch may reach into the block of ticks that was just dealt out: others must not read it before.
-  if (plan.stretchTicks > BLOCK_TICKS / 2) run.barrier.wait();
-  if (plan.shards > 1 && stage.changing.due < until) {
-    stage.changing.pass(until, run.task.worker === 0 ? context : 0);
-    run.barrier.wait();
-  }
+}
+
+function runShards(stage: Stage, from: number, until: number): void {
+  const { run, context } = stage;
+  const { words } = run;
+  const c = context >>> 2;
+  const stretch = { from, until, closing: isClosing(stage, from, until) };
   eachShard(stage, (shard) => runShard(stage, stretch, shard));
-  if (stretch.closing && plan.linkWords > 0) {
+  if (stretch.closing && run.task.plan.linkWords > 0) {
     // Signed: what this worker read may be more than what it wrote.
     run.doubles[words[c + CONTEXT.SENT_COUNTS_AT]! / 8 + CONTEXT.WAITING] =
       words[c + CONTEXT.WAITING_BYTES]! | 0;
@@ -211,7 +276,7 @@ function clear(doubles: Float64Array, first: number, count: number): void {
 
 /** One shard through the ticks of a stretch. */
 function runShard(stage: Stage, { from, until, closing }: Stretch, shard: number): void {
-  const { run, steps, context, stepTicks, cells, surroundings, mendsLinks } = stage;
+  const { run, steps, context, stepTicks, cells, surroundings, changing, mendsLinks } = stage;
   const { words, doubles } = run;
   const { environment, clock, overlay, posts } = run.task.plan;
   const { mortal } = environment;
@@ -228,7 +293,7 @@ function runShard(stage: Stage, { from, until, closing }: Stretch, shard: number
     words[c + CONTEXT.TICK] = tick;
     words[c + CONTEXT.DRAWN_BLOCK] = 0xffffffff;
     words[c + CONTEXT.POSTED] = 0;
-    if (tick >= stage.changing.due) stage.changing.pass(tick + 1, context);
+    if (changing !== undefined && tick >= changing.due) changing.pass(tick + 1, context);
     words[c + CONTEXT.STAGING] = posts.isStaged ? CONTEXT.BATCH : 0;
     words[c + CONTEXT.REPLY_STAGING] = posts.stagesReplies ? CONTEXT.BATCH : 0;
     words[c + CONTEXT.STAGED_SLOTS] = posts.stagedSlots;
@@ -285,33 +350,31 @@ function openShard({ run: { words }, context, firstNodes }: Stage, shard: number
   words[c + CONTEXT.DRAWN_BLOCK] = 0xffffffff;
 }
 
-/** Opens each shard of this worker in turn. Shards of contacts belong to no worker: all must wait after this. */
+/** Opens each shard of this worker in turn. Shards of contacts belong to no worker, so a job calls this once for them. */
 function eachShard(stage: Stage, visit: (shard: number) => void): void {
   const { run, own } = stage;
-  const runTrial = (shard: number): void => {
+  const runOne = (shard: number): void => {
     openShard(stage, shard);
     visit(shard);
   };
-  if (run.task.plan.path === "contacts") run.barrier.share(run.task.plan.shards, own[0], runTrial);
-  else for (let shard = own[0]; shard < own[1]; shard++) runTrial(shard);
+  if (run.task.plan.path === "contacts") run.team.share(run.task.plan.shards, own[0], runOne);
+  else for (let shard = own[0]; shard < own[1]; shard++) runOne(shard);
 }
 
-/** Sets up the state of a model with measures and takes its first figures. */
-function startMeasured(stage: Stage, cells: Cells): void {
-  const { run, steps, context, surroundings } = stage;
-  cells.clear();
+/** Sets up links and the state of a model with measures, and takes its first figures. */
+function startShards(stage: Stage): void {
+  const { run, steps, context, surroundings, cells } = stage;
+  const { kernels } = run.backend;
+  if (run.task.plan.linkWords > 0) eachShard(stage, () => kernels.clearLinks(context));
+  if (cells === undefined) return;
   surroundings.write(0);
-  // Parity 1: the first step that closes has 0, and slow readers come before another does.
   eachShard(stage, (shard) => {
     steps.start?.(context);
     sendPosted(stage);
-    run.backend.kernels.endDepartures(context);
-    cells.open(context, shard, 1);
+    kernels.endDepartures(context);
+    cells.open(context, shard, START_PARITY);
     steps.measure?.(context);
   });
-  run.barrier.wait();
-  run.informed = cells.close(1, true);
-  run.barrier.wait();
 }
 
 /** The values of the plan that derived values may use. */
@@ -331,10 +394,10 @@ function checkLaws({ task, words }: TrialRun, context: number, laws: readonly st
 }
 
 /** @throws TrialFailure when a message of this worker was not taken; the values are those of wheel.ts */
-function checkMessages({ task, words }: TrialRun, context: number): void {
+function checkMessages({ task, words }: TrialRun, context: number, worker: number): void {
   const reason = words[(context >>> 2) + CONTEXT.OVERFLOW]!;
   if (reason === 0) return;
-  const { plan, seed, worker } = task;
+  const { plan, seed } = task;
   const where = `worker ${worker}, seed ${seed}`;
   if (reason === 2) {
     throw new TrialFailure(

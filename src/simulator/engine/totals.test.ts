@@ -17,13 +17,14 @@ const ROUNDS = { kind: "round", tickMs: 0, periodTicks: 2, timer: "periodic" } a
 
 type Counts = Readonly<Record<number, number>>;
 
-/** The run of the second worker, which makes no digest and so needs no backend. */
+/** A run of two workers. No test here reads its digest. */
 function runOf(changed: Partial<TrialPlan>, reachable = NODES, protocol = "push"): TrialRun {
   const nodes = changed.nodes ?? NODES;
   const given = settingsOf({ protocol, nodes, clock: EVENTS, observe: true }, 2);
   const { plan, memory } = prepareTrial(given);
-  const task = { plan: { ...plan, ...changed }, seed: 1, origin: 0, reachable, worker: 1 };
-  return new TrialRun({ ...task, digestEachRound: false, now: () => 0 }, {} as Backend, memory);
+  const task = { plan: { ...plan, ...changed }, seed: 1, origin: 0, reachable, worker: 0 };
+  const backend = { kernels: { digestRange: () => undefined } } as unknown as Backend;
+  return new TrialRun({ ...task, digestEachRound: false, now: () => 0 }, backend, memory);
 }
 
 function trial(changed: Partial<TrialPlan> = {}, reachable = NODES) {
@@ -204,7 +205,7 @@ it("combines the cells of all shards, and keeps those of the start", () => {
       run.doubles.set(row, at);
     });
   };
-  const own = run.at("allCells") / 8 + 6;
+  const own = run.at("allCells") / 8;
   const kept = (): number[] => [...run.doubles.subarray(own - 1, own + 7)];
   all.clear();
   expect(kept()).toEqual([0, ...new Array<number>(6).fill(NaN), 0]);

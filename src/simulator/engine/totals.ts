@@ -93,9 +93,9 @@ export class Totals {
 
   /** Messages of each kind, and their bytes, that a node sent until now. */
   #noteKinds(): void {
-    const { plan, worker } = this.#run.task;
+    const { plan } = this.#run.task;
     if (plan.kinds.length === 0) return;
-    if (worker === 0) this.#run.addToDigest(this.#kinds);
+    this.#run.addToDigest(this.#kinds);
     this.#run.noteMeasures(kindValues(plan.kinds, this.#kinds, plan.nodes));
   }
 

@@ -2,7 +2,6 @@
 import type { KernelTimes } from "../../protocols/shared/fields.js";
 import type { Backend } from "../../shared/kernels/backend.js";
 import {
-  Barrier,
   CONTROL_WORDS,
   COUNTS_LENGTH,
   COUNTS_OFFSET,
@@ -10,10 +9,11 @@ import {
   DIGEST_STATE_OFFSET,
   PROGRESS_INFORMED,
   PROGRESS_ROUND,
-} from "./barrier.js";
+} from "./control.js";
 import type { TrialPlan } from "./plan.js";
 import { SeriesWriter, unpacked, type PackedSeries, type TrialSeries } from "./series.js";
 import { ownRange } from "./shards.js";
+import { Team } from "./team.js";
 
 /** Counts of one round or window. */
 export interface StepCounts {
@@ -67,18 +67,19 @@ export interface TrialTask {
   readonly origin: number;
   /** Nodes that can be reached from the origin: when all are informed nothing more can happen. */
   readonly reachable: number;
+  /** Number of the thread. Thread 0 runs the trial, and the others help. */
   readonly worker: number;
   readonly digestEachRound: boolean;
   /** Milliseconds, monotonic. */
   readonly now: () => number;
 }
 
-/** Shared by both paths: the views, the barrier, the series and the decision to stop. */
+/** Shared by both paths: the views, the team, the series and the decision to stop. */
 export class TrialRun {
   readonly task: TrialTask;
   readonly backend: Backend;
   readonly memory: WebAssembly.Memory;
-  readonly barrier: Barrier;
+  readonly team: Team;
   readonly writer = new SeriesWriter();
   readonly digests: string[] = [];
   readonly words: Uint32Array;
@@ -99,7 +100,7 @@ export class TrialRun {
     this.memory = memory;
     const { plan } = task;
     this.live = plan.nodes;
-    this.barrier = new Barrier(memory.buffer, this.at("control"), plan.workers);
+    this.team = new Team(memory.buffer, this.at("control"), plan.workers, task.now);
     this.words = new Uint32Array(memory.buffer);
     this.#isUsed = this.words[this.at("control") / 4 + CONTROL_WORDS.trials]! > 1;
     this.doubles = new Float64Array(memory.buffer);
@@ -121,11 +122,11 @@ export class TrialRun {
   }
 
   /**
-   * Zeroes this worker's part of each field. New memory is zero, and to write all of it would take seconds. But a field
+   * Zeroes a worker's part of each field. New memory is zero, and to write all of it would take seconds. But a field
    * that is read ahead is written: the first write to a page that was only read interrupts all cores.
    */
-  clear(names: readonly string[]): void {
-    const { plan, worker } = this.task;
+  clear(worker: number, names: readonly string[]): void {
+    const { plan } = this.task;
     for (const name of names) {
       const field = plan.fields[name];
       if (field === undefined || !(this.#isUsed || field.ahead === true)) continue;
@@ -134,7 +135,7 @@ export class TrialRun {
     }
   }
 
-  /** Adds one point to the series; every worker keeps the same one. */
+  /** Adds one point to the series. */
   note(time: number, gained: number, counts: StepCounts): void {
     this.informed += gained;
     const columns = this.writer.counts;
@@ -151,7 +152,6 @@ export class TrialRun {
     columns.crossDcBytes.add(crossDcBytes);
     columns.crossRackBytes.add(crossRackBytes);
     if (this.task.plan.environment.mortal) columns.live.add(this.live);
-    if (this.task.worker !== 0) return;
     this.#progress[PROGRESS_ROUND] = time;
     this.#progress[PROGRESS_INFORMED] = this.informed;
     // prettier-ignore
@@ -186,7 +186,7 @@ export class TrialRun {
     return this.task.plan.protocolFields[0] === "informed";
   }
 
-  /** Takes counts of a step into the digest of the course. Worker 0 only. */
+  /** Takes counts of a step into the digest of the course. */
   addToDigest(counts: readonly number[]): void {
     const room = this.#room;
     for (let first = 0; first < counts.length; first += COUNTS_LENGTH) {
@@ -215,7 +215,7 @@ export class TrialRun {
 
   /**
    * Digest of the trial until now, 16 hex digits. It covers the counts of every step and the current state of the
-   * protocol. Worker 0 only.
+   * protocol.
    */
   digest(): string {
     const stateAt = this.at("control") + DIGEST_STATE_OFFSET;

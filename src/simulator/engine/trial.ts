@@ -1,13 +1,13 @@
 /**
- * One trial, as each of its workers runs it. A trial is a pure function of (plan, network, seed): the
- * clock that is passed in only times it.
+ * One trial, as each of its threads runs it. A trial is a pure function of (plan, network, seed). The clock that is
+ * passed in times it, and decides which thread runs a part of it.
  */
 import type { Backend, Steps } from "../../shared/kernels/backend.js";
 import { symbolOf, type Protocol } from "../../protocols/protocol.js";
-import { runBits } from "./bit-rounds.js";
+import { bitLoop } from "./bit-rounds.js";
 import { incidentsOf } from "./incidents.js";
 import { kernelTimes } from "./kernel-times.js";
-import { runTicks } from "./ticks.js";
+import { tickLoop } from "./ticks.js";
 import {
   TrialRun,
   withSeries,
@@ -16,26 +16,40 @@ import {
   type TrialTask,
 } from "./trial-run.js";
 
-/**
- * Runs the part of one worker; the result of worker 0 is the result of the trial. The network is already in memory.
- */
-export function executeTrial(...trial: Parameters<typeof runPacked>): TrialResult {
-  return withSeries(runPacked(...trial));
-}
-
-/** The same, for a result that goes to another thread. */
-export function runPacked(
+type Trial = readonly [
   task: TrialTask,
   protocol: Protocol,
   backend: Backend,
   memory: WebAssembly.Memory,
-): PackedResult {
+];
+
+/** Runs a trial as its thread 0. The network is already in memory. */
+export function executeTrial(...trial: Trial): TrialResult {
+  return withSeries(runPacked(...trial));
+}
+
+/** The same, for a result that goes to another thread. */
+export function runPacked(...[task, protocol, backend, memory]: Trial): PackedResult {
   const run = new TrialRun(task, backend, memory);
+  return run.team.lead(loopOf(run, protocol));
+}
+
+/** What each other thread of a trial does. */
+export function helpTrial(...[task, protocol, backend, memory]: Trial): void {
+  const run = new TrialRun(task, backend, memory);
+  loopOf(run, protocol);
+  run.team.serve(task.worker);
+}
+
+/** Defines the jobs of the trial's team. @returns the loop that runs them */
+function loopOf(run: TrialRun, protocol: Protocol): () => PackedResult {
+  const { task, backend } = run;
   const { path } = task.plan;
-  if (path === "bits") return runBits(run, protocol.bitRounds ?? { push: false, pull: false });
+  if (path === "bits") return bitLoop(run, protocol.bitRounds ?? { push: false, pull: false });
   const steps =
     path === "contacts" ? contactSteps(protocol, backend) : backend.steps(symbolOf(protocol.id));
-  return { ...runTicks(run, steps, protocol), ...kernelTimes(run), ...incidentsOf(run) };
+  const loop = tickLoop(run, steps, protocol);
+  return () => ({ ...loop(), ...kernelTimes(run), ...incidentsOf(run) });
 }
 
 /** Steps that run whole blocks of nodes: assembly/runtime/contacts.ts. */

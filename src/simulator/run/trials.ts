@@ -1,5 +1,5 @@
 /** Runs trials of one scenario on one memory: plan, allocate, write the network, run, watch. */
-import { PROGRESS_INFORMED, PROGRESS_ROUND } from "../engine/barrier.js";
+import { PROGRESS_INFORMED, PROGRESS_ROUND } from "../engine/control.js";
 import { pickOrigin } from "../engine/origin.js";
 import type { TrialPlan } from "../engine/plan.js";
 import { prepareTrial, usefulWorkers, withRoom, type Prepared } from "../engine/prepare.js";

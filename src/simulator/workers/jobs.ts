@@ -33,5 +33,5 @@ export type PackedTrial = PackedResult & { readonly output?: ProgramOutput };
 /** The class of an error is lost between threads, so failures are passed as data. */
 export type TrialOutcome =
   | { readonly needsSetup: true }
-  | { readonly result: PackedTrial }
+  | { readonly result: PackedTrial | undefined }
   | { readonly failure: { readonly name: string; readonly message: string } };

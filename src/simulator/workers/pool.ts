@@ -1,10 +1,10 @@
 /**
  * The pool of threads: a thin wrapper over piscina. A trial over several workers is a group of tasks
- * that meet at barriers, so the pool holds one thread per worker.
+ * that share its jobs, so the pool holds one thread per worker.
  */
 import { Piscina } from "piscina";
 import { artifact } from "../../shared/artifacts.js";
-import { TrialAborted, abortTrial, resetControl } from "../engine/barrier.js";
+import { TrialAborted, abortTrial, resetControl } from "../engine/control.js";
 import { withSeries } from "../engine/trial-run.js";
 import { BrokenLaw, InputError, MailboxesFull, TrialFailure } from "../../shared/errors.js";
 import type { SharedSetup, FinishedTrial, SentJob, TrialJob, TrialOutcome } from "./jobs.js";
@@ -73,10 +73,10 @@ export class WorkerPool {
   }
 
   /** The pool chooses the thread. So a job is sent again, with its ground, when that thread has another. */
-  async #run(job: SentJob, setup: SharedSetup): Promise<FinishedTrial> {
+  async #run(job: SentJob, setup: SharedSetup): Promise<FinishedTrial | undefined> {
     const outcome = (await this.#pool.run(job, { name: "work" })) as TrialOutcome;
     if ("needsSetup" in outcome) return this.#run({ ...job, setup }, setup);
-    if ("result" in outcome) return withSeries(outcome.result);
+    if ("result" in outcome) return outcome.result && withSeries(outcome.result);
     throw failureOf(outcome.failure);
   }
 
@@ -85,7 +85,7 @@ export class WorkerPool {
    * some time, and are then left alone.
    */
   async #lead(
-    tasks: readonly Promise<FinishedTrial>[],
+    tasks: readonly Promise<FinishedTrial | undefined>[],
     signal: AbortSignal | undefined,
   ): Promise<FinishedTrial> {
     const settled = Promise.allSettled(tasks);

@@ -1,9 +1,9 @@
 /**
- * Entry of a thread: runs one worker's part of one trial. For tests of faults, HEARSAY_FAULT=exit:WORKER ends that
+ * Entry of a thread: runs one trial, or helps to run it. For tests of faults, HEARSAY_FAULT=exit:WORKER ends that
  * worker during its trial, and hang:WORKER makes it hang.
  */
 import { performance } from "node:perf_hooks";
-import { runPacked } from "../engine/trial.js";
+import { helpTrial, runPacked } from "../engine/trial.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { tsBackend } from "../../shared/kernels/ts.js";
 import { wasmBackend } from "../../shared/kernels/wasm.js";
@@ -33,7 +33,8 @@ export async function work({ setupId, setup, ...job }: SentJob): Promise<TrialOu
   }
 }
 
-async function runTrial(job: TrialJob, cache: Kept): Promise<PackedTrial> {
+/** Only thread 0 has a result. */
+async function runTrial(job: TrialJob, cache: Kept): Promise<PackedTrial | undefined> {
   const { built, program } = job;
   const protocol =
     program !== undefined
@@ -46,7 +47,12 @@ async function runTrial(job: TrialJob, cache: Kept): Promise<PackedTrial> {
     job.backend === "wasm"
       ? (cache.wasm ??= wasmBackend(job.module, job.memory, built))
       : await tsBackend(job.memory, built);
-  const task = { ...job, now: faultyClock(job.worker) ?? (() => performance.now()) };
+  const task = { ...job, now: () => performance.now() };
+  injectFault(job.worker);
+  if (job.worker !== 0) {
+    helpTrial(task, protocol, backend, job.memory);
+    return undefined;
+  }
   if (program === undefined) return runPacked(task, protocol, backend, job.memory);
   // When nodes are programs, their host replaces the steps.
   const host = new ProgramHost(protocol, job, backend, job.memory);
@@ -54,11 +60,10 @@ async function runTrial(job: TrialJob, cache: Kept): Promise<PackedTrial> {
   return { ...result, output: host.output() };
 }
 
-/** The clock ends the thread like a crash, or never returns, like an endless step. */
-function faultyClock(worker: number): (() => number) | undefined {
+/** Ends the thread like a crash, or never returns, like an endless step. */
+function injectFault(worker: number): void {
   const [kind, victim] = (process.env.HEARSAY_FAULT ?? "").split(":");
-  if (Number(victim) !== worker) return undefined;
-  if (kind === "exit") return () => process.exit(134);
-  if (kind !== "hang") return undefined;
-  return () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0).length;
+  if (Number(victim) !== worker) return;
+  if (kind === "exit") process.exit(134);
+  if (kind === "hang") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 }

@@ -1,0 +1,61 @@
+/** The control block of a trial: the words through which its threads share work, and by which the host ends it early. */
+
+/** Words of the control block, an Int32Array over the start of the layout. See team.ts. */
+export const CONTROL_WORDS = {
+  /** Helpers that have started. */
+  arrived: 0,
+  /** Not 0 when the trial has ended, and when the host aborts it. */
+  ended: 1,
+  abort: 2,
+  /** Trials that this memory was prepared for. */
+  trials: 3,
+  /** Counts the offers of work. Helpers wait for this word. */
+  offers: 48,
+  /** Workers whose part of the offered job is not done. Thread 0 waits for this word. */
+  pending: 49,
+  /** Time that helpers spent on the offered job. */
+  helpedUs: 50,
+  /** Counts all jobs, offered or not. */
+  jobs: 51,
+  /** Number of the offered job, and its three arguments. */
+  job: 52,
+  /** A bit for each worker whose part no thread has taken; 2 words. */
+  open: 56,
+  /** For each part of a job that workers share: the count of jobs when a worker last took it. */
+  taken: 64,
+} as const;
+export const PARTS_MAX = 256;
+/** Progress for a person to watch: f64 indices into the control block. */
+export const PROGRESS_ROUND = 2;
+export const PROGRESS_INFORMED = 3;
+export const CONTROL_BYTES = 4 * (CONTROL_WORDS.taken + PARTS_MAX);
+/** u32[4] each: the digest that is made now, and that of the counts of all steps so far. */
+export const DIGEST_STATE_OFFSET = 32;
+export const COURSE_STATE_OFFSET = 48;
+/** f64[16]: counts on their way into the digest. */
+export const COUNTS_OFFSET = 64;
+export const COUNTS_LENGTH = 16;
+
+/** Thrown in a thread when the host aborts the trial. */
+export class TrialAborted extends Error {
+  override readonly name = "TrialAborted";
+}
+
+/** Ends a running trial: every thread throws TrialAborted when it next waits or begins a job. */
+export function abortTrial(buffer: ArrayBufferLike, controlAt: number): void {
+  const control = new Int32Array(buffer, controlAt, CONTROL_BYTES / 4);
+  Atomics.store(control, CONTROL_WORDS.abort, 1);
+  for (const word of [CONTROL_WORDS.offers, CONTROL_WORDS.pending, CONTROL_WORDS.arrived]) {
+    // More than all workers together can take away again.
+    Atomics.add(control, word, PARTS_MAX);
+    Atomics.notify(control, word);
+  }
+}
+
+/** Prepares the control block for a new trial. */
+export function resetControl(buffer: ArrayBufferLike, controlAt: number): void {
+  const control = new Int32Array(buffer, controlAt, CONTROL_BYTES / 4);
+  const trials = control[CONTROL_WORDS.trials]! + 1;
+  control.fill(0);
+  control[CONTROL_WORDS.trials] = trials;
+}

@@ -1,0 +1,217 @@
+/**
+ * The threads of one trial. A worker is a part of the trial's memory and work, and any thread can run it. Thread 0 runs
+ * the loop of the trial and offers each job to the others, its helpers. It takes the parts that no helper has begun, so
+ * it never waits for a thread that has no core. Where helpers cost more time than they save, it goes on alone for a while.
+ */
+import { CONTROL_BYTES, CONTROL_WORDS as WORDS, TrialAborted } from "./control.js";
+
+/**
+ * How often a thread reads a word before it sleeps. The most readings take about half a millisecond, as long as a job of
+ * a trial with a million nodes. Waking a thread takes a large part of this time. When other programs use the cores, waits
+ * are longer and spinning does not help, so the number becomes smaller.
+ */
+const SPINS_MAX = 100_000;
+const SPINS_MIN = 4000;
+/** Cost of an offer that no clock shows: the data of a job moves between the caches of the cores. */
+const OFFER_MS = 0.002;
+/** Time that helpers may cost at first and after a pause, and the most that they can save up for later losses. */
+const FIRST_CREDIT_MS = 2;
+const CREDIT_MS = 0.25;
+const CREDIT_MS_MAX = 50;
+/** A pause takes this many times as long as the loss before it. So helpers that never help cost a tenth of the time. */
+const PAUSE_FACTOR = 10;
+/** A helper's part counts as at most this many parts of thread 0. When it takes longer, the helper had no core. */
+const PART_RATIO_MAX = 2;
+const US_PER_MS = 1000;
+/** Longest part that the word of the helpers' time can hold for 64 workers. */
+const PART_US_MAX = 2 ** 25 - 1;
+
+/** The part of one worker. The arguments are u32. */
+export type Work = (worker: number, a: number, b: number, c: number) => void;
+/** Runs the parts of all workers, and returns when all are done. Only thread 0 calls it. */
+export type Job = (a?: number, b?: number, c?: number) => void;
+
+export class Team {
+  readonly #control: Int32Array;
+  readonly #workers: number;
+  readonly #now: () => number;
+  readonly #works: Work[] = [];
+  #spins: number;
+  #creditMs = FIRST_CREDIT_MS;
+  #aloneUntil = -Infinity;
+  /** Parts that were run, and those among them that thread 0 ran. */
+  #parts = 0;
+  #ownParts = 0;
+
+  /** @param now milliseconds, monotonic */
+  constructor(buffer: ArrayBufferLike, controlAt: number, workers: number, now: () => number) {
+    this.#control = new Int32Array(buffer, controlAt, CONTROL_BYTES / 4);
+    this.#workers = workers;
+    this.#now = now;
+    // Spinning only helps while every thread has a core of its own.
+    this.#spins = workers > 1 && workers <= navigator.hardwareConcurrency ? SPINS_MAX : 0;
+  }
+
+  /** Mean number of threads that ran a job. */
+  get threads(): number {
+    return this.#parts / this.#ownParts;
+  }
+
+  /** All threads define the same jobs in the same order. */
+  define(work: Work): Job {
+    const job = this.#works.push(work) - 1;
+    const workers = this.#workers;
+    return (a = 0, b = 0, c = 0) => {
+      this.#checkAbort();
+      this.#control[WORDS.jobs]!++;
+      this.#parts += workers;
+      const start = workers === 1 ? -Infinity : this.#now();
+      if (start > this.#aloneUntil) return this.#offer(start, job, a, b, c);
+      for (let worker = 0; worker < workers; worker++) work(worker, a, b, c);
+      this.#ownParts += workers;
+    };
+  }
+
+  /** From now on thread 0 runs all parts. */
+  stayAlone(): void {
+    this.#aloneUntil = Infinity;
+  }
+
+  /** Thread 0 runs the trial when all helpers have started, and then lets them go. */
+  lead<Result>(trial: () => Result): Result {
+    const control = this.#control;
+    for (let arrived; (arrived = Atomics.load(control, WORDS.arrived)) < this.#workers - 1;) {
+      this.#await(WORDS.arrived, arrived);
+    }
+    const result = trial();
+    Atomics.store(control, WORDS.ended, 1);
+    this.#add(WORDS.offers, 1);
+    return result;
+  }
+
+  /** A helper takes work until the trial ends. @throws TrialAborted when the host aborts it */
+  serve(thread: number): void {
+    const control = this.#control;
+    this.#add(WORDS.arrived, 1);
+    for (;;) {
+      const offers = Atomics.load(control, WORDS.offers);
+      if (Atomics.load(control, WORDS.ended) !== 0) return;
+      this.help(thread);
+      this.#await(WORDS.offers, offers);
+    }
+  }
+
+  /** A helper runs the parts that are open now. The worker with its own number is first: its data may be in the cache. */
+  help(thread: number): void {
+    const control = this.#control;
+    for (let step = 0; step < this.#workers; step++) {
+      const worker = (thread + step) % this.#workers;
+      if (!this.#take(worker)) continue;
+      const start = this.#now();
+      const word = (index: number): number => control[WORDS.job + index]! >>> 0;
+      this.#works[word(0)]!(worker, word(1), word(2), word(3));
+      const us = Math.min(PART_US_MAX, Math.round((this.#now() - start) * US_PER_MS));
+      Atomics.add(control, WORDS.helpedUs, us);
+      this.#add(WORDS.pending, -1);
+    }
+  }
+
+  /**
+   * Shares a job between its workers in smaller parts: each is run once. Cores differ in speed from moment to moment, so
+   * a worker that is done takes the last parts of the others. It runs at most twice its share, so that its memory is
+   * enough. Each worker calls this once in the job.
+   * @param first the first of this worker's own parts, whose data may still be in its cache
+   */
+  share(parts: number, first: number, run: (part: number) => void): void {
+    const control = this.#control;
+    const job = control[WORDS.jobs]!;
+    let left = 2 * Math.ceil(parts / this.#workers);
+    const runs = (part: number): boolean => {
+      if (left === 0 || Atomics.load(control, WORDS.taken + part) === job) return false;
+      if (Atomics.exchange(control, WORDS.taken + part, job) === job) return false;
+      left--;
+      run(part);
+      return true;
+    };
+    let next = first;
+    while (next < parts && runs(next)) next++;
+    for (let back = 1; back <= parts; back++) runs((first - back + parts) % parts);
+  }
+
+  #offer(start: number, job: number, a: number, b: number, c: number): void {
+    const control = this.#control;
+    const workers = this.#workers;
+    const work = this.#works[job]!;
+    this.#open(job, a, b, c);
+    const offered = this.#now();
+    work(0, a, b, c);
+    let own = 1;
+    for (let worker = workers - 1; worker > 0; worker--) {
+      if (!this.#take(worker)) continue;
+      work(worker, a, b, c);
+      Atomics.sub(control, WORDS.pending, 1);
+      own++;
+    }
+    const worked = this.#now();
+    for (let pending; (pending = Atomics.load(control, WORDS.pending)) !== 0;) {
+      this.#await(WORDS.pending, pending);
+    }
+    const end = this.#now();
+    this.#ownParts += own;
+    const most = (PART_RATIO_MAX * (worked - offered) * (workers - own)) / own;
+    const saved = Math.min(most, control[WORDS.helpedUs]! / US_PER_MS);
+    this.#settle(saved - (offered - start) - (end - worked) - OFFER_MS, end);
+  }
+
+  /** Opens the parts of all workers but the first. A thread that takes one then finds its job. */
+  #open(job: number, a: number, b: number, c: number): void {
+    const control = this.#control;
+    control[WORDS.job] = job;
+    control[WORDS.job + 1] = a;
+    control[WORDS.job + 2] = b;
+    control[WORDS.job + 3] = c;
+    control[WORDS.helpedUs] = 0;
+    Atomics.store(control, WORDS.pending, this.#workers - 1);
+    for (let worker = 1; worker < this.#workers; worker++) {
+      Atomics.or(control, WORDS.open + (worker >>> 5), 1 << worker);
+    }
+    this.#add(WORDS.offers, 1);
+  }
+
+  #take(worker: number): boolean {
+    const word = WORDS.open + (worker >>> 5);
+    const bit = 1 << worker;
+    if ((Atomics.load(this.#control, word) & bit) === 0) return false;
+    return (Atomics.and(this.#control, word, ~bit) & bit) !== 0;
+  }
+
+  /** Adds the time that helpers saved in a job, or cost. When their credit is used up, they pause. */
+  #settle(savedMs: number, now: number): void {
+    this.#creditMs = Math.min(CREDIT_MS_MAX, this.#creditMs + savedMs);
+    if (this.#creditMs >= 0) return;
+    this.#aloneUntil = now + PAUSE_FACTOR * (CREDIT_MS - this.#creditMs);
+    this.#creditMs = CREDIT_MS;
+  }
+
+  /** Changes a word for which another thread may wait. A trial of one worker may have no shared memory. */
+  #add(word: number, amount: number): void {
+    Atomics.add(this.#control, word, amount);
+    if (this.#workers > 1) Atomics.notify(this.#control, word);
+  }
+
+  /** Returns when a word no longer has this value. Spins briefly, then sleeps. */
+  #await(word: number, value: number): void {
+    const control = this.#control;
+    this.#checkAbort();
+    let spin = 0;
+    while (spin < this.#spins && Atomics.load(control, word) === value) spin++;
+    if (spin < this.#spins) this.#spins = Math.min(SPINS_MAX, 2 * this.#spins);
+    else if (spin > 0) this.#spins = Math.max(SPINS_MIN, this.#spins >>> 1);
+    while (Atomics.load(control, word) === value) Atomics.wait(control, word, value);
+    this.#checkAbort();
+  }
+
+  #checkAbort(): void {
+    if (Atomics.load(this.#control, WORDS.abort) !== 0) throw new TrialAborted();
+  }
+}
