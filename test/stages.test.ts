@@ -49,6 +49,16 @@ describe("batches of hundreds of messages give what single messages give", () =>
         parameters: { fanout: 3 },
       },
     ],
+    [
+      "with one peer on a graph, between cities",
+      "push-pull",
+      { network: { latency: "cities", topology: "k-out", degree: 3 }, environment: CRASH },
+    ],
+    [
+      "with one peer among few neighbours",
+      "push-pull",
+      { network: { ...UNIFORM, topology: "small-world", degree: 1 } },
+    ],
     ["with zones", "push-pull", { network: { ...UNIFORM, dcs: 3, racks: 2, lossRatio: 0.2 } }],
     ["with an outage", "push-pull", { network: UNIFORM, environment: CRASH }],
     [
