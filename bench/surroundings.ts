@@ -35,9 +35,13 @@ function ownNs(flags: string, out: string): number {
   return Math.min(...variants[0]!.trials.map(({ nsPerNodeRound }) => nsPerNodeRound));
 }
 
+/** The faster of two runs, as for WASM. */
 function nativeNs(binary: string, surroundings: string): number {
-  const line = execFileSync(binary, ["1e6", ...surroundings.split(" ")], { encoding: "utf8" });
-  return Number(/([\d.]+) ns a node and period/.exec(line)![1]);
+  const once = (): number => {
+    const line = execFileSync(binary, ["1e6", ...surroundings.split(" ")], { encoding: "utf8" });
+    return Number(/([\d.]+) ns a node and period/.exec(line)![1]);
+  };
+  return Math.min(once(), once());
 }
 
 function line(name: string, ...cells: string[]): void {

@@ -2,8 +2,8 @@
 import { getU32, mul32, setU32 } from "../memory";
 import { writeColumns } from "../kernels/batch";
 import {
-  ANY_PEER, NO_EDGE, OUTBOX_AT, OUTBOX_COUNT, OWN_WORDS_END, POST_BYTES, POST_EDGE, POST_KIND, POST_PAYLOAD,
-  POST_ROWS_AT, POST_ROW_BYTES, SAME_WORDS, SIZED, WITH_EDGE,
+  ANY_PEER, NO_EDGE, OUTBOX_AT, OUTBOX_COUNT, OWN_WORDS_END, POST_BYTES, POST_EDGE, POST_KIND, POST_PAYLOAD, POST_ROWS_AT,
+  POST_ROW_BYTES, SAME_WORDS, SIZED, WITH_EDGE,
 } from "./context";
 
 /** Writes the last entry of the outbox. @returns its row */

@@ -94,7 +94,8 @@ export function listActors(c: u32): u32 {
 function keepAwake(c: u32, first: u32, end: u32, list: u32): u32 {
   const awake = getU32(c, AWAKE_AT);
   const hasChurn = getU32(c, CHURN) != 0;
-  if (awake != 0 && !hasChurn && getU32(c, PAUSES_NOW) == 0) return keepMarked(first, end, awake, list);
+  const isEvent = getU32(c, EVENT_CLOCK) == 1;
+  if (awake != 0 && !hasChurn && (isEvent || getU32(c, PAUSES_NOW) == 0)) return keepMarked(first, end, awake, list);
   let next = list;
   for (let at = first; at < end; at += 4) {
     const node = getU32(at, 0);
@@ -105,7 +106,7 @@ function keepAwake(c: u32, first: u32, end: u32, list: u32): u32 {
         setU32(c, ACTOR, getU32(c, ACTOR) - ((end - at) >>> 2));
         break;
       }
-      acts = getU32(c, EVENT_CLOCK) == 1 ? isAwake(c, node) : isUp(c, node);
+      acts = isEvent ? isAwake(c, node) : isUp(c, node);
     }
     setU32(next, 0, node);
     next += acts << 2;

@@ -6,13 +6,14 @@
 import { addF64, getF64, getU32, mul32, popcount, setF64, setU32, toF64 } from "../memory";
 import { countDoomed, countKind, findLists, markLost, surveyKinds, takePlaces, writeHeaders } from "../kernels/batch";
 import { addSent } from "./access";
+import { readTableAhead } from "./ahead";
 import { carry, lose, wholeKind } from "./carry";
 import {
   ANY_PEER, BYTES, COUNTED_KINDS, COUNTS_LOAD, DC_SIZE, DOOMED, KIND_COUNTS, KIND_FLAGS_AT, LISTS_AT, LOSS_BELOW, LOST,
-  MESSAGE_BYTES, NEAR_END, NEAR_MASK, NO_LINK, OBSTRUCTED, OUTBOX_AT, OVER_TCP, OWN_WORDS_END, POSTED, POST_DELAY,
-  POST_FROM, POST_KIND, POST_NUMBERS, POST_PAYLOAD, POST_RANDOM, POST_SINK, POST_SINK_LIST, POST_SIZES, POST_TALLIES,
-  POST_TO, REQUESTED, REQUESTS_LOST, RESEND_TICKS, RETURN_KIND, SAME_WORDS, SENT, SHARDS, SHARD_SCALE, SIZED, TICK,
-  UNDER_WAY, WAITING_BYTES,
+  MESSAGE_BYTES, NEAR_END, NEAR_MASK, NODE_TRAFFIC_AT, NO_LINK, OBSTRUCTED, OUTAGE_HITS_AT, OUTBOX_AT, OVER_TCP,
+  OWN_WORDS_END, POSTED, POST_DELAY, POST_FROM, POST_KIND, POST_NUMBERS, POST_PAYLOAD, POST_RANDOM, POST_SINK,
+  POST_SINK_LIST, POST_SIZES, POST_TALLIES, POST_TO, REQUESTED, REQUESTS_LOST, RESEND_TICKS, RETURN_KIND, SAME_WORDS,
+  SENT, SHARDS, SHARD_SCALE, SIZED, SLOW_NOW, TICK, UNDER_WAY, UPLINK_AT, WAITING_BYTES,
 } from "./context";
 import { bytesOfPost, copyOwnWords, gatherPayloads, wordsOfPost } from "./entries";
 import { countLoadSent } from "./infection";
@@ -125,6 +126,12 @@ function completeEntries(c: u32, first: u32, end: u32): void {
 
 /** The last stage where links or returning requests have to see each message. */
 function carryEach(c: u32, first: u32, end: u32, posted: u32): void {
+  const count = (end - first) >>> 2;
+  const hits = getU32(c, SLOW_NOW) == 0 ? 0 : getU32(c, OUTAGE_HITS_AT);
+  readTableAhead(c, getU32(c, UPLINK_AT), 8, first + POST_FROM, 4, count);
+  readTableAhead(c, getU32(c, NODE_TRAFFIC_AT), 64, first + POST_FROM, 4, count);
+  readTableAhead(c, hits, 4, first + POST_FROM, 4, count);
+  readTableAhead(c, hits, 4, first + POST_TO, 4, count);
   setU32(c, POSTED, posted);
   for (let entry = first; entry < end; entry += 4) {
     setU32(c, POSTED, getU32(c, POSTED) + 1);
