@@ -18,7 +18,7 @@ const QUESTIONS = [
   {
     question: "How many peers should a node tell, at 5 % loss, to reach 99.99 %?",
     command: 'push --set fanout=6..12 --set activeRounds=1 --loss 0.05 --goal "coverage >= 99.99%"',
-    more: "Each node that hears the news tells so many peers once. [More](redundancy.md)",
+    more: "Each node that hears the news tells so many peers once. [More](rumors.md)",
   },
   {
     question:

@@ -1,6 +1,6 @@
 # How much redundancy does each 9 of reliability cost? Infect-and-die with more and more peers, rumor
 # mongering with more and more patience: copies sent against nodes missed, and how often nobody is.
-# See docs/guide/redundancy.md.
+# See docs/guide/rumors.md.
 title: "How much redundancy does each 9 of reliability cost?"
 answer: [residue, messagesPerNode]
 scenarios:

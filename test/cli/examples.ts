@@ -29,10 +29,12 @@ export function words(line: string): string[] {
 /** Command lines of a page: in blocks of code, without their comments. A file of the reader's own stands for any. */
 export function commandsOf(page: string): string[] {
   const text = readFileSync(join(packageRoot, page), "utf8");
-  const blocks = [...text.matchAll(/^```(?:sh|bash)?\n(.*?)^```$|^ {4}(?=npx|hearsay).*$/gms)];
-  const lines = blocks.flatMap(([block, fenced]) => (fenced ?? block).split("\n"));
+  const blocks = [...text.matchAll(/^ *```(\w*)\n(.*?)^ *```$|^ {4}((?:npx|hearsay) [^\n]*)/gms)];
+  const lines = blocks.flatMap(([, language = "", fenced, indented]) =>
+    ["", "sh", "bash"].includes(language) ? (fenced ?? indented!).split("\n") : [],
+  );
   return lines.flatMap((line) => {
-    const found = /^ *(?:npx )?hearsay (.*?)(?: +#.*)?$/.exec(line)?.[1];
+    const found = /^ *(?:npx )?hearsay (.*?)(?: > \S+)?(?: +#.*)?$/.exec(line)?.[1];
     return found === undefined ? [] : [found.replace(/\boverlay\.[\w.]+/, "package.json")];
   });
 }

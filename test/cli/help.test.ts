@@ -25,8 +25,8 @@ async function takes(line: string): Promise<void> {
   const [name, scenario, flags] = ran;
   expect(name, line).toBe(args[0]);
   if (name !== "run") return;
-  // The folder of a reader's own protocol does not exist here; a protocol with the same parameters takes its place.
-  const isOwn = (scenario as string).startsWith("./my-");
+  // The reader's own folder or file does not exist here; a protocol with the same parameters takes its place.
+  const isOwn = /^\.\/my-|^sweep\.yaml$/.test(scenario as string);
   // Only a reader's program knows its settings.
   const isProgram = (scenario as string).endsWith(".wasm");
   const stand = isProgram ? "swim-basic" : isOwn ? "gossip-p" : (scenario as string);

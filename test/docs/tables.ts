@@ -53,7 +53,9 @@ function formatRows({ command, measures, scenarios }: DocTable, records: readonl
   if (missing !== undefined) throw new Error(`${command}: no row has the measure ${missing}`);
   const swept = results.settings.slice(0, sweeps[0]?.settings.length);
   const label = (row: Result): string =>
-    sweeps.length > 0 ? labelOf(separating(results, swept), row) : (row.record.scenario.title ?? row.label);
+    sweeps.length > 0
+      ? labelOf(separating(results, swept), row)
+      : (row.record.scenario.title ?? row.label);
   return rows
     .map((row) => `| ${[label(row), ...measures.map((name) => cell(row, name))].join(" | ")} |\n`)
     .join("")

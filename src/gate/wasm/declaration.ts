@@ -3,7 +3,7 @@ import type { TimedBackend } from "./messages.js";
 
 export type Work = (...args: unknown[]) => unknown;
 
-/** The exports of the file. docs/your-wasm.md describes them. */
+/** The exports of the file. docs/wasm.md describes them. */
 export interface WasmInputs {
   readonly file: string;
   readonly importFile: (file: string) => Promise<unknown>;

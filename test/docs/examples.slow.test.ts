@@ -1,0 +1,91 @@
+/**
+ * Runs the docs' examples of the library and of scenario files, as a user would paste them. A line
+ * `console.log(x); // prints: 42` states its output. test/cli/examples.slow.test.ts runs the commands.
+ */
+import { execFileSync } from "node:child_process";
+import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { packageRoot } from "../../src/shared/artifacts.js";
+import { builtinNames, loadBuiltin } from "../../src/simulator/scenario/find.js";
+import { PAGES } from "../cli/examples.js";
+import { emptyFolder } from "../cli/hearsay.js";
+import { hearsayHere } from "../cli/in-process.js";
+import { sample } from "../sample.js";
+
+const read = (page: string): string => readFileSync(join(packageRoot, page), "utf8");
+
+function codeBlocks(page: string, language: string): string[] {
+  const block = new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "gms");
+  return [...read(page).matchAll(block)].map(([, code]) => code!);
+}
+
+function runExample(code: string): string[] {
+  const flags = ["--input-type=module-typescript", "--disable-warning=ExperimentalWarning"];
+  const output = execFileSync(process.execPath, [...flags, "--eval", code], {
+    cwd: packageRoot,
+    encoding: "utf8",
+  });
+  return output.split("\n").slice(0, -1);
+}
+
+describe("examples of the library", () => {
+  const pages = ["README.md", ...globSync("docs/kernels/*.md", { cwd: packageRoot }).sort()];
+
+  it("are found", () => expect(pages.length).toBeGreaterThan(4));
+
+  it.each(pages)("print what %s states", (page) => {
+    const examples = codeBlocks(page, "ts");
+    expect(examples.length).toBeGreaterThan(0);
+    for (const code of examples) {
+      const stated = [...code.matchAll(/\/\/ prints: (.*)$/gm)].map(([, text]) => text!.trim());
+      expect(stated.length, `${page}: an example states no output`).toBeGreaterThan(0);
+      expect(runExample(code)).toEqual(stated);
+    }
+  });
+});
+
+describe("scenario files", () => {
+  // A protocol that begins with a dot is a file of the reader.
+  const files = PAGES.flatMap((page) =>
+    codeBlocks(page, "yaml")
+      .filter((text) => /\bprotocol: \w/.test(text) && !text.includes("protocol: ."))
+      .map((text) => [page, text] as const),
+  );
+
+  it("are found", () => expect(files.length).toBeGreaterThan(4));
+
+  it.each(sample(files, 2))("of %s run", async (_, text) => {
+    const folder = emptyFolder();
+    writeFileSync(join(folder, "example.yaml"), text);
+    const small = "--nodes 200 --trials 1 --max-rounds 5 --backend wasm --no-observe --no-report";
+    const { code, stderr } = await hearsayHere(
+      ["run", "example.yaml", ...small.split(" ")],
+      folder,
+    );
+    expect(code, stderr).toBe(0);
+  });
+});
+
+describe("the guide", () => {
+  it("gives the answers that the program gives", () => {
+    const check = ["tools/questions.ts", "--check", "aggregation"];
+    expect(() => execFileSync(process.execPath, check, { cwd: packageRoot })).not.toThrow();
+  });
+
+  it("lists every built-in suite that asks a question", async () => {
+    const index = read("docs/guide/README.md");
+    const questions = read("docs/guide/questions.md");
+    for (const name of builtinNames()) {
+      const { title } = await loadBuiltin(name);
+      const isListed = index.includes(`\`${name}\``) || questions.includes(`run ${name}\n`);
+      if (title.includes("?")) expect(isListed, title).toBe(true);
+    }
+  });
+
+  it("lists only suites that exist", () => {
+    const firstCells = read("docs/guide/README.md").match(/^\| `[^|]*/gm)!;
+    const names = firstCells.flatMap((cell) => cell.match(/(?<=`)[\w-]+(?=`)/g)!);
+    expect(builtinNames()).toEqual(expect.arrayContaining(names));
+  });
+});
