@@ -18,10 +18,22 @@ const SLOW = "**/*.slow.test.ts";
 const PAGES = "test/report/**/*.test.ts";
 const PUBLISHED = "test/published/**/*.test.ts";
 
-/** Files of a project without isolation share a process and its modules. This saves half a second for each file. */
+/** Vite loads these, because they mock modules or import AssemblyScript. */
+const TRANSFORMED = ["test/cli/transcripts.test.ts", "src/protocols/dynamo-kv/vector-clock.test.ts"];
+
+/**
+ * Node loads the sources itself. Vite would read every imported name through a getter, which makes simulations a third
+ * slower. Files of a project without isolation share a process, its modules and their optimised code.
+ */
 const project = (name: string, isolate: boolean, include: string[], exclude: string[] = []) => ({
   extends: true as const,
-  test: { name, include, exclude: ["**/node_modules/**", ...exclude], isolate },
+  test: {
+    name,
+    include,
+    exclude: ["**/node_modules/**", ...TRANSFORMED, ...exclude],
+    isolate,
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+  },
 });
 
 export default defineConfig({
@@ -29,6 +41,7 @@ export default defineConfig({
     // `npm test` runs fast-*, and `npm run test:slow` runs slow-*. Projects start in the order of their names.
     projects: [
       project("fast-commands", true, ["test/**/*.test.ts"], [SLOW, PAGES, PUBLISHED]),
+      { extends: true, test: { name: "fast-transformed", include: TRANSFORMED } },
       project("fast-units", false, ["src/**/*.test.ts", "tools/*/*.test.ts"], [SLOW]),
       project("slow-commands", true, [`test/${SLOW}`], [PAGES, PUBLISHED]),
       // They share a browser and its pages.
@@ -36,7 +49,10 @@ export default defineConfig({
       project("slow-published", false, [PUBLISHED]),
       project("slow-units", false, [`src/${SLOW}`]),
     ],
-    setupFiles: ["test/seed.ts"],
+    setupFiles: ["test/resolve.ts", "test/seed.ts"],
+    sequence: { setupFiles: "list" },
+    // Fewer collections while a process starts.
+    execArgv: ["--initial-old-space-size=1024", "--min-semi-space-size=32"],
     // Commands that tests start take a sixth less time with it.
     env: { NODE_COMPILE_CACHE: resolve("node_modules/.cache/node-compile") },
     testTimeout: 180_000,
