@@ -17,9 +17,13 @@ const SLOW = "**/*.slow.test.ts";
 /** All tests in these folders are slow. */
 const PAGES = "test/report/**/*.test.ts";
 const PUBLISHED = "test/published/**/*.test.ts";
+const ARCHITECTURE = "test/architecture.slow.test.ts";
 
 /** Vite loads these, because they mock modules or import AssemblyScript. */
-const TRANSFORMED = ["test/cli/transcripts.test.ts", "src/protocols/dynamo-kv/vector-clock.test.ts"];
+const TRANSFORMED = [
+  "test/cli/transcripts.test.ts",
+  "src/protocols/dynamo-kv/vector-clock.test.ts",
+];
 
 /**
  * Node loads the sources itself. Vite would read every imported name through a getter, which makes simulations a third
@@ -43,11 +47,13 @@ export default defineConfig({
       project("fast-commands", true, ["test/**/*.test.ts"], [SLOW, PAGES, PUBLISHED]),
       { extends: true, test: { name: "fast-transformed", include: TRANSFORMED } },
       project("fast-units", false, ["src/**/*.test.ts", "tools/*/*.test.ts"], [SLOW]),
-      project("slow-commands", true, [`test/${SLOW}`], [PAGES, PUBLISHED]),
+      project("slow-commands", true, [`test/${SLOW}`], [PAGES, PUBLISHED, ARCHITECTURE]),
       // They share a browser and its pages.
       project("slow-pages", false, [PAGES]),
       project("slow-published", false, [PUBLISHED]),
       project("slow-units", false, [`src/${SLOW}`]),
+      // Part of `npm run check`.
+      project("architecture", true, [ARCHITECTURE]),
     ],
     setupFiles: ["test/resolve.ts", "test/seed.ts"],
     sequence: { setupFiles: "list" },

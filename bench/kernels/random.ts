@@ -16,7 +16,7 @@ const SIZES = [2 ** 12, 2 ** 16, 2 ** 20, 2 ** 24];
 const BACKENDS = ["wasm", "ts"] as const;
 
 /** A contender here, which the project itself never draws from. */
-// eslint-disable-next-line no-restricted-properties
+// oxlint-disable-next-line no-restricted-properties
 export const builtinRandom = Math.random;
 
 /** A variant of ours: fills u32[size] at an address of its own. */

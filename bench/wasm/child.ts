@@ -124,7 +124,7 @@ async function startOf(
 function tierOf(exported: unknown): "baseline" | "top" | "unknown" {
   const is = (name: string): boolean => {
     try {
-      // eslint-disable-next-line @typescript-eslint/no-implied-eval -- natives have no other spelling
+      // oxlint-disable-next-line typescript/no-implied-eval -- natives have no other spelling
       return (new Function("of", `return %${name}(of)`) as (of: unknown) => boolean)(exported);
     } catch {
       return false;
@@ -139,7 +139,7 @@ function memoryOf({ kernel, arm: backend, bytes }: RowSource): MemoryReply {
   const external = (): number => process.memoryUsage().external;
   const externalBefore = external();
   let [grows, growNs] = [0, 0];
-  // eslint-disable-next-line @typescript-eslint/unbound-method -- called with its memory below
+  // oxlint-disable-next-line typescript/unbound-method -- called with its memory below
   const grow = WebAssembly.Memory.prototype.grow;
   WebAssembly.Memory.prototype.grow = function (pages) {
     const start = performance.now();

@@ -174,6 +174,6 @@ export function generatedLoop(): (run: () => unknown, calls: number) => number {
     `"use strict"; let sum = 0, result; const whole = calls - (calls & 3); ` +
     `for (let i = 0; i < whole; i += 4) { ${call.repeat(4)} } ` +
     `for (let i = whole; i < calls; i++) { ${call} } return sum;`;
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- see above
+  // oxlint-disable-next-line typescript/no-implied-eval -- see above
   return new Function("run", "calls", text) as ReturnType<typeof generatedLoop>;
 }

@@ -47,7 +47,7 @@ export function watchInstances(): void {
 /** Source text with natives parses only in a probe. */
 function native<T>(name: string): T | null {
   try {
-    // eslint-disable-next-line @typescript-eslint/no-implied-eval -- natives have no other spelling
+    // oxlint-disable-next-line typescript/no-implied-eval -- natives have no other spelling
     return new Function("of", `return %${name}(of)`) as T;
   } catch {
     return null;
@@ -68,7 +68,7 @@ function learnBits(status: Status): TopBits {
     const at = (optimise: string | null): { code: number; frame: number } => {
       // The text is different each time, because closures with the same text share their optimised code.
       const text = `return function f(x, ask) { if (x > 8) ask(f); return (x + ${learnt++}) | 0; }`;
-      // eslint-disable-next-line @typescript-eslint/no-implied-eval -- as above
+      // oxlint-disable-next-line typescript/no-implied-eval -- as above
       const f = (new Function(text) as () => (x: number, ask: (of: unknown) => void) => number)();
       let frame = 0;
       const ask = (of: unknown): void => {

@@ -12,22 +12,15 @@ type Check = readonly [name: string, tool: string, command: string];
 const typesOf = (project: string, name: string): string =>
   `bin/tsc -p ${project} --noEmit --incremental --tsBuildInfoFile ${CACHE}/${name}.tsbuildinfo`;
 
-/**
- * The slowest is first. ESLint's cache knows only the content of each file, so it misses what a changed type causes
- * elsewhere. CI starts without a cache.
- */
+/** The slowest are first. */
 const CHECKS: readonly Check[] = [
-  [
-    "lint",
-    "eslint",
-    `bin/eslint.js ${FOLDERS} --max-warnings 0 --cache --cache-strategy content --cache-location ${CACHE}/eslint`,
-  ],
-  ["format", "prettier", `bin/prettier.cjs --check . --cache --log-level warn`],
+  ["lint", "oxlint", `bin/oxlint ${FOLDERS} --deny-warnings`],
   ["types of TypeScript", "typescript-7", typesOf(".", "tsc")],
   ["types of AssemblyScript", "typescript-7", typesOf("assembly", "assembly")],
   ["layers", "", "tools/build/check-layers.ts"],
   ["unused code", "knip", "bin/knip.js -c tools/build/knip.config.ts --no-gitignore --no-progress"],
-  ["architecture", "vitest", "vitest.mjs run test/architecture --reporter=dot"],
+  ["architecture", "vitest", "vitest.mjs run --project architecture --reporter=dot"],
+  ["format", "oxfmt", "bin/oxfmt --check"],
 ];
 
 /** Prints the output of a check when it ends. @returns whether it passed */
@@ -53,7 +46,7 @@ async function work(): Promise<void> {
     if (!(await run(check))) failed++;
   }
 }
-// Two at a time: the slowest takes as long as all others.
+// Two at a time.
 await Promise.all([work(), work()]);
 console.log(failed === 0 ? "check: all passed" : `check: ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;

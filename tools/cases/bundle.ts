@@ -80,7 +80,7 @@ export class Machine {
       return `return { exported: () => ({${entries}}), evaluate: (code) => eval(code) };`;
     });
     const head = '"use strict"; const $turn = () => { if (--$fuel[0] < 0) throw $tooLong; };';
-    // eslint-disable-next-line @typescript-eslint/no-implied-eval -- a module cannot be changed after it is loaded
+    // oxlint-disable-next-line typescript/no-implied-eval -- a module cannot be changed after it is loaded
     const load = new Function("$fuel", "$tooLong", "$counts", head + body) as (
       ...values: unknown[]
     ) => Inside;

@@ -61,12 +61,8 @@ export class Timeline {
       const place = (isTall ? offsetY - START.tall : offsetX - START.wide) + offset;
       this.onPick(place / scale);
     };
-    for (const [id, save] of [
-      ["save-png", this.#savePng],
-      ["save-svg", this.#saveSvg],
-    ] as const) {
-      document.getElementById(id)!.onclick = () => save.call(this);
-    }
+    document.getElementById("save-png")!.onclick = () => this.#savePng();
+    document.getElementById("save-svg")!.onclick = () => this.#saveSvg();
   }
 
   get #view(): View {

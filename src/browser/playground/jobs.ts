@@ -29,7 +29,8 @@ export type Reply =
 
 /** The last reply to a job. */
 export type End =
-  { readonly kind: "done" } | { readonly kind: "waiting" | "failed"; readonly text: string };
+  | { readonly kind: "done" }
+  | { readonly kind: "waiting" | "failed"; readonly text: string };
 
 export interface Model {
   readonly group: string;

@@ -34,7 +34,8 @@ interface Suite {
 
 /** Messages from dist/bench/published-worker.js: a case begins, or has its result. */
 type Message =
-  { readonly start: readonly [source: string, label: string] } | { readonly result: ValidatedCase };
+  | { readonly start: readonly [source: string, label: string] }
+  | { readonly result: ValidatedCase };
 
 /** More threads gain little: the slowest source takes a seventh of all time. */
 const THREADS_MAX = 4;

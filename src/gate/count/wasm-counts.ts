@@ -90,6 +90,7 @@ export class WasmCounts {
       this.#metered.set(digest, metered);
       return metered;
     } catch (error) {
+      // oxlint-disable-next-line typescript/no-unnecessary-type-assertion -- tsc needs it
       if (WebAssembly.validate(bytes as BufferSource)) {
         this.#failure = `has WebAssembly that cannot be counted (${(error as Error).message})`;
       }

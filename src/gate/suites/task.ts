@@ -251,7 +251,7 @@ function taskLoop(
     `let sum = 0, result, start; const whole = calls - (calls & 3); ` +
     `for (let i = 0; i < whole; i += 4) { ${step.repeat(4)} } ` +
     `for (let i = whole; i < calls; i++) { ${step} } return sum; }`;
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- see above
+  // oxlint-disable-next-line typescript/no-implied-eval -- see above
   const make = new Function("before", "after", "clock", text) as (...parts: unknown[]) => Loop;
   return make(before, after, clock);
 }

@@ -193,7 +193,7 @@ function inTurn(
   const text =
     `"use strict"; let at = -1, copied; return { last: () => at, beforeEach() { copied = restore(${next}); }, ` +
     `run: function run${runs++}() { const args = ${changes ? "copied" : next}; return work(${list}); } };`;
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- V8 keeps feedback for each source text
+  // oxlint-disable-next-line typescript/no-implied-eval -- V8 keeps feedback for each source text
   const make = new Function("work", "cycle", "restore", text) as (
     ...parts: unknown[]
   ) => Record<"run" | "beforeEach" | "last", () => unknown>;

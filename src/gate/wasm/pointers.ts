@@ -51,7 +51,7 @@ function glue(
   }
   if (places.length === 0) return work;
   const kinds = args.map((arg) => (types.isTypedArray(arg) ? arg[Symbol.toStringTag] : typeof arg));
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- see withPointers
+  // oxlint-disable-next-line typescript/no-implied-eval -- see withPointers
   const make = new Function("work", "memory", "encoder", glueText(kinds, places, hasLengths)) as (
     ...parts: unknown[]
   ) => Work;

@@ -77,7 +77,11 @@ export interface HyParViewOptions extends CommonOptions {
 }
 
 export type PeerSamplingOptions =
-  CyclonOptions | FrameworkOptions | NewscastOptions | ScampOptions | HyParViewOptions;
+  | CyclonOptions
+  | FrameworkOptions
+  | NewscastOptions
+  | ScampOptions
+  | HyParViewOptions;
 
 export type ViewProtocol = PeerSamplingOptions["protocol"];
 

@@ -54,15 +54,21 @@ const named: Measures["named"] = {
   }),
   varianceFactor: measure("number", "factor by which a round shrinks the variance", "lower"),
   variance: measure("number", "variance of the estimates at the end", "lower"),
-  sumDrift: measure("share", "change of the sum of all values, caused by lost messages", undefined, {
-    signed: true,
-  }),
+  sumDrift: measure(
+    "share",
+    "change of the sum of all values, caused by lost messages",
+    undefined,
+    {
+      signed: true,
+    },
+  ),
   sizeMean: measure("number", "estimate of the number of nodes, where the first values are a peak"),
 };
 
 export const pushPullAverage = defineProtocol({
   title: "Push-pull averaging",
-  summary: "two nodes in contact both take the mean of their values, or the larger or the smaller one",
+  summary:
+    "two nodes in contact both take the mean of their values, or the larger or the smaller one",
   answer: ({ drift }) =>
     drift > 0 ? { calm: ["trackingError", "bytesPerNode"] } : ESTIMATE_ANSWERS,
   workload: ["initial", "aggregate", "tolerance", "drift"],

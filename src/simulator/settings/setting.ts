@@ -48,7 +48,12 @@ interface NodeSetting extends Described {
 }
 
 export type Setting =
-  NumberSetting | ChoiceSetting | SwitchSetting | TextSetting | SpanSetting | NodeSetting;
+  | NumberSetting
+  | ChoiceSetting
+  | SwitchSetting
+  | TextSetting
+  | SpanSetting
+  | NodeSetting;
 
 export type Settings = Readonly<Record<string, Setting>>;
 
