@@ -28,7 +28,7 @@ function startRunner(): ChildProcess {
   return spawn(process.execPath, [main, ...flags], { stdio: ["ignore", "ignore", "inherit"] });
 }
 
-interface Played {
+interface SweepResult {
   readonly seconds: number;
   readonly trials: number;
   /** Of all runs of the sweep. */
@@ -39,7 +39,7 @@ async function runTrial(
   name: string,
   sweep: readonly string[],
   queue: readonly string[] = [],
-): Promise<Played> {
+): Promise<SweepResult> {
   const out = join(folder, name);
   const startedAt = performance.now();
   const flags = ["run", "push", ...sweep, "--no-report", "--quiet", "--out", out, ...queue];
@@ -58,7 +58,7 @@ async function runTrial(
   };
 }
 
-async function ended(child: ChildProcess): Promise<void> {
+async function waitForExit(child: ChildProcess): Promise<void> {
   const exit = new Promise((resolve) => child.on("exit", resolve));
   child.kill("SIGTERM");
   await exit;
@@ -89,7 +89,7 @@ async function measure(): Promise<void> {
     const runners = Array.from({ length: count }, startRunner);
     await delay(3000);
     const queued = await runTrial(`queued-${count}`, sweep, ["--queue", url]);
-    await Promise.all(runners.map(ended));
+    await Promise.all(runners.map(waitForExit));
     const overhead = ((queued.seconds - alone.seconds) * 1000 * count) / queued.trials;
     console.log(
       `${count} runner(s): ${queued.trials} trials in ${queued.seconds.toFixed(1)} s, without a queue ${alone.seconds.toFixed(1)} s: ` +

@@ -20,29 +20,29 @@ export function facts(result: TrialResult): unknown {
 }
 
 export async function runWithWorkers(
-  sampled: RandomCase,
+  testCase: RandomCase,
   backend: "wasm" | "ts",
 ): Promise<TrialResult> {
-  const settings = settingsOf(sampled, sampled.workers);
+  const settings = settingsOf(testCase, testCase.workers);
   const { plan, memory } = prepareTrial(settings);
-  const start = pickOrigin(sampled.network, sampled.seed);
-  const job = { backend, plan, memory, module: release, seed: sampled.seed, digestEachRound: true };
+  const start = pickOrigin(testCase.network, testCase.seed);
+  const job = { backend, plan, memory, module: release, seed: testCase.seed, digestEachRound: true };
   return pool.runTrial({ ...job, ...start });
 }
 
-async function compare(sampled: RandomCase): Promise<void> {
-  const label = caseLabel(sampled);
-  const { seed } = sampled;
+async function compare(testCase: RandomCase): Promise<void> {
+  const label = caseLabel(testCase);
+  const { seed } = testCase;
   const reference = facts(
-    (await inlineExecutor("wasm", { ...sampled, module: debug })).runTrial(seed),
+    (await inlineExecutor("wasm", { ...testCase, module: debug })).runTrial(seed),
   );
-  expect(facts((await inlineExecutor("ts", sampled)).runTrial(seed)), `ts: ${label}`).toEqual(
+  expect(facts((await inlineExecutor("ts", testCase)).runTrial(seed)), `ts: ${label}`).toEqual(
     reference,
   );
-  expect(facts(await runWithWorkers(sampled, "wasm")), `wasm workers: ${label}`).toEqual(reference);
-  expect(facts(await runWithWorkers(sampled, "ts")), `ts workers: ${label}`).toEqual(reference);
+  expect(facts(await runWithWorkers(testCase, "wasm")), `wasm workers: ${label}`).toEqual(reference);
+  expect(facts(await runWithWorkers(testCase, "ts")), `ts workers: ${label}`).toEqual(reference);
 }
 
-export function expectEqualBackends(sampled: RandomCase): Promise<void> {
-  return withRoom((room) => compare({ ...sampled, room }));
+export function expectEqualBackends(testCase: RandomCase): Promise<void> {
+  return withRoom((room) => compare({ ...testCase, room }));
 }

@@ -31,11 +31,11 @@ const jumping = protocols.filter(
 
 /** Random settings on an event clock with periodic timers: outages, pauses and notices; and with a partition. */
 it.each(jumping)("$id ends in the digest that it has when every tick is run", async (protocol) => {
-  const sampled = randomSettings(protocol, protocol.clocks[0] === "event" ? 4 : 5);
+  const base = randomSettings(protocol, protocol.clocks[0] === "event" ? 4 : 5);
   const partitions = [{ from: 4, until: 7, share: 0.3 }];
-  const environment = { ...sampled.environment, partitions };
+  const environment = { ...base.environment, partitions };
   const scenario = await smallScenario(protocol, {
-    ...sampled,
+    ...base,
     environment,
     stop: { maxRounds: 12 },
   });

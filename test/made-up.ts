@@ -3,11 +3,11 @@ import type { ParameterSpec, Protocol } from "../src/protocols/protocol.js";
 import { InputError } from "../src/shared/errors.js";
 import { Random } from "./random.js";
 
-function valueOf({ min, max, integer, default: usual }: ParameterSpec, samples: Random): number {
-  const way = samples.below(8);
+function valueOf({ min, max, integer, default: usual }: ParameterSpec, random: Random): number {
+  const way = random.below(8);
   if (way < 2) return way === 0 ? min : max;
-  if (integer) return samples.size(min, Math.min(max, 2 ** 31));
-  const value = way < 5 ? min + ((max - min) * samples.below(100)) / 100 : usual * (way - 4.5);
+  if (integer) return random.size(min, Math.min(max, 2 ** 31));
+  const value = way < 5 ? min + ((max - min) * random.below(100)) / 100 : usual * (way - 4.5);
   return Math.min(max, Math.max(min, value));
 }
 
@@ -17,12 +17,12 @@ function valueOf({ min, max, integer, default: usual }: ParameterSpec, samples: 
  */
 export function madeUpParameters(protocol: Protocol, count: number): Record<string, number>[] {
   const all = Object.entries(protocol.parameters).map(([name, spec]) => {
-    return { name, spec, draws: new Random(name) };
+    return { name, spec, random: new Random(name) };
   });
   return Array.from({ length: count }, (_, index) => {
-    const values = all.map(({ name, spec, draws: samples }) => {
-      const isUsual = index === 0 || samples.below([6, 2, 1][index % 3]!) > 0;
-      return [name, isUsual ? spec.default : valueOf(spec, samples)] as const;
+    const values = all.map(({ name, spec, random }) => {
+      const isUsual = index === 0 || random.below([6, 2, 1][index % 3]!) > 0;
+      return [name, isUsual ? spec.default : valueOf(spec, random)] as const;
     });
     return Object.fromEntries(values);
   });

@@ -10,7 +10,7 @@ import {
 import { recordTrial } from "../src/simulator/microscope/record-trial.js";
 import { resolveScenario } from "../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../src/simulator/scenario/schema.js";
-import { courseOf, Knowing } from "../src/report/documents/microscope/course.js";
+import { traceOf, Knowing } from "../src/report/documents/microscope/trace.js";
 import { recordingLines } from "../src/report/documents/microscope/lines.js";
 import { inlineExecutor } from "../bench/inline-trial.js";
 import { emptyFolder } from "./cli/hearsay.js";
@@ -59,14 +59,14 @@ it.each(Object.keys(CASES))("counts what the trial counts: %s", async (name) => 
   expect(messages.length).toBe(sum(series.sent) + sum(series.requests));
   const lost = messages.filter((message) => message.lost !== undefined);
   expect(lost.length).toBeGreaterThanOrEqual(sum(series.lost));
-  const { marks } = courseOf(recording);
+  const { marks } = traceOf(recording);
   expect(marks.length > 0).toBe(scenario.network.environment !== undefined);
-  const end = new Knowing(courseOf(recording));
-  end.goTo(courseOf(recording).steps.length - 1);
+  const end = new Knowing(traceOf(recording));
+  end.goTo(traceOf(recording).steps.length - 1);
   const informed = end.now.filter((known) => known["informed"] === true).length;
   if (scenario.protocol.id !== "raft-gossip") expect(informed).toBe(series.informed.at(-1));
   end.goTo(-1);
-  expect(end.now).toEqual(courseOf(recording).first);
+  expect(end.now).toEqual(traceOf(recording).first);
   expect(parseRecording("it", [...recordingLines(recording)].join(""))).toEqual(recording);
 });
 

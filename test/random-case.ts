@@ -92,7 +92,7 @@ export async function randomCase(index: number): Promise<RandomCase> {
         timer: flooding ? ("periodic" as const) : pick(["periodic", "poisson", "fresh"] as const),
       }
     : undefined;
-  const sampled = fitting({
+  const testCase = fitting({
     protocol,
     nodes,
     parameters,
@@ -106,32 +106,32 @@ export async function randomCase(index: number): Promise<RandomCase> {
     ...(clock === undefined ? {} : { clock }),
   });
   // A case that no memory can hold makes place for another.
-  return sampled ?? randomCase(index + REPLACED_BY);
+  return testCase ?? randomCase(index + REPLACED_BY);
 }
 
 /** A case of few nodes. It may still have two shards, and so two workers. */
 export async function randomSmallCase(index: number): Promise<RandomCase> {
-  const sampled = await randomCase(index);
-  const { endless = false, notesLaws = false } = findProtocol(sampled.protocol)!;
+  const testCase = await randomCase(index);
+  const { endless = false, notesLaws = false } = findProtocol(testCase.protocol)!;
   const nodesMax = endless || notesLaws ? 300 : 2 * SHARD_NODES;
-  return sampled.nodes <= nodesMax ? sampled : randomSmallCase(index + REPLACED_BY);
+  return testCase.nodes <= nodesMax ? testCase : randomSmallCase(index + REPLACED_BY);
 }
 
 /**
  * Each worker has room for more than its share of the messages: where that is too much for memory, fewer run.
  * Where it is too much for one, a Redis node knows fewer others.
  */
-function fitting(sampled: RandomCase): RandomCase | undefined {
-  for (let workers = sampled.workers; workers > 0; workers--) {
-    if (fits(sampled, workers)) return { ...sampled, workers };
+function fitting(testCase: RandomCase): RandomCase | undefined {
+  for (let workers = testCase.workers; workers > 0; workers--) {
+    if (fits(testCase, workers)) return { ...testCase, workers };
   }
-  if (sampled.protocol !== "redis-cluster") return undefined;
-  return { ...sampled, workers: 1, parameters: { ...sampled.parameters, columns: 32 } };
+  if (testCase.protocol !== "redis-cluster") return undefined;
+  return { ...testCase, workers: 1, parameters: { ...testCase.parameters, columns: 32 } };
 }
 
-function fits(sampled: RandomCase, workers: number): boolean {
+function fits(testCase: RandomCase, workers: number): boolean {
   try {
-    planTrial({ ...settingsOf(sampled, workers), observe: true });
+    planTrial({ ...settingsOf(testCase, workers), observe: true });
     return true;
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
@@ -179,10 +179,10 @@ function randomParameters(id: string, nodes: number): Record<string, number> {
   return Object.fromEntries(
     own.map(([name, { min, max, integer, default: preset, distinctPeers }]) => {
       const reach = Math.min(max, min + (distinctPeers === true ? 1 : 8));
-      const sampled = integer
+      const value = integer
         ? min + stream.below(reach - min + 1)
         : min + ((reach - min) * stream.below(1000)) / 1000;
-      const picked = pick([preset, sampled]);
+      const picked = pick([preset, value]);
       return [name, distinctPeers === true ? Math.min(picked, nodes - 1) : picked];
     }),
   );
@@ -232,8 +232,8 @@ function selectionFields(
 }
 
 /** What a failure shows of a case. */
-export function caseLabel(sampled: RandomCase): string {
-  const { protocol, nodes, parameters, seed, workers, clock, network } = sampled;
+export function caseLabel(testCase: RandomCase): string {
+  const { protocol, nodes, parameters, seed, workers, clock, network } = testCase;
   const { description, environment } = network;
   return JSON.stringify({
     protocol,

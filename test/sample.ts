@@ -12,7 +12,7 @@ export const isFull = process.env["HEARSAY_FULL"] === "1";
  */
 export function sample<const T>(cases: readonly T[], count: number): T[] {
   const chosen = [...cases];
-  const samples = new Random(`${testSeed} ${cases.length} ${count}`);
-  while (!isFull && chosen.length > count) chosen.splice(samples.below(chosen.length), 1);
+  const random = new Random(`${testSeed} ${cases.length} ${count}`);
+  while (!isFull && chosen.length > count) chosen.splice(random.below(chosen.length), 1);
   return chosen;
 }

@@ -68,9 +68,9 @@ async function expectLaw(
   fanout = 1,
 ): Promise<void> {
   const trials = network.latency.kind === "round" ? 4000 : 600;
-  const sampled = await pickedBy("wasm", network, origin, fanout, trials);
-  expect(await pickedBy("ts", network, origin, fanout, 200)).toEqual(sampled.slice(0, 200));
-  const counts = chances.map((_, node) => sampled.filter((peers) => peers.includes(node)).length);
+  const picked = await pickedBy("wasm", network, origin, fanout, trials);
+  expect(await pickedBy("ts", network, origin, fanout, 200)).toEqual(picked.slice(0, 200));
+  const counts = chances.map((_, node) => picked.filter((peers) => peers.includes(node)).length);
   chances.forEach((chance, node) => {
     const label = `node ${node} from ${origin}`;
     if (chance === 0 || chance > 1 - 1e-9) {
@@ -199,8 +199,8 @@ describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
     const stays = await buildNetwork({ ...base, outsideDc: 0 }, 8, 1);
     await expectLaw(stays, 5, [0, 0, 0, 0, 1 / 3, 0, 1 / 3, 1 / 3]);
     await expectLaw(stays, 5, [0, 0, 0, 0, 1, 0, 1, 1], 3);
-    const sampled = await pickedBy("wasm", stays, 5, 5, 20);
-    expect(sampled).toEqual(new Array(20).fill([4, 6, 7]));
+    const picked = await pickedBy("wasm", stays, 5, 5, 20);
+    expect(picked).toEqual(new Array(20).fill([4, 6, 7]));
     const leaves = await buildNetwork({ ...base, outsideDc: 1 }, 8, 1);
     await expectLaw(leaves, 5, [0.25, 0.25, 0.25, 0.25, 0, 0, 0, 0]);
   });
@@ -262,7 +262,7 @@ describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
   });
 });
 
-interface Played {
+interface TrialCase {
   readonly results: TrialResult[];
   readonly load: Uint32Array;
   readonly since: Uint32Array;
@@ -275,7 +275,7 @@ describe("a rumor", () => {
     nodes: number,
     options: Partial<InlineOptions> = {},
     trials = 3,
-  ): Promise<Played> => {
+  ): Promise<TrialCase> => {
     const network = await buildNetwork({ ...ROUNDS, ...spec }, nodes, 1);
     const executor = await inlineExecutor("wasm", {
       protocol: "push-pull",
@@ -392,8 +392,8 @@ describe("a rumor", () => {
 describe("draws", () => {
   it("are what they are for: another seed, other peers", async () => {
     const network = await buildNetwork({ ...ROUNDS, selection: "spatial", rho: 0.5 }, 1000, 1);
-    const sampled = await pickedBy("ts", network, 3, 4, 50);
-    expect(new Set(sampled.map((peers) => peers.join())).size).toBe(50);
+    const picked = await pickedBy("ts", network, 3, 4, 50);
+    expect(new Set(picked.map((peers) => peers.join())).size).toBe(50);
     expect(threefry(1, 2, 3, 4)).not.toBe(threefry(2, 2, 3, 4));
   });
 });

@@ -12,11 +12,11 @@ const world: SessionWorld = {
   probePair,
 };
 
-const source = { root: "gone", bench: "b", arm: "ts", smallest: false };
+const source = { root: "gone", bench: "b", variant: "ts", smallest: false };
 const target: Target = { id: "b/ts", scope: "call", floor: 0.02, base: source, head: source };
 
 /** A round whose head takes `ratio` times as long. */
-function sampled(
+function randomRoundOf(
   ratio: number,
   seed: number,
   confirms: boolean,
@@ -47,7 +47,7 @@ it("finds the one slow row of many within a budget that decides few of the other
   probePair.mockResolvedValue({ base: tiers, head: tiers });
   measureRound.mockImplementation((pair, { seed, confirms }) => {
     clock.ms += 10;
-    const round = sampled(pair.base.bench === "b13" ? 1.05 : 1, seed, confirms);
+    const round = randomRoundOf(pair.base.bench === "b13" ? 1.05 : 1, seed, confirms);
     return Promise.resolve({ ...round, round: { ...round.round!, costMs: 10 } });
   });
   const targets = Array.from({ length: 20 }, (_, index): Target => {
@@ -74,7 +74,7 @@ it("stops a confirmation at the round that fails, and says so", async () => {
     const isCanary = pair.base.root === null;
     if (confirms && ++confirmations === 3)
       return Promise.reject(new Error("its process ended (exit 9)"));
-    return Promise.resolve(sampled(isCanary ? 1 : 1.5, seed, confirms));
+    return Promise.resolve(randomRoundOf(isCanary ? 1 : 1.5, seed, confirms));
   });
   const signal = new AbortController().signal;
   const plan = {
@@ -103,10 +103,10 @@ it.each([
   measureRound.mockImplementation((pair, { seed, confirms }) => {
     clock.ms += 1;
     if (pair.base.bench !== "canary/js-allocation") {
-      return Promise.resolve(sampled(pair.base.root === null ? 1 : 1.1, seed, confirms));
+      return Promise.resolve(randomRoundOf(pair.base.root === null ? 1 : 1.1, seed, confirms));
     }
     const ratio = ++count <= until ? 0.85 : count % 2 === 0 ? 1.1 : 0.95;
-    return Promise.resolve(sampled(ratio, seed, confirms));
+    return Promise.resolve(randomRoundOf(ratio, seed, confirms));
   });
   const { signal } = new AbortController();
   const plan = { targets: [target], looks: [8], quads: 2, seed: 3, budgetMs: null, signal };

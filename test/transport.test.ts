@@ -158,20 +158,20 @@ it.each([{ uplinkKbps: KBPS }, { downlinkKbps: KBPS }])(
 );
 
 it("delivers no message, and no set of messages, faster than the links allow", () => {
-  const samples = new Random(42);
+  const random = new Random(42);
   for (let round = 0; round < 12; round++) {
     const environment = {
       ...LONG,
-      uplinkKbps: samples.oneOf([KBPS, 5 * KBPS]),
-      downlinkKbps: samples.oneOf([KBPS, 5 * KBPS]),
-      sharing: samples.oneOf(["fair", "queue"] as const),
+      uplinkKbps: random.oneOf([KBPS, 5 * KBPS]),
+      downlinkKbps: random.oneOf([KBPS, 5 * KBPS]),
+      sharing: random.oneOf(["fair", "queue"] as const),
     };
     const messages = Array.from({ length: 150 }, (_, index) => ({
       at: index >>> 2,
-      from: samples.oneOf([0, 1, 2]),
-      to: samples.oneOf([3, 4, 5]),
-      bytes: samples.oneOf([200, 2000, 4000, 60_000]),
-      isDatagram: samples.oneOf([false, false, true]),
+      from: random.oneOf([0, 1, 2]),
+      to: random.oneOf([3, 4, 5]),
+      bytes: random.oneOf([200, 2000, 4000, 60_000]),
+      isDatagram: random.oneOf([false, false, true]),
     }));
     const { times } = deliver({ messages, environment });
     for (const [end, kbps] of [

@@ -69,7 +69,7 @@ const TOOLS: Readonly<Record<string, (base: string, head: string, folder: string
       Number(
         evaluate(`import { Bench } from "tinybench"; ${variantOf(copy, "run")}
           const task = new Bench({ time: 500 });
-          task.add("arm", () => run());
+          task.add("variant", () => run());
           task.runSync();
           console.log(task.tasks[0].result.latency.mean);`),
       ),
@@ -103,7 +103,7 @@ const TOOLS: Readonly<Record<string, (base: string, head: string, folder: string
   hyperfine(base, head, folder) {
     const result = join(folder, "hyperfine.json");
     const commands = [base, head].map((copy, index) => {
-      const script = join(folder, `arm-${index}.mjs`);
+      const script = join(folder, `variant-${index}.mjs`);
       const loop = "const start = performance.now(); for (let i = 0; i < CALLS; i++) run();";
       writeFileSync(
         script,

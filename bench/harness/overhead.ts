@@ -20,7 +20,7 @@ function costOf(read: () => unknown): number {
 }
 
 try {
-  const source = { root: null, bench: "canary/js-integer", arm: "same", smallest: false };
+  const source = { root: null, bench: "canary/js-integer", variant: "same", smallest: false };
   await child.ask({ ask: "prepare", source });
   const { calls } = await child.ask({ ask: "calibrate" });
   await child.ask({ ask: "warm-up", calls, msMin: 100, blocksMin: 16 });

@@ -42,7 +42,7 @@ const { budget, quads, only } = values;
 /** Runs are counted together when all of this is the same. */
 const study = [...trees.trim().split("\n"), parts, budget, quads, only].join(" ");
 const journal = join(values.out, "runs.jsonl");
-const ended = existsSync(journal)
+const finished = existsSync(journal)
   ? readFileSync(journal, "utf8")
       .split("\n")
       .filter((line) => line !== "")
@@ -91,8 +91,8 @@ function measured(copies: readonly string[], seed: number) {
 
 const folder = temporaryFolder("same");
 const seeds = Array.from({ length: runs }, (_, index) => index + 1);
-const left = seeds.filter((seed) => ended.every((run) => run.seed !== seed));
-if (ended.length > 0) console.log(`${ended.length} runs of this study are there already`);
+const left = seeds.filter((seed) => finished.every((run) => run.seed !== seed));
+if (finished.length > 0) console.log(`${finished.length} runs of this study are there already`);
 const copies = left.length === 0 ? [] : [builtCopy(folder, "one"), builtCopy(folder, "another")];
 // What protocols do is exact: without a command line a copy is not asked for it.
 for (const copy of copies) rmSync(join(copy, "dist/cli"), { recursive: true });
@@ -101,7 +101,7 @@ for (const seed of left) {
   const isTurned = Math.floor(seed / parts) % 2 === 1;
   const run = measured(isTurned ? copies.toReversed() : copies, seed);
   appendFileSync(journal, `${JSON.stringify(run)}\n`);
-  ended.push(run);
+  finished.push(run);
   const wrong = [...run.slower.map((id) => `▲ ${id}`), ...run.faster.map((id) => `▼ ${id}`)];
   console.log(
     `run ${seed}: ${run.seconds} s, ${run.judged} of ${run.rows} rows reached a look, ` +
@@ -110,11 +110,11 @@ for (const seed of left) {
   );
 }
 
-const sum = (of: (run: Run) => number) => ended.reduce((total, run) => total + of(run), 0);
+const sum = (of: (run: Run) => number) => finished.reduce((total, run) => total + of(run), 0);
 const having = (of: (run: Run) => readonly string[]) =>
-  `${ended.filter((run) => of(run).length > 0).length} of ${ended.length}`;
+  `${finished.filter((run) => of(run).length > 0).length} of ${finished.length}`;
 const judgedShare = sum(({ judged }) => judged) / sum(({ rows }) => rows);
-const redShare = ended.filter(({ slower }) => slower.length > 0).length / ended.length;
+const redShare = finished.filter(({ slower }) => slower.length > 0).length / finished.length;
 console.log(
   `${sum(({ judged }) => judged)} of ${sum(({ rows }) => rows)} rows reached a look, ` +
     `${sum(({ equivalent }) => equivalent)} were equivalent; ${sum(({ timed }) => timed)} had a round, ` +

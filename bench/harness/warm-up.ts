@@ -20,7 +20,7 @@ const EDGES = [0, 15, 30, 60, 100, 150, 200, 300, 450, busyMs];
 async function curve(bench: string, variant: string): Promise<number[]> {
   const [warm, fresh] = [new Child(), new Child()];
   try {
-    const source = { root, bench, arm: variant, smallest: false };
+    const source = { root, bench, variant, smallest: false };
     for (const side of [warm, fresh]) await side.ask({ ask: "prepare", source });
     for (const side of [warm, fresh]) side.moveTo(0);
     const { calls } = await warm.ask({ ask: "calibrate" });
@@ -59,7 +59,7 @@ for (const [bin, edge] of EDGES.slice(0, -1).entries()) {
   const within = (limit: number) =>
     Math.round((100 * off.filter((value) => value < limit).length) / off.length);
   console.log(
-    `from ${edge} ms: within 1 %: ${within(0.01)} % of ${off.length} arms; within 2 %: ${within(0.02)} %; ` +
+    `from ${edge} ms: within 1 %: ${within(0.01)} % of ${off.length} variants; within 2 %: ${within(0.02)} %; ` +
       `median ${(100 * median(off)).toFixed(2)} %`,
   );
 }

@@ -257,9 +257,9 @@ function populationBench(what: "update" | "diff"): KernelBench {
       const { space, formAt, trees, treeBytes, keysAt, versionsAt, laterAt, scratchAt } = bed;
       const [firstAt, secondAt, comparedAt] = [1, 2, 3].map(() => space.allocate(bed, nodes * 4));
       const masksAt = space.allocate(bed, nodes * 8);
-      const sampled = (seed: number) => inputWords(nodes, seed).map((word) => word % nodes);
-      space.u32.set(sampled(2), firstAt! >>> 2);
-      space.u32.set(sampled(3), secondAt! >>> 2);
+      const randomNodes = (seed: number) => inputWords(nodes, seed).map((word) => word % nodes);
+      space.u32.set(randomNodes(2), firstAt! >>> 2);
+      space.u32.set(randomNodes(3), secondAt! >>> 2);
       space.u8.fill(0xff, versionsAt, versionsAt + nodes * 8);
       bed.hashLevels();
       for (let i = 1; i < nodes; i++) {

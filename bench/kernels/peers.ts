@@ -42,7 +42,7 @@ interface Bed {
   readonly scratchAt: number;
   readonly nodes: number;
   /** Nodes that peers are chosen for. */
-  readonly drawn: number;
+  readonly senders: number;
 }
 
 /** One variant of ours: `prepare` lays out its tables and returns what is timed. */
@@ -58,7 +58,7 @@ function ours(
   const scratchAt = space.allocate(owner, (K + 2) * 2 * STRIP_NODES * 4);
   return {
     name,
-    run: prepare({ space, owner, outAt, scratchAt, nodes, drawn: Math.min(nodes, SAMPLED_MAX) }),
+    run: prepare({ space, owner, outAt, scratchAt, nodes, senders: Math.min(nodes, SAMPLED_MAX) }),
     digest: () => digestOf(space, outAt, resultBytes),
     dispose: () => space.release(owner),
   };
@@ -235,12 +235,12 @@ function randomTargets(nodes: number): Uint32Array {
 }
 
 function weighted(bed: Bed): () => void {
-  const { space, owner, nodes, drawn: sampled, outAt, scratchAt } = bed;
+  const { space, owner, nodes, senders, outAt, scratchAt } = bed;
   const { kernels } = space;
   const weightsAt = storeWeights(bed, heavyWeights(nodes));
   const tableAt = space.allocate(owner, nodes * 8);
   kernels.aliasBuild(weightsAt, tableAt, nodes, space.allocate(owner, nodes * 4));
-  const strips = sampled / STRIP_NODES;
+  const strips = senders / STRIP_NODES;
   return () => {
     kernels.weightedPeers(outAt, 0, strips, nodes, tableAt, nodes, 0, 1, 1, SEED, TICK, scratchAt);
   };
@@ -256,7 +256,7 @@ function aliasBuild(bed: Bed): () => void {
 }
 
 function byGroup(bed: Bed): () => void {
-  const { space, owner, nodes, drawn: sampled, outAt, scratchAt } = bed;
+  const { space, owner, nodes, senders, outAt, scratchAt } = bed;
   const { kernels } = space;
   const groups = inputWords(nodes, 9).map((word) => word % GROUPS);
   const starts = new Uint32Array(GROUPS + 1);
@@ -277,7 +277,7 @@ function byGroup(bed: Bed): () => void {
     });
     kernels.aliasBuild(storeWeights(bed, row), tablesAt + own * GROUPS * 8, GROUPS, scratchAt);
   }
-  const strips = sampled / STRIP_NODES;
+  const strips = senders / STRIP_NODES;
   return () => {
     kernels.groupPeers(
       outAt,
@@ -350,14 +350,14 @@ async function rowVariants(nodes: number): Promise<readonly KernelVariant[]> {
 function samplerVariant(
   name: BackendName,
   nodes: number,
-  draw: (made: PeerSampler) => Uint32Array,
+  sample: (made: PeerSampler) => Uint32Array,
 ): KernelVariant {
   const made = new PeerSampler({ nodes, seed: SEED, backend: name });
   let last = new Uint32Array(0);
   return {
     name,
     run: () => {
-      last = draw(made) as Uint32Array<ArrayBuffer>;
+      last = sample(made) as Uint32Array<ArrayBuffer>;
     },
     digest: () => digestOfBytes(new Uint8Array(last.buffer, last.byteOffset, last.byteLength)),
     dispose: () => made.dispose(),

@@ -91,9 +91,9 @@ async function measureStatic(parameters: Parameters, effort: Effort): Promise<Ou
 
 /** Mean of a measure over the lookups that ended after the first `earlier`. */
 function laterMean(series: Series, name: string, earlier: number): number {
-  const ended = series.lookupsEnded!;
-  const step = earlier === 0 ? 0 : ended.findIndex((count) => count >= earlier);
-  const [before, all] = [ended[step]!, ended.at(-1)!];
+  const finished = series.lookupsEnded!;
+  const step = earlier === 0 ? 0 : finished.findIndex((count) => count >= earlier);
+  const [before, all] = [finished[step]!, finished.at(-1)!];
   const sumBefore = before === 0 ? 0 : before * series[name]![step]!;
   return (all * series[name]!.at(-1)! - sumBefore) / (all - before);
 }

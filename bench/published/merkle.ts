@@ -19,8 +19,8 @@ export interface MerkleSetting {
 function distinct(count: number, bound: number, run: number): number[] {
   const { kernels } = workspace("wasm");
   const chosen = new Set<number>();
-  for (let random = 0; chosen.size < count; random++) {
-    chosen.add(kernels.drawBelow(run, 1, 0, random, bound) >>> 0);
+  for (let attempt = 0; chosen.size < count; attempt++) {
+    chosen.add(kernels.drawBelow(run, 1, 0, attempt, bound) >>> 0);
   }
   return [...chosen];
 }

@@ -252,8 +252,8 @@ const rangeFigures: PublishedSource = {
 function decodesUpTo(bits: FieldBits, capacity: number, runs: number): number {
   const mask = (1n << BigInt(bits)) - 1n;
   const isGivenBack = (count: number, seed: number): boolean => {
-    const sampled = differingSets(4 * count + 64, 0, seed)[0];
-    const elements = [...new Set([...sampled].map((id) => id & mask))].filter((id) => id !== 0n);
+    const ids = differingSets(4 * count + 64, 0, seed)[0];
+    const elements = [...new Set([...ids].map((id) => id & mask))].filter((id) => id !== 0n);
     const chosen = BigUint64Array.from(elements.slice(0, count)).sort();
     const sketch = new PinSketch({ bits, capacity });
     sketch.add(chosen);

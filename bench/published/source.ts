@@ -110,19 +110,19 @@ export function caseLabel(
   { title, parameters }: PublishedCase,
 ): string {
   if (title !== undefined) return title;
-  const isTelling = (name: string): boolean => {
+  const isDistinguishing = (name: string): boolean => {
     const values = cases.map((each) => each.parameters[name]);
     const given = values.filter((value) => value !== undefined);
     return new Set(given.map((value) => JSON.stringify(value))).size > 1;
   };
   const names = Object.keys(parameters);
-  const telling = names.filter(isTelling);
+  const distinguishing = names.filter(isDistinguishing);
   const isAlone = (name: string): boolean =>
     cases.filter((each) => each.parameters[name] !== undefined).length === 1;
   // A parameter that only this case has also distinguishes it.
-  const isTwin = cases.filter((each) => hasSame(each.parameters, parameters, telling)).length > 1;
-  const own = isTwin ? names.filter((name) => isAlone(name) && !telling.includes(name)) : [];
-  const chosen = telling.length > 0 ? [...own, ...telling] : names;
+  const isTwin = cases.filter((each) => hasSame(each.parameters, parameters, distinguishing)).length > 1;
+  const own = isTwin ? names.filter((name) => isAlone(name) && !distinguishing.includes(name)) : [];
+  const chosen = distinguishing.length > 0 ? [...own, ...distinguishing] : names;
   // Numbers first: they distinguish the cases even when a narrow table cuts the text.
   const numbers = chosen.filter((name) => typeof parameters[name] !== "string");
   const texts = chosen.filter((name) => typeof parameters[name] === "string");

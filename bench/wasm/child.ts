@@ -62,7 +62,7 @@ async function steadyNs(run: () => unknown, warmUpMs: number): Promise<number> {
 
 /** Every step of a start, once: the process is fresh, nothing was compiled in it before. */
 async function startOf(
-  { kernel, arm: name, bytes }: RowSource,
+  { kernel, backend: name, bytes }: RowSource,
   warmUpMs: number,
 ): Promise<StartReply> {
   const file = artifact(name === "wasm" ? "hearsay.wasm" : "library-ts.js");
@@ -135,7 +135,7 @@ function tierOf(exported: unknown): "baseline" | "top" | "unknown" {
 }
 
 /** One large batch through the class that a user calls, on a memory that grows for it. */
-function memoryOf({ kernel, arm: backend, bytes }: RowSource): MemoryReply {
+function memoryOf({ kernel, backend, bytes }: RowSource): MemoryReply {
   const external = (): number => process.memoryUsage().external;
   const externalBefore = external();
   let [grows, growNs] = [0, 0];

@@ -60,7 +60,7 @@ function strokesOf(plugins: readonly Plugin[], plot: Plot): unknown[][] {
   return calls;
 }
 
-function strokeSums(count: number, draw: (draws: Random, seed: number) => unknown): string {
+function strokeSums(count: number, draw: (random: Random, seed: number) => unknown): string {
   const outputs = new Outputs();
   for (let seed = 0; seed < count; seed++)
     outputs.addDrawing("strokes", draw(new Random(seed), seed));
@@ -90,22 +90,22 @@ it("follows a line in steps of 8 pixels, 60 steps at most", () => {
 });
 
 it("names of lines", () => {
-  const sums = strokeSums(500, (draws) => {
-    const [width, height] = [draws.pick(70, 120, 200), draws.pick(40, 70, 120)];
-    const count = draws.pick(1, 1, 2, 2, 2, 3, 3, 4, 7, 8);
-    const point = () => ({ x: draws.int(10, width - 6), y: draws.int(8, height) });
-    const sets = times(count + 1, () => times(draws.int(1, count > 4 ? 2 : 4), point));
+  const sums = strokeSums(500, (random) => {
+    const [width, height] = [random.pick(70, 120, 200), random.pick(40, 70, 120)];
+    const count = random.pick(1, 1, 2, 2, 2, 3, 3, 4, 7, 8);
+    const point = () => ({ x: random.int(10, width - 6), y: random.int(8, height) });
+    const sets = times(count + 1, () => times(random.int(1, count > 4 ? 2 : 4), point));
     const lines = times(count, (style) => ({
-      label: "n".repeat(draws.int(0, 5)),
+      label: "n".repeat(random.int(0, 5)),
       style: 3 * style,
     }));
     const told: boolean[] = [];
-    const shades = times(draws.pick(0, 0, 1), () => ({
+    const shades = times(random.pick(0, 0, 1), () => ({
       from: 0,
-      to: draws.pick(null, -2),
+      to: random.pick(null, -2),
       name: "cut",
     }));
-    const taken = (chart: Chart) => shadeNames(chart, shades, draws.pick("start", "end"));
+    const taken = (chart: Chart) => shadeNames(chart, shades, random.pick("start", "end"));
     const plugin = lineLabels(lines, THEME, (isComplete) => told.push(isComplete), 1, taken);
     return [strokesOf([plugin], { width, height, sets }), told];
   });
@@ -128,20 +128,20 @@ it("reserves the corner of a shade for its name", () => {
 });
 
 it("names of points", () => {
-  const sums = strokeSums(500, (draws) => {
-    const [width, height] = [draws.pick(50, 100, 160), draws.pick(30, 70, 120)];
-    const reach = draws.pick(3, 12, 200);
+  const sums = strokeSums(500, (random) => {
+    const [width, height] = [random.pick(50, 100, 160), random.pick(30, 70, 120)];
+    const reach = random.pick(3, 12, 200);
     const near = (middle: number, low: number, high: number): number =>
-      draws.int(Math.max(low, middle - reach), Math.min(high, middle + reach));
+      random.int(Math.max(low, middle - reach), Math.min(high, middle + reach));
     const drawn = () => ({
       x: near(width / 2, 10, width - 6),
       y: near(height / 2, 8, height),
-      options: { radius: draws.pick(2, 5, 9) },
+      options: { radius: random.pick(2, 5, 9) },
     });
-    const marks = times(draws.int(1, 2), () => times(draws.int(1, 6), drawn));
-    const lines = times(draws.int(0, 2), () => times(2, drawn));
+    const marks = times(random.int(1, 2), () => times(random.int(1, 6), drawn));
+    const lines = times(random.int(0, 2), () => times(2, drawn));
     const series = marks.map((own) => ({
-      points: own.map(() => draws.maybe(0.9, { name: "n".repeat(draws.int(1, 6)) })),
+      points: own.map(() => random.maybe(0.9, { name: "n".repeat(random.int(1, 6)) })),
     }));
     const told: boolean[] = [];
     const model = { series, lines } as unknown as ScatterModel;
@@ -152,34 +152,34 @@ it("names of points", () => {
 });
 
 it("names and figures of rows, and titles", () => {
-  const sums = strokeSums(500, (draws) => {
-    const rows = namesOf(draws, draws.int(1, 3));
-    const figures = rows.map(() => draws.pick("", "12", "3.5 ns"));
+  const sums = strokeSums(500, (random) => {
+    const rows = namesOf(random, random.int(1, 3));
+    const figures = rows.map(() => random.pick("", "12", "3.5 ns"));
     const plugins = [
       rowRules(rows.length, THEME),
-      rowLabels(rows, THEME, figures.slice(draws.int(0, 1)), draws.pick("beside", "above")),
+      rowLabels(rows, THEME, figures.slice(random.int(0, 1)), random.pick("beside", "above")),
       axisTitle(rows[0]!, THEME),
     ];
-    const width = draws.pick(
+    const width = random.pick(
       639,
       640,
       640,
-      draws.int(8, 60),
-      draws.int(60, 200),
-      draws.int(60, 200),
+      random.int(8, 60),
+      random.int(60, 200),
+      random.int(60, 200),
     );
-    const left = width < 639 ? 10 : draws.int(12, 120);
-    return strokesOf(plugins, { width, left, pitch: draws.pick(35, 36, -50) });
+    const left = width < 639 ? 10 : random.int(12, 120);
+    return strokesOf(plugins, { width, left, pitch: random.pick(35, 36, -50) });
   });
   expect(sums).toMatchSnapshot();
 });
 
 it("totals of bars, and rows of a forest", () => {
-  const sums = strokeSums(200, (draws, seed) => {
+  const sums = strokeSums(200, (random, seed) => {
     const bars = randomChart("bars", seed % 5);
     const totals = bars.kind === "bars" ? [barTotals(bars, THEME)] : [];
     const { plugins = [] } = forestConfig(randomChart("forest", seed) as ForestModel, THEME);
-    return strokesOf([...totals, ...plugins], { width: draws.pick(30, 200, 400, 500, 1000) });
+    return strokesOf([...totals, ...plugins], { width: random.pick(30, 200, 400, 500, 1000) });
   });
   expect(sums).toMatchSnapshot();
 });

@@ -6,7 +6,7 @@ import { CIRCLE_RADIUS } from "./marks.js";
 import type { Theme } from "./theme.js";
 import { sum } from "../shared/statistics/sum.js";
 
-interface Drawn extends Point {
+interface PlottedPoint extends Point {
   readonly options: { readonly radius: number };
 }
 
@@ -71,7 +71,7 @@ function besideMarks(chart: Chart, marks: readonly Mark[], texts: readonly strin
 
 function marksOf(chart: Chart, model: ScatterModel): Mark[] {
   return model.series.flatMap(({ points }, series) => {
-    const elements = chart.getDatasetMeta(series).data as unknown as Drawn[];
+    const elements = chart.getDatasetMeta(series).data as unknown as PlottedPoint[];
     return points.flatMap((point, index) => {
       const { x, y, options } = elements[index]!;
       const isAnswer = model.answers?.some((at) => at[0] === point.x && at[1] === point.y);

@@ -1,7 +1,7 @@
 /** The key of a picture: bars of the nodes informed per step, times under them, swatches. */
 import { formatValue } from "../report/format.js";
 import { stepText } from "../report/documents/run/picture-steps.js";
-import { GROUND, stepColour, type PictureShape, type Raster, type Rgb } from "./raster.js";
+import { BACKGROUND, stepColour, type PictureShape, type Raster, type Rgb } from "./raster.js";
 
 /** Height of the key's drawing, in its own units. */
 const KEY_HEIGHT = 40;
@@ -30,7 +30,7 @@ export function swatch(colour: string): HTMLElement {
 }
 
 /** Colours follow the order of arrival; so the legend shows by when a share of the nodes had heard. */
-export function arrivalLegend(raster: Raster, waiting: Rgb = GROUND): HTMLElement[] {
+export function arrivalLegend(raster: Raster, waiting: Rgb = BACKGROUND): HTMLElement[] {
   const { counts, picture } = raster;
   const informed = counts.subarray(1).reduce((sum, count) => sum + count, 0);
   const texts = new Map<number, string>();

@@ -119,7 +119,7 @@ function mountPictureView(
     showStep(panel, shown.raster, step, shown.layout);
     onStep(shown.layout, step);
   };
-  const player = createExecutor(
+  const player = createPlayer(
     panel,
     () => (shown === undefined ? { from: 1, to: 1 } : finishedRange(shown.raster)),
     show,
@@ -162,7 +162,7 @@ interface Player {
 }
 
 /** Where motion is to be reduced nothing moves by itself: each press goes one step on. */
-function createExecutor(
+function createPlayer(
   panel: Panel,
   range: () => { readonly from: number; readonly to: number },
   show: (step: number) => void,

@@ -2,7 +2,7 @@
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { byArrival, joined } from "./places.js";
-import { GROUND, RAMP, rasterOf, stepColour, type Rgb } from "./raster.js";
+import { BACKGROUND, RAMP, rasterOf, stepColour, type Rgb } from "./raster.js";
 
 /** Relative luminance, WCAG 2. */
 function luminance(rgb: Rgb): number {
@@ -22,7 +22,7 @@ describe("colours of the picture", () => {
     const levels = RAMP.map(luminance);
     for (const [index, level] of levels.entries()) {
       if (index > 0) expect(level).toBeLessThan(levels[index - 1]! * 0.95);
-      expect((level + 0.05) / (luminance(GROUND) + 0.05)).toBeGreaterThan(3);
+      expect((level + 0.05) / (luminance(BACKGROUND) + 0.05)).toBeGreaterThan(3);
     }
   });
 

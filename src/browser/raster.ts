@@ -51,7 +51,7 @@ export const RAMP: readonly Rgb[] = [
   [72, 96, 224],
 ];
 /** Not informed, or not yet; the same in both themes, as a photograph is. */
-export const GROUND: Rgb = [16, 20, 28];
+export const BACKGROUND: Rgb = [16, 20, 28];
 
 export async function loadRaster(picture: Picture): Promise<Raster> {
   const steps = await inflate(picture.data);
@@ -81,7 +81,7 @@ export function rasterOf(picture: PictureShape, steps: Uint8Array, places?: Plac
 function paletteOf(counts: Uint32Array): Uint32Array {
   const informed = sum(counts.subarray(1));
   const palette = new Uint32Array(256);
-  palette[0] = pixel(GROUND);
+  palette[0] = pixel(BACKGROUND);
   let before = 0;
   for (let step = 1; step < 256; step++) {
     const share = informed === 0 ? 0 : (before + counts[step]! / 2) / informed;

@@ -38,7 +38,7 @@ export function forkChild(
 export class AskedProcess<Request extends object, Reply extends { readonly failure?: string }> {
   readonly #child: ChildProcess;
   #waiting: { resolve(reply: Reply): void; reject(error: Error): void } | undefined;
-  #ended: Error | undefined;
+  #failure: Error | undefined;
 
   constructor(child: ChildProcess) {
     this.#child = child;
@@ -61,7 +61,7 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
 
   /** Rejects when the child fails, ends or hangs. One request at a time. */
   ask(request: Request): Promise<Reply> {
-    if (this.#ended !== undefined) return Promise.reject(this.#ended);
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => this.#end(new Error("it gave no reply")), REPLY_MS_MAX);
       const settle = (done: () => void): void => {
@@ -82,8 +82,8 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
   }
 
   #end(error: Error): void {
-    this.#ended ??= error;
-    this.#waiting?.reject(this.#ended);
+    this.#failure ??= error;
+    this.#waiting?.reject(this.#failure);
     this.#waiting = undefined;
     this.stop();
   }

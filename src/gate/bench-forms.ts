@@ -174,7 +174,7 @@ function renamesOf<T extends Target>(tried: readonly Tried<T>[]): Map<Tried<T>, 
   const keys: readonly ((one: Tried<T>) => string)[] = [
     ({ target }) => target.head.bench,
     ({ file }) => file,
-    ({ target }) => target.head.arm,
+    ({ target }) => target.head.variant,
   ];
   for (const keyOf of keys) {
     const taken = new Set([...renamed.keys(), ...renamed.values()]);

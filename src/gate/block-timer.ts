@@ -99,8 +99,8 @@ export class BlockTimer {
   async warmUp(calls: number, plan: WarmUpPlan): Promise<WarmUp> {
     const after = warmingUp(plan, this.#clock.now);
     for (;;) {
-      const ended = after((await this.block(calls)).ns);
-      if (ended !== null) return ended;
+      const warmUp = after((await this.block(calls)).ns);
+      if (warmUp !== null) return warmUp;
     }
   }
 

@@ -43,6 +43,6 @@ it("a process that a probed function forks has no such log", async (context) => 
   writeFileSync(join(root, "dist", "bench", "kernels.js"), module);
   const probe = new VariantProcess({ isProbe: true });
   onTestFinished(() => probe.stop());
-  const source = { root, bench: "b", arm: "ts", smallest: false };
+  const source = { root, bench: "b", variant: "ts", smallest: false };
   expect(await probe.ask({ ask: "prepare", source })).toMatchObject({ digest: "0" });
 });

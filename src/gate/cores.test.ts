@@ -27,7 +27,7 @@ describe("cores", () => {
   it("are shared by the main threads of both sides, and free to V8's own", async (context) => {
     if (!canShareCore()) return context.skip("needs two cores and taskset");
     started.push(new VariantProcess(), new VariantProcess());
-    const source = { root: null, bench: "canary/js-integer", arm: "same", smallest: true };
+    const source = { root: null, bench: "canary/js-integer", variant: "same", smallest: true };
     for (const side of started) await side.ask({ ask: "prepare", source });
     const pids = started.map(({ pid }) => pid);
     for (const choice of [0, 0.999]) {

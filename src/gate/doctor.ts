@@ -32,7 +32,7 @@ export interface Finding {
   readonly advice: string;
 }
 
-const UNTOLD = "not told";
+const UNKNOWN = "not told";
 /** A block lasts 2 ms: a step of 2 us is a thousandth of it, 200 readings of 10 us are all of it. */
 const STEP_NS_MAX = 2000;
 const COST_NS_MAX = 10_000;
@@ -54,13 +54,13 @@ function frequencyFindings({ machine, onBattery }: Observed): Finding[] {
   const isSteady = governor === "performance";
   return [
     governor === null
-      ? finding("governor", "warn", UNTOLD, "a guest cannot tell: see the canaries")
+      ? finding("governor", "warn", UNKNOWN, "a guest cannot tell: see the canaries")
       : finding(
           ...(["governor", isSteady ? "ok" : "warn", governor] as const),
           isSteady ? "" : "cpupower frequency-set -g performance",
         ),
-    told("boost", boost, "warn", "the clock rate varies: switch it off"),
-    told("SMT", smt, "warn", "two threads share a core: turn it off"),
+    switchFinding("boost", boost, "warn", "the clock rate varies: switch it off"),
+    switchFinding("SMT", smt, "warn", "two threads share a core: turn it off"),
     onBattery === true
       ? finding("power", "bad", "battery", "plug it in")
       : finding("power", "ok", onBattery === null ? "no battery" : "mains", ""),
@@ -68,15 +68,15 @@ function frequencyFindings({ machine, onBattery }: Observed): Finding[] {
 }
 
 /** true is what spoils. */
-function told(name: string, value: boolean | null, level: "warn" | "bad", advice: string): Finding {
-  if (value === null) return finding(name, "ok", UNTOLD, "");
+function switchFinding(name: string, value: boolean | null, level: "warn" | "bad", advice: string): Finding {
+  if (value === null) return finding(name, "ok", UNKNOWN, "");
   return value ? finding(name, level, "on", advice) : finding(name, "ok", "off", "");
 }
 
 function shareFindings(seen: Observed): Finding[] {
   const { cores, freeCores, quotaCores, throttledMs, steal, machine, pins } = seen;
   const load = machine.load;
-  const free = freeCores === null ? UNTOLD : `${freeCores.toFixed(1)} of ${cores} idle`;
+  const free = freeCores === null ? UNKNOWN : `${freeCores.toFixed(1)} of ${cores} idle`;
   const isTight = freeCores !== null && freeCores < 1.5;
   return [
     finding(
@@ -89,7 +89,7 @@ function shareFindings(seen: Observed): Finding[] {
       pins ? "" : "take 2 cores or more, and taskset",
     ),
     load === null
-      ? finding("load", "ok", UNTOLD, "")
+      ? finding("load", "ok", UNKNOWN, "")
       : finding(
           ...(["load", load > 0.5 ? "warn" : "ok", `${load.toFixed(2)} a core`] as const),
           load > 0.5 ? "wait, or stop what else runs" : "",
@@ -106,9 +106,9 @@ function shareFindings(seen: Observed): Finding[] {
         ),
     (throttledMs ?? 0) > 0
       ? finding("throttled", "bad", `${throttledMs!.toFixed(0)} ms so far`, "raise the quota")
-      : finding("throttled", "ok", throttledMs === null ? UNTOLD : "never", ""),
+      : finding("throttled", "ok", throttledMs === null ? UNKNOWN : "never", ""),
     steal === null
-      ? finding("steal", "ok", UNTOLD, "")
+      ? finding("steal", "ok", UNKNOWN, "")
       : finding(
           ...(["steal", steal > 0.01 ? "bad" : "ok", `${(100 * steal).toFixed(1)} %`] as const),
           steal > 0.01 ? "the host is shared: use another" : "",
@@ -120,7 +120,7 @@ function shareFindings(seen: Observed): Finding[] {
 function memoryFindings({ memory: { availableShare, pressure } }: Observed): Finding[] {
   const isShort = (availableShare ?? 1) < 0.1 || (pressure ?? 0) > 1;
   const values = [
-    availableShare === null ? UNTOLD : `${(100 * availableShare).toFixed(0)} % free`,
+    availableShare === null ? UNKNOWN : `${(100 * availableShare).toFixed(0)} % free`,
     ...(pressure === null ? [] : [`stalls ${pressure.toFixed(1)} %`]),
   ];
   const advice = isShort ? "free some: paging shows as noise" : "";

@@ -95,7 +95,7 @@ function round(seed: number): MeasuredRound {
 }
 
 describe("rows of figures", () => {
-  const source = { root: null, bench: "b", arm: "ts", smallest: false };
+  const source = { root: null, bench: "b", variant: "ts", smallest: false };
   const main = emptyRow({ id: "b/ts", scope: "call", floor: 0.02, base: source, head: source });
   const names = ["usage", "tails", "growth"] as const;
   const context = { calls: 500, callNs: 4000 };

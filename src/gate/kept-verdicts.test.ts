@@ -14,13 +14,13 @@ import { canariesOf, percent, plainVerdict, unstableReason, withVerdicts } from 
 
 it("a seed gives the same draws", () => {
   const random = uniform(-5);
-  const samples = [
+  const cases = [
     random() * 2 ** 32,
     childSeed(-5, "né"),
     childSeed(-5, ""),
     shuffled([..."abcdefg"], random).join(""),
   ];
-  expect(lineOf(samples)).toMatchSnapshot();
+  expect(lineOf(cases)).toMatchSnapshot();
   expect(shuffled([1, 2], () => 0)).toEqual([2, 1]);
 });
 
@@ -139,13 +139,13 @@ describe("a machine is unstable", () => {
 });
 
 it("noise is split, and times have intervals", () => {
-  const samples = [
+  const cases = [
     { noise: 0.05, drift: 0.06, quads: 9 },
     { noise: 0.001, drift: 0.2, quads: 2 },
     { noise: 0.2, drift: 0, quads: 5 },
   ];
-  const lines = samples.flatMap((random, index) => {
-    const row = rowOf("a", 6 - 2 * index, { ...random, confirms: 1 });
+  const lines = cases.flatMap((distribution, index) => {
+    const row = rowOf("a", 6 - 2 * index, { ...distribution, confirms: 1 });
     const splits = [
       { base: 700, head: 100 },
       { base: 1, head: 1 },

@@ -4,7 +4,7 @@ import type { VariantTiers, Collections } from "../records/timing/round-evidence
 import type { RareCalls, TaskFacts } from "../records/timing/task-facts.js";
 import type { BlockLength } from "./block-size.js";
 import type { FigureReply, FigureRequest } from "./figure-messages.js";
-import type { QuickSource, TogetherPlan } from "./suites/plan.js";
+import type { QuickSource, OneProcessPlan } from "./suites/plan.js";
 import type { ShownResult } from "./suites/difference.js";
 import type { SurveyReply, SurveyRequest } from "./wasm/messages.js";
 import type { TimedTask } from "./suites/timed.js";
@@ -18,7 +18,7 @@ export interface VariantSource {
    */
   readonly suite?: string | null;
   readonly bench: string;
-  readonly arm: string;
+  readonly variant: string;
   /** true: the smallest size of the bench, else its headline size. */
   readonly smallest: boolean;
 }
@@ -61,7 +61,7 @@ export type Request =
   /** Asks for the benches that a user's suite file declares. */
   | { readonly ask: "benches"; readonly root: string; readonly suite: string }
   /** Asks to time all tasks of one batch in this process. */
-  | { readonly ask: "together"; readonly source: QuickSource; readonly plan: TogetherPlan }
+  | { readonly ask: "together"; readonly source: QuickSource; readonly plan: OneProcessPlan }
   /** `compares`: a task is called many times, and the reply has the digest of each result. */
   | { readonly ask: "prepare"; readonly source: VariantSource; readonly compares?: boolean }
   /** Asks for the result of one of these calls, counted from 0. */

@@ -175,7 +175,7 @@ async function runRound(
     return { ...mismatch, digests, size, ...nothing, ...withFindings(tasks) };
   }
   const sized = isFirst ? await calibrateBoth(sides, effort) : undefined;
-  const calls = plan.calls ?? chooseCalls(sized!, pair.base.arm === pair.head.arm);
+  const calls = plan.calls ?? chooseCalls(sized!, pair.base.variant === pair.head.variant);
   const warmUp = await warmBoth(sides, calls, plan.probedBlocks, effort);
   const inspected = isFirst && effort.inspects ? await inspectBoth(sides, calls) : [];
   const found = inspectionOf(...inspected);
@@ -247,15 +247,15 @@ async function prepareBoth({ a, b }: Sides, pair: Pair, compares: boolean): Prom
       return { ...found, mismatch: null };
     return unlike("incorrect", `results differ: ${digests.base} and ${digests.head}`);
   }
-  const isSame = pair.base.arm === pair.head.arm;
+  const isSame = pair.base.variant === pair.head.variant;
   const resultsOf = (side: Child, name: string, reply: Reply): SideResults => ({
     name,
     digests: reply.digests ?? [],
     show: async (call) => (await side.ask({ ask: "result", call })).result!,
   });
   const difference = await findDifference(
-    resultsOf(a, isSame ? "the base" : pair.base.arm, base),
-    resultsOf(b, isSame ? "the head" : pair.head.arm, head),
+    resultsOf(a, isSame ? "the base" : pair.base.variant, base),
+    resultsOf(b, isSame ? "the head" : pair.head.variant, head),
   );
   if (difference === null) return { ...found, mismatch: null };
   return { ...unlike("incorrect", difference.note), digests: difference.digests };

@@ -40,7 +40,7 @@ async function round(
   head: string,
   order: [string, Block][] = [],
 ): Promise<RoundResult> {
-  const source = (root: string) => ({ root, bench: "b", arm: "ts", smallest: false });
+  const source = (root: string) => ({ root, bench: "b", variant: "ts", smallest: false });
   return measureRound(
     { base: source(base), head: source(head) },
     {
@@ -102,7 +102,7 @@ describe("a round", () => {
       '"d", ownMs: () => x / 1000',
     );
     const child = new VariantProcess();
-    const source = { root, bench: "b", arm: "ts", smallest: false };
+    const source = { root, bench: "b", variant: "ts", smallest: false };
     await child.ask({ ask: "prepare", source });
     const { calls } = await child.ask({ ask: "calibrate" });
     child.stop();
@@ -115,7 +115,7 @@ describe("a round", () => {
   });
 
   it("tells usage, tails and growth of both sides where it is asked", async () => {
-    const source = { root: built(LOOP, '"d"'), bench: "b", arm: "ts", smallest: false };
+    const source = { root: built(LOOP, '"d"'), bench: "b", variant: "ts", smallest: false };
     const { figures } = await measureRound(
       { base: source, head: source },
       {
@@ -135,7 +135,7 @@ describe("a round", () => {
   });
 
   it("ends at once when its time is over", async () => {
-    const source = { root: built(LOOP, '"d"'), bench: "b", arm: "ts", smallest: false };
+    const source = { root: built(LOOP, '"d"'), bench: "b", variant: "ts", smallest: false };
     const plan = {
       seed: 1,
       confirms: false,
@@ -160,7 +160,7 @@ describe("a session", () => {
     signal: new AbortController().signal,
   });
   const target = (root: string): Target => {
-    const source = { root, bench: "b", arm: "ts", smallest: false };
+    const source = { root, bench: "b", variant: "ts", smallest: false };
     return { id: "b/ts", scope: "call", floor: 0.02, base: source, head: source };
   };
 

@@ -99,7 +99,7 @@ export async function measureSession(
 /** @param floorOf largest change of a canary as a ratio: 1 %, or more when its past values require it */
 export function canaryTargets(floorOf: (id: string) => number = () => 0.01): readonly Target[] {
   return canaries.map(({ id }) => {
-    const source = { root: null, bench: id, arm: "same", smallest: false };
+    const source = { root: null, bench: id, variant: "same", smallest: false };
     return { id, scope: "canary", floor: floorOf(id), base: source, head: source };
   });
 }
@@ -339,7 +339,7 @@ class Session {
     const leftMs = plan.budgetMs === null ? null : plan.budgetMs - spentMs;
     const expiry = leftMs === null ? undefined : this.#world.timeout(Math.ceil(leftMs));
     const name = `${target.id} ${confirms ? "confirm" : "round"} ${row.rounds.length}`;
-    let ended: MeasuredRound[] = [];
+    let finished: MeasuredRound[] = [];
     try {
       const result = await this.#world.measureRound(target, {
         seed: childSeed(plan.seed, name),
@@ -351,7 +351,7 @@ class Session {
         ...(expiry === undefined ? {} : { signal: expiry }),
         onBlock: (side, block) => hooks.onBlock?.(target.id, side, block),
       });
-      ended = result.round === null ? [] : [result.round];
+      finished = result.round === null ? [] : [result.round];
       work.row = withRound(row, result);
       work.figures = withFigures(work.figures, work.row, result.figures ?? {});
       work.costMs = result.round === null ? work.costMs : nextCostMs(work.row);
@@ -364,7 +364,7 @@ class Session {
       work.figures = withFigures(work.figures, work.row, {});
     }
     this.#spentMs[isCanary ? "canaries" : "rows"] += this.#world.now() - start;
-    const [last] = ended;
+    const [last] = finished;
     for (const each of rowsOf(work)) {
       hooks.onRow?.({ ...each, rounds: each.rounds.filter(({ seed }) => seed === last?.seed) });
     }

@@ -96,7 +96,7 @@ export async function recordRounds(
 ): Promise<RecordedRounds["rounds"]> {
   const [base, head] = suites.map((suite) => {
     const bench = `${suite.replace(".bench.mjs", "")}/work`;
-    return { root, suite, bench, arm: task, smallest: false };
+    return { root, suite, bench, variant: task, smallest: false };
   });
   const rounds: MeasuredRound[] = [];
   let calls = null;
@@ -137,29 +137,29 @@ export function simulateRuns(
       return { rounds, truth: Math.log1p(parts[0]!.change) };
     });
   });
-  const counts = { falseRed: 0, found: 0, covered: [0, 0], told: [0, 0] };
+  const counts = { falseRed: 0, found: 0, covered: [0, 0], estimated: [0, 0] };
   for (let run = 0; run < runs; run++) {
     const random = uniform(childSeed(seed, `drawn ${run}`));
     const one = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)]!;
-    const sampled = Array.from({ length: rows }, (_, row) => {
+    const simulated = Array.from({ length: rows }, (_, row) => {
       const { rounds, truth } = one(pools[row === 0 ? 1 : 0]!);
       const sign = (): number => (truth === 0 && random() < 0.5 ? -1 : 1);
       const sample = (length: number) => Array.from({ length }, () => sign() * one(rounds));
       const evidence = { rounds: sample(LOOKS.at(-1)!), confirmRounds: sample(CONFIRM_ROUNDS) };
       return { id: `row ${row}`, ...evidence, floor: FLOOR, truth };
     });
-    const judged = judge(sampled, { looks: LOOKS, seed });
+    const judged = judge(simulated, { looks: LOOKS, seed });
     if (judged[0]!.state === "regressed") counts.found++;
     if (judged.slice(1).some(({ state }) => state === "regressed")) counts.falseRed++;
     for (const [row, { interval }] of judged.entries()) {
       if (interval === null) continue;
       const [low, high] = interval;
       const kind = row === 0 ? 1 : 0;
-      counts.told[kind]!++;
-      if (low <= sampled[row]!.truth && sampled[row]!.truth <= high) counts.covered[kind]!++;
+      counts.estimated[kind]!++;
+      if (low <= simulated[row]!.truth && simulated[row]!.truth <= high) counts.covered[kind]!++;
     }
   }
-  const covered = (kind: 0 | 1): number => counts.covered[kind]! / counts.told[kind]!;
+  const covered = (kind: 0 | 1): number => counts.covered[kind]! / counts.estimated[kind]!;
   return {
     falseRed: counts.falseRed / runs,
     found: counts.found / runs,

@@ -18,8 +18,8 @@ const TREND_P_MIN = 0.1;
 export function warmUp(block: () => number, plan: WarmUpPlan, now?: () => number): WarmUp {
   const after = warmingUp(plan, now);
   for (;;) {
-    const ended = after(block());
-    if (ended !== null) return ended;
+    const warmUp = after(block());
+    if (warmUp !== null) return warmUp;
   }
 }
 

@@ -33,8 +33,8 @@ export function varianceSplit(rounds: readonly MeasuredRound[], calls: SideCalls
   const quadMs = meanOf(rounds.flatMap(({ quads }) => quads.map((quad) => msOf(quad, calls))));
   const startMs = meanOf(rounds.map(({ costMs }) => costMs)) - quadMs * quadsMean;
   const best = Math.sqrt((startMs / quadMs) * ((MEDIAN_COST * meanOf(spreads)) / between));
-  const isTold = between > 0 && Number.isFinite(best);
-  const bestQuads = isTold ? Math.round(Math.min(QUADS.max, Math.max(QUADS.min, best))) : null;
+  const isKnown = between > 0 && Number.isFinite(best);
+  const bestQuads = isKnown ? Math.round(Math.min(QUADS.max, Math.max(QUADS.min, best))) : null;
   return { within, between, bestQuads };
 }
 

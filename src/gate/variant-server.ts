@@ -36,7 +36,7 @@ export class VariantServer {
     if (request.ask === "prepare") return this.#prepare(request.source, request, request.compares);
     if (request.ask === "close") return this.close();
     if (this.#held === undefined) throw new Error("no arm was prepared");
-    const { arm: variant, timer, figures, task } = this.#held;
+    const { variant, timer, figures, task } = this.#held;
     switch (request.ask) {
       case "result":
         return { result: await task!.results.show(request.call) };
@@ -75,7 +75,7 @@ export class VariantServer {
     await this.close();
     const open = await this.#open(source, loader, compares);
     if (open === null) return { missing: true };
-    const { arm: variant, size, sizes, headlineSize, task } = open;
+    const { variant, size, sizes, headlineSize, task } = open;
     const figures = new FigureSide(
       {
         run: variant.run.bind(variant),

@@ -27,7 +27,7 @@ interface DeclaredBench {
 
 export interface OpenVariant extends Pick<DeclaredBench, "sizes" | "headlineSize"> {
   /** It has run once. */
-  readonly arm: DeclaredVariant;
+  readonly variant: DeclaredVariant;
   readonly size: number;
   /** The same variant at another size. */
   at(size: number): Promise<DeclaredVariant>;
@@ -56,12 +56,12 @@ export async function openVariant(
   if (bench === undefined) return null;
   const { sizes, headlineSize } = bench;
   const size = source.smallest ? sizes[0]! : headlineSize;
-  const variant = await loadVariant(bench, source.arm, size);
+  const variant = await loadVariant(bench, source.variant, size);
   if (variant === undefined) return null;
   const at = async (other: number): Promise<DeclaredVariant> =>
-    (await loadVariant(bench, source.arm, other))!;
+    (await loadVariant(bench, source.variant, other))!;
   return {
-    arm: variant,
+    variant,
     size,
     sizes,
     headlineSize,
@@ -77,7 +77,7 @@ async function openTask(
 ): Promise<OpenVariant | null> {
   const batch = await (await import("./suites/file.js")).openBatch(source, loader);
   if (batch === null) return null;
-  const task = batch.tasks.find(({ name }) => name === source.arm)!;
+  const task = batch.tasks.find(({ name }) => name === source.variant)!;
   const variant = await prepareTask(task, compares).catch(async (error: unknown) => {
     await batch.close();
     throw error;
@@ -93,7 +93,7 @@ async function openTask(
     rare: null,
   };
   return {
-    arm: variant,
+    variant,
     size: 1,
     sizes: [1],
     headlineSize: 1,

@@ -256,8 +256,8 @@ function forestKey({ rows }: ForestModel): string {
   const marks = states.map((state) => {
     const { style, marker, isFull } = FOREST_LOOKS[state]!;
     const shape = MARKER_PATHS[marker as (typeof MARKERS)[number]];
-    const drawn = isFull ? shape : shape.replace('fill="currentColor"', HOLLOW);
-    return item(svgSwatch(style, MARKER_BOX, drawn), state);
+    const plotted = isFull ? shape : shape.replace('fill="currentColor"', HOLLOW);
+    return item(svgSwatch(style, MARKER_BOX, plotted), state);
   });
   return [
     ...marks,

@@ -97,8 +97,8 @@ export function folded(title: string, blocks: readonly Block[]): Block {
 
 /** @param layout class of the grid that holds them: "", "wide", "narrow", "crowded" */
 export function charts(layout: string, given: readonly (ChartWithTable | undefined)[]): Block[] {
-  const drawn = given.filter((chart) => chart !== undefined);
-  return drawn.length === 0 ? [] : [{ kind: "charts", layout, charts: drawn }];
+  const plotted = given.filter((chart) => chart !== undefined);
+  return plotted.length === 0 ? [] : [{ kind: "charts", layout, charts: plotted }];
 }
 
 /** Undefined where there is nothing to show. */

@@ -71,7 +71,7 @@ export function formatMean(mean: number, half: number, format: Format): string {
 }
 
 /** Half of an interval that is a smaller share of its mean is not printed: three digits are enough. */
-const TELLING = 1e-4;
+const SPREAD_SHOWN_MIN = 1e-4;
 /** Factors from a value to the number that formatValue writes. */
 const FACTORS = [1, 100, 1000, 1e-3, 1e-6, ...[1, 2, 3, 4, 5].map((power) => 1024 ** -power)];
 
@@ -89,7 +89,7 @@ export function formatRounded(
   const found = /^(-?[\d.,]+)(\D*)$/.exec(text);
   if (half === null || half <= 0 || mean === 0 || found === null) return [text, ""];
   // Of a share close to all the last digits count.
-  if (format !== "percent" && half < TELLING * Math.abs(mean)) return [text, ""];
+  if (format !== "percent" && half < SPREAD_SHOWN_MIN * Math.abs(mean)) return [text, ""];
   const ratio = Number(found[1]!.replaceAll(",", "")) / mean;
   const factor = FACTORS.find((each) => Math.abs(each / ratio - 1) < 0.02);
   if (factor === undefined) return [text, formatValue(half, format)];

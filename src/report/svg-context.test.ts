@@ -7,14 +7,14 @@ const measure = {
   measureText: () => ({ fontBoundingBoxAscent: 9, fontBoundingBoxDescent: 3 }),
 };
 
-function drawn(draw: (pen: SvgContext) => void): string {
+function plotted(draw: (pen: SvgContext) => void): string {
   const pen = new SvgContext({}, measure as unknown as CanvasRenderingContext2D, "red");
   draw(pen);
   return pen.markup();
 }
 
 function pathOf(draw: (pen: SvgContext) => void): string | undefined {
-  const markup = drawn((pen) => {
+  const markup = plotted((pen) => {
     draw(pen);
     pen.fill();
   });
@@ -56,7 +56,7 @@ it("moves and turns points as a canvas does", () => {
 });
 
 it("restores all that it saved", () => {
-  const markup = drawn((pen) => {
+  const markup = plotted((pen) => {
     pen.restore();
     pen.save();
     Object.assign(pen, { strokeStyle: "a<b", lineWidth: 2, lineCap: "round", globalAlpha: 0.5 });
@@ -83,7 +83,7 @@ it("restores all that it saved", () => {
 });
 
 it("defines the hatching once", () => {
-  const markup = drawn((pen) => {
+  const markup = plotted((pen) => {
     pen.fillStyle = {};
     pen.fillRect(0, 0, 1, 1);
     pen.fillRect(2, 3, 1, 1);
@@ -99,7 +99,7 @@ it.each([
   ["middle", "end", 'y="30" text-anchor="end"'],
   ["bottom", "start", 'y="24" text-anchor="start"'],
 ])("places a text by its %s line and its %s", (textBaseline, textAlign, place) => {
-  const markup = drawn((pen) => {
+  const markup = plotted((pen) => {
     Object.assign(pen, { textBaseline, textAlign, font: "normal 600 12.5px/14px A B" });
     pen.translate(5, 7);
     pen.fillText("", 0, 0);
@@ -111,7 +111,7 @@ it.each([
 });
 
 it("turns and clips the outline of a text", () => {
-  const markup = drawn((pen) => {
+  const markup = plotted((pen) => {
     pen.clip();
     pen.rotate(Math.PI / 2);
     pen.strokeText("a", 10, 20);

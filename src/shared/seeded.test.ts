@@ -18,7 +18,7 @@ describe("SeededStream", () => {
     const bound = 3 * 2 ** 30;
     const samples = 30_000;
     let lowest = 0;
-    for (let random = 0; random < samples; random++) {
+    for (let i = 0; i < samples; i++) {
       const value = stream.below(bound);
       expect(value).toBeLessThan(bound);
       if (value < 2 ** 30) lowest++;
@@ -30,7 +30,7 @@ describe("SeededStream", () => {
   it("covers every value of a small bound evenly, and only 0 below 1", () => {
     const stream = seededStream(7, 0);
     const counts = new Uint32Array(10);
-    for (let random = 0; random < 100_000; random++) counts[stream.below(10)]!++;
+    for (let i = 0; i < 100_000; i++) counts[stream.below(10)]!++;
     const chiSquare = counts.reduce((sum, count) => sum + (count - 10_000) ** 2 / 10_000, 0);
     expect(chiSquare).toBeLessThan(33.7); // 9 degrees of freedom, p = 1e-4
     expect(stream.below(1)).toBe(0);

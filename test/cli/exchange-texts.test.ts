@@ -66,11 +66,11 @@ it("results of other tools are imported and compared", async () => {
 });
 
 it("times of the head are exported, and compared with other records", async () => {
-  const random = { change: 0.5, noise: 0.1, drift: 0.3 };
+  const distribution = { change: 0.5, noise: 0.1, drift: 0.3 };
   const rows = [
-    rowOf("many", 21, { ...random, confirms: 2 }),
-    rowOf("one", 1, random),
-    { ...rowOf("one", 2, random), metric: "heap", unit: "bytes" },
+    rowOf("many", 21, { ...distribution, confirms: 2 }),
+    rowOf("one", 1, distribution),
+    { ...rowOf("one", 2, distribution), metric: "heap", unit: "bytes" },
     rowOf("none", 0),
   ];
   write("m.jsonl", renderTimingRecord(measured(rows)));

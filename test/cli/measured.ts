@@ -56,12 +56,12 @@ function randomRow({ id, percent, scope = "call" }: RandomRow, seed: number): Ti
 }
 
 export function randomRecord(
-  sampled: readonly RandomRow[],
+  given: readonly RandomRow[],
   header: Partial<TimingHeader> = {},
   seed = 1,
 ): TimingRecord {
   const canary: RandomRow = { id: "canary/x", percent: 0, scope: "canary" };
-  const rows = [canary, ...sampled].map((each, index) => randomRow(each, seed * 1000 + index));
+  const rows = [canary, ...given].map((each, index) => randomRow(each, seed * 1000 + index));
   return judgedAgain({
     header: {
       schema: 1,

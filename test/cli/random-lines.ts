@@ -32,22 +32,22 @@ const ENVIRONMENTS: readonly object[] = [
 
 /** The same index gives the same line. Protocols and the presets of systems take turns. */
 export function randomLine(index: number): RandomLine {
-  const samples = new Random(`line ${index}`);
+  const random = new Random(`line ${index}`);
   const turn = index % (protocols.length + SYSTEM_PRESETS.length);
   const protocol = protocols[turn];
   const name = protocol?.id ?? SYSTEM_PRESETS[turn - protocols.length]!;
   const maybe = (chance: number, flags: string): string[] =>
-    samples.chance(chance) ? [flags] : [];
-  const environment = samples.chance(0.3) ? samples.oneOf(ENVIRONMENTS) : undefined;
+    random.chance(chance) ? [flags] : [];
+  const environment = random.chance(0.3) ? random.oneOf(ENVIRONMENTS) : undefined;
   const isSlow = protocol === undefined || usualPeriodMs(protocol) > 5000;
   const flags = [
-    `--nodes ${protocol === undefined ? samples.pick(33, 60) : samples.pick(2, 3, 5, 9, 12, 17, 20, 30, 33, 40)}`,
-    `--trials ${samples.pick(1, 1, 2)} --seed ${samples.below(1000)}`,
-    `--max-rounds ${isSlow ? samples.pick(1, 2, 4) : samples.pick(1, 2, 4, 10, 25)}`,
-    `--backend ${samples.pick("wasm", "ts", "ts", "both")}`,
-    ...maybe(0.4, `--crash ${samples.oneOf(CRASHES)}`),
-    ...maybe(0.3, `--loss ${samples.pick(0.1, 0.5, 0.9, 0.99)}`),
-    ...(protocol === undefined ? [] : modelFlags(protocol, samples)),
+    `--nodes ${protocol === undefined ? random.pick(33, 60) : random.pick(2, 3, 5, 9, 12, 17, 20, 30, 33, 40)}`,
+    `--trials ${random.pick(1, 1, 2)} --seed ${random.below(1000)}`,
+    `--max-rounds ${isSlow ? random.pick(1, 2, 4) : random.pick(1, 2, 4, 10, 25)}`,
+    `--backend ${random.pick("wasm", "ts", "ts", "both")}`,
+    ...maybe(0.4, `--crash ${random.oneOf(CRASHES)}`),
+    ...maybe(0.3, `--loss ${random.pick(0.1, 0.5, 0.9, 0.99)}`),
+    ...(protocol === undefined ? [] : modelFlags(protocol, random)),
     ...maybe(0.7, "--no-observe"),
     ...maybe(0.7, "--no-report"),
   ];
@@ -61,24 +61,24 @@ export function randomLine(index: number): RandomLine {
 }
 
 /** Network, clock and parameters. Most of them are such that the protocol accepts them. */
-function modelFlags(protocol: Protocol, samples: Random): string[] {
+function modelFlags(protocol: Protocol, random: Random): string[] {
   const flags: string[] = [];
-  if (isLinked(protocol) && samples.chance(0.7)) flags.push("--network k-out --degree 1");
-  else if (protocol.findsPeers !== true && samples.chance(0.3)) {
-    flags.push(`--network ${samples.oneOf(TOPOLOGIES)}`);
+  if (isLinked(protocol) && random.chance(0.7)) flags.push("--network k-out --degree 1");
+  else if (protocol.findsPeers !== true && random.chance(0.3)) {
+    flags.push(`--network ${random.oneOf(TOPOLOGIES)}`);
   }
   if (protocol.clocks.includes("event")) {
-    if (samples.chance(0.4)) flags.push(`--latency ${samples.oneOf(LATENCIES)}`);
-    else if (samples.chance(0.2)) flags.push(`--preset ${samples.oneOf(PLACES)}`);
+    if (random.chance(0.4)) flags.push(`--latency ${random.oneOf(LATENCIES)}`);
+    else if (random.chance(0.2)) flags.push(`--preset ${random.oneOf(PLACES)}`);
   }
-  if (samples.chance(0.1))
-    flags.push(samples.pick("--dcs 2", "--dcs 2 --selection zones", "--workers 2"));
+  if (random.chance(0.1))
+    flags.push(random.pick("--dcs 2", "--dcs 2 --selection zones", "--workers 2"));
   const parameters = Object.entries(protocol.parameters);
-  if (parameters.length > 0 && samples.chance(0.5)) {
-    const [name, { min, max, default: usual }] = samples.oneOf(parameters);
+  if (parameters.length > 0 && random.chance(0.5)) {
+    const [name, { min, max, default: usual }] = random.oneOf(parameters);
     // The larger value stays near the default: the largest ones take long.
     const values = [min, Math.min(max, 2 * usual + 1)];
-    flags.push(`--set ${name}=${samples.chance(0.15) ? values.join(",") : samples.oneOf(values)}`);
+    flags.push(`--set ${name}=${random.chance(0.15) ? values.join(",") : random.oneOf(values)}`);
   }
   return flags;
 }

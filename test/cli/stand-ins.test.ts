@@ -103,8 +103,8 @@ it("queue and runner", async () => {
 });
 
 it("check", async () => {
-  const sampled = await output("check push --cases 1");
-  expect(sampled).toMatch(/exit 0 \npush kept all laws in 1 case, 1 with faults \(--seed 5\)\n$/);
+  const checked = await output("check push --cases 1");
+  expect(checked).toMatch(/exit 0 \npush kept all laws in 1 case, 1 with faults \(--seed 5\)\n$/);
   expect(await output("check push --seed 1")).toMatch(
     /exit 70 \nhearsay: unexpected: TypeError: a bug .*\n$/,
   );

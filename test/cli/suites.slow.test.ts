@@ -89,7 +89,7 @@ describe("suites", () => {
     const files = [...guide.matchAll(/^```[jt]s\n\/\/ (\S+\.bench\.[jt]s)\n(.*?)^```$/gms)];
     const cwd = project(Object.fromEntries(files.map(([, name, text]) => [name!, text!])));
     const declared = await declaredSuites(cwd, cwd, ["bench/*"], () => undefined);
-    expect(declared.map(({ id, arms: variants }) => [id, ...variants])).toEqual([
+    expect(declared.map(({ id, variants }) => [id, ...variants])).toEqual([
       ["bench/parse/lines", "split", "scan"],
       ["bench/sort/numbers", "copy", "typed"],
     ]);
@@ -112,7 +112,7 @@ describe("suites", () => {
       "none.js": "export const a = 1;",
     });
     const declared = await declaredSuites(cwd, cwd, ["*.bench.*"], () => undefined);
-    expect(declared.map(({ id, arms: variants }) => [id, ...variants])).toEqual([
+    expect(declared.map(({ id, variants }) => [id, ...variants])).toEqual([
       ["old/of 1", "x"],
       ["old/of 2", "x"],
       ["own-expect/t", "z"],
@@ -163,7 +163,7 @@ describe("suites", () => {
     // The second process of a file gets at once all modules that the first one asked for.
     for (const pattern of ["bench/*.ts", "bench/forms*"]) {
       const declared = await declaredSuites(cwd, cwd, [pattern], () => undefined);
-      expect(declared.map(({ id, arms: variants }) => [id, ...variants])).toEqual([
+      expect(declared.map(({ id, variants }) => [id, ...variants])).toEqual([
         ["bench/forms/forms", "123456782/benchfunctiontest"],
         ...(pattern === "bench/*.ts" ? [["bench/require", "own require"]] : []),
       ]);

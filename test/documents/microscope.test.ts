@@ -1,7 +1,7 @@
 /** The microscope without a browser: words, courses, pages and strokes of generated recordings. See outputs.ts. */
 import { describe, expect, it } from "vitest";
-import { causesOf, courseOf, Knowing } from "../../src/report/documents/microscope/course.js";
-import type { Course } from "../../src/report/documents/microscope/course.js";
+import { causesOf, traceOf, Knowing } from "../../src/report/documents/microscope/trace.js";
+import type { Trace } from "../../src/report/documents/microscope/trace.js";
 import { Drawing, firstFrom } from "../../src/report/documents/microscope/drawing.js";
 import type { Colours, Shown, View } from "../../src/report/documents/microscope/drawing.js";
 import { recordingLines } from "../../src/report/documents/microscope/lines.js";
@@ -21,9 +21,9 @@ import { recordingPen } from "./pen.js";
 const NAMES = "plain good doubt bad ink muted rule paper panel now font".split(" ");
 const COLOURS = Object.fromEntries(NAMES.map((name) => [name, name])) as unknown as Colours;
 
-function strokesOf(course: Course, view: View, shown: Shown): unknown[] {
+function strokesOf(trace: Trace, view: View, shown: Shown): unknown[] {
   const { pen, calls } = recordingPen();
-  return [new Drawing(pen, course, view, COLOURS).draw(shown), calls];
+  return [new Drawing(pen, trace, view, COLOURS).draw(shown), calls];
 }
 
 it.each([
@@ -51,7 +51,7 @@ it("finds the first event from a time on, or after it", () => {
 });
 
 it("answers in words", () => {
-  const stories = times(24, (seed) => storyOf(courseOf(randomRecording(seed))));
+  const stories = times(24, (seed) => storyOf(traceOf(randomRecording(seed))));
   expect(stories.map(({ answer, more }) => `${answer} | ${more}`).join("\n")).toMatchSnapshot();
 });
 
@@ -59,14 +59,14 @@ it("courses, steps and pages", () => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 300; seed++) {
     const recording = randomRecording(seed);
-    const course = courseOf(recording);
-    const { steps, heading: _, changes, marks, ...rest } = course;
-    outputs.add("story", storyOf(course));
-    outputs.add("course", [rest, steps.length, changes.length, marks.length]);
-    outputs.add("steps", steps.map((step) => stepText(course, step)).join("\n"));
+    const trace = traceOf(recording);
+    const { steps, heading: _, changes, marks, ...rest } = trace;
+    outputs.add("story", storyOf(trace));
+    outputs.add("trace", [rest, steps.length, changes.length, marks.length]);
+    outputs.add("steps", steps.map((step) => stepText(trace, step)).join("\n"));
     outputs.add(
       "causes",
-      steps.map((_, index) => [...causesOf(course, index)]),
+      steps.map((_, index) => [...causesOf(trace, index)]),
     );
     if (seed < 30)
       outputs.addMarkup("page", renderMicroscope(recording, "2026-03-14T09:20:00.000Z"));
@@ -78,12 +78,12 @@ it("courses, steps and pages", () => {
 
 it("knows the same at a step, whether it comes from the start or from the end", () => {
   for (let seed = 0; seed < 30; seed++) {
-    const course = courseOf(randomRecording(seed));
-    const back = new Knowing(course);
-    for (let index = course.steps.length - 1; index >= -1; index--) {
-      const now = course.first.map((knows) => ({ ...knows }));
+    const trace = traceOf(randomRecording(seed));
+    const back = new Knowing(trace);
+    for (let index = trace.steps.length - 1; index >= -1; index--) {
+      const now = trace.first.map((knows) => ({ ...knows }));
       const fates = now.map(() => "up");
-      for (const step of course.steps.slice(0, index + 1)) {
+      for (const step of trace.steps.slice(0, index + 1)) {
         if ("knows" in step) Object.assign(now[step.node]!, step.knows);
         if ("is" in step) fates[step.node] = step.is;
       }
@@ -96,31 +96,31 @@ it("knows the same at a step, whether it comes from the start or from the end", 
 it("strokes", () => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 400; seed++) {
-    const samples = new Random(-seed);
-    const course = courseOf(randomRecording(seed));
-    const { until, nodes } = course.heading;
-    const isTall = samples.chance(0.4);
+    const random = new Random(-seed);
+    const trace = traceOf(randomRecording(seed));
+    const { until, nodes } = trace.heading;
+    const isTall = random.chance(0.4);
     // Pixels between two nodes, on both sides of each limit.
-    const across = (isTall ? 74 : 54) + (nodes - 1) * samples.pick(0, 4, 11, 12, 13, 14, 22, 40);
-    const scale = 2 ** Math.ceil(Math.log2(samples.pick(100, 400, 1500) / (until || 1)));
-    const place = (): number => (samples.pick(...course.steps)?.at ?? 0) * scale;
-    const offset = samples.pick(0, place() + (isTall ? 32 : 40) + samples.pick(0, 10, 11));
-    const along = Math.max(50, place() - offset + samples.pick(0, -10, -11, 129, 130, 300));
+    const across = (isTall ? 74 : 54) + (nodes - 1) * random.pick(0, 4, 11, 12, 13, 14, 22, 40);
+    const scale = 2 ** Math.ceil(Math.log2(random.pick(100, 400, 1500) / (until || 1)));
+    const place = (): number => (random.pick(...trace.steps)?.at ?? 0) * scale;
+    const offset = random.pick(0, place() + (isTall ? 32 : 40) + random.pick(0, 10, 11));
+    const along = Math.max(50, place() - offset + random.pick(0, -10, -11, 129, 130, 300));
     const [width, height] = isTall ? [across, along] : [along, across];
-    const step = samples.int(0, course.steps.length);
+    const step = random.int(0, trace.steps.length);
     const shown = {
-      kinds: course.kinds.map(() => samples.chance(0.9)),
-      ...samples.maybe(0.2, { node: samples.int(0, nodes - 1) }),
-      ...samples.maybe(0.6, { step, causes: causesOf(course, step) }),
+      kinds: trace.kinds.map(() => random.chance(0.9)),
+      ...random.maybe(0.2, { node: random.int(0, nodes - 1) }),
+      ...random.maybe(0.6, { step, causes: causesOf(trace, step) }),
     };
     const view = { isTall, width, height, offset, scale };
-    outputs.addDrawing(isTall ? "tall" : "wide", strokesOf(course, view, shown));
+    outputs.addDrawing(isTall ? "tall" : "wide", strokesOf(trace, view, shown));
   }
   for (const messages of [599, 600, 601]) {
-    const course = courseOf(randomRecording(3, { messages, nodes: 5 }));
+    const trace = traceOf(randomRecording(3, { messages, nodes: 5 }));
     const view = { isTall: false, width: 900, height: 300, offset: 0 };
-    const scale = 800 / course.heading.until;
-    outputs.addDrawing("crowded", strokesOf(course, { ...view, scale }, { kinds: [true, true] }));
+    const scale = 800 / trace.heading.until;
+    outputs.addDrawing("crowded", strokesOf(trace, { ...view, scale }, { kinds: [true, true] }));
   }
   expect.soft(outputs.flaws()).toEqual([]);
   expect(outputs.text()).toMatchSnapshot();

@@ -12,7 +12,7 @@ import {
 import { loadMap } from "../../src/browser/map.js";
 import { byArrival, joined, loadPlaces, type Places } from "../../src/browser/places.js";
 import {
-  GROUND,
+  BACKGROUND,
   paint,
   paintCells,
   pixel,
@@ -61,11 +61,11 @@ function placesOf(...places: (readonly [nodes: number, lat: number, lon: number]
 }
 
 /** The pixels that a function puts on a canvas of 3 by 2. */
-function painted(random: (canvas: HTMLCanvasElement) => unknown): number[] {
+function painted(paint: (canvas: HTMLCanvasElement) => unknown): number[] {
   const data = new Uint8Array(24);
   const { pen, calls } = recordingPen({ createImageData: { data } });
   const canvas = { getContext: () => pen } as unknown as HTMLCanvasElement;
-  random(canvas);
+  paint(canvas);
   expect([canvas.width, canvas.height]).toEqual([3, 2]);
   expect(calls).toEqual([
     ["createImageData", 3, 2],
@@ -82,7 +82,7 @@ describe("colours", () => {
     // Before each odd step another seventh of the nodes is informed: it has the next colour of the ramp.
     const even = rasterWith([2, 2, 4, 4, 6, 6, 8, 8, 10, 10, 12, 12, 14, 14]);
     expect(times(8, (index) => even.palette[2 * index + 1])).toEqual(RAMP.map(pixel));
-    expect([even.palette[0], even.palette[255]]).toEqual([GROUND, RAMP[7]!].map(pixel));
+    expect([even.palette[0], even.palette[255]]).toEqual([BACKGROUND, RAMP[7]!].map(pixel));
     expect(rasterWith([0]).palette[9]).toBe(pixel(RAMP[0]!));
   });
 
@@ -197,10 +197,10 @@ describe("the map", () => {
 
   it("cells and strokes", async () => {
     const outputs = new Outputs();
-    const samples = new Random(1);
+    const random = new Random(1);
     const cities = times(
       40,
-      () => [samples.int(1, 60), samples.int(-9000, 9000), samples.int(-18000, 18000)] as const,
+      () => [random.int(1, 60), random.int(-9000, 9000), random.int(-18000, 18000)] as const,
     );
     const edges = [0, 1, 2, 3].map(
       (at) => [40, [9000, -9000, 0, 0][at]!, [0, 0, 18000, -18000][at]!] as const,

@@ -17,102 +17,102 @@ export const THEME: Theme = {
 const LINEAR: Axis = { label: "a linear axis", format: "number", scale: "linear", min: 0 };
 
 /** Names of rows: short, long, with a shared start, with a shared end. */
-export function namesOf(samples: Random, count: number): string[] {
-  const [start, end] = samples.pick(
+export function namesOf(random: Random, count: number): string[] {
+  const [start, end] = random.pick(
     ["", ""],
     ["SWIM, slow, ", ""],
     ["merkle/build/", "/wasm"],
     ["", "/ts"],
   );
-  const words = samples.pick(1, 3, 14);
-  const word = (): string => samples.pick("a", "of", "run", "crash", "w".repeat(words * 2));
+  const words = random.pick(1, 3, 14);
+  const word = (): string => random.pick("a", "of", "run", "crash", "w".repeat(words * 2));
   return times(count, () => {
-    const own = times(samples.int(1, words), word).join(" ");
-    return samples.chance(0.1) ? own : `${start}${own}${end}`;
+    const own = times(random.int(1, words), word).join(" ");
+    return random.chance(0.1) ? own : `${start}${own}${end}`;
   });
 }
 
-function shadesOf(samples: Random): { shades?: Shade[] } {
+function shadesOf(random: Random): { shades?: Shade[] } {
   const shade = (): Shade => ({
     from: 1,
-    to: samples.pick(null, 3, 99),
-    ...samples.maybe(0.7, { name: "outage" }),
+    to: random.pick(null, 3, 99),
+    ...random.maybe(0.7, { name: "outage" }),
   });
-  return samples.maybe(0.4, { shades: times(samples.int(1, 2), shade) });
+  return random.maybe(0.4, { shades: times(random.int(1, 2), shade) });
 }
 
-function linesOf(samples: Random) {
-  const faint = samples.pick(0, 0, 2);
-  const count = samples.pick(1, 2, 2, 3, 7, 8, 12, 13) + faint;
+function linesOf(random: Random) {
+  const faint = random.pick(0, 0, 2);
+  const count = random.pick(1, 2, 2, 3, 7, 8, 12, 13) + faint;
   const series = times(count, (index) => {
-    const length = count > 6 ? 2 : samples.pick(0, 1, 4, 7, 8, 15, 22);
-    const points = times(length, (x) => [x, index * 3 + samples.int(0, 2)] as const);
+    const length = count > 6 ? 2 : random.pick(0, 1, 4, 7, 8, 15, 22);
+    const points = times(length, (x) => [x, index * 3 + random.int(0, 2)] as const);
     return {
-      label: samples.chance(0.1) ? "" : `l${index}`,
-      style: samples.int(0, 9),
+      label: random.chance(0.1) ? "" : `l${index}`,
+      style: random.int(0, 9),
       points,
-      ...samples.maybe(0.5, { band: points.map(([x, y]) => [x, y - 1, y + 2] as const) }),
+      ...random.maybe(0.5, { band: points.map(([x, y]) => [x, y - 1, y + 2] as const) }),
       ...(index >= count - faint ? { isFaint: true } : {}),
     };
   });
-  const y = { ...LINEAR, label: samples.pick("y", "a long title ".repeat(12)) };
-  return { kind: "lines", x: LINEAR, y, series, ...shadesOf(samples) } as const;
+  const y = { ...LINEAR, label: random.pick("y", "a long title ".repeat(12)) };
+  return { kind: "lines", x: LINEAR, y, series, ...shadesOf(random) } as const;
 }
 
-function barsOf(samples: Random) {
-  const rows = namesOf(samples, samples.pick(1, 2, 3, 12, 13));
-  const parts = times(samples.int(1, 4), (part) => ({
+function barsOf(random: Random) {
+  const rows = namesOf(random, random.pick(1, 2, 3, 12, 13));
+  const parts = times(random.int(1, 4), (part) => ({
     label: `part ${part}`,
-    values: rows.map(() => samples.pick(null, 1, 2.5, 7)),
+    values: rows.map(() => random.pick(null, 1, 2.5, 7)),
   }));
   return { kind: "bars", x: LINEAR, rows, parts } as const;
 }
 
-function dotsOf(samples: Random) {
-  const rows = namesOf(samples, samples.pick(1, 2, 3, 9));
-  const series = times(samples.int(1, 3), (index) => ({
+function dotsOf(random: Random) {
+  const rows = namesOf(random, random.pick(1, 2, 3, 9));
+  const series = times(random.int(1, 3), (index) => ({
     label: `s${index}`,
-    style: samples.int(0, 9),
-    values: rows.map(() => samples.pick(null, [2, 2, 2], [3, 1, 4], [7.5, 7, 9])),
+    style: random.int(0, 9),
+    values: rows.map(() => random.pick(null, [2, 2, 2], [3, 1, 4], [7.5, 7, 9])),
   }));
-  const reference = samples.maybe(0.5, { reference: { at: 1, label: "equal" } });
+  const reference = random.maybe(0.5, { reference: { at: 1, label: "equal" } });
   return { kind: "dots", x: LINEAR, rows, series, ...reference } as const;
 }
 
-function scatterOf(samples: Random) {
-  const named = samples.pick(0, 0, 0.8);
+function scatterOf(random: Random) {
+  const named = random.pick(0, 0, 0.8);
   const point = (index: number): ScatterPoint => ({
-    x: samples.pick(0, 0.5, 2, 5, 9),
-    y: samples.int(1, 5),
-    ...samples.pick({}, { low: 0.5, high: 6 }, { low: 1 }),
-    ...samples.maybe(named, { name: `point ${index}` }),
-    ...samples.maybe(0.3, { ring: 0.5 }),
+    x: random.pick(0, 0.5, 2, 5, 9),
+    y: random.int(1, 5),
+    ...random.pick({}, { low: 0.5, high: 6 }, { low: 1 }),
+    ...random.maybe(named, { name: `point ${index}` }),
+    ...random.maybe(0.3, { ring: 0.5 }),
     words: ["title", "one", "two"],
   });
-  const series = times(samples.int(1, 3), (index) => ({
-    label: samples.pick("", `s${index}`),
-    style: samples.int(0, 9),
-    points: times(samples.int(1, 3), point),
-    ...samples.maybe(0.3, { isLarge: true }),
+  const series = times(random.int(1, 3), (index) => ({
+    label: random.pick("", `s${index}`),
+    style: random.int(0, 9),
+    points: times(random.int(1, 3), point),
+    ...random.maybe(0.3, { isLarge: true }),
   }));
-  const lines = times(samples.int(0, 3), (index) => ({
-    label: samples.pick("", `l${index}`, `l${index}`),
-    style: samples.int(0, 9),
-    points: times(2, (at) => [1 + 7 * at, samples.int(1, 5)] as const),
-    ...samples.maybe(0.3, { isReference: true }),
+  const lines = times(random.int(0, 3), (index) => ({
+    label: random.pick("", `l${index}`, `l${index}`),
+    style: random.int(0, 9),
+    points: times(2, (at) => [1 + 7 * at, random.int(1, 5)] as const),
+    ...random.maybe(0.3, { isReference: true }),
   }));
-  const x = { ...LINEAR, ...samples.maybe(0.4, { max: 10, gutter: { at: 9, label: "never" } }) };
-  const fine = samples.maybe(0.4, { isFine: true });
-  return { kind: "scatter", x, y: LINEAR, series, lines, ...fine, ...shadesOf(samples) } as const;
+  const x = { ...LINEAR, ...random.maybe(0.4, { max: 10, gutter: { at: 9, label: "never" } }) };
+  const fine = random.maybe(0.4, { isFine: true });
+  return { kind: "scatter", x, y: LINEAR, series, lines, ...fine, ...shadesOf(random) } as const;
 }
 
-function forestOf(samples: Random) {
-  const max = samples.pick(0.1, 0.15, 0.2, 0.45, 0.5);
-  const rows = namesOf(samples, samples.pick(1, 2, 2, 4)).map((name) => {
-    const value = samples.pick(0, 0.03, max, -max, 0.7, -0.7);
+function forestOf(random: Random) {
+  const max = random.pick(0.1, 0.15, 0.2, 0.45, 0.5);
+  const rows = namesOf(random, random.pick(1, 2, 2, 4)).map((name) => {
+    const value = random.pick(0, 0.03, max, -max, 0.7, -0.7);
     return {
       name,
-      state: samples.pick(
+      state: random.pick(
         "regressed",
         "improved",
         "equivalent",
@@ -123,11 +123,11 @@ function forestOf(samples: Random) {
       value,
       low: value - 0.02,
       high: value + 0.04,
-      band: samples.pick([-0.02, 0.03], [-0.6, 0.6]),
+      band: random.pick([-0.02, 0.03], [-0.6, 0.6]),
       words: [name, "words"],
     };
   });
-  const label = samples.pick("change", "change of a time in a log", "a change of time");
+  const label = random.pick("change", "change of a time in a log", "a change of time");
   const x = { label, format: "change", scale: "linear", min: -max, max } as const;
   return { kind: "forest", x, rows } as const;
 }

@@ -16,7 +16,7 @@ type Family = "rumor" | "detector" | "model";
 
 /** The choices that all runs of a page share. */
 interface Page {
-  readonly draws: Random;
+  readonly random: Random;
   readonly family: Family;
   readonly clock: "round" | "event" | "both";
   readonly varies: "nodes" | "loss" | "fanout" | "protocol" | "all" | "nothing";
@@ -83,16 +83,16 @@ export function randomRuns(
   seed: number,
   fixed: Partial<Page> & { readonly count?: number } = {},
 ): RunRecord[] {
-  const samples = new Random(seed);
-  const family = fixed.family ?? samples.pick("rumor", "rumor", "rumor", "detector", "model");
+  const random = new Random(seed);
+  const family = fixed.family ?? random.pick("rumor", "rumor", "rumor", "detector", "model");
   const page: Page = {
-    draws: samples,
+    random,
     family,
     clock:
-      family === "detector" ? "event" : samples.pick("round", "round", "event", "event", "both"),
-    varies: samples.pick("nodes", "loss", "fanout", "fanout", "protocol", "all", "nothing"),
-    group: samples.pick(2, 4, 4, 5, 8),
-    against: samples.pick(
+      family === "detector" ? "event" : random.pick("round", "round", "event", "event", "both"),
+    varies: random.pick("nodes", "loss", "fanout", "fanout", "protocol", "all", "nothing"),
+    group: random.pick(2, 4, 4, 5, 8),
+    against: random.pick(
       "none",
       "none",
       "none",
@@ -103,24 +103,24 @@ export function randomRuns(
       "before",
       "one",
     ),
-    answer: samples.pick(...ANSWERS[family]),
-    hasGoals: samples.chance(0.2),
-    trials: samples.pick(1, 2, 3, 3),
-    levels: samples.pick(...LEVELS),
-    noise: samples.pick(0, 0.002, 0.03, 0.3),
-    gaps: samples.pick(0, 0, 0, 0.15, 0.5, 1),
+    answer: random.pick(...ANSWERS[family]),
+    hasGoals: random.chance(0.2),
+    trials: random.pick(1, 2, 3, 3),
+    levels: random.pick(...LEVELS),
+    noise: random.pick(0, 0.002, 0.03, 0.3),
+    gaps: random.pick(0, 0, 0, 0.15, 0.5, 1),
     extras: {
-      ...samples.maybe(0.1, { voters: samples.pick(5, 5000) }),
-      ...samples.maybe(family === "detector" ? 0.8 : 0, { subjects: samples.pick(16, 1000) }),
+      ...random.maybe(0.1, { voters: random.pick(5, 5000) }),
+      ...random.maybe(family === "detector" ? 0.8 : 0, { subjects: random.pick(16, 1000) }),
     },
     ...fixed,
   };
-  const count = seed % 150 === 7 ? 41 : samples.pick(1, 1, 2, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8, 9);
+  const count = seed % 150 === 7 ? 41 : random.pick(1, 1, 2, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8, 9);
   return times(fixed.count ?? count, (index) => recordOf(page, index));
 }
 
-export function environmentOf(samples: Random): Environment {
-  const isOther = samples.chance(0.1);
+export function environmentOf(random: Random): Environment {
+  const isOther = random.chance(0.1);
   return {
     node: isOther ? "26.11.0" : "26.10.0",
     v8: "14.6",
@@ -129,49 +129,49 @@ export function environmentOf(samples: Random): Environment {
     cpu: "A CPU",
     cores: 2,
     memoryBytes: 2 ** 33,
-    commit: isOther ? samples.pick(null, "fedcba9876543210") : "0123456789abcdef",
-    dirty: isOther ? samples.pick(null, true) : false,
+    commit: isOther ? random.pick(null, "fedcba9876543210") : "0123456789abcdef",
+    dirty: isOther ? random.pick(null, true) : false,
     wasmHash: "0011",
     flags: isOther ? ["--one", "--two"] : [],
-    class: isOther && samples.chance(0.6) ? "other" : "usual",
+    class: isOther && random.chance(0.6) ? "other" : "usual",
   };
 }
 
-export function goalOf(samples: Random, measure: string, unit: string): GoalRecord {
-  const state = samples.pick("met", "met", "met", "missed", "undecided");
-  const value = samples.pick(null, 0.5, 12, 12, 1500);
-  const half = samples.pick(null, 0, 0.25);
+export function goalOf(random: Random, measure: string, unit: string): GoalRecord {
+  const state = random.pick("met", "met", "met", "missed", "undecided");
+  const value = random.pick(null, 0.5, 12, 12, 1500);
+  const half = random.pick(null, 0, 0.25);
   return {
     text: `${measure} <= 12`,
     measure,
-    of: samples.pick("mean", "mean", "p90"),
+    of: random.pick("mean", "mean", "p90"),
     comparison: "<=",
-    limit: samples.pick(0, 0.5, 12),
+    limit: random.pick(0, 0.5, 12),
     unit,
     state,
     value,
     ci95: value === null || half === null ? [null, null] : [value - half, value + half],
     trials: 3,
-    trialsMissed: samples.int(0, 2),
+    trialsMissed: random.int(0, 2),
   };
 }
 
 function recordOf(page: Page, index: number): RunRecord {
-  const { draws: samples, family } = page;
+  const { random, family } = page;
   const scenario = scenarioOf(page, index);
-  const isOdd = samples.chance(0.12);
-  const trials = trialsOf(page, scenario, isOdd ? samples.int(0, 2) : page.trials);
-  const backends = samples.pick<RunVariant["backend"][]>(
+  const isOdd = random.chance(0.12);
+  const trials = trialsOf(page, scenario, isOdd ? random.int(0, 2) : page.trials);
+  const backends = random.pick<RunVariant["backend"][]>(
     ["wasm", "ts"],
     ["wasm", "ts"],
     ["wasm"],
     ["ts"],
   );
-  const ratio = samples.pick(0.5, 1, 1.25, 3);
-  const ends = samples.pick([null, null], [0.8, 1.1], [1, 2], [0.5, 1], [0, 2]);
+  const ratio = random.pick(0.5, 1, 1.25, 3);
+  const ends = random.pick([null, null], [0.8, 1.1], [1, 2], [0.5, 1], [0, 2]);
   const [low, high] = ends.map((end) => (end === null ? null : end * ratio));
   const isPaired = backends.length > 1 && trials.length > 0;
-  const goals = times(samples.pick(1, 1, 2), (at) => goalOf(samples, `goal${at}`, "ms"));
+  const goals = times(random.pick(1, 1, 2), (at) => goalOf(random, `goal${at}`, "ms"));
   return {
     schema: "hearsay.record/2",
     kind: "run",
@@ -180,38 +180,38 @@ function recordOf(page: Page, index: number): RunRecord {
     status: isOdd ? "partial" : "complete",
     command: `hearsay run ${page.varies === "all" ? scenario.name : "suite"}`,
     scenario,
-    environment: environmentOf(samples),
+    environment: environmentOf(random),
     arms: backends.map((backend, at) =>
       variantOf(page, backend, isOdd && at > 0 ? trials.slice(1) : trials),
     ),
     ...(family === "model" && page.group !== 5 ? { measures: OWN_MEASURES } : {}),
-    observed: trials.length > 0 && samples.chance(0.4) ? observedOf(samples) : null,
-    agreement: { digestsEqual: isPaired ? !samples.chance(0.04) : samples.pick(null, null, true) },
+    observed: trials.length > 0 && random.chance(0.4) ? observedOf(random) : null,
+    agreement: { digestsEqual: isPaired ? !random.chance(0.04) : random.pick(null, null, true) },
     comparison: { speedup: isPaired ? { ratio, ci95: [low!, high!], rounds: page.trials } : null },
     ...(page.hasGoals ? { goals } : {}),
   };
 }
 
 export function scenarioOf(
-  page: Pick<Page, "draws" | "varies" | "group" | "clock" | "against" | "answer" | "extras">,
+  page: Pick<Page, "random" | "varies" | "group" | "clock" | "against" | "answer" | "extras">,
   index: number,
 ): ScenarioRecord {
-  const { draws: samples, varies, group, answer } = page;
+  const { random, varies, group, answer } = page;
   const step = (what: Page["varies"]): number =>
-    varies === what ? index % group : varies === "all" ? samples.pick(0, 0, 0, 1) : 0;
+    varies === what ? index % group : varies === "all" ? random.pick(0, 0, 0, 1) : 0;
   const turn = varies === "protocol" ? index : Math.floor(index / group) + (group % 3);
   const protocol = ["push", "pull", "push-pull", "flood"][varies === "nothing" ? 0 : turn % 4]!;
-  const kind = page.clock === "both" ? samples.pick("round", "event") : page.clock;
+  const kind = page.clock === "both" ? random.pick("round", "event") : page.clock;
   const base = { none: -1, first: 0, before: index - (index % 2), one: index === 1 ? 0 : -1 };
   const titles = [`Gossip, case ${index}`, `${protocol} with ${index}`, "", "Alike", `t${index}`];
   const latency = [{}, { latencyMs: 2.5 }, { latencyMsMin: 10, latencyMsMax: 90 }][group % 3];
-  const event = { name: samples.pick("outage", "outage", "outage", ""), from: 1, until: null };
+  const event = { name: random.pick("outage", "outage", "outage", ""), from: 1, until: null };
   return {
     name: varies === "nodes" && group === 5 ? protocol : `${protocol}-${index}`,
     ...(answer === undefined ? {} : { answer }),
     ...(base[page.against] < 0 ? {} : { against: `${protocol}-${base[page.against]}` }),
     protocol,
-    ...samples.maybe(0.03, { steps: "0".repeat(32) }),
+    ...random.maybe(0.03, { steps: "0".repeat(32) }),
     title: titles[(group + varies.length) % titles.length]!,
     parameters: { fanout: 1 + step("fanout"), ...page.extras },
     nodes: 1000 * 4 ** (group === 5 ? (step("nodes") * 3) % 5 : step("nodes")),
@@ -222,10 +222,10 @@ export function scenarioOf(
       ...(group === 8 ? { dcs: 2, edges: index } : {}),
     },
     clock: { kind, tickMs: kind === "event" ? 10 : 0, periodTicks: 100 },
-    seed: varies === "all" ? samples.int(1, 2) : 1,
+    seed: varies === "all" ? random.int(1, 2) : 1,
     trials: 3,
-    ...samples.maybe(0.05, { endless: true }),
-    ...samples.maybe(group === 2 ? 0.7 : 0, {
+    ...random.maybe(0.05, { endless: true }),
+    ...random.maybe(group === 2 ? 0.7 : 0, {
       events: [event, { name: "cut", from: 2, until: 3 }],
     }),
   };
@@ -233,26 +233,26 @@ export function scenarioOf(
 
 /** A value for each trial. */
 function columnOf(
-  { draws: samples, levels, noise, gaps }: Page,
+  { random, levels, noise, gaps }: Page,
   count: number,
   unit: number,
 ): number[] {
-  const mean = samples.pick(...levels) * unit;
-  const spread = samples.chance(gaps / 4) ? 0 : noise;
+  const mean = random.pick(...levels) * unit;
+  const spread = random.chance(gaps / 4) ? 0 : noise;
   return times(count, (trial) => mean * (1 + spread * [-1, 1, 0][trial]!));
 }
 
 function metricsOf(page: Page, scenario: ScenarioRecord, count: number) {
-  const { draws: samples, family, gaps } = page;
+  const { random, family, gaps } = page;
   const isEvent = scenario.clock.kind === "event";
   const plain = (unit = 1): number[] => columnOf(page, count, unit);
   const gappy = (unit: number): (number | null)[] => {
-    const missing = samples.chance(gaps) ? samples.pick(1, count, count) : 0;
+    const missing = random.chance(gaps) ? random.pick(1, count, count) : 0;
     return plain(unit).map((value, trial) => (trial < missing ? null : value));
   };
-  const fault = (unit: number): number[] => plain(samples.pick(0, unit));
+  const fault = (unit: number): number[] => plain(random.pick(0, unit));
   const [to, unit] = isEvent ? ["latencyMsTo", 500] : ["roundsTo", 1];
-  const residue = fault(samples.pick(1e-8, 1e-5, 1e-3));
+  const residue = fault(random.pick(1e-8, 1e-5, 1e-3));
   const to99 = gappy(unit);
   const own = {
     rumor: {
@@ -286,23 +286,23 @@ function metricsOf(page: Page, scenario: ScenarioRecord, count: number) {
     messagesPerNode: plain(),
     messages: plain(1000),
     requests: fault(500),
-    lost: fault(samples.pick(2, 100)),
+    lost: fault(random.pick(2, 100)),
     bytesPerNode: plain(64),
     ...(isEvent ? { bytesPerNodeSecond: plain(100) } : {}),
     ...(page.group === 8 ? { crossDcBytes: plain(900), crossDcShare: plain(0.001) } : {}),
-    ...samples.maybe(0.03, { viewBytesPerNode: plain() }),
+    ...random.maybe(0.03, { viewBytesPerNode: plain() }),
   } satisfies Record<string, (number | null)[]>;
 }
 
 function trialsOf(page: Page, scenario: ScenarioRecord, count: number): TrialRecord[] {
-  const { draws: samples, family } = page;
+  const { random, family } = page;
   const columns = Object.entries(metricsOf(page, scenario, count));
-  const unit = (scenario.clock.kind === "event" ? 500 : 1) * (samples.chance(0.08) ? 10 : 1);
-  const end = samples.pick(1, 1, 1, 0.75, 0.5, 0.25);
-  const down = samples.pick([0, 2, 2], [0, 2, 2], [0, 1, 0], [0, 0, 0], [0, null, 0]);
-  const isTimed = family !== "rumor" || samples.chance(0.1);
+  const unit = (scenario.clock.kind === "event" ? 500 : 1) * (random.chance(0.08) ? 10 : 1);
+  const end = random.pick(1, 1, 1, 0.75, 0.5, 0.25);
+  const down = random.pick([0, 2, 2], [0, 2, 2], [0, 1, 0], [0, 0, 0], [0, null, 0]);
+  const isTimed = family !== "rumor" || random.chance(0.1);
   return times(count, (trial) => {
-    const length = samples.int(3, 4);
+    const length = random.int(3, 4);
     const time = times(length, (at) => at * unit);
     const share = (at: number): number => end * (at === length - 1 ? 1 : 4 ** (at - length));
     const measures = {
@@ -313,23 +313,23 @@ function trialsOf(page: Page, scenario: ScenarioRecord, count: number): TrialRec
     return {
       seed: trial + 1,
       digest: "0123456789abcdef",
-      rounds: length - samples.pick(1, 1.25, 1.5),
-      stopped: isTimed ? "round-limit" : samples.pick("coverage", "quiescent", ...rarely(samples)),
+      rounds: length - random.pick(1, 1.25, 1.5),
+      stopped: isTimed ? "round-limit" : random.pick("coverage", "quiescent", ...rarely(random)),
       elapsedMs: 0,
       nsPerNodeRound: 0,
       metrics: Object.fromEntries(columns.map(([name, values]) => [name, values[trial] ?? null])),
       series: {
         time,
         coverage: times(length, (at) => (family === "rumor" ? share(at) : at > 0 ? 1 : trial % 2)),
-        messages: times(length, (at) => (at === 0 ? 0 : samples.pick(0, 500, 1000, 3000))),
+        messages: times(length, (at) => (at === 0 ? 0 : random.pick(0, 500, 1000, 3000))),
         measures: measures as Record<string, (number | null)[]>,
       },
     };
   });
 }
 
-function rarely(samples: Random): TrialRecord["stopped"][] {
-  return samples.chance(0.1) ? ["round-limit", "interrupted"] : [];
+function rarely(random: Random): TrialRecord["stopped"][] {
+  return random.chance(0.1) ? ["round-limit", "interrupted"] : [];
 }
 
 export function summariesOf(
@@ -344,7 +344,7 @@ function variantOf(
   backend: RunVariant["backend"],
   given: readonly TrialRecord[],
 ): RunVariant {
-  const noise = page.draws.pick(page.noise, page.noise, 0.9);
+  const noise = page.random.pick(page.noise, page.noise, 0.9);
   const elapsedMs = columnOf({ ...page, noise }, given.length, 40);
   const nsPerNodeRound = columnOf({ ...page, noise }, given.length, 0.5);
   const trials = given.map((trial, at) => {
@@ -355,62 +355,62 @@ function variantOf(
   );
   const all = { ...Object.fromEntries(columns), elapsedMs, nsPerNodeRound };
   const summary = trials.length === 0 ? {} : summariesOf(all);
-  const memoryBytes = page.draws.pick(2 ** 16, 2 ** 22);
-  return { backend, workers: page.draws.int(1, 2), bytesPerNode: 12, memoryBytes, trials, summary };
+  const memoryBytes = page.random.pick(2 ** 16, 2 ** 22);
+  return { backend, workers: page.random.int(1, 2), bytesPerNode: 12, memoryBytes, trials, summary };
 }
 
-function observedOf(samples: Random): Observed {
-  const counts = (): number[] => times(samples.int(0, 5), () => samples.pick(0, 0, 1, 2, 7));
+function observedOf(random: Random): Observed {
+  const counts = (): number[] => times(random.int(0, 5), () => random.pick(0, 0, 1, 2, 7));
   const bins = counts();
-  const nodes = samples.pick(4, 5, 60, 170);
-  const links = times(2 * samples.pick(3, 3, 300, 301), (at) => (at * at) % nodes);
+  const nodes = random.pick(4, 5, 60, 170);
+  const links = times(2 * random.pick(3, 3, 300, 301), (at) => (at * at) % nodes);
   return {
     seed: 1,
     digest: "0123456789abcdef",
     hopHistogram: counts(),
     load: {
       mean: 2.5,
-      p50: samples.int(0, 2),
+      p50: random.int(0, 2),
       p99: 9,
-      max: samples.pick(12, 12, 12, 50, 51, 100),
-      ...samples.maybe(0.3, { topShare: 0.125 }),
+      max: random.pick(12, 12, 12, 50, 51, 100),
+      ...random.maybe(0.3, { topShare: 0.125 }),
       edges: times(bins.length + 1, (at) => at * at),
       bins,
     },
-    ...samples.maybe(0.3, { degreeHistogram: counts() }),
-    ...samples.maybe(0.06, { graph: { links, informed: times(nodes, () => samples.int(0, 3)) } }),
-    ...(samples.chance(0.3) ? pictureOf(samples) : {}),
+    ...random.maybe(0.3, { degreeHistogram: counts() }),
+    ...random.maybe(0.06, { graph: { links, informed: times(nodes, () => random.int(0, 3)) } }),
+    ...(random.chance(0.3) ? pictureOf(random) : {}),
   };
 }
 
-function pictureOf(samples: Random): Pick<Observed, "picture" | "losses"> {
+function pictureOf(random: Random): Pick<Observed, "picture" | "losses"> {
   const bytes = (values: number[]): string => deflated(Uint8Array.from(values));
-  const steps = samples.pick(1, 2, 4, 4, 4, 6, 60, 61, 121);
-  const last = samples.pick(0, 1, steps, steps);
+  const steps = random.pick(1, 2, 4, 4, 4, 6, 60, 61, 121);
+  const last = random.pick(0, 1, steps, steps);
   const picture = {
     width: 3,
     height: 2,
-    order: samples.pick("id", "id", "hilbert"),
+    order: random.pick("id", "id", "hilbert"),
     nodes: 6,
     steps,
-    stepUnit: samples.pick("round", "2 rounds", "12.5 ms"),
-    data: bytes(times(6, () => samples.int(0, last))),
+    stepUnit: random.pick("round", "2 rounds", "12.5 ms"),
+    data: bytes(times(6, () => random.int(0, last))),
   };
-  if (samples.chance(0.5)) return { picture };
-  const changes = times(6, () => times(samples.int(0, 3), () => samples.int(1, steps)));
+  if (random.chance(0.5)) return { picture };
+  const changes = times(6, () => times(random.int(0, 3), () => random.int(1, steps)));
   const cut = {
-    first: samples.int(0, 3),
-    end: samples.int(3, 6),
+    first: random.int(0, 3),
+    end: random.int(3, 6),
     from: 1,
-    until: samples.int(1, steps + 1),
+    until: random.int(1, steps + 1),
   };
   const losses = {
-    ...samples.maybe(0.7, {
+    ...random.maybe(0.7, {
       changes: bytes(changes.flatMap((own) => [...own.sort((a, b) => a - b), 0])),
     }),
-    ...samples.maybe(0.5, { cutNodes: samples.int(0, 2) }),
-    cuts: times(samples.int(0, 2), () => cut),
-    lost: bytes(times(6, () => samples.int(0, 2))),
+    ...random.maybe(0.5, { cutNodes: random.int(0, 2) }),
+    cuts: times(random.int(0, 2), () => cut),
+    lost: bytes(times(6, () => random.int(0, 2))),
     lostMax: 2,
   };
   return { picture, losses };

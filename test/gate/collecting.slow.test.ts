@@ -40,7 +40,7 @@ async function prepared(
   try {
     return await child.ask({
       ask: "prepare",
-      source: { root, suite, bench, arm: variant, smallest: false },
+      source: { root, suite, bench, variant, smallest: false },
     });
   } finally {
     await child.close();

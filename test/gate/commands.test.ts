@@ -97,7 +97,7 @@ const sampler: Sampler = {
       patterns.map((suite) => ({
         id: suite,
         scope: "end-to-end",
-        arms: ["first", "slow"],
+        variants: ["first", "slow"],
         suites: { base: suite, head: suite },
       })),
     ),

@@ -11,7 +11,7 @@ import { terminalText } from "../terminal.js";
 import { randomRecord } from "../cli/measured.js";
 import { rowOf, workOf } from "./random-rows.js";
 
-const source = { root: "", bench: "b", arm: "ts", smallest: true };
+const source = { root: "", bench: "b", variant: "ts", smallest: true };
 const mix = { name: "mix", file: "src/hash.ts", line: 12, isEdited: true, hasIdleCode: false };
 const edited = { changedFileCount: 1, changedFiles: ["src/hash.ts"] };
 const changed = (head: number): Partial<RowWork> => ({

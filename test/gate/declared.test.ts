@@ -32,7 +32,7 @@ it("benches of both sides are listed, and a broken file of the base is a note", 
   const notes: string[] = [];
   const found = await declaredSuites(base, head, ["*.js"], (line) => notes.push(line), read);
   expect(
-    found.map(({ arms: variants, suites }) => [variants.join(), suites.base, suites.head]),
+    found.map(({ variants, suites }) => [variants.join(), suites.base, suites.head]),
   ).toEqual([
     ["both,head,base", "a.js", "a.js"],
     ["both,head", null, "new.js"],

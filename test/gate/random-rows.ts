@@ -4,7 +4,7 @@ import { emptyRow } from "../../src/gate/session.js";
 import type { MeasuredRound, TimingRow, Quad } from "../../src/records/timing/record.js";
 import type { RowWork } from "../../src/records/timing/work.js";
 
-export interface Draw {
+export interface Distribution {
   /** Time of the head over time of the base, less 1. */
   readonly change?: number;
   /** Width of the noise of a block, and of a whole round. */
@@ -13,8 +13,8 @@ export interface Draw {
   readonly quads?: number;
 }
 
-export function randomRound(seed: number, confirms: boolean, sample: Draw = {}): MeasuredRound {
-  const { change = 0, noise = 0.004, drift = 0.004, quads = 3 } = sample;
+export function randomRound(seed: number, confirms: boolean, distribution: Distribution = {}): MeasuredRound {
+  const { change = 0, noise = 0.004, drift = 0.004, quads = 3 } = distribution;
   const random = uniform(seed);
   const head = 1 + change + drift * (random() - 0.5);
   const time = (side: string): number =>
@@ -40,9 +40,9 @@ export function randomRound(seed: number, confirms: boolean, sample: Draw = {}):
 export function rowOf(
   id: string,
   rounds: number,
-  random: Draw & { readonly confirms?: number } = {},
+  distribution: Distribution & { readonly confirms?: number } = {},
 ): TimingRow {
-  const source = { root: null, bench: id, arm: "ts", smallest: false };
+  const source = { root: null, bench: id, variant: "ts", smallest: false };
   const scope = id.startsWith("canary") ? "canary" : "call";
   const first = [...id].reduce((sum, letter) => sum + 31 * letter.charCodeAt(0), 0);
   return {
@@ -50,8 +50,8 @@ export function rowOf(
     size: 5,
     digests: { base: "d", head: "d" },
     blockCalls: 4096,
-    rounds: Array.from({ length: rounds + (random.confirms ?? 0) }, (_, index) =>
-      randomRound(first + index, index >= rounds, random),
+    rounds: Array.from({ length: rounds + (distribution.confirms ?? 0) }, (_, index) =>
+      randomRound(first + index, index >= rounds, distribution),
     ),
   };
 }

@@ -70,8 +70,8 @@ beforeEach(() => {
 });
 
 const pair = (headVariant = "ts") => ({
-  base: { root: "A", bench: "b", arm: "ts", smallest: false },
-  head: { root: "B", bench: "b", arm: headVariant, smallest: false },
+  base: { root: "A", bench: "b", variant: "ts", smallest: false },
+  head: { root: "B", bench: "b", variant: headVariant, smallest: false },
 });
 const round = (plan: Partial<RoundPlan> = {}, headVariant?: string) =>
   measureRound(pair(headVariant), {

@@ -10,7 +10,7 @@ import {
 } from "../../src/gate/session.js";
 import type { RowWork } from "../../src/records/timing/work.js";
 import { hashOf, lineOf } from "../outcomes.js";
-import { randomRound, rowOf, workOf, type Draw } from "./random-rows.js";
+import { randomRound, rowOf, workOf, type Distribution } from "./random-rows.js";
 
 const world = {
   ms: 0,
@@ -20,7 +20,7 @@ const world = {
 };
 
 /** Each row is called by one letter: equal, slower, faster, noisy, near the floor, and missing. */
-const ROWS: Readonly<Record<string, Draw & { readonly ms: number }>> = {
+const ROWS: Readonly<Record<string, Distribution & { readonly ms: number }>> = {
   e: { ms: 100 },
   q: { ms: 35 },
   s: { ms: 130, change: 0.1 },
@@ -35,7 +35,7 @@ const ROWS: Readonly<Record<string, Draw & { readonly ms: number }>> = {
 };
 
 function measured(name: string, plan: RoundPlan): RoundResult {
-  const { ms, ...random } = ROWS[name] ?? { ms: 30 };
+  const { ms, ...distribution } = ROWS[name] ?? { ms: 30 };
   const costMs = ms * (plan.calls === null ? 2 : 1);
   world.ms += costMs;
   world.order += name in ROWS ? (plan.confirms ? name.toUpperCase() : name) : ".";
@@ -57,7 +57,7 @@ function measured(name: string, plan: RoundPlan): RoundResult {
     ...found,
     status: "measured",
     figures,
-    round: { ...randomRound(plan.seed, plan.confirms, { ...random, quads: 1 }), costMs },
+    round: { ...randomRound(plan.seed, plan.confirms, { ...distribution, quads: 1 }), costMs },
   };
 }
 
@@ -81,7 +81,7 @@ async function session(
 ): Promise<string> {
   Object.assign(world, { ms: 1e6, order: "", log: [] });
   const targets = [...names].map((id): Target => {
-    const source = { root: "", bench: id, arm: "ts", smallest: false };
+    const source = { root: "", bench: id, variant: "ts", smallest: false };
     const known = id in counts ? { known: { work: workOf(counts[id]) } } : {};
     return { id, scope: "call", floor: 0.02, base: source, head: source, ...known };
   });

@@ -8,7 +8,7 @@ import {
   type TaskVariant,
   type TaskOptions,
 } from "../../src/gate/suites/task.js";
-import { timeTogether } from "../../src/gate/suites/together.js";
+import { timeInOneProcess } from "../../src/gate/suites/one-process.js";
 
 /** The tasks of each bench, by its id. Each process makes its own. */
 type Benches = (world: Simulation) => Readonly<Record<string, readonly SuiteTask[]>>;
@@ -52,12 +52,12 @@ export class Simulation {
   }
 
   #child(): Child {
-    let held: { arm: TaskVariant; timer: BlockTimer };
+    let held: { variant: TaskVariant; timer: BlockTimer };
     const benches = this.#benches(this);
     const ask = async (request: Request): Promise<Reply> => {
       if (request.ask === "together") {
         const tasks = benches[request.source.bench]!;
-        const found = await timeTogether(tasks, request.plan, this.clock);
+        const found = await timeInOneProcess(tasks, request.plan, this.clock);
         return {
           timed: found.map((one, at) => [
             tasks[at]!.name,
@@ -66,17 +66,17 @@ export class Simulation {
         };
       }
       if (request.ask === "prepare") {
-        const { suite, bench, arm: name } = request.source;
+        const { suite, bench, variant: name } = request.source;
         const task = benches[bench]?.find((one) => one.name === name);
         if (task === undefined) return { missing: true };
         const variant = await prepareTask(task, request.compares, this.clock.now);
-        held = { arm: variant, timer: new BlockTimer(variant, this.clock) };
+        held = { variant, timer: new BlockTimer(variant, this.clock) };
         const { returnsNothing, results } = variant;
         const facts = { file: suite!, group: [bench], name, notes: [], isEmpty: false, rare: null };
         const digests = { digest: results.digests[0] ?? null, digests: results.digests };
         return { size: 1, ...digests, task: { ...facts, loader: "node", returnsNothing } };
       }
-      const { arm: variant, timer } = held;
+      const { variant, timer } = held;
       if (request.ask === "result") return { result: await variant.results.show(request.call) };
       if (request.ask === "calibrate") return timer.calibrate(request.length);
       if (request.ask === "warm-up") return { warmUp: await timer.warmUp(request.calls, request) };

@@ -8,7 +8,7 @@ import { providerOn, type ProviderOptions } from "../../src/gate/suites/provider
 import { recordOfRows } from "../../src/gate/suites/record.js";
 import { timeBenches } from "../../src/gate/suites/run.js";
 import type { SuiteTask, TaskOptions } from "../../src/gate/suites/task.js";
-import { timeTogether } from "../../src/gate/suites/together.js";
+import { timeInOneProcess } from "../../src/gate/suites/one-process.js";
 import { viteProjectOf } from "../../src/gate/suites/vite/project.js";
 import { parseTimingRecord } from "../../src/records/timing/record.js";
 import { tasksContent } from "../../src/report/documents/tasks/document.js";
@@ -23,7 +23,7 @@ const PLAN = { seed: 2, quads: 12, msMax: 1000 };
 
 describe("tasks of one process", () => {
   const timed = async (world: Simulation, ...tasks: SuiteTask[]) =>
-    (await timeTogether(tasks, PLAN, world.clock)) as readonly TimedTask[];
+    (await timeInOneProcess(tasks, PLAN, world.clock)) as readonly TimedTask[];
   const msOf = ({ blocks }: TimedTask): number[] => [
     ...new Set(blocks.flat().map(({ ns }) => Number((ns / 1e6).toPrecision(3)))),
   ];

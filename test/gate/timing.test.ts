@@ -11,7 +11,7 @@ import { warmUp } from "../../src/gate/steady.js";
 import { LatencyHistogram } from "../../src/shared/statistics/latency-histogram.js";
 import { lineOf } from "../outcomes.js";
 
-const world = { ms: 0, bytes: 0, calls: 0, collections: 0, arm: {} };
+const world = { ms: 0, bytes: 0, calls: 0, collections: 0, variant: {} };
 
 const clock: Clock = {
   now: () => world.ms,
@@ -28,7 +28,7 @@ const bench = {
   headlineSize: 32,
   prepare: (size: number) =>
     Promise.resolve({
-      arms: [{ name: "ts", run: taking(size / 64), digest: () => `d${size}`, ...world.arm }],
+      arms: [{ name: "ts", run: taking(size / 64), digest: () => `d${size}`, ...world.variant }],
     }),
 };
 
@@ -40,7 +40,7 @@ const taking = (ms: number) => (): number => {
 };
 
 beforeEach(() => {
-  Object.assign(world, { ms: 1024, bytes: 999, calls: 0, collections: 0, arm: {} });
+  Object.assign(world, { ms: 1024, bytes: 999, calls: 0, collections: 0, variant: {} });
 });
 
 it.each([
@@ -122,7 +122,7 @@ describe("the process of an arm", () => {
     return (request) =>
       server.answer(request).catch((error: Error) => ({ failure: error.message }));
   }
-  const source = { root: null, bench: "b", arm: "ts", smallest: false };
+  const source = { root: null, bench: "b", variant: "ts", smallest: false };
 
   it("answers each request with the calls that it needs", async () => {
     const ask = child();
@@ -130,7 +130,7 @@ describe("the process of an arm", () => {
       { ask: "calibrate" },
       { ask: "prepare", source: { ...source, bench: "other" } },
       { ask: "prepare", source: { ...source, root: "", suite: null } },
-      { ask: "prepare", source: { ...source, arm: "other" } },
+      { ask: "prepare", source: { ...source, variant: "other" } },
       { ask: "prepare", source: { ...source, smallest: true } },
       { ask: "prepare", source },
       { ask: "calibrate" },
@@ -155,14 +155,14 @@ describe("the process of an arm", () => {
     const ask = child();
     const loop = () => (run: () => number, calls: number) =>
       Promise.resolve(Array.from({ length: calls }, run).length);
-    world.arm = { loop, ownMs: () => 5 + world.calls / 8 };
+    world.variant = { loop, ownMs: () => 5 + world.calls / 8 };
     await ask({ ask: "prepare", source });
     expect([
       (await ask({ ask: "block", calls: 3, collects: false })).block!.ns,
       world.calls,
     ]).toEqual([93_750, 3]);
     expect(await ask({ ask: "calibrate" })).toEqual({ calls: 32 });
-    world.arm = { check: () => "a wrong sum" };
+    world.variant = { check: () => "a wrong sum" };
     expect(await ask({ ask: "prepare", source })).toEqual({ failure: "a wrong sum" });
   });
 });

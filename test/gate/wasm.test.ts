@@ -80,7 +80,7 @@ function simulated(
     let [variant, bytes] = ["", 0];
     const ask: Child["ask"] = (request) => {
       if (request.ask === "prepare") {
-        variant = request.source.arm;
+        variant = request.source.variant;
         bytes = Number(/\d+$/.exec(request.source.bench) ?? 2 ** 14);
       }
       const { digest, ns } = next(variant, bytes);
@@ -105,7 +105,7 @@ function simulated(
     readVariants: () => variantsOf("  --wasm-tier-up\n  --wasm-dynamic-tiering\n  --no-liftoff"),
     moduleSize: (file) => sizeOf(file, Number(!file.startsWith("--"))),
     ask(_, flags, { source }) {
-      const { digest, ns } = next(source.arm, source.bytes);
+      const { digest, ns } = next(source.backend, source.bytes);
       const phases = WASM_PHASES.map((phase, at) => [phase, ns * (at + 1 + flags.length)]);
       const tier = flags.includes("--allow-natives-syntax") ? "top" : null;
       const pages = { workBytes: source.bytes, pagesBefore: 2, pagesAfter: 130, grows: 3 };

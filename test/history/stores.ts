@@ -47,8 +47,8 @@ export function storeLaws(open: () => Promise<HistoryStore>): void {
 
   it("indexes what each row found, the same after a rebuild", async () => {
     const store = await open();
-    const sampled = record("young", 9);
-    const { entry } = await store.add(withMessages(sampled, "protocol/swim", [100, 130]));
+    const young = record("young", 9);
+    const { entry } = await store.add(withMessages(young, "protocol/swim", [100, 130]));
     const points = await store.points();
     const figures = await store.figures();
     expect(figures).toEqual([
@@ -61,7 +61,7 @@ export function storeLaws(open: () => Promise<HistoryStore>): void {
         head: 130,
       },
     ]);
-    const rows = sampled.rows.filter(({ verdict }) => verdict.delta !== null);
+    const rows = young.rows.filter(({ verdict }) => verdict.delta !== null);
     expect(rows.length).toBeGreaterThan(1);
     expect(points).toEqual(
       rows.map(({ id, verdict: { delta, ci95, floor } }) => ({

@@ -42,7 +42,7 @@ const TABLET = { width: 768, height: 800 };
 const LAPTOP = { width: 1440, height: 900 };
 const PAGE_BYTES_MAX = 4_000_000;
 /** Colour of nodes that are not informed, as ImageData has it: alpha, blue, green, red. */
-const GROUND = 0xff1c1410;
+const BACKGROUND = 0xff1c1410;
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-report-"));
 const demo = demoRecords(3000, 4);
@@ -361,9 +361,9 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     console.info(`report of 4 x 1,000,000 nodes: ${bytes} bytes, drawn after ${ms} ms`);
     expect(await page.locator("#picture-panel").count()).toBe(1);
     expect(await page.locator("#picture-run option").count()).toBe(4);
-    expect(await groundShare(page)).toBe(0);
+    expect(await backgroundShare(page)).toBe(0);
     await page.fill("#picture-step", "1");
-    expect(await groundShare(page)).toBeGreaterThan(0.99);
+    expect(await backgroundShare(page)).toBeGreaterThan(0.99);
     expect(complaints).toEqual([]);
     await page.context().close();
   });
@@ -504,12 +504,12 @@ function informedNodes(page: Page): Promise<number[]> {
       });
       return cells;
     },
-    GROUND,
+    BACKGROUND,
   );
 }
 
 /** Share of the picture's cells in the ground's colour: cheaper to send than a million cells. */
-function groundShare(page: Page): Promise<number> {
+function backgroundShare(page: Page): Promise<number> {
   return page.$eval(
     "#picture-canvas",
     (element, ground) => {
@@ -519,7 +519,7 @@ function groundShare(page: Page): Promise<number> {
       const pixels = new Uint32Array(copy.getImageData(0, 0, width, height).data.buffer);
       return pixels.filter((pixel) => pixel === ground).length / pixels.length;
     },
-    GROUND,
+    BACKGROUND,
   );
 }
 

@@ -58,13 +58,13 @@ export function timingRecord(settings: TimingSettings): TimingRecord {
   return parseTimingRecord("fixture", renderTimingRecord(record));
 }
 
-interface Draws {
+interface Distribution {
   readonly rounds: number;
   readonly quads: number;
   readonly random: () => number;
 }
 
-function randomRow(id: string, change: number, { rounds, quads, random }: Draws): TimingRow {
+function randomRow(id: string, change: number, { rounds, quads, random }: Distribution): TimingRow {
   const base = 2000 + 1000 * random();
   const time = (side: "A" | "B"): number => {
     const noise = 0.004 * (random() + random() + random() - 1.5);

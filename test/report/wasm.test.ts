@@ -67,7 +67,7 @@ describe("the work", () => {
 
   it("of a child that fails is one failure that names it, and its process ends", async () => {
     const child = new WasmChild("no such kernel");
-    const source = { kernel: "nothing", scope: "compute", bytes: 64, arm: "wasm" } as const;
+    const source = { kernel: "nothing", scope: "compute", bytes: 64, backend: "wasm" } as const;
     await expect(child.ask({ ask: "memory", source })).rejects.toThrow(
       "no such kernel: hearsay bug",
     );
@@ -79,7 +79,7 @@ describe("the work", () => {
     const work = async (): Promise<void> => {
       const child = new WasmChild("just starting");
       child.stop();
-      const source = { kernel: "boundary", scope: "call", bytes: 0, arm: "ts" } as const;
+      const source = { kernel: "boundary", scope: "call", bytes: 0, backend: "ts" } as const;
       await child.ask({ ask: "memory", source });
     };
     await expect(untilStopped(stop.signal, work)).rejects.toThrow("just starting: its process");
@@ -105,18 +105,18 @@ describe("the record", () => {
       [kernel, "wasm", "optimiser-only", "top"],
     ]);
     expect(
-      record.starts.map(({ kernel, arm: member, variant }) => [kernel, member, variant]),
+      record.starts.map(({ kernel, arm: backend, variant }) => [kernel, backend, variant]),
     ).toEqual(starts.map((start) => start.slice(0, 3)));
     for (const [
       index,
-      { arm: member, variant, tier, phases, overDefault, tsOver },
+      { arm: backend, variant, tier, phases, overDefault, tsOver },
     ] of record.starts.entries()) {
       expect(phases.map(({ phase }) => phase)).toEqual([...WASM_PHASES]);
       for (const { ns } of phases) expect(ns).toHaveLength(2);
       // A warm-up of 20 ms on a busy machine may end before the compiler does; flags decide the rest.
       if (variant.endsWith("-only")) expect(tier).toBe(starts[index]![3]);
       expect(overDefault === null).toBe(variant === "default");
-      expect(tsOver !== null).toBe(member === "wasm" && variant === "default");
+      expect(tsOver !== null).toBe(backend === "wasm" && variant === "default");
     }
   });
 

@@ -44,13 +44,13 @@ async function addCases(protocol: Protocol): Promise<void> {
     stored.push(found);
   }
   const stream = seededStream(Number(flags.seed), 0);
-  const sampled = await search.run(protocol, stored, 1000 * Number(flags.seconds), stream);
+  const candidates = await search.run(protocol, stored, 1000 * Number(flags.seconds), stream);
   const own = places.filter(({ declaration }) => declaration.file.includes(`/${protocol.id}/`));
   const kept = new Set(stored);
-  cover(sampled, kept, new Set(own.flatMap(({ probes }) => probes)));
+  cover(candidates, kept, new Set(own.flatMap(({ probes }) => probes)));
   const survivors: Place[] = [];
   for (const place of own) {
-    const others = sampled.filter((found) => !kept.has(found));
+    const others = candidates.filter((found) => !kept.has(found));
     const cases = [...likeliest(place, kept, STORED_MS), ...likeliest(place, others, OTHERS_MS)];
     const noticer = await judge.noticer(place, cases);
     if (noticer === undefined) survivors.push(place);

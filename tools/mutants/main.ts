@@ -40,13 +40,13 @@ async function pickErrors(
   count: number,
 ): Promise<SmallError[]> {
   const places = sources.flatMap(({ file, text }) => errorsIn(file, text));
-  const sampled = new Set<SmallError>();
-  for (let index = 0; sampled.size < Math.min(count, places.length); index++) {
+  const errors = new Set<SmallError>();
+  for (let index = 0; errors.size < Math.min(count, places.length); index++) {
     const word = createHash("sha256").update(`${seed} ${index}`).digest().readUInt32LE();
     const place = places[word % places.length]!;
-    if (await changesCode(place)) sampled.add(place);
+    if (await changesCode(place)) errors.add(place);
   }
-  return [...sampled];
+  return [...errors];
 }
 
 /** Some errors compile to what was there before. */
@@ -86,7 +86,7 @@ function newSandbox(): Sandbox {
 
 /** Prints the verdicts so far. */
 function stop(code: number): void {
-  process.stdout.write(`${report(verdicts, sampled.length)}\n`);
+  process.stdout.write(`${report(verdicts, errors.length)}\n`);
   process.exit(code);
 }
 
@@ -103,7 +103,7 @@ const sources = files
 const chosen = sources.filter(
   ({ file }) => !LEFT_OUT.test(file) && new RegExp(flags.only).test(file),
 );
-const sampled = flags.unreached ? [] : await pickErrors(chosen, flags.seed, Number(flags.count));
+const errors = flags.unreached ? [] : await pickErrors(chosen, flags.seed, Number(flags.count));
 const verdicts: Verdict[] = [];
 const sandboxes: Sandbox[] = [];
 process.on("SIGINT", () => stop(130));
@@ -126,7 +126,7 @@ if (flags.unreached) {
   const probed = chosen.filter(({ file }) => twinOf(file) === undefined);
   console.log(probed.flatMap((source) => unreached(source, tests)).join("\n"));
 } else {
-  const queue = [...sampled];
+  const queue = [...errors];
   await Promise.all(slots.map((sandbox) => runSlot(sandbox, queue, tests)));
-  console.log(report(verdicts, sampled.length));
+  console.log(report(verdicts, errors.length));
 }

@@ -18,7 +18,7 @@ export function lineOf({ error: { file, line, start, end, text }, reason }: Verd
 }
 
 /** @param drawn errors, also those without a verdict yet */
-export function report(verdicts: readonly Verdict[], sampled: number): string {
+export function report(verdicts: readonly Verdict[], total: number): string {
   const survivors = verdicts.filter(({ isNoticed }) => !isNoticed);
   const areas = Map.groupBy(verdicts, ({ error }) => areaOf(error));
   const rows = [...areas].sort().map(([area, own]) => {
@@ -26,7 +26,7 @@ export function report(verdicts: readonly Verdict[], sampled: number): string {
     return `${area.padEnd(24)} ${String(own.length).padStart(6)} ${String(left).padStart(8)}`;
   });
   const share = ((100 * survivors.length) / Math.max(1, verdicts.length)).toFixed(0);
-  const open = sampled - verdicts.length;
+  const open = total - verdicts.length;
   return [
     ...survivors.map(lineOf).sort(),
     "",

@@ -57,9 +57,9 @@ function lookUp(rpc: Rpc, target: Buffer, nearest: string): Promise<Lookup> {
     const visit = ({ r }: { r: { id: Buffer; nodes?: Buffer } }): void => {
       const id = r.id.toString("hex");
       answered.add(id);
-      const told = r.nodes ?? Buffer.alloc(0);
-      for (let at = 0; at < told.length; at += CONTACT_BYTES) {
-        const other = told.toString("hex", at, at + ID_BYTES);
+      const contacts = r.nodes ?? Buffer.alloc(0);
+      for (let at = 0; at < contacts.length; at += CONTACT_BYTES) {
+        const other = contacts.toString("hex", at, at + ID_BYTES);
         if (!hops.has(other)) hops.set(other, hops.get(id)! + 1);
       }
     };

@@ -2,10 +2,10 @@
 import type { Recording } from "../../records/microscope/record.js";
 import {
   causesOf,
-  courseOf,
+  traceOf,
   Knowing,
-  type Course,
-} from "../../report/documents/microscope/course.js";
+  type Trace,
+} from "../../report/documents/microscope/trace.js";
 import type { Shown } from "../../report/documents/microscope/drawing.js";
 import { recordingLines } from "../../report/documents/microscope/lines.js";
 import { stepText, timeText } from "../../report/documents/microscope/words.js";
@@ -18,7 +18,7 @@ const byId = <E extends HTMLElement = HTMLElement>(id: string): E =>
   document.getElementById(id) as E;
 
 class Microscope {
-  readonly #course: Course;
+  readonly #trace: Trace;
   readonly #timeline: Timeline;
   readonly #knowing: Knowing;
   readonly #table: KnownTable;
@@ -26,12 +26,12 @@ class Microscope {
   #node: number | undefined;
   #step: number;
 
-  constructor(course: Course) {
-    this.#course = course;
-    this.#timeline = new Timeline(byId("timeline"), byId("space"), byId("lines"), course);
-    this.#knowing = new Knowing(course);
-    this.#table = new KnownTable(byId("known"), course);
-    this.#kinds = course.kinds.map(() => true);
+  constructor(trace: Trace) {
+    this.#trace = trace;
+    this.#timeline = new Timeline(byId("timeline"), byId("space"), byId("lines"), trace);
+    this.#knowing = new Knowing(trace);
+    this.#table = new KnownTable(byId("known"), trace);
+    this.#kinds = trace.kinds.map(() => true);
     this.#step = this.#firstStep();
     this.#mount();
     this.#timeline.open(this.#now);
@@ -40,7 +40,7 @@ class Microscope {
 
   /** The step that the address names; or else what one wants to see: a broken law, a crash, the first news. */
   #firstStep(): number {
-    const { steps } = this.#course;
+    const { steps } = this.#trace;
     const named = Number(/^#step-(\d+)$/.exec(location.hash)?.[1]) - 1;
     if (named in steps) return named;
     const broken = steps.findIndex((step) => "broken" in step);
@@ -69,7 +69,7 @@ class Microscope {
       };
     }
     const choice = byId<HTMLSelectElement>("node");
-    for (let node = 0; node < this.#course.heading.nodes; node++)
+    for (let node = 0; node < this.#trace.heading.nodes; node++)
       choice.add(new Option(`Node ${node}`, String(node)));
     choice.onchange = () => {
       this.#node = choice.value === "" ? undefined : Number(choice.value);
@@ -96,7 +96,7 @@ class Microscope {
       ArrowRight: () => this.#move(1, event.shiftKey),
       ArrowLeft: () => this.#move(-1, event.shiftKey),
       Home: () => this.#go(0),
-      End: () => this.#go(this.#course.steps.length - 1),
+      End: () => this.#go(this.#trace.steps.length - 1),
       "+": () => this.#timeline.zoom(1.6, this.#now),
       "-": () => this.#timeline.zoom(1 / 1.6, this.#now),
     };
@@ -107,20 +107,20 @@ class Microscope {
   }
 
   get #now(): number {
-    return this.#course.steps[this.#step]?.at ?? 0;
+    return this.#trace.steps[this.#step]?.at ?? 0;
   }
   get #shown(): Shown {
     return {
       kinds: this.#kinds,
       step: this.#step,
-      causes: causesOf(this.#course, this.#step),
+      causes: causesOf(this.#trace, this.#step),
       ...(this.#node === undefined ? {} : { node: this.#node }),
     };
   }
 
   /** To the next step that is shown. @param isChange past all messages */
   #move(by: 1 | -1, isChange = false): void {
-    const { steps, kinds } = this.#course;
+    const { steps, kinds } = this.#trace;
     let next = this.#step + by;
     for (; next in steps; next += by) {
       const step = steps[next]!;
@@ -136,13 +136,13 @@ class Microscope {
     this.#show();
   }
   #nearest(time: number): number {
-    const { steps } = this.#course;
+    const { steps } = this.#trace;
     const distance = (index: number): number => Math.abs(steps[index]!.at - time);
     return steps.reduce((best, _, index) => (distance(index) < distance(best) ? index : best), 0);
   }
 
   #show(): void {
-    const { steps, heading } = this.#course;
+    const { steps, heading } = this.#trace;
     const step = steps[this.#step];
     if (step === undefined) {
       byId("now").textContent = "Nothing happened.";
@@ -158,7 +158,7 @@ class Microscope {
       time,
       place,
       document.createElement("br"),
-      stepText(this.#course, step),
+      stepText(this.#trace, step),
     );
     byId("known-title").textContent = `What each node knows at ${timeText(step.at, heading.unit)}`;
     this.#table.show(this.#knowing, step);
@@ -168,9 +168,9 @@ class Microscope {
 
 const recording = JSON.parse(byId("recording").textContent) as Recording;
 document.documentElement.classList.add("live");
-const course = courseOf(recording);
-const microscope = new Microscope(course);
-mountMessages(byId("messages"), course);
+const trace = traceOf(recording);
+const microscope = new Microscope(trace);
+mountMessages(byId("messages"), trace);
 byId("save-lines").onclick = () => {
   const name = `${recording.heading.protocol}-messages.jsonl`;
   saveBlob(new Blob([...recordingLines(recording)], { type: "application/jsonl" }), name);

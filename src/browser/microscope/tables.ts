@@ -3,9 +3,9 @@ import type { SeenEvent } from "../../records/microscope/record.js";
 import {
   isNode,
   toneOf,
-  type Course,
+  type Trace,
   type Knowing,
-} from "../../report/documents/microscope/course.js";
+} from "../../report/documents/microscope/trace.js";
 import { timeText, valueText } from "../../report/documents/microscope/words.js";
 
 /** What nodes think of each other, by sign: a table of many nodes has no room for words. */
@@ -23,7 +23,7 @@ export class KnownTable {
   readonly #names: readonly string[];
   readonly #rows: HTMLTableRowElement[];
 
-  constructor(table: HTMLElement, { names, heading }: Course) {
+  constructor(table: HTMLElement, { names, heading }: Trace) {
     this.#table = table;
     this.#names = names;
     const head = document.createElement("thead");
@@ -73,7 +73,7 @@ export class KnownTable {
 }
 
 /** The table is made when it is opened: most readers never do. */
-export function mountMessages(table: HTMLElement, { lines, heading }: Course): void {
+export function mountMessages(table: HTMLElement, { lines, heading }: Trace): void {
   const details = table.closest("details")!;
   details.addEventListener("toggle", () => {
     if (table.childElementCount > 0) return;

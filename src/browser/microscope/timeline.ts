@@ -2,7 +2,7 @@
  * The canvas of the timeline. It has the size of its window; an empty element behind it gives the length to scroll. Only what
  * is in sight is rendered, so a step costs as much with ten thousand messages as with a hundred.
  */
-import type { Course } from "../../report/documents/microscope/course.js";
+import type { Trace } from "../../report/documents/microscope/trace.js";
 import {
   Drawing,
   END,
@@ -33,19 +33,19 @@ export class Timeline {
   readonly #window: HTMLElement;
   readonly #space: HTMLElement;
   readonly #canvas: HTMLCanvasElement;
-  readonly #course: Course;
+  readonly #trace: Trace;
   readonly #phone = matchMedia("(max-width: 40rem)");
   #colours!: Colours;
   #shown: Shown = { kinds: [] };
   #zoom = 1;
   #asked = 0;
 
-  constructor(frame: HTMLElement, space: HTMLElement, canvas: HTMLElement, course: Course) {
+  constructor(frame: HTMLElement, space: HTMLElement, canvas: HTMLElement, trace: Trace) {
     this.#window = frame;
     this.#space = space;
     this.#canvas = canvas as HTMLCanvasElement;
-    this.#course = course;
-    frame.classList.toggle("crowded", course.heading.nodes > CROWDED_NODES);
+    this.#trace = trace;
+    frame.classList.toggle("crowded", trace.heading.nodes > CROWDED_NODES);
     this.resize();
     this.#zoom = this.#least();
     this.#lay();
@@ -81,17 +81,17 @@ export class Timeline {
     const { clientWidth, clientHeight } = this.#window;
     const isTall = this.#phone.matches;
     const room = isTall ? clientHeight - START.tall : clientWidth - START.wide;
-    return Math.max(1, room - END) / (this.#course.heading.until || 1);
+    return Math.max(1, room - END) / (this.#trace.heading.until || 1);
   }
   /** Messages in sight are few enough; on a phone fewer have room. */
   #least(): number {
-    const { length } = this.#course.lines;
+    const { length } = this.#trace.lines;
     return Math.max(1, length / (this.#phone.matches ? IN_SIGHT_TALL : IN_SIGHT_MAX / 5));
   }
 
   /** The first view: close enough that arrows show their delay, and wide enough to have messages. */
   open(time: number): void {
-    const { lines } = this.#course;
+    const { lines } = this.#trace;
     const delays = lines.map(({ seen, end }) => end - seen.at).sort((a, b) => a - b);
     const delay = delays[delays.length >> 1] ?? 0;
     const slanted = delay > 0 ? SLANT_PIXELS / (delay * this.#scale) : 1;
@@ -104,7 +104,7 @@ export class Timeline {
     const following = lines.filter(({ seen }) => seen.at > time).slice(0, IN_SIGHT_MIN / 2);
     const ahead = ((following.at(-1)?.end ?? time) - time) / (1 - BEFORE);
     const span = 1.2 * Math.max(ahead, distances[IN_SIGHT_MIN] ?? Infinity);
-    const widest = (this.#course.heading.until || 1) / span;
+    const widest = (this.#trace.heading.until || 1) / span;
     this.zoom(Math.min(Math.max(this.#zoom, slanted), widest) / this.#zoom, time);
   }
 
@@ -122,7 +122,7 @@ export class Timeline {
 
   /** @param time that stays in sight */
   zoom(factor: number, time: number): void {
-    const least = Math.max(1, this.#course.lines.length / IN_SIGHT_MAX);
+    const least = Math.max(1, this.#trace.lines.length / IN_SIGHT_MAX);
     this.#zoom = Math.min(Math.max(ZOOM_MAX, least), Math.max(least, this.#zoom * factor));
     this.#lay();
     this.#scrollTo(time);
@@ -132,7 +132,7 @@ export class Timeline {
   #lay(): void {
     const { isTall, scale, width, height } = this.#view;
     const length =
-      (this.#course.heading.until || 1) * scale + END + (isTall ? START.tall : START.wide);
+      (this.#trace.heading.until || 1) * scale + END + (isTall ? START.tall : START.wide);
     this.#space.style.width = isTall ? "" : `${Math.max(width, length)}px`;
     this.#space.style.height = isTall ? `${Math.max(height, length)}px` : "";
   }
@@ -161,7 +161,7 @@ export class Timeline {
     pen.setTransform(ratio, 0, 0, ratio, 0, 0);
     pen.clearRect(0, 0, view.width, view.height);
     this.#canvas.dataset["inSight"] = String(
-      new Drawing(pen, this.#course, view, this.#colours).draw(shown),
+      new Drawing(pen, this.#trace, view, this.#colours).draw(shown),
     );
   }
 
@@ -174,7 +174,7 @@ export class Timeline {
     pen.fillRect(0, 0, copy.width, copy.height);
     pen.drawImage(this.#canvas, 0, 0);
     copy.toBlob((blob) => {
-      if (blob !== null) saveBlob(blob, `${this.#course.heading.protocol}.png`);
+      if (blob !== null) saveBlob(blob, `${this.#trace.heading.protocol}.png`);
     });
   }
 
@@ -182,10 +182,10 @@ export class Timeline {
     const view = this.#view;
     const { width, height } = view;
     const pen = new SvgContext({}, document.createElement("canvas").getContext("2d")!, "");
-    new Drawing(pen, this.#course, view, this.#colours).draw(this.#shown);
-    const ground = `<rect width="${width}" height="${height}" fill="${this.#colours.paper}"/>`;
-    const svg = `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">${ground}${pen.markup()}</svg>\n`;
-    saveBlob(new Blob([svg], { type: "image/svg+xml" }), `${this.#course.heading.protocol}.svg`);
+    new Drawing(pen, this.#trace, view, this.#colours).draw(this.#shown);
+    const background = `<rect width="${width}" height="${height}" fill="${this.#colours.paper}"/>`;
+    const svg = `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">${background}${pen.markup()}</svg>\n`;
+    saveBlob(new Blob([svg], { type: "image/svg+xml" }), `${this.#trace.heading.protocol}.svg`);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Paints one moment of a film on a canvas: the map, the messages under way, and the nodes. */
 import { coastLines, type Line } from "../map.js";
-import { GROUND, pixel, rampColour, type Rgb } from "../raster.js";
+import { BACKGROUND, pixel, rampColour, type Rgb } from "../raster.js";
 import { RAMP_FIRST, RAMP_STEPS, STATE, type Film, type Messages } from "./jobs.js";
 import { mapPoint, positionsOf, type Positions } from "./positions.js";
 
@@ -12,7 +12,7 @@ const PLAIN: readonly Rgb[] = [
 ];
 const COLOURS = Array.from({ length: RAMP_FIRST + RAMP_STEPS }, (_, state) =>
   state < RAMP_FIRST
-    ? (PLAIN[state] ?? GROUND)
+    ? (PLAIN[state] ?? BACKGROUND)
     : rampColour((state - RAMP_FIRST) / (RAMP_STEPS - 1)),
 );
 /** A large area of nodes that are down: dim, so that the others stand out. */
@@ -48,7 +48,7 @@ export class Painter {
   readonly #canvas: HTMLCanvasElement;
   readonly #ctx: CanvasRenderingContext2D;
   #coast: readonly Line[] = [];
-  #fitted: { key: string; positions: Positions; ground: ImageData } | undefined;
+  #fitted: { key: string; positions: Positions; background: ImageData } | undefined;
   #time = 0;
 
   constructor(canvas: HTMLCanvasElement, film: Film) {
@@ -104,12 +104,12 @@ export class Painter {
   paint(time: number): void {
     this.#time = time;
     if (this.#canvas.clientWidth === 0) return;
-    const { positions, ground } = this.#fit();
+    const { positions, background } = this.#fit();
     const { xy, radius, labels } = positions;
     const ctx = this.#ctx;
     const states = this.statesAt(time);
     const isMany = states.length > CIRCLES_MAX;
-    ctx.putImageData(isMany ? this.#withPixels(ground, positions, states) : ground, 0, 0);
+    ctx.putImageData(isMany ? this.#withPixels(background, positions, states) : background, 0, 0);
     ctx.textAlign = "center";
     ctx.textBaseline = "middle";
     const isOver = time >= this.film.until;
@@ -127,7 +127,7 @@ export class Painter {
   }
 
   /** Positions and background for the size that the canvas has now. */
-  #fit(): { positions: Positions; ground: ImageData } {
+  #fit(): { positions: Positions; background: ImageData } {
     const { clientWidth: width, clientHeight: height } = this.#canvas;
     const scale = Math.min(2, devicePixelRatio);
     const key = [width, height, scale, this.#coast.length].join();
@@ -148,14 +148,14 @@ export class Painter {
     const positions = positionsOf(this.film, { width, height });
     land.strokeStyle = "#252d3d";
     land.stroke(chordsOf(this.film, positions));
-    const ground = land.getImageData(0, 0, this.#canvas.width, this.#canvas.height);
-    this.#fitted = { key, ground, positions };
+    const background = land.getImageData(0, 0, this.#canvas.width, this.#canvas.height);
+    this.#fitted = { key, background, positions };
     return this.#fitted;
   }
 
-  #withPixels(ground: ImageData, { xy, radius }: Positions, states: Uint8Array): ImageData {
-    const { width, height } = ground;
-    const image = new ImageData(ground.data.slice(), width, height);
+  #withPixels(background: ImageData, { xy, radius }: Positions, states: Uint8Array): ImageData {
+    const { width, height } = background;
+    const image = new ImageData(background.data.slice(), width, height);
     const pixels = new Uint32Array(image.data.buffer);
     const palette = Uint32Array.from(COLOURS.with(STATE.down, DOWN_AREA), pixel);
     const scale = width / this.#canvas.clientWidth;

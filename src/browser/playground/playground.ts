@@ -149,7 +149,7 @@ export class Playground {
   }
 
   #keepMoment(): void {
-    const at = this.#timeline.isEnded ? undefined : this.#timeline.momentText();
+    const at = this.#timeline.isAtEnd ? undefined : this.#timeline.momentText();
     this.#host.onAddress((this.#address = { ...this.#address, at }));
   }
 

@@ -53,7 +53,7 @@ export class Timeline {
     this.pause();
   }
 
-  get isEnded(): boolean {
+  get isAtEnd(): boolean {
     return this.time >= this.#film.until;
   }
 
@@ -119,7 +119,7 @@ export class Timeline {
 
   play(): void {
     this.pause();
-    if (this.isEnded) this.time = this.#film.from;
+    if (this.isAtEnd) this.time = this.#film.from;
     this.#setToggle("Pause");
     let last: number | undefined;
     const advance = (now: number): void => {

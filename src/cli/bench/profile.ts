@@ -23,7 +23,7 @@ export async function withProfiles(
     "file" in wanted
       ? await tasksOf(wanted.file, context)
       : await listKernels(wanted.filter, flags);
-  const variants = sources.map((source) => ({ name: `${source.bench}/${source.arm}`, source }));
+  const variants = sources.map((source) => ({ name: `${source.bench}/${source.variant}`, source }));
   const { profileVariants } = await context.sampler();
   const folder = join(flags.out, `profile-${context.newId()}`);
   const { found, isInterrupted } = await context.watch(async ({ progress, signal }) => {
@@ -64,12 +64,12 @@ async function tasksOf(file: string, { sampler }: Context): Promise<VariantSourc
   const root = process.cwd();
   const suite = relative(root, resolve(file));
   const benches = await (await sampler()).declaredSuites(root, root, [suite], () => undefined);
-  return benches.flatMap(({ id, arms: variants, suites }) =>
+  return benches.flatMap(({ id, variants, suites }) =>
     variants.map((variant) => ({
       root,
       suite: suites.head,
       bench: id,
-      arm: variant,
+      variant,
       smallest: false,
     })),
   );
@@ -83,7 +83,7 @@ async function listKernels(filter: string, { quick }: BenchFlags): Promise<Varia
     ["wasm", "ts"].map((variant) => ({
       root: packageRoot,
       bench,
-      arm: variant,
+      variant,
       smallest: quick === true,
     })),
   );

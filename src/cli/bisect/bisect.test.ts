@@ -30,8 +30,8 @@ function measurer(culprit: number, unknown: ReadonlySet<number> = new Set()) {
 describe("bisect", () => {
   test.prop([fc.integer({ min: 1, max: 300 }), fc.nat()])(
     "finds the culprit in about log2 of the commits, each beside the last good one",
-    async (count, random) => {
-      const culprit = random % count;
+    async (count, place) => {
+      const culprit = place % count;
       const { asked, measure } = measurer(culprit);
       const found = await bisect("good", names(count), measure);
       expect(found).toMatchObject({ status: "found", suspects: [`c${culprit}`] });
@@ -49,8 +49,8 @@ describe("bisect", () => {
     fc.uniqueArray(fc.nat({ max: 58 }), { maxLength: 30 }),
   ])(
     "leaves a range that holds the culprit where commits tell nothing",
-    async (count, random, bad) => {
-      const culprit = random % count;
+    async (count, place, bad) => {
+      const culprit = place % count;
       const unknown = new Set(bad.filter((at) => at < count - 1));
       const { measure } = measurer(culprit, unknown);
       const found = await bisect("good", names(count), measure);

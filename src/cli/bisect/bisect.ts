@@ -157,26 +157,26 @@ export async function bisect(
   const steps: Step[] = [];
   let lastGood = good;
   let suspects = [...commits];
-  const ended = (status: Bisection["status"]): Bisection => ({ status, lastGood, suspects, steps });
+  const resultOf = (status: Bisection["status"]): Bisection => ({ status, lastGood, suspects, steps });
   let commit = suspects.at(-1)!;
   for (;;) {
     const step = await measure(lastGood, commit, Math.ceil(Math.log2(suspects.length)) + 1);
-    if (step === "interrupted") return ended("interrupted");
+    if (step === "interrupted") return resultOf("interrupted");
     steps.push(step);
     const at = suspects.indexOf(commit);
     const isFirst = steps.length === 1;
-    if (isFirst && step.finding === "good") return ended("not-slower");
-    if (isFirst && step.finding !== "slow") return ended("open");
+    if (isFirst && step.finding === "good") return resultOf("not-slower");
+    if (isFirst && step.finding !== "slow") return resultOf("open");
     if (step.finding === "slow") suspects = suspects.slice(0, at + 1);
     if (step.finding === "good") {
       lastGood = commit;
       suspects = suspects.slice(at + 1);
     }
-    if (suspects.length === 1) return ended("found");
+    if (suspects.length === 1) return resultOf("found");
     // Those still among the suspects gave no verdict, except the last, which is not measured again.
     const tried = new Set(steps.map((one) => one.commit));
     const next = middleOf(suspects, tried);
-    if (next === undefined) return ended("open");
+    if (next === undefined) return resultOf("open");
     commit = next;
   }
 }
@@ -222,7 +222,7 @@ function findingOf(row: string, { rows }: TimingRecord): Pick<Step, "finding" | 
   // Less than is sought, but no noise.
   const isSmall = found.kind === "size" && verdict.state === "advisory";
   const finding = isSmall ? "good" : (FINDINGS[verdict.state] ?? "unknown");
-  return { finding, told: toldOf(found), delta: verdict.delta };
+  return { finding, told: findingText(found), delta: verdict.delta };
 }
 
 /** A bisection knows no base and head. */
@@ -240,7 +240,7 @@ const FINDINGS: Readonly<Partial<Record<TimingRow["verdict"]["state"], Finding>>
   same: "good",
 };
 
-function toldOf({ note, verdict }: TimingRow): string {
+function findingText({ note, verdict }: TimingRow): string {
   const { state, delta } = verdict;
   const change = delta === null ? "" : `, ${percent(delta)}`;
   const why = note ?? verdict.note;

@@ -18,7 +18,7 @@ export async function runCompare(
   checkTimingFlags(flags);
   const accept = loadAccept(flags.accept);
   const sides = flags.suite === undefined ? { base: sideOf(a), head: sideOf(b) } : suiteSides(a, b);
-  if ((sides.base.arm === null) !== (sides.head.arm === null)) {
+  if ((sides.base.variant === null) !== (sides.head.variant === null)) {
     throw new InputError(
       `compare takes two built folders or two arms, got one of each: ${shown(a)} and ${shown(b)}`,
     );

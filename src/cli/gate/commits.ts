@@ -104,8 +104,8 @@ async function measureBuilt(
   [context, signal, start]: readonly [Context, AbortSignal, number],
 ): Promise<Kept> {
   const sides = {
-    base: { root: base.root, arm: null, commit: base.commit },
-    head: { root: head.root, arm: null, commit: head.commit },
+    base: { root: base.root, variant: null, commit: base.commit },
+    head: { root: head.root, variant: null, commit: head.commit },
   };
   try {
     return await measureSides(purpose, sides, flags, context, { signal, start });

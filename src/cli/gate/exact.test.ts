@@ -15,7 +15,7 @@ function asked(flags: ExactFlags, bytes = 100): Promise<readonly TimingRow[]> {
     const root = mkdtempSync(join(tmpdir(), "hearsay-exact-"));
     onTestFinished(() => rmSync(root, { recursive: true, force: true }));
     writeFileSync(join(root, "a.js"), "1".repeat(length));
-    return { root, arm: null, commit: "c" };
+    return { root, variant: null, commit: "c" };
   });
   return exactRows("gate", { base: base!, head: head! }, flags, {
     ...SYSTEM,
@@ -49,7 +49,7 @@ it("times the messages of a program that a commit changed, on the side that has 
     for (const [name, from] of Object.entries(files)) {
       cpSync(join(programs, `${from}.wasm`), join(root, commit, `${name}.wasm`));
     }
-    return { root: join(root, commit), arm: null, commit };
+    return { root: join(root, commit), variant: null, commit };
   };
   const base = side("a", { same: "node", changed: "node" });
   const head = side("b", { same: "node", changed: "watch", fresh: "watch" });

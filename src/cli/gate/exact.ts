@@ -30,7 +30,7 @@ export async function exactRows(
   { only, suite, size, sizeLimit, count }: ExactFlags,
   host: Pick<Context, "catchInterrupt" | "sampler" | "note">,
 ): Promise<readonly TimingRow[]> {
-  if (base.arm !== null) {
+  if (base.variant !== null) {
     if (size === undefined) return [];
     throw new InputError("--size compares built files of two folders or commits, not two arms");
   }

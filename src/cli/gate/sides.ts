@@ -19,7 +19,7 @@ import { loadTiming } from "./files.js";
 export interface Side {
   readonly root: string;
   /** Only this variant; null: each variant against its own. */
-  readonly arm: string | null;
+  readonly variant: string | null;
   readonly commit: string;
 }
 
@@ -31,7 +31,7 @@ export interface Sides {
 interface Declared {
   readonly id: string;
   readonly scope: "compute" | "call" | "end-to-end";
-  readonly arms: readonly string[];
+  readonly variants: readonly string[];
   /** Of users' suites: the file that declares it, on each side. */
   readonly suites?: Readonly<Record<keyof Sides, string | null>>;
 }
@@ -60,7 +60,7 @@ const BACKEND_VARIANTS = ["wasm", "ts"] as const;
 
 export function sideOf(text: string): Side {
   if ((BACKEND_VARIANTS as readonly string[]).includes(text)) {
-    return { root: packageRoot, arm: text, commit: text };
+    return { root: packageRoot, variant: text, commit: text };
   }
   const root = resolve(text);
   if (!existsSync(join(root, "dist", "bench", "kernels.js"))) {
@@ -68,7 +68,7 @@ export function sideOf(text: string): Side {
       `${shown(text)} is not an arm (wasm, ts) and has no built dist/bench/kernels.js`,
     );
   }
-  return { root, arm: null, commit: text };
+  return { root, variant: null, commit: text };
 }
 
 /** Two folders, or two tasks of the suites in this one. */
@@ -83,8 +83,8 @@ export function suiteSides(a: string, b: string): Sides {
   }
   const side = (text: string): Side =>
     isFolder(text)
-      ? { root: resolve(text), arm: null, commit: text }
-      : { root: process.cwd(), arm: text, commit: text };
+      ? { root: resolve(text), variant: null, commit: text }
+      : { root: process.cwd(), variant: text, commit: text };
   return { base: side(a), head: side(b) };
 }
 
@@ -104,27 +104,27 @@ export async function listTargets(
           )),
           ...declaredPrograms(base, head),
         ];
-  const targets = declared.flatMap(({ id, scope, arms: variants, suites }) =>
-    pairsOf(variants, [base.arm, head.arm], flags.beside === true).map(([first, second]) => {
+  const targets = declared.flatMap(({ id, scope, variants, suites }) =>
+    pairsOf(variants, [base.variant, head.variant], flags.beside === true).map(([first, second]) => {
       const source = (name: keyof Sides, side: Side, variant: string) => ({
         root: side.root,
         bench: id,
-        arm: variant,
+        variant,
         smallest: flags.smallest === true,
         ...(suites === undefined ? {} : { suite: suites[name] }),
       });
-      const name = base.arm === null ? pairId(id, first, second) : `${id}/${second}-over-${first}`;
+      const name = base.variant === null ? pairId(id, first, second) : `${id}/${second}-over-${first}`;
       const floor = floorOf(floors, name, flags.floor / 100);
       const pair = { base: source("base", base, first), head: source("head", head, second) };
       return { id: name, bench: id, scope, floor, ...pair };
     }),
   );
-  if (targets.length === 0 && base.arm !== null) {
-    const tasks = [...new Set(declared.flatMap(({ arms: variants }) => variants))]
+  if (targets.length === 0 && base.variant !== null) {
+    const tasks = [...new Set(declared.flatMap(({ variants }) => variants))]
       .map(shown)
       .join(", ");
     throw new InputError(
-      `no bench has both ${shown(base.arm)} and ${shown(head.arm ?? "")}; tasks are ${tasks}`,
+      `no bench has both ${shown(base.variant)} and ${shown(head.variant ?? "")}; tasks are ${tasks}`,
     );
   }
   const { row } = flags;
@@ -145,7 +145,7 @@ export function isExactName(name: string): boolean {
 
 /** Programs that are nodes: the time of a message, where the commit changed the module. */
 function declaredPrograms(base: Side, head: Side): readonly Declared[] {
-  if (base.arm !== null) return [];
+  if (base.variant !== null) return [];
   const [old, young] = [base, head].map(({ root }) => ownProtocols(root).filter(isProgram));
   return [...new Set([...old!, ...young!])].flatMap((file) => {
     const [before, after] = [old!, young!].map((files) => (files.includes(file) ? file : null));
@@ -154,7 +154,7 @@ function declaredPrograms(base: Side, head: Side): readonly Declared[] {
     // One commit beside itself shows the noise.
     if (isSame && base.commit !== head.commit) return [];
     const suites = { base: before!, head: after! };
-    return [{ id: `${BEHAVIOUR_PREFIX}${file}`, scope: "end-to-end", arms: ["message"], suites }];
+    return [{ id: `${BEHAVIOUR_PREFIX}${file}`, scope: "end-to-end", variants: ["message"], suites }];
   });
 }
 
@@ -162,17 +162,17 @@ async function declaredKernels(base: string, head: string): Promise<readonly Dec
   const declared = new Map<string, Declared>();
   for (const [side, root] of Object.entries({ base, head })) {
     for (const { id, scope } of await listKernels(root, side)) {
-      declared.set(id, { id, scope, arms: BACKEND_VARIANTS });
+      declared.set(id, { id, scope, variants: BACKEND_VARIANTS });
     }
   }
   return [...declared.values()];
 }
 
-async function listKernels(root: string, side: string): Promise<readonly Omit<Declared, "arms">[]> {
+async function listKernels(root: string, side: string): Promise<readonly Omit<Declared, "variants">[]> {
   const url = pathToFileURL(join(root, "dist", "bench", "kernels.js")).href;
   try {
     const { kernelBenches } = (await import(url)) as {
-      kernelBenches?: readonly Omit<Declared, "arms">[];
+      kernelBenches?: readonly Omit<Declared, "variants">[];
     };
     if (kernelBenches !== undefined) return kernelBenches;
     throw new Error("it exports no kernelBenches");

@@ -35,14 +35,14 @@ export async function forecast(
   ];
   const wanted = chosen(sized);
   const samples = await timed(wanted);
-  const finished = sum(samples, ({ playedMs }) => playedMs);
+  const finished = sum(samples, ({ simulatedMs }) => simulatedMs);
   const total = sum(sized, (each) => each.scenario.trials * timeOf(each, samples));
   const isWhole = samples.length === wanted.length;
   lines.push(
     samples.length === 0
       ? `time: a trial takes more than ${formatDuration(BUDGET_MS)}`
       : `time: ${isWhole ? "about" : "more than"} ${formatDuration(total / slots)} on this machine, ` +
-          `from ${samples.some(({ ms, playedMs }) => playedMs < ms) ? "the first rounds of " : ""}` +
+          `from ${samples.some(({ ms, simulatedMs }) => simulatedMs < ms) ? "the first rounds of " : ""}` +
           `${plural(samples.length, "trial")} that took ${formatDuration(finished)}`,
   );
   return lines.join("\n");
@@ -66,7 +66,7 @@ interface Sample {
   readonly bytes: number;
   /** Time of a whole trial, and of the part that was run. */
   readonly ms: number;
-  readonly playedMs: number;
+  readonly simulatedMs: number;
 }
 
 /** The smallest first, until the time is over. */
@@ -79,7 +79,7 @@ async function timed(sized: readonly Sized[]): Promise<readonly Sample[]> {
       samples.push({
         bytes,
         ms: (last.ms * scenario.stop.maxRounds) / last.rounds,
-        playedMs: last.ms,
+        simulatedMs: last.ms,
       });
     }
     if (signal.aborted) break;

@@ -6,7 +6,7 @@ import { isRecordFile, ownName } from "../../records/own-name.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
 import { checkRecordable, recordTrial } from "../../simulator/microscope/record-trial.js";
 import { commandText } from "../../report/command-text.js";
-import { courseOf } from "../../report/documents/microscope/course.js";
+import { traceOf } from "../../report/documents/microscope/trace.js";
 import { recordingLines } from "../../report/documents/microscope/lines.js";
 import { renderMicroscope } from "../../report/documents/microscope/page.js";
 import { storyOf } from "../../report/documents/microscope/words.js";
@@ -52,7 +52,7 @@ export async function runMicroscope(
   }
   const stories = (): string[] =>
     stored.map(({ recording }) => {
-      const { answer, more } = storyOf(courseOf(recording));
+      const { answer, more } = storyOf(traceOf(recording));
       return [answer, more].map(wrapped).join("\n");
     });
   return {

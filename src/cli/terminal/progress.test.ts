@@ -81,10 +81,10 @@ describe("progress", () => {
   it("draws one line on a terminal, with gauge and curve, within its width", () => {
     const seen = watch(true, false, 60);
     seen.run();
-    const sampled = seen.text.split("\r\x1b[K").filter((line) => line.includes("["));
-    expect(sampled.length).toBeGreaterThanOrEqual(20);
-    expect(sampled.at(-2)).toMatch(/ts\s+1\/2 \[■+·+\]/);
-    for (const line of sampled) {
+    const shown = seen.text.split("\r\x1b[K").filter((line) => line.includes("["));
+    expect(shown.length).toBeGreaterThanOrEqual(20);
+    expect(shown.at(-2)).toMatch(/ts\s+1\/2 \[■+·+\]/);
+    for (const line of shown) {
       const visible = line.replace(/\x1b\[\d+m/g, "").replace(/\n[^]*/, "");
       expect([...visible].length).toBeLessThan(60);
     }

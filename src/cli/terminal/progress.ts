@@ -88,7 +88,7 @@ function lineWidth({ columns = 0 }: ProgressStream): number {
   return Math.min(columns > 0 ? columns : TERMINAL_COLUMNS, GAUGE_LINE_MAX) - 1;
 }
 
-function plainLine({ place, backend, course, rate, left }: GaugeParts): string {
+function plainLine({ place, backend, state: course, rate, left }: GaugeParts): string {
   const parts = [`${backend} trial ${place}`, ...course, rate, left];
   return `  ${parts.filter((part) => part !== "").join(", ")}`;
 }
@@ -107,7 +107,7 @@ interface GaugeParts {
   /** Share of the nodes that know; of a model without an end, of its rounds. */
   readonly coverage: number;
   /** The same in words. */
-  readonly course: readonly string[];
+  readonly state: readonly string[];
   /** Share of the scenario that is done, 0..1. */
   readonly done: number;
   readonly spark: string;
@@ -165,7 +165,7 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
           begun.size > timed ? "traced" : `${Math.ceil(begun.size / backends.length)}/${trials}`,
         backend,
         coverage,
-        course: isEndless
+        state: isEndless
           ? [`${rounds} of ${stop.maxRounds}`]
           : [rounds, `${(coverage * 100).toFixed(1)} %`],
         done,

@@ -61,12 +61,12 @@ async function runCases(
   const order = threads === 1 ? ids : ids.toReversed();
   const data = { ids: order, effort, taken: new Int32Array(new SharedArrayBuffer(4)) };
   const file = artifact("bench", "published-worker.js");
-  const ended = new AbortController();
-  const work = { data, signal: AbortSignal.any([signal, ended.signal]), onMessage };
+  const stop = new AbortController();
+  const work = { data, signal: AbortSignal.any([signal, stop.signal]), onMessage };
   try {
     await Promise.all(Array.from({ length: threads }, () => runThread(file, work)));
   } finally {
-    ended.abort();
+    stop.abort();
   }
   return cases.sort((a, b) => ids.indexOf(a.source) - ids.indexOf(b.source) || a.index - b.index);
 }

@@ -24,7 +24,7 @@ export type ViewsMessage =
 const NS_PER_MS = 1e6;
 
 function runEvery({ names, trials, seed, backends, heal, ...plan }: ViewsWork): void {
-  const say = (message: ViewsMessage): void => parentPort!.postMessage(message);
+  const send = (message: ViewsMessage): void => parentPort!.postMessage(message);
   for (const [overlay, name] of names.entries()) {
     for (let trial = 0; trial < trials; trial++) {
       const at = (seed + trial) >>> 0;
@@ -36,10 +36,10 @@ function runEvery({ names, trials, seed, backends, heal, ...plan }: ViewsWork): 
         // A B, B A, …: a drift of the machine's speed falls on both alike.
         backends: trial % 2 === 0 ? backends : backends.toReversed(),
         now: () => performance.now(),
-        onStep: (on, step) => say({ overlay, step: `${name}: trial ${trial + 1}, ${on}, ${step}` }),
+        onStep: (on, step) => send({ overlay, step: `${name}: trial ${trial + 1}, ${on}, ${step}` }),
       });
       const { bytesPerNode } = result;
-      say({ overlay, trial: trialOf(result, at, plan.nodes * plan.rounds), bytesPerNode });
+      send({ overlay, trial: trialOf(result, at, plan.nodes * plan.rounds), bytesPerNode });
     }
   }
 }

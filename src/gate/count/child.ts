@@ -49,7 +49,7 @@ async function answer(request: ChildRequest): Promise<unknown> {
 async function readyVariant(request: OpenRequest): Promise<ReadyVariant | null> {
   const found = await opened(request);
   if (found === null) return null;
-  const { arm: variant, size } = found;
+  const { variant, size } = found;
   return {
     size,
     digest: variant.digest?.() ?? null,
@@ -64,15 +64,15 @@ async function opened({
   source,
   loader,
   isAlone,
-}: OpenRequest): Promise<Pick<OpenVariant, "arm" | "size" | "close"> | null> {
+}: OpenRequest): Promise<Pick<OpenVariant, "variant" | "size" | "close"> | null> {
   const { root, suite } = source;
   if (isAlone || root === null || typeof suite !== "string" || isProgram(suite)) {
     return openVariant(source, loader);
   }
-  const task = await (walk ??= new Walk({ root, suite }, loader)).find(source.bench, source.arm);
+  const task = await (walk ??= new Walk({ root, suite }, loader)).find(source.bench, source.variant);
   if (task === null) return null;
   const variant = await prepareTask(task);
-  return { arm: variant, size: 1, close: () => variant.dispose() };
+  return { variant, size: 1, close: () => variant.dispose() };
 }
 
 function plainLoop(run: () => unknown, calls: number): void {

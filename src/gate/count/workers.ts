@@ -72,7 +72,7 @@ export class WorkerCounts {
   readonly #channel = openChannel();
   /** Sessions of the inspector, by thread. */
   readonly #sessions = new Map<number, string>();
-  readonly #ended = new Set<number>();
+  readonly #exited = new Set<number>();
   /** Workers whose last counts have not arrived. */
   readonly #open = new Set<number>();
   /** Workers that have not answered the current question. */
@@ -89,7 +89,7 @@ export class WorkerCounts {
       this.#sessions.set(Number(workerInfo.workerId), sessionId);
     });
     session.on("NodeWorker.detachedFromWorker", ({ params: { sessionId } }) => {
-      for (const [id, each] of this.#sessions) if (each === sessionId) this.#ended.add(id);
+      for (const [id, each] of this.#sessions) if (each === sessionId) this.#exited.add(id);
     });
     post(session, "NodeWorker.enable", { waitForDebuggerOnStart: false });
     threads.setEnvironmentData(NAME, root);
@@ -127,7 +127,7 @@ export class WorkerCounts {
       const isLate = performance.now() - start > ANSWER_MS_MAX;
       this.#receive();
       for (const id of waiting) {
-        if (!isLate && !this.#ended.has(id)) continue;
+        if (!isLate && !this.#exited.has(id)) continue;
         this.#hasLost = true;
         waiting.delete(id);
         this.#open.delete(id);
@@ -137,7 +137,7 @@ export class WorkerCounts {
 
   #ask(threadId: number): void {
     const sessionId = this.#sessions.get(threadId);
-    if (sessionId === undefined || this.#ended.has(threadId)) return;
+    if (sessionId === undefined || this.#exited.has(threadId)) return;
     const message = JSON.stringify({
       id: 1,
       method: "Runtime.evaluate",

@@ -63,10 +63,10 @@ export async function listSuite(source: SuiteFile, loader: SuiteLoader): Promise
 
 /** Runs the file up to the tasks among which is this one. @returns null when the file does not declare it */
 export function openBatch(
-  source: SuiteFile & { readonly bench: string; readonly arm: string },
+  source: SuiteFile & { readonly bench: string; readonly variant: string },
   loader: SuiteLoader,
 ): Promise<OpenBatch | null> {
-  const { suite, bench, arm: variant } = source;
+  const { suite, bench, variant } = source;
   const opened = Promise.withResolvers<OpenBatch | null>();
   const released = Promise.withResolvers<void>();
   const notes = new Set<string>();
@@ -74,9 +74,9 @@ export function openBatch(
   const close = async (): Promise<void> => {
     state = "closed";
     released.resolve();
-    await Promise.race([ended, sleep(CLOSE_MS_MAX, undefined, { ref: false })]);
+    await Promise.race([finished, sleep(CLOSE_MS_MAX, undefined, { ref: false })]);
   };
-  const ended = runFile(source, loader, {
+  const finished = runFile(source, loader, {
     visit(batch) {
       const isWanted = batch.tasks.some(({ name }) => name === variant);
       if (state !== "looking" || !isWanted || benchId(suite, batch.path) !== bench)

@@ -17,7 +17,7 @@ export interface DeclaredSuite {
   readonly id: string;
   readonly scope: "end-to-end";
   /** Names of its tasks. */
-  readonly arms: readonly string[];
+  readonly variants: readonly string[];
   /** The file that declares the bench on each side; null: no file does, or the base's file cannot be loaded. */
   readonly suites: { readonly base: string | null; readonly head: string | null };
 }
@@ -28,7 +28,7 @@ export type ListedBench = Listing["benches"][number] & {
   readonly notes: readonly string[];
 };
 
-interface Listed {
+interface TaskList {
   readonly benches: ReadonlyMap<string, ListedBench>;
   /** Reasons why files cannot be loaded. */
   readonly failures: ReadonlyMap<string, string>;
@@ -66,7 +66,7 @@ export async function declaredSuites(
     return {
       id,
       scope: "end-to-end",
-      arms: [...new Set([after, before].flatMap((bench) => bench?.batches.flat() ?? []))],
+      variants: [...new Set([after, before].flatMap((bench) => bench?.batches.flat() ?? []))],
       suites: { base: before?.suite ?? null, head: after?.suite ?? null },
     };
   });
@@ -98,7 +98,7 @@ function checkPatterns(roots: readonly string[], patterns: readonly string[]): v
   }
 }
 
-function checkLoaded({ failures }: Listed): void {
+function checkLoaded({ failures }: TaskList): void {
   for (const [suite, reason] of failures) {
     throw new LoadFailure(`${shown(suite)} cannot be loaded: ${reason}`);
   }
@@ -136,7 +136,7 @@ async function readSuite(root: string, suite: string): Promise<Listing> {
   }
 }
 
-async function list(root: string, patterns: readonly string[], read: ReadSuite): Promise<Listed> {
+async function list(root: string, patterns: readonly string[], read: ReadSuite): Promise<TaskList> {
   const benches = new Map<string, ListedBench>();
   const failures = new Map<string, string>();
   for (const suite of suiteFiles(root, patterns)) {

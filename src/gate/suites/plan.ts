@@ -13,10 +13,10 @@ export interface QuickSource {
   readonly suite: string;
   readonly bench: string;
   /** One of the tasks that the file runs together. */
-  readonly arm: string;
+  readonly variant: string;
 }
 
-export interface TogetherPlan {
+export interface OneProcessPlan {
   readonly seed: number;
   /** Passes over all tasks, at most. */
   readonly quads: number;

@@ -20,7 +20,7 @@ import { rowOfPair } from "./quick.js";
 import { recordOfRows } from "./record.js";
 import { resultOf, type BenchResult } from "./results.js";
 import { withSetup, type SetupOptions, type TaskOptions } from "./task.js";
-import { timeTogether } from "./together.js";
+import { timeInOneProcess } from "./one-process.js";
 
 export interface ProviderOptions {
   /**
@@ -126,7 +126,7 @@ async function inProcesses(
   const root = process.cwd();
   const suite = relative(root, test.file.filepath).replaceAll("\\", "/");
   const bench = benchId(suite, pathOf(test));
-  const source = (variant: string) => ({ root, suite, bench, arm: variant, smallest: false });
+  const source = (variant: string) => ({ root, suite, bench, variant, smallest: false });
   const [first, ...others] = registrations.map(({ name }) => name);
   const pairs = others.map((name) => {
     const target = { id: pairId(bench, first!, name), scope: "end-to-end", floor: 0.02 } as const;
@@ -137,7 +137,7 @@ async function inProcesses(
   for (let round = 0; round < rounds; round++) {
     for (const each of pairs) {
       if (signal.aborted && round > 0) break;
-      if (signal.aborted) return told(suite, TOO_LONG);
+      if (signal.aborted) return warnNotIsolated(suite, TOO_LONG);
       const plan = {
         seed: childSeed(seed, `${each.pair.id} round ${round}`),
         confirms: false,
@@ -152,9 +152,9 @@ async function inProcesses(
       } catch (error) {
         // Rounds that finished earlier count.
         if (signal.aborted && round > 0) break;
-        return told(suite, signal.aborted ? TOO_LONG : (error as Error).message);
+        return warnNotIsolated(suite, signal.aborted ? TOO_LONG : (error as Error).message);
       }
-      if (each.row.status.startsWith("missing")) return told(suite, "it finds no such task");
+      if (each.row.status.startsWith("missing")) return warnNotIsolated(suite, "it finds no such task");
       // More rounds would not make its results equal.
       if (each.row.status === "incorrect") return [each.row];
     }
@@ -162,7 +162,7 @@ async function inProcesses(
   return pairs.map(({ row }) => row);
 }
 
-function told(suite: string, reason: string): null {
+function warnNotIsolated(suite: string, reason: string): null {
   console.warn(`hearsay: ${suite} has no processes of its own: ${reason.split("\n")[0]}`);
   return null;
 }
@@ -185,7 +185,7 @@ async function inThisOne(
     return withSetup({ name, run: fn, options: fnOpts }, options);
   });
   const plan = { seed, quads: QUADS, msMax: PASSES_MS_MAX * tasks.length };
-  const [first, ...others] = (await timeTogether(tasks, plan, clock)).map((each) => {
+  const [first, ...others] = (await timeInOneProcess(tasks, plan, clock)).map((each) => {
     // vitest reports it like any error of a test.
     if (each instanceof Error) throw each;
     return each;

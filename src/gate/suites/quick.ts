@@ -4,19 +4,19 @@ import { storedCalls } from "../block-size.js";
 import type { Reply, SuiteLoader } from "../messages.js";
 import { deadReason, inspectionOf } from "../round.js";
 import { emptyRow } from "../session.js";
-import type { QuickSource, TogetherPlan } from "./plan.js";
-import { quadsOf, timeTogether } from "./together.js";
+import type { QuickSource, OneProcessPlan } from "./plan.js";
+import { quadsOf, timeInOneProcess } from "./one-process.js";
 import type { TimedTask } from "./timed.js";
 
 export async function timeBatch(
   source: QuickSource,
-  plan: TogetherPlan,
+  plan: OneProcessPlan,
   loader: SuiteLoader,
 ): Promise<NonNullable<Reply["timed"]>> {
   const batch = await (await import("./file.js")).openBatch(source, loader);
   if (batch === null) return [];
   try {
-    return (await timeTogether(batch.tasks, plan)).map((found, at) => {
+    return (await timeInOneProcess(batch.tasks, plan)).map((found, at) => {
       const { name } = batch.tasks[at]!;
       if (found instanceof Error) return [name, found.message.split("\n")[0]!];
       const { results: _, ...timed } = found;
@@ -28,7 +28,7 @@ export async function timeBatch(
 }
 
 function rowOf(id: string): TimingRow {
-  const source = { root: null, bench: id, arm: "", smallest: false };
+  const source = { root: null, bench: id, variant: "", smallest: false };
   return emptyRow({ id, scope: "end-to-end", floor: 0.02, base: source, head: source });
 }
 

@@ -47,7 +47,7 @@ export async function timeBenches(
 
 function pairOfTasks(root: string, bench: ListedBench, base: string, head: string): Pair {
   const source = (variant: string): VariantSource => {
-    return { root, suite: bench.suite, bench: bench.id, arm: variant, smallest: false };
+    return { root, suite: bench.suite, bench: bench.id, variant, smallest: false };
   };
   return { base: source(base), head: source(head) };
 }
@@ -164,7 +164,7 @@ async function timeBatch(
 ): Promise<(readonly [string, TimedTask | string])[]> {
   const child = machine.start({});
   try {
-    const source = { root, suite: bench.suite, bench: bench.id, arm: batch[0]! };
+    const source = { root, suite: bench.suite, bench: bench.id, variant: batch[0]! };
     const plan = { seed, quads: QUADS, msMax: PASSES_MS_MAX };
     const timed = new Map((await child.ask({ ask: "together", source, plan })).timed);
     return batch.map((name) => [name, timed.get(name) ?? GONE]);

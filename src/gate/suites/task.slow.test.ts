@@ -5,7 +5,7 @@ import { pairEstimate } from "../../records/timing/estimate.js";
 import { rowOfPair } from "./quick.js";
 import { statisticsOf } from "./results.js";
 import { prepareTask } from "./task.js";
-import { quadsOf, timeTogether } from "./together.js";
+import { quadsOf, timeInOneProcess } from "./one-process.js";
 import type { TimedTask } from "./timed.js";
 
 it("calls a task between its hooks, as often as asked", async () => {
@@ -68,7 +68,7 @@ it("times tasks in one process by turns: one round, and no verdict", async () =>
     return { name, run, options: {} };
   };
   const tasks = [task("a", 1e4), task("b", 1e4), task("c", 1e4)];
-  const timed = await timeTogether(tasks, { seed: 2, quads: 8, msMax: 1 });
+  const timed = await timeInOneProcess(tasks, { seed: 2, quads: 8, msMax: 1 });
   const [a, b, c] = timed as readonly TimedTask[];
   for (const pass of [0, 7]) {
     // There and back again: places of a task add up to the same, so that linear drift cancels.
@@ -95,7 +95,7 @@ it("lets each task see what its own setup made, also beside one that throws", as
     options: { beforeAll: () => void (steps = own), afterAll: () => void (steps = -1) },
   });
   const tasks = [task("few", 10), task("none", 0), task("many", 1000)];
-  const [few, none, many] = await timeTogether(tasks, { seed: 3, quads: 8, msMax: 1 });
+  const [few, none, many] = await timeInOneProcess(tasks, { seed: 3, quads: 8, msMax: 1 });
   expect(none).toEqual(new Error("no steps"));
   expect([...seen]).toEqual(
     expect.arrayContaining([

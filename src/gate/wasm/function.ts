@@ -124,27 +124,27 @@ async function measureStarts(
   samples: number,
   plan: Plan,
 ): Promise<WasmFunction["starts"]> {
-  const variants = (["wasm", "ts"] as const).map((variant) => ({
-    arm: variant,
+  const variants = (["wasm", "ts"] as const).map((backend) => ({
+    backend,
     replies: [] as NonNullable<SurveyReply["start"]>[],
   }));
   const random = uniform(childSeed(plan.seed, "starts"));
   for (let sample = 0; sample < samples && !plan.signal.aborted; sample++) {
     plan.onStep(`start ${sample + 1} of ${samples}`);
-    for (const { arm: variant, replies } of shuffled(variants, random)) {
+    for (const { backend, replies } of shuffled(variants, random)) {
       await untilStopped(
         plan.signal,
-        async () => void replies.push((await ask(file, variant, plan)).start!),
+        async () => void replies.push((await ask(file, backend, plan)).start!),
       );
     }
   }
-  return variants.flatMap(({ arm: variant, replies }) => {
+  return variants.flatMap(({ backend, replies }) => {
     if (replies.length === 0) return [];
     const loads = replies.flatMap(({ loadNs }) => loadNs ?? []);
     const firstCalls = replies.map(({ firstCallNs }) => firstCallNs);
-    const load = loads.length === 0 ? null : sampled(loads, plan.seed, `load ${variant}`);
+    const load = loads.length === 0 ? null : sampled(loads, plan.seed, `load ${backend}`);
     return [
-      { arm: variant, load, firstCall: sampled(firstCalls, plan.seed, `first call ${variant}`) },
+      { arm: backend, load, firstCall: sampled(firstCalls, plan.seed, `first call ${backend}`) },
     ];
   });
 }

@@ -30,10 +30,10 @@ export async function readInputs(
   const demand = (isRight: boolean, what: string): void => {
     if (!isRight) throw new Error(`it must export ${what}`);
   };
-  for (const variant of ["ts", "wasm"] as const) {
+  for (const backend of ["ts", "wasm"] as const) {
     demand(
-      ["string", "function"].includes(typeof given[variant]),
-      `${variant}: the path of a file, or a function`,
+      ["string", "function"].includes(typeof given[backend]),
+      `${backend}: the path of a file, or a function`,
     );
   }
   const { name, sizes } = given;
@@ -58,7 +58,7 @@ export async function readInputs(
 export function batchesOf(inputs: WasmInputs): Batch[] {
   return inputs.sizes.map((size) => ({
     path: [String(size)],
-    tasks: (["ts", "wasm"] as const).map((variant) => taskOf(inputs, variant, size)),
+    tasks: (["ts", "wasm"] as const).map((backend) => taskOf(inputs, backend, size)),
   }));
 }
 
@@ -94,21 +94,21 @@ export function argumentsOf({ input }: WasmInputs, size: number, count: number):
 /** One side at one size. */
 interface Subject {
   readonly inputs: WasmInputs;
-  readonly arm: TimedBackend;
+  readonly backend: TimedBackend;
   readonly size: number;
   readonly work: Work;
 }
 
 /** "count([3, 1, … 64 items]) with input(64, 2)". */
-function callText({ inputs, arm: variant, size }: Subject, count: number): string {
+function callText({ inputs, backend: backend, size }: Subject, count: number): string {
   const args = argumentsOf(inputs, size, count).map(previewOf).join(", ");
-  return `${nameOf(inputs, variant)}(${args}) from input(${size}, ${seedOf(count)})`;
+  return `${nameOf(inputs, backend)}(${args}) from input(${size}, ${seedOf(count)})`;
 }
 
 function failure(subject: Subject, count: number, error: unknown): Error {
   const verb = error instanceof WebAssembly.RuntimeError ? "traps" : "fails";
   const reason = String((error as Error | null)?.message ?? error);
-  return new Error(`${subject.arm} ${verb} in ${callText(subject, count)}: ${reason}`, {
+  return new Error(`${subject.backend} ${verb} in ${callText(subject, count)}: ${reason}`, {
     cause: error,
   });
 }
@@ -141,9 +141,9 @@ async function compare(subject: Subject, results: KeptResults, isMany: boolean):
   }
 }
 
-export function taskOf(inputs: WasmInputs, variant: TimedBackend, size: number): SuiteTask {
+export function taskOf(inputs: WasmInputs, backend: TimedBackend, size: number): SuiteTask {
   const start: SuiteTask["start"] = async () => {
-    const subject = { inputs, arm: variant, size, work: await findSide(inputs, variant).load() };
+    const subject = { inputs, backend, size, work: await findSide(inputs, backend).load() };
     const cycle: unknown[][] = [];
     let [bytes, changes] = [0, false];
     const begin = performance.now();
@@ -162,7 +162,7 @@ export function taskOf(inputs: WasmInputs, variant: TimedBackend, size: number):
       compare: (results, isMany) => compare(subject, results, isMany),
     };
   };
-  return { name: variant, run: () => undefined, options: {}, start };
+  return { name: backend, run: () => undefined, options: {}, start };
 }
 
 function bytesOf(value: unknown): number {

@@ -16,9 +16,9 @@ export interface MemoryPlan {
 
 export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
   const jobs = KERNEL_CASES.flatMap(({ id }) =>
-    (["wasm", "ts"] as const).map((variant) => ({
+    (["wasm", "ts"] as const).map((backend) => ({
       id,
-      arm: variant,
+      backend,
       replies: [] as MemoryReply[],
     })),
   );
@@ -28,11 +28,11 @@ export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
     for (const job of shuffled(jobs, random)) {
       if (plan.signal.aborted) break;
       await untilStopped(plan.signal, async () => {
-        job.replies.push(await once(job.id, job.arm, plan));
+        job.replies.push(await once(job.id, job.backend, plan));
       });
     }
   }
-  return jobs.flatMap(({ id, arm: variant, replies }) => {
+  return jobs.flatMap(({ id, backend, replies }) => {
     const [first] = replies;
     if (first === undefined) return [];
     // All but times is the same in every process.
@@ -40,17 +40,17 @@ export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
     const grow = sampled(
       replies.map(({ growNs }) => growNs),
       plan.seed,
-      `memory ${id} ${variant}`,
+      `memory ${id} ${backend}`,
     );
-    return [{ kernel: id, backend: variant, ...counts, grow }];
+    return [{ kernel: id, backend: backend, ...counts, grow }];
   });
 }
 
 async function once(
   kernel: string,
-  variant: TimedBackend,
+  backend: TimedBackend,
   { ask }: MemoryPlan,
 ): Promise<MemoryReply> {
-  const source = { kernel, scope: "end-to-end", bytes: MEMORY_BYTES, arm: variant } as const;
-  return (await ask(`memory, ${kernel}, ${variant}`, [], { ask: "memory", source })).memory!;
+  const source = { kernel, scope: "end-to-end", bytes: MEMORY_BYTES, backend } as const;
+  return (await ask(`memory, ${kernel}, ${backend}`, [], { ask: "memory", source })).memory!;
 }

@@ -67,7 +67,7 @@ export interface RowSource {
   readonly kernel: string;
   readonly scope: WasmScope;
   readonly bytes: number;
-  readonly arm: TimedBackend;
+  readonly backend: TimedBackend;
 }
 
 export type Request =

@@ -46,10 +46,10 @@ export interface InputsFile {
 }
 
 /** WASM is the base, so a ratio above 1 means that it is faster. */
-function pairOf(source: Omit<VariantSource, "arm" | "smallest">): Pair {
+function pairOf(source: Omit<VariantSource, "variant" | "smallest">): Pair {
   const side = (variant: TimedBackend): VariantSource => ({
     ...source,
-    arm: variant,
+    variant,
     smallest: false,
   });
   return { base: side("wasm"), head: side("ts") };

@@ -24,7 +24,7 @@ export interface StartsPlan extends Omit<MemoryPlan, "rounds"> {
 }
 
 interface Start {
-  readonly arm: TimedBackend;
+  readonly backend: TimedBackend;
   readonly variant: string;
   readonly flags: readonly string[];
   readonly replies: StartReply[];
@@ -40,10 +40,10 @@ export async function measureStarts(plan: StartsPlan): Promise<WasmStart[]> {
   const rows: WasmStart[] = [];
   for (const { id } of KERNEL_CASES) {
     const starts: Start[] = [
-      { arm: "ts", variant: "default", flags: [], replies: [] },
+      { backend: "ts", variant: "default", flags: [], replies: [] },
       ...plan.variants
         .filter(({ available }) => available)
-        .map(({ name, flags }): Start => ({ arm: "wasm", variant: name, flags, replies: [] })),
+        .map(({ name, flags }): Start => ({ backend: "wasm", variant: name, flags, replies: [] })),
     ];
     const random = uniform(childSeed(plan.seed, `starts ${id}`));
     for (let sample = 0; sample < plan.samples && !plan.signal.aborted; sample++) {
@@ -72,12 +72,12 @@ export async function measureStarts(plan: StartsPlan): Promise<WasmStart[]> {
 
 async function once(
   kernel: string,
-  { arm: member, variant }: Start,
+  { backend, variant }: Start,
   flags: readonly string[],
   { ask, warmUpMs }: StartsPlan,
 ): Promise<StartReply> {
-  const source: RowSource = { kernel, scope: "compute", bytes: HEADLINE_BYTES, arm: member };
-  return (await ask(`${kernel}, ${member}, ${variant}`, flags, { ask: "start", source, warmUpMs }))
+  const source: RowSource = { kernel, scope: "compute", bytes: HEADLINE_BYTES, backend };
+  return (await ask(`${kernel}, ${backend}, ${variant}`, flags, { ask: "start", source, warmUpMs }))
     .start!;
 }
 
@@ -88,14 +88,14 @@ async function measureStart(
   plan: StartsPlan,
 ): Promise<WasmStart> {
   const { seed } = plan;
-  const { arm: member, variant, flags, replies } = start;
+  const { backend, variant, flags, replies } = start;
   const steadyOf = ({ replies: all }: Start): number[] => all.map(({ phases }) => phases.steady);
-  const base = starts.find((each) => each.arm === member && each.variant === "default")!;
-  const ts = starts.find((each) => each.arm === "ts")!;
-  const isProduction = member === "wasm" && flags.length === 0;
+  const base = starts.find((each) => each.backend === backend && each.variant === "default")!;
+  const ts = starts.find((each) => each.backend === "ts")!;
+  const isProduction = backend === "wasm" && flags.length === 0;
   return {
     kernel,
-    arm: member,
+    arm: backend,
     variant,
     digest: replies[0]!.digest,
     // An extra process, because natives would change the times.
@@ -105,7 +105,7 @@ async function measureStart(
       ...sampled(
         replies.map(({ phases }) => phases[phase]),
         seed,
-        `${kernel} ${member} ${variant} ${phase}`,
+        `${kernel} ${backend} ${variant} ${phase}`,
       ),
     })),
     overDefault: start === base ? null : ratioOf(steadyOf(start), steadyOf(base)),

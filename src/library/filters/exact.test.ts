@@ -204,8 +204,8 @@ it.each([
   const text = transcript((note, backend) => {
     const filters = new BloomPopulation({ ...options, nodes: 300, backend });
     note("size", filters.bytesPerNode, filters.memoryBytes, filters.expectedFalsePositiveRate());
-    const samples = new Random(1);
-    const [nodes, messages] = [samples.words(8200, () => samples.below(300)), samples.words(8200)];
+    const random = new Random(1);
+    const [nodes, messages] = [random.words(8200, () => random.below(300)), random.words(8200)];
     const missing = (): number[] => [...nodes.filter((_, i) => has[i] === 0)];
     filters.addMany(nodes.subarray(8100), messages.subarray(8100));
     if (filters.generations === 2) filters.turn();

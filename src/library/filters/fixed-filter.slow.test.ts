@@ -34,13 +34,13 @@ function expectRate(filter: FixedFilter | CuckooFilter, expected: number, asked:
 
 describe.each(BACKENDS)("on %s", (backend) => {
   describe.each(KINDS)("a %s filter", (kind) => {
-    test.prop([keys])("holds every key, repeated ones too", (sampled) => {
-      const filter = new FixedFilter([...sampled, ...sampled], { kind, backend });
-      expect(sum(filter.hasMany(sampled))).toBe(sampled.length);
-      expect(sampled.every((each) => filter.has(each))).toBe(true);
+    test.prop([keys])("holds every key, repeated ones too", (given) => {
+      const filter = new FixedFilter([...given, ...given], { kind, backend });
+      expect(sum(filter.hasMany(given))).toBe(given.length);
+      expect(given.every((each) => filter.has(each))).toBe(true);
       const copy = FixedFilter.load(filter.serialise(), { backend });
       expect(copy.serialise()).toEqual(filter.serialise());
-      expect(sum(copy.hasMany(sampled))).toBe(sampled.length);
+      expect(sum(copy.hasMany(given))).toBe(given.length);
       filter.dispose();
       copy.dispose();
     });
@@ -61,18 +61,18 @@ describe.each(BACKENDS)("on %s", (backend) => {
   describe.each([8, 16] as const)("a cuckoo filter of %i bits", (fingerprintBits) => {
     test.prop([fc.uniqueArray(fc.nat(), { minLength: 1, maxLength: 300 }), fc.nat(300)])(
       "holds what was added and not taken back",
-      (sampled, cut) => {
-        const filter = new CuckooFilter({ items: 2 * sampled.length, fingerprintBits, backend });
-        filter.addMany(sampled);
-        const kept = sampled.slice(cut);
-        expect(filter.removeMany(sampled.slice(0, cut))).toBe(sampled.length - kept.length);
+      (given, cut) => {
+        const filter = new CuckooFilter({ items: 2 * given.length, fingerprintBits, backend });
+        filter.addMany(given);
+        const kept = given.slice(cut);
+        expect(filter.removeMany(given.slice(0, cut))).toBe(given.length - kept.length);
         expect(sum(filter.hasMany(kept))).toBe(kept.length);
         expect(filter.items).toBe(kept.length);
         expect(CuckooFilter.load(filter.serialise(), { backend }).serialise()).toEqual(
           filter.serialise(),
         );
         filter.removeMany(kept);
-        const empty = new CuckooFilter({ items: 2 * sampled.length, fingerprintBits, backend });
+        const empty = new CuckooFilter({ items: 2 * given.length, fingerprintBits, backend });
         expect(filter.serialise()).toEqual(empty.serialise());
         filter.dispose();
         empty.dispose();
@@ -126,8 +126,8 @@ it.each([8, 16] as const)(
 describe.each(["cuckoo", ...KINDS] as const)("a stored %s filter", (kind) => {
   test.prop([keys, fc.nat(), fc.integer({ min: 1, max: 255 })])(
     "is refused when a byte is altered or bytes are missing",
-    (sampled, place, change) => {
-      const [bytes, load] = kind === "cuckoo" ? storedCuckoo(sampled) : storedFixed(sampled, kind);
+    (given, place, change) => {
+      const [bytes, load] = kind === "cuckoo" ? storedCuckoo(given) : storedFixed(given, kind);
       const altered = bytes.slice();
       altered[place % bytes.length]! ^= change;
       expect(() => load(altered)).toThrow(InputError);
@@ -139,12 +139,12 @@ describe.each(["cuckoo", ...KINDS] as const)("a stored %s filter", (kind) => {
 
 type Stored = [bytes: Uint8Array, load: (bytes: Uint8Array) => unknown];
 
-function storedCuckoo(sampled: readonly FilterKey[]): Stored {
+function storedCuckoo(given: readonly FilterKey[]): Stored {
   const filter = new CuckooFilter({ items: 1000 });
-  filter.addMany(sampled);
+  filter.addMany(given);
   return [filter.serialise(), (bytes) => CuckooFilter.load(bytes)];
 }
 
-function storedFixed(sampled: readonly FilterKey[], kind: "xor" | "binary-fuse"): Stored {
-  return [new FixedFilter(sampled, { kind }).serialise(), (bytes) => FixedFilter.load(bytes)];
+function storedFixed(given: readonly FilterKey[], kind: "xor" | "binary-fuse"): Stored {
+  return [new FixedFilter(given, { kind }).serialise(), (bytes) => FixedFilter.load(bytes)];
 }

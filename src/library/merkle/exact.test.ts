@@ -58,12 +58,12 @@ it.each([
 ] as const)("a population %s", (_, options) => {
   const text = transcript((note, backend) => {
     const trees = new MerklePopulation({ ...options, nodes: 37, backend });
-    const samples = new Random(2);
-    const [nodes, others] = [1, 2].map(() => samples.words(1030, () => samples.below(37)));
+    const random = new Random(2);
+    const [nodes, others] = [1, 2].map(() => random.words(1030, () => random.below(37)));
     const keys = BigUint64Array.from(span(1, 1030), (key) => BigInt(4 * key));
     const none = Array.from(keys, () => undefined);
     note("empty", trees.root(0), trees.root(36), trees.memoryBytes);
-    trees.update({ nodes: nodes!, keys, oldVersions: none, newVersions: samples.longs(1030) });
+    trees.update({ nodes: nodes!, keys, oldVersions: none, newVersions: random.longs(1030) });
     note(
       "roots",
       span(0, 36).map((node) => trees.root(node)),

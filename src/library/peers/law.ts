@@ -7,7 +7,7 @@ import type { Workspace } from "../../shared/kernels/workspace.js";
 import type { PeerGraph } from "./weights.js";
 
 /** What every draw is keyed by and shaped like. */
-export interface Draw {
+export interface SampleKey {
   readonly seed: number;
   readonly tick: number;
   readonly k: number;
@@ -22,13 +22,13 @@ export interface Law {
    * Draws for strips `strip` .. `strip + strips - 1` into u32[strips * STRIP_NODES * k] at `outAt`.
    * @returns NO_PEER, or the first node that finds no peer
    */
-  draw(outAt: number, strip: number, strips: number, random: Draw): number;
+  sample(outAt: number, strip: number, strips: number, key: SampleKey): number;
   /**
    * Draws for one node into u32[k] at `outAt`, without those of u32[excluded] at `excludedAt`.
    * @param exclude the same, ascending, the node itself among them
    * @returns peers found; less than k when fewer are left
    */
-  drawExcept(outAt: number, node: number, exclude: Excluded, random: Draw): number;
+  sampleExcept(outAt: number, node: number, exclude: Excluded, key: SampleKey): number;
 }
 
 /** Ids that must not be chosen: ascending, in kernel memory. */
@@ -57,11 +57,11 @@ export function storeWords(
 /** Every other node alike. */
 export function uniformLaw({ space: { kernels } }: Place, nodes: number): Law {
   return {
-    draw(outAt, strip, strips, { k, distinct, seed, tick, scratchAt }) {
+    sample(outAt, strip, strips, { k, distinct, seed, tick, scratchAt }) {
       kernels.uniformPeers(outAt, strip, strips, nodes - 1, k, distinct, seed, tick, scratchAt);
       return NO_PEER;
     },
-    drawExcept(outAt, node, { ids, at }, { k, distinct, seed, tick, scratchAt }) {
+    sampleExcept(outAt, node, { ids, at }, { k, distinct, seed, tick, scratchAt }) {
       const left = nodes - ids.length;
       const wanted = distinct === 1 ? Math.min(k, left) : k;
       if (left === 0) return 0;
@@ -92,7 +92,7 @@ export function graphLaw(place: Place, graph: PeerGraph): Law & GraphAddresses {
   return {
     offsetsAt,
     targetsAt,
-    draw(outAt, strip, strips, { k, distinct, seed, tick, scratchAt }) {
+    sample(outAt, strip, strips, { k, distinct, seed, tick, scratchAt }) {
       kernels.neighbourPeers(
         outAt,
         strip,
@@ -108,7 +108,7 @@ export function graphLaw(place: Place, graph: PeerGraph): Law & GraphAddresses {
       );
       return NO_PEER;
     },
-    drawExcept(outAt, node, { ids, at }, { k, distinct, seed, tick, scratchAt }) {
+    sampleExcept(outAt, node, { ids, at }, { k, distinct, seed, tick, scratchAt }) {
       const row = space.u32[offsetsAt / 4 + node]!;
       const degree = space.u32[offsetsAt / 4 + node + 1]! - row;
       const targets = space.u32.subarray(targetsAt / 4 + row, targetsAt / 4 + row + degree);

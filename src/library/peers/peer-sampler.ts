@@ -11,7 +11,7 @@ import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import {
   graphLaw,
   uniformLaw,
-  type Draw,
+  type SampleKey,
   type Excluded,
   type GraphAddresses,
   type Law,
@@ -191,7 +191,7 @@ export class PeerSampler {
     const strip = Math.floor(from / STRIP_NODES);
     const strips = Math.ceil(to / STRIP_NODES) - strip;
     const outAt = this.#round.reserve(strips * STRIP_NODES * k * 4);
-    this.#sample(outAt, strip, strips, tick, k, distinct);
+    this.#sampleInto(outAt, strip, strips, tick, k, distinct);
     const start = outAt / 4 + (from - strip * STRIP_NODES) * k;
     return this.#space.u32.subarray(start, start + (to - from) * k);
   }
@@ -254,7 +254,7 @@ export class PeerSampler {
     const index = Math.floor(node / STRIP_NODES);
     const outAt = strip.buffer.reserve(STRIP_NODES * k * 4);
     strip.tick = -1; // nothing stands there while it is computed, or when that fails
-    this.#sample(outAt, index, 1, tick, k, distinct);
+    this.#sampleInto(outAt, index, 1, tick, k, distinct);
     strip.first = index * STRIP_NODES;
     strip.tick = tick;
     strip.k = k;
@@ -265,7 +265,7 @@ export class PeerSampler {
     }
   }
 
-  #sample(
+  #sampleInto(
     outAt: number,
     strip: number,
     strips: number,
@@ -273,7 +273,7 @@ export class PeerSampler {
     k: number,
     distinct: 0 | 1,
   ): void {
-    const failed = this.#law.draw(outAt, strip, strips, this.#shape(tick, k, distinct));
+    const failed = this.#law.sample(outAt, strip, strips, this.#shape(tick, k, distinct));
     if (failed === NO_PEER) return;
     throw new InputError(
       `k must be at most the number of peers whose weight counts: node ${failed} ` +
@@ -281,7 +281,7 @@ export class PeerSampler {
     );
   }
 
-  #shape(tick: number, k: number, distinct: 0 | 1): Draw {
+  #shape(tick: number, k: number, distinct: 0 | 1): SampleKey {
     const scratchAt = this.#scratch.reserve((k + 2) * 2 * STRIP_NODES * 4);
     return { seed: this.seed, tick, k, distinct, scratchAt };
   }
@@ -298,7 +298,7 @@ export class PeerSampler {
     this.#space.u32.set(ids, at / 4);
     const outAt = at + bytes;
     const exclude: Excluded = { ids, at };
-    const found = this.#law.drawExcept(outAt, node, exclude, this.#shape(tick, k, distinct));
+    const found = this.#law.sampleExcept(outAt, node, exclude, this.#shape(tick, k, distinct));
     return this.#space.u32.slice(outAt / 4, outAt / 4 + found);
   }
 

@@ -90,7 +90,7 @@ function tableLaw(place: Place, nodes: number, weights: Float64Array, width: num
   const tableAt = place.space.allocate(place.owner, columns * 8);
   buildTables(place, weights, tableAt, columns);
   return {
-    draw: (outAt, strip, strips, { k, distinct, seed, tick, scratchAt }) =>
+    sample: (outAt, strip, strips, { k, distinct, seed, tick, scratchAt }) =>
       kernels.weightedPeers(
         outAt,
         strip,
@@ -105,7 +105,7 @@ function tableLaw(place: Place, nodes: number, weights: Float64Array, width: num
         tick,
         scratchAt,
       ) >>> 0,
-    drawExcept: (outAt, node, { ids, at }, { k, distinct, seed, tick }) =>
+    sampleExcept: (outAt, node, { ids, at }, { k, distinct, seed, tick }) =>
       kernels.weightedPeersExcept(
         outAt,
         node,
@@ -154,7 +154,7 @@ function groupLaw(
   const tablesAt = place.space.allocate(place.owner, rows.length * 8);
   buildTables(place, rows, tablesAt, count);
   return {
-    draw: (outAt, strip, strips, { k, distinct, seed, tick, scratchAt }) =>
+    sample: (outAt, strip, strips, { k, distinct, seed, tick, scratchAt }) =>
       kernels.groupPeers(
         outAt,
         strip,
@@ -171,7 +171,7 @@ function groupLaw(
         tick,
         scratchAt,
       ) >>> 0,
-    drawExcept: (outAt, node, { ids, at }, { k, distinct, seed, tick }) =>
+    sampleExcept: (outAt, node, { ids, at }, { k, distinct, seed, tick }) =>
       kernels.groupPeersExcept(
         outAt,
         node,

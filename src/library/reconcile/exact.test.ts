@@ -15,7 +15,7 @@ import type { Sides } from "./sides.js";
 type Sets = readonly [a: Iterable<bigint>, b: Iterable<bigint>];
 
 const small = (first: number, last: number): bigint[] => span(first, last).map(BigInt);
-const sampled = (items: number, differences: number): Sets => differingSets(items, differences, 4);
+const setsOf = (items: number, differences: number): Sets => differingSets(items, differences, 4);
 
 /** Notes the cost and a checksum of all messages. The difference must be the true one. */
 function noteMessages(
@@ -53,9 +53,9 @@ it.each<[ReconcileMethod, ReconcileSettings]>([
 ])("%s with %j", (method, settings) => {
   const text = transcript((note, backend) => {
     const cases: Record<string, Sets> = {
-      equal: sampled(64, 0),
-      "3 of 65": sampled(65, 3),
-      many: method === "pinsketch" ? sampled(90, 11) : sampled(300, 330),
+      equal: setsOf(64, 0),
+      "3 of 65": setsOf(65, 3),
+      many: method === "pinsketch" ? setsOf(90, 11) : setsOf(300, 330),
       "small ids": [small(0, 31), small(1, 33)],
       "a is empty": [[], small(0, 3)],
       "b is empty": [small(0, 40), []],
@@ -76,7 +76,7 @@ it("sketches at their limits", () => {
     noteMessages(note, "0 on both sides", [small(0, 1), small(0, 2)], options);
     // Elements of 12 bits often collide. Then the next salt is tried, up to four salts.
     for (const seed of span(0, 5)) {
-      noteMessages(note, `seed ${seed}`, sampled(700, 7), {
+      noteMessages(note, `seed ${seed}`, setsOf(700, 7), {
         ...options,
         bits: 12,
         capacity: 8,
@@ -99,11 +99,11 @@ function withSides<T>(backend: BackendName, [a, b]: Sets, use: (sides: Sides) =>
 it("the trace of a range exchange", () => {
   const text = transcript((note, backend) => {
     for (const sets of [
-      sampled(100, 0),
-      sampled(7, 1),
-      sampled(8, 1),
-      sampled(200, 9),
-      sampled(500, 9),
+      setsOf(100, 0),
+      setsOf(7, 1),
+      setsOf(8, 1),
+      setsOf(200, 9),
+      setsOf(500, 9),
     ]) {
       const { difference, ...trace } = withSides(backend, sets, (sides) =>
         rangeExchange(sides, { buckets: 4, idListBelow: 8 }),

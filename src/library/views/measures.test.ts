@@ -43,7 +43,7 @@ describe("measures of an overlay", () => {
     expect(inDegree(graph).mean).toBe(3 / 5);
   });
 
-  const sampled = fc
+  const randomViews = fc
     .integer({ min: 2, max: 12 })
     .chain((nodes) =>
       fc.tuple(
@@ -55,7 +55,7 @@ describe("measures of an overlay", () => {
       ),
     );
 
-  test.prop([sampled])("agree with their definitions", (lists) => {
+  test.prop([randomViews])("agree with their definitions", (lists) => {
     const nodes = lists.length;
     const linked = (a: number, b: number): boolean =>
       lists[a]!.includes(b) || lists[b]!.includes(a);

@@ -114,14 +114,14 @@ describe.each(["wasm", "ts"] as const)("lists on %s", (backend) => {
 
   it("behave as arrays, and use their chunks again", () => {
     const { memory, kernels, c, valuesOf, release } = scamp(2);
-    const [list, model, samples] = [memory.row(1), [] as number[], new Random(1)];
+    const [list, model, random] = [memory.row(1), [] as number[], new Random(1)];
     const first = memory.word(C.CHUNK_NEXT);
     for (const length of [47, 14, 15, 16, 0, 46]) {
       while (model.length !== length) {
         if (model.length < length)
-          kernels.appendValue(c, list, model[model.push(samples.below(2 ** 31)) - 1]!);
+          kernels.appendValue(c, list, model[model.push(random.below(2 ** 31)) - 1]!);
         else {
-          const index = samples.below(model.length);
+          const index = random.below(model.length);
           kernels.removeValueAt(c, list, index);
           model[index] = model.at(-1)!;
           model.pop();

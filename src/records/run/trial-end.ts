@@ -1,7 +1,7 @@
 /** How the trials of a record stopped: whether they were cut short, and which events came too late. */
 import type { RunRecord, ScenarioRecord, TrialRecord } from "./record.js";
 
-type Ended = Pick<RunRecord, "scenario" | "arms">;
+type FinishedRun = Pick<RunRecord, "scenario" | "arms">;
 type Stop = NonNullable<ScenarioRecord["stop"]>;
 
 /** The largest value of --max-rounds. */
@@ -19,7 +19,7 @@ export function roundsToTry({ maxRounds, neededRounds }: Stop): number {
  * For a measure that some trial lacks: when the round limit stopped trials, and a limit to try.
  * @returns `end` in the unit of the series' time; undefined when no trial stopped at the limit
  */
-export function cutShort(record: Ended): { end: number; tryMaxRounds: number } | undefined {
+export function cutShort(record: FinishedRun): { end: number; tryMaxRounds: number } | undefined {
   const cut = trialsOf(record).find(({ stopped }) => stopped === "round-limit");
   if (cut === undefined) return undefined;
   const stop = record.scenario.stop ?? { maxRounds: cut.rounds, neededRounds: 0 };
@@ -27,7 +27,7 @@ export function cutShort(record: Ended): { end: number; tryMaxRounds: number } |
 }
 
 /** Events that no trial lasted long enough for. Repetitions of an outage are none. */
-export function lateEvents(record: Ended): NonNullable<ScenarioRecord["events"]> {
+export function lateEvents(record: FinishedRun): NonNullable<ScenarioRecord["events"]> {
   const trials = trialsOf(record);
   if (trials.length === 0) return [];
   const end = trials.reduce((latest, trial) => Math.max(latest, endOf(trial)), 0);
@@ -38,7 +38,7 @@ export function lateEvents(record: Ended): NonNullable<ScenarioRecord["events"]>
   );
 }
 
-function trialsOf({ arms: variants }: Ended): TrialRecord[] {
+function trialsOf({ arms: variants }: FinishedRun): TrialRecord[] {
   return variants.flatMap(({ trials }) => trials);
 }
 

@@ -27,9 +27,9 @@ describe("split and merge", () => {
   it("give the same bytes, whatever the number and order of parts", () => {
     const text = renderTimingRecord(whole);
     fc.assert(
-      fc.property(fc.integer({ min: 1, max: SAMPLED.length }), fc.gen(), (count, random) => {
+      fc.property(fc.integer({ min: 1, max: SAMPLED.length }), fc.gen(), (count, generate) => {
         const parts = splitRecord(whole, count);
-        const order = random(fc.shuffledSubarray, parts, { minLength: count });
+        const order = generate(fc.shuffledSubarray, parts, { minLength: count });
         expect(renderTimingRecord(merged(order))).toBe(text);
       }),
       { numRuns: 20 },

@@ -23,7 +23,7 @@ function prepare(
 }
 
 /** What a run on one backend leaves: its answers, its results, its filter. */
-function played(
+function bytesAfter(
   backend: (typeof BACKENDS)[number],
   words: readonly number[],
   run: (space: Workspace, at: number, items: number, count: number, out: number) => unknown,
@@ -49,7 +49,7 @@ const words = fc.array(
   },
 );
 
-const RUNS: Readonly<Record<string, Parameters<typeof played>[2]>> = {
+const RUNS: Readonly<Record<string, Parameters<typeof bytesAfter>[2]>> = {
   split: ({ kernels }, at, items, count, out) => [
     kernels.splitInsert(at, 100, items, count >> 1),
     kernels.splitQuery(at, 100, items, count, out) >>> 0,
@@ -104,8 +104,8 @@ const RUNS: Readonly<Record<string, Parameters<typeof played>[2]>> = {
 };
 
 describe.each(Object.entries(RUNS))("%s", (_, run) => {
-  test.prop([words])("leaves the same bytes on both backends", (sampled) => {
-    expect(played("ts", sampled, run)).toEqual(played("wasm", sampled, run));
+  test.prop([words])("leaves the same bytes on both backends", (given) => {
+    expect(bytesAfter("ts", given, run)).toEqual(bytesAfter("wasm", given, run));
   });
 });
 

@@ -9,10 +9,10 @@ const SUM_MASK = 0x3fffff;
 
 export function laterBits(heard: number, words: number, flags: number, count: number): number {
   const memory = u32;
-  const [known, told] = [heard >>> 2, words >>> 2];
+  const [known, given] = [heard >>> 2, words >>> 2];
   let bits = 0;
   for (let i = 0; i < count; i++) {
-    const word = memory[told + i]!;
+    const word = memory[given + i]!;
     if ((word & VERSION_MASK) > memory[known + i]! >>> TIME_BITS && (word & flags) !== 0) {
       bits |= 1 << i;
     }
@@ -22,10 +22,10 @@ export function laterBits(heard: number, words: number, flags: number, count: nu
 
 export function earlierBits(heard: number, words: number, flags: number, count: number): number {
   const memory = u32;
-  const [known, told] = [heard >>> 2, words >>> 2];
+  const [known, given] = [heard >>> 2, words >>> 2];
   let bits = 0;
   for (let i = 0; i < count; i++) {
-    const word = memory[told + i]!;
+    const word = memory[given + i]!;
     if ((word & VERSION_MASK) < memory[known + i]! >>> TIME_BITS && (word & flags) !== 0) {
       bits |= 1 << i;
     }
@@ -35,11 +35,11 @@ export function earlierBits(heard: number, words: number, flags: number, count: 
 
 export function otherBits(heard: number, words: number, mask: number, count: number): number {
   const memory = u32;
-  const [known, told] = [heard >>> 2, words >>> 2];
+  const [known, given] = [heard >>> 2, words >>> 2];
   let bits = 0;
   for (let i = 0; i < count; i++) {
     const version = memory[known + i]! >>> TIME_BITS;
-    if (((memory[told + i]! ^ version) & mask) !== 0) bits |= 1 << i;
+    if (((memory[given + i]! ^ version) & mask) !== 0) bits |= 1 << i;
   }
   return bits >>> 0;
 }

@@ -35,17 +35,17 @@ export function sampleItems(
   rawWords(wordsAt + STRIP_BYTES, STRIP_NODES, seed, CHOICE | slot, tick, strip);
   const words = u32;
   const first = at >>> 2;
-  const sampled = wordsAt >>> 2;
+  const randomWords = wordsAt >>> 2;
   const ratio = columns * TWO_TO_MINUS_32;
   const rejectFlipped = rejectBelow(columns) ^ FLIP;
   const self = width === 0 ? strip * STRIP_NODES : NO_PEER;
   const step = width === 0 ? 1 : 0;
   let marks = 0;
   for (let i = 0; i < STRIP_NODES; i++) {
-    const word = words[sampled + i]!;
+    const word = words[randomWords + i]!;
     const low = Math.imul(word, columns);
     const column = (word * ratio - (low >>> 0) * TWO_TO_MINUS_32 + 0.5) >>> 0;
-    const item = aliasItem(tableAt, column, words[sampled + i + STRIP_NODES]!);
+    const item = aliasItem(tableAt, column, words[randomWords + i + STRIP_NODES]!);
     const mark = -(+((low ^ FLIP) < rejectFlipped) | +(item === self + i * step));
     words[first + i] = item | mark;
     marks |= mark;
@@ -76,7 +76,7 @@ export function sampleMembers(
   rawWords(wordsAt + 2 * STRIP_BYTES, STRIP_NODES, seed, MEMBER | slot, tick, strip);
   const words = u32;
   const first = at >>> 2;
-  const sampled = wordsAt >>> 2;
+  const randomWords = wordsAt >>> 2;
   let isRejected = false;
   for (let i = 0; i < STRIP_NODES; i++) {
     const peer = sampledMember(
@@ -86,9 +86,9 @@ export function sampleMembers(
       membersAt,
       tablesAt,
       groups,
-      words[sampled + i]!,
-      words[sampled + i + STRIP_NODES]!,
-      words[sampled + i + 2 * STRIP_NODES]!,
+      words[randomWords + i]!,
+      words[randomWords + i + STRIP_NODES]!,
+      words[randomWords + i + 2 * STRIP_NODES]!,
     );
     words[first + i] = peer;
     if (peer === NO_PEER) isRejected = true;

@@ -34,7 +34,7 @@ export function xxh64(at: number, bytes: number, seedLow: number, seedHigh: numb
   } else {
     hash[0] = BigInt.asUintN(64, BigInt(seedLow >>> 0) + (BigInt(seedHigh >>> 0) << 32n) + PRIME_5);
   }
-  return ended(at + bytes - rest, rest, bytes);
+  return hashTail(at + bytes - rest, rest, bytes);
 }
 
 /**
@@ -61,7 +61,7 @@ export function xxh64Absorb(stateAt: number, at: number, bytes: number): void {
 export function xxh64End(stateAt: number, at: number, rest: number, bytes: number): number {
   loadLanes(stateAt);
   mergeLanes(hash, 0, lanes);
-  return ended(at, rest, bytes);
+  return hashTail(at, rest, bytes);
 }
 
 /** Hash of the 8 bytes of one little-endian 64-bit word; equals xxh64 over them. */
@@ -115,7 +115,7 @@ function absorb(at: number, end: number): void {
 }
 
 /** Adds the length, absorbs what no stripe took, fewer than 32 bytes, and mixes. */
-function ended(at: number, rest: number, bytes: number): number {
+function hashTail(at: number, rest: number, bytes: number): number {
   const end = at + rest;
   let p = at;
   hash[0] = BigInt.asUintN(64, hash[0]! + BigInt(bytes >>> 0));

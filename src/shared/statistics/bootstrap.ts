@@ -20,8 +20,8 @@ export function bcaInterval(
     statistic(values.map(() => values[Math.floor(random() * values.length)]!)),
   ).sort((a, b) => a - b);
   if (samples[0] === samples.at(-1)) return [samples[0]!, samples[0]!];
-  const below = samples.filter((draw) => draw < seen).length;
-  const equal = samples.filter((draw) => draw === seen).length;
+  const below = samples.filter((sample) => sample < seen).length;
+  const equal = samples.filter((sample) => sample === seen).length;
   // Ties count half: a median resamples to itself often. Half a draw keeps both ends finite.
   const ratio = (below + equal / 2) / resamples;
   const half = 0.5 / resamples;

@@ -44,8 +44,8 @@ async function replyTo(line: string): Promise<ViteReply> {
   } catch (error) {
     // The first line of a syntax error only counts the errors. The next two have the cause and the place.
     const lines = stripVTControlCharacters((error as Error).message).split(/\n+/);
-    const told = lines[0]!.endsWith(":") ? lines.slice(1, 3) : lines.slice(0, 1);
-    return { error: told.map((text) => text.replace(/[╭─]+/, "").trim()).join(" ") };
+    const causes = lines[0]!.endsWith(":") ? lines.slice(1, 3) : lines.slice(0, 1);
+    return { error: causes.map((text) => text.replace(/[╭─]+/, "").trim()).join(" ") };
   }
 }
 

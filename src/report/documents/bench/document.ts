@@ -130,13 +130,13 @@ function sectionsOf(
     ),
     ...[...families].flatMap(([family, own]) => {
       const ids = [...new Set(own.map(({ id }) => id))];
-      const drawn = ids.map((id) => kernelSizeChart(id, own));
+      const plotted = ids.map((id) => kernelSizeChart(id, own));
       return section(
         family,
         [family, family],
         [
           ...(byFamily ? charts("wide", [kernelRatioChart(own, `ratios-${family}`)]) : []),
-          ...charts(drawn.length === 1 ? "wide" : "narrow", drawn),
+          ...charts(plotted.length === 1 ? "wide" : "narrow", plotted),
           ...closed(`Times of ${family}`, table(benchTable(family, own))),
         ],
       );

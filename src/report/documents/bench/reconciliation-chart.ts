@@ -7,22 +7,22 @@ import { logBounds } from "../../log-bounds.js";
 
 export function reconciliationChart(rows: readonly ReconcileRow[]): ChartWithTable | undefined {
   // A log axis has no place for zero differences; the table has them.
-  const drawn = rows.filter(({ differences, bytes }) => differences > 0 && bytes > 0);
-  if (drawn.length === 0) return undefined;
-  const methods = [...new Set(drawn.map(({ method }) => method))];
+  const plotted = rows.filter(({ differences, bytes }) => differences > 0 && bytes > 0);
+  if (plotted.length === 0) return undefined;
+  const methods = [...new Set(plotted.map(({ method }) => method))];
   const series: LineSeries[] = methods.map((method, style) => ({
     label: method,
     style,
-    points: drawn
+    points: plotted
       .filter((row) => row.method === method)
       .map(({ differences, bytes }) => [differences, bytes]),
   }));
-  const counts = drawn.map(({ differences }) => differences);
+  const counts = plotted.map(({ differences }) => differences);
   return {
     model: {
       id: "reconciliation",
       title: "Bytes to find the difference of two sets",
-      summary: reconcileSummary(drawn),
+      summary: reconcileSummary(plotted),
       kind: "lines",
       x: {
         label: "differences, log scale",
@@ -35,7 +35,7 @@ export function reconciliationChart(rows: readonly ReconcileRow[]): ChartWithTab
         label: "bytes both ways, log scale",
         format: "bytes",
         scale: "log",
-        ...logBounds(drawn.map(({ bytes }) => bytes)),
+        ...logBounds(plotted.map(({ bytes }) => bytes)),
       },
       series,
     },

@@ -39,10 +39,10 @@ export function trendContent(
 ): PageContent {
   const named = namedSeries(trend.series);
   // Rows that changed first.
-  const drawn = named
+  const plotted = named
     .filter(({ series }) => series.points.length > 1)
     .toSorted((a, b) => largestChange(b) - largestChange(a));
-  const trends = drawn
+  const trends = plotted
     .slice(0, CHART_ROWS_MAX)
     .map(({ name, series }, index) => trendChart(series, `trend-${index + 1}`, name));
   const work = trend.figures.filter(isWork);
@@ -195,7 +195,7 @@ function bisectCommand(
 function figureSection(trend: Trend): readonly Section[] {
   const figures = trend.figures.filter((each) => !isWork(each));
   const changed = figures.filter(({ changes }) => changes.length > 0);
-  const drawn = changed.filter((series) => !isDigest(series)).slice(0, CHART_ROWS_MAX);
+  const plotted = changed.filter((series) => !isDigest(series)).slice(0, CHART_ROWS_MAX);
   return section(
     "figures",
     ["Sizes and behaviour", "Sizes and behaviour"],
@@ -206,7 +206,7 @@ function figureSection(trend: Trend): readonly Section[] {
       ),
       ...charts(
         "narrow",
-        drawn.map((series, index) => figureChart(series, `figure-${index + 1}`)),
+        plotted.map((series, index) => figureChart(series, `figure-${index + 1}`)),
       ),
       ...table(figuresTable([...changed, ...figures.filter((each) => !changed.includes(each))])),
     ],

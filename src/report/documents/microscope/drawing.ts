@@ -3,7 +3,7 @@
  * runs to the right, or down where there is no room. It draws on a canvas, and for a page without scripts into SVG.
  */
 import type { SeenEvent } from "../../../records/microscope/record.js";
-import { isNode, toneOfNews, type Course, type Line, type Tone } from "./course.js";
+import { isNode, toneOfNews, type Trace, type Line, type Tone } from "./trace.js";
 import { shortTime } from "./words.js";
 
 /** What is used of a canvas's context. */
@@ -67,22 +67,22 @@ type Point = readonly [x: number, y: number];
 
 export class Drawing {
   readonly #pen: Pen;
-  readonly #course: Course;
+  readonly #trace: Trace;
   readonly #view: View;
   readonly #colours: Colours;
   readonly #from: number;
   readonly #until: number;
   #isDetailed = true;
 
-  constructor(pen: Pen, course: Course, view: View, colours: Colours) {
+  constructor(pen: Pen, trace: Trace, view: View, colours: Colours) {
     this.#pen = pen;
-    this.#course = course;
+    this.#trace = trace;
     this.#view = view;
     this.#colours = colours;
     const { isTall, offset, scale, width, height } = view;
     const start = isTall ? START.tall : START.wide;
     this.#from = Math.max(0, (offset - start) / scale);
-    this.#until = Math.min(course.heading.until, (offset + (isTall ? height : width)) / scale);
+    this.#until = Math.min(trace.heading.until, (offset + (isTall ? height : width)) / scale);
   }
 
   /** @returns messages in sight */
@@ -101,7 +101,7 @@ export class Drawing {
   }
 
   #inSight({ kinds, node }: Shown): Line[] {
-    const { lines, slowest } = this.#course;
+    const { lines, slowest } = this.#trace;
     const first = firstFrom(lines, this.#from - slowest, ({ seen }) => seen.at);
     const end = firstFrom(lines, this.#until, ({ seen }) => seen.at, true);
     return lines.slice(first, end).filter(({ seen, kind, end: last }) => {
@@ -119,7 +119,7 @@ export class Drawing {
   #across(node: number): number {
     const { isTall, width, height } = this.#view;
     const [first, last] = isTall ? [56, width - 18] : [38, height - 16];
-    const { nodes } = this.#course.heading;
+    const { nodes } = this.#trace.heading;
     return nodes === 1 ? (first + last) / 2 : first + ((last - first) * node) / (nodes - 1);
   }
   #at(time: number, node: number): Point {
@@ -150,7 +150,7 @@ export class Drawing {
 
   #times(): void {
     const { isTall, scale, width } = this.#view;
-    const { unit, nodes } = this.#course.heading;
+    const { unit, nodes } = this.#trace.heading;
     const room = isTall ? 40 : 68;
     const every = roundStep(room / scale, unit === "rounds" ? 1 : 0.001);
     const pen = this.#pen;
@@ -171,7 +171,7 @@ export class Drawing {
 
   /** While the network is cut, the nodes of one side stand on a ground of their own. */
   #cuts(): void {
-    const { marks, heading } = this.#course;
+    const { marks, heading } = this.#trace;
     const cuts = marks.filter((mark) => "apart" in mark);
     for (const [index, { at, apart }] of cuts.entries()) {
       if (apart.length === 0) continue;
@@ -184,7 +184,7 @@ export class Drawing {
 
   /** A node's line has the colour of what it knows; it has a gap while the node is down. */
   #nodes(): void {
-    for (const { node, from, until, tone, fate } of this.#course.spans) {
+    for (const { node, from, until, tone, fate } of this.#trace.spans) {
       if (fate === "down" || until < this.#from || from > this.#until) continue;
       const first = this.#at(Math.max(from, this.#from), node);
       const last = this.#at(Math.min(until, this.#until), node);
@@ -253,7 +253,7 @@ export class Drawing {
 
   /** A dot has the number of the node that the news is about, where it is about one. */
   #changes(): void {
-    const { changes } = this.#course;
+    const { changes } = this.#trace;
     const pen = this.#pen;
     const margin = 10 / this.#view.scale;
     const large = Math.min(7.5, this.#gap / 2);
@@ -286,7 +286,7 @@ export class Drawing {
   /** Nodes that go down, and a broken law. */
   #fates(): void {
     const colour = this.#colours.bad;
-    for (const step of this.#course.marks) {
+    for (const step of this.#trace.marks) {
       const isBad = "broken" in step || ("is" in step && step.is === "down");
       if (!isBad || step.at < this.#from || step.at > this.#until) continue;
       const [x, y] = this.#at(step.at, step.node);
@@ -303,7 +303,7 @@ export class Drawing {
 
   /** The step that is looked at, and what led to it. */
   #current({ step: index, causes }: Shown): void {
-    const { steps, lines, heading } = this.#course;
+    const { steps, lines, heading } = this.#trace;
     const step = index === undefined ? undefined : steps[index];
     if (step === undefined) return;
     const { now } = this.#colours;
@@ -316,7 +316,7 @@ export class Drawing {
   }
   #ring(step: SeenEvent, colour: string): void {
     if ("message" in step)
-      this.#arrows([this.#course.lines[step.message - 1]!], colour, [3.5, 1], 8);
+      this.#arrows([this.#trace.lines[step.message - 1]!], colour, [3.5, 1], 8);
     if (!("node" in step)) return;
     this.#begin(colour, 2.5);
     this.#pen.arc(...this.#at(step.at, step.node), 11, 0, 7);
@@ -326,7 +326,7 @@ export class Drawing {
   /** Numbers of the nodes stay in place. */
   #names(): void {
     const { width, height, isTall } = this.#view;
-    const { nodes } = this.#course.heading;
+    const { nodes } = this.#trace.heading;
     this.#begin(this.#colours.paper, 1);
     if (isTall) this.#pen.fillRect(0, 0, width, 22);
     else this.#pen.fillRect(0, 22, 26, height);

@@ -5,7 +5,7 @@ import { clientScript, renderDocument } from "../../document.js";
 import { escape, escapeJson } from "../../escape.js";
 import { commandMarkup, MARKS } from "../../heading.js";
 import { SvgContext } from "../../svg-context.js";
-import { courseOf, type Course } from "./course.js";
+import { traceOf, type Trace } from "./trace.js";
 import { Drawing, END, START, type Colours } from "./drawing.js";
 import { storyOf, timeText } from "./words.js";
 
@@ -14,9 +14,9 @@ const STILL_MESSAGES = 400;
 const STILL = { width: 1152, height: 460 } as const;
 
 export function renderMicroscope(recording: Recording, generatedAt: string): string {
-  const course = courseOf(recording);
-  const { question, answer, more } = storyOf(course);
-  const { heading, steps } = course;
+  const trace = traceOf(recording);
+  const { question, answer, more } = storyOf(trace);
+  const { heading, steps } = trace;
   const isBroken = steps.some((step) => "broken" in step);
   const body = `<header>
 <p class="brand">hearsay <span>microscope · <time datetime="${escape(generatedAt)}">${escape(generatedAt.slice(0, 16).replace("T", " "))}</time></span></p>
@@ -26,13 +26,13 @@ export function renderMicroscope(recording: Recording, generatedAt: string): str
 </header>
 <main>
 ${toolsOf()}
-<div id="timeline" class="live-only" tabindex="0" role="group" aria-label="Timeline. Arrow keys step through all that happened."><div id="space"><canvas id="lines" role="img" aria-label="A line for each of ${heading.nodes} nodes, and an arrow for each of ${formatCount(course.lines.length)} messages"></canvas></div></div>
-<div class="scripts-only still">${stillOf(course)}</div>
+<div id="timeline" class="live-only" tabindex="0" role="group" aria-label="Timeline. Arrow keys step through all that happened."><div id="space"><canvas id="lines" role="img" aria-label="A line for each of ${heading.nodes} nodes, and an arrow for each of ${formatCount(trace.lines.length)} messages"></canvas></div></div>
+<div class="scripts-only still">${stillOf(trace)}</div>
 <div class="beside">
 <div>
 <p id="now" class="live-only" aria-live="polite"></p>
-${kindsOf(course)}
-${keyOf(course)}
+${kindsOf(trace)}
+${keyOf(trace)}
 <p class="keys live-only"><kbd>←</kbd> <kbd>→</kbd> step <kbd>Shift</kbd> <kbd>→</kbd> next change <kbd>Home</kbd> <kbd>End</kbd> <kbd>+</kbd> <kbd>−</kbd> more or less time</p>
 </div>
 <div class="live-only"><h2 id="known-title">What each node knows</h2><div class="known" tabindex="0" role="group" aria-labelledby="known-title"><table id="known"></table></div><p class="key-line"><span>· up</span><span>? suspected</span><span>✕ down</span><span>– left</span></p></div>
@@ -58,7 +58,7 @@ function toolsOf(): string {
   return `<div class="tools live-only"><button type="button" id="back" aria-label="Step back">◀</button><button type="button" id="forward" aria-label="Step forward">▶</button><button type="button" id="change">Next change</button><span class="gap"></span><select id="node" aria-label="Messages of which node"><option value="">All nodes</option></select><button type="button" id="less" aria-label="Show more time">−</button><button type="button" id="more" aria-label="Show less time">+</button></div>`;
 }
 
-function kindsOf({ kinds, lines, heading }: Course): string {
+function kindsOf({ kinds, lines, heading }: Trace): string {
   const buttons = kinds.map((kind, index) => {
     const count = lines.filter((line) => line.kind === index).length;
     const meaning = heading.kinds?.[kind];
@@ -69,7 +69,7 @@ function kindsOf({ kinds, lines, heading }: Course): string {
 }
 
 /** Only colours that the picture has. */
-function keyOf({ lines, changes, marks, spans }: Course): string {
+function keyOf({ lines, changes, marks, spans }: Trace): string {
   const tones = new Set(lines.map(({ news }) => news));
   const texts = [
     ["plain", "no news", tones.has(undefined)],
@@ -88,16 +88,16 @@ function keyOf({ lines, changes, marks, spans }: Course): string {
 }
 
 /** The beginning as a picture that needs no script; its colours are those of the page. */
-function stillOf(course: Course): string {
-  const { lines, heading } = course;
+function stillOf(trace: Trace): string {
+  const { lines, heading } = trace;
   const last = lines[STILL_MESSAGES]?.seen.at ?? heading.until;
   const until = last > 0 ? last : heading.until;
-  const shown = { ...course, heading: { ...heading, until } };
+  const shown = { ...trace, heading: { ...heading, until } };
   const measure = { measureText: () => ({ fontBoundingBoxAscent: 0, fontBoundingBoxDescent: 0 }) };
   const pen = new SvgContext({}, measure as unknown as CanvasRenderingContext2D, "");
   const scale = (STILL.width - START.wide - END) / (until || 1);
   const view = { isTall: false, ...STILL, offset: 0, scale };
-  new Drawing(pen, shown, view, PAGE_COLOURS).draw({ kinds: course.kinds.map(() => true) });
+  new Drawing(pen, shown, view, PAGE_COLOURS).draw({ kinds: trace.kinds.map(() => true) });
   const rest =
     until < heading.until
       ? `<p class="about">Up to ${escape(timeText(until, heading.unit))}; scripts show the rest.</p>`

@@ -2,7 +2,7 @@
 import type { Known, SeenEvent } from "../../../records/microscope/record.js";
 import { formatCount } from "../../../shared/units.js";
 import { plural } from "../../format.js";
-import { isNode, Knowing, type Course } from "./course.js";
+import { isNode, Knowing, type Trace } from "./trace.js";
 
 type Unit = "ms" | "rounds";
 
@@ -22,7 +22,7 @@ function rounded(value: number): string {
   return String(Math.round(value * 100) / 100);
 }
 
-export function stepText({ heading, lines }: Course, step: SeenEvent): string {
+export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
   if ("message" in step) {
     const { from, to, kind, arrives, lost, at } = step;
     const sent = `Node ${from} sends ${kind} to node ${to}.`;
@@ -75,8 +75,8 @@ export interface Story {
   readonly more: string;
 }
 
-export function storyOf(course: Course): Story {
-  const { heading, lines } = course;
+export function storyOf(trace: Trace): Story {
+  const { heading, lines } = trace;
   const { title, nodes, isWhole, until, unit } = heading;
   const onWay = lines.filter(({ seen }) => seen.lost === "on its way").length;
   const there = lines.filter(({ seen }) => seen.lost === "at its receiver").length;
@@ -91,23 +91,23 @@ export function storyOf(course: Course): Story {
   return {
     question: `${title}: which messages do ${plural(nodes, "node")} send?`,
     answer:
-      brokenText(course) ??
-      deathText(course) ??
-      crashText(course) ??
-      spreadText(course) ??
-      busyText(course),
+      brokenText(trace) ??
+      deathText(trace) ??
+      crashText(trace) ??
+      spreadText(trace) ??
+      busyText(trace),
     more: `${parts.join(", ")}.${cut}`,
   };
 }
 
-function brokenText({ steps, heading }: Course): string | undefined {
+function brokenText({ steps, heading }: Trace): string | undefined {
   const last = steps.at(-1);
   if (last === undefined || !("broken" in last)) return undefined;
   return `Node ${last.node} breaks a law after ${shortTime(last.at, heading.unit)}: ${last.broken}.`;
 }
 
 /** The first node that died by a fault of its program. */
-function deathText({ steps, heading: { unit } }: Course): string | undefined {
+function deathText({ steps, heading: { unit } }: Trace): string | undefined {
   const [first, ...others] = steps
     .filter((step) => "is" in step)
     .filter(({ cause }) => cause !== undefined);
@@ -117,7 +117,7 @@ function deathText({ steps, heading: { unit } }: Course): string | undefined {
 }
 
 /** The first crash, and who came to know of it. */
-function crashText({ steps, heading: { unit, nodes } }: Course): string | undefined {
+function crashText({ steps, heading: { unit, nodes } }: Trace): string | undefined {
   const crash = steps.find((step) => "is" in step && step.is === "down");
   if (crash === undefined || !("is" in crash)) return undefined;
   const name = String(crash.node);
@@ -129,8 +129,8 @@ function crashText({ steps, heading: { unit, nodes } }: Course): string | undefi
     if (isGone) knowing.set(step.node, step.at);
     else knowing.delete(step.node);
   }
-  const isTold = steps.some((step) => "knows" in step && name in step.knows);
-  if (!isTold) return successorText(fell, steps.slice(steps.indexOf(crash)), unit);
+  const isKnown = steps.some((step) => "knows" in step && name in step.knows);
+  if (!isKnown) return successorText(fell, steps.slice(steps.indexOf(crash)), unit);
   const down = new Set(
     steps.flatMap((step) => ("is" in step && step.is === "down" ? [step.node] : [])),
   );
@@ -148,10 +148,10 @@ function successorText(fell: string, after: readonly SeenEvent[], unit: Unit): s
 }
 
 /** A rumor, or entries that are decided. */
-function spreadText(course: Course): string | undefined {
-  const { steps, heading } = course;
+function spreadText(trace: Trace): string | undefined {
+  const { steps, heading } = trace;
   const { nodes, unit } = heading;
-  const end = new Knowing(course);
+  const end = new Knowing(trace);
   end.goTo(steps.length - 1);
   const lastTime = (name: string, value: unknown): string => {
     const last = steps.findLast((step) => "knows" in step && step.knows[name] === value);
@@ -170,6 +170,6 @@ function spreadText(course: Course): string | undefined {
   return `After ${lastTime("decided", most)} ${who} that ${what} decided.`;
 }
 
-function busyText({ lines, heading: { nodes, until, unit } }: Course): string {
+function busyText({ lines, heading: { nodes, until, unit } }: Trace): string {
   return `${plural(nodes, "node")} send ${plural(lines.length, "message")} in ${shortTime(until, unit)}.`;
 }

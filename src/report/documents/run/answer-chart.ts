@@ -19,7 +19,7 @@ import { spreadsNothing, type Run } from "./runs.js";
 import { sweepsOf } from "./sweeps.js";
 import { figureColumns } from "../../table.js";
 import { pairsOf } from "./pairs.js";
-import { answerNames, cellText, isCost, isFlawless, saying, textOf, valueOf } from "./values.js";
+import { answerNames, cellText, isCost, isFlawless, phraseOf, textOf, valueOf } from "./values.js";
 import { alternativesOf, comparedNames, isSameUnit, isSameWork } from "./conditions.js";
 import { axisOf, headOf } from "../../measure-words.js";
 
@@ -239,7 +239,7 @@ function planeChart(all: readonly Run[]): ChartWithTable | undefined {
       y: mean(run, cost)!,
       name: run.label,
       ...(faults > 0 ? { ring: 0.2 + 0.8 * (Math.log1p(faults) / Math.log1p(most)) } : {}),
-      words: [run.label, ...names.map((name) => saying(run, name))],
+      words: [run.label, ...names.map((name) => phraseOf(run, name))],
     };
   });
   const costs = own.map((run) => mean(run, cost)!);

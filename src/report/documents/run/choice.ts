@@ -9,7 +9,7 @@ import {
   isFault,
   isFlawless,
   meanOf,
-  saying,
+  phraseOf,
   mayBeMissing,
   textOf,
   valueOf,
@@ -113,7 +113,7 @@ export function bestOf<T extends Measured>(
         names.filter((name) => name !== main),
         noun,
       ),
-      saying(best, main, undefined, true),
+      phraseOf(best, main, undefined, true),
     );
   }
   const place =
@@ -151,7 +151,7 @@ function noBest<T extends Measured>(
   const main = names[0]!;
   const first = runs[0]!;
   if (runs.every((run) => meanOf(run, main) === null)) {
-    return { sentence: `in ${allOf(runs.length, noun)}: ${saying(first, main)}`, notes: [] };
+    return { sentence: `in ${allOf(runs.length, noun)}: ${phraseOf(first, main)}`, notes: [] };
   }
   const shown = placed(runs, main)[0] ?? runs.find((run) => meanOf(run, main) !== null)!;
   return {
@@ -221,12 +221,12 @@ function faultyNote(
   if (next === undefined) {
     return placed(losers, fault)
       .slice(0, 1)
-      .map((run) => `${run.label}: ${saying(run, fault)}`);
+      .map((run) => `${run.label}: ${phraseOf(run, fault)}`);
   }
   const word =
     { "the fastest": "faster", "the cheapest": "cheaper" }[superlative(next, main)] ?? "better";
   return [
-    `${next.label} is ${word} (${valueText(next, main)}), but ${saying(next, fault).replace(/^(?=[\d.,]+ [a-z])/, "has ")}`,
+    `${next.label} is ${word} (${valueText(next, main)}), but ${phraseOf(next, fault).replace(/^(?=[\d.,]+ [a-z])/, "has ")}`,
   ];
 }
 

@@ -3,11 +3,11 @@ import { simulatedHours } from "../../../simulator/metrics/measures.js";
 import { formatDuration, trimmed } from "../../../shared/units.js";
 import { labelOf } from "../../measure-words.js";
 import type { Run } from "./runs.js";
-import { isCost, isFlawless, meanOf, saying, someTrials, textOf, type Measured } from "./values.js";
+import { isCost, isFlawless, meanOf, phraseOf, someTrials, textOf, type Measured } from "./values.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
 /** Faults that did not happen are not mentioned. A rate of 0 is a result, because it depends on the time watched. */
-export function isWorthSaying(run: Measured, name: string): boolean {
+export function isWorthShowing(run: Measured, name: string): boolean {
   return !isFlawless(run, name) || textOf(run.record, name).unit === "per hour";
 }
 
@@ -17,7 +17,7 @@ export function clauseOf(run: Measured, names: readonly string[]): string {
   if (main === undefined) return "see the table of measures";
   const part = (name: string): string => {
     const some = someTrials(run, name);
-    return `${saying(run, name, undefined, name === main)}${some && ` (${some})`}`;
+    return `${phraseOf(run, name, undefined, name === main)}${some && ` (${some})`}`;
   };
   const isOpen = (name: string): boolean => meanOf(run, name) === null;
   // The figures of a trial that was too short to answer would be taken for results.
@@ -37,7 +37,7 @@ export function clauseOf(run: Measured, names: readonly string[]): string {
   if (left === 1 && !isOpen(main))
     return `${part("residue")}; of the work that is done: ${clauseOf(run, besides)}`;
   const rest = others
-    .filter((name) => isWorthSaying(run, name))
+    .filter((name) => isWorthShowing(run, name))
     .filter(
       (name) => !isOpen(name) || (!isOpen(main) && textOf(run.record, name).never !== undefined),
     )

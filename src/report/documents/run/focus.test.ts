@@ -17,12 +17,12 @@ describe("a crowded chart", () => {
     expect(Math.min(...shown)).toBe(Math.min(...times));
     expect(Math.max(...shown)).toBe(Math.max(...times));
     const series = runs.map(({ label, index }) => ({ label, style: index, points: [] }));
-    const drawn = focused(series, focus);
-    expect(drawn.map(({ label }) => label).sort()).toEqual(runs.map(({ label }) => label).sort());
-    expect(drawn.slice(0, 6).map(({ style, isFaint }) => [style, isFaint])).toEqual(
+    const plotted = focused(series, focus);
+    expect(plotted.map(({ label }) => label).sort()).toEqual(runs.map(({ label }) => label).sort());
+    expect(plotted.slice(0, 6).map(({ style, isFaint }) => [style, isFaint])).toEqual(
       [0, 1, 2, 3, 4, 5].map((style) => [style, undefined]),
     );
-    expect(drawn.slice(6).every(({ isFaint }) => isFaint === true)).toBe(true);
+    expect(plotted.slice(6).every(({ isFaint }) => isFaint === true)).toBe(true);
   });
 
   it("says how many lines are faint, and leaves none out", () => {

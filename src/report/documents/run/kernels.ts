@@ -89,7 +89,7 @@ export function kernelChart(run: Run): ChartWithTable {
 /** "1,000,000 nodes on 2 worker threads; both backends gave equal digests. 95 % intervals: …" */
 export function kernelNote(run: Run): string {
   const ratios = kernelRatios(run);
-  const threads = plural(run.arm!.workers, "worker thread");
+  const threads = plural(run.variant!.workers, "worker thread");
   const intervals =
     speedupOf(run)!.rounds > 1
       ? `The 95 % intervals, in this order: ${ratios.map(intervalText).join(", ")}.`
@@ -128,11 +128,11 @@ export function kernelsSection(runs: readonly Run[]): Section[] {
 
 /** Another run of the same trials on one worker. Equal digests show that the work is the same. */
 export function oneWorkerRun(run: Run, runs: readonly Run[]): Run | undefined {
-  if ((run.arm?.workers ?? 1) === 1) return undefined;
+  if ((run.variant?.workers ?? 1) === 1) return undefined;
   const digest = trialsOf(run, "wasm")[0]?.digest;
   return runs.find(
     (other) =>
-      other.arm?.workers === 1 &&
+      other.variant?.workers === 1 &&
       timesKernels(other) &&
       digest !== undefined &&
       trialsOf(other, "wasm")[0]?.digest === digest,
@@ -151,13 +151,13 @@ export function threadsSentence(run: Run, alone: Run): string {
   if (ratio === undefined) return "";
   const times = speedupText(ratio).replace("×", " times");
   const interval = isSure(ratio) ? intervalText(ratio) : "may be chance";
-  return `On WASM, ${run.arm!.workers} worker threads are ${times} as fast as one (${interval}), with equal digests.`;
+  return `On WASM, ${run.variant!.workers} worker threads are ${times} as fast as one (${interval}), with equal digests.`;
 }
 
 export function threadsSection(run: Run, alone: Run | undefined): Section[] {
   if (alone === undefined) return [];
   const sides = [alone, run].map((each) => trialsOf(each, "wasm"));
-  const rows = [alone, run].map(({ arm: variant }) => plural(variant!.workers, "worker thread"));
+  const rows = [alone, run].map(({ variant }) => plural(variant!.workers, "worker thread"));
   const total = (trials: readonly TrialRecord[]): number => typical(trials.map(WHOLE[1]));
   const inKernels = (trials: readonly TrialRecord[]): number =>
     typical(trials.map(({ kernelMs }) => sum(Object.values(kernelMs!))));

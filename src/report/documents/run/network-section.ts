@@ -9,12 +9,12 @@ const SIZE = 600;
 const RADIUS = 270;
 
 export function networkSection(runs: readonly Run[]): Section[] {
-  const drawn = runs.flatMap((run) => {
+  const plotted = runs.flatMap((run) => {
     const graph = run.record.observed?.graph;
     return graph === undefined ? [] : [{ run, graph }];
   });
-  if (drawn.length === 0) return [];
-  const figures = drawn.slice(0, DRAWINGS_MAX).map(({ run, graph }) => {
+  if (plotted.length === 0) return [];
+  const figures = plotted.slice(0, DRAWINGS_MAX).map(({ run, graph }) => {
     const { links, informed } = graph;
     const text = `${run.label}: ${informed.length} nodes and ${links.length / 2} links between them`;
     return `<figure class="network">${drawing(links, informed, text)}<figcaption>${escape(text)}</figcaption></figure>`;

@@ -6,13 +6,13 @@ import { differencesOf, type Difference, type Pair } from "./comparison.js";
 import { formatValue } from "../../format.js";
 import { quoted, type Run } from "./runs.js";
 import { isApart, firstInWords, moreTrials, type Answer } from "./certainty.js";
-import { isWorthSaying } from "./clause.js";
+import { isWorthShowing } from "./clause.js";
 import { comparedNames, isOtherCondition, isSameUnit } from "./conditions.js";
 import {
   answerNames,
   isCost,
   meanOf,
-  saying,
+  phraseOf,
   someTrials,
   textOf,
   valueOf,
@@ -70,8 +70,8 @@ export function effectOf([base, run]: Pair, name: string): Effect | undefined {
     );
     const text =
       after.mean === null
-        ? `${saying(run, name)} (${was} in ${quoted(base.label)})`
-        : `${saying(run, name, is)} instead of ${was}`;
+        ? `${phraseOf(run, name)} (${was} in ${quoted(base.label)})`
+        : `${phraseOf(run, name, is)} instead of ${was}`;
     return { name, text, state, size: Infinity };
   }
   const [a, b] = [
@@ -79,7 +79,7 @@ export function effectOf([base, run]: Pair, name: string): Effect | undefined {
     { ...after, mean: after.mean },
   ];
   if (a.mean === b.mean)
-    return { name, text: `${saying(run, name)} in both`, state: "same", size: 0 };
+    return { name, text: `${phraseOf(run, name)} in both`, state: "same", size: 0 };
   if (!isApart(a, b)) return openEffect([base, run], name, [a, b]);
   const ratio = a.mean > 0 && b.mean > 0 ? ratioOfMeans(b, a).ratio : null;
   // Percent of a share would be misread.
@@ -91,7 +91,7 @@ export function effectOf([base, run]: Pair, name: string): Effect | undefined {
   });
   return {
     name,
-    text: `${saying(run, name, `${less} instead of ${more}`)}${times}`,
+    text: `${phraseOf(run, name, `${less} instead of ${more}`)}${times}`,
     state: direction(b.mean > a.mean),
     size: ratio === null ? Infinity : Math.max(ratio, 1 / ratio),
   };
@@ -103,7 +103,7 @@ function openEffect([base, run]: Pair, name: string, [a, b]: readonly [Known, Kn
   const shared = { name, state: "open", size: 0 } as const;
   const most = mostApart(a, b);
   if (most <= CLOSE) {
-    const about = saying(run, name, `about ${is}`);
+    const about = phraseOf(run, name, `about ${is}`);
     const percent = Math.max(1, Math.ceil(100 * most));
     return {
       ...shared,
@@ -111,11 +111,11 @@ function openEffect([base, run]: Pair, name: string, [a, b]: readonly [Known, Kn
       short: `${about} in both`,
     };
   }
-  const both = saying(run, name, `${is} or ${was}`);
+  const both = phraseOf(run, name, `${is} or ${was}`);
   const isSmall = Math.abs(b.mean - a.mean) <= SMALL * Math.abs(a.mean);
   const short = isSmall
-    ? `${saying(run, name, `about ${is}`)} in both`
-    : `${saying(run, name, `${is} instead of ${was}`)} (may be chance)`;
+    ? `${phraseOf(run, name, `about ${is}`)} in both`
+    : `${phraseOf(run, name, `${is} instead of ${was}`)} (may be chance)`;
   return { ...shared, text: `${both}, the difference may be chance (${moreTrials(a, b)})`, short };
 }
 
@@ -142,16 +142,16 @@ function factorText(ratio: number): string {
 /** Notes below the headline; all changes stand in the chart and the table. */
 const NOTES_MAX = 4;
 
-interface Told {
+interface Compared {
   readonly pair: Pair;
   readonly effects: readonly Effect[];
 }
 
 export function pairsAnswer(runs: readonly Run[]): Answer | undefined {
   const pairs = pairsOf(runs);
-  const printed = pairs.flatMap((pair): Told[] => {
+  const printed = pairs.flatMap((pair): Compared[] => {
     const effects = comparedNames(pair, answerNames(pair[1]))
-      .filter((name, at) => at === 0 || pair.some((side) => isWorthSaying(side, name)))
+      .filter((name, at) => at === 0 || pair.some((side) => isWorthShowing(side, name)))
       .flatMap((name) => effectOf(pair, name) ?? []);
     return effects.length === 0 ? [] : [{ pair, effects }];
   });
@@ -162,7 +162,7 @@ export function pairsAnswer(runs: readonly Run[]): Answer | undefined {
   });
   const isNamed = pairs.some(([, run]) => run.record.scenario.against !== undefined);
   // A change that did something answers more than a change that did nothing.
-  const hasEffect = (group: readonly Told[]): boolean =>
+  const hasEffect = (group: readonly Compared[]): boolean =>
     group.some(({ effects: [main] }) => main!.size > 0);
   const groups = [...alike.values()].sort((a, b) => Number(hasEffect(b)) - Number(hasEffect(a)));
   const [first, ...others] = groups.map((group, index) => {
@@ -178,14 +178,14 @@ export function pairsAnswer(runs: readonly Run[]): Answer | undefined {
 
 /** Of changes to one run the one that did most is reported in full, of the others the value. */
 function changeOf(
-  group: readonly Told[],
+  group: readonly Compared[],
   { isNamed, isFirst }: { readonly isNamed: boolean; readonly isFirst: boolean },
 ): Answer {
   // Whoever asks can choose a setting, and not what fails.
   const chosen = group.filter(({ pair }) => !isOtherCondition(pair));
   // What helps is reported before what harms.
-  const gain = ({ effects: [main] }: Told): number => Number(main!.state === "better");
-  const weight = ({ effects: [main] }: Told): number => main!.size;
+  const gain = ({ effects: [main] }: Compared): number => Number(main!.state === "better");
+  const weight = ({ effects: [main] }: Compared): number => main!.size;
   const most = (chosen.length > 0 ? chosen : group).reduce((best, each) =>
     (gain(each) - gain(best) || weight(each) - weight(best)) > 0 ? each : best,
   );
@@ -206,7 +206,7 @@ function changeOf(
 const SERIES_MAX = 4;
 
 /** Where only conditions differ, such as the loss, each of them has its value. Undefined elsewhere. */
-function seriesText(base: Run, group: readonly Told[]): Answer | undefined {
+function seriesText(base: Run, group: readonly Compared[]): Answer | undefined {
   const isSeries = group.length > 1 && group.length <= SERIES_MAX;
   if (!isSeries || !group.every(({ pair }) => isOtherCondition(pair))) return undefined;
   const runs = [base, ...group.map(({ pair }) => pair[1])];
@@ -214,12 +214,12 @@ function seriesText(base: Run, group: readonly Told[]): Answer | undefined {
   const [lead, places] = withoutShared(runs.map(({ label }) => label));
   if (runs.every((run) => (valueOf(run, name)?.mean ?? null) === null)) {
     return {
-      sentence: `${lead}in all ${runs.length} runs: ${saying(base, name)}`,
+      sentence: `${lead}in all ${runs.length} runs: ${phraseOf(base, name)}`,
       notes: [],
     };
   }
   const [first, ...others] = runs.map((run, index) => {
-    return `${index === 0 ? saying(run, name) : valueText(run, name)} (${places[index]})`;
+    return `${index === 0 ? phraseOf(run, name) : valueText(run, name)} (${places[index]})`;
   });
   return { sentence: `${lead}${[first, ...others].join(", ")}`, notes: [] };
 }

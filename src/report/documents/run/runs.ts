@@ -19,7 +19,7 @@ export interface Run extends Measured {
   /** Unique within the report, printable, at most LABEL_MAX characters. */
   readonly label: string;
   /** The variant that supplies the spread: both backends leave the same bytes, so the first with trials. */
-  readonly arm: RunVariant | undefined;
+  readonly variant: RunVariant | undefined;
   readonly trials: readonly TrialRecord[];
 }
 
@@ -37,7 +37,7 @@ export function prepareRuns(given: readonly RunRecord[]): Run[] {
       record,
       index,
       label: labels[index]!,
-      arm: variant,
+      variant,
       trials,
       limit,
       outage: outageOf(trials),
@@ -69,7 +69,7 @@ function inOrderOfSize(records: readonly RunRecord[]): readonly RunRecord[] {
 
 /** Summary of a metric over the trials of the run; undefined where the metric is not known. */
 export function summaryOf(run: Run, metric: string): Summary | undefined {
-  const summaries = run.arm?.summary;
+  const summaries = run.variant?.summary;
   return summaries !== undefined && Object.hasOwn(summaries, metric)
     ? summaries[metric]
     : undefined;

@@ -183,12 +183,12 @@ function spreadSection(runs: readonly Run[]): Section[] {
     const times = spreadTable(runs, clock);
     if (times.rows.length === 0) return [];
     const groups = byLength(runs, clock);
-    const drawn = groups.flatMap((own, index) => {
+    const plotted = groups.flatMap((own, index) => {
       const made = [coverageChart, remainingChart, trafficChart].map((make) => make(own, clock));
       const titled = groups.length > 1 ? made.map((chart) => ofGroup(chart, own, index)) : made;
       return charts(own.length > CROWD ? "crowded" : "narrow", titled);
     });
-    return [...drawn, ...table(times)];
+    return [...plotted, ...table(times)];
   });
   const lead =
     "In a round every node acts once. While few nodes know the rumor, each round multiplies their number. Near the end few nodes are left to reach. This gives the curve its S shape.";
@@ -197,10 +197,10 @@ function spreadSection(runs: readonly Run[]): Section[] {
 
 /** What the spreading costs: copies, bytes, load per node, length of the way. */
 function costSection(runs: readonly Run[]): Section[] {
-  const drawn = [copiesChart, bytesChart, loadChart, hopsChart, lookupHopsChart, degreesChart].map(
+  const plotted = [copiesChart, bytesChart, loadChart, hopsChart, lookupHopsChart, degreesChart].map(
     (make) => make(runs),
   );
-  return section("cost", ["Cost", "Cost"], [...charts("", drawn), ...table(costTable(runs))]);
+  return section("cost", ["Cost", "Cost"], [...charts("", plotted), ...table(costTable(runs))]);
 }
 
 /** WASM beside TypeScript: the same trials, the same final state, the time each took. */

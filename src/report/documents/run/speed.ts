@@ -12,7 +12,7 @@ export function asksForSpeed(runs: readonly Run[]): boolean {
 
 /** "WASM simulates a trial in 27 ms", for the first backend; "" without a trial. */
 export function trialTime(runs: readonly Run[]): string {
-  const variants = runs.flatMap(({ arm: variant }) => variant ?? []);
+  const variants = runs.flatMap(({ variant }) => variant ?? []);
   const times = variants.flatMap(({ summary }) => summary["elapsedMs"]?.mean ?? []);
   if (times.length === 0) return "";
   const ends = new Set([Math.min(...times), Math.max(...times)].map(formatDuration));

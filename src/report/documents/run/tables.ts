@@ -191,12 +191,12 @@ export function detailTable(run: Run): Table {
       (OF_ALL.includes(name) || (Object.hasOwn(measures, name) && !isCommon(name))) &&
       !first.includes(name),
   );
-  const isTold = (name: string): boolean =>
+  const isShown = (name: string): boolean =>
     valueOf(run, name)!.mean !== null && valueOf(run, name)!.max !== 0;
   return {
     caption: "Other measures of this run, without those that are 0",
     columns: figureColumns("Other measures", "Mean"),
-    rows: own.filter(isTold).map((name) => [headOf(textOf(run.record, name)), cellText(run, name)]),
+    rows: own.filter(isShown).map((name) => [headOf(textOf(run.record, name)), cellText(run, name)]),
   };
 }
 
@@ -221,7 +221,7 @@ export function metricsTable(run: Run): Table {
     ...run.record.arms.flatMap((variant) =>
       OF_MACHINE.filter((name) => name in variant.summary).map((name) =>
         rowOf(
-          { ...run, arm: variant },
+          { ...run, variant },
           name,
           `, ${variant.backend === "wasm" ? "WASM" : "TypeScript"}`,
         ),

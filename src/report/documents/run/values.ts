@@ -18,7 +18,7 @@ import { formatOf, labelOf, meanWords, unitText } from "../../measure-words.js";
 export interface Measured {
   readonly label: string;
   readonly record: Pick<RunRecord, "scenario" | "status" | "measures" | "arms">;
-  readonly arm: Pick<RunVariant, "summary"> | undefined;
+  readonly variant: Pick<RunVariant, "summary"> | undefined;
   readonly trials: { readonly length: number };
   /** Where the round limit stopped a trial. */
   readonly limit?: Limit | undefined;
@@ -80,7 +80,7 @@ function oldAnswer(run: Measured): readonly string[] {
 export function shownNames(run: Measured): string[] {
   const { scenario } = run.record;
   const { omitted = [] } = scenario;
-  const names = Object.keys(run.arm?.summary ?? {});
+  const names = Object.keys(run.variant?.summary ?? {});
   const derived = [
     "timeTo100",
     "timeTo99_9",
@@ -104,7 +104,7 @@ export function textOf(record: Pick<RunRecord, "scenario" | "measures">, name: s
 
 /** Over the trials; undefined where the run does not have the measure. Old records have what it is made from. */
 export function valueOf(run: Measured, name: string): Summary | undefined {
-  const summary = run.arm?.summary ?? {};
+  const summary = run.variant?.summary ?? {};
   const stored = [name, storedTime(name, run.record.scenario.clock.kind)].find(
     (key) => key !== undefined && Object.hasOwn(summary, key),
   );
@@ -185,19 +185,19 @@ const SINGULARS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** "all nodes know of a crash after 7.9 s"; with `value` in place of the run's own. */
-export function saying(run: Measured, name: string, value?: string, isFirst = false): string {
+export function phraseOf(run: Measured, name: string, value?: string, isFirst = false): string {
   const measure = textOf(run.record, name);
-  if (value === undefined && meanOf(run, name) === null) return missingSaying(run, measure);
+  if (value === undefined && meanOf(run, name) === null) return missingPhrase(run, measure);
   const text = value ?? valueText(run, name);
-  const says = (isFirst ? measure.leads : undefined) ?? measure.says ?? `${labelOf(measure)}: #`;
+  const template = (isFirst ? measure.leads : undefined) ?? measure.says ?? `${labelOf(measure)}: #`;
   const words = /^1(?:\.0+)?$/.test(text)
-    ? SINGULARS.reduce((all, [many, one]) => all.replace(many, one), says)
-    : says;
+    ? SINGULARS.reduce((all, [many, one]) => all.replace(many, one), template)
+    : template;
   return words.replace("#", () => text);
 }
 
 /** A trial that was too short never supports the word "never". */
-function missingSaying(run: Measured, measure: Measure): string {
+function missingPhrase(run: Measured, measure: Measure): string {
   const why = missingText(run, measure.name);
   const { end, tryMaxRounds } = run.limit ?? {};
   if (why === "none") return measure.otherwise!;

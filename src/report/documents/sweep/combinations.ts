@@ -74,7 +74,7 @@ export function combinationsOf(sweep: SweepRecord): Combination[] {
     const each: Combination = {
       label: wordsOf(ranged, { run }) || sweep.title,
       record,
-      arm: { summary: run.summary },
+      variant: { summary: run.summary },
       trials: { length: run.trials },
       limit: run.atRoundLimit === 0 ? undefined : limitOf(scenario, endOf(scenario, run)),
       run,

@@ -1,6 +1,6 @@
 /** The front of a sweep: what the first measure is worth against what it costs, a point for each combination. */
 import type { Axis, ChartWithTable } from "../../chart.js";
-import { isCost, saying, textOf, valueOf } from "../run/values.js";
+import { isCost, phraseOf, textOf, valueOf } from "../run/values.js";
 import { figureColumns } from "../../table.js";
 import { axisOf, headOf } from "../../measure-words.js";
 import type { Combination, Contest } from "./combinations.js";
@@ -57,7 +57,7 @@ export function frontChart(
             x: price,
             y: value,
             ...(isFine ? {} : { name: each.label }),
-            words: [each.label, ...names.map((name) => saying(each, name))],
+            words: [each.label, ...names.map((name) => phraseOf(each, name))],
           })),
         },
       ],
@@ -73,7 +73,7 @@ export function frontChart(
     table: {
       caption: "Combinations on the front, cheapest first",
       columns: figureColumns("Combination", ...names.map((name) => headOf(textOf(record, name)))),
-      rows: front.map(({ each }) => [each.label, ...names.map((name) => saying(each, name))]),
+      rows: front.map(({ each }) => [each.label, ...names.map((name) => phraseOf(each, name))]),
     },
   };
 }

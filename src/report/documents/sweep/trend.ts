@@ -2,8 +2,8 @@
 import type { Summary } from "../../../records/run/record.js";
 import { labelOf } from "../../measure-words.js";
 import { isApart, firstInWords } from "../run/certainty.js";
-import { clauseOf, isWorthSaying } from "../run/clause.js";
-import { meanOf, saying, someTrials, textOf, valueOf, valueText } from "../run/values.js";
+import { clauseOf, isWorthShowing } from "../run/clause.js";
+import { meanOf, phraseOf, someTrials, textOf, valueOf, valueText } from "../run/values.js";
 import { valueWords, type Combination, type Ranged } from "./combinations.js";
 
 /** A sentence has room for so many measures. */
@@ -31,16 +31,16 @@ export function trendOf(
   const open = points.filter((each) => valueOf(each, main)?.mean === null);
   const isShort = last.limit?.tryMaxRounds !== undefined;
   if (open.length === points.length && (isShort || names.length === 1))
-    return `${range}: ${saying(last, main)}`;
+    return `${range}: ${phraseOf(last, main)}`;
   const effects = names
-    .filter((name) => name === main || points.some((each) => isWorthSaying(each, name)))
+    .filter((name) => name === main || points.some((each) => isWorthShowing(each, name)))
     .flatMap((name) => effectOf(points, name, at) ?? []);
-  if (effects.length === 0) return `${range}: ${saying(last, main)}`;
+  if (effects.length === 0) return `${range}: ${phraseOf(last, main)}`;
   const changes = effects.filter(({ isChange }) => isChange);
   const gap =
     open.length === 0
       ? ""
-      : `; at ${firstInWords(spansOf(setting, open, points))}: ${saying(open[0]!, main)}`;
+      : `; at ${firstInWords(spansOf(setting, open, points))}: ${phraseOf(open[0]!, main)}`;
   const shown = [...changes, ...effects.filter(({ isChange }) => !isChange)].slice(0, EFFECTS_MAX);
   return `${range} ${shown.map(({ text }) => text).join("; ")}${gap}`;
 }

@@ -143,11 +143,11 @@ describe("the comment", () => {
   it("stays below its limit, and says what it left out, whatever 200 rows are called", () => {
     for (const character of ["&", "|", "@", "x", "\u0007", "😀", "\ud800"]) {
       const long = character.repeat(5000);
-      const drawn = Array.from({ length: 200 }, (_, index) => ({
+      const plotted = Array.from({ length: 200 }, (_, index) => ({
         id: `${index}${long}`,
         percent: index % 3,
       }));
-      const made = randomRecord(drawn, { command: long, commits: { base: long, head: long } });
+      const made = randomRecord(plotted, { command: long, commits: { base: long, head: long } });
       const note = (row: TimingRow): TimingRow => ({
         ...row,
         unit: long,

@@ -89,7 +89,7 @@ export function timeLineChart(row: TimingRow): ChartWithTable {
   };
 }
 
-interface Drawn extends Pick<Block, "side" | "event"> {
+interface PlottedBlock extends Pick<Block, "side" | "event"> {
   readonly ns: number;
   readonly words: string;
 }
@@ -98,7 +98,7 @@ function warmUpBlocks(
   { evidence }: TimingRow,
   { warmUp }: MeasuredRound,
   side: Block["side"],
-): Drawn[] {
+): PlottedBlock[] {
   const shown = thinned(warmUp[side]);
   const settledAt = evidence?.tiers[side]?.blocks ?? Infinity;
   const settled = shown.find(({ block }) => block >= settledAt);
@@ -110,7 +110,7 @@ function warmUpBlocks(
   }));
 }
 
-function timedBlocks({ quads, evidence }: MeasuredRound): Drawn[] {
+function timedBlocks({ quads, evidence }: MeasuredRound): PlottedBlock[] {
   const count = { base: 0, head: 0 };
   return quads.flatMap(({ order, ns }, quad) =>
     ns.map((time, place) => {

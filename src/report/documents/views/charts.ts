@@ -27,7 +27,7 @@ interface Curve {
   readonly scale: Axis["scale"];
   readonly points: (trial: ViewTrial) => readonly Point[];
   /** Words before and after the last value of a line. */
-  readonly says: readonly [before: string, after: string];
+  readonly phrase: readonly [before: string, after: string];
 }
 
 const byRound =
@@ -46,7 +46,7 @@ const CURVES: readonly Curve[] = [
     format: "percent",
     scale: "log",
     points: inDegreeShares,
-    says: ["", ""],
+    phrase: ["", ""],
   },
   {
     id: "views-sd",
@@ -58,7 +58,7 @@ const CURVES: readonly Curve[] = [
     format: "number",
     scale: "linear",
     points: byRound("inDegreeSd"),
-    says: ["the standard deviation is", ""],
+    phrase: ["the standard deviation is", ""],
   },
   {
     id: "views-clustering",
@@ -70,7 +70,7 @@ const CURVES: readonly Curve[] = [
     format: "number",
     scale: "log",
     points: byRound("clustering"),
-    says: ["the coefficient is", ""],
+    phrase: ["the coefficient is", ""],
   },
   {
     id: "views-paths",
@@ -82,7 +82,7 @@ const CURVES: readonly Curve[] = [
     format: "number",
     scale: "linear",
     points: byRound("pathLength"),
-    says: ["two nodes are", " links apart"],
+    phrase: ["two nodes are", " links apart"],
   },
   {
     id: "views-healing",
@@ -95,7 +95,7 @@ const CURVES: readonly Curve[] = [
     scale: "linear",
     points: ({ healing }) =>
       healing.map(({ round, deadLinksPerNode }): Point => [round, deadLinksPerNode]),
-    says: ["a live node has", " dead links"],
+    phrase: ["a live node has", " dead links"],
   },
 ];
 
@@ -162,7 +162,7 @@ function inDegreeShares({ inDegree }: ViewTrial): Point[] {
 }
 
 function summaryOf(
-  { id, says: [before, after], format }: Curve,
+  { id, phrase: [before, after], format }: Curve,
   series: readonly LineSeries[],
 ): string {
   if (id === "views-degree") {

@@ -190,13 +190,13 @@ export function boundaryCharts(boundary: readonly Boundary[]): ChartWithTable[] 
 function boundaryChart(each: Boundary): ChartWithTable | undefined {
   const { kernel, points, breakEven } = each;
   // A log axis has no place for 0 bytes; the table has it.
-  const drawn = points.filter(
+  const plotted = points.filter(
     ({ bytes, arms: variants }) => bytes > 0 && variants.every(({ median }) => median > 0),
   );
-  const first = drawn[0];
+  const first = plotted[0];
   if (first === undefined) return undefined;
-  const [from, to] = [first.bytes, drawn.at(-1)!.bytes];
-  const times = drawn.flatMap(({ arms: variants }) => variants.map(({ median }) => median));
+  const [from, to] = [first.bytes, plotted.at(-1)!.bytes];
+  const times = plotted.flatMap(({ arms: variants }) => variants.map(({ median }) => median));
   const bounds = logBounds(times);
   const at = breakEven?.bytes ?? null;
   const isMarked = at !== null && at >= from / 1.3 && at <= to * 1.3;
@@ -228,7 +228,7 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
     series: BACKEND_VARIANTS.map(({ arm: variant, label }, style) => ({
       label,
       style,
-      points: drawn.map(({ bytes, arms: variants }) => {
+      points: plotted.map(({ bytes, arms: variants }) => {
         const { median, ci95 } = variants.find(({ name }) => name === variant)!;
         const [low, high] = ci95;
         return {

@@ -19,11 +19,11 @@ interface Value {
 function valuesOf({ starts, scopes, boundary, memory, size }: WasmRecord): Value[] {
   const time = { measure: "time", unit: "ns" } as const;
   return [
-    ...starts.flatMap(({ kernel, arm: member, variant, phases }) =>
+    ...starts.flatMap(({ kernel, arm: backend, variant, phases }) =>
       phases.map(({ phase, ns }): Value => ({
         part: "phases",
         kernel,
-        arm: member,
+        arm: backend,
         of: variant,
         bytes: null,
         measure: phase,
@@ -122,9 +122,9 @@ export function csvOf(records: readonly WasmRecord[]): Csv {
 /** Medians and sizes. */
 export function familiesOf(records: readonly WasmRecord[]): Family[] {
   const timed = records.flatMap(({ id, starts, scopes, boundary }) => [
-    ...starts.flatMap(({ kernel, arm: member, variant, phases }) =>
+    ...starts.flatMap(({ kernel, arm: backend, variant, phases }) =>
       phases.map(({ phase, median }) => ({
-        labels: { record: id, part: "phases", kernel, arm: member, variant, phase },
+        labels: { record: id, part: "phases", kernel, arm: backend, variant, phase },
         ns: median,
       })),
     ),

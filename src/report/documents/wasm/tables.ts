@@ -58,8 +58,8 @@ function ratioCells(ratio: Ratio | null, missing = "–"): [string, string] {
 }
 
 /** "WASM, lazy-off", "TypeScript". */
-export function startLabel({ arm: member, variant }: Pick<WasmStart, "arm" | "variant">): string {
-  if (member === "ts") return "TypeScript";
+export function startLabel({ arm: backend, variant }: Pick<WasmStart, "arm" | "variant">): string {
+  if (backend === "ts") return "TypeScript";
   return variant === "default" ? "WASM" : `WASM, ${variant}`;
 }
 
@@ -97,7 +97,7 @@ export function phasesTable(starts: readonly WasmStart[]): Table {
 }
 
 export function tiersTable(starts: readonly WasmStart[], variants: readonly WasmVariant[]): Table {
-  const own = starts.filter(({ arm: member }) => member === "wasm");
+  const own = starts.filter(({ arm: backend }) => backend === "wasm");
   const table: Table = {
     caption:
       "Tiers of V8: steady time over that of default, paired by round. A ratio to TypeScript stands only beside the flags of production",

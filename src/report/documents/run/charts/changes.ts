@@ -17,11 +17,11 @@ export function changesChart(
   changes: readonly Change[],
   labels: readonly [string, string],
 ): ChartWithTable | undefined {
-  const drawn = changes
+  const plotted = changes
     .flatMap(({ label, ratio }) => (ratio === undefined ? [] : [{ label, ...ratio }]))
     .slice(0, CHART_ROWS_MAX);
-  if (drawn.length === 0) return undefined;
-  const values = drawn.map(({ ratio, ci95: [low, high] }): [number, number, number] => [
+  if (plotted.length === 0) return undefined;
+  const values = plotted.map(({ ratio, ci95: [low, high] }): [number, number, number] => [
     ratio,
     low ?? ratio,
     high ?? ratio,
@@ -43,7 +43,7 @@ export function changesChart(
         scale: "log",
         ...logBounds([1, ...values.flat()]),
       },
-      rows: drawn.map(({ label }) => label),
+      rows: plotted.map(({ label }) => label),
       series: [{ label: isMeasured ? "ratio with its 95 % interval" : "ratio", style: 0, values }],
       reference: { at: 1, label: "equal" },
     },

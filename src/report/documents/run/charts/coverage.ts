@@ -36,19 +36,19 @@ function coverageSummary(runs: readonly Run[], clock: Clock): string {
     : "";
   const first = reached[0];
   if (first === undefined) return `No run informed 99 % of its nodes.${band}`;
-  const say = (at: number): string =>
+  const timeText = (at: number): string =>
     clock === "round" ? `round ${formatValue(at, "number")}` : formatValue(at, "duration");
   const last = reached.at(-1)!;
   if (runs.some(hasStream)) {
-    const slowest = last === first ? "" : `, in ${quoted(last.label)} within ${say(last.at)}`;
-    return `Each node counts with its share of the items. In ${quoted(first.label)} 99 % of the deliveries arrive within ${say(first.at)} of the birth of their item${slowest}.${band}`;
+    const slowest = last === first ? "" : `, in ${quoted(last.label)} within ${timeText(last.at)}`;
+    return `Each node counts with its share of the items. In ${quoted(first.label)} 99 % of the deliveries arrive within ${timeText(first.at)} of the birth of their item${slowest}.${band}`;
   }
   if (reached.length === 1)
-    return `${quoted(first.label)} reaches 99 % at ${say(first.at)}.${band}`;
-  if (say(first.at) === say(last.at)) {
+    return `${quoted(first.label)} reaches 99 % at ${timeText(first.at)}.${band}`;
+  if (timeText(first.at) === timeText(last.at)) {
     const all = runs.length === 2 ? "Both" : "All";
     const who = reached.length === runs.length ? all : `${reached.length} of ${runs.length} runs`;
-    return `${who} reach 99 % at ${say(first.at)}.${band}`;
+    return `${who} reach 99 % at ${timeText(first.at)}.${band}`;
   }
-  return `On average, 99 % know between ${say(first.at)} (${quoted(first.label)}) and ${say(last.at)} (${quoted(last.label)}).${band}`;
+  return `On average, 99 % know between ${timeText(first.at)} (${quoted(first.label)}) and ${timeText(last.at)} (${quoted(last.label)}).${band}`;
 }

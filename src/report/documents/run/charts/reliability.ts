@@ -72,11 +72,11 @@ function reliability(sweep: Sweep, style: number): Reliability | undefined {
 function picture(
   found: readonly Reliability[],
 ): Pick<ScatterModel, "kind" | "x" | "y" | "series" | "lines"> {
-  const drawn = found.map((each) => ({
+  const plotted = found.map((each) => ({
     ...each,
     points: each.points.filter(({ residue }) => residue > 0),
   }));
-  const all = drawn.flatMap(({ points }) => points);
+  const all = plotted.flatMap(({ points }) => points);
   return {
     kind: "scatter",
     x: {
@@ -91,7 +91,7 @@ function picture(
       scale: "log",
       ...logBounds(all.map(({ residue }) => residue)),
     },
-    series: drawn.map(({ label, style, parameter, points }) => ({
+    series: plotted.map(({ label, style, parameter, points }) => ({
       label,
       style,
       points: points.map(({ value, copies, residue, whole, run }) => ({
@@ -105,7 +105,7 @@ function picture(
         ],
       })),
     })),
-    lines: drawn.map(({ label, style, points }) => ({
+    lines: plotted.map(({ label, style, points }) => ({
       label,
       style,
       points: points.map(({ copies, residue }) => [copies, residue] as const),

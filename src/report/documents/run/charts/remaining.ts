@@ -55,10 +55,10 @@ function remainingSummary(runs: readonly Run[], clock: Clock): string {
   const first = ends[0];
   const last = ends.at(-1);
   if (first === undefined || last === undefined) return "No run informed all of its nodes.";
-  const say = (took: number): string =>
+  const timeText = (took: number): string =>
     clock === "round"
       ? `${formatValue(took, "number")} ${took === 1 ? "round" : "rounds"}`
       : formatValue(took, "duration");
-  const rest = last === first ? "" : `, ${quoted(last.label)} ${say(last.took)}`;
-  return `${quoted(first.label)} needs ${say(first.took)} for the last 1 % of the nodes${rest}.`;
+  const rest = last === first ? "" : `, ${quoted(last.label)} ${timeText(last.took)}`;
+  return `${quoted(first.label)} needs ${timeText(first.took)} for the last 1 % of the nodes${rest}.`;
 }

@@ -17,12 +17,12 @@ import {
   WARM_UP_MS_MIN,
 } from "../round.js";
 import type { SideResults } from "./difference.js";
-import type { TogetherPlan } from "./plan.js";
+import type { OneProcessPlan } from "./plan.js";
 import { hasTurns, prepareTask, type SuiteTask, type TaskVariant } from "./task.js";
 import type { TimedTask, Placed } from "./timed.js";
 
 interface Timer {
-  readonly arm: TaskVariant;
+  readonly variant: TaskVariant;
   readonly timed: TimedTask;
   readonly blocks: [Placed, Placed][];
   /** Nanoseconds of one call. */
@@ -39,18 +39,18 @@ async function warmTimer(variant: TaskVariant, clock: Clock): Promise<Timer> {
   const blocks: Timer["blocks"] = [];
   const found = { calls, rare, inspected, warmUp, blocks };
   const timed = { name, returnsNothing, digests: results.digests, ...found };
-  return { arm: variant, timed, blocks, block: async () => (await timer.block(calls)).ns };
+  return { variant, timed, blocks, block: async () => (await timer.block(calls)).ns };
 }
 
-type Plan = TogetherPlan & { readonly clock: Clock };
+type Plan = OneProcessPlan & { readonly clock: Clock };
 
 /**
  * @param tasks one or more
  * @returns for each its times, or what it threw
  */
-export async function timeTogether(
+export async function timeInOneProcess(
   tasks: readonly SuiteTask[],
-  given: TogetherPlan,
+  given: OneProcessPlan,
   clock = PROCESS_CLOCK,
 ): Promise<readonly ((TimedTask & { readonly results: SideResults }) | Error)[]> {
   const plan = { ...given, clock };
@@ -81,7 +81,7 @@ export async function timeTogether(
     const turn = async (task: SuiteTask, place: number): Promise<void> => {
       const timer = timers.get(task)!;
       await blocksOfTurn(timer, place, { ...plan, msMax });
-      await timer.arm.dispose();
+      await timer.variant.dispose();
     };
     for (const [place, task] of order.entries()) {
       await attempt(task, prepared(task));
@@ -89,7 +89,7 @@ export async function timeTogether(
     }
     for (const [place, task] of order.toReversed().entries()) {
       await attempt(task, async () => {
-        await timers.get(task)?.arm.begin();
+        await timers.get(task)?.variant.begin();
         if (timers.has(task)) await turn(task, order.length + place);
       });
     }
@@ -146,7 +146,7 @@ async function blocksInPasses(
       timer.blocks.push([there.get(timer)!, back]);
     }
   }
-  for (const { arm: variant } of timers) await variant.dispose();
+  for (const { variant } of timers) await variant.dispose();
 }
 
 function ownLogs({ blocks }: Pick<TimedTask, "blocks">): number[] {

@@ -68,7 +68,7 @@ interface Span {
 type Fate = "up" | "down" | "paused";
 type Mark = Exclude<SeenEvent, SeenMessage | SeenChange>;
 
-export interface Course {
+export interface Trace {
   readonly heading: RecordingHeading;
   /** In the order in which they first appear. */
   readonly kinds: readonly string[];
@@ -86,7 +86,7 @@ export interface Course {
   readonly names: readonly string[];
 }
 
-export function courseOf({ heading, events }: Recording): Course {
+export function traceOf({ heading, events }: Recording): Trace {
   const first: Known[] = Array.from({ length: heading.nodes }, () => ({}));
   const isFirst = (event: SeenEvent): event is SeenChange =>
     "knows" in event &&
@@ -173,7 +173,7 @@ function spansOf(first: readonly Known[], steps: readonly SeenEvent[], end: numb
 }
 
 /** Steps that led to a step, the latest first: the message that brought it, what its sender had learned before, and so on. */
-export function causesOf({ steps, lines }: Course, index: number): ReadonlySet<number> {
+export function causesOf({ steps, lines }: Trace, index: number): ReadonlySet<number> {
   const causes = new Set<number>();
   let step = steps[index];
   let before = index;
@@ -212,7 +212,7 @@ export class Knowing {
   /** What a step replaced, to go back. */
   readonly #before: (Known | Fate | undefined)[] = [];
 
-  constructor({ first, steps }: Course) {
+  constructor({ first, steps }: Trace) {
     this.now = [...first];
     this.fates = first.map(() => "up");
     this.#steps = steps;
