@@ -1,6 +1,6 @@
 # Measures a commit against its base by turns and fails when it is slower; or joins the records of shards.
-# How to use it, and what each file is: docs/ci/README.md. Inputs reach the shell as variables only: no
-# expression stands in a script.
+# How to use it, and what each file is: docs/ci/README.md. Inputs reach the shell only as variables: no
+# script contains an expression.
 name: hearsay gate
 description: Measure a pull request against its base, comment on it, and fail when it is slower.
 branding:
@@ -24,40 +24,40 @@ inputs:
     description: Your benches, a file or a pattern on each line. Without it, all files with names like parse.bench.ts.
     default: ""
   build:
-    description: A line of the shell that builds a commit, such as npm run build.
+    description: A shell command that builds a commit, such as npm run build.
     default: ""
   count:
-    description: "true: count the work and time nothing. false: time every row. Without it, rows are counted, and those that changed are timed."
+    description: "true: count the work instead of timing. false: time every row. Without it, rows are counted, and those that changed are timed."
     default: ""
   profile:
     description: "true: add the time by function, and .cpuprofile files, for the rows that changed."
     default: "false"
   own-benches:
-    description: "true: each commit runs its own form of a bench file that changed."
+    description: "true: each commit runs its own version of a bench file that changed."
     default: "false"
   size:
-    description: Built files whose sizes are compared, or a pattern of them. Without it hearsay's own, if those are built.
+    description: Built files whose sizes are compared, or a pattern of them. Without it, hearsay's own files, if they are built.
     default: ""
   size-limit:
-    description: Growth of a size that fails the job, in %. Without it growth is only told.
+    description: Growth of a size that fails the job, in %. Without it growth is only reported.
     default: ""
   rounds:
-    description: Rounds of the first and only look. Without it 8, 14 or 20, as rows need.
+    description: Exact number of rounds. Without it, a row gets 8, 14 or 20 rounds, as needed.
     default: ""
   quads:
-    description: Quads per round.
+    description: Quads (four timed blocks) per round.
     default: ""
   floor:
     description: Smallest change that counts, in %.
     default: ""
   seed:
-    description: Draws all orders. Shards of one run need the same.
+    description: Seed of all random orders. All shards of one run need the same seed.
     default: ""
   shard:
     description: Part i of n, as i/n. Leave comment and verdict to the job that joins them (parts).
     default: ""
   accept:
-    description: File of accepted slowdowns. Without it hearsay.accept.yaml is read where it stands.
+    description: File of accepted slowdowns. Without it hearsay.accept.yaml is read if it exists.
     default: ""
   smallest:
     description: "true: only the smallest size of each bench."
@@ -78,7 +78,7 @@ inputs:
     description: Login that the token writes as. Only its comments are updated.
     default: github-actions[bot]
   token:
-    description: Writes the comment. Needs pull-requests write.
+    description: Token that writes the comment. It needs write access to pull requests.
     default: ${{ github.token }}
   out:
     description: Folder of records and floors, as hearsay calibrate wrote them.
@@ -95,10 +95,10 @@ outputs:
     description: passed, regressed, error, undecided, wrong, missing or interrupted.
     value: ${{ steps.end.outputs.verdict }}
   exit-code:
-    description: What hearsay exited with.
+    description: The exit code of hearsay.
     value: ${{ steps.end.outputs.code }}
   record:
-    description: Path of the record; empty where there is none.
+    description: Path of the record; empty if there is none.
     value: ${{ steps.end.outputs.record }}
   folder:
     description: Folder with the record, comment.md, junit.xml, metrics.txt and rows.csv.
@@ -272,7 +272,7 @@ runs:
         if [ ! -f "$record" ]; then record=""; fi
         printf 'code=%s\nrecord=%s\n' "$code" "$record" >> "$GITHUB_OUTPUT"
 
-    - name: Say how it ended
+    - name: Report the result
       id: end
       if: always()
       shell: bash
@@ -295,7 +295,7 @@ runs:
         if [ -n "$FOLDER" ] && [ ! -f "$FOLDER/comment.md" ]; then
           # A comment of an earlier run must not stay as if it were of this one.
           printf '%s\n\n%s\n' '<!-- hearsay: paired measuring -->' \
-            "### ✗ Nothing was measured (exit $code): the log of the run says why" > "$FOLDER/comment.md"
+            "### ✗ Nothing was measured (exit $code): see the log of the run" > "$FOLDER/comment.md"
           cat "$FOLDER/comment.md" >> "$GITHUB_STEP_SUMMARY"
         fi
         echo "verdict: $verdict (exit $code)"

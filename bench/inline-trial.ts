@@ -36,9 +36,9 @@ export interface InlineOptions {
 export interface InlineExecutor {
   readonly plan: TrialPlan;
   readonly memory: WebAssembly.Memory;
-  /** @param from the origin, instead of one drawn by the seed */
+  /** @param from the origin, instead of a random one */
   readonly runTrial: (seed: number, from?: number) => TrialResult;
-  /** The state in which the last trial ended, as a hash: where two trials may differ on their way there. */
+  /** Hash of the last trial's final state. Use it when the steps of two trials may differ. */
   readonly state: () => string;
 }
 

@@ -47,7 +47,7 @@ async function runTrial(
     stdio: ["ignore", "ignore", "inherit"],
   });
   const code = await new Promise((resolve) => child.on("exit", resolve));
-  if (code !== 0) throw new Error(`${name} ended with ${String(code)}`);
+  if (code !== 0) throw new Error(`${name} exited with ${String(code)}`);
   const seconds = (performance.now() - startedAt) / 1000;
   const file = readdirSync(out).find((each) => each.endsWith(".json"));
   const { runs } = JSON.parse(readFileSync(join(out, file!), "utf8")) as SweepRecord;

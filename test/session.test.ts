@@ -90,7 +90,7 @@ it("stops a confirmation at the round that fails, and says so", async () => {
   expect(confirmations).toBe(3);
   expect(rows.at(-1)).toMatchObject({
     status: "failed",
-    note: "failed when it was to be confirmed: its process ended (exit 9)",
+    note: "failed during the confirmation: its process ended (exit 9)",
   });
 });
 

@@ -16,9 +16,9 @@ const QUESTIONS = [
     more: "Without the goal the page names the fastest. [More](failure-detectors.md)",
   },
   {
-    question: "How many peers should a node tell, at 5 % loss, to reach 99.99 %?",
+    question: "To how many peers should a node send, at 5 % loss, to reach 99.99 %?",
     command: 'push --set fanout=6..12 --set activeRounds=1 --loss 0.05 --goal "coverage >= 99.99%"',
-    more: "Each node that hears the news tells so many peers once. [More](rumors.md)",
+    more: "Each node that receives the news sends it once to this many peers. [More](rumors.md)",
   },
   {
     question:
@@ -28,7 +28,7 @@ const QUESTIONS = [
   },
   {
     question:
-      "How long does news take in a Redis or Valkey cluster of 2,000 nodes, and must each ping tell of 10 % of them?",
+      "How long does news take in a Redis or Valkey cluster of 2,000 nodes, and must each ping carry news of 10 % of them?",
     command: "redis-news",
     more: "The news is a crash; the time includes `cluster-node-timeout`. [More](../systems/redis-cluster.md)",
   },
@@ -76,7 +76,7 @@ if (flag >= 0) {
     const text = answered(question);
     if (stored.includes(text)) continue;
     process.stderr.write(
-      `${target} is out of date, node tools/questions.ts writes it anew:\n${text}`,
+      `${target} is out of date, node tools/questions.ts writes it again:\n${text}`,
     );
     process.exitCode = 1;
   }

@@ -1,5 +1,5 @@
 /**
- * etcd (Debian's package) on loopback: its leader is killed again and again, and the log of its successor says when that
+ * etcd (Debian's package) on loopback: its leader is killed again and again, and the log of its successor shows when that
  * one was elected. The model is Raft with etcd's settings.
  */
 import { randomInt } from "node:crypto";

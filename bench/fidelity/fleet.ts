@@ -38,7 +38,7 @@ export class Fleet {
   readonly #members = new Map<string, ChildProcess>();
   readonly #listeners = new Set<() => void>();
   readonly #signal: AbortSignal;
-  /** A member that ended by itself with an error, and the last that it said. */
+  /** A member that exited with an error, and its last output. */
   #failure: string | undefined;
   readonly #close = (): void => this.close();
 
@@ -74,7 +74,7 @@ export class Fleet {
     }
     child.on("close", (code) => {
       if (code === 0 || this.#members.get(member) !== child) return;
-      this.#failure ??= `${member} has ended: ${last || `code ${code}`}`;
+      this.#failure ??= `${member} has exited: ${last || `code ${code}`}`;
       for (const listener of this.#listeners) listener();
     });
     // A member that does not start is missed by whoever waits for its first line.
@@ -85,14 +85,14 @@ export class Fleet {
     return [...this.#members.keys()];
   }
 
-  /** SIGKILL: the process gets no chance to say goodbye. @returns when it was sent */
+  /** SIGKILL: the process cannot announce that it leaves. @returns when it was sent */
   kill(member: string): number {
     this.#members.get(member)?.kill("SIGKILL");
     this.#members.delete(member);
     return performance.now();
   }
 
-  /** SIGSTOP: it says no more, and its connections stay open, as those of a dead host do. */
+  /** SIGSTOP: it sends nothing more, and its connections stay open, as those of a dead host do. */
   freeze(member: string): number {
     this.#members.get(member)?.kill("SIGSTOP");
     return performance.now();

@@ -1,6 +1,6 @@
 /**
  * `npm run fidelity [SYSTEM ...]`: real systems on loopback beside our models at the same size and
- * settings. Says which is missing; writes a record and a page. Exit codes as everywhere.
+ * settings. Prints which one is missing; writes a record and a page. Exit codes as everywhere.
  */
 import { randomUUID } from "node:crypto";
 import { parseArgs } from "node:util";
@@ -114,7 +114,7 @@ function chosenSystems(names: readonly string[]): readonly FidelitySystem[] {
   return names.length === 0 ? systems : systems.filter(({ id }) => names.includes(id));
 }
 
-/** Says of a system that cannot start why, and how to get it. */
+/** Prints why a system cannot start, and how to install it. */
 function canStart({ id, prepare }: FidelitySystem): boolean {
   const reason = prepare();
   if (reason !== undefined) process.stderr.write(`${id}: left out, since ${reason}\n`);

@@ -13,7 +13,7 @@ const GOSSIP_MS_MAX = 5000;
 
 /**
  * memberlist with Serf's LAN settings: milliseconds from a crash to the first node that knows, and to all.
- * @param seeds trials; each draws the phases of all nodes afresh
+ * @param seeds trials; each has new random phases for all nodes
  */
 export async function modelDetection(nodes: number, seeds: number): Promise<Samples> {
   const parameters = parametersOf("consul-lan");

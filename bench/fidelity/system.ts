@@ -30,7 +30,7 @@ export function missingFrom(
   return `${missing.join(" and ")} is not installed (Debian: apt-get install ${debianPackage})`;
 }
 
-/** First line of what a program says of itself. */
+/** First line of a program's version text. */
 export function versionOf(program: string, args: readonly string[]): string {
   const path = findProgram(program)!;
   return execFileSync(path, args, { encoding: "utf8" }).split("\n")[0]!.trim();

@@ -43,7 +43,7 @@ function withExtra(copy: string, change: number): void {
   const file = join(copy, "src/shared/kernels/random.ts");
   const text = readFileSync(file, "utf8");
   const place = "  const end = first + count;\n";
-  if (text.split(place).length !== 2) throw new Error("rawWords looks different: mend detect.ts");
+  if (text.split(place).length !== 2) throw new Error("rawWords has changed: update detect.ts");
   writeFileSync(file, text.replace(place, place + extra(change)));
 }
 

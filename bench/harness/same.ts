@@ -127,7 +127,7 @@ console.log(
 );
 if (judgedShare < JUDGED_MIN) {
   console.log(
-    `fewer than ${100 * JUDGED_MIN} % of rows reached a look: this says little; give more time`,
+    `fewer than ${100 * JUDGED_MIN} % of rows reached a look: too few for a conclusion; give more time`,
   );
 }
 process.exitCode = redShare > 0.05 ? 1 : judgedShare < JUDGED_MIN ? 3 : 0;

@@ -35,7 +35,7 @@ bench.add("table", () => { let s = 0; for (let i = 0; i < n; i++) s += table.get
 `;
 
 async function record(file: string): Promise<void> {
-  const folder = temporaryFolder("drawn");
+  const folder = temporaryFolder("simulated");
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
   const [base, head] = STEPS.map((steps, index) => {
     const name = `${index}.bench.mjs`;

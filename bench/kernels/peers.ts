@@ -1,6 +1,6 @@
 /**
- * Benches of peer sampling: the kernels beside C, and PeerSampler as a user calls it. The packages draw with
- * uniformInt, and skip the node itself. They have no weighted and no distinct draws. For these the bench has the usual
+ * Benches of peer sampling: the kernels beside C, and PeerSampler as a user calls it. The packages sample with
+ * uniformInt, and skip the node itself. They have no weighted and no distinct sampling. For these the bench has the usual
  * code over their generator.
  */
 import type { BackendName } from "../../src/shared/kernels/backend.js";
@@ -80,7 +80,7 @@ function heavyWeights(nodes: number): Float64Array {
   return Float64Array.from(inputWords(nodes, 7), (word) => 1 + (word & 1023) ** 2);
 }
 
-/** A draw below a bound from the package, or by Math.random. */
+/** A random integer below a bound, from the package or from Math.random. */
 type Below = (bound: number) => number;
 
 async function generators(): Promise<readonly (readonly [string, Below])[]> {
@@ -342,7 +342,7 @@ async function rowVariants(nodes: number): Promise<readonly KernelVariant[]> {
       }
     };
     const check = (): string | undefined =>
-      out.some((peer) => peer >= nodes) ? "a peer is no node" : undefined;
+      out.some((peer) => peer >= nodes) ? "a peer is not a node" : undefined;
     return { name, run, check };
   });
 }

@@ -7,13 +7,13 @@
 #include "words.h"
 
 enum { STRIP = 128, SEED = 1, TICK = 3, K = 3, DEGREE = 16, GROUPS = 16, FEW = 64, SAMPLED_MAX = 1 << 18 };
-#define DRAW 0x80000000u
+#define STREAM 0x80000000u
 #define CHOICE 0x90000000u
 #define MEMBER 0xa0000000u
 #define REDRAW 0xb0000000u
 #define ORDER 0xd0000000u
 
-static u32 nodes, drawn, k, *out, *offsets, *targets, *groups, *starts, *members;
+static u32 nodes, senders, k, *out, *offsets, *targets, *groups, *starts, *members;
 static u64 *table;
 static double *weights;
 static u32 *scratch;
@@ -23,7 +23,7 @@ static void uniform(void) {
   for (u32 first = 0; first < nodes; first += STRIP) {
     for (u32 slot = 0; slot < k; slot++) {
       u32 left = nodes - 1 - slot, reject = reject_below(left), rejected = 0;
-      raw_words(words, STRIP, SEED, DRAW | slot, TICK, first / STRIP);
+      raw_words(words, STRIP, SEED, STREAM | slot, TICK, first / STRIP);
       for (u32 i = 0; i < STRIP; i++) {
         u64 product = (u64)words[i] * left;
         rejected |= (u32)product < reject;
@@ -49,7 +49,7 @@ static void neighbours(void) {
   static u32 words[K][STRIP];
   for (u32 first = 0; first < nodes; first += STRIP) {
     for (u32 slot = 0; slot < K; slot++)
-      raw_words(words[slot], STRIP, SEED, DRAW | slot, TICK, first / STRIP);
+      raw_words(words[slot], STRIP, SEED, STREAM | slot, TICK, first / STRIP);
     for (u32 i = 0; i < STRIP; i++) {
       u32 row = offsets[first + i], degree = offsets[first + i + 1] - row, places[K], moved[K];
       for (u32 slot = 0; slot < K; slot++) {
@@ -80,8 +80,8 @@ static inline u32 alias_item(const u64 *cells, u32 column, u32 word) {
 static void weighted(void) {
   static u32 words[STRIP], choices[STRIP];
   u32 reject = reject_below(nodes);
-  for (u32 first = 0; first < drawn; first += STRIP) {
-    raw_words(words, STRIP, SEED, DRAW, TICK, first / STRIP);
+  for (u32 first = 0; first < senders; first += STRIP) {
+    raw_words(words, STRIP, SEED, STREAM, TICK, first / STRIP);
     raw_words(choices, STRIP, SEED, CHOICE, TICK, first / STRIP);
     for (u32 i = 0; i < STRIP; i++) {
       u64 product = (u64)words[i] * nodes;
@@ -97,7 +97,7 @@ static void weighted(void) {
 }
 
 /* Peer that three words give, or -1 where one must be rejected. */
-static inline u32 member_drawn(u32 node, u32 word, u32 choice, u32 place_word) {
+static inline u32 sampled_member(u32 node, u32 word, u32 choice, u32 place_word) {
   u64 product = (u64)word * GROUPS;
   if ((u32)product < GROUPS && (u32)product < reject_below(GROUPS)) return -1;
   u32 own = groups[node], group = alias_item(table + own * GROUPS, product >> 32, choice);
@@ -110,17 +110,17 @@ static inline u32 member_drawn(u32 node, u32 word, u32 choice, u32 place_word) {
 
 static void by_group(void) {
   static u32 words[STRIP], choices[STRIP], places[STRIP];
-  for (u32 first = 0; first < drawn; first += STRIP) {
-    raw_words(words, STRIP, SEED, DRAW, TICK, first / STRIP);
+  for (u32 first = 0; first < senders; first += STRIP) {
+    raw_words(words, STRIP, SEED, STREAM, TICK, first / STRIP);
     raw_words(choices, STRIP, SEED, CHOICE, TICK, first / STRIP);
     raw_words(places, STRIP, SEED, MEMBER, TICK, first / STRIP);
     for (u32 i = 0; i < STRIP; i++) {
-      u32 peer = member_drawn(first + i, words[i], choices[i], places[i]);
+      u32 peer = sampled_member(first + i, words[i], choices[i], places[i]);
       for (u32 attempt = 0; peer == -1u; attempt += 2) {
         u32 choice, unused;
         u32 place = threefry(SEED, REDRAW | (attempt + 1) << 8, TICK, first + i, &unused);
         u32 word = threefry(SEED, REDRAW | attempt << 8, TICK, first + i, &choice);
-        peer = member_drawn(first + i, word, choice, place);
+        peer = sampled_member(first + i, word, choice, place);
       }
       out[first + i] = peer;
     }
@@ -228,7 +228,7 @@ int main(int argc, char **argv) {
   if (argc < 3) return 2;
   const char *kernel = argv[1];
   nodes = strtoul(argv[2], 0, 10);
-  drawn = nodes < SAMPLED_MAX ? nodes : SAMPLED_MAX;
+  senders = nodes < SAMPLED_MAX ? nodes : SAMPLED_MAX;
   k = strcmp(kernel, "distinct") == 0 ? K : 1;
   out = aligned_alloc(64, nodes * 4ul * K + 64);
   scratch = malloc(nodes * 4ul);
@@ -241,13 +241,13 @@ int main(int argc, char **argv) {
     measure(neighbours, nodes * K, out, bytes * K);
   } else if (strcmp(kernel, "weighted") == 0) {
     prepare_weights();
-    measure(weighted, drawn, out, drawn * 4ul);
+    measure(weighted, senders, out, senders * 4ul);
   } else if (strcmp(kernel, "alias-build") == 0) {
     prepare_weights();
     measure(build, nodes, table, bytes * 2);
   } else if (strcmp(kernel, "group") == 0) {
     prepare_groups();
-    measure(by_group, drawn, out, drawn * 4ul);
+    measure(by_group, senders, out, senders * 4ul);
   } else return 2;
   return 0;
 }

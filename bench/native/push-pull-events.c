@@ -37,7 +37,7 @@ static inline void post(u32 tick, u32 to, u32 from) {
 }
 
 /* Nodes by phase: order[start[p]] .. order[start[p + 1]] act at tick p of each period. */
-static void draw_phases(u32 nodes, u32 *order, u32 *start, uint8_t *phase) {
+static void random_phases(u32 nodes, u32 *order, u32 *start, uint8_t *phase) {
   u32 next[PERIOD];
   memset(start, 0, (PERIOD + 1) * sizeof *start);
   for (u32 i = 0; i < nodes; i++) start[(phase[i] = below(PERIOD)) + 1]++;
@@ -73,7 +73,7 @@ int main(int argc, char **argv) {
     state = 88172645463325252ull * trial;
     memset(knows, 0, nodes);
     for (u32 i = 0; i < WHEEL; i++) wheel[i].used = 0;
-    draw_phases(nodes, order, start, phase);
+    random_phases(nodes, order, start, phase);
     knows[0] = 1;
     u32 informed = 1, tick = 0;
     for (; informed < nodes; tick++) {

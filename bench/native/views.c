@@ -61,7 +61,7 @@ static u32 node_in_order(u32 index) {
   return index;
 }
 
-static void draw_order(void) { key0 = threefry(seed, ORDER_KEY, round_now, 0, &key1); }
+static void shuffle_order(void) { key0 = threefry(seed, ORDER_KEY, round_now, 0, &key1); }
 
 INLINE void prefetch_row(shape s, u32 node) {
   for (u32 at = 0; at < s.row_bytes; at += 64) __builtin_prefetch((u8 *)row_of(s, node) + at, 1);
@@ -333,7 +333,7 @@ INLINE void framework(u32 node) {
 
 /* The next `slice` positions of the order, wrapping into the next round. */
 INLINE void run(shape s, void (*exchange)(u32)) {
-  draw_order();
+  shuffle_order();
   u32 batch[BATCH];
   for (u32 end = position + slice; position < end;) {
     u32 count = end - position < BATCH ? end - position : BATCH;
@@ -353,12 +353,12 @@ static void run_framework(void) { run(FRAMEWORK, framework); }
 
 static void start(shape s) {
   for (u32 node = 0; node < nodes; node++) {
-    u32 *row = row_of(s, node), draw = 0;
+    u32 *row = row_of(s, node), attempt = 0;
     for (u32 slot = 0; slot < s.slots; slot++) row[slot] = NO_PEER;
     for (u32 slot = 0; slot < s.view; slot++) {
       u32 peer;
       do {
-        peer = draw_below(seed, START, draw++, node, nodes - 1);
+        peer = draw_below(seed, START, attempt++, node, nodes - 1);
         peer += peer >= node;
       } while (holds(s, row, peer));
       row[slot] = peer;

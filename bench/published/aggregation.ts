@@ -97,7 +97,7 @@ export const averagingFigures: PublishedSource = {
   async measure(given, effort) {
     const pairing = chosen(given, "protocol", PAIRINGS);
     if (pairing === "crashes")
-      return { skipped: "crashed nodes are called in vain here, never in the paper" };
+      return { skipped: "nodes call crashed nodes here, but never in the paper" };
     const nodes = Number(given.n);
     if (pairing === "matchings") return matchings(nodes, RUNS[effort]);
     const isFixed = pairing === "fixed";

@@ -21,7 +21,7 @@ export const asynchronous: PublishedSource = {
   id: "async-rumor-complete-graph",
   async measure(given, effort) {
     const nodes = Number(given.n);
-    if (nodes > NODES_MAX[effort]) return { skipped: `${nodes} nodes take a longer effort` };
+    if (nodes > NODES_MAX[effort]) return { skipped: `${nodes} nodes need a longer run` };
     const network = { ...completeGraph(nodes), latency: { kind: "constant" as const, ms: 1 } };
     const ticks = TICKS[effort];
     const clock = {

@@ -147,7 +147,7 @@ async function measureLaw(parameters: Parameters, effort: Effort): Promise<Outco
   return { measures };
 }
 
-/** Share of the uninformed after a round over what the law says it is, on the anti-entropy models. */
+/** Share of the uninformed after a round divided by the formula's value, on the anti-entropy models. */
 async function measureEndPhase(parameters: Parameters, effort: Effort): Promise<Outcome> {
   const nodes = Number(parameters.n);
   const laws: Readonly<Record<string, (share: number) => number>> = {
@@ -170,7 +170,7 @@ async function measureEndPhase(parameters: Parameters, effort: Effort): Promise<
   return { measures };
 }
 
-/** How the traffic per link grows with the nodes, where partners are drawn by their distance. */
+/** How the traffic per link grows with the nodes, where partners are chosen by their distance. */
 function measureLine({ exponents, sizes }: Parameters): Outcome {
   const measures: Record<string, Estimate> = {};
   for (const [index, exponent] of (exponents as readonly number[]).entries()) {

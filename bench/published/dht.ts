@@ -47,7 +47,7 @@ async function runTrial(nodes: number, parameters: Given, trials: number): Promi
 const lastOf = (trials: readonly Series[], name: string): Estimate =>
   meanOf(trials.map((series) => series[name]!.at(-1)!));
 
-/** Lookups over full tables; drawn ones, which are the same. */
+/** Lookups over full tables. Tables that are generated on demand are the same. */
 const staticTrials = new Map<string, Promise<Series[]>>();
 function overStaticTables(nodes: number, rules: Given, effort: Effort): Promise<Series[]> {
   const key = JSON.stringify([nodes, rules, effort]);
@@ -89,7 +89,7 @@ async function measureStatic(parameters: Parameters, effort: Effort): Promise<Ou
   };
 }
 
-/** Mean of a measure over the lookups that ended after the first `earlier`. */
+/** Mean of a measure over the lookups that finished after the first `earlier`. */
 function laterMean(series: Series, name: string, earlier: number): number {
   const finished = series.lookupsEnded!;
   const step = earlier === 0 ? 0 : finished.findIndex((count) => count >= earlier);

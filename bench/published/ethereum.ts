@@ -60,7 +60,7 @@ async function transactions(given: Parameters, effort: Effort): Promise<Outcome>
     const missed = Array.from({ length: runs }, (_, seed) => {
       return 1 - runTrial(seed + 1).series.informed.at(-1)! / 40_000;
     });
-    // A transaction that ends with its first node says nothing of the others.
+    // A transaction that ends with its first node gives no information about the others.
     return { measures: { share_never_reached: meanOf(missed.filter((share) => share < 0.5)) } };
   }
   const isLarge = chosen(given, "transaction", {

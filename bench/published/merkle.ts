@@ -1,5 +1,5 @@
 /**
- * Cost of comparing two Merkle trees level by level. Leaves that differ are drawn uniformly, without
+ * Cost of comparing two Merkle trees level by level. Leaves that differ are chosen uniformly, without
  * repetition; every run checks that the comparison finds just those.
  */
 import { workspace } from "../../src/shared/kernels/workspace.js";
@@ -47,7 +47,7 @@ function measured({ fanout, leaves, differing }: MerkleSetting, runs: number): M
   return diffs;
 }
 
-/** Share of draws of `differing` among n leaves that miss n / nodes given ones: C(n - m, d) / C(n, d). */
+/** Share of samples of `differing` among n leaves that miss n / nodes given ones: C(n - m, d) / C(n, d). */
 function missed(leaves: number, nodes: number, differing: number): number {
   const below = leaves / nodes;
   if (below + differing > leaves) return 0;

@@ -26,7 +26,7 @@ async function runTrial(
     clock: { kind: "event", tickMs: 10, periodTicks: 100, timer: "periodic" },
   });
   const { measures } = executor.runTrial(1).series;
-  // Ten steps a second, each with the figures of the latest broadcast that ended.
+  // Ten steps a second, each with the figures of the latest broadcast that finished.
   return (name) =>
     meanOf(measures[name]!.filter((_, step) => step % 10 === 5 && step > 10 * SETTLED));
 }

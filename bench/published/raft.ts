@@ -119,7 +119,7 @@ async function measureElections(parameters: Parameters, effort: Effort): Promise
   };
 }
 
-/** Cases of the thesis with drawn latencies, or with voters whose logs are behind. */
+/** Cases of the thesis with random latencies, or with voters whose logs are behind. */
 async function measureSimulated(parameters: Parameters, effort: Effort): Promise<Outcome> {
   const { cluster, one_way_latency_ms: latency, timeout_ms: timeouts, eligible } = parameters;
   if (eligible !== undefined) return { skipped: "logs that differ at the start cannot be set" };

@@ -224,7 +224,7 @@ const rangeFigures: PublishedSource = {
   measure(parameters, effort) {
     const ids = Number(parameters.n);
     if (!(ids <= RANGE_IDS_MAX[effort])) {
-      return Promise.resolve({ skipped: `${ids} ids take a longer effort` });
+      return Promise.resolve({ skipped: `${ids} ids need a longer run` });
     }
     const traces = rangeTraces(parameters, ids, ids > 1e5 ? 2 : ids > 1e4 ? 5 : 50);
     const mean = (of: (trace: RangeTrace) => number): Estimate => meanOf(traces.map(of));
@@ -248,7 +248,7 @@ const rangeFigures: PublishedSource = {
   },
 };
 
-/** Most elements, up to one above the capacity, of which every drawn set is given back. */
+/** Most elements, up to one above the capacity, of which every random set is decoded. */
 function decodesUpTo(bits: FieldBits, capacity: number, runs: number): number {
   const mask = (1n << BigInt(bits)) - 1n;
   const isGivenBack = (count: number, seed: number): boolean => {

@@ -31,7 +31,7 @@ interface Reduction {
 /** A distance that two samples of one distribution exceed once in a thousand cases. */
 const LEVEL = 0.001;
 const TIMES: Readonly<Record<Effort, number>> = { quick: 1, normal: 3, full: 25 };
-/** Larger ones take a longer effort than the quick one. */
+/** Larger ones need a longer run than the quick one. */
 const QUICK_NODES_MAX = 100;
 /** Trials of the two sides have seeds of their own: samples must be independent. */
 const EXACT_SEED = 1_000_001;
@@ -90,7 +90,7 @@ export const reductions: PublishedSource = {
     const { scenario: settings, reduced, exact, distributions = [], means = {} } = given;
     const nodes = Number(settings.nodes);
     if (effort === "quick" && nodes > QUICK_NODES_MAX) {
-      return { skipped: `${nodes} nodes take a longer effort` };
+      return { skipped: `${nodes} nodes need a longer run` };
     }
     // The exact one only differs in what a user may not ask for: as many tracked nodes as there are.
     const layer = {

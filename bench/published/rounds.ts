@@ -31,7 +31,7 @@ const EFFORTS: Readonly<
 /** Its calls never end; at 1e6 nodes the last copy is sent in round 23 (measured; checked in each). */
 const MEDIAN_COUNTER_ROUNDS = 30;
 
-/** So few runs that all of them agree would say nothing of their spread: a mean needs some more. */
+/** A few runs can agree by chance and hide their spread. So a mean needs at least this many. */
 function fullRuns(nodes: number): number {
   return nodes <= 1e6 ? 100 : nodes <= 1e7 ? 40 : 6;
 }
@@ -92,7 +92,7 @@ async function runTrials(
 /** Copies of the median-counter protocol until it falls silent: how they grow from size to size. */
 async function measureGrowth(sizes: readonly number[], effort: Effort): Promise<Outcome> {
   const { nodesMax, runs } = EFFORTS[effort];
-  if (Math.max(...sizes) > nodesMax) return { skipped: "its sizes take a run without --quick" };
+  if (Math.max(...sizes) > nodesMax) return { skipped: "its sizes need a run without --quick" };
   const copies: Estimate[] = [];
   for (const nodes of sizes) {
     const rule = { protocol: "median-counter", nodes, maxRounds: MEDIAN_COUNTER_ROUNDS };

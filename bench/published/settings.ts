@@ -1,5 +1,5 @@
 /**
- * A source measures what the settings of a case say. Otherwise the case is refused or fails, by the name of the setting:
+ * A source must use all settings of a case. Otherwise the case is refused or fails, by the name of the setting:
  * its figure would be compared with a measurement of something else.
  */
 import type { Parameters, PublishedFile } from "./source.js";

@@ -80,7 +80,7 @@ export function citations(ids: readonly string[]): Record<string, string> {
   return Object.fromEntries(ids.map((id) => [id, citation(readPublished(id))]));
 }
 
-/** Measures a case, or says why not; what goes wrong in one case leaves the others alone. */
+/** Measures a case, or returns the reason why it cannot. An error in one case does not affect the others. */
 export async function measureCase(
   source: PublishedSource,
   { parameters, acceptance }: PublishedCase,

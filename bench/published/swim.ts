@@ -134,7 +134,7 @@ async function measureSwim(parameters: Parameters, effort: Effort): Promise<Outc
   }
   const nodes = numberOr(parameters, "n", { large: LARGE_NODES });
   if (effort === "quick" && nodes > LARGE_NODES) {
-    return { skipped: `${nodes} nodes take a longer effort` };
+    return { skipped: `${nodes} nodes need a longer run` };
   }
   const alive = Number(parameters.alive_fraction);
   return { measures: { mean_periods: await firstPing(nodes, alive, targets, effort) } };

@@ -31,7 +31,7 @@ const SAMPLES: MeasureOptions = { clusteringSample: 3000, pathSources: 100 };
 /** A few dozen triangles among all nodes: none may be missed. */
 const SPARSE: MeasureOptions = { ...SAMPLES, clusteringSample: 1e6 };
 
-const TOO_LONG: Outcome = { skipped: "so many rounds or joins take a longer effort" };
+const TOO_LONG: Outcome = { skipped: "so many rounds or joins need a longer run" };
 
 /** Figures by the names that the sources' files use. */
 type Figures = Readonly<Record<string, number>>;

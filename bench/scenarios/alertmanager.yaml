@@ -1,4 +1,4 @@
-# How often is an alert told twice? Ten Alertmanagers, eight alerts a minute apart: nothing happens, datagrams
+# How often is an alert sent twice? Ten Alertmanagers, eight alerts a minute apart: nothing happens, datagrams
 # are lost, a partition splits the peers for three minutes, the first peer is down, and no peer waits its turn.
 title: How often does Alertmanager send an alert twice?
 answer: [notificationsPerAlert, notificationDelay]

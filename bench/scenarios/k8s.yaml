@@ -1,4 +1,4 @@
-# Who should tell every node's proxy which pods are there: an API server that all watch, gossip, or Consul's agents and
+# How should every node's proxy learn which pods exist: from an API server that all watch, gossip, or Consul's agents and
 # servers? 1000 nodes, 30 pods each, 1000 services: a rolling update; a node, a tenth and a rack crash; a tenth restarts at
 # once; a rolling restart of all; a third cut off for half a minute; 5 % loss; nodes that stop. Steps are a tenth of a period.
 title: "Service discovery: which is soonest, watches, gossip or agents?"

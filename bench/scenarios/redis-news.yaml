@@ -1,10 +1,10 @@
-# How long does news take in a Redis or Valkey cluster of 2,000 nodes, and must each ping tell of 10 % of them? A crash is
-# the news; the gossip section of a ping tells of a tenth of the nodes, and then of a hundredth.
-title: "How long does news take in a Redis cluster of {nodes} nodes, and must each ping tell of 10 % of them?"
+# How long does news take in a Redis or Valkey cluster of 2,000 nodes, and must each ping carry news of 10 % of them? A crash is
+# the news; the gossip section of a ping describes a tenth of the nodes, and then of a hundredth.
+title: "How long does news take in a Redis cluster of {nodes} nodes, and must each ping carry news of 10 % of them?"
 answer: [allKnow, bytesPerNodeSecond]
 scenarios:
   - name: tenth
-    title: Each ping tells of 10 % of the nodes
+    title: Each ping carries news of 10 % of the nodes
     protocol: redis-cluster
     preset: redis-cluster
     nodes: 2000
@@ -15,7 +15,7 @@ scenarios:
 
   - name: hundredth
     against: tenth
-    title: Each ping tells of 1 % of the nodes
+    title: Each ping carries news of 1 % of the nodes
     protocol: redis-cluster
     preset: redis-cluster
     parameters: { gossipDivisor: 100 }

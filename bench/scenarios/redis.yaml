@@ -1,6 +1,6 @@
 # How soon does a Redis Cluster replace a master, and what does its bus cost? 100 nodes, half of them masters,
 # cluster-node-timeout 15 s: one master, 10 % and a rack crash at second 30; a third is cut off; nodes stop for 20 s;
-# the same crash without the pongs that others tell of, at 5 s, in small and large clusters. Steps are tenths of a second.
+# the same crash without the pongs that others report, at 5 s, in small and large clusters. Steps are tenths of a second.
 title: How soon does a Redis Cluster replace a master that crashed?
 answer: [promotedFirst, bytesPerNodeSecond]
 scenarios:

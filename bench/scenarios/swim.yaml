@@ -68,7 +68,7 @@ scenarios:
     environment: *rack
 
   - name: basic-leave
-    title: SWIM, one node leaves and says so 3 s before
+    title: SWIM, one node leaves and announces it 3 s before
     protocol: swim-basic
     parameters: { suspicionPeriods: 12 }
     nodes: 1000
@@ -79,7 +79,7 @@ scenarios:
     environment: &leave { outages: [{ from: "10 s", first: 0, notice: "3 s" }] }
   - name: lifeguard-leave
     against: basic-leave
-    title: Lifeguard, one node leaves and says so 3 s before
+    title: Lifeguard, one node leaves and announces it 3 s before
     protocol: swim-lifeguard
     nodes: 1000
     trials: 3

@@ -12,7 +12,7 @@ interface Slot {
 }
 
 export class Lab {
-  /** Trials that have ended. */
+  /** Trials that are finished. */
   done = 0;
   /** Aborts the trials that are asked for from now on. */
   signal: AbortSignal | undefined;
@@ -33,7 +33,7 @@ export class Lab {
     const slot = this.#free.pop() ?? (await new Promise<Slot>((take) => this.#waiting.push(take)));
     try {
       signal?.throwIfAborted();
-      if (this.#isClosed) throw new Error("the trials have ended");
+      if (this.#isClosed) throw new Error("the trials are closed");
       if (slot.last?.scenario !== scenario) {
         const options = { workers: 1, observe: false };
         slot.last = {

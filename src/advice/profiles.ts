@@ -126,7 +126,7 @@ const consul: Profile = {
       "The model was not compared with agents that probe more often than every 500 ms.",
     probeTimeout! >= probeInterval! &&
       "probe_timeout is not below probe_interval, so a probe fails before a helper can answer.",
-    "The answers hold for one crash in a quiet pool. The model has no storms of joins and leaves.",
+    "The answers are valid for one crash in a quiet pool. The model has no bursts of joins and leaves.",
   ],
 };
 

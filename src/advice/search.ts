@@ -124,7 +124,7 @@ export class Search {
     const own = async (count?: number): Promise<GoalRecord[]> =>
       (await study.goals(count)).filter((goal) => directionOf(goal) === direction);
     const glance = await own(GLANCE);
-    // Few trials say little about a quantile.
+    // A quantile of few trials is not reliable.
     if (glance.some(({ state, of }) => state === "missed" && (of === "mean" || of === "max")))
       return true;
     if (glance.length > 0 && (await own()).some(({ state }) => state !== "met")) return true;

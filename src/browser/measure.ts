@@ -43,7 +43,7 @@ async function mountRows(): Promise<void> {
       return showChart(place, chart);
     });
     note.textContent =
-      source.warmUps === null ? "The warm-ups of this row are in its record only." : "";
+      source.warmUps === null ? "Only the record has the warm-ups of this row." : "";
   };
   const move = (step: number): void => {
     const count = choice.options.length;

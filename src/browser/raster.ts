@@ -18,7 +18,7 @@ export interface CellLayout {
   readonly order: Uint32Array | undefined;
   /** u32[width * height]: pixels beneath the nodes; transparent where undefined. */
   readonly background?: Uint32Array;
-  /** Colour of what is not informed, where it is not the ground's. */
+  /** Colour of what is not informed, if it is not the background. */
   readonly waiting?: Rgb;
 }
 
@@ -39,7 +39,7 @@ export interface Raster {
 
 export type Rgb = readonly [red: number, green: number, blue: number];
 
-/** From the first informed to the last: each darker than the one before, the last well above the ground. */
+/** From the first informed to the last: each darker than the one before, the last much lighter than the background. */
 export const RAMP: readonly Rgb[] = [
   [255, 246, 204],
   [254, 214, 110],

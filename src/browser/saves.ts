@@ -28,7 +28,7 @@ function button(label: string, save: () => void): HTMLButtonElement {
   return made;
 }
 
-/** A chart's canvas is transparent, and unreadable on another ground than its page's. */
+/** A chart's canvas is transparent, and unreadable on a background other than its page's. */
 function savePng(canvas: HTMLCanvasElement, id: string): void {
   const copy = document.createElement("canvas");
   copy.width = canvas.width;

@@ -1,4 +1,4 @@
-/** Stretches of the x axis on a tinted ground, with their names. */
+/** Stretches of the x axis on a tinted background, with their names. */
 import type { Chart } from "chart.js";
 import type { Shade } from "../report/chart.js";
 import type { Box } from "./labels.js";

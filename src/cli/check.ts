@@ -10,17 +10,22 @@ const SEED_MAX = 2 ** 31;
 const CASES = { min: 1, max: 100_000, integer: true };
 
 const HELP = `
-Laws: both backends, and one worker and two, end in the same state; every
-message arrives or is lost; no node forgets unless it restarts; and what the
-declaration names under "never" does not happen. A failure prints the command
-that repeats it, and exits with 4.
+A law is a rule that must hold in every case:
+  - Both backends give the same final state, with one worker and with two.
+  - Every message arrives or is lost.
+  - No node forgets, unless it restarts.
+  - Nothing happens that the protocol lists under "never".
+  - Loss, faults and rates change the result. Otherwise the run refuses them,
+    or has a note that they have no effect.
+  - The share of lost datagrams matches the loss that was set.
+  - No rumor is faster than its size and its links allow.
 
-Loss, faults and rates each change the result, or are refused, or the run has a
-note that they have no effect. The share of lost datagrams is the loss that was
-set. No rumor is faster than its size and its links allow.
+For a program (node.wasm):
+  - The same seed gives the same messages.
+  - No node crashes by itself.
+  - The program reports no broken law.
 
-Of a program (node.wasm): the same seed gives the same messages, no node dies of
-its own fault, and no law is broken that the program reports.
+A failure prints the command that repeats it, and exits with 4.
 
 Examples:
   hearsay check ./my-gossip
@@ -37,13 +42,13 @@ interface CheckFlags {
 
 export const checkCommand = defineCommand({
   name: "check",
-  summary: "try the laws of all protocols on one of your own",
-  description: "Try a protocol in random settings and faults: does it keep the laws?",
+  summary: "test your protocol with random settings and faults",
+  description: "Run a protocol with random settings and faults, and check the laws below.",
   flags: (command) =>
     command
-      .argument("<protocol>", "folder of a protocol, program, or a protocol of the package")
+      .argument("<protocol>", "folder of a protocol, a program, or a built-in protocol")
       .option("--cases <count>", "random cases to try", "40")
-      .option("--seed <number>", "seed of the first case; another each time if not given")
+      .option("--seed <number>", "seed of the first case; random by default")
       .option("--microscope", "write a page with every message of the case that breaks a law"),
   common: ["out"],
   help: HELP,

@@ -1,4 +1,4 @@
-/** `hearsay doctor`: what on this machine will spoil a measurement, one line each. */
+/** `hearsay doctor`: check whether this machine can measure times well, one line each. */
 import type { Finding } from "../gate/doctor.js";
 import { EXIT } from "./terminal/exit.js";
 import { renderTable } from "../report/formats/text-table.js";
@@ -7,7 +7,7 @@ import { jsonText } from "./frame/result.js";
 import { printableLines } from "../report/escape.js";
 
 const HELP = `
-Takes half a second. Exits: 0, or 3 with --strict when a line says bad.
+It takes half a second. Each check is ok, warn or bad.
 
 Examples:
   hearsay doctor
@@ -16,9 +16,9 @@ Examples:
 
 export const doctorCommand = defineCommand({
   name: "doctor",
-  summary: "what on this machine will spoil a measurement",
-  description: "Look at clock rates, cores, quotas, memory, clock and flags; say what to mend.",
-  flags: (command) => command.option("--strict", "exit 3 when a line says bad"),
+  summary: "check whether this machine can measure times well",
+  description: "Check CPU speed, cores, quotas, memory, clock and flags. Print what to fix.",
+  flags: (command) => command.option("--strict", "exit 3 when a check is bad"),
   common: ["json"],
   help: HELP,
   run: async (context, flags: { strict?: true }) => {

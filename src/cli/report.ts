@@ -50,12 +50,14 @@ interface ReportFlags extends Partial<Record<Output, true>> {
 
 const HELP = `
 RECORD is a file that run, bench, validate, compare, gate or calibrate has
-written, or - for stdin; a file may hold a list.
-Results of other tools (hearsay import --help names them) are taken too.
-Without a format the end of FILE decides, else it is html. Without -o a page
-goes to reports/report.html, every other format to stdout.
+written, or - for stdin. A file may contain a list of records. Results of other
+tools work too: see hearsay import --help.
 
-A figure, a LaTeX table and a tidy CSV take runs and sweeps together. By default
+Without a format flag, the extension of the output file decides. The default is
+HTML. Without -o, a page goes to reports/report.html, and other formats go to
+stdout.
+
+A figure, a LaTeX table and a tidy CSV can combine runs and sweeps. By default
 they show the measures of the answer. Settings have the names of their flags:
 nodes, loss, protocol, scenario, or a parameter such as fanout.
 
@@ -84,7 +86,7 @@ export const reportCommand = defineCommand({
   flags: (command) =>
     command
       .argument("<record...>", "record files, or - for stdin")
-      .option("-o, --output <file>", "where the report goes")
+      .option("-o, --output <file>", "output file")
       .option("--title <text>", "title of the page, figure or table")
       .option("--html", "one self-contained HTML page")
       .option("--md", "Markdown")
@@ -130,7 +132,7 @@ async function report(
   const isListed = flags.output === undefined || isIndex(join(folder, "index.html"));
   if (format === "html" && isListed) writeIndex(folder);
   if (flags.open !== true || (await context.openFile(target))) return { written: [target] };
-  const advice = `--open: nothing here opens pages; open ${shownPath(target)} yourself`;
+  const advice = `--open: no browser was found; open ${shownPath(target)} yourself`;
   return { written: [target], exit: new InputError(advice) };
 }
 

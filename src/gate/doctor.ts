@@ -32,7 +32,7 @@ export interface Finding {
   readonly advice: string;
 }
 
-const UNKNOWN = "not told";
+const UNKNOWN = "unknown";
 /** A block lasts 2 ms: a step of 2 us is a thousandth of it, 200 readings of 10 us are all of it. */
 const STEP_NS_MAX = 2000;
 const COST_NS_MAX = 10_000;
@@ -54,7 +54,7 @@ function frequencyFindings({ machine, onBattery }: Observed): Finding[] {
   const isSteady = governor === "performance";
   return [
     governor === null
-      ? finding("governor", "warn", UNKNOWN, "a guest cannot tell: see the canaries")
+      ? finding("governor", "warn", UNKNOWN, "not visible in a virtual machine: see the canaries")
       : finding(
           ...(["governor", isSteady ? "ok" : "warn", governor] as const),
           isSteady ? "" : "cpupower frequency-set -g performance",
@@ -81,18 +81,18 @@ function shareFindings(seen: Observed): Finding[] {
   return [
     finding(
       ...(["cores", cores < 2 ? "bad" : isTight ? "warn" : "ok", free] as const),
-      cores < 2 ? "take 2: one runs, one compiles" : isTight ? "stop what else runs" : "",
+      cores < 2 ? "use 2: one runs, one compiles" : isTight ? "stop other programs" : "",
     ),
     finding(
       ...(["pinning", pins ? "ok" : "warn"] as const),
       pins ? "both sides on one core" : "none",
-      pins ? "" : "take 2 cores or more, and taskset",
+      pins ? "" : "use 2 cores or more, and install taskset",
     ),
     load === null
       ? finding("load", "ok", UNKNOWN, "")
       : finding(
           ...(["load", load > 0.5 ? "warn" : "ok", `${load.toFixed(2)} a core`] as const),
-          load > 0.5 ? "wait, or stop what else runs" : "",
+          load > 0.5 ? "wait, or stop other programs" : "",
         ),
     quotaCores === null
       ? finding("quota", "ok", "none", "")
@@ -141,7 +141,7 @@ function programFindings({ clock, flags, node }: Observed): Finding[] {
     finding(
       ...(["flags", slow.length > 0 ? "bad" : flags.length > 0 ? "warn" : "ok"] as const),
       flags.length === 0 ? "none" : flags.join(" "),
-      flags.length === 0 ? "" : "measure without: they change the code",
+      flags.length === 0 ? "" : "remove them: they change the code",
     ),
     finding(
       ...(["Node", wanted ? "ok" : "warn", node.version] as const),

@@ -57,7 +57,7 @@ export function explainLines(
       `p improved = ${digits(judgement.pImproved!)}; p equivalent = ${digits(judgement.pEquivalent!)}`,
     isJudged
       ? `Benjamini-Hochberg over ${judged.length} rows at ${RATE} / ${judging.length} looks`
-      : `so early a row is only called equivalent, at p <= ${SETTLED_P}`,
+      : `an early look can only call a row equivalent, at p <= ${SETTLED_P}`,
     `Hodges-Lehmann ${percent(judgement.hodgesLehmann ?? 0)}, ` +
       `signed ranks p = ${judgement.signFlip === null ? "not asked for" : digits(judgement.signFlip)}`,
   );
@@ -113,7 +113,7 @@ function evidenceLines(row: TimingRow): string[] {
     const ms = sum(({ collections: { base, head } }) => base.ms + head.ms);
     lines.push(
       `order: ${sum(({ order }) => order.blocks)} blocks, ` +
-        `${sum(({ order }) => order.overlaps)} began before the one before had ended`,
+        `${sum(({ order }) => order.overlaps)} began before the previous one was finished`,
       `collections in blocks: ${ms.toFixed(1)} ms; blocks with a full one: ` +
         `${major("base")} of the base, ${major("head")} of the head`,
     );

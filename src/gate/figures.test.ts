@@ -135,7 +135,7 @@ describe("rows of figures", () => {
       values,
     );
     expect(rows.map(({ rounds }) => rounds.length)).toEqual([1, 0, 0]);
-    expect(rows[2]!.note).toBe("too few messages in a round to tell it");
+    expect(rows[2]!.note).toBe("too few messages in a round to estimate it");
   });
 
   it("stand on equal results at every size", async () => {

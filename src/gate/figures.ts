@@ -43,7 +43,7 @@ const ABOVE_MIN = 20;
 /** A fitted exponent counts as changed when it grew by 0.05 (a factor of 2^0.05 for each doubling of the size). */
 const EXPONENT_MAX = 0.05;
 
-const few = "too few messages in a round to tell it";
+const few = "too few messages in a round to estimate it";
 
 export type FigureName = "usage" | "tails" | "growth";
 

@@ -42,7 +42,7 @@ export interface Evidence {
 export interface JudgeRule {
   /** Numbers of rounds after which the rows are judged, ascending. */
   readonly looks: readonly number[];
-  /** Draws sampled sign flips. */
+  /** Seed of the sampled sign flips. */
   readonly seed: number;
 }
 
@@ -168,7 +168,7 @@ function look(
     return {
       state,
       note:
-        sign !== 0 && !isSound ? "a few rounds make the change: their ranks do not show it" : null,
+        sign !== 0 && !isSound ? "a few rounds cause the change: the rank test does not confirm it" : null,
       look: number,
       estimate,
       interval: intervalOf(estimate),

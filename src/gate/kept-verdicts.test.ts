@@ -115,7 +115,7 @@ describe("a machine is unstable", () => {
     expect(rows.map((row) => unstableReason([row]))).toEqual([
       null,
       "unstable: other machines took 1.1 % of the time",
-      "unstable: a quota held it 12.5 % of the time",
+      "unstable: a quota throttled it 12.5 % of the time",
       null,
     ]);
   });

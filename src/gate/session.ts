@@ -359,7 +359,7 @@ class Session {
       // A process that has just started still belongs to the terminal's group, so Ctrl-C ends it.
       if (expiry?.aborted === true || plan.signal.aborted) return false;
       const reason = (error as Error).message.split("\n")[0]!;
-      const note = confirms ? `failed when it was to be confirmed: ${reason}` : reason;
+      const note = confirms ? `failed during the confirmation: ${reason}` : reason;
       work.row = { ...row, status: "failed", note };
       work.figures = withFigures(work.figures, work.row, {});
     }

@@ -35,7 +35,7 @@ export class VariantServer {
     }
     if (request.ask === "prepare") return this.#prepare(request.source, request, request.compares);
     if (request.ask === "close") return this.close();
-    if (this.#held === undefined) throw new Error("no arm was prepared");
+    if (this.#held === undefined) throw new Error("no variant was prepared");
     const { variant, timer, figures, task } = this.#held;
     switch (request.ask) {
       case "result":

@@ -82,7 +82,7 @@ function instabilityOf(rows: readonly TimingRow[]): Instability | null {
   const unstable = (cause: string): Instability => ({ reason: `unstable: ${cause}`, size });
   if (moves.length > 0) return unstable("a canary moved");
   if (stolen > LOST_MAX) return unstable(`other machines took ${shareText(stolen)}`);
-  return throttled > LOST_MAX ? unstable(`a quota held it ${shareText(throttled)}`) : null;
+  return throttled > LOST_MAX ? unstable(`a quota throttled it ${shareText(throttled)}`) : null;
 }
 
 /** true for a change whose whole interval lies so far beyond the floor that the disturbance cannot explain it. */

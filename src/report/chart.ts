@@ -98,7 +98,7 @@ export interface ScatterModel extends ChartText {
   readonly lines: readonly ScatterLine[];
   /** Marks of a few pixels, for hundreds of points. */
   readonly isFine?: boolean;
-  /** Stretches of the x axis on a tinted ground. */
+  /** Stretches of the x axis on a tinted background. */
   readonly shades?: readonly Shade[];
 }
 
@@ -256,8 +256,8 @@ function forestKey({ rows }: ForestModel): string {
   const marks = states.map((state) => {
     const { style, marker, isFull } = FOREST_LOOKS[state]!;
     const shape = MARKER_PATHS[marker as (typeof MARKERS)[number]];
-    const plotted = isFull ? shape : shape.replace('fill="currentColor"', HOLLOW);
-    return item(svgSwatch(style, MARKER_BOX, plotted), state);
+    const marker = isFull ? shape : shape.replace('fill="currentColor"', HOLLOW);
+    return item(svgSwatch(style, MARKER_BOX, marker), state);
   });
   return [
     ...marks,

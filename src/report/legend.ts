@@ -24,7 +24,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
   "Healed after rounds": "rounds until no link leads to a crashed node",
   "Largest part": "live nodes that links still connect",
   // Benches and measuring
-  Base: "the build that is compared with",
+  Base: "the build that the head is compared with",
   Head: "the build that is judged",
   Detectable: "the smallest change that these rounds would find 4 times out of 5",
   Floor: "smaller changes do not count",

@@ -1,6 +1,9 @@
-/** Ends of a log axis around positive values. */
+/** When an axis needs a log scale, and its ends around positive values. */
 
-/** The nearest 1, 2 or 5 times a power of ten below and above, with a little air. */
+/** Values further apart than this factor need a log scale. */
+export const LINEAR_FACTOR_MAX = 20;
+
+/** The nearest 1, 2 or 5 times a power of ten below and above, with a small margin. */
 export function logBounds(values: readonly number[]): { min: number; max: number } {
   const low = Math.min(...values) / 1.08;
   const high = Math.max(...values) * 1.08;

@@ -1,6 +1,6 @@
 /**
  * Seeded randomness for building networks on the host: xoshiro128++ (Blackman, Vigna 2021,
- * Scrambled Linear Pseudorandom Number Generators). Trials draw from kernels/random instead.
+ * Scrambled Linear Pseudorandom Number Generators). Trials use kernels/random instead.
  */
 
 /** One stream of random words; each (seed, purpose) has its own. */
@@ -55,7 +55,7 @@ const GOLDEN = 0x9e3779b9;
 /**
  * The stream of (seed, purpose); different pairs give different states, as mixing is a bijection.
  * @param seed u32
- * @param purpose u32, what the draws are for
+ * @param purpose u32, what the random values are for
  */
 export function seededStream(seed: number, purpose: number): SeededStream {
   const stream = new SeededStream([

@@ -105,7 +105,7 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
   ["views cyclon --crash 2", /--crash must be a number from 0 to 0\.99, got "2"/],
   ["wasm --only sise", /--only must be one of phases, .*did you mean size\?/],
   ["wasm --only size --against gone.wasm", /--against must be a file that can be read.*ENOENT/],
-  ["compare ts wsm", /"wsm" is not an arm \(wasm, ts\)/],
+  ["compare ts wsm", /"wsm" is not a variant \(wasm, ts\)/],
   ["compare ts wasm --out a-file", /--out must be a folder that can be written, got "a-file"/],
   ["compare ts wasm --past gone.jsonl", /--past needs --shard/],
   ["compare ts wasm --budget 5", /--budget must be a time from 1s to 24h, e\.g\. 5m, got "5"/],

@@ -335,7 +335,7 @@ describe("comparing", () => {
     expect(refused.stderr).toMatch(/^hearsay: .*two classes of machine .*--cross-class.*\n$/);
     const asked = await hearsayHere(["compare", "here.jsonl", "there.jsonl", "--cross-class"], cwd);
     expect(asked.code).toBe(0);
-    expect(asked.stdout).toContain("Two classes of machine: a change may be theirs.");
+    expect(asked.stdout).toContain("Two classes of machine: the machines may cause a change.");
   });
 
   it("never gates, and exits as the manual says", async () => {

@@ -55,7 +55,7 @@ describe("compare", () => {
     );
     const mixed = await hearsayHere(["compare", "a", "ts", ...quick], cwd);
     expect(mixed).toMatchObject({ code: 2, stdout: "" });
-    expect(mixed.stderr).toContain("two built folders or two arms");
+    expect(mixed.stderr).toContain("two built folders or two variants");
     expect(readdirSync(join(cwd, "out")).filter((name) => name.endsWith(".html"))).toEqual([]);
   });
 });
@@ -76,7 +76,7 @@ describe("doctor", () => {
 
 describe("bad input", () => {
   it.each([
-    ["compare a-folder ts", /"a-folder" is not an arm \(wasm, ts\) and has no built/],
+    ["compare a-folder ts", /"a-folder" is not a variant \(wasm, ts\) and has no built/],
     ["compare wasm ts --budget soon", /--budget must be a time from 1s to 24h/],
     ["compare wasm ts --only nothing-so-called", /names no bench/],
     ["gate", /it is no git repository/],

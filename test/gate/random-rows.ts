@@ -5,7 +5,7 @@ import type { MeasuredRound, TimingRow, Quad } from "../../src/records/timing/re
 import type { RowWork } from "../../src/records/timing/work.js";
 
 export interface Distribution {
-  /** Time of the head over time of the base, less 1. */
+  /** Time of the head divided by time of the base, minus 1. */
   readonly change?: number;
   /** Width of the noise of a block, and of a whole round. */
   readonly noise?: number;

@@ -67,7 +67,7 @@ describe("the store in a folder", () => {
     const reader = await openStore(folder, "read");
     expect(await reader.entries()).toEqual([entry]);
     await expect(openStore(folder, "write")).rejects.toThrow(
-      /cannot be used: file is not a database \(hearsay history rebuild makes it anew\)/,
+      /cannot be used: file is not a database \(hearsay history rebuild creates it again\)/,
     );
     const made = await openStore(folder, "rebuild");
     expect(await made.entries()).toEqual([entry]);

@@ -1,4 +1,4 @@
-/** Draws small scenarios, and changes parts of them. Times are few ticks and limits are low, so that rare events happen. */
+/** Generates small random scenarios, and changes parts of them. Times are few ticks and limits are low, so that rare events happen. */
 import type { ParameterSpec, Protocol } from "../../src/protocols/protocol.js";
 import type { SeededStream } from "../../src/shared/seeded.js";
 import type { Case } from "../../test/cases/run-case.js";

@@ -27,7 +27,7 @@ const BYTES_PER_TURN = 5;
 const LEVELS = [1, 4, 32];
 const TOO_LONG_COST = 60;
 const REFUSED_COST = 0.3;
-/** The first part of a search draws only new cases. Later this share of the cases is new. */
+/** The first part of a search generates only new cases. Later this share of the cases is new. */
 const FRESH_SHARE = 0.15;
 
 export class Search {

@@ -17,7 +17,7 @@ export function lineOf({ error: { file, line, start, end, text }, reason }: Verd
   return `${file}:${line}: ${short(source.slice(start, end))} -> ${short(text)}   in: ${shown}   (${reason})`;
 }
 
-/** @param drawn errors, also those without a verdict yet */
+/** @param total number of errors, with those without a verdict yet */
 export function report(verdicts: readonly Verdict[], total: number): string {
   const survivors = verdicts.filter(({ isNoticed }) => !isNoticed);
   const areas = Map.groupBy(verdicts, ({ error }) => areaOf(error));
@@ -33,7 +33,7 @@ export function report(verdicts: readonly Verdict[], total: number): string {
     `${"area".padEnd(24)} errors survived`,
     ...rows,
     `${survivors.length} of ${verdicts.length} errors survived: ${share} %`,
-    ...(open === 0 ? [] : [`${open} more were drawn and not judged yet`]),
+    ...(open === 0 ? [] : [`${open} more were chosen and not tested yet`]),
   ].join("\n");
 }
 

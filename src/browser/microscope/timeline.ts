@@ -165,7 +165,7 @@ export class Timeline {
     );
   }
 
-  /** On the page's own ground: a canvas is transparent. */
+  /** On the page's background: a canvas is transparent. */
   #savePng(): void {
     const copy = document.createElement("canvas");
     [copy.width, copy.height] = [this.#canvas.width, this.#canvas.height];

@@ -27,7 +27,7 @@ export function verdictOf(digest: string, address: Address, version: string | un
   const isOther = version !== undefined && (address.version ?? version) !== version;
   const text = isOther
     ? `This link was made with ${address.version}, and this version gives another result.`
-    : `This is another result than that of ${source}, whose digest is ${address.digest}.`;
+    : `This result differs from that of ${source}, whose digest is ${address.digest}.`;
   return { state: "wrong", text: `✕ ${text}` };
 }
 

@@ -10,15 +10,16 @@ import { POOLS, SYSTEMS, type AdviseFlags } from "./flags.js";
 const HELP = `
 CONFIG is a file or a folder of Consul, Redis, Valkey, etcd or Cassandra; also
 a Kubernetes or Compose file, a systemd unit, an env file, or the output of
-redis-cli. "-" is stdin. Your files are never written, and no secret of theirs
-is printed or stored.
+redis-cli. "-" is stdin. hearsay never changes your files, and never prints
+or stores a secret from them.
 
-Goals take allKnow, promotedFirst (Redis), leaderlessMs (etcd), and the other
-measures of hearsay run.
+A goal can use allKnow, promotedFirst (Redis), leaderlessMs (etcd), or any other
+measure of hearsay run.
 
-Exit code: 0 when the goals are met, by your settings or by the change; 1 when
-no accepted values meet them; 3 when trials or --budget were too few to decide.
-With --check your own settings must meet them.
+Exit codes:
+  0  your settings meet the goals, or the proposed change does
+  1  no valid values meet them; with --check: your settings miss a goal
+  3  undecided: use more --trials or a longer --budget
 
 Examples:
   hearsay advise /etc/consul.d --nodes 800 --goal "allKnow <= 12 s" \\
@@ -40,12 +41,12 @@ const whole = (flag: string, min: number, max: number): ((text: string) => numbe
 
 export const adviseCommand = defineCommand({
   name: "advise",
-  summary: "read your cluster's configuration, and say what to change",
+  summary: "read your cluster's configuration, and propose a change",
   description:
-    "Read a cluster's configuration. Print when a crash is known, which pause is survived, and the smallest change that meets your goals.",
+    "Read a cluster's configuration. Print how soon a crash is detected, the longest pause that a node survives, and the smallest change that meets your goals.",
   flags: (command) =>
     command
-      .argument("<config...>", "files or folders; a later one wins")
+      .argument("<config...>", "files or folders; later ones override earlier ones")
       .option(
         "--nodes <count>",
         "size of the cluster, if the files do not give it",
@@ -54,10 +55,10 @@ export const adviseCommand = defineCommand({
       .option("--goal <text>", '"allKnow <= 12 s"; repeatable', appendFlag)
       .option(
         "--longest-pause <time>",
-        "a pause of one node that must be survived, e.g. 8s",
+        "a node must survive a pause of this length, e.g. 8s",
         pauseFlag,
       )
-      .option("--check", "search no change; exit 1 if your settings miss a goal")
+      .option("--check", "only check your settings; exit 1 if they miss a goal")
       .option("--system <name>", SYSTEMS.join(", "), (text) =>
         checkChoice("--system", text.toLowerCase(), SYSTEMS),
       )

@@ -7,14 +7,15 @@ const ROUNDS = { min: 1, max: 1000, integer: true };
 
 const HELP = `
 FILTER is kernels (all of them, the default), a family (bloom, merkle ...) or
-part of a bench's name. Each bench compares results before it takes times; its
-arms (WASM, TypeScript, npm packages, a C twin where gcc stands) run in random
-order, round by round, and ratios are paired by round. Times vary with the
-machine, ratios within one run much less. --quick is no basis for a verdict.
+part of a bench's name. A bench has variants: WASM, TypeScript, npm packages,
+and C if gcc is installed. Their results are compared first. Then each round
+times them in random order. Times depend on the machine; ratios within one run
+depend on it much less. --quick is too short for a reliable result.
 
-FILE.js or .ts is a file of yours for tinybench, vitest or mitata. Its tasks are
-timed in turns, in 5 rounds of new processes, or with --quick in one process.
-Exits: 0, 2 for what cannot be loaded, 4 when results differ or a task throws.
+FILTER can also be your own .js or .ts file for tinybench, vitest or mitata. Its
+tasks take turns, in 5 rounds of new processes (--quick: in one process).
+
+Exit codes: 2 if a file cannot be loaded, 4 if results differ or a task throws.
 
 Examples:
   hearsay bench kernels --quick
@@ -26,13 +27,13 @@ Examples:
 export const benchCommand = defineCommand({
   name: "bench",
   summary: "time the kernels: WASM, TypeScript, packages, C",
-  description: "Time kernels on WASM and TypeScript beside npm packages and C twins.",
+  description: "Time the kernels in WASM and TypeScript, and compare with npm packages and C.",
   flags: (command) =>
     command
-      .argument("[filter]", "kernels, a family, part of a name, or a file of yours", "kernels")
+      .argument("[filter]", "kernels, a family, part of a name, or your own file", "kernels")
       .option("--quick", "smallest size of each bench, 3 short rounds")
       .option("--full", "all sizes, 9 long rounds; takes an hour")
-      .option("--profile", "time by function, and .cpuprofile files")
+      .option("--profile", "show time by function; write .cpuprofile files")
       .option("--rounds <count>", "rounds per bench", numberFlag("--rounds", ROUNDS))
       .option("--seed <number>", "seed of the random order", seedFlag, 1),
   common: RECORD_FLAGS,

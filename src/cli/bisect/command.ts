@@ -4,10 +4,14 @@ import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 import { buildFlag, countFlag, timingFlags, ownBenchesFlag } from "../gate/flags.js";
 
 const HELP = `
-Each step measures a commit between the last good and the first bad one, beside
-the last good one, until that row is regressed or equivalent. Commits that do
-not build or load, or lack the row, are skipped. Exits: 0 found, 1 it is not
-slower at --bad, 3 the range cannot be made smaller.
+Each step takes a commit between the last good and the first bad one. It
+compares that commit with the last good one, until the row is regressed or
+equivalent. It skips commits that do not build, do not load, or lack the row.
+
+Exit codes:
+  0  the commit was found
+  1  the row is not slower at --bad
+  3  the range cannot be made smaller
 
 Examples:
   hearsay bisect random/raw-words/wasm --good v1.0 --bad HEAD
@@ -18,12 +22,12 @@ Examples:
 export const bisectCommand = defineCommand({
   name: "bisect",
   summary: "find the commit that made one row slower",
-  description: "Measure one row between two commits until one commit is left.",
+  description: "Find the commit that made one row slower, by binary search.",
   flags: (command) =>
     ownBenchesFlag(countFlag(buildFlag(timingFlags(command))))
-      .argument("<row>", "row of a record, whole")
-      .requiredOption("--good <ref>", "a commit where it was fast")
-      .requiredOption("--bad <ref>", "a later one where it is slow"),
+      .argument("<row>", "full name of a row in a record")
+      .requiredOption("--good <ref>", "a commit where the row is fast")
+      .requiredOption("--bad <ref>", "a later commit where the row is slow"),
   common: RECORD_FLAGS,
   help: HELP,
   run: async (context, row: string, flags: BisectFlags) =>

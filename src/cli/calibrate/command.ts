@@ -4,7 +4,8 @@ import { judgeFlags, buildFlag } from "../gate/flags.js";
 import type { TimingFlags } from "../gate/timing.js";
 
 const HELP = `
-Floors count from the tenth run on, on one class of machine.
+A floor is the smallest change that counts. Measured floors are used after ten
+runs on one class of machine.
 
 Examples:
   hearsay calibrate --budget 10m
@@ -13,7 +14,7 @@ Examples:
 export const calibrateCommand = defineCommand({
   name: "calibrate",
   summary: "measure HEAD against itself; write floors",
-  description: "Build HEAD twice, in two folders, and keep how far equal code differs here.",
+  description: "Build HEAD twice, and record how much the times of equal code differ here.",
   flags: (command) => buildFlag(judgeFlags(command)),
   common: RECORD_FLAGS,
   help: HELP,

@@ -5,8 +5,10 @@ import { refuseExports } from "../gate/exports.js";
 import type { TimingFlags } from "../gate/timing.js";
 
 const EXAMPLES = `
---also adds rows: usage (cpu, heap), tails (p50, p90, p99 from when a message
-was due, at half load), growth (of time as the size doubles).
+--also adds rows:
+  usage   CPU time and heap
+  tails   latency at half load: p50, p90 and p99, from when a message was due
+  growth  how the time grows when the size doubles
 
 Examples:
   hearsay compare ts wasm --only random
@@ -17,17 +19,17 @@ Examples:
 
 export const compareCommand = defineCommand({
   name: "compare",
-  summary: "measure two built folders, or two arms, side by side",
+  summary: "compare two built folders, or two variants",
   description:
-    "Compare two built checkouts (A the base, B the head), two arms, or two stored results.",
+    "Compare two built checkouts (A is the base, B the head), two variants, or two stored results.",
   flags: (command) =>
     judgeFlags(command)
       .argument(
         "<A>",
-        "built folder, an arm (wasm, ts), a task of --suite, a record, or results of another tool",
+        "built folder, a variant (wasm, ts), a task of --suite, a record, or results of another tool",
       )
-      .argument("<B>", "the same")
-      .option("--cross-class", "compare stored times of two classes of machine"),
+      .argument("<B>", "of the same kind as A")
+      .option("--cross-class", "allow stored times from two classes of machine"),
   common: RECORD_FLAGS,
   help: `${VERDICT_HELP}${EXAMPLES}`,
   run: async (context, a: string, b: string, flags: TimingFlags & { crossClass?: true }) => {

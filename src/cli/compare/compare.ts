@@ -20,7 +20,7 @@ export async function runCompare(
   const sides = flags.suite === undefined ? { base: sideOf(a), head: sideOf(b) } : suiteSides(a, b);
   if ((sides.base.variant === null) !== (sides.head.variant === null)) {
     throw new InputError(
-      `compare takes two built folders or two arms, got one of each: ${shown(a)} and ${shown(b)}`,
+      `compare takes two built folders or two variants, got one of each: ${shown(a)} and ${shown(b)}`,
     );
   }
   return reportOutcome(await measureSides("compare", sides, flags, context), accept, flags);

@@ -3,8 +3,8 @@ import { defineCommand } from "../frame/command.js";
 
 export const explainCommand = defineCommand({
   name: "explain",
-  summary: "the arithmetic of one verdict, from its record",
-  description: "Print how a row's verdict follows from its raw quads.",
+  summary: "show how the verdict of one row was computed",
+  description: "Print how the verdict of a row follows from its measured times.",
   flags: (command) =>
     command
       .argument("<id>", "row, or part of its name")

@@ -4,14 +4,14 @@ import { defineCommand } from "../frame/command.js";
 
 export const exportCommand = defineCommand({
   name: "export",
-  summary: "times of a measured record for Bencher or github-action-benchmark",
-  description: "Print the head's times in the format of a service that keeps time lines.",
+  summary: "export times for Bencher or github-action-benchmark",
+  description: "Print the times of the head in the format of a benchmark tracking service.",
   flags: (command) =>
     command
       .argument("<record>", "file written by compare, gate, calibrate or merge")
       .option("--bencher", "Bencher Metric Format")
       .option("--github-action-benchmark", "customSmallerIsBetter of github-action-benchmark")
-      .option("-o, --output <file>", "where it goes, else stdout"),
+      .option("-o, --output <file>", "output file; stdout by default"),
   common: ["quiet"],
   help: "\nExamples:\n  hearsay export reports/gate-1234abcd.jsonl --bencher\n",
   run: async (context, file: string, flags: ExportFlags) =>

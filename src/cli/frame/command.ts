@@ -9,9 +9,9 @@ import type { Host } from "./host.js";
 import { deliver, type OutputFlags, type Result } from "./result.js";
 
 const COMMON_FLAGS = {
-  out: ["-o, --out <folder>", "where records and pages go", "reports"],
+  out: ["-o, --out <folder>", "folder for records and pages", "reports"],
   report: ["--no-report", "write no HTML page"],
-  json: ["--json", "print JSON, and nothing else, on stdout"],
+  json: ["--json", "print only JSON on stdout"],
   quiet: ["--quiet", "no progress, no summary"],
 } as const satisfies Record<string, readonly [flag: string, help: string, byDefault?: string]>;
 

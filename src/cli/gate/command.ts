@@ -4,8 +4,9 @@ import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 import { VERDICT_HELP, judgeFlags, buildFlag, countFlag, ownBenchesFlag } from "./flags.js";
 
 const COUNT_HELP = `
-The work of each row is counted first, exactly. A row with equal counts and
-equal files is not timed. A slower row names the functions that do more.
+First, hearsay counts the exact work of each row. It does not time a row whose
+counts and files are equal. For a slower row it names the functions that do
+more work.
 `;
 
 const EXAMPLES = `
@@ -20,14 +21,14 @@ export const gateCommand = defineCommand({
   name: "gate",
   summary: "measure a commit against another; exit 1 if it is slower",
   description:
-    "Build a base commit and HEAD side by side, measure both, judge. Without --base: the working tree against HEAD.",
+    "Build a base commit and HEAD, measure both, and fail if HEAD is slower. Without --base, compare the working tree with HEAD.",
   flags: (command) => {
     command
       .option("--base <ref>", "commit to compare HEAD with, e.g. main")
       .option("--edits", "with --base: include edits that are not committed");
     countFlag(command)
       .option("--no-count", "time every row, also those with the same work")
-      .option("--profile", "time by function, and .cpuprofile files");
+      .option("--profile", "show time by function; write .cpuprofile files");
     return ownBenchesFlag(buildFlag(judgeFlags(command)));
   },
   common: RECORD_FLAGS,

@@ -113,7 +113,7 @@ async function measureBuilt(
     const isUnbuilt = flags.suite !== undefined && flags.build === undefined;
     if (!(error instanceof LoadFailure && isUnbuilt)) throw error;
     throw new LoadFailure(
-      `${error.message}; if it has to be built, say how: --build "npm run build"`,
+      `${error.message}; if it needs a build, add --build "npm run build"`,
     );
   }
 }

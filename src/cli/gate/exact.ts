@@ -32,7 +32,7 @@ export async function exactRows(
 ): Promise<readonly TimingRow[]> {
   if (base.variant !== null) {
     if (size === undefined) return [];
-    throw new InputError("--size compares built files of two folders or commits, not two arms");
+    throw new InputError("--size compares built files of two folders or commits, not two variants");
   }
   const isAsked = purpose === "bisect" ? isExactName(only) : purpose !== "calibrate";
   if (!isAsked || purpose === "anchor") return [];

@@ -23,7 +23,7 @@ const KEYS = Object.keys(FORMATS) as (keyof ExportFlags)[];
 export function exportFlags(command: Command): Command {
   return command
     .option("--markdown <file>", "a comment for a pull request, under 60 000 characters")
-    .option("--junit <file>", "JUnit XML: what regressed is a failure")
+    .option("--junit <file>", "JUnit XML; a regression is a failure")
     .option("--openmetrics <file>", "OpenMetrics text, for Prometheus and GitLab")
     .option("--csv <file>", "comma-separated values, one line per row");
 }

@@ -14,52 +14,59 @@ const FLOOR = { min: 0, max: 10, unit: "%" };
 const SIZE_LIMIT = { min: 0, max: 1000, unit: "%" };
 
 export const VERDICT_HELP = `
-Each row is one arm of one bench, timed in rounds of two fresh processes that
-take turns block by block (ABBA or BAAB, drawn from --seed). A row is
-regressed, improved, equivalent, inconclusive or advisory. Exits: 0 no
-regression, 1 a confirmed one, 2 usage, 3 undecided (--strict), 4 wrong
-results or a crash, 5 a bench is missing from the head (--require-all).
+A row is one variant of one bench. Each round times it in two new processes,
+base (A) and head (B). They take turns in quads: four blocks of calls, ABBA or
+BAAB at random. The verdict is regressed, improved, equivalent, inconclusive or
+advisory.
+
+Exit codes:
+  0  no regression
+  1  a confirmed regression
+  2  wrong usage
+  3  undecided (with --strict)
+  4  wrong results, or a crash
+  5  the head lacks a bench (with --require-all)
 `;
 
-/** What all commands have that measure in pairs. */
+/** Flags of all commands that measure in pairs. */
 export function timingFlags(command: Command): Command {
   return command
-    .option("--only <part>", "benches with this in their name", "")
-    .option("--also <figures>", "rows besides time: usage,tails,growth", alsoFlag)
+    .option("--only <part>", "only benches with this text in their name", "")
+    .option("--also <figures>", "measure more than time: usage,tails,growth", alsoFlag)
     .option("--budget <time>", "end within this time, e.g. 5m or 90s", timeFlag("--budget"))
-    .option("--rounds <count>", "rounds of the first and only look", numberFlag("--rounds", ROUNDS))
-    .option("--quads <count>", "quads per round", numberFlag("--quads", QUADS), 20)
+    .option("--rounds <count>", "run exactly this many rounds, then decide", numberFlag("--rounds", ROUNDS))
+    .option("--quads <count>", "quads (four timed blocks) per round", numberFlag("--quads", QUADS), 20)
     .option("--floor <percent>", "smallest change that counts", numberFlag("--floor", FLOOR), 2)
     .option("--seed <number>", "seed of all random orders", seedFlag, 1)
-    .option("--smallest", "smallest size of each bench")
+    .option("--smallest", "only the smallest size of each bench")
     .option(
       "--suite <file>",
-      "benches of yours, tinybench or vitest; or a pattern, in quotes",
+      "your benches for tinybench or vitest: a file, or a pattern in quotes",
       appendFlag,
     );
 }
 
-/** Of commands that measure commits, not folders as they stand. */
+/** For commands that build the commits that they measure. */
 export function buildFlag(command: Command): Command {
-  return command.option("--build <line>", "builds a commit, e.g. 'npm run build'");
+  return command.option("--build <line>", "build command, e.g. 'npm run build'");
 }
 
 export function countFlag(command: Command): Command {
-  return command.option("--count", "count the work and time nothing; --floor applies");
+  return command.option("--count", "count the work instead of timing; --floor applies");
 }
 
 export function ownBenchesFlag(command: Command): Command {
-  return command.option("--own-benches", "each commit runs its own form of a bench file");
+  return command.option("--own-benches", "each commit runs its own version of a bench file");
 }
 
-/** What those have beside it that judge: their runs can be cut into shards, and their verdicts go to a CI. */
+/** Flags of the commands that give verdicts: shards, and outputs for a CI. */
 export function judgeFlags(command: Command): Command {
   return exportFlags(timingFlags(command))
     .option("--size <file>", "compare sizes of built files, e.g. 'dist/*.js'", appendFlag)
-    .option("--size-limit <percent>", "growth that fails", numberFlag("--size-limit", SIZE_LIMIT))
+    .option("--size-limit <percent>", "fail when a size grows by more than this", numberFlag("--size-limit", SIZE_LIMIT))
     .option("--shard <i/n>", "measure part i of n; hearsay merge joins them", shardFlag)
-    .option("--past <record...>", "records whose times make the shards equally long")
-    .option("--accept <file>", "slowdowns that are accepted (hearsay.accept.yaml)")
+    .option("--past <record...>", "earlier records, used to balance the shards")
+    .option("--accept <file>", "file of accepted slowdowns (hearsay.accept.yaml)")
     .option("--strict", "exit 3 when a row stays inconclusive")
     .option("--require-all", "exit 5 when the head lacks a bench");
 }

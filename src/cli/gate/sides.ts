@@ -65,7 +65,7 @@ export function sideOf(text: string): Side {
   const root = resolve(text);
   if (!existsSync(join(root, "dist", "bench", "kernels.js"))) {
     throw new InputError(
-      `${shown(text)} is not an arm (wasm, ts) and has no built dist/bench/kernels.js`,
+      `${shown(text)} is not a variant (wasm, ts) and has no built dist/bench/kernels.js`,
     );
   }
   return { root, variant: null, commit: text };

@@ -87,7 +87,7 @@ export function checkTimingFlags({
     throw new InputError("--also cannot be used with --suite: tasks of a suite have only times");
   }
   if (past !== undefined && shard === undefined) {
-    throw new InputError("--past needs --shard I/N: it says how long each part takes");
+    throw new InputError("--past needs --shard I/N: earlier records only balance shards");
   }
 }
 

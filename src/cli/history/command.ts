@@ -8,9 +8,9 @@ import { numberFlag } from "../frame/flags.js";
 const LAST = { min: 1, max: 1000, integer: true };
 
 const HELP = `
-A history is a folder of records, append-only, with an index that is made from
-them; or a PostgreSQL database (npm install pg). Each commit is measured beside
-a pinned reference build, so that a trend outlives the machine it began on.
+A history is an append-only folder of records with an index, or a PostgreSQL
+database (npm install pg). Each commit is compared with a pinned reference
+build. So a trend continues when the machine changes.
 
 Examples:
   hearsay history measure --last 20 --count
@@ -22,7 +22,7 @@ Examples:
 const addCommand = defineCommand({
   name: "add",
   summary: "add records of gate, compare, merge ...",
-  description: "Add whole records; one that is there already stays as it is.",
+  description: "Add complete records. Records that are already there do not change.",
   flags: (command) =>
     storeFlag(command).argument("<record...>", "files written by gate, compare, calibrate, merge"),
   common: ["quiet"],
@@ -32,7 +32,7 @@ const addCommand = defineCommand({
 
 const listCommand = defineCommand({
   name: "list",
-  summary: "the records, newest first",
+  summary: "list the records, newest first",
   description: "List the records of the history, newest first.",
   flags: storeFlag,
   common: ["json"],
@@ -41,10 +41,10 @@ const listCommand = defineCommand({
 
 const showCommand = defineCommand({
   name: "show",
-  summary: "the verdicts of one record",
+  summary: "print the verdicts of one record",
   description: "Print one record's verdicts, or the record itself.",
   flags: (command) =>
-    storeFlag(command).argument("<record>", "its key or id, or how one of them begins"),
+    storeFlag(command).argument("<record>", "key or id of the record, or a prefix of it"),
   common: ["json"],
   run: async (_, prefix: string, flags: StoreFlags) =>
     (await import("./history.js")).runHistoryShow(prefix, flags),
@@ -52,8 +52,8 @@ const showCommand = defineCommand({
 
 const exportCommand = defineCommand({
   name: "export",
-  summary: "all records as JSON Lines",
-  description: "Print all records, oldest first, as JSON Lines: what report reads, and add.",
+  summary: "print all records as JSON Lines",
+  description: "Print all records, oldest first, as JSON Lines for report or history add.",
   flags: storeFlag,
   run: async (context, flags: StoreFlags) =>
     (await import("./history.js")).runHistoryExport(flags, context),
@@ -61,20 +61,20 @@ const exportCommand = defineCommand({
 
 const rebuildCommand = defineCommand({
   name: "rebuild",
-  summary: "make the index anew from the records",
-  description: "Throw the index away and make it anew from the records.",
+  summary: "rebuild the index from the records",
+  description: "Delete the index and build it again from the records.",
   flags: storeFlag,
   run: async (_, flags: StoreFlags) => (await import("./history.js")).runHistoryRebuild(flags),
 });
 
 const trendCommand = defineCommand({
   name: "trend",
-  summary: "how each row's time moved, and where",
-  description: "Print each row's level and its changes with the range of commits.",
+  summary: "show where each row's time changed",
+  description: "Print each row's time, its changes, and the commits that caused them.",
   flags: (command) =>
     storeFlag(command)
-      .argument("[part]", "rows with this in their name", "")
-      .option("-o, --output <file>", "a page with a chart for each row"),
+      .argument("[part]", "only rows with this text in their name", "")
+      .option("-o, --output <file>", "write a page with a chart for each row"),
   common: ["json"],
   run: async (context, part: string, flags: TrendFlags) =>
     (await import("./history.js")).runHistoryTrend(part, flags, context),
@@ -84,12 +84,12 @@ const measureCommand = defineCommand({
   name: "measure",
   summary: "measure commits against the pinned reference",
   description:
-    "Measure HEAD beside the pinned reference, and add the record. With --last or a range: measure each commit that has no record, with today's benches, and write trend.html.",
+    "Compare HEAD with the pinned reference, and add the record. With --last or a range: measure each commit that has no record, with the current benches, and write trend.html.",
   flags: (command) =>
     storeFlag(ownBenchesFlag(countFlag(buildFlag(timingFlags(command)))))
       .argument("[range]", "commits, e.g. v1.0..HEAD")
-      .option("--last <count>", "the last commits of the branch", numberFlag("--last", LAST))
-      .option("--reference <ref>", "the first time: the commit to pin"),
+      .option("--last <count>", "measure this many recent commits of the branch", numberFlag("--last", LAST))
+      .option("--reference <ref>", "the commit to pin; needed the first time"),
   common: RECORD_FLAGS,
   run: async (context, range: string | undefined, flags: HistoryTimingFlags) =>
     (await import("./history.js")).runHistoryMeasure(range, flags, context),
@@ -97,8 +97,8 @@ const measureCommand = defineCommand({
 
 const anchorCommand = defineCommand({
   name: "anchor",
-  summary: "move the pinned reference, measuring old and new",
-  description: "Measure a new reference beside the old one and pin it.",
+  summary: "pin a new reference",
+  description: "Compare a new reference with the old one, and pin it.",
   flags: (command) =>
     storeFlag(countFlag(buildFlag(timingFlags(command)))).argument("<ref>", "the new reference"),
   common: RECORD_FLAGS,
@@ -108,8 +108,8 @@ const anchorCommand = defineCommand({
 
 export const historyCommand = defineCommand({
   name: "history",
-  summary: "keep records; show how times moved over commits",
-  description: "Keep records of measuring and show how each row's time moved, commit by commit.",
+  summary: "keep records; show how times changed over commits",
+  description: "Store timing records, and show how each row's time changed from commit to commit.",
   help: HELP,
   commands: [
     addCommand,

@@ -14,11 +14,11 @@ Examples:
 export const importCommand = defineCommand({
   name: "import",
   summary: "make a record of another tool's results",
-  description: "Read results of another tool; what order they were measured in is lost.",
+  description: "Convert results of another tool. They do not contain the order of the samples.",
   flags: (command) =>
     command
       .argument("<file...>", "results, or a folder of Criterion.rs")
-      .option("-o, --output <file>", "where the record goes, else stdout"),
+      .option("-o, --output <file>", "output file; stdout by default"),
   common: ["quiet"],
   help: HELP,
   run: async (context, files: string[], flags: ImportFlags) =>

@@ -9,18 +9,18 @@ const SPLIT = { min: 2, max: SHARDS_MAX, integer: true };
 
 export const mergeCommand = defineCommand({
   name: "merge",
-  summary: "put the shards of a run together and judge all rows again",
-  description: "Make one record of the shards of a run; exits as the run would have.",
+  summary: "merge the shards of a run and judge all rows again",
+  description: "Merge the shards of a run into one record. Exit codes are those of gate.",
   flags: (command) =>
     exportFlags(command)
       .argument("<part...>", "records of all shards, in any order")
-      .requiredOption("-o, --output <file>", "where the whole record goes")
+      .requiredOption("-o, --output <file>", "file for the merged record")
       .option(
         "--split <count>",
-        "the other way: cut one record into parts",
+        "instead, split one record into parts",
         numberFlag("--split", SPLIT),
       )
-      .option("--accept <file>", "slowdowns that are accepted (hearsay.accept.yaml)")
+      .option("--accept <file>", "file of accepted slowdowns (hearsay.accept.yaml)")
       .option("--strict", "exit 3 when a row stays inconclusive")
       .option("--require-all", "exit 5 when the head lacks a bench"),
   common: ["quiet"],

@@ -6,14 +6,14 @@ import { appendFlag } from "../frame/flags.js";
 import type { CiFlags } from "./ci.js";
 
 const HELP = `
-NAME is a folder that does not exist yet, such as my-gossip. It gets a
-protocol that runs as it is, with a test that checks a figure; or a program that
-runs as the nodes, with the calls that it may make and the line that builds it.
-Of a protocol, --from names what it is: rumor (the default), detector, counter
-or election. Of a program it names its language (c, rust, go or typescript),
-or a library that then runs as the nodes: foca, memberlist or pittacus.
-With wasm it gets one function in TypeScript and in AssemblyScript, to compare.
-With ci it is github or gitlab: the project gets a job that runs hearsay gate.
+KIND is one of these. Except for ci, NAME is a new folder, such as my-gossip.
+  protocol  A working protocol, with a test. --from chooses the template:
+            rumor (the default), detector, counter or election.
+  program   A program that runs as the nodes, with its host calls and its build
+            command. --from chooses a language (c, rust, go or typescript) or a
+            library (foca, memberlist or pittacus).
+  wasm      One function in TypeScript and in AssemblyScript, to compare them.
+  ci        A job that runs hearsay gate. NAME is github or gitlab.
 
 Examples:
   hearsay new protocol my-gossip
@@ -32,17 +32,17 @@ interface NewFlags extends CiFlags {
 export const newCommand = defineCommand({
   name: "new",
   summary: "write a protocol, a program, a WASM comparison or a CI job",
-  description: "Write the folder of a new protocol, program or WASM comparison, or a job for CI.",
+  description: "Create a protocol, a program, a WASM comparison or a CI job from a template.",
   flags: (command) =>
     command
       .argument("<kind>", "protocol, program, wasm, ci")
-      .argument("<name>", "its folder; of ci: github, gitlab")
-      .option("--from <start>", "a sort of protocol, a language or a library")
-      .option("--action <owner/repo@ref>", "of ci github: an action that measures")
-      .option("--suite <file>", "of ci: a file of benches, or a pattern in quotes", appendFlag)
-      .option("--count", "of ci: count the work, and time nothing")
-      .option("--history", "of ci github: also keep a history of the default branch")
-      .option("--forks", "of ci github: also comment on pull requests from forks"),
+      .argument("<name>", "the new folder; for ci: github or gitlab")
+      .option("--from <start>", "the template: a kind of protocol, a language or a library")
+      .option("--action <owner/repo@ref>", "ci github: measure with this action")
+      .option("--suite <file>", "ci: a file of benches, or a pattern in quotes", appendFlag)
+      .option("--count", "ci: count the work instead of timing")
+      .option("--history", "ci github: also keep a history of the default branch")
+      .option("--forks", "ci github: also comment on pull requests from forks"),
   help: HELP,
   run: async (_, kind: string, name: string, flags: NewFlags) => ({
     output: await written(kind, name, flags),

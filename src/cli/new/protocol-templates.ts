@@ -92,7 +92,7 @@ scenarios:
 
 const detector: Template = {
   rule: `In each period a node sends the latest heartbeats that it knows to \`fanout\` random peers (van Renesse, Minsky, Hayden 1998).
-When a heartbeat has not risen for \`silence\` ms, the node pings its owner. Without an answer it believes that node down.
+When a heartbeat has not risen for \`silence\` ms, the node pings its owner. Without an answer it believes that the node is down.
 Nodes keep state only for some \`subjects\`, which represent all nodes.`,
   declaration: `import { defineProtocol, fanout } from "hearsay/protocol";
 
@@ -191,8 +191,8 @@ scenarios:
 };
 
 const counter: Template = {
-  rule: `Nodes count themselves by extrema propagation (Baquero, Almeida, Menezes, Jesus 2012). Each node draws \`samples\` exponential
-numbers, and all learn the least of each by gossip. The least of n such numbers is 1 / n in the mean. A node stops sending
+  rule: `Nodes count themselves by extrema propagation (Baquero, Almeida, Menezes, Jesus 2012). Each node picks \`samples\` exponential
+numbers, and all learn the least of each by gossip. The least of n such numbers is 1 / n on average. A node stops sending
 when nothing has changed for \`quiet\` ms.`,
   declaration: `import { defineProtocol, fanout, tolerance } from "hearsay/protocol";
 
@@ -283,7 +283,7 @@ export default defineProtocol({
   summary: "nodes follow the lowest id whose heartbeats they hear by gossip",
   parameters: {
     fanout: { ...fanout, default: 3 },
-    timeout: { description: "age of a heartbeat that counts no more", unit: "ms", default: 1000, min: 1, max: 600_000 },
+    timeout: { description: "age at which a heartbeat expires", unit: "ms", default: 1000, min: 1, max: 600_000 },
   },
   periodMs: () => 100,
   model: {

@@ -47,10 +47,10 @@ export function writeProtocol(path: string, from = "rumor"): string {
   const folder = resolve(path);
   const name = basename(folder);
   if (!PROTOCOL_NAME.test(name)) {
-    throw new InputError(`NAME must have small letters, digits and -, got ${shown(name)}`);
+    throw new InputError(`NAME must have only lowercase letters, digits and -, got ${shown(name)}`);
   }
   if (protocols.some(({ id }) => id === name)) {
-    throw new InputError(`NAME must be new, got ${name}, a protocol of the package`);
+    throw new InputError(`NAME must be new, got ${name}, a built-in protocol`);
   }
   if (existsSync(folder)) throw new InputError(`NAME must be new, got ${path}, which exists`);
   const files = {

@@ -3,7 +3,7 @@ import { defineCommand } from "../frame/command.js";
 
 const HELP = `
 The page is one file. It works from a disk and on any static host, without a
-network. Its address holds the arguments of hearsay run:
+network. Its URL contains the arguments of hearsay run:
 
   playground.html#consul-lan&nodes=500&crash=17@10s
 
@@ -15,8 +15,8 @@ Examples:
 export const playgroundCommand = defineCommand({
   name: "playground",
   summary: "write a page that runs every built-in model in a browser",
-  description: "Write one static page that runs every built-in model from its address.",
-  flags: (command) => command.option("-o, --output <file>", "where it goes", "playground.html"),
+  description: "Write one static page that runs every built-in model in a browser.",
+  flags: (command) => command.option("-o, --output <file>", "output file", "playground.html"),
   common: ["quiet"],
   help: HELP,
   run: async (_, { output }: { readonly output: string }) =>

@@ -18,7 +18,7 @@ export function writePlayground(file: string): Result {
   if (found?.isFile() === true && found.size > 0) {
     if (!readFileSync(file).includes("<title>hearsay playground</title>")) {
       throw new InputError(
-        `--output would replace ${shown(file)}, which is no playground: name another file`,
+        `--output would replace ${shown(file)}, which is not a playground: name another file`,
       );
     }
   }

@@ -11,13 +11,13 @@ Examples:
 
 export const queueCommand = defineCommand({
   name: "queue",
-  summary: "what waits, runs and failed in a queue",
-  description: "Show what a queue in PostgreSQL holds and who runs it; cancel or retry it.",
+  summary: "show, cancel or retry the trials in a queue",
+  description: "Show the trials and runners of a queue in PostgreSQL. Cancel or retry trials.",
   flags: (command) =>
     command
       .requiredOption(QUEUE_FLAG, "postgres://USER@HOST/DATABASE")
-      .option("--cancel", "end all that waits or runs")
-      .option("--retry", "run again what failed or was cancelled"),
+      .option("--cancel", "cancel all waiting and running trials")
+      .option("--retry", "run failed and cancelled trials again"),
   common: ["json"],
   help: HELP,
   run: async (context, flags: QueueFlags) => (await import("./queue.js")).runQueue(flags, context),

@@ -183,7 +183,7 @@ export function rendererOf(
   );
 }
 
-/** The one page that shows two kinds: runs, and the overlays that such runs may draw their peers from. */
+/** The one page that shows two kinds: runs, and the overlays that such runs may sample their peers from. */
 export async function renderRunsWithViews(
   found: readonly Found[],
   options: RenderOptions,

@@ -4,14 +4,16 @@ import { addScenarioFlags, type RunFlags } from "./options.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 
 const HELP = `
-SCENARIO is a built-in scenario (hearsay list scenarios), a protocol with its
-defaults (hearsay list protocols), the folder of a protocol of your own
-(hearsay new protocol NAME), a program of your own that runs as the nodes
-(node.wasm; see docs/your-code.md), or a scenario file (.yaml, .json, .ts, .js).
+SCENARIO is one of these:
+  - a built-in scenario (hearsay list scenarios)
+  - a protocol with its defaults (hearsay list protocols)
+  - the folder of your own protocol (hearsay new protocol NAME)
+  - your own program, which runs as the nodes (node.wasm; docs/your-code.md)
+  - a scenario file (.yaml, .json, .ts, .js)
 
 --latency takes a time (50ms), uniform:MIN:MAX, lognormal:MS:SIGMA, edge,
-zones:MS:ACROSS, cities, cities:PRESET or round. All but round need the
-event clock, and get it.
+zones:MS:ACROSS, cities, cities:PRESET or round. All except round select the
+event clock.
 
 Times, sizes, rates and shares may have a unit: 2s, 10kB, 5Mbit/s, 1%.
 
@@ -37,11 +39,11 @@ export const runCommand = defineCommand({
       ),
     )
       .option(QUEUE_FLAG, "run on the runners of this queue: postgres://USER@HOST/DB")
-      .option("--dry-run", "print runs, memory and a forecast of the time, and end")
+      .option("--dry-run", "only print the runs, their memory and their estimated time")
       .option("--microscope", "run one trial of up to 100 nodes, and show every message")
-      .option("--link <base>", "print the address of this run in the playground at BASE")
+      .option("--link <base>", "print the URL of this run in the playground at BASE")
       .option("--strict", "exit 3 when the trials leave a goal undecided")
-      .option("--mix <part>", "nodes with another program: old.wasm:30%; repeatable", appendFlag)
+      .option("--mix <part>", "run another program on some nodes: old.wasm:30%; repeatable", appendFlag)
       .option("--log", "print what programs log"),
   common: RECORD_FLAGS,
   help: HELP,

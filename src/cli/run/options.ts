@@ -84,7 +84,7 @@ export function addScenarioFlags(command: Command): Command {
     command.option(flag, sentence, appendFlag);
   return command
     .option("--goal <text>", '"allKnow <= 20 s"; repeatable, exit 1 if missed', appendFlag)
-    .option("--preset <name>", "surroundings: latency, loss, links, churn", presetFlag)
+    .option("--preset <name>", "a named environment: latency, loss, links, churn", presetFlag)
     .option("--no-observe", "skip the traced trial (hops, load, picture)");
 }
 

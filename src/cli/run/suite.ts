@@ -164,7 +164,7 @@ async function runAll(
     }
     const onProgress = (at: TrialProgress): void => progress.update(at);
     const onFailure = (cause: string): void => {
-      const text = `${scenario.name}: ${cause}; the record holds the trials before it`;
+      const text = `${scenario.name}: ${cause}; the record contains the trials before it`;
       failures.push(new TrialFailure(text));
     };
     const before = failures.length;

@@ -6,9 +6,9 @@ import { defineCommand } from "../frame/command.js";
 import { QUEUE_FLAG } from "../frame/flags.js";
 
 const HELP = `
-Start one on each machine. It runs trials on all cores until Ctrl-C, and gives
-back what it has not ended. Whoever can write to the database can run code here.
-PGPASSWORD holds the password.
+Start one runner on each machine. It runs trials on all cores. Ctrl-C returns
+unfinished trials to the queue. Anybody who can write to the database can run
+code on this machine. Put the password into PGPASSWORD.
 
 Examples:
   hearsay runner --queue postgres://hearsay@db/hearsay
@@ -24,11 +24,11 @@ export const runnerCommand = defineCommand({
       .requiredOption(QUEUE_FLAG, "postgres://USER@HOST/DATABASE")
       .option(
         "--memory <size>",
-        "memory for all trials, such as 8GiB; most of what is free",
+        "memory limit, e.g. 8GiB; default: most of the free memory",
         memoryOf,
       )
-      .option("--threads <count>", "trials at the same time; one for each core", threadsOf)
-      .option("--until-empty", "end when nothing waits"),
+      .option("--threads <count>", "trials at the same time; default: one per core", threadsOf)
+      .option("--until-empty", "exit when the queue is empty"),
   common: ["quiet"],
   help: HELP,
   run: async (context, flags: RunnerFlags) =>

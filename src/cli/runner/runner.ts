@@ -58,7 +58,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
     } finally {
       await database.close();
     }
-  }, "gives back what has not ended");
+  }, "returning unfinished trials to the queue");
 }
 
 function largestOf(memoryMib: number): number {
@@ -71,6 +71,6 @@ function checkVersion(engine: string, states: readonly VersionState[]): void {
   if (waiting.length === 0 || waiting.includes(engine)) return;
   throw new InputError(
     `the runs in the queue are for version ${waiting.join(", ")}, and this is ${engine}: ` +
-      "install the version that put them there",
+      "install the version that queued them",
   );
 }

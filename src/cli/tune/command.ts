@@ -5,14 +5,16 @@ import { addScenarioFlags, type TuneFlags } from "../run/options.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 
 const HELP = `
-Settings are searched that have a range (--set fanout=1..8); without ranges,
-parameters for which the protocol knows good values. The search ends when the
-choice is sure, or after --budget. Where trials last a set time, a total such
-as bytesPerNode is compared by its rate.
+tune searches the settings that have a range (--set fanout=1..8). Without a
+range, it searches the parameters for which the protocol suggests values. The
+search ends when the choice is certain, or after --budget. When trials have a
+fixed length, a total such as bytesPerNode is compared by its rate.
 
-Exit code: 0 with a choice, 1 when no setting meets all goals, 3 when the
-budget was too short to find one; with --strict also when it was too short to
-rule out a cheaper one.
+Exit codes:
+  0  a setting was chosen
+  1  no setting meets all goals
+  3  the budget was too short to find one; with --strict, also when it was too
+     short to rule out a cheaper one
 
 Examples:
   hearsay tune push --nodes 1000 --set fanout=1..9 --set activeRounds=1 \\
@@ -29,7 +31,7 @@ export const tuneCommand = defineCommand({
     addScenarioFlags(
       command
         .argument("<scenario>", "built-in scenario, protocol or scenario file")
-        .requiredOption("--least <measure>", "what is to be as low as possible (or high)")
+        .requiredOption("--least <measure>", "the measure to minimize, or to maximize if higher is better")
         .addOption(
           new Option("--budget <time>", "end within this time, e.g. 90s")
             .argParser(timeFlag("--budget"))

@@ -3,12 +3,14 @@ import type { ValidateFlags } from "./validation.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 
 const HELP = `
-SOURCE is the name of a source or part of it; without one all are run. A strict
-case that is missed ends with exit code 1. An approximate case is "off" beyond
-its tolerance, and fails beyond three times of it. Where half of the figure
-would pass too, a case is open: more runs decide. --quick takes under a minute
-and leaves out large sizes; --full takes as many runs as the tolerances ask.
-The source reductions holds tracked nodes against exact runs of our own.
+SOURCE is the name of a source, or a part of the name. The default is all
+sources. The source "reductions" compares models that track only some nodes
+with exact runs.
+
+A strict case fails outside its tolerance. An approximate case is "off" outside
+its tolerance, and fails outside three times the tolerance. A case is "open"
+when half of the published value would pass too: it needs more runs. A failed
+case gives exit code 1.
 
 Examples:
   hearsay validate --quick
@@ -20,12 +22,12 @@ Examples:
 export const validateCommand = defineCommand({
   name: "validate",
   summary: "reproduce published figures",
-  description: "Run published figures as cases: expected, measured, tolerance, verdict.",
+  description: "Reproduce published figures. Print expected and measured values, and a verdict.",
   flags: (command) =>
     command
-      .argument("[source]", "a source or part of its name; without it all", "")
+      .argument("[source]", "a source or part of its name; default: all", "")
       .option("--quick", "few runs, small sizes: under a minute")
-      .option("--full", "as many runs as the tolerances ask, sizes up to 1e8"),
+      .option("--full", "as many runs as the tolerances need, sizes up to 1e8"),
   common: RECORD_FLAGS,
   help: HELP,
   run: async (context, source: string, flags: ValidateFlags) =>

@@ -14,10 +14,10 @@ const RANGES = {
 
 const HELP = `
 OVERLAY is cyclon, newscast, scamp, hyparview, framework-blind, framework-healer
-or framework-swapper; without one, all of them. Each starts from its protocol's
-own start and runs ROUNDS rounds; then a share of the nodes crashes at once, and
-the links are watched while they heal. Clustering and path lengths are of random
-samples. Both backends run every trial, and their digests must be equal.
+or framework-swapper. The default is all of them. Each overlay starts as its
+protocol specifies, and runs for --rounds. Then a share of the nodes crashes at
+once, and hearsay measures how the links heal. Clustering and path lengths come
+from random samples. Both backends run every trial. Their digests must be equal.
 
 Examples:
   hearsay views
@@ -35,12 +35,12 @@ export const viewsCommand = defineCommand({
   description: "Run overlays of the peer sampling service: degrees, paths, healing.",
   flags: (command) =>
     command
-      .argument("[overlay...]", "which overlays")
+      .argument("[overlay...]", "the overlays to run")
       .option("--nodes <count>", "nodes of each overlay", number("nodes"), 10_000)
       .option("--rounds <count>", "rounds before the crash", number("rounds"), 50)
       .option("--crash <share>", "share of the nodes that crash; 0 = none", number("crash"), 0.5)
       .option("--heal <count>", "rounds after the crash", number("heal"), 30)
-      .option("--trials <count>", "trials, on seeds that follow each other", number("trials"), 3)
+      .option("--trials <count>", "trials, with consecutive seeds", number("trials"), 3)
       .option("--seed <number>", "seed of the first trial", seedFlag, 1)
       .option("--backend <name>", "wasm, ts or both", "both"),
   common: RECORD_FLAGS,

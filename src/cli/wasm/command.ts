@@ -6,18 +6,23 @@ import { numberFlag, seedFlag } from "../frame/flags.js";
 const SAMPLES = { min: 1, max: 1000, integer: true };
 
 const HELP = `
-FOLDER has a file wasm-inputs.ts, as hearsay new wasm writes it. It names your
-function in TypeScript, and in AssemblyScript, a .wasm file or a module with
-glue. Without FOLDER, hearsay's own kernels are measured: peer-sampling,
-bloom-dedup and merkle-diff. Each of these names is such a folder, too.
-Exits: 0, 2 for what cannot be loaded, 4 for a trap or different results.
+FOLDER contains wasm-inputs.ts, which hearsay new wasm writes. This file names
+your function in TypeScript, and its WASM version: AssemblyScript, a .wasm file
+or a module with glue code. Without FOLDER, hearsay measures its own kernels:
+peer-sampling, bloom-dedup and merkle-diff. Each name also works as FOLDER.
 
-PART is phases (of a start, on every tier of V8), scopes (kernel, call, what a
-user calls), boundary (nanoseconds a call and a byte, break-even), memory or
-size; without --only, all of them. Results are compared before times are taken,
-and WASM and TypeScript take turns: read ratios, not times. --against names a
-module, or a record of this command, whose functions are compared with today's.
---quick is no basis for a verdict. With --samples 20 it takes some minutes.
+--only chooses one part:
+  phases    the steps of a start, on every tier of V8
+  scopes    the kernel alone, with copying, and as a user calls it
+  boundary  nanoseconds per call and per byte, and the break-even size
+  memory    memory in use
+  size      size of the module; --against compares it function by function
+
+Results are compared first. Then WASM and TypeScript take turns, so ratios are
+more reliable than times. --quick is too short for a reliable result. With
+--samples 20 the command takes some minutes.
+
+Exit codes: 2 if a file cannot be loaded, 4 for a trap or different results.
 
 Examples:
   hearsay wasm ./my-function
@@ -32,17 +37,17 @@ export const wasmCommand = defineCommand({
   description: "Compare WASM with TypeScript: speed by size, copying, start, memory, size.",
   flags: (command) =>
     command
-      .argument("[folder]", "of your function")
-      .option("--only <part>", "one part of it")
+      .argument("[folder]", "folder of your function")
+      .option("--only <part>", "measure only this part")
       .option("--quick", "fewer processes and rounds")
       .option(
         "--samples <count>",
-        "processes of each start (20; FOLDER: 7)",
+        "processes per start (20; FOLDER: 7)",
         numberFlag("--samples", SAMPLES),
       )
       .option(
         "--rounds <count>",
-        "rounds of each row (8; FOLDER: 6)",
+        "rounds per row (8; FOLDER: 6)",
         numberFlag("--rounds", SAMPLES),
       )
       .option("--against <file>", "module or record to compare sizes with")

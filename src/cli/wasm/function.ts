@@ -81,6 +81,6 @@ function findInputs(folder: string): InputsFile {
   const suite = suiteFiles(root, [relative(root, resolve(folder)) || "."]).find(isWasmInputs);
   if (suite !== undefined) return { root, suite };
   throw new InputError(
-    `${shown(folder)} is no folder with a wasm-inputs.ts; hearsay new wasm NAME writes one`,
+    `${shown(folder)} is not a folder with a wasm-inputs.ts; hearsay new wasm NAME writes one`,
   );
 }

@@ -1,7 +1,7 @@
 /**
  * Times tasks together in one process, as a test runner requires. It is quick. Blocks of all tasks run in random order
  * and then in the reverse order, so linear drift cancels for every pair. Tasks with a preparation have turns instead:
- * all blocks of one, then of the next, and back. One process is a single draw of V8's decisions and of the position of
+ * all blocks of one, then of the next, and back. One process is a single sample of V8's decisions and of the position of
  * code, so it counts as one round, and gives no verdict.
  */
 import type { Quad } from "../../records/timing/record.js";

@@ -29,7 +29,7 @@ export interface ProviderOptions {
   readonly out?: string;
   /** Number of rounds with new processes for each pair; 0: everything runs in vitest's own process. */
   readonly rounds?: number;
-  /** Draws all orders. */
+  /** Seed of all random orders. */
   readonly seed?: number;
 }
 
@@ -71,7 +71,7 @@ export interface ProviderHost {
 
 /** vitest gives a test of benches 60 s at least, of which these rounds take half. */
 const ROUNDS_MS_MAX = 30_000;
-const TOO_LONG = "a round takes too long, as where tasks differ much in speed";
+const TOO_LONG = "a round takes too long; its tasks may differ much in speed";
 
 export function benchmarkProvider(options: ProviderOptions = {}): {
   run(group: Group): Promise<PairedResult[]>;

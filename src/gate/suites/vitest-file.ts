@@ -150,7 +150,7 @@ class BenchRunner {
 
   #visit(test: VitestTask, tasks: readonly SuiteTask[]): Promise<void> | undefined {
     if (this.#vitest.exports.vi.isFakeTimers()) {
-      throw new Error("fake timers are on, so nothing can be timed");
+      throw new Error("fake timers are enabled, so nothing can be timed");
     }
     this.#visited.add(test);
     const timing = this.#collector.visit({ path: this.#paths.get(test)!, tasks });

@@ -78,7 +78,7 @@ function fileOf(given: string, from: string): string {
   try {
     return createRequire(from).resolve(given);
   } catch {
-    throw new Error(`${given} is no file beside it, and no installed package`);
+    throw new Error(`${given} is neither a file beside it nor an installed package`);
   }
 }
 
@@ -154,7 +154,7 @@ async function instantiate(
   given: WebAssembly.Imports = {},
 ): Promise<Exports> {
   const module = await WebAssembly.compile(readFileSync(file)).catch((error: Error) => {
-    throw new Error(`${label} is no WebAssembly module: ${error.message}`);
+    throw new Error(`${label} is not a WebAssembly module: ${error.message}`);
   });
   const imports: Record<string, WebAssembly.ModuleImports> = {};
   let memory: unknown;

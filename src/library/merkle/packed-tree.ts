@@ -61,7 +61,7 @@ export function unpackTree(space: Workspace, bytes: Uint8Array): PackedTree {
   const shape = merkleShape(2 ** bytes[7]!, bytes[6]!);
   const end = HEADER_BYTES + shape.leaves * hashBytes;
   if (length !== end + CHECKSUM_BYTES) {
-    fail(`${end + CHECKSUM_BYTES} bytes long, as its header says`, `${length} bytes`);
+    fail(`${end + CHECKSUM_BYTES} bytes long, according to its header`, `${length} bytes`);
   }
   const { low, high } = itemBuffer(space).hashOf(bytes.subarray(0, end));
   if (view.getUint32(end, true) !== low || view.getUint32(end + 4, true) !== high) {

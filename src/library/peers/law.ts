@@ -1,12 +1,12 @@
 /**
- * The rules by which a sampler draws. Each has tables in kernel memory and two functions: one for whole strips of
+ * The rules by which a sampler chooses peers. Each has tables in kernel memory and two functions: one for whole strips of
  * nodes, and one for a single node with excluded peers.
  */
 import { NO_PEER } from "../../shared/kernels/peer-sampling.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import type { PeerGraph } from "./weights.js";
 
-/** What every draw is keyed by and shaped like. */
+/** The key and the shape of a sample. */
 export interface SampleKey {
   readonly seed: number;
   readonly tick: number;
@@ -19,12 +19,12 @@ export interface SampleKey {
 
 export interface Law {
   /**
-   * Draws for strips `strip` .. `strip + strips - 1` into u32[strips * STRIP_NODES * k] at `outAt`.
+   * Samples for strips `strip` .. `strip + strips - 1` into u32[strips * STRIP_NODES * k] at `outAt`.
    * @returns NO_PEER, or the first node that finds no peer
    */
   sample(outAt: number, strip: number, strips: number, key: SampleKey): number;
   /**
-   * Draws for one node into u32[k] at `outAt`, without those of u32[excluded] at `excludedAt`.
+   * Samples for one node into u32[k] at `outAt`, without those of u32[excluded] at `excludedAt`.
    * @param exclude the same, ascending, the node itself among them
    * @returns peers found; less than k when fewer are left
    */

@@ -1,6 +1,6 @@
 /**
- * Draws of peers for gossip: uniform, weighted, over a topology, or in an order that visits all.
- * What a node draws depends on (seed, tick, node) alone, so calls may come in any order and from
+ * Samples peers for gossip: uniform, weighted, over a topology, or in an order that visits all.
+ * A node's peers depend only on (seed, tick, node), so calls may come in any order and from
  * any thread.
  */
 import { checkNumber } from "../../shared/check.js";
@@ -25,9 +25,9 @@ export interface PeerSamplerOptions {
   /** u32, default 1. */
   readonly seed?: number;
   readonly backend?: BackendName;
-  /** Weighted draws; not together with `graph`. */
+  /** Weighted sampling; not together with `graph`. */
   readonly weights?: PeerWeights;
-  /** Draws among the neighbours of a node; not together with `weights`. */
+  /** Samples among the neighbours of a node; not together with `weights`. */
   readonly graph?: PeerGraph;
 }
 
@@ -79,7 +79,7 @@ class Buffer {
 /** The peers of one strip of nodes, kept for calls that ask node after node. */
 interface Strip {
   readonly buffer: Buffer;
-  /** u32[its nodes * k]; empty before the first draw. */
+  /** u32[its nodes * k]; empty before the first sample. */
   peers: Uint32Array;
   first: number;
   tick: number;
@@ -88,7 +88,7 @@ interface Strip {
 }
 
 export class PeerSampler {
-  /** Stands in results where a node has no neighbour to draw: 2^32 - 1. */
+  /** The result for a node without a neighbour: 2^32 - 1. */
   static readonly NONE = NO_PEER;
 
   readonly nodes: number;
@@ -130,7 +130,7 @@ export class PeerSampler {
 
   /**
    * One peer of `node` at `tick`, the same as the first of `peers` and of `round`. Calls in the
-   * order of nodes share a strip of 128 draws; others cost a strip each.
+   * order of nodes share a strip of 128 samples; others cost a strip each.
    * @returns PeerSampler.NONE for a node without neighbours
    */
   peer(node: number, tick: number): number {
@@ -145,11 +145,11 @@ export class PeerSampler {
   }
 
   /**
-   * `k` distinct peers of `node` at `tick`, in random order: the first j are those of a draw of j.
+   * `k` distinct peers of `node` at `tick`, in random order: the first j are those of a call with k = j.
    * With `replace` repeats are allowed.
    * @param k 1 .. 256
    * @returns all of them when there are fewer than k
-   * @throws InputError when the weights do not let k peers be found in 2^20 draws each
+   * @throws InputError when the weights do not let k peers be found in 2^20 attempts each
    */
   peers(node: number, tick: number, k: number, options: PeersOptions = {}): Uint32Array {
     this.#checkNode(node, tick);
@@ -249,7 +249,7 @@ export class PeerSampler {
     return this.#space.u32.subarray(outAt / 4, outAt / 4 + to - from);
   }
 
-  /** Draws the strip of `node`. */
+  /** Samples the strip of `node`. */
   #fill(strip: Strip, node: number, tick: number, k: number, distinct: 0 | 1): void {
     const index = Math.floor(node / STRIP_NODES);
     const outAt = strip.buffer.reserve(STRIP_NODES * k * 4);

@@ -140,12 +140,12 @@ function groupLaw(
 
   const rows = groupRows(counts, perNode);
   for (let own = 0; own < count; own++) {
-    // A group without nodes draws for nobody; its table only has to be well formed.
+    // A group without nodes is never used; its table only has to be well formed.
     const row = rows.subarray(own * count, (own + 1) * count);
     if (counts[own] === 0) row.fill(1);
     checkWeights(`weights of group ${own}`, row, count, 1);
   }
-  // The kernel draws for whole strips: nodes that are not there count to the group of the last one.
+  // The kernel samples whole strips: nodes that are not there count to the group of the last one.
   const padded = new Uint32Array(Math.ceil(nodes / STRIP_NODES) * STRIP_NODES);
   padded.fill(groups[nodes - 1]!).set(groups);
   const groupsAt = storeWords(place, padded);

@@ -32,7 +32,7 @@ export type PeerWeights =
       readonly exponent?: number;
     }
   /**
-   * A number: the share of draws that stay in the node's group; the others fall on all other nodes
+   * A number: the share of samples that stay in the node's group; the others fall on all other nodes
    * alike. f64[groups]: a node is chosen in proportion to the weight of its group.
    */
   | { readonly by: "group"; readonly groups: Groups; readonly weights: number | Float64Array }

@@ -1,13 +1,13 @@
-/** The generator for use on its own: words and bounded draws keyed by what they are for. */
+/** The generator for use on its own: random words and bounded integers, keyed by their purpose. */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
 
-/** What a draw is for; equal keys give equal draws, on both backends. */
+/** What a random value is for. Equal keys give equal values, on both backends. */
 export interface DrawKey {
   /** u32, default 1. */
   readonly seed?: number;
-  /** 0 .. 255, one for each kind of draw of a model; default 0. */
+  /** 0 .. 255, one for each kind of random value of a model; default 0. */
   readonly purpose?: number;
   /** u32, default 0. */
   readonly tick?: number;

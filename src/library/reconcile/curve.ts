@@ -17,7 +17,7 @@ export interface ReconcileCurveOptions {
   readonly differences: readonly number[];
   /** Default: all. */
   readonly methods?: readonly ReconcileMethod[];
-  /** Draws the ids; default 1. */
+  /** Seed of the ids; default 1. */
   readonly seed?: number;
   /** For all methods; see ReconcileSettings. */
   readonly settings?: ReconcileSettings;

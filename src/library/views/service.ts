@@ -390,7 +390,7 @@ export class PeerSamplingService {
   #sampleShare(share: number): Uint32Array {
     const checked = checkNumber("share", share, { min: 0, max: 1 });
     const live = liveNodes(this.#source());
-    // Every call draws anew.
+    // Every call takes a new sample.
     return this.#sample(live, Math.round(checked * live.length), KILL, this.#kills++);
   }
 

@@ -63,6 +63,6 @@ function printed<T>(file: string, work: () => T): T {
     if (code !== "ERR_SQLITE_ERROR") throw error;
     const text = `the index ${pathLabel(file)} cannot be used: ${message}`;
     if (!/not a database|malformed/.test(message)) throw new InputError(text);
-    throw new DamagedIndex(`${text} (hearsay history rebuild makes it anew)`);
+    throw new DamagedIndex(`${text} (hearsay history rebuild creates it again)`);
   }
 }

@@ -44,7 +44,7 @@ export function mergeParts(parts: readonly Part[]): TimingRecord {
 export function splitRecord({ header, rows }: TimingRecord, count: number): TimingRecord[] {
   const ids = [...new Set(rows.filter((row) => row.scope !== "canary").map(({ id }) => id))];
   if (count > ids.length) {
-    throw new InputError(`--split must be at most ${ids.length}, the rows there are, got ${count}`);
+    throw new InputError(`--split must be at most ${ids.length}, the number of rows, got ${count}`);
   }
   const shardOf = new Map(ids.map((id, index) => [id, index % count]));
   return Array.from({ length: count }, (_, index) => {

@@ -1,5 +1,5 @@
 /** The range and the ticks of a figure's axis. */
-import { roundLog } from "../log-bounds.js";
+import { LINEAR_FACTOR_MAX, roundLog } from "../log-bounds.js";
 
 export interface Scale {
   readonly isLog: boolean;
@@ -10,8 +10,6 @@ export interface Scale {
   readonly minor: readonly number[];
 }
 
-/** Values further apart than this factor need a log scale. */
-const LINEAR_FACTOR_MAX = 20;
 const TICKS_MAX = 6;
 
 /**

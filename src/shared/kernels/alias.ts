@@ -94,7 +94,7 @@ function partition(weights: number, columnsPerWeight: number, count: number, lis
   return front - list;
 }
 
-/** Item of a draw: `column` below the number of columns, `word` any word. */
+/** The sampled item: `column` below the number of columns, `word` any word. */
 export function aliasItem(tableAt: number, column: number, word: number): number {
   const cell = (tableAt >>> 2) + column * 2;
   // The processor cannot predict this comparison, so a mask is faster than a branch.

@@ -6,12 +6,12 @@ import { u32 } from "./memory.js";
 import { drawBelow, rawWords, rejectBelow } from "./random.js";
 
 export const STRIP_NODES = 128;
-/** Largest number of peers of a node in one draw, because the low byte of a purpose numbers them. */
+/** Largest number of peers of a node in one sample, because the low byte of a purpose numbers them. */
 export const SLOTS_MAX = 256;
 /** Result for a node that has no peer. */
 export const NO_PEER = 0xffffffff;
 
-/** Purposes of first draws, repeated draws, and draws for one node. The low byte is the slot. */
+/** Purposes of first attempts, repeated attempts, and samples for one node. The low byte is the slot. */
 const STREAM = 0x80000000;
 const REDRAW = 0xb0000000;
 const SINGLE = 0xc0000000;
@@ -104,7 +104,7 @@ function placesOfSlot(
 }
 
 /**
- * Neighbours of the nodes of whole strips. A distinct draw of k or more than there are returns all of them, in random
+ * Neighbours of the nodes of whole strips. With distinct peers and at most k neighbours it returns all of them, in random
  * order. Places without a neighbour get NO_PEER.
  * @param outAt     u32[strips * STRIP_NODES * k]
  * @param offsetsAt u32[nodes + 1], targetsAt u32[offsets[nodes]]

@@ -6,9 +6,9 @@ import { mulHigh, u32 } from "./memory.js";
 
 /** Words in a block; node v finds its word at v mod BLOCK_WORDS of block v / BLOCK_WORDS. */
 export const BLOCK_WORDS = 1024;
-/** Purpose of the draw that replaces a rejected or repeated peer. */
+/** Purpose of the random value that replaces a rejected or repeated peer. */
 const REDRAW = 0x20000000;
-/** Purpose of the block draws of peers; the slot of the fanout is added. */
+/** Purpose of the random blocks for peers; the slot of the fanout is added. */
 const PEER = 0x10000000;
 /** The top bit, which turns an unsigned comparison into a signed one. */
 const FLIP = 0x80000000;
@@ -68,13 +68,13 @@ export function threefrySecond(): number {
   return secondWord >>> 0;
 }
 
-/** Remainder below which the low product word marks a biased draw (Lemire 2019). */
+/** Remainder below which the low product word marks a biased value (Lemire 2019). */
 export function rejectBelow(bound: number): number {
   return (2 ** 32 - bound) % bound;
 }
 
 /**
- * Unbiased draw below `bound` for one node, independent of the block streams.
+ * Unbiased random integer below `bound` for one node, independent of the block streams.
  * @param purpose what it is for; bits 8..17 are used here to count attempts
  * @param bound 1 .. 2^32 - 1
  */
@@ -109,7 +109,7 @@ function seedLanes(seed: number, purpose: number, tick: number, stream: number):
 
 /**
  * Fills u32[1024] at `at` with the raw words of one block.
- * @param tick the tick the draws are for
+ * @param tick the tick that the values are for
  * @param block index of the block of nodes
  */
 export function rawBlock(
@@ -237,7 +237,7 @@ function isRepeated(cell: number, slot: number): boolean {
   return false;
 }
 
-/** Words of short draws: out[i] = mixed(first, second, a[i], b[i]) of assembly/runtime/short-random.ts. */
+/** Short random words: out[i] = mixed(first, second, a[i], b[i]) of assembly/runtime/short-random.ts. */
 export function mixWords(
   outAt: number,
   aAt: number,

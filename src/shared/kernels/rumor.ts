@@ -6,7 +6,7 @@ import { BLOCK_WORDS, peerBlock, rawBlock } from "./random.js";
 import { openBuckets, runBuckets, roomOfBuckets, sortCalls, takeAnswers } from "./rumor-buckets.js";
 import { pullMarked, pushMarked } from "./rumor-marks.js";
 
-/** Purposes of the loss draws; the slot of the fanout is added. */
+/** Purposes of the random values for loss; the slot of the fanout is added. */
 const LOSS_OF_PUSH = 0x30000000;
 const LOSS_OF_REPLY = 0x31000000;
 

@@ -48,7 +48,7 @@ export interface Layout {
 
 /** Fields start on this boundary: a cache-line pair, and the width of any SIMD load. */
 export const FIELD_ALIGNMENT = 128;
-/** Bit fields are padded to whole blocks of draws, so kernels need no tail loop. */
+/** Bit fields are padded to whole blocks of random values, so kernels need no tail loop. */
 export const BIT_PADDING = 1024;
 /** Below this address stand the module's own static data and the null page. */
 export const FIELDS_START = 65_536;

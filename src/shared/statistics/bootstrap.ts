@@ -22,7 +22,7 @@ export function bcaInterval(
   if (samples[0] === samples.at(-1)) return [samples[0]!, samples[0]!];
   const below = samples.filter((sample) => sample < seen).length;
   const equal = samples.filter((sample) => sample === seen).length;
-  // Ties count half: a median resamples to itself often. Half a draw keeps both ends finite.
+  // Ties count half: a median resamples to itself often. Half a sample keeps both ends finite.
   const ratio = (below + equal / 2) / resamples;
   const half = 0.5 / resamples;
   const bias = normalQuantile(Math.min(1 - half, Math.max(half, ratio)));

@@ -9,6 +9,12 @@ const FOLDER = ".github/workflows";
 const BASE = "${{ github.event.merge_group.base_sha || 'HEAD^1' }}";
 const BOT_ADDRESS = "41898282+github-actions[bot]@users.noreply.github.com";
 const REFERENCE = "hearsay-reference";
+/** It ends with its inputs, so a workflow can add more. */
+const DOWNLOAD_STEP = `- uses: actions/download-artifact@v7
+  # There is no artifact when nothing was measured.
+  continue-on-error: true
+  with:
+    name: hearsay`;
 
 /** @param action OWNER/REPO@REF of an action that measures, instead of the command */
 export function pullRequestFile(project: Project, action: string | undefined): CiFile {
@@ -56,11 +62,7 @@ jobs:
       GH_TOKEN: \${{ github.token }}
       NUMBER: \${{ github.event.pull_request.number }}
     steps:
-      - uses: actions/download-artifact@v7
-        # There is no artifact when nothing was measured.
-        continue-on-error: true
-        with:
-          name: hearsay
+      ${indented(6, DOWNLOAD_STEP)}
       - name: Keep one comment
         run: |
           ${indented(10, postScript(project))}
@@ -95,11 +97,7 @@ jobs:
       HEAD: \${{ github.event.workflow_run.head_repository.owner.login }}:\${{ github.event.workflow_run.head_branch }}
       HEAD_SHA: \${{ github.event.workflow_run.head_sha }}
     steps:
-      - uses: actions/download-artifact@v7
-        # There is no artifact when nothing was measured.
-        continue-on-error: true
-        with:
-          name: hearsay
+      ${indented(6, DOWNLOAD_STEP)}
           run-id: \${{ github.event.workflow_run.id }}
           github-token: \${{ github.token }}
       - name: Keep one comment

@@ -48,7 +48,7 @@ export async function runSweep(
     if (run !== undefined) runs.set(key, run);
   }
   if (runs.size > 0) {
-    context.note(`goes on: ${runs.size} of ${tasks.length} combinations ran before`);
+    context.note(`continuing: ${runs.size} of ${tasks.length} combinations ran before`);
   }
   const stopped = await context.watch(
     (watched) =>
@@ -60,7 +60,7 @@ export async function runSweep(
         queue: flags.queue,
         wasmHash: environment.wasmHash,
       }),
-    "stopping; the same command goes on from here",
+    "stopping; the same command continues from here",
   );
   const command = commandText(context.args);
   const { title } = suite;

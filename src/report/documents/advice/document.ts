@@ -141,7 +141,7 @@ function sectionsOf(record: AdviceRecord, nameOf: FileName): Section[] {
     part("method", "Data and method", [
       { kind: "downloads" },
       text(
-        `One ${words.victim} stops after a warm-up, and its connections stay silent. The longest pause is found by bisection, in the trials with the earliest verdict. Bytes and alarms come from runs without a crash. Rows of growth that say "formula" are extrapolated from the largest simulated size.`,
+        `One ${words.victim} stops after a warm-up, and its connections stay silent. The longest pause is found by bisection, in the trials with the earliest verdict. Bytes and alarms come from runs without a crash. Rows of growth that are marked "formula" are extrapolated from the largest simulated size.`,
       ),
     ]),
   ];

@@ -56,7 +56,7 @@ export function outcomeText(record: AdviceRecord): string | undefined {
   }
   if (outcome === "met") return `Your settings meet ${goals}. No change is needed.`;
   if (outcome === "missed")
-    return "Your settings miss a goal. Without --check a change is searched.";
+    return "Your settings miss a goal. Without --check, hearsay searches for a change.";
   if (outcome === "impossible") {
     const scope = searched.length > 1 ? "No change of one or two keys" : "No value";
     return `${scope} that ${read.system} accepts meets ${goals}. Searched: ${searched.join("; ")}.`;

@@ -47,7 +47,7 @@ export function benchContent(
     state: wrong.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
     status:
       wrong.length > 0
-        ? `WRONG OUTPUT in ${[...new Set(wrong.map(({ id }) => id))].join(", ")}: those arms were not timed.`
+        ? `WRONG OUTPUT in ${[...new Set(wrong.map(({ id }) => id))].join(", ")}: those variants were not timed.`
         : `${plural(rows.length, "row")}${isPartial ? ", cut short" : ""}; ${comparedWords(rows)}.`,
     origins: records,
     chart: hasMain
@@ -103,7 +103,7 @@ function answerOf(rows: readonly BenchRow[]): string {
 function comparedWords(rows: readonly BenchRow[]): string {
   const compared = rows.filter(isCompared);
   if (compared.length === rows.length) return "all results were compared before times were taken";
-  if (compared.length === 0) return "one arm ran, so no results were compared";
+  if (compared.length === 0) return "one variant ran, so no results were compared";
   return `results were compared in ${compared.length} of them before times were taken`;
 }
 
@@ -151,7 +151,7 @@ function methodOf([first]: readonly BenchRecord[]): Block[] {
   return [
     { kind: "downloads" },
     text(
-      `Each arm ran once before timing, and the results of a bench's arms were compared. Then ${plural(rounds, "round")} ran all arms in a random order; a block repeats an arm for at least ${formatValue(blockMs, "duration")}, and its median counts. Ratios are geometric means over rounds, intervals by Student's t.`,
+      `Each variant ran once before timing, and the results of a bench's variants were compared. Then ${plural(rounds, "round")} ran all variants in a random order. A block repeats a variant for at least ${formatValue(blockMs, "duration")}, and its median counts. Ratios are geometric means over rounds, intervals by Student's t.`,
     ),
   ];
 }
@@ -231,7 +231,7 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
     },
     {
       name: "hearsay_bench_correct",
-      help: "1 for an arm whose result was right, 0 for one whose result was not.",
+      help: "1 for a variant whose result was right, 0 for one whose result was not.",
       samples: variants.map(({ labels, arm: variant, isKnown }) => {
         return { labels, value: isKnown ? Number(variant.status !== "wrong") : null };
       }),

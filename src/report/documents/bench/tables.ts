@@ -67,7 +67,7 @@ export function benchTable(family: string, rows: readonly BenchRow[]): Table {
     caption: `${family}: nanoseconds of one operation, median over rounds, and how many times as long as WASM`,
     columns: [
       ...figureColumns("Bench", "Size"),
-      { title: "Arm", align: "left" },
+      { title: "Variant", align: "left" },
       ...figureColumns("", "ns", "Least", "Most", "Over WASM", "95 % interval").slice(1),
       { title: "One operation", align: "left" },
       { title: "Bytes touched", align: "right" },

@@ -7,7 +7,7 @@ import { formatValue, plural } from "../../format.js";
 import { tableOf, type Table, withShort } from "../../table.js";
 
 const QUALITY =
-  "Low quality: order lost. These tools measure one program after the other, so what the machine did in between is in the times. No row can gate.";
+  "Low quality: order lost. These tools measure one program after the other, so the times include any drift of the machine. No row can fail a gate.";
 
 const COLUMNS = ["source", "tool", "created_at", "bench", "sample", "ns"];
 

@@ -96,7 +96,7 @@ function terminalBlocks({ series, others, ...trend }: Trend, options: TrendOptio
     ...table(rowsTable(named)),
     ...changeBlocks(named, options),
     ...(isWithin
-      ? [text("A change within one commit is of the machine or its packages, not the code.")]
+      ? [text("A change within one commit comes from the machine or its packages, not from the code.")]
       : []),
     ...table(workTable(trend.figures.filter(isWork))),
     ...table(figuresTable(options.isChosen === true ? figures : changed)),
@@ -237,7 +237,7 @@ function methodBlocks({ others }: Trend): readonly Block[] {
   return [
     { kind: "downloads" },
     text(
-      "Each commit was measured in one session beside the pinned reference build, in rounds of fresh processes that take turns block by block; a point is the mean log ratio of its rounds with its 95 % interval. A new reference goes on from the old by a session that measured both. Rows of different classes of machine are never mixed.",
+      "Each commit was measured in one session beside the pinned reference build, in rounds of fresh processes that take turns block by block; a point is the mean log ratio of its rounds with its 95 % interval. A session that measured both references links a new one to the old one. Rows of different classes of machine are never mixed.",
     ),
     text(
       "Levels are an exact piecewise-constant fit under weighted L1 cost to the last 400 points. A change counts when Welch's test gives p of at most 0.001, both sides have at least three points, and it is larger than the row's floor and than one and a half standard deviations of the noise.",

@@ -1,5 +1,5 @@
 /**
- * Draws a part of a trace: a line for each node, an arrow for each message, a dot where a node comes to know something. Time
+ * Draws a part of a trace: a line for each node, an arrow for each message, a dot where a node learns something. Time
  * runs to the right, or down where there is no room. It draws on a canvas, and for a page without scripts into SVG.
  */
 import type { SeenEvent } from "../../../records/microscope/record.js";
@@ -169,7 +169,7 @@ export class Drawing {
     }
   }
 
-  /** While the network is cut, the nodes of one side stand on a ground of their own. */
+  /** While the network is cut, the nodes of one side have another background. */
   #cuts(): void {
     const { marks, heading } = this.#trace;
     const cuts = marks.filter((mark) => "apart" in mark);

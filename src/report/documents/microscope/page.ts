@@ -80,7 +80,7 @@ function keyOf({ lines, changes, marks, spans }: Trace): string {
   const keys = texts
     .filter(([, , isThere]) => isThere)
     .map(([tone, text]) => `<span class="tone-${tone}"><i></i>${text}</span>`);
-  if (changes.length > 0) keys.push("<span>● a node comes to know something</span>");
+  if (changes.length > 0) keys.push("<span>● a node learns something</span>");
   if (lines.some(({ seen }) => seen.lost !== undefined)) keys.push("<span>✕ lost</span>");
   if (marks.some((mark) => "apart" in mark)) keys.push("<span>▒ cut off from the others</span>");
   if (spans.some(({ fate }) => fate === "paused")) keys.push("<span>┈ is paused</span>");

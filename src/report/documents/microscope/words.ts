@@ -33,7 +33,7 @@ export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
   }
   if ("knows" in step) {
     if (step.after === undefined)
-      return `Node ${step.node} comes to it by itself: ${knownText(step.knows)}.`;
+      return `Node ${step.node} changes by itself: ${knownText(step.knows)}.`;
     const { from } = lines[step.after - 1]!.seen;
     return `Node ${step.node} learns from node ${from}: ${knownText(step.knows)}.`;
   }
@@ -43,7 +43,7 @@ export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
     return `Node ${step.node} ${fate}.`;
   }
   if ("apart" in step) {
-    if (step.apart.length === 0) return "The network is whole again.";
+    if (step.apart.length === 0) return "The partition has healed.";
     return `The network is cut: ${nodesText(step.apart)} and all others do not reach each other.`;
   }
   return `Node ${step.node} breaks a law: ${step.broken}.`;
@@ -87,7 +87,7 @@ export function storyOf(trace: Trace): Story {
     ...(onWay === 0 ? [] : [`${formatCount(onWay)} lost on the way`]),
     ...(there === 0 ? [] : [`${formatCount(there)} lost at nodes that were down or full`]),
   ];
-  const cut = isWhole ? "" : " The run went on: a page has no room for more messages.";
+  const cut = isWhole ? "" : " The run continued, but a page cannot show more messages.";
   return {
     question: `${title}: which messages do ${plural(nodes, "node")} send?`,
     answer:
@@ -134,7 +134,7 @@ function crashText({ steps, heading: { unit, nodes } }: Trace): string | undefin
   const down = new Set(
     steps.flatMap((step) => ("is" in step && step.is === "down" ? [step.node] : [])),
   );
-  if (knowing.size === 0) return `${fell} No node takes it for dead.`;
+  if (knowing.size === 0) return `${fell} No node declares it dead.`;
   const last = shortTime(Math.max(...knowing.values()), unit);
   if (knowing.size >= nodes - down.size) return `${fell} The last node knows it at ${last}.`;
   return `${fell} ${knowing.size} of ${nodes - down.size} others know it in the end.`;

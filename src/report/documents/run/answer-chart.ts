@@ -11,7 +11,7 @@ import { goalLines, marked } from "./chart-marks.js";
 import { coverageChart } from "./charts/coverage.js";
 import { timeChart } from "./charts/over-time.js";
 import { growthChart } from "./charts/growth.js";
-import { logBounds } from "../../log-bounds.js";
+import { LINEAR_FACTOR_MAX, logBounds } from "../../log-bounds.js";
 import { reliabilityChart } from "./charts/reliability.js";
 import { measureCurve } from "./curves.js";
 import { growthOf } from "./growth.js";
@@ -25,8 +25,6 @@ import { axisOf, headOf } from "../../measure-words.js";
 
 /** So many points are worth a plane. */
 const POINTS_MIN = 4;
-/** Values further apart than this factor need a log scale. */
-const LINEAR_FACTOR_MAX = 20;
 const CURVES_MAX = 7;
 
 /** @param best the run that the answer names */
@@ -114,7 +112,7 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   }
   return dotsChart(name, {
     title: headOf(measure),
-    summary: `${measure.better === "higher" ? "Further right" : "Further left"} is better. Where a mark is missing the table below says why.`,
+    summary: `${measure.better === "higher" ? "Further right" : "Further left"} is better. The table below explains missing marks.`,
     runs: shown.map(([, run]) => run),
     series: [
       { label: after!, style: 0, runs: shown.map(([, run]) => run) },

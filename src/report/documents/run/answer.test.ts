@@ -301,7 +301,7 @@ describe("charts of cost", () => {
     const { table, model } = copiesChart(prepareRuns([record]))!;
     expect(table.rows[0]).toEqual(["push", "1", "2", "0", "2", "5"]);
     expect(model.kind === "bars" && model.parts.at(-1)!.label).toBe(
-      "lost, or under way at the end",
+      "lost, or in flight at the end",
     );
   });
 });

@@ -1,4 +1,4 @@
-/** Runs whose courses fit on one axis of time: the line of a transaction is squeezed beside blocks that take an hour. */
+/** Runs whose curves fit on one axis of time: the line of a transaction is squeezed beside blocks that take an hour. */
 import type { ChartWithTable } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import { finishedRuns, type Clock } from "./charts/over-time.js";
@@ -7,7 +7,7 @@ import type { Run } from "./runs.js";
 /** Longest duration of a chart, as a multiple of its shortest. */
 const LONGEST = 10;
 
-/** Runs of one clock in groups, short courses first; in a group they keep their order. */
+/** Runs of one clock in groups, short ones first; in a group they keep their order. */
 export function byLength(runs: readonly Run[], clock: Clock): (readonly Run[])[] {
   const own = finishedRuns(runs, clock);
   const ends = new Map(own.map((run) => [run, endOf(run)]));

@@ -33,7 +33,7 @@ ${pictureControls("picture", pictureSummary(first), `picture-table-${first.run.i
 ${SECOND}
 </div>
 ${hasPlaces ? PLACES : `<p class="note">The nodes are in the order of their numbers. On a network where all nodes can call each other, the rumor reaches them in a random pattern.</p>`}
-<p class="note scripts-only">Scripts are off, so the picture is not drawn. Its figures are below.</p>
+<p class="note scripts-only">Scripts are off, so the picture is not shown. Its figures are below.</p>
 ${shown.map(pictureDetails).join("\n")}
 ${omitted}`;
   return section("picture", ["Picture", "The picture"], [{ kind: "html", html }]);

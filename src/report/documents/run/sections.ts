@@ -222,7 +222,7 @@ function backendsSection(runs: readonly Run[]): Section[] {
         ? []
         : [
             text(
-              `The backends did not end in the same state in ${names}: these times say nothing about speed.`,
+              `The backends did not end in the same state in ${names}: do not use these times.`,
               "wrong",
             ),
           ]),
@@ -256,7 +256,7 @@ function methodOf(runs: readonly Run[]): string[] {
     " Both backends run the same seeds, and times are compared only when their digests are equal. So the backend changes the times, but not spread and cost.";
   const parts = [
     isRepeated
-      ? "The 95 % interval of a mean is Student's over the trials. It shows how much the mean would vary with other seeds."
+      ? "The 95 % interval of a mean is Student's t interval over the trials. It shows how much the mean would vary with other seeds."
       : "",
     isCompared ? "The speed-up compares the trials of both backends with the same seed." : "",
     isTraced

@@ -94,7 +94,7 @@ export function costTable(runs: readonly Run[]): Table {
   const hasTop = runs.some(({ record }) => record.observed?.load.topShare !== undefined);
   const hasZones = runs.some((run) => meanOf(run, "crossDcBytes") !== null);
   return {
-    caption: "What a node pays: means over trials and, where a trial was traced, its load",
+    caption: "Cost per node: means over trials and, where a trial was traced, its load",
     columns: figureColumns(
       "Run",
       ...costs.map(([title]) => title),

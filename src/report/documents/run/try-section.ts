@@ -18,7 +18,7 @@ export function trySection(
   const [start = OTHERWISE] = runs
     .filter(({ record }) => !gone.includes(record.scenario.protocol))
     .flatMap(({ record }) => addressOf(record) ?? []);
-  const html = `<p class="lead">This page carries the simulator that the command line runs. Move sliders and crash nodes in this browser: nothing is fetched and nothing is sent. The same settings end in the same state everywhere; the digest of that state shows it.</p>
+  const html = `<p class="lead">This page contains the simulator that the command line runs. Move sliders and crash nodes in this browser: nothing is fetched and nothing is sent. The same settings end in the same state everywhere; the digest of that state shows it.</p>
 ${
   gone.length === 0
     ? ""

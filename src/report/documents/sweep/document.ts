@@ -46,7 +46,7 @@ export function sweepContent(
       ? []
       : [text("This command repeats the choice:", "lead"), text(repeat, "command")];
   const results = resultsTable(record, all, names);
-  const status = `${plural(all.length, "combination")}${missed > 0 ? `, ${formatCount(missed)} with a missed goal` : ""}${left ? "; interrupted: the same command goes on" : ""}.`;
+  const status = `${plural(all.length, "combination")}${missed > 0 ? `, ${formatCount(missed)} with a missed goal` : ""}${left ? "; interrupted: the same command continues" : ""}.`;
   const sections = [
     ...section(
       "results",

@@ -14,8 +14,6 @@ import { groupedBy, mainSetting, rangedOf, type Combination, type Ranged } from 
 /** Lines of a chart that can be distinguished. */
 const LINES_MAX = 7;
 
-/** Values further apart than this factor need a log scale. */
-const LINEAR_FACTOR_MAX = 20;
 
 /** A measure over the main setting, with a line for each combination of the others. Each unit has its own chart. */
 export function parameterCharts(

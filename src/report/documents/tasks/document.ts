@@ -112,7 +112,7 @@ function statusOf({ header, rows }: TimingRecord): string {
   const loaders = [...new Set(rows.map(({ tasks }) => tasks!.head.loader))].join(" and ");
   const parts = [
     header.status === "partial" && "Interrupted: tasks or rounds are missing",
-    rounds === 1 && "One process, no basis for a verdict: the intervals are too narrow",
+    rounds === 1 && "One process is not enough for a verdict: the intervals are too narrow",
     rounds > 1 && `${rounds} rounds of new processes`,
     loaders !== "" && `loaded by ${loaders}`,
     ...digestLines(rows.filter(({ tasks }) => tasks!.base.name !== tasks!.head.name)),

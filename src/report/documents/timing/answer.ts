@@ -148,5 +148,5 @@ export function canaryWords(canaries: TimingHeader["canaries"]): string {
   }
   return isSteady(canaries)
     ? `Canaries: ${canaries.length} of ${canaries.length} held.`
-    : "Canaries: too noisy to tell whether the machine was steady.";
+    : "Canaries: too noisy to show whether the machine was steady.";
 }

@@ -159,7 +159,7 @@ function rowSection(
 <p class="note" id="row-note"></p>`;
   return section(
     "row",
-    ["One row closely", "One row closely"],
+    ["One row in detail", "One row in detail"],
     [
       text(
         "Base and head take turns, four blocks at a time, each of many calls: such a quad gives one change. Every round does this in two fresh processes.",
@@ -182,7 +182,7 @@ function exactSections(all: readonly Measured[]): readonly Section[] {
       name.toLowerCase(),
       [name, name],
       [
-        text(`${summary}. This is exact, and apart from speed.`, "lead"),
+        text(`${summary}. This is exact, and independent of speed.`, "lead"),
         ...table(exactTable(`${name}: what changed`, changed)),
         {
           kind: "folded",

@@ -91,7 +91,7 @@ describe("the comment", () => {
     const noisy = { ...record.header, canaries: [{ id: "canary/x", delta: -0.2, stable: true }] };
     const unsure = renderTimingComment([{ ...record, header: noisy }]);
     expect(unsure).not.toContain("held");
-    expect(unsure).toContain("Canaries: too noisy to tell whether the machine was steady.");
+    expect(unsure).toContain("Canaries: too noisy to show whether the machine was steady.");
   });
 
   it("says how a run ended, by the rule of the exit codes", () => {

@@ -24,7 +24,7 @@ const RATIOS: readonly (readonly [
   [
     "change",
     "change",
-    "Time of the head over time of the base, less 1: 0.02 is 2 % slower.",
+    "Time of the head divided by time of the base, minus 1: 0.02 is 2 % slower.",
     ({ delta }) => share(delta),
   ],
   [
@@ -117,7 +117,7 @@ function runFamilies(records: readonly Labelled[]): Family[] {
   return [
     {
       name: "hearsay_measure_run",
-      help: "1 for a whole run, 0 for one that was cut short; its labels say what was measured.",
+      help: "1 for a whole run, 0 for one that was cut short; its labels name what was measured.",
       samples: records.map(({ header: { id, purpose, environment, commits, status } }) => ({
         labels: {
           record: id,
@@ -144,7 +144,7 @@ function runFamilies(records: readonly Labelled[]): Family[] {
     {
       name: "hearsay_measure_canary_change_ratio",
       unit: "ratio",
-      help: "What a kernel moved by against itself.",
+      help: "Change of a kernel that is compared with itself.",
       samples: records.flatMap(({ header, labels }) =>
         header.canaries.map(({ id, delta, stable }) => ({
           labels: { ...labels, canary: id, stable: String(stable) },

@@ -197,7 +197,7 @@ const ALWAYS_DIFFERENT = new Set(["record", "created", "class"]);
 export function differencesTable(records: readonly TimingRecord[]): Table {
   const { columns, rows } = factsTable(records);
   return {
-    caption: "What is not the same in these records",
+    caption: "Differences between these records",
     columns,
     rows: rows.filter(
       ([key = "", ...values]) => !ALWAYS_DIFFERENT.has(key) && new Set(values).size > 1,

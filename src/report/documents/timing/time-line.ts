@@ -27,7 +27,7 @@ const EVENTS = {
     words: "a full garbage collection ran in it",
   },
   settled: {
-    label: "compiling has ended here (seen in a trial process)",
+    label: "compiling is finished here (seen in a probe process)",
     style: 2,
     words: "a probe saw no compiling from here on",
   },

@@ -14,7 +14,7 @@ export interface Finding {
 type OfRow = Pick<Measured, "row">;
 
 export const COUNT_LIMITS =
-  "Counts are no times. They do not see the inside of built-in functions, native add-ons, caches, garbage collection or the optimiser.";
+  "Counts are not times. They do not see the inside of built-in functions, native add-ons, caches, garbage collection or the optimiser.";
 
 const UNSTEADY = "not repeatable, because two counts of one commit differ";
 

@@ -100,7 +100,7 @@ function terminalBlocks(
       "Means over trials. Degree sd, clustering and path: before the crash. Dead links: per node at the end. Healed after: rounds until no link is dead.",
     ),
     ...(isSampled
-      ? [text(`Paths lead from ${sourcesText(records)} random nodes to all others.`)]
+      ? [text(`Path lengths are measured from ${sourcesText(records)} random nodes to all others.`)]
       : []),
     ...table(overlayTimesTable(overlays)),
     text("Times are of one node and round."),
@@ -175,7 +175,7 @@ function methodOf(records: readonly ViewsRecord[]): Block[] {
       ),
     ),
     text(
-      `In-degree counts links of live nodes; clustering, paths and components take links as undirected. Clustering is the mean of 1,000 random nodes, paths lead from ${sourcesText(records)} random nodes to all others. Bands show the range of the trials. Times are those of the rounds, without the measuring.`,
+      `In-degree counts links of live nodes; clustering, paths and components take links as undirected. Clustering is the mean of 1,000 random nodes, path lengths are measured from ${sourcesText(records)} random nodes to all others. Bands show the range of the trials. Times are those of the rounds, without the measuring.`,
     ),
   ];
 }

@@ -215,7 +215,7 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
   const model: ScatterModel = {
     id: `boundary-${kernel}`,
     title: `Time against bytes: ${kernel}`,
-    summary: `${boundarySummary(each)}. Lines are c0 + c1 × bytes; 0 bytes stands in the table.`,
+    summary: `${boundarySummary(each)}. Lines are c0 + c1 × bytes; 0 bytes is in the table.`,
     kind: "scatter",
     x: {
       label: "bytes of a batch, log scale",
@@ -288,7 +288,7 @@ function boundarySummary(each: Boundary): string {
     breakEven.wasmFaster === "never"
       ? !points.some(({ tsOverWasm: { ci95 } }) => ci95[1] !== null && ci95[1] < 1)
       : each.surelyFasterFrom === null;
-  const open = isOpen ? ", by the lines alone: measured ratios leave it open" : "";
+  const open = isOpen ? ", only by the fitted lines: the measured ratios are undecided" : "";
   return `${where}${open}. WASM costs ${line(wasm)}, TypeScript ${line(ts)}`;
 }
 

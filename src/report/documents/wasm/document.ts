@@ -180,7 +180,7 @@ function batchParts({ scopes, boundary }: WasmParts): Part[] {
       "The boundary",
       [
         text(
-          "What a call costs before its first byte, what each byte adds, and from which batch on WASM pays.",
+          "What a call costs before its first byte, what each byte adds, and from which batch size WASM is faster.",
           "lead",
         ),
         ...charts("", boundaryCharts(boundary)),
@@ -215,7 +215,7 @@ function startParts({ starts, variants, samples }: WasmParts): Part[] {
         ...table(tiersTable(starts, variants)),
         ...variants.map(({ name, note }) => text(`${name}: ${note}.`)),
         text(
-          "Flags that change the tiers of WASM do not change those of JavaScript: a ratio of such a start to TypeScript would compare a V8 that nobody runs, so there is none. The tier was asked in a process of its own, with V8's natives on.",
+          "Flags that change the tiers of WASM do not change those of JavaScript: a ratio of such a start to TypeScript would compare a V8 that nobody runs, so there is none. The tier was read in a separate process, with V8's natives on.",
         ),
       ],
     ],

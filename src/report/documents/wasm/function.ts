@@ -84,7 +84,7 @@ function sectionsOf(record: WasmRecord, number: number): Section[] {
 const SHARES =
   "Computing is the time within the module. Calling is the cost of entering it. Copying is all that the glue does: it converts and copies arguments and results, and allocates memory for them. The shares come from a process of their own, and are estimates below 100 ns.";
 const START =
-  "Each sample is a new process. To load is to import the side, and to read, compile and instantiate its module. For a TypeScript file it includes removing the types.";
+  "Each sample is a new process. Loading imports the side, and reads, compiles and instantiates its module. For a TypeScript file it includes removing the types.";
 const PARTS = ["computing", "copying", "calling"] as const;
 
 const percent = (share: number | undefined): string =>

@@ -100,7 +100,7 @@ export function tiersTable(starts: readonly WasmStart[], variants: readonly Wasm
   const own = starts.filter(({ arm: backend }) => backend === "wasm");
   const table: Table = {
     caption:
-      "Tiers of V8: steady time over that of default, paired by round. A ratio to TypeScript stands only beside the flags of production",
+      "Tiers of V8: steady time over that of default, paired by round. A ratio to TypeScript is shown only for the flags of production",
     columns: [
       ...figureColumns("Kernel"),
       { title: "Start", align: "left" },
@@ -202,7 +202,7 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
       "Time of a call against its bytes, t = c0 + c1 × bytes: intervals at 95 %; misfit is about 1 where a line fits; exponent b of t ~ bytes^b from 1 KiB on",
     columns: [
       ...figureColumns("Kernel"),
-      { title: "Arm", align: "left" },
+      { title: "Backend", align: "left" },
       ...figureColumns("", "c0, a call", "95 % of c0", "c1, a byte", "95 % of c1", "Misfit").slice(
         1,
       ),
@@ -225,7 +225,7 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
   };
   return withShort(table, {
     Kernel: "kernel",
-    Arm: "backend",
+    Backend: "backend",
     "c0, a call": "a call",
     "c1, a byte": "a byte",
     "WASM is faster": "wasm is faster",

@@ -24,7 +24,7 @@ export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const shown = rows.slice(0, CHART_ROWS_MAX);
   const isOpen = rows.some(({ open }) => open > 0.005);
   const anyLost = isOpen || rows.some(({ lost }) => lost > 0);
-  const lostWords = isOpen ? "lost, or under way at the end" : "lost";
+  const lostWords = isOpen ? "lost, or in flight at the end" : "lost";
   const { ranked, lead } = comparableCosts(rows);
   const least = ranked.reduce((best, row) => (row.total < best.total ? row : best));
   const most = ranked.reduce((worst, row) => (row.total > worst.total ? row : worst));
@@ -50,13 +50,13 @@ export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
       ],
     },
     table: {
-      caption: "Rumor messages per node, by what became of them: means over trials",
+      caption: "Rumor messages per node, by their outcome: means over trials",
       columns: figureColumns(
         "Run",
         "Informed a node",
         "Redundant",
         "Lost",
-        "Under way at the end",
+        "In flight at the end",
         "All",
       ),
       rows: rows.map(({ label, useful, redundant, lost, open, total }) => [

@@ -41,7 +41,7 @@ function coverageSummary(runs: readonly Run[], clock: Clock): string {
   const last = reached.at(-1)!;
   if (runs.some(hasStream)) {
     const slowest = last === first ? "" : `, in ${quoted(last.label)} within ${timeText(last.at)}`;
-    return `Each node counts with its share of the items. In ${quoted(first.label)} 99 % of the deliveries arrive within ${timeText(first.at)} of the birth of their item${slowest}.${band}`;
+    return `Each node counts with its share of the items. In ${quoted(first.label)} 99 % of the deliveries arrive within ${timeText(first.at)} after their item was created${slowest}.${band}`;
   }
   if (reached.length === 1)
     return `${quoted(first.label)} reaches 99 % at ${timeText(first.at)}.${band}`;

@@ -4,7 +4,7 @@ import { detectionsOf, detectionTime, type Detection } from "../detections.js";
 import { formatValue } from "../../../format.js";
 import type { Run } from "../runs.js";
 import { figureColumns } from "../../../table.js";
-import { logBounds } from "../../../log-bounds.js";
+import { LINEAR_FACTOR_MAX, logBounds } from "../../../log-bounds.js";
 
 /** Of runs of detectors on an event clock; undefined where there is none. */
 export function detectorsChart(runs: readonly Run[]): ChartWithTable | undefined {
@@ -25,7 +25,7 @@ export function detectorsChart(runs: readonly Run[]): ChartWithTable | undefined
     model: {
       id: "detectors",
       title: "Detection time against false alarms",
-      summary: "Low and left is better. Rates are scaled from tracked nodes to all.",
+      summary: "Lower and further left is better. Rates are scaled from tracked nodes to all.",
       kind: "scatter",
       x,
       y,
@@ -77,8 +77,6 @@ function alarmAxis(detections: readonly Detection[]): Axis {
   return { ...shared, label, scale: "log", min: min / 5, max, gutter };
 }
 
-/** Times further apart than this factor need a log scale. */
-const LINEAR_FACTOR_MAX = 20;
 
 function timeAxis(detections: readonly Detection[]): Axis {
   const times = detections.flatMap(({ firstMs, allMs }) => [firstMs, allMs]);

@@ -124,7 +124,7 @@ function reliabilitySummary(found: readonly Reliability[]): string {
           : ` (${formatValue(low, "number")} to ${formatValue(high, "number")})`;
       return `${formatValue(cost, "number")}${interval} in ${label}`;
     });
-  return `Each further 9 of reliability costs so many rumor messages per node (95 % interval of the fitted line): ${texts.join(", ")}`;
+  return `Each further 9 of reliability costs this many rumor messages per node (95 % interval of the fitted line): ${texts.join(", ")}`;
 }
 
 function reliabilityTable(found: readonly Reliability[]): Table {

@@ -40,7 +40,7 @@ export function remainingChart(runs: readonly Run[], clock: Clock): ChartWithTab
 /** Which run takes longest from 99 % to all, and which the shortest. */
 function remainingSummary(runs: readonly Run[], clock: Clock): string {
   if (runs.some(hasStream)) {
-    return "Items are born one after the other, so nodes lack some until the last one has spread.";
+    return "Items are created one after the other, so nodes lack some until the last one has spread.";
   }
   const ends = runs
     .flatMap((run) => {

@@ -9,13 +9,11 @@ import { formatValue, plural } from "../../../format.js";
 import { meanOf } from "../runs.js";
 import { figureColumns, type Table } from "../../../table.js";
 import { frontOf, TRADE_OFF_PERCENT, type TradeOff, type TradeOffPoint } from "../trade-off.js";
-import { logBounds } from "../../../log-bounds.js";
+import { LINEAR_FACTOR_MAX, logBounds } from "../../../log-bounds.js";
 import { listInWords } from "../../../../shared/words.js";
 
 /** Residues from which a ring starts to grow, and where it is largest. */
 const RING_RESIDUE_MIN = 1e-7;
-/** Costs further apart than this factor need a log scale. */
-const LINEAR_FACTOR_MAX = 20;
 /** Runs of the front that the sentence names; all stand in the table. */
 const NAMED_MAX = 5;
 
