@@ -207,14 +207,14 @@ describe("the rules", () => {
         "export function getU8(base: number): number { return 0; }\nexport function bindMemory() {}",
       "assembly/kernels/bloom.ts": "export function add(a: u32): void {}",
       "assembly/kernels/random.ts":
-        "export function draw(a: u32): void {}\nfunction own(): void {}",
-      "src/shared/kernels/random.ts": "export function drew(a: number): void {}",
+        "export function pick(a: u32): void {}\nfunction own(): void {}",
+      "src/shared/kernels/random.ts": "export function peek(a: number): void {}",
     });
     expect(mirrorViolations(all, twins(all))).toEqual([
       "src/shared/kernels/memory.ts: getU8 takes 1 parameters, 2 in assembly/memory.ts",
       "assembly/kernels/bloom.ts: its twin src/shared/kernels/bloom.ts is missing",
-      "src/shared/kernels/random.ts: draw of assembly/kernels/random.ts is missing",
-      "src/shared/kernels/random.ts: drew is not in assembly/kernels/random.ts",
+      "src/shared/kernels/random.ts: pick of assembly/kernels/random.ts is missing",
+      "src/shared/kernels/random.ts: peek is not in assembly/kernels/random.ts",
     ]);
   });
 });

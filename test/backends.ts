@@ -26,7 +26,14 @@ export async function runWithWorkers(
   const settings = settingsOf(testCase, testCase.workers);
   const { plan, memory } = prepareTrial(settings);
   const start = pickOrigin(testCase.network, testCase.seed);
-  const job = { backend, plan, memory, module: release, seed: testCase.seed, digestEachRound: true };
+  const job = {
+    backend,
+    plan,
+    memory,
+    module: release,
+    seed: testCase.seed,
+    digestEachRound: true,
+  };
   return pool.runTrial({ ...job, ...start });
 }
 
@@ -39,7 +46,9 @@ async function compare(testCase: RandomCase): Promise<void> {
   expect(facts((await inlineExecutor("ts", testCase)).runTrial(seed)), `ts: ${label}`).toEqual(
     reference,
   );
-  expect(facts(await runWithWorkers(testCase, "wasm")), `wasm workers: ${label}`).toEqual(reference);
+  expect(facts(await runWithWorkers(testCase, "wasm")), `wasm workers: ${label}`).toEqual(
+    reference,
+  );
   expect(facts(await runWithWorkers(testCase, "ts")), `ts workers: ${label}`).toEqual(reference);
 }
 

@@ -1,5 +1,5 @@
 /**
- * Tests of fit as normal deviates, so that one threshold serves all. Draws are keyed by fixed seeds: a
+ * Tests of fit as normal deviates, so that one threshold serves all. Samples have fixed seeds: a
  * threshold states how likely a sound generator was to be rejected once, not how often a test flickers.
  */
 
@@ -25,7 +25,7 @@ export function uniformZ(counts: ArrayLike<number>): number {
   return chiSquareZ(counts, new Array<number>(counts.length).fill(total / counts.length));
 }
 
-/** Deviate of a count of successes in `draws` draws of chance `share`. */
+/** Deviate of a count of successes in `samples` attempts with the probability `share`. */
 export function binomialZ(count: number, samples: number, share: number): number {
   return (count - samples * share) / Math.sqrt(samples * share * (1 - share));
 }

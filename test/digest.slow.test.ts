@@ -1,4 +1,4 @@
-/** The digest of a trial covers its whole course: what happens on the way shows in it, though all end alike. */
+/** The digest of a trial covers all its steps: a change on the way changes it, even when the final state is the same. */
 import { describe, expect, it } from "vitest";
 import * as CONTEXT from "../assembly/runtime/context.js";
 import { settingsOf } from "../bench/inline-trial.js";
@@ -46,14 +46,14 @@ describe("the digest", () => {
     "$id: another seed gives another one, the same seed the same",
     async (protocol) => {
       const executor = await smallExecutor(protocol, { network: { lossRatio: 0.1 } });
-      // One origin: who starts is no part of the course.
+      // One origin: the digest does not cover which node starts.
       const digests = [1, 2, 3, 1].map((seed) => executor.runTrial(seed, 0).digest);
       expect(new Set(digests).size, digests.join(" ")).toBe(3);
       expect(digests[3]).toBe(digests[0]);
     },
   );
 
-  it("says nothing of the seed itself: a flood without losses draws nothing", async () => {
+  it("does not depend on the seed itself: a flood without loss uses no random number", async () => {
     const executor = await smallExecutor(findProtocol("flood")!);
     expect(executor.runTrial(2, 0).digest).toBe(executor.runTrial(1, 0).digest);
     expect(executor.runTrial(1, 1).series).not.toEqual(executor.runTrial(1, 0).series);

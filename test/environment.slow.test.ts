@@ -189,7 +189,7 @@ describe("churn", () => {
     },
   );
 
-  it("without return thins the nodes out as the law says", async () => {
+  it("without return thins the nodes out as the distribution predicts", async () => {
     const world = network({ churn: { law: "exponential", session: 20 } });
     const { series } = await runTrial({
       protocol: "push",
@@ -287,7 +287,7 @@ describe("partitions", () => {
 });
 
 describe("duplicates", () => {
-  it("come at their ratio and are told from copies that were sent", async () => {
+  it("come at their ratio and are counted apart from copies that were sent", async () => {
     const world = network({ duplicateRatio: 0.2 });
     const { series } = await runTrial({
       protocol: "push",

@@ -26,7 +26,7 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
     ["pull", 1, 9],
     // Answers that nobody needs, beyond the ticks that have lists of their own.
     ["push-pull", 7, 600],
-  ])("%s with %i to %i ms takes one course on all paths", async (protocol, min, max) => {
+  ])("%s with %i to %i ms gives the same result on all paths", async (protocol, min, max) => {
     const nodes = max < 100 ? 130_000 : 40_000;
     const spec = { topology: "complete", latency: "uniform", lossRatio: 0 } as const;
     const network = await buildNetwork({ ...spec, latencyMsMin: min, latencyMsMax: max }, nodes, 1);
@@ -47,7 +47,7 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
   });
 
   it("threads keep the memory of their last trial, and get another when they need it", async () => {
-    const plays = [3000, 5000].map((nodes) => {
+    const runs = [3000, 5000].map((nodes) => {
       const options = {
         protocol: "pull",
         nodes,
@@ -61,7 +61,7 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
           .digest;
     });
     const digests: string[] = [];
-    for (const index of [0, 0, 1, 0, 1, 1]) digests.push(await plays[index]!());
+    for (const index of [0, 0, 1, 0, 1, 1]) digests.push(await runs[index]!());
     expect(digests.map((digest) => digests.indexOf(digest))).toEqual([0, 0, 2, 0, 2, 2]);
   });
 });

@@ -16,7 +16,7 @@ describe("a step that takes for ever", () => {
       env: { ...process.env, HEARSAY_FAULT: "hang:0" },
       stdio: ["ignore", "ignore", "pipe"],
     });
-    // The name of the scenario is told as its trials begin.
+    // The name of the scenario is printed when its trials begin.
     child.stderr.once("data", () => setTimeout(() => child.kill("SIGTERM"), 500));
     const code = await new Promise((resolve) => child.on("close", resolve));
     expect(code).toBe(130);

@@ -1,5 +1,5 @@
 /**
- * Small clusters with crashes, restarts, partitions, pauses, losses and repeated messages, each drawn from its number: what
+ * Small clusters with crashes, restarts, partitions, pauses, losses and repeated messages, each generated from its number: what
  * the laws of a consensus protocol are tried on.
  */
 import { completeGraph, type InlineOptions } from "../bench/inline-trial.js";
@@ -14,7 +14,7 @@ const PERIOD_MS = 1000;
 const FAULT_MS = 900;
 const FAULTS = 6;
 
-/** Values of parameters, one of which is drawn for each cluster. */
+/** Values of parameters, one of which is picked for each cluster. */
 export type Choices = (nodes: number) => Readonly<Record<string, readonly number[]>>;
 
 export function faultyCluster(

@@ -1,5 +1,5 @@
 /**
- * What `npm run fidelity` promises whatever systems are installed: what is missing is said, waits are
+ * What `npm run fidelity` promises whatever systems are installed: what is missing is reported, waits are
  * bounded, no process stays behind; and how real and modelled figures are judged.
  */
 import { spawnSync } from "node:child_process";
@@ -51,7 +51,7 @@ describe("a fleet", () => {
     expect(existsSync(fleet.folder)).toBe(false);
   });
 
-  it("waits no longer than it was told, and says for what", async () => {
+  it("waits no longer than its limit, and reports what it waited for", async () => {
     const fleet = fleetOf(1, "exec sleep 1000");
     await expect(fleet.until("a word", 50, () => false)).rejects.toThrow("a word");
   });
@@ -64,7 +64,7 @@ describe("a fleet", () => {
     await expect(wait).rejects.toThrow("a word");
   });
 
-  it("says nothing while it is frozen", async () => {
+  it("sends nothing while it is frozen", async () => {
     const fleet = fleetOf(1, "while :; do echo word; sleep 0.02; done");
     const count = (): number => fleet.lines.length;
     await fleet.until("a word", PATIENCE_MS, () => count() > 0);
@@ -80,7 +80,7 @@ describe("a fleet", () => {
 });
 
 describe("npm run fidelity", () => {
-  it("says what is missing and how to get it, and writes nothing", () => {
+  it("reports what is missing and how to get it, and writes nothing", () => {
     const out = mkdtempSync(join(tmpdir(), "hearsay-fidelity-"));
     const main = join(packageRoot, "dist", "bench", "fidelity.js");
     const run = (args: readonly string[]) =>

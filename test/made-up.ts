@@ -13,7 +13,7 @@ function valueOf({ min, max, integer, default: usual }: ParameterSpec, random: R
 
 /**
  * Sets of parameters within their ranges. The first set has the defaults. In the other sets few, half or all of the
- * parameters have another value. Each parameter has its own draws, so a new parameter changes no other parameter.
+ * parameters have another value. Each parameter has its own random stream, so a new parameter changes no other parameter.
  */
 export function madeUpParameters(protocol: Protocol, count: number): Record<string, number>[] {
   const all = Object.entries(protocol.parameters).map(([name, spec]) => {

@@ -32,7 +32,7 @@ beforeAll(() => {
 
 afterAll(() => {
   delete process.env["XDG_CACHE_HOME"];
-  // A process that was ended may still write into it.
+  // A process that was killed may still write into it.
   rmSync(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
 });
 
@@ -197,7 +197,7 @@ describe("a message", () => {
     ).rejects.toThrow(message);
   });
 
-  it("says which folder lacks which file, and which name exists", async () => {
+  it("reports which folder lacks which file, and which name exists", async () => {
     mkdirSync(join(folder, "empty"));
     await expect(loadProtocol(join(folder, "empty"))).rejects.toThrow("has no protocol.ts");
     expect(() => writeProtocol(own)).toThrow("which exists");

@@ -1,4 +1,4 @@
-/** What a record says of times when a file gives another period: with them a trial runs the same. */
+/** The times in a record when a file gives another period: a trial with these times gives the same result. */
 import { expect, it } from "vitest";
 import { protocols } from "../src/protocols/registry.js";
 import { ranParameters } from "../src/simulator/scenario/clock.js";

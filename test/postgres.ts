@@ -24,7 +24,7 @@ const programs = existsSync(INSTALLED)
       .find((folder) => existsSync(join(folder, "initdb")))
   : undefined;
 
-/** @param what is said to be skipped where no server is installed @returns whether one is */
+/** @param what is printed as skipped when no server is installed @returns whether one is */
 export function hasPostgres(what: string): boolean {
   if (programs === undefined) console.warn(`${what} skipped: apt-get install postgresql`);
   return programs !== undefined;

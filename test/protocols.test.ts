@@ -1,6 +1,6 @@
 /**
  * What every protocol of the registry keeps, in one small run on each of its clocks; a new protocol is covered by itself.
- * The metrics of a rougher run are kept in a snapshot. Who changes one says why in the commit, and rewrites them by
+ * The metrics of a rougher run are kept in a snapshot. If you change one, explain it in the commit, and rewrite them with
  * `npx vitest run test/protocols.test.ts -u`.
  */
 import { describe, expect, it } from "vitest";
@@ -40,7 +40,7 @@ function loadsOf({ plan, memory }: InlineExecutor, rounds: number): Uint32Array 
 }
 
 describe.each(cases)("$name", ({ protocol, kind }) => {
-  it("receives what it sends, and tells the bytes that are carried", async () => {
+  it("receives what it sends, and reports the bytes that are carried", async () => {
     const executor = await smallExecutor(protocol, { network: ZONES, clock: { kind } });
     const { series, rounds } = executor.runTrial(1);
     const { sent, requests, bytes, carriedBytes, inFlight } = series;
@@ -57,11 +57,11 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
       expect(count, `under way after step ${step}`).toBeLessThanOrEqual(most);
     });
 
-    const told = sum(sent) * wireBytes.rumor + sum(requests) * wireBytes.control + sum(bytes);
+    const counted = sum(sent) * wireBytes.rumor + sum(requests) * wireBytes.control + sum(bytes);
     // A mean size may have a fraction, which no message on its way has.
     const cut = Number.isInteger(sum(bytes)) ? 0 : messages;
-    expect(sum(carriedBytes)).toBeLessThanOrEqual(told);
-    expect(sum(carriedBytes)).toBeGreaterThanOrEqual(told - cut);
+    expect(sum(carriedBytes)).toBeLessThanOrEqual(counted);
+    expect(sum(carriedBytes)).toBeGreaterThanOrEqual(counted - cut);
 
     const loads = loadsOf(executor, rounds);
     if (loads !== undefined) expect(sum(loads)).toBe(2 * messages - inFlight.at(-1)!);
@@ -81,10 +81,10 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
     const short = Object.entries(figures).map(([name, value]) => {
       return `${name} ${value === null ? "-" : rounded(value)}`;
     });
-    const courses = Object.entries(result.series.measures).map(([name, values]) => {
+    const curves = Object.entries(result.series.measures).map(([name, values]) => {
       return `${name} over time: first ${rounded(values[0]!)}, sum ${rounded(sum(values))}`;
     });
-    expect([`${stopped} ${digest}`, ...short, ...courses].join("\n")).toMatchSnapshot();
+    expect([`${stopped} ${digest}`, ...short, ...curves].join("\n")).toMatchSnapshot();
   });
 });
 

@@ -46,7 +46,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     const end = new Promise<{ code: number | null; text: string }>((resolve) => {
       child.on("exit", (code) => resolve({ code, text }));
     });
-    return { child, end, said: (words: string) => expect.poll(() => text).toContain(words) };
+    return { child, end, printed: (words: string) => expect.poll(() => text).toContain(words) };
   };
   const recordOf = (out: string, name = "push"): SweepRecord => {
     const isRecord = new RegExp(`^${name}-\\w+\\.json$`);
@@ -69,11 +69,11 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect(run(...sweep, "--out", "alone", "--quiet")).toMatchObject({ code: 0 });
     const queued = start(...sweep, "--out", "queued", "--queue", url);
     const lost = start("runner", "--queue", url, "--threads", "1");
-    await lost.said("seed");
+    await lost.printed("seed");
     lost.child.kill("SIGKILL");
     await lost.end;
     server.stop();
-    await queued.said("waits for the queue's database");
+    await queued.printed("waits for the queue's database");
     server.start();
     // As if the time without a sign of life were over.
     await query(
@@ -162,19 +162,19 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     await database.close();
   });
 
-  it("says what it waits for, makes a queue again that is gone, and ends when its trials are cancelled", async () => {
+  it("reports what it waits for, makes a queue again that is gone, and ends when its trials are cancelled", async () => {
     writeFileSync(join(folder, "links.txt"), LINKS.join("\n"));
     const sweep = ["run", "push", "--network", "links.txt", "--set", "fanout=1,2"];
     const queued = start(...sweep, "--queue", url);
-    await queued.said("waits for a runner of this version");
+    await queued.printed("waits for a runner of this version");
     const [, place = "", name = ""] = /^(.*\/)(\w+)$/.exec(url)!;
     const admin = new pg.Client(`${place}postgres`);
     await admin.connect();
     await admin.query(`DROP DATABASE ${name} WITH (FORCE)`);
-    await queued.said("came back empty");
+    await queued.printed("came back empty");
     await admin.query(`CREATE DATABASE ${name}`);
     await admin.end();
-    await queued.said("the queue works again");
+    await queued.printed("the queue works again");
     // The trials are put into it once more.
     const waiting = () => run("queue", "--queue", url).stdout;
     await expect.poll(waiting).toMatch(/ 10 +0 +0 +0 +0\n/);

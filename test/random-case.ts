@@ -1,4 +1,4 @@
-/** Cases for the laws that hold for every protocol: each drawn from (test seed, index) alone. */
+/** Cases for the laws that hold for every protocol: each generated from (test seed, index) alone. */
 import { settingsOf, type InlineOptions } from "../bench/inline-trial.js";
 import { planTrial } from "../src/simulator/engine/plan.js";
 import { InputError } from "../src/shared/errors.js";
@@ -9,7 +9,7 @@ import { seededStream } from "../src/shared/seeded.js";
 import { findProtocol, protocols } from "../src/protocols/registry.js";
 import { testSeed } from "./sample.js";
 
-/** Each case has its own stream, so that one alone draws what it drew among all. */
+/** Each case has its own stream, so it is the same when it runs alone. */
 let stream = seededStream(testSeed, 0);
 const pick = <T>(values: readonly T[]): T => values[stream.below(values.length)]!;
 
@@ -73,7 +73,7 @@ export async function randomCase(index: number): Promise<RandomCase> {
   if (protocol === "push") parameters.activeRounds = pick([0, 0, 1, 3]);
   if (protocol === "push") parameters.fanoutMean = pick([0, 0, 2.5]);
   Object.assign(parameters, randomParameters(protocol, nodes));
-  // A timeout shorter than the drawn delays has every node ping every other in every run of the cron.
+  // A timeout shorter than the random delays makes every node ping every other in every run of the cron.
   if (protocol === "redis-cluster") delete parameters.nodeTimeout;
   // Perfect matchings are for the complete graph.
   if (spec.topology !== "complete") delete parameters.pairing;

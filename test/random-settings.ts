@@ -1,6 +1,6 @@
 /**
  * Settings in which a protocol meets much of what it can do: half of its parameters off their defaults, in one of several
- * surroundings. Each is drawn from the names alone, so that a new parameter leaves the others as they were.
+ * surroundings. Each is generated from the names alone, so that a new parameter leaves the others as they were.
  */
 import { createHash } from "node:crypto";
 import type { ParameterSpec, Protocol } from "../src/protocols/protocol.js";
@@ -69,7 +69,7 @@ const BY_EVENTS: readonly Surroundings[] = [
   { network: { ...ZONES, latency: "cities", selection: "nearest" } },
 ];
 
-/** Nodes that send to all neighbours select none, and the links of nodes that find their peers are not drawn. */
+/** Nodes that send to all neighbours select none, and the links of nodes that find their peers are not generated. */
 function networkFor(protocol: Protocol, network: Network): Network {
   if (protocol.findsPeers === true) return delaysOf(network);
   return isLinked(protocol) ? { ...LINKS, ...delaysOf(network) } : network;

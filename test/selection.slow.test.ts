@@ -16,7 +16,7 @@ import { binomialZ } from "./chi-square.js";
 import type { NetworkValues } from "../src/simulator/settings/table.js";
 import { sample, testSeed } from "./sample.js";
 
-/** Deviates of rare peers have long tails: this one is passed by a sound draw in all but 1 in 1e6 runs. */
+/** Deviates of rare peers have long tails: this one is passed by a correct sampler in all but 1 in 1e6 runs. */
 const LIMIT = 6.5;
 const ROUNDS: NetworkSpec = { topology: "complete", latency: "round", lossRatio: 0 };
 
@@ -58,8 +58,8 @@ async function pickedBy(
 }
 
 /**
- * Compares how often each node was drawn with its chance, on both backends, which must draw alike.
- * @param chances chance of each node to be among the peers of one action; 0 must never be drawn
+ * Compares how often each node was picked with its probability. Both backends must pick the same.
+ * @param chances chance of each node to be among the peers of one action; 0 must never be picked
  */
 async function expectLaw(
   network: Network,
@@ -83,7 +83,7 @@ async function expectLaw(
 const shares = (weights: readonly number[]): number[] =>
   weights.map((weight) => weight / sum(weights));
 
-/** Chance of each item to be among two drawn without repetition. */
+/** Chance of each item to be among two that are picked without repetition. */
 function chancesOfTwo(weights: readonly number[]): number[] {
   const first = shares(weights);
   return first.map((p, item) =>
@@ -167,7 +167,7 @@ describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
     await expectLaw(network, 19, shares(weights));
   });
 
-  it("zones: uniform within the drawn class, also where a class is empty", async () => {
+  it("zones: uniform within the chosen class, also where a class is empty", async () => {
     const zones = { selection: "zones", outsideDc: 0.3, outsideRack: 0.4 } as const;
     // 20 nodes: data centres of 7, 7, 6; racks of 4, 3 and 4, 2.
     const network = await buildNetwork({ ...ROUNDS, ...zones, dcs: 3, racks: 2 }, 20, 1);
@@ -225,7 +225,7 @@ describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
     }
   });
 
-  /** Chance to be the nearest of d uniform draws; equals share theirs. */
+  /** Chance to be the nearest of d uniform samples; equals share theirs. */
   function nearestOf(delays: readonly (number | undefined)[], candidates: number): number[] {
     const known = delays.filter((delay) => delay !== undefined);
     return delays.map((delay) => {
@@ -389,7 +389,7 @@ describe("a rumor", () => {
   });
 });
 
-describe("draws", () => {
+describe("picked peers", () => {
   it("are what they are for: another seed, other peers", async () => {
     const network = await buildNetwork({ ...ROUNDS, selection: "spatial", rho: 0.5 }, 1000, 1);
     const picked = await pickedBy("ts", network, 3, 4, 50);

@@ -1,4 +1,4 @@
-/** What a session does with rounds, whatever these found: here they are drawn, and no process runs. */
+/** What a session does with rounds, whatever these found: here they are random, and no process runs. */
 import { expect, it, vi } from "vitest";
 import { measureSession, type SessionWorld, type Target } from "../src/gate/session.js";
 
@@ -64,11 +64,11 @@ it("finds the one slow row of many within a budget that decides few of the other
   const states = rows.slice(-20).map(({ verdict }) => verdict.state);
   expect(states[13]).toBe("regressed");
   expect(states.filter((state) => state === "inconclusive").length).toBeGreaterThan(5);
-  // Time that tells why a row is slow goes to rows that may be.
+  // Only rows that may be slow get time for a probe.
   expect(probePair.mock.calls.map(([{ base }]) => base.bench)).toEqual(["b13"]);
 });
 
-it("stops a confirmation at the round that fails, and says so", async () => {
+it("stops a confirmation at the round that fails, and reports it", async () => {
   let confirmations = 0;
   measureRound.mockImplementation((pair, { seed, confirms }) => {
     const isCanary = pair.base.root === null;

@@ -1,4 +1,4 @@
-/** Messages in batches, and the bits that say who is awake, change no result: each is compared with the plain way. */
+/** Messages in batches, and the bits that mark who is awake, change no result: each is compared with the plain way. */
 import { describe, expect, it } from "vitest";
 import { findProtocol, protocols } from "../src/protocols/registry.js";
 import { tsBackend } from "../src/shared/kernels/ts.js";

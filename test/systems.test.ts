@@ -149,7 +149,7 @@ it("cuts a fan-out to the peers of a small cluster, as the system does", () => {
   expect(notes).toEqual(["parameters.gossip_nodes 5 counts as 2 with 3 nodes"]);
 });
 
-it("sends as many copies of a ring's entry as the multiplier says, whatever the fan-out", async () => {
+it("sends as many copies of a ring's entry as the multiplier gives, whatever the fan-out", async () => {
   const copies: number[] = [];
   for (const retransmitMult of [3, 4, 5, 6]) {
     // One instance is tracked, so a packet has one entry. Each of 8 nodes passes each of 20 heartbeats on.

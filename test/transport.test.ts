@@ -50,7 +50,7 @@ describe("one connection without a limit of rate", () => {
     expect(Math.abs(mean(times) - 5900)).toBeLessThan(600);
   });
 
-  it("delays the share of small messages that the loss says by a timeout, and loses that share of datagrams", () => {
+  it("delays the lost share of small messages by a timeout, and loses that share of datagrams", () => {
     const pairs = Array.from({ length: 2200 }, (_, index) => ({
       at: 1000 * Math.floor(index / 110),
       from: index % 11,

@@ -1,4 +1,4 @@
-/** A trial lasts until its question is decided, and its record says when it did not. */
+/** A trial lasts until its question is decided, and its record notes when it did not. */
 import { describe, expect, it } from "vitest";
 import { roundsToTry } from "../src/records/run/trial-end.js";
 import { stopRecord } from "../src/simulator/scenario/length.js";
@@ -108,7 +108,7 @@ it("keeps some points of a long series, and measures all of them", async () => {
   expect(messages.reduce((sum, count) => sum + count)).toBe(long!.metrics["messages"]);
 });
 
-it("draws the phase of a heartbeat in each trial", async () => {
+it("picks a new phase of the heartbeat in each trial", async () => {
   const settings = { preset: "mimir", nodes: 3, parameters: HELM, crash: ["1@230s"] };
   const minutes = (await valuesOf("allKnow", settings, 60)).map((ms) => ms / MINUTE);
   // Uniform from 8 to 10 min: the mean of 60 has a standard error of 0.075.

@@ -120,7 +120,8 @@ export function caseLabel(
   const isAlone = (name: string): boolean =>
     cases.filter((each) => each.parameters[name] !== undefined).length === 1;
   // A parameter that only this case has also distinguishes it.
-  const isTwin = cases.filter((each) => hasSame(each.parameters, parameters, distinguishing)).length > 1;
+  const isTwin =
+    cases.filter((each) => hasSame(each.parameters, parameters, distinguishing)).length > 1;
   const own = isTwin ? names.filter((name) => isAlone(name) && !distinguishing.includes(name)) : [];
   const chosen = distinguishing.length > 0 ? [...own, ...distinguishing] : names;
   // Numbers first: they distinguish the cases even when a narrow table cuts the text.

@@ -99,15 +99,15 @@ it("names of lines", () => {
       label: "n".repeat(random.int(0, 5)),
       style: 3 * style,
     }));
-    const told: boolean[] = [];
+    const completions: boolean[] = [];
     const shades = times(random.pick(0, 0, 1), () => ({
       from: 0,
       to: random.pick(null, -2),
       name: "cut",
     }));
     const taken = (chart: Chart) => shadeNames(chart, shades, random.pick("start", "end"));
-    const plugin = lineLabels(lines, THEME, (isComplete) => told.push(isComplete), 1, taken);
-    return [strokesOf([plugin], { width, height, sets }), told];
+    const plugin = lineLabels(lines, THEME, (isComplete) => completions.push(isComplete), 1, taken);
+    return [strokesOf([plugin], { width, height, sets }), completions];
   });
   expect(sums).toMatchSnapshot();
 });
@@ -133,20 +133,20 @@ it("names of points", () => {
     const reach = random.pick(3, 12, 200);
     const near = (middle: number, low: number, high: number): number =>
       random.int(Math.max(low, middle - reach), Math.min(high, middle + reach));
-    const drawn = () => ({
+    const point = () => ({
       x: near(width / 2, 10, width - 6),
       y: near(height / 2, 8, height),
       options: { radius: random.pick(2, 5, 9) },
     });
-    const marks = times(random.int(1, 2), () => times(random.int(1, 6), drawn));
-    const lines = times(random.int(0, 2), () => times(2, drawn));
+    const marks = times(random.int(1, 2), () => times(random.int(1, 6), point));
+    const lines = times(random.int(0, 2), () => times(2, point));
     const series = marks.map((own) => ({
       points: own.map(() => random.maybe(0.9, { name: "n".repeat(random.int(1, 6)) })),
     }));
-    const told: boolean[] = [];
+    const completions: boolean[] = [];
     const model = { series, lines } as unknown as ScatterModel;
-    const plugin = pointNames(model, THEME, (isComplete) => told.push(isComplete));
-    return [strokesOf([plugin], { width, height, sets: [...marks, ...lines] }), told];
+    const plugin = pointNames(model, THEME, (isComplete) => completions.push(isComplete));
+    return [strokesOf([plugin], { width, height, sets: [...marks, ...lines] }), completions];
   });
   expect(sums).toMatchSnapshot();
 });

@@ -18,7 +18,7 @@ function rgbOf(colour: string): Rgb {
 }
 
 describe("colours of the picture", () => {
-  it("are told apart by lightness alone, and from the ground", () => {
+  it("differ in lightness from each other and from the background", () => {
     const levels = RAMP.map(luminance);
     for (const [index, level] of levels.entries()) {
       if (index > 0) expect(level).toBeLessThan(levels[index - 1]! * 0.95);

@@ -43,7 +43,7 @@ function folder(
   return path;
 }
 
-const told = async (base: string, head: string, part = "protocol/"): Promise<string[]> =>
+const linesOf = async (base: string, head: string, part = "protocol/"): Promise<string[]> =>
   (await behaviourRows(base, head, part)).map(({ id, metric, status, verdict, exact }) =>
     [id, metric, status, verdict.state, exact?.base, exact?.head].join(" "),
   );
@@ -51,7 +51,7 @@ const told = async (base: string, head: string, part = "protocol/"): Promise<str
 describe("behaviourRows", () => {
   it("are equal or changed, by protocol and metric", async () => {
     const [base, head] = [folder("a", { push: 5, pull: 7 }), folder("b", { push: 5, pull: 8 })];
-    expect(await told(base, head)).toEqual([
+    expect(await linesOf(base, head)).toEqual([
       "protocol/push rounds measured same 1 1",
       "protocol/push messages measured same 5 5",
       "protocol/push bytes measured same 128 128",
@@ -64,7 +64,7 @@ describe("behaviourRows", () => {
     for (const row of await behaviourRows(base, head, "")) timingRowSchema.parse(row);
   });
 
-  it("of changed protocols tell the mean change over seeds, which the record gives again", async () => {
+  it("of changed protocols report the mean change over seeds, which the record gives again", async () => {
     const [base, head] = [folder("h", { push: 5, pull: 7 }), folder("i", { push: 5, pull: 8 })];
     const rows = await behaviourRows(base, head, "");
     const averaged = rows.filter(({ rounds }) => rounds.length > 0);
@@ -83,10 +83,10 @@ describe("behaviourRows", () => {
 
   it("are those whose name was asked for, and none where a folder has no command line", async () => {
     const both = folder("c", { push: 5, pull: 7 });
-    expect(await told(both, both, "protocol/pull")).toHaveLength(4);
-    expect(await told(both, both, "random/")).toEqual([]);
+    expect(await linesOf(both, both, "protocol/pull")).toHaveLength(4);
+    expect(await linesOf(both, both, "random/")).toEqual([]);
     const bare = join(root, "bare");
-    expect(await told(bare, bare)).toEqual([]);
+    expect(await linesOf(bare, bare)).toEqual([]);
   });
 
   it("compare no digests of two kinds", async () => {
@@ -102,9 +102,9 @@ describe("behaviourRows", () => {
     expect((await behaviourRows(old, old, ""))[3]!.unit).toBe("32 bits");
   });
 
-  it("say which side lacks a protocol", async () => {
+  it("report which side lacks a protocol", async () => {
     const [base, head] = [folder("d", { push: 5 }), folder("e", { pull: 7 })];
-    const rows = await told(base, head);
+    const rows = await linesOf(base, head);
     expect(rows[0]).toMatch(/^protocol\/push rounds missing-head inconclusive/);
     expect(rows[4]).toMatch(/^protocol\/pull rounds missing-base inconclusive/);
   });
@@ -115,7 +115,7 @@ describe("behaviourRows", () => {
     const failed = await behaviourRows(works, breaks, "");
     expect(failed.map(({ status }) => status)).toEqual(Array(4).fill("failed"));
     expect(failed[0]!.note).toBe("its command line failed: boom");
-    expect((await told(breaks, works))[0]).toContain("missing-base");
-    expect((await told(breaks, breaks))[0]).toMatch(/^protocol\/none rounds failed/);
+    expect((await linesOf(breaks, works))[0]).toContain("missing-base");
+    expect((await linesOf(breaks, breaks))[0]).toMatch(/^protocol\/none rounds failed/);
   });
 });

@@ -65,7 +65,7 @@ it("leaves the user's worktrees alone: moved ones, and those with a name like ou
   expect(existsSync(similar)).toBe(true);
 });
 
-it("tells a compiler's complaint, on whatever stream it comes", async () => {
+it("reports a compiler's error from stdout or stderr", async () => {
   const repository = mkdtempSync(join(tmpdir(), "hearsay-test-"));
   onTestFinished(() => rmSync(repository, { recursive: true, force: true }));
   const { commits } = gateRepository(repository);

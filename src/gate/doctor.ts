@@ -68,7 +68,12 @@ function frequencyFindings({ machine, onBattery }: Observed): Finding[] {
 }
 
 /** true is what spoils. */
-function switchFinding(name: string, value: boolean | null, level: "warn" | "bad", advice: string): Finding {
+function switchFinding(
+  name: string,
+  value: boolean | null,
+  level: "warn" | "bad",
+  advice: string,
+): Finding {
   if (value === null) return finding(name, "ok", UNKNOWN, "");
   return value ? finding(name, level, "on", advice) : finding(name, "ok", "off", "");
 }

@@ -65,7 +65,7 @@ describe("collections", () => {
 });
 
 describe("the machine", () => {
-  it("tells steal and throttling as shares, and null where it does not know", () => {
+  it("reports steal and throttling as shares, and null where it does not know", () => {
     const at = (stealJiffies: number | null, allJiffies: number, throttledMs: number | null) => ({
       stealJiffies,
       allJiffies,
@@ -196,7 +196,7 @@ describe("the split of noise", () => {
     expect(varianceSplit(noisyRounds(8, 20, 0, 0), calls).bestQuads).toBeNull();
   });
 
-  it("shows an arm's time with an interval around it, the same each time", () => {
+  it("shows a variant's time with an interval around it, the same each time", () => {
     const target = { id: "a", scope: "call", floor: 0.02 } as Parameters<typeof emptyRow>[0];
     const row = { ...emptyRow(target), rounds: noisyRounds(12, 10, 0.02, 0.02) };
     const { ns, ci95 } = variantTime(row, "B", 3);

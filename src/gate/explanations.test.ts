@@ -88,7 +88,7 @@ it.each([
   ["good", GOOD],
   ["bad", BAD],
   ["hardly known", EDGE],
-])("a %s machine is told as such", (_, seen) => {
+])("a %s machine is reported as such", (_, seen) => {
   const lines = diagnose(seen).map((each) => Object.values(each).join(" | "));
   expect(lines.join("\n")).toMatchSnapshot();
 });
@@ -103,9 +103,9 @@ it.each(results)("%s is read, and compared with itself a tenth slower", (name) =
   const run = readForeign(name, readFileSync(join(TESTS, "foreign", name), "utf8"));
   const benches = run.benches.map((bench) => ({ ...bench, meanNs: 1.1 * bench.meanNs }));
   const rows = compareForeign(run, { ...run, benches }, 0.02);
-  const told = rows.map(({ id, delta, ci95, reading }) => {
+  const verdicts = rows.map(({ id, delta, ci95, reading }) => {
     const interval = ci95?.map((end) => end.toFixed(4)).join(" to ") ?? "-";
     return `${id}: ${delta?.toFixed(4)}, ${interval}, ${reading}`;
   });
-  expect({ benches: run.benches, told }).toMatchSnapshot();
+  expect({ benches: run.benches, verdicts }).toMatchSnapshot();
 });

@@ -108,19 +108,19 @@ describe("rows of figures", () => {
       rows = withFigures(rows, { ...main, rounds: [round(seed)] }, values);
     }
     const judged = withVerdicts(rows, { looks: [8], seed: 1 });
-    const told = judged.map(({ metric, verdict }) => [metric, verdict.state, verdict.delta!]);
-    expect(told.map(([metric, state]) => `${metric} ${state}`)).toEqual(
+    const verdicts = judged.map(({ metric, verdict }) => [metric, verdict.state, verdict.delta!]);
+    expect(verdicts.map(([metric, state]) => `${metric} ${state}`)).toEqual(
       ["cpu", "heap", "p50", "p90", "p99", "growth"].map((metric) => `${metric} regressed`),
     );
-    expect(told[0]![2]).toBeCloseTo(Math.log(1.2), 12);
-    expect(told.at(-1)![2]).toBeCloseTo(0.1 * Math.LN2, 12);
+    expect(verdicts[0]![2]).toBeCloseTo(Math.log(1.2), 12);
+    expect(verdicts.at(-1)![2]).toBeCloseTo(0.1 * Math.LN2, 12);
     expect(growthLines(judged.at(-1)!)).toEqual([
       "time of the base grows as size^1.000 (1.000 to 1.000)",
       "time of the head grows as size^1.100 (1.100 to 1.100)",
     ]);
   });
 
-  it("have no value, and say why, where too few messages lie above a percentile", async () => {
+  it("have no value, and report why, where too few messages lie above a percentile", async () => {
     const slow = { calls: 1, callNs: 5e6 };
     const values = await measureFigures(
       ["tails"],

@@ -168,7 +168,9 @@ function look(
     return {
       state,
       note:
-        sign !== 0 && !isSound ? "a few rounds cause the change: the rank test does not confirm it" : null,
+        sign !== 0 && !isSound
+          ? "a few rounds cause the change: the rank test does not confirm it"
+          : null,
       look: number,
       estimate,
       interval: intervalOf(estimate),

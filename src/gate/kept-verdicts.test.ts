@@ -12,7 +12,7 @@ import { pairEstimate } from "../records/timing/estimate.js";
 import { variantTime, varianceSplit } from "./variance.js";
 import { canariesOf, percent, plainVerdict, unstableReason, withVerdicts } from "./verdicts.js";
 
-it("a seed gives the same draws", () => {
+it("a seed gives the same random values", () => {
   const random = uniform(-5);
   const cases = [
     random() * 2 ** 32,

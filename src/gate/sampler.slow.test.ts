@@ -22,7 +22,7 @@ afterAll(() => {
 
 /** A built folder whose one bench has the given source of `run` and digest. */
 function built(run: string, digest: string): string {
-  const root = mkdtempSync(join(tmpdir(), "hearsay-arm-"));
+  const root = mkdtempSync(join(tmpdir(), "hearsay-variant-"));
   folders.push(root);
   mkdirSync(join(root, "dist", "bench"), { recursive: true });
   writeFileSync(join(root, "package.json"), '{"type":"module"}');
@@ -62,14 +62,14 @@ describe("a round", () => {
     expect(status).toBe("measured");
     const orders = measured!.quads.map(({ order }) => order);
     expect(log.map(([side]) => side).join("")).toBe(orders.join(""));
-    expect(new Set(orders).size).toBe(2); // seed 5 draws both
+    expect(new Set(orders).size).toBe(2); // seed 5 gives both
     for (const [index, [, { from, to }]] of log.entries()) {
       expect(BigInt(to)).toBeGreaterThan(BigInt(from));
       if (index > 0) expect(BigInt(from)).toBeGreaterThan(BigInt(log[index - 1]![1].to));
     }
   });
 
-  it("times nothing whose results differ, and says what is missing", async () => {
+  it("times nothing whose results differ, and reports what is missing", async () => {
     const right = built(LOOP, '"d"');
     const wrong = await round(right, built(LOOP, '"e"'));
     expect(wrong).toMatchObject({ status: "incorrect", round: null });
@@ -79,7 +79,7 @@ describe("a round", () => {
     expect((await round(other, right)).status).toBe("missing-base");
   });
 
-  it("tells code that does nothing from code that does", async () => {
+  it("detects code that does no work", async () => {
     const idle = built("() => 1", '"d"');
     const { status, note, overhead } = await round(idle, idle);
     expect({ status, note }).toEqual({
@@ -114,7 +114,7 @@ describe("a round", () => {
     await expect(round(dies, dies)).rejects.toThrow("exit 9");
   });
 
-  it("tells usage, tails and growth of both sides where it is asked", async () => {
+  it("reports usage, tails and growth of both sides where it is asked", async () => {
     const source = { root: built(LOOP, '"d"'), bench: "b", variant: "ts", smallest: false };
     const { figures } = await measureRound(
       { base: source, head: source },
@@ -187,7 +187,7 @@ describe("a session", () => {
     expect(text).toMatch(/tiers, base: function (top|below|unknown)/);
   });
 
-  it("measures nothing that its budget has no time for, and says so", async () => {
+  it("measures nothing that its budget has no time for, and reports it", async () => {
     const rows = await measureSession(plan([target(built(LOOP, '"d"'))], 0), { onRound: noop });
     expect(rows.every(({ rounds }) => rounds.length === 0)).toBe(true);
     expect(rows.at(-1)!.verdict).toMatchObject({
@@ -275,7 +275,7 @@ describe("verdicts of rows", () => {
     expect(judgeRows(rows, rule)).toHaveLength(2);
   });
 
-  it("tells noise as a share of the time, not as its square", () => {
+  it("reports noise as a share of the time, not as its square", () => {
     const noisy = row("noisy", 0);
     noisy.rounds.forEach(({ quads }, index) => {
       const head = Math.exp(index % 2 === 0 ? 0.01 : -0.01);

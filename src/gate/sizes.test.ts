@@ -25,7 +25,7 @@ function module(bytes: number): Uint8Array {
 }
 
 const plan = { limit: null, part: "" };
-const told = (rows: readonly TimingRow[]): unknown[][] =>
+const linesOf = (rows: readonly TimingRow[]): unknown[][] =>
   rows.map(({ metric, exact, verdict }) => [metric, exact?.base, exact?.head, verdict.state]);
 
 it("counts a bundle with the chunks that it imports, whatever they are called", async () => {
@@ -53,10 +53,10 @@ it("counts a bundle with the chunks that it imports, whatever they are called", 
   for (const row of rows) expect(timingRowSchema.parse(row)).toEqual(row);
 });
 
-it("tells growth, which fails only beyond a limit, and which sections it is in", async () => {
+it("reports growth, which fails only beyond a limit, and which sections it is in", async () => {
   const [base, head] = [built({ "a.wasm": module(90) }), built({ "a.wasm": module(110) })];
   const rows = await sizeRows(base, head, { ...plan, files: ["*.wasm"] });
-  expect(told(rows).filter(([metric]) => metric !== "gzip" && metric !== "brotli")).toEqual([
+  expect(linesOf(rows).filter(([metric]) => metric !== "gzip" && metric !== "brotli")).toEqual([
     ["raw", 102, 122, "advisory"],
     ['section custom "x"', 94, 114, "advisory"],
   ]);
@@ -78,7 +78,7 @@ it("tells growth, which fails only beyond a limit, and which sections it is in",
   expect(withVerdicts([over], { looks: [8], seed: 1 })).toEqual([over]);
   const record = { header: { status: "complete", rows: 1, canaries: [] }, rows: [over] };
   expect(endingOf(record as unknown as TimingRecord)).toBe("regressed");
-  expect(told(await sizeRows(head, base, { ...plan, files: ["*.wasm"] }))[0]).toEqual([
+  expect(linesOf(await sizeRows(head, base, { ...plan, files: ["*.wasm"] }))[0]).toEqual([
     "raw",
     122,
     102,
@@ -92,12 +92,12 @@ it("takes a component for plain bytes, and no link that leads nowhere", async ()
   // A record with a row twice could not be read again.
   const rows = await sizeRows(root, root, { ...plan, files: ["*.wasm", "*.wasm"] });
   expect(rows).toHaveLength(3);
-  expect(told(rows)[0]).toEqual(["raw", 8, 8, "same"]);
+  expect(linesOf(rows)[0]).toEqual(["raw", 8, 8, "same"]);
   const whole = sizeRows(root, root, { ...plan, files: [join(root, "a.wasm")] });
   await expect(whole).rejects.toThrow("--size must be a path below each side's folder");
 });
 
-it("says which side has a file alone, and refuses a name that neither has", async () => {
+it("reports which side has a file alone, and refuses a name that neither has", async () => {
   const [base, head] = [built({ "a.js": "1" }), built({ "b.js": "1" })];
   const rows = await sizeRows(base, head, { ...plan, files: ["a.js", "b.js"], part: "b.js" });
   expect(rows.map(({ id, status }) => `${id} ${status}`)).toEqual([

@@ -256,8 +256,8 @@ function forestKey({ rows }: ForestModel): string {
   const marks = states.map((state) => {
     const { style, marker, isFull } = FOREST_LOOKS[state]!;
     const shape = MARKER_PATHS[marker as (typeof MARKERS)[number]];
-    const marker = isFull ? shape : shape.replace('fill="currentColor"', HOLLOW);
-    return item(svgSwatch(style, MARKER_BOX, marker), state);
+    const markup = isFull ? shape : shape.replace('fill="currentColor"', HOLLOW);
+    return item(svgSwatch(style, MARKER_BOX, markup), state);
   });
   return [
     ...marks,

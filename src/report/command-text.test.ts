@@ -18,7 +18,7 @@ it("leaves out a queue, and every value that may contain a password", () => {
   );
 });
 
-it("tells the named flags in either form", () => {
+it("finds the named flags in either form", () => {
   const args = ["gate", "--suite", "a b.js", "--seed", "1", "--build=npm run b", "--suite", "c.js"];
   expect(flagsOf(args, ["--suite", "--build"])).toEqual([
     "--suite",

@@ -15,7 +15,7 @@ it("leaves out a measure that no run has", () => {
   expect(titlesOf(htmlTable({ caption: "Runs", columns, rows: [] }))).toHaveLength(3);
 });
 
-it("says once what all rows of a wide table share, and explains its words", () => {
+it("prints once what all rows of a wide table share, and explains its words", () => {
   const columns = figureColumns("Run", "a", "b", "c", "d", "e", "Floor", "Trials");
   const rows = ["push", "pull"].map((run) => [run, "1 ± 2", run, run, run, run, run, "3"]);
   const html = htmlTable({ caption: "Runs", columns, rows });

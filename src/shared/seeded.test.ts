@@ -12,7 +12,7 @@ describe("SeededStream", () => {
     ]);
   });
 
-  it("draws below a bound without bias", () => {
+  it("gives integers below a bound without bias", () => {
     // Without rejection, 3 * 2^30 as bound would give the lowest third twice the weight.
     const stream = seededStream(1, 2);
     const bound = 3 * 2 ** 30;
@@ -37,7 +37,7 @@ describe("SeededStream", () => {
     expect(stream.below(2 ** 32)).toBeLessThan(2 ** 32);
   });
 
-  it("draws units in [0, 1) with mean 1/2 and variance 1/12", () => {
+  it("gives numbers in [0, 1) with mean 1/2 and variance 1/12", () => {
     const stream = seededStream(3, 1);
     const units = Array.from({ length: 100_000 }, () => stream.unit());
     const mean = units.reduce((sum, unit) => sum + unit, 0) / units.length;

@@ -246,7 +246,7 @@ describe("runs of different length", () => {
 describe("a comparison", () => {
   const push: Settings = { protocol: "push", nodes: 1000, trials: 5 };
 
-  it("says what a parameter does", async () => {
+  it("reports what a parameter does", async () => {
     expect(output(await sweptOf({ ...push, parameters: { fanout: [1, 2, 8] } }))).toMatch(
       /^From fanout 1 to 8 the time until 99 % know falls from 1\d[\d.]* rounds to [\d.]+ rounds/,
     );

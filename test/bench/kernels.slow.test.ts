@@ -1,5 +1,5 @@
 /**
- * Every bench of a kernel at its smallest size: all arms run, results agree between WASM, TypeScript,
+ * Every bench of a kernel at its smallest size: all variants run, results agree between WASM, TypeScript,
  * C (where a compiler stands) and peers. No time is asserted.
  */
 import { afterAll, describe, expect, it } from "vitest";
@@ -45,7 +45,7 @@ describe("benches of kernels", () => {
 });
 
 describe("a package that is not installed", () => {
-  it("leaves its arm out, and not the others", async () => {
+  it("leaves its variant out, and not the others", async () => {
     const failure = Object.assign(new Error(), { code: "ERR_MODULE_NOT_FOUND" });
     const load = (): Promise<{ hash: (text: string) => number }> => Promise.reject(failure);
     const { hash } = await packageOf("fast-hash", load);

@@ -50,7 +50,7 @@ function stateFields({ path, fields, digestFields, protocolFields }: TrialPlan):
   return [...new Set([...digestFields, ...own, ...TRACED_FIELDS.filter((name) => name in fields)])];
 }
 
-/** The end of the trial and a hash of its course, or the law that was broken. Both backends must give the same. */
+/** The end of the trial and a hash of all its steps, or the law that was broken. Both backends must give the same. */
 export function outcomeOf(stage: Stage, seed: number): string {
   const plan = { ...stage.plan, digestFields: stateFields(stage.plan) };
   const digestEachRound = stateBytes(plan) <= EACH_STEP_BYTES_MAX;

@@ -187,7 +187,7 @@ describe("a pull request on GitHub", () => {
     ]);
   });
 
-  it("fails where results differ, and says so", async () => {
+  it("fails where results differ, and reports it", async () => {
     const service = await startService();
     const { world } = makeWorld(service, { head: { digest: "other" } });
     const run = await runAction(world, { ...CHEAP, only: "one" });
@@ -197,7 +197,7 @@ describe("a pull request on GitHub", () => {
     expect(run.summary).toContain("### ✗ Wrong results");
   });
 
-  it("whose shards left no record fails, and its comment says that nothing was measured", async () => {
+  it("whose shards left no record fails, and its comment reports that nothing was measured", async () => {
     const service = await startService();
     service.add(BOT, `${COMMENT_MARKER}\n### ✓ of the run before`);
     const { world } = makeWorld(service, { stubCode: 2 });
@@ -274,7 +274,7 @@ describe("the action", () => {
     expect(wrong.outputs).toMatchObject({ verdict: "error", "exit-code": "2" });
   });
 
-  it("takes a named base, and says what to do where it is not in the clone", async () => {
+  it("takes a named base, and reports what to do where it is not in the clone", async () => {
     const service = await startService();
     const { world, commits, argsFile } = makeWorld(service, { stubCode: 0 });
     expect((await runAction(world, { base: "main" })).log).toContain(`base: ${commits.base}\n`);
@@ -371,7 +371,7 @@ describe("the comment", () => {
     expect(text).not.toContain(TOKEN);
   });
 
-  it("is refused where it is none, or where nothing says whose it is", async () => {
+  it("is refused where it is none, or where its owner is unknown", async () => {
     const service = await startService();
     expect(await comment(service, "no marker")).toMatchObject({ code: 2 });
     const without = await comment(service, COMMENT_MARKER, { PULL_REQUEST: "" });
@@ -423,7 +423,7 @@ describe("a merge request on GitLab", () => {
     expect(service.comments[1]!.body).toContain("### ✗ Nothing was measured");
   });
 
-  it("says what to do where the base is not in the clone, and needs no token", async () => {
+  it("reports what to do where the base is not in the clone, and needs no token", async () => {
     const service = await startService();
     const { world, commits } = makeWorld(service, { stubCode: 0 });
     const all = variables(service, commits.base);

@@ -211,7 +211,7 @@ function stepFaults(
   }
   const { run, ...rest } = step;
   if (run !== undefined) faults.push(...shellFaults(name, run));
-  // What `if` says is an expression without marks.
+  // The value of `if` is an expression without marks.
   const marked = { ...rest, ...(rest.if === undefined ? {} : { if: `\${{ ${rest.if} }}` }) };
   faults.push(...referenceFaults(JSON.stringify(marked), name, before, action));
   return faults;

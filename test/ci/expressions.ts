@@ -7,7 +7,7 @@ export type Value = string | number | boolean | null | { readonly [key: string]:
 
 export interface Scope {
   readonly contexts: { readonly [name: string]: Value };
-  /** What success(), failure() and cancelled() say. */
+  /** The results of success(), failure() and cancelled(). */
   readonly status: "success" | "failure" | "cancelled";
 }
 

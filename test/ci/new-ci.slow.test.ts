@@ -112,8 +112,8 @@ describe("GitHub", () => {
   it("replaces an old verdict when nothing was measured", async () => {
     const { world, calls } = await worldOf(NPM, { stubCode: 2 });
     const withComment = { ...world, env: { ...world.env, OLD: "41" } };
-    const ended = await results(withComment, generate("github", NPM).workflow("hearsay"));
-    expect(ended).toEqual({ hearsay: "failure", comment: "success" });
+    const jobs = await results(withComment, generate("github", NPM).workflow("hearsay"));
+    expect(jobs).toEqual({ hearsay: "failure", comment: "success" });
     expect(calls()).toContain(
       `PATCH repos/o/r/issues/comments/41 --field body=@post.md\n${COMMENT_MARKER}\n\n### ✗ Nothing was measured`,
     );
@@ -153,8 +153,8 @@ describe("GitHub", () => {
     expect(history.on).toEqual({ push: { branches: ["trunk"] } });
     expect(JSON.stringify(history)).not.toContain("concurrency");
     const { world } = await worldOf(NPM, { stubCode: 1, event: "push" });
-    const ended = await Promise.all([1, 2, 3].map(() => results(world, history)));
-    expect(ended).toEqual(Array(3).fill({ history: "success" }));
+    const jobs = await Promise.all([1, 2, 3].map(() => results(world, history)));
+    expect(jobs).toEqual(Array(3).fill({ history: "success" }));
     const files = execFileSync("git", ["ls-tree", "-r", "--name-only", "hearsay-history"], {
       cwd: world.origin,
     });

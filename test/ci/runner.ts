@@ -313,7 +313,7 @@ async function runUses(machine: Machine, frame: Frame, run: StepRun): Promise<bo
     case "./":
       return runComposite(machine, frame, { ...run, given });
     default:
-      throw new Error(`${step.uses} is not played here`);
+      throw new Error(`${step.uses} is not supported here`);
   }
 }
 

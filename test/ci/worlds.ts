@@ -10,7 +10,7 @@ import { TOKEN, type Service } from "./services.js";
 const REAL = `exec "${process.execPath}" "${artifact("cli", "main.js")}" "$@"`;
 
 /**
- * Leaves its arguments in $STUB_ARGS, each ended by a zero byte, and the files that it was asked for unless it
+ * Leaves its arguments in $STUB_ARGS, each followed by a zero byte, and the files that it was asked for unless it
  * exits with 2; exits with $STUB_CODE.
  */
 const STUB = `

@@ -96,7 +96,7 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
   ["report", /missing required argument 'record'/],
   ["report gone.json", /there is no record "gone\.json"/],
   ["report broken.json", /broken\.json is not valid JSON/],
-  ["report not-a-record.json", /not-a-record\.json: kind is not as a record/],
+  ["report not-a-record.json", /not-a-record\.json: kind does not match the format/],
   ["report not-a-record.json --md --csv", /the format must be one of .*, got --md and --csv/],
   ["bench nothing", /FILTER must be kernels, one of bloom, .*got "nothing"/],
   ["bench bloom --quick --full", /--quick and --full cannot be used together/],

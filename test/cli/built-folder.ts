@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** A built folder with one bench of two arms, which tells `digest`; "" declares none. */
+/** A built folder with one bench of two variants, which returns `digest`; "" declares none. */
 export function builtFolder(cwd: string, name: string, digest: string): void {
   const folder = join(cwd, name, "dist", "bench");
   mkdirSync(folder, { recursive: true });

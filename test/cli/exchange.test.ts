@@ -31,7 +31,7 @@ interface Known {
   readonly file: string;
   readonly tool: string;
   readonly ids: readonly string[];
-  /** Samples of the first, 0 where the file has figures only; how many there were; their mean, as the file says. */
+  /** Samples of the first, 0 where the file has figures only; how many there were; their mean, according to the file. */
   readonly samples: number;
   readonly count: number;
   readonly meanNs: number;
@@ -150,7 +150,7 @@ describe("reading", () => {
 
   it.each([
     [
-      "a version of 2018, whose names alone tell aggregates",
+      "a version of 2018, whose names alone mark aggregates",
       "google-2018.json",
       ["BM_Copy/8"],
       3,
@@ -307,7 +307,7 @@ describe("comparing", () => {
     readForeign("f", JSON.stringify({ results: [{ command: "x", times }] }));
   const base = [1, 1.01, 0.99, 1, 1.005, 0.995];
 
-  it("says what the interval says, and that it is advisory", () => {
+  it("follows the interval, and is advisory", () => {
     const reading = (head: readonly number[]) => compareForeign(fine(base), fine(head), 0.02)[0]!;
     expect(reading(base.map((each) => each * 1.1))).toMatchObject({
       state: "advisory",
@@ -338,7 +338,7 @@ describe("comparing", () => {
     expect(asked.stdout).toContain("Two classes of machine: the machines may cause a change.");
   });
 
-  it("never gates, and exits as the manual says", async () => {
+  it("never gates, and exits as documented", async () => {
     const cwd = emptyFolder();
     for (const [name, factor] of [
       ["a", 1],

@@ -29,11 +29,11 @@ if (process.env.BUILD_HANGS) {
 
 export interface BenchText {
   readonly digest: string;
-  /** Statements before the arms are ready. */
+  /** Statements before the variants are ready. */
   readonly prepare: string;
 }
 
-/** A module of two benches, "b/one" and "b/two", with the arms wasm and ts. */
+/** A module of two benches, "b/one" and "b/two", with the variants wasm and ts. */
 export function benchModule({ digest = "same", prepare = "" }: Partial<BenchText> = {}): string {
   const variants = ["wasm", "ts"].map(
     (variant) => `{ name: "${variant}", run, digest: () => "${digest}" }`,

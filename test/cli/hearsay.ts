@@ -43,7 +43,7 @@ export function hearsay(
   });
   const isLate = (error as NodeJS.ErrnoException | undefined)?.code === "ETIMEDOUT";
   if (signal !== null || isLate) endProcesses();
-  // All its output is lost, and its exit code says nothing.
+  // All its output is lost, and its exit code is meaningless.
   if (isLate) throw error!;
   return { code: status, stdout, stderr };
 }
@@ -100,7 +100,7 @@ function endProcesses(): void {
       try {
         process.kill(pid, "SIGKILL");
       } catch {
-        // It ended meanwhile.
+        // It has already exited.
       }
     }
   }

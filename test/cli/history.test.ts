@@ -67,7 +67,7 @@ describe("history", () => {
     expect((await history(cwd, "rebuild")).stdout).toBe("1 records indexed\n");
   });
 
-  it("tells where a row became slower, in 80 columns, as JSON and as a page", async () => {
+  it("reports where a row became slower, in 80 columns, as JSON and as a page", async () => {
     const cwd = await filled();
     const { code, stdout } = await history(cwd, "trend", "-o", "trend.html");
     expect(code).toBe(0);
@@ -88,7 +88,7 @@ describe("history", () => {
     expect((await hearsayHere(["report", "all.jsonl", "-o", "all.html"], cwd)).code).toBe(0);
   });
 
-  it("tells which commit changed what is exact, and its value where it is asked for", async () => {
+  it("reports which commit changed what is exact, and its value where it is asked for", async () => {
     const cwd = emptyFolder();
     const files = Array.from({ length: 4 }, (_, index) => {
       const record = randomRecord([{ id: "a/ts", percent: 0 }], {
@@ -206,7 +206,7 @@ describe("bisect", () => {
     expect(stdout).toMatch(/\nfirst commit where it is larger:\n\w+ grown more\n$/);
   });
 
-  it("outside a repository, and without a range, says so in one line", async () => {
+  it("outside a repository, and without a range, fails with one line", async () => {
     const cwd = emptyFolder();
     const none = await hearsayHere(["bisect", "a/ts", "--good", "HEAD~1", "--bad", "HEAD"], cwd);
     expect(none).toMatchObject({ code: 2, stdout: "" });

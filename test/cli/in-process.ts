@@ -1,6 +1,6 @@
 /**
  * The command line within the process of the tests: a hundred commands take a second, each started on its own
- * they take a minute. What Node itself says and how it loads a user's file is seen with hearsay.ts only.
+ * they take a minute. What Node itself prints and how it loads a user's file is seen with hearsay.ts only.
  */
 import { vi } from "vitest";
 import { main } from "../../src/cli/program.js";

@@ -1,4 +1,4 @@
-/** Ctrl-C while gate builds its commits and while it measures them: no folder stays, the code says so. */
+/** Ctrl-C while gate builds its commits and while it measures them: no folder stays, and the exit code is 130. */
 import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -25,7 +25,7 @@ interface Running {
   readonly child: ReturnType<typeof startHearsay>;
   /** Folders of the commits. */
   readonly tmp: string;
-  readonly ended: Promise<unknown[]>;
+  readonly exited: Promise<unknown[]>;
   readonly text: () => string;
 }
 
@@ -35,7 +35,7 @@ function startGate(cwd: string, env: Readonly<Record<string, string>>): Running 
   let text = "";
   child.stderr?.on("data", (chunk: Buffer) => (text += chunk.toString()));
   child.stdout?.resume();
-  return { child, tmp, ended: once(child, "close"), text: () => text };
+  return { child, tmp, exited: once(child, "close"), text: () => text };
 }
 
 /** Waits for something another process does; the test's own limit ends it when it never comes. */
@@ -60,7 +60,7 @@ describe("Ctrl-C", () => {
       const cwd = emptyFolder();
       const { git } = gateRepository(cwd);
       const marks = emptyFolder();
-      const { child, tmp, ended, text } = startGate(cwd, { BUILD_HANGS: join(marks, "build") });
+      const { child, tmp, exited, text } = startGate(cwd, { BUILD_HANGS: join(marks, "build") });
       const pids = (): number[] =>
         readdirSync(marks).map((name) => Number(readFileSync(join(marks, name), "utf8")));
       await until(() => pids().length === 2 && !pids().includes(0));
@@ -68,7 +68,7 @@ describe("Ctrl-C", () => {
       expect(compilers.every(isRunning)).toBe(true);
       expect(readdirSync(tmp)).toHaveLength(2);
       child.kill(signal);
-      expect(await ended).toEqual([130, null]);
+      expect(await exited).toEqual([130, null]);
       expect(text()).toMatch(/\nhearsay: stopped before anything was measured\n$/);
       expect(readdirSync(tmp)).toEqual([]);
       expect(git("worktree", "list").split("\n")).toHaveLength(1);
@@ -82,13 +82,13 @@ describe("Ctrl-C", () => {
     const { git } = gateRepository(cwd, {
       prepare: "await new Promise((done) => setTimeout(done, 50_000))",
     });
-    const { child, tmp, ended, text } = startGate(cwd, {});
+    const { child, tmp, exited, text } = startGate(cwd, {});
     await until(() => readdirSync(cwd).includes("out"));
     expect(readdirSync(tmp)).toHaveLength(2);
     child.kill("SIGINT");
     await until(() => text().includes("stopping after this round"));
     child.kill("SIGINT");
-    expect(await ended).toEqual([130, null]);
+    expect(await exited).toEqual([130, null]);
     expect(readdirSync(tmp)).toEqual([]);
     expect(git("worktree", "list").split("\n")).toHaveLength(1);
     const [record] = readdirSync(join(cwd, "out"));
@@ -119,10 +119,10 @@ describe.runIf(existsSync("/proc/self/environ"))("the end of a test", () => {
     const cwd = emptyFolder();
     gateRepository(cwd);
     const marks = emptyFolder();
-    const { child, ended } = startGate(cwd, { BUILD_HANGS: join(marks, "build") });
+    const { child, exited } = startGate(cwd, { BUILD_HANGS: join(marks, "build") });
     await until(() => readdirSync(marks).length === 2);
     child.kill("SIGKILL");
-    await ended;
+    await exited;
     expect(leftProcesses().length).toBeGreaterThanOrEqual(2);
   });
 

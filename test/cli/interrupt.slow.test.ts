@@ -1,5 +1,5 @@
 /**
- * Ctrl-C in every long command but run (run.slow.test.ts): it says so, leaves a valid record of what is done that report
+ * Ctrl-C in every long command but run (run.slow.test.ts): it prints a note, leaves a valid record of what is done that report
  * reads, ends with 130.
  */
 import { readdirSync } from "node:fs";
@@ -18,7 +18,7 @@ const COMMANDS = {
 } as const;
 
 describe.each(Object.entries(COMMANDS))("Ctrl-C in %s", (_, args) => {
-  it("leaves a partial record, says so and ends with 130", { timeout: 60_000 }, async () => {
+  it("leaves a partial record, prints a note and exits with 130", { timeout: 60_000 }, async () => {
     const cwd = emptyFolder();
     builtFolder(cwd, "a", "same");
     const child = startHearsay([...args, "--out", "out"], cwd);
@@ -29,10 +29,10 @@ describe.each(Object.entries(COMMANDS))("Ctrl-C in %s", (_, args) => {
         if (/^ {2}1\/\d+ /m.test(stderr)) resolve();
       });
     });
-    const ended = new Promise<number | null>((resolve) => child.on("close", resolve));
+    const exited = new Promise<number | null>((resolve) => child.on("close", resolve));
     await begun;
     pressCtrlC(child);
-    expect(await ended, stderr).toBe(130);
+    expect(await exited, stderr).toBe(130);
     expect(stderr).toContain("Ctrl-C again");
     const records = readdirSync(join(cwd, "out")).filter((name) => /-[0-9a-f]{8}\.json/.test(name));
     expect(records).toHaveLength(1);

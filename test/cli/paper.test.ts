@@ -73,7 +73,7 @@ describe("a tidy CSV", () => {
 });
 
 describe("a figure", () => {
-  it("puts each mean where its axes say, with decades equally far apart", async () => {
+  it("puts each mean at its place on the axes, with decades equally far apart", async () => {
     const { stdout: svg } = await hearsay("report sweep.json --svg --x nodes --by protocol");
     const texts = [...svg.matchAll(/<text x="(.*?)" y="(.*?)"(.*?)>(.*?)</g)];
     const tick = (anchor: string, text: string) =>

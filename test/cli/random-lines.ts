@@ -36,8 +36,7 @@ export function randomLine(index: number): RandomLine {
   const turn = index % (protocols.length + SYSTEM_PRESETS.length);
   const protocol = protocols[turn];
   const name = protocol?.id ?? SYSTEM_PRESETS[turn - protocols.length]!;
-  const maybe = (chance: number, flags: string): string[] =>
-    random.chance(chance) ? [flags] : [];
+  const maybe = (chance: number, flags: string): string[] => (random.chance(chance) ? [flags] : []);
   const environment = random.chance(0.3) ? random.oneOf(ENVIRONMENTS) : undefined;
   const isSlow = protocol === undefined || usualPeriodMs(protocol) > 5000;
   const flags = [

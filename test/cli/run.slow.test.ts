@@ -31,10 +31,10 @@ describe("run", () => {
         if (stderr.includes("round ")) resolve();
       });
     });
-    const ended = new Promise<number | null>((resolve) => child.on("close", resolve));
+    const exited = new Promise<number | null>((resolve) => child.on("close", resolve));
     await begun;
     child.kill("SIGINT");
-    expect(await ended).toBe(130);
+    expect(await exited).toBe(130);
     const files = readdirSync(join(cwd, "reports")).filter((name) => name.endsWith(".json"));
     expect(files).toHaveLength(1);
     const text = readFileSync(join(cwd, "reports", files[0]!), "utf8");

@@ -14,7 +14,7 @@ async function run(command: string) {
   return { ...outcome, files: existsSync(folder) ? readdirSync(folder).sort() : [] };
 }
 
-it("views plays seeds that follow each other, and the backends in turns", async () => {
+it("views runs consecutive seeds, and the backends in turns", async () => {
   const sizes = "--nodes 100 --rounds 2 --heal 1 --crash 0.25 --trials 2 --seed 4294967295";
   const { code, stdout, stderr, files } = await run(
     `views cyclon cyclon ${sizes} --json --no-report`,
@@ -49,7 +49,7 @@ it("views plays seeds that follow each other, and the backends in turns", async 
   }
 });
 
-it("views plays all overlays on one backend, and refuses what the service refuses", async () => {
+it("views runs all overlays on one backend, and refuses what the service refuses", async () => {
   const all = await run("views --nodes 100 --rounds 0 --crash 0 --trials 1 --backend wasm");
   expect(all.stdout).toMatch(
     /\n7 overlays; one backend ran\.\n\nwrote .*\nwrote reports.views-all\.html\n$/,

@@ -17,7 +17,7 @@ import { hearsayHere } from "./in-process.js";
 const folder = mkdtempSync(join(tmpdir(), "hearsay-stand-ins-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** The name of the database says what it contains. */
+/** The name of the database chooses its content. */
 interface Database {
   readonly url: string;
 }
@@ -150,7 +150,7 @@ it("a page has the kept steps of users' protocols, and names those that are gone
   expect(html).toContain("Not here: old. ");
 });
 
-it("keeps an earlier page that says something else, and an index of somebody else", () => {
+it("keeps an earlier page with other content, and an index of somebody else", () => {
   const pages = join(folder, "pages");
   const page = (question: string, answer: string, second: number): void => {
     const about = {

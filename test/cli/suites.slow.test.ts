@@ -213,7 +213,7 @@ describe("suites", () => {
     const cwd = project({ "x.bench.js": suite });
     const { code, stdout } = hearsay(["bench", "x.bench.js", "--quick", "--out", "out"], { cwd });
     expect(code).toBe(0);
-    expect(stdout).toContain("no basis for a verdict");
+    expect(stdout).toContain("not enough for a verdict");
     const { rows } = recordIn(join(cwd, "out"));
     expect(rows.map(({ id, rounds }) => [id, rounds.length])).toEqual([["x/b-over-a", 1]]);
   });

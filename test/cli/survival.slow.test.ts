@@ -1,6 +1,6 @@
 /**
  * Records survive: kill -9 at random moments of a run and of a merge, a full disk, a folder that cannot be written.
- * HEARSAY_TEST_SEED replays the moments. What a run has told stays; the next command works.
+ * HEARSAY_TEST_SEED replays the moments. What a run has confirmed stays; the next command works.
  */
 import { spawn, spawnSync } from "node:child_process";
 import {
@@ -38,7 +38,7 @@ const record = randomRecord([
   { id: "c/ts", percent: 0 },
 ]);
 
-/** Appends rounds through the real journal, and tells each once it is kept. */
+/** Appends rounds through the real journal, and prints each one when it is stored. */
 function journalScript(cwd: string): string {
   const bundle = join(cwd, "journal.mjs");
   buildSync({
@@ -74,19 +74,19 @@ function journalScript(cwd: string): string {
   return script;
 }
 
-/** Runs until it ends or, so many ms after it told so many rounds, until kill -9. @returns what it told */
+/** Runs until it exits, or kills it `afterMs` after it printed `afterRounds` rounds. @returns what it printed */
 function killed(
   command: readonly string[],
   cwd: string,
   afterMs: number,
-  afterTold = 0,
+  afterRounds = 0,
 ): Promise<string> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, command, { cwd, stdio: ["ignore", "pipe", "ignore"] });
     let printed = "";
     let timer: NodeJS.Timeout | undefined;
     const look = (): void => {
-      if (printed.length >= afterTold) timer ??= setTimeout(() => child.kill("SIGKILL"), afterMs);
+      if (printed.length >= afterRounds) timer ??= setTimeout(() => child.kill("SIGKILL"), afterMs);
     };
     look();
     child.stdout.on("data", (data: Buffer) => {
@@ -108,7 +108,7 @@ function spanMs(command: readonly string[], cwd: string): number {
 }
 
 describe("kill -9", () => {
-  it(`at ${MOMENTS} moments of writing rounds loses none that was told`, async () => {
+  it(`at ${MOMENTS} moments of writing rounds loses none that was confirmed`, async () => {
     const cwd = emptyFolder();
     const script = journalScript(cwd);
     const random = lcg(seed);
@@ -122,7 +122,7 @@ describe("kill -9", () => {
       const rounds = moment % 4 === 0 ? 0 : Math.floor(random() * (ROUNDS + 1));
       const ms = random() * (rounds === 0 ? full : 2 * ROUND_MS);
       const printed = await killed(command.with(1, file), cwd, ms, rounds);
-      const where = `moment ${moment} of seed ${seed}, told ${printed}`;
+      const where = `moment ${moment} of seed ${seed}, printed ${printed}`;
       if (!existsSync(file)) {
         expect(printed, where).toBe("");
         states.add("nothing");
@@ -205,7 +205,7 @@ async function rowsOnDisk(folder: string, rows: number): Promise<string> {
 }
 
 describe("a disk that takes no more", () => {
-  it("full: one line, exit 2, and all that was told is there", async (context) => {
+  it("full: one line, exit 2, and all confirmed rounds are there", async (context) => {
     const cwd = emptyFolder();
     const disk = mounted(cwd, "size=16k");
     if (disk === null) return context.skip(NO_MOUNT);

@@ -35,7 +35,7 @@ describe("run with ranges", () => {
     const part = file.replace(/json$/, "part.jsonl");
     writeFileSync(part, `${lines.join("\n")}\n{"key":"ab`);
     const second = await hearsayHere(SWEEP, cwd);
-    expect(second.stderr).toContain("goes on: 7 of 12 combinations ran before");
+    expect(second.stderr).toContain("continuing: 7 of 12 combinations ran before");
     expect(existsSync(part)).toBe(false);
     const { record: again } = sweepIn(cwd);
     expect(again.runs[0]?.elapsedMs).toBe(12_345);

@@ -26,7 +26,7 @@ function merge(cwd: string, ...args: string[]): Promise<Outcome> {
 }
 
 describe("merge", () => {
-  it("writes every file, exits as without, and tells them", async () => {
+  it("writes every file, keeps the exit code, and prints their names", async () => {
     const cwd = emptyFolder();
     const { code, stdout } = await merge(cwd, ...EXPORTS);
     expect(code).toBe(1);
@@ -96,7 +96,7 @@ describe("gate", () => {
 });
 
 describe("compare of other tools' results", () => {
-  it("makes no record, and says so", async () => {
+  it("makes no record, and reports it", async () => {
     const cwd = emptyFolder();
     const task = { name: "x", result: { latency: { samples: [1, 2, 3], mean: 2, sd: 1 } } };
     writeFileSync(join(cwd, "a.json"), JSON.stringify([task]));

@@ -61,7 +61,7 @@ describe("compare", () => {
 });
 
 describe("doctor", () => {
-  it("tells what spoils a measurement in 80 columns, and by its exit code when strict", async () => {
+  it("reports what spoils a measurement in 80 columns, and by its exit code when strict", async () => {
     const cwd = emptyFolder();
     const plain = await hearsayHere(["doctor"], cwd, { NO_COLOR: "1" }, 80);
     expect(plain.code).toBe(0);

@@ -67,7 +67,7 @@ function pressCtrlC(): void {
   (process.listeners("SIGINT").at(-1) as () => void)();
 }
 
-/** The name of a scenario says how it ends. */
+/** The name of a scenario chooses its result. */
 const runInvented: typeof runScenario = ({ name, nodes }, options = {}) => {
   options.onProgress?.({ backend: "wasm", trial: 0, trials: 2, round: 1, coverage: 0.5 });
   clockMs += 2000;

@@ -30,8 +30,8 @@ vi.stubGlobal("document", {
   },
 });
 
-function configOf(model: ChartModel, told: unknown[]): ChartConfiguration {
-  const note = (what: string) => (isComplete: boolean) => void told.push(what, isComplete);
+function configOf(model: ChartModel, notes: unknown[]): ChartConfiguration {
+  const note = (what: string) => (isComplete: boolean) => void notes.push(what, isComplete);
   switch (model.kind) {
     case "lines":
       return linesConfig(model, THEME, note("lines"));
@@ -75,8 +75,8 @@ it.each(KINDS)("%s", (kind) => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 60; seed++) {
     const model = randomChart(kind, seed);
-    const told: unknown[] = [];
-    const config = configOf(model, told);
+    const notes: unknown[] = [];
+    const config = configOf(model, notes);
     outputs.addDrawing("configuration", config);
     outputs.add("words", wordsOf(model, config));
     outputs.addMarkup(
@@ -89,7 +89,7 @@ it.each(KINDS)("%s", (kind) => {
       "svg",
       chartSvg(model, config, THEME, size, () => seed % 4 > 0),
     );
-    outputs.add("names", told);
+    outputs.add("names", notes);
   }
   expect.soft(outputs.flaws()).toEqual([]);
   expect(outputs.text()).toMatchSnapshot();

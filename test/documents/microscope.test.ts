@@ -1,4 +1,4 @@
-/** The microscope without a browser: words, courses, pages and strokes of generated recordings. See outputs.ts. */
+/** The microscope without a browser: words, traces, pages and strokes of generated recordings. See outputs.ts. */
 import { describe, expect, it } from "vitest";
 import { causesOf, traceOf, Knowing } from "../../src/report/documents/microscope/trace.js";
 import type { Trace } from "../../src/report/documents/microscope/trace.js";
@@ -55,7 +55,7 @@ it("answers in words", () => {
   expect(stories.map(({ answer, more }) => `${answer} | ${more}`).join("\n")).toMatchSnapshot();
 });
 
-it("courses, steps and pages", () => {
+it("traces, steps and pages", () => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 300; seed++) {
     const recording = randomRecording(seed);

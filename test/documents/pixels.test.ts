@@ -88,13 +88,13 @@ describe("colours", () => {
 
   it("are painted up to a step", () => {
     const raster = rasterWith([1, 3, 0, 2, 4]);
-    const [ground, one, two] = raster.palette;
+    const [background, one, two] = raster.palette;
     expect(painted((canvas) => paint(canvas, raster, 2))).toEqual([
       one,
-      ground,
-      ground,
+      background,
+      background,
       two,
-      ground,
+      background,
       0,
     ]);
     const layout = { ...plainLayout(raster), waiting: [1, 0, 0] as const };

@@ -62,9 +62,7 @@ export function randomRecording(seed: number, sizes: Sizes = {}): Recording {
   const length = random.pick(0, 3, 12, 12, 25, 25);
   while (sizes.messages === undefined ? events.length < length : count < sizes.messages) {
     at += step * random.pick(0, 1, 1, 2);
-    events.push(
-      random.chance(sizes.messages === undefined ? 0.4 : 0.95) ? messageOf() : otherOf(),
-    );
+    events.push(random.chance(sizes.messages === undefined ? 0.4 : 0.95) ? messageOf() : otherOf());
   }
   if (random.chance(0.1)) events.push({ at, node: node(), broken: "two leaders" });
   const heading = {

@@ -36,10 +36,7 @@ function settingsOf(random: Random, isLarge: boolean): SweptSetting[] {
     { field: "protocol", name: "protocol", unit: "", values: some(["push", "pull"]) },
   ];
   if (isLarge) return all.slice(0, 2);
-  return times(
-    random.pick(1, 1, 2, 2, 3),
-    () => all.splice(random.int(0, all.length - 1), 1)[0]!,
-  );
+  return times(random.pick(1, 1, 2, 2, 3), () => all.splice(random.int(0, all.length - 1), 1)[0]!);
 }
 
 export function randomSweep(seed: number): SweepRecord {
@@ -64,10 +61,7 @@ export function randomSweep(seed: number): SweepRecord {
   const runOf = (values: SweptRun["values"], index: number): SweptRun => {
     const residue = column(0.01);
     const summary = summariesOf({
-      timeTo99: column(
-        clock === "event" ? 500 : 1,
-        random.chance(gaps) ? random.pick(1, 3, 3) : 0,
-      ),
+      timeTo99: column(clock === "event" ? 500 : 1, random.chance(gaps) ? random.pick(1, 3, 3) : 0),
       coverage: residue.map((share) => 1 - share!),
       residue,
       messagesPerNode: column(1),
@@ -84,9 +78,7 @@ export function randomSweep(seed: number): SweepRecord {
     (all, { values }) => all.flatMap((start) => values.map((value) => [...start, value])),
     [[]],
   );
-  const runs = combinations
-    .slice(0, random.pick(0, 24, 24, 25, 25, 40, 40, 41, 43, 43))
-    .map(runOf);
+  const runs = combinations.slice(0, random.pick(0, 24, 24, 25, 25, 40, 40, 41, 43, 43)).map(runOf);
   const choice = runs.findLast((run) => run.goals?.every(({ state }) => state === "met"));
   const least = random.pick("bytesPerNode", "timeTo99", "coverage");
   const tune = { least, choice: choice?.key ?? null, undecided: [], budgetMs: 1, repeat: null };

@@ -78,7 +78,7 @@ const LEVELS = [
   [8],
 ];
 
-/** @param fixed choices that are not drawn */
+/** @param fixed choices that are not random */
 export function randomRuns(
   seed: number,
   fixed: Partial<Page> & { readonly count?: number } = {},
@@ -92,17 +92,7 @@ export function randomRuns(
       family === "detector" ? "event" : random.pick("round", "round", "event", "event", "both"),
     varies: random.pick("nodes", "loss", "fanout", "fanout", "protocol", "all", "nothing"),
     group: random.pick(2, 4, 4, 5, 8),
-    against: random.pick(
-      "none",
-      "none",
-      "none",
-      "none",
-      "none",
-      "first",
-      "first",
-      "before",
-      "one",
-    ),
+    against: random.pick("none", "none", "none", "none", "none", "first", "first", "before", "one"),
     answer: random.pick(...ANSWERS[family]),
     hasGoals: random.chance(0.2),
     trials: random.pick(1, 2, 3, 3),
@@ -232,11 +222,7 @@ export function scenarioOf(
 }
 
 /** A value for each trial. */
-function columnOf(
-  { random, levels, noise, gaps }: Page,
-  count: number,
-  unit: number,
-): number[] {
+function columnOf({ random, levels, noise, gaps }: Page, count: number, unit: number): number[] {
   const mean = random.pick(...levels) * unit;
   const spread = random.chance(gaps / 4) ? 0 : noise;
   return times(count, (trial) => mean * (1 + spread * [-1, 1, 0][trial]!));
@@ -356,7 +342,14 @@ function variantOf(
   const all = { ...Object.fromEntries(columns), elapsedMs, nsPerNodeRound };
   const summary = trials.length === 0 ? {} : summariesOf(all);
   const memoryBytes = page.random.pick(2 ** 16, 2 ** 22);
-  return { backend, workers: page.random.int(1, 2), bytesPerNode: 12, memoryBytes, trials, summary };
+  return {
+    backend,
+    workers: page.random.int(1, 2),
+    bytesPerNode: 12,
+    memoryBytes,
+    trials,
+    summary,
+  };
 }
 
 function observedOf(random: Random): Observed {

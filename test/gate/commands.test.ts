@@ -316,7 +316,7 @@ it("calibrate adds the changes of whole runs to the floors, which later plans us
   ).toMatchSnapshot();
 });
 
-it("bisect narrows times, sizes and behaviour to one commit, or says what is left", async () => {
+it("bisect narrows times, sizes and behaviour to one commit, or reports what is left", async () => {
   markAsOurs();
   const skipped = Array.from({ length: 22 }, (_, at) => at + 2);
   const lines = [
@@ -361,7 +361,7 @@ it("history measures beside its reference, and moves it", async () => {
   expect([...texts, await ran("history trend")].join("\n\n")).toMatchSnapshot();
 });
 
-it("--json prints the record alone, and commands say what they lack", async () => {
+it("--json prints the record alone, and commands report what they lack", async () => {
   markAsOurs();
   const refused = [
     "history measure --store .",

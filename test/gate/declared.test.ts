@@ -31,9 +31,7 @@ const read: ReadSuite = (side, suite) =>
 it("benches of both sides are listed, and a broken file of the base is a note", async () => {
   const notes: string[] = [];
   const found = await declaredSuites(base, head, ["*.js"], (line) => notes.push(line), read);
-  expect(
-    found.map(({ variants, suites }) => [variants.join(), suites.base, suites.head]),
-  ).toEqual([
+  expect(found.map(({ variants, suites }) => [variants.join(), suites.base, suites.head])).toEqual([
     ["both,head,base", "a.js", "a.js"],
     ["both,head", null, "new.js"],
     ["both,base", "old.js", null],

@@ -30,7 +30,7 @@ describe("cores", () => {
     ["2-3", 0, ["-pc 2 7", "-pc 2 8"]],
     ["0,4-5", 0.4, ["-pc 4 7", "-pc 4 8"]],
     ["0-3", 0.7, ["-pc 3 7", "-pc 3 8"]],
-  ])("%s are shared by the draw %d", async (list, choice, pinned) => {
+  ])("%s are shared by the random number %d", async (list, choice, pinned) => {
     world.files = { "/proc/7/status": `Cpus_allowed_list:\t${list}\n` };
     await shareCore([7, 8], choice, system);
     expect(world.pinned).toEqual(pinned);
@@ -116,9 +116,9 @@ describe("a probe of tiers", () => {
   const [ANY, OPTIMISED, TOP, FRAME] = [1, 2, 4, 8];
   const loop = (): void => undefined;
 
-  /** @param course for each block the tiers of the function and of its loop: 1 is the top; the last pair stays */
+  /** @param script for each block the tiers of the function and of its loop: 1 is the top; the last pair stays */
   async function probed(
-    course: string,
+    script: string,
     { calls = 10, ms = 10, compilesUntil = 0, knowsTop = true } = {},
   ) {
     const statuses = new Map<unknown, number>();
@@ -142,7 +142,7 @@ describe("a probe of tiers", () => {
     vi.stubGlobal("Function", new Proxy(real, { construct }));
     const variant = { run: () => runs++ };
     const block = (run: () => unknown): Promise<void> => {
-      const [own, frame] = course.split(" ")[blocks++] ?? course.slice(-2);
+      const [own, frame] = script.split(" ")[blocks++] ?? script.slice(-2);
       statuses
         .set(variant.run, own === "1" ? TOP : OPTIMISED)
         .set(loop, frame === "1" ? FRAME : TOP);
@@ -158,7 +158,7 @@ describe("a probe of tiers", () => {
       logBytes: () => world.logBytes,
     });
     vi.stubGlobal("Function", real);
-    return `${course}: ${lineOf(tiers)} after ${steps} idle steps, ${blocks} blocks, ${runs} calls`;
+    return `${script}: ${lineOf(tiers)} after ${steps} idle steps, ${blocks} blocks, ${runs} calls`;
   }
 
   it("ends when nothing has changed for 16 blocks, 100 calls and 120 ms, and counts deoptimisations", async () => {

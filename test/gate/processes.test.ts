@@ -29,7 +29,7 @@ describe("a child process", () => {
     };
   }
 
-  it("has three minutes for each reply, and is then ended", async () => {
+  it("has three minutes for each reply, and is then killed", async () => {
     const { process, asked } = started();
     const first = asked.ask({});
     vi.advanceTimersByTime(179_999);
@@ -57,7 +57,7 @@ describe("a child process", () => {
     expect(await reply).toEqual([message, isKilled]);
   });
 
-  it("of an arm has its padding, and natives only in a probe", () => {
+  it("of a variant has its padding, and natives only in a probe", () => {
     const forks: object[] = [];
     const fork: Fork = (_, options) => (forks.push(options), child() as unknown as ChildProcess);
     for (const options of [{}, { padding: 3, isProbe: true }])

@@ -13,7 +13,11 @@ export interface Distribution {
   readonly quads?: number;
 }
 
-export function randomRound(seed: number, confirms: boolean, distribution: Distribution = {}): MeasuredRound {
+export function randomRound(
+  seed: number,
+  confirms: boolean,
+  distribution: Distribution = {},
+): MeasuredRound {
   const { change = 0, noise = 0.004, drift = 0.004, quads = 3 } = distribution;
   const random = uniform(seed);
   const head = 1 + change + drift * (random() - 0.5);

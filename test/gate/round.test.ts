@@ -147,7 +147,7 @@ it("a signal stops both processes during a round, and not after it", async () =>
   expect(asked("stop")).toHaveLength(2 + 4);
 });
 
-it("a probe gives the tiers of each side that has the arm", async () => {
+it("a probe gives the tiers of each side that has the variant", async () => {
   world.reply = (side) => (side === "A" ? { missing: true } : {});
   expect(await probePair(pair(), { base: 4, head: 9 }, machine)).toMatchObject({
     base: null,

@@ -16,7 +16,7 @@ type Benches = (world: Simulation) => Readonly<Record<string, readonly SuiteTask
 export class Simulation {
   ms = 0;
   bytes = 0;
-  /** Processes that were started and not ended. */
+  /** Processes that were started and have not exited. */
   running = 0;
   readonly #benches: Benches;
 

@@ -108,7 +108,7 @@ it("other figures are those of the calls", async () => {
   ]);
 });
 
-describe("the process of an arm", () => {
+describe("the process of a variant", () => {
   function child(): (request: Request) => Promise<Reply> {
     const ticks = vi
       .spyOn(process.hrtime, "bigint")
@@ -151,7 +151,7 @@ describe("the process of an arm", () => {
     expect(lines.join("\n")).toMatchSnapshot();
   });
 
-  it("uses the clock and the loop of an arm that has them, and refuses a wrong result", async () => {
+  it("uses the clock and the loop of a variant that has them, and refuses a wrong result", async () => {
     const ask = child();
     const loop = () => (run: () => number, calls: number) =>
       Promise.resolve(Array.from({ length: calls }, run).length);

@@ -306,7 +306,7 @@ describe("a boundary", () => {
     return { kernel: "k", title: "t", points, ...fitBoundary(points) };
   }
 
-  it("says where WASM is faster, and whether measured ratios show it", () => {
+  it("reports where WASM is faster, and whether measured ratios show it", () => {
     const flat = (): number => 1000;
     const all = [
       boundaryOf(

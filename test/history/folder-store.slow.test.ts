@@ -56,7 +56,7 @@ describe("the store in a folder", () => {
     await expect(openStore(folder, "write")).rejects.toThrow(/got the file/);
   });
 
-  it("says in one line what is damaged, and makes a damaged index anew", async () => {
+  it("reports in one line what is damaged, and makes a damaged index anew", async () => {
     const store = await openStore(folder, "write");
     const { entry } = await store.add(record);
     await store.close();
@@ -142,14 +142,14 @@ describe("the store in a folder", () => {
     expect(snapshot()).toEqual(before);
   });
 
-  it("where no folder can be made says so in one line", async () => {
+  it("where no folder can be made fails with one line", async () => {
     await expect(openStore("/proc/hearsay/history", "write")).rejects.toThrow(
       /^"\/proc\/hearsay\/history" cannot be written \(E[A-Z]+\)$/,
     );
   });
 });
 
-/** Adds records through the real store and tells each once it is kept. */
+/** Adds records through the real store and prints each one when it is stored. */
 function appendScript(cwd: string): string {
   const script = join(cwd, "append.mjs");
   const source = `
@@ -170,7 +170,7 @@ function appendScript(cwd: string): string {
   return script;
 }
 
-/** Runs until it ends, or so long after the store was opened. @returns how many records it told */
+/** Runs until it ends, or so long after the store was opened. @returns how many records it printed */
 function killedAppend(script: string, afterMs: number): Promise<number> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, [script, folder], {
@@ -186,7 +186,7 @@ function killedAppend(script: string, afterMs: number): Promise<number> {
 }
 
 describe("kill -9", () => {
-  it(`at ${MOMENTS} moments of an append loses no record that was told`, async () => {
+  it(`at ${MOMENTS} moments of an append loses no record that was confirmed`, async () => {
     const script = appendScript(emptyFolder());
     const random = lcg(seed);
     const start = performance.now();
@@ -213,7 +213,7 @@ describe("kill -9", () => {
       expect(left.length, where).toBe(entries.length + 1);
       counts.push(printed);
     }
-    console.log(`records told before each kill: ${counts.join(" ")}`);
+    console.log(`records confirmed before each kill: ${counts.join(" ")}`);
     expect(Math.min(...counts), `seed ${seed}`).toBeLessThan(APPENDS);
   });
 });

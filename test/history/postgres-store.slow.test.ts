@@ -87,7 +87,7 @@ describe.skipIf(!hasPostgres("tests of the history in PostgreSQL"))("in PostgreS
       expect([(await read(team)).keys.length, (await read()).keys.length]).toEqual([2, 1]);
     });
 
-    it("says what an owner must do for a user who may not create it", async () => {
+    it("reports what an owner must do for a user who may not create it", async () => {
       await expect(add(as("writer"))).rejects.toThrow(
         'CREATE SCHEMA "hearsay_history" AUTHORIZATION',
       );

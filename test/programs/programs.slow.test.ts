@@ -1,4 +1,4 @@
-/** Programs as nodes, through the library and the command line; README.md says how the modules are built. */
+/** Programs as nodes, through the library and the command line; README.md explains how the modules are built. */
 import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -184,7 +184,7 @@ describe("faults", () => {
     expect(loop.stderr).toMatch(/node 3 did not return from timer\(\) within 0\.5 s \(call \d+\)/);
   });
 
-  it("says in one line what a file is that is no program", async () => {
+  it("refuses a file that is not a program, in one line", async () => {
     const sayings: [name: string, content: string, output: RegExp][] = [
       ["text.wasm", "hello", /text\.wasm is not a WebAssembly module: .*/],
       ["empty.wasm", "", /empty\.wasm is empty: did its build fail\?/],

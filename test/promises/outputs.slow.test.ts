@@ -12,7 +12,7 @@ import { expectPromisedOutput, type Output } from "./outputs.js";
 const QUIET = "--no-report --quiet";
 /** An exact row needs no timing. */
 const SIZES = `--size kernels.js --only size/ ${QUIET}`;
-/** The times say nothing here, so every verdict is allowed. */
+/** The times are meaningless here, so every verdict is allowed. */
 const timed = (name: string, ...more: string[]): Output => ({
   name,
   command: [name, ...more, "--only b/one/ts --rounds 2 --quads 1", QUIET].join(" "),

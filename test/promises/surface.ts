@@ -118,7 +118,7 @@ interface Field {
 
 function fieldLines(field: Field, path: string): string[] {
   const { properties = {}, items, prefixItems = [], additionalProperties, anyOf = [] } = field;
-  // Whether records of earlier versions have all that is required today, stored.test.ts tells.
+  // stored.test.ts checks that records of earlier versions have all required fields.
   const required = path.startsWith("record ") ? [] : (field.required ?? []);
   const entries = [...prefixItems, ...(typeof items === "object" ? [items] : [])];
   const values = field.enum ?? ("const" in field ? [field.const] : []);

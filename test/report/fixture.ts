@@ -329,7 +329,7 @@ export function demoRecords(nodes: number, trials = 5): RunRecord[] {
   ];
 }
 
-/** The record with a picture of `nodes` nodes, drawn from the steps of its own: as hard to compress. */
+/** The record with a picture of `nodes` nodes, sampled from the steps of its own picture, so it is as hard to compress. */
 export function withLargePicture(record: RunRecord, nodes: number): RunRecord {
   const observed = record.observed!;
   const picture = observed.picture!;

@@ -165,7 +165,7 @@ describe.skipIf(chromium === undefined)("the microscope", () => {
     expect(page.url()).toMatch(new RegExp(`#step-${step}$`));
   });
 
-  it("says when nothing happened", async () => {
+  it("reports when nothing happened", async () => {
     const page = await drive(pageOf([], 40));
     const state = await page.evaluate(() => {
       const { byId } = tools;

@@ -62,7 +62,7 @@ function repeated({ heading, events }: Recording, times: number): Recording {
   return { heading: { ...heading, until: heading.until * times }, events: all };
 }
 
-it("says what happened, for the index too", async () => {
+it("reports what happened, for the index too", async () => {
   const html = renderMicroscope(crash, AT);
   expect(readHeading(html)?.answer).toMatch(
     /^Node 5 goes down at 2\.4\u202fs\. The last node knows it at \d/,

@@ -18,14 +18,14 @@ export async function observedTrial(
   options: InlineOptions,
   seed: number,
 ): Promise<ObservedTrial> {
-  const player = await inlineExecutor(backend, { ...options, observe: true });
-  const result = player.runTrial(seed);
+  const executor = await inlineExecutor(backend, { ...options, observe: true });
+  const result = executor.runTrial(seed);
   const field = (name: string): Uint32Array => {
-    const { at, count, type } = player.plan.fields[name]!;
+    const { at, count, type } = executor.plan.fields[name]!;
     const Type = type === "u16" ? Uint16Array : Uint32Array;
-    return new Type(player.memory.buffer, at, count) as Uint32Array;
+    return new Type(executor.memory.buffer, at, count) as Uint32Array;
   };
   const { nodes, clock = ROUNDS, network = completeNetwork(nodes) } = options;
-  const observed = observe({ nodes, clock, network }, { plan: player.plan, field }, result);
+  const observed = observe({ nodes, clock, network }, { plan: executor.plan, field }, result);
   return { observed, result, field };
 }

@@ -381,7 +381,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await page.context().close();
   });
 
-  it("says of two runs first what differs, then each measure with its verdict", async () => {
+  it("reports of two runs first what differs, then each measure with its verdict", async () => {
     const { page } = await shown("pair");
     expect(await page.locator("section").nth(1).getAttribute("id")).toBe("changes");
     expect(await page.textContent("#changes .lead")).toBe(
@@ -485,11 +485,11 @@ function canvasText(page: Page, id: string): Promise<string> {
   );
 }
 
-/** Cells of the picture that are neither empty nor of the ground's colour, ascending. */
+/** Cells of the picture that are neither empty nor of the background colour, ascending. */
 function informedNodes(page: Page): Promise<number[]> {
   return page.$eval(
     "#picture-canvas",
-    (element, ground) => {
+    (element, background) => {
       const canvas = element as HTMLCanvasElement;
       const { width, height } = canvas;
       const copy = new OffscreenCanvas(width, height).getContext("2d", {
@@ -500,7 +500,7 @@ function informedNodes(page: Page): Promise<number[]> {
       const pixels = new Uint32Array(data.buffer);
       const cells: number[] = [];
       pixels.forEach((pixel, cell) => {
-        if (pixel !== 0 && pixel !== ground) cells.push(cell);
+        if (pixel !== 0 && pixel !== background) cells.push(cell);
       });
       return cells;
     },
@@ -508,16 +508,16 @@ function informedNodes(page: Page): Promise<number[]> {
   );
 }
 
-/** Share of the picture's cells in the ground's colour: cheaper to send than a million cells. */
+/** Share of the picture's cells in the background colour: cheaper to send than a million cells. */
 function backgroundShare(page: Page): Promise<number> {
   return page.$eval(
     "#picture-canvas",
-    (element, ground) => {
+    (element, background) => {
       const { width, height } = element as HTMLCanvasElement;
       const copy = new OffscreenCanvas(width, height).getContext("2d")!;
       copy.drawImage(element as HTMLCanvasElement, 0, 0);
       const pixels = new Uint32Array(copy.getImageData(0, 0, width, height).data.buffer);
-      return pixels.filter((pixel) => pixel === ground).length / pixels.length;
+      return pixels.filter((pixel) => pixel === background).length / pixels.length;
     },
     BACKGROUND,
   );

@@ -51,7 +51,7 @@ it("is one file below 1.5 MB, which replaces only an earlier playground", async 
     /default-src 'none'; script-src 'sha256-\S+' 'wasm-unsafe-eval'; worker-src blob:; style-src/,
   );
   writeFileSync(join(folder, "mine.html"), "mine");
-  expect((await hearsay("playground -o mine.html")).stderr).toContain("is no playground");
+  expect((await hearsay("playground -o mine.html")).stderr).toContain("is not a playground");
   expect((await hearsay("playground -o page.pdf")).stderr).toContain("must end in .html");
   expect((await hearsay("playground")).stdout).toBe("wrote playground.html\n");
 });
@@ -135,7 +135,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await sentence()).toBe(runContent([record]).answer);
   });
 
-  it("opens the links of a suite, and says when a digest differs", async () => {
+  it("opens the links of a suite, and reports when a digest differs", async () => {
     const { stdout } = await hearsay(
       "run region --nodes 200 --trials 1 --link p.html --quiet --no-report",
     );

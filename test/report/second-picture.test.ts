@@ -94,7 +94,7 @@ describe("a traced trial", () => {
     expect((await inlineExecutor("wasm", options)).runTrial(3).digest).toBe(wasm.result.digest);
   });
 
-  it("is refused when the record says otherwise", async () => {
+  it("is refused when it does not match the record", async () => {
     const network = within(CRASHES, completeNetwork(NODES), "round");
     const { observed } = await observedTrial(
       "wasm",

@@ -23,7 +23,7 @@ function named(record: RunRecord, name: string): RunRecord {
   return { ...record, scenario: { ...record.scenario, name, title: name } };
 }
 
-/** Paired measuring whose rounds tell of collections and whose rows tell of tiers. */
+/** Paired measuring whose rounds have collections and whose rows have tiers. */
 export function measured(): TimingRecord {
   const names = ["bloom/insert/wasm", "merkle/build/ts", "peers/uniform/ts"];
   const record = timingRecord({ names, rounds: 8, quads: 12, changes: [0.05, 0, -0.04] });

@@ -1,4 +1,4 @@
-/** Records of paired measuring as the sampler would write them: drawn times, real verdicts. */
+/** Records of paired measuring as the sampler would write them: random times, real verdicts. */
 import {
   parseTimingRecord,
   renderTimingRecord,
@@ -75,7 +75,7 @@ function randomRow(id: string, change: number, { rounds, quads, random }: Distri
     ns: Array.from({ length: 40 }, (_, block) => time(side) * (1 + 2 * Math.exp(-block / 4))),
   });
   const confirming = change > 0.02 ? 8 : 0;
-  const drawn = Array.from({ length: rounds + confirming }, (_, round) => ({
+  const measured = Array.from({ length: rounds + confirming }, (_, round) => ({
     seed: round,
     confirms: round >= rounds,
     quads: Array.from({ length: quads }, () => {
@@ -99,7 +99,7 @@ function randomRow(id: string, change: number, { rounds, quads, random }: Distri
     blockCalls: CALLS,
     overhead: 0.01,
     halving: 0.5,
-    rounds: drawn,
+    rounds: measured,
     exact: null,
     verdict: {
       state: "inconclusive",

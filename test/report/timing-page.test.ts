@@ -91,7 +91,7 @@ describe("the markup", () => {
     expect([...new Set(messages)].slice(0, 10)).toEqual([]);
   });
 
-  it("says in one sentence what was found, and that a record is partial", () => {
+  it("reports in one sentence what was found, and that a record is partial", () => {
     const html = readFileSync(files.large, "utf8");
     expect(html.length).toBeLessThan(PAGE_BYTES_MAX);
     expect(readHeading(html)?.answer).toMatch(
@@ -248,7 +248,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect({ requests, complaints }).toEqual({ requests: [], complaints: [] });
   });
 
-  it("says of two records first what differs", async () => {
+  it("reports of two records first what differs", async () => {
     const { page } = await keepOpen(browser, files.pair);
     expect(await page.locator("section").first().getAttribute("id")).toBe("differences");
     expect(await page.locator("#differences tbody tr").allTextContents()).toEqual([

@@ -62,7 +62,7 @@ function pageOf(
 }
 
 describe("trendContent", () => {
-  it("says what changed, where, and how to find the commit", () => {
+  it("reports what changed, where, and how to find the commit", () => {
     const html = pageOf(["bloom/insert/wasm", "merkle/build/wasm"], 40);
     expect(html).toMatch(/<h1 class="answer">bloom\/insert\/wasm is 6[.\d]*.% slower since/);
     expect(html).toContain("hearsay bisect bloom/insert/wasm --good");
@@ -80,7 +80,7 @@ describe("trendContent", () => {
     expect(faster).not.toContain("hearsay bisect");
   });
 
-  it("claims no level of a row that has too few points to tell a change", () => {
+  it("claims no level of a row that has too few points to show a change", () => {
     for (const points of [1, 5]) {
       expect(pageOf(["x/y"], points)).toMatch(/x\/y has \d points?: a change can be seen from/);
       expect(pageOf(["x/y", "z"], points)).not.toMatch(/not changed/);

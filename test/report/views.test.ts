@@ -102,7 +102,7 @@ describe("a report of runs and overlays", () => {
     expect(html).toContain("both backends ended in the same views");
   });
 
-  it("says when the backends did not end in the same views", () => {
+  it("reports when the backends did not end in the same views", () => {
     const overlays = record.overlays.map((overlay) => ({ ...overlay, digestsEqual: false }));
     const html = renderReport(demoRecords(300, 2), { ...at, views: [{ ...record, overlays }] });
     expect(html).toContain("did NOT end in the same views");

@@ -169,7 +169,7 @@ describe("the record", () => {
     );
   });
 
-  it("is refused where a phase or an arm is missing", () => {
+  it("is refused where a phase or a variant is missing", () => {
     const damaged = structuredClone(record);
     damaged.starts[0]!.phases.pop();
     expect(wasmRecordSchema.safeParse(damaged).error!.issues[0]!.message).toContain("marshal-out");

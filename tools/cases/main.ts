@@ -39,8 +39,7 @@ async function addCases(protocol: Protocol): Promise<void> {
   const stored: Found[] = [];
   for (const [index, settings] of readCases(protocol.id).entries()) {
     const found = await search.runTrial(protocol.id, settings, STORED_TURNS_MAX);
-    if (found === undefined)
-      throw new Error(`${fileOf(protocol.id)}:${index + 1} cannot be run`);
+    if (found === undefined) throw new Error(`${fileOf(protocol.id)}:${index + 1} cannot be run`);
     stored.push(found);
   }
   const stream = seededStream(Number(flags.seed), 0);

@@ -211,7 +211,11 @@ function redisCluster(
     // A failover needs three masters.
     const assumed = (size?.nodes ?? 0) < 6 ? 0 : 1;
     const count = assumed === 0 ? "no replica" : "one replica";
-    return sized(assumed, {}, `hearsay assumes that each master has ${count}; --replicas changes that.`);
+    return sized(
+      assumed,
+      {},
+      `hearsay assumes that each master has ${count}; --replicas changes that.`,
+    );
   }
   const exact = shape.nodes / shape.masters - 1;
   const value = Math.min(REPLICAS_MAX, Math.max(0, Math.floor(exact)));

@@ -1,11 +1,6 @@
 /** The microscope in the page: buttons and keys move through the steps of a recording. */
 import type { Recording } from "../../records/microscope/record.js";
-import {
-  causesOf,
-  traceOf,
-  Knowing,
-  type Trace,
-} from "../../report/documents/microscope/trace.js";
+import { causesOf, traceOf, Knowing, type Trace } from "../../report/documents/microscope/trace.js";
 import type { Shown } from "../../report/documents/microscope/drawing.js";
 import { recordingLines } from "../../report/documents/microscope/lines.js";
 import { stepText, timeText } from "../../report/documents/microscope/words.js";

@@ -48,7 +48,7 @@ describe("bisect", () => {
     fc.nat(),
     fc.uniqueArray(fc.nat({ max: 58 }), { maxLength: 30 }),
   ])(
-    "leaves a range that holds the culprit where commits tell nothing",
+    "leaves a range that contains the culprit when commits are undecided",
     async (count, place, bad) => {
       const culprit = place % count;
       const unknown = new Set(bad.filter((at) => at < count - 1));

@@ -157,7 +157,12 @@ export async function bisect(
   const steps: Step[] = [];
   let lastGood = good;
   let suspects = [...commits];
-  const resultOf = (status: Bisection["status"]): Bisection => ({ status, lastGood, suspects, steps });
+  const resultOf = (status: Bisection["status"]): Bisection => ({
+    status,
+    lastGood,
+    suspects,
+    steps,
+  });
   let commit = suspects.at(-1)!;
   for (;;) {
     const step = await measure(lastGood, commit, Math.ceil(Math.log2(suspects.length)) + 1);

@@ -63,7 +63,9 @@ function comparisonBlocks(
   ]);
   return [
     ...table(changes),
-    ...(isSameClass(base, head) ? [] : [text("Two classes of machine: the machines may cause a change.")]),
+    ...(isSameClass(base, head)
+      ? []
+      : [text("Two classes of machine: the machines may cause a change.")]),
     text(
       `Low quality: order lost. One result of ${base.tool} came after the other, so a change includes any drift of the machine. No row can fail a gate.`,
     ),

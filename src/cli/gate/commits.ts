@@ -112,8 +112,6 @@ async function measureBuilt(
   } catch (error) {
     const isUnbuilt = flags.suite !== undefined && flags.build === undefined;
     if (!(error instanceof LoadFailure && isUnbuilt)) throw error;
-    throw new LoadFailure(
-      `${error.message}; if it needs a build, add --build "npm run build"`,
-    );
+    throw new LoadFailure(`${error.message}; if it needs a build, add --build "npm run build"`);
   }
 }

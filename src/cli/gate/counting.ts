@@ -69,7 +69,10 @@ export function countRow(target: Target): TimingRow {
     kind: "count",
     metric: WORK_METRIC,
     unit: WORK_UNIT,
-    note: status === "measured" && work === undefined ? "the budget ran out before it was counted" : note,
+    note:
+      status === "measured" && work === undefined
+        ? "the budget ran out before it was counted"
+        : note,
     exact: isExact ? { base: work.base, head: work.head } : null,
   };
   return { ...row, verdict: plainVerdict(row) };

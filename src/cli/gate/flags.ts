@@ -34,8 +34,17 @@ export function timingFlags(command: Command): Command {
     .option("--only <part>", "only benches with this text in their name", "")
     .option("--also <figures>", "measure more than time: usage,tails,growth", alsoFlag)
     .option("--budget <time>", "end within this time, e.g. 5m or 90s", timeFlag("--budget"))
-    .option("--rounds <count>", "run exactly this many rounds, then decide", numberFlag("--rounds", ROUNDS))
-    .option("--quads <count>", "quads (four timed blocks) per round", numberFlag("--quads", QUADS), 20)
+    .option(
+      "--rounds <count>",
+      "run exactly this many rounds, then decide",
+      numberFlag("--rounds", ROUNDS),
+    )
+    .option(
+      "--quads <count>",
+      "quads (four timed blocks) per round",
+      numberFlag("--quads", QUADS),
+      20,
+    )
     .option("--floor <percent>", "smallest change that counts", numberFlag("--floor", FLOOR), 2)
     .option("--seed <number>", "seed of all random orders", seedFlag, 1)
     .option("--smallest", "only the smallest size of each bench")
@@ -63,7 +72,11 @@ export function ownBenchesFlag(command: Command): Command {
 export function judgeFlags(command: Command): Command {
   return exportFlags(timingFlags(command))
     .option("--size <file>", "compare sizes of built files, e.g. 'dist/*.js'", appendFlag)
-    .option("--size-limit <percent>", "fail when a size grows by more than this", numberFlag("--size-limit", SIZE_LIMIT))
+    .option(
+      "--size-limit <percent>",
+      "fail when a size grows by more than this",
+      numberFlag("--size-limit", SIZE_LIMIT),
+    )
     .option("--shard <i/n>", "measure part i of n; hearsay merge joins them", shardFlag)
     .option("--past <record...>", "earlier records, used to balance the shards")
     .option("--accept <file>", "file of accepted slowdowns (hearsay.accept.yaml)")

@@ -105,24 +105,25 @@ export async function listTargets(
           ...declaredPrograms(base, head),
         ];
   const targets = declared.flatMap(({ id, scope, variants, suites }) =>
-    pairsOf(variants, [base.variant, head.variant], flags.beside === true).map(([first, second]) => {
-      const source = (name: keyof Sides, side: Side, variant: string) => ({
-        root: side.root,
-        bench: id,
-        variant,
-        smallest: flags.smallest === true,
-        ...(suites === undefined ? {} : { suite: suites[name] }),
-      });
-      const name = base.variant === null ? pairId(id, first, second) : `${id}/${second}-over-${first}`;
-      const floor = floorOf(floors, name, flags.floor / 100);
-      const pair = { base: source("base", base, first), head: source("head", head, second) };
-      return { id: name, bench: id, scope, floor, ...pair };
-    }),
+    pairsOf(variants, [base.variant, head.variant], flags.beside === true).map(
+      ([first, second]) => {
+        const source = (name: keyof Sides, side: Side, variant: string) => ({
+          root: side.root,
+          bench: id,
+          variant,
+          smallest: flags.smallest === true,
+          ...(suites === undefined ? {} : { suite: suites[name] }),
+        });
+        const name =
+          base.variant === null ? pairId(id, first, second) : `${id}/${second}-over-${first}`;
+        const floor = floorOf(floors, name, flags.floor / 100);
+        const pair = { base: source("base", base, first), head: source("head", head, second) };
+        return { id: name, bench: id, scope, floor, ...pair };
+      },
+    ),
   );
   if (targets.length === 0 && base.variant !== null) {
-    const tasks = [...new Set(declared.flatMap(({ variants }) => variants))]
-      .map(shown)
-      .join(", ");
+    const tasks = [...new Set(declared.flatMap(({ variants }) => variants))].map(shown).join(", ");
     throw new InputError(
       `no bench has both ${shown(base.variant)} and ${shown(head.variant ?? "")}; tasks are ${tasks}`,
     );
@@ -154,7 +155,9 @@ function declaredPrograms(base: Side, head: Side): readonly Declared[] {
     // One commit beside itself shows the noise.
     if (isSame && base.commit !== head.commit) return [];
     const suites = { base: before!, head: after! };
-    return [{ id: `${BEHAVIOUR_PREFIX}${file}`, scope: "end-to-end", variants: ["message"], suites }];
+    return [
+      { id: `${BEHAVIOUR_PREFIX}${file}`, scope: "end-to-end", variants: ["message"], suites },
+    ];
   });
 }
 
@@ -168,7 +171,10 @@ async function declaredKernels(base: string, head: string): Promise<readonly Dec
   return [...declared.values()];
 }
 
-async function listKernels(root: string, side: string): Promise<readonly Omit<Declared, "variants">[]> {
+async function listKernels(
+  root: string,
+  side: string,
+): Promise<readonly Omit<Declared, "variants">[]> {
   const url = pathToFileURL(join(root, "dist", "bench", "kernels.js")).href;
   try {
     const { kernelBenches } = (await import(url)) as {

@@ -88,7 +88,11 @@ const measureCommand = defineCommand({
   flags: (command) =>
     storeFlag(ownBenchesFlag(countFlag(buildFlag(timingFlags(command)))))
       .argument("[range]", "commits, e.g. v1.0..HEAD")
-      .option("--last <count>", "measure this many recent commits of the branch", numberFlag("--last", LAST))
+      .option(
+        "--last <count>",
+        "measure this many recent commits of the branch",
+        numberFlag("--last", LAST),
+      )
       .option("--reference <ref>", "the commit to pin; needed the first time"),
   common: RECORD_FLAGS,
   run: async (context, range: string | undefined, flags: HistoryTimingFlags) =>

@@ -39,7 +39,9 @@ export async function readRecords(file: string): Promise<Found[]> {
     if (result.success) return { kind: as, record: result.data } as Found;
     const { path, message } = result.error.issues[0]!;
     const field = path.length === 0 ? "the file" : path.map(String).join(".");
-    throw new InputError(`${name}: ${field} does not match the format of a hearsay record: ${message}`);
+    throw new InputError(
+      `${name}: ${field} does not match the format of a hearsay record: ${message}`,
+    );
   });
 }
 

@@ -43,7 +43,11 @@ export const runCommand = defineCommand({
       .option("--microscope", "run one trial of up to 100 nodes, and show every message")
       .option("--link <base>", "print the URL of this run in the playground at BASE")
       .option("--strict", "exit 3 when the trials leave a goal undecided")
-      .option("--mix <part>", "run another program on some nodes: old.wasm:30%; repeatable", appendFlag)
+      .option(
+        "--mix <part>",
+        "run another program on some nodes: old.wasm:30%; repeatable",
+        appendFlag,
+      )
       .option("--log", "print what programs log"),
   common: RECORD_FLAGS,
   help: HELP,

@@ -22,7 +22,7 @@ it("begins with replica-sync at a million nodes on all cores, then on one", asyn
   expect(note).toBeUndefined();
 });
 
-it("takes fewer nodes where memory is short, and says so unless the user set the number", async () => {
+it("takes fewer nodes where memory is short, and reports it unless the user set the number", async () => {
   const machine = { cores: 2, freeBytes: 2 ** 30 };
   const { runs, note } = await fitted(machine);
   expect(runs.map(([, nodes]) => nodes)).toEqual([2e5, 2e5, 2e5, 2e5, 2e5, 1e5]);

@@ -44,7 +44,7 @@ function watch(isTTY: boolean, quiet = false, columns = 80): { text: string; run
 }
 
 describe("progress", () => {
-  it("says nothing when quiet", () => {
+  it("prints nothing when quiet", () => {
     const seen = watch(true, true);
     seen.run();
     expect(seen.text).toBe("");

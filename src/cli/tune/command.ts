@@ -31,7 +31,10 @@ export const tuneCommand = defineCommand({
     addScenarioFlags(
       command
         .argument("<scenario>", "built-in scenario, protocol or scenario file")
-        .requiredOption("--least <measure>", "the measure to minimize, or to maximize if higher is better")
+        .requiredOption(
+          "--least <measure>",
+          "the measure to minimize, or to maximize if higher is better",
+        )
         .addOption(
           new Option("--budget <time>", "end within this time, e.g. 90s")
             .argParser(timeFlag("--budget"))

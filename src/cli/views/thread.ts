@@ -36,7 +36,8 @@ function runEvery({ names, trials, seed, backends, heal, ...plan }: ViewsWork): 
         // A B, B A, …: a drift of the machine's speed falls on both alike.
         backends: trial % 2 === 0 ? backends : backends.toReversed(),
         now: () => performance.now(),
-        onStep: (on, step) => send({ overlay, step: `${name}: trial ${trial + 1}, ${on}, ${step}` }),
+        onStep: (on, step) =>
+          send({ overlay, step: `${name}: trial ${trial + 1}, ${on}, ${step}` }),
       });
       const { bytesPerNode } = result;
       send({ overlay, trial: trialOf(result, at, plan.nodes * plan.rounds), bytesPerNode });

@@ -45,11 +45,7 @@ export const wasmCommand = defineCommand({
         "processes per start (20; FOLDER: 7)",
         numberFlag("--samples", SAMPLES),
       )
-      .option(
-        "--rounds <count>",
-        "rounds per row (8; FOLDER: 6)",
-        numberFlag("--rounds", SAMPLES),
-      )
+      .option("--rounds <count>", "rounds per row (8; FOLDER: 6)", numberFlag("--rounds", SAMPLES))
       .option("--against <file>", "module or record to compare sizes with")
       .option("--seed <number>", "seed of the random orders", seedFlag, 1),
   common: RECORD_FLAGS,

@@ -39,7 +39,7 @@ it("is the same after a change of comments, layout, quotes and names", () => {
 });
 
 it.each(["(a) => a.sort(2)", "(a) => a.at(3)", "(a) => a?.at(2)"])(
-  "tells %s by its code",
+  "identifies %s by its code",
   (source) => {
     const other = weighed("(a) => a.at(2)");
     expect(weighed(source).steps).toBe(other.steps);

@@ -69,7 +69,10 @@ async function opened({
   if (isAlone || root === null || typeof suite !== "string" || isProgram(suite)) {
     return openVariant(source, loader);
   }
-  const task = await (walk ??= new Walk({ root, suite }, loader)).find(source.bench, source.variant);
+  const task = await (walk ??= new Walk({ root, suite }, loader)).find(
+    source.bench,
+    source.variant,
+  );
   if (task === null) return null;
   const variant = await prepareTask(task);
   return { variant, size: 1, close: () => variant.dispose() };

@@ -25,7 +25,7 @@ const base = side([
   ["", 3, "B", 20],
 ]);
 
-it("follows functions that moved or were renamed, and tells a new one without a name from the others", () => {
+it("follows functions that moved or were renamed, and identifies a new one without a name", () => {
   const head = side([
     ["", 1, "C", 6],
     ["", 5, "A", 10],

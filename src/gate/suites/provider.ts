@@ -154,7 +154,8 @@ async function inProcesses(
         if (signal.aborted && round > 0) break;
         return warnNotIsolated(suite, signal.aborted ? TOO_LONG : (error as Error).message);
       }
-      if (each.row.status.startsWith("missing")) return warnNotIsolated(suite, "it finds no such task");
+      if (each.row.status.startsWith("missing"))
+        return warnNotIsolated(suite, "it finds no such task");
       // More rounds would not make its results equal.
       if (each.row.status === "incorrect") return [each.row];
     }

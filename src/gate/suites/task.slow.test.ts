@@ -45,7 +45,7 @@ it("takes digests of the result, and refuses what cannot be compared", async () 
   await expect(digest(() => 1)).rejects.toThrow("digest has to return");
 });
 
-it("tells the statistics that tinybench tells of the same samples", async () => {
+it("gives the same statistics as tinybench for the same samples", async () => {
   const samples = [5, 1, 4, 9, 2, 6, 5, 3];
   let at = 0;
   const bench = new Bench({ iterations: samples.length, time: 0, warmup: false });

@@ -49,7 +49,7 @@ describe("the fit of a boundary", () => {
     expect(fit.surelyFasterFrom).toBe(256);
   });
 
-  it("tells the exponent of growth", () => {
+  it("reports the exponent of growth", () => {
     const fit = fitBoundary(
       points(
         (bytes) => 3 * Math.max(1, bytes) ** 0.9,
@@ -124,7 +124,7 @@ describe("ways to start V8", () => {
     expect(variants.every(({ available }) => available)).toBe(true);
   });
 
-  it("take another flag, or say that there is none", () => {
+  it("take another flag, or report that there is none", () => {
     const options = "  --wasm-tier-up (x)\n        type: bool\n  --wasm-dynamic-tiering (x)\n";
     const variants = new Map(variantsOf(options).map((each) => [each.name, each]));
     expect(variants.get("baseline-only")).toMatchObject({

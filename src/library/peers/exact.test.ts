@@ -1,4 +1,4 @@
-/** Exact draws of each law, exact weights, and the limits of samplers with whole messages. */
+/** Exact samples of each law, exact weights, and the limits of samplers with whole messages. */
 import { describe, expect, it } from "vitest";
 import { grid, span } from "../../../test/random.js";
 import { refusals, transcript } from "../../../test/transcript.js";
@@ -48,7 +48,7 @@ const LAWS: Readonly<Record<string, Partial<PeerSamplerOptions>>> = {
   torus: { weights: { by: "spatial", exponent: 2, width: 20 } },
 };
 
-it.each(Object.entries(LAWS))("draws by %s", (_, law) => {
+it.each(Object.entries(LAWS))("samples by %s", (_, law) => {
   const text = transcript((note, backend) => {
     const sampler = new PeerSampler({ ...law, nodes: NODES, backend });
     const part = { k: 3, from: 129, to: 257 };
@@ -67,7 +67,7 @@ it.each(Object.entries(LAWS))("draws by %s", (_, law) => {
   expect(text).toMatchSnapshot();
 });
 
-it("a strip is drawn again when one part of the question changes", () => {
+it("a strip is sampled again when one argument changes", () => {
   const sampler = new PeerSampler({ nodes: 256 });
   const few = new PeerSampler({ nodes: 4 });
   const fresh = new PeerSampler({ nodes: 256 });
@@ -92,7 +92,7 @@ it("a strip is drawn again when one part of the question changes", () => {
   for (const each of [sampler, few, fresh]) each.dispose();
 });
 
-it("words and draws by key", () => {
+it("random words and integers by key", () => {
   const text = transcript((note, backend) => {
     const key = { seed: 0, purpose: 255, tick: 2 ** 32 - 1, backend };
     note("words", randomWords(5, 0, { backend }), randomWords(4, 2 ** 29 - 1, key));
@@ -225,7 +225,7 @@ describe("limits", () => {
     expect(() => sampler.peers(0, 8, 2)).toThrow(
       "k must be at most the number of peers whose weight counts: node 1 did not find 2 at tick 8",
     );
-    // The failed draw has overwritten the strip.
+    // The failed call has overwritten the strip.
     expect(sampled()).toEqual(before);
     expect([...sampler.peers(0, 7, 2, { exclude: [1] })]).toEqual([2]);
     sampler.dispose();

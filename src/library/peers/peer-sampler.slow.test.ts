@@ -1,5 +1,5 @@
 /**
- * PeerSampler on both backends: the laws it draws by, that draws depend on (seed, tick, node)
+ * PeerSampler on both backends: its distributions, that samples depend on (seed, tick, node)
  * alone, what must never be chosen, and what it refuses.
  */
 import { fc, test } from "@fast-check/vitest";
@@ -65,7 +65,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     }
   }
 
-  /** Draws of node 0 .. nodes - 1 over many ticks, counted by (node, peer). */
+  /** Peers of node 0 .. nodes - 1 over many ticks, counted by (node, peer). */
   function counted(made: PeerSampler, ticks: number, k = 1, replace = false): Uint32Array {
     const { nodes } = made;
     const counts = new Uint32Array(nodes * nodes);
@@ -77,7 +77,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
   }
 
   /**
-   * Worst deviate over all nodes between draws and the shares of their peers; 0 must not be chosen.
+   * Worst deviate over all nodes between samples and the shares of their peers; 0 must not be chosen.
    */
   function worstZ(counts: Uint32Array, share: (node: number, peer: number) => number): number {
     const nodes = Math.sqrt(counts.length);
@@ -107,7 +107,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
       word,
     ],
     { numRuns: 60 },
-  )("single and batch draws agree, in any order", (law, nodes, k, replace, seed, tick) => {
+  )("single and batch samples agree, in any order", (law, nodes, k, replace, seed, tick) => {
     sampler({ nodes, seed, ...lawOf(law, nodes) }, (made) => {
       const all = made.round(tick, { k, replace }).slice();
       expect(all.length).toBe(nodes * k);
@@ -135,7 +135,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
       word,
     ],
     { numRuns: 60 },
-  )("never draws self, a repeat or an excluded node", (law, nodes, k, exclude, seed, tick) => {
+  )("never picks self, a repeat or an excluded node", (law, nodes, k, exclude, seed, tick) => {
     sampler({ nodes, seed, ...lawOf(law, nodes) }, (made) => {
       for (let node = 0; node < nodes; node += 7) {
         const without = made.peers(node, tick, k, { exclude });
@@ -146,20 +146,20 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
           for (const peer of peers) expect(peer).toBeLessThan(nodes);
         }
         for (const id of exclude) expect(without).not.toContain(id);
-        // A draw of j is the beginning of a draw of k.
+        // A sample of j is a prefix of a sample of k.
         expect(plain[0]).toBe(made.peer(node, tick));
         if (plain.length > 1) expect(made.peers(node, tick, 2)).toEqual(plain.slice(0, 2));
       }
     });
   });
 
-  it.each([2, 3, 5, 100, 129])("draws all other nodes alike: %i nodes", (nodes) => {
+  it.each([2, 3, 5, 100, 129])("samples all other nodes uniformly: %i nodes", (nodes) => {
     sampler({ nodes, seed: 3 }, (made) => {
       expect(worstZ(counted(made, 20 * nodes + 200), () => 1)).toBeLessThan(Z_MAX);
     });
   });
 
-  it.each([1e9 + 1, 3e9 + 1, 2 ** 32])("draws all of %i nodes alike", (nodes) => {
+  it.each([1e9 + 1, 3e9 + 1, 2 ** 32])("samples all of %i nodes uniformly", (nodes) => {
     sampler({ nodes, seed: 4 }, (made) => {
       const buckets = new Uint32Array(500);
       const from = nodes - 100_000;
@@ -242,14 +242,14 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     }
   });
 
-  it("draws by weight, never at weight 0", () => {
+  it("samples by weight, never at weight 0", () => {
     const weights = Float64Array.from({ length: 20 }, (_, node) => (node % 4) ** 2);
     sampler({ nodes: 20, seed: 7, weights }, (made) => {
       expect(worstZ(counted(made, 4000), (_, peer) => weights[peer]!)).toBeLessThan(Z_MAX);
     });
   });
 
-  it("draws by degree and by latency", () => {
+  it("samples by degree and by latency", () => {
     const graph = graphOf(30, (node) => (node % 6) * 2);
     sampler({ nodes: 30, seed: 8, weights: { by: "degree", graph, exponent: 0.5 } }, (made) => {
       const share = (_: number, peer: number): number => Math.sqrt((peer % 6) * 2);
@@ -261,7 +261,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     });
   });
 
-  it("draws by group: a share that stays, weights, latencies between groups", () => {
+  it("samples by group: a share that stays, weights, latencies between groups", () => {
     const groups = Uint8Array.from({ length: 24 }, (_, node) => Math.floor(Math.sqrt(node)));
     const sizes = new Uint32Array(5);
     for (const group of groups) sizes[group]!++;
@@ -286,7 +286,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     });
   });
 
-  it("draws by group where some numbers have no nodes", () => {
+  it("samples by group where some numbers have no nodes", () => {
     const groups = Uint8Array.from({ length: 130 }, (_, node) => 1 + (node % 2) * 2);
     sampler({ nodes: 130, seed: 16, weights: { by: "group", groups, weights: 0.25 } }, (made) => {
       const own = [0, 1, 2, 3].flatMap((tick) =>
@@ -295,7 +295,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
         ),
       );
       const stayed = own.reduce((sum, each) => sum + each, 0);
-      // 20 distinct of 64 nearby are not independent draws; they vary less.
+      // 20 distinct of 64 nearby are not independent samples; they vary less.
       expect(stayed / own.length).toBeGreaterThan(0.22);
       expect(stayed / own.length).toBeLessThan(0.3);
     });
@@ -307,7 +307,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     ["torus", 35, 7, 1.5],
     ["torus of one column", 12, 1, 1],
   ])(
-    "draws at distance d in proportion to d^-a: %s of %i, width %i",
+    "samples at distance d in proportion to d^-a: %s of %i, width %i",
     (_, nodes, width, exponent) => {
       const weights = { by: "spatial", exponent, ...(width === nodes ? {} : { width }) } as const;
       sampler({ nodes, seed: 13, weights }, (made) => {
@@ -322,7 +322,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     },
   );
 
-  it("draws neighbours alike, with and without replacement, all of them when k is larger", () => {
+  it("samples neighbours uniformly, with and without replacement, all of them when k is larger", () => {
     const nodes = 14;
     const graph = graphOf(nodes, (node) => node % 7);
     const isEdge = (node: number, peer: number): number =>
@@ -345,7 +345,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
           if (degree === 0) expect([first, second]).toEqual([PeerSampler.NONE, PeerSampler.NONE]);
         }
       }
-      // Distinct draws are not independent: their counts vary less than chi-square allows for.
+      // Distinct samples are not independent: their counts vary less than chi-square allows for.
       expect(worstZ(counted1(made), isEdge)).toBeLessThan(Z_MAX);
       for (let node = 0; node < nodes; node++) {
         for (let peer = 0; peer < nodes; peer++) {
@@ -416,7 +416,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     });
   });
 
-  it("draws anew with each seed and each tick", () => {
+  it("gives new peers with each seed and each tick", () => {
     sampler({ nodes: 5000, seed: 1 }, (one) =>
       sampler({ nodes: 5000, seed: 2 }, (other) => {
         const first = one.round(1).slice();
@@ -428,7 +428,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     );
   });
 
-  it("refuses what it cannot draw from, in one line that names the field", () => {
+  it("refuses what it cannot sample from, in one line that names the field", () => {
     const groups = Uint8Array.of(0, 0, 1);
     const refused: readonly [Partial<PeerSamplerOptions>, RegExp][] = [
       [{ nodes: 1 }, /^nodes must be a whole number from 2 /],
@@ -515,7 +515,7 @@ test.prop(
     fc.array(fc.nat({ max: 6 }), { maxLength: 4 }),
   ],
   { numRuns: 100 },
-)("both backends draw the same", (law, nodes, k, replace, seed, tick, exclude) => {
+)("both backends give the same peers", (law, nodes, k, replace, seed, tick, exclude) => {
   const [wasm, ts] = BACKENDS.map((backend) => {
     const made = new PeerSampler({ nodes, seed, backend, ...lawOf(law, nodes) });
     const sampled = [

@@ -6,9 +6,9 @@ import { randomBelow, randomWords } from "./words.js";
 const word = fc.integer({ min: 0, max: 0xffffffff });
 const key = fc.record({ seed: word, purpose: fc.nat(255), tick: word });
 
-describe("words and draws by key", () => {
+describe("random words and integers by key", () => {
   test.prop([key, fc.integer({ min: 1, max: 500 }), fc.nat(2 ** 29 - 1)])(
-    "are the same on both backends, and a short draw begins a long one",
+    "are the same on both backends, and a short list is a prefix of a long one",
     (each, count, stream) => {
       const words = randomWords(count, stream, each);
       expect(words.length).toBe(count);

@@ -48,7 +48,7 @@ describe.each(BACKENDS)("an IBLT on %s", (backend) => {
     expect(left.decode()).toEqual(asked);
   });
 
-  it("says so when it holds too much, and lists no id that it does not hold", () => {
+  it("reports when it holds too much, and lists no id that it does not hold", () => {
     const [ids] = differingSets(1000, 0, 1);
     const table = new Iblt({ cells: 1200, backend }); // 4 hashes want 1.3 cells an id
     table.insert(ids);

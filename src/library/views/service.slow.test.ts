@@ -335,7 +335,7 @@ describe("options", () => {
     expect(make).toThrow(message);
   });
 
-  it("says how much memory a view takes", () => {
+  it("reports how much memory a view takes", () => {
     const service = new PeerSamplingService({ protocol: "cyclon", nodes: 1024 });
     expect(service.bytesPerNode).toBe(128);
     expect(service.view(3)).toHaveLength(20);

@@ -22,7 +22,7 @@ it.each(["NaN", "-NaN", "Infinity", "-inf", "-nan(ind)"])(
   },
 );
 
-it("tells runs of one command of hyperfine apart", () => {
+it("distinguishes hyperfine's runs of one command", () => {
   const run = (times: number[], branch?: string) => ({
     command: "make",
     times,

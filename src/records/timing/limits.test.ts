@@ -54,7 +54,7 @@ const record = randomRecord([
   { id: "b", percent: 0 },
 ]);
 
-it("a cut or damaged record says what it lacks", async () => {
+it("a cut or damaged record reports what it lacks", async () => {
   const [header, canary, a, b] = renderTimingRecord(record).split("\n") as [
     string,
     string,

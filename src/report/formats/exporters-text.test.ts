@@ -107,7 +107,7 @@ describe("JUnit", () => {
     expect(runJunit([partialRecord()])).toContain('<error message="cut short');
   });
 
-  it("fails wrong arms and failed cases, and skips what was not there", () => {
+  it("fails wrong variants and failed cases, and skips what was not there", () => {
     const benches = renderJunit("hearsay bench", benchContent([bench]).cases());
     expect(benches).toMatch(
       /<testsuites .*tests="3" failures="1" errors="0" skipped="1" time="0.000000003">/,
@@ -146,7 +146,7 @@ describe("OpenMetrics", () => {
     ["bench", renderOpenMetrics(benchContent([bench]).families())],
     ["validate", renderOpenMetrics(validateContent([validate]).families())],
   ])(
-    "of %s records: each line is a comment or a sample, families do not mix, the end is told",
+    "of %s records: each line is a comment or a sample, families do not mix, the end is marked",
     (_, text) => {
       const lines = text.split("\n");
       expect(lines.splice(-2)).toEqual(["# EOF", ""]);
@@ -169,7 +169,7 @@ describe("OpenMetrics", () => {
     },
   );
 
-  it("leaves out what was not measured, and says what was", () => {
+  it("leaves out what was not measured, and reports what was", () => {
     const text = renderOpenMetrics(benchContent([bench]).families());
     expect(text).toContain('size="8",arm="wasm"} 3e-9\n');
     expect(text).toContain(

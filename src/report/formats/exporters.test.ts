@@ -42,7 +42,7 @@ describe("escaping", () => {
 });
 
 describe("CSV", () => {
-  it("quotes as RFC 4180 says, and defuses formulas", () => {
+  it("quotes according to RFC 4180, and defuses formulas", () => {
     expect(csvCell('say "hi", twice')).toBe('"say ""hi"", twice"');
     expect(csvCell("two\r\nlines")).toBe('"two\r\nlines"');
     expect(csvCell("=1+1")).toBe("'=1+1");
@@ -99,7 +99,7 @@ describe("runs, metrics and pictures", () => {
     ]);
   });
 
-  it("says 100 % of a whole only", () => {
+  it("prints 100 % only for exactly 1", () => {
     expect(formatValue(1, "percent")).toBe("100\u00a0%");
     expect(formatValue(0.999999, "percent")).toBe("99.9999\u00a0%");
     expect(formatValue(1 - 1e-12, "percent")).not.toMatch(/^100/);
@@ -107,7 +107,7 @@ describe("runs, metrics and pictures", () => {
     expect(formatMean(10_400, 612, "duration")).toBe("10.4 s ± 0.61");
   });
 
-  it("refuses a picture that is not what its record says", () => {
+  it("refuses a picture that does not match its record", () => {
     const [record] = demoRecords(500, 1);
     const broken = (change: object): (() => unknown) => {
       const observed = record!.observed!;
@@ -126,7 +126,7 @@ describe("runs, metrics and pictures", () => {
     }
   });
 
-  it("leaves out pictures beyond the page's budget and says whose", () => {
+  it("leaves out pictures beyond the page's budget and names their runs", () => {
     const [record] = demoRecords(500, 1);
     const observed = record!.observed!;
     const picture = { ...observed.picture!, data: "A".repeat(4_000_000) };

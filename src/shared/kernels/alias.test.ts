@@ -67,7 +67,7 @@ describe.each(["wasm", "ts"] as const)("alias tables on %s", (backend) => {
     weights.forEach((each, item) => each === 0 && expect(chances[item]).toBe(0));
   });
 
-  it("draws follow the weights", () => {
+  it("samples follow the weights", () => {
     const weights = Array.from({ length: 50 }, (_, i) => 1 + (i % 10) ** 2);
     const total = weights.reduce((sum, each) => sum + each, 0);
     const owner = {};

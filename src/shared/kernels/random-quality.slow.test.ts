@@ -1,5 +1,5 @@
 /**
- * Uniformity and independence of the words that draws are made of: within a stream, across streams,
+ * Uniformity and independence of the random words: within a stream, across streams,
  * ticks, seeds, purposes and nodes. Every statistic becomes a normal deviate; chance passes 5.6
  * once in 5e7 (two-sided), so a sound generator fails one of the about 800 below for one in 6e4
  * choices of SEED. The same tests must find generators that are known to be weak. Both backends
@@ -55,19 +55,19 @@ const SOURCES: Readonly<Record<string, () => Uint32Array>> = {
     Uint32Array.from({ length: WORDS }, (_, i) =>
       i % 2 === 0 ? kernels.threefry(SEED, 9, i >>> 1, 1) : kernels.threefrySecond(),
     ),
-  "short draws across nodes": () =>
+  "short words across nodes": () =>
     Uint32Array.from({ length: WORDS }, (_, i) => shortWord(SEED, 1, i, 0x70000000)),
-  "short draws across peers": () =>
+  "short words across peers": () =>
     Uint32Array.from({ length: WORDS }, (_, i) => shortWord(SEED, 1, 5, i)),
-  "short draws across ticks": () =>
+  "short words across ticks": () =>
     Uint32Array.from({ length: WORDS }, (_, i) => shortWord(SEED, i, 5, 0x70000000)),
-  "short draws across seeds": () =>
+  "short words across seeds": () =>
     Uint32Array.from({ length: WORDS }, (_, i) => shortWord(i, 1, 5, 0x70000000)),
-  "short draws, a few slots of each node": () =>
+  "short words, a few slots of each node": () =>
     Uint32Array.from({ length: WORDS }, (_, i) =>
       shortWord(SEED, 1, i >>> 2, 0x70000000 | (i & 3)),
     ),
-  "short draws, a few nodes of each tick": () =>
+  "short words, a few nodes of each tick": () =>
     Uint32Array.from({ length: WORDS }, (_, i) => shortWord(SEED, i >>> 5, i & 31, 0x70000000)),
 };
 

@@ -1,4 +1,4 @@
-/** The twins of all kernels that draw leave the same bytes, also where a word is rejected and sampled again. */
+/** The twins of all kernels with random numbers leave the same bytes, also where a word is rejected and sampled again. */
 import { expect, it } from "vitest";
 import { grid, span } from "../../../test/random.js";
 import { constantOfTwins, onTwins, type Arena } from "../../../test/twins.js";
@@ -12,7 +12,7 @@ const AWKWARD = 3 * 2 ** 30;
 const STREAM = 0x80000000;
 const MEMBER = 0xa0000000;
 
-it("words and bounded draws", () => {
+it("words and bounded integers", () => {
   const digest = onTwins([1, 2, 7, 2 ** 21, 2 ** 21 + 1, AWKWARD, 2 ** 32 - 1], (a, bound) => {
     a.kernels.rejectBelow(bound);
     a.kernels.threefry(a.word(), a.word(), a.word(), a.word());
@@ -91,8 +91,8 @@ it("peers among neighbours", () => {
   const digest = onTwins(grid([1, 2, 6], [0, 1], [0, 1]), (a, [k, distinct, strip]) => {
     const degrees = a.words(300, () => a.below(9));
     const [out, scratch] = [a.noise(2 * 4 * STRIP * k), a.noise(4 * k * (STRIP + 2))];
-    const draw = [k, distinct, a.word(), a.word(), scratch] as const;
-    a.kernels.neighbourPeers(out, strip, 2, 300, ...graphOf(a, degrees), ...draw);
+    const key = [k, distinct, a.word(), a.word(), scratch] as const;
+    a.kernels.neighbourPeers(out, strip, 2, 300, ...graphOf(a, degrees), ...key);
   });
   expect(digest).toMatchSnapshot();
 });
@@ -101,8 +101,8 @@ it("ranks without the excluded ranks", () => {
   const digest = onTwins(grid([1, 2, 6], [0, 1], [0, 1, 2, 7]), (a, [k, distinct, excluded]) => {
     const list = a.put([1, 2, 3, 6, 8, 9, 12].slice(0, excluded));
     for (const node of span(0, 5)) {
-      const draw = [a.word(), a.word(), a.noise(8 * k)] as const;
-      a.kernels.ranksExcept(a.noise(4 * k), node, 6, k, distinct, list, excluded, ...draw);
+      const key = [a.word(), a.word(), a.noise(8 * k)] as const;
+      a.kernels.ranksExcept(a.noise(4 * k), node, 6, k, distinct, list, excluded, ...key);
     }
   });
   expect(digest).toMatchSnapshot();
@@ -186,7 +186,7 @@ interface Rare {
 }
 
 /**
- * Draws at tick 0 of strip 1 whose product has a low word below a small bound: one in a million. Such a word is
+ * Random words at tick 0 of strip 1 whose product has a low word below a small bound: one in a million. Such a word is
  * rejected, or needs a division to be accepted. The list has both kinds for each lane of a vector.
  */
 function rareSamples(purpose: number): Rare[] {
@@ -208,24 +208,24 @@ function rareSamples(purpose: number): Rare[] {
   return [...found.values()];
 }
 
-it("rare draws of a neighbour, a column and a group", () => {
+it("rare samples of a neighbour, a column and a group", () => {
   const digest = onTwins(rareSamples(STREAM), (a, { seed, node, bound }) => {
     const [out, scratch] = [a.noise(4 * STRIP), a.scratch(16 * STRIP)];
-    const draw = [1, 1, seed, 0, scratch] as const;
+    const key = [1, 1, seed, 0, scratch] as const;
     const degrees = a.words(256, (each) => (each === node ? bound : 2));
-    a.kernels.neighbourPeers(out, 1, 1, 256, ...graphOf(a, degrees), ...draw);
+    a.kernels.neighbourPeers(out, 1, 1, 256, ...graphOf(a, degrees), ...key);
     const weights = span(1, bound).map((item) => 1 + (item % 3));
-    a.kernels.weightedPeers(out, 1, 1, bound, tablesOf(a, weights), bound, 0, ...draw);
+    a.kernels.weightedPeers(out, 1, 1, bound, tablesOf(a, weights), bound, 0, ...key);
     // All nodes of the first two strips are in group 0, so only its table is needed.
     const ofNodes = span(0, 254 + bound).map((each) => Math.max(0, each - 255));
-    a.kernels.groupPeers(out, 1, 1, 256, ...groupsOf(a, ofNodes, bound, weights), ...draw);
+    a.kernels.groupPeers(out, 1, 1, 256, ...groupsOf(a, ofNodes, bound, weights), ...key);
   });
   expect(digest).toMatchSnapshot();
 });
 
-it("rare draws of a member, in the own group and in another group", () => {
+it("rare samples of a member, in the own group and in another group", () => {
   const digest = onTwins(grid(rareSamples(MEMBER), [0, 1]), (a, [{ seed, bound }, own]) => {
-    // All nodes draw from group 1. A node does not count in its own group.
+    // All nodes sample from group 1. A node does not count in its own group.
     const ofNodes = span(1, own === 1 ? bound + 1 : bound + 256).map((n) => (n > 256 ? 1 : own));
     const law = groupsOf(a, ofNodes, 2, [0, 1, 0, 1]);
     const [out, scratch] = [a.noise(4 * STRIP), a.scratch(16 * STRIP)];

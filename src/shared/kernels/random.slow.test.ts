@@ -1,6 +1,6 @@
 /**
  * The generator on both backends: published words of Threefry, the reference recurrence of
- * xoshiro128++, and bounded draws at bounds where plain multiply-shift is biased.
+ * xoshiro128++, and bounded integers at bounds where plain multiply-shift is biased.
  */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
@@ -93,7 +93,7 @@ describe.each(["wasm", "ts"] as const)("random on %s", (backend) => {
     },
   );
 
-  it.each([2, 3, 5, 10, 1000])("draws below %i are uniform", (bound) => {
+  it.each([2, 3, 5, 10, 1000])("integers below %i are uniform", (bound) => {
     const counts = new Uint32Array(bound);
     for (let node = 0; node < 100 * bound + 20_000; node++) {
       counts[kernels.drawBelow(11, 1, 3, node, bound)]!++;
@@ -102,7 +102,7 @@ describe.each(["wasm", "ts"] as const)("random on %s", (backend) => {
   });
 
   // Plain multiply-shift gives some values one word more than others; those are counted.
-  it.each([1e9, 3e9, 3 * 2 ** 30, 2 ** 32 - 1])("draws below %d favour no value", (bound) => {
+  it.each([1e9, 3e9, 3 * 2 ** 30, 2 ** 32 - 1])("integers below %d favour no value", (bound) => {
     const samples = 40_000;
     const buckets = new Uint32Array(1000);
     let favoured = 0;
@@ -124,7 +124,7 @@ describe.each(["wasm", "ts"] as const)("random on %s", (backend) => {
   });
 });
 
-it("peers of a block are equal on both backends where a quarter of all draws is rejected", () => {
+it("peers of a block are equal on both backends where a quarter of all words is rejected", () => {
   const nodes = 3 * 2 ** 30;
   const blocks = (["wasm", "ts"] as const).map((backend) => {
     const space = workspace(backend);

@@ -10,12 +10,12 @@ it("rows of versions", () => {
   const digest = onTwins(grid([...span(1, 9), 31, 32], span(1, 6)), (a, [count]) => {
     const version = (): number => a.oneOf([0, 1, 2, 0x2000000, 0x3ffffff]);
     const heard = a.put(a.words(count, () => version() * 64 + a.below(64)));
-    const told = a.put(a.words(count, () => version() | a.oneOf([0, FLAG, OTHER_FLAG])));
+    const received = a.put(a.words(count, () => version() | a.oneOf([0, FLAG, OTHER_FLAG])));
     for (const flags of [FLAG, FLAG | OTHER_FLAG, 1]) {
-      a.kernels.laterBits(heard, told, flags, count);
-      a.kernels.earlierBits(heard, told, flags, count);
+      a.kernels.laterBits(heard, received, flags, count);
+      a.kernels.earlierBits(heard, received, flags, count);
     }
-    for (const mask of [1, 0x3fc0000]) a.kernels.otherBits(heard, told, mask, count);
+    for (const mask of [1, 0x3fc0000]) a.kernels.otherBits(heard, received, mask, count);
     a.kernels.knownBits(heard, version(), count);
     const [out, chosen] = [a.noise(4 * count), a.word()];
     a.kernels.writeVersions(out, heard, count);

@@ -17,7 +17,7 @@ describe.each(["wasm", "ts"] as const)("versions on %s", (backend) => {
   const version = fc.oneof(fc.integer({ min: 0, max: 3 }), fc.integer({ min: 0, max: MASK }));
   const subject = fc.record({
     version,
-    told: version,
+    received: version,
     flag: fc.constantFrom(0, 0x20000000, 0x40000000),
     time: fc.integer({ min: 0, max: 0x3fffff }),
     samples: fc.integer({ min: 0, max: 1000 }),
@@ -29,7 +29,7 @@ describe.each(["wasm", "ts"] as const)("versions on %s", (backend) => {
   function write(row: Subjects): void {
     row.forEach((one, i) => {
       space.u32[heard / 4 + i] = one.version * 64 + (one.time >>> 16);
-      space.u32[words / 4 + i] = one.flag | one.told;
+      space.u32[words / 4 + i] = one.flag | one.received;
       new Uint16Array(space.u8.buffer, last, 32)[i] = one.time & 0xffff;
       space.u32[windows / 4 + i] = ((one.samples << 22) | one.sum) >>> 0;
     });
@@ -38,20 +38,20 @@ describe.each(["wasm", "ts"] as const)("versions on %s", (backend) => {
     row.reduce((bits, one, i) => bits + (holds(one) ? 2 ** i : 0), 0);
   const read = (count: number): number[] => [...space.u32.subarray(words / 4, words / 4 + count)];
 
-  test.prop([subjects, version])("compares each with what was told", (row, least) => {
+  test.prop([subjects, version])("compares each with the received version", (row, least) => {
     write(row);
     const count = row.length;
     for (const flags of [0x20000000, 0x40000000, MASK]) {
-      const isMeant = (one: Subjects[number]): boolean => ((one.flag | one.told) & flags) !== 0;
+      const isMeant = (one: Subjects[number]): boolean => ((one.flag | one.received) & flags) !== 0;
       expect(kernels.laterBits(heard, words, flags, count) >>> 0).toBe(
-        bitsOf(row, (one) => isMeant(one) && one.told > one.version),
+        bitsOf(row, (one) => isMeant(one) && one.received > one.version),
       );
       expect(kernels.earlierBits(heard, words, flags, count) >>> 0).toBe(
-        bitsOf(row, (one) => isMeant(one) && one.told < one.version),
+        bitsOf(row, (one) => isMeant(one) && one.received < one.version),
       );
     }
     expect(kernels.otherBits(heard, words, GENERATION, count) >>> 0).toBe(
-      bitsOf(row, (one) => one.told >>> 18 !== one.version >>> 18),
+      bitsOf(row, (one) => one.received >>> 18 !== one.version >>> 18),
     );
     expect(kernels.knownBits(heard, least, count) >>> 0).toBe(
       bitsOf(row, (one) => one.version > least),

@@ -54,7 +54,7 @@ describe.each(["wasm", "ts"] as const)("view rows on %s", (backend) => {
   const items = fc.array(id, { minLength: 1, maxLength: 32 });
 
   test.prop([ids, items, id])(
-    "tells new items from known ones and from self",
+    "distinguishes new items from known ones and from self",
     (row, list, self) => {
       const slots = writeIds(at, row);
       writeIds(other, list);
@@ -88,7 +88,7 @@ describe.each(["wasm", "ts"] as const)("view rows on %s", (backend) => {
     },
   );
 
-  it("draws every ordered choice with the same frequency", () => {
+  it("picks every ordered choice with the same frequency", () => {
     const counts = new Map<string, number>();
     const samples = 60_000;
     for (let node = 0; node < samples; node++) {
@@ -104,7 +104,7 @@ describe.each(["wasm", "ts"] as const)("view rows on %s", (backend) => {
     expect(chiSquare).toBeLessThan(105);
   });
 
-  it("draws the last position of a long list evenly over all words", () => {
+  it("picks the last position of a long list evenly over all words", () => {
     const counts = new Uint32Array(64);
     for (let node = 0; node < 64_000; node++) {
       kernels.listSlots(at, 64);

@@ -87,7 +87,7 @@ describe("paired ratio", () => {
     expect(found?.rounds).toBe(3);
   });
 
-  it("lies within its interval and the pairs' ratios; swapping the arms inverts it", () => {
+  it("lies within its interval and the pairs' ratios; swapping the sides inverts it", () => {
     const check = fc.property(pairs, (both) => {
       const a = both.map(([first]) => first);
       const b = both.map(([, second]) => second);

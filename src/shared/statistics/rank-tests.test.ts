@@ -42,7 +42,7 @@ describe("sign flips", () => {
   it("gives Fisher's 863 of 32768 for Darwin's corn, by drawing", () => {
     const p = signFlipP(CORN, xorshift(1));
     const expected = 863 / 32768;
-    // Four standard errors of 20 000 draws.
+    // Four standard errors of 20 000 samples.
     expect(Math.abs(p - expected)).toBeLessThan(4 * Math.sqrt(expected / 20_000));
   });
 
@@ -139,7 +139,7 @@ describe("Kolmogorov-Smirnov", () => {
     }
   });
 
-  it("limits are exceeded no more often than they say, by a count of all orders", () => {
+  it("limits are exceeded no more often than their level allows, by a count of all orders", () => {
     // The count itself: P(D <= 0.1) = 0.41699 for 100 and 100 (Ferguson, UCLA, KolSmir2).
     expect(1 - chanceBeyond(0.1 + 1e-9, 100, 100)).toBeCloseTo(0.41699, 5);
     for (const [m, n] of [
@@ -200,7 +200,7 @@ describe("margins", () => {
     expect(pWithin({ mean: 0, standardError: 0, count: 6 }, 0.5)).toBe(0);
   });
 
-  it("the detectable change has the power it is said to have", () => {
+  it("the detectable change has the stated power", () => {
     const at = { alpha: 0.05, power: 0.8 };
     // t(0.95, 9) = 1.8331, t(0.8, 9) = 0.8834.
     expect(detectableMean({ mean: 0, standardError: 1, count: 10 }, 2, at)).toBeCloseTo(4.7165, 3);
@@ -223,7 +223,7 @@ describe("margins", () => {
 describe("BCa bootstrap", () => {
   const mean = (values: readonly number[]): number => oracle.mean([...values]);
 
-  it("covers the mean of a skewed distribution about as often as it says", () => {
+  it("covers the mean of a skewed distribution about as often as its level", () => {
     const random = xorshift(7);
     let hits = 0;
     for (let run = 0; run < 200; run++) {

@@ -93,7 +93,7 @@ describe("tests of samples", () => {
     expect(welchP([2, 3], [1])).toBe(1);
   });
 
-  it("try all signs of 14 values, and draw 20,000 patterns of 15", () => {
+  it("try all signs of 14 values, and sample 20,000 patterns of 15", () => {
     let samples = 0;
     const ones = (count: number): number[] => Array<number>(count).fill(1);
     const flipAll = (): number => (samples++, 0.499);
@@ -140,7 +140,7 @@ describe("estimates", () => {
     expect(margin.benjaminiHochberg([0.51, 0.26], 0.5)).toEqual([false, false]);
   });
 
-  it("by the bootstrap equal a reference in NumPy that has the same draws", () => {
+  it("by the bootstrap equal a reference in NumPy that has the same random numbers", () => {
     const of = (
       statistic: (sample: readonly number[]) => number,
       resamples: number,
@@ -208,7 +208,7 @@ describe("a change of level", () => {
     expect(penalisedFit(points(0, 1), 1)).toEqual({ starts: [0], cost: 1 });
   });
 
-  it("has a best fit and breaks that stay the same for drawn series", () => {
+  it("has a best fit and breaks that stay the same for random series", () => {
     const random = lehmer();
     const lines = Array.from({ length: 40 }, (_, index) => {
       let level = 0;

@@ -207,7 +207,7 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
       row.arms.map((variant) => {
         const { id: bench, scope, size } = row;
         const labels = { record, bench, scope, size: String(size), arm: variant.name };
-        return { labels, arm: variant, isKnown: isCompared(row) && variant.status !== "missing" };
+        return { labels, variant, isKnown: isCompared(row) && variant.status !== "missing" };
       }),
     ),
   );
@@ -216,7 +216,7 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
       name: "hearsay_bench_operation_seconds",
       unit: "seconds",
       help: "Time of one operation, median over rounds.",
-      samples: variants.map(({ labels, arm: { summary } }) => {
+      samples: variants.map(({ labels, variant: { summary } }) => {
         return { labels, value: summary === null ? null : summary.p50 / 1e9 };
       }),
     },
@@ -224,7 +224,7 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
       name: "hearsay_bench_over_wasm_ratio",
       unit: "ratio",
       help: "Time over the time of WASM, paired by round.",
-      samples: variants.map(({ labels, arm: variant }) => ({
+      samples: variants.map(({ labels, variant }) => ({
         labels,
         value: variant.overWasm?.ratio ?? null,
       })),
@@ -232,7 +232,7 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
     {
       name: "hearsay_bench_correct",
       help: "1 for a variant whose result was right, 0 for one whose result was not.",
-      samples: variants.map(({ labels, arm: variant, isKnown }) => {
+      samples: variants.map(({ labels, variant, isKnown }) => {
         return { labels, value: isKnown ? Number(variant.status !== "wrong") : null };
       }),
     },

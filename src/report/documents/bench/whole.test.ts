@@ -64,7 +64,7 @@ function recordOf(rows: BenchRow[], more: Partial<BenchRecord> = {}): BenchRecor
 
 const wasm = timed("wasm", 10);
 
-it("benches of several sizes, arms and methods", () => {
+it("benches of several sizes, variants and methods", () => {
   const rows = [
     row("a/x", 10, [wasm, timed("ts", 12), timed("c", 3), untimed("lost", "missing")]),
     row("a/x", 100, [wasm, timed("ts", 30, [1, 100]), timed("slow", 90), timed("fast", 40)], true),

@@ -96,7 +96,11 @@ function terminalBlocks({ series, others, ...trend }: Trend, options: TrendOptio
     ...table(rowsTable(named)),
     ...changeBlocks(named, options),
     ...(isWithin
-      ? [text("A change within one commit comes from the machine or its packages, not from the code.")]
+      ? [
+          text(
+            "A change within one commit comes from the machine or its packages, not from the code.",
+          ),
+        ]
       : []),
     ...table(workTable(trend.figures.filter(isWork))),
     ...table(figuresTable(options.isChosen === true ? figures : changed)),

@@ -22,7 +22,7 @@ function figure(key: string, metric: string, base: number, head: number): Histor
   return { key, id: "size/a.wasm", metric, unit: "bytes", base, head };
 }
 
-it("tells each change of a figure by its commit, from the reference on", () => {
+it("reports each change of a figure by its commit, from the reference on", () => {
   // c3 was measured before c1: the repository knows better than the clock.
   const entries = [
     entry("a", "ref", "c3", 1),

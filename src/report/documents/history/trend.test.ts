@@ -62,7 +62,7 @@ describe("trendOf", () => {
     expect(Math.expm1(found!.size)).toBeCloseTo(0.05, 2);
   });
 
-  it("tells the level of the points in which it looks for changes", () => {
+  it("reports the level of the points in which it looks for changes", () => {
     const late = historyOf(measured(0, 1000, "ref"), (commit) =>
       Number(commit.slice(1)) >= 510 ? 0.2 : 0,
     );

@@ -96,7 +96,7 @@ it("changes of times and of exact figures", () => {
   ).toMatchSnapshot();
 });
 
-it("answers without a change say which rows could show one", () => {
+it("answers without a change report which rows could show one", () => {
   const short = (at: number): number | undefined => (at < 5 ? 0 : undefined);
   const flat = (): number => 0;
   const cases = [

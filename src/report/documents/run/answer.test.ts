@@ -70,7 +70,7 @@ describe("failure detectors", () => {
 });
 
 describe("runs compared two by two", () => {
-  it("say what each change did, and leave out a pair in which nothing crashed", () => {
+  it("report what each change did, and leave out a pair in which nothing crashed", () => {
     const asked = { answer: ["allKnow", "bytesPerNodeSecond"] };
     const { sentence, notes } = answer(
       [
@@ -133,7 +133,7 @@ describe("runs compared two by two", () => {
     );
   });
 
-  it("claim no difference that the trials do not show, and say what would", () => {
+  it("claim no difference that the trials do not show, and report what would", () => {
     const record = makeRecord({ name: "push", mode: "push", nodes: 600, trials: 3 });
     const values = [
       [10, 11, 12],
@@ -177,7 +177,7 @@ describe("runs under several conditions", () => {
     );
   });
 
-  it("say how far apart values can be that the trials do not tell apart", () => {
+  it("report how far apart values can be that the trials do not distinguish", () => {
     const { sentence } = answer([
       run("Before", { timeTo99: [1000, 1010, 1020] }, asked),
       run("After", { timeTo99: [1005, 1012, 1030] }, { ...asked, against: "Before" }),
@@ -252,14 +252,14 @@ describe("what is not certain", () => {
     );
   });
 
-  it("is not said: equal digests where one backend ran", () => {
+  it("claims no equal digests when one backend ran", () => {
     const [record] = demoRecords(500, 2);
     const alone = { ...record!, arms: [record!.arms[0]!, { ...record!.arms[1]!, trials: [] }] };
     expect(statusText(prepareRuns([record!]))).toContain("equal digests");
     expect(statusText(prepareRuns([alone]))).toContain("one backend ran");
   });
 
-  it("is said of a run that was cut short, and of none", () => {
+  it("is reported for a run that was cut short, and for no run", () => {
     expect(answer([partialRecord()]).sentence).toBe(
       "The run was cut short before there was an answer.",
     );
@@ -296,7 +296,7 @@ describe("charts of cost", () => {
     expect(summary).toContain("long sends 1 KiB per node and second; short sends 2 KiB");
   });
 
-  it("say of one copy a node that it informed, not of those under way", () => {
+  it("count one copy per informed node, and not those in flight", () => {
     const record = run("push", { messagesPerNode: 5, redundancy: 2, lost: 0, coverage: 1 });
     const { table, model } = copiesChart(prepareRuns([record]))!;
     expect(table.rows[0]).toEqual(["push", "1", "2", "0", "2", "5"]);

@@ -3,7 +3,15 @@ import { simulatedHours } from "../../../simulator/metrics/measures.js";
 import { formatDuration, trimmed } from "../../../shared/units.js";
 import { labelOf } from "../../measure-words.js";
 import type { Run } from "./runs.js";
-import { isCost, isFlawless, meanOf, phraseOf, someTrials, textOf, type Measured } from "./values.js";
+import {
+  isCost,
+  isFlawless,
+  meanOf,
+  phraseOf,
+  someTrials,
+  textOf,
+  type Measured,
+} from "./values.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
 /** Faults that did not happen are not mentioned. A rate of 0 is a result, because it depends on the time watched. */

@@ -64,8 +64,8 @@ export function changesOf([base, other]: Pair): Change[] {
     if (match === undefined) return [];
     const suffix = variant.backend === "wasm" ? ", WASM" : ", TypeScript";
     const sides = [
-      { ...base, arm: variant },
-      { ...other, arm: match },
+      { ...base, variant },
+      { ...other, variant: match },
     ] as const;
     return OF_MACHINE.filter((name) => name in variant.summary && name in match.summary).map(
       (name) => changeOf(sides, name, { suffix, isComparable }),

@@ -25,7 +25,7 @@ describe("a crowded chart", () => {
     expect(plotted.slice(6).every(({ isFaint }) => isFaint === true)).toBe(true);
   });
 
-  it("says how many lines are faint, and leaves none out", () => {
+  it("reports how many lines are faint, and leaves none out", () => {
     const own = runs.filter(({ record }) => record.scenario.clock.kind === "round");
     const { model } = coverageChart(runs, "round")!;
     expect(model.summary).toContain(`${own.length - 6} of ${own.length} runs are faint`);
@@ -57,7 +57,7 @@ describe("the order of runs", () => {
     };
   });
 
-  it("is that of their sizes where one name repeats, and labels tell sizes shortly", () => {
+  it("is that of their sizes where one name repeats, and labels have short sizes", () => {
     expect(prepareRuns(sizes).map(({ label }) => label)).toEqual([
       "p, 1e3 nodes",
       "p, 1e4 nodes",

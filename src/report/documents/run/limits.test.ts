@@ -190,7 +190,7 @@ const summaryOf = (mean: number, half: number, count = 3): Summary & { mean: num
   return { ...summarizeValues([mean]), count, mean, ci95: [mean - half, mean + half] };
 };
 
-it("says how many trials would tell two means apart", () => {
+it("reports how many trials would distinguish two means", () => {
   // The intervals reach 5 together.
   const textOf = (gap: number, count: number): string =>
     moreTrials(summaryOf(10, 3, count), summaryOf(10 + gap, 4));

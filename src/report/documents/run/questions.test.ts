@@ -246,7 +246,7 @@ describe("reliability and loss", () => {
     expect(table.rows[3]).toEqual(["rm", "k 4", "9", "99.99\u00a0%", "0.01\u00a0%", "0", "3"]);
   });
 
-  it("tells time and copies beyond those without loss", () => {
+  it("reports time and copies beyond those without loss", () => {
     const records = [0, 0.1, 0.2, 0.3].map((lossRatio) => {
       const record = makeRecord({ ...small, name: `push-${lossRatio}`, lossRatio });
       const roundsTo100 = lossRatio === 0.3 ? null : 10 + 100 * lossRatio;

@@ -197,9 +197,14 @@ function spreadSection(runs: readonly Run[]): Section[] {
 
 /** What the spreading costs: copies, bytes, load per node, length of the way. */
 function costSection(runs: readonly Run[]): Section[] {
-  const plotted = [copiesChart, bytesChart, loadChart, hopsChart, lookupHopsChart, degreesChart].map(
-    (make) => make(runs),
-  );
+  const plotted = [
+    copiesChart,
+    bytesChart,
+    loadChart,
+    hopsChart,
+    lookupHopsChart,
+    degreesChart,
+  ].map((make) => make(runs));
   return section("cost", ["Cost", "Cost"], [...charts("", plotted), ...table(costTable(runs))]);
 }
 

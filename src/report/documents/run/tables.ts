@@ -196,7 +196,9 @@ export function detailTable(run: Run): Table {
   return {
     caption: "Other measures of this run, without those that are 0",
     columns: figureColumns("Other measures", "Mean"),
-    rows: own.filter(isShown).map((name) => [headOf(textOf(run.record, name)), cellText(run, name)]),
+    rows: own
+      .filter(isShown)
+      .map((name) => [headOf(textOf(run.record, name)), cellText(run, name)]),
   };
 }
 
@@ -220,11 +222,7 @@ export function metricsTable(run: Run): Table {
     ...shownNames(run).flatMap((name) => (OF_MACHINE.includes(name) ? [] : [rowOf(run, name)])),
     ...run.record.arms.flatMap((variant) =>
       OF_MACHINE.filter((name) => name in variant.summary).map((name) =>
-        rowOf(
-          { ...run, variant },
-          name,
-          `, ${variant.backend === "wasm" ? "WASM" : "TypeScript"}`,
-        ),
+        rowOf({ ...run, variant }, name, `, ${variant.backend === "wasm" ? "WASM" : "TypeScript"}`),
       ),
     ),
   ];

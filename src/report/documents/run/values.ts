@@ -189,7 +189,8 @@ export function phraseOf(run: Measured, name: string, value?: string, isFirst = 
   const measure = textOf(run.record, name);
   if (value === undefined && meanOf(run, name) === null) return missingPhrase(run, measure);
   const text = value ?? valueText(run, name);
-  const template = (isFirst ? measure.leads : undefined) ?? measure.says ?? `${labelOf(measure)}: #`;
+  const template =
+    (isFirst ? measure.leads : undefined) ?? measure.says ?? `${labelOf(measure)}: #`;
   const words = /^1(?:\.0+)?$/.test(text)
     ? SINGULARS.reduce((all, [many, one]) => all.replace(many, one), template)
     : template;

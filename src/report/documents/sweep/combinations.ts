@@ -83,7 +83,7 @@ export function combinationsOf(sweep: SweepRecord): Combination[] {
     const empty = asked
       .filter((name) => valueOf(each, name) === undefined)
       .map((name) => [name, summarize([])] as const);
-    return { ...each, arm: { summary: { ...run.summary, ...Object.fromEntries(empty) } } };
+    return { ...each, variant: { summary: { ...run.summary, ...Object.fromEntries(empty) } } };
   });
 }
 

@@ -73,7 +73,7 @@ it("names the cheapest combination for each condition", () => {
   expect(plain(notes[0]!)).toMatch(/^Fanout 3 with 0 % loss .* are undecided after 2 trials/);
 });
 
-it("says what a choice does under one condition at a time, and what a condition does", () => {
+it("reports what a choice does under one condition at a time, and what a condition does", () => {
   const withoutGoals = (record: SweepRecord): SweepRecord => ({
     ...record,
     runs: record.runs.map(({ goals: _, ...run }) => run),

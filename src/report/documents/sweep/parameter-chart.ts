@@ -8,12 +8,12 @@ import {
   type LinesModel,
 } from "../../chart.js";
 import { axisOf, headOf, unitText } from "../../measure-words.js";
+import { LINEAR_FACTOR_MAX } from "../../log-bounds.js";
 import { textOf, valueOf } from "../run/values.js";
 import { groupedBy, mainSetting, rangedOf, type Combination, type Ranged } from "./combinations.js";
 
 /** Lines of a chart that can be distinguished. */
 const LINES_MAX = 7;
-
 
 /** A measure over the main setting, with a line for each combination of the others. Each unit has its own chart. */
 export function parameterCharts(

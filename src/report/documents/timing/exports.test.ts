@@ -94,7 +94,7 @@ describe("the comment", () => {
     expect(unsure).toContain("Canaries: too noisy to show whether the machine was steady.");
   });
 
-  it("says how a run ended, by the rule of the exit codes", () => {
+  it("reports the result of a run by the rule of the exit codes", () => {
     expect(renderTimingComment([failed])).toContain("### ✗ Wrong results");
     expect(renderTimingComment([failed])).toContain("✗ failed: its process ended");
     expect(renderTimingComment([failed])).toContain("0 advisory · 1 failed\n");
@@ -116,7 +116,7 @@ describe("the comment", () => {
     expect(over).not.toContain("regressed, accepted");
   });
 
-  it("tells what behaves otherwise apart from speed", () => {
+  it("reports changed behaviour separately from speed", () => {
     const text = renderTimingComment([changed]);
     expect(text).toContain(
       "#### Behaviour: 0 protocol metrics the same, 1 changed\n\n- a/new/ts: sent 41 → 43 messages\n",
@@ -140,7 +140,7 @@ describe("the comment", () => {
     expect(folded).not.toContain("left out");
   });
 
-  it("stays below its limit, and says what it left out, whatever 200 rows are called", () => {
+  it("stays below its limit, and reports what it left out, whatever 200 rows are called", () => {
     for (const character of ["&", "|", "@", "x", "\u0007", "😀", "\ud800"]) {
       const long = character.repeat(5000);
       const plotted = Array.from({ length: 200 }, (_, index) => ({

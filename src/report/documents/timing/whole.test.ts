@@ -180,7 +180,7 @@ describe("a report", () => {
     expect(canaryWords(moved.slice(0, 1))).toMatch(/too noisy/);
   });
 
-  it("says how many rounds would decide the open rows", () => {
+  it("reports how many rounds would decide the open rows", () => {
     const way = (...verdicts: Partial<Verdict>[]): string | undefined =>
       decidingWords(
         measuredRows([

@@ -225,7 +225,7 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
       max: to * 1.3,
     },
     y: { label: "time of a call, log scale", format: "nanoseconds", scale: "log", ...bounds },
-    series: BACKEND_VARIANTS.map(({ arm: variant, label }, style) => ({
+    series: BACKEND_VARIANTS.map(({ variant, label }, style) => ({
       label,
       style,
       points: plotted.map(({ bytes, arms: variants }) => {
@@ -240,7 +240,7 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
       }),
     })),
     lines: [
-      ...BACKEND_VARIANTS.flatMap(({ arm: variant, label }, style) =>
+      ...BACKEND_VARIANTS.flatMap(({ variant, label }, style) =>
         curveOf(each[variant], label, style, from, to, bounds),
       ),
       ...mark,
@@ -250,8 +250,8 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
 }
 
 const BACKEND_VARIANTS = [
-  { arm: "wasm", label: "WASM" },
-  { arm: "ts", label: "TypeScript" },
+  { variant: "wasm", label: "WASM" },
+  { variant: "ts", label: "TypeScript" },
 ] as const;
 
 function curveOf(

@@ -125,7 +125,7 @@ function sizesTable({ boundary, function: own }: WasmRecord): Table {
 
 function startsTable({ function: own }: WasmRecord): Table {
   const whole = tableOf("Time to start: medians of new processes", own!.starts.toReversed(), [
-    ["Side", ({ arm: variant }) => (variant === "ts" ? "TypeScript" : "WASM")],
+    ["Side", ({ arm: backend }) => (backend === "ts" ? "TypeScript" : "WASM")],
     ["Load", ({ load }) => timeText(load?.median)],
     ["First call", ({ firstCall }) => timeText(firstCall.median)],
   ]);

@@ -77,7 +77,6 @@ function alarmAxis(detections: readonly Detection[]): Axis {
   return { ...shared, label, scale: "log", min: min / 5, max, gutter };
 }
 
-
 function timeAxis(detections: readonly Detection[]): Axis {
   const times = detections.flatMap(({ firstMs, allMs }) => [firstMs, allMs]);
   const known = times.filter((ms) => ms !== null);
