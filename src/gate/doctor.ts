@@ -91,7 +91,7 @@ function shareFindings(seen: Observed): Finding[] {
     finding(
       ...(["pinning", pins ? "ok" : "warn"] as const),
       pins ? "both sides on one core" : "none",
-      pins ? "" : "use 2 cores or more, and install taskset",
+      pins ? "" : "needs 2 cores or more, and taskset",
     ),
     load === null
       ? finding("load", "ok", UNKNOWN, "")
