@@ -23,6 +23,7 @@ export * from "./runtime/overlay";
 export * from "./runtime/peers";
 export * from "./runtime/post";
 export * from "./runtime/readable";
+export * from "./runtime/short-copies";
 export * from "./runtime/selection";
 export * from "./runtime/short-random";
 export * from "./runtime/stream";

@@ -73,6 +73,16 @@ const RULES: Readonly<Record<string, readonly [string, number]>> = {
     "node.peer = origin; const a = node.peer == origin; node.peer = null; return a && node.peer == null ? 1 : 0;",
     1,
   ],
+  counting: [
+    "let a = 0; let b = 0.5; for (let i = 0; i < 9; i++) { const isOdd = i % 2 == 1; if (isOdd) a++; if (a < 2 || i == 8) b++; }" +
+      "if (a == 0) a++; else a += 10; return 100 * a + b;",
+    1404.5,
+  ],
+  shortCopies: [
+    "for (let i = 0; i < 3; i++) { node.grid[0][i] = 1; node.grid[1][i] = 2; } node.grid[1].clear(); const a = node.grid[0][2];" +
+      "node.grid[1][2] = 7; node.grid[0].copy(node.grid[1]); return 100 * a + 10 * node.grid[0][2] + node.grid[0][0];",
+    170,
+  ],
   lists: [
     "const t = node.table; t.clear(); t.names[2] = 5; t.entries[1].weight = 0.5; t.last = 7; node.grid[1][2] = 3;" +
       "let a = 0.0; for (const e of t.entries) a += e.weight; return a + t.names[2] + t.last + t.entries.length + node.grid[1][2];",

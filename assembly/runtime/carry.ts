@@ -23,7 +23,7 @@ export function wholeKind(c: u32, kind: u32): u32 {
   return kind | ((~kind & COPY) >>> 1) | getU32(getU32(c, KIND_FLAGS_AT), kind & 63);
 }
 
-/** Counts a message and its bytes, and makes it the current one. */
+/** Counts a message and its bytes, and makes it the current one. @inline */
 export function countPosted(c: u32, from: u32, kind: u32, bytes: u32): void {
   const counts = getU32(c, SENT_COUNTS_AT);
   setU32(c, POSTED, getU32(c, POSTED) + 1);
@@ -54,18 +54,18 @@ export function lose(c: u32, from: u32, to: u32, kind: u32, payload: u32): u32 {
   return writeTimer(c, from, kind & 63, getU32(c, RETURN_TICKS), senderEnd);
 }
 
-/** Takes a message through its sender's link into the wheel. @returns its address, or the result of `lose` */
+/** Takes a message through its sender's link into the wheel. @returns its address, or the result of `lose` @inline */
 export function carry(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32, link: u32, latency: u32): u32 {
   return enter(c, from, to, kind, payload, bytes, link, latency, leave(c, from, to, kind, bytes, link, latency));
 }
 
-/** The first half of `carry`. @returns ticks until the message is due, or DROPPED */
+/** The first half of `carry`. @returns ticks until the message is due, or DROPPED @inline */
 export function leave(c: u32, from: u32, to: u32, kind: u32, bytes: u32, link: u32, latency: u32): u32 {
   if (getU32(c, OBSTRUCTED) == 0 && ((kind & OVER_TCP) == 0 || getU32(c, RESEND_TICKS) == 0)) return latency;
   return departure(c, from, to, kind & 0x3ff, bytes, link, latency);
 }
 
-/** The second half of `carry`. @param ticks the result of `leave`, or more */
+/** The second half of `carry`. @param ticks the result of `leave`, or more @inline */
 export function enter(
   c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32, link: u32, latency: u32, ticks: u32,
 ): u32 {

@@ -4,8 +4,9 @@
  * first, then those that called it. A link is identified by the index of a half-link. A message has the index of the
  * receiver's half-link, so the receiver need not search.
  */
-import { clear, div32, getU32, mul32, setU32 } from "../memory";
+import { div32, getU32, mul32, setU32 } from "../memory";
 import { END, ENDS_AT, FIRST, FIRST_LINKS_AT, LINKS_AT, LINK_WORDS, TICK } from "./context";
+import { clearShort } from "./short-copies";
 
 const PEER: u32 = 0;
 const MIRROR: u32 = 1;
@@ -41,7 +42,7 @@ export function linkState(c: u32, link: u32): u32 {
 /** Makes a half-link one to another peer, of which the protocol has noted nothing yet. */
 export function setLink(c: u32, link: u32, peer: u32, mirror: u32): void {
   const at = linkAt(c, link);
-  clear(at, getU32(c, LINK_WORDS) << 2);
+  clearShort(at, getU32(c, LINK_WORDS) << 2);
   setU32(at, PEER, peer);
   setU32(at, MIRROR, mirror);
 }

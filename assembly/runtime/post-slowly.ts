@@ -68,7 +68,7 @@ function slotFates(c: u32, from: u32, slot: u32): u32 {
   return answer | (isSlotCallLost(c, from, slot) == 1 ? DOOMED : SPARED);
 }
 
-/** Sends a message at once, behind those that wait. */
+/** Sends a message at once, behind those that wait. @inline */
 export function postOne(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32, link: u32, latency: u32): u32 {
   if (getU32(c, OUTBOX_COUNT) != 0) sendPostedFirst(c);
   countPosted(c, from, kind, bytes);

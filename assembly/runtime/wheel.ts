@@ -6,12 +6,13 @@
  * List: first chunk, next free place, end of the last chunk, a count (contact-lists.ts).
  * Chunk: next u32, three spare words, then messages; in lists of blocks each after the tick at which it is due.
  */
-import { copy, getU32, mul32, setU32 } from "../memory";
+import { getU32, mul32, setU32 } from "../memory";
 import { shardOf } from "./access";
 import {
   CHUNK_BYTES, FAR_AT, IRREGULAR, KIND_FLAGS_AT, LISTS_AT, MESSAGE_BYTES, NEAR_END, NEAR_MASK, OVERFLOW, OWN_END,
   OWN_FIRST, POOL_END, POOL_FREE, POOL_NEXT, RESERVE_AT, RESERVE_END, SHARDS, TICK, WORKERS,
 } from "./context";
+import { copyShort } from "./short-copies";
 
 export const CHUNK_HEADER_BYTES: u32 = 16;
 /** Bytes that a worker has for its place in the lists of each worker. */
@@ -24,8 +25,6 @@ const FAR_LISTS: u32 = 16384;
 export const WAIT_MAX: u32 = 0x3fffff;
 /** Due tick and a spare word, which keeps doubles aligned. */
 const DUE_BYTES: u32 = 8;
-/** Bytes of a message up to which it is copied word by word. */
-const COPIED_BY_WORD: u32 = 64;
 
 /** Values of OVERFLOW: the host ends the trial and says why. On a round clock every message takes one tick. */
 const POOL_FULL: u32 = 1;
@@ -142,17 +141,11 @@ function dealOut(c: u32, block: u32): void {
       const due = getU32(entry, 0);
       const m = due >>> BLOCK_SHIFT == block ? placeNear(c, due, getU32(waiting, 0)) : placeFar(c, due);
       if (m == 0) return;
-      copyMessage(m, waiting, bytes);
+      copyShort(m, waiting, bytes);
     }
     giveBack(c, chunk, chunk);
     chunk = next;
   }
-}
-
-/** Few words one by one: a call to copy them costs as much as 16. */
-export function copyMessage(to: u32, m: u32, bytes: u32): void {
-  if (bytes > COPIED_BY_WORD) copy(to, m, bytes);
-  else for (let word: u32 = 0; word < bytes >>> 2; word++) setU32(to, word, getU32(m, word));
 }
 
 /** Appends a chunk to a list; returns its first place, 0 when the pool is full. */

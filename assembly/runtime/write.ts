@@ -24,7 +24,7 @@ export function writeTimer(c: u32, node: u32, kind: u32, ticks: u32, payload: u3
   return m;
 }
 
-/** Writes a message into the wheel. @returns its address; 0 when the trial has to end */
+/** Writes a message into the wheel. @returns its address; 0 when the trial has to end @inline */
 export function writeMessage(c: u32, to: u32, from: u32, word: u32, ticks: u32, payload: u32): u32 {
   if (getU32(c, TICK) + ticks < getU32(c, STRETCH_END) && (ticks == 0 || !isOwn(c, to))) {
     setU32(c, OVERFLOW, SENT_TOO_LATE);

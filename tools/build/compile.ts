@@ -2,11 +2,12 @@
  * A thread that compiles one target of asconfig.json, and posts the files. Compiling and inlining share a thread, because
  * Binaryen is WebAssembly itself and needs seconds to reach full speed.
  */
-import { basename } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { basename, resolve } from "node:path";
 import { parentPort, workerData } from "node:worker_threads";
 import binaryen from "assemblyscript/binaryen";
 import { unshared } from "../../src/shared/unshared.ts";
-import { inline } from "../../src/simulator/compile/inline.ts";
+import { inline, withInlineDecorators } from "../../src/simulator/compile/inline.ts";
 import type { Files } from "./cache.ts";
 
 /** The types of asc itself would redeclare Array in the whole project. */
@@ -43,8 +44,12 @@ async function compile(target: Target, ...flags: string[]): Promise<Files> {
   const writeFile = (path: string, content: string | Uint8Array): void => {
     if (/\.wasm(\.map)?$/.test(path)) files[basename(path)] = Buffer.from(content);
   };
+  const readFile = (name: string, folder: string): string | null => {
+    const path = resolve(folder, name);
+    return existsSync(path) ? withInlineDecorators(readFileSync(path, "utf8")) : null;
+  };
   const args = ["--config", "asconfig.json", "--target", target, ...flags];
-  const { error, stderr } = await asc.main(args, { writeFile });
+  const { error, stderr } = await asc.main(args, { readFile, writeFile });
   const messages = stderr.toString().trim();
   if (error !== null) throw new Error(`asc: ${error.message}\n${messages}`);
   if (messages !== "") console.error(messages);

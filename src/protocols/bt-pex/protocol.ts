@@ -124,7 +124,7 @@ const model: Model<Name> = {
     Row: row,
     Tallies: tallies,
   },
-  node: { rows: row, linked: "Node?[linkedCapacity]" },
+  node: { rows: row, linked: "Node?[linkedCapacity]", weakness: "u32[connections] scratch" },
   tallies: { tallies },
   scratch: { gained: "Node[200]", all: "Node[200]" },
   messages: {

@@ -86,7 +86,7 @@ export function onSyn(node: Node, m: Syn): void {
 export function onAck(node: Node, m: Ack): void {
   applyDeltas(node, m.entries);
   const deltas = findOlder(node, m.entries, REQUEST);
-  deltas.keepOnly(findKnown(node));
+  if (!deltas.isEmpty()) deltas.keepOnly(findKnown(node));
   const bytes = deltaBytes(node, m.entries, deltas);
   count.ack2Bytes += bytes;
   const ack2 = m.reply.ack2({}, { bytes: Math.floor(bytes) });
@@ -124,6 +124,7 @@ export function onEchoReply(node: Node, m: EchoReply): void {
 
 /** Heartbeats are those of all endpoints. Whole states, of new generations, are only those of the subjects. */
 function deltaBytes(node: Node, theirs: Entries, deltas: Subjects): f64 {
+  if (deltas.isEmpty()) return 0.0;
   const states = countOtherGenerations(node, theirs, deltas);
   return endpointsOf(deltas.count() - states) * settings.heartbeatBytes + states * settings.stateBytes;
 }

@@ -155,7 +155,7 @@ const model: Model<Name> = {
     prevotes: "Voters",
     precommits: "Voters",
   },
-  scratch: { missingParts: "Parts", knownBefore: "Voters", lastVotes: "VoteSet" },
+  scratch: { missingParts: "Parts", lastVotes: "VoteSet" },
   firstShard: { heights: "Height[heightCapacity]" },
   tallies: {
     tallies: { ...Object.fromEntries(TALLIES.map((name) => [name, "f64"])), committed: LATENCIES },

@@ -177,11 +177,17 @@ function idBytes(items: Items): u32 {
 export function measure(): void {
   measureItems(c);
   addTallies();
+  let ends = 0;
+  let least = 0xffffffff;
+  let most = 0;
   for (const node of shard.nodes) {
     const size = meshSize(node);
-    cells.meshEnds += size;
-    cells.meshLeast = Math.min(cells.meshLeast, size);
-    cells.meshMost = Math.max(cells.meshMost, size);
-    measurePeers(node);
+    ends += size;
+    least = Math.min(least, size);
+    most = Math.max(most, size);
   }
+  cells.meshEnds += ends;
+  cells.meshLeast = Math.min(cells.meshLeast, least);
+  cells.meshMost = Math.max(cells.meshMost, most);
+  if (settings.hostile > 0 || settings.slow > 0) for (const node of shard.nodes) measurePeers(node);
 }

@@ -71,12 +71,16 @@ function judge(broadcast: u32): void {
 }
 
 export function measure(): void {
+  let observers = 0;
+  let all = 0;
   for (const node of shard.upNodes) {
     const connected = connections(node);
-    cells.observers++;
-    cells.connections += connected;
+    observers++;
+    all += connected;
     if (connected == 0) cells.alone++;
   }
+  cells.observers += observers;
+  cells.connections += all;
   addTallies();
   cells.lastHop = Math.max(cells.lastHop, count.mostHops);
 }

@@ -28,7 +28,7 @@ export function receive(): void {
   const first = bytesMark();
   for (const m of inbox) {
     const node = m.to;
-    const mark = bytesMark();
+    const mark = acceptors.has(node) ? bytesMark() : 0.0;
     // This timer also ends while its node is down.
     if (m.kind == Kind.mergeEnds) onMergeEnds(node);
     else if (m.kind != Kind.turn) deliver(node, m);

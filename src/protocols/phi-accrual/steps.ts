@@ -3,6 +3,7 @@
  * that nodes push to peers. A node stores the intervals between arrivals, and computes how unlikely the current silence
  * is, less an accepted pause. Above the threshold it believes the subject down, until the next heartbeat arrives.
  */
+import { writeVersions } from "../../../assembly/kernels/versions";
 import { isDownNow } from "../../../assembly/steps";
 import {
   PERIOD_UNITS, addInterval, addSample, asSubject, beat, believeDown, believeUp, clearWindow, clock, generationOf, hear,
@@ -30,8 +31,7 @@ function check(node: Node, time: u32): void {
 
 function pushDigest(node: Node): void {
   const digest = node.gossip.digest({}, { bytes: nodes.length * settings.heartbeatBytes });
-  if (digest == null) return;
-  for (let s = 0; s < sizes.subjects; s++) digest.versions[s] = node.heard[s].version;
+  if (digest != null) writeVersions(digest.versions, node.heard, sizes.subjects);
 }
 
 function sendHeartbeats(node: Node, subject: u32): void {

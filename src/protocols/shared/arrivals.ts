@@ -60,7 +60,7 @@ export const arrivalModel: Model = {
   types: {
     Subjects: "bits[subjects]",
     // assembly/kernels/versions.ts and steps/windows.ts read these two as words.
-    Heard: { timeHigh: "u32:6", version: "u32:26" },
+    Heard: { timeHigh: "u32:6", version: "u32:26", whole: "u32 @0" },
     Window: { sum: "u32:22", count: "u32:10", whole: "u32 @0" },
   },
   node: {

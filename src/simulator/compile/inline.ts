@@ -1,10 +1,18 @@
-/** The last step in compiling a module: that of the package, and that of a user's protocol. */
+/** Copies functions into their callers, in the package's module and in that of a user's protocol. */
 import type Binaryen from "assemblyscript/binaryen";
 
 /** Functions of up to so many expressions are inlined. Models become up to a fifth faster, and the module larger by half. */
 const INLINED_SIZE = 120;
 
-/** V8 inlines too few of the small functions of steps, and asc has no option for it. */
+/**
+ * asc always inlines a function with the decorator `@inline`. TypeScript allows no decorator on a function. So portable
+ * code ends the function's comment with this tag, and it becomes the decorator here. Lines keep their numbers.
+ */
+export function withInlineDecorators(source: string): string {
+  return source.replace(/@inline(\s+)\*\/(?=\r?\n(?:export )?function )/g, "$1*/ @inline");
+}
+
+/** The last step of a compilation. V8 inlines too few of the small functions of steps, and asc has no option for it. */
 export function inline(binaryen: typeof Binaryen, bytes: Uint8Array): Uint8Array {
   const { SIMD128, Atomics, BulkMemory, BulkMemoryOpt } = binaryen.Features;
   const { SignExt, NontrappingFPToInt, MutableGlobals } = binaryen.Features;

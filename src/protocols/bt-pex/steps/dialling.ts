@@ -8,9 +8,9 @@ import { delayBin } from "../../../../assembly/steps";
 import { msOf } from "../../shared/steps/milliseconds";
 import { Node, Slot, count, now, settings, ticks } from "../model";
 import {
-  confirm, freeSlot, freeSlots, isConnected, pickCandidate, removeCandidate, slotWith, takeSlot,
+  confirm, freeSlot, freeSlots, pickCandidate, rankOf, removeCandidate, slotWith, takeSlot,
 } from "./peers";
-import { isReachable, rankOf } from "./swarm";
+import { isReachable } from "./swarm";
 
 /** The handshakes of BEP 3 and BEP 10. */
 const HANDSHAKE_BYTES: u32 = 68 + 150;
@@ -80,16 +80,12 @@ function freeSlotFor(node: Node, caller: Node): void {
 }
 /** The connection with the lowest rank, or without ranks the oldest one. */
 export function lowestSlot(node: Node): Slot | null {
-  let lowest: Slot | null = null;
-  let least = 0xffffffff;
-  for (const slot of node.slots) {
-    if (!isConnected(slot)) continue;
-    const value = settings.ranking ? rankOf(node, slot.peer!) : slot.made;
-    if (value >= least) continue;
-    least = value;
-    lowest = slot;
-  }
-  return lowest;
+  let most = 0;
+  for (const weakness of node.weakness) most = Math.max(most, weakness);
+  if (most == 0) return null;
+  let index = 0;
+  while (node.weakness[index] != most) index++;
+  return node.slots[index];
 }
 export function close(node: Node, slot: Slot): void {
   node.send.close(slot.peer!);

@@ -27,6 +27,7 @@ export function enter(node: Node): void {
   const isDialling = node.isDialling;
   node.session.clear();
   node.linked.clear();
+  node.weakness.clear();
   node.isDialling = isDialling;
   node.isMember = true;
   node.boostsLeft = BOOSTS;

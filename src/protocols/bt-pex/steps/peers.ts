@@ -1,15 +1,22 @@
 /** The two containers of a peer: slots for its connections, and a list of the peers that it may dial. */
 import { slotOf } from "../../../../assembly/kernels/view-rows";
+import { FIRST_KEY, SECOND_KEY, getU32, mixed } from "../../../../assembly/steps";
 import { seededBelow } from "../../shared/steps/keyed-random";
-import { Node, Slot, now, settings, ticks } from "../model";
+import { Node, Slot, c, now, settings, ticks } from "../model";
 
+const RANK_STREAM: u32 = 0x71000000;
 const CANDIDATE_STREAM: u32 = 0x80000000;
 /** min_reconnect_time and max_failcount of libtorrent. */
 const RECONNECT_MS: u32 = 60_000;
 const FAILURES_MAX: u32 = 3;
 
 // --- Slots. `linked` has their peers again, so that a kernel can compare four at a time.
+// `weakness` has the complement of each connection's rank, or without ranks of its start. It is 0 for other slots.
 
+/** BEP 40: both ends of a connection give it the same rank. */
+export function rankOf(node: Node, peer: Node): u32 {
+  return mixed(getU32(c, FIRST_KEY) ^ RANK_STREAM, getU32(c, SECOND_KEY), Math.min(node, peer), Math.max(node, peer));
+}
 export function isConnected(slot: Slot): bool {
   return slot.peer != null && !slot.isAwaited;
 }
@@ -19,6 +26,9 @@ export function freeSlots(node: Node): u32 {
 /** @param peer null finds a free slot */
 function indexOf(node: Node, peer: Node | null): u32 {
   return slotOf(node.linked as u32, node.linked.length, (peer as u32) + 1);
+}
+function indexOfSlot(node: Node, slot: Slot): u32 {
+  return Math.floor((slot - node.slots[0]) / (node.slots[1] - node.slots[0]));
 }
 export function slotWith(node: Node, peer: Node): Slot | null {
   const index = indexOf(node, peer);
@@ -36,7 +46,11 @@ export function takeSlot(node: Node, peer: Node, isAwaited: bool, failures: u32 
   slot.failures = failures;
   slot.accepted = 0;
   if (isAwaited) node.awaited++;
-  else node.connected++;
+  else countConnection(node, index);
+}
+function countConnection(node: Node, index: u32): void {
+  node.connected++;
+  node.weakness[index] = ~(settings.ranking ? rankOf(node, node.linked[index]!) : now);
 }
 /** A dialled peer has answered. */
 export function confirm(node: Node, slot: Slot): void {
@@ -45,7 +59,7 @@ export function confirm(node: Node, slot: Slot): void {
   slot.made = now;
   slot.heard = now;
   node.awaited--;
-  node.connected++;
+  countConnection(node, indexOfSlot(node, slot));
 }
 /**
  * The peer becomes a resting candidate. Other peers know of a connection that is older than the last report, so the
@@ -60,7 +74,9 @@ export function freeSlot(node: Node, slot: Slot): void {
     node.lostCount++;
   }
   rest(node, peer, slot.failures);
-  node.linked[indexOf(node, peer)] = null;
+  const index = indexOfSlot(node, slot);
+  node.linked[index] = null;
+  node.weakness[index] = 0;
   slot.peer = null;
   slot.isAwaited = false;
   slot.hasList = false;

@@ -1,12 +1,10 @@
 /** The members of the swarm, and the answers of the tracker. */
-import { FIRST_KEY, SECOND_KEY, getU32, mixed } from "../../../../assembly/steps";
 import { fixedBelow, fixedWord, seededNode } from "../../shared/steps/keyed-random";
 import { isInSession } from "../../shared/steps/presence";
-import { Node, c, now, settings, ticks } from "../model";
+import { Node, now, settings, ticks } from "../model";
 import { learn, slotWith } from "./peers";
 
 const NAME_STREAM: u32 = 0x70000000;
-const RANK_STREAM: u32 = 0x71000000;
 const COMING_STREAM: u32 = 0x72000000;
 const REACHABLE_STREAM: u32 = 0x73000000;
 const TRACKER_STREAM: u32 = 0x80000001;
@@ -17,10 +15,6 @@ const TRIES: u32 = 16;
 /** The smallest name in a part of the swarm identifies that part. */
 export function nameOf(node: Node): u32 {
   return fixedWord(node, NAME_STREAM);
-}
-/** BEP 40: both ends of a connection give it the same rank. */
-export function rankOf(node: Node, peer: Node): u32 {
-  return mixed(getU32(c, FIRST_KEY) ^ RANK_STREAM, getU32(c, SECOND_KEY), Math.min(node, peer), Math.max(node, peer));
 }
 /** The tick at which a peer comes for the first time. */
 export function comingTick(node: Node): u32 {

@@ -26,11 +26,12 @@ export function startLoops(node: Node): void {
   }
 }
 
-/** Adds all validators that have voted, for whatever. */
+/** One word of the set of all validators that have voted, for whatever. */
+export function votersIn(votes: VoteSet, word: u32): u32 {
+  return votes.block.words[word] | votes.nothing.words[word] | votes.other.words[word];
+}
 export function addVoters(voters: Voters, votes: VoteSet): void {
-  voters.addAll(votes.block);
-  voters.addAll(votes.nothing);
-  voters.addAll(votes.other);
+  for (let word = 0; word < voters.words.length; word++) voters.words[word] |= votersIn(votes, word);
 }
 
 // --- Notices
@@ -49,10 +50,10 @@ export function onFlush(node: Node): void {
 function sendState(node: Node, link: Link, bytes: u32, isFirst: bool): void {
   const state = node.send.state(link, { height: node.height, round: node.round, isFirst, parts: node.parts }, { bytes });
   if (state == null) return;
-  state.prevotes.clear();
-  state.precommits.clear();
-  addVoters(state.prevotes, node.prevotes);
-  addVoters(state.precommits, node.precommits);
+  for (let word = 0; word < state.prevotes.words.length; word++) {
+    state.prevotes.words[word] = votersIn(node.prevotes, word);
+    state.precommits.words[word] = votersIn(node.precommits, word);
+  }
 }
 export function onState(node: Node, m: State): void {
   const link = m.link;

@@ -2,8 +2,9 @@
  * The loop for votes. A peer gets all votes of the node's round that it lacks, or the precommits that decided its height.
  * CometBFT sends them one by one without a pause. Here they are one message with the bytes of all.
  */
+import { popcount } from "../../../../assembly/steps";
 import { DataTurn, Link, Node, Step, VoteSet, Votes, count, scratch } from "../model";
-import { addVoters, announce, flushTicks, isConnected, movePeer, sleepTicks } from "./peers";
+import { addVoters, announce, flushTicks, isConnected, movePeer, sleepTicks, votersIn } from "./peers";
 import { beginRound, countAll, isQuorum, progress } from "./rounds";
 
 export const VOTE_BYTES = 190;
@@ -29,17 +30,17 @@ export function onVoteTurn(node: Node, m: DataTurn): void {
 }
 function sendVotes(node: Node, link: Link, step: Step, votes: VoteSet): void {
   const known = step == Step.prevote ? link.prevotes : link.precommits;
-  const before = known.count();
-  const sent = scratch.knownBefore;
-  sent.copy(known);
-  addVoters(known, votes);
-  const bytes = (known.count() - before) * VOTE_BYTES;
-  if (bytes == 0) return;
+  let missing = 0;
+  for (let word = 0; word < known.words.length; word++) missing += popcount(votersIn(votes, word) & ~known.words[word]);
+  if (missing == 0) return;
+  const bytes = missing * VOTE_BYTES;
   const m = node.send.votes(link, { height: link.height, round: link.round, step, votes }, { bytes, after: flushTicks() });
-  if (m == null) return;
-  m.votes.block.deleteAll(sent);
-  m.votes.nothing.deleteAll(sent);
-  m.votes.other.deleteAll(sent);
+  if (m != null) {
+    m.votes.block.deleteAll(known);
+    m.votes.nothing.deleteAll(known);
+    m.votes.other.deleteAll(known);
+  }
+  addVoters(known, votes);
 }
 
 export function onVotes(node: Node, m: Votes): void {

@@ -27,7 +27,7 @@ export function countHonest(node: Node, items: Items): void {
   }
 }
 export function measurePeers(node: Node): void {
-  if ((settings.hostile == 0 && settings.slow == 0) || isWithholding(node) || !node.isUp) return;
+  if (isWithholding(node) || !node.isUp) return;
   const isFast = !isSlow(node);
   let all = 0;
   let hostile = 0;

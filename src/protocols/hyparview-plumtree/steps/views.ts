@@ -1,4 +1,5 @@
 /** The two views of a node. Both are lists of slots, and a free slot has no peer. */
+import { slotOf } from "../../../../assembly/kernels/view-rows";
 import { isCut } from "../../../../assembly/steps";
 import { freshBelow } from "../../shared/steps/keyed-random";
 import { isAway } from "../../shared/steps/presence";
@@ -68,8 +69,10 @@ export function disconnect(slot: Slot): void {
 
 // --- The passive view
 
+/** A passive slot has no flag, so a kernel can compare whole words. It also reads up to three words behind the view. */
 function passiveSlot(node: Node, peer: Node | null): Slot | null {
-  return findSlot(node.passive as u32 as View, settings.passive, peer);
+  const index = slotOf(node.passive as u32, (settings.passive + 3) & ~3, (peer as u32) + 1);
+  return index < settings.passive ? node.passive[index] : null;
 }
 export function passiveCount(node: Node): u32 {
   return countPeers(node.passive as u32 as View, settings.passive);

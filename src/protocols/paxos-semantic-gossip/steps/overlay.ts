@@ -28,11 +28,13 @@ export function passVotes(node: Node, source: Node, slot: Slot, voter: Acceptor,
     if (!node.isMerging) node.inTicks.mergeEnds(ticksOf(settings.mergeWait));
     node.isMerging = true;
   } else {
+    let sent = 0;
     for (const peer of node.neighbours) {
       if (peer == source || peer == node) continue;
       node.send.vote(peer, { value: slot.value, ballot: slot.ballot, entry: slot.entry!, voter });
-      count.votesSent++;
+      sent++;
     }
+    count.votesSent += sent;
   }
 }
 

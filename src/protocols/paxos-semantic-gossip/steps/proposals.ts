@@ -63,13 +63,15 @@ export function onVote(node: Node, m: Vote): void {
   if (!isRemembered(node, m.entry)) return;
   const slot = slotOf(node, m.entry);
   if (!openVotes(slot, m.ballot, m.value)) return;
-  const before = slot.votes.count();
-  if (settings.mergeWait > 0) slot.votes.addAll(m.merged as u32 as Votes);
-  else slot.votes.add(m.voter);
-  if (slot.votes.count() == before) {
+  const isMerged = settings.mergeWait > 0;
+  const merged = m.merged as u32 as Votes;
+  if (isMerged ? slot.votes.countCommon(merged) == merged.count() : slot.votes.has(m.voter)) {
     count.knownVotes++;
     return;
   }
+  const before = slot.votes.count();
+  if (isMerged) slot.votes.addAll(merged);
+  else slot.votes.add(m.voter);
   count.freshVotes++;
   passVotes(node, m.from, slot, m.voter, before);
   weigh(node, slot);

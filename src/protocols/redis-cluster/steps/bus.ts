@@ -6,7 +6,7 @@ import { firstKey, mixed, mulHigh, rejectBelow, secondKey } from "../../../../as
 import { Beat, Node, Ping, Pong, Update, c, count, nodes, scratch, settings, sizes } from "../model";
 import { addReport, reportsOf, withdrawReport } from "./reports";
 import {
-  adopt, ageOf, areStampsOrdered, clearFail, columnOf, configEpochOf, isMaster, isReduced, markFail, memberOf,
+  adopt, ageOf, areStampsOrdered, clearFail, columnOf, isMaster, isReduced, markFail, memberOf,
   slotsColumn, stampOf, tenths,
 } from "./table";
 
@@ -148,18 +148,23 @@ function takePongs(node: Node, beat: Beat, time: u32): void {
 
 /** In a reduced table each column that is PFAIL represents several nodes. */
 function sectionBytes(node: Node): u32 {
+  if (node.pfails.isEmpty()) return ENTRY_BYTES * sizes.entries;
   return Math.floor(ENTRY_BYTES * (sizes.entries + node.pfails.count() * (nodes.length / sizes.columns)));
 }
 
 function writeBeat(beat: Beat, node: Node, peer: Node): void {
-  beat.isMaster = isMaster(node, node);
-  beat.configEpoch = configEpochOf(node);
-  beat.hasPfails = !node.pfails.isEmpty();
-  if (beat.hasPfails) beat.pfails.copy(node.pfails);
-  beat.length = sizes.entries == 0 ? 0 : writeEntries(beat, node, peer);
-  beat.hasFails = beat.length > 0 && !node.fails.isEmpty();
-  if (!beat.hasFails) return;
-  for (let i = 0; i < beat.length; i++) beat.entries[i].isFail = node.fails.has(beat.entries[i].column);
+  const slots = slotsColumn(node);
+  const hasPfails = !node.pfails.isEmpty();
+  const hasFails = !node.fails.isEmpty();
+  beat.isMaster = memberOf(node) == (slots == null ? 0 : node.owners[slots].member);
+  beat.configEpoch = slots == null ? 0 : node.owners[slots].epoch;
+  beat.hasPfails = hasPfails;
+  beat.hasFails = hasFails;
+  if (hasPfails) beat.pfails.copy(node.pfails);
+  const length = sizes.entries == 0 ? 0 : writeEntries(beat, node, peer);
+  beat.length = length;
+  if (!hasFails) return;
+  for (let i = 0; i < length; i++) beat.entries[i].isFail = node.fails.has(beat.entries[i].column);
 }
 
 /**
@@ -187,8 +192,9 @@ function writeEntries(beat: Beat, node: Node, peer: Node): u32 {
     const column = mulHigh(word, columns);
     if (taken.has(column) || word * columns < reject) continue;
     taken.add(column);
-    entries[length].wellColumn = column;
-    entries[length].pong = pongs[column];
+    const entry = entries[length];
+    entry.pong = pongs[column];
+    entry.wellColumn = column;
     length++;
   }
   return length;

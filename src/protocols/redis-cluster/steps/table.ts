@@ -64,7 +64,7 @@ function spreadColumn(node: u32): u32 {
   if (place == 0) return s * each;
   if (each == 1) return sizes.columns;
   const index = Math.floor((place * each + stride - 1) / stride);
-  return index < each && Math.floor((index * stride) / each) == place ? s * each + index : sizes.columns;
+  return index < each && index * stride < (place + 1) * each ? s * each + index : sizes.columns;
 }
 
 /**

@@ -12,6 +12,7 @@ import { withSample } from "./windows";
 /** Times are counted in 256ths of a period, modulo 2^22: they repeat after 16,384 periods. */
 export const PERIOD_UNITS = 256;
 const TIME_MASK = 0x3fffff;
+const TIME_HIGH_BITS = 6;
 /** A version is a generation above the heartbeats of that generation; 0 = never heard of. */
 const BEAT_BITS = 18;
 export const VERSION_MASK = 0x3ffffff;
@@ -42,9 +43,7 @@ export function silenceOf(node: Node, s: u32, time: u32): u32 {
 }
 /** Stores a version and the time of its arrival. */
 export function hear(node: Node, s: u32, version: u32, time: u32): void {
-  const heard = node.heard[s];
-  heard.version = version;
-  heard.timeHigh = time >>> 16;
+  node.heard[s].whole = (version << TIME_HIGH_BITS) | (time >>> 16);
   node.timeLow[s] = time & 0xffff;
 }
 

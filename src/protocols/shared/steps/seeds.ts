@@ -9,5 +9,5 @@ export function seedNode(seeds: u32, index: u32): Node {
 export function isSeed(seeds: u32, node: Node): bool {
   if (seeds == 0) return false;
   const stride = Math.floor(nodes.length / seeds);
-  return node % stride == stride >>> 1 && Math.floor(node / stride) < seeds;
+  return node % stride == stride >>> 1 && node < seeds * stride;
 }

@@ -87,6 +87,7 @@ function statement(frame: Frame, node: Ast): string {
     case "Expression":
       return `${effect(frame, node.expression)};`.replace(/};$/, "}");
     case "If":
+      if (isCounting(frame, node)) return conditionalCount(frame, node);
       return `if (${test()}) ${block(frame, node.ifTrue)}${node.ifFalse ? ` else ${block(frame, node.ifFalse)}` : ""}`;
     case "While":
       return `while (${test()}) ${block(frame, node.body)}`;
@@ -109,6 +110,24 @@ function statement(frame: Frame, node: Ast): string {
     default:
       return file.refuse(node);
   }
+}
+
+/** true for `if (condition) count++;` with a whole number in a variable. */
+function isCounting(frame: Frame, { ifTrue, ifFalse }: Ast): boolean {
+  const { file } = frame;
+  if (ifFalse || file.kind(ifTrue) !== "Expression" || file.sign(ifTrue.expression) !== "++")
+    return false;
+  const { operand } = ifTrue.expression;
+  if (file.kind(operand) !== "Identifier") return false;
+  const { type, local } = valueOf(frame, operand);
+  return type === "u32" && local?.isFixed === false;
+}
+
+/** Adds the condition as a number. A processor often mispredicts the branch of such a count. */
+function conditionalCount(frame: Frame, { condition, ifTrue }: Ast): string {
+  const name = ifTrue.expression.operand.text;
+  const one = `((${codeAs(frame, condition, "bool")} ? 1 : 0) as u32)`;
+  return `${name} = (${one} + ${name}) >>> 0;`;
 }
 
 function countedLoop(frame: Frame, node: Ast): string {

@@ -97,7 +97,7 @@ function writesOf(draft: Draft, type: RecordType, given: readonly string[]) {
       const { get, set } = slotMember(draft, slot, "m");
       if (set !== undefined) return `${set.replace("%v", `${slot.name}_`)};`;
       const [copy, size] =
-        slot.type.sort === "set" ? ["bitsCopy", slot.type.words] : ["copy", slot.type.bytes];
+        slot.type.sort === "set" ? ["bitsCopy", slot.type.words] : ["copyShort", slot.type.bytes];
       return `if (m != 0) $${copy}(${get}, ${slot.name}_, ${extentCode(draft, size)});`;
     });
   const rest = [...[...words].map(([place, word]) => `$setU32(${place}, ${word});`), ...others];

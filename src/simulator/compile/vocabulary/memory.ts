@@ -45,8 +45,8 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
   if (type.sort === "set") return setShape(draft, type);
   const bytes = extentCode(draft, type.bytes);
   const whole = {
-    clear: method("void", `$clear(%0, ${bytes})`),
-    copy: method("void", `$copy(%0, %1, ${bytes})`, `from ${type.text}`),
+    clear: method("void", `$clearShort(%0, ${bytes})`),
+    copy: method("void", `$copyShort(%0, %1, ${bytes})`, `from ${type.text}`),
   };
   if (type.sort === "record") return { members: { ...whole, ...membersOf(draft, type, "%0") } };
   const entry = entryOf(draft, type.entry, "%0", "%1");
