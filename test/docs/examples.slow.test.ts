@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { builtinNames, loadBuiltin } from "../../src/simulator/scenario/find.js";
-import { PAGES } from "../cli/examples.js";
+import { PAGES, words } from "../cli/examples.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { sample } from "../sample.js";
@@ -65,6 +65,17 @@ describe("scenario files", () => {
     );
     expect(code, stderr).toBe(0);
   });
+});
+
+// It simulates hundreds of trials, so only HEARSAY_FULL=1 runs it.
+it.each(sample(["docs/advise.md"], 0))("prints the lines that %s shows", async (page) => {
+  const folder = emptyFolder();
+  const example = codeBlocks(page, "sh")[0]!;
+  const [, content, file, command] = /^echo '(.*)' > (\S+)\nnpx hearsay (.*)$/m.exec(example)!;
+  writeFileSync(join(folder, file!), content!);
+  const { stdout } = await hearsayHere(words(command!), folder);
+  const shown = codeBlocks(page, "text").find((text) => text.includes("Your settings"))!;
+  expect(stdout.split("\n")).toEqual(expect.arrayContaining(shown.split("\n")));
 });
 
 describe("the guide", () => {
