@@ -36,7 +36,7 @@ async function runTrial(options: Omit<InlineOptions, "nodes"> & { network: Netwo
 const total = (counts: readonly number[]): number => counts.reduce((sum, count) => sum + count, 0);
 
 describe("outages", () => {
-  it("take exactly their share, and give it back", async () => {
+  it("stop exactly their share of the nodes, and restart them", async () => {
     // 6000.8 nodes, which is 6001.
     const world = network({ outages: [{ from: 3, until: 8, share: 0.30004 }] });
     const { series } = await runTrial({
@@ -92,7 +92,7 @@ describe("outages", () => {
     expect(hits[result.origin]).toBe(0);
   });
 
-  it("that take the state leave nodes that must learn again", async () => {
+  it("that lose the state make nodes learn again", async () => {
     for (const [state, known] of [
       ["kept", NODES],
       ["lost", NODES / 2],
@@ -204,7 +204,7 @@ describe("churn", () => {
     }
   });
 
-  it("that takes the state keeps some nodes uninformed for ever", async () => {
+  it("that loses the state keeps some nodes uninformed for ever", async () => {
     const lost = network({
       churn: { law: "exponential", session: 20, downtime: 5, state: "lost" },
     });

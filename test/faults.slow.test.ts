@@ -8,7 +8,7 @@ import { artifact } from "../src/shared/artifacts.js";
 import { recordSchema } from "../src/records/run/record.js";
 
 describe("a step that takes for ever", () => {
-  it("ends on SIGTERM all the same, with a valid partial record", { timeout: 60_000 }, async () => {
+  it("still ends on SIGTERM, with a valid partial record", { timeout: 60_000 }, async () => {
     const out = mkdtempSync(join(tmpdir(), "hearsay-fault-"));
     onTestFinished(() => rmSync(out, { recursive: true }));
     const args = ["run", "push", "--nodes", "1000", "--backend", "wasm", "--no-report", "-o", out];

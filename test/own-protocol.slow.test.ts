@@ -86,7 +86,7 @@ describe("a protocol in the portable form", () => {
     expect(coverages).toEqual([1, 1]);
   });
 
-  it("keeps the laws of all; its own hold in runs too, and after a restart only what is durable is left", async () => {
+  it("keeps the general laws and its own, and only durable state survives a restart", async () => {
     const kept = await checkProtocol(await loadProtocol(own), { seed: 1, cases: 8 });
     expect(kept.cases).toBe(8);
     const law = changed(
@@ -125,7 +125,7 @@ describe("a protocol in the portable form", () => {
   });
 });
 
-it("is judged in a repository: what a change of its steps does shows", async () => {
+it("is judged in a repository, where a change of its steps shows", async () => {
   const [base, head] = ["base", "head"].map((side) => {
     cpSync(own, join(folder, side, "my-gossip"), { recursive: true });
     return join(folder, side);
@@ -137,7 +137,7 @@ it("is judged in a repository: what a change of its steps does shows", async () 
   expect(rows.map(({ verdict }) => verdict.state)).toContain("behaviour-changed");
 });
 
-it("speaks over links that keep state", async () => {
+it("sends over links that keep state", async () => {
   const folderOfLinks = join(folder, "tell-once");
   copyWritten("tell-once", folderOfLinks);
   const [nodes, degree] = [1000, 6];
@@ -204,7 +204,7 @@ describe("a message", () => {
     expect(() => writeProtocol(join(folder, "push"))).toThrow("a protocol of the package");
   });
 
-  it("finds what other languages than ours have, and leaves comments and imports alone", () => {
+  it("finds syntax outside the portable subset, and ignores comments and imports", () => {
     expect(
       outsideSubset("/* new */ // a class\nimport { a } from 'b';\nconst x: u32 = a >>> 2;"),
     ).toBe(undefined);

@@ -198,7 +198,7 @@ it("names the line of an index outside a list in check, and of a null in the fir
   await expect(loadProtocol(none)).rejects.toThrow("none/steps.ts:3: node.peer is null");
 });
 
-it("drops the timers of a node that has restarted, and starts it anew", async () => {
+it("drops the timers of a node that has restarted, and starts it again", async () => {
   const model =
     'node: { starts: "u32 durable" }, timers: { ring: {} }, counts: { rings: "" }, gauges: { starts: "" }';
   const steps = `import {} from "./model.js";

@@ -390,7 +390,7 @@ describe("a rumor", () => {
 });
 
 describe("picked peers", () => {
-  it("are what they are for: another seed, other peers", async () => {
+  it("depend on the seed", async () => {
     const network = await buildNetwork({ ...ROUNDS, selection: "spatial", rho: 0.5 }, 1000, 1);
     const picked = await pickedBy("ts", network, 3, 4, 50);
     expect(new Set(picked.map((peers) => peers.join())).size).toBe(50);

@@ -1,6 +1,6 @@
 /**
- * Benches of the generator: blocks of raw words, blocks of peers, single unbiased draws. The peers
- * draw from a sequence of their own, so their words are only checked for balance.
+ * Benches of the generator: blocks of raw words, blocks of peers, single unbiased integers. The
+ * packages have other sequences, so their words are only checked for balance.
  */
 import type { BackendName } from "../../src/shared/kernels/backend.js";
 import { BLOCK_WORDS } from "../../src/shared/kernels/random.js";
@@ -15,7 +15,7 @@ const BOUND = 1_000_003;
 const SIZES = [2 ** 12, 2 ** 16, 2 ** 20, 2 ** 24];
 const BACKENDS = ["wasm", "ts"] as const;
 
-/** A contender here, which the project itself never draws from. */
+/** Only for comparison: the project itself never uses it. */
 // oxlint-disable-next-line no-restricted-properties
 export const builtinRandom = Math.random;
 
@@ -91,7 +91,7 @@ async function wordVariants(size: number): Promise<readonly KernelVariant[]> {
   ];
 }
 
-/** Draws below `bound` by the packages, one call each. */
+/** Random integers below `bound` from the packages, one call each. */
 async function boundedVariants(size: number, bound: number): Promise<readonly KernelVariant[]> {
   const { xoroshiro128plus } = await packageOf(
     "pure-rand",
@@ -175,7 +175,7 @@ export const randomBenches: readonly KernelBench[] = [
   fillBench(
     {
       id: "random/draw-below",
-      title: "Single draws below 1000003, keyed by node",
+      title: "Single random integers below 1000003, keyed by node",
       scope: "call",
       operation: "draw",
       sizes: [2 ** 12, 2 ** 16],

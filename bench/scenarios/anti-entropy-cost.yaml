@@ -1,5 +1,5 @@
 # What does anti-entropy cost per day against rumor mongering with back-up? Ten thousand nodes hold a
-# million keys. In the busy runs two updates are born in ten rounds, in the quiet ones one in a hundred,
+# million keys. In the busy runs two updates are made in ten rounds, in the quiet ones one in a hundred,
 # each at a random node. With rounds of a second, bytesPerNodeRound times 86,400 is what a node sends in a
 # day. Figures and conclusions: docs/guide/streams.md
 title: What does anti-entropy cost?

@@ -1,4 +1,4 @@
-# What does it cost to keep traffic at home? Push-pull over 10 data centres of 20 racks: uniform peers
+# What does it cost to keep traffic local? Push-pull over 10 data centres of 20 racks: uniform peers
 # beside a share of calls that leaves the data centre (30 %, 10 %, 3 %, 1 %). The bytes between data
 # centres follow the share; the rounds hardly do. Then the same question where links have lengths: between
 # the world's cities, uniform peers beside the nearest of 2, 4 and 16.

@@ -1,11 +1,11 @@
-# What does churn do to lookups in a DHT, and which setting repairs it? 1000 nodes are up for an hour and away for 20 minutes, in
-# the mean. After an hour of that 1000 lookups are measured: tables that nobody cares for, the refresh of BEP 5, pings, and pings
+# What does churn do to lookups in a DHT, and which setting repairs it? 1000 nodes are up for an hour and away for 20 minutes, on
+# average. After an hour of that 1000 lookups are measured: tables without maintenance, the refresh of BEP 5, pings, and pings
 # with a shorter time-out.
 title: What does churn do to lookups in a DHT, and which setting repairs it?
 answer: [lookupMs, upkeep]
 scenarios:
   - name: calm
-    title: Nobody comes or goes
+    title: No churn
     protocol: kad-dht
     preset: bep5
     nodes: 1000
@@ -14,7 +14,7 @@ scenarios:
     parameters: &hour { after: 3600000, lookups: 1000, interval: 60 }
 
   - name: neglected
-    title: Churn without upkeep
+    title: Churn without maintenance
     protocol: kad-dht
     preset: bep5
     nodes: 1000

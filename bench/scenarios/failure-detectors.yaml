@@ -1,4 +1,4 @@
-# Which failure detector finds a crash soonest for the same bytes, and how often does it err? 50 nodes, 4 to 8 kB a
+# Which failure detector finds a crash soonest for the same bytes, and how often is it wrong? 50 nodes, 4 to 8 kB a
 # node and second each; 5 % of all datagrams are lost, and 4 % of the nodes stop for a second every five. One node
 # crashes. A period is what the bytes allow: 20 ms for SWIM, 100 ms for Lifeguard and phi, and a second, the least
 # that there is, for Redis Cluster, which runs over TCP. Two shorter timeouts show what it can do with more bytes.

@@ -1,4 +1,4 @@
-# What does it take to find a node, in a DHT and by gossip? 1000 nodes are up for an hour and away for 20 minutes, in the mean. After ten
+# What does it take to find a node, in a DHT and by gossip? 1000 nodes are up for an hour and away for 20 minutes, on average. After ten
 # minutes 1000 lookups are measured: over the tables of BEP 5, over contacts that gossip brings ever nearer, and over groups whose
 # members know each other.
 title: What does it take to find a node, in a DHT and by gossip?
@@ -15,7 +15,7 @@ scenarios:
     environment: &churn { churn: { law: exponential, session: 60 min, downtime: 20 min } }
 
   - name: contacts
-    title: Gossip, ever nearer contacts
+    title: Gossip, closer and closer contacts
     against: table
     protocol: dht-gossip-lookup
     nodes: 1000

@@ -31,7 +31,7 @@ scenarios:
     parameters: { links: 16, atOnce: 16, changes: 32, changeInterval: 40000 }
 
   - name: exchange-only
-    title: Everything every 30 s, and nothing in between
+    title: Full exchange every 30 s, no broadcasts
     protocol: weave-mesh-topology
     preset: weave
     nodes: 100

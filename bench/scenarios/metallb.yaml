@@ -5,7 +5,7 @@ title: How long is an address of MetalLB without its speaker?
 answer: [unownedMax, allKnow]
 scenarios:
   - name: crash-one
-    title: The speaker of an address crashes
+    title: One speaker crashes
     protocol: metallb-memberlist
     preset: metallb
     nodes: 33

@@ -1,5 +1,5 @@
 # How long does news take in a Redis or Valkey cluster of 2,000 nodes, and must each ping carry news of 10 % of them? A crash is
-# the news; the gossip section of a ping describes a tenth of the nodes, and then of a hundredth.
+# the news; the gossip section of a ping describes a tenth of the nodes, and then a hundredth.
 title: "How long does news take in a Redis cluster of {nodes} nodes, and must each ping carry news of 10 % of them?"
 answer: [allKnow, bytesPerNodeSecond]
 scenarios:

@@ -21,7 +21,7 @@ scenarios:
     parameters: { fanout: 3, packetBytes: 1400, order: depth }
 
   - name: breadth
-    title: Packets of 1400 bytes, all a little
+    title: Packets of 1400 bytes, a little from each node
     protocol: chitchat-scuttlebutt
     nodes: 300
     trials: 5
@@ -37,7 +37,7 @@ scenarios:
     parameters: { fanout: 1, packetBytes: 1400, order: depth }
 
   - name: one-peer-breadth
-    title: Packets of 1400 bytes, one peer a round, all a little
+    title: Packets of 1400 bytes, one peer a round, a little from each node
     protocol: chitchat-scuttlebutt
     nodes: 300
     trials: 5
@@ -150,7 +150,7 @@ scenarios:
     environment: { partitions: [{ from: 20, until: 50, share: 0.33 }] }
 
   - name: resets
-    title: Tombstones go after 10 rounds, who was away for too long starts afresh
+    title: Tombstones go after 10 rounds, a node that was away for too long starts again
     protocol: chitchat-scuttlebutt
     nodes: 300
     trials: 3

@@ -82,7 +82,7 @@ scenarios:
     backend: wasm
   - name: serf-crash
     against: serf-lan
-    title: LAN, 10 % of the members crash as the event is born
+    title: LAN, 10 % of the members crash when the event is sent
     protocol: serf-event
     preset: serf-lan
     nodes: 1000
@@ -91,7 +91,7 @@ scenarios:
     environment: { outages: [{ from: "0 s", share: 0.1 }] }
   - name: serf-slow
     against: serf-lan
-    title: LAN, 10 % of the members stop for 5 s as the event is born
+    title: LAN, 10 % of the members stop for 5 s when the event is sent
     protocol: serf-event
     preset: serf-lan
     nodes: 1000

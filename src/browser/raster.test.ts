@@ -43,7 +43,7 @@ describe("colours of the picture", () => {
 });
 
 describe("nodes of a place", () => {
-  it("are those of its towns too, where most of them stand", () => {
+  it("are those of its towns too, where most of them are", () => {
     // Manila, Quezon City, Cebu.
     const places = {
       nodes: Uint32Array.of(5, 8, 3),
@@ -58,7 +58,7 @@ describe("nodes of a place", () => {
   });
 
   const places = fc.array(fc.array(fc.integer({ min: 0, max: 255 }), { maxLength: 40 }));
-  test.prop([places])("stand in the order in which they were informed", (stepsOfPlaces) => {
+  test.prop([places])("are in the order in which they were informed", (stepsOfPlaces) => {
     const steps = Uint8Array.from(stepsOfPlaces.flat());
     const nodes = Uint32Array.from(stepsOfPlaces, ({ length }) => length);
     const order = byArrival({ nodes, lat: new Int16Array(), lon: new Int16Array() }, steps);

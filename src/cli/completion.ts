@@ -34,7 +34,7 @@ export const completionCommand = defineCommand({
 interface Flag {
   readonly name: string;
   readonly description: string;
-  /** What may follow it: names, or anything, files among it; null: nothing. */
+  /** Its value: a list of names, or any text, such as a file. null: it takes none. */
   readonly values: readonly string[] | null;
 }
 

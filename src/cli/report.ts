@@ -22,7 +22,7 @@ const OUTPUTS = [...FORMATS, "svg", "tex"] as const;
 
 type Output = Format | PaperFormat;
 
-/** Endings that promise a format which hearsay cannot write, each with the way to get it. */
+/** Extensions of formats that hearsay cannot write, each with advice. */
 const UNWRITABLE: readonly (readonly [RegExp, string])[] = [
   [
     /^(pdf|png|jpe?g|gif|webp|bmp|tiff?|e?ps|svgz)$/,

@@ -28,7 +28,7 @@ function folder(
      } else {
        ${end}
        const { scenarios } = JSON.parse(readFileSync(suite, "utf8"));
-       // A change in how failures are met has to show.
+       // A change in the handling of failures must show.
        const isRough = ({ network, environment: { outages, partitions } }) =>
          network.lossRatio > 0 && outages.length > 0 && partitions.length > 0;
        if (!scenarios.every(isRough)) process.exit(9);

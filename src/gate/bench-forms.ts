@@ -40,7 +40,7 @@ const BUILT = /(^|\/)(dist|build|out|node_modules)\//;
 
 type Outcome = "done" | "missing" | "failed";
 
-/** How a task of a changed file fares on the base's own file, on the head, and on the base with the head's file. */
+/** How a task of a changed file behaves on the base's own file, on the head, and on the base with the head's file. */
 interface Tried<T> {
   readonly target: T;
   readonly file: string;

@@ -16,7 +16,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { gateRepository } from "../../test/cli/gate-repository.js";
 import { buildCommit, isAncestor } from "./checkout.js";
 
-it("builds commits side by side, while others are taken away", async () => {
+it("builds commits side by side, while others are removed", async () => {
   const repository = mkdtempSync(join(tmpdir(), "hearsay-test-"));
   onTestFinished(() => rmSync(repository, { recursive: true, force: true }));
   const { commits, git } = gateRepository(repository, { digest: "head" });

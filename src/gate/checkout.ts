@@ -91,7 +91,7 @@ export async function mainLine(
 
 /**
  * Commits that lead to `tip`, oldest first: all of them, or those after `from`.
- * @throws InputError where git knows one of them not
+ * @throws InputError where git does not know one of them
  */
 export async function commitsTo(
   repository: string,

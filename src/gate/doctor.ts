@@ -67,7 +67,7 @@ function frequencyFindings({ machine, onBattery }: Observed): Finding[] {
   ];
 }
 
-/** true is what spoils. */
+/** A setting that disturbs measurements when it is true. */
 function switchFinding(
   name: string,
   value: boolean | null,

@@ -1,6 +1,6 @@
 /**
  * The complete output for given times and machines: explanations of verdicts, findings of `doctor`, shards, and
- * results of other tools. Who changes one on purpose runs it with -u, and reads what else has changed.
+ * results of other tools. After an intended change, run it with -u and read the difference.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -25,7 +25,7 @@ function served(stallAt: number | null): LatencyHistogram {
 }
 
 describe("tails under load", () => {
-  it("a stall of 200 ms delays all that fell due meanwhile, and each shows it", () => {
+  it("a stall of 200 ms delays all messages that were due meanwhile, and each shows it", () => {
     const calm = served(null);
     const stalled = served(1000);
     expect(calm.percentile(1) / 1e6).toBeCloseTo(0.5, 1);
@@ -138,7 +138,7 @@ describe("rows of figures", () => {
     expect(rows[2]!.note).toBe("too few messages in a round to estimate it");
   });
 
-  it("stand on equal results at every size", async () => {
+  it("need equal results at every size", async () => {
     const ask = { base: side(1, 1), head: side(1, 1, "e") };
     await expect(measureFigures(["growth"], ask, context, () => 0)).rejects.toThrow(
       "results differ at size 1: d and e",

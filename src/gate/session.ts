@@ -147,7 +147,7 @@ class Session {
     const timed = this.#works.filter(isTimed);
     for (const works of byUrgency(timed)) await this.#decide(works);
     if (this.#isCounted && timed.some(({ row }) => row.rounds.length > 0)) {
-      // A budget too small for a verdict still buys an estimate of the rows that changed.
+      // A budget too small for a verdict still gives an estimate of the rows that changed.
       const [first] = judgingLooks(this.plan);
       const unjudged = this.#open().filter(({ row }) => roundsOf(row) < first!);
       await this.#rounds(unjudged, () => first!, 1);

@@ -86,7 +86,7 @@ it("reports growth, which fails only beyond a limit, and which sections it is in
   ]);
 });
 
-it("takes a component for plain bytes, and no link that leads nowhere", async () => {
+it("counts a component as plain bytes, and ignores broken links", async () => {
   const root = built({ "a.wasm": Uint8Array.of(0x00, 0x61, 0x73, 0x6d, 0x0d, 0x00, 0x01, 0x00) });
   symlinkSync(join(root, "gone"), join(root, "b.wasm"));
   // A record with a row twice could not be read again.

@@ -1,10 +1,10 @@
 /**
- * JSON of a stranger: its size, its depth and names that stand twice are checked before anything is made of it,
- * so that what is shown is what stands in the file, and nothing overflows later.
+ * Parses untrusted JSON. Size, depth and duplicate keys are checked first. So a report shows all that the file
+ * contains, and nothing overflows later.
  */
 import { InputError } from "../shared/errors.js";
 
-/** Deeper than any record of ours (9) by far. */
+/** Much deeper than any record of hearsay (9). */
 const DEPTH_MAX = 64;
 /** Half of what V8 can hold as a string; a record of ours has less (src/simulator/run/record-size.ts). */
 export const JSON_CHARS_MAX = 2 ** 28;
@@ -67,7 +67,7 @@ function endOfString(text: string, start: number): number {
   return at;
 }
 
-/** Names that are left once parsed: of two alike the first is gone. Called when the depth is known to be small. */
+/** Number of keys after parsing, which drops the first of two equal keys. Called when the depth is known to be small. */
 function namesIn(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;
   if (Array.isArray(value)) return value.reduce((sum: number, each) => sum + namesIn(each), 0);

@@ -1,10 +1,10 @@
 /**
- * Records as JSON, in pieces: V8 holds no string of more than 2^29 characters, and many long trials need more. As
- * JSON.stringify indents them, but that a list of numbers takes one line: a third of the length.
+ * Records as JSON, in pieces: V8 holds no string of more than 2^29 characters, and many long trials need more. They
+ * are indented as by JSON.stringify, but a list of numbers takes one line. This needs a third of the length.
  */
 import type { TrialRecord } from "./run/record.js";
 
-/** Numbers in the series of a trial: next to all of a long record. */
+/** Numbers in the series of a trial: nearly all of a long record. */
 export function numbersIn({ series }: TrialRecord): number {
   return series.time.length * (3 + Object.keys(series.measures ?? {}).length);
 }

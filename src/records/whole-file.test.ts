@@ -16,7 +16,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { recordText } from "./record-text.js";
 import { replaceWhole } from "./whole-file.js";
 
-it("takes away what killed processes left half-written, and nothing else", () => {
+it("removes only the temporary files of killed processes", () => {
   const folder = mkdtempSync(join(tmpdir(), "hearsay-test-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   // No system has so high an id.

@@ -1,4 +1,4 @@
-/** Files that are whole or not there, also after a killed process, a full disk or a lost power supply. */
+/** Files that are whole or not there, also after a killed process, a full disk or a power failure. */
 import { randomBytes } from "node:crypto";
 import {
   closeSync,
@@ -103,7 +103,7 @@ const swept = new Set<string>();
 /** Younger files may be of a process on another machine. */
 const LEFT_MS = 3_600_000;
 
-/** Takes away what killed processes left half-written, once a folder. @param now as the folder's files have it */
+/** Removes temporary files of killed processes, once per folder. @param now by the clock of the file system */
 function sweepUnfinished(folder: string, now: number): void {
   if (swept.has(folder)) return;
   swept.add(folder);
@@ -115,7 +115,7 @@ function sweepUnfinished(folder: string, now: number): void {
     if (now - mtimeMs > LEFT_MS) rmSync(file, { force: true });
   }
 }
-/** Whether a process is there, whoever owns it. */
+/** Whether a process exists, also one of another user. */
 export function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -125,7 +125,7 @@ export function isRunning(pid: number): boolean {
   }
 }
 
-/** A write may take less than it was given: a full disk gives an error only at the next one. */
+/** A write may be partial. On a full disk only the next write fails. */
 export function writeAll(handle: number, text: string): void {
   writeBytes(handle, text);
   fsyncSync(handle);

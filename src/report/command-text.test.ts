@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { argumentsOf, commandText, flagsOf } from "./command-text.js";
 
 test.prop([fc.array(fc.string().filter((text) => !text.includes("://")))])(
-  "gives back the arguments that made it",
+  "returns the arguments that made it",
   (args) => {
     expect(argumentsOf(commandText(args))).toEqual(args);
   },

@@ -198,7 +198,7 @@ describe("a value keeps its unit", () => {
   });
 });
 
-it("does not take the end of a short trial for a result", async () => {
+it("does not report the end of a short trial as a result", async () => {
   const answerOf = async (settings: Settings): Promise<string> =>
     plain((await runOf(settings)).answer);
   expect(await answerOf({ protocol: "push", nodes: 1000, stop: { maxRounds: 5 } })).toBe(

@@ -222,7 +222,7 @@ describe("the action", () => {
     [5, "missing", "failure"],
     [130, "interrupted", "failure"],
     [77, "error", "failure"],
-  ])("ends as the gate does: %i is %s", async (stubCode, verdict, result) => {
+  ])("has the result of the gate: %i is %s", async (stubCode, verdict, result) => {
     const service = await startService();
     const { world } = makeWorld(service, { stubCode });
     const run = await runAction(world, {});
@@ -238,7 +238,7 @@ describe("the action", () => {
     expect(service.comments).toHaveLength(1);
   });
 
-  it("hands its inputs on as they are, and none of them acts", async () => {
+  it("passes its inputs unchanged, and the shell runs none of them", async () => {
     const { world, argsFile } = makeWorld(await startService(), { stubCode: 0 });
     const evil = "$(touch pwned)`touch pwned`'; touch pwned; \"\n--json";
     const run = await runAction(world, {

@@ -246,7 +246,7 @@ describe("reading", () => {
     expect(split!.stddevNs).toBeCloseTo((1e4 * 10) / 1.96, 6);
   });
 
-  it("takes numbers that JSON has not, and files with a mark or in UTF-16", () => {
+  it("reads NaN and Infinity, and files with a byte order mark or in UTF-16", () => {
     const text = readFileSync(sample("google-complexity.json"), "utf8");
     const ids = (bytes: Uint8Array) => readForeign("f", textOf(bytes)).benches.map(({ id }) => id);
     const nan = text.replace('"real_time": 1000.0', '"real_time": NaN');
@@ -338,7 +338,7 @@ describe("comparing", () => {
     expect(asked.stdout).toContain("Two classes of machine: the machines may cause a change.");
   });
 
-  it("never gates, and exits as documented", async () => {
+  it("never fails a gate, and exits as documented", async () => {
     const cwd = emptyFolder();
     for (const [name, factor] of [
       ["a", 1],

@@ -29,7 +29,7 @@ describe("merge", () => {
     expect(existsSync(join(cwd, "other.jsonl"))).toBe(false);
   });
 
-  it("lets an entry of the accept file excuse a slowdown of its commits, until its day", async () => {
+  it("lets an entry of the accept file allow a slowdown of its commits, until its date", async () => {
     const cwd = emptyFolder();
     const git = (...args: string[]): string =>
       execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@t", ...args], {

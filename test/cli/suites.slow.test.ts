@@ -123,7 +123,7 @@ describe("suites", () => {
     await expect(none).rejects.toThrow("declares no bench");
   });
 
-  it("load as vitest loads them, whatever Node makes of them", async () => {
+  it("load as vitest loads them, also when Node cannot", async () => {
     const cwd = project({
       "tsconfig.json": "{}",
       "vitest.config.ts": `import { defineConfig } from "vitest/config";
@@ -170,7 +170,7 @@ describe("suites", () => {
     }
   });
 
-  it("whose process is killed while it loads are no missing benches", async () => {
+  it("whose process is killed while it loads do not count as missing", async () => {
     const suite = `import { Bench } from "tinybench"; new Bench().add("a", () => 1);`;
     const [base, head] = ['process.kill(process.pid, "SIGKILL");', ""].map((first) =>
       project({ "x.bench.js": `${suite}\n${first}` }),
@@ -180,7 +180,7 @@ describe("suites", () => {
     );
   });
 
-  it("whose results differ are timed by nobody", () => {
+  it("whose results differ are not timed", () => {
     const suite = `import { Bench } from "tinybench";
       new Bench().add("a", () => 1, { digest: (r) => r }).add("b", () => 2, { digest: (r) => r });`;
     const cwd = project({ "x.bench.js": suite });

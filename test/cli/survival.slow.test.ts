@@ -204,7 +204,7 @@ async function rowsOnDisk(folder: string, rows: number): Promise<string> {
   }
 }
 
-describe("a disk that takes no more", () => {
+describe("a disk that cannot be written", () => {
   it("full: one line, exit 2, and all confirmed rounds are there", async (context) => {
     const cwd = emptyFolder();
     const disk = mounted(cwd, "size=16k");

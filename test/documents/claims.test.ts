@@ -97,7 +97,7 @@ const withGoal = (state: string): RunRecord =>
 const junit = (records: readonly RunRecord[]): string =>
   renderJunit("hearsay run", runContent(records).cases());
 
-describe("a claim stands only on evidence", () => {
+describe("a claim needs evidence", () => {
   it.each<[claim: RegExp, without: () => string, withEvidence: () => string]>([
     [
       /✓ No regression found/,

@@ -56,7 +56,7 @@ describe("the store in a folder", () => {
     await expect(openStore(folder, "write")).rejects.toThrow(/got the file/);
   });
 
-  it("reports in one line what is damaged, and makes a damaged index anew", async () => {
+  it("reports in one line what is damaged, and rebuilds a damaged index", async () => {
     const store = await openStore(folder, "write");
     const { entry } = await store.add(record);
     await store.close();
@@ -80,7 +80,7 @@ describe("the store in a folder", () => {
     await made.close();
   });
 
-  it("makes the index of an older hearsay anew, which lacks exact figures", async () => {
+  it("rebuilds the index of an older hearsay, which lacks exact figures", async () => {
     const store = await openStore(folder, "write");
     await store.add(withMessages(record, "protocol/swim", [100, 130]));
     const figures = await store.figures();

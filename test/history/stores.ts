@@ -79,7 +79,7 @@ export function storeLaws(open: () => Promise<HistoryStore>): void {
     await store.close();
   });
 
-  it("finds a record by how its key or id begins, and only when that means one", async () => {
+  it("finds a record by a unique prefix of its key or id", async () => {
     const store = await open();
     const { entry } = await store.add(record("same-1", 1));
     await store.add(record("same-2", 2));

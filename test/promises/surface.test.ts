@@ -5,7 +5,7 @@ import { surface } from "./surface.js";
 
 const isDemand = (line: string): boolean => line.includes(" needs ");
 
-it("offers all that the releases offered, and asks no more for it", async () => {
+it("offers all that the releases offered, and requires no more arguments or fields", async () => {
   const offered = new Set(await surface());
   const promised = promisedLines();
   expect(promised.size).toBeGreaterThan(2000);

@@ -24,7 +24,7 @@ function verdict(
   return judge("s", file(expected, tolerance), 0, { measures, laws }, 1).verdict;
 }
 
-it("is open while the error of few runs takes half of the value for right, or none at all", () => {
+it("is open while few runs would also accept half of the value, or 0", () => {
   const share = (happened: number, runs: number) => ({ figure: shareOf(happened, runs) });
   expect(verdict(0.066, { abs: 0.02 }, share(0, 20))).toBe("open");
   expect(verdict(0.066, { abs: 0.02 }, share(20, 300))).toBe("open");

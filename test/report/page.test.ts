@@ -297,7 +297,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(new Set(captions).size).toBe(captions.length);
   });
 
-  it("gives the records away as they came, as JSON and as CSV", async () => {
+  it("offers the unchanged records for download, as JSON and as CSV", async () => {
     const { page } = await shown("demo");
     const download = async (button: string): Promise<string> => {
       const [file] = await Promise.all([page.waitForEvent("download"), page.click(button)]);
@@ -314,7 +314,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(rows.at(-1)).toMatch(/^\d+,100\u00a0%/);
   });
 
-  it("shows its tables with scripts off, and nothing that is dead then", async () => {
+  it("shows its tables with scripts off, and hides the controls", async () => {
     const { page } = await openFile(browser, files.demo, { javaScriptEnabled: false });
     const visible = async (selector: string): Promise<number> =>
       (
@@ -381,7 +381,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await page.context().close();
   });
 
-  it("reports of two runs first what differs, then each measure with its verdict", async () => {
+  it("shows the differences of two runs first, then each measure with its verdict", async () => {
     const { page } = await shown("pair");
     expect(await page.locator("section").nth(1).getAttribute("id")).toBe("changes");
     expect(await page.textContent("#changes .lead")).toBe(

@@ -149,7 +149,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     }
   });
 
-  it("walks rows by keyboard, and shows another row closely", async () => {
+  it("walks rows by keyboard, and shows another row in detail", async () => {
     const { page } = await keepOpen(browser, files.large);
     await page.focus('canvas[data-chart="forest-1"]');
     await page.keyboard.press("ArrowDown");
@@ -196,7 +196,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await scrolling()).toBe("smooth");
   });
 
-  it("gives the record away as it came, and every quad as CSV", async () => {
+  it("offers the unchanged record for download, and every quad as CSV", async () => {
     const { page } = await keepOpen(browser, files.small);
     const download = async (button: string): Promise<string> => {
       const [file] = await Promise.all([page.waitForEvent("download"), page.click(button)]);
@@ -248,7 +248,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect({ requests, complaints }).toEqual({ requests: [], complaints: [] });
   });
 
-  it("reports of two records first what differs", async () => {
+  it("shows the differences of two records first", async () => {
     const { page } = await keepOpen(browser, files.pair);
     expect(await page.locator("section").first().getAttribute("id")).toBe("differences");
     expect(await page.locator("#differences tbody tr").allTextContents()).toEqual([

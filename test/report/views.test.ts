@@ -145,7 +145,7 @@ describe.skipIf(executable === undefined)("the page", () => {
     await page.context().close();
   });
 
-  it("of runs and overlays draws the charts of both, and gives both away", async () => {
+  it("of runs and overlays draws the charts of both, and offers both for download", async () => {
     const file = join(folder, "mixed.html");
     const runs = demoRecords(300, 2);
     writeFileSync(file, renderReport(runs, { generatedAt: record.createdAt, views: [record] }));

@@ -9,7 +9,7 @@ import type { Result } from "../frame/result.js";
 import { effortOf } from "../frame/flags.js";
 import { benchContent } from "../../report/documents/bench/document.js";
 
-/** What commander hands over. */
+/** The parsed flags. */
 export interface BenchFlags extends RecordFlags {
   readonly quick?: true;
   readonly full?: true;
@@ -64,7 +64,7 @@ export async function runKernelBenches(
   return failure === undefined ? result : { ...result, exit: failure };
 }
 
-/** Ids that the filter means: all, a family, or those it is part of. */
+/** Ids that match the filter: all, a family, or those that contain it. */
 export function chosenIds(filter: string, ids: readonly string[]): readonly string[] {
   const wanted = filter.replace(/^kernels\/?/, "");
   if (wanted === "") return ids;
@@ -78,7 +78,7 @@ export function chosenIds(filter: string, ids: readonly string[]): readonly stri
   );
 }
 
-/** A failure when any variant of ours or C gave another result. */
+/** An error when a built-in or C variant gave a different result. */
 function wrongResults(record: BenchRecord): TrialFailure | undefined {
   const wrong = record.rows.flatMap(({ id, size, arms: variants }) =>
     variants

@@ -29,7 +29,7 @@ function measurer(culprit: number, unknown: ReadonlySet<number> = new Set()) {
 
 describe("bisect", () => {
   test.prop([fc.integer({ min: 1, max: 300 }), fc.nat()])(
-    "finds the culprit in about log2 of the commits, each beside the last good one",
+    "finds the culprit in about log2 of the commits, each compared with the last good one",
     async (count, place) => {
       const culprit = place % count;
       const { asked, measure } = measurer(culprit);
@@ -56,7 +56,7 @@ describe("bisect", () => {
       const found = await bisect("good", names(count), measure);
       expect(found.suspects).toContain(`c${culprit}`);
       expect(found.status).toBe(found.suspects.length === 1 ? "found" : "open");
-      // All but the last suspect were tried in vain.
+      // All but the last suspect were tried without a verdict.
       for (const name of found.suspects.slice(0, -1)) {
         expect(unknown.has(Number(name.slice(1)))).toBe(true);
       }
@@ -139,7 +139,7 @@ describe("a commit of a bisection", () => {
       finding: "skipped",
       told: `commit ${unbuildable.slice(0, 12)} does not build: error: no`,
     });
-    // The good one has to be measurable: else there is nothing to compare with.
+    // The good commit must be measurable, because the others are compared with it.
     await expect(step(unbuildable, good)).rejects.toThrow("does not build");
   });
 });

@@ -1,4 +1,4 @@
-/** The work of bisect: one row, of time or exact, asked between two commits until the first slow one is left. */
+/** The work of bisect: compares one row, timed or exact, between commits until it finds the first slow one. */
 import { InputError } from "../../shared/errors.js";
 import { shown } from "../../shared/check.js";
 import { rowName, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
@@ -23,27 +23,27 @@ export interface BisectFlags extends TimingFlags {
   readonly bad: string;
 }
 
-/** In %: a row whose floor is above 10 % is no more than advice. */
+/** In %. A row with a floor above 10 % is only advisory. */
 const FLOOR_MAX = 9;
 
-/** Exact rows are always called by their metric. */
+/** Exact rows always have their metric in their name. */
 const EXACT_ROW = new RegExp(
   `^((?:${BEHAVIOUR_PREFIX}|${SIZE_PREFIX}).+) (?:${[...BEHAVIOUR_METRICS, ...SIZE_METRICS].join("|")})$`,
 );
 
-/** How a commit compares with the last good one; skipped: it could not be measured, unknown: nor decided. */
+/** How a commit compares with the last good one; skipped: it could not be measured. unknown: undecided. */
 export type Finding = "slow" | "good" | "unknown" | "skipped";
 
 export interface Step {
   readonly commit: string;
-  /** The last good commit, which it was measured beside. */
+  /** The last good commit, with which it was compared. */
   readonly against: string;
   readonly finding: Finding;
   /** "regressed, +5.10 %", or why nothing is known. */
   readonly told: string;
   /** ln of its time over the last good one's; null where it was not measured. */
   readonly delta: number | null;
-  /** Of the step's record. */
+  /** The file of the step's record. */
   readonly file: string | null;
 }
 
@@ -82,14 +82,14 @@ export async function runBisect(
     const leftMs = end - context.clock();
     const budget = flags.budget === undefined ? {} : { budget: Math.max(0, leftMs / stepsLeft) };
     const stepFlags = { ...measured, ...budget, floor, ...(isSize(row) ? { sizeLimit } : {}) };
-    // Beside the first good one, a size passes half of the growth in one commit, however small the steps to it are.
+    // Compared with the first good commit, one commit passes half of the growth, even when all steps are small.
     const step = await measuredStep(
       row,
       [isSize(row) ? good : against, commit],
       stepFlags,
       context,
     );
-    // The last one is asked first, and is slow by the user's word.
+    // The last commit is measured first. The user has named it as slow.
     if (step !== "interrupted" && step.finding === "skipped" && commit === commits.at(-1)) {
       const refs = `--good ${shown(flags.good)} and --bad ${shown(flags.bad)}`;
       throw new InputError(`${shown(row)} cannot be compared between ${refs}: ${step.told}`);
@@ -141,13 +141,13 @@ function targetOf(row: string, { suite, also = [], count }: TimingFlags): Partia
 type Measure = (
   against: string,
   commit: string,
-  /** Steps that may follow, this one too. */
+  /** The largest number of remaining steps, including this one. */
   stepsLeft: number,
 ) => Promise<Step | "interrupted">;
 
 /**
  * @param good a commit where the row is fast
- * @param commits what leads from it to the slow one, oldest first, that one too
+ * @param commits the later commits up to and including the slow one, oldest first
  */
 export async function bisect(
   good: string,
@@ -186,7 +186,7 @@ export async function bisect(
   }
 }
 
-/** The one nearest to the middle that was not tried in vain; the last is known to be slow. */
+/** The one nearest to the middle that was not tried yet; the last is known to be slow. */
 function middleOf(suspects: readonly string[], tried: ReadonlySet<string>): string | undefined {
   const middle = (suspects.length - 2) / 2;
   return suspects
@@ -196,7 +196,7 @@ function middleOf(suspects: readonly string[], tried: ReadonlySet<string>): stri
     .sort((a, b) => a.far - b.far)[0]?.commit;
 }
 
-/** Exported for tests: one question of the search, asked of two commits of the repository here. */
+/** Exported for tests: one step of the search, which compares two commits of this repository. */
 export async function measuredStep(
   row: string,
   [against, commit]: readonly [string, string],
@@ -224,13 +224,13 @@ function findingOf(row: string, { rows }: TimingRecord): Pick<Step, "finding" | 
   if (status !== "measured") {
     return { finding: "skipped", told: MISSING[status] ?? note ?? status, delta: null };
   }
-  // Less than is sought, but no noise.
+  // A real change, but smaller than the one that is searched.
   const isSmall = found.kind === "size" && verdict.state === "advisory";
   const finding = isSmall ? "good" : (FINDINGS[verdict.state] ?? "unknown");
   return { finding, told: findingText(found), delta: verdict.delta };
 }
 
-/** A bisection knows no base and head. */
+/** Messages of a bisection do not use the words base and head. */
 const MISSING: Readonly<Partial<Record<TimingRow["status"], string>>> = {
   "missing-base": "the good commit does not declare it",
   "missing-head": "it does not declare the row",
@@ -238,7 +238,7 @@ const MISSING: Readonly<Partial<Record<TimingRow["status"], string>>> = {
 
 const FINDINGS: Readonly<Partial<Record<TimingRow["verdict"]["state"], Finding>>> = {
   regressed: "slow",
-  // Faster is not slow: what makes it slower comes later.
+  // A faster commit is good: the slowdown comes later.
   improved: "good",
   equivalent: "good",
   "behaviour-changed": "slow",

@@ -24,10 +24,10 @@ export async function runCalibrate(flags: TimingFlags, context: Context): Promis
       const { delta } = row.verdict;
       return delta === null ? [] : [[rowName(row), delta] as const];
     }),
-    // Canaries have a past too: what they may move by follows from it.
+    // Canaries get floors too, from their past values.
     ...header.canaries.map(({ id, delta }) => [id, delta] as const),
   ];
-  // Floors are made of whole runs.
+  // Only complete runs count for floors.
   if (header.status === "partial") return reportOutcome(kept, [], flags);
   const machineClass = header.environment.class;
   // Read again: another run may have finished meanwhile.

@@ -34,7 +34,7 @@ export const compareCommand = defineCommand({
   help: `${VERDICT_HELP}${EXAMPLES}`,
   run: async (context, a: string, b: string, flags: TimingFlags & { crossClass?: true }) => {
     const { isForeign } = await import("../import/files.js");
-    // With --suite a name is a folder or a task, whatever else stands there.
+    // With --suite a name is a folder or a task, never a stored result.
     if (flags.suite === undefined && (isForeign(a) || isForeign(b))) {
       refuseExports(flags, "comparing results of other tools");
       return (await import("./stored.js")).runForeignCompare(a, b, flags, context);

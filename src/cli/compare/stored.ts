@@ -17,11 +17,11 @@ export interface ForeignCompareFlags {
   readonly floor: number;
   readonly strict?: true;
   readonly requireAll?: true;
-  /** Times of two classes of machine are compared all the same. */
+  /** Allows times from two classes of machine. */
   readonly crossClass?: true;
 }
 
-/** Nothing here can gate: 0, or with --strict 3, as nothing was decided. */
+/** Such a comparison decides nothing. So it exits with 0, or with 3 under --strict. */
 export function runForeignCompare(
   a: string,
   b: string,

@@ -14,7 +14,7 @@ export function runExplain(id: string, file: string, context: Context): Result {
   const { header, rows } = record;
   const meant = rowsMeant(rows, id);
   if (meant.length !== 1) {
-    // Canaries stand first in a record, and nobody looks for them first.
+    // Canaries come first in a record, but users rarely want them.
     const others = rows.toSorted(
       (a, b) => Number(a.scope === "canary") - Number(b.scope === "canary"),
     );
@@ -27,7 +27,7 @@ export function runExplain(id: string, file: string, context: Context): Result {
   return { summary: () => printableLines(lines.join("\n")) };
 }
 
-/** By the whole name, else by a part of it; of a row's times and other figures the times are meant. */
+/** By the whole name, else by a part of it. Times are preferred to other figures of the row. */
 function rowsMeant(rows: readonly TimingRow[], id: string): readonly TimingRow[] {
   const found = rows.filter((row) => rowName(row) === id);
   if (found.length > 0) return found;

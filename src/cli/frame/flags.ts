@@ -7,7 +7,7 @@ export const QUEUE_FLAG = "--queue <url>";
 
 /** A number as people write it: 1e6, 1_000_000, 0.5. Throws InputError naming the flag. */
 export function parseNumber(flag: string, text: string, range: NumberRange): number {
-  // 100 to some, a hundred thousand to others.
+  // "100.000" is ambiguous: 100 or 100,000, depending on the country.
   if (range.integer === true && /^\d{1,3}(\.\d{3})+$/.test(text)) {
     throw new InputError(`${flag} must be a whole number without a point, got ${shown(text)}`);
   }

@@ -1,4 +1,4 @@
-/** What commands take from the world around them. A test replaces parts of it: `main(args, { now, git })`. */
+/** What commands use of the system. A test replaces parts of it: `main(args, { now, git })`. */
 import { randomUUID } from "node:crypto";
 import type { Environment } from "../../records/head.js";
 import { openFile } from "../terminal/open.js";
@@ -23,7 +23,7 @@ export interface Host {
   readonly environment: () => Promise<Environment>;
   /** Listens for Ctrl-C until it is released. */
   readonly catchInterrupt: (onFirst: () => void) => Interrupt;
-  /** Shows a file on the desktop. false: no program is there for it. */
+  /** Shows a file on the desktop. false: no program can open it. */
   readonly openFile: (file: string) => Promise<boolean>;
   /** Reads and builds commits. */
   readonly git: () => Promise<typeof checkout>;

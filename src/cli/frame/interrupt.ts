@@ -3,7 +3,7 @@ import { EXIT } from "../terminal/exit.js";
 
 export interface Interrupt {
   readonly signal: AbortSignal;
-  /** Gives Ctrl-C its usual meaning back. */
+  /** Restores the usual handling of Ctrl-C. */
   readonly release: () => void;
 }
 

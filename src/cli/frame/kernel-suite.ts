@@ -26,7 +26,7 @@ export interface KernelSuite {
   reconciliation(seed: number): readonly ReconcileRow[];
 }
 
-/** How thorough: rounds per bench, least time of a block, sizes. */
+/** The effort: rounds per bench, least time of a block, sizes. */
 export async function loadKernelSuite(): Promise<KernelSuite> {
   return (await import(pathToFileURL(artifact("bench", "kernels.js")).href)) as KernelSuite;
 }

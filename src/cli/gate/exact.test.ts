@@ -1,4 +1,4 @@
-/** Which exact rows the flags ask for: no size that somebody named or limited is left out unheard. */
+/** Which exact rows the flags ask for: a size that the user named or limited is never ignored silently. */
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -36,7 +36,7 @@ it("takes a limit in percent: growth by as much is within it", async () => {
   expect(await Promise.all(states)).toEqual(["advisory", "regressed"]);
 });
 
-it("refuses a limit that holds for no file", async () => {
+it("refuses a limit that applies to no file", async () => {
   const flags = { only: "", suite: ["x.bench.js"], sizeLimit: 5 };
   await expect(asked(flags)).rejects.toThrow("--size-limit needs a file");
 });

@@ -9,11 +9,11 @@ import { OWN_FILES, sizeRows } from "../../gate/sizes.js";
 import { isExactName, type Sides } from "./sides.js";
 import type { Context } from "../frame/context.js";
 
-/** The flags that choose. */
+/** The flags that select rows. */
 export interface ExactFlags {
   /** Part of a name. */
   readonly only: string;
-  /** Files of users' benches: what is measured is no build of ours. */
+  /** Files of users' benches: the measured code is not hearsay. */
   readonly suite?: readonly string[];
   /** Built files whose sizes are compared, or patterns of them; left out: ours, where it is our build. */
   readonly size?: readonly string[];
@@ -41,9 +41,9 @@ export async function exactRows(
     [base, head].some(({ root }) => existsSync(join(root, file)));
   const files = size ?? (isOurs ? OWN_FILES.filter(isBuilt) : []);
   const limit = sizeLimit === undefined ? null : sizeLimit / 100;
-  // --only chooses among benches: a limit beside it must not go unheard.
+  // --only chooses among benches: it must not disable a size limit silently.
   const isWanted = (size !== undefined || limit !== null) && !isExactName(only);
-  // An end at once would leave temporary folders behind.
+  // An immediate exit would leave temporary folders behind.
   const interrupt = host.catchInterrupt(() => undefined);
   try {
     const part = isWanted ? "" : only;

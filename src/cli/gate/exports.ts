@@ -53,7 +53,7 @@ export function checkExports(flags: ExportFlags): void {
   }
 }
 
-/** @param what has no record to export @throws InputError */
+/** @param what a command that makes no record @throws InputError */
 export function refuseExports(flags: ExportFlags, what: string): void {
   const key = KEYS.find((each) => flags[each] !== undefined);
   if (key !== undefined) throw new InputError(`--${key} needs a record, ${what} makes none`);
@@ -83,7 +83,7 @@ export async function writeExports(
   return files;
 }
 
-/** A summary decides nothing: a failure has a message and no more. */
+/** A summary decides nothing: a failure only prints a message. */
 async function appendStepSummary(comment: () => Promise<string>): Promise<void> {
   const file = process.env["GITHUB_STEP_SUMMARY"];
   if (file === undefined || file === "") return;

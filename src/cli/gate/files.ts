@@ -11,7 +11,7 @@ import {
 } from "../../records/timing/record.js";
 import { judgedAgain } from "../../gate/merged.js";
 
-/** Whole or partial: verdicts of a partial one stand on the rounds that are there. */
+/** Whole or partial: verdicts of a partial one use the rounds that it has. */
 export function loadTiming(file: string): ReadTiming {
   const read = readTimingRecord(shown(file), measuredText(file));
   return read.partial === null ? read : { ...read, record: judgedAgain(read.record) };

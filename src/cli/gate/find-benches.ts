@@ -20,7 +20,7 @@ export async function withBenches<Flags extends TimingFlags>(
   if (ownProtocols(process.cwd()).length > 0) return protocols;
   const { benchFiles } = await context.git();
   const found = await benchFiles(process.cwd(), head);
-  // What a build makes is there only after it.
+  // Built files exist only after the build.
   if (found.length === 0 && build !== undefined) return protocols;
   if (found.length === 0) {
     const where = head === WORKING_TREE ? "the working tree" : `commit ${head.slice(0, 12)}`;

@@ -17,7 +17,7 @@ import { EXIT } from "../terminal/exit.js";
 
 /**
  * Read before anything is measured: an expired entry must not cost a run.
- * @param file of --accept; without it the usual name is read where it is there
+ * @param file of --accept; without it the default file is read if it exists
  * @throws InputError
  */
 export function loadAccept(file: string | undefined): readonly AcceptEntry[] {

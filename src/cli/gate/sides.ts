@@ -36,7 +36,7 @@ interface Declared {
   readonly suites?: Readonly<Record<keyof Sides, string | null>>;
 }
 
-/** The flags that choose. */
+/** The flags that select rows. */
 export interface TargetFlags {
   /** Part of a name. */
   readonly only: string;
@@ -55,7 +55,7 @@ export interface BenchTarget extends Target {
   readonly bench: string;
 }
 
-/** Our variants: the others are other people's code, which no commit of ours changes. */
+/** hearsay's own variants. The others are packages, which its commits do not change. */
 const BACKEND_VARIANTS = ["wasm", "ts"] as const;
 
 export function sideOf(text: string): Side {
@@ -217,7 +217,7 @@ export function targetsOfShard(
   return targets.filter(({ bench }) => names.has(bench));
 }
 
-/** Where the floors of one class of machine stand: each has a file of its own. */
+/** The file with the floors of one class of machine. */
 export function floorsFile(folder: string, environmentClass: string): string {
   return join(folder, `floors-${environmentClass}.json`);
 }

@@ -34,7 +34,7 @@ import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import type { ReportContent } from "../../report/content.js";
 
-/** What commander hands over. */
+/** The parsed flags. */
 export interface TimingFlags extends ExportFlags, ExactFlags, TargetFlags, RecordFlags {
   readonly budget?: number;
   readonly rounds?: number;
@@ -57,18 +57,18 @@ export interface TimingFlags extends ExportFlags, ExactFlags, TargetFlags, Recor
 }
 
 const LOOKS = [8, 14, 20];
-/** Verdicts may be had early for most rows; floors and trends are made of estimates, which want their rounds. */
+/** Most rows get a verdict early. Floors and trends use estimates, which need all rounds. */
 const LOOKS_OF: Readonly<Partial<Record<TimingHeader["purpose"], readonly number[]>>> = {
   compare: [4, ...LOOKS],
   gate: [4, ...LOOKS],
   bisect: [4, ...LOOKS],
 };
-/** These want verdicts. Floors and trends are made of times, also of rows that do the same work. */
+/** These need verdicts. Floors and trends are made of times, also of rows that do the same work. */
 const COUNTING: readonly TimingHeader["purpose"][] = ["gate", "bisect"];
 const idOf = ({ id }: { readonly id: string }): string => id;
 const CANARY_IDS = canaryTargets().map(idOf);
 
-/** What would come to light only after minutes of building and measuring. */
+/** Refuses flags early that would otherwise fail after minutes of building and measuring. */
 export function checkTimingFlags({
   out,
   past,
@@ -157,7 +157,7 @@ async function measureTargets(run: Run, flags: TimingFlags, context: Context): P
     (flags.count ?? COUNTING.includes(purpose))
       ? await withCounts(chosen, { isOnly, budgetMs: leftMs() }, context)
       : chosen;
-  // Exact rows are no share of the work: the first shard has them.
+  // Exact rows are not split: the first shard has them all.
   const ready = [...(isOnly ? targets.map(countRow) : []), ...(shard.index === 1 ? exact : [])];
   const { seed, quads, also: figures = [] } = flags;
   const canaries = isOnly ? [] : CANARY_IDS;

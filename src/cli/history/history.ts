@@ -43,7 +43,7 @@ export interface HistoryTimingFlags extends TimingFlags {
   readonly last?: number;
 }
 
-/** Rounds of a commit: nothing is decided by them, so no look ends earlier. */
+/** Rounds per commit. They give an estimate and no verdict, so no row stops early. */
 const ROUNDS = 8;
 
 export async function runHistoryAdd(
@@ -275,7 +275,7 @@ function isSound({ rows }: TimingRecord): boolean {
   return rows.every(({ status }) => status !== "incorrect" && status !== "failed");
 }
 
-/** Where each commit stands on the way to HEAD; outside a repository nothing is known. */
+/** The position of each commit in the history of HEAD; outside a repository nothing is known. */
 async function placesOfCommits({ git }: Context): Promise<(commit: string) => number | undefined> {
   const { commitsTo } = await git();
   const commits = await commitsTo(process.cwd(), "HEAD").catch(() => []);

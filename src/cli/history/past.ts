@@ -1,4 +1,4 @@
-/** `history measure` for many commits: each one that has no record is measured with today's benches. */
+/** `history measure` for many commits: each one that has no record is measured with the current benches. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { shown } from "../../shared/check.js";
@@ -154,7 +154,7 @@ async function measureCommit(
   }
 }
 
-/** A commit on which today's benches cannot be loaded runs its own, where it has some. */
+/** A commit on which the current benches cannot be loaded runs its own, where it has some. */
 async function withTodaysBenches(
   sides: readonly [Checkout, Checkout],
   { builds, benches, flags, start }: Step,

@@ -10,10 +10,10 @@ import { parseJson } from "../../records/json-text.js";
 import { printable } from "../../report/escape.js";
 import { readRecordText } from "../gate/files.js";
 
-/** Folders below target/criterion: more are some other folder, given by mistake. */
+/** Folders below target/criterion: with more, the user probably gave a wrong folder. */
 const FOLDERS_MAX = 10_000;
 
-/** What compare takes for a result: a file, or a folder with Criterion's files in it. */
+/** What compare accepts as a result: a file, or a folder with Criterion's files in it. */
 export function isForeign(path: string): boolean {
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return false;

@@ -17,7 +17,7 @@ export interface QueueFlags {
   readonly retry?: true;
 }
 
-/** Runs trials on the runners of a queue. @param work is given who runs them */
+/** Runs trials on the runners of a queue. @param work gets the executor of the trials */
 export async function withRunners<T>(
   url: string,
   submission: Submission & { readonly signal: AbortSignal },

@@ -1,4 +1,4 @@
-/** What becomes of records: one table of kinds and formats; each renderer is loaded when it is asked for. */
+/** The formats of each kind of record, in one table. Each renderer is loaded at its first use. */
 import type { AdviceRecord } from "../../records/advice/record.js";
 import type { BenchRecord } from "../../records/bench/record.js";
 import type { ForeignRun } from "../../records/foreign/record.js";

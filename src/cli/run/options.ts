@@ -23,7 +23,7 @@ import { CLOCK, NETWORK, RUN, STOP } from "../../simulator/settings/table.js";
 import type { RecordFlags } from "../frame/command.js";
 import { parseNumber, withoutGroups, appendFlag } from "../frame/flags.js";
 
-/** What commander hands over; a flag that was not typed is absent. */
+/** The parsed flags; a flag that was not typed is absent. */
 export interface ScenarioFlags extends ShortFaults {
   readonly set?: Readonly<Record<string, OrList<number | string>>>;
   readonly preset?: OrList<string>;
@@ -65,7 +65,7 @@ const FIELDS: Readonly<Record<string, Setting>> = {
   ...within("stop", STOP),
 };
 
-/** Flags whose text holds more than one value; all others are as the table has them. */
+/** Flags whose text contains several values. All others follow the table. */
 const SPECIAL: Readonly<Record<string, (text: string) => NetworkSettings>> = {
   "network.topology": networkFlag,
   "network.latency": latencyFlag,
@@ -164,7 +164,7 @@ function parserOf(flag: string, setting: Setting): (text: string) => OrList<Valu
   };
 }
 
-/** The values of A..B and of a,b,c; a value alone is no list. */
+/** The values of A..B and of a,b,c; a single value is not a list. */
 function listOf<V extends Value>(
   flag: string,
   text: string,
@@ -176,7 +176,7 @@ function listOf<V extends Value>(
   return values.length === 1 ? values[0]! : values;
 }
 
-/** "1..8" -> 1 to 8, as text; undefined for what is no such range. */
+/** "1..8" -> 1 to 8, as text; undefined for any other text. */
 function wholeNumbers(flag: string, text: string): string[] | undefined {
   const [, first, last] = /^([^.]+|\d*\.\d+)\.\.(.+)$/.exec(withoutGroups(text)) ?? [];
   if (first === undefined || last === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** Notes for the user about a scenario before it runs: what was understood, what the network is like, what to doubt. */
+/** Notes for the user about a scenario before it runs: how files were read, facts of the network, and warnings. */
 import type { Duration } from "../../simulator/network/network.js";
 import { partsText } from "../../report/documents/run/runs.js";
 import { sameNameNote } from "../../simulator/run/suite.js";

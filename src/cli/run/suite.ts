@@ -1,5 +1,5 @@
 /**
- * The work of `hearsay run`: resolve everything, prove the target writable, then run scenario by
+ * The work of `hearsay run`: resolve everything, check that the target is writable, then run scenario by
  * scenario. Each record is on disk before the next scenario starts.
  */
 import { availableParallelism } from "node:os";
@@ -133,7 +133,7 @@ async function buildAll(
 /** Plans every trial, so that a suite whose last scenario does not fit is refused at its start. */
 function checkFits(scenario: Scenario, isOneOfMany: boolean): void {
   try {
-    // The traced trial needs more: what is advised must be enough for it, too.
+    // The traced trial needs more: the advice in a refusal must cover it too.
     planTrial(scenario);
     if (scenario.observe) planTrial({ ...scenario, observe: false });
     checkRecordSize(scenario);
@@ -144,7 +144,7 @@ function checkFits(scenario: Scenario, isOneOfMany: boolean): void {
 }
 
 /**
- * One scenario after the other; one that fails costs the others nothing. Where a record cannot be written, the next ones
+ * One scenario after the other; a failure does not stop the others. Where a record cannot be written, the next ones
  * cannot either, and are not run. @returns the failures
  */
 async function runAll(

@@ -9,7 +9,7 @@ export const EXIT = {
   fine: 0,
   /** Published figures were missed; a regression was confirmed. */
   failed: 1,
-  /** A bug of ours: HEARSAY_DEBUG=1 prints where. */
+  /** A bug in hearsay: HEARSAY_DEBUG=1 prints where. */
   bug: 70,
   input: 2,
   /** With --strict: canaries moved, or a row could not be decided. */
@@ -30,7 +30,7 @@ export function exitCodeOf(error: unknown): number {
   return EXIT.bug;
 }
 
-/** One line without its line break; "" for help and version, which are no failures. */
+/** One line without its line break; "" for help and version, which are not failures. */
 export function errorLine(error: unknown): string {
   if (error instanceof CommanderError) {
     return error.exitCode === 0 ? "" : `hearsay: ${oneLine(error.message.replace(/^error: /, ""))}`;
@@ -52,7 +52,7 @@ function systemText(error: unknown): string | undefined {
   return `${path === undefined ? syscall : pathLabel(path)}: ${cause} (${code})`;
 }
 
-/** A message may carry text of a stranger's file: names of any length, codes that act on a terminal. */
+/** A message may contain text from an untrusted file: very long names, or terminal control codes. */
 const LINE_CHARS_MAX = 1000;
 
 function oneLine(text: string): string {

@@ -1,4 +1,4 @@
-/** Output files: proven writable before a run starts; and never half-written. */
+/** Output files are checked before a run starts, and are never half-written. */
 import { existsSync, readlinkSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { shown } from "../../shared/check.js";
@@ -8,7 +8,7 @@ import { isStream, replaceWhole, unfinishedName } from "../../records/whole-file
 import { TERMINAL_COLUMNS } from "../../report/formats/text-table.js";
 
 /**
- * Proves that files can be made in `folder`, or in what there is of its path, by making one there.
+ * Checks that files can be created in `folder`, or in its nearest existing parent, by creating one.
  * Nothing stays behind: a run that is refused later has created no folder.
  * @param flag how a message names the folder
  */
@@ -46,7 +46,7 @@ export function checkFileWritable(flag: string, file: string): void {
   }
 }
 
-/** Proves that `file` can be written: its folder can, and it is no folder itself. */
+/** Checks that the folder of `file` is writable, and that `file` is not a folder. */
 export function checkRecordWritable(flag: string, file: string): void {
   if (isStream(file)) return;
   checkFolderWritable(`${flag}: its folder`, dirname(file));

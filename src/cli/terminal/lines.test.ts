@@ -247,7 +247,7 @@ describe("a table", () => {
     ]);
   });
 
-  it("folds a text at blanks", () => {
+  it("wraps a text at spaces", () => {
     expect(wrapLines("abcdefgh ab cd ef g", 7, "- ")).toEqual([
       "-",
       "  abcdefgh",

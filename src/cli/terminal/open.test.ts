@@ -12,7 +12,7 @@ afterEach(() => {
 });
 
 describe.skipIf(process.platform !== "linux")("opening a page", () => {
-  it("hands its path to xdg-open, and is false where there is none", async () => {
+  it("passes its path to xdg-open, and returns false without one", async () => {
     vi.stubEnv("PATH", folder);
     expect(await openFile("reports/a b.html")).toBe(false);
     const opener = join(folder, "xdg-open");

@@ -17,7 +17,7 @@ export interface Progress {
   update(progress: TrialProgress): void;
   /** The steps or the scenario are over. Prints how long they took, if any of them began. */
   end(): void;
-  /** A line for the person who watches. */
+  /** Prints a line for the user. */
   note(line: string): void;
 }
 

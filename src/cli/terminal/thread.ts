@@ -1,4 +1,4 @@
-/** A command's work in a thread of its own, so that the command shows progress and hears Ctrl-C meanwhile. */
+/** A command's work in a thread of its own, so that the command shows progress and handles Ctrl-C meanwhile. */
 import { Worker } from "node:worker_threads";
 
 export interface ThreadWork<Message> {

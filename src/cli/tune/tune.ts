@@ -36,7 +36,7 @@ import { sweepResult } from "../run/sweep/result.js";
 
 /** A setting that is not decided by then is too close to a goal for its difference to matter. */
 const TRIALS_MAX = 200;
-/** Without --trials the choice has so many: a failure in 1 of 10 trials stays unseen in 4 % of all cases. */
+/** Default number of trials for the choice. A failure in 1 of 10 trials is then missed in 4 % of all cases. */
 const TRIALS_MIN = 30;
 
 export async function runTune(name: string, flags: TuneFlags, context: Context): Promise<Result> {

@@ -17,7 +17,7 @@ import type { Result } from "../frame/result.js";
 import { effortOf } from "../frame/flags.js";
 import { validateContent } from "../../report/documents/validate/document.js";
 
-/** What commander hands over. */
+/** The parsed flags. */
 export interface ValidateFlags extends RecordFlags {
   readonly quick?: true;
   readonly full?: true;

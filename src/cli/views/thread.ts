@@ -1,4 +1,4 @@
-/** The thread that runs the trials of `hearsay views`; meanwhile the command shows progress and hears Ctrl-C. */
+/** The thread that runs the trials of `hearsay views`; meanwhile the command shows progress and handles Ctrl-C. */
 import { parentPort, workerData } from "node:worker_threads";
 import { InputError } from "../../shared/errors.js";
 import { OVERLAYS, type OverlayName } from "../../library/views/presets.js";
@@ -33,7 +33,7 @@ function runEvery({ names, trials, seed, backends, heal, ...plan }: ViewsWork): 
         settings: OVERLAYS[name],
         seed: at,
         healRounds: heal,
-        // A B, B A, …: a drift of the machine's speed falls on both alike.
+        // A B, B A, …: a drift of the machine's speed affects both equally.
         backends: trial % 2 === 0 ? backends : backends.toReversed(),
         now: () => performance.now(),
         onStep: (on, step) =>

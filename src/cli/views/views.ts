@@ -14,7 +14,7 @@ import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { viewsContent } from "../../report/documents/views/document.js";
 
-/** What commander hands over. */
+/** The parsed flags. */
 export interface ViewsFlags extends RecordFlags, Omit<ViewsWork, "names" | "backends"> {
   readonly backend: string;
 }

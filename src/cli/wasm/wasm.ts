@@ -31,7 +31,7 @@ import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { wasmContent } from "../../report/documents/wasm/document.js";
 
-/** What commander hands over. */
+/** The parsed flags. */
 export interface WasmFlags extends RecordFlags {
   readonly only?: string;
   readonly quick?: true;
@@ -77,7 +77,7 @@ export async function runWasm(
     (watched) => measure(parts, { ...effort, samples, rounds, seed }, watched, sampler),
     "stopping after this process",
   );
-  // Parsed as it will be read: with its keys in the order of the schema a page of it is the same page.
+  // Parsed like a stored record. With its keys in the schema's order, `report` gives the same page.
   const record: WasmRecord = wasmRecordSchema.parse({
     ...(await recordHead("wasm", measured.status === "complete", context)),
     seed,

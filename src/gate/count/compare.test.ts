@@ -41,7 +41,7 @@ it("follows functions that moved or were renamed, and identifies a new one witho
   });
 });
 
-it("does not take equal sums for equal counts", () => {
+it("does not treat equal sums as equal counts", () => {
   const head = side([
     ["f", 1, "G", 110],
     ["", 2, "A", 10],

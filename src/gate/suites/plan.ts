@@ -5,7 +5,7 @@ import { posix } from "node:path";
 export const ROUNDS = 5;
 /** Maximum number of quads in a round, or of passes over all tasks of one process. */
 export const QUADS = 20;
-/** Passes in one process end after it. */
+/** Time limit of the passes in one process. */
 export const PASSES_MS_MAX = 1000;
 
 export interface QuickSource {
@@ -20,7 +20,7 @@ export interface OneProcessPlan {
   readonly seed: number;
   /** Passes over all tasks, at most. */
   readonly quads: number;
-  /** The passes end after it, but for the least of them. */
+  /** Time limit of the passes. The minimum number always runs. */
   readonly msMax: number;
 }
 

@@ -143,17 +143,20 @@ describe.each(BACKENDS)("on %s", (backend) => {
     }
   });
 
-  test.prop([keys, keys])("a counting filter gives back what was added twice", (kept, gone) => {
-    const filter = new CountingBloomFilter({ items: 1000, backend });
-    const fresh = filter.serialise();
-    filter.addMany([...kept, ...gone]);
-    filter.removeMany(gone);
-    expect(kept.every((each) => filter.has(each))).toBe(true);
-    filter.removeMany(kept);
-    // Counters that were never saturated are all back at zero.
-    if (kept.length + gone.length < 15) expect(filter.serialise()).toEqual(fresh);
-    filter.dispose();
-  });
+  test.prop([keys, keys])(
+    "a counting filter can remove keys that were added twice",
+    (kept, gone) => {
+      const filter = new CountingBloomFilter({ items: 1000, backend });
+      const fresh = filter.serialise();
+      filter.addMany([...kept, ...gone]);
+      filter.removeMany(gone);
+      expect(kept.every((each) => filter.has(each))).toBe(true);
+      filter.removeMany(kept);
+      // Counters that were never saturated are all back at zero.
+      if (kept.length + gone.length < 15) expect(filter.serialise()).toEqual(fresh);
+      filter.dispose();
+    },
+  );
 
   it("a rotating filter remembers the last n, forgets the rest, and turns over", () => {
     const items = 1000;
@@ -172,7 +175,7 @@ describe.each(BACKENDS)("on %s", (backend) => {
     filter.dispose();
   });
 
-  it("a stable filter calls recent keys seen, and old ones by and by unseen", () => {
+  it("a stable filter calls recent keys seen, and gradually forgets old ones", () => {
     const filter = new StableBloomFilter({ cells: 100_000, fade: 20, backend });
     const batch = (from: number): Uint32Array =>
       Uint32Array.from({ length: 1000 }, (_, index) => from + index);
@@ -224,7 +227,7 @@ describe.each(BACKENDS)("on %s", (backend) => {
     },
   );
 
-  it("takes pairs that stand in the workspace", () => {
+  it("takes pairs that are already in the workspace", () => {
     const filters = new BloomPopulation({ nodes: 5, backend });
     const space = workspace(backend);
     const owner = {};

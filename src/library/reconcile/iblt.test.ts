@@ -14,7 +14,7 @@ const anyIds = (maxLength: number): fc.Arbitrary<bigint[]> =>
 
 describe.each(BACKENDS)("an IBLT on %s", (backend) => {
   test.prop([anyIds(60), fc.integer({ min: 2, max: 8 }), fc.integer({ min: 0, max: 9 })])(
-    "gives back what was inserted and deleted",
+    "decodes the inserted and deleted ids",
     (ids, hashes, seed) => {
       const table = new Iblt({ cells: 8 * ids.length + 80, hashes, seed, backend });
       const half = ids.length >>> 1;

@@ -62,7 +62,7 @@ describe.each(BACKENDS)("a field on %s", (backend) => {
 describe.each(BACKENDS)("a sketch on %s", (backend) => {
   for (const bits of FIELD_BITS) {
     test.prop([fc.uniqueArray(anyElement(bits), { maxLength: 24 }), fc.nat(8)], { numRuns: 40 })(
-      `of ${bits} bits gives back what was added, up to its capacity`,
+      `of ${bits} bits decodes the added elements, up to its capacity`,
       (elements, spare) => {
         const options = { bits, capacity: Math.max(1, elements.length + spare), backend };
         const sketch = new PinSketch(options);

@@ -177,7 +177,7 @@ describe("the cost of methods", () => {
     }
   });
 
-  it("stands in the rows of a curve", () => {
+  it("appears in the rows of a curve", () => {
     const methods = ["range", "rateless-iblt"] as const;
     const rows = reconcileCurve({ items: 500, differences: [0, 7, 40], methods, seed: 2 });
     expect(rows.map(({ method, differences }) => [method, differences])).toEqual([

@@ -26,7 +26,7 @@ describe.each(OVERLAY_NAMES)("%s", (name) => {
     now: () => 0,
   };
 
-  it("ends in the same views on both backends, and as if nobody had looked", () => {
+  it("ends in the same views on both backends, with and without measuring", () => {
     const { arms: variants, looks, healing, survivors } = runOverlay(plan);
     expect(variants[0]!.digests).toEqual(variants[1]!.digests);
     const service = new PeerSamplingService({ ...plan.settings, nodes: 300, seed: 5 });

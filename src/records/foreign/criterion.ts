@@ -1,7 +1,7 @@
 /**
  * Criterion.rs in two forms. cargo-criterion's `--message-format=json`: one message a line, of which
  * "benchmark-complete" carries samples (Criterion.rs book, "External Tools"). And the folder target/criterion with
- * NAME/new/{benchmark,estimates,sample}.json, which Criterion.rs calls its own affair; cargo bench writes nothing else.
+ * NAME/new/{benchmark,estimates,sample}.json, which Criterion.rs calls private; cargo bench writes nothing else.
  */
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";

@@ -1,6 +1,6 @@
 /**
  * Google Benchmark, `--benchmark_format=json` (google/benchmark docs/user_guide.md, "Output Formats"): repetitions of
- * a benchmark are its samples; where only aggregates were kept, those stand.
+ * a benchmark are its samples; when only aggregates were kept, those are used.
  */
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";

@@ -1,6 +1,6 @@
 /**
- * What other tools' results have in common. They measured one program after the other, so the order in which
- * times were taken, and with it what the machine did meanwhile, is lost: nothing of it can gate.
+ * What other tools' results have in common. They measured one program after the other. The order of the
+ * times is lost, so drift of the machine is unknown. Such a result cannot fail a gate.
  */
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";

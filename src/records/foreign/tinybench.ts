@@ -1,5 +1,5 @@
 /**
- * tinybench and what stands on it: a list of tasks (name and result, as tinybench 2 to 6 has them), vitest 1 to 4
+ * tinybench and the tools that use it: a list of tasks (name and result, as tinybench 2 to 6 has them), vitest 1 to 4
  * (`vitest bench --outputJson`) and vitest 5 (`vitest bench --reporter=json`). Milliseconds; calls timed one by one.
  */
 import { z } from "zod";
@@ -114,7 +114,7 @@ function isoDate(name: string, ms: number): string {
 
 function benchOf(name: string, id: string, found: Latency): ForeignBench {
   const samples = found.samples ?? [];
-  // A clock that is too coarse gives zeros: their figures stand, but no sample of them.
+  // A clock that is too coarse gives zeros: their figures are kept, but not their samples.
   if (samples.length > 0 && samples.every((ms) => ms > 0)) {
     return fromSamples(
       id,

@@ -1,6 +1,6 @@
 /**
- * The records themselves, append-only: one JSON Lines file each, named by what it holds. No two writers meet in
- * a file, nothing is ever changed, and the same record added twice is there once.
+ * The records themselves, append-only: one JSON Lines file each, named by what it holds. Writers never share
+ * a file, no file is ever changed, and a record that is added twice is stored once.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";

@@ -10,7 +10,7 @@ export type SqlRow = Readonly<Record<string, SqlValue>>;
 export interface Database {
   all(sql: string, values?: readonly SqlValue[]): Promise<readonly SqlRow[]>;
   run(sql: string, values?: readonly SqlValue[]): Promise<void>;
-  /** All statements of `work` or none; what returned is on the disk. Not nested. */
+  /** All statements of `work` or none; when it returns, they are on the disk. Not nested. */
   transaction(work: () => Promise<void>): Promise<void>;
   close(): Promise<void>;
 }

@@ -23,12 +23,12 @@ export interface HistoryStore {
   add(record: TimingRecord): Promise<{ readonly entry: HistoryEntry; readonly isNew: boolean }>;
   /** Oldest first. */
   entries(): Promise<readonly HistoryEntry[]>;
-  /** The record whose key or id begins so. @throws InputError when none or several do */
+  /** The record whose key or id has this prefix. @throws InputError when none or several do */
   find(prefix: string): Promise<HistoryEntry>;
   read(key: string): Promise<TimingRecord>;
   points(): Promise<readonly HistoryPoint[]>;
   figures(): Promise<readonly HistoryFigure[]>;
-  /** Makes the index anew from the records. @returns how many there are */
+  /** Rebuilds the index from the records. @returns how many there are */
   rebuild(): Promise<number>;
   close(): Promise<void>;
 }

@@ -35,7 +35,7 @@ const headingSchema = z.strictObject({
   unit: z.enum(["ms", "rounds"]),
   /** When the recording ends. */
   until: time,
-  /** false: it went on, and had too many messages. */
+  /** false: the trial continued, but had too many messages. */
   isWhole: z.boolean(),
   seed: z.int().min(0).optional(),
   command: z.string().optional(),
@@ -50,7 +50,7 @@ const messageSchema = z.strictObject({
   kind: name,
   from: node,
   to: node,
-  /** When it comes to its receiver. */
+  /** When it arrives. */
   arrives: time.optional(),
   /** On its way, or at its receiver: that is down, or takes no more. */
   lost: z.enum(["on its way", "at its receiver"]).optional(),
@@ -64,7 +64,7 @@ const changeSchema = z.strictObject({
   node,
   /** Names and their values now. A name that is a whole number stands for the node of this number. */
   knows: z.record(name, value),
-  /** The message that brought it; without it the node came to it by itself. */
+  /** The message that brought it; without it, the node changed by itself. */
   after: message.optional(),
 });
 
@@ -76,10 +76,10 @@ const fateSchema = z.strictObject({
   cause: z.string().optional(),
 });
 
-/** From now on these nodes and all others do not reach each other; none: the network is whole again. */
+/** From now on these nodes and all others do not reach each other; none: the partition has healed. */
 const cutSchema = z.strictObject({ at: time, apart: z.array(node) });
 
-/** What the protocol never does has happened; the recording ends with it. */
+/** A law of the protocol was broken. The recording ends here. */
 const breachSchema = z.strictObject({ at: time, node, broken: z.string() });
 
 export type RecordingHeading = Readonly<z.infer<typeof headingSchema>>;

@@ -156,7 +156,7 @@ export const goalSchema = z.strictObject({
   /** As it was given: "allKnow <= 20 s". */
   text: z.string(),
   measure: z.string(),
-  /** The statistic over the trials that it speaks of. */
+  /** The statistic over the trials to which it applies. */
   of: z.enum(["mean", "min", "p50", "p90", "p99", "max"]),
   comparison: z.enum(["<=", ">=", "<", ">"]),
   /** As value and interval in the unit of the measure. */
@@ -190,7 +190,7 @@ export const scenarioSchema = z.strictObject({
   /** Name of the scenario that this one is compared with. */
   against: z.string().optional(),
   protocol: z.string(),
-  /** Of a user's protocol: what its compiled steps are kept under. */
+  /** Of a user's protocol: the cache key of its compiled steps. */
   steps: z
     .string()
     .regex(/^[0-9a-f]{32}$/)
@@ -243,7 +243,7 @@ export const measureTextSchema = z.strictObject({
   ]),
   better: z.enum(["lower", "higher"]).optional(),
   meaning: z.string(),
-  /** Words of a headline: with # for the value, where it never came about, where a fault did not occur. */
+  /** Words of a headline: with # for the value, when it never happened, where a fault did not occur. */
   says: z.string().optional(),
   never: z.string().optional(),
   none: z.string().optional(),
@@ -262,7 +262,7 @@ export const recordSchema = z.strictObject({
   kind: z.literal("run"),
   id: z.string(),
   createdAt: z.string(),
-  /** partial: the run was interrupted or a worker died; what stands here is still true. */
+  /** partial: the run was interrupted or a worker died; the results so far are valid. */
   status: z.enum(["complete", "partial"]),
   /** The command line that repeats this run. */
   command: z.string(),

@@ -1,6 +1,6 @@
 /**
- * The accept file: slowdowns that somebody answers for, up to a limit, for some commits, until a day. It names
- * what is known and wanted; an entry whose day has passed is refused, so that none outlives its reason.
+ * The accept file: slowdowns that somebody has accepted, up to a limit, for some commits, until a date. An
+ * expired entry is refused, so that old entries are not forgotten.
  */
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
@@ -10,7 +10,7 @@ import { normalName } from "../../shared/text/decode.js";
 import { parseYaml } from "../../shared/text/yaml.js";
 import { rowName, type TimingRow } from "./record.js";
 
-/** Read without being named, where it stands in the folder of the run. */
+/** The default file. It is read if it exists in the current folder. */
 export const ACCEPT_FILE = "hearsay.accept.yaml";
 
 const ENTRIES_MAX = 1000;
@@ -18,7 +18,7 @@ const CHARS_MAX = 1_000_000;
 const word = z.string().trim().min(1).max(500);
 
 const entrySchema = z.strictObject({
-  /** Id of the row, whole. */
+  /** The full id of the row. */
   benchmark: word,
   /** Heads it is for: `from` and what came after it, up to `to` where there is one. */
   commits: z.strictObject({ from: word, to: word.optional() }),
@@ -64,7 +64,7 @@ export function parseAccept(name: string, text: string, today: string): readonly
 
 export interface Accepted {
   readonly entry: AcceptEntry;
-  /** What became of it: "accepted", or why it does not count. */
+  /** Its outcome: "accepted", or why it does not count. */
   readonly outcome: "accepted" | "not slower" | "no such row" | "other commits" | "over its limit";
   /** The row it names; null where there is none. */
   readonly row: TimingRow | null;
@@ -97,7 +97,7 @@ export async function applyAccept(
   );
 }
 
-/** What became of an entry, in words; not yet escaped. */
+/** The outcome of an entry, in words; not yet escaped. */
 export function acceptedText({ entry, outcome }: Accepted): string {
   const { benchmark, limit, reason, owner, expires } = entry;
   const outcomeText =

@@ -19,7 +19,7 @@ export interface TimingOptions extends EndingFlags {
   readonly accepted?: readonly Accepted[];
 }
 
-/** The worst of what happened decides: a fault of the harness never looks like no regression. */
+/** The worst outcome decides: a fault of the harness never looks like no regression. */
 export function endingOf(
   { header, rows }: TimingRecord,
   { accepted = [], strict, requireAll }: TimingOptions = {},

@@ -1,6 +1,6 @@
 /**
  * Floors from A/A runs: ratios of two builds of one commit, by row, for one class of machine. A row's floor is
- * three robust standard deviations of what it did when nothing had changed.
+ * three robust standard deviations of its ratios for equal code.
  */
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
@@ -48,7 +48,7 @@ export function withRun(
   return { class: environmentClass, rows: Object.fromEntries(rows) };
 }
 
-/** A row may be called like something that every object has. */
+/** A row's name may equal a property of Object.prototype. */
 function pastOf(floors: Floors | null, id: string): readonly number[] {
   return floors !== null && Object.hasOwn(floors.rows, id) ? floors.rows[id]! : [];
 }

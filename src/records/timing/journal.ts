@@ -27,7 +27,7 @@ export interface TimingJournal {
  * @throws InputError, one line, when it cannot be written: then there is none
  */
 export function openJournal(file: string, header: TimingHeader): TimingJournal {
-  // The file comes to be with its header in it: none is ever empty.
+  // The file is created with its header, so it is never empty.
   replaceWhole(file, lineOf(timingHeaderSchema.parse({ ...header, status: "partial" })));
   const handle = attempt(file, () => openSync(file, "a"));
   let isOpen = true;

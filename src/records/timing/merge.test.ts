@@ -1,4 +1,4 @@
-/** Shards and the whole: what is cut is put together to the same bytes, what does not belong is refused. */
+/** Shards and the whole: split and merge give the same bytes, and parts of other runs are refused. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { randomRecord } from "../../../test/cli/measured.js";
@@ -107,7 +107,7 @@ describe("shards that ran apart", () => {
     return { header: record.header, rows };
   };
 
-  it("keep their own canaries, which speak for their rows only", () => {
+  it("keep their own canaries, which apply only to their rows", () => {
     const record = merged([shard(1, 5, 0), shard(2, 5, 3)]);
     expect(record.rows.map(({ id }) => id)).toEqual(["canary/x", "a", "b", "canary/x@2"]);
     expect(record.rows[1]!.verdict.state).toBe("regressed");

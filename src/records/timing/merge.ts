@@ -1,6 +1,6 @@
 /**
- * Shards of one run and the run: parts are put together when they are all there and of the same run, and one
- * record is cut into parts. Verdicts are not touched here; a family is judged when it is whole.
+ * Merges the shards of a run, when all are present and belong to the same run. Also splits one
+ * record into parts. Verdicts are not touched here; a family is judged when it is whole.
  */
 import { createHash } from "node:crypto";
 import { InputError } from "../../shared/errors.js";
@@ -67,7 +67,7 @@ const SAME: readonly (readonly [what: string, of: (header: TimingHeader) => unkn
   ["plan", ({ plan }) => plan ?? null],
 ];
 
-/** By their number, when there is one of each and nothing sets them apart. */
+/** By their number, when there is one of each and all belong to one run. */
 function checkedParts(parts: readonly Part[]): Part[] {
   const [first] = parts;
   if (first === undefined) throw new InputError("merge needs at least one part");

@@ -12,7 +12,7 @@ import { roundEvidenceSchema, rowEvidenceSchema } from "./round-evidence.js";
 import { rowBenchSchema, rowProfileSchema, rowWorkSchema } from "./work.js";
 import { sum } from "../../shared/statistics/sum.js";
 
-/** Raised when a reader of the version before would misread the file. */
+/** Increased when the previous version would misread the file. */
 export const TIMING_SCHEMA = 1;
 
 /** The name of a head that is HEAD with the edits that are not committed. */

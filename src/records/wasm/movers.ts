@@ -1,4 +1,4 @@
-/** What two sizes of a module differ in. */
+/** Differences between the sizes of two modules. */
 import type { ModuleSize } from "./record.js";
 
 export interface Mover {

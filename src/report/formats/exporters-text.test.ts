@@ -121,7 +121,7 @@ describe("JUnit", () => {
     expect(cases).toContain('<skipped message="too large"/>');
   });
 
-  it("has every tag closed and no name that acts, whatever names are", () => {
+  it("closes every tag and escapes every name", () => {
     const text = runJunit(HOSTILE_TEXTS.map(hostileRecord));
     expect(text).not.toMatch(/<(?!\/?(?:testsuites?|testcase|failure|error|skipped)\b|\?xml )/);
     expect(text).not.toMatch(/[\u0000-\u0008\u000b-\u001f]/);

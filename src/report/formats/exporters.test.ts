@@ -20,7 +20,7 @@ import { runCsv } from "../documents/run/csv.js";
 const demo = demoRecords(2000, 3);
 
 describe("escaping", () => {
-  it("leaves no character that markup acts on", () => {
+  it("escapes every special character of markup", () => {
     expect(escape(`<a href="x" b='y'>&amp;`)).toBe(
       "&lt;a href=&quot;x&quot; b=&#39;y&#39;&gt;&amp;amp;",
     );
@@ -28,7 +28,7 @@ describe("escaping", () => {
     expect(escape(3.5)).toBe("3.5");
   });
 
-  it("leaves no < and no code that acts in JSON for a script, and the same value", () => {
+  it("escapes < and control codes in JSON for a script, and keeps the value", () => {
     for (const text of HOSTILE_TEXTS) {
       const json = escapeJson({ text });
       expect(json).not.toMatch(/[<\u001b\u202e]/);
@@ -63,7 +63,7 @@ describe("CSV", () => {
 });
 
 describe("other formats", () => {
-  it("JSON gives the records back", () => {
+  it("JSON contains the records unchanged", () => {
     expect(JSON.parse(renderJson(demo))).toEqual(demo);
   });
 
@@ -87,7 +87,7 @@ describe("other formats", () => {
 });
 
 describe("runs, metrics and pictures", () => {
-  it("labels are unique, also for namesakes", () => {
+  it("labels are unique, also for runs with the same name", () => {
     const records = [...manyRecords(12), ...manyRecords(12), demo[0]!, { ...demo[0]! }];
     const labels = prepareRuns(records).map(({ label }) => label);
     expect(new Set(labels).size).toBe(labels.length);

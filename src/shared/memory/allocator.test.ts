@@ -6,7 +6,7 @@ import { FIELD_ALIGNMENT } from "./layout.js";
 const START = 65_536;
 
 describe("Allocator", () => {
-  it("reuses what was given back, first fit, and shrinks its end", () => {
+  it("reuses freed memory, first fit, and shrinks its end", () => {
     const allocator = new Allocator(START);
     const first = allocator.allocate(1000);
     const second = allocator.allocate(10);

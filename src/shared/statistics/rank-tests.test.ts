@@ -39,7 +39,7 @@ function xorshift(seed: number): () => number {
 }
 
 describe("sign flips", () => {
-  it("gives Fisher's 863 of 32768 for Darwin's corn, by drawing", () => {
+  it("gives Fisher's 863 of 32768 for Darwin's corn, by sampling", () => {
     const p = signFlipP(CORN, xorshift(1));
     const expected = 863 / 32768;
     // Four standard errors of 20 000 samples.

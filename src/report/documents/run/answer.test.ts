@@ -151,7 +151,7 @@ describe("runs under several conditions", () => {
   const lossy = (lossRatio: number): Scenario => ({ ...asked, network: { ...network, lossRatio } });
   const spread = (time: number): number[] => [time - 0.1, time, time + 0.1];
 
-  it("are ranked only beside those that the same befalls", () => {
+  it("are ranked only among runs with the same faults", () => {
     const outages = { ...asked, network: { ...network, outages: "node 0 down from 1 s" } };
     const { sentence, notes } = answer([
       run("A crash, method A", { timeTo99: spread(900), bytesPerNode: 100 }, outages),

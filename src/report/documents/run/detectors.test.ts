@@ -27,7 +27,7 @@ describe("detectors", () => {
   const { model, table } = detectorsChart(runs)!;
   if (model.kind !== "scatter") throw new Error("not a scatter chart");
 
-  it("stand at their time and their rate; what never came stands beyond the axis", () => {
+  it("are plotted at their time and rate; a missing detection is beyond the axis", () => {
     const [all, first] = model.series.map(({ points }) => points.map(({ x, y }) => [x, y]));
     const never = model.x.gutter!.at;
     // A detector without a false alarm lies below all rates.

@@ -23,7 +23,7 @@ function withMeans(means: Readonly<Record<string, number>>): typeof record {
   return { ...record, arms: variants };
 }
 
-it("speaks of equal backends only where two ran", () => {
+it("mentions equal backends only when two ran", () => {
   const status = (digestsEqual: boolean | null): string =>
     statusText(prepareRuns([{ ...record, agreement: { digestsEqual } }]));
   expect(status(true)).toContain("equal digests");
@@ -31,7 +31,7 @@ it("speaks of equal backends only where two ran", () => {
   expect(status(false)).toContain("WRONG OUTPUT");
 });
 
-it("parts copies into the one that informed a node, those too many, and those lost", () => {
+it("splits copies into useful, redundant and lost ones", () => {
   const means = { messagesPerNode: 7, redundancy: 4, lost: 210 };
   const { model } = copiesChart(prepareRuns([withMeans(means)]))!;
   const { parts } = model as Extract<ChartWithTable["model"], { kind: "bars" }>;

@@ -79,7 +79,7 @@ describe("sweeps", () => {
 });
 
 describe("growth", () => {
-  it("fits the line that was put in, and stands it beside the published result", () => {
+  it("recovers the generated line, and shows it beside the published result", () => {
     const records = grown("push", "push", (nodes) => 2 + 1.5 * Math.log2(nodes));
     const [growth, ...others] = growthOf(sweepsOf(prepareRuns(records)), "round");
     expect(others).toEqual([]);
@@ -113,7 +113,7 @@ describe("growth", () => {
     expect(known(grown("a", "push", Math.log2).map((record) => lossy(record)))).toBeUndefined();
   });
 
-  it("draws one line through networks of many sizes, whatever their edges came to", () => {
+  it("draws one line through networks of many sizes, whatever their numbers of edges", () => {
     const records = grown("ring", "push", Math.log2).map((record) => {
       const { scenario } = record;
       const network = { topology: "k-out", edges: 7 * scenario.nodes, meanNeighbours: 14 };
@@ -264,7 +264,7 @@ describe("reliability and loss", () => {
     ]);
   });
 
-  it("stands in the Markdown too, and only where there are runs enough", () => {
+  it("appears in Markdown too, and only with enough runs", () => {
     const headings = (records: RunRecord[]): string[] =>
       [...renderMarkdown(runContent(records)).matchAll(/^## (.*)$/gm)].map(([, text]) => text!);
     expect(headings(suite).slice(0, 5)).toEqual([

@@ -244,7 +244,7 @@ describe.each(TEXTS)("a name like %j", (text) => {
 });
 
 describe("JUnit", () => {
-  it("fails what regressed, errs on wrong results and crashes, skips what is open with its reason", () => {
+  it("has a failure for a regression, an error for wrong results and crashes, and a skip for an open row", () => {
     const text = junit([open]);
     expect(text).toMatch(/<testsuites .*tests="5" failures="1" errors="0" skipped="1"/);
     expect(text).toMatch(/<failure message="\+[45]\.\d+.% time, 95 % interval .*, floor ±2.%"\/>/);

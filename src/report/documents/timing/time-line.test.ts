@@ -16,7 +16,7 @@ describe("the time line of blocks", () => {
     expect(seriesOf(plain!).map(({ label }) => label)).toEqual(["base", "head"]);
   });
 
-  it("speaks in the unit of the row", () => {
+  it("uses the unit of the row", () => {
     const { model, table } = timeLineChart({ ...plain!, metric: "heap", unit: "bytes/call" });
     expect((model as ScatterModel).y.label).toBe("bytes of one call");
     expect(seriesOf({ ...plain!, unit: "bytes/call" })[0]!.points[0]!.words[1]).toMatch(/B$/);

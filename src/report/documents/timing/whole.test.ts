@@ -216,7 +216,7 @@ describe("long lists", () => {
       timed(`${name}${at}`, "equivalent", at === 3 ? null : ((at % 2) - 0.5) * 1e-4 * at ** 2),
     );
 
-  it("of rows are cut into charts, whose axis holds most intervals", () => {
+  it("of rows are cut into charts, whose axis contains most intervals", () => {
     const lists = [
       many(16),
       many(57),
