@@ -145,6 +145,8 @@ async function sizes(
   against: string | undefined,
   sampler: Sampler,
 ): Promise<NonNullable<WasmRecord["size"]>> {
+  // First, because a wrong file must be refused before the seconds that compressing takes.
+  const other = against === undefined ? null : await readAgainst(against, sampler);
   const file = artifact("hearsay.wasm");
   const named = `${packageRoot}/dist/hearsay.named.wasm`;
   return {
@@ -154,7 +156,7 @@ async function sizes(
       readFileSync(file),
       existsSync(named) ? readFileSync(named) : undefined,
     ),
-    against: against === undefined ? null : await readAgainst(against, sampler),
+    against: other,
   };
 }
 
