@@ -50,6 +50,7 @@ const PACKAGES: PackagePlaces = {
   // Files named at run time: a user's scenario, the built TypeScript backend, the built benches. The compiler of steps is
   // named so too, since its types would change those of all files.
   "(computed)": [
+    "src/simulator/compile/binaryen.ts",
     "src/simulator/compile/compile.ts",
     "src/simulator/compile/lower/syntax.ts",
     "src/protocols/built.ts",

@@ -1,4 +1,5 @@
 /** The parser of AssemblyScript, and what the lowering reads of its syntax tree. */
+import { loadBinaryen } from "../binaryen.js";
 
 type Child = "left" | "right" | "operand" | "expression" | "property" | "condition" | "body";
 type MoreChildren = "ifThen" | "ifElse" | "ifTrue" | "variable" | "iterable" | "signature";
@@ -36,5 +37,6 @@ export interface Syntax {
 const ASC: string = "assemblyscript";
 
 export async function loadSyntax(): Promise<Syntax> {
+  await loadBinaryen();
   return (await import(ASC)) as Syntax;
 }
