@@ -1,10 +1,12 @@
-# Builds and tests hearsay on Linux, macOS and Windows. docs/installing.md says what is known of each system.
+# Builds and tests hearsay on Linux, macOS and Windows, and publishes a tagged version.
+# docs/installing.md says what is known of each system.
 name: test
 
 on:
   pull_request:
   push:
     branches: [main]
+    tags: ["v*"]
 
 permissions:
   contents: read
@@ -74,3 +76,27 @@ jobs:
           path: site
       - id: deploy
         uses: actions/deploy-pages@v4
+
+  # Publishes the package for a tag such as v1.0.0. npm must know this workflow as a trusted publisher of the package.
+  # That needs a published version, so the first one needs a token in the secret NPM_TOKEN.
+  publish:
+    if: github.event_name == 'push' && github.ref_type == 'tag'
+    needs: [linux, other]
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      contents: read
+      id-token: write
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npm ci
+      - name: Publish
+        env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: .ci/publish

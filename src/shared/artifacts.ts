@@ -19,12 +19,26 @@ export function artifact(...path: readonly string[]): string {
   return file;
 }
 
+interface Manifest {
+  readonly version: string;
+  readonly devDependencies: Readonly<Record<string, string>>;
+}
+
+function readManifest(): Manifest {
+  return JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8")) as Manifest;
+}
+
 /** The package's own version, as package.json states it. */
 export function packageVersion(): string {
-  const manifest = JSON.parse(readFileSync(join(packageRoot, "package.json"), "utf8")) as {
-    version: string;
-  };
-  return manifest.version;
+  return readManifest().version;
+}
+
+/**
+ * The version of an optional package that hearsay is tested with. Its range as a peer allows every version, because npm
+ * would not install hearsay into a project that has another version for its own use.
+ */
+export function testedVersion(name: string): string {
+  return readManifest().devDependencies[name]!;
 }
 
 function findPackageRoot(from: string): string {

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { packageRoot } from "../../shared/artifacts.js";
+import { packageRoot, testedVersion } from "../../shared/artifacts.js";
 import { cacheFolder } from "../../shared/cache-folder.js";
 import { Cursor } from "../count/wasm-code.js";
 import { inspection } from "../inspection.js";
@@ -30,12 +30,7 @@ const FLAGS = ["-O3", "--enable", "simd", "--exportRuntime", "--bindings", "raw"
 
 /** The command that installs the version that this package was tested with. */
 export function installAssemblyScript(): string {
-  const { peerDependencies } = JSON.parse(
-    readFileSync(join(packageRoot, "package.json"), "utf8"),
-  ) as {
-    peerDependencies: { assemblyscript: string };
-  };
-  return `npm install --save-dev assemblyscript@${peerDependencies.assemblyscript}`;
+  return `npm install --save-dev assemblyscript@${testedVersion("assemblyscript")}`;
 }
 
 /** @returns the folder of the user's compiler, or else of the one beside hearsay; null: there is none */

@@ -139,6 +139,10 @@ async function newBoss(options: ConstructorOptions): Promise<PgBoss> {
   const { PgBoss: Boss } = await import("pg-boss").catch(() => {
     throw new InputError("--queue needs the packages pg-boss and pg: npm install pg-boss pg");
   });
+  // Earlier versions have no export of this name.
+  if (Boss === undefined) {
+    throw new InputError("--queue needs pg-boss 12 or newer: npm install pg-boss@12");
+  }
   return new Boss({ ...options, schema: SCHEMA });
 }
 
