@@ -32,11 +32,13 @@ export class SeededStream {
    * @param bound 1 .. 2^32
    */
   below(bound: number): number {
+    if (bound === 2 ** 32) return this.nextU32();
+    // With these shifts the compiler divides integers. The remainder of a double is slow.
+    const divisor = bound >>> 0;
     for (;;) {
-      const word = this.nextU32();
-      // The remainder of a double is slow, and a division is exact here.
-      const multiple = Math.floor(word / bound) * bound;
-      if (multiple + bound <= 2 ** 32) return word - multiple;
+      const word = this.nextU32() >>> 0;
+      const rest = (word % divisor) >>> 0;
+      if ((word - rest) >>> 0 <= -divisor >>> 0) return rest;
     }
   }
 

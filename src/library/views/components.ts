@@ -6,6 +6,9 @@ export interface Components {
   readonly largest: number;
 }
 
+/** Links of each node that are followed before all others. In most graphs they already join all nodes. */
+const FIRST_LINKS = 2;
+
 /**
  * @param offsets links of node v are targets[offsets[v] .. offsets[v + 1])
  * @param counted the nodes that count; without it all nodes do
@@ -18,18 +21,10 @@ export function componentsOf(
   const nodes = offsets.length - 1;
   const parents = new Uint32Array(nodes);
   for (let node = 0; node < nodes; node++) parents[node] = node;
-  for (let node = 0; node < nodes; node++) {
-    let root = rootOf(parents, node);
-    for (let entry = offsets[node]!; entry < offsets[node + 1]!; entry++) {
-      const other = rootOf(parents, targets[entry]!);
-      // The root of a set is its smallest node.
-      if (other < root) {
-        parents[root] = other;
-        root = other;
-      } else {
-        parents[other] = root;
-      }
-    }
+  const graph = { offsets, targets, parents };
+  const parts = join(graph, nodes, 0, FIRST_LINKS);
+  if (join(graph, parts, FIRST_LINKS, targets.length) === 1 && counted === undefined) {
+    return { count: 1, largest: nodes };
   }
   const sizes = new Uint32Array(nodes);
   let count = 0;
@@ -40,6 +35,32 @@ export function componentsOf(
     if (size > largest) largest = size;
   }
   return { count, largest };
+}
+
+/**
+ * Joins each node with the targets of its links `from` .. `to` - 1, until only one set is left.
+ * @returns how many of the `sets` are left
+ */
+function join(
+  { offsets, targets, parents }: Readonly<Record<"offsets" | "targets" | "parents", Uint32Array>>,
+  sets: number,
+  from: number,
+  to: number,
+): number {
+  let left = sets;
+  for (let node = 0; node < parents.length && left > 1; node++) {
+    let root = rootOf(parents, node);
+    const end = Math.min(offsets[node + 1]!, offsets[node]! + to);
+    for (let entry = offsets[node]! + from; entry < end; entry++) {
+      const other = rootOf(parents, targets[entry]!);
+      if (other === root) continue;
+      // The root of a set is its smallest node.
+      parents[Math.max(root, other)] = Math.min(root, other);
+      root = Math.min(root, other);
+      left--;
+    }
+  }
+  return left;
 }
 
 function rootOf(parents: Uint32Array, node: number): number {

@@ -1,5 +1,9 @@
 /** The nodes that a seed selects: the origin of a rumor, the nodes that an outage hits, and the tracked nodes. */
-import { describe, expect, it } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { buildNetwork } from "../network/build.js";
 import { completeGraph } from "../../../bench/inline-trial.js";
 import type { Environment, Network, Outage } from "../network/network.js";
 import { pickOrigin } from "./origin.js";
@@ -14,11 +18,11 @@ function originsOf(network: Network): string {
   return [...new Set(all)].sort().join(" ");
 }
 
-function graph(rows: readonly number[][], callers?: Uint8Array): Network {
+function graph(rows: readonly number[][]): Network {
   const ends = rows.map((_, node) => rows.slice(0, node + 1).flat().length);
   const csr = { offsets: Uint32Array.of(0, ...ends), targets: Uint32Array.from(rows.flat()) };
   const nodes = rows.length;
-  const topology = { kind: "graph", nodes, csr: { ...csr, ...(callers && { callers }) } } as const;
+  const topology = { kind: "graph", nodes, csr } as const;
   return { ...completeGraph(nodes), topology };
 }
 
@@ -45,11 +49,25 @@ describe("the origin", () => {
 
   it("has a neighbour, and reaches the nodes along directed edges", () => {
     expect(originsOf(graph([[1], [2], [3], []]))).toBe("0:4 1:3 2:2");
-    expect(originsOf(graph([[1], [2], [3], []], Uint8Array.of(0)))).toBe("0:4 1:3 2:2");
     expect(originsOf(graph([[], [0], []]))).toBe("1:2");
     expect(originsOf(graph([[], []]))).toBe("0:1 1:1");
     const parts = [[1], [0], [3, 4], [2], [2], []];
-    expect(originsOf(graph(parts, Uint8Array.of(1)))).toBe("0:2 1:2 2:3 3:3 4:3");
+    expect(originsOf(graph(parts))).toBe("0:2 1:2 2:3 3:3 4:3");
+  });
+
+  it("reaches all nodes of a file only when it has one part, and its edges go both ways", async () => {
+    const file = join(mkdtempSync(join(tmpdir(), "hearsay-origin-")), "edges.txt");
+    onTestFinished(() => rmSync(dirname(file), { recursive: true }));
+    const reachedIn = async (edges: string, directed: boolean): Promise<number[]> => {
+      writeFileSync(file, edges);
+      const spec = { topology: "file", file, directed, latency: "round", lossRatio: 0 } as const;
+      const network = await buildNetwork(spec, 2, 1);
+      return [...new Set(SEEDS.map((seed) => pickOrigin(network, seed).reachable))].sort();
+    };
+    const oneWayBridge = "0 1\n1 0\n1 2\n2 3\n3 2\n";
+    expect(await reachedIn(oneWayBridge, false)).toEqual([4]);
+    expect(await reachedIn(oneWayBridge, true)).toEqual([2, 4]);
+    expect(await reachedIn("0 1\n2 3\n3 4\n", false)).toEqual([2, 3]);
   });
 
   it("is up when the trial begins", () => {

@@ -3,7 +3,7 @@ import { InputError } from "../../shared/errors.js";
 import { mulHigh } from "../../shared/kernels/memory.js";
 import { threefry } from "../../shared/kernels/random.js";
 import { batchOf } from "../network/batches.js";
-import type { Csr, Network, Topology } from "../network/network.js";
+import type { Network, Topology } from "../network/network.js";
 import { zoneSizes } from "../network/zones.js";
 import { eachHit } from "./outage-hits.js";
 
@@ -34,7 +34,7 @@ export function pickOrigin(network: Network, seed: number): Origin {
     }
     const { offsets } = topology.csr;
     if (topology.csr.targets.length > 0 && offsets[origin] === offsets[origin + 1]) continue;
-    return { origin, reachable: countReachable(topology, origin) };
+    return { origin, reachable: topology.isConnected === true ? topology.nodes : search(topology, origin) };
   }
   throw new InputError(
     "environment must leave nodes up at the start, so that one can start the rumor; got none",
@@ -58,19 +58,6 @@ function downAtStart(network: Network, seed: number): (node: number) => boolean 
     const first = churn.offsets[node];
     return first === undefined || churn.timesMs[first] !== 0;
   };
-}
-
-/** Graphs whose nodes all reach each other: one search serves all trials. */
-const connected = new WeakSet<Csr>();
-
-function countReachable(topology: Topology & { kind: "graph" }, origin: number): number {
-  const { csr, nodes } = topology;
-  if (connected.has(csr)) return nodes;
-  const count = search(topology, origin);
-  // Only edges that go both ways have callers.
-  const isSymmetric = csr.callers?.some((bits) => bits !== 0) === true;
-  if (count === nodes && isSymmetric) connected.add(csr);
-  return count;
 }
 
 /** Breadth-first search along the directed edges. */

@@ -190,8 +190,9 @@ function graphOf(
 ): Described<Topology> {
   const nodes = csr.offsets.length - 1;
   const meanNeighbours = Number((csr.targets.length / nodes).toPrecision(4));
+  const isConnected = parts === 1 && description["directed"] !== true;
   return {
-    part: { kind: "graph", nodes, csr },
+    part: { kind: "graph", nodes, csr, isConnected },
     description: { ...description, largestComponent, parts, meanNeighbours },
   };
 }

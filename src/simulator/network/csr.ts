@@ -1,6 +1,6 @@
 /**
- * Turns edge lists in typed arrays into compressed sparse rows, and describes a finished graph. Two counting sorts (by
- * target, then by source) leave each row in ascending order, without an object for each edge.
+ * Turns edge lists in typed arrays into compressed sparse rows, and describes a finished graph. Each row is in ascending
+ * order. There is no object for an edge.
  */
 import { componentsOf } from "../../library/views/components.js";
 import type { Csr } from "./network.js";
@@ -15,9 +15,17 @@ export interface Edges {
   readonly latencyMs?: Float32Array | undefined;
 }
 
-/** Bit that marks an entry whose peer dialled. A graph that fits into memory has no ids with this bit. */
-const CALLER = 0x8000_0000;
-const ID = 0x7fff_ffff;
+/** Rows while they are built. Each has its listed edges, and from its middle on the mirrored ones. */
+interface Rows extends Required<Omit<Csr, "latencyMs">> {
+  readonly middles: Uint32Array;
+}
+
+/** Larger than all ids of a graph that fits into memory. */
+const NO_NODE = 0x7fff_ffff;
+/** Longer rows are left to the built-in sort. */
+const INSERTED_MAX = 48;
+/** Rows that keep at least this share of their entries are not copied. */
+const FITTED_SHARE = 15 / 16;
 
 /**
  * Rows of `edges`, without self-loops and repeats. Symmetrised, every edge also goes back; a
@@ -27,75 +35,105 @@ const ID = 0x7fff_ffff;
  * @param edges read only; ends below `nodes`
  */
 export function buildCsr(edges: Edges, options: { readonly symmetric: boolean }): Csr {
-  const { nodes } = edges;
-  const mirrored: Edges = { ...edges, sources: edges.targets, targets: edges.sources };
-  const directions = options.symmetric ? [edges, mirrored] : [edges];
-  const entries = edges.sources.length * directions.length;
-  const offsets = starts(
-    nodes,
-    directions.map((direction) => direction.sources),
-  );
-  if (edges.latencyMs === undefined)
-    return withoutLoopsAndRepeats(offsets, sortedRows(offsets, directions), undefined);
-
-  // Two passes of a counting sort keep each latency with its edge.
-  const columnStarts = starts(
-    nodes,
-    directions.map((direction) => direction.targets),
-  );
-  const columns = new Uint32Array(entries);
-  const columnLatencies = new Float32Array(entries);
-  const next = columnStarts.slice();
-  for (const direction of directions) {
-    const { sources, targets, latencyMs } = direction;
-    const mark = direction === mirrored ? CALLER : 0;
-    for (let edge = 0; edge < sources.length; edge++) {
-      const place = next[targets[edge]!]!++;
-      columns[place] = sources[edge]! | mark;
-      columnLatencies[place] = latencyMs![edge]!;
-    }
-  }
-
-  const targets = new Uint32Array(entries);
-  const latencyMs = new Float32Array(entries);
-  next.set(offsets);
-  for (let target = 0; target < nodes; target++) {
-    const end = columnStarts[target + 1]!;
-    for (let place = columnStarts[target]!; place < end; place++) {
-      const entry = next[columns[place]! & ID]!++;
-      targets[entry] = target | (columns[place]! & CALLER);
-      latencyMs[entry] = columnLatencies[place]!;
-    }
-  }
-  return withoutLoopsAndRepeats(offsets, targets, latencyMs);
+  const { nodes, sources, targets } = edges;
+  const offsets = starts(nodes, options.symmetric ? [sources, targets] : [sources]);
+  const entries = offsets[nodes]!;
+  const rows: Rows = {
+    offsets,
+    targets: new Uint32Array(entries),
+    callers: new Uint8Array(Math.ceil(entries / 8)),
+    middles: offsets.slice(),
+  };
+  distribute(rows.targets, rows.middles, sources, targets);
+  if (options.symmetric) distribute(rows.targets, rows.middles.slice(), targets, sources);
+  const kept = mergeRows(rows);
+  // The rows stay in memory as long as the network, so they are copied when many entries were removed.
+  const fitted = rows.targets[kept < entries * FITTED_SHARE ? "slice" : "subarray"](0, kept);
+  const csr = { offsets, targets: fitted, callers: rows.callers };
+  if (edges.latencyMs === undefined) return csr;
+  const latencyMs = new Float32Array(kept);
+  if (options.symmetric) writeLatencies(latencyMs, csr, targets, sources, edges.latencyMs);
+  writeLatencies(latencyMs, csr, sources, targets, edges.latencyMs);
+  return { ...csr, latencyMs };
 }
 
-/** Longer rows are left to the built-in sort. */
-const INSERTED_MAX = 48;
+/** Appends each target to the row of its source. @param next the first free entry of each row; is moved on */
+function distribute(rows: Uint32Array, next: Uint32Array, sources: Uint32Array, targets: Uint32Array): void {
+  for (let edge = 0; edge < sources.length; edge++) rows[next[sources[edge]!]!++] = targets[edge]!;
+}
 
-/** The targets of each row in rising order. Of two equal targets the listed one comes before the mirrored one. */
-function sortedRows(offsets: Uint32Array, directions: readonly Edges[]): Uint32Array {
-  const rows = new Uint32Array(offsets.at(-1)!);
-  const next = offsets.slice();
-  // While a row is sorted, the mark of a mirrored edge is the lowest bit.
-  directions.forEach(({ sources, targets }, mark) => {
-    for (let edge = 0; edge < sources.length; edge++)
-      rows[next[sources[edge]!]!++] = 2 * targets[edge]! + mark;
-  });
-  for (let node = 0; node + 1 < offsets.length; node++) {
-    const first = offsets[node]!;
-    const end = offsets[node + 1]!;
-    if (end - first > INSERTED_MAX) rows.subarray(first, end).sort();
-    for (let entry = first + 1; entry < end; entry++) {
-      const key = rows[entry]!;
-      let place = entry;
-      for (; place > first && rows[place - 1]! > key; place--) rows[place] = rows[place - 1]!;
-      rows[place] = key;
-    }
-    for (let entry = first; entry < end; entry++)
-      rows[entry] = (rows[entry]! >>> 1) | (rows[entry]! << 31);
+/** Sorts a part of a row. Mirrored edges are nearly always in order already. */
+function sortRange(list: Uint32Array, first: number, end: number): void {
+  for (let entry = first + 1; entry < end; entry++) {
+    const key = list[entry]!;
+    if (list[entry - 1]! <= key) continue;
+    if (end - first > INSERTED_MAX) return void list.subarray(first, end).sort();
+    let place = entry;
+    for (; place > first && list[place - 1]! > key; place--) list[place] = list[place - 1]!;
+    list[place] = key;
   }
-  return rows;
+}
+
+/**
+ * Merges the listed and the mirrored entries of each row in place, without loops and repeats, and marks the callers.
+ * @returns entries that are kept
+ */
+function mergeRows({ offsets, targets, callers, middles }: Rows): number {
+  let listed = new Int32Array(INSERTED_MAX);
+  let kept = 0;
+  for (let node = 0, first = 0; node + 1 < offsets.length; node++) {
+    const middle = middles[node]! | 0;
+    const end = offsets[node + 1]! | 0;
+    sortRange(targets, first, middle);
+    sortRange(targets, middle, end);
+    if (listed.length <= middle - first) listed = new Int32Array(2 * (middle - first));
+    for (let entry = first; entry < middle; entry++) listed[entry - first] = targets[entry]!;
+    listed[middle - first] = NO_NODE;
+    let last = -1;
+    // No branch chooses the smaller one: a processor could not predict it.
+    for (let own = 0, mirrored = middle, left = end - first; left > 0; left--) {
+      const dialled = listed[own]!;
+      const caller = mirrored < end ? targets[mirrored]! | 0 : NO_NODE;
+      const isCaller = (caller - dialled) >>> 31;
+      const peer = dialled ^ ((dialled ^ caller) & -isCaller);
+      mirrored += isCaller;
+      own += isCaller ^ 1;
+      if (peer === last) {
+        if (isCaller === 1 && !dialsFirst(node, peer)) callers[(kept - 1) >> 3]! |= 1 << ((kept - 1) & 7);
+      } else if (peer !== node) {
+        callers[kept >> 3]! |= isCaller << (kept & 7);
+        targets[kept++] = last = peer;
+      }
+    }
+    offsets[node + 1] = kept;
+    first = end;
+  }
+  return kept;
+}
+
+/** Whether the first of two nodes dialled the second, for an edge that is listed in both directions. */
+function dialsFirst(node: number, peer: number): boolean {
+  return (((node + peer) & 1) === 0) === node < peer;
+}
+
+/** Gives the entry of each edge its latency. The first of repeated edges is written last. */
+function writeLatencies(
+  byEntry: Float32Array,
+  csr: Csr,
+  sources: Uint32Array,
+  targets: Uint32Array,
+  byEdge: Float32Array,
+): void {
+  for (let edge = sources.length - 1; edge >= 0; edge--) {
+    const source = sources[edge]!;
+    const target = targets[edge]!;
+    if (source === target) continue;
+    let entry = csr.offsets[source]!;
+    for (let count = csr.offsets[source + 1]! - entry; count > 1; count -= count >>> 1) {
+      if (csr.targets[entry + (count >>> 1)]! <= target) entry += count >>> 1;
+    }
+    byEntry[entry] = byEdge[edge]!;
+  }
 }
 
 /** Bytes of a graph's rows, which a builder checks before it allocates them. */
@@ -161,43 +199,4 @@ function starts(nodes: number, lists: readonly Uint32Array[]): Uint32Array {
   }
   for (let node = 0; node < nodes; node++) result[node + 1]! += result[node]!;
   return result;
-}
-
-/** Whether the first of two nodes dialled the second, for an edge that is listed in both directions. */
-const dialsFirst = (node: number, peer: number): boolean =>
-  (((node + peer) & 1) === 0) === node < peer;
-
-/** Compacts ascending rows in place and removes the marks. Of equal targets the first is kept. */
-function withoutLoopsAndRepeats(
-  offsets: Uint32Array,
-  targets: Uint32Array,
-  latencyMs: Float32Array | undefined,
-): Csr {
-  let kept = 0;
-  let entry = 0;
-  const callers = new Uint8Array(Math.ceil(targets.length / 8));
-  for (let node = 0; node + 1 < offsets.length; node++) {
-    const rowStart = kept;
-    const end = offsets[node + 1]!;
-    for (; entry < end; entry++) {
-      const target = targets[entry]! & ID;
-      const isCaller = targets[entry]! >>> 31;
-      if (target === node) continue;
-      if (kept > rowStart && targets[kept - 1] === target) {
-        // Listed edges come before their mirrors, so a listed latency is kept.
-        if (isCaller === 1 && !dialsFirst(node, target))
-          callers[(kept - 1) >> 3]! |= 1 << ((kept - 1) & 7);
-        continue;
-      }
-      callers[kept >> 3]! |= isCaller << (kept & 7);
-      targets[kept] = target;
-      if (latencyMs !== undefined) latencyMs[kept] = latencyMs[entry]!;
-      kept++;
-    }
-    offsets[node + 1] = kept;
-  }
-  // Copies the rows only when entries were removed, because they stay in memory as long as the network.
-  const fitted = kept === targets.length ? targets : targets.slice(0, kept);
-  const rows = { offsets, targets: fitted, callers };
-  return latencyMs === undefined ? rows : { ...rows, latencyMs: latencyMs.slice(0, kept) };
 }

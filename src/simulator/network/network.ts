@@ -22,6 +22,8 @@ export type Topology =
       readonly kind: "graph";
       readonly nodes: number;
       readonly csr: Csr;
+      /** true: it is known that each node can reach all others. */
+      readonly isConnected?: boolean;
       /** An overlay that changes during a trial. The graph is its first state. */
       readonly views?: LiveViews;
     };

@@ -91,8 +91,10 @@ export function smallWorld(nodes: number, degree: number, rewire: number, seed: 
 export function scaleFree(nodes: number, degree: number, seed: number): Csr {
   const stream = seededStream(seed, SCALE_FREE_PURPOSE);
   const core = degree + 1;
-  const edges = emptyEdges(nodes, scaleFreeEdges(nodes, degree));
-  const { sources, targets } = edges;
+  const count = scaleFreeEdges(nodes, degree);
+  const ends = new Uint32Array(2 * count);
+  const [sources, targets] = [ends.subarray(0, count), ends.subarray(count)];
+  const picked = new Uint32Array(degree);
   let edge = 0;
   for (let node = 1; node < core; node++) {
     for (let other = 0; other < node; other++, edge++) {
@@ -102,17 +104,22 @@ export function scaleFree(nodes: number, degree: number, seed: number): Csr {
   }
   for (let node = core; node < nodes; node++) {
     const first = edge;
-    for (; edge < first + degree; edge++) {
-      let peer: number;
-      do {
+    while (edge < first + degree) {
+      const missing = first + degree - edge;
+      for (let k = 0; k < missing; k++) {
         const end = stream.below(2 * first);
-        peer = end < first ? sources[end]! : targets[end - first]!;
-      } while (holds(targets, first, edge, peer));
-      sources[edge] = node;
-      targets[edge] = peer;
+        picked[k] = end + ((count - first) & ((first - 1 - end) >> 31));
+      }
+      // These loads wait for main memory. In a loop of their own they overlap.
+      for (let k = 0; k < missing; k++) picked[k] = ends[picked[k]!]!;
+      for (let k = 0; k < missing; k++) {
+        if (holds(targets, first, edge, picked[k]!)) continue;
+        sources[edge] = node;
+        targets[edge++] = picked[k]!;
+      }
     }
   }
-  return buildCsr(edges, { symmetric: true });
+  return buildCsr({ nodes, sources, targets }, { symmetric: true });
 }
 
 /**
