@@ -1,4 +1,4 @@
-/** Rounds on graphs and with outages give the same result as bit operations and as single messages. */
+/** Rounds on graphs, on views that change, and with outages give the same result as bit operations and as single messages. */
 import { expect, it } from "vitest";
 import { inlineExecutor } from "../bench/inline-trial.js";
 import type { SettingsLayer } from "../src/simulator/scenario/layer.js";
@@ -10,6 +10,11 @@ const NETWORKS = [
   { topology: "k-out", degree: 2 },
   { topology: "ring", degree: 1 },
   { topology: "scale-free", degree: 1 },
+] as const;
+const VIEWS = [
+  { topology: "cyclon", degree: 3 },
+  { topology: "newscast", degree: 6 },
+  { topology: "hyparview" },
 ] as const;
 const OUTAGES = [
   [],
@@ -29,39 +34,39 @@ const RULES = [
   ["push-pull", { requestLoss: "off" }],
 ] as const;
 
-const cases = RULES.flatMap(([protocol, own]) =>
-  NETWORKS.flatMap((network) =>
-    OUTAGES.flatMap((outages) =>
-      [1, 3].flatMap((fanout) =>
-        [0, 0.2].map((lossRatio) => ({
-          protocol,
-          nodes: 1100,
-          parameters: { ...own, fanout },
-          network: { ...network, lossRatio },
-          environment: { outages },
-          stop: { maxRounds: 14 },
-        })),
+const casesOn = (networks: readonly object[]) =>
+  RULES.flatMap(([protocol, own]) =>
+    networks.flatMap((network) =>
+      OUTAGES.flatMap((outages) =>
+        [1, 3].flatMap((fanout) =>
+          [0, 0.2].map((lossRatio) => ({
+            protocol,
+            nodes: 1100,
+            parameters: { ...own, fanout },
+            network: { ...network, lossRatio },
+            environment: { outages },
+            stop: { maxRounds: 14 },
+          })),
+        ),
       ),
     ),
-  ),
-);
+  );
 
-it.each(sample(cases, 24).map((each) => [JSON.stringify(each), each] as const))(
-  "%s",
-  async (_, given) => {
-    const layer = { settings: given as SettingsLayer["settings"], label: (field: string) => field };
-    const { network, nodes, parameters } = await resolveScenario([layer]).build();
-    const options = { protocol: given.protocol, nodes, network, parameters, maxRounds: 14 };
-    const messages = (await inlineExecutor("wasm", { ...options, observe: true })).runTrial(5);
-    for (const backend of ["wasm", "ts"] as const) {
-      const executor = await inlineExecutor(backend, options);
-      expect(executor.plan.path).toBe("bits");
-      const { digest, series, stopped } = executor.runTrial(5);
-      expect({ series, stopped, digest }).toEqual({
-        series: messages.series,
-        stopped: messages.stopped,
-        digest: messages.digest,
-      });
-    }
-  },
-);
+const cases = [...sample(casesOn(NETWORKS), 20), ...sample(casesOn(VIEWS), 6)];
+
+it.each(cases.map((each) => [JSON.stringify(each), each] as const))("%s", async (_, given) => {
+  const layer = { settings: given as SettingsLayer["settings"], label: (field: string) => field };
+  const { network, nodes, parameters } = await resolveScenario([layer]).build();
+  const options = { protocol: given.protocol, nodes, network, parameters, maxRounds: 14 };
+  const messages = (await inlineExecutor("wasm", { ...options, observe: true })).runTrial(5);
+  for (const backend of ["wasm", "ts"] as const) {
+    const executor = await inlineExecutor(backend, options);
+    expect(executor.plan.path).toBe("bits");
+    const { digest, series, stopped } = executor.runTrial(5);
+    expect({ series, stopped, digest }).toEqual({
+      series: messages.series,
+      stopped: messages.stopped,
+      digest: messages.digest,
+    });
+  }
+});

@@ -39,19 +39,31 @@ export function permuteRun(
     }
     return;
   }
-  const keys = i32x4.splat(key0);
-  const steps = i32x4.splat(key1 | 1);
-  const allLefts = i32x4.splat(lefts);
   const allRights = i32x4.splat(rights);
+  const end = outAt + (count << 2);
+  // A word holds a pair, the left side in its high half. No side has more than 2^16 values.
   for (let k: u32 = 0; k < count; k += 4) {
     const row = (first + k) / rights;
-    let right = i32x4.add(i32x4.splat(first + k - row * rights), i32x4(0, 1, 2, 3));
+    const right = i32x4.add(i32x4.splat(first + k - row * rights), i32x4(0, 1, 2, 3));
     // Of four indices in a row some may be in the next row of pairs.
     const left = i32x4.sub(i32x4.splat(row), i32x4.ge_u(right, allRights));
-    right = reducedLanes(right, allRights);
-    v128.store(outAt + (k << 2), walkLanes(left, right, allLefts, allRights, keys, steps));
+    v128.store(outAt + (k << 2), v128.or(i32x4.shl(left, 16), reducedLanes(right, allRights)));
   }
-  for (let at = outAt, end = outAt + (count << 2); at < end; at += 4) {
+  // Each round waits for the one before it. So one round is run for all pairs, and the sides then change places.
+  for (let round: u32 = 0; round < ROUNDS; round++) {
+    const keys = i32x4.splat(key0 + round * (key1 | 1));
+    const bounds = i32x4.splat((round & 1) == 0 ? lefts : rights);
+    for (let at = outAt; at < end; at += 16) {
+      const moved = i32x4.shl(v128.load(at), 16);
+      const sum = i32x4.add(i32x4.shr_u(v128.load(at), 16), belowLanes(i32x4.add(i32x4.shr_u(moved, 16), keys), bounds));
+      v128.store(at, v128.or(moved, reducedLanes(sum, bounds)));
+    }
+  }
+  for (let at = outAt; at < end; at += 16) {
+    const pairs = v128.load(at);
+    v128.store(at, i32x4.add(i32x4.mul(i32x4.shr_u(pairs, 16), allRights), v128.and(pairs, i32x4.splat(0xffff))));
+  }
+  for (let at = outAt; at < end; at += 4) {
     const image = load<u32>(at);
     if (image >= size) store<u32>(at, walk(image, size, lefts, rights, key0, key1));
   }

@@ -8,15 +8,10 @@
 import { BLOCK_WORDS, peerBlock, rawBlock } from "./random";
 import { openBuckets, runBuckets, roomOfBuckets, sortCalls, takeAnswers } from "./rumor-buckets";
 import { pullMarked, pushMarked } from "./rumor-marks";
-
-/** Purposes of the loss draws; the slot of the fanout is added. */
-const LOSS_OF_PUSH: u32 = 0x30000000;
-const LOSS_OF_REPLY: u32 = 0x31000000;
-
-/** Results of a round, indices into f64[4] at `resultAt`; the kernel adds to them. */
-const PUSHED: u32 = 0;
-const REPLIED: u32 = 8;
-const LOST: u32 = 16;
+import { isBlank, lossMask } from "./rumor-words";
+import { addF64 } from "../memory";
+import { LOSS_OF_PUSH, LOSS_OF_REPLY } from "../runtime/peer-words";
+import { LOST, PUSHED, REPLIED } from "../runtime/round-counts";
 
 /**
  * Runs one round for nodes [from, to).
@@ -83,9 +78,9 @@ export function rumorRound(
       }
     }
     // Word counters are folded into f64 before they can overflow: 64 slots of 1024 nodes a block.
-    store<f64>(resultAt + PUSHED, load<f64>(resultAt + PUSHED) + <f64>pushed);
-    store<f64>(resultAt + REPLIED, load<f64>(resultAt + REPLIED) + <f64>replied);
-    store<f64>(resultAt + LOST, load<f64>(resultAt + LOST) + <f64>lost);
+    addF64(resultAt, PUSHED, <f64>pushed);
+    addF64(resultAt, REPLIED, <f64>replied);
+    addF64(resultAt, LOST, <f64>lost);
     pushed = 0; replied = 0; lost = 0;
   }
 }
@@ -96,23 +91,6 @@ function sampleLosses(
 ): void {
   if (push != 0 || pull == 2) rawBlock(pushAt, seed, LOSS_OF_PUSH | slot, tick, block);
   if (pull != 0) rawBlock(replyAt, seed, LOSS_OF_REPLY | slot, tick, block);
-}
-
-/** true when no node of the block of 1024 at `at` is informed. */
-function isBlank(at: u32): bool {
-  let any = v128.load(at);
-  for (let offset: u32 = 16; offset < 128; offset += 16) any = v128.or(any, v128.load(at + offset));
-  return !v128.any_true(any);
-}
-
-/** Bit i of the result: word i of u32[32] at `at` lies below `below`. */
-function lossMask(at: u32, below: u32): u32 {
-  const limit = i32x4.splat(below);
-  let mask: u32 = 0;
-  for (let i: u32 = 0; i < 32; i += 4) {
-    mask |= <u32>i32x4.bitmask(i32x4.lt_u(v128.load(at + (i << 2)), limit)) << i;
-  }
-  return mask;
 }
 
 /** Sets the peer's bit in `next` for every set bit of `callers`. */

@@ -3,19 +3,34 @@ import { getU32, setU32 } from "../memory";
 import { AGES_OFFSET } from "./context";
 import { rowOf, sizeOf } from "./rows";
 
+/** Address of the ids of a node's view, of HyParView the active one. Rows without ages begin with two sizes. */
+function neighboursAt(c: u32, node: u32): u32 {
+  return rowOf(c, node) + (getU32(c, AGES_OFFSET) != 0 ? 0 : 8);
+}
+
+function neighbourCount(c: u32, node: u32): u32 {
+  return getU32(c, AGES_OFFSET) != 0 ? sizeOf(c, rowOf(c, node)) : getU32(rowOf(c, node), 0);
+}
+
+/** For each of the nodes [first, end): the word of memory at which its neighbours begin, and their end. */
+export function listViews(c: u32, first: u32, end: u32, startsAt: u32, endsAt: u32): void {
+  for (let node = first; node < end; node++) {
+    const start = neighboursAt(c, node) >>> 2;
+    setU32(startsAt, node - first, start);
+    setU32(endsAt, node - first, start + neighbourCount(c, node));
+  }
+}
+
 /**
- * Writes the views of nodes 0 .. nodes - 1, of HyParView the active ones.
+ * Writes the views of nodes 0 .. nodes - 1.
  * @param offsets u32[nodes + 1]
  * @param targets u32[nodes * VIEW]
  */
 export function writeNeighbours(c: u32, nodes: u32, offsets: u32, targets: u32): void {
-  // Rows without ages begin with their sizes: see hyparview.ts.
-  const hasAges = getU32(c, AGES_OFFSET) != 0;
   let entry: u32 = 0;
   for (let node: u32 = 0; node < nodes; node++) {
-    const row = rowOf(c, node);
-    const size = hasAges ? sizeOf(c, row) : getU32(row, 0);
-    const ids = hasAges ? row : row + 8;
+    const size = neighbourCount(c, node);
+    const ids = neighboursAt(c, node);
     setU32(offsets, node, entry);
     for (let slot: u32 = 0; slot < size; slot++) setU32(targets, entry + slot, getU32(ids, slot));
     entry += size;

@@ -3,6 +3,7 @@
  * rounded up to 8]. Entries use the first slots; free slots contain NO_PEER.
  */
 import { getBit, getU16, getU32, mul32, setU16, setU32 } from "../memory";
+import { readRows } from "../kernels/read-ahead";
 import {
   AGES_OFFSET, ALIVE_AT, CUT_END, CUT_FIRST, ENTRIES, MESSAGES, NO_PEER, ROWS_AT, ROW_BYTES, SCRATCH_AT,
   VIEW,
@@ -78,16 +79,12 @@ export function openBatch(c: u32, first: u32, end: u32): u32 {
   return count;
 }
 
-/**
- * Reads a word of each cache line of the rows of u32[count] nodes, and who of them lives. Nothing
- * but loads: so many of them wait for memory together, instead of one row after the other in its
- * turn.
- */
+/** Reads the rows of u32[count] nodes ahead. So they wait for memory together, not one after the other in their turns. */
 export function fetchRows(c: u32, nodes: u32, count: u32): void {
-  fetchFronts(c, nodes, count, getU32(c, ROW_BYTES));
+  keep(c, readRows(getU32(c, ROWS_AT), getU32(c, ROW_BYTES), nodes, 4, count));
 }
 
-/** The same for the first `bytes` bytes of each row. */
+/** The same for the first `bytes` bytes of each row, and for who of the nodes lives. */
 export function fetchFronts(c: u32, nodes: u32, count: u32, bytes: u32): void {
   const rows = getU32(c, ROWS_AT);
   const rowBytes = getU32(c, ROW_BYTES);
@@ -100,6 +97,10 @@ export function fetchFronts(c: u32, nodes: u32, count: u32, bytes: u32): void {
     sum = sum ^ getU32(alive, node >>> 5);
     for (let word: u32 = 0; word < words; word += 16) sum = sum ^ getU32(row, word);
   }
-  // Kept, so that no compiler leaves the reading out.
-  setU32(getU32(c, SCRATCH_AT) + FETCHED, 0, sum);
+  keep(c, sum);
+}
+
+/** Stores a word that depends on all loads, so that no compiler leaves them out. */
+function keep(c: u32, word: u32): void {
+  setU32(getU32(c, SCRATCH_AT) + FETCHED, 0, word);
 }

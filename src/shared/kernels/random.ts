@@ -68,6 +68,25 @@ export function threefrySecond(): number {
   return secondWord >>> 0;
 }
 
+/**
+ * Both words of threefry(seed, purpose, tick, node) for each node of a list.
+ * @param firstAt, secondAt, nodesAt u32[count], count a multiple of 4
+ */
+export function threefryOfNodes(
+  firstAt: number,
+  secondAt: number,
+  nodesAt: number,
+  count: number,
+  seed: number,
+  purpose: number,
+  tick: number,
+): void {
+  for (let k = 0; k < count; k++) {
+    u32[(firstAt >>> 2) + k] = threefry(seed, purpose, tick, u32[(nodesAt >>> 2) + k]!);
+    u32[(secondAt >>> 2) + k] = threefrySecond();
+  }
+}
+
 /** Remainder below which the low product word marks a biased value (Lemire 2019). */
 export function rejectBelow(bound: number): number {
   return (2 ** 32 - bound) % bound;

@@ -90,6 +90,63 @@ it("shuffled slots", () => {
   expect(digest).toMatchSnapshot();
 });
 
+it("values within limits", () => {
+  onTwins(grid(SIZES, [0, 65_531]), (a, [size, least]) => {
+    const values = Uint16Array.from(a.words(size, () => least + a.below(5)));
+    for (const [low, high] of [
+      [0, 0],
+      [1, 3],
+      [4, 4],
+      [5, 4],
+    ] as const) {
+      const count = values.filter((value) => value >= least + low && value <= least + high).length;
+      expect(
+        a.kernels.listWithin(a.noise(size), a.put(values), size, least + low, least + high),
+      ).toBe(count);
+    }
+  });
+});
+
+it("the shuffled slots of a batch are those of each node alone", () => {
+  // With 128 slots one word in 30 is biased.
+  onTwins(grid([1, 2, 3, 5, 20, 64, 128], [0, 1]), (a, [size, from]) => {
+    const to = Math.min(size, a.oneOf([8, 11, 32]));
+    const rule = [from, to, size, a.word(), 0x99000000, a.word()] as const;
+    a.kernels.shuffleFronts(a.noise(64 * to), a.scratch(512), a.put(a.words(64)), ...rule);
+  });
+});
+
+it("full views swap their listed entries, unless one knows an entry of the other", () => {
+  onTwins(grid([4, 20], [1, 3, 4], span(0, 12)), (a, [slots, count, known]) => {
+    const ids = [0, 1].map((side) => a.words(slots, (slot) => 4096 * slot + side));
+    // The oldest entry is in slot 2, so the row gives its slot 0 for position 2.
+    const given = [7, ids[0]![3]!, ids[0]![0]!, ids[0]![1]!].slice(0, count);
+    const isKnown = known < count || (known >= 4 && known < 4 + count);
+    if (known < count) ids[1]![slots - 1] = given[known]!;
+    else if (isKnown) ids[0]![slots - 1] = ids[1]![known - 4]!;
+    const [row, peerRow] = ids.map((each) => a.put([...each, ...a.words(slots / 2)]));
+    const [list, peerList] = [
+      [9, 3, 2, 1],
+      [0, 1, 2, 3],
+    ].map((slot) => a.put(Uint8Array.from({ length: 256 }, (_, at) => slot[at >> 6]!)));
+    expect(a.kernels.swapListed(row!, peerRow!, slots, list!, peerList!, count, 2, 7)).toBe(
+      Number(!isKnown),
+    );
+    if (!isKnown) expect([...a.u32(peerRow!, count)]).toEqual(given);
+  });
+});
+
+it("neighbours of a block, also for biased words", () => {
+  onTwins(grid([0, 2], [3, 5]), (a, [slot, fanout]) => {
+    let end = 0;
+    const offsets = a.put(a.words(1025, () => (end += a.below(8))));
+    const words = a.put(a.words(1024, () => a.oneOf([0, a.word(), a.word()])));
+    const callers = a.put(a.words(33, () => a.oneOf([0, 0xffffffff, a.word()])));
+    const rule = [slot, fanout, a.word(), a.word(), 2048] as const;
+    a.kernels.pickNeighbours(words, callers, offsets, offsets + 4, a.noise(4 * end), ...rule);
+  });
+});
+
 it("rows that are read ahead", () => {
   const digest = onTwins([4, 64, 68, 128, 132, 192, 196, 256, 260, 448, 516], (a, bytes) => {
     const nodes = a.put([3, 1, 0, 2, 2, 1, 1, 3]);

@@ -1,19 +1,13 @@
 /**
  * Twin of assembly/kernels/rumor.ts: the same rounds over one Uint32Array.
  */
+import { LOSS_OF_PUSH, LOSS_OF_REPLY } from "../../../assembly/runtime/peer-words.js";
+import { LOST, PUSHED, REPLIED } from "../../../assembly/runtime/round-counts.js";
 import { f64, popcount, u32 } from "./memory.js";
 import { BLOCK_WORDS, peerBlock, rawBlock } from "./random.js";
 import { openBuckets, runBuckets, roomOfBuckets, sortCalls, takeAnswers } from "./rumor-buckets.js";
 import { pullMarked, pushMarked } from "./rumor-marks.js";
-
-/** Purposes of the random values for loss; the slot of the fanout is added. */
-const LOSS_OF_PUSH = 0x30000000;
-const LOSS_OF_REPLY = 0x31000000;
-
-/** Results of a round, indices into f64[3] at `resultAt`; the kernel adds to them. */
-const PUSHED = 0;
-const REPLIED = 1;
-const LOST = 2;
+import { isBlank, lossMask } from "./rumor-words.js";
 
 /**
  * Runs one round for nodes [from, to).
@@ -58,7 +52,7 @@ export function rumorRound(
   for (let first = from; first < to; first += BLOCK_WORDS) {
     const block = first / BLOCK_WORDS;
     const informedBlock = (informedAt >>> 2) + (first >>> 5);
-    if (pull === 0 && isBlank(informedBlock)) continue;
+    if (pull === 0 && isBlank(informedBlock << 2)) continue;
     const size = Math.min(BLOCK_WORDS, to - first);
     for (let slot = 0; slot < fanout; slot++) {
       const peers = (scratchAt >>> 2) + slot * BLOCK_WORDS;
@@ -70,7 +64,7 @@ export function rumorRound(
         let dropped = 0;
         const exposed = pull === 2 ? mask : callers;
         if (lossBelow !== 0 && exposed !== 0) {
-          dropped = exposed & lossMask(lossPush + node, lossBelow);
+          dropped = exposed & lossMask((lossPush + node) << 2, lossBelow);
           lost += popcount(dropped & callers);
         }
         pushed += popcount(callers);
@@ -90,7 +84,7 @@ export function rumorRound(
         let answers = mask & ~dropped & informed;
         replied += popcount(answers);
         if (lossBelow !== 0 && answers !== 0) {
-          const silenced = answers & lossMask(lossReply + node, lossBelow);
+          const silenced = answers & lossMask((lossReply + node) << 2, lossBelow);
           lost += popcount(silenced);
           answers &= ~silenced;
         }
@@ -121,22 +115,6 @@ function sampleLosses(
 ): void {
   if (push !== 0 || pull === 2) rawBlock(pushes * 4, seed, LOSS_OF_PUSH | slot, tick, block);
   if (pull !== 0) rawBlock(replies * 4, seed, LOSS_OF_REPLY | slot, tick, block);
-}
-
-/** true when no node of the block of 1024 whose words start at index `word` is informed. */
-function isBlank(word: number): boolean {
-  let any = 0;
-  for (let i = word; i < word + 32; i++) any |= u32[i]!;
-  return any === 0;
-}
-
-/** Bit i of the result: word i of the 32 words from index `word` lies below `below`. */
-function lossMask(word: number, below: number): number {
-  let mask = 0;
-  for (let i = 0; i < 32; i++) {
-    if (u32[word + i]! < below) mask |= 1 << i;
-  }
-  return mask;
 }
 
 /** Sets the peer's bit in `next` for every set bit of `callers`. */
@@ -260,7 +238,7 @@ function sortBlock(
   bucketsAt: number,
 ): void {
   const informedBlock = (informedAt >>> 2) + (first >>> 5);
-  if (pull === 0 && isBlank(informedBlock)) return;
+  if (pull === 0 && isBlank(informedBlock << 2)) return;
   const losses = (scratchAt >>> 2) + fanout * BLOCK_WORDS;
   for (let slot = 0; slot < fanout; slot++) {
     const peers = (scratchAt >>> 2) + slot * BLOCK_WORDS;
@@ -268,7 +246,7 @@ function sortBlock(
     if (lossBelow !== 0) sampleLosses(losses, 0, push, 0, seed, slot, tick, first >>> 10);
     for (let node = 0; node < size; node += 32) {
       let pushes = push !== 0 ? u32[informedBlock + (node >>> 5)]! | 0 : 0;
-      if (lossBelow !== 0 && pushes !== 0) pushes &= ~lossMask(losses + node, lossBelow);
+      if (lossBelow !== 0 && pushes !== 0) pushes &= ~lossMask((losses + node) << 2, lossBelow);
       if (pull !== 0 || pushes !== 0) sortCalls(bucketsAt, peers + node, pushes);
     }
   }

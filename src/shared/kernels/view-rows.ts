@@ -104,6 +104,24 @@ export function slotOf(ids: number, slots: number, id: number): number {
   return slot;
 }
 
+/** Lists the positions of u16[size] `values` that are from `least` to `most`, in rising order. @returns their number */
+export function listWithin(
+  list: number,
+  values: number,
+  size: number,
+  least: number,
+  most: number,
+): number {
+  const words = u16;
+  const first = values >>> 1;
+  let count = 0;
+  for (let k = 0; k < size; k++) {
+    const value = words[first + k]!;
+    if (value >= least && value <= most) u8[list + count++] = k;
+  }
+  return count;
+}
+
 /** Writes 0 .. size - 1 as bytes; up to 15 more are overwritten. */
 export function listSlots(list: number, size: number): void {
   const bytes = u8;

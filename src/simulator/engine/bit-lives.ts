@@ -43,6 +43,12 @@ export class BitLives {
     });
   }
 
+  /** Copies who is up as the calls of this round leave. @param at bits[nodes] */
+  noteAwake(at: number): void {
+    const first = this.#run.at("upBits") / 4;
+    this.#run.words.copyWithin(at / 4, first, first + Math.ceil(this.#run.task.plan.nodes / 32));
+  }
+
   #write(worker: number, moment: number, outages: number): void {
     const { words, task } = this.#run;
     const { nodes, workers, environment } = task.plan;

@@ -41,8 +41,13 @@ export function bitFields(nodes: number, workers: number): FieldSpec[] {
   return [informed, { name: "next", type: "bits", count: padded * workers, meaning }];
 }
 
+/** Of one worker; see callRound in assembly/runtime/bit-calls.ts. */
+export function scratchBytes(fanout: number): number {
+  return (fanout + 3) * BLOCK_BYTES;
+}
+
 export function bitMachine(nodes: number, workers: number, fanout: number): FieldSpec[] {
-  const scratch = (fanout + 2) * BLOCK_BYTES;
+  const scratch = scratchBytes(fanout);
   const fields: FieldSpec[] = [
     controlField(),
     { name: "scratch", type: "u8", count: scratch * workers, meaning: "blocks of draws" },

@@ -2,12 +2,21 @@
  * The fast path: rounds of a rumor as bit operations. The workers share the callers, and each
  * writes its own `next` field; then each merges its own range of all of them.
  */
+import * as COUNT from "../../../assembly/runtime/round-counts.js";
 import { PARTS_MAX } from "./control.js";
 import { BitLives } from "./bit-lives.js";
+import { Overlay } from "./overlay.js";
 import { ownRange } from "./shards.js";
 import type { Job } from "./team.js";
 import type { PackedResult, TrialRun } from "./trial-run.js";
-import { COUNTERS, bucketBytes, bucketCapacity, markWords, paddedBytes } from "./bit-plan.js";
+import {
+  COUNTERS,
+  bucketBytes,
+  bucketCapacity,
+  markWords,
+  paddedBytes,
+  scratchBytes,
+} from "./bit-plan.js";
 
 const BLOCK_NODES = 1024;
 /** Fewest blocks of a part of a round, which takes about a tenth of a millisecond. */
@@ -16,9 +25,6 @@ const PART_BLOCKS = 32;
 const BUCKETED_PARTS = 34;
 /** Marks are worth it while they are set for less than about this share of the groups (measured). */
 const MARKED_SHARE = 0.5;
-
-/** Counters of a round; see assembly/runtime/bit-calls.ts. */
-const ROUND_COUNTS = 7;
 
 interface Directions {
   readonly push: boolean;
@@ -63,6 +69,9 @@ function runRounds(parts: Rounds): PackedResult {
   parts.clear();
   run.words[(run.at("informed") >>> 2) + (origin >>> 5)]! |= 1 << origin;
   lives?.markHits();
+  const overlay = task.plan.overlay && new Overlay(run, task.plan.overlay);
+  overlay?.open();
+  overlay?.note();
   const start = task.now();
   let rounds = 0;
   let stopped = run.stopReason(rounds);
@@ -70,7 +79,13 @@ function runRounds(parts: Rounds): PackedResult {
     lives?.update(rounds);
     parts.call(rounds, lives === undefined ? mark(parts) : 0);
     parts.merge();
+    // As on the path of messages, views change when the calls of a round have left, from the second round on.
+    if (overlay !== undefined && rounds > 0) {
+      lives?.noteAwake(run.at("overlayAwake"));
+      overlay.runRound(rounds * task.plan.roundTicks + 1);
+    }
     stopped = closeRound(run, directions, ++rounds);
+    overlay?.note();
   }
   const elapsedMs = task.now() - start;
   const digest = run.digest();
@@ -98,14 +113,15 @@ function closeRound(
   rounds: number,
 ): PackedResult["stopped"] | undefined {
   const { plan } = run.task;
-  const [pushed = 0, replied = 0, lost = 0, gained = 0, counted = 0, live = 0, known = 0] =
-    sum(run);
-  const sent = pushed + replied;
+  const at = (counter: number): number => sum(run, counter);
+  const [lost, gained] = [at(COUNT.LOST), at(COUNT.GAINED)];
+  const sent = at(COUNT.PUSHED) + at(COUNT.REPLIED);
   // A call that carries the rumor is a copy.
   const silent = plan.nodes - (push ? run.informed : 0);
-  const requests = plan.fields.upBits !== undefined ? counted : pull ? silent * plan.fanout : 0;
-  if (plan.environment.mortal) run.live = live;
-  run.note(rounds, plan.environment.mortal ? known - run.informed : gained, {
+  const requests =
+    plan.fields.upBits !== undefined ? at(COUNT.REQUESTS) : pull ? silent * plan.fanout : 0;
+  if (plan.environment.mortal) run.live = at(COUNT.LIVE);
+  run.note(rounds, plan.environment.mortal ? at(COUNT.LIVE_INFORMED) - run.informed : gained, {
     sent,
     requests,
     lost,
@@ -138,15 +154,15 @@ function call(
   const blocks = Math.ceil(nodes / BLOCK_NODES);
   const small = Math.min(PARTS_MAX, Math.max(workers, Math.floor(blocks / PART_BLOCKS)));
   const nextAt = run.at("next") + worker * paddedBytes(nodes);
-  const scratchAt = run.at("scratch") + worker * (fanout + 2) * 4096;
+  const scratchAt = run.at("scratch") + worker * scratchBytes(fanout);
   const bucketsAt = bucketShift === 0 ? 0 : run.at("buckets") + worker * bucketBytes(nodes, fanout);
   const asks = !pull ? 0 : plan.posts.losesRequests ? 2 : 1;
   const rule = [nodes, Number(push), asks, fanout, seed] as const;
-  const { upBits, offsets, targets } = plan.fields;
-  const around =
-    upBits && ([upBits.at, paddedBytes(nodes), offsets?.at ?? 0, targets?.at ?? 0] as const);
+  const { upBits, offsets, targets, overlayState } = plan.fields;
+  const graphAt = (overlayState ?? offsets)?.at ?? 0;
+  const around = upBits && ([upBits.at, paddedBytes(nodes), graphAt, targets?.at ?? 0] as const);
   const resultAt = resultsOf(run, worker);
-  run.doubles.fill(0, resultAt / 8, resultAt / 8 + ROUND_COUNTS);
+  run.doubles.fill(0, resultAt / 8, resultAt / 8 + COUNT.ROUND_COUNTS);
   const isBucketed = bucketShift !== 0 && marksAt === 0 && around === undefined;
   const parts = isBucketed ? workers * Math.ceil(BUCKETED_PARTS / workers) : small;
   run.team.share(parts, ownRange(parts, worker, workers)[0], (part) => {
@@ -197,18 +213,17 @@ function merge(run: TrialRun, worker: number): void {
   const [informedAt, nextAt] = [run.at("informed"), run.at("next")];
   const stride = paddedBytes(plan.nodes);
   const resultAt = resultsOf(run, worker);
-  run.doubles[resultAt / 8 + 3] =
+  run.doubles[resultAt / 8 + COUNT.GAINED] =
     kernels.mergeRound(informedAt, nextAt, stride, plan.workers, first, end) >>> 0;
   if (plan.environment.mortal)
     kernels.countUp(informedAt, run.at("upBits") + 2 * stride, first, end, resultAt);
 }
 
-/** Sums the counters of all workers. */
-function sum(run: TrialRun): number[] {
-  const total = new Array<number>(ROUND_COUNTS).fill(0);
+/** A counter of all workers. */
+function sum(run: TrialRun, counter: number): number {
+  let total = 0;
   for (let worker = 0; worker < run.task.plan.workers; worker++) {
-    const cell = resultsOf(run, worker) / 8;
-    for (let i = 0; i < ROUND_COUNTS; i++) total[i]! += run.doubles[cell + i]!;
+    total += run.doubles[resultsOf(run, worker) / 8 + counter]!;
   }
   return total;
 }

@@ -34,7 +34,10 @@ export function pickOrigin(network: Network, seed: number): Origin {
     }
     const { offsets } = topology.csr;
     if (topology.csr.targets.length > 0 && offsets[origin] === offsets[origin + 1]) continue;
-    return { origin, reachable: topology.isConnected === true ? topology.nodes : search(topology, origin) };
+    return {
+      origin,
+      reachable: topology.isConnected === true ? topology.nodes : search(topology, origin),
+    };
   }
   throw new InputError(
     "environment must leave nodes up at the start, so that one can start the rumor; got none",

@@ -73,9 +73,11 @@ export class Overlay {
     this.#writeNeighbours();
   }
 
+  /** The bit path reads the views themselves. */
   #writeNeighbours(): void {
     const { backend, task } = this.#run;
-    const { nodes, fields } = task.plan;
+    const { nodes, fields, path } = task.plan;
+    if (path === "bits") return;
     backend.kernels.writeNeighbours(this.#context, nodes, fields.offsets!.at, fields.targets!.at);
   }
 

@@ -301,7 +301,9 @@ function bitSurroundings(
   tables: DelayTables,
 ): FieldSpec[] {
   if (settings.network.topology.kind === "complete" && outages.length === 0) return [];
-  return [...topologyFields(settings, tables, 1), ...upFields(settings.nodes, outages.length)];
+  const views = liveViews(settings.network.topology);
+  const graph = views ? overlayFields(views, settings.nodes) : topologyFields(settings, tables, 1);
+  return [...graph, ...upFields(settings.nodes, outages.length)];
 }
 
 function fieldsByName(
@@ -369,7 +371,6 @@ function pathOf(
   const isPlain =
     protocol.bitRounds !== undefined &&
     !observe &&
-    liveViews(network.topology) === undefined &&
     network.selection === undefined &&
     network.zones === undefined &&
     (parameters.activeRounds ?? 0) === 0 &&

@@ -58,7 +58,12 @@ export function buildCsr(edges: Edges, options: { readonly symmetric: boolean })
 }
 
 /** Appends each target to the row of its source. @param next the first free entry of each row; is moved on */
-function distribute(rows: Uint32Array, next: Uint32Array, sources: Uint32Array, targets: Uint32Array): void {
+function distribute(
+  rows: Uint32Array,
+  next: Uint32Array,
+  sources: Uint32Array,
+  targets: Uint32Array,
+): void {
   for (let edge = 0; edge < sources.length; edge++) rows[next[sources[edge]!]!++] = targets[edge]!;
 }
 
@@ -99,7 +104,8 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
       mirrored += isCaller;
       own += isCaller ^ 1;
       if (peer === last) {
-        if (isCaller === 1 && !dialsFirst(node, peer)) callers[(kept - 1) >> 3]! |= 1 << ((kept - 1) & 7);
+        if (isCaller === 1 && !dialsFirst(node, peer))
+          callers[(kept - 1) >> 3]! |= 1 << ((kept - 1) & 7);
       } else if (peer !== node) {
         callers[kept >> 3]! |= isCaller << (kept & 7);
         targets[kept++] = last = peer;

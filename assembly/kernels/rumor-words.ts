@@ -1,0 +1,102 @@
+/**
+ * What all rounds of the bit path do for 32 callers at once. Bit i of a word belongs to caller i, whose peer is word i of
+ * u32[32] at `calls`. Twin: src/shared/kernels/rumor-words.ts.
+ */
+import { drawBelow, rejectBelow } from "./random";
+import { NEIGHBOUR } from "../runtime/peer-words";
+
+/** true when no node of the block of 1024 at `at` is informed. */
+export function isBlank(at: u32): bool {
+  let any = v128.load(at);
+  for (let offset: u32 = 16; offset < 128; offset += 16) any = v128.or(any, v128.load(at + offset));
+  return !v128.any_true(any);
+}
+
+/** Bit i of the result: word i of u32[32] at `at` lies below `below`. */
+export function lossMask(at: u32, below: u32): u32 {
+  const limit = i32x4.splat(below);
+  let mask: u32 = 0;
+  for (let i: u32 = 0; i < 32; i += 4) {
+    mask |= <u32>i32x4.bitmask(i32x4.lt_u(v128.load(at + (i << 2)), limit)) << i;
+  }
+  return mask;
+}
+
+/** Bit i of the result: peer i has its bit in both fields. */
+export function peersInBoth(oneAt: u32, otherAt: u32, calls: u32): u32 {
+  let bits: u32 = 0;
+  for (let end = calls + 128; end != calls;) {
+    end -= 16;
+    bits = (bits << 4) | inBoth(oneAt, otherAt, load<u32>(end)) | (inBoth(oneAt, otherAt, load<u32>(end, 4)) << 1) |
+      (inBoth(oneAt, otherAt, load<u32>(end, 8)) << 2) | (inBoth(oneAt, otherAt, load<u32>(end, 12)) << 3);
+  }
+  return bits;
+}
+
+function inBoth(oneAt: u32, otherAt: u32, peer: u32): u32 {
+  const offset = (peer >>> 5) << 2;
+  return ((load<u32>(oneAt + offset) & load<u32>(otherAt + offset)) >>> peer) & 1;
+}
+
+/**
+ * Replaces the random words of a block of 1024 nodes by neighbours. A node that does not call gets 0.
+ * @param callersAt bits[1024], then a spare word. A node with no neighbour left for this slot loses its bit.
+ * @param startsAt, endsAt u32[1024]: the neighbours of a node are these words at `targetsAt`
+ * @param first node of the first word
+ */
+export function pickNeighbours(
+  wordsAt: u32, callersAt: u32, startsAt: u32, endsAt: u32, targetsAt: u32, slot: u32, fanout: u32, seed: u32, round: u32,
+  first: u32,
+): void {
+  const zeroAt = callersAt + 128;
+  store<u32>(zeroAt, 0);
+  const slots = i32x4.splat(slot), fanouts = i32x4.splat(fanout), targets = i32x4.splat(targetsAt);
+  const zeros = i32x4.splat(zeroAt), bits = i32x4(1, 2, 4, 8);
+  for (let word: u32 = 0; word < 128; word += 4) {
+    const callers = load<u32>(callersAt + word);
+    let having: u32 = 0;
+    for (let lane: u32 = 0; lane < 32; lane += 4) {
+      const at = (word << 5) + (lane << 2);
+      if (callers == 0) {
+        v128.store(wordsAt + at, zeros);
+        continue;
+      }
+      const starts = v128.load(startsAt + at);
+      const degrees = i32x4.sub(v128.load(endsAt + at), starts);
+      const low = i64x2.extmul_low_i32x4_u(v128.load(wordsAt + at), degrees);
+      const high = i64x2.extmul_high_i32x4_u(v128.load(wordsAt + at), degrees);
+      const calls = v128.and(i32x4.eq(v128.and(i32x4.splat(callers >>> lane), bits), bits), i32x4.gt_s(degrees, slots));
+      const chooses = i32x4.gt_s(degrees, fanouts);
+      const places = v128.bitselect(v128.shuffle<i32>(low, high, 1, 3, 5, 7), slots, chooses);
+      v128.store(wordsAt + at, v128.bitselect(i32x4.add(targets, i32x4.shl(i32x4.add(starts, places), 2)), zeros, calls));
+      having |= <u32>i32x4.bitmask(calls) << lane;
+      // The exact limit of biased words needs a division, and is less than the degree.
+      const rests = v128.shuffle<i32>(low, high, 0, 2, 4, 6);
+      const unsure = v128.and(v128.and(calls, chooses), i32x4.lt_u(rests, degrees));
+      if (v128.any_true(unsure)) {
+        replaceBiased(wordsAt + at, startsAt + at, endsAt + at, targetsAt, rests, unsure, seed, NEIGHBOUR | slot, round, first + (at >>> 2));
+      }
+    }
+    store<u32>(callersAt + word, having);
+  }
+  // These loads wait for main memory. In a loop of their own they overlap.
+  for (let at = wordsAt; at < wordsAt + 4096; at += 8) {
+    store<u32>(at, load<u32>(load<u32>(at)));
+    store<u32>(at, load<u32>(load<u32>(at, 4)), 4);
+  }
+}
+
+/** Picks again for the marked ones of four nodes, where the low half of their product shows a biased word. */
+function replaceBiased(
+  edgesAt: u32, startsAt: u32, endsAt: u32, targetsAt: u32, rests: v128, marked: v128, seed: u32, purpose: u32, round: u32,
+  node: u32,
+): void {
+  for (let lane: u32 = 0; lane < 4; lane++) {
+    const start = load<u32>(startsAt + (lane << 2));
+    const degree = load<u32>(endsAt + (lane << 2)) - start;
+    if (((i32x4.bitmask(marked) >>> lane) & 1) != 0 && <u32>i32x4.extract_lane(rests, 0) < rejectBelow(degree)) {
+      store<u32>(edgesAt + (lane << 2), targetsAt + ((start + drawBelow(seed, purpose, round, node + lane, degree)) << 2));
+    }
+    rests = v128.shuffle<i32>(rests, rests, 1, 2, 3, 0);
+  }
+}

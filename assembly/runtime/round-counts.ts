@@ -1,0 +1,13 @@
+/** Counts of a round on the bit path: indices of the doubles to which a worker adds. */
+
+/** Copies of the rumor in calls and in answers, and the copies that were lost. */
+export const PUSHED: u32 = 0;
+export const REPLIED: u32 = 1;
+export const LOST: u32 = 2;
+/** Nodes that the round informed. */
+export const GAINED: u32 = 3;
+/** Only bit-calls.ts counts these: calls without the rumor, nodes that are up, and the informed ones among them. */
+export const REQUESTS: u32 = 4;
+export const LIVE: u32 = 5;
+export const LIVE_INFORMED: u32 = 6;
+export const ROUND_COUNTS: u32 = 7;

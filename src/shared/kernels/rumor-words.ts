@@ -1,0 +1,81 @@
+/** Twin of assembly/kernels/rumor-words.ts. */
+import { NEIGHBOUR } from "../../../assembly/runtime/peer-words.js";
+import { mulHigh, u32 } from "./memory.js";
+import { drawBelow, rejectBelow } from "./random.js";
+
+/** true when no node of the block of 1024 at `at` is informed. */
+export function isBlank(at: number): boolean {
+  const first = at >>> 2;
+  let any = 0;
+  for (let i = first; i < first + 32; i++) any |= u32[i]!;
+  return any === 0;
+}
+
+/** Bit i of the result: word i of u32[32] at `at` lies below `below`. */
+export function lossMask(at: number, below: number): number {
+  const first = at >>> 2;
+  let mask = 0;
+  for (let i = 0; i < 32; i++) {
+    if (u32[first + i]! < below) mask |= 1 << i;
+  }
+  return mask;
+}
+
+/** Bit i of the result: peer i has its bit in both fields. */
+export function peersInBoth(oneAt: number, otherAt: number, calls: number): number {
+  const words = u32;
+  const one = oneAt >>> 2;
+  const other = otherAt >>> 2;
+  const first = calls >>> 2;
+  let bits = 0;
+  for (let i = 0; i < 32; i++) {
+    const peer = words[first + i]!;
+    bits |= (((words[one + (peer >>> 5)]! & words[other + (peer >>> 5)]!) >>> peer) & 1) << i;
+  }
+  return bits;
+}
+
+/**
+ * Replaces the random words of a block of 1024 nodes by neighbours. A node that does not call gets 0.
+ * @param callersAt bits[1024], then a spare word. A node with no neighbour left for this slot loses its bit.
+ * @param startsAt, endsAt u32[1024]: the neighbours of a node are these words at `targetsAt`
+ * @param first node of the first word
+ */
+export function pickNeighbours(
+  wordsAt: number,
+  callersAt: number,
+  startsAt: number,
+  endsAt: number,
+  targetsAt: number,
+  slot: number,
+  fanout: number,
+  seed: number,
+  round: number,
+  first: number,
+): void {
+  const words = u32;
+  const peers = wordsAt >>> 2;
+  const callers = callersAt >>> 2;
+  const zero = callers + 32;
+  words[zero] = 0;
+  for (let i = 0; i < 1024; i++) {
+    const word = words[peers + i]!;
+    words[peers + i] = zero;
+    if (((words[callers + (i >>> 5)]! >>> i) & 1) === 0) continue;
+    const start = words[(startsAt >>> 2) + i]!;
+    const degree = words[(endsAt >>> 2) + i]! - start;
+    if (degree <= slot) {
+      words[callers + (i >>> 5)]! ^= 1 << i;
+      continue;
+    }
+    let place = degree <= fanout ? slot : mulHigh(word, degree);
+    // The exact limit of biased words needs a division, and is less than the degree.
+    const rest = Math.imul(word, degree) >>> 0;
+    if (degree > fanout && rest < degree && rest < rejectBelow(degree)) {
+      place = drawBelow(seed, NEIGHBOUR | slot, round, first + i, degree);
+    }
+    words[peers + i] = (targetsAt >>> 2) + start + place;
+  }
+  // These loads wait for main memory. In a loop of their own they overlap.
+  for (let at = peers; at < peers + 1024; at++) words[at] = words[words[at]!]!;
+}

@@ -1,0 +1,100 @@
+/** Twin of assembly/kernels/view-swaps.ts: one node after the other. */
+import { u16, u32, u8 } from "./memory.js";
+import { listSlots, shuffleFront, slotOf } from "./view-rows.js";
+
+/** Nodes of a batch. Position i of the list of node k is byte i * LANES + k. */
+const LANES = 64;
+
+/**
+ * For each of u32[64] nodes: positions from .. to - 1 of the list 0 .. size - 1 after shuffleFront.
+ * @param listsAt u8[to * 64]
+ * @param workAt  u32[128]; its content afterwards differs between the twins
+ */
+export function shuffleFronts(
+  listsAt: number,
+  workAt: number,
+  nodesAt: number,
+  from: number,
+  to: number,
+  size: number,
+  seed: number,
+  purpose: number,
+  round: number,
+): void {
+  const bytes = u8;
+  for (let lane = 0; lane < LANES; lane++) {
+    listSlots(workAt, size);
+    shuffleFront(workAt, from, to, size, seed, purpose, round, u32[(nodesAt >>> 2) + lane]!);
+    for (let i = from; i < to; i++) bytes[listsAt + i * LANES + lane] = bytes[workAt + i]!;
+  }
+}
+
+/** marks[id mod MARKS] = call in which a row last had such an id. */
+const MARKS = 4096;
+const marks = new Int32Array(MARKS);
+let call = 0;
+
+/**
+ * Swaps the listed entries of two full rows, unless one row has an entry that the other would give. In place of its
+ * entry `first` the row gives `id` with age 0.
+ * @param list     positions 1 .. count - 1 of shuffleFronts, in a list where slots 0 and `first` have changed places; is changed
+ * @param peerList positions 0 .. count - 1 of shuffleFronts
+ * @returns 0 when the rows stay as they were
+ */
+export function swapListed(
+  row: number,
+  peerRow: number,
+  slots: number,
+  list: number,
+  peerList: number,
+  count: number,
+  first: number,
+  id: number,
+): number {
+  const bytes = u8;
+  const words = u32;
+  const halves = u16;
+  const own = row >>> 2;
+  const other = peerRow >>> 2;
+  const end = count * LANES;
+  bytes[list] = first;
+  for (let k = LANES; k < end; k += LANES) if (bytes[list + k] === first) bytes[list + k] = 0;
+  const replaced = words[own + first]!;
+  words[own + first] = id;
+  const isKnown = hasListed(other, slots, own, list, end);
+  words[own + first] = replaced;
+  if (isKnown || hasListed(own, slots, other, peerList, end)) return 0;
+  const ages = 2 * (own + slots);
+  const peerAges = 2 * (other + slots);
+  words[own + first] = id;
+  halves[ages + first] = 0;
+  for (let k = 0; k < end; k += LANES) {
+    const slot = bytes[list + k]!;
+    const peerSlot = bytes[peerList + k]!;
+    const given = words[own + slot]!;
+    const age = halves[ages + slot]!;
+    words[own + slot] = words[other + peerSlot]!;
+    halves[ages + slot] = halves[peerAges + peerSlot]!;
+    words[other + peerSlot] = given;
+    halves[peerAges + peerSlot] = age;
+  }
+  return 1;
+}
+
+/** true when the taker has an id that is in a listed slot of the giver. Both are indices of words. */
+function hasListed(
+  taker: number,
+  slots: number,
+  giver: number,
+  list: number,
+  end: number,
+): boolean {
+  const words = u32;
+  const mark = (call = (call + 1) | 0);
+  for (let at = taker; at < taker + slots; at++) marks[words[at]! & (MARKS - 1)] = mark;
+  for (let k = 0; k < end; k += LANES) {
+    const id = words[giver + u8[list + k]!]!;
+    if (marks[id & (MARKS - 1)] === mark && slotOf(taker << 2, slots, id) < slots) return true;
+  }
+  return false;
+}
