@@ -9,7 +9,7 @@
  *   --workers           only the times of two workers beside one
  *   --peers             overlays and DHTs of a million nodes instead; see peers.ts
  *   --models [--against DIR] [NAME ...] every protocol, or those named, at a million nodes instead; see models.ts
- *   --nodes COUNT       with --models: so many nodes instead of a million
+ *   --nodes COUNT       with --models: this many nodes instead of a million
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -25,7 +25,7 @@ import type * as Workers from "./workers.js";
 const ROUNDS = 5;
 /** Of one setting in one round; the first also waits for compilers and fresh memory, so the fastest counts. */
 const TRIALS = 3;
-/** A large trial takes seconds, in which the speed of the machine changes. So many small trials take about as long. */
+/** A large trial takes seconds, in which the speed of the machine changes. This many small trials take about as long. */
 const SMALL_TRIALS = 201;
 const BOTH = ["wasm", "ts"] as const;
 

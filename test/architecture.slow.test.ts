@@ -118,7 +118,7 @@ describe("this repository", () => {
   it("gives every word of the context one place", () => {
     const text = sources.get("assembly/runtime/context.ts")!;
     const words = text.slice(0, text.indexOf("export const FIELDS"));
-    /** Names that begin a table of so many words. */
+    /** Names that begin a table of this many words. */
     const tables: Readonly<Record<string, number>> = { TURNS: 12 };
     // Limits, and the one place that counts doubles, are no words.
     const isWord = (name: string): boolean => !name.endsWith("_MAX") && name !== "TICKS_PER_MS";

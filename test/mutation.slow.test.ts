@@ -20,7 +20,7 @@ describe("a mutant of one backend", () => {
     const executor = await inlineExecutor("wasm", OPTIONS);
     const { digests: whole, origin } = executor.runTrial(11);
     const source = readFileSync(artifact("backend-ts.js"), "utf8");
-    // The bundler numbers names that stand in several modules.
+    // The bundler numbers names that are in several modules.
     const original = /since\(c, node\) <= (round\d*) \+ 1/g;
     expect(source.match(original)?.length).toBe(1);
     for (const [name, text] of [

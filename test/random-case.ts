@@ -21,7 +21,7 @@ export interface RandomCase extends InlineOptions {
 
 /** More than there are cases in any test. */
 const REPLACED_BY = 1000;
-/** A shard has so many nodes at least. */
+/** A shard has this many nodes at least. */
 const SHARD_NODES = 1024;
 
 /**
@@ -60,7 +60,7 @@ export async function randomCase(index: number): Promise<RandomCase> {
   const spec: NetworkSpec = {
     topology: nodes < 12 && !isLinked ? "complete" : nodes < 12 ? "grid" : topology,
     latency: event ? pick(delays) : "round",
-    // Half of the messages of so many nodes, sent again, are more than memory holds too.
+    // Half of the messages of this many nodes, sent again, are more than memory holds too.
     lossRatio: pick(isCrowded ? [0, 0, 0.1, 0.1] : [0, 0, 0.1, 0.5]),
   };
   const timed: NetworkSpec = { ...spec, ...latencyFields(spec.latency) };

@@ -1,5 +1,5 @@
 /**
- * Makes reports/sample.html and the screenshots in docs/ anew: npx node tools/sample.ts
+ * Makes reports/sample.html and the screenshots in docs/ again: npx node tools/sample.ts
  * Its times are only as good as the machine is quiet. Takes a few minutes.
  */
 import { execFileSync } from "node:child_process";

@@ -16,7 +16,7 @@ interface Shot {
   readonly scheme: "light" | "dark";
   /** Only this element. */
   readonly part?: string;
-  /** Only so many pixels from the top of the element. */
+  /** Only this many pixels from the top of the element. */
   readonly tall?: number;
   /** true: a trial runs in the page first. */
   readonly run?: boolean;

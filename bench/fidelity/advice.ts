@@ -1,6 +1,6 @@
 /**
  * The proof of `hearsay advise`: a real cluster starts with a file, and again with the proposed diff applied to it.
- * Each time members crash, and the measured time stands beside the predicted one.
+ * Each time members crash, and the measured time is beside the predicted one.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,9 +1,9 @@
 /**
  * `node bench/harness/detect.ts [--changes 0,5,10] [--runs 10] [--only random/raw-words/ts] [--quads 20]`: how often a
- * change of so many % is called a regression: by the paired sampler, by tinybench, one side after the other, by vitest's
+ * change of this many % is called a regression: by the paired sampler, by tinybench, one side after the other, by vitest's
  * bench.compare, both sides in one process, and by hyperfine, whole processes. The last is left out where it is not
  * installed. HEAD is copied and built once for each change and once for the base, each in a folder of its own; the
- * changed copies' TypeScript rawWords gets a real extra loop over so many % of its words. At 0 every red is a false one.
+ * changed copies' TypeScript rawWords gets a real extra loop over this many % of its words. At 0 every red is a false one.
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,7 +1,7 @@
 /**
  * `node bench/harness/overhead.ts`: what the harness itself adds to a block: its loop with empty calls, two readings of
  * each clock, and a turn of messages between blocks, which is outside of what is timed. The goal is less than 0.5 % of a
- * block of 2 ms. For each bench the loop's own share stands in the record (`overhead`); this one's call takes some 4 us.
+ * block of 2 ms. For each bench the loop's own share is in the record (`overhead`); this one's call takes some 4 us.
  */
 import { median } from "../built.ts";
 import { Child } from "./child.ts";

@@ -5,7 +5,7 @@
  *
  * A run takes one of PARTS parts of the suite in turn: a third is some 50 rows, the size of run that the goal speaks of,
  * and every row is seen in a third of the runs. The sides change places each time round the suite, so that what one copy
- * keeps shows as slower in every second run of a row. Finished runs are kept in OUT/runs.jsonl: the same command goes on
+ * keeps shows as slower in every second run of a row. Finished runs are kept in OUT/runs.jsonl: the same command continues
  * where it was stopped.
  */
 import { execFileSync } from "node:child_process";

@@ -15,7 +15,7 @@ import {
 } from "./bench.js";
 import { packageOf } from "./absent.js";
 
-/** Short inputs are hashed until so many bytes are done; as in bench/native/xxhash.c. */
+/** Short inputs are hashed until this many bytes are done; as in bench/native/xxhash.c. */
 const TOTAL_BYTES = 2 ** 18;
 const SIZES = [8, 32, 2 ** 10, 2 ** 15, 2 ** 20, 2 ** 24];
 

@@ -169,7 +169,7 @@ async function blockBytes(given: Parameters): Promise<Estimate> {
   return exactly(bytes - FRAME_BYTES);
 }
 
-/** Of so many transactions, born within a moment, half are born at each of two nodes. */
+/** Of this many transactions, born within a moment, half are born at each of two nodes. */
 const BACKLOG = 128;
 const BUCKET = 420;
 

@@ -45,7 +45,7 @@ async function measure(parameters: Parameters, effort: Effort): Promise<Outcome>
       block_interval_s: exactly(interval),
       mean_interval_s: exactly(interval),
       blocks_per_min: exactly(60 / interval),
-      // A transaction waits for half an interval in the mean; the time of its block is that of the precommits.
+      // A transaction waits for half an interval on average; the time of its block is that of the precommits.
       tx_latency_mean_s: exactly(interval / 2 + precommit),
       tx_latency_min_s: exactly(precommit),
     },

@@ -26,7 +26,7 @@ const LOOKUPS: Readonly<Record<Effort, number>> = { quick: 1500, normal: 4000, f
 const MILLION = 1e6;
 const HEADER_BYTES = 28;
 const LATENCY_MS = 10;
-/** In the measured networks 20 nodes joined at a time, each in about so many ms at this latency. */
+/** In the measured networks 20 nodes joined at a time, each in about this many ms at this latency. */
 const JOIN_MS = 100;
 const JOINING = 20;
 

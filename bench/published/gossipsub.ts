@@ -19,7 +19,7 @@ const NEVER_BYTES = 10_485_760;
 
 async function loopback(given: Parameters, effort: Effort): Promise<Outcome> {
   const nodes = Number(given.nodes);
-  // Each node dials so many others, and no pair has two links.
+  // Each node dials this many others, and no pair has two links.
   const links = {
     topology: "small-world",
     rewire: 1,

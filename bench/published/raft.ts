@@ -185,7 +185,7 @@ async function measureEtcd(parameters: Parameters, effort: Effort): Promise<Outc
 
 export const etcdFigures: PublishedSource = { id: "etcd-loopback", measure: measureEtcd };
 
-/** Uplinks of 8 Mbit/s carry so many bytes in a ms; clients ask for half as much again. */
+/** Uplinks of 8 Mbit/s carry this many bytes in a ms; clients ask for half as much again. */
 const UPLINK_BYTES = 1000;
 const OVERLOAD = 1.5;
 const SECONDS = 10;

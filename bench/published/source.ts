@@ -87,7 +87,7 @@ interface Tolerance {
   readonly oracle_se?: number;
 }
 
-/** Where a source names no number of standard errors, this many of ours are allowed for. */
+/** Where a source names no number of standard errors, this many of our own are allowed for. */
 const STANDARD_ERRORS = 3;
 /** A soft case fails beyond this many times its tolerance. */
 const GROSS = 3;

@@ -9,7 +9,7 @@ import type { Values } from "./read/rules.js";
 import { valueText } from "./read/values.js";
 import type { Question, Study } from "./study.js";
 
-/** So many trials are enough to drop values that clearly miss a goal. */
+/** This many trials are enough to drop values that clearly miss a goal. */
 const GLANCE = 6;
 /** Bytes that differ by less are equal. */
 const BYTES_NOISE = 0.03;

@@ -8,7 +8,7 @@ type Position = "x" | "y";
 
 const BYTE_TICKS_MAX = 6;
 
-/** Options of a value axis. The y title stands above the plot (see labels.ts), not sideways. */
+/** Options of a value axis. The y title is above the plot (see labels.ts), not sideways. */
 export function valueAxis(
   axis: Axis,
   position: Position,
@@ -123,7 +123,7 @@ function tickText(value: number, axis: Axis): string {
 }
 
 /**
- * Options of an axis that only holds rows: names stand above the rows, see labels.ts.
+ * Options of an axis that only holds rows: names are above the rows, see labels.ts.
  * @param below free space under the last row, in rows
  */
 export function rowAxis(rows: number, below = 0): ScaleOptions<"linear"> {

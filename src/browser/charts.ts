@@ -175,7 +175,7 @@ function walkByKeyboard(canvas: HTMLCanvasElement, model: ChartModel, current: (
       ArrowUp: () => (place.datasetIndex = (place.datasetIndex + seriesCount - 1) % seriesCount),
       Escape: () => (place.index = -1),
     };
-    // The rows of a forest stand below each other, so that up and down go along them.
+    // The rows of a forest are below each other, so that up and down go along them.
     const key = isForest ? (FOREST_KEYS[event.key] ?? event.key) : event.key;
     const move = moves[key];
     if (move === undefined) return;

@@ -181,7 +181,7 @@ export function overlaps(a: Box, b: Box): boolean {
 /** Rows closer than this, in pixels: names are smaller and stand higher, clear of the figures. */
 const DENSE_PITCH = 36;
 
-/** From this width of a chart on, in pixels, names of rows stand beside their rows and not above them. */
+/** From this width of a chart on, in pixels, names of rows are beside their rows and not above them. */
 const BESIDE_WIDTH = 640;
 /** Share of the width for those names, and for the figures at the right edge, in pixels. */
 const NAME_SHARE = 0.3;
@@ -255,7 +255,7 @@ export function rowLabels(
 /** Where a row ends below its marks, in rows: the next one's name stands just below. */
 const ROW_END = 0.42;
 
-/** Hairlines between rows whose names stand above them: of two marks the lower is near the next name. */
+/** Hairlines between rows whose names are above them: of two marks the lower is near the next name. */
 export function rowRules(rows: number, theme: Theme): Plugin {
   return {
     id: "rowRules",

@@ -30,7 +30,7 @@ const DIRECTIONS = [
   [-0.7, 0.7],
 ] as const;
 
-/** @param done hears whether the names themselves stand in the plot */
+/** @param done hears whether the names themselves are in the plot */
 export function pointNames(
   model: ScatterModel,
   theme: Theme,
@@ -62,7 +62,7 @@ export function pointNames(
   };
 }
 
-/** Where marks lie on each other, so do their numbers: some can be read, and all stand in the list. */
+/** Where marks lie on each other, so do their numbers: some can be read, and all are in the list. */
 function besideMarks(chart: Chart, marks: readonly Mark[], texts: readonly string[]): Box[] {
   return marks.map(
     (mark, index) => boxesAround(mark, chart.ctx.measureText(texts[index]!).width)[0]!,

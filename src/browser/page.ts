@@ -5,7 +5,7 @@ import { keepChoices, restoreSelections } from "./choices.js";
 import { mountDownloads } from "./download.js";
 import { mountPicture } from "./picture.js";
 
-/** Returns the records that stand in the page; it is `ready` once its charts and its picture are painted. */
+/** Returns the records that are in the page; it is `ready` once its charts and its picture are painted. */
 export function mountPage(): readonly RunRecord[] {
   const records = JSON.parse(document.getElementById("records")!.textContent) as RunRecord[];
   document.documentElement.classList.add("live");

@@ -206,7 +206,7 @@ function createPlayer(
   return { toggle, stop };
 }
 
-/** Before so many nodes know, nothing can be seen. */
+/** Before this many nodes know, nothing can be seen. */
 const SEEN_SHARE = 0.001;
 
 /** Steps that are worth animating. */

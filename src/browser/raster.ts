@@ -8,7 +8,7 @@ import { sum } from "../shared/statistics/sum.js";
 /** A picture without its packed pixels. */
 export type PictureShape = Omit<Picture, "data" | "places">;
 
-/** Where nodes stand in a picture. */
+/** Where nodes are in a picture. */
 export interface CellLayout {
   readonly width: number;
   readonly height: number;
@@ -152,7 +152,7 @@ export function paintCells(
   const stateAt = (position: number): number => states[order?.[position] ?? position]!;
   for (let first = 0; first < states.length;) {
     const cell = cells?.[first] ?? first;
-    // Nodes that share a cell stand at positions that follow each other.
+    // Nodes that share a cell are at positions that follow each other.
     let end = first + 1;
     while (cells !== undefined && cells[end] === cell) end++;
     let state = stateAt((first + end - 1) >>> 1);

@@ -15,7 +15,7 @@ interface Size {
   readonly height: number;
 }
 
-/** @param hasKey whether names stand beside the plot and not in it */
+/** @param hasKey whether names are beside the plot and not in it */
 export function chartSvg(
   model: ChartModel,
   config: ChartConfiguration,

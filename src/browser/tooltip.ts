@@ -1,4 +1,4 @@
-/** What stands beside the pointer, and what a keyboard reader hears: the same words for both. */
+/** What is beside the pointer, and what a keyboard reader hears: the same words for both. */
 import type { Chart, TooltipItem, TooltipOptions } from "chart.js";
 import type { Axis } from "../report/chart.js";
 import { formatValue } from "../report/format.js";

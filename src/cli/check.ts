@@ -1,4 +1,4 @@
-/** `hearsay check`: the laws of all protocols, tried on one of the user's. */
+/** `hearsay check`: the laws of all protocols, checked for a user's protocol. */
 import { checkNumber } from "../shared/check.js";
 import { TrialFailure } from "../shared/errors.js";
 import { commandText } from "../report/command-text.js";

@@ -27,7 +27,7 @@ export interface HeldVariant {
 
 const USAGE_BLOCKS = 24;
 const SIZES = 5;
-/** Times at one size: so many blocks of so many milliseconds, and a warm-up before the first. */
+/** Times at one size: this many blocks of this many milliseconds, and a warm-up before the first. */
 const BLOCKS = 5;
 const BLOCK_MS = 2;
 const WARM_UP_MS = 30;

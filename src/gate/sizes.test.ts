@@ -18,7 +18,7 @@ function built(files: Readonly<Record<string, string | Uint8Array>>): string {
   return root;
 }
 
-/** A module that is nothing but a custom section "x" with so many bytes. */
+/** A module that is nothing but a custom section "x" with this many bytes. */
 function module(bytes: number): Uint8Array {
   const preamble = [0x00, 0x61, 0x73, 0x6d, 0x01, 0x00, 0x00, 0x00];
   return Uint8Array.of(...preamble, 0, bytes + 2, 1, 0x78, ...new Uint8Array(bytes));

@@ -14,7 +14,7 @@ const DOTS_MAX = 2000;
 /** Reading a node takes up to 10 µs, so these are about half a second. */
 const READS = 60_000;
 const MOMENTS = { min: 48, max: 300 } as const;
-/** The picture goes on for this share of its time after the last change. */
+/** The picture continues for this share of its time after the last change. */
 const AFTER = 0.15;
 /** Beliefs rest for long and then change quickly. So a few dots are read this many times as often as all. */
 const PROBES = { dots: 16, perStride: 8 } as const;

@@ -6,7 +6,7 @@ import { InputError } from "../shared/errors.js";
 
 /** Much deeper than any record of hearsay (9). */
 const DEPTH_MAX = 64;
-/** Half of what V8 can hold as a string; a record of ours has less (src/simulator/run/record-size.ts). */
+/** Half of what V8 can hold as a string; a record of hearsay has less (src/simulator/run/record-size.ts). */
 export const JSON_CHARS_MAX = 2 ** 28;
 
 /** @param place names file and line in messages @throws InputError, one line */

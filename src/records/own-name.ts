@@ -2,7 +2,7 @@
 import { closeSync, lstatSync, openSync, readSync } from "node:fs";
 import { extname } from "node:path";
 
-/** Every file of hearsay declares its kind within this many bytes. A page's heading stands right behind its style. */
+/** Every file of hearsay declares its kind within this many bytes. A page's heading is right behind its style. */
 export const HEAD_BYTES = 65_536;
 
 /**

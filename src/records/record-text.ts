@@ -41,7 +41,7 @@ function* pieces(value: unknown, line: string): Generator<string> {
   yield `${line}${close}`;
 }
 
-/** What takes lines of its own, each with its name as written; undefined for what stands on one line. */
+/** What takes lines of its own, each with its name as written; undefined for what is on one line. */
 function entriesOf(value: unknown): (readonly [string, unknown])[] | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   if (Array.isArray(value)) {

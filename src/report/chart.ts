@@ -14,7 +14,7 @@ export interface Axis {
   readonly scale: "linear" | "log";
   readonly min?: number;
   readonly max?: number;
-  /** What stands at 1, 2, 3 ... instead of the number. */
+  /** Labels that replace the numbers 1, 2, 3 ... */
   readonly names?: readonly string[];
   /** A place beyond the scale for what has no value on it; `max` reaches past it. */
   readonly gutter?: { readonly at: number; readonly label: string };
@@ -41,7 +41,7 @@ interface ChartText extends ChartMarks {
   readonly summary: string;
 }
 
-/** Curves over a common x axis; the label stands beside the line where there is room. */
+/** Curves over a common x axis; the label is beside the line where there is room. */
 export interface LinesModel extends ChartText {
   readonly kind: "lines";
   readonly x: Axis;
@@ -61,7 +61,7 @@ export interface LineSeries {
   readonly isFaint?: boolean;
 }
 
-/** One horizontal bar per row, from zero, cut into parts; the total stands at its end. */
+/** One horizontal bar per row, from zero, cut into parts; the total is at its end. */
 export interface BarsModel extends ChartText {
   readonly kind: "bars";
   readonly x: Axis;
@@ -115,7 +115,7 @@ export interface ScatterPoint {
   /** Ends of the whisker, along y. */
   readonly low?: number;
   readonly high?: number;
-  /** Stands beside the point; where not all find room, numbers do, and the key explains them. */
+  /** Shown beside the point. If not all names fit, points get numbers, and the key explains them. */
   readonly name?: string;
   /** From 0 to 1: a ring instead of a full mark, the wider the more. */
   readonly ring?: number;
@@ -135,7 +135,7 @@ export interface ScatterLine {
 /** One thin row per bench: its change with its interval, before the band of changes that do not count. */
 export interface ForestModel extends ChartText {
   readonly kind: "forest";
-  /** Symmetric about zero; marks beyond it stand at its edge. */
+  /** Symmetric about zero; marks beyond it are at its edge. */
   readonly x: Axis & { readonly min: number; readonly max: number };
   readonly rows: readonly ForestRow[];
 }
@@ -189,7 +189,7 @@ export function withGoals<T extends ChartModel>(model: T, given: readonly GoalLi
   }, model);
 }
 
-/** Rows beyond are in the table only: a chart is a picture, not a list. */
+/** Further rows are only in the table, so that the chart stays readable. */
 export const CHART_ROWS_MAX = 40;
 
 export function renderChart(chart: ChartWithTable): string {
@@ -230,7 +230,7 @@ function isLongKey(model: ChartModel): boolean {
   return items.length > KEY_ITEMS_MAX;
 }
 
-/** Every line, part or marker with its name; the client hides it where names stand on the lines. */
+/** Every line, part or marker with its name; the client hides it where names are on the lines. */
 function keyItems(model: ChartModel): string {
   if (model.kind === "bars") {
     if (model.parts.length === 1) return "";

@@ -1,5 +1,5 @@
 /**
- * A report as data: what was asked, what came out, and sections of text, tables and charts. Each kind of record makes
+ * A report as data: what was asked, the answer, and sections of text, tables and charts. Each kind of record makes
  * one (run/, sweep/), each format of output renders it.
  */
 import type { ChartWithTable } from "./chart.js";
@@ -13,7 +13,7 @@ import type { Table } from "./table.js";
 
 /** What a page shows. */
 export interface PageContent {
-  /** "run", "sweep": where the report stands in an index. */
+  /** "run", "sweep": where the report is in an index. */
   readonly kind: string;
   readonly question: string;
   /** One sentence, and what qualifies it. */

@@ -16,13 +16,13 @@ export interface PageParts {
   readonly script?: string;
   /** A style sheet of its own, behind the one of all pages. */
   readonly look?: "microscope" | "playground" | undefined;
-  /** true: the script may compile WebAssembly that stands in the page, and start workers. */
+  /** true: the script may compile WebAssembly that is in the page, and start workers. */
   readonly runsWasm?: boolean;
   /** What an index shows for the page. */
   readonly about?: PageAbout;
 }
 
-/** Stands in the page as data, so that nobody reads it back from sentences. */
+/** Stored in the page as data, so that no code has to parse sentences. */
 export interface PageAbout {
   readonly kind: string;
   readonly question: string;

@@ -1,9 +1,9 @@
-/** The one door through which a record's text enters a page, a script block or a Markdown file. */
+/** Escapes all text of a record before it enters a page, a script block or a Markdown file. */
 
 /** Control codes, overrides of the writing direction, halves of surrogate pairs, and the two characters that XML forbids. */
 const UNPRINTABLE = /[\p{Cc}\p{Cs}\u202a-\u202e\u2066-\u2069\ufeff\ufffe\uffff]/gu;
 
-/** Text in which characters that act on a terminal, or turn the text around, are visible dots. */
+/** Replaces terminal control codes and direction overrides with visible dots. */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, "·");
 }
@@ -21,7 +21,7 @@ export function escape(text: string | number): string {
   return printable(String(text)).replace(/[&<>"']/g, (character) => ENTITIES[character] ?? "");
 }
 
-/** Text that escape has made safe, as it was. */
+/** Undoes the escaping. */
 export function unescape(html: string): string {
   return Object.entries(ENTITIES).reduceRight(
     (text, [character, entity]) => text.replaceAll(entity, character),
@@ -29,7 +29,7 @@ export function unescape(html: string): string {
   );
 }
 
-/** JSON for a script element: no `<` is left that could end it or open a comment, and no code that acts. */
+/** JSON for a script element: no `<` is left that could end it or open a comment, and no control code. */
 export function escapeJson(value: unknown): string {
   const escaped = (character: string): string =>
     `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;

@@ -10,7 +10,7 @@ import {
 
 /**
  * percent: a share 0..1. change: a share with its sign: 0.03 is +3 %. nodes: 1e6. milliseconds: axis of
- * times, the unit stands in the axis label.
+ * times, the unit is in the axis label.
  */
 export type Format =
   | "count"

@@ -29,7 +29,7 @@ export function machineLine(environment: Environment): string {
   return printable(parts.join(" · "));
 }
 
-/** What a reader must know before all figures. */
+/** Warnings that come before all figures. */
 export function quickNotes(records: readonly Origin[]): string[] {
   const isQuick = records.some(({ command }) => /\s--quick\b/.test(command));
   return isQuick ? ["This was measured with --quick, which is too short for a verdict."] : [];

@@ -28,7 +28,7 @@ export function ratioFinding(all: readonly NamedRatio[], nouns: string): string 
   const text = ({ name, ratio }: NamedRatio): string => `${formatValue(ratio, "ratio")} (${name})`;
   if (least === most) return `TypeScript takes ${text(least)} the time of WASM.`;
   const rest = open === 0 ? "" : `; ${open} of them ${open === 1 ? "is" : "are"} undecided`;
-  // Without the undecided ones, which lie near 1, the median would be too large.
+  // Without the undecided ones, which are near 1, the median would be too large.
   const middle = Math.exp(median(all.map(({ ratio }) => Math.log(ratio))));
   return `TypeScript takes ${formatValue(middle, "ratio")} the time of WASM in the median of ${named}. The range is ${text(least)} to ${text(most)}${rest}.`;
 }

@@ -2,7 +2,7 @@
 import type { PageAbout } from "./document.js";
 import { unescape } from "./escape.js";
 
-/** @returns undefined for a page that is no report */
+/** @returns undefined for a page that is not a report */
 export function readHeading(html: string): PageAbout | undefined {
   const data = /<meta name="hearsay" content="([^"]*)">/.exec(html)?.[1];
   if (data !== undefined) {
@@ -15,7 +15,7 @@ export function readHeading(html: string): PageAbout | undefined {
   }
   const part = (pattern: RegExp): string | undefined => {
     const found = pattern.exec(html)?.[1];
-    // Escaped text has no <: what has is markup.
+    // Escaped text has no <, so each < begins markup.
     return found === undefined ? undefined : unescape(found.replaceAll(/<[^>]*>/g, ""));
   };
   const question = part(/<h1>([^<]*)<\/h1>/);

@@ -1,6 +1,6 @@
 /** Ends of a linear axis around values. */
 
-/** Whole steps of 1, 2 or 5 times a power of ten, about twelve of them, with air at both sides. */
+/** Whole steps of 1, 2 or 5 times a power of ten, about twelve of them, with a margin at both sides. */
 export function roundEnds(low: number, high: number): [number, number] {
   const range = high > low ? high - low : Math.max(Math.abs(low), 1e-9);
   const raw = range / 10;

@@ -1,4 +1,4 @@
-/** A table as data, and as the markup that stands in the page whether scripts run or not. */
+/** A table as data, and as the markup that is in the page whether scripts run or not. */
 import { invariant } from "../shared/errors.js";
 import { escape } from "./escape.js";
 import { legendOf } from "./legend.js";
@@ -35,7 +35,7 @@ export function figureColumns(first: string, ...others: readonly string[]): Colu
   ];
 }
 
-/** A column with the text that it has for a row. Figures stand right, the first column and texts left. */
+/** A column with the text that it has for a row. Figures are aligned right, the first column and texts left. */
 export type Cell<Row> = readonly [
   title: string,
   text: (row: Row, index: number) => string,

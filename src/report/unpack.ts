@@ -2,7 +2,7 @@
 import { inflateRawSync } from "node:zlib";
 import { InputError } from "../shared/errors.js";
 
-/** @param bytesMax more than this is refused before it is made */
+/** @param bytesMax a larger result is refused before it is allocated */
 export function unpack(field: string, data: string, bytesMax: number): Buffer {
   try {
     return inflateRawSync(Buffer.from(data, "base64"), { maxOutputLength: bytesMax + 1 });

@@ -11,7 +11,7 @@ export type Sources = ReadonlyMap<string, string>;
 
 interface Import {
   readonly specifier: string;
-  /** The module that is meant, when it is one of ours; undefined for packages and node: modules. */
+  /** The module that is meant, when it is one of hearsay; undefined for packages and node: modules. */
   readonly target: string | undefined;
   /** true: gone after compilation (import type, export type, import("…").Type). */
   readonly typeOnly: boolean;

@@ -74,7 +74,7 @@ describe("the files", () => {
     });
     const faults = (step: Step): string[] => actionFaults(steps(step));
     expect(faults({ run: "echo ${{ inputs.base }}", shell: "bash" })).toEqual([
-      "a step: an expression stands in the text of a script",
+      "a step: an expression is in the text of a script",
     ]);
     expect(faults({ run: "if", shell: "bash" })[0]).toContain("bash does not read it");
     expect(faults({ run: "true" })).toEqual(["a step: shell must be bash"]);

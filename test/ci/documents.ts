@@ -220,7 +220,7 @@ function stepFaults(
 function shellFaults(name: string, run: string): string[] {
   const faults: string[] = [];
   // A value in the text of a script is code of whoever chose the value.
-  if (run.includes("${{")) faults.push(`${name}: an expression stands in the text of a script`);
+  if (run.includes("${{")) faults.push(`${name}: an expression is in the text of a script`);
   const { status, stderr } = spawnSync("bash", ["-n"], { input: run, encoding: "utf8" });
   if (status !== 0) faults.push(`${name}: bash does not read it: ${stderr.trim()}`);
   return faults;

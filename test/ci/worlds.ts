@@ -38,7 +38,7 @@ exit "$STUB_CODE"`;
  */
 const NPX = `shift; name="$1"; shift; exec "$(git rev-parse --show-toplevel)/node_modules/.bin/$name" "$@"`;
 
-/** history is built beside this test; here it stands in: it keeps what it is given where the workflow looks. */
+/** history is built beside this test; this stand-in keeps what it is given where the workflow looks. */
 const HISTORY = `
 store=reports/history
 case "$3" in --store=*) store="\${3#--store=}" ;; esac

@@ -8,7 +8,7 @@ import { hearsayHere } from "./in-process.js";
 
 const EDGES = "0 1\n1 2\n2 3\n3 0\n0 2\n".repeat(200);
 
-/** Files that stand in the folder before the command runs. */
+/** Files that are in the folder before the command runs. */
 const FILES: Readonly<Record<string, string | Uint8Array>> = {
   "unknown-field.yaml": "name: a\nprotocol: push\nnodez: 5\n",
   "broken.yaml": "name: a\nprotocol: [push\n",

@@ -15,7 +15,7 @@ export function helpOf(name: string): string {
   return text;
 }
 
-/** Every command line of the examples: of a pipe, both sides; of `source <(...)`, what stands in it. */
+/** Every command line of the examples: of a pipe, both sides; of `source <(...)`, what is in it. */
 export function examplesOf(help: string): string[] {
   const after = help.slice(help.indexOf("\nExamples:\n")).replaceAll("\\\n", "");
   return [...after.matchAll(/\bhearsay ((?:"[^"]*"|[^|)>\n])+)/g)].map((found) => found[1]!.trim());

@@ -194,7 +194,7 @@ describe("kill -9", () => {
   });
 });
 
-/** Waits until the one file of the folder has a header and so many rows; its text. */
+/** Waits until the one file of the folder has a header and this many rows; its text. */
 async function rowsOnDisk(folder: string, rows: number): Promise<string> {
   for (;;) {
     const [name] = existsSync(folder) ? readdirSync(folder) : [];
@@ -238,7 +238,7 @@ describe("a disk that cannot be written", () => {
     expect(run.stderr).toMatch(/^hearsay: .*ENOSPC.*\n$/);
     expect(readdirSync(disk)).toEqual(["run.jsonl"]);
 
-    // What took long to measure is printed all the same.
+    // What took long to measure is printed anyway.
     const asked = ["validate", "merkle-diff", "--quick", "--json", "--quiet", "--no-report"];
     const printed = await hearsayHere([...asked, "--out", disk], cwd);
     expect(printed).toMatchObject({ code: 2, stderr: expect.stringContaining("ENOSPC") as string });

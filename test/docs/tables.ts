@@ -1,5 +1,5 @@
 /**
- * Tables of the docs whose rows come from the program. A comment stands above each of them:
+ * Tables of the docs whose rows come from the program. A comment is above each of them:
  *
  *     <!-- table: run raft | leaderBytesPerEntry bytesPerEntry | ^raft-(plain|gossip) -->
  *

@@ -23,7 +23,7 @@ function newsOf(random: Random, subject: Subject, nodes: number): Known {
 
 export interface Sizes {
   readonly nodes?: number;
-  /** The recording has exactly so many messages, and few other events. */
+  /** The recording has exactly this many messages, and few other events. */
   readonly messages?: number;
 }
 

@@ -185,12 +185,12 @@ describe("faults", () => {
   });
 
   it("refuses a file that is not a program, in one line", async () => {
-    const sayings: [name: string, content: string, output: RegExp][] = [
+    const cases: [name: string, content: string, output: RegExp][] = [
       ["text.wasm", "hello", /text\.wasm is not a WebAssembly module: .*/],
       ["empty.wasm", "", /empty\.wasm is empty: did its build fail\?/],
       [".", "", /it contains a program: [\w-]+\.wasm/],
     ];
-    for (const [name, content, output] of sayings) {
+    for (const [name, content, output] of cases) {
       if (name !== ".") writeFileSync(join(folder, name), content);
       const { code, stderr } = await run(name);
       expect(stderr).toMatch(new RegExp(`^hearsay: .*${output.source}\n$`));

@@ -42,7 +42,7 @@ export async function surface(): Promise<string[]> {
     ...contractLines(),
     ...commandLines(createProgram([], () => undefined)),
     ...Object.entries(EXIT).flatMap(([name, code]) =>
-      // Whatever a bug of ours ends in is no promise.
+      // The result of a bug in hearsay is not a promise.
       name === "bug" ? [] : [`exit ${code} ${name}`],
     ),
     ...Object.entries(files).flatMap(([name, schema]) =>

@@ -54,7 +54,7 @@ export function launch(executablePath: string): Promise<Browser> {
 
 export interface Watched {
   readonly page: Page;
-  /** Requests for anything but the page's own file and what stands in it. */
+  /** Requests for anything but the page's own file and what is in it. */
   readonly requests: string[];
   /** Console errors and warnings, uncaught errors, violations of the page's policy. */
   readonly complaints: string[];
@@ -163,7 +163,7 @@ export interface DrawnCanvas {
   readonly drawnShare: number;
 }
 
-/** Every canvas that the page shows, with what stands on it. */
+/** Every canvas that the page shows, with what is on it. */
 export function drawnCanvases(page: Page): Promise<DrawnCanvas[]> {
   return page.evaluate(() =>
     [...document.querySelectorAll("canvas")]

@@ -45,7 +45,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** The same so many times, one after the other. */
+/** The same this many times, one after the other. */
 function repeated({ heading, events }: Recording, times: number): Recording {
   const count = events.filter((event) => "message" in event).length;
   const later =
@@ -107,7 +107,7 @@ describe.skipIf(chromium === undefined)("in a browser", () => {
     expect(await now(page)).toMatch(/^2,400\sms · step \d+ of [\d,]+\nNode 5 goes down\.$/);
     await page.keyboard.press("Shift+ArrowRight");
     expect(await now(page)).toMatch(
-      /\nNode \d (learns from node \d|comes to it by itself): node \d is dead\.$/,
+      /\nNode \d (learns from node \d|changes by itself): node \d is dead\.$/,
     );
     expect(await page.locator("#known .fresh").innerText()).toBe("✕");
     await page.keyboard.press("Home");

@@ -42,7 +42,7 @@ describe.skipIf(executable === undefined)("charts as SVG", () => {
     await page.click(`#${first}-data button:text("SVG")`);
     const styles: Record<string, string> = {};
     for (const id of ids) {
-      // A press of the mouse moves the page and draws it anew: once is enough.
+      // A press of the mouse moves the page and draws it again: once is enough.
       if (id !== first) await page.evaluate(pressSave, id);
       const text = await page.evaluate(savedText, `${id}.svg`);
       const [seen, drawn] = await page.evaluate(inspect, { text, id });
@@ -96,7 +96,7 @@ interface Seen {
   readonly ink: number;
 }
 
-/** What stands in an SVG, and how many pixels differ from the paper; of the canvas the same. */
+/** What is in an SVG, and how many pixels differ from the paper; of the canvas the same. */
 async function inspect({ text, id }: { text: string; id: string }): Promise<Seen[]> {
   const parsed = new DOMParser().parseFromString(text, "image/svg+xml");
   const error = parsed.querySelector("parsererror")?.textContent ?? "";

@@ -54,7 +54,7 @@ export class Text {
     return this.file.text.slice(0, this.start).split("\n").length;
   }
 
-  /** What stands before it on its line of the file. */
+  /** What is before it on its line of the file. */
   get lineHead(): string {
     const before = this.file.text.slice(0, this.start);
     return before.slice(before.lastIndexOf("\n") + 1);

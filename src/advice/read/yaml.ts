@@ -136,7 +136,7 @@ class YamlReader {
     return items.filter((item) => isScalar(item)).map((item) => this.#textOf(item));
   }
 
-  /** The content of a scalar. Its characters stand in the same order in the file, between quotes, escapes and blanks. */
+  /** The content of a scalar. Its characters are in the same order in the file, between quotes, escapes and blanks. */
   #textOf({ source = "", range, type }: Scalar): Text {
     const [from, to] = range ?? [0, 0];
     const written = this.#source.text.slice(from, to);

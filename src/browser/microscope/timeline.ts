@@ -18,13 +18,13 @@ import { SvgContext } from "../../report/svg-context.js";
 const IN_SIGHT_MAX = 2000;
 /** Messages that a phone shows at first. */
 const IN_SIGHT_TALL = 40;
-/** A first view has so many messages, and a usual message is so many pixels long where that is possible. */
+/** A first view has this many messages, and a usual message is this many pixels long where that is possible. */
 const IN_SIGHT_MIN = 16;
 const SLANT_PIXELS = 6;
 const ZOOM_MAX = 400;
 /** Share of the view that lies before the present step. */
 const BEFORE = 0.35;
-/** From so many nodes on the window is higher. */
+/** From this many nodes on the window is higher. */
 const CROWDED_NODES = 40;
 
 export class Timeline {

@@ -99,7 +99,7 @@ export interface Film {
 export type Layout =
   | { readonly kind: "plain" }
   | { readonly kind: "square"; readonly columns: number }
-  /** Data centres of so many nodes. */
+  /** Data centres of this many nodes. */
   | { readonly kind: "zones"; readonly nodes: number }
   /** f32[2 * dots]: latitude and longitude of each dot's city. */
   | { readonly kind: "map"; readonly places: Float32Array };

@@ -1,4 +1,4 @@
-/** Where the dots of a film stand on a canvas, in CSS pixels. */
+/** Where the dots of a film are on a canvas, in CSS pixels. */
 import { ASPECT, project } from "../map.js";
 import type { Film } from "./jobs.js";
 
@@ -14,7 +14,7 @@ export interface Positions {
   readonly labels: readonly { readonly text: string; readonly x: number; readonly y: number }[];
 }
 
-/** So many nodes stand on a circle, which leaves its inside to their messages. */
+/** This many nodes are on a circle, which leaves its inside to their messages. */
 const RING_DOTS_MAX = 100;
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 const MARGIN = 12;

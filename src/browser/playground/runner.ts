@@ -1,4 +1,4 @@
-/** Starts workers from the scripts and modules that stand in the page; see src/report/playground/parts.ts. */
+/** Starts workers from the scripts and modules that are in the page; see src/report/playground/parts.ts. */
 import { inflate } from "../inflate.js";
 import type { End, Job, Modules, Reply } from "./jobs.js";
 

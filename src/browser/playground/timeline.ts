@@ -36,7 +36,7 @@ export class Timeline {
     until: 1,
     nodes: 1,
   };
-  /** End of the axis: that of the film, or later where the pinned curve goes on. */
+  /** End of the axis: that of the film, or later where the pinned curve continues. */
   #end = 1;
   #frame = 0;
 

@@ -1,4 +1,4 @@
-/** `hearsay compare` with two stored results: records of ours, or files of another tool. */
+/** `hearsay compare` with two stored results: records of hearsay, or files of another tool. */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { checkClasses, isSameClass } from "../../records/classes.js";

@@ -22,7 +22,7 @@ export function loadWholeTiming(file: string): TimingRecord {
   return parseTimingRecord(shown(file), measuredText(file));
 }
 
-/** Other records of ours are one value over many lines: their first line alone would mean nothing to a reader. */
+/** Other records of hearsay are one value over many lines: their first line alone would mean nothing to a reader. */
 function measuredText(file: string): string {
   const text = readRecordText(file);
   if (!/^[{[]\s*\n/.test(text)) return text;

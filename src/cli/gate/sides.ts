@@ -88,7 +88,7 @@ export function suiteSides(a: string, b: string): Sides {
   return { base: side(a), head: side(b) };
 }
 
-/** Every variant of ours, or every task of users' suites, that either side declares. */
+/** Every variant of hearsay, or every task of users' suites, that either side declares. */
 export async function listTargets(
   { base, head }: Sides,
   flags: TargetFlags,

@@ -7,7 +7,7 @@ import { parseToolJson } from "../../records/json-text.js";
 import { readRecordText } from "../gate/files.js";
 import type { Found } from "./kinds.js";
 
-/** @throws InputError, one line, for what is no record */
+/** @throws InputError, one line, for what is not a record */
 export async function readRecords(file: string): Promise<Found[]> {
   const name = file === "-" ? "stdin" : file;
   const { loadForeign } = await import("../import/files.js");

@@ -10,7 +10,7 @@ import { mean, sum } from "../../shared/statistics/sum.js";
 /** Trials that are run for the forecast, spread over the sizes. */
 const SAMPLES = 5;
 const BUDGET_MS = 20_000;
-/** A trial of known length is run in part, until a part takes this long. Each part has so many times the rounds. */
+/** A trial of known length is run in part, until a part takes this long. Each part has this many times the rounds. */
 const PART_MS = 1000;
 const GROWTH = 3;
 

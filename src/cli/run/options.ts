@@ -194,7 +194,7 @@ function presetFlag(text: string): OrList<string> {
   return listOf("--preset", text, (name) => checkChoice("--preset", name, PRESET_NAMES));
 }
 
-/** --set fanout=4, collected over its repetitions; a value that is no number names a choice. */
+/** --set fanout=4, collected over its repetitions; a value that is not a number names a choice. */
 function assignment(
   text: string,
   earlier: Readonly<Record<string, OrList<number | string>>> = {},

@@ -5,7 +5,7 @@ import type { Scenario } from "../../simulator/scenario/scenario.js";
 import { noteAll } from "./sweep/tasks.js";
 import { scenarioNotes, settingNotes } from "./scenario-notes.js";
 
-/** A file of the user's, with the name of a built-in scenario. */
+/** A user's file with the name of a built-in scenario. */
 const own = { name: "demo", title: "", scenarios: [] };
 
 const settings = { protocol: "push", nodes: 100 };

@@ -65,7 +65,7 @@ function largestOf(memoryMib: number): number {
   return SIZES_MIB.findLast((size) => size <= memoryMib)!;
 }
 
-/** @throws InputError when only runs of other versions wait: they would wait for ever */
+/** @throws InputError when only runs of other versions wait: they would wait forever */
 function checkVersion(engine: string, states: readonly VersionState[]): void {
   const waiting = states.filter(({ counts }) => counts.waiting > 0).map(({ version }) => version);
   if (waiting.length === 0 || waiting.includes(engine)) return;

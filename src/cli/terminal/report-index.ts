@@ -13,7 +13,7 @@ const INDEX = "index.html";
 /**
  * Writes a page and lists it. An earlier page of that name with another answer, as after another number of nodes,
  * is kept under the time at which it was made.
- * @returns the file; it has a number when `wanted` is taken by something that is no page of hearsay
+ * @returns the file; it has a number when `wanted` is taken by something that is not a page of hearsay
  */
 export function writePage(wanted: string, html: string): string {
   const folder = dirname(wanted);
@@ -30,7 +30,7 @@ export function writePage(wanted: string, html: string): string {
   });
 }
 
-/** `wanted`, unless that is the index, or a file that is no page of hearsay. */
+/** `wanted`, unless that is the index, or a file that is not a page of hearsay. */
 export function pageName(wanted: string): string {
   const name =
     basename(wanted).toLowerCase() === INDEX ? wanted.replace(/\.html$/, "-page.html") : wanted;

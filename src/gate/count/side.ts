@@ -13,7 +13,7 @@ import {
 import { ThreadCounter } from "./thread.js";
 import { WorkerCounts } from "./workers.js";
 
-/** Calls `run` so many times, with the hooks of its task. */
+/** Calls `run` this many times, with the hooks of its task. */
 type Loop = (run: () => unknown, calls: number) => unknown;
 
 /** A variant that has run once. */
@@ -30,7 +30,7 @@ export interface ReadyVariant {
 /** Benches often take 64 inputs in turn. They get this many calls, when these take at most STRETCH times the steps. */
 const CALLS_WANTED = 64;
 const STRETCH = 4;
-/** A call counts as at least so many steps, because it may spend its time in built-in functions. */
+/** A call counts as at least this many steps, because it may spend its time in built-in functions. */
 const CALL_STEPS_MIN = 1000;
 /** For calls that wait: the clock may run this many times as long as the limit of processor time. */
 const WAITING_FACTOR = 10;

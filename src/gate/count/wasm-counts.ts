@@ -75,7 +75,7 @@ export class WasmCounts {
     return counts;
   }
 
-  /** @returns what is no valid module as it is, so that the program gets the usual error */
+  /** @returns what is not a valid module as it is, so that the program gets the usual error */
   #meter(source: unknown): unknown {
     const isView = ArrayBuffer.isView(source);
     if ((!isView && !(source instanceof ArrayBuffer)) || isCalledByNode()) return source;

@@ -18,7 +18,7 @@ export interface ProfilePlan {
   readonly onVariant: (name: string, done: number) => void;
 }
 
-/** A record names so many functions of a row. One more entry has the time of all others. */
+/** A record names this many functions of a row. One more entry has the time of all others. */
 const FUNCTIONS_MAX = 12;
 const NAME_CHARS_MAX = 120;
 

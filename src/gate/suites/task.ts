@@ -44,7 +44,7 @@ export interface SuiteTask {
   readonly keepsResult?: boolean;
 }
 
-/** Calls `run` so many times; a promise where calls have to be awaited. */
+/** Calls `run` this many times; a promise where calls have to be awaited. */
 export type Loop = (run: () => unknown, calls: number) => number | Promise<number>;
 
 /** A task that has run, with the digests of its results. */

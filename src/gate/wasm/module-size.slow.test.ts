@@ -63,7 +63,7 @@ describe("the size of a module", () => {
       expect(size.brotliBytes).toBeLessThan(size.gzipBytes);
       expect(size.gzipBytes).toBeLessThan(bytes.length);
       const code = size.sections.find((each) => each.name === "code")!.bytes;
-      // Id, length and number of functions are all that stands beside the bodies.
+      // Id, length and number of functions are all that is beside the bodies.
       expect(code - sum(size.functions)).toBeGreaterThan(2);
       expect(code - sum(size.functions)).toBeLessThanOrEqual(11);
       expect(size.functions.map(({ bytes: each }) => each)).toEqual(

@@ -39,7 +39,7 @@ const FUNCTIONS_MAX = 1_000_000;
  * whole file. Functions have the length field of their body with them; the largest come first.
  * @param file how a message names the bytes
  * @param named the same code built with names: a function whose body is the same takes its name from there
- * @throws InputError, one line, for what is no whole module
+ * @throws InputError, one line, for what is not a whole module
  */
 export function moduleSize(file: string, bytes: Uint8Array, named?: Uint8Array): ModuleSize {
   const { sections, functions: own } = new ModuleReader(file, bytes).read();

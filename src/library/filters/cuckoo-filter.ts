@@ -10,7 +10,7 @@ import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { checkBody, pack, unpack } from "./packed.js";
 
 export interface CuckooFilterOptions {
-  /** Room for so many keys, at a load of 0.95. */
+  /** Room for this many keys, at a load of 0.95. */
   readonly items: number;
   /** 8 (default) or 16. */
   readonly fingerprintBits?: 8 | 16;

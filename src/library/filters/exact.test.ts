@@ -26,7 +26,7 @@ type Storable = Filter & {
 
 const keys = (first: number, last: number): Uint32Array => Uint32Array.from(span(first, last));
 
-/** Uses a filter, stores it, and goes on with the loaded copy. */
+/** Uses a filter, stores it, and continues with the loaded copy. */
 function exercise<T extends Storable>(
   note: Note,
   filter: T,

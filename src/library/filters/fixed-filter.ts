@@ -20,7 +20,7 @@ export interface FixedFilterOptions {
 
 /** Seeds tried before giving up; one fails with a chance of a few percent at most. */
 const ATTEMPTS = 100;
-/** While it is built, 45 bytes a key are needed: 3 GB for so many. */
+/** While it is built, 45 bytes a key are needed: 3 GB for this many. */
 const KEYS_MAX = 2 ** 26;
 const KINDS = ["binary-fuse", "xor"] as const;
 /** Longest segment of a binary fuse filter: beyond it places lie too far apart for the cache. */

@@ -31,7 +31,7 @@ export function falsePositiveRate(shape: BloomShape, items: number): number {
 
 /**
  * Rate of one block with 0, 1, … keys: the mean of (set bits / bits)^probes, from the distribution of the
- * number of set bits after so many throws.
+ * number of set bits after this many throws.
  */
 function ratesByKeys(blockBits: number, probes: number, keysMax: number): Float64Array {
   const rates = new Float64Array(keysMax + 1);

@@ -117,7 +117,7 @@ export class MerklePopulation {
 
   /**
    * Compares the trees of `first[i]` and `second[i]` for every i.
-   * @throws InputError naming the entry that is no node
+   * @throws InputError naming the entry that is not a node
    */
   diff(first: ArrayLike<number>, second: ArrayLike<number>): PopulationDiff {
     checkLength("second", second.length, first.length);

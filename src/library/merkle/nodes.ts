@@ -7,7 +7,7 @@ import type { MerkleShape } from "./shape.js";
 export interface MerkleNodes {
   readonly shape: MerkleShape;
   readonly hashBytes: number;
-  /** Leaf of the key that stands first in the buffer. */
+  /** Leaf of the key that is first in the buffer. */
   leafOfFirst(): number;
   /** Empties all leaves; inner nodes are out of date until hashLevels. */
   clear(): void;

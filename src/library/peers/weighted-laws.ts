@@ -197,7 +197,7 @@ function countsOf(groups: Groups, count: number): Uint32Array {
 }
 
 /**
- * Builds one table of `columns` after the other; the weights stand in kernel memory only meanwhile.
+ * Builds one table of `columns` after the other; the weights are in kernel memory only meanwhile.
  */
 function buildTables(
   { space }: Place,

@@ -19,7 +19,7 @@ const VERSION = 1;
 export interface IbltOptions {
   /** Rounded up to a multiple of `hashes`; a difference of d ids wants 1.3 d to 2 d, and more if small. */
   readonly cells: number;
-  /** Cells that an id stands in; default 4. With 3, two ids share all cells too often (1 in 200 tables). */
+  /** Cells that an id is in; default 4. With 3, two ids share all cells too often (1 in 200 tables). */
   readonly hashes?: number;
   /** Tables are subtracted only when their seeds are equal; default 0. */
   readonly seed?: number;
@@ -57,7 +57,7 @@ export class Iblt {
     this.#tableAt = this.#space.allocate(this, this.cells * CELL_BYTES);
   }
 
-  /** Adds ids that are not in the table: one that stands in it twice cannot be decoded. */
+  /** Adds ids that are not in the table: one that is in it twice cannot be decoded. */
   insert(ids: Ids): void {
     this.#add(ids, 1);
   }

@@ -93,7 +93,7 @@ export function boundBetween(below: bigint, id: bigint): bigint {
   return id;
 }
 
-/** A length byte and so many leading bytes; the rest is 0. */
+/** A length byte and this many leading bytes; the rest is 0. */
 export function writeBound(writer: MessageWriter, bound: bigint): void {
   if (bound === BOUND_END) {
     writer.byte(END_LENGTH);

@@ -17,7 +17,7 @@ function expectedCount(count: number, symbol: number): number {
   return Math.round(count / (1 + symbol / 2));
 }
 
-/** u64[count] ids that stand in the workspace, held by the caller. */
+/** u64[count] ids that are in the workspace, held by the caller. */
 export interface PlacedIds {
   readonly at: number;
   readonly count: number;
@@ -111,7 +111,7 @@ export class RatelessDecoder {
     return this.#decode(from, from + count);
   }
 
-  /** As `read`, from symbols that stand in the same workspace. */
+  /** As `read`, from symbols that are in the same workspace. */
   take(theirs: CodedSymbols, count: number): number {
     const from = this.#taken;
     const end = from + count;

@@ -41,7 +41,7 @@ export interface ReconcileSettings {
   readonly levelsPerMessage?: number;
   /** iblt: expected differences, 0 .. 2^20; left out, a strata estimator is sent first. */
   readonly estimate?: number;
-  /** iblt: cells an id stands in, 2 .. 8; default 4. */
+  /** iblt: cells an id is in, 2 .. 8; default 4. */
   readonly hashes?: number;
   /** rateless-iblt: coded symbols of the first messages, 1 .. 4096; default 16. */
   readonly symbolsPerMessage?: number;

@@ -29,7 +29,7 @@ const CHUNK_VALUES = 15;
 
 export interface RowLayout {
   readonly rowBytes: number;
-  /** Slots of ids, 0 for lists; and where the ages stand behind them, 0 where there are none. */
+  /** Slots of ids, 0 for lists; and where the ages are behind them, 0 where there are none. */
   readonly slots: number;
   readonly agesOffset: number;
 }

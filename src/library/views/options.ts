@@ -39,7 +39,7 @@ export interface FrameworkOptions extends CommonOptions {
   readonly exchange?: "push" | "push-pull";
   /**
    * What becomes of the entry of a peer that does not answer. Default: keep with rand, as the paper
-   * measures it; drop with tail, which would ask the same dead peer for ever.
+   * measures it; drop with tail, which would ask the same dead peer forever.
    */
   readonly timeout?: "keep" | "drop";
   readonly start?: ViewStart;
@@ -89,7 +89,7 @@ export const VIEW_PROTOCOLS = ["cyclon", "framework", "newscast", "scamp", "hypa
 
 /** Longest view: a buffer of half a view is looked up as the bits of one word. */
 const VIEW_MAX = 64;
-/** Rows of 64 bytes for so many nodes fill WebAssembly memory. */
+/** Rows of 64 bytes for this many nodes fill WebAssembly memory. */
 const NODES_MAX = 2 ** 26;
 
 /** The checked options with their defaults, as the portable code receives them. */

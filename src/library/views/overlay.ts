@@ -30,7 +30,7 @@ export interface BuiltOverlay {
   readonly live: LiveViews | undefined;
 }
 
-/** After so many rounds degrees no longer change (measured: bench/published/views.ts). */
+/** After this many rounds degrees no longer change (measured: bench/published/views.ts). */
 const ROUNDS = 20;
 /** IPv4 with UDP, and an address with a port and an age; HyParView keeps TCP connections and no ages. */
 const DATAGRAM = { message: 28, entry: 8 };

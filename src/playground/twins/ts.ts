@@ -1,4 +1,4 @@
-/** Replaces src/shared/kernels/ts.ts: the bundles stand before the worker's own script, where the page has them. */
+/** Replaces src/shared/kernels/ts.ts: the bundles are before the worker's own script, where the page has them. */
 import { InputError } from "../../shared/errors.js";
 import { findSteps, type Backend } from "../../shared/kernels/backend.js";
 import type { Bundle, WatchedBundle } from "../../shared/kernels/ts.js";

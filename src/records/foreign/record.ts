@@ -25,7 +25,7 @@ const foreignBenchSchema = z.strictObject({
   maxNs: time.nullable(),
 });
 
-/** An imported result, as a record of ours keeps it. */
+/** An imported result, as a record of hearsay keeps it. */
 export const foreignRunSchema = z.strictObject({
   schema: z.enum(RECORD_SCHEMAS),
   kind: z.literal("import"),
@@ -83,7 +83,7 @@ const NS_OF: Readonly<Record<string, number>> = {
   second: 1e9,
 };
 
-/** @throws InputError for a unit that is no time */
+/** @throws InputError for a unit that is not a time */
 export function nsOf(place: string, unit: string): number {
   if (Object.hasOwn(NS_OF, unit)) return NS_OF[unit]!;
   throw new InputError(`${place}: the unit must be ${Object.keys(NS_OF).join(", ")}`);

@@ -34,7 +34,7 @@ export class IndexTables {
   readonly #database: Database;
   readonly #at: string;
 
-  /** @param at stands before the name of each table: a quoted schema and a dot, or nothing */
+  /** @param at is before the name of each table: a quoted schema and a dot, or nothing */
   constructor(database: Database, at = "") {
     this.#database = database;
     this.#at = at;

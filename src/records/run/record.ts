@@ -82,7 +82,7 @@ const pictureSchema = z.strictObject({
   /**
    * Where the nodes stand, if that is known: base64 of raw deflate of u32[places] nodes there, then
    * i16[places] latitudes and i16[places] longitudes in hundredths of degrees, little-endian. Nodes
-   * stand at the places in the order of their ids.
+   * are at the places in the order of their ids.
    */
   places: z.string().optional(),
 });

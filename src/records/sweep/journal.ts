@@ -1,5 +1,5 @@
 /**
- * The runs of a sweep while it goes on: a line for each as it ends. What an interrupted sweep left is read when the
+ * The runs of a sweep in progress: a line for each as it ends. What an interrupted sweep left is read when the
  * same sweep begins again; its runs are known by their keys.
  */
 import { appendFileSync, existsSync, readFileSync, rmSync } from "node:fs";

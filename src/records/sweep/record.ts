@@ -68,7 +68,7 @@ export const sweepRecordSchema = z.strictObject({
   /** Made from the keys of all runs: the same sweep has the same id. */
   id: z.string(),
   createdAt: z.string(),
-  /** partial: it was interrupted, and goes on when the same command is given again. */
+  /** partial: it was interrupted, and continues when the same command is given again. */
   status: z.enum(["complete", "partial"]),
   command: z.string(),
   title: z.string(),

@@ -37,7 +37,7 @@ export type AcceptEntry = z.infer<typeof entrySchema>;
 /**
  * @param name names the file in messages
  * @param today YYYY-MM-DD
- * @throws InputError, one line, for what is no accept file, and for an entry that has expired
+ * @throws InputError, one line, for what is not an accept file, and for an entry that has expired
  */
 export function parseAccept(name: string, text: string, today: string): readonly AcceptEntry[] {
   if (text.length > CHARS_MAX)

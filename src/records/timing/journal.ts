@@ -1,5 +1,5 @@
 /**
- * The record of a run while it goes on: a header marked partial, then one line for every round as it ends,
+ * The record of a run in progress: a header marked partial, then one line for every round as it ends,
  * each on the disk before the next begins. The whole record takes its place at the end, in one step. So a
  * run that is killed leaves what it measured, and its file is marked as partial.
  */

@@ -40,7 +40,7 @@ export function mergeParts(parts: readonly Part[]): TimingRecord {
   return { header: { ...header, parts: apart }, rows };
 }
 
-/** Cuts a record into parts that merge into it again; canaries stand in each. */
+/** Cuts a record into parts that merge into it again; canaries are in each. */
 export function splitRecord({ header, rows }: TimingRecord, count: number): TimingRecord[] {
   const ids = [...new Set(rows.filter((row) => row.scope !== "canary").map(({ id }) => id))];
   if (count > ids.length) {
@@ -108,7 +108,7 @@ interface Shard {
   readonly rows: readonly TimingRow[];
 }
 
-/** Canaries of a run are measured once and stand in all its parts; those of shards are their own. */
+/** Canaries of a run are measured once and are in all its parts; those of shards are their own. */
 function withOwnCanaries(part: Part, first: Part): Shard {
   const known = new Map(first.record.rows.map((row) => [rowKey(row), JSON.stringify(row)]));
   const { index } = part.record.header.shard;

@@ -1,6 +1,6 @@
 /**
  * The record of WASM beside TypeScript: phases of a start, tiers of V8, three scopes, the boundary, memory and
- * the module's size. Times are nanoseconds, sizes bytes; raw samples stand beside every figure made of them.
+ * the module's size. Times are nanoseconds, sizes bytes; raw samples are beside every figure made of them.
  */
 import { z } from "zod";
 import { environmentSchema, RECORD_SCHEMA } from "../head.js";

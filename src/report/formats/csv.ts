@@ -1,5 +1,5 @@
 /**
- * Cells of CSV (RFC 4180). A text that a spreadsheet would take for a formula gets an apostrophe in front.
+ * Cells of CSV (RFC 4180). A text that a spreadsheet would read as a formula gets an apostrophe in front.
  */
 import { printable } from "../escape.js";
 
@@ -17,7 +17,7 @@ export function csvText({ columns, rows }: Csv): string {
 export function csvCell(value: string | number | null): string {
   if (value === null) return "";
   if (typeof value === "number") return String(value);
-  // Shown on a terminal, codes in a name would act on it; in a cell they are nothing.
+  // Control codes in a name would affect a terminal, and mean nothing in a cell.
   const plain = value.replace(/[^\r\n\t]+/g, printable);
   const text = /^\s*[=+\-@]|^[\t\r]/.test(value) ? `'${plain}` : plain;
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;

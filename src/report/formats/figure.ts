@@ -117,7 +117,7 @@ function lineLook(style: number): string {
   return `stroke="${COLOURS[style % COLOURS.length]}" stroke-width="0.9"${dash}`;
 }
 
-/** Entries stand in as many equal columns as fit. */
+/** Entries are in as many equal columns as fit. */
 function legend(series: readonly FigureSeries[], top: number, hasRows: boolean): Part {
   if (series.length < 2) return ["", top];
   const widest = Math.max(...series.map(({ label }) => label.length)) * CHARACTER + SWATCH + 6;
@@ -234,7 +234,7 @@ function linePlot({ value, series }: Figure, along: FigureAxis, scale: Scale, to
   return [parts.join("\n"), bottom];
 }
 
-/** The name of a row stands above its marks, so long names take no width from the axis. */
+/** The name of a row is above its marks, so long names take no width from the axis. */
 function rowPlot(
   { value, series }: Figure,
   rows: readonly string[],

@@ -30,7 +30,7 @@ export function renderOpenMetrics(families: readonly Family[]): string {
   return `${blocks.join("")}# EOF\n`;
 }
 
-/** GitLab takes "#" for the start of a comment, also within quotes, and then refuses the whole file. */
+/** GitLab reads "#" as the start of a comment, also within quotes, and then refuses the whole file. */
 function labelText(labels: Readonly<Record<string, string>>): string {
   const pairs = Object.entries(labels).map(
     ([key, value]) => `${key}="${escapeLabel(value).replaceAll("#", "%23")}"`,

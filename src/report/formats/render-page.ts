@@ -7,7 +7,7 @@ import { goalItems } from "../goals.js";
 import { commandMarkup, machineLines, MARKS, renderCommands } from "../heading.js";
 import { htmlTable } from "../table.js";
 
-/** Of several notes the first stands under the answer, the others beside the chart. */
+/** Of several notes the first is under the answer, the others beside the chart. */
 const NOTES_ABOVE = 1;
 
 /** A longer answer is set smaller, so that the chart stays on the first screen. */
@@ -48,7 +48,7 @@ function stateOf({ state, goals }: PageContent): PageAbout["state"] {
   return worst ?? "met";
 }
 
-/** All that a reader with ten seconds needs, but for the chart. */
+/** The summary for a reader in a hurry, without the chart. */
 function renderTop(content: PageContent, generatedAt: string): string {
   const { question, answer, notes, state, status } = content;
   const above = notes.slice(0, NOTES_ABOVE).map((note) => `<p class="but">${escape(note)}</p>`);
@@ -85,7 +85,7 @@ ${blocks.map((block) => renderBlock(block, shown)).join("\n")}
 </section>`;
 }
 
-/** @param shown id of a chart that stands at the top already */
+/** @param shown id of a chart that is at the top already */
 function renderBlock(block: Block, shown: string | undefined): string {
   switch (block.kind) {
     case "text":

@@ -91,7 +91,7 @@ const RUNS: Readonly<Record<string, Parameters<typeof bytesAfter>[2]>> = {
     kernels.hashKeys64(items, Math.min(count, 250), at),
   ],
   population: ({ kernels, u32 }, at, items, count, out) => {
-    // Nodes 0 .. 15, two blocks each; the other generation stands behind.
+    // Nodes 0 .. 15, two blocks each; the other generation is behind.
     for (let i = 0; i < count; i++) u32[items / 4 + i]! &= 15;
     const messages = items + count * 4;
     return [

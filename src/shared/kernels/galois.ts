@@ -1,6 +1,6 @@
 /**
  * Twin of assembly/kernels/galois.ts: an element is two 32-bit words; results of the functions that stay
- * inside this file stand in `low` and `high`.
+ * inside this file are in `low` and `high`.
  */
 import { u32 } from "./memory.js";
 

@@ -231,7 +231,7 @@ export function merkleDiffPairs(
           end - from,
         );
       for (let i = from; i < end; i++) {
-        // Parents are at most 32, so they stand in the low word; only leaves may reach the high one.
+        // Parents are at most 32, so they are in the low word; only leaves may reach the high one.
         let parents = words[masks + i * 2]! | 0;
         if (parents === 0) continue;
         const a = level + words[firsts + i]! * treeWords;

@@ -180,7 +180,7 @@ export function rawWords(
 
 /**
  * Fills u32[1024] at `at` with one peer per node of the block: uniform over all other nodes.
- * Peers of slot k differ from those of slots 0..k-1, whose blocks stand right below `at`.
+ * Peers of slot k differ from those of slots 0..k-1, whose blocks are right below `at`.
  * @param nodes 2 .. 2^32 - 1
  * @param slot  which of the node's `fanout` peers, 0 .. 63
  */

@@ -46,7 +46,7 @@ export class Workspace {
     this.#bind();
   }
 
-  /** Views of the whole memory; read them anew after `allocate`. */
+  /** Views of the whole memory; read them again after `allocate`. */
   get u8(): Uint8Array {
     return this.#u8;
   }

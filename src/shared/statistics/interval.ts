@@ -33,7 +33,7 @@ export interface PairedRatio {
   /** Geometric mean of the pairs' ratios. */
   readonly ratio: number;
   readonly ci95: Interval;
-  /** Pairs the ratio stands on. */
+  /** Number of pairs behind the ratio. */
   readonly rounds: number;
 }
 

@@ -14,7 +14,7 @@ export function packingOf(head: Uint8Array): "gzip" | "zstd" | "zip" | undefined
   return is(0x50, 0x4b, 3, 4) ? "zip" : undefined;
 }
 
-/** The most bytes that so many packed bytes may expand to. */
+/** The most bytes that this many packed bytes may expand to. */
 export function unpackedBytesMax(packedBytes: number): number {
   return Math.max(FREE_BYTES, RATIO_MAX * packedBytes);
 }

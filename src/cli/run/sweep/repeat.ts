@@ -12,7 +12,7 @@ const DROPPED = ["--least", "--budget", "--trials", "--queue"];
 
 /**
  * @param args of `tune`
- * @returns undefined where a range stands in a file and has no flag
+ * @returns undefined where a range is in a file and has no flag
  */
 export function repeatCommand(
   args: readonly string[],

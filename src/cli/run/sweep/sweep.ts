@@ -1,6 +1,6 @@
 /**
  * `hearsay run` with ranges: every combination of the values is run, side by side, and one record keeps the
- * summaries of all. An interrupted sweep goes on when the same command is given again.
+ * summaries of all. An interrupted sweep continues when the same command is given again.
  */
 import { join } from "node:path";
 import { Interrupted } from "../../../shared/errors.js";

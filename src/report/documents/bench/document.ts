@@ -192,7 +192,7 @@ function casesOf(records: readonly BenchRecord[]): JunitCase[] {
       row.arms.map((variant): JunitCase => ({
         suite: row.id,
         name: `${variant.name}, size ${row.size}`,
-        // Time of one operation: a bench has no other that means anything.
+        // Time of one operation: no other time of a bench is meaningful.
         seconds: (variant.summary?.p50 ?? 0) / 1e9,
         outcome: OUTCOMES[variant.status],
         message: variant.status === "timed" ? "" : (variant.note ?? variant.status),

@@ -13,7 +13,7 @@ export function variantLabel(name: string): string {
   return { wasm: "WASM", ts: "TypeScript", c: "C, gcc -O3 -march=native" }[name] ?? name;
 }
 
-/** Whether several variants ran, so that each one's result was held against another's. */
+/** Whether several variants ran, so that each one's result was compared with another's. */
 export function isCompared({ arms: variants }: BenchRow): boolean {
   return variants.filter(({ status }) => status !== "missing").length > 1;
 }

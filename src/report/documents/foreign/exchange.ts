@@ -1,5 +1,5 @@
 /**
- * A measured record for the services that keep time lines: times of the head, one number a row. Bencher Metric
+ * A measured record for benchmark tracking services: times of the head, one number a row. Bencher Metric
  * Format: bencher.dev/docs/reference/bencher-metric-format. github-action-benchmark's customSmallerIsBetter: a list of
  * name, unit, value and, where there is one, range and extra (benchmark-action/github-action-benchmark README).
  */
@@ -85,7 +85,7 @@ function figureOf(row: TimingRow): Figure | null {
   return { row, value: median(medians), ci95 };
 }
 
-/** The same record, the same file: Numerical Recipes' generator from one state. */
+/** A fixed seed, so that a record always gives the same file. The generator is from Numerical Recipes. */
 function fixedSamples(): () => number {
   let state = 1;
   return () => {

@@ -5,7 +5,7 @@ import { formatValue, plural } from "../../format.js";
 import { tableOf } from "../../table.js";
 import { rangeText, shortCommit } from "./chart.js";
 
-/** First bits of a trial's digest: whether they changed means something, by how much does not. */
+/** First bits of a trial's digest: a change matters, but its size does not. */
 export function isDigest({ row }: FigureSeries): boolean {
   return row.endsWith(" digest");
 }

@@ -34,7 +34,7 @@ export function figureTrends(
   figures: readonly HistoryFigure[],
   orderOf: OrderOf,
 ): readonly FigureSeries[] {
-  // A module's sections and functions stand in a record only where they moved: they make no series.
+  // A module's sections and functions are in a record only where they moved: they make no series.
   const whole = figures.filter((figure) => !isPartOfFile(figure));
   const byKey = Map.groupBy(whole, ({ key }) => key);
   const found = new Map<string, Growing>();

@@ -1,7 +1,7 @@
 /**
  * The trend of each row: its time relative to a pinned reference build, commit by commit. What was measured in one
- * session against the same build survives a change of runner; a new reference goes on from the old by the session
- * that measured both together.
+ * session against the same build survives a change of runner; a new reference is linked to the old one by the session
+ * that measured both.
  */
 import type {
   HistoryEntry,

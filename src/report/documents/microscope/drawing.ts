@@ -59,7 +59,7 @@ export interface Shown {
 /** Room before the start of time, and behind its end. */
 export const START = { wide: 40, tall: 32 } as const;
 export const END = 16;
-/** From so many messages in sight on, heads of arrows and crosses would cover the lines. */
+/** From this many messages in sight on, heads of arrows and crosses would cover the lines. */
 const DETAILED = 600;
 const TONES: readonly Tone[] = ["plain", "good", "doubt", "bad"];
 

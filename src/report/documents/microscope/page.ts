@@ -9,7 +9,7 @@ import { traceOf, type Trace } from "./trace.js";
 import { Drawing, END, START, type Colours } from "./drawing.js";
 import { storyOf, timeText } from "./words.js";
 
-/** Without scripts a page shows so many messages from the start. */
+/** Without scripts a page shows this many messages from the start. */
 const STILL_MESSAGES = 400;
 const STILL = { width: 1152, height: 460 } as const;
 

@@ -27,7 +27,7 @@ const ORDER: readonly Tone[] = ["plain", "good", "doubt", "bad"];
 export function toneOf(value: Known[string] | undefined): Tone {
   return WORDS[String(value)] ?? "plain";
 }
-/** The weightiest of what a node has come to know. */
+/** The most important thing that a node has learned. */
 export function toneOfNews(knows: Known): Tone {
   const tones = Object.values(knows).map((value) =>
     USUAL.has(String(value)) ? "good" : toneOf(value),

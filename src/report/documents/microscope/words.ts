@@ -116,7 +116,7 @@ function deathText({ steps, heading: { unit } }: Trace): string | undefined {
   return `Node ${first.node} died after ${shortTime(first.at, unit)}: ${first.cause}.${more}`;
 }
 
-/** The first crash, and who came to know of it. */
+/** The first crash, and who learned of it. */
 function crashText({ steps, heading: { unit, nodes } }: Trace): string | undefined {
   const crash = steps.find((step) => "is" in step && step.is === "down");
   if (crash === undefined || !("is" in crash)) return undefined;

@@ -23,7 +23,7 @@ import { answerNames, cellText, isCost, isFlawless, phraseOf, textOf, valueOf } 
 import { alternativesOf, comparedNames, isSameUnit, isSameWork } from "./conditions.js";
 import { axisOf, headOf } from "../../measure-words.js";
 
-/** So many points are worth a plane. */
+/** From this many points on, a scatter plot is used. */
 const POINTS_MIN = 4;
 const CURVES_MAX = 7;
 
@@ -55,7 +55,7 @@ function isAgainst(runs: readonly Run[]): boolean {
   return runs.some(({ record }) => record.scenario.against !== undefined);
 }
 
-/** What the answer reads off runs that differ in one number. */
+/** The chart for runs that differ in one number. */
 function sweptChart(runs: readonly Run[]): ChartWithTable | undefined {
   const rumors = runs.filter((run) => !spreadsNothing(run));
   const sweeps = sweepsOf(rumors);
@@ -199,7 +199,7 @@ function dotsChart(
 
 /** What the answer asks for against what it costs; a ring for a run with faults. */
 function planeChart(all: readonly Run[]): ChartWithTable | undefined {
-  // A plane invites a comparison of all its points, so they must do the same work.
+  // A scatter plot invites a comparison of all its points, so they must do the same work.
   const [[first] = []] = alternativesOf(all);
   const runs = all.filter((run) => isSameWork(run, first!));
   const names = comparedNames(runs, answerNames(first!));
@@ -267,7 +267,7 @@ function planeChart(all: readonly Run[]): ChartWithTable | undefined {
   };
 }
 
-/** How few runs came to their answer: who knows, over time. */
+/** For a few runs: the share of nodes that know, over time. */
 function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const clocks = (["round", "event"] as const).map((clock) =>
     runs.filter(({ record }) => record.scenario.clock.kind === clock),

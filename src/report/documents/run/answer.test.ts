@@ -1,4 +1,4 @@
-/** The sentence at the top of a page: right for each kind of question, and no claim that the trials do not carry. */
+/** The sentence at the top of a page: right for each kind of question, and no claim that the trials do not support. */
 import { describe, expect, it } from "vitest";
 import {
   demoRecords,
@@ -22,7 +22,7 @@ function answer(records: readonly RunRecord[]): { sentence: string; notes: strin
   return { sentence: plain(sentence), notes: notes.map(plain) };
 }
 
-/** One backend, nothing to compare: the answer speaks of the protocol alone. */
+/** One backend, nothing to compare: the answer is only about the protocol. */
 function bare(name: string, clock: "round" | "event" = "event"): RunRecord {
   const settings = { name, mode: "push", nodes: 64, trials: 3, clock, observe: false } as const;
   const record = makeRecord(settings);

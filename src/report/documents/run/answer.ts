@@ -1,6 +1,6 @@
 /**
  * The answer of a page, made from the measures that the scenario names: one sentence, and what qualifies it. Nothing
- * is claimed that the intervals do not carry.
+ * is claimed that the intervals do not support.
  */
 import { formatCount } from "../../../shared/units.js";
 import { lateEvents } from "../../../records/run/trial-end.js";
@@ -33,7 +33,7 @@ export function answerOf(all: readonly Run[]): Answer {
       (runs.length === 1 ? oneAnswer(first) : rankedAnswer(runs)));
   const notes = [
     ...found.notes,
-    // The advice stands once.
+    // The advice is given once.
     ...(runs.length === 1 && /--max-rounds|before the event/.test(found.sentence)
       ? []
       : roundLimitNotes(runs)),
@@ -97,7 +97,7 @@ function resultOf(run: Run, names: readonly string[]): string {
   return `${isNamed ? "" : `with ${firstInWords([...new Set(events)])}: `}${clause}${end}${verdict}${vacancy && `; ${vacancy}`}`;
 }
 
-/** Work that is undone when a short trial ends looks like a fault. */
+/** Work that is unfinished when a short trial ends looks like a fault. */
 function shortText(run: Run, names: readonly string[]): string {
   const { end, tryMaxRounds } = run.limit ?? {};
   const isUndone = names.some(

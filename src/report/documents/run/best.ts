@@ -8,7 +8,7 @@ import { alternativesOf, comparedNames, obstacleOf } from "./conditions.js";
 import { quoted, type Run } from "./runs.js";
 import { answerNames, valueText } from "./values.js";
 
-/** So many further groups of runs get a note; the table has all. */
+/** This many further groups of runs get a note; the table has all. */
 const GROUPS_MAX = 2;
 
 export function rankedAnswer(all: readonly Run[]): Answer {

@@ -8,11 +8,11 @@ import type { Run } from "./runs.js";
 export interface Answer {
   /** One sentence. */
   readonly sentence: string;
-  /** The doubt, the next best choice, what would make it certain: a sentence each, the weightiest first. */
+  /** The doubt, the next best choice, what would make it certain: a sentence each, the most important first. */
   readonly notes: readonly string[];
-  /** What the answer does not speak of: the last of all notes. */
+  /** What the answer does not cover: the last of all notes. */
   readonly left?: string;
-  /** Of several runs the one whose goals the answer speaks of. */
+  /** Of several runs the one whose goals the answer is about. */
   readonly judged?: Run;
   /** The run that the sentence names as the best. */
   readonly best?: Run | undefined;

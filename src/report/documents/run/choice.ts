@@ -21,7 +21,7 @@ type Known = Summary & { readonly mean: number };
 
 const known = (run: Measured, name: string): Known => valueOf(run, name) as Known;
 
-/** The lower the better; Infinity where a trial has no value, because the mean of the others would flatter. */
+/** The lower the better; Infinity where a trial has no value, because the mean of the others would look too good. */
 export function placeOf(run: Measured, name: string): number {
   const value = valueOf(run, name);
   const { better } = textOf(run.record, name);

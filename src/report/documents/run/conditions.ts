@@ -59,7 +59,7 @@ export function isOtherCondition([base, run]: readonly [Measured, Measured]): bo
   return chosen(base) === chosen(run) && obstacleOf(base, run) !== undefined;
 }
 
-/** Whether the runs last a set time, and not all the same. A total then shows only which trial was longer. */
+/** Whether the runs last a set time, and not all the same time. A total then shows only which trial was longer. */
 function differInLength(runs: readonly Measured[]): boolean {
   if (!runs.some(({ record }) => record.scenario.endless === true)) return false;
   const lengths = runs.map((run) => {

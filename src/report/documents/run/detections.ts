@@ -1,4 +1,4 @@
-/** What runs of failure detectors came to: how soon a crash was known, how often none had been. */
+/** Results of failure detectors: how soon a crash was known, and the rate of false alarms. */
 import { formatValue } from "../../format.js";
 import { detects, meanOf, type Run } from "./runs.js";
 import { missingText, valueOf } from "./values.js";

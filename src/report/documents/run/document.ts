@@ -88,7 +88,7 @@ export function runContent(
   };
 }
 
-/** Of several runs those of the one that the answer speaks of. */
+/** Of several runs those of the one that the answer is about. */
 function judgedGoals(runs: readonly Run[], judged: Run | undefined): Goal[] {
   if (runs.length === 1) return [...goalsOf(runs[0]!.record)];
   return judged === undefined
@@ -111,7 +111,7 @@ function titleOf(runs: readonly Run[]): string {
   return runs.length === 1 ? first.record.scenario.title : `${runs.length} gossip runs compared`;
 }
 
-/** The question's table first. Speed and status stand before the answer, so that the answer is the last thing on the screen. */
+/** The question's table first. Speed and status are before the answer, so that the answer is the last thing on the screen. */
 function terminalBlocks(runs: readonly Run[]): Block[] {
   const results = rankingTable(runs);
   const speed = speedNote(runs) || trialTime(runs);

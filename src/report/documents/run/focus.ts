@@ -1,4 +1,4 @@
-/** Which lines of a crowded chart are rendered in colour: few enough that each bears its name. */
+/** Which lines of a crowded chart are rendered in colour: few enough that each has its name beside it. */
 import type { LineSeries } from "../../chart.js";
 import { timeToName } from "../../../simulator/metrics/coverage.js";
 import { meanOf, type Run } from "./runs.js";

@@ -1,6 +1,6 @@
 /**
- * Published rounds to inform all nodes, one call a round, complete graph, no loss: what a measured line
- * is held against. Leading terms with the constants found in test/published.
+ * Published rounds to inform all nodes, one call a round, complete graph, no loss: a measured line
+ * is compared with them. Leading terms with the constants found in test/published.
  */
 import type { ScenarioRecord } from "../../../records/run/record.js";
 

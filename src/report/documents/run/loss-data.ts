@@ -49,7 +49,7 @@ function countDown(
   nodes: number,
   steps: number,
 ): { down: number[]; everDown: number } {
-  /** gained[step] = nodes that go down there less those that come back. */
+  /** gained[step] = nodes that go down there minus those that come back. */
   const gained = new Array<number>(steps + 1).fill(0);
   let everDown = 0;
   if (packed !== undefined) {

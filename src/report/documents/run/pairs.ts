@@ -121,7 +121,7 @@ function openEffect([base, run]: Pair, name: string, [a, b]: readonly [Known, Kn
 
 type Known = Summary & { readonly mean: number };
 
-/** Who asks whether a change matters is answered by a difference below this. */
+/** A difference below this does not matter. */
 const CLOSE = 0.15;
 
 /** The larger end of the interval of their ratio, as a share; Infinity where it is open. */
@@ -139,7 +139,7 @@ function factorText(ratio: number): string {
   return `${digits(100 * Math.abs(ratio - 1))} % ${ratio > 1 ? "more" : "less"}`;
 }
 
-/** Notes below the headline; all changes stand in the chart and the table. */
+/** Notes below the headline; all changes are in the chart and the table. */
 const NOTES_MAX = 4;
 
 interface Compared {
@@ -181,7 +181,7 @@ function changeOf(
   group: readonly Compared[],
   { isNamed, isFirst }: { readonly isNamed: boolean; readonly isFirst: boolean },
 ): Answer {
-  // Whoever asks can choose a setting, and not what fails.
+  // Users can choose a setting, but not a failure.
   const chosen = group.filter(({ pair }) => !isOtherCondition(pair));
   // What helps is reported before what harms.
   const gain = ({ effects: [main] }: Compared): number => Number(main!.state === "better");

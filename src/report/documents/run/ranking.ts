@@ -75,12 +75,12 @@ function goalsText({ record }: Run): string {
     : missed.map(({ text, state }) => `${text}: ${state}`).join("; ");
 }
 
-/** Whether the table begins with the best run: only runs that the same befalls have one. */
+/** Whether the table begins with the best run: only runs under the same conditions have one. */
 export function isOrdered(runs: readonly Run[]): boolean {
   return runs.length > 1 && pairsOf(runs).length === 0 && alternativesOf(runs).length === 1;
 }
 
-/** Runs that compete stand together: the run of the answer, then by goals, faults and the first measure. Pairs stay neighbours. */
+/** Runs that compete are together: the run of the answer, then by goals, faults and the first measure. Pairs stay neighbours. */
 function ordered(runs: readonly Run[]): readonly Run[] {
   if (pairsOf(runs).length > 0) return runs;
   const { best } = answerOf(runs);

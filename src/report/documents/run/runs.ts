@@ -1,4 +1,4 @@
-/** Records as the report speaks of them: each with a label that no other has, and its trials. */
+/** Records as a report uses them: each with a label that no other has, and its trials. */
 import type {
   RunVariant,
   RunRecord,
@@ -84,7 +84,7 @@ export function speedupOf({ record }: Run): RunRecord["comparison"]["speedup"] {
   return record.agreement.digestsEqual === false ? null : record.comparison.speedup;
 }
 
-/** What a rumor that reached few cost is no bargain. */
+/** A rumor that reached few nodes must not count as cheap. */
 const WHOLE_COVERAGE = 0.99;
 
 /** Runs whose costs may be ranked: those that informed 99 % of the nodes, or all where none did; and what to call them. */
@@ -154,7 +154,7 @@ function settingText(key: string, value: string): string {
   return `${key} ${value}`;
 }
 
-/** What a network came to; no one sets it. */
+/** Properties of the built network, which are not settings. */
 const OUTCOMES = ["edges", "largestComponent", "parts", "meanNeighbours", "read"];
 
 /** What was set of a network, by name: runs of many sizes agree in it. */
@@ -203,7 +203,7 @@ export function quoted(label: string): string {
   return label.includes(" ") ? `“${label}”` : label;
 }
 
-/** true where many items spread: times until nodes know then count from the birth of each (protocols/shared/items.ts). */
+/** true where many items spread: times until nodes know then count from the creation of each (protocols/shared/items.ts). */
 export function hasStream(run: Run): boolean {
   const delivered = meanOf(run, "deliveredMsTo99");
   return delivered !== null && delivered === meanOf(run, "latencyMsTo99");

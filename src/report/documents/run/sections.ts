@@ -44,7 +44,7 @@ import { TRUST_LINES } from "./trust-lines.js";
 const CLOCKS = ["round", "event"] as const;
 /** Charts of more runs than this take the page's width each. */
 const CROWD = 7;
-/** So few sizes make a line of times. */
+/** The fewest sizes for a line of times. */
 const SIZES_MIN = 2;
 
 /** Users' protocols whose steps the page does not have. */
@@ -160,7 +160,7 @@ function growthSection(runs: readonly Run[]): Section[] {
   return section("growth", ["Growth", "Growth"], blocks);
 }
 
-/** What is paid for what: speed, bytes, reliability, loss; only where enough runs can be compared. */
+/** Trade-offs: speed, bytes, reliability, loss; only where enough runs can be compared. */
 function tradeOffsSection(runs: readonly Run[]): Section[] {
   const sweeps = sweepsOf(runs);
   const wide = [reliabilityChart(sweeps), ...shownTradeOffs(runs).map(tradeOffChart)];
@@ -195,7 +195,7 @@ function spreadSection(runs: readonly Run[]): Section[] {
   return section("spread", ["Spread", "Spread"], [text(lead, "lead"), ...blocks]);
 }
 
-/** What the spreading costs: copies, bytes, load per node, length of the way. */
+/** What the spreading costs: copies, bytes, load per node, path length. */
 function costSection(runs: readonly Run[]): Section[] {
   const plotted = [
     copiesChart,
@@ -318,7 +318,7 @@ function dataSection(runs: readonly Run[]): Section[] {
 /** Runs that stand side by side on a page; more have a row each. */
 const COLUMNS_MAX = 3;
 
-/** What differs stands at each run; what all runs share stands once. */
+/** What differs is at each run; what all runs share is once. */
 function factTables(name: string, runs: readonly Run[], values: readonly Facts[]): Table[] {
   const keys = [...new Set(values.flatMap((map) => [...map.keys()]))];
   const isShared = (key: string): boolean => new Set(values.map((map) => map.get(key))).size === 1;
@@ -354,7 +354,7 @@ function factTable(
   };
 }
 
-/** What names a run stands in its row already, or does not describe it. */
+/** What names a run is in its row already, or does not describe it. */
 const NAMES = new Set(["record", "created", "title"]);
 
 /** "threshold 8, fanout 1": protocols have different parameters, and each run lists its own. */

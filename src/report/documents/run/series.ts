@@ -1,4 +1,4 @@
-/** The series of trials in the records that a page carries for its downloads: left out where a browser would choke on them. */
+/** The series of trials in the records that a page carries for its downloads: left out when they are too large for a browser. */
 import type { RunRecord } from "../../../records/run/record.js";
 import { numbersIn } from "../../../records/record-text.js";
 import { sum } from "../../../shared/statistics/sum.js";

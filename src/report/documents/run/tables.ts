@@ -202,7 +202,7 @@ export function detailTable(run: Run): Table {
   };
 }
 
-/** Every measure that means something for a run; what both backends share stands once, times per backend. */
+/** Every measure that means something for a run; what both backends share is once, times per backend. */
 export function metricsTable(run: Run): Table {
   const rowOf = (of: Run, name: string, suffix = ""): string[] => {
     const measure = textOf(run.record, name);

@@ -5,7 +5,7 @@ import { alternativesOf } from "./conditions.js";
 
 export interface TradeOffPoint {
   readonly run: Run;
-  /** null where a trial never got there: a mean over the lucky ones would flatter. */
+  /** null where a trial never got there: a mean of the other trials would look too good. */
   readonly time: number | null;
   readonly bytesPerNode: number;
   /** Mean share of nodes never informed. */
@@ -21,7 +21,7 @@ export interface TradeOff {
   readonly points: readonly TradeOffPoint[];
 }
 
-/** So many runs on one number of nodes are worth a chart. */
+/** The fewest runs on one number of nodes for a chart. */
 const RUNS_MIN = 4;
 export const TRADE_OFF_PERCENT = 99.9;
 

@@ -76,7 +76,7 @@ function oldAnswer(run: Measured): readonly string[] {
   return hasCrash ? crash : calm;
 }
 
-/** The measures that tables show, in the order of the record. A figure that is no measure stays in the record and the CSV. */
+/** The measures that tables show, in the order of the record. A figure that is not a measure stays in the record and the CSV. */
 export function shownNames(run: Measured): string[] {
   const { scenario } = run.record;
   const { omitted = [] } = scenario;
@@ -214,7 +214,7 @@ function missingPhrase(run: Measured, measure: Measure): string {
     : `${measure.never} within ${end}`;
 }
 
-/** What a run pays, beside what it reaches. */
+/** Whether the measure is a cost. */
 export function isCost({ name, unit }: Pick<Measure, "name" | "unit">): boolean {
   return ["bytes", "bytes/s", "joules"].includes(unit) || name === "messagesPerNode";
 }

@@ -17,7 +17,7 @@ import {
 import { goalAnswer, tuneAnswer, type SweepAnswer } from "./goal-answer.js";
 import { trendOf } from "./trend.js";
 
-/** So many notes speak of further lines or groups; the table has all. */
+/** At most this many notes cover further lines or groups; the table has all. */
 const NOTES_MAX = 3;
 
 export function answerOf(

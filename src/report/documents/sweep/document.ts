@@ -131,7 +131,7 @@ function questionOf(record: SweepRecord): string {
   const isSized =
     /\d nodes/.test(record.title) || runs.some(({ nodes }) => nodes !== scenario.nodes);
   const title = isSized ? record.title : `${record.title}, ${formatCount(scenario.nodes)} nodes`;
-  // Nobody asks for a loss: a choice is asked for, where there is one.
+  // The question names a setting that users choose, if there is one, and not a condition such as loss.
   const choices = rangedOf(record).filter(({ isChoice }) => isChoice);
   const asked = choices.length > 0 ? choices : settings;
   const names = firstInWords(asked.map(({ name }) => name));

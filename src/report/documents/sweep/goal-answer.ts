@@ -28,7 +28,7 @@ export interface SweepAnswer {
   readonly chosen?: readonly Combination[];
 }
 
-/** A sentence names the cheapest setting of so many conditions. */
+/** A sentence names the cheapest setting of this many conditions. */
 const CONDITIONS_MAX = 4;
 
 const goalsIn = (all: readonly Combination[]): number => all[0]!.run.goals?.length ?? 0;

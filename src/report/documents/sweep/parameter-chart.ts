@@ -1,4 +1,4 @@
-/** The first chart of a sweep: what its first measure comes to along the parameter that matters. */
+/** The first chart of a sweep: its first measure along the main parameter. */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import {
   withGoals,

@@ -6,7 +6,7 @@ import { clauseOf, isWorthShowing } from "../run/clause.js";
 import { meanOf, phraseOf, someTrials, textOf, valueOf, valueText } from "../run/values.js";
 import { valueWords, type Combination, type Ranged } from "./combinations.js";
 
-/** A sentence has room for so many measures. */
+/** A sentence has room for this many measures. */
 const EFFECTS_MAX = 3;
 /** Means that differ by less, and not for certain, are about the same. */
 const SMALL = 0.1;

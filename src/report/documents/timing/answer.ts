@@ -1,4 +1,4 @@
-/** Records of paired measuring in sentences: what was asked, what came out, and how far it can be trusted. */
+/** Records of paired measuring in sentences: what was asked, the answer, and how far it can be trusted. */
 import type { TimingHeader, TimingRecord } from "../../../records/timing/record.js";
 import { asSentence, plural } from "../../format.js";
 import { decidingWords } from "./deciding.js";
@@ -104,7 +104,7 @@ function andMore(rows: readonly Measured[]): string {
   return rows.length === 1 ? "" : ` and ${plural(rows.length - 1, "more row")}`;
 }
 
-/** Who reads one sentence must not miss that a protocol behaves otherwise. */
+/** The first sentence must mention that the behaviour of a protocol changed. */
 function behaviourWords(all: readonly Measured[]): string {
   const changed = all.filter(({ row }) => row.verdict.state === "behaviour-changed");
   const [first, ...others] = new Set(changed.map(({ row }) => row.id));

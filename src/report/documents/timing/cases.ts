@@ -1,6 +1,6 @@
 /**
  * Measured rows as test cases. A confirmed slowdown that nobody accepts is a failure, other results and crashes are
- * errors, what was not decided is skipped with its reason: red exactly where the exit code is.
+ * errors, what was not decided is skipped with its reason: a case fails exactly when the exit code is not 0.
  */
 import type { JunitCase } from "../../formats/junit.js";
 import { formatValue } from "../../format.js";
@@ -32,7 +32,7 @@ function caseOf(row: TimingRow, options: TimingOptions): JunitCase {
   return {
     suite: slash > 0 ? row.id.slice(0, slash) : "rows",
     name: `${row.id.slice(slash + 1)} (${row.metric})`,
-    // What measuring it took: a row has no other time that adds up.
+    // The time that measuring took. No other time of a row can be added up.
     seconds: sum(row.rounds, ({ costMs }) => costMs) / 1000,
     outcome,
     message,
@@ -78,7 +78,7 @@ function judged(
   }
 }
 
-/** Endings that no case of a row shows. */
+/** Outcomes that no case of a row shows. */
 const WHOLE: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], string]>>> = {
   interrupted: ["error", "cut short: rows or rounds are missing"],
   wrong: ["error", "rows are missing, or nothing could be timed"],
@@ -86,7 +86,7 @@ const WHOLE: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], str
   missing: ["failure", "the head lacks a benchmark (--require-all)"],
 };
 
-/** Red where the run as a whole is, and no case of a row shows it. */
+/** A failed case for a run that fails although no row does. */
 function wholeCase(
   record: TimingRecord,
   cases: readonly JunitCase[],

@@ -133,7 +133,7 @@ describe("the comment", () => {
     const text = renderTimingComment([{ header: { ...many.header, rows: rows.length }, rows }]);
     expect(text.length).toBeLessThan(COMMENT_CHARS_MAX);
     expect(shownRows(text)).toHaveLength(20);
-    // The far one is an improvement: it stands last, and is not crowded out.
+    // The far one is an improvement: it is last, and is not crowded out.
     expect(shownRows(text).at(-1)).toContain("far/ts");
     const [, folded] = text.split("<details><summary>All 201 rows</summary>\n\n");
     for (let index = 0; index < 200; index++) expect(folded).toContain(`| b/${index}/ts |`);

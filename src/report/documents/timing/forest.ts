@@ -7,14 +7,14 @@ import { countsOf } from "./answer.js";
 import { byWeight, changeOf, intervalText, rank, stateOf, type Measured } from "./rows.js";
 import { cellsOf } from "./tables.js";
 
-/** Rows of the first chart, which stands on the first screen, and of each other one, which fits a page of paper. */
+/** Rows of the first chart, which is on the first screen, and of each other one, which fits a page of paper. */
 const FIRST_ROWS = 16;
 const NEXT_ROWS = 40;
-/** Beyond this quantile of all ends, and beyond tenfold, the axis stops, and marks stand at its edge. */
+/** Beyond this quantile of all ends, and beyond tenfold, the axis stops, and marks are at its edge. */
 const AXIS_QUANTILE = 0.95;
 const REACH_MAX = 9;
 
-/** Rows without a change are left out; in each chart the slowest stands first. */
+/** Rows without a change are left out; in each chart the slowest is first. */
 export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[] {
   const rows = byWeight(all).filter(
     ({ row }) => row.verdict.delta !== null && stateOf(row) !== "wrong",

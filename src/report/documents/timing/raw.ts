@@ -1,5 +1,5 @@
 /**
- * Raw quads and warm-ups of measured rows as they stand in a page: one row without its times as JSON, the times
+ * Raw quads and warm-ups of measured rows as they are in a page: one row without its times as JSON, the times
  * packed apart, so that opening a page unpacks one row and not all. Read by the page and by its client.
  */
 import type { TimingHeader, TimingRow } from "../../../records/timing/record.js";
@@ -24,7 +24,7 @@ export interface PackedRecords {
   readonly isExact: boolean;
 }
 
-/** Times of one list: as they are, or as whole nanoseconds of a block less the least of them. */
+/** Times of one list: unchanged, or as whole nanoseconds of a block minus the smallest one. */
 export interface EncodedTimes {
   readonly least: number;
   readonly times: readonly number[];
@@ -36,7 +36,7 @@ export type WarmUpTimes = readonly { readonly base: EncodedTimes; readonly head:
 export interface SlimRow {
   readonly row: TimingRow;
   readonly times: EncodedTimes;
-  /** Quads of each round; their orders stand in `row`. */
+  /** Quads of each round; their orders are in `row`. */
   readonly orders: readonly string[];
 }
 

@@ -125,7 +125,7 @@ export function differencesChart(row: TimingRow): ChartWithTable {
   };
 }
 
-/** One line a round; stands in the page whether scripts run or not. */
+/** One line a round; is in the page whether scripts run or not. */
 export function roundsTable({ rounds }: TimingRow, name = "this row"): Table {
   return tableOf(`Rounds of ${name}`, rounds, [
     ["Round", (_, index) => String(index + 1)],
@@ -152,14 +152,14 @@ function ascending(values: number[]): number[] {
   return values.sort((a, b) => a - b);
 }
 
-/** The middle 96 % with air: the shape of the distribution, wherever it lies. */
+/** The middle 96 % with a margin: the shape of the distribution, wherever it lies. */
 function middleOf(logs: readonly number[]): [number, number] {
   const ends = [quantile(logs, 0.02), quantile(logs, 0.98)].map(changeOf) as [number, number];
   const air = (ends[1] - ends[0]) / 2;
   return roundEnds(ends[0] - air, ends[1] + air);
 }
 
-/** The middle 96 % and the floor, with air; a lone wild quad stands at the edge. */
+/** The middle 96 % and the floor, with a margin; a lone wild quad is at the edge. */
 function centre(logs: readonly number[], floor: number): [number, number] {
   const low = Math.min(changeOf(quantile(logs, 0.02)), -floor);
   const high = Math.max(changeOf(quantile(logs, 0.98)), floor);

@@ -11,13 +11,13 @@ import { roundLogRatio } from "../../../shared/statistics/quads.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { formatValue, type Format } from "../../format.js";
 
-/** A row with the record that it stands in. */
+/** A row with the record that it is in. */
 export interface Measured {
   readonly row: TimingRow;
   readonly record: TimingRecord;
   /** Unique in the page: its id, with metric and record where these are needed. */
   readonly name: string;
-  /** Slower, and somebody answers for it in the accept file. */
+  /** Slower, and the accept file allows it. */
   readonly isAccepted: boolean;
 }
 
@@ -65,7 +65,7 @@ export function measuredRows(
 }
 
 /**
- * Change in units of the floor: what rows are sorted by. Wrong results stand above all, rows without a
+ * Change in units of the floor: what rows are sorted by. Wrong results are above all, rows without a
  * finding below all.
  */
 export function rank(row: TimingRow): number {

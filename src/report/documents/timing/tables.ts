@@ -190,7 +190,7 @@ function factsOf(header: TimingRecord["header"]): ReadonlyMap<string, string> {
   ]);
 }
 
-/** Facts that are another in each record by their nature. */
+/** Facts that always differ between records. */
 const ALWAYS_DIFFERENT = new Set(["record", "created", "class"]);
 
 /** What the records do not share; no rows for one record. */

@@ -1,4 +1,4 @@
-/** Marks among the blocks of a measured row: each stands on the block it speaks of. */
+/** Marks among the blocks of a measured row: each is on the right block. */
 import { describe, expect, it } from "vitest";
 import { timingRecord } from "../../../../test/report/timing-fixture.js";
 import type { TimingRow } from "../../../records/timing/record.js";

@@ -134,7 +134,7 @@ function thinned({ ns }: WarmUp): { readonly ns: number; readonly block: number 
   });
 }
 
-/** The middle 96 % of the timed blocks, with air: a few that are far off stand at the edge. */
+/** The middle 96 % of the timed blocks, with a margin: a few that are far off are at the edge. */
 function scaleOf({ rounds }: TimingRow): readonly [min: number, max: number] {
   const times = rounds.flatMap(({ quads }) => quads.flatMap(({ ns }) => ns)).sort((a, b) => a - b);
   const [low, high] = [quantile(times, 0.02), quantile(times, 0.98)];

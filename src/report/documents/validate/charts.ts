@@ -8,7 +8,7 @@ import { logBounds } from "../../log-bounds.js";
 
 /** A chart is plotted over a parameter that takes at least this many values. */
 const POINTS_MIN = 3;
-/** Measures of a source that are plotted; all stand in the table. */
+/** Measures of a source that are plotted; all are in the table. */
 const CHARTS_MAX = 4;
 
 /**

@@ -41,7 +41,7 @@ export function wordsOf(records: readonly Pick<ValidateRecord, "kind">[]): Words
   return WORDS[records.every(({ kind }) => kind === "fidelity") ? "fidelity" : "validate"];
 }
 
-/** "pittel-1987-push" -> "Pittel 1987, push": who reads a page need not know the names of files. */
+/** "pittel-1987-push" -> "Pittel 1987, push": a reader need not know the names of files. */
 export function sourceTitle(id: string): string {
   const [, authors, year, rest] = /^(.+?)-(\d{4})(?:-(.+))?$/.exec(id) ?? [];
   const text =

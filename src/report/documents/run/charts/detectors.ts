@@ -1,4 +1,4 @@
-/** Failure detectors: how soon a crash is known against how often one is believed that never was. */
+/** Failure detectors: the time to detect a crash against the rate of false alarms. */
 import { CHART_ROWS_MAX, type Axis, type ChartWithTable } from "../../../chart.js";
 import { detectionsOf, detectionTime, type Detection } from "../detections.js";
 import { formatValue } from "../../../format.js";

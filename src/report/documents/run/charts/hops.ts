@@ -1,4 +1,4 @@
-/** Over how many hops the rumor came, or a lookup went: shares by the length of the way. */
+/** Over how many hops the rumor came, or a lookup went: shares by path length. */
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { focused, focusOf, focusText } from "../focus.js";
 import { formatValue } from "../../../format.js";
@@ -7,7 +7,7 @@ import { curveTable } from "./over-time.js";
 
 interface Ways {
   readonly run: Run;
-  /** histogram[h] counts ways of h hops. */
+  /** histogram[h] counts paths of h hops. */
   readonly histogram: readonly number[];
 }
 
@@ -85,7 +85,7 @@ function chartOf(ways: readonly Ways[], words: Words): ChartWithTable | undefine
   });
   if (own.length === 0) return undefined;
   const focus = focusOf(own.map(({ run }) => run));
-  // One step behind the longest way the chart ends.
+  // The chart ends one step after the longest path.
   const end = Math.max(
     ...own.map(({ histogram }) => histogram.findLastIndex((count) => count > 0)),
   );

@@ -1,4 +1,4 @@
-/** How evenly the work lies: messages sent and received per node, as share of nodes at or above. */
+/** How evenly the load is spread: messages sent and received per node, as share of nodes at or above. */
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { focused, focusOf, focusText } from "../focus.js";
 import { formatValue } from "../../../format.js";

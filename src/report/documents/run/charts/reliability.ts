@@ -7,7 +7,7 @@ import type { Sweep } from "../sweeps.js";
 import { figureColumns, type Table } from "../../../table.js";
 import { logBounds } from "../../../log-bounds.js";
 
-/** So many runs that missed somebody make a line. */
+/** The fewest runs with missed nodes for a line. */
 const POINTS_MIN = 3;
 
 interface Reliability {

@@ -9,7 +9,7 @@ import { logBounds } from "../../../log-bounds.js";
 
 const BACKENDS = ["wasm", "ts"] as const;
 
-/** Less is no step. */
+/** A smaller rise does not count as a step. */
 const GROWTH_MIN = 1.1;
 
 type Backend = (typeof BACKENDS)[number];

@@ -14,7 +14,7 @@ import { listInWords } from "../../../../shared/words.js";
 
 /** Residues from which a ring starts to grow, and where it is largest. */
 const RING_RESIDUE_MIN = 1e-7;
-/** Runs of the front that the sentence names; all stand in the table. */
+/** Runs of the front that the sentence names; all are in the table. */
 const NAMED_MAX = 5;
 
 export function tradeOffChart(tradeOff: TradeOff): ChartWithTable {
