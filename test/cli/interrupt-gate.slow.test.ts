@@ -79,8 +79,10 @@ describe("Ctrl-C", () => {
 
   it("twice, at once, while rows are measured removes them too and leaves a partial record", async () => {
     const cwd = emptyFolder();
+    // The gate lists the benches first, and makes the folder when it begins to measure.
+    const isMeasuring = `(await import("node:fs")).existsSync(${JSON.stringify(join(cwd, "out"))})`;
     const { git } = gateRepository(cwd, {
-      prepare: "await new Promise((done) => setTimeout(done, 50_000))",
+      prepare: `if (${isMeasuring}) await new Promise((done) => setTimeout(done, 50_000))`,
     });
     const { child, tmp, exited, text } = startGate(cwd, {});
     await until(() => readdirSync(cwd).includes("out"));
