@@ -2,7 +2,7 @@
  * Loops over the columns of an outbox (assembly/runtime/stages.ts), four messages at a time. An entry is the address of
  * its word in the first column. Columns have room for a last group of four. Twin: src/shared/kernels/batch.ts.
  */
-import { heldWords } from "./held";
+import { heldWords } from "../held";
 import { mixWords } from "./random";
 
 /** Columns, lists and flags, as assembly/runtime/context.ts describes them. */
