@@ -39,6 +39,13 @@ it("depends on no package that npm warns of: none is deprecated or has an instal
   expect(names).toContain("pend");
 });
 
+it("has no script that npm runs at install, or warns of", () => {
+  const { scripts } = readYaml("package.json") as { scripts: object };
+  expect(
+    Object.keys(scripts).filter((name) => /^(prepare|(pre|post)?install)$/.test(name)),
+  ).toEqual([]);
+});
+
 describe("the packed file", () => {
   let project = "";
   const write = (name: string, text: string): void => writeFileSync(join(project, name), text);
