@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { randomRow } from "../../test/cli/measured.js";
 import { timingRowSchema, type TimingRow } from "../records/timing/record.js";
 import { quadLogRatio } from "../shared/statistics/quads.js";
 import { explainLines } from "./explain.js";
@@ -12,7 +13,7 @@ import { VariantProcess } from "./variant-process.js";
 import { inspectionOf, measureRound, type RoundResult } from "./round.js";
 import { canaryTargets, measureSession, plannedRounds, type Target } from "./session.js";
 import { isSteady, kindOf } from "./steady.js";
-import { judgeRows, plainVerdict, withVerdicts } from "./verdicts.js";
+import { judgeRows, withVerdicts } from "./verdicts.js";
 
 const noop = (): void => undefined;
 const folders: string[] = [];
@@ -233,34 +234,8 @@ describe("estimates", () => {
   });
 });
 
-/** A row of eight rounds, all `percent` slower, and a confirmation of them. */
-function row(id: string, percent: number, scope: TimingRow["scope"] = "call"): TimingRow {
-  const rounds = Array.from({ length: 16 }, (_, index) => {
-    const head = (1 + percent / 100) * (1 + (index % 3) / 2000);
-    const quad = { order: "ABBA" as const, ns: [1, head, head, 1] as [1, number, number, 1] };
-    const flat = { state: "flat" as const, ns: [1] };
-    const warmUp = { base: flat, head: flat };
-    return { seed: index, confirms: index >= 8, quads: [quad], warmUp, costMs: 1 };
-  });
-  const bare = {
-    id,
-    metric: "wall",
-    unit: "ns/call",
-    scope,
-    kind: "wall" as const,
-    size: 1,
-    status: "measured" as const,
-    note: null,
-    digests: { base: "d", head: "d" },
-    blockCalls: 1,
-    overhead: 0,
-    halving: 0.5,
-    rounds,
-    exact: null,
-  };
-  const verdict = { floor: 0.02 } as TimingRow["verdict"];
-  return { ...bare, verdict: plainVerdict({ ...bare, verdict }) };
-}
+const row = (id: string, percent: number, scope: TimingRow["scope"] = "call"): TimingRow =>
+  randomRow({ id, percent, scope });
 
 describe("verdicts of rows", () => {
   const rule = { looks: [8], seed: 1 };
@@ -277,9 +252,9 @@ describe("verdicts of rows", () => {
 
   it("reports noise as a share of the time, not as its square", () => {
     const noisy = row("noisy", 0);
-    noisy.rounds.forEach(({ quads }, index) => {
+    noisy.rounds.forEach((each, index) => {
       const head = Math.exp(index % 2 === 0 ? 0.01 : -0.01);
-      quads[0] = { order: "ABBA", ns: [1, head, head, 1] };
+      each.quads = [{ order: "ABBA", ns: [1, head, head, 1] }];
     });
     // Eight rounds, each off by 1 %: the root of 8 x 0.01^2 / 7. One quad a round gives no estimate of the noise within a round.
     expect(explainLines([noisy], noisy, rule).join("\n")).toContain(

@@ -17,7 +17,7 @@ export interface RandomRow {
 }
 
 /** A row of eight rounds and, where it is slower, eight of a confirmation; noise of 0.2 %. */
-function randomRow({ id, percent, scope = "call" }: RandomRow, seed: number): TimingRow {
+export function randomRow({ id, percent, scope = "call" }: RandomRow, seed = 1): TimingRow {
   const random = lcg(seed);
   const noisy = (ns: number): number => ns * (1 + (random() - 0.5) / 250);
   const rounds = Array.from({ length: percent > 2 ? 16 : 8 }, (_, index) => {

@@ -1,72 +1,15 @@
 /** Records of measuring: what is read back, and what is refused in one line. */
 import { describe, expect, it } from "vitest";
+import { randomRecord } from "../../../test/cli/measured.js";
 import { InputError } from "../../shared/errors.js";
 import { floorOf, parseFloors } from "./floors.js";
 import { parseTimingRecord, renderTimingRecord, type TimingRecord } from "./record.js";
 
+const { header, rows } = randomRecord([], { commits: { base: "a", head: null } });
 const record: TimingRecord = {
-  header: {
-    schema: 1,
-    kind: "measure",
-    id: "a",
-    createdAt: "2026-01-01",
-    purpose: "compare",
-    status: "complete",
-    command: "hearsay compare a b",
-    configHash: "c",
-    seed: 1,
-    commits: { base: "a", head: null },
-    environment: {
-      node: "26.0.0",
-      v8: "14",
-      os: "Linux",
-      arch: "x64",
-      cpu: "cpu",
-      cores: 2,
-      memoryBytes: 1,
-      commit: null,
-      dirty: null,
-      wasmHash: "0123456789abcdef",
-      flags: [],
-      class: "0123456789ab",
-    },
-    shard: { index: 1, count: 1 },
-    looks: [8],
-    quads: 20,
-    rows: 1,
-    canaries: [],
-  },
+  header: { ...header, canaries: [] },
   rows: [
-    {
-      id: "</script>",
-      metric: "wall",
-      unit: "ns/call",
-      scope: "call",
-      kind: "wall",
-      size: 1,
-      status: "failed",
-      note: "exit 9",
-      digests: { base: null, head: null },
-      blockCalls: 0,
-      overhead: null,
-      halving: null,
-      rounds: [],
-      exact: null,
-      verdict: {
-        state: "inconclusive",
-        note: null,
-        delta: null,
-        standardError: null,
-        ci95: null,
-        floor: 0.02,
-        pRegressed: null,
-        pImproved: null,
-        pEquivalent: null,
-        detectable: null,
-        rounds: 0,
-        look: 0,
-      },
-    },
+    { ...rows[0]!, id: "</script>", scope: "call", status: "failed", note: "exit 9", rounds: [] },
   ],
 };
 const text = renderTimingRecord(record);
