@@ -103,7 +103,7 @@ export interface EventsSetting extends Pick<InlineOptions, "protocol" | "nodes" 
   readonly maxRounds: number;
 }
 
-/** Runs events on a complete graph, under what befalls its nodes. */
+/** Runs events on a complete graph, with the faults of its nodes. */
 export function eventExecutor(
   { environment: spec = {}, lossRatio = 0, latencyMs, tickMs, periodMs, ...options }: EventsSetting,
   backend: "wasm" | "ts" = "wasm",
@@ -124,7 +124,7 @@ export interface RoundsSetting extends Pick<InlineOptions, "protocol" | "nodes" 
   readonly maxRounds?: number;
 }
 
-/** One trial in rounds on a complete graph, under what befalls its nodes (`environment`, times in rounds). */
+/** One trial in rounds on a complete graph, with the faults of its nodes (`environment`, times in rounds). */
 export async function runRounds(
   { environment: spec = {}, lossRatio = 0, ...options }: RoundsSetting,
   seed: number,

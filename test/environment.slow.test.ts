@@ -1,5 +1,5 @@
 /**
- * What the environment does to a trial, held against what it was set to: who is up, what is cut, what
+ * What the environment does to a trial, compared with its settings: who is up, what is cut, what
  * comes twice, how long queues are. Random parts are checked within four standard errors at fixed seeds.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

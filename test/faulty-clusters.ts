@@ -10,7 +10,7 @@ import { seededStream } from "../src/shared/seeded.js";
 type Parameters = Readonly<Record<string, number>>;
 
 const PERIOD_MS = 1000;
-/** Faults begin so many ms apart, and last for less. */
+/** Faults begin this many ms apart, and last for less. */
 const FAULT_MS = 900;
 const FAULTS = 6;
 

@@ -116,7 +116,7 @@ describe("npm run fidelity", () => {
 });
 
 it("nodes from npm send nothing to another address than loopback", () => {
-  // No real socket: what it is asked to send is written down.
+  // No real socket: what it is asked to send is recorded.
   const sent: unknown[] = [];
   const send = (...given: unknown[]): void => void sent.push(given[4]);
   const socket = onLoopbackOnly({ send });

@@ -1,4 +1,4 @@
-/** What the microscope writes down is what the trial did: the same state at the end, each message counted, each loss. */
+/** What the microscope records is what the trial did: the same state at the end, each message counted, each loss. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";

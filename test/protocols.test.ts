@@ -69,7 +69,7 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
 
   it("has the stored digest and measures", async () => {
     const scenario = await smallScenario(protocol, { ...ROUGH, clock: { kind } });
-    // Both backends leave the same; test/differential.test.ts sees to it.
+    // test/differential.test.ts checks that both backends give the same bytes.
     // After the partition all missed decisions are sent at once; a run would then take more room, too.
     const roomy = { ...scenario, room: 4 };
     const executor = await executorOf(roomy, "ts");

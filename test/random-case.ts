@@ -42,7 +42,7 @@ export async function randomCase(index: number): Promise<RandomCase> {
   const { endless = false, notesLaws = false } = findProtocol(protocol)!;
   const isHeavy = endless || notesLaws;
   const nodes = randomNodes(protocol === "redis-cluster" ? 1300 : isHeavy ? 3000 : 100_000);
-  // On the complete graph a flood is too much, and a mesh has no links to speak of.
+  // On the complete graph a flood is too much, and a mesh has almost no links.
   const flooding = protocol === "flood";
   const isLinked = flooding || findProtocol(protocol)!.needsLinks === true;
   const topology = pick(
@@ -105,7 +105,7 @@ export async function randomCase(index: number): Promise<RandomCase> {
     digestEachRound: true,
     ...(clock === undefined ? {} : { clock }),
   });
-  // A case that no memory can hold makes place for another.
+  // A case that no memory can hold is replaced by another.
   return testCase ?? randomCase(index + REPLACED_BY);
 }
 

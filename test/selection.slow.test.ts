@@ -346,7 +346,7 @@ describe("a rumor", () => {
         expect(Math.abs(share - outsideDc)).toBeLessThan(4 * sigma);
       }
     }
-    // Uniform: four of five peers stand elsewhere, as do calls and answers of push-pull.
+    // Uniform: four of five peers are elsewhere, as do calls and answers of push-pull.
     const { results, size } = await runTrial({ dcs: 5 }, nodes, { maxRounds: 20 }, 1);
     const { sent, requests, carriedBytes, crossDcBytes, crossRackBytes } = results[0]!.series;
     const all = sum(sent) * size.rumor + sum(requests) * size.control;

@@ -1,6 +1,6 @@
 /**
- * Writes docs/guide/questions.md: questions that people come with, each with one command and the answer of its page.
- * `--check WORD` writes nothing, and fails where a page whose command has the word answers otherwise.
+ * Writes docs/guide/questions.md: common questions, each with one command and the answer of its page.
+ * `--check WORD` writes nothing, and fails where a page whose command has the word has another answer.
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

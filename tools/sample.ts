@@ -1,6 +1,6 @@
 /**
  * Makes reports/sample.html and the screenshots in docs/ again: npx node tools/sample.ts
- * Its times are only as good as the machine is quiet. Takes a few minutes.
+ * Its times need a quiet machine. Takes a few minutes.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";

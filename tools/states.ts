@@ -1,7 +1,7 @@
 /**
  * Reports in the states a reader may meet, as pictures to look at: node tools/states.ts FOLDER [PAGE.html ...]
  * Nothing, one trial, a run cut short, 40 runs, long names, sizes and losses, what was lost; at three
- * widths, light and dark. Prints what a page shows too wide or complains of. Pages that are named are shot instead.
+ * widths, light and dark. Prints elements that are too wide, and the errors of each page. Pages that are named are shot instead.
  */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";

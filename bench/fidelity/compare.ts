@@ -6,7 +6,7 @@ import type { Samples } from "./samples.js";
 /** Means may differ by this share of the real one, besides sampling error. */
 const AGREES_WITHIN = 0.1;
 const STANDARD_ERRORS = 3;
-/** Beyond this many times what may be, the model is wrong. */
+/** Beyond this multiple of the tolerance, the model is wrong. */
 const GROSS = 3;
 
 export interface Comparison {

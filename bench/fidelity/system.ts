@@ -1,11 +1,11 @@
-/** What each system is that can be compared, and why one may be left out. */
+/** The interface of a real system, and the reasons to leave one out. */
 import { execFileSync } from "node:child_process";
 import type { ValidatedCase } from "../../src/records/validate/record.js";
 import { findProgram } from "./fleet.js";
 
 export interface FidelitySystem {
   readonly id: string;
-  /** Sees to it that the system can start. @returns why it cannot */
+  /** Prepares the system for a start. @returns why it cannot */
   readonly prepare: () => string | undefined;
   /** Name and version of what is installed. */
   readonly describe: () => string;

@@ -1,4 +1,4 @@
-/** The systems that can be compared, and how each is. */
+/** The systems that can be compared, each with its measurement. */
 import { adviceProofs } from "./advice.js";
 import { comparedCase, meansOf } from "./compare.js";
 import { etcd } from "./etcd.js";

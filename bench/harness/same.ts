@@ -3,7 +3,7 @@
  * the A/A study. HEAD is copied and built twice, in two folders, and measured, copy against copy, RUNS times, each with
  * a seed of its own. Every row that is called slower or faster is wrong; the goal is at most 5 % of runs with a slower one.
  *
- * A run takes one of PARTS parts of the suite in turn: a third is some 50 rows, the size of run that the goal speaks of,
+ * A run takes one of PARTS parts of the suite in turn: a third is some 50 rows, the size of run for which the goal is stated,
  * and every row is seen in a third of the runs. The sides change places each time round the suite, so that what one copy
  * keeps shows as slower in every second run of a row. Finished runs are kept in OUT/runs.jsonl: the same command continues
  * where it was stopped.

@@ -1,7 +1,7 @@
 /**
  * `node bench/harness/warm-up.ts [--only PART] [--busy MS]`: how long a variant has to run before its times are those of a
  * warm one. A fresh process of every variant of hearsay takes turns, ABBA, with a twin that has run for 1.2 s: the twin
- * shares the machine's moods, so that ln(fresh / warm) is warm-up alone. Bins are the fresh side's own busy time.
+ * sees the same drift of the machine, so that ln(fresh / warm) is warm-up alone. Bins are the fresh side's own busy time.
  */
 import { parseArgs } from "node:util";
 import { loadBuilt, median, root } from "../built.ts";

@@ -30,7 +30,7 @@ function stub(name: string): object {
     apply: use,
     construct: use,
     get: (_, key) => {
-      // It is no promise, and as a number it is 0.
+      // It is not a promise, and as a number it is 0.
       if (key === "then") return undefined;
       if (key === Symbol.toPrimitive) return () => 0;
       return use();

@@ -58,7 +58,7 @@ const RULES: readonly Rule[] = [
     operation: "key",
     sizes: [4_000, 100_000, 1_000_000],
     bytesPerKey: 40,
-    // None twice: equal keys hold each other forever.
+    // None twice: equal keys can never be peeled.
     setUp({ space, kernels, keysAt, hashesAt, size }) {
       for (let i = 0; i < size; i++) space.u32[keysAt / 4 + i] = i;
       kernels.hashKeys32(keysAt, size, hashesAt);

@@ -1,6 +1,6 @@
 /**
  * One bench at one size: results are compared before anything is timed, then rounds run every variant once
- * each, in a random order, so that drift of the machine falls on all variants alike.
+ * each, in a random order, so that drift of the machine affects all variants equally.
  */
 import { Bench } from "tinybench";
 import type { BenchVariant, BenchRow } from "../../src/records/bench/record.js";

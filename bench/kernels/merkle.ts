@@ -98,7 +98,7 @@ class Bed {
 
 const BACKENDS = ["wasm", "ts"] as const;
 
-/** What a variant does with its trees, and how much a run comes to. */
+/** What a variant does with its trees, and the amount of work in a run. */
 interface Work extends Pick<KernelVariant, "run" | "digest"> {
   readonly operations: number;
   readonly workingSetBytes: number;

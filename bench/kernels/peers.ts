@@ -45,7 +45,7 @@ interface Bed {
   readonly senders: number;
 }
 
-/** One variant of hearsay: `prepare` lays out its tables and returns what is timed. */
+/** A built-in variant: `prepare` lays out its tables and returns what is timed. */
 function ours(
   name: BackendName,
   nodes: number,

@@ -19,7 +19,7 @@ const BACKENDS = ["wasm", "ts"] as const;
 // oxlint-disable-next-line no-restricted-properties
 export const builtinRandom = Math.random;
 
-/** A variant of hearsay: fills u32[size] at an address of its own. */
+/** A built-in variant: fills u32[size] at an address of its own. */
 function ours(name: BackendName, size: number, fill: (at: number) => void): KernelVariant {
   const space = workspace(name);
   const owner = {};

@@ -122,7 +122,7 @@ export class PlainViews {
     return joined;
   }
 
-  /** Ages are rounds of making here: the fresher, the larger. */
+  /** Here an age is the round of creation, so newer entries have larger ones. */
   #newscast(node: number): void {
     const view = this.#load(node);
     const peer = view[this.#below(view.length)]!.id;
@@ -167,7 +167,7 @@ export class PlainViews {
     }
   }
 
-  /** Mulberry32 and a product: fast, and good enough for a yardstick. */
+  /** Mulberry32 and a product: fast, and good enough for a baseline. */
   #below(bound: number): number {
     this.#state = (this.#state + 0x6d2b79f5) | 0;
     let word = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);

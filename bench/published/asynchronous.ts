@@ -30,7 +30,7 @@ export const asynchronous: PublishedSource = {
       periodTicks: ticks,
       timer: "poisson" as const,
     };
-    // Push and pull have the same law: half of the seeds runs each.
+    // Push and pull have the same distribution. Each runs half of the seeds.
     const protocols = chosen(given, "mode", {
       pushpull: ["push-pull"],
       "push (pull is identical)": ["push", "pull"],

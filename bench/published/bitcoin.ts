@@ -79,7 +79,7 @@ async function hyperion(given: Parameters, effort: Effort): Promise<Outcome> {
     invToCallers: Number(given.inv_to_callers_share),
     settleMs: 40 * SECOND,
   };
-  // Hyperion counts from its first event. With Erlay this is a reconciliation, as the transaction is born.
+  // Hyperion counts from its first event. With Erlay this is a reconciliation, when the transaction is created.
   const fromMs = isErlay ? 0 : undefined;
   const degree = Number(given.links_dialled);
   const { runTrial } = await executorOf(
@@ -169,7 +169,7 @@ async function blockBytes(given: Parameters): Promise<Estimate> {
   return exactly(bytes - FRAME_BYTES);
 }
 
-/** Of this many transactions, born within a moment, half are born at each of two nodes. */
+/** Of this many transactions, created at almost the same time, half begin at each of two nodes. */
 const BACKLOG = 128;
 const BUCKET = 420;
 

@@ -6,7 +6,7 @@ import { exactly } from "./source.js";
 import type { Effort, Outcome, Parameters, PublishedSource } from "./source.js";
 
 const TICK_MS = 0.5;
-/** Transactions a second from which on processing decides, which a model of messages has not. */
+/** Transactions a second from which on processing decides, which a model of messages does not have. */
 const SATURATED = 400;
 
 async function measure(parameters: Parameters, effort: Effort): Promise<Outcome> {

@@ -29,7 +29,7 @@ const PULL_ROUNDS = 60;
 /** Shares of the uninformed between which the end phase is measured: late, yet not a handful. */
 const END_PHASE = { above: 0.01, below: 0.5 };
 
-/** What one trial of rumor mongering came to. */
+/** The result of one trial of rumor mongering. */
 interface Spread {
   readonly residue: number;
   /** Copies sent per node. */

@@ -15,7 +15,7 @@ const RUNS: Readonly<
   normal: { share: 100, probability: (nodes) => (nodes > 1000 ? 100 : 5000) },
   full: { share: 300, probability: () => 5000 },
 };
-/** Half of the tolerance, 0.02: a probability that is known so well has had runs enough. By spread alone. */
+/** Half of the tolerance, 0.02: a probability with this error has enough runs. Only the spread decides. */
 const ERROR_MAX = 0.01;
 const RUNS_MIN = 300;
 

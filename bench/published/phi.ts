@@ -1,6 +1,6 @@
 /**
  * The phi accrual detector: phi by its formula, and how often a threshold is wrong when intervals follow the
- * law that the detector takes them to follow (Hayashibara 2004).
+ * distribution that the detector assumes (Hayashibara 2004).
  */
 import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
 import { createMemory } from "../../src/shared/memory/memory.js";

@@ -46,7 +46,7 @@ interface Election {
 
 /** Late enough for heartbeats of any phase, of the slowest cluster. */
 const CRASH_MS = 600;
-/** The second request, which ends a trial, is born as the leader is down: the next one takes it. */
+/** The second request, which ends a trial, is created when the leader goes down: the next one takes it. */
 const SECOND_MS = CRASH_MS + 1;
 
 /** The leader crashes, and another is elected. */
@@ -58,7 +58,7 @@ async function elections(
   const gone = Array.from({ length: down }, (_, index) => ({ from: 0, first: index + 1 }));
   const { runTrial } = await executor({
     ...setting,
-    // News that an entry is decided would pass for a heartbeat.
+    // News that an entry is decided would count as a heartbeat.
     parameters: { entries: 2, entryInterval: SECOND_MS, tellCommits: 0, ...parameters },
     environment: { outages: [{ from: `${CRASH_MS} ms`, first: 0 }, ...gone] },
     seconds: 60,
@@ -77,7 +77,7 @@ const RANGE_MS = 1000;
 const trialsOf = (effort: Effort): number => ({ quick: 100, normal: 2000, full: 30_000 })[effort];
 
 /**
- * The formula of the thesis takes every split vote for a fresh start of all timers. The model's candidates begin to wait
+ * The formula of the thesis treats every split vote as a restart of all timers. The model's candidates begin to wait
  * again before the others do, so its elections are up to 6 % shorter where most votes are split; both are shown. The
  * thesis counts from the last heartbeat that was heard, the model from the crash.
  */

@@ -19,7 +19,7 @@ const PROTOCOLS: Readonly<Record<string, string | null>> = {
   "pushpull, each node answers only one uniformly chosen incoming call": null,
 };
 
-/** Largest size, and runs by size, that an effort affords. */
+/** Largest size, and runs by size, that an effort allows. */
 const EFFORTS: Readonly<
   Record<Effort, { readonly nodesMax: number; readonly runs: (nodes: number) => number }>
 > = {

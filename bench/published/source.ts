@@ -10,7 +10,7 @@ import { sum } from "../../src/shared/statistics/sum.js";
 
 export type Parameters = Readonly<Record<string, unknown>>;
 
-/** quick: all sources in under a minute; normal: what CI affords; full: as the tolerances ask. */
+/** quick: all sources in under a minute; normal: what fits into CI; full: as the tolerances need. */
 export type Effort = "quick" | "normal" | "full";
 
 export interface Estimate {
@@ -206,7 +206,7 @@ export function verdictOf(measures: readonly ValidatedMeasure[]): ValidatedMeasu
 }
 
 /**
- * Of a measure that lies within `reach`: a tolerance that takes half of the value for right, or none at all, proves
+ * Of a measure that lies within `reach`: a tolerance that also accepts half of the value, or 0, proves
  * nothing yet. More trials make it smaller.
  * @param value what is expected; of what should be 0, the largest there is. 0: any tolerance is a proof
  */

@@ -23,7 +23,7 @@ import {
 } from "./source.js";
 
 const RUNS: Readonly<Record<Effort, number>> = { quick: 1, normal: 1, full: 5 };
-/** Exchanges (nodes times rounds) and copies (nodes times copies) of one run that an effort affords. */
+/** Exchanges (nodes times rounds) and copies (nodes times copies) of one run that an effort allows. */
 const WORK_MAX: Readonly<Record<Effort, number>> = { quick: 1.5e6, normal: 2e7, full: Infinity };
 const COPIES_MAX: Readonly<Record<Effort, number>> = { quick: 5e4, normal: 1e5, full: Infinity };
 /** So many that mean clustering is known to about 1 %, mean paths to about 0.004. */

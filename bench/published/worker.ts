@@ -1,5 +1,5 @@
 /**
- * Runs the published cases in a thread of its own. A trial never yields, so the main thread would hear Ctrl-C only after
+ * Runs the published cases in a thread of its own. A trial never yields, so the main thread would handle Ctrl-C only after
  * the case.
  */
 import { parentPort, workerData } from "node:worker_threads";

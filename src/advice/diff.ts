@@ -10,7 +10,7 @@ import type { Entry, Text } from "./read/text.js";
 import { valueText } from "./read/values.js";
 
 const HARMLESS = /^(?:[\s"'=:,\\{}[\]-]|export|Environment|value|gossip_[lw]an)*$/;
-/** What may stand before an entry that begins its line. */
+/** What may come before an entry that begins its line. */
 const LINE_HEAD = /^(\s*(?:- +(?:name: +)?|export +|Environment=)?)(["']?)$/;
 
 /** A key without its block, and its new value. */

@@ -49,7 +49,7 @@ interface Mounted {
 
 const mounted = new Set<Mounted>();
 
-/** Draws from the top of the page on, a task for each chart: the page scrolls meanwhile. Done when all stand. */
+/** Draws from the top of the page on, a task for each chart: the page scrolls meanwhile. Resolves when all are drawn. */
 export async function mountCharts(): Promise<void> {
   for (const canvas of document.querySelectorAll<HTMLCanvasElement>("canvas[data-chart]")) {
     mountChart(canvas);
@@ -72,7 +72,7 @@ function nextTask(): Promise<void> {
   });
 }
 
-/** Puts a chart into a page that stands already; returns what takes it away again. */
+/** Adds a chart to a loaded page. Returns a function that removes it. */
 export function showChart(place: HTMLElement, chart: ChartWithTable): () => void {
   place.innerHTML = renderChart(chart);
   return mountChart(place.querySelector("canvas")!).remove;
@@ -101,7 +101,7 @@ function mountChart(canvas: HTMLCanvasElement): Mounted {
   return self;
 }
 
-/** The chart as it stands, in vectors. */
+/** The current chart as SVG. */
 function svgOf(model: ChartModel, canvas: HTMLCanvasElement): string {
   const theme = readTheme(COLOURS);
   const key = document.createElement("ul");
@@ -117,7 +117,7 @@ function configOf(model: ChartModel, theme: Theme, key: HTMLElement): ChartConfi
 function configOfKind(model: ChartModel, theme: Theme, key: HTMLElement): ChartConfiguration {
   switch (model.kind) {
     case "lines": {
-      // Not every checker takes a configuration of lines for one of any chart.
+      // Not every type checker accepts the configuration of a line chart as a general one.
       const config: unknown = linesConfig(model, theme, (complete) => {
         key.hidden = complete;
       });

@@ -1,5 +1,5 @@
 /**
- * What the reader chose stays in the address (#picture-run=1&picture-step=12): after a reload, and for who gets the link.
+ * What the reader chose stays in the address (#picture-run=1&picture-step=12): after a reload, and for anybody who gets the link.
  * Every selection and slider with an id belongs to it.
  */
 type Choice = HTMLSelectElement | HTMLInputElement;
@@ -20,7 +20,7 @@ export function keepChoices(): void {
     choice.value = value;
     choice.dispatchEvent(new Event("input"));
   }
-  // A slider changes once it is let go.
+  // A slider changes the address when it is released.
   document.addEventListener("change", ({ target }) => {
     if (!(target instanceof Element) || !target.matches(CHOICES)) return;
     const { id, value } = target as Choice;

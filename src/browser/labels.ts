@@ -44,7 +44,7 @@ interface Named {
 }
 
 /**
- * Names beside their lines, where each crosses no other. `done` hears whether all found a place; the
+ * Names beside their lines, where each crosses no other. `done` is called with whether all found a place; the
  * key is shown where not.
  * @param first `order` of the data set that holds the first line
  * @param taken places where something else is written

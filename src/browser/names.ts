@@ -18,7 +18,7 @@ interface Mark extends Point {
 /** Distances from the mark's edge at which a name may stand; from the second on a thin line leads to it. */
 const GAPS = [5, 16, 30, 48, 70] as const;
 const ATTEMPTS = 6;
-/** Directions in the order in which readers expect a name: beside, above, below, then aslant. */
+/** Directions in the order in which readers expect a name: beside, above, below, then diagonal. */
 const DIRECTIONS = [
   [1, 0],
   [0, -1],
@@ -30,7 +30,7 @@ const DIRECTIONS = [
   [-0.7, 0.7],
 ] as const;
 
-/** @param done hears whether the names themselves are in the plot */
+/** @param done is called with whether the names themselves are in the plot */
 export function pointNames(
   model: ScatterModel,
   theme: Theme,

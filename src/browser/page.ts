@@ -11,7 +11,7 @@ export function mountPage(): readonly RunRecord[] {
   document.documentElement.classList.add("live");
   restoreSelections();
   const charts = mountCharts();
-  // A page of runs may hold overlays beside them: one file takes all away.
+  // A page of runs may hold overlays beside them: one download contains all.
   const views = document.getElementById("views-records")?.textContent ?? "[]";
   mountDownloads(records, JSON.parse(views) as object[]);
   void Promise.all([charts, mountPicture(records)]).finally(() => {

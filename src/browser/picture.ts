@@ -27,9 +27,9 @@ interface Panel {
 
 /** The description of the visible picture. */
 interface Caption {
-  /** File it is saved as, without its end. */
+  /** File name for saving, without the extension. */
   readonly name: string;
-  /** One sentence, for who does not see it. */
+  /** One sentence for screen readers. */
   readonly summary: string;
   /** Element with the same figures. */
   readonly details?: string;
@@ -97,7 +97,7 @@ function nameOf(record: RunRecord | undefined): string {
   return record?.scenario.name ?? "picture";
 }
 
-/** @param onStep hears what is painted, and where */
+/** @param onStep is called with the painted step and its layout */
 function mountPictureView(
   prefix: string,
   onStep: (layout: CellLayout, step: number) => void = () => undefined,

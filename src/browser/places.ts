@@ -1,5 +1,5 @@
 /**
- * Where nodes stand, and in which order those of one place are rendered: by the time that informed them. A city
+ * Where nodes are, and in which order those of one place are rendered: by the time that informed them. A city
  * is then a patch with the first in its middle, not a noise that a smaller screen mixes into one colour.
  * For the same reason towns beside each other are one place.
  */
@@ -28,7 +28,7 @@ export async function loadPlaces(packed: string): Promise<Places> {
   });
 }
 
-/** Towns of one region follow each other in the order of ids. A joined place stands where most of its nodes are. */
+/** Towns of one region follow each other in the order of ids. A joined place is where most of its nodes are. */
 export function joined({ nodes, lat, lon }: Places): Places {
   const groups: { nodes: number; largest: number }[] = [];
   let first = 0;
@@ -52,7 +52,7 @@ export function joined({ nodes, lat, lon }: Places): Places {
 }
 
 /**
- * Nodes by place, those of one place by the step that informed them; who never was comes last.
+ * Nodes by place, those of one place by the step that informed them; nodes that were never informed come last.
  * @param steps u8[nodes]; 0 = never
  * @returns u32[nodes]: a node's number for each position
  */

@@ -29,7 +29,7 @@ export interface Raster {
   /** As of CellLayout. */
   readonly cells: Uint32Array | undefined;
   readonly order: Uint32Array | undefined;
-  /** undefined where it is not known where nodes stand. */
+  /** undefined where it is not known where nodes are. */
   readonly places: Places | undefined;
   /** counts[step] = nodes with that step. */
   readonly counts: Uint32Array;

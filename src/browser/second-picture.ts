@@ -12,7 +12,7 @@ export interface SecondPicture {
   show(layout: CellLayout, step: number): void;
 }
 
-/** @param name file it is saved as, without its end */
+/** @param name file name for saving, without the extension */
 export function mountSecondPicture(prefix: string, name: () => string): SecondPicture {
   const element = (part: string): HTMLElement => document.getElementById(`${prefix}-${part}`)!;
   const canvas = element("canvas") as HTMLCanvasElement;

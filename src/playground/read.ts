@@ -39,7 +39,7 @@ export async function readCommand(command: Command): Promise<ReadCommand> {
   return { suite, resolved: resolveScenario([suite.scenarios[names.indexOf(part)]!, flagged]) };
 }
 
-/** The values as commander hands them over. */
+/** The values in the form of commander's parsed flags. */
 function parsedFlags({ flags }: Command): ScenarioFlags {
   const known = scenarioFlags();
   const values: Record<string, unknown> = { observe: true };

@@ -1,5 +1,5 @@
 /**
- * Where the built files stand: the WASM module, the TypeScript backend, the thread entry, the
+ * Where the built files are: the WASM module, the TypeScript backend, the thread entry, the
  * report's client script. Found from the package root, so source and bundle agree on the place.
  */
 import { existsSync, readFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { InputError } from "./errors.js";
 /** Folder that holds this package's package.json. */
 export const packageRoot: string = findPackageRoot(dirname(fileURLToPath(import.meta.url)));
 
-/** Absolute path of a file under dist/; throws InputError with the mend when it was never built. */
+/** Absolute path of a file under dist/; throws InputError with the remedy when it was never built. */
 export function artifact(...path: readonly string[]): string {
   const file = join(packageRoot, "dist", ...path);
   if (!existsSync(file)) {

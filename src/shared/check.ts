@@ -65,13 +65,13 @@ export function firstNames(names: readonly string[]): string {
 }
 const NAMES_CHARS = 600;
 
-/** The end of a message about a name that nobody knows: `; did you mean NEAREST?`, or nothing. */
+/** The end of a message about an unknown name: `; did you mean NEAREST?`, or nothing. */
 export function meantName(name: string, candidates: readonly string[]): string {
   const nearest = nearestName(name, candidates);
   return nearest === undefined ? "" : `; did you mean ${nearest}?`;
 }
 
-/** The candidate that `name` most likely means: a typing slip, or its beginning, or a word of it. */
+/** The candidate that `name` most likely means: a typo, or its beginning, or a word of it. */
 export function nearestName(name: string, candidates: readonly string[]): string | undefined {
   const scored = candidates.map((candidate) => ({
     candidate,
@@ -86,11 +86,11 @@ export function nearestName(name: string, candidates: readonly string[]): string
 /** Shorter names would be the beginning of too many. */
 const PART_CHARS_MIN = 3;
 
-/** How many slips of typing lead from one name to the other; parts of one count as near. */
+/** How many typos lead from one name to the other; parts of one count as near. */
 function slipsBetween(name: string, candidate: string): number {
   const [typed, meant] = [name.toLowerCase(), candidate.toLowerCase()];
   const { whole, start } = editDistances(typed, meant);
-  // Who mistypes a name rarely mistypes its first letter.
+  // Typos are rare in the first letter.
   const slips = [whole + (typed[0] === meant[0] ? 0 : 0.25)];
   if (typed.length >= PART_CHARS_MIN) {
     const words = candidate
@@ -102,7 +102,7 @@ function slipsBetween(name: string, candidate: string): number {
   return Math.min(...slips);
 }
 
-/** A user's value as it may stand in a one-line message: no control codes, about 60 characters at most. */
+/** A user's value for a one-line message: no control codes, about 60 characters at most. */
 export function shown(value: unknown): string {
   if (typeof value === "string" && mayHavePassword(value)) return "an address";
   const text = typeof value === "string" ? JSON.stringify(value) : String(value);

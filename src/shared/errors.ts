@@ -1,9 +1,9 @@
 /**
- * The two kinds of failure: InputError is the user's (one line, exit code 2), invariant() is ours.
+ * The two kinds of failure: InputError for the user's mistakes (one line, exit code 2), invariant() for bugs.
  * Nothing else in the project decides an exit code; cli/ maps these classes to numbers.
  */
 
-/** What a user typed or handed in cannot be used. The message is one line: place, allowed, got. */
+/** The user's input cannot be used. The message is one line: place, allowed, got. */
 export class InputError extends Error {
   override readonly name = "InputError";
 }
@@ -28,7 +28,7 @@ export class Interrupted extends Error {
   override readonly name = "Interrupted";
 }
 
-/** Fails when our own reasoning is wrong; `detail` must carry what is needed to replay (the seed). */
+/** Fails on a bug. `detail` must contain what is needed to repeat it (the seed). */
 export function invariant(condition: boolean, detail: string): asserts condition {
   if (!condition) throw new Error(`hearsay bug: ${detail}`);
 }

@@ -221,7 +221,7 @@ describe("a disk that cannot be written", () => {
     expect(left.rows[0]!.rounds.length).toBe(stdout.length);
     expect(stdout.length).toBeGreaterThan(2);
 
-    // The command line, on the same full disk: a merge keeps what stood there.
+    // The command line, on the same full disk: a merge keeps the old file.
     const parts = splitRecord(record, 1).map((part) => {
       writeFileSync(join(cwd, "part.jsonl"), renderTimingRecord(part));
       return "part.jsonl";
@@ -300,7 +300,7 @@ describe("a disk that cannot be written", () => {
 
 const NO_MOUNT = "a small tmpfs cannot be mounted here: needs root and mount";
 
-/** A tmpfs of its own, taken away when the test is over; null where that is not allowed. */
+/** A tmpfs of its own, removed when the test is over; null where that is not allowed. */
 function mounted(cwd: string, options: string): string | null {
   const folder = join(cwd, "disk");
   mkdirSync(folder);

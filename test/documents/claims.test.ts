@@ -1,5 +1,5 @@
 /**
- * Sentences, ticks and marks that need evidence: each must be missing where the record does not carry it, and stand
+ * Sentences, ticks and marks that need evidence: each must be missing where the record does not support it, and be present
  * where it does.
  */
 import { join } from "node:path";

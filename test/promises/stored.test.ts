@@ -1,6 +1,6 @@
 /**
  * Records as earlier versions wrote them, one of each format version: every command that reads records reads them, and
- * gives them back whole. A file is named by kind and version; its environment names the commit that wrote it.
+ * writes them again without loss. A file is named by kind and version; its environment names the commit that wrote it.
  */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";

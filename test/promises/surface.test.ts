@@ -1,4 +1,4 @@
-/** What users rely on stays: releases/ lists all that the releases offered. Adding is free, taking away fails. */
+/** What users rely on stays: releases/ lists all that the releases offered. Adding is allowed, removing fails. */
 import { expect, it } from "vitest";
 import { isOutputLine, promisedLines, recordRelease } from "./releases.js";
 import { surface } from "./surface.js";

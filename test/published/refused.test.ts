@@ -5,7 +5,7 @@ import { judge, readPublished, type Parameters } from "../../bench/published/sou
 import { measureCase, publishedSources } from "../../bench/published/suite.js";
 
 /**
- * What becomes of a case with these parameters: the note of its row.
+ * The outcome of a case with these parameters: the note of its row.
  * @param isListed true: the file's `settings` list every value of the case, too
  */
 async function noteOf(

@@ -64,7 +64,7 @@ export interface Watched {
 const idle = new WeakMap<Browser, Map<string, Page[]>>();
 
 /**
- * A page of these options. Closing its context gives it back: a process of its own, and compiling the same scripts
+ * A page of these options. Closing its context releases it: a process of its own, and compiling the same scripts
  * again, take half of the processor's time of an opened page.
  */
 async function freshPage(browser: Browser, options: BrowserContextOptions): Promise<Page> {
@@ -129,7 +129,7 @@ const LAPTOP = { width: 1440, height: 900 };
 
 /**
  * The page of a file, opened once for all tests that look at it: as the test before left it, but at its top, in light and
- * of this size. `closeKept` gives it back.
+ * of this size. `closeKept` releases it.
  */
 export async function keepOpen(
   browser: Browser,

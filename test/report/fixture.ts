@@ -29,7 +29,7 @@ export interface RunSettings {
   readonly observe?: boolean;
   /** Rounds after which the run is cut. */
   readonly maxRounds?: number;
-  /** Stand in the record beside fanout; they change nothing. */
+  /** Stored in the record beside fanout; they change nothing. */
   readonly parameters?: Readonly<Record<string, number>>;
 }
 

@@ -1,4 +1,4 @@
-/** The microscope as a reader meets it: steps by keyboard, filters, what each node knows, on a phone and in the dark. */
+/** The microscope as a reader sees it: steps by keyboard, filters, what each node knows, on a phone and in the dark. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The report as a reader meets it: drawn, offline, readable without scripts, safe with any names. */
+/** The report as a reader sees it: drawn, offline, readable without scripts, safe with any names. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The page of paired measuring as a reader meets it: 200 rows drawn, small, offline, safe, readable without scripts. */
+/** The page of paired measuring as a reader sees it: 200 rows drawn, small, offline, safe, readable without scripts. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

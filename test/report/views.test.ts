@@ -1,4 +1,4 @@
-/** Views of peer sampling as a user meets them: the command, its record, its page. */
+/** Views of peer sampling as a user sees them: the command, its record, its page. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

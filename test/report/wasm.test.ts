@@ -1,4 +1,4 @@
-/** WASM beside TypeScript as a user meets it: the command, its record, its page. No time is asserted. */
+/** WASM beside TypeScript as a user sees it: the command, its record, its page. No time is asserted. */
 import {
   copyFileSync,
   mkdtempSync,

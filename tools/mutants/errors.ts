@@ -1,4 +1,4 @@
-/** Small errors that can be put into a source, found in its syntax tree: each changes one place, as a slip of a hand would. */
+/** Small errors that can be put into a source, found in its syntax tree: each changes one place, like a typing mistake. */
 import ts from "typescript";
 
 export interface SmallError {
@@ -11,7 +11,7 @@ export interface SmallError {
   readonly text: string;
 }
 
-/** Operators and functions that are taken for each other. */
+/** Operators and functions that are easily confused. */
 const OPERATORS: Readonly<Record<string, string>> = {
   "+": "-",
   "-": "+",
@@ -66,7 +66,7 @@ export function errorsIn(file: string, source: string): SmallError[] {
   const visit = (node: ts.Node): void => {
     // The message of a throw is for people; whether it is reached, the condition before it decides.
     if (ts.isTypeNode(node) || ts.isImportDeclaration(node) || ts.isThrowStatement(node)) return;
-    // Memory that is given back late changes no result.
+    // Memory that is freed late changes no result.
     if (ts.isExpressionStatement(node) && /\.dispose\(\);$/.test(node.getText())) return;
     alter(node, replace);
     ts.forEachChild(node, visit);

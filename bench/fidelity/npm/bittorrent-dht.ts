@@ -32,7 +32,7 @@ const CONTACT_BYTES = ID_BYTES + 6;
 const run = JSON.parse(process.argv[2]!) as DhtRun;
 
 async function join(first: Rpc | undefined): Promise<Rpc> {
-  // A name would pass for an address, so that none is looked up: the socket then refuses it.
+  // A name is treated as an address, so that none is looked up: the socket then refuses it.
   const socket = krpcSocket({ socket: onLoopbackOnly(createSocket("udp4")), isIP: () => 4 });
   const nodes = first === undefined ? [] : [{ host: LOOPBACK, port: first.address().port }];
   const rpc = krpc({ krpcSocket: socket, nodes, k: run.k, concurrency: run.alpha });

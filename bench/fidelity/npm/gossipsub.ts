@@ -28,7 +28,7 @@ export interface GossipsubRun {
 }
 
 const TOPIC = "news";
-/** A busy machine is no broken link. */
+/** A busy machine must not look like a broken link. */
 const PATIENCE_MS = 60_000;
 /** After this time without a message all messages have arrived. */
 const QUIET_MS = 1500;

@@ -1,4 +1,4 @@
-/** The only address that nodes here speak to. */
+/** The only address to which these nodes send. */
 import type { Socket } from "node:dgram";
 
 export const LOOPBACK = "127.0.0.1";

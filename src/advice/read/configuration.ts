@@ -114,7 +114,7 @@ export function variableOf(key: string, { variablePrefix }: System): string | un
   return variablePrefix && variablePrefix + key.toUpperCase().replaceAll("-", "_");
 }
 
-/** A key of a file may stand within other blocks, such as those of a chart or an operator. */
+/** A key of a file may be within other blocks, such as those of a chart or an operator. */
 function entriesOf(key: string, system: System, entries: readonly Entry[]): Entry[] {
   return entries.filter(({ origin, path }) =>
     origin === "env"

@@ -60,7 +60,7 @@ export class Text {
     return before.slice(before.lastIndexOf("\n") + 1);
   }
 
-  /** What stands after it on its line of the file. */
+  /** What is after it on its line of the file. */
   get lineTail(): string {
     return this.file.text.slice(this.end).split("\n", 1)[0]!;
   }

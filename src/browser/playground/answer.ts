@@ -35,7 +35,7 @@ export function answerFor(record: RunRecord, pinned: RunRecord | undefined): Ans
   return answerOf(prepareRuns([alone(pinned), alone(record)]));
 }
 
-/** A curve of more trials looks the same, and would hold up the page. */
+/** A curve of more trials looks the same, and would slow the page. */
 const CURVE_TRIALS_MAX = 50;
 
 export interface Curves {

@@ -41,7 +41,7 @@ function route(): void {
     cards.start();
   } else {
     cards.stop();
-    // The sizes of the cards are known to be bearable.
+    // The sizes of the cards are known to be small enough.
     playground.open(
       address,
       CARDS.some((card) => card.address === text),

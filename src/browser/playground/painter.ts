@@ -27,7 +27,7 @@ const GLOW = 0.035;
 const FLIGHT = 0.02;
 /** The line of a message fades in this many times that. */
 const FADE = 1.5;
-/** So few nodes have a faint line between each two. */
+/** Up to this many nodes, each pair has a faint line. */
 const CHORDS_DOTS_MAX = 12;
 
 export function colourOf(state: number): string {
@@ -176,7 +176,7 @@ export class Painter {
     return image;
   }
 
-  /** Colour never stands alone: a suspicion is a ring, a verdict a diamond, a node that is down a cross. */
+  /** Colour is never the only sign: a suspicion is a ring, a verdict a diamond, a node that is down a cross. */
   #paintCircles({ xy, radius }: Positions, states: Uint8Array, before: Uint8Array): void {
     const ctx = this.#ctx;
     const isNumbered = radius >= 9 && states.length <= 100;

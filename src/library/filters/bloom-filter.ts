@@ -20,7 +20,7 @@ import {
 export interface BloomFilterOptions {
   /** Number of keys for which the filter is sized. More keys raise the rate of false positives. */
   readonly items: number;
-  /** Default: 0.01; left out of account where `bits` is given. */
+  /** Default: 0.01; ignored when `bits` is given. */
   readonly falsePositiveRate?: number;
   /** Default: "split-block". */
   readonly kind?: BloomKind;
@@ -46,7 +46,7 @@ export class BloomFilter extends Filter {
   readonly #at: number;
   readonly #bytes: number;
 
-  /** @throws InputError naming the option, or when memory does not suffice */
+  /** @throws InputError naming the option, or when there is not enough memory */
   constructor(options: BloomFilterOptions) {
     super(options.backend ?? "wasm");
     this.items = checkNumber("items", options.items, ITEMS);
@@ -102,7 +102,7 @@ export class BloomFilter extends Filter {
     return pack({ kind, numbers: [bits, probes, blockBits, this.items], body: this.body() });
   }
 
-  /** @throws InputError for bytes that are cut short, altered, or of another kind */
+  /** @throws InputError for bytes that are truncated, altered, or of another kind */
   static load(bytes: Uint8Array, options: { readonly backend?: BackendName } = {}): BloomFilter {
     const { kind, numbers, body } = unpack(bytes, KINDS);
     const [bits, probes, blockBits, items] = numbers;

@@ -13,7 +13,7 @@ export interface BloomPopulationOptions {
   readonly nodes: number;
   /** Messages a node's filter is sized for, per generation; default 16. */
   readonly itemsPerNode?: number;
-  /** Default: 0.01; left out of account where `bitsPerNode` is given. */
+  /** Default: 0.01; ignored when `bitsPerNode` is given. */
   readonly falsePositiveRate?: number;
   /** Bits of one filter, a multiple of 256, in place of a rate. */
   readonly bitsPerNode?: number;
@@ -89,7 +89,7 @@ export class BloomPopulation {
     return results;
   }
 
-  /** Adds all pairs; 1 for each that was unseen when its turn came. */
+  /** Adds all pairs; returns 1 for each that was not in the filter before. */
   addUnseenMany(nodes: Uint32Array, messages: Uint32Array): Uint8Array {
     const results = new Uint8Array(nodes.length);
     this.#each(nodes, messages, (nodesAt, messagesAt, count, from, resultsAt) => {

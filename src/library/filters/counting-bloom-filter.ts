@@ -1,4 +1,4 @@
-/** A Bloom filter of 4-bit counters, from which keys can be taken back (Fan et al. 2000). */
+/** A Bloom filter of 4-bit counters, from which keys can be removed (Fan et al. 2000). */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { Filter } from "./filter.js";

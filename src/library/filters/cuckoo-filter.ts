@@ -33,7 +33,7 @@ export class CuckooFilter extends Filter {
   readonly #pathAt: number;
   #held = 0;
 
-  /** @throws InputError naming the option, or when memory does not suffice */
+  /** @throws InputError naming the option, or when there is not enough memory */
   constructor(options: CuckooFilterOptions) {
     super(options.backend ?? "wasm");
     this.room = checkNumber("items", options.items, ITEMS);
@@ -104,7 +104,7 @@ export class CuckooFilter extends Filter {
     });
   }
 
-  /** @throws InputError for bytes that are cut short, altered, or of another kind */
+  /** @throws InputError for bytes that are truncated, altered, or of another kind */
   static load(bytes: Uint8Array, options: { readonly backend?: BackendName } = {}): CuckooFilter {
     const { numbers, body } = unpack(bytes, ["cuckoo"]);
     const [items, bits, held] = numbers;

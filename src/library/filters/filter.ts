@@ -60,14 +60,14 @@ export abstract class Filter {
     });
   }
 
-  /** Adds all keys; 1 for each that was unseen when its turn came. */
+  /** Adds all keys; returns 1 for each that was not in the filter before. */
   addUnseenMany(keys: FilterKeys): Uint8Array {
     return this.#answers(keys, (count) => {
       this.addUnseenHashes(this.#keys.hashesAt, count, this.#keys.resultsAt);
     });
   }
 
-  /** Gives the memory back; the filter must not be used afterwards. */
+  /** Frees the memory; the filter must not be used afterwards. */
   dispose(): void {
     this.space.release(this);
   }

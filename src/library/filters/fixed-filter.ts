@@ -44,7 +44,7 @@ export class FixedFilter {
 
   /**
    * @param keys the set, or what `load` has read
-   * @throws InputError for a key of another type, no keys or more than 2^26, or when memory does not suffice
+   * @throws InputError for a key of another type, no keys or more than 2^26, or when there is not enough memory
    */
   constructor(keys: FilterKeys | StoredTable, options: FixedFilterOptions = {}) {
     this.#space = workspace(options.backend ?? "wasm");
@@ -72,7 +72,7 @@ export class FixedFilter {
     return this.#shape.places;
   }
 
-  /** Of a key outside the set: all fingerprints are as likely. */
+  /** The rate for a key outside the set, whose fingerprints are equally likely. */
   expectedFalsePositiveRate(): number {
     return 1 / 256;
   }
@@ -103,7 +103,7 @@ export class FixedFilter {
     return pack({ kind: this.kind, numbers: [this.items, this.#seed, 0, 0], body });
   }
 
-  /** @throws InputError for bytes that are cut short, altered, or of another kind */
+  /** @throws InputError for bytes that are truncated, altered, or of another kind */
   static load(bytes: Uint8Array, options: { readonly backend?: BackendName } = {}): FixedFilter {
     const { kind, numbers, body } = unpack(bytes, KINDS);
     const count = checkNumber("filter: keys", numbers[0], { min: 1, max: KEYS_MAX, integer: true });
@@ -111,7 +111,7 @@ export class FixedFilter {
     return new FixedFilter(table, { ...options, kind: kind as FixedFilterKind });
   }
 
-  /** Gives the memory back; the filter must not be used afterwards. */
+  /** Frees the memory; the filter must not be used afterwards. */
   dispose(): void {
     this.#space.release(this);
   }
@@ -145,7 +145,7 @@ export class FixedFilter {
   }
 }
 
-/** What `FixedFilter.load` hands to the constructor. */
+/** What `FixedFilter.load` passes to the constructor. */
 class StoredTable {
   readonly count: number;
   readonly seed: number;

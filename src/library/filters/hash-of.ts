@@ -1,4 +1,4 @@
-/** XXH64 of bytes that stand outside any workspace: checksums of stored filters. */
+/** XXH64 of bytes that are outside any workspace: checksums of stored filters. */
 import { workspace } from "../../shared/kernels/workspace.js";
 
 /** Seed 0, as one 64-bit number. */

@@ -47,7 +47,7 @@ export function pack({ kind, numbers, body }: PackedFilter): Uint8Array {
 
 /**
  * @param kinds those that the caller can load
- * @throws InputError for bytes that are cut short, altered, of another kind or of a newer format
+ * @throws InputError for bytes that are truncated, altered, of another kind or of a newer format
  */
 export function unpack(bytes: Uint8Array, kinds: readonly PackedKind[]): PackedFilter {
   if (bytes.length < HEADER_BYTES + CHECKSUM_BYTES) {

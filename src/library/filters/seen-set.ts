@@ -31,7 +31,7 @@ export class SeenSet {
     return this.#table.places * 8;
   }
 
-  /** Adds all pairs; 1 for each that was unseen when its turn came. */
+  /** Adds all pairs; returns 1 for each that was not in the filter before. */
   addUnseenMany(nodes: Uint32Array, messages: Uint32Array): Uint8Array {
     return this.#each(
       nodes,

@@ -135,7 +135,7 @@ export class ItemBuffer {
     this.#space.u32[(at >>> 2) + 1] = high;
   }
 
-  /** XXH64 of bytes that stand outside the workspace, seed 0: by pieces that stay in L1. */
+  /** XXH64 of bytes that are outside the workspace, seed 0: by pieces that stay in L1. */
   hashOf(bytes: Uint8Array): { low: number; high: number } {
     const { kernels, u8 } = this.#space;
     const at = this.#pieceAt;

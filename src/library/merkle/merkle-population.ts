@@ -72,7 +72,7 @@ export class MerklePopulation {
     this.backend = backend;
     this.bytesPerNode = this.shape.nodes * 8;
     this.#space = workspace(backend);
-    // The buffer stays for good: below the trees it leaves their memory in one piece when they go.
+    // The buffer is never freed. It is allocated before the trees, so that their memory is freed in one piece.
     itemBuffer(this.#space);
     this.#formAt = this.#space.allocate(this, FORM_WORDS * 4);
     this.#treesAt = this.#space.allocate(this, this.memoryBytes);
@@ -87,7 +87,7 @@ export class MerklePopulation {
 
   /**
    * Applies updates in order.
-   * @throws InputError naming the entry that cannot be used; earlier blocks of 1024 then stand
+   * @throws InputError naming the entry that cannot be used; earlier blocks of 1024 stay applied
    */
   update({ nodes, keys, oldVersions, newVersions }: PopulationUpdates): void {
     checkLength("keys", keys.length, nodes.length);
@@ -151,7 +151,7 @@ export class MerklePopulation {
     return hex64(this.#space.u32, this.#treesAt + node * this.bytesPerNode);
   }
 
-  /** Gives the memory back; the population must not be used afterwards. */
+  /** Frees the memory; the population must not be used afterwards. */
   dispose(): void {
     this.#space.release(this);
   }

@@ -31,7 +31,7 @@ import {
 import { Xxh64Nodes } from "./xxh64-nodes.js";
 
 const MERKLE_HASHES = ["xxh64", "sha256"] as const;
-/** xxh64: fast, 8 bytes, against chance. sha256: 32 bytes, against those who would forge items. */
+/** xxh64: fast, 8 bytes, safe against accidental collisions. sha256: 32 bytes, safe against forged items. */
 export type MerkleHash = (typeof MERKLE_HASHES)[number];
 /** 2^21 hashes of 32 bytes take 64 MiB of JavaScript's heap. */
 const SHA256_LEAVES_MAX = 2 ** 20;
@@ -146,7 +146,7 @@ export class MerkleTree {
 
   /**
    * Many point updates, in order. The hashes of their paths are computed side by side.
-   * @throws InputError naming the key or version; the updates of earlier blocks of 1024 then stand
+   * @throws InputError naming the key or version; the updates of earlier blocks of 1024 stay applied
    */
   setAll(
     keys: ArrayLike<MerkleKey>,
@@ -221,7 +221,7 @@ export class MerkleTree {
     return tree;
   }
 
-  /** Gives the memory back; the tree must not be used afterwards. */
+  /** Frees the memory; the tree must not be used afterwards. */
   dispose(): void {
     this.#space.release(this);
   }

@@ -1,7 +1,7 @@
 /**
  * Hashes of a tree by SHA-256 (FIPS 180-4, node:crypto), for users who do not trust the other side. A leaf is the sum
  * modulo 2^256 of its items' hashes, and an inner node is the SHA-256 of its children. Somebody who can choose very
- * many keys can still find two sets with an equal sum (Wagner 2002), so the sum is no signature.
+ * many keys can still find two sets with an equal sum (Wagner 2002), so the sum is not a signature.
  */
 import { hash as digestOf } from "node:crypto";
 import { FORM_WORDS } from "../../shared/kernels/merkle.js";
@@ -108,7 +108,7 @@ export class Sha256Nodes implements MerkleNodes {
     return kernels.merkleLeaf(this.#formAt, u32[key]!, u32[key + 1]!);
   }
 
-  /** Adds (sign 1) or takes away (-1) the hash of an item; nothing where its version is "none". */
+  /** Adds (sign 1) or subtracts (-1) the hash of an item; nothing where its version is "none". */
   #addItem(item: number, versionsAt: number, sign: 1 | -1, leaf: number): void {
     const { u8, u32 } = this.#space;
     const version = (versionsAt >>> 2) + item * 2;

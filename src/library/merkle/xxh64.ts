@@ -1,4 +1,4 @@
-/** XXH64 of bytes that stand outside the workspace, for users: what texts and bytes as keys go through. */
+/** XXH64 of bytes that are outside the workspace, for users: what texts and bytes as keys go through. */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
 import { itemBuffer } from "./items.js";
@@ -6,7 +6,7 @@ import { itemBuffer } from "./items.js";
 const encoder = new TextEncoder();
 
 /**
- * XXH64 with seed 0 as 16 hex digits. Fast, and no protection against those who choose the bytes.
+ * XXH64 with seed 0 as 16 hex digits. It is fast, but not safe against an attacker.
  * @param data bytes, or text to be taken as UTF-8
  */
 export function xxh64(data: Uint8Array | string, backend: BackendName = "wasm"): string {

@@ -391,7 +391,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
       );
       const others = Array.from({ length: nodes }, (_, id) => id).filter((id) => id !== node);
       for (const order of orders) expect(order.toSorted((a, b) => a - b)).toEqual(others);
-      // 29! orders: two that agree are no chance.
+      // 29! orders: two do not agree by chance.
       if (nodes > 30) expect(orders[0]).not.toEqual(orders[1]);
       const index = epoch * 3 + 1;
       const all = made.roundRobinRound(index).slice();

@@ -213,7 +213,7 @@ export class PeerSampler {
     return this.#ordered(from, to, index);
   }
 
-  /** Gives the memory back; the sampler must not be used afterwards. */
+  /** Frees the memory; the sampler must not be used afterwards. */
   dispose(): void {
     this.#space.release(this);
     for (const { buffer } of [this.#one, this.#several]) buffer.release();

@@ -32,8 +32,8 @@ export type PeerWeights =
       readonly exponent?: number;
     }
   /**
-   * A number: the share of samples that stay in the node's group; the others fall on all other nodes
-   * alike. f64[groups]: a node is chosen in proportion to the weight of its group.
+   * A number: the share of samples that stay in the node's group; the others are uniform over all other
+   * nodes. f64[groups]: a node is chosen in proportion to the weight of its group.
    */
   | { readonly by: "group"; readonly groups: Groups; readonly weights: number | Float64Array }
   /**
@@ -45,7 +45,7 @@ export type PeerWeights =
 /** Most groups: a table per group takes 8 * groups^2 bytes, 32 MiB at this limit. */
 const GROUPS_MAX = 2048;
 const EXPONENT_MAX = 64;
-/** Sums of weights beyond lose digits to overflow and underflow. */
+/** Sums of weights outside this range lose digits by overflow or underflow. */
 const TOTAL_MIN = 1e-200;
 const TOTAL_MAX = 1e200;
 
@@ -78,7 +78,7 @@ export function checkWeights(
   }
 }
 
-/** @throws InputError when `values` has not `length` elements */
+/** @throws InputError when `values` does not have `length` elements */
 export function checkLength(
   field: string,
   values: { readonly length: number },

@@ -82,7 +82,7 @@ function strataOf(
   return strata;
 }
 
-/** A table of a set; every attempt has a seed of its own, so that ids which collided part. */
+/** A table of a set; every attempt has a seed of its own, so that ids that collided are separated. */
 function tableOf(
   { space }: Sides,
   cells: number,

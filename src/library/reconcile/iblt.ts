@@ -17,7 +17,7 @@ const MAGIC = 0x54_4c_42_49; // "IBLT"
 const VERSION = 1;
 
 export interface IbltOptions {
-  /** Rounded up to a multiple of `hashes`; a difference of d ids wants 1.3 d to 2 d, and more if small. */
+  /** Rounded up to a multiple of `hashes`; a difference of d ids needs 1.3 d to 2 d, and more if small. */
   readonly cells: number;
   /** Cells that an id is in; default 4. With 3, two ids share all cells too often (1 in 200 tables). */
   readonly hashes?: number;
@@ -102,7 +102,7 @@ export class Iblt {
     return writer.word64(hashOfBytes(this.#space, body)).finish();
   }
 
-  /** A table from its bytes. @throws InputError when they are cut short, altered or not of a table */
+  /** A table from its bytes. @throws InputError when they are truncated, altered or not of a table */
   static load(bytes: Uint8Array, backend: BackendName = "wasm"): Iblt {
     const body = bytes.subarray(0, Math.max(0, bytes.length - 8));
     const reader = new MessageReader(body);
@@ -136,7 +136,7 @@ export class Iblt {
     readCells(this.#space, reader, this.#tableAt, this.cells, () => expected);
   }
 
-  /** Gives its memory back; the table must not be used afterwards. */
+  /** Frees its memory; the table must not be used afterwards. */
   dispose(): void {
     this.#space.release(this);
   }
@@ -181,7 +181,7 @@ export class Iblt {
     return [this.#tableAt, this.#partCells, this.hashes, this.seed];
   }
 
-  /** Ids inserted less ids deleted: the counts of the first partition. */
+  /** Ids inserted minus ids deleted: the counts of the first partition. */
   #netCount(): number {
     const words = this.#space.u32;
     let net = 0;

@@ -32,7 +32,7 @@ export interface IdSet {
   readonly checksum: bigint;
 }
 
-/** A sorted copy without repetitions. @throws InputError naming the id that is none */
+/** A sorted copy without repetitions. @throws InputError naming the invalid id */
 export function sortedIds(field: string, ids: Ids): BigUint64Array {
   const sorted = idArray(field, ids).slice();
   if (sorted.length > IDS_MAX) {
@@ -46,7 +46,7 @@ export function sortedIds(field: string, ids: Ids): BigUint64Array {
   return sorted.subarray(0, kept);
 }
 
-/** The ids as they come; an array of words is not copied. @throws InputError naming the id that is none */
+/** The ids as they come; an array of words is not copied. @throws InputError naming the invalid id */
 export function idArray(field: string, ids: Ids): BigUint64Array {
   if (ids instanceof BigUint64Array) return ids;
   const list: bigint[] = [];

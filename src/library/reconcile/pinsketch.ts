@@ -1,6 +1,6 @@
 /**
  * PinSketch (Dodis et al. 2004) as in minisketch: a sketch of capacity c over elements of `bits` bits takes
- * c * bits bits and gives a set of up to c elements back. The sum of two sketches is that of the difference.
+ * c * bits bits and can decode a set of up to c elements. The sum of two sketches is that of the difference.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -13,7 +13,7 @@ import { decodeSyndromes } from "./sketch-decoder.js";
 export const CAPACITY_MAX = 2048;
 
 export interface PinSketchOptions {
-  /** Elements that can be given back, 1 .. 2048. */
+  /** Elements that can be decoded, 1 .. 2048. */
   readonly capacity: number;
   /** Bits of an element; default 64. */
   readonly bits?: FieldBits;
@@ -39,7 +39,7 @@ export class PinSketch {
   }
 
   /**
-   * Adds elements 1 .. 2^bits - 1; one that is added twice is gone.
+   * Adds elements 1 .. 2^bits - 1; adding one twice removes it.
    * @throws InputError naming the element that is out of range; the sketch is then unchanged
    */
   add(elements: Ids): void {
@@ -59,7 +59,7 @@ export class PinSketch {
     space.release(owner);
   }
 
-  /** Adds the other sketch: what both hold cancels out. @throws InputError unless both are alike */
+  /** Adds the other sketch: what both hold cancels out. @throws InputError unless both have the same form */
   merge(other: PinSketch): void {
     for (const option of ["backend", "bits", "capacity"] as const) {
       if (this[option] !== other[option]) {
@@ -118,7 +118,7 @@ export class PinSketch {
     });
   }
 
-  /** Gives its memory back; the sketch must not be used afterwards. */
+  /** Frees its memory; the sketch must not be used afterwards. */
   dispose(): void {
     this.#field.space.release(this);
   }

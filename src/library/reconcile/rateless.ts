@@ -86,7 +86,7 @@ export class RatelessDecoder {
   #taken = 0;
   #memory: DecoderMemory;
 
-  /** @param own symbols of the set that stands here, made with the same seed */
+  /** @param own symbols of the local set, made with the same seed */
   constructor(space: Workspace, own: CodedSymbols, seed: number) {
     this.#space = space;
     this.#own = own;
@@ -152,7 +152,7 @@ export class RatelessDecoder {
     return this.#memory.cellsAt + this.#taken * CELL_BYTES;
   }
 
-  /** The new cells hold the other set's symbols: takes away its own and what was found before. */
+  /** The new cells hold the other set's symbols: subtracts its own and what was found before. */
   #decode(from: number, end: number): number {
     const { ibltSubtract, ratelessEncode, ratelessDecode } = this.#space.kernels;
     const ownAt = this.#own.reach(end) + from * CELL_BYTES;

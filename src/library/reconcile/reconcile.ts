@@ -1,6 +1,6 @@
 /**
  * Set reconciliation behind one interface: two sets of 64-bit ids, a method, and what it costs until the
- * asking side knows the difference. The payloads behind the ids are the caller's.
+ * asking side knows the difference. The caller handles the payloads of the ids.
  */
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -74,8 +74,8 @@ export interface Reconciliation extends Difference {
 }
 
 /**
- * Finds what the sets differ in, as seen from `a`: `missing` are the ids that only `b` has, `extra` those
- * that only `a` has, both ascending. The result is exact: where a method may err, checksums of the sets
+ * Finds the difference of the sets, as seen from `a`: `missing` are the ids that only `b` has, `extra` those
+ * that only `a` has, both ascending. The result is exact: where a method may be wrong, checksums of the sets
  * prove the difference, and one that is not proved is looked for again or by a full exchange.
  * @throws InputError naming the id or the setting that cannot be used
  */

@@ -5,7 +5,7 @@ import type { BackendName } from "../../shared/kernels/backend.js";
 interface CommonOptions {
   /** Nodes at the start, 2 .. 2^26. */
   readonly nodes: number;
-  /** Most nodes there will ever be, joins included; default: `nodes`. */
+  /** The largest number of nodes, including later joins; default: `nodes`. */
   readonly nodesMax?: number;
   /** u32, default 1. */
   readonly seed?: number;
@@ -38,7 +38,7 @@ export interface FrameworkOptions extends CommonOptions {
   readonly swapper?: number;
   readonly exchange?: "push" | "push-pull";
   /**
-   * What becomes of the entry of a peer that does not answer. Default: keep with rand, as the paper
+   * What happens to the entry of a peer that does not answer. Default: keep with rand, as the paper
    * measures it; drop with tail, which would ask the same dead peer forever.
    */
   readonly timeout?: "keep" | "drop";

@@ -1,6 +1,6 @@
 /**
  * An overlay as the network of a run: who knows whom once its protocol has run for a while, and all that a trial needs to
- * let it go on from there.
+ * continue from there.
  */
 import { AGES_OFFSET, P0, ROW_BYTES, SLOTS, VIEW } from "../../../assembly/views/context.js";
 import { rowLayout } from "./memory.js";
@@ -8,7 +8,7 @@ import { checkOptions, type PeerSamplingOptions, type ViewProtocol } from "./opt
 import { OVERLAYS, type OverlayName } from "./presets.js";
 import { PeerSamplingService } from "./service.js";
 
-/** Views as they stand, and the rule by which they change. */
+/** The current views, and the rule by which they change. */
 export interface LiveViews {
   readonly protocol: Exclude<ViewProtocol, "scamp">;
   /** Words of the context that describe the rows; see assembly/views/context.ts. */
@@ -26,7 +26,7 @@ export interface BuiltOverlay {
   /** Whom each node knows: peers of node v are targets[offsets[v] .. offsets[v + 1]). */
   readonly offsets: Uint32Array;
   readonly targets: Uint32Array;
-  /** undefined for SCAMP, whose views stand still while nobody joins or leaves. */
+  /** undefined for SCAMP, whose views do not change while nobody joins or leaves. */
   readonly live: LiveViews | undefined;
 }
 

@@ -61,7 +61,7 @@ export class PeerSamplingService {
   #joined: number;
   #live: number;
   #rounds = 0;
-  /** Turns of the round that is begun. */
+  /** Turns of the current round. */
   #turns = 0;
   #kills = 0;
 
@@ -113,7 +113,7 @@ export class PeerSamplingService {
 
   /**
    * Part of a round: the next `turns` turns of its order, in which ids without a live node have a turn
-   * too. The round ends with the last of `nodesMax` turns; `run` first ends a round that is begun.
+   * too. The round ends with the last of `nodesMax` turns; `run` first ends a round that has begun.
    */
   runTurns(turns: number): void {
     const left = this.#settings.nodesMax - this.#turns;
@@ -144,7 +144,7 @@ export class PeerSamplingService {
   }
 
   /**
-   * Nodes die at once and without a word: they stop, and entries that name them stay until the
+   * Nodes crash at once, without notice: they stop, and entries that name them stay until the
    * protocol drops them.
    * @param which share of the live nodes to choose at random, 0 .. 1; or ids
    * @returns nodes that died
@@ -208,7 +208,7 @@ export class PeerSamplingService {
     return u32.slice(ids, ids + u32[row + 1]!);
   }
 
-  /** What the overlay of live nodes is like. Samples follow from the seed, the same at every call. */
+  /** Measures of the overlay of live nodes. Samples follow from the seed, the same at every call. */
   measures(options: MeasureOptions = {}): ViewMeasures {
     if (this.#live === 0) throw new InputError("measures needs a live node, got none");
     const range = { min: 1, max: 2 ** 26, integer: true };
@@ -278,7 +278,7 @@ export class PeerSamplingService {
     return this.#memory.space.u32.slice(at >>> 2, (at + bytes) >>> 2);
   }
 
-  /** Gives the memory back; the service must not be used afterwards. */
+  /** Frees the memory; the service must not be used afterwards. */
   dispose(): void {
     this.#memory.space.release(this);
   }

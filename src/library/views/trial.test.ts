@@ -37,7 +37,7 @@ describe.each(OVERLAY_NAMES)("%s", (name) => {
     expect(service.digest()).toBe(variants[0]!.digests[1]);
     service.dispose();
     expect(survivors).toBe(150);
-    // The dead cannot be known less than at once: about half of all entries.
+    // Right after the crash, about half of all entries name dead nodes.
     expect(healing[0]!.deadLinksPerNode).toBeGreaterThan(1);
     expect(healing.at(-1)!.deadLinksPerNode).toBeLessThanOrEqual(healing[0]!.deadLinksPerNode);
   });

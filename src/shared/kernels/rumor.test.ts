@@ -1,4 +1,4 @@
-/** Kernels of a trial alone, where whole trials are too small to run them, or end alike whatever they do. */
+/** Kernels of a trial alone, where whole trials are too small to run them, or have the same result whatever they do. */
 import { describe, expect, it } from "vitest";
 import { workspace } from "./workspace.js";
 

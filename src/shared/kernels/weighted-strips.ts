@@ -122,6 +122,6 @@ export function sampledMember(
   const place = ((placeWord * size - rest) * TWO_TO_MINUS_32 + 0.5) >>> 0;
   const at = (membersAt >>> 2) + start + place;
   const peer = words[at]!;
-  // Members ascend, so those from self on stand one place further.
+  // Members ascend, so those from self on are one place further.
   return words[at + (inOwn & +(peer >= node))]!;
 }

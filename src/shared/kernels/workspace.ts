@@ -1,7 +1,7 @@
 /**
  * The memory and the kernels that library objects (filters, trees, samplers) of one backend share on
  * one thread. It grows as they are made; shared WebAssembly memory grows in place, so addresses and
- * older views stay valid. What an object holds returns when it is disposed of or collected.
+ * older views stay valid. An object's memory is freed when it is disposed of or collected.
  */
 import { createRequire } from "node:module";
 import { artifact } from "../artifacts.js";
@@ -57,7 +57,7 @@ export class Workspace {
     return this.#f64;
   }
 
-  /** Bytes that objects hold now; what they gave back and what was never asked for is not in it. */
+  /** Bytes that objects hold now; freed and unused memory does not count. */
   get liveBytes(): number {
     return this.#allocator.liveBytes;
   }
@@ -88,7 +88,7 @@ export class Workspace {
     return at;
   }
 
-  /** Gives back all that `owner` holds; it must not be used afterwards. */
+  /** Frees all that `owner` holds; it must not be used afterwards. */
   release(owner: object): void {
     const held = this.#held.get(owner);
     if (held === undefined) return;

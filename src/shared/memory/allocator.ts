@@ -1,6 +1,6 @@
 /**
  * First-fit allocator over addresses, for the memory that library objects share. Arithmetic only: it
- * hands out ranges and merges those given back, and touches no byte of them.
+ * hands out ranges and merges freed ones, and touches no byte of them.
  */
 import { FIELD_ALIGNMENT } from "./layout.js";
 
@@ -48,7 +48,7 @@ export class Allocator {
     return at;
   }
 
-  /** Gives a range back; `at` is an address that `allocate` returned. */
+  /** Frees a range; `at` is an address that `allocate` returned. */
   release(at: number): void {
     const bytes = this.#taken.get(at);
     if (bytes === undefined) throw new Error(`hearsay bug: address ${at} is not allocated`);

@@ -50,7 +50,7 @@ export interface Layout {
 export const FIELD_ALIGNMENT = 128;
 /** Bit fields are padded to whole blocks of random values, so kernels need no tail loop. */
 export const BIT_PADDING = 1024;
-/** Below this address stand the module's own static data and the null page. */
+/** Below this address are the module's own static data and the null page. */
 export const FIELDS_START = 65_536;
 /** WebAssembly memory32: 65,536 pages of 64 KiB. */
 export const MEMORY_LIMIT_BYTES = 65_536 * 65_536;
