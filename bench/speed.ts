@@ -6,6 +6,7 @@
  *   --full              adds 1e8 and 1e9 nodes (minutes); --large runs these alone
  *   --kernels           only the rounds with all three kernels: replica-sync beside its C loop
  *   --surroundings      only push-pull with loss, crashes, a graph and cities, beside its C loop
+ *   --rounds            only the round clock with loss, crashes, graphs and Cyclon, and the building of graphs
  *   --workers           only the times of two workers beside one
  *   --peers             overlays and DHTs of a million nodes instead; see peers.ts
  *   --models [--against DIR] [NAME ...] every protocol, or those named, at a million nodes instead; see models.ts
@@ -19,6 +20,7 @@ import type { BackendName } from "../src/shared/kernels/backend.js";
 import { loadBuilt, median, temporaryFolder, type Library } from "./built.ts";
 import { FEWER_NODES, printModels, printModelsAgainst } from "./models.ts";
 import { printPeers } from "./peers.ts";
+import { printRounds } from "./rounds.ts";
 import { printSurroundings } from "./surroundings.ts";
 import type * as Workers from "./workers.js";
 
@@ -307,6 +309,7 @@ async function printAll(library: Library, isFull: boolean): Promise<void> {
   printSurroundings(buildNative(folder, "push-pull-anywhere"));
   // Before other large trials, because it prints the peak memory of the process.
   if (isFull) await printLarge(library);
+  await printRounds(library);
   await printReplicaSync(library);
   await printWorkers();
   console.log("\nevery protocol, 1 worker: fastest of two trials on each backend");
@@ -323,6 +326,7 @@ const { values: flags, positionals: names } = parseArgs({
     large: flag,
     kernels: flag,
     surroundings: flag,
+    rounds: flag,
     workers: flag,
     peers: flag,
     models: flag,
@@ -338,6 +342,7 @@ else if (flags.peers) await printPeers(library);
 else if (flags.kernels) await printReplicaSync(library);
 else if (flags.surroundings)
   printSurroundings(buildNative(temporaryFolder("bench"), "push-pull-anywhere"));
+else if (flags.rounds) await printRounds(library);
 else if (flags.workers) await printWorkers();
 else if (flags.large) await printLarge(library);
 else await printAll(library, flags.full === true);

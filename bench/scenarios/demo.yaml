@@ -12,7 +12,7 @@ scenarios:
     network: { topology: complete, latency: round, lossRatio: 0.1 }
     clock: { kind: round }
     seed: 1
-    trials: 4
+    trials: 3
     workers: 2
     backend: both
 
@@ -38,6 +38,7 @@ scenarios:
     clock: { kind: round }
     seed: 1
     trials: 5
+    workers: 2
     backend: both
     observe: true
 
@@ -50,6 +51,7 @@ scenarios:
     clock: { kind: round }
     seed: 1
     trials: 5
+    workers: 2
     backend: both
     observe: true
 
@@ -62,6 +64,7 @@ scenarios:
     clock: { kind: round }
     seed: 1
     trials: 5
+    workers: 2
     backend: both
     observe: true
 
@@ -69,7 +72,7 @@ scenarios:
     title: Push-pull between cities
     protocol: push-pull
     parameters: { fanout: 1 }
-    nodes: 1e5
+    nodes: 1e6
     network: { topology: complete, latency: cities }
     clock: { kind: event, tickMs: 1, periodMs: 200, timer: periodic }
     seed: 1

@@ -17,7 +17,7 @@ it("begins with replica-sync at a million nodes on all cores, then on one", asyn
   expect(runs.slice(0, 3)).toEqual([
     ["replica-sync", 1e6, 6],
     ["replica-sync-one-worker", 1e6, 1],
-    ["push", 1e6, 1],
+    ["push", 1e6, 6],
   ]);
   expect(note).toBeUndefined();
 });
@@ -25,7 +25,7 @@ it("begins with replica-sync at a million nodes on all cores, then on one", asyn
 it("takes fewer nodes where memory is short, and reports it unless the user set the number", async () => {
   const machine = { cores: 2, freeBytes: 2 ** 30 };
   const { runs, note } = await fitted(machine);
-  expect(runs.map(([, nodes]) => nodes)).toEqual([2e5, 2e5, 2e5, 2e5, 2e5, 1e5]);
+  expect(runs.map(([, nodes]) => nodes)).toEqual([2e5, 2e5, 2e5, 2e5, 2e5, 2e5]);
   expect(note).toMatch(
     /^the demo takes 200,000 nodes: 1,000,000 need 2\.2\d? GiB of memory, and 1 GiB are free$/,
   );
