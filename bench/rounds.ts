@@ -22,14 +22,20 @@ function roundNs(flags: string, out: string): number {
   const common = "--workers 1 --backend wasm --trials 2 --no-observe --no-report --quiet --json";
   const given = `--nodes ${NODES} ${common} ${flags}`.trim().split(" ");
   const { arms } = JSON.parse(
-    runHearsay(["run", "push-pull", ...given, "--out", out], { nodeFlags: ["--import", THREAD_CLOCK] }).stdout,
+    runHearsay(["run", "push-pull", ...given, "--out", out], {
+      nodeFlags: ["--import", THREAD_CLOCK],
+    }).stdout,
   ) as RunRecord;
   return Math.min(...arms[0]!.trials.map(({ nsPerNodeRound }) => nsPerNodeRound));
 }
 
 async function buildSeconds(library: Library, topology: (typeof GRAPHS)[number]): Promise<number> {
   const before = process.threadCpuUsage();
-  await library.buildNetwork({ topology, degree: DEGREE, latency: "round", lossRatio: 0 }, NODES, 1);
+  await library.buildNetwork(
+    { topology, degree: DEGREE, latency: "round", lossRatio: 0 },
+    NODES,
+    1,
+  );
   const { user, system } = process.threadCpuUsage(before);
   return (user + system) / 1e6;
 }

@@ -1,5 +1,6 @@
 # What `npm start` runs. First gossip rounds with all three kernels, WASM beside TypeScript. Then three ways to spread
-# one rumor, and the best of them between the world's cities. Runs with several workers get all cores of the machine.
+# one rumor, and the best of them between the world's cities, on WASM alone.
+# Runs with several workers get all cores of the machine.
 title: "Peer sampling, Bloom dedup and Merkle diffing: how much faster is WebAssembly?"
 answer: [timeTo99, messagesPerNode]
 scenarios:
@@ -78,5 +79,5 @@ scenarios:
     seed: 1
     trials: 3
     workers: 2
-    backend: both
+    backend: wasm
     observe: true
