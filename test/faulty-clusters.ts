@@ -67,11 +67,3 @@ export function faultyCluster(
     seed: index + 1,
   };
 }
-
-/**
- * Whether a cluster must decide all entries in the end. At 20 % loss its connections stall for longer than its timeouts,
- * so only the laws must hold.
- */
-export function mustFinish({ network }: InlineOptions): boolean {
-  return network!.lossRatio < 0.2;
-}

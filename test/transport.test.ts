@@ -75,6 +75,28 @@ describe("one connection without a limit of rate", () => {
   });
 });
 
+describe("a lost small message", () => {
+  /** Delays that occur when node 0 sends two messages to each other node, `gap` ms apart, and the first is not lost. */
+  function delaysOfSecond(gap: number): number[] {
+    const to = Array.from({ length: 11 }, (_, index) => 1 + index);
+    const messages = [0, gap].flatMap((at) => to.map((each) => ({ at, to: each, bytes: 100 })));
+    const delays = Array.from({ length: 12 }, (_, seed) => seed).flatMap((seed) => {
+      const { times } = deliver({ messages, lossRatio: 0.4, seed });
+      return times.slice(11).flatMap((time, index) => (times[index] === 60 ? [time! - gap - 60] : []));
+    });
+    return [...new Set(delays)].sort((a, b) => a - b).slice(0, 3);
+  }
+
+  it.each([
+    ["a round trip after the next message", 50, [0, 170, 340]],
+    ["after a round trip and a quarter at the earliest", 1, [0, 150, 300]],
+    ["after a timeout, when the next message is later", 300, [0, 320, 740]],
+    ["after timeouts that double, on a connection at rest", 5000, [0, 320, 960]],
+  ])("is sent again %s", (_, gap, delays) => {
+    expect(delaysOfSecond(gap)).toEqual(delays);
+  });
+});
+
 describe("an uplink", () => {
   const up = { uplinkKbps: KBPS, ...LONG };
   const copies = [1, 2, 3, 4].map((to) => ({ to, bytes: 95_000 }));

@@ -1,6 +1,6 @@
 /**
  * Connections as their sender sees them: handshake, window, lost segments, and the order of messages. Each node has a
- * small table of its peers. With warm connections it contains only peers to which a message was delayed.
+ * small table of its peers. With warm connections and no loss it contains only peers to which a message was delayed.
  */
 import { getF64, getU32, mul32, mulHigh, setU32, toF64, toU32 } from "../memory";
 import {
@@ -9,6 +9,7 @@ import {
 } from "./context";
 import { naturalLog } from "./math";
 import { wholeTicks } from "./rates";
+import { backoffTicks, resentAfter } from "./tcp";
 
 export const SEGMENT_BYTES: f64 = 1460.0;
 /** Ten segments (RFC 6928, RFC 9002). */
@@ -17,7 +18,7 @@ const WINDOW_MAX: u32 = 0x40000000;
 /** A timeout is a round trip and this time (TCP_RTO_MIN of Linux). */
 const TIMEOUT_MS: f64 = 200.0;
 
-/** Words of a connection. The peer plus 1; the window in bytes; the last tick with data. */
+/** Words of a connection. The peer plus 1; the window in bytes, 0 until data is sent; the last tick with data. */
 const PEER: u32 = 0;
 const WINDOW: u32 = 1;
 const USED: u32 = 2;
@@ -39,7 +40,7 @@ export function openConnection(c: u32, node: u32, peer: u32): u32 {
   const slot = slotFor(c, node, peer);
   if (getU32(slot, PEER) != peer + 1) {
     setU32(slot, PEER, peer + 1);
-    setU32(slot, WINDOW, FIRST_WINDOW);
+    setU32(slot, WINDOW, 0);
     setU32(slot, USED, getU32(c, TICK));
     setU32(slot, REACH, 0);
     setU32(slot, DUE, 0);
@@ -76,6 +77,20 @@ export function timeoutTicks(c: u32, roundTrip: u32): u32 {
   return roundTrip + wholeTicks(TIMEOUT_MS * getF64(c, TICKS_PER_MS));
 }
 
+/**
+ * Ticks until a lost segment at the end of a message gets through. The acknowledgement of the next message reveals the
+ * loss, after a round trip and a quarter at the earliest (RACK, RFC 8985). Without a next message the timeout does.
+ * The time until the next message is not known yet. The time since the last one has the same distribution, and is used instead.
+ * @param word random
+ */
+export function recoveryTicks(c: u32, connection: u32, roundTrip: u32, word: u32): u32 {
+  const timeout = timeoutTicks(c, roundTrip);
+  if (getU32(connection, WINDOW) == 0) return backoffTicks(c, timeout, word);
+  const now = getU32(c, TICK);
+  const gap = now > getU32(connection, USED) ? now - getU32(connection, USED) : 0;
+  return resentAfter(c, timeout, roundTrip + (gap > roundTrip >>> 2 ? gap : roundTrip >>> 2), word);
+}
+
 /** Segments of a message that arrive before the first one is lost: a geometric law. @param word random */
 export function segmentsBeforeLoss(c: u32, word: u32): f64 {
   const kept = 1.0 - toF64(getU32(c, LOSS_BELOW)) / 4294967296.0;
@@ -85,13 +100,14 @@ export function segmentsBeforeLoss(c: u32, word: u32): f64 {
 
 /** The window halves for each timeout without data, down to the first one (RFC 2861). */
 export function restartIdle(c: u32, connection: u32, timeout: u32): void {
-  let window = getU32(connection, WINDOW);
+  let window = getU32(connection, WINDOW) == 0 ? FIRST_WINDOW : getU32(connection, WINDOW);
   for (let idle = getU32(connection, USED) + timeout; idle <= getU32(c, TICK) && window > FIRST_WINDOW; idle += timeout) {
     window = window >>> 1 < FIRST_WINDOW ? FIRST_WINDOW : window >>> 1;
   }
   setU32(connection, WINDOW, window);
 }
 export function noteUse(connection: u32, tick: u32): void {
+  if (getU32(connection, WINDOW) == 0) setU32(connection, WINDOW, FIRST_WINDOW);
   if (tick > getU32(connection, USED)) setU32(connection, USED, tick);
 }
 

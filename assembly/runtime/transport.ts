@@ -8,8 +8,8 @@
  */
 import { addF64, getF64, getU32, lowestBit, mul32, popcount, setF64, setU32, toF64, toU32 } from "../memory";
 import {
-  DUE, REACH, SEGMENT_BYTES, connect, findConnection, noteUse, openConnection, restartIdle, roundsOf, roundsWithLoss,
-  segmentsBeforeLoss, timeoutTicks,
+  DUE, REACH, SEGMENT_BYTES, connect, findConnection, noteUse, openConnection, recoveryTicks, restartIdle, roundsOf,
+  roundsWithLoss, segmentsBeforeLoss, timeoutTicks,
 } from "./connections";
 import {
   BLOCK_END, BLOCK_FIRST, BLOCK_PASSES, BURSTS, BYTES_LEFT, CONNECTED_LEFT, CONNECTION_STATE, DATAGRAMS_LEFT, DOOMED,
@@ -26,13 +26,12 @@ import {
   queueUp, trafficOf, transferTicks, uplinkTicks, wholeTicks,
 } from "./rates";
 import { postWord } from "./short-random";
-import { backoffTicks } from "./tcp";
 
 /** A message is large from two segments on. */
 const LARGE_BYTES: u32 = 2920;
 /** Headers and acknowledgements take the rest of a rate. */
 const PAYLOAD_SHARE: f64 = 0.95;
-/** A loss among so many last segments causes too few duplicate acknowledgements, so only a timeout finds it. */
+/** A loss among so many last segments causes too few duplicate acknowledgements, so a later message or a timeout finds it. */
 const TAIL_SEGMENTS: f64 = 3.0;
 /** Purposes of postWord: the first lost segment, and how often it is lost again. */
 const FIRST_LOST: u32 = 1;
@@ -160,13 +159,14 @@ function overConnection(c: u32, from: u32, to: u32, size: f64, latency: u32, slo
       reach += wholeTicks(toF64(getU32(c, HANDSHAKE_RTTS)) * toF64(roundTrip));
     }
     const connection = isWarm ? 0 : openConnection(c, from, to);
-    if (connection != 0) restartIdle(c, connection, timeoutTicks(c, roundTrip));
     const isInMiddle = before + TAIL_SEGMENTS * SEGMENT_BYTES < size;
+    if (!isInMiddle && before < size) reach += recoveryTicks(c, openConnection(c, from, to), roundTrip, postWord(c, from, LOST_AGAIN));
+    if (connection != 0) restartIdle(c, connection, timeoutTicks(c, roundTrip));
     const rounds = isInMiddle ? roundsWithLoss(c, connection, size, before) : roundsOf(c, connection, size);
-    if (!isInMiddle && before < size) reach += backoffTicks(c, timeoutTicks(c, roundTrip), postWord(c, from, LOST_AGAIN));
     if ((rounds - 1.0) * toF64(roundTrip) > sending) sending = (rounds - 1.0) * toF64(roundTrip);
     if (connection != 0) noteUse(connection, reach - latency - slow + wholeTicks(sending));
   }
+  if (isWarm && losesSegments) noteUse(openConnection(c, from, to), now);
   // Without the two words a message has only one time.
   const hasTail = getU32(c, INSPECTED) != 0;
   const due = reach + wholeTicks(sending);

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { inlineExecutor } from "../../../bench/inline-trial.js";
 import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
-import { faultyCluster, mustFinish } from "../../../test/faulty-clusters.js";
+import { faultyCluster } from "../../../test/faulty-clusters.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 
@@ -70,7 +70,7 @@ describe("one value for each entry under crashes, restarts, partitions, pauses a
     for (let index = 0; index < 40; index++) {
       const { options, seed } = faultyCluster(PROTOCOL, index, rules);
       const trial = (await inlineExecutor("wasm", options)).runTrial(seed);
-      if (mustFinish(options)) expect(trial.stopped, `cluster ${index}`).toBe("coverage");
+      expect(trial.stopped, `cluster ${index}`).toBe("coverage");
     }
   });
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
-import { faultyCluster, mustFinish, type Choices } from "../../../test/faulty-clusters.js";
+import { faultyCluster, type Choices } from "../../../test/faulty-clusters.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildEnvironment } from "../../simulator/network/environment.js";
 import { sample } from "../../../test/sample.js";
@@ -90,7 +90,6 @@ describe.each(Object.entries(models))("the law of %s under faults and lies", (na
     for (const index of sample(span(0, 39), 12)) {
       const { options, seed } = faultyCluster(name, index, choices);
       const trial = (await inlineExecutor("wasm", options)).runTrial(seed);
-      if (!mustFinish(options)) continue;
       // Gossip may need longer than the trial lasts.
       if (name === "pbft-broadcast") expect(trial.stopped, `cluster ${index}`).toBe("coverage");
       expect(last(trial, "decided"), `cluster ${index}`).toBeGreaterThan(50);

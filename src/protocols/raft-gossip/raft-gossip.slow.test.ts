@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
-import { faultyCluster, mustFinish } from "../../../test/faulty-clusters.js";
+import { faultyCluster } from "../../../test/faulty-clusters.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
 import { sample } from "../../../test/sample.js";
@@ -130,11 +130,23 @@ describe("gossip", () => {
 });
 
 describe("laws under crashes, restarts, partitions, pauses and losses", () => {
+  /**
+   * TCP holds back what follows a lost heartbeat. With a round trip of 60 ms a follower then hears nothing for 210 ms.
+   * At 20 % loss a voter with a timeout of 150 to 300 ms and no pre-vote ends each term after a few heartbeats.
+   */
+  function withPatience(options: InlineOptions): InlineOptions {
+    const { network, parameters } = options;
+    const isHasty =
+      network!.lossRatio === 0.2 && network!.latency.kind !== "constant" && parameters!["preVote"] === 0;
+    const timeouts = { electionTimeoutMin: 300, electionTimeoutMax: 600 };
+    return isHasty ? { ...options, parameters: { ...parameters, ...timeouts } } : options;
+  }
+
   it("hold, and all entries are decided in the end", async () => {
     for (const index of sample(span(0, 59), 20)) {
       const { options, seed } = faultyCluster("raft-gossip", index, rules);
-      const trial = (await inlineExecutor("wasm", options)).runTrial(seed);
-      if (mustFinish(options)) expect(trial.stopped, `cluster ${index}`).toBe("coverage");
+      const trial = (await inlineExecutor("wasm", withPatience(options))).runTrial(seed);
+      expect(trial.stopped, `cluster ${index}`).toBe("coverage");
     }
   });
 
