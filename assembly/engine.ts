@@ -4,6 +4,7 @@ export * from "./kernels/rumor";
 export * from "./seldom";
 export * from "./runtime/contacts";
 export { markGroups } from "./kernels/rumor-marks";
+export { isCutOff } from "./runtime/links";
 export * from "./runtime/lives";
 export { countLoad, countLoadSent, informOrigin } from "./runtime/infection";
 export { mendLinks, nextMessage, openInbox } from "./runtime/mailbox";

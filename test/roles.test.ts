@@ -73,6 +73,20 @@ describe("a crash by role", () => {
     ]);
   });
 
+  it("hits a tracked master when the first choice has lost the role, or reports that none is tracked", async () => {
+    const outage = { from: "1 s", until: "5 s", every: "7 s", role: "masters", count: 1 };
+    const run = (subjects: number) =>
+      trial({
+        protocol: "redis-cluster",
+        nodes: 40,
+        parameters: { replicas: 1, nodeTimeout: 1000, subjects },
+        environment: { outages: [outage] },
+        stop: { maxRounds: 9 },
+      });
+    expect((await run(4)).untrackedRoles).toBeUndefined();
+    expect((await run(1)).untrackedRoles).toEqual(["masters"]);
+  });
+
   it.each([
     ["pbft-broadcast", ["leader@100ms", "leader@30s"], [[0], [1]]],
     ["paxos-semantic-gossip", ["leader@300ms"], [[0]]],
@@ -106,6 +120,36 @@ describe("a crash by role", () => {
     });
     expect(multi.hit).toEqual([[0, 1]]);
   });
+});
+
+describe("a partition by role", () => {
+  const raft = { protocol: "raft-gossip", nodes: 5, stop: { maxRounds: 40 } };
+
+  it.each(["", ":in", ":out"])("equals that of the node with the role: leader%s", async (way) => {
+    const byRole = await trial({ ...raft, partition: [`leader${way}@1s..2s`] });
+    const lost = byRole.series.lost.slice(0, 25);
+    const byId = async (node: number) => {
+      const partition = [`${node}${way}@1s..2s`];
+      return (await trial({ ...raft, partition, crash: ["0@3s"] })).series.lost.slice(0, 25);
+    };
+    const leader = byRole.hit[0]![0]!;
+    expect(byRole.hit[0]).toHaveLength(1);
+    expect(lost).toEqual(await byId(leader));
+    expect(lost).not.toEqual(await byId((leader + 1) % 5));
+  });
+
+  it("has a name", async () => {
+    const [event] = eventsOf(await scenarioOf({ ...raft, partition: ["followers:2:out@1s..2s"] }));
+    expect(event).toEqual({ name: "2 of the followers unable to send", from: 1000, until: 2000 });
+  });
+});
+
+it.each([
+  [{ partition: Array.from({ length: 9 }, (_, node) => `${node}@1`) }, "at most 8 partitions"],
+  [{ partition: ["1@1", "2@1"], network: { topology: "cyclon" } }, "one partition at a time"],
+] as const)("refuses the partitions of %o", async (settings, message) => {
+  const scenario = await scenarioOf({ protocol: "push", nodes: 100, ...(settings as Settings) });
+  expect(() => prepareTrial(scenario)).toThrow(message);
 });
 
 describe("a rolling restart", () => {
@@ -155,7 +199,7 @@ it("gives the same digest on both backends and with two workers", async () => {
     crash: ["leader@2500ms"],
     restart: ["1000..1099@1s..1015ms"],
     slow: ["5%:80ms@1s..3s"],
-    partition: ["30%:in@2s..2200ms"],
+    partition: ["30%:in@2s..2200ms", "followers:1@2100ms..2400ms", "2000..2050@2s..3s"],
     stop: { maxRounds: 50 },
   });
   const pool = new WorkerPool(2);
@@ -197,11 +241,8 @@ it.each([
   [{ pause: ["3@5s..2s"] }, "pause 3@5s..2s: until must be later than from"],
   [{ slow: ["3@5s"] }, "slow must be WHO:DELAY@FROM..UNTIL"],
   [{ slow: ["3:2min@5s"] }, "slow 3:2min@5s: delay must be a time above 0 and up to 1 min"],
-  [{ partition: ["leader@5s"] }, "partition must be WHO[:in|:out][:datagrams]@FROM..UNTIL"],
-  [
-    { partition: ["1@5s..9s", "2:in@1s..6s"] },
-    "partition 1@5s..9s: from must not lie before the end",
-  ],
+  [{ partition: ["leader:up@5s"] }, "partition must be WHO[:in|:out][:datagrams]@FROM..UNTIL"],
+  [{ partition: ["leder:in@5s"] }, "partition leder:in@5s: role must be one of leader"],
   [{ restart: ["all@5s"] }, "restart must be WHO[:BATCH]@FROM..UNTIL"],
   [{ restart: ["3..9@5s..6s"] }, "restart 3..9@5s..6s: count must be a whole number from 1 to 2"],
   [

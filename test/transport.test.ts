@@ -82,7 +82,9 @@ describe("a lost small message", () => {
     const messages = [0, gap].flatMap((at) => to.map((each) => ({ at, to: each, bytes: 100 })));
     const delays = Array.from({ length: 12 }, (_, seed) => seed).flatMap((seed) => {
       const { times } = deliver({ messages, lossRatio: 0.4, seed });
-      return times.slice(11).flatMap((time, index) => (times[index] === 60 ? [time! - gap - 60] : []));
+      return times
+        .slice(11)
+        .flatMap((time, index) => (times[index] === 60 ? [time! - gap - 60] : []));
     });
     return [...new Set(delays)].sort((a, b) => a - b).slice(0, 3);
   }
@@ -157,6 +159,21 @@ describe("a downlink", () => {
     ]);
   });
 
+  it("lets a small message pass a large one, but not on the same connection", () => {
+    const later = [{ from: 2, bytes: 95 }, { bytes: 95 }, { bytes: 9500 }].map((each) => ({
+      ...each,
+      at: 10,
+    }));
+    const { times, order } = deliver({
+      environment: down,
+      messages: [{ bytes: 95_000 }, ...later],
+    });
+    expect([times, order]).toEqual([
+      [170, 70, 170, 170],
+      [1, 0, 2, 3],
+    ]);
+  });
+
   it("is free again after a transfer whose receiver was down at its end", () => {
     const outages = [{ from: "100 ms", until: "300 ms", first: 1 }];
     const messages = [0, 1000, 1000].map((at, index) => ({
@@ -224,6 +241,52 @@ it("delivers no message, and no set of messages, faster than the links allow", (
   }
 });
 
+it("keeps the order of each connection under loss, rates, slow nodes and pauses", () => {
+  const random = new Random(7);
+  const span = { from: "80 ms", until: "300 ms" };
+  for (let seed = 0; seed < 24; seed++) {
+    const environment = {
+      ...LONG,
+      ...random.oneOf([
+        { uplinkKbps: KBPS },
+        { downlinkKbps: KBPS },
+        { uplinkKbps: 3 * KBPS, downlinkKbps: KBPS },
+      ]),
+      sharing: random.oneOf(["fair", "fair", "queue"] as const),
+      connections: random.oneOf(["warm", "new"] as const),
+      outages: random.oneOf([
+        [],
+        [{ ...span, first: 0, effect: "slow", delay: "90 ms" }],
+        [{ ...span, first: 3, effect: "paused" }],
+      ] as const),
+    };
+    const messages = Array.from({ length: 200 }, (_, index) => ({
+      at: 5 * (index >>> 1),
+      from: random.oneOf([0, 1, 2]),
+      to: random.oneOf([3, 4]),
+      bytes: random.oneOf([100, 100, 2000, 4000, 40_000]),
+    }));
+    const { order } = deliver({ messages, environment, lossRatio: random.oneOf([0, 0.02]), seed });
+    const byConnection = Map.groupBy(
+      order,
+      (index) => `${messages[index]!.from}>${messages[index]!.to}`,
+    );
+    expect(order).toHaveLength(messages.length);
+    for (const each of byConnection.values())
+      expect(each, JSON.stringify(environment)).toEqual(each.toSorted((a, b) => a - b));
+  }
+});
+
+it("delivers what waited for a paused node before what arrives as the pause ends", () => {
+  const outages = [{ from: "10 ms", until: "100 ms", first: 1, effect: "paused" } as const];
+  const messages = [0, 30, 40, 41].map((at) => ({ at, bytes: 100 }));
+  const { times, order } = deliver({ messages, environment: { outages } });
+  expect([times, order]).toEqual([
+    [100, 100, 100, 101],
+    [0, 1, 2, 3],
+  ]);
+});
+
 describe("a fault of one node's links", () => {
   const probes = [false, true].flatMap((isDatagram) =>
     [
@@ -248,6 +311,25 @@ describe("a fault of one node's links", () => {
       isDatagram: true,
     });
     expect(times.map((time) => (time === undefined ? "-" : "+")).join("")).toBe(`${arrived}+`);
+  });
+
+  it.each([
+    [[{ first: 2 }], "------"],
+    [[{ first: 1, count: 7 }], "--+--+"],
+    [[{ first: 1, direction: "out", transport: "datagrams" }], "--+---"],
+    [
+      [
+        { first: 2, direction: "out" },
+        { first: 1, direction: "in" },
+      ],
+      "--+--+",
+    ],
+  ] as const)("adds to the partitions %o", (others, arrived) => {
+    const partitions = [span, ...others.map((each) => ({ ...span, ...each }))];
+    for (const list of [partitions, partitions.toReversed()]) {
+      const times = timesOf({ partitions: list }, ...probes);
+      expect(times.map((time) => (time === undefined ? "-" : "+")).join("")).toBe(arrived);
+    }
   });
 
   it("that is slow delays both directions, and a connection keeps its order when that ends", () => {

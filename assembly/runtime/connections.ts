@@ -4,8 +4,8 @@
  */
 import { getF64, getU32, mul32, mulHigh, setU32, toF64, toU32 } from "../memory";
 import {
-  CONNECTIONS_AT, CONNECTION_SLOTS, CONNECTION_STATE, LOSS_BELOW, LOSS_WINDOW, NEW_CONNECTIONS, NODES, TICK, TICKS_PER_MS,
-  WINDOW_BYTES,
+  CONNECTIONS_AT, CONNECTION_BYTES, CONNECTION_SLOTS, CONNECTION_STATE, LOSS_BELOW, LOSS_WINDOW, NEW_CONNECTIONS, NODES,
+  SHARES_DOWNLINK, TICK, TICKS_PER_MS, WINDOW_BYTES,
 } from "./context";
 import { naturalLog } from "./math";
 import { wholeTicks } from "./rates";
@@ -25,7 +25,13 @@ const USED: u32 = 2;
 /** Of its delayed messages: the latest tick at which one reaches the peer, and at which one is complete. */
 export const REACH: u32 = 3;
 export const DUE: u32 = 4;
-const CONNECTION_BYTES: u32 = 20;
+/**
+ * With shared downlinks, of the messages that come from the peer: the next number in their order, the number whose turn
+ * it is, and the tick at which that message is looked at next.
+ */
+export const NEXT_NUMBER: u32 = 5;
+export const TURN: u32 = 6;
+export const NEXT_LOOK: u32 = 7;
 /** A peer is in one of so many neighbouring slots. */
 const PROBES: u32 = 32;
 
@@ -39,11 +45,9 @@ export function findConnection(c: u32, node: u32, peer: u32): u32 {
 export function openConnection(c: u32, node: u32, peer: u32): u32 {
   const slot = slotFor(c, node, peer);
   if (getU32(slot, PEER) != peer + 1) {
+    for (let word = WINDOW; word < getU32(c, CONNECTION_BYTES) >>> 2; word++) setU32(slot, word, 0);
     setU32(slot, PEER, peer + 1);
-    setU32(slot, WINDOW, 0);
     setU32(slot, USED, getU32(c, TICK));
-    setU32(slot, REACH, 0);
-    setU32(slot, DUE, 0);
   }
   return slot;
 }
@@ -56,19 +60,21 @@ export function connect(c: u32, node: u32, peer: u32): void {
 /** The slot of the peer, or else the one that it would get. */
 function slotFor(c: u32, node: u32, peer: u32): u32 {
   const slots = getU32(c, CONNECTION_SLOTS);
-  const table = getU32(c, CONNECTIONS_AT) + mul32(mul32(node, slots), CONNECTION_BYTES);
-  if (slots == getU32(c, NODES)) return table + mul32(peer, CONNECTION_BYTES);
+  const bytes = getU32(c, CONNECTION_BYTES);
+  const table = getU32(c, CONNECTIONS_AT) + mul32(mul32(node, slots), bytes);
+  if (slots == getU32(c, NODES)) return table + mul32(peer, bytes);
   let index = mulHigh(mul32(peer, 0x9e3779b1), slots);
   let oldest: u32 = 0;
   for (let probe: u32 = 0; probe < PROBES && probe < slots; probe++) {
-    const slot = table + mul32(index, CONNECTION_BYTES);
+    const slot = table + mul32(index, bytes);
     if (getU32(slot, PEER) == peer + 1 || getU32(slot, PEER) == 0) return slot;
-    if (oldest == 0 || lastUse(slot) < lastUse(oldest)) oldest = slot;
+    if (oldest == 0 || lastUse(c, slot) < lastUse(c, oldest)) oldest = slot;
     index = index + 1 == slots ? 0 : index + 1;
   }
   return oldest;
 }
-function lastUse(slot: u32): u32 {
+function lastUse(c: u32, slot: u32): u32 {
+  if (getU32(c, SHARES_DOWNLINK) != 0 && getU32(slot, NEXT_NUMBER) != getU32(slot, TURN)) return 0xffffffff;
   const tick = getU32(slot, REACH) > getU32(slot, DUE) ? getU32(slot, REACH) : getU32(slot, DUE);
   return tick > getU32(slot, USED) ? tick : getU32(slot, USED);
 }

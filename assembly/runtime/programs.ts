@@ -4,52 +4,43 @@
  * handle stays the same when the message returns to its sender undelivered.
  */
 import { setU32 } from "../memory";
-import { addArrived, countArrived, countSent } from "./access";
-import { carry, countPosted, enter, leave } from "./carry";
+import { addArrived, countArrived } from "./access";
+import { countPosted, enter, leave } from "./carry";
 import {
-  ALARM_LEFT, ALARM_LIFE, ARRIVED, IN_ORDER, LOST, NO_EDGE, NO_LINK, OVER_TCP, PACKET, PACKET_BYTES, PACKET_HANDLE,
+  ALARM_LEFT, ALARM_LIFE, ARRIVED, IN_ORDER, NO_EDGE, NO_LINK, OVER_TCP, PACKET, PACKET_BYTES, PACKET_HANDLE,
 } from "./context";
 import { latencyOf } from "./delay";
 import { hops, receiveRumor } from "./infection";
-import { COPY } from "./links";
+import { COPY, DROPPED } from "./links";
 import { later } from "./mailbox";
-import { messageDelay } from "./message";
-import { isMessageLost } from "./peers";
+import { postOne } from "./post-slowly";
 import { WAIT_MAX } from "./wheel";
 
-/**
- * A datagram: the network may lose it.
- * @param turn 1 .. 63, number of the datagram, different for each datagram of one pair in a tick
- * @returns 0 when it is lost at once, so that its bytes are free
- */
-export function sendPacket(c: u32, from: u32, to: u32, handle: u32, bytes: u32, turn: u32): u32 {
-  countPosted(c, from, PACKET | COPY, bytes);
-  if (isMessageLost(c, from, to, turn) == 1) {
-    countSent(c, LOST);
-    return 0;
-  }
+/** A datagram: the network may lose it. */
+export function sendPacket(c: u32, from: u32, to: u32, handle: u32, bytes: u32): void {
   const latency = latencyOf(c, from, to, PACKET, NO_EDGE);
-  return writePacket(carry(c, from, to, PACKET | COPY, 0, bytes, NO_LINK, latency), handle, bytes);
+  writePacket(postOne(c, from, to, PACKET | COPY, 0, bytes, NO_LINK, latency), handle, bytes);
 }
 
 /**
  * Bytes of a stream: they arrive in order, late where the network lost some.
  * @param after ticks until the stream's last bytes arrive
- * @returns ticks until these arrive; 0 when the pool is full
+ * @returns the same for the next bytes of the stream
  */
 export function sendOnStream(c: u32, from: u32, to: u32, handle: u32, bytes: u32, after: u32): u32 {
   const kind = PACKET | COPY | OVER_TCP | IN_ORDER;
   countPosted(c, from, kind, bytes);
   const latency = latencyOf(c, from, to, kind, NO_EDGE);
   const ticks = leave(c, from, to, kind, bytes, NO_LINK, latency);
-  return writePacket(enter(c, from, to, kind, 0, bytes, NO_LINK, latency, ticks < after ? after : ticks), handle, bytes);
+  const inOrder = ticks < after ? after : ticks;
+  writePacket(enter(c, from, to, kind, 0, bytes, NO_LINK, latency, inOrder), handle, bytes);
+  return ticks == DROPPED ? after : inOrder;
 }
 
-function writePacket(m: u32, handle: u32, bytes: u32): u32 {
-  if (m == 0) return 0;
+function writePacket(m: u32, handle: u32, bytes: u32): void {
+  if (m == 0) return;
   setU32(m, PACKET_HANDLE, handle);
   setU32(m, PACKET_BYTES, bytes);
-  return messageDelay(m);
 }
 
 /** Counts a packet that a node took. */
@@ -66,8 +57,8 @@ export function setAlarm(c: u32, node: u32, kind: u32, id: u32, ticks: u32, life
   setU32(m, ALARM_LIFE, life);
 }
 
-/** The program of a node says that it has the rumor, which it heard from `from`. */
+/** The program of a node reports that it has the rumor, which it got from `from`. */
 export function noteInformed(c: u32, node: u32, from: u32): void {
-  // The engine takes it that a message of its own brought the news; here none is counted for that.
+  // receiveRumor counts an arrival, and countTaken has counted the packet already.
   if (receiveRumor(c, node, from == node ? 0 : hops(c, from)) == 1) addArrived(c, ARRIVED, -1.0);
 }

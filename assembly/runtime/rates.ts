@@ -28,6 +28,8 @@ export const BURST_NEXT: u32 = 12;
 /** Latest tick at which a delayed message of the node is due; the same for the messages in its downlink's queue. */
 export const LATE_UNTIL: u32 = 13;
 export const HELD_UNTIL: u32 = 14;
+/** Messages to the node that have a number in the order of their connection. */
+export const NUMBERED: u32 = 15;
 
 /** A goal has 30 bits and counts in units of 16 bytes. */
 const GOAL_UNIT: f64 = 16.0;
@@ -68,11 +70,15 @@ function extend(c: u32, table: u32, index: u32, ticks: f64): f64 {
 export function queueUp(c: u32, node: u32, ticks: f64): f64 {
   return enqueue(c, getU32(c, UPLINK_AT), node, ticks);
 }
-/** A small message over a connection waits only for other small ones. Later bursts wait for it. */
+/** A small message over a connection waits only for other small ones and for datagrams. Later bursts wait for it. */
 export function queueSmallUp(c: u32, node: u32, ticks: f64): f64 {
   const wait = enqueue(c, trafficOf(c, node), SMALL_BUSY, ticks);
   if (wait != FULL) extend(c, getU32(c, UPLINK_AT), node, ticks);
   return wait;
+}
+/** A datagram has entered the uplink's queue. Later small messages over connections wait for it. */
+export function noteDatagramUp(c: u32, node: u32, ticks: f64): void {
+  extend(c, trafficOf(c, node), SMALL_BUSY, ticks);
 }
 export function uplinkTicks(c: u32, node: u32, bytes: f64): f64 {
   return bytes / rateOf(c, node, UP);

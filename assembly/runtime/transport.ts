@@ -8,12 +8,12 @@
  */
 import { addF64, getF64, getU32, lowestBit, mul32, popcount, setF64, setU32, toF64, toU32 } from "../memory";
 import {
-  DUE, REACH, SEGMENT_BYTES, connect, findConnection, noteUse, openConnection, recoveryTicks, restartIdle, roundsOf,
+  DUE, NEXT_LOOK, NEXT_NUMBER, REACH, TURN, SEGMENT_BYTES, connect, findConnection, noteUse, openConnection, recoveryTicks, restartIdle, roundsOf,
   roundsWithLoss, segmentsBeforeLoss, timeoutTicks,
 } from "./connections";
 import {
   BLOCK_END, BLOCK_FIRST, BLOCK_PASSES, BURSTS, BYTES_LEFT, CONNECTED_LEFT, CONNECTION_STATE, DATAGRAMS_LEFT, DOOMED,
-  DOWNLINK_AT, HANDSHAKE_RTTS, INSPECTED, IN_ORDER, LEAVING_DUE, LEAVING_SIZE, LOSS_BELOW, LOST_AT, NODE_TRAFFIC_AT,
+  DOWNLINK_AT, FURTHER_CUTS, HANDSHAKE_RTTS, INSPECTED, IN_ORDER, LEAVING_DUE, LEAVING_SIZE, LOSS_BELOW, LOST_AT, NODE_TRAFFIC_AT,
   OUTAGE_HITS_AT, OVER_TCP, OWN_WORDS_END, PASSES_CONNECTIONS, PASSES_IN, PASSES_OUT, POST_BYTES, POST_FROM, POST_KIND,
   POST_TO, QUEUED, RESEND_TICKS, RESENT_TO, SHARES_DOWNLINK, SHARES_UPLINK, SIZED, SLOW_NOW, SLOW_TICKS_AT, TICK,
   UPLINK_AT, WARM_CONNECTIONS,
@@ -22,7 +22,7 @@ import { latencyOf } from "./delay";
 import { CONTROL, COPY, DROPPED, bytesOf, isBlocked } from "./links";
 import { messageDelay } from "./message";
 import {
-  BURST_FIRST, BURST_LAST, BURST_NEXT, BURST_START, FULL, HELD_UNTIL, LATE_UNTIL, openTransfer, queueDown, queueSmallUp,
+  BURST_FIRST, BURST_LAST, BURST_NEXT, BURST_START, FULL, HELD_UNTIL, LATE_UNTIL, NUMBERED, noteDatagramUp, openTransfer, queueDown, queueSmallUp,
   queueUp, trafficOf, transferTicks, uplinkTicks, wholeTicks,
 } from "./rates";
 import { postWord } from "./short-random";
@@ -40,9 +40,13 @@ const LOST_AGAIN: u32 = 2;
 /** The two words of a message. While its transfer is open, the goal is in place of the size. */
 const SIZE: u32 = 0;
 const DUE_TICK: u32 = 1;
+/** With shared downlinks there is a third word: the number of the message in the order of its connection. */
+const NUMBER: u32 = 2;
 const SIZE_MAX: u32 = 0x3fffffff;
 const CONNECTED: u32 = 0x40000000;
 const TRANSFERRING: u32 = 0x80000000;
+/** In place of the size: the downlink has done its part, and the message waits for its turn. */
+const RECEIVED: u32 = 0xc0000000;
 /** While a message is part of an open burst, the address of the next one is in place of its sender. */
 const NEXT_OF_BURST: u32 = 1;
 
@@ -80,6 +84,7 @@ export function departure(c: u32, from: u32, to: u32, kind: u32, bytes: u32, lin
   const ticks = uplinkTicks(c, from, size);
   const wait = queueUp(c, from, ticks);
   if (wait == FULL) return DROPPED;
+  if (getU32(c, SHARES_UPLINK) != 0) noteDatagramUp(c, from, ticks);
   const due = latency + slow + wholeTicks(wait + ticks);
   // A small datagram is one packet: it passes one link after the other. A large one uses both at once.
   if (size < toF64(LARGE_BYTES) || getU32(c, DOWNLINK_AT) == 0) return due;
@@ -90,7 +95,7 @@ export function departure(c: u32, from: u32, to: u32, kind: u32, bytes: u32, lin
 /** true when a departure can do no more to a message than count it and cut it off. */
 export function onlyCuts(c: u32): bool {
   const rates = getU32(c, UPLINK_AT) | getU32(c, INSPECTED) | getU32(c, NODE_TRAFFIC_AT);
-  return (rates | getU32(c, SLOW_NOW) | getU32(c, LOST_AT)) == 0;
+  return (rates | getU32(c, SLOW_NOW) | getU32(c, LOST_AT) | getU32(c, FURTHER_CUTS)) == 0;
 }
 
 /** With onlyCuts, the departures of the entries of an outbox (stages.ts). Those that are cut off get DOOMED. */
@@ -275,7 +280,10 @@ function bytesBeside(c: u32, first: u32, size: u32): f64 {
   return bytes;
 }
 
-/** true while a message has a share of its receiver's downlink. It must then come to `arrival`, whatever its receiver does. */
+/**
+ * true while a message has a share of its receiver's downlink, or waits for one that has. It must then come to
+ * `arrival`, whatever its receiver does.
+ */
 export function isTransferring(c: u32, m: u32): bool {
   return getU32(c, SHARES_DOWNLINK) != 0 && (getU32(tailOf(c, m), SIZE) & TRANSFERRING) != 0;
 }
@@ -286,21 +294,19 @@ export function isTransferring(c: u32, m: u32): bool {
  */
 export function arrival(c: u32, m: u32): u32 {
   if ((getU32(m, 2) & QUEUED) != 0) return 0;
-  const to = getU32(m, 0);
   const tail = tailOf(c, m);
-  let ticks = isTransferring(c, m) ? 0 : enterDownlink(c, m);
-  if (ticks == DROPPED) return DROPPED;
-  if (isTransferring(c, m)) {
-    ticks = transferTicks(c, to, getU32(tail, SIZE) & SIZE_MAX);
-    if (ticks != 0) return ticks;
-    setU32(tail, SIZE, 0);
-  }
-  setU32(m, 2, getU32(m, 2) | QUEUED);
   const now = getU32(c, TICK);
-  return getU32(tail, DUE_TICK) > now + ticks ? getU32(tail, DUE_TICK) - now : ticks;
+  if (!isTransferring(c, m)) {
+    const ticks = enterDownlink(c, m);
+    if (ticks == DROPPED) return DROPPED;
+    if (getU32(tail, DUE_TICK) < now + ticks) setU32(tail, DUE_TICK, now + ticks);
+  }
+  if (isTransferring(c, m)) return ticksInOrder(c, m);
+  setU32(m, 2, getU32(m, 2) | QUEUED);
+  return getU32(tail, DUE_TICK) - now;
 }
 
-/** @returns ticks in the queue, or DROPPED; 0 for a large message, whose transfer is now open */
+/** @returns ticks that the message spends in the downlink's queue, or DROPPED */
 function enterDownlink(c: u32, m: u32): u32 {
   const to = getU32(m, 0);
   const tail = tailOf(c, m);
@@ -310,18 +316,55 @@ function enterDownlink(c: u32, m: u32): u32 {
   if (getU32(c, DOWNLINK_AT) == 0) return 0;
   if (!isConnected) return queueDown(c, to, toF64(size));
   const bytes = toF64(size) / PAYLOAD_SHARE;
+  const now = getU32(c, TICK);
+  const held = getU32(trafficOf(c, to), HELD_UNTIL);
   if (size >= LARGE_BYTES && getU32(c, SHARES_DOWNLINK) != 0) {
     const goal = openTransfer(c, to, bytes);
     if (goal == DROPPED) return DROPPED;
-    setU32(tail, SIZE, goal | TRANSFERRING);
-    return 0;
+    takeNumber(c, m, openConnection(c, to, getU32(m, 1)), goal | TRANSFERRING);
+    return held < now ? 0 : held > now ? held - now : 1;
   }
   const ticks = queueDown(c, to, bytes);
   if (ticks == DROPPED) return DROPPED;
+  const connection = getU32(trafficOf(c, to), NUMBERED) == 0 ? 0 : findConnection(c, to, getU32(m, 1));
+  if (connection != 0 && getU32(connection, NEXT_NUMBER) != getU32(connection, TURN)) takeNumber(c, m, connection, RECEIVED);
   // Messages that leave the queue in this tick come later in the inbox, and this one must not pass them.
-  const now = getU32(c, TICK);
-  const held = getU32(trafficOf(c, to), HELD_UNTIL);
   const until = held < now || held < now + ticks ? now + ticks : held > now ? held : now + 1;
   if (until > now) setU32(trafficOf(c, to), HELD_UNTIL, until);
   return until - now;
+}
+
+/** A transfer, and each message behind it on its connection, gets the next number. @param state its word SIZE from now on */
+function takeNumber(c: u32, m: u32, connection: u32, state: u32): void {
+  const traffic = trafficOf(c, getU32(m, 0));
+  setU32(tailOf(c, m), SIZE, state);
+  setU32(tailOf(c, m), NUMBER, getU32(connection, NEXT_NUMBER));
+  setU32(connection, NEXT_NUMBER, getU32(connection, NEXT_NUMBER) + 1);
+  setU32(traffic, NUMBERED, getU32(traffic, NUMBERED) + 1);
+}
+
+/** A message with a number waits for its bytes, for its sender's side, and for its turn. @returns as `arrival` */
+function ticksInOrder(c: u32, m: u32): u32 {
+  const to = getU32(m, 0);
+  const tail = tailOf(c, m);
+  const now = getU32(c, TICK);
+  let ticks = getU32(tail, SIZE) == RECEIVED ? 0 : transferTicks(c, to, getU32(tail, SIZE) & SIZE_MAX);
+  if (ticks == 0) {
+    setU32(tail, SIZE, RECEIVED);
+    if (getU32(tail, DUE_TICK) > now) ticks = getU32(tail, DUE_TICK) - now;
+  }
+  // A full table may have dropped the connection. Its messages then wait for no other.
+  const connection = findConnection(c, to, getU32(m, 1));
+  const number = getU32(tail, NUMBER);
+  if (connection != 0 && number >= getU32(connection, TURN) && number < getU32(connection, NEXT_NUMBER)) {
+    const look = getU32(connection, NEXT_LOOK);
+    if (number > getU32(connection, TURN)) return ticks != 0 ? ticks : look > now ? look - now : 1;
+    if (ticks == 0) setU32(connection, TURN, number + 1);
+    setU32(connection, NEXT_LOOK, now + ticks);
+  }
+  if (ticks != 0) return ticks;
+  setU32(trafficOf(c, to), NUMBERED, getU32(trafficOf(c, to), NUMBERED) - 1);
+  setU32(tail, SIZE, 0);
+  setU32(m, 2, getU32(m, 2) | QUEUED);
+  return 0;
 }

@@ -9,7 +9,7 @@ type Entries = Pick<
   Protocol,
   "fields" | "sizes" | "payloadWords" | "messages" | "kinds" | "timers" | "overTcp"
 > &
-  Pick<Protocol, "needsLinks" | "linkWords">;
+  Pick<Protocol, "needsLinks" | "linkWords" | "scratchBytes">;
 
 /** @param given the fields that the declaration has itself */
 export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
@@ -24,6 +24,8 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
   const entries: Entries = {
     fields: (settings) => withColumns(given(settings), layout().columns, settings),
     sizes: (settings) => layout().table.map(({ value }) => value(settings)),
+    scratchBytes: (settings) =>
+      model.measuredAs === undefined ? scratchBytes(layout(), settings) : 0,
     payloadWords: (parameters, nodes) => payloadWords(layout(), { parameters, nodes }),
     ...(overTcp.length === 0 ? {} : { overTcp }),
   };
@@ -41,6 +43,14 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
     kinds: Object.fromEntries(names(false).map((name) => [name, `messages of the kind ${name}`])),
     timers: names(true),
   };
+}
+
+/** Memory for a list of `scratch` that has no length. It holds 3 words for each message of a run of the inbox. */
+const OPEN_LIST_BYTES = 12_288;
+
+function scratchBytes({ scratch }: Layout, settings: SizeSettings): number {
+  const isOpen = scratch.slots.some(({ type }) => type.sort === "list" && type.length === undefined);
+  return valueOf(scratch.bytes, settings) + (isOpen ? OPEN_LIST_BYTES : 0);
 }
 
 function payloadWords({ letters }: Layout, settings: Partial<SizeSettings>): number {

@@ -153,7 +153,7 @@ export function layoutOf(model: Model, parameters?: readonly string[]): Layout {
     const members = merged(models, (each) => each[name]);
     return recordOf(name, members, names);
   }) as [RecordType, RecordType];
-  // The engine's own scratch memory has a fixed size, and keeps the random words of peers on a round clock.
+  // Other models number their fields like their family, so the engine places their scratch memory.
   if (model.measuredAs !== undefined && scratch.slots.length > 0) {
     const owners = names.length("shards");
     columns.push({

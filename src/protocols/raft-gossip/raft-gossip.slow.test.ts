@@ -137,7 +137,9 @@ describe("laws under crashes, restarts, partitions, pauses and losses", () => {
   function withPatience(options: InlineOptions): InlineOptions {
     const { network, parameters } = options;
     const isHasty =
-      network!.lossRatio === 0.2 && network!.latency.kind !== "constant" && parameters!["preVote"] === 0;
+      network!.lossRatio === 0.2 &&
+      network!.latency.kind !== "constant" &&
+      parameters!["preVote"] === 0;
     const timeouts = { electionTimeoutMin: 300, electionTimeoutMax: 600 };
     return isHasty ? { ...options, parameters: { ...parameters, ...timeouts } } : options;
   }

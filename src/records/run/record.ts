@@ -62,6 +62,8 @@ export const trialSchema = z.strictObject({
   idleSettings: z.array(z.string()).optional(),
   /** Roles that no node had when their fault began; absent when there were none. */
   vacantRoles: z.array(z.string()).optional(),
+  /** Roles whose fault hit only nodes that the failure detector does not track. */
+  untrackedRoles: z.array(z.string()).optional(),
   nsPerNodeRound: z.number(),
   metrics: z.record(z.string(), measure),
   series: seriesSchema,

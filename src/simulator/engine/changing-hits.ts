@@ -37,7 +37,7 @@ export class ChangingHits {
   foresee(): void {
     if (this.#run.task.plan.environment.tracked === 0) return;
     this.#outages.forEach(({ nodes }, index) => {
-      if (nodes.kind === "role") this.#markRole(nodes, index, 0, () => true);
+      if (nodes.kind === "role") this.#markRole(nodes, index, 0, () => true, new Set());
     });
   }
 
@@ -84,17 +84,31 @@ export class ChangingHits {
       outagesAt(task.plan.environment, "down", tick);
     const isUp = (node: number): boolean =>
       (hits[node]! & down) === 0 && (backend.kernels.lifeAt(context, node, tick) & 1) === 1;
-    if (this.#markRole(nodes, index, tick, isUp) === 0)
-      words[(context >>> 2) + CONTEXT.VACANT_ROLES]! |= bit;
+    const tracked = this.#tracked();
+    const chosen = this.#markRole(nodes, index, tick, isUp, tracked);
+    if (chosen.length === 0) words[(context >>> 2) + CONTEXT.VACANT_ROLES]! |= bit;
+    else if (tracked.size > 0 && !chosen.some((node) => tracked.has(node)))
+      words[(context >>> 2) + CONTEXT.UNTRACKED_ROLES]! |= bit;
   }
 
-  /** Each node has a random rank for the whole trial, and the first ones with the role are hit. @returns their number */
+  /** The nodes that a failure detector tracks; none for other models. */
+  #tracked(): Set<number> {
+    const { task, words } = this.#run;
+    const { at = 0, count = 0 } = task.plan.fields.tracked ?? {};
+    return new Set(words.subarray(at / 4, at / 4 + count));
+  }
+
+  /**
+   * Each node has a random rank for the whole trial, and the first ones with the role are hit. A detector sees only
+   * tracked nodes fail. So when a node has lost the role since it was marked, a tracked one takes its place.
+   */
   #markRole(
     { role, share, count }: Role,
     index: number,
     tick: number,
     isUp: (node: number) => boolean,
-  ): number {
+    tracked: ReadonlySet<number>,
+  ): number[] {
     const { seed } = this.#run.task;
     const hits = this.#hits;
     const holders = this.#holders(role, tick).filter(isUp);
@@ -102,13 +116,16 @@ export class ChangingHits {
       share === undefined
         ? (count ?? Infinity)
         : Math.max(Math.ceil(share), Math.round(share * holders.length));
+    const classOf = (node: number): number =>
+      tracked.size === 0 || (hits[node]! & (1 << index)) !== 0 ? 0 : tracked.has(node) ? 1 : 2;
     const chosen = holders
       .map((node) => ({ node, rank: threefry(seed, OUTAGE_STREAM | index, 1, node) >>> 0 }))
-      .sort((a, b) => a.rank - b.rank)
-      .slice(0, wanted);
+      .sort((a, b) => classOf(a.node) - classOf(b.node) || a.rank - b.rank)
+      .slice(0, wanted)
+      .map(({ node }) => node);
     for (let node = 0; node < hits.length; node++) hits[node]! &= ~(1 << index);
-    for (const { node } of chosen) hits[node]! |= 1 << index;
-    return chosen.length;
+    for (const node of chosen) hits[node]! |= 1 << index;
+    return chosen;
   }
 
   #holders(role: string, tick: number): number[] {

@@ -2,6 +2,7 @@
  * The environment of a network as the engine runs it: times in ticks, memory, and what lasts at
  * each tick. The rules themselves are in assembly/runtime/lives.ts and links.ts.
  */
+import { FURTHER_CUTS_MAX } from "../../../assembly/runtime/context.js";
 import { InputError } from "../../shared/errors.js";
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import type { Duration, Environment, Network, Outage, Partition } from "../network/network.js";
@@ -16,8 +17,14 @@ interface Span {
   readonly until: number;
 }
 
-export interface PlannedOutage
-  extends Span, Pick<Outage, "stateLost" | "nodes" | "effect" | "tracked"> {
+export interface PlannedPartition extends Span, Omit<Partition, "from" | "until"> {
+  /** With a role: the outage whose bit marks the nodes. */
+  readonly outage?: number;
+}
+
+export interface PlannedOutage extends Span, Pick<Outage, "stateLost" | "nodes" | "tracked"> {
+  /** `cut`: it only marks the nodes of a partition. */
+  readonly effect: Outage["effect"] | "cut";
   /** Ticks from one beginning to the next; 0 = only once. */
   readonly every: number;
   /** Ticks before it begins in which its nodes know that they will leave. */
@@ -35,7 +42,7 @@ export interface EnvironmentPlan extends TransportPlan {
   /** true: nodes can be down. */
   readonly mortal: boolean;
   readonly duplicateBelow: number;
-  readonly partitions: readonly (Span & Omit<Partition, "from" | "until">)[];
+  readonly partitions: readonly PlannedPartition[];
   readonly outages: readonly PlannedOutage[];
   /** Tracked nodes that a table names and weighs; 0 = no event hits a node, so they are spread over the ids. */
   readonly tracked: number;
@@ -49,8 +56,8 @@ export interface EnvironmentPlan extends TransportPlan {
 
 /** Ticks from here on are never reached. */
 export const NEVER = 2 ** 31 - 1;
-/** Longest step in which a message waits for the end of a pause, in ticks. */
-const WAIT_STEP = 8192;
+/** The pool of messages is first sized for a pause of at most so many ticks. */
+const PLANNED_PAUSE_MAX = 8192;
 /** Tables of lengths, in the order of lives.ts: down, up, rest of down, rest of up. */
 export const SESSION_TABLES = 4;
 
@@ -63,13 +70,14 @@ type Clock = TrialSettings["clock"];
 export function planEnvironment(settings: TrialSettings): EnvironmentPlan {
   const { network, clock, protocol, parameters } = settings;
   const environment = network.environment ?? { duplicateRatio: 0, partitions: [], outages: [] };
-  const { churn, partitions } = environment;
-  const outages = planOutages(environment.outages, settings);
+  const { churn } = environment;
+  const { outages, partitions } = planFaults(environment, settings);
+  checkOverlaps(partitions, network);
   const isHit = environment.outages.length + partitions.length > 0;
   return {
     mortal: outages.length > 0 || churn !== undefined,
     duplicateBelow: Math.round(environment.duplicateRatio * 2 ** 32),
-    partitions: partitions.map((partition) => ({ ...partition, ...spanOf(partition, clock) })),
+    partitions,
     outages,
     tracked: isHit ? (parameters[protocol.tracks ?? "subjects"] ?? 0) : 0,
     churn: churn === undefined ? 0 : churn.kind === "sessions" ? 1 : 2,
@@ -98,12 +106,12 @@ const OWN_FAULTS: Outage = {
 
 /**
  * A long rolling restart keeps its place as an outage that marks its nodes and never begins. A few more outages take
- * turns to serve its batches.
+ * turns to serve its batches. A partition by role has an outage that marks its nodes.
  */
-function planOutages(
-  outages: readonly Outage[],
+function planFaults(
+  { outages, partitions: cuts }: Environment,
   { protocol, clock }: TrialSettings,
-): PlannedOutage[] {
+): Pick<EnvironmentPlan, "outages" | "partitions"> {
   const planned = (outage: Outage): PlannedOutage => {
     const { stateLost, nodes, effect, tracked = false, delay } = outage;
     const every = outage.every === null ? 0 : ticksOf(outage.every, clock);
@@ -112,19 +120,48 @@ function planOutages(
     return { ...spanOf(outage, clock), every, notice, stateLost, nodes, effect, tracked, ...slow };
   };
   const never = { from: NEVER, until: NEVER, notice: 0 };
-  const all = [
+  const all: PlannedOutage[] = [
     ...outages.map((each) => ({ ...planned(each), ...(each.batches === undefined ? {} : never) })),
     ...outages.flatMap((each) =>
       each.batches === undefined ? [] : turnsOf(planned(each), each.batches),
     ),
   ];
+  const partitions = cuts.map((cut): PlannedPartition => {
+    const [span, nodes] = [spanOf(cut, clock), cut.holders];
+    if (nodes === undefined) return { ...cut, ...span };
+    all.push({
+      ...span,
+      nodes,
+      effect: "cut",
+      every: 0,
+      notice: 0,
+      stateLost: false,
+      tracked: true,
+    });
+    return { ...cut, ...span, outage: all.length - 1 };
+  });
   if (all.length > OUTAGES_MAX) {
     throw new InputError(
       `environment.outages must contain at most ${OUTAGES_MAX}, got ${all.length}: ` +
         "a rolling restart counts as 3, and as 1 more for each batch that its notice lasts",
     );
   }
-  return protocol.mayEnd === true ? [...all, planned(OWN_FAULTS)] : all;
+  return { outages: protocol.mayEnd === true ? [...all, planned(OWN_FAULTS)] : all, partitions };
+}
+
+/** @throws InputError for partitions that the engine or the views of the network cannot apply */
+function checkOverlaps(partitions: readonly PlannedPartition[], { topology }: Network): void {
+  const lasting = partitions.map(({ from }) => partitionsAt({ partitions }, from));
+  const most = Math.max(0, ...lasting.map(({ length }) => length));
+  if (most > FURTHER_CUTS_MAX) {
+    throw new InputError(`at most ${FURTHER_CUTS_MAX} partitions may last at a time, got ${most}`);
+  }
+  const hasViews = topology.kind === "graph" && topology.views !== undefined;
+  if (hasViews && (most > 1 || partitions.some(({ holders }) => holders !== undefined))) {
+    throw new InputError(
+      "views that change allow one partition at a time, and none by role: set network.frozen",
+    );
+  }
 }
 
 /** One batch is down, some have their notice, and one outage is free to take the next batch. */
@@ -152,8 +189,8 @@ export function waitTicksMax(plan: EnvironmentPlan): number {
 export function pauseTicksMax({ outages }: EnvironmentPlan): number {
   const pauses = outages.filter(({ effect }) => effect === "paused");
   const longest = pauses.reduce((most, { from, until }) => Math.max(most, until - from), 0);
-  // A pause without end delays its messages for ever. They wait in steps of the longest delay of the wheel.
-  return Math.min(longest, WAIT_STEP);
+  // A pause may have no end. The pool grows when more messages wait.
+  return Math.min(longest, PLANNED_PAUSE_MAX);
 }
 
 /** Nothing but nodes that go down at planned times and keep their state: the bit path can run the trial. */
@@ -189,6 +226,9 @@ export function environmentFields(
   if (plan.outages.length > 0) add("outageHits", "u32", nodes, "which outages hit a node");
   if (plan.outages.some(({ effect }) => effect === "slow")) {
     add("slowTicks", "u32", plan.outages.length, "what each outage adds to a message");
+  }
+  if (plan.outages.some(({ effect }) => effect === "paused")) {
+    add("parked", "u32", 4 * shards, "lists of the messages that wait for paused nodes");
   }
   if (plan.tracked > 0) {
     add("tracked", "u32", plan.tracked, "ids of the tracked nodes");
@@ -252,7 +292,11 @@ export function nextBeginning(
 
 /** Outages that pause nodes or make them slow, at any time. */
 export function pausingOutages({ outages }: EnvironmentPlan): number {
-  return outages.reduce((mask, { effect }, i) => (effect === "down" ? mask : mask | (1 << i)), 0);
+  return outages.reduce(
+    (mask, { effect }, index) =>
+      effect === "paused" || effect === "slow" ? mask | (1 << index) : mask,
+    0,
+  );
 }
 
 /** First tick at which a pause of those that last now is over; 0 when none lasts. */
@@ -291,17 +335,19 @@ export function nextChange({ outages, partitions }: EnvironmentPlan, tick: numbe
   return Math.min(...[...ofOutages, ...ofCuts].filter((change) => change > tick));
 }
 
-export function partitionAt(
-  { partitions }: EnvironmentPlan,
+export function partitionsAt(
+  { partitions }: Pick<EnvironmentPlan, "partitions">,
   tick: number,
-): EnvironmentPlan["partitions"][number] | undefined {
-  return partitions.find(({ from, until }) => tick >= from && tick < until);
+): PlannedPartition[] {
+  return partitions.filter(({ from, until }) => tick >= from && tick < until);
 }
 
-/** The range of ids that cannot exchange messages with the others at a tick; empty when there is none. */
+/** The first range of ids that cannot exchange messages with the others at a tick; empty when there is none. */
 export function cutAt(plan: EnvironmentPlan, tick: number): readonly [number, number] {
-  const cut = partitionAt(plan, tick);
-  return cut === undefined || cut.isOfDatagrams === true ? [0, 0] : [cut.first, cut.end];
+  const cut = partitionsAt(plan, tick).find(
+    ({ isOfDatagrams, holders }) => (isOfDatagrams ?? holders) === undefined,
+  );
+  return cut === undefined ? [0, 0] : [cut.first, cut.end];
 }
 
 /** A span in ticks, at most 2^31 - 1. */

@@ -5,6 +5,7 @@ import {
   DATAGRAMS_LEFT,
   OBSTRUCTED,
   QUEUE_DROPS,
+  UNTRACKED_ROLES,
   VACANT_ROLES,
 } from "../../../assembly/runtime/context.js";
 import { CONTEXT_WORDS } from "./plan.js";
@@ -13,26 +14,30 @@ import type { TrialResult, TrialRun } from "./trial-run.js";
 /** Each worker has noted its own in its context. */
 export function incidentsOf(
   run: TrialRun,
-): Pick<TrialResult, "queueDrops" | "vacantRoles" | "departures"> {
+): Pick<TrialResult, "queueDrops" | "vacantRoles" | "untrackedRoles" | "departures"> {
   const { workers, environment } = run.task.plan;
   let queueDrops = 0;
   let vacant = 0;
+  let untracked = 0;
   const departures = { datagrams: 0, connected: 0, bytes: 0 };
   for (let worker = 0; worker < workers; worker++) {
     const context = run.at("contexts") / 4 + worker * CONTEXT_WORDS;
     queueDrops += run.words[context + QUEUE_DROPS]!;
     vacant |= run.words[context + VACANT_ROLES]!;
+    untracked |= run.words[context + UNTRACKED_ROLES]!;
     departures.datagrams += run.doubles[context / 2 + DATAGRAMS_LEFT]!;
     departures.connected += run.doubles[context / 2 + CONNECTED_LEFT]!;
     departures.bytes += run.doubles[context / 2 + BYTES_LEFT]!;
   }
-  const vacantRoles = environment.outages.flatMap(({ nodes }, index) =>
-    nodes.kind === "role" && (vacant & (1 << index)) !== 0 ? [nodes.role] : [],
-  );
+  const rolesOf = (bits: number): string[] =>
+    environment.outages.flatMap(({ nodes }, index) =>
+      nodes.kind === "role" && (bits & (1 << index)) !== 0 ? [nodes.role] : [],
+    );
   const isCounted = run.words[run.at("contexts") / 4 + OBSTRUCTED] !== 0;
   return {
     ...(isCounted && { departures }),
     ...(queueDrops > 0 && { queueDrops }),
-    ...(vacant !== 0 && { vacantRoles }),
+    ...(vacant !== 0 && { vacantRoles: rolesOf(vacant) }),
+    ...(untracked !== 0 && { untrackedRoles: rolesOf(untracked) }),
   };
 }

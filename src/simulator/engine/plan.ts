@@ -46,6 +46,7 @@ import { findRemedies } from "./remedies.js";
 import { planSelection, type SelectionPlan } from "./selection.js";
 import { contactCut, shardCut, type ShardCut } from "./shards.js";
 import { planResends } from "./tcp.js";
+import { workerFields } from "./worker-memory.js";
 import { TICKS_MAX, type TrialSettings } from "../scenario/scenario.js";
 
 export interface TrialPlan extends ShardCut {
@@ -250,6 +251,7 @@ function placeTrial(settings: TrialSettings, environment: EnvironmentPlan) {
           halfLinks: redials ? edges : 0,
         }),
         ...awakeFields(settings, environment),
+        ...workerFields(settings, asked),
       ];
   const windowTicks = Math.max(1, Math.round(clock.periodTicks / WINDOWS_PER_PERIOD));
   const places = path === "contacts" ? 2 ** (Math.clz32(nodes - 1) - CONTACT_KIND_BITS) : Infinity;

@@ -6,9 +6,10 @@ import {
   nextChange,
   noticedAt,
   outagesAt,
-  partitionAt,
+  partitionsAt,
   pausedUntil,
   type EnvironmentPlan,
+  type PlannedPartition,
 } from "./environment.js";
 import type { TrialRun } from "./trial-run.js";
 
@@ -41,15 +42,33 @@ export class Surroundings {
     words[CONTEXT.PAUSED_UNTIL] = pausedUntil(environment, tick);
     [words[CONTEXT.CUT_FIRST], words[CONTEXT.CUT_END]] = cutAt(environment, tick);
     words[CONTEXT.SLOW_NOW] = outagesAt(environment, "slow", tick);
-    const { first = 0, end = 0, direction, isOfDatagrams } = partitionAt(environment, tick) ?? {};
-    words[CONTEXT.BLOCK_FIRST] = first;
-    words[CONTEXT.BLOCK_END] = end;
-    words[CONTEXT.BLOCK_PASSES] =
-      (direction === "in" ? CONTEXT.PASSES_OUT : 0) |
-      (direction === "out" ? CONTEXT.PASSES_IN : 0) |
-      (isOfDatagrams === true ? CONTEXT.PASSES_CONNECTIONS : 0);
+    this.#writeCuts(partitionsAt(environment, tick));
     this.#forgetting = forgettingAt(environment, tick);
     this.#from = tick;
     this.until = nextChange(environment, tick);
   }
+
+  /** The first range of ids has words of its own, which batches read. See assembly/runtime/links.ts. */
+  #writeCuts(cuts: readonly PlannedPartition[]): void {
+    const words = this.#words;
+    const range = cuts.find(({ outage }) => outage === undefined);
+    words[CONTEXT.BLOCK_FIRST] = range?.first ?? 0;
+    words[CONTEXT.BLOCK_END] = range?.end ?? 0;
+    words[CONTEXT.BLOCK_PASSES] = range === undefined ? 0 : passesOf(range);
+    const further = cuts.filter((cut) => cut !== range);
+    words[CONTEXT.FURTHER_CUTS] = further.length;
+    further.forEach((cut, index) => {
+      const bit = cut.outage === undefined ? 0 : 1 << cut.outage;
+      words.set([cut.first, cut.end, bit, passesOf(cut)], CONTEXT.FURTHER_CUT_WORDS + 4 * index);
+    });
+  }
+}
+
+/** Flags of the messages that a partition does not drop. */
+function passesOf({ direction, isOfDatagrams }: PlannedPartition): number {
+  return (
+    (direction === "in" ? CONTEXT.PASSES_OUT : 0) |
+    (direction === "out" ? CONTEXT.PASSES_IN : 0) |
+    (isOfDatagrams === true ? CONTEXT.PASSES_CONNECTIONS : 0)
+  );
 }

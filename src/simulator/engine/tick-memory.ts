@@ -21,7 +21,15 @@ const KEYS_STREAM = 0x33000000;
 /** Clears a worker's part of the state. */
 export function clearState(run: TrialRun, worker: number): void {
   const others = ["contexts", "counts", "wheels", "farLists", "cursors", "outageHits", "lives"];
-  const kept = [...TRANSPORT_STATE, "changes", "lostAt", "trackedWeights", "awakeBits", "outboxes"];
+  const kept = [
+    ...TRANSPORT_STATE,
+    "parked",
+    "changes",
+    "lostAt",
+    "trackedWeights",
+    "awakeBits",
+    "outboxes",
+  ];
   run.clear(worker, [...run.task.plan.protocolFields, ...others, ...kept]);
 }
 
@@ -105,7 +113,10 @@ export function prepareContext(run: TrialRun, worker: number): void {
   const { plan, seed, origin } = run.task;
   const address = (name: string): number => plan.fields[name]?.at ?? 0;
   const context = contextOf(run, worker);
-  const scratch = plan.fields.scratch!;
+  const ownPart = (name: string): number => {
+    const { at = 0, count = 0 } = plan.fields[name] ?? {};
+    return at + (worker * count) / plan.workers;
+  };
   const lists = run.at("lists") + worker * 512;
   const values: readonly (readonly [number, number])[] = [
     [CONTEXT.NODES, plan.nodes],
@@ -117,7 +128,9 @@ export function prepareContext(run: TrialRun, worker: number): void {
     [CONTEXT.PERIOD, plan.clock.periodTicks],
     [CONTEXT.EVENT_CLOCK, Number(plan.clock.kind === "event")],
     [CONTEXT.PARAMETERS_AT, run.at("parameters")],
-    [CONTEXT.SCRATCH_AT, scratch.at + (worker * scratch.count) / plan.workers],
+    [CONTEXT.SCRATCH_AT, ownPart("scratch")],
+    [CONTEXT.MODEL_SCRATCH_AT, ownPart("modelScratch")],
+    [CONTEXT.SECOND_COPY_AT, ownPart("secondCopies")],
     [CONTEXT.ORIGIN, origin],
     [CONTEXT.LOSS_BELOW, plan.lossBelow],
     [CONTEXT.GRAPH, Number(plan.graph)],

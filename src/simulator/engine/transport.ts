@@ -40,7 +40,7 @@ const WINDOW_MAX = 2 ** 30;
 const MATHIS = 1.22;
 /** Words of a node's traffic and of a connection; the first double of the classes' rates. */
 const TRAFFIC_WORDS = 16;
-const CONNECTION_WORDS = 5;
+const CONNECTION_WORDS = { usual: 5, sharedDownlink: 8 };
 const CLASS_RATES = 4;
 /** Warm connections are kept only while a message is delayed. Others are kept as by a connection manager. */
 const SLOTS = { warm: 4, warmLinks: 32, kept: 128 };
@@ -107,7 +107,7 @@ function planConnections(
     windowBytes,
     lossWindow: Math.min(lossWindow, windowBytes || WINDOW_MAX),
     sharesUplink: isFair && links.uplink > 0,
-    // In a shared downlink a small message may pass a large one, and the bytes of a program's stream must stay in order.
+    // A shared downlink keeps the order of only so many connections as a table holds. A program's streams need all.
     sharesDownlink: isFair && links.downlink > 0 && protocol.program === undefined,
   };
 }
@@ -132,9 +132,14 @@ export function isInspected({ downlink, connections }: TransportPlan): boolean {
   );
 }
 
-/** Words that assembly/runtime/transport.ts keeps at the end of each message. */
+/** Words that assembly/runtime/transport.ts keeps at the end of each message. An even number keeps doubles aligned. */
 export function transportWords(settings: TrialSettings): number {
-  return isInspected(planTransport(settings)) ? 2 : 0;
+  const plan = planTransport(settings);
+  return plan.connections?.sharesDownlink === true ? 4 : isInspected(plan) ? 2 : 0;
+}
+
+function connectionWords({ connections }: TransportPlan): number {
+  return CONNECTION_WORDS[connections?.sharesDownlink === true ? "sharedDownlink" : "usual"];
 }
 
 /** Fields that are zero when a trial begins. */
@@ -156,7 +161,7 @@ export function transportFields(plan: TransportPlan, nodes: number): FieldSpec[]
   add(
     "connectionTables",
     "u32",
-    CONNECTION_WORDS * connections.slots * nodes,
+    connectionWords(plan) * connections.slots * nodes,
     "peers, windows, order",
   );
   return fields;
@@ -218,6 +223,7 @@ export function transportContext(
     [CONTEXT.SHARES_DOWNLINK, Number(plan.connections?.sharesDownlink ?? false)],
     [CONTEXT.CONNECTIONS_AT, address("connectionTables")],
     [CONTEXT.CONNECTION_SLOTS, slots],
+    [CONTEXT.CONNECTION_BYTES, 4 * connectionWords(plan)],
     [CONTEXT.CONNECTION_STATE, state],
     [CONTEXT.HANDSHAKE_RTTS, handshakeRtts],
     [CONTEXT.WINDOW_BYTES, windowBytes],

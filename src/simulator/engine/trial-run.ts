@@ -45,6 +45,8 @@ export interface TrialResult {
   readonly departures?: Readonly<Record<"datagrams" | "connected" | "bytes", number>>;
   /** Roles that no node had when their fault began, if any. */
   readonly vacantRoles?: readonly string[];
+  /** Roles whose fault hit only nodes that the detector does not track. */
+  readonly untrackedRoles?: readonly string[];
   readonly series: TrialSeries;
   /** Tick at which the last node was informed; 0 on a round clock, and where nobody counts that. */
   readonly lastInformedTick: number;

@@ -54,10 +54,10 @@ export class Recorder implements Witness {
   readonly #clock: Clock;
   readonly #due = new Map<number, Waiting[]>();
   readonly #fates: SeenFateName[] = [];
-  #cut = "0-0";
+  #cut = "";
   #count = 0;
   /** The node that is acting, and the message that it handles. A timer has no message. */
-  #taken: { readonly m: number; readonly node: number; readonly message?: number } | undefined;
+  #taken: { readonly node: number; readonly message?: number } | undefined;
   /** Kinds of messages that nodes send on their turn. A lost push is one of them. */
   readonly #pushed = new Set<string>();
 
@@ -109,12 +109,13 @@ export class Recorder implements Witness {
   taken(c: number, m: number): void {
     if (this.#at(c, CONTEXT.INBOX_PREVIEW) !== 0) return;
     const tick = this.#at(c, CONTEXT.TICK);
+    const before = this.#taken?.message;
     this.#settle(c, tick);
     if (m === 0) return;
     // A message that the network delivers twice is recorded as the same message again.
-    const message =
-      this.#take(tick, m)?.seen.message ?? (this.#taken?.m === m ? this.#taken.message : undefined);
-    this.#taken = { m, node: this.#at(m, TO), ...(message === undefined ? {} : { message }) };
+    const isSecond = m === this.#at(c, CONTEXT.SECOND_COPY_AT);
+    const message = isSecond ? before : this.#take(tick, m)?.seen.message;
+    this.#taken = { node: this.#at(m, TO), ...(message === undefined ? {} : { message }) };
   }
 
   /** At the start, and when all nodes have acted in a tick. */
@@ -200,12 +201,11 @@ export class Recorder implements Witness {
       if (is !== (this.#fates[node] ?? "up")) this.events.push({ at, node, is });
       this.#fates[node] = is;
     }
-    const [first, end] = [this.#at(c, CONTEXT.CUT_FIRST), this.#at(c, CONTEXT.CUT_END)];
-    const cut = first === end ? "0-0" : `${first}-${end}`;
-    if (cut === this.#cut) return;
-    this.#cut = cut;
-    const apart =
-      first === end ? [] : Array.from({ length: end - first }, (_, index) => first + index);
+    const hasCuts = this.#at(c, CONTEXT.CUT_END) + this.#at(c, CONTEXT.FURTHER_CUTS) > 0;
+    const nodes = Array.from({ length: hasCuts ? this.#at(c, CONTEXT.NODES) : 0 }, (_, id) => id);
+    const apart = nodes.filter((node) => this.#bundle.isCutOff(c, node));
+    if (apart.join() === this.#cut) return;
+    this.#cut = apart.join();
     this.events.push({ at, apart });
   }
 

@@ -151,15 +151,6 @@ describe("an environment", () => {
       { outages: [{ from: "soon", share: 1 }] },
       'environment.outages[0].from must be a number of rounds, or one with its unit (ms, s, min, h, d), got "soon"',
     ],
-    [
-      {
-        partitions: [
-          { from: 1, share: 0.5 },
-          { from: 2, share: 0.5 },
-        ],
-      },
-      "environment.partitions[1].from must not lie before the end of the one above (it has none), got 2 rounds",
-    ],
     [{ churn: {} }, "environment.churn.session must be set for law weibull"],
     [
       { churn: { law: "exponential", session: 5, shape: 2 } },

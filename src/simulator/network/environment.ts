@@ -12,7 +12,6 @@ import { readChurnTrace } from "./churn-trace.js";
 import { dutyCycle } from "./duty-cycle.js";
 import { durationText, parseDuration } from "./duration.js";
 import {
-  checkApart,
   outageOf,
   outageText,
   partitionOf,
@@ -46,7 +45,6 @@ export function buildEnvironment(spec: EnvironmentSpec, place: Surroundings): De
   const partitions = (spec.partitions ?? []).map((partition, index) =>
     partitionOf(partition, `environment.partitions[${index}]`, place),
   );
-  checkApart(partitions);
   const described = (spec.outages ?? []).map((outage, index) =>
     outageOf(outage, `environment.outages[${index}]`, place),
   );

@@ -47,7 +47,10 @@ function cutOff(
   spec: PartitionSpec,
   field: string,
   place: Surroundings,
-): { first: number; end: number } {
+): Pick<Partition, "first" | "end" | "holders"> {
+  if (spec.role !== undefined) {
+    return { first: 0, end: 0, holders: withRole(spec, spec.role, field, place) };
+  }
   checkOneOf({ share: spec.share, dc: spec.dc, first: spec.first }, field);
   if (spec.first === undefined && spec.count !== undefined) {
     throw new InputError(`${field}.count has no effect without first: leave it out`);
@@ -105,28 +108,15 @@ function rangeOf(
   return { first, end };
 }
 
-/** There is at most one partition at a time. */
-export function checkApart(partitions: readonly Partition[]): void {
-  partitions.forEach((partition, index) => {
-    const before = partitions[index - 1];
-    if (before === undefined) return;
-    if (before.until === null || isLater(before.until, partition.from)) {
-      throw new InputError(
-        `environment.partitions[${index}].from must not lie before the end of the one above ` +
-          `(${before.until === null ? "it has none" : durationText(before.until)}), ` +
-          `got ${durationText(partition.from)}`,
-      );
-    }
-  });
-}
-
 export function outageOf(spec: OutageSpec, field: string, place: Surroundings): Outage {
   const reader = new SettingsReader(OUTAGE, spec, field);
   const stateLost = reader.choice("state") === "lost";
   const effect = reader.choice("effect");
   if (effect !== "down" && (stateLost || place.clock === "round")) {
-    const [what, got] = stateLost ? ["kept state", "lost"] : ["an event clock", "a round clock"];
-    throw new InputError(`${field}.effect ${effect} needs ${what}, got ${got}`);
+    const what = stateLost
+      ? "kept state, got lost"
+      : "an event clock, got a round clock: set a latency";
+    throw new InputError(`${field}.effect ${effect} needs ${what}`);
   }
   reader.refuseUnused();
   const span = spanOf(spec, field, place);
@@ -231,11 +221,11 @@ function failing(spec: OutageSpec, field: string, place: Surroundings): Outage["
 
 /** All nodes with a role, a share of them, or a number of them. */
 function withRole(
-  spec: OutageSpec,
+  spec: Pick<OutageSpec, "dc" | "first" | "of" | "share" | "count">,
   name: string,
   field: string,
   place: Surroundings,
-): Outage["nodes"] {
+): Outage["nodes"] & { kind: "role" } {
   const { roles = [], nodes } = place;
   if (roles.length === 0) {
     throw new InputError(
@@ -305,7 +295,13 @@ function spanText({ from, until }: Span): string {
 }
 
 export function partitionText(partition: Partition): string {
-  return `nodes ${partition.first} to ${partition.end - 1} ${cutText(partition)} ${spanText(partition)}`;
+  const { first, end, holders } = partition;
+  const who = holders === undefined ? `nodes ${first} to ${end - 1}` : roleText(holders);
+  return `${who} ${cutText(partition)} ${spanText(partition)}`;
+}
+
+function roleText({ role, count, share }: Outage["nodes"] & { kind: "role" }): string {
+  return `role ${role} (${count ?? share ?? "all"})`;
 }
 
 /** What a partition does to its nodes, as words that follow their names. */
@@ -328,7 +324,7 @@ export function outageText(outage: Outage, { names }: Surroundings): string {
     nodes.kind === "range"
       ? `nodes ${nameOf(nodes.first)} to ${nameOf(nodes.end - 1)}`
       : nodes.kind === "role"
-        ? `role ${nodes.role} (${nodes.count ?? nodes.share ?? "all"})`
+        ? roleText(nodes)
         : `${nodes.share} of all ${nodes.of}`;
   const again = outage.every === null ? "" : `, again every ${durationText(outage.every)}`;
   const state = outage.effect !== "down" ? "" : `, state ${stateLost ? "lost" : "kept"}`;

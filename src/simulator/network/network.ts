@@ -72,6 +72,8 @@ export interface Partition {
   readonly until: Duration | null;
   readonly first: number;
   readonly end: number;
+  /** In place of the ids, which are then none: the nodes that have a role when the partition begins. */
+  readonly holders?: Outage["nodes"] & { readonly kind: "role" };
   /** Only the messages that leave these ids, or that go to them. Without it both are lost. */
   readonly direction?: "out" | "in";
   /** true: messages over connections pass. */

@@ -18,8 +18,6 @@ import * as CONTEXT from "../../../assembly/runtime/context.js";
 
 /** Purpose of the words that programs draw: the range of the one protocol that runs. */
 export const OWN_STREAM = 0x80000000;
-/** Values of the counter that distinguishes the datagrams of one pair in one tick. */
-const TURNS = 63;
 const TIMER_TICKS_MAX = 2 ** 30;
 const LOG_LINES_MAX = 1000;
 const LOG_BYTES_MAX = 4096;
@@ -50,7 +48,6 @@ export class Calls {
   /** Nodes that reported that they are informed. */
   readonly #informed: Uint8Array;
   readonly #decoder = new TextDecoder();
-  #turn = 0;
   /** Printed text whose line is not complete yet. */
   #printed = "";
 
@@ -94,7 +91,6 @@ export class Calls {
   open(node: number, from: number): void {
     this.#stage.self = node;
     this.#stage.from = from;
-    this.#turn = 0;
   }
 
   /** A node stopped, or the host gives it the rumor. */
@@ -114,9 +110,7 @@ export class Calls {
       throw new NodeFault("send() from beyond the node's memory");
     const place = payloads.keep(memory, at, length);
     if (how === DATAGRAM) {
-      this.#turn = (this.#turn % TURNS) + 1;
-      if (kernels.sendPacket(context, self, to, place, length, this.#turn) === 0)
-        payloads.free(place, length);
+      kernels.sendPacket(context, self, to, place, length);
       return;
     }
     payloads.mark(place, length, this.#parts.lives[to]!);

@@ -164,6 +164,59 @@ describe("nodes get", () => {
     expect(whole).toMatchSnapshot();
   });
 
+  it("a datagram twice, but the bytes of a stream once", () => {
+    const { calls } = scripted({ environment: { duplicateRatio: 0.99 } }, (event, node, api) => {
+      if (event === "start" && node === 0) api.set_timer(0, 200_000);
+      if (event === "timer 0") for (const how of [0, 1]) api.send(1, 0, 2, how);
+    });
+    expect(calls.slice(4)).toEqual([0, 0, 1].map((how) => `230 ms, node 1: message 0 ab ${how}`));
+  });
+
+  it("their start at the end of a pause, before the messages that waited", () => {
+    const outages = [{ from: "0 ms", until: "250 ms", first: 1, effect: "paused" } as const];
+    const { calls } = scripted({ nodes: 2, environment: { outages } }, (event, node, api) => {
+      if (event === "start" && node === 0) api.send(1, 0, 2, 0);
+    });
+    expect(calls.slice(1)).toEqual(["250 ms, node 1: start", "250 ms, node 1: message 0 ab 0"]);
+  });
+
+  it.each<[string, EnvironmentSpec, number[]]>([
+    ["after the latency", {}, [230, 230]],
+    ["after a narrow uplink", { uplinkKbps: 80 }, [330, 440]],
+    ["after a narrow downlink", { downlinkKbps: 80 }, [330, 440]],
+    [
+      "later from a slow node",
+      { outages: [{ from: 0, first: 0, effect: "slow", delay: "70 ms" }] },
+      [300, 300],
+    ],
+    ["on a stream after the handshake", { connections: "new" }, [230, 290]],
+    [
+      "across a cut of the other direction",
+      { partitions: [{ from: 0, first: 0, direction: "in" }] },
+      [230, 230],
+    ],
+    ["not across a cut", { partitions: [{ from: 0, first: 0, direction: "out" }] }, []],
+    [
+      "only on a stream when datagrams are cut",
+      { partitions: [{ from: 0, first: 0, transport: "datagrams" }] },
+      [230],
+    ],
+    [
+      "on time after a cut",
+      { partitions: [{ from: "100 ms", until: "150 ms", first: 0 }] },
+      [230, 230],
+    ],
+  ])("a datagram and bytes of a stream %s", (_, environment, times) => {
+    const { calls } = scripted({ environment }, (event, node, api) => {
+      if (event === "start" && node === 0) for (const id of [1, 2]) api.set_timer(id, id * 100_000);
+      if (event === "timer 1" && environment.partitions !== undefined) api.send(1, 0, 2, 1);
+      if (event === "timer 2") for (const how of [0, 1]) api.send(1, 0, 972, how);
+    });
+    expect(
+      calls.filter((call) => call.includes("972 bytes")).map((call) => parseInt(call)),
+    ).toEqual(times);
+  });
+
   it("a new start after churn, and at their time of a rolling upgrade", () => {
     const churn = { law: "exponential", session: 2, downtime: 1 } as const;
     const mixed = [{ module: PROGRAM.module, file: "b.wasm", when: "", fromMs: 0, untilMs: 400 }];

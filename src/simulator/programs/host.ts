@@ -74,8 +74,9 @@ export class ProgramHost {
   readonly #states: Uint8Array;
   readonly #lives: Uint32Array;
   readonly #crashes: Crash[] = [];
-  /** Outages that each shard has seen. */
+  /** Outages and pauses that each shard has seen. */
   readonly #outages: Uint32Array;
+  readonly #pauses: Uint32Array;
   readonly #callAt: number;
   readonly #courseAt: number;
   readonly #isObserved: boolean;
@@ -100,6 +101,7 @@ export class ProgramHost {
     this.#states = new Uint8Array(plan.nodes);
     this.#lives = new Uint32Array(plan.nodes);
     this.#outages = new Uint32Array(plan.shards);
+    this.#pauses = new Uint32Array(plan.shards);
     const subjects = values.get("subjects") ?? 0;
     this.#beliefs = stage.program.spreads ? undefined : new Beliefs(stage, subjects);
     this.#calls = new Calls(stage, values, {
@@ -130,6 +132,7 @@ export class ProgramHost {
   #receive(context: number): void {
     const { kernels, words } = this.#stage;
     this.#stage.context = context;
+    this.#startAfterPause();
     kernels.openInbox(context);
     for (let m = kernels.nextMessage(context); m !== 0; m = kernels.nextMessage(context)) {
       const at = m >>> 2;
@@ -138,6 +141,21 @@ export class ProgramHost {
       if (kind === CONTEXT.ALARM) this.#ring(node, at);
       else if (kind === CONTEXT.CHANGE) this.#followChurn(node);
       else this.#take(node, at);
+    }
+  }
+
+  /** A node that was paused at the time of its start starts when the pause ends, before it gets the messages that waited. */
+  #startAfterPause(): void {
+    const stage = this.#stage;
+    const [shard, pauses] = [stage.at(CONTEXT.SHARD), stage.at(CONTEXT.PAUSES_NOW)];
+    const over = this.#pauses[shard]! & ~pauses;
+    this.#pauses[shard] = pauses;
+    if (over === 0) return;
+    const hits = stage.fieldAt("outageHits")!;
+    for (let node = stage.at(CONTEXT.FIRST); node < stage.at(CONTEXT.END); node++) {
+      const wasHeld =
+        this.#states[node] === STATE.waiting && (stage.words[hits + node]! & over) !== 0;
+      if (wasHeld && stage.kernels.isUp(stage.context, node) === 1) this.#start(node);
     }
   }
 
@@ -211,7 +229,7 @@ export class ProgramHost {
   #informOrigin(): void {
     const origin = this.#stage.at(CONTEXT.ORIGIN);
     const isHere = origin >= this.#stage.at(CONTEXT.FIRST) && origin < this.#stage.at(CONTEXT.END);
-    if (!isHere || this.#states[origin] !== STATE.running) return;
+    if (!isHere || this.#states[origin] !== STATE.running || this.#isPaused(origin)) return;
     this.#isTold = true;
     this.#calls.setInformed(origin, true);
     this.#call(origin, CALL.inform, origin, 0, 0, 0);
@@ -238,12 +256,20 @@ export class ProgramHost {
   }
 
   #start(node: number): void {
+    if (this.#isPaused(node)) {
+      this.#states[node] = STATE.waiting;
+      return;
+    }
     this.#states[node] = STATE.running;
     this.#lives[node]!++;
     this.#call(node, CALL.start, node, 0, 0, 0);
     if (this.#instanceBytes !== undefined || this.#states[node] !== STATE.running) return;
     this.#spreads = this.#instances.exportsOf(node).spreads?.() ?? false;
     this.#instanceBytes = this.#instances.instanceBytes;
+  }
+
+  #isPaused(node: number): boolean {
+    return this.#stage.kernels.isPaused(this.#stage.context, node) === 1;
   }
 
   #end(node: number, state: number): void {
@@ -287,10 +313,11 @@ export class ProgramHost {
       // A stream ends with the life that it was opened to.
       const isHeard =
         how === DATAGRAM || this.#payloads.markOf(place, length) === this.#lives[node];
-      if (this.#states[node] === STATE.running && isHeard)
+      // The network delivers it a second time. A stream passes its bytes on only once.
+      const comesAgain = this.#stage.at(CONTEXT.INBOX_REPEAT) !== 0;
+      if (this.#states[node] === STATE.running && isHeard && !(comesAgain && how === STREAM))
         this.#call(node, CALL.message, from, place, length, how);
-      // The network delivers it a second time.
-      if (this.#stage.at(CONTEXT.INBOX_REPEAT) !== 0) return;
+      if (comesAgain) return;
     }
     this.#payloads.free(place, length);
   }

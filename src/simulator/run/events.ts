@@ -58,7 +58,13 @@ function joined(events: readonly Event[]): Event {
 }
 
 function partitionName(partition: Partition, nodes: number): string {
-  return `${idsName(partition, nodes)} ${cutText(partition)}`;
+  const { holders } = partition;
+  return `${holders ? roleName(holders) : idsName(partition, nodes)} ${cutText(partition)}`;
+}
+
+function roleName({ role, share, count }: NonNullable<Partition["holders"]>): string {
+  const part = share === undefined ? count : formatShare(share);
+  return `${part === undefined ? "" : `${part} of `}the ${role}`;
 }
 
 function idsName({ first, end }: Pick<Partition, "first" | "end">, nodes: number): string {
@@ -72,10 +78,7 @@ function outageName(outage: Outage, nodes: number): string {
     const of = { nodes: "", racks: " of the racks", dcs: " of the data centres" }[who.of];
     return `${formatShare(who.share)}${of} ${effect}`;
   }
-  if (who.kind === "role") {
-    const part = who.share === undefined ? who.count : formatShare(who.share);
-    return `${part === undefined ? "" : `${part} of `}the ${who.role} ${effect}`;
-  }
+  if (who.kind === "role") return `${roleName(who)} ${effect}`;
   return outage.batches === undefined
     ? `${idsName(who, nodes)} ${effect}`
     : `${formatCount(who.end - who.first)} nodes ${effect} in turn`;

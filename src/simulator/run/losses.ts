@@ -24,7 +24,9 @@ export function packLosses(
 ): Losses {
   // Messages of a round are stamped with the round plus two, those of a tick with the tick plus one.
   const stampOf = (tick: number): number => Math.floor(tick / roundTicks) + (time.isEvent ? 1 : 2);
-  const cuts = partitions.map(({ first, end, from, until }) => ({
+  // The picture can show only ranges of ids.
+  const ranges = partitions.filter(({ holders }) => holders === undefined);
+  const cuts = ranges.map(({ first, end, from, until }) => ({
     first,
     end,
     from: time.stepOf(stampOf(from)),

@@ -77,6 +77,7 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
     ...(result.kernelMs === undefined ? {} : { kernelMs: result.kernelMs }),
     ...(idle.length === 0 ? {} : { idleSettings: idle }),
     ...(result.queueDrops === undefined ? {} : { queueDrops: result.queueDrops }),
+    ...(result.untrackedRoles === undefined ? {} : { untrackedRoles: [...result.untrackedRoles] }),
     ...(result.vacantRoles === undefined ? {} : { vacantRoles: [...result.vacantRoles] }),
     nsPerNodeRound,
     metrics: withNulls(

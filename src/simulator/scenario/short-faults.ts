@@ -114,8 +114,8 @@ function whoOf(text: string, { names, roles = [] }: Place): Who | undefined {
 function cutOf(text: string, place: Place): Omit<PartitionSpec, "from"> | undefined {
   const [, name = "", direction, transport] =
     /^(.+?)(?::(in|out))?(?::(datagrams|udp))?$/.exec(text) ?? [];
-  const who = whoOf(name, { ...place, roles: [] });
-  if (who === undefined || who.role !== undefined) return undefined;
+  const who = whoOf(name, place);
+  if (who === undefined) return undefined;
   return {
     ...who,
     ...(direction === undefined ? {} : { direction: direction as "in" | "out" }),
@@ -123,16 +123,16 @@ function cutOf(text: string, place: Place): Omit<PartitionSpec, "from"> | undefi
   };
 }
 
-/** A share of all ids or a range of ids, then the nodes of a batch. */
+/** A share of all ids, an id or a range of ids, then the nodes of a batch. */
 function rollingOf(text: string, { nodes }: Place): Omit<OutageSpec, "from"> | undefined {
-  const [, percent, first = "0", last, size = "1"] =
-    /^(?:all|([\d.]+)%|(\d+)\.\.(\d+))(?::([1-9]\d*))?$/.exec(text) ?? [null, "none"];
+  const [, percent, first, last = first, size = "1"] =
+    /^(?:all|([\d.]+)%|(\d+)(?:\.\.(\d+))?)(?::([1-9]\d*))?$/.exec(text) ?? [null, "none"];
   const share = Number(percent ?? 100) / 100;
   if (!(share > 0 && share <= 1)) return undefined;
   const count =
     last === undefined ? Math.max(1, Math.round(share * nodes)) : Number(last) - Number(first) + 1;
   const batches = Math.ceil(count / Number(size));
-  return { first: Number(first), count, ...(batches > 1 && { batches }) };
+  return { first: Number(first ?? 0), count, ...(batches > 1 && { batches }) };
 }
 
 /** Notes on outages whose share is less than half a node. They hit one, so that something happens. */

@@ -12,8 +12,8 @@ export const ENVIRONMENT = {
     default: 0,
     sentence: "probability that a message arrives twice",
   },
-  uplinkKbps: { ...kbps, sentence: "what a node can send; without it, any rate" },
-  downlinkKbps: { ...kbps, sentence: "what a node can receive; without it, any rate" },
+  uplinkKbps: { ...kbps, sentence: "upload rate of a node; without it, unlimited" },
+  downlinkKbps: { ...kbps, sentence: "download rate of a node; without it, unlimited" },
   queueMs: {
     kind: "number",
     range: { min: 1, max: 60_000, unit: "ms" },
@@ -47,7 +47,7 @@ export const ENVIRONMENT = {
   windowBytes: {
     kind: "number",
     range: { min: 1460, max: 1e9, integer: true, unit: "bytes" },
-    sentence: "most bytes under way on a connection; without it, any number",
+    sentence: "most bytes under way on a connection; without it, unlimited",
   },
   awakeShare: {
     kind: "number",
@@ -59,13 +59,13 @@ export const ENVIRONMENT = {
   awakeMilliwatts: {
     kind: "number",
     range: { min: 0.001, max: 1e6, unit: "mW" },
-    sentence: "what a node draws while it is awake; with it energy is measured",
+    sentence: "power of a node while it is awake; with it energy is measured",
   },
   sendMicrojoules: {
     kind: "number",
     range: { min: 0, max: 1e6, unit: "µJ" },
     default: 0,
-    sentence: "what a byte that is sent takes beyond that",
+    sentence: "additional energy for each byte that is sent",
   },
 } as const satisfies Settings;
 
@@ -96,7 +96,16 @@ export const PARTITION = {
   share: { ...share, sentence: "share of the ids that are cut off from the others" },
   dc,
   first: { ...first, sentence: "the first id that is cut off; text is a name in your file" },
-  count: { ...count, default: 1, sentence: "ids in a row that are cut off" },
+  role: {
+    kind: "text",
+    sentence:
+      "a role of the model, such as leader: the nodes that have it when the partition begins",
+  },
+  count: {
+    ...count,
+    default: 1,
+    sentence: "ids in a row that are cut off, or nodes with the role",
+  },
   direction: {
     kind: "choice",
     default: "both",
@@ -182,7 +191,7 @@ export const CHURN = {
   downtime: {
     kind: "span",
     of: { law: ["exponential", "weibull"] },
-    sentence: "mean time down; without it nodes leave for good",
+    sentence: "mean time down; without it nodes leave forever",
   },
   shape: {
     kind: "number",

@@ -6,12 +6,12 @@ const WHO =
 export const FAULTS = {
   crash: {
     flag: "--crash <who@time>",
-    sentence: "17@60s, 10%@60s, dc:3@60s, leader@5s, masters:50%@30s; 17@60s..70s returns",
+    sentence: "17@60s, 10%@60s, dc:3@60s, leader@5s, masters:50%@30s; 17@60s..70s restarts at 70s",
     form: `WHO@TIME, where ${WHO}, or a role such as leader`,
   },
   pause: {
     flag: "--pause <who@span>",
-    sentence: "7@10s..22s: the node stands still, and its messages wait",
+    sentence: "7@10s..22s: the node is frozen, and its messages wait",
     form: `WHO@FROM..UNTIL, where ${WHO}, or a role such as leader`,
   },
   slow: {
@@ -21,13 +21,13 @@ export const FAULTS = {
   },
   partition: {
     flag: "--partition <who@span>",
-    sentence: "30%@10s..40s; 7:out@10s, 7:in@10s: one direction; 7:datagrams@10s",
-    form: `WHO[:in|:out][:datagrams]@FROM..UNTIL, where ${WHO}`,
+    sentence: "30%@10s..40s, leader@5s..9s; 7:out@10s, 7:in@10s: one direction; 7:datagrams@10s",
+    form: `WHO[:in|:out][:datagrams]@FROM..UNTIL, where ${WHO}, or a role such as leader`,
   },
   restart: {
     flag: "--restart <who@span>",
     sentence: "all@60s..65s: one node after the other, for 5 s each; all:10@… ten at a time",
-    form: "WHO[:BATCH]@FROM..UNTIL, where WHO is all, a share such as 10% or ids such as 3..5",
+    form: "WHO[:BATCH]@FROM..UNTIL, where WHO is all, a node's id, ids such as 3..5 or a share such as 10%",
   },
 } as const;
 

@@ -134,7 +134,7 @@ export const NETWORK = {
     kind: "switch",
     default: true,
     of: { topology: ["grid"] },
-    sentence: "whether rows and columns close on themselves",
+    sentence: "whether rows and columns wrap around",
   },
   frozen: {
     kind: "switch",
@@ -234,7 +234,7 @@ export const NETWORK = {
     ...count,
     flag: "--dcs <count>",
     default: 1,
-    sentence: "data centres: runs of ids",
+    sentence: "number of data centres; each has consecutive ids",
   },
   racks: {
     ...count,
@@ -307,14 +307,14 @@ export const NETWORK = {
     range: { min: 2, max: 16, integer: true },
     default: 2,
     of: { selection: ["nearest"] },
-    sentence: "uniform draws of which the one with the shortest delay counts",
+    sentence: "number of random peers; the one with the shortest delay is chosen",
   },
   space: {
     kind: "choice",
     default: "ring",
     of: { selection: ["spatial"] },
-    sentence: "how ids lie",
-    choices: { ring: "on a circle", torus: "in rows and columns that close on themselves" },
+    sentence: "how ids are arranged",
+    choices: { ring: "on a circle", torus: "in rows and columns that wrap around" },
   },
   rho: {
     kind: "number",
@@ -322,7 +322,7 @@ export const NETWORK = {
     range: { min: 0, max: 16 },
     default: { ring: 1.5, torus: 3 },
     of: { selection: ["spatial"], space: ["ring", "torus"] },
-    sentence: "a peer at distance d is drawn in proportion to d^-rho",
+    sentence: "a peer at distance d is chosen in proportion to d^-rho",
   },
   rowNodes: {
     ...count,
@@ -373,14 +373,14 @@ export const STOP = {
     // Above 0: a share of 0 would be reached before the trial starts.
     range: { min: 1e-9, max: 1 },
     default: 1,
-    sentence: "share informed that ends a trial",
+    sentence: "end a trial when this share is informed",
   },
   maxRounds: {
     kind: "number",
     flag: "--max-rounds <count>",
     range: { min: 1, max: 1e6, integer: true },
     default: 1000,
-    sentence: "most rounds of a trial; by default enough for its events and timers",
+    sentence: "round limit of a trial; by default enough for its events and timers",
   },
 } as const satisfies Settings;
 

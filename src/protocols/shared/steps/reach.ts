@@ -3,8 +3,8 @@
  * nodes that it does not track. Churn is not read, since only the shard of a node knows it.
  */
 import {
-  CUT_END, CUT_FIRST, NODES, NONE, OUTAGES_NOW, OUTAGE_HITS_AT, SEED, TICK, getU32, isCut, isDownNow, mul32, mulHigh,
-  setU32, subjectOf, threefry, toF64,
+  CUT_END, CUT_FIRST, NODES, NONE, OUTAGES_NOW, OUTAGE_HITS_AT, SEED, TICK, cutRanges, getU32, isCut, isDownNow, mul32,
+  mulHigh, rangeEnd, rangeFirst, setU32, subjectOf, threefry, toF64,
 } from "../../../../assembly/steps";
 
 /** Words of a memo: the outages that were counted last, and the nodes that they hit. */
@@ -31,12 +31,23 @@ export function isWhole(c: u32): bool {
 export function goneNodes(c: u32, memo: u32, node: u32): f64 {
   const nodes = toF64(getU32(c, NODES));
   const down = toF64(hitNodes(c, memo, getU32(c, OUTAGES_NOW)));
-  const first = getU32(c, CUT_FIRST);
-  const end = getU32(c, CUT_END);
-  if (first == end) return down;
-  const inside = toF64(end - first);
-  const cut = node >= first && node < end ? nodes - inside : inside;
+  if (getU32(c, CUT_FIRST) == getU32(c, CUT_END)) return down;
+  const cut = toF64(nodesBeyondCuts(c, node));
   return cut + down - (cut * down) / nodes;
+}
+/** The borders of the partitions divide the ids into pieces. A node reaches all of a piece, or none of it. */
+function nodesBeyondCuts(c: u32, node: u32): u32 {
+  let count: u32 = 0;
+  for (let first: u32 = 0; first < getU32(c, NODES);) {
+    let end = getU32(c, NODES);
+    for (let range: u32 = 0; range < cutRanges(c); range++) {
+      const border = rangeFirst(c, range) > first ? rangeFirst(c, range) : rangeEnd(c, range);
+      if (border > first && border < end) end = border;
+    }
+    if (isCut(c, node, first)) count += end - first;
+    first = end;
+  }
+  return count;
 }
 
 /** A random node that is gone for `node` and is no subject; NONE when there is none. */

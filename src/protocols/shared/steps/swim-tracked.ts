@@ -3,7 +3,8 @@
  * member: one that the same outage hits, or one on the same side of a partition. It has no rule of SWIM.
  */
 import {
-  CUT_END, CUT_FIRST, OUTAGES_NOW, OUTAGE_HITS_AT, TRACKED_WEIGHTS_AT, getF64, getU32, lowestBit, subjectNode, subjectOf,
+  OUTAGES_NOW, OUTAGE_HITS_AT, TRACKED_WEIGHTS_AT, cutRanges, getF64, getU32, lowestBit, rangeEnd, rangeFirst,
+  subjectNode, subjectOf,
 } from "../../../../assembly/steps";
 import { Node, c, nodes, settings, shard, sizes } from "./swim.model";
 
@@ -56,10 +57,11 @@ export function memberWeight(s: u32): f64 {
   return weights == 0 ? 1.0 : getF64(weights, s);
 }
 
-/** Remembers the partition that lasts now, because its sides may stay apart after it. */
+/** Remembers the partitions that last now, because their sides may stay apart after them. */
 export function notePartition(): void {
-  const first = getU32(c, CUT_FIRST);
-  const end = getU32(c, CUT_END);
+  for (let range = 0; range < cutRanges(c); range++) noteRange(rangeFirst(c, range), rangeEnd(c, range));
+}
+function noteRange(first: u32, end: u32): void {
   if (first == end || shard.cutCount == shard.cuts.length) return;
   for (let i = 0; i < shard.cutCount; i++) if (shard.cuts[i].first == first && shard.cuts[i].end == end) return;
   shard.cuts[shard.cutCount].first = first;

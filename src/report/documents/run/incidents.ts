@@ -16,6 +16,15 @@ export function vacancyText({ trials }: Run): string {
   return `no node had the role ${roles} at that time${some}, so the fault hit nobody`;
 }
 
+function untrackedText({ trials }: Run): string {
+  const blind = trials.filter(({ untrackedRoles }) => untrackedRoles !== undefined);
+  if (blind.length === 0) return "";
+  const roles = [...new Set(blind.flatMap(({ untrackedRoles = [] }) => untrackedRoles))].join(
+    " or ",
+  );
+  return `in ${blind.length} of ${trials.length} trials the fault of the role ${roles} hit only nodes that the model does not track, so nobody detects it; raise the parameter subjects`;
+}
+
 function dropsText({ trials }: Run): string {
   const drops = sum(trials.map(({ queueDrops = 0 }) => queueDrops));
   if (drops === 0) return "";
@@ -31,7 +40,7 @@ function idleText({ trials }: Run): string {
 
 /** @param sentence the answer, which may contain a note already */
 export function incidentNotes(runs: readonly Run[], sentence: string): string[] {
-  return [vacancyText, dropsText, idleText].flatMap((textOf) => {
+  return [vacancyText, untrackedText, dropsText, idleText].flatMap((textOf) => {
     const having = runs.filter((run) => !sentence.includes(textOf(run)));
     const notes = having.map((run) => `${runs.length === 1 ? "" : `${run.label}: `}${textOf(run)}`);
     if (notes.length <= NOTES_MAX) return notes;

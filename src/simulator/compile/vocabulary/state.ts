@@ -25,7 +25,10 @@ export function addState(draft: Draft): void {
     addAll(shapes["Link"]!.members, inRow(draft, layout.link, "state", "$linkState(c$, %0)"));
   }
   if (layout.columns.some(({ owner }) => owner === "scratch")) return;
-  addAll(shapes["scratch"]!.members, membersOf(draft, layout.scratch, contextWord("SCRATCH_AT")));
+  addAll(
+    shapes["scratch"]!.members,
+    membersOf(draft, layout.scratch, contextWord("MODEL_SCRATCH_AT")),
+  );
 }
 
 /** The tracked nodes of a detector. */
