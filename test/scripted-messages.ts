@@ -12,6 +12,7 @@ import { runInline } from "../src/simulator/engine/inline.js";
 import { prepareTrial } from "../src/simulator/engine/prepare.js";
 import { completeNetwork } from "../src/simulator/network/complete.js";
 import { buildEnvironment, type EnvironmentSpec } from "../src/simulator/network/environment.js";
+import { reachableOverlay } from "../src/simulator/network/topology.js";
 
 export interface Message {
   /** Times are ms, and a tick is one. */
@@ -27,6 +28,8 @@ export interface Script {
   readonly environment?: EnvironmentSpec;
   readonly lossRatio?: number;
   readonly seed?: number;
+  /** So many nodes, spread over the ids, can be dialled. Without it the network is complete. */
+  readonly reachable?: number;
 }
 
 interface Runtime extends Bundle {
@@ -72,7 +75,7 @@ async function bundled(): Promise<Runtime> {
 const runtime = await bundled();
 
 /** @returns for each message the time of its delivery, or undefined; their indices in that order; drops of full queues */
-export function deliver({ messages, environment: spec = {}, lossRatio = 0, seed = 1 }: Script) {
+export function deliver({ messages, environment: spec = {}, lossRatio = 0, seed = 1, reachable }: Script) {
   const { environment } = buildEnvironment(spec, {
     nodes: NODES,
     zones: undefined,
@@ -85,6 +88,7 @@ export function deliver({ messages, environment: spec = {}, lossRatio = 0, seed 
       ...completeNetwork(NODES, lossRatio),
       latency: { kind: "constant", ms: LATENCY_MS },
       environment,
+      ...(reachable !== undefined && { topology: { kind: "graph", nodes: NODES, csr: reachableOverlay(NODES, 2, reachable, 1) } }),
     },
     clock: { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" },
     maxRounds: 30,
@@ -113,6 +117,8 @@ export function deliver({ messages, environment: spec = {}, lossRatio = 0, seed 
         const index = words[m / 4 + 3]!;
         if (words[m / 4 + 1] === (messages[index]!.from ?? 0)) times[index] = now(c);
         order.push(index);
+        // Steps may change a message that they receive.
+        words.fill(0, m / 4, m / 4 + 4);
       }
     },
     act: (c: number): void => {

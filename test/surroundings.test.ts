@@ -4,6 +4,7 @@ import { findProtocol, protocols } from "../src/protocols/registry.js";
 import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
 import { runInline } from "../src/simulator/engine/inline.js";
 import { prepareTrial } from "../src/simulator/engine/prepare.js";
+import { earlyMessage } from "../src/simulator/microscope/link-times.js";
 import { brokenSurrounding, type RunFirst } from "../src/simulator/run/check-surroundings.js";
 import type { Scenario } from "../src/simulator/scenario/scenario.js";
 import { hearsayHere } from "./cli/in-process.js";
@@ -49,13 +50,27 @@ const withWideLinks = ({ network }: Scenario): Scenario["network"] => {
   return { ...network, environment: { ...environment, bandwidth } };
 };
 
+const withoutDuplicates = ({ network }: Scenario): Scenario["network"] =>
+  network.environment === undefined
+    ? network
+    : { ...network, environment: { ...network.environment, duplicateRatio: 0 } };
+
 it.each([
-  ["ignores the loss", withLoss(0), /^loss changes nothing/],
-  ["loses twice", withLoss(2), /^\d+ % of the datagrams are lost, not 30 %/],
-  ["ignores the size of a rumor", withWideLinks, /^a rumor of \d+ bytes arrives within/],
-])("finds a run that %s", async (_, networkOf, law) => {
-  const wrong: RunFirst = (scenario) => run({ ...scenario, network: networkOf(scenario) });
-  expect((await brokenSurrounding(findProtocol("push-pull")!, 1, wrong))?.law).toMatch(law);
+  ["push-pull", "ignores the loss", withLoss(0), /^the result with loss is the same/],
+  ["push-pull", "ignores duplicates", withoutDuplicates, /^the result with duplicates is the same/],
+  ["push-pull", "loses twice", withLoss(2), /^\d+ % of the datagrams are lost, not 30 %/],
+  ["swim-basic", "loses twice", withLoss(2), /^\d+ % of the datagrams are lost, not 30 %/],
+  ["push-pull", "ignores sizes", withWideLinks, /^a message of \d+ bytes arrives after/],
+  ["raft-gossip", "ignores sizes", withWideLinks, /^a message of \d+ bytes arrives after/],
+])("finds a run of %s that %s", async (id, _, networkOf, law) => {
+  const wrong = (scenario: Scenario): Scenario => ({ ...scenario, network: networkOf(scenario) });
+  const broken = await brokenSurrounding(
+    findProtocol(id)!,
+    1,
+    (scenario) => run(wrong(scenario)),
+    (scenario, neededMs) => earlyMessage(wrong(scenario), neededMs),
+  );
+  expect(broken?.law).toMatch(law);
 });
 
 const NARROW = `{ name: narrow, protocol: push, nodes: 20, parameters: { fanout: 9 }, network: { latency: constant, latencyMs: 5 },

@@ -137,6 +137,15 @@ describe("an uplink", () => {
   });
 });
 
+it("gives the nodes that others dial their own rate in both directions", () => {
+  const environment = { uplinkKbps: KBPS, downlinkKbps: KBPS, reachableKbps: 10 * KBPS };
+  // Nodes 0, 4 and 8 can be dialled.
+  const pairs = [[0, 4], [0, 1], [1, 0], [1, 2]];
+  const messages = pairs.map(([from, to], index) => ({ at: 500 * index, from: from!, to: to!, bytes: 95_000 }));
+  const { times } = deliver({ messages, environment, reachable: 3 });
+  expect(times.map((time, index) => time! - 500 * index)).toEqual([70, 160, 160, 160]);
+});
+
 describe("a downlink", () => {
   const down = { downlinkKbps: KBPS, ...LONG };
 
@@ -285,6 +294,11 @@ it("delivers what waited for a paused node before what arrives as the pause ends
     [100, 100, 100, 101],
     [0, 1, 2, 3],
   ]);
+});
+
+it("delivers a duplicate as it was sent, although the steps have changed the first copy", () => {
+  const messages = [1, 2].map((to) => ({ to, bytes: 100 }));
+  expect(deliver({ messages, environment: { duplicateRatio: 0.99 } }).order).toEqual([0, 0, 1, 1]);
 });
 
 describe("a fault of one node's links", () => {

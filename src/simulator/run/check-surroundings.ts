@@ -1,11 +1,12 @@
 /**
  * The law of surroundings. Each one changes the result of a protocol, or is refused, or the run has a note that it has
- * no effect. The share of lost datagrams is the loss that was set. No rumor is faster than its size and its links allow.
+ * no effect. The share of lost datagrams is the loss that was set. No message is faster than its size and its links allow.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import { InputError } from "../../shared/errors.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { TrialResult } from "../engine/trial-run.js";
+import { earlyMessage } from "../microscope/link-times.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
@@ -21,6 +22,8 @@ export interface BrokenSurrounding {
 /** Runs the first trial of a scenario. */
 export type RunFirst = (scenario: Scenario) => Promise<TrialResult>;
 
+type Watch = typeof earlyMessage;
+
 const NODES = 24;
 const ROUNDS = 30;
 const LATENCY_MS = 20;
@@ -29,14 +32,15 @@ const LOSS = 0.3;
 const SEEDS = 3;
 /** Standard errors by which the share of lost datagrams may miss the loss. */
 const ERRORS_MAX = 5;
-/** With the narrow link of the last law a rumor needs so long. */
-const NARROW_MS = 900;
+/** With the narrow link of the last law a usual message needs so long. */
+const NARROW_MS = 200;
 
 const half = { from: 0, share: 0.5 };
 const narrow = { queueMs: 60_000 };
 /** Each is strong enough to change any protocol that sends messages. */
 const SURROUNDINGS: Readonly<Record<string, Pick<Settings, "network" | "environment">>> = {
   loss: { network: { lossRatio: LOSS } },
+  duplicates: { environment: { duplicateRatio: 0.5 } },
   "a crash": { environment: { outages: [half] } },
   "a pause": { environment: { outages: [{ ...half, until: 20, effect: "paused" }] } },
   "a slow node": { environment: { outages: [{ ...half, effect: "slow", delay: "3 s" }] } },
@@ -58,6 +62,7 @@ export async function brokenSurrounding(
   protocol: Protocol,
   seed: number,
   run: RunFirst,
+  watch: Watch = earlyMessage,
 ): Promise<BrokenSurrounding | undefined> {
   for (const clock of protocol.clocks) {
     const latency =
@@ -79,7 +84,7 @@ export async function brokenSurrounding(
     const broken =
       (await idleSurrounding(trials)) ??
       (await wrongLoss(trials, calm)) ??
-      (await fastRumor(trials, calm));
+      (await fastMessage(trials, calm, watch));
     if (broken !== undefined) return broken;
   }
   return undefined;
@@ -103,6 +108,11 @@ class Trials {
 
   /** @param later added to the seed @returns undefined when the settings are refused */
   async with(added: Settings, later = 0): Promise<Trial | undefined> {
+    const trial = await this.scenarioWith(added, later);
+    return trial && unlessRefused(async () => ({ ...trial, result: await this.#run(trial.scenario) }));
+  }
+
+  scenarioWith(added: Settings, later = 0): Promise<Omit<Trial, "result"> | undefined> {
     const { network, seed = 0 } = this.#plain;
     const settings = {
       ...this.#plain,
@@ -110,13 +120,10 @@ class Trials {
       network: { ...network, ...added.network },
       seed: seed + later,
     };
-    try {
-      const scenario = await resolveScenario([{ settings, label: (field) => field }]).build();
-      return { settings, scenario, result: await this.#run(scenario) };
-    } catch (error) {
-      if (error instanceof InputError) return undefined;
-      throw error;
-    }
+    return unlessRefused(async () => ({
+      settings,
+      scenario: await resolveScenario([{ settings, label: (field) => field }]).build(),
+    }));
   }
 
   async plainDigest(later: number): Promise<string | undefined> {
@@ -136,7 +143,7 @@ async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | unde
       if (trial.result.digest !== (await trials.plainDigest(later))) break;
       if (later === SEEDS - 1)
         return {
-          law: `${name} changes nothing, and the run has no note on it`,
+          law: `the result with ${name} is the same as without, and the run has no note on it`,
           settings: trial.settings,
         };
     }
@@ -168,27 +175,34 @@ async function wrongLoss(trials: Trials, calm: Trial): Promise<BrokenSurrounding
   };
 }
 
-/** For protocols that are measured by their informed nodes. */
-async function fastRumor(
+async function fastMessage(
   trials: Trials,
-  { scenario }: Trial,
+  { scenario, result }: Trial,
+  watch: Watch,
 ): Promise<BrokenSurrounding | undefined> {
-  const { protocol, parameters, clock } = scenario;
-  const { rumor } = protocol.wireBytes(parameters);
-  if (protocol.measures !== undefined || protocol.program !== undefined || rumor === 0)
-    return undefined;
+  const { rumor } = scenario.protocol.wireBytes(scenario.parameters);
+  const { datagrams, connected, bytes } = result.departures!;
+  const usual = Math.max(1, rumor, bytes / (datagrams + connected) || 0);
+  const kbps = (8 * usual) / NARROW_MS;
   for (const link of ["uplinkKbps", "downlinkKbps"]) {
-    const trial = await trials.with({
-      environment: { ...narrow, [link]: (8 * rumor) / NARROW_MS },
-    });
-    if (trial === undefined) continue;
-    const { time, informed } = trial.result.series;
-    const ms = clock.tickMs * (time[informed.findIndex((count) => count > 1)] ?? Infinity);
-    if (ms >= LATENCY_MS + NARROW_MS) continue;
+    const narrowed = await trials.scenarioWith({ environment: { ...narrow, [link]: kbps } });
+    if (narrowed === undefined) continue;
+    const early = await watch(narrowed.scenario, (size) => LATENCY_MS + (8 * size) / kbps);
+    if (early === undefined) continue;
     return {
-      law: `a rumor of ${rumor} bytes arrives within ${ms} ms, but its link needs ${NARROW_MS} ms`,
-      settings: trial.settings,
+      law: `a message of ${early.bytes} bytes arrives after ${early.ms} ms, but its link needs ${Math.round(early.neededMs)} ms`,
+      settings: narrowed.settings,
     };
   }
   return undefined;
+}
+
+/** undefined when the settings are refused. */
+async function unlessRefused<T>(work: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
 }

@@ -1,0 +1,111 @@
+/** Watches each message of a trial, and finds one that arrives sooner than its size and a link allow. */
+import * as CONTEXT from "../../../assembly/runtime/context.js";
+import { watchedBackend } from "../../shared/kernels/ts.js";
+import type { Witness } from "../../shared/kernels/witness.js";
+import { runInline } from "../engine/inline.js";
+import { prepareTrial, withRoom } from "../engine/prepare.js";
+import { withPrograms } from "../programs/host.js";
+import type { Scenario } from "../scenario/scenario.js";
+
+/** Flags in the third word of a message, and the size in LEAVING_SIZE; see assembly/runtime/message.ts and transport.ts. */
+const COPY = 0x80;
+const CONTROL = 0x40;
+const SIZE_BITS = 0x3fffffff;
+/** The watch stops after so many deliveries. */
+const DELIVERIES_MAX = 2000;
+
+export interface EarlyMessage {
+  readonly bytes: number;
+  /** The time that it took, and the least time that it needs. */
+  readonly ms: number;
+  readonly neededMs: number;
+}
+
+interface Sent {
+  readonly bytes: number;
+  readonly tick: number;
+  readonly neededMs: number;
+}
+
+class WatchOver extends Error {}
+
+/** @param neededMs the least time for a message of so many bytes */
+export function earlyMessage(
+  scenario: Scenario,
+  neededMs: (bytes: number) => number,
+): Promise<EarlyMessage | undefined> {
+  return withRoom(async (room) => {
+    const settings = { ...scenario, workers: 1, observe: false, room };
+    const { protocol, seed, clock } = scenario;
+    const { plan, memory } = prepareTrial(settings);
+    const { backend: engine, bundle } = await watchedBackend(memory, protocol.built);
+    const backend = withPrograms(engine, protocol, { plan, seed, memory });
+    const watch = new LinkWatch(memory, clock.tickMs, neededMs);
+    bundle.listen(watch);
+    try {
+      runInline({ settings, plan, backend, memory }, seed);
+    } catch (error) {
+      if (!(error instanceof WatchOver)) throw error;
+    } finally {
+      bundle.listen(undefined);
+    }
+    return watch.early;
+  });
+}
+
+class LinkWatch implements Witness {
+  early: EarlyMessage | undefined;
+  readonly #words: Uint32Array;
+  readonly #tickMs: number;
+  readonly #neededMs: (bytes: number) => number;
+  /** Messages under way, by receiver, sender and kind. */
+  readonly #underWay = new Map<string, Sent[]>();
+  #deliveries = 0;
+
+  constructor(memory: WebAssembly.Memory, tickMs: number, neededMs: (bytes: number) => number) {
+    this.#words = new Uint32Array(memory.buffer);
+    this.#tickMs = tickMs;
+    this.#neededMs = neededMs;
+  }
+
+  sent(c: number, m: number): void {
+    const context = this.#words.subarray(c >>> 2);
+    const word = this.#words[(m >>> 2) + 2]!;
+    if ((word & (COPY | CONTROL)) === 0) return;
+    // A message that has passed no link has no size there, but still the fixed size of its kind.
+    const fixed =
+      (word & COPY ? context[CONTEXT.COPY_BYTES]! : 0) +
+      (word & CONTROL ? context[CONTEXT.CONTROL_BYTES]! : 0);
+    const bytes = Math.max(fixed, context[CONTEXT.LEAVING_SIZE]! & SIZE_BITS);
+    const sent = { bytes, tick: context[CONTEXT.TICK]!, neededMs: this.#neededMs(bytes) };
+    const others = this.#underWay.get(this.#keyOf(m));
+    if (others === undefined) this.#underWay.set(this.#keyOf(m), [sent]);
+    else others.push(sent);
+  }
+
+  /** Of several messages that look alike, the one that may arrive first is taken. */
+  taken(c: number, m: number): void {
+    const alike = m === 0 ? [] : (this.#underWay.get(this.#keyOf(m)) ?? []);
+    if (alike.length === 0) return;
+    const earliest = ({ tick, neededMs }: Sent): number => tick * this.#tickMs + neededMs;
+    const { bytes, tick, neededMs } = alike.sort((a, b) => earliest(b) - earliest(a)).pop()!;
+    const ms = (this.#words[(c >>> 2) + CONTEXT.TICK]! - tick) * this.#tickMs;
+    // Times are rounded to ticks.
+    if (ms + this.#tickMs < neededMs) this.early = { bytes, ms, neededMs };
+    if (this.early !== undefined || ++this.#deliveries === DELIVERIES_MAX) throw new WatchOver();
+  }
+
+  readonly lost = ignore;
+  readonly pushLost = ignore;
+  readonly gone = ignore;
+  readonly waiting = ignore;
+
+  #keyOf(m: number): string {
+    const [to, from, word] = this.#words.subarray(m >>> 2, (m >>> 2) + 3);
+    return `${to} ${from} ${word! & 0xff}`;
+  }
+}
+
+function ignore(): void {
+  // Only deliveries matter here.
+}
