@@ -75,7 +75,13 @@ async function bundled(): Promise<Runtime> {
 const runtime = await bundled();
 
 /** @returns for each message the time of its delivery, or undefined; their indices in that order; drops of full queues */
-export function deliver({ messages, environment: spec = {}, lossRatio = 0, seed = 1, reachable }: Script) {
+export function deliver({
+  messages,
+  environment: spec = {},
+  lossRatio = 0,
+  seed = 1,
+  reachable,
+}: Script) {
   const { environment } = buildEnvironment(spec, {
     nodes: NODES,
     zones: undefined,
@@ -88,7 +94,9 @@ export function deliver({ messages, environment: spec = {}, lossRatio = 0, seed 
       ...completeNetwork(NODES, lossRatio),
       latency: { kind: "constant", ms: LATENCY_MS },
       environment,
-      ...(reachable !== undefined && { topology: { kind: "graph", nodes: NODES, csr: reachableOverlay(NODES, 2, reachable, 1) } }),
+      ...(reachable !== undefined && {
+        topology: { kind: "graph", nodes: NODES, csr: reachableOverlay(NODES, 2, reachable, 1) },
+      }),
     },
     clock: { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" },
     maxRounds: 30,

@@ -140,8 +140,18 @@ describe("an uplink", () => {
 it("gives the nodes that others dial their own rate in both directions", () => {
   const environment = { uplinkKbps: KBPS, downlinkKbps: KBPS, reachableKbps: 10 * KBPS };
   // Nodes 0, 4 and 8 can be dialled.
-  const pairs = [[0, 4], [0, 1], [1, 0], [1, 2]];
-  const messages = pairs.map(([from, to], index) => ({ at: 500 * index, from: from!, to: to!, bytes: 95_000 }));
+  const pairs = [
+    [0, 4],
+    [0, 1],
+    [1, 0],
+    [1, 2],
+  ];
+  const messages = pairs.map(([from, to], index) => ({
+    at: 500 * index,
+    from: from!,
+    to: to!,
+    bytes: 95_000,
+  }));
   const { times } = deliver({ messages, environment, reachable: 3 });
   expect(times.map((time, index) => time! - 500 * index)).toEqual([70, 160, 160, 160]);
 });

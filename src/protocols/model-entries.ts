@@ -49,7 +49,9 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
 const OPEN_LIST_BYTES = 12_288;
 
 function scratchBytes({ scratch }: Layout, settings: SizeSettings): number {
-  const isOpen = scratch.slots.some(({ type }) => type.sort === "list" && type.length === undefined);
+  const isOpen = scratch.slots.some(
+    ({ type }) => type.sort === "list" && type.length === undefined,
+  );
   return valueOf(scratch.bytes, settings) + (isOpen ? OPEN_LIST_BYTES : 0);
 }
 

@@ -109,7 +109,9 @@ class Trials {
   /** @param later added to the seed @returns undefined when the settings are refused */
   async with(added: Settings, later = 0): Promise<Trial | undefined> {
     const trial = await this.scenarioWith(added, later);
-    return trial && unlessRefused(async () => ({ ...trial, result: await this.#run(trial.scenario) }));
+    return (
+      trial && unlessRefused(async () => ({ ...trial, result: await this.#run(trial.scenario) }))
+    );
   }
 
   scenarioWith(added: Settings, later = 0): Promise<Omit<Trial, "result"> | undefined> {
