@@ -145,7 +145,7 @@ function letterType({ like, members, isOverLink, isTimer }: Letter, names: Names
 export function layoutOf(model: Model, parameters?: readonly string[]): Layout {
   const models = lineage(model);
   const { names, sizes, groups, enums, types } = namesOf(models, parameters);
-  // A model may describe a field of its family anew.
+  // A model may replace a field of its family.
   const declared = models.flatMap((each) => columnsOf(each, names));
   const columns = [...new Map(declared.map((column) => [column.field, column])).values()];
   const hasLinks = models.some(({ link }) => link !== undefined);

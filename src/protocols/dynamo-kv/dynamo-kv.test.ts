@@ -205,7 +205,7 @@ describe("anti-entropy", () => {
     const walks = (last(syncBytes) - roots - last(streamedKeys) * 2 * 32) / (15 * 2 * 2 * 32);
     expect(Number.isInteger(walks)).toBe(true);
     expect(walks).toBeGreaterThan(20);
-    // A walk mends one side or both, or none where the caller had the key meanwhile.
+    // A walk repairs one side or both, or none where the caller had the key meanwhile.
     expect(last(repairedKeys)).toBeGreaterThan(walks / 2);
     expect(last(repairedKeys)).toBeLessThanOrEqual(2 * walks);
     expect(Math.abs(last(streamedKeys) / walks - 2)).toBeLessThan(4 / Math.sqrt(walks));

@@ -109,7 +109,7 @@ describe("a watch", () => {
     expect((await bytes({ notice: "5 s" })) / (await bytes({}))).toBeCloseTo(200 / 180, 1);
   });
 
-  it("is listed anew by all that restart, which takes the uplink as long as it takes", async () => {
+  it("is listed again by all that restart, at the rate of the uplink", async () => {
     const environment = { outages: [{ from: "5 s", until: "9 s", first: 100, count: 100 }] };
     const parameters = { changes: 1, changeInterval: 1, hubMbps: 100 };
     const { measures } = (await runTrial({ mode: WATCH, seconds: 30, environment, parameters }))

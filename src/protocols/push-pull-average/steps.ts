@@ -2,7 +2,7 @@
  * Push-pull averaging (Jelasity, Montresor, Babaoglu 2005). A call carries the caller's value. Both nodes move by half
  * the difference, so a pair keeps its sum also when the caller's value has changed meanwhile. A lost call changes
  * nothing, and a lost answer breaks the sum. With `max` or `min` both take the larger or the smaller value. With epochs
- * all nodes begin anew with their input every so many rounds, and show the estimate of the epoch before.
+ * all nodes start again from their input every so many rounds, and show the estimate of the epoch before.
  */
 import {
   ARRIVAL_ROUND, EVENT_CLOCK, SEED, drawTick, firstValue, getU32, isWithin, threefry,
@@ -69,7 +69,7 @@ function epochOf(round: u32): u32 {
   return settings.epochRounds == 0 ? 0 : Math.floor(round / settings.epochRounds);
 }
 
-/** In a new epoch a node keeps the result of the last one, and begins anew. */
+/** In a new epoch a node keeps the result of the last one, and starts again. */
 function enterEpoch(node: Node, epoch: u32): void {
   if (settings.epochRounds == 0 || node.epoch == epoch) return;
   node.result = node.value;

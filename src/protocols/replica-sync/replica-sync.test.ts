@@ -85,7 +85,7 @@ describe("a filter that is too small", () => {
     expect(trial.rootOf(7)).toBe(libraryRoot(trial.versionsOf(7), 64));
   });
 
-  it("loses none for good with trees", async () => {
+  it("loses none permanently with trees", async () => {
     const trial = await run({ nodes: 600, parameters: { ...parameters, keys: 128 } });
     expect(trial.last("lostToFilter")).toBeGreaterThan(15);
     expect(trial.last("repairedShare")).toBeGreaterThan(rate);

@@ -188,7 +188,7 @@ describe("false positives", () => {
     expect(Math.abs(mean - expected)).toBeLessThan(4 * error + 0.02 * expected);
   });
 
-  it("grow fewer with every bit, and are deliveries lost for good", async () => {
+  it("grow fewer with every bit, and are deliveries that stay lost", async () => {
     const least = [
       [SPLIT_BLOCK, 256],
       [CLASSIC, 256],

@@ -94,7 +94,7 @@ describe("Lamport times", () => {
     expect([last(tooOld), last(deliveredShare)]).toEqual([0, 1]);
   });
 
-  it("are too old when the buffer is short: such events are lost for good", async () => {
+  it("are too old when the buffer is short: such events stay lost", async () => {
     const parameters = { ...QUIET, events: 60, eventInterval: 20, source: 1, eventBuffer: 5 };
     const { tooOld, deliveredShare } = await runTrial({ parameters });
     expect(last(tooOld)).toBeGreaterThan(0);

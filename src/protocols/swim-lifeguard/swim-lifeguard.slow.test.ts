@@ -165,7 +165,7 @@ describe("exchanges of full state", () => {
 describe("leaving", () => {
   const parameters = { subjects: 8, pushPullInterval: 3000 };
 
-  it("on purpose is known to all before it happens, and nobody's false alarm", async () => {
+  it("on purpose is known to all before it happens, and is no false alarm", async () => {
     for (let seed = 1; seed <= 5; seed++) {
       const outages = [{ from: 12, until: 30, first: 0, notice: 4 }];
       const measures = await runTrial({ environment: { outages }, parameters }, seed);

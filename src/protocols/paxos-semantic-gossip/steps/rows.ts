@@ -19,7 +19,7 @@ export function nextBallot(acceptor: Acceptor): u32 {
   const size = acceptors.length;
   return acceptor.promised + 1 + ((acceptor + size - (acceptor.promised % size)) % size);
 }
-/** The acceptor waits anew for a decision: the longer, the further it is behind the leader. */
+/** The acceptor waits again for a decision: the longer, the further it is behind the leader. */
 export function restartPatience(acceptor: Acceptor): void {
   if (acceptor.decided >= settings.entries) {
     setAlarm(acceptor, NO_ALARM);

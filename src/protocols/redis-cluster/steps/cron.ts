@@ -85,7 +85,7 @@ function watchColumns(node: Node, word: u32, run: u32, time: u32, capacity: u32)
   return pinged;
 }
 
-/** After half of the timeout the link is made anew. A ping goes over it once the other node can be reached. */
+/** After half of the timeout the link is opened again. A ping goes over it once the other node can be reached. */
 function watchOpenPing(node: Node, column: u32, run: u32, time: u32): void {
   const silence = ageOf(stampOf(time), node.pings[column]);
   if (silence > sizes.halfTimeout && run == 0 && !isGone(c, node, columnNode(column))) ping(node, columnNode(column));

@@ -55,7 +55,7 @@ export function openVotes(slot: Slot, view: u32): bool {
 
 // --- Time
 
-/** The validator waits anew: for the next decision, or for the new primary. Each view without a decision doubles the wait. */
+/** The validator waits again: for the next decision, or for the new primary. Each view without a decision doubles the wait. */
 export function restartPatience(replica: Validator): void {
   if (replica.decided >= settings.entries) replica.patienceEnd = NO_ALARM;
   else {

@@ -43,7 +43,7 @@ export const TRUST_LINES: ReadonlyMap<string, string> = new Map([
   ["rumor-stream","The model rumor-stream was not compared with any system. It leaves out the loss of whole packets, and filters that age at different times."],
   ["serf-event","The model serf-event was compared with the running system (Serf 0.9.4, 50 agents). It follows Serf 0.10.2. It leaves out coalescing, queries, the Lamport times of members, and the pruning of long queues."],
   ["sketch","The model sketch was only built from a description. It follows Mosk-Aoyama and Shah 2006. It leaves out nodes that leave, which count until the sketch starts again."],
-  ["swim-basic","The model swim-basic was compared with published figures or formulas. It follows Das, Gupta and Motivala 2002. It leaves out joins, topologies, and the removal of a member for good."],
+  ["swim-basic","The model swim-basic was compared with published figures or formulas. It follows Das, Gupta and Motivala 2002. It leaves out joins, topologies, and the permanent removal of a member."],
   ["swim-lifeguard","The model swim-lifeguard was compared with the running system (Serf 0.9.4 with 50 agents, memberlist 0.2.2 with 32 nodes, and Consul 1.7.3 with 10 agents). It follows memberlist 0.6.0. It leaves out reaping, name conflicts, encryption, compression and coordinates."],
   ["weave-mesh-topology","The model weave-mesh-topology was only read beside the source code. It follows weaveworks/mesh of November 2019 (Weave Net 2.8). It leaves out Weave's weights of neighbours, and the forgetting of unreachable peers."],
 ]);

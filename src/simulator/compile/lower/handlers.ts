@@ -102,7 +102,7 @@ export function beginning(frame: Frame, node: string): string {
   return ` begin$(c$, ${node});`;
 }
 
-/** Text of `deliver$`. A timer has no effect at a node that is down, or that has started anew since it set the timer. */
+/** Text of `deliver$`. A timer has no effect at a node that is down, or that has restarted since it set the timer. */
 export function deliverText(frame: Frame): string {
   const started = startedAt(frame)?.get.replace("%0", "node");
   const isAlive =
