@@ -67,6 +67,9 @@ async function changesCode(error: SmallError): Promise<boolean> {
 async function runSlot(changed: Sandbox, queue: SmallError[], tests: Tests): Promise<void> {
   const clean = newSandbox();
   await clean.build();
+  // After a recording, the generated sources still have probes.
+  changed.put(new Map());
+  await changed.build();
   for (const project of [".", "assembly"] as const) {
     if (!(await changed.hasTypes(project, new Map())))
       throw new Error("types are wrong without an error, too");
