@@ -59,8 +59,8 @@ describe("the packed file", () => {
   function run(program: string, ...args: string[]): { code: number | null; text: string } {
     const { PATH, HOME, NODE_COMPILE_CACHE } = process.env;
     const env = { PATH, HOME, NODE_COMPILE_CACHE, XDG_CACHE_HOME: join(project, ".cache") };
-    const ended = spawnSync(program, args, { cwd: project, env, encoding: "utf8" });
-    return { code: ended.status, text: ended.stdout + ended.stderr };
+    const result = spawnSync(program, args, { cwd: project, env, encoding: "utf8" });
+    return { code: result.status, text: result.stdout + result.stderr };
   }
 
   const hearsay = (line: string): ReturnType<typeof run> =>
@@ -158,8 +158,8 @@ describe("publishing", () => {
       GITHUB_SERVER_URL: "https://github.example",
       GITHUB_REPOSITORY: "o/r",
     };
-    const ended = spawnSync(join(cwd, ".ci", "publish"), { env, encoding: "utf8" });
-    return { code: ended.status, text: ended.stdout + ended.stderr };
+    const result = spawnSync(join(cwd, ".ci", "publish"), { env, encoding: "utf8" });
+    return { code: result.status, text: result.stdout + result.stderr };
   }
 
   it("names the repository of the job, and asks for provenance", () => {
