@@ -25,7 +25,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     strategy:
-      # One shard's fault says nothing of the other's times.
+      # One shard's fault shows nothing of the other's times.
       fail-fast: false
       matrix:
         shard: [1, 2]
