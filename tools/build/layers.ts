@@ -23,6 +23,8 @@ const CONTRACT = [
 const PROTOCOLS = [...CONTRACT, "src/protocols/registry.ts", "src/protocols/built.ts"];
 /** Constants that both TypeScript and WebAssembly read. */
 const CONTEXTS = ["assembly/runtime/context.ts", "assembly/views/context.ts"];
+/** The same for the rounds of the bit path. The twins of its kernels read them too. */
+const ROUND_CONSTANTS = ["assembly/runtime/peer-words.ts", "assembly/runtime/round-counts.ts"];
 /** The type of a scenario, without the readers of its files. */
 const SCENARIO = "src/simulator/scenario/scenario.ts";
 /** All that the portable subset has: no Node, no src/shared. */
@@ -133,7 +135,15 @@ export const LAYERS: readonly Layer[] = [
   },
   {
     folder: "src/simulator/engine/",
-    may: [SCENARIO, ...simulator("metrics", "network"), ...CONTRACT, LIBRARY, SHARED, ...CONTEXTS],
+    may: [
+      SCENARIO,
+      ...simulator("metrics", "network"),
+      ...CONTRACT,
+      LIBRARY,
+      SHARED,
+      ...CONTEXTS,
+      ...ROUND_CONSTANTS,
+    ],
   },
   {
     folder: "src/simulator/scenario/",
@@ -189,12 +199,14 @@ export const LAYERS: readonly Layer[] = [
   { folder: "src/protocols/system.ts", may: [] },
   { folder: LIBRARY, may: [SHARED, ...CONTEXTS] },
   { folder: RECORDS, may: [SHARED] },
-  { folder: SHARED, may: [] },
+  { folder: SHARED, may: ROUND_CONSTANTS },
   // What users' programs start from; their compiler sees nothing else.
   { folder: "assembly/programs/", may: [] },
   { folder: "assembly/steps.ts", may: PORTABLE },
+  // The bit path calls the peers that are in the views.
+  { folder: "assembly/runtime/bit-calls.ts", may: [...PORTABLE, "assembly/views/neighbours.ts"] },
   { folder: "assembly/views/", may: ["assembly/kernels/", "assembly/memory.ts"] },
   { folder: "assembly/runtime/", may: ["assembly/kernels/", "assembly/memory.ts"] },
-  { folder: "assembly/kernels/", may: ["assembly/memory.ts"] },
+  { folder: "assembly/kernels/", may: [...ROUND_CONSTANTS, "assembly/memory.ts"] },
   { folder: "assembly/memory.ts", may: [] },
 ];
