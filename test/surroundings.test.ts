@@ -4,7 +4,7 @@ import { findProtocol, protocols } from "../src/protocols/registry.js";
 import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
 import { runInline } from "../src/simulator/engine/inline.js";
 import { prepareTrial } from "../src/simulator/engine/prepare.js";
-import { earlyMessage } from "../src/simulator/microscope/link-times.js";
+import { watchDeliveries } from "../src/simulator/microscope/deliveries.js";
 import { brokenSurrounding, type RunFirst } from "../src/simulator/run/check-surroundings.js";
 import type { Scenario } from "../src/simulator/scenario/scenario.js";
 import { hearsayHere } from "./cli/in-process.js";
@@ -57,7 +57,7 @@ const withoutDuplicates = ({ network }: Scenario): Scenario["network"] =>
 
 it.each([
   ["push-pull", "ignores the loss", withLoss(0), /^the result with loss is the same/],
-  ["push-pull", "ignores duplicates", withoutDuplicates, /^the result with duplicates is the same/],
+  ["push-pull", "ignores duplicates", withoutDuplicates, /^none of \d+ messages arrives twice/],
   ["push-pull", "loses twice", withLoss(2), /^\d+ % of the datagrams are lost, not 30 %/],
   ["swim-basic", "loses twice", withLoss(2), /^\d+ % of the datagrams are lost, not 30 %/],
   ["push-pull", "ignores sizes", withWideLinks, /^a message of \d+ bytes arrives after/],
@@ -68,7 +68,7 @@ it.each([
     findProtocol(id)!,
     1,
     (scenario) => run(wrong(scenario)),
-    (scenario, neededMs) => earlyMessage(wrong(scenario), neededMs),
+    (scenario, neededMs) => watchDeliveries(wrong(scenario), neededMs),
   );
   expect(broken?.law).toMatch(law);
 });

@@ -2,10 +2,10 @@
  * Connections as their sender sees them: handshake, window, lost segments, and the order of messages. Each node has a
  * small table of its peers. With warm connections and no loss it contains only peers to which a message was delayed.
  */
-import { getF64, getU32, mul32, mulHigh, setU32, toF64, toU32 } from "../memory";
+import { getF64, getU32, mul32, mulHigh, setF64, setU32, toF64, toU32 } from "../memory";
 import {
-  CONNECTIONS_AT, CONNECTION_BYTES, CONNECTION_SLOTS, CONNECTION_STATE, LOSS_BELOW, LOSS_WINDOW, NEW_CONNECTIONS, NODES,
-  SHARES_DOWNLINK, TICK, TICKS_PER_MS, WINDOW_BYTES,
+  CONNECTIONS_AT, CONNECTION_BYTES, CONNECTION_SLOTS, CONNECTION_STATE, LOG_KEPT, LOSS_BELOW, LOSS_WINDOW,
+  NEW_CONNECTIONS, NODES, SHARES_DOWNLINK, TICK, TICKS_PER_MS, WINDOW_BYTES,
 } from "./context";
 import { naturalLog } from "./math";
 import { wholeTicks } from "./rates";
@@ -34,16 +34,19 @@ export const TURN: u32 = 6;
 export const NEXT_LOOK: u32 = 7;
 /** A peer is in one of so many neighbouring slots. */
 const PROBES: u32 = 32;
+/** 2^32 over the golden ratio: it spreads the peers over the slots. */
+const GOLDEN: u32 = 0x9e3779b1;
 
 /** Address of the connection of a node of this shard; 0 when it has none. */
 export function findConnection(c: u32, node: u32, peer: u32): u32 {
   const slot = slotFor(c, node, peer);
-  return getU32(slot, PEER) == peer + 1 ? slot : 0;
+  return slot != 0 && getU32(slot, PEER) == peer + 1 ? slot : 0;
 }
 
 /** The same, but a missing one is opened. In a full table it replaces the one that was used least recently. */
 export function openConnection(c: u32, node: u32, peer: u32): u32 {
-  const slot = slotFor(c, node, peer);
+  const found = slotFor(c, node, peer);
+  const slot = found != 0 ? found : oldestSlot(c, node, peer);
   if (getU32(slot, PEER) != peer + 1) {
     for (let word = WINDOW; word < getU32(c, CONNECTION_BYTES) >>> 2; word++) setU32(slot, word, 0);
     setU32(slot, PEER, peer + 1);
@@ -57,18 +60,37 @@ export function connect(c: u32, node: u32, peer: u32): void {
   if (getU32(c, CONNECTION_STATE) == NEW_CONNECTIONS) openConnection(c, node, peer);
 }
 
-/** The slot of the peer, or else the one that it would get. */
+/** The slot of the peer, or else a free one; 0 when all its slots belong to other peers. */
 function slotFor(c: u32, node: u32, peer: u32): u32 {
   const slots = getU32(c, CONNECTION_SLOTS);
+  if (slots == getU32(c, NODES)) return slotAt(c, node, peer);
+  let index = mulHigh(mul32(peer, GOLDEN), slots);
+  const table = slotAt(c, node, 0);
   const bytes = getU32(c, CONNECTION_BYTES);
-  const table = getU32(c, CONNECTIONS_AT) + mul32(mul32(node, slots), bytes);
-  if (slots == getU32(c, NODES)) return table + mul32(peer, bytes);
-  let index = mulHigh(mul32(peer, 0x9e3779b1), slots);
-  let oldest: u32 = 0;
   for (let probe: u32 = 0; probe < PROBES && probe < slots; probe++) {
     const slot = table + mul32(index, bytes);
     if (getU32(slot, PEER) == peer + 1 || getU32(slot, PEER) == 0) return slot;
-    if (oldest == 0 || lastUse(c, slot) < lastUse(c, oldest)) oldest = slot;
+    index = index + 1 == slots ? 0 : index + 1;
+  }
+  return 0;
+}
+function slotAt(c: u32, node: u32, index: u32): u32 {
+  return getU32(c, CONNECTIONS_AT) + mul32(mul32(node, getU32(c, CONNECTION_SLOTS)) + index, getU32(c, CONNECTION_BYTES));
+}
+
+/** Of the slots that a peer may have, the one that was used least recently. */
+function oldestSlot(c: u32, node: u32, peer: u32): u32 {
+  const slots = getU32(c, CONNECTION_SLOTS);
+  let index = mulHigh(mul32(peer, GOLDEN), slots);
+  let oldest: u32 = 0;
+  let oldestUse: u32 = 0;
+  for (let probe: u32 = 0; probe < PROBES && probe < slots; probe++) {
+    const slot = slotAt(c, node, index);
+    const use = lastUse(c, slot);
+    if (oldest == 0 || use < oldestUse) {
+      oldest = slot;
+      oldestUse = use;
+    }
     index = index + 1 == slots ? 0 : index + 1;
   }
   return oldest;
@@ -99,8 +121,8 @@ export function recoveryTicks(c: u32, connection: u32, roundTrip: u32, word: u32
 
 /** Segments of a message that arrive before the first one is lost: a geometric law. @param word random */
 export function segmentsBeforeLoss(c: u32, word: u32): f64 {
-  const kept = 1.0 - toF64(getU32(c, LOSS_BELOW)) / 4294967296.0;
-  const segments = naturalLog((toF64(word) + 0.5) / 4294967296.0) / naturalLog(kept);
+  if (getF64(c, LOG_KEPT) == 0.0) setF64(c, LOG_KEPT, naturalLog(1.0 - toF64(getU32(c, LOSS_BELOW)) / 4294967296.0));
+  const segments = naturalLog((toF64(word) + 0.5) / 4294967296.0) / getF64(c, LOG_KEPT);
   return segments < 4294967295.0 ? toF64(toU32(segments)) : segments;
 }
 

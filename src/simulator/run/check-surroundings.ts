@@ -1,12 +1,13 @@
 /**
  * The law of surroundings. Each one changes the result of a protocol, or is refused, or the run has a note that it has
- * no effect. The share of lost datagrams is the loss that was set. No message is faster than its size and its links allow.
+ * no effect. The share of lost datagrams is the loss that was set. Duplicates reach the steps.
+ * No message is faster than its size and its links allow.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import { InputError } from "../../shared/errors.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { TrialResult } from "../engine/trial-run.js";
-import { earlyMessage } from "../microscope/link-times.js";
+import { watchDeliveries } from "../microscope/deliveries.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
@@ -22,12 +23,15 @@ export interface BrokenSurrounding {
 /** Runs the first trial of a scenario. */
 export type RunFirst = (scenario: Scenario) => Promise<TrialResult>;
 
-type Watch = typeof earlyMessage;
+type Watch = typeof watchDeliveries;
 
 const NODES = 24;
 const ROUNDS = 30;
 const LATENCY_MS = 20;
 const LOSS = 0.3;
+const DUPLICATES = 0.5;
+/** Among so many messages some have a duplicate. */
+const DUPLICATED_MIN = 40;
 /** A result may stay the same by chance, but not with so many seeds. */
 const SEEDS = 3;
 /** Standard errors by which the share of lost datagrams may miss the loss. */
@@ -40,7 +44,6 @@ const narrow = { queueMs: 60_000 };
 /** Each is strong enough to change any protocol that sends messages. */
 const SURROUNDINGS: Readonly<Record<string, Pick<Settings, "network" | "environment">>> = {
   loss: { network: { lossRatio: LOSS } },
-  duplicates: { environment: { duplicateRatio: 0.5 } },
   "a crash": { environment: { outages: [half] } },
   "a pause": { environment: { outages: [{ ...half, until: 20, effect: "paused" }] } },
   "a slow node": { environment: { outages: [{ ...half, effect: "slow", delay: "3 s" }] } },
@@ -62,7 +65,7 @@ export async function brokenSurrounding(
   protocol: Protocol,
   seed: number,
   run: RunFirst,
-  watch: Watch = earlyMessage,
+  watch: Watch = watchDeliveries,
 ): Promise<BrokenSurrounding | undefined> {
   for (const clock of protocol.clocks) {
     const latency =
@@ -84,6 +87,7 @@ export async function brokenSurrounding(
     const broken =
       (await idleSurrounding(trials)) ??
       (await wrongLoss(trials, calm)) ??
+      (await missingDuplicates(trials, watch)) ??
       (await fastMessage(trials, calm, watch));
     if (broken !== undefined) return broken;
   }
@@ -177,6 +181,19 @@ async function wrongLoss(trials: Trials, calm: Trial): Promise<BrokenSurrounding
   };
 }
 
+/** A protocol may ignore a second copy, so its result need not change. But its steps must receive the copy. */
+async function missingDuplicates(
+  trials: Trials,
+  watch: Watch,
+): Promise<BrokenSurrounding | undefined> {
+  const trial = await trials.scenarioWith({ environment: { duplicateRatio: DUPLICATES } });
+  if (trial === undefined) return undefined;
+  const { count, duplicates } = await watch(trial.scenario, () => 0);
+  if (duplicates > 0 || count < DUPLICATED_MIN) return undefined;
+  const law = `none of ${count} messages arrives twice, but ${100 * DUPLICATES} % should`;
+  return { law, settings: trial.settings };
+}
+
 async function fastMessage(
   trials: Trials,
   { scenario, result }: Trial,
@@ -189,7 +206,7 @@ async function fastMessage(
   for (const link of ["uplinkKbps", "downlinkKbps"]) {
     const narrowed = await trials.scenarioWith({ environment: { ...narrow, [link]: kbps } });
     if (narrowed === undefined) continue;
-    const early = await watch(narrowed.scenario, (size) => LATENCY_MS + (8 * size) / kbps);
+    const { early } = await watch(narrowed.scenario, (size) => LATENCY_MS + (8 * size) / kbps);
     if (early === undefined) continue;
     return {
       law: `a message of ${early.bytes} bytes arrives after ${early.ms} ms, but its link needs ${Math.round(early.neededMs)} ms`,

@@ -1,4 +1,4 @@
-/** Watches each message of a trial, and finds one that arrives sooner than its size and a link allow. */
+/** Watches each message of a trial, counts duplicates, and finds a message that arrives sooner than its size and a link allow. */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import { watchedBackend } from "../../shared/kernels/ts.js";
 import type { Witness } from "../../shared/kernels/witness.js";
@@ -14,7 +14,14 @@ const SIZE_BITS = 0x3fffffff;
 /** The watch stops after so many deliveries. */
 const DELIVERIES_MAX = 2000;
 
-export interface EarlyMessage {
+export interface Deliveries {
+  /** Messages that the steps received, and the second copies that they received too. */
+  count: number;
+  duplicates: number;
+  early?: EarlyMessage;
+}
+
+interface EarlyMessage {
   readonly bytes: number;
   /** The time that it took, and the least time that it needs. */
   readonly ms: number;
@@ -30,17 +37,17 @@ interface Sent {
 class WatchOver extends Error {}
 
 /** @param neededMs the least time for a message of so many bytes */
-export function earlyMessage(
+export function watchDeliveries(
   scenario: Scenario,
   neededMs: (bytes: number) => number,
-): Promise<EarlyMessage | undefined> {
+): Promise<Deliveries> {
   return withRoom(async (room) => {
     const settings = { ...scenario, workers: 1, observe: false, room };
     const { protocol, seed, clock } = scenario;
     const { plan, memory } = prepareTrial(settings);
     const { backend: engine, bundle } = await watchedBackend(memory, protocol.built);
     const backend = withPrograms(engine, protocol, { plan, seed, memory });
-    const watch = new LinkWatch(memory, clock.tickMs, neededMs);
+    const watch = new DeliveryWatch(memory, clock.tickMs, neededMs);
     bundle.listen(watch);
     try {
       runInline({ settings, plan, backend, memory }, seed);
@@ -49,18 +56,17 @@ export function earlyMessage(
     } finally {
       bundle.listen(undefined);
     }
-    return watch.early;
+    return watch.deliveries;
   });
 }
 
-class LinkWatch implements Witness {
-  early: EarlyMessage | undefined;
+class DeliveryWatch implements Witness {
+  readonly deliveries: Deliveries = { count: 0, duplicates: 0 };
   readonly #words: Uint32Array;
   readonly #tickMs: number;
   readonly #neededMs: (bytes: number) => number;
   /** Messages under way, by receiver, sender and kind. */
   readonly #underWay = new Map<string, Sent[]>();
-  #deliveries = 0;
 
   constructor(memory: WebAssembly.Memory, tickMs: number, neededMs: (bytes: number) => number) {
     this.#words = new Uint32Array(memory.buffer);
@@ -85,14 +91,18 @@ class LinkWatch implements Witness {
 
   /** Of several messages that look alike, the one that may arrive first is taken. */
   taken(c: number, m: number): void {
-    const alike = m === 0 ? [] : (this.#underWay.get(this.#keyOf(m)) ?? []);
+    if (m === 0) return;
+    const { deliveries } = this;
+    const isSecond = m === this.#words[(c >>> 2) + CONTEXT.SECOND_COPY_AT];
+    if (isSecond) deliveries.duplicates++;
+    const alike = isSecond ? [] : (this.#underWay.get(this.#keyOf(m)) ?? []);
     if (alike.length === 0) return;
     const earliest = ({ tick, neededMs }: Sent): number => tick * this.#tickMs + neededMs;
     const { bytes, tick, neededMs } = alike.sort((a, b) => earliest(b) - earliest(a)).pop()!;
     const ms = (this.#words[(c >>> 2) + CONTEXT.TICK]! - tick) * this.#tickMs;
     // Times are rounded to ticks.
-    if (ms + this.#tickMs < neededMs) this.early = { bytes, ms, neededMs };
-    if (this.early !== undefined || ++this.#deliveries === DELIVERIES_MAX) throw new WatchOver();
+    if (ms + this.#tickMs < neededMs) deliveries.early = { bytes, ms, neededMs };
+    if (deliveries.early !== undefined || ++deliveries.count === DELIVERIES_MAX) throw new WatchOver();
   }
 
   readonly lost = ignore;
