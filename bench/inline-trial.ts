@@ -30,7 +30,7 @@ export interface InlineOptions {
   readonly untilQuiet?: boolean;
   readonly module?: WebAssembly.Module;
   /** Room for messages, as TrialSettings has it. */
-  readonly room?: number;
+  readonly capacity?: number;
 }
 
 export interface InlineExecutor {
@@ -63,7 +63,7 @@ export function settingsOf(options: InlineOptions, workers = 1): TrialSettings {
     },
     workers,
     observe: options.observe ?? false,
-    room: options.room ?? 1,
+    capacity: options.capacity ?? 1,
   };
 }
 

@@ -3,7 +3,7 @@ import { afterAll, expect } from "vitest";
 import { inlineExecutor, settingsOf } from "../bench/inline-trial.js";
 import { compileWasm } from "../src/shared/kernels/wasm.js";
 import { pickOrigin } from "../src/simulator/engine/origin.js";
-import { prepareTrial, withRoom } from "../src/simulator/engine/prepare.js";
+import { prepareTrial, withCapacity } from "../src/simulator/engine/prepare.js";
 import type { TrialResult } from "../src/simulator/engine/trial-run.js";
 import { WorkerPool } from "../src/simulator/workers/pool.js";
 import { caseLabel, type RandomCase } from "./random-case.js";
@@ -53,5 +53,5 @@ async function compare(testCase: RandomCase): Promise<void> {
 }
 
 export function expectEqualBackends(testCase: RandomCase): Promise<void> {
-  return withRoom((room) => compare({ ...testCase, room }));
+  return withCapacity((capacity) => compare({ ...testCase, capacity }));
 }

@@ -70,9 +70,9 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
   it("has the stored digest and measures", async () => {
     const scenario = await smallScenario(protocol, { ...ROUGH, clock: { kind } });
     // test/differential.test.ts checks that both backends give the same bytes.
-    // After the partition all missed decisions are sent at once; a run would then take more room, too.
-    const roomy = { ...scenario, room: 4 };
-    const executor = await executorOf(roomy, "ts");
+    // After the partition all missed decisions are sent at once; a run would then take more capacity, too.
+    const larger = { ...scenario, capacity: 4 };
+    const executor = await executorOf(larger, "ts");
     const result = executor.runTrial(1);
     const { digest, rounds, stopped, metrics } = trialRecord(scenario, result);
     const loads = loadsOf(executor, rounds);
@@ -88,7 +88,7 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
   });
 });
 
-/** Fields and bounds on traffic: too little room ends large trials alone, and too much is never seen. */
+/** Fields and bounds on traffic: too little capacity ends large trials alone, and too much is never seen. */
 it.each(protocols)("$id needs the stored amount of memory", async (protocol) => {
   const bytes = protocol.clocks.map(async (kind) => {
     const { plan } = await smallExecutor(protocol, { clock: { kind } });

@@ -15,10 +15,10 @@ import { join } from "node:path";
 
 const module = compileWasm();
 /** Narrow links and pauses keep many messages under way. */
-const ROOM = 8;
+const CAPACITY = 8;
 
 const run: RunFirst = (scenario) => {
-  const settings = { ...scenario, room: ROOM };
+  const settings = { ...scenario, capacity: CAPACITY };
   const { plan, memory } = prepareTrial(settings);
   return Promise.resolve(
     runInline({ settings, plan, backend: wasmBackend(module, memory), memory }, scenario.seed),

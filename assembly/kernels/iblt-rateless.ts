@@ -1,7 +1,7 @@
 /**
  * Rateless IBLT (Yang, Gilad, Alizadeh, SIGCOMM 2024): an endless sequence of coded symbols, each a cell of 16 bytes {
  * i32 count, u32 checkSum, u64 idSum }. Symbol i contains an id with probability 1 / (1 + i/2). The skip sampler of the
- * paper (section 4.2) draws the next symbol of an id, from a generator that the id's hash seeds. A source has 24 bytes
+ * paper (section 4.2) chooses the next symbol of an id, from a generator that the id's hash seeds. A source has 24 bytes
  * { u64 id, u64 state, u32 next, u32 check }. Twin: src/shared/kernels/iblt-rateless.ts.
  */
 import { xxh64Of8, xxh64High } from "./xxhash";
@@ -35,7 +35,7 @@ export function ratelessEncode(
   const base = cellsAt - (start << 4);
   for (let source = sourcesAt; source < sourcesEnd; source += SOURCE_BYTES) {
     if (load<u32>(source, 16) >= end) continue;
-    // The index stays a double. Conversions would double the time from draw to draw.
+    // The index stays a double. Conversions would double the time from one symbol to the next.
     let next = <f64>load<u32>(source, 16);
     let state = load<u64>(source, 8);
     const sums = i64x2(<u64>load<u32>(source, 20) << 32, load<u64>(source));

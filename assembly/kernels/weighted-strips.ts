@@ -1,5 +1,5 @@
 /**
- * The draws of a strip of nodes from alias tables: hot loops, which each language has in a form of its own. Each node takes
+ * The samples of a strip of nodes from alias tables: hot loops, which each language has in a form of its own. Each node takes
  * its words from two streams (column, side of the threshold), by group from three (and member).
  * Twin: src/shared/kernels/weighted-strips.ts.
  */

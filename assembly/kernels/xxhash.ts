@@ -21,7 +21,7 @@ export function xxh64(at: u32, bytes: u32, seedLow: u32, seedHigh: u32): u32 {
   const seed = word64(seedLow, seedHigh);
   const rest = bytes & 31;
   const restAt = at + bytes - rest;
-  if (bytes < 32) return ended(seed + PRIME_5, restAt, rest, bytes);
+  if (bytes < 32) return finalHash(seed + PRIME_5, restAt, rest, bytes);
   let a = seed + PRIME_1 + PRIME_2, b = seed + PRIME_2, c = seed, d = seed - PRIME_1;
   for (; at < restAt; at += 32) {
     a = round(a, load<u64>(at));
@@ -29,7 +29,7 @@ export function xxh64(at: u32, bytes: u32, seedLow: u32, seedHigh: u32): u32 {
     c = round(c, load<u64>(at, 16));
     d = round(d, load<u64>(at, 24));
   }
-  return ended(lanesMerged(a, b, c, d), restAt, rest, bytes);
+  return finalHash(lanesMerged(a, b, c, d), restAt, rest, bytes);
 }
 
 /**
@@ -68,7 +68,7 @@ export function xxh64Absorb(stateAt: u32, at: u32, bytes: u32): void {
 export function xxh64End(stateAt: u32, at: u32, rest: u32, bytes: u32): u32 {
   const a = load<u64>(stateAt), b = load<u64>(stateAt, 8);
   const c = load<u64>(stateAt, 16), d = load<u64>(stateAt, 24);
-  return ended(lanesMerged(a, b, c, d), at, rest, bytes);
+  return finalHash(lanesMerged(a, b, c, d), at, rest, bytes);
 }
 
 /** Hash of the 8 bytes of one little-endian 64-bit word; equals xxh64 over them. */
@@ -102,7 +102,7 @@ function lanesMerged(a: u64, b: u64, c: u64, d: u64): u64 {
 }
 
 /** Adds the length, absorbs what no stripe took, fewer than 32 bytes, and mixes. */
-function ended(hash: u64, at: u32, rest: u32, bytes: u32): u32 {
+function finalHash(hash: u64, at: u32, rest: u32, bytes: u32): u32 {
   const end = at + rest;
   let p = at;
   hash += <u64>bytes;

@@ -22,7 +22,7 @@ export const CALL: u32 = 2;
 /** Payload of a call: the caller's hops, and above them what the call carries. */
 const WITH_RUMOR: u32 = 0x10000;
 
-/** Informs the origin, and arms timers that are drawn; call once, at the first tick. */
+/** Informs the origin, and starts the random timers; call once, at the first tick. */
 export function startRumor(c: u32): void {
   const origin = getU32(c, ORIGIN);
   if (origin >= getU32(c, FIRST) && origin < getU32(c, END)) informOrigin(c);

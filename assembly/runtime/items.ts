@@ -255,7 +255,7 @@ export function bornUntil(c: u32, tick: u32): u32 {
 export function bornNow(c: u32): u32 {
   return bornUntil(c, getU32(c, TICK) + 1);
 }
-/** The node where an item is born now: the first drawn node that is up. */
+/** The node where an item is born now: the first random node that is up. */
 export function birthNode(c: u32, item: u32): u32 {
   if (item == 0) return getU32(c, ORIGIN);
   let node: u32 = 0;

@@ -1,6 +1,6 @@
 /**
  * Messages over links, counted by their kind, and the times that such models are made of. A message over a link arrives
- * in the order of sending: the delay of a pair is drawn once. Its payload is the receiver's own end of the link.
+ * in the order of sending: the delay of a pair is constant. Its payload is the receiver's own end of the link.
  */
 import { addF64, getF64, getU32, toF64, toU32 } from "../memory";
 import { threefry } from "../kernels/random";
@@ -9,7 +9,7 @@ import { naturalLog } from "./math";
 import { postOverLink } from "./post";
 import { WAIT_MAX } from "./wheel";
 
-/** Purpose of the draws of Poisson clocks; the protocol's own, so that it may number 256 of them. */
+/** Random stream of Poisson clocks; the protocol's own, so that it may number 256 of them. */
 const WAITS: u32 = 0x81000000;
 
 /**
@@ -42,8 +42,8 @@ export function toTicks(c: u32, ms: f64): u32 {
 }
 /**
  * Exponential time until a Poisson clock fires, in ticks, at least one. Clocks forget nothing, as they are memoryless:
- * those of several links may be played as one that runs as many times as fast, and picks a link as it fires.
- * @param clock keeps draws of one node and tick apart, below 2^16
+ * those of several links may be run as one that runs as many times as fast, and picks a link as it fires.
+ * @param clock separates the random words of one node and tick, below 2^16
  */
 export function drawWait(c: u32, node: u32, clock: u32, meanMs: f64): u32 {
   const word = threefry(getU32(c, SEED), WAITS | clock, getU32(c, TICK), node);

@@ -19,7 +19,7 @@ import {
 export const COPY: u32 = 0x80;
 export const CONTROL: u32 = 0x40;
 
-/** Purpose of the draw of second copies. */
+/** Random stream of second copies. */
 const DUPLICATE: u32 = 0xe7000000;
 /** Entries at BANDWIDTH_AT; those of the direction first. */
 export const UP: u32 = 0;

@@ -16,7 +16,7 @@ import {
 } from "./context";
 import { RumorField } from "./names";
 
-/** Purposes of draws: lengths of sessions, the state at the start, the time of a trace's second use. */
+/** Random streams: lengths of sessions, the state at the start, the time of a trace's second use. */
 const SESSION: u32 = 0xe4000000;
 const BIRTH: u32 = 0xe5000000;
 const TRACE_SHIFT: u32 = 0xe6000000;
@@ -200,7 +200,7 @@ function lifeUntil(at: u32, ticks: u32, up: u32): u32 {
 }
 
 /**
- * A length drawn from a table by inversion, at least 1. Tables are finer towards the tail: entry 32 z + s
+ * A random length from a table by inversion, at least 1. Tables are finer towards the tail: entry 32 z + s
  * is the length that a share 2^-z (1 - s / 64) exceeds.
  */
 function sessionTicks(c: u32, node: u32, at: u32, table: u32): u32 {

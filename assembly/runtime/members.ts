@@ -7,24 +7,24 @@ import { drawBelow } from "../kernels/random";
 import { FIRST_KEY, NODES, PERIOD, SECOND_KEY, SEED, TICK, TURNS } from "./context";
 import { mixed } from "./short-random";
 
-/** Purposes of draws: partners of gossip and exchanges, and the phases of what is rarer than a period. */
+/** Random streams: partners of gossip and exchanges, and the phases of what is rarer than a period. */
 export const PARTNERS: u32 = 0xea000000;
 const PHASES: u32 = 0xec000000;
-/** What tells the phases of hasTurn from others. */
+/** Separates the phases of hasTurn from others. */
 const TURN_PHASE: u32 = 255;
 /** Slot of the partner of an exchange. */
 export const EXCHANGE: u32 = 200;
-/** Draws for one peer that will do. */
+/** Attempts to find one suitable peer. */
 export const ATTEMPTS: u32 = 24;
 
-/** Attempt number `attempt` of a draw in this tick. */
+/** Attempt number `attempt` of a random choice in this tick. */
 export function drawnMember(c: u32, purpose: u32, node: u32, attempt: u32): u32 {
   const key = purpose | (attempt << 18);
   const peer = drawBelow(getU32(c, SEED), key, getU32(c, TICK), node, getU32(c, NODES) - 1);
   return peer >= node ? peer + 1 : peer;
 }
 
-/** true in one of `periods` periods, at the node's own phase. @param what tells such phases apart */
+/** true in one of `periods` periods, at the node's own phase. @param what separates such phases */
 export function isDue(c: u32, node: u32, periods: u32, what: u32): bool {
   if (periods <= 1) return periods == 1;
   return mulHigh(phaseWord(c, what, node), periods) == duePhase(c, periods, what);
@@ -59,7 +59,7 @@ export function phaseWord(c: u32, what: u32, node: u32): u32 {
   return mixed(getU32(c, FIRST_KEY) ^ PHASES, getU32(c, SECOND_KEY), node, what) >>> 0;
 }
 
-/** true in one of `ratio` periods (rounded down), at a phase that is drawn for the node. */
+/** true in one of `ratio` periods (rounded down), at a random phase of the node. */
 export function hasTurn(c: u32, node: u32, ratio: f64): bool {
   return isDue(c, node, ratio < 1.0 ? 1 : toU32(ratio), TURN_PHASE);
 }

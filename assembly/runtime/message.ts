@@ -26,7 +26,7 @@ export function messageFlags(m: u32): u32 {
 export function messageDelay(m: u32): u32 {
   return (getU32(m, 2) >>> 8) & WAIT_MAX;
 }
-/** true when a message was held up on its way, so that its delay says nothing of the network's. */
+/** true when a message was held up on its way, so that its delay is not the network's latency. */
 export function hasWaited(m: u32): bool {
   return (getU32(m, 2) & WAITED) != 0;
 }

@@ -23,7 +23,7 @@ export function placeParked(c: u32): u32 {
   return append(c, list, getU32(c, MESSAGE_BYTES));
 }
 
-/** Opens the shard's list when a pause has ended. Messages whose nodes are still paused then form a new list. */
+/** Opens the shard's list when a pause is over. Messages whose nodes are still paused then form a new list. */
 export function openParked(c: u32): void {
   const list = parkedList(c);
   if (getU32(list, 0) == 0 || getU32(c, TICK) < getU32(list, RESUMES)) return;

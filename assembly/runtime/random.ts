@@ -1,6 +1,6 @@
 /**
- * Draws of the protocol itself. It numbers them as it likes, from 0 to 255: their range belongs to the one protocol that
- * runs. The same node, number and round give the same draw, whatever came before.
+ * Random numbers of the protocol itself. It numbers them as it likes, from 0 to 255: their range belongs to the one protocol that
+ * runs. The same node, number and round give the same value, whatever came before.
  */
 import { getU32, toF64 } from "../memory";
 import { drawBelow, threefry } from "../kernels/random";

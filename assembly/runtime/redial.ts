@@ -1,7 +1,7 @@
 /**
  * Links close when a node goes down. The nodes that dialled it dial another random node that is up and can be
  * dialled. A node that returns and finds its place taken does the same. A node accepts as many callers as it had at
- * the start; callers that are down make room.
+ * the start; callers that are down free their places.
  *
  * This file is used only when nodes can be down. mailbox.ts calls it before a node handles a message. HELLO gives the
  * new peer the index of its caller's half-link. Messages that are sent before it arrives have no index, so their
@@ -44,7 +44,7 @@ export function lastEndWith(c: u32, node: u32, peer: u32, named: u32): u32 {
   }
   return closed;
 }
-/** The other end says that there is no such link. */
+/** The other end reports that there is no such link. */
 export function closeEnd(c: u32, node: u32, peer: u32): void {
   const link = endWith(c, node, peer, NOWHERE_TO);
   if (link != NOWHERE_TO) closeLink(c, link);
@@ -77,7 +77,7 @@ export function redial(c: u32, node: u32, link: u32): u32 {
   return NOWHERE_TO;
 }
 
-/** Another node dialled this one. @param mirror the caller's end @returns false when the node has no room */
+/** Another node dialled this one. @param mirror the caller's end @returns false when the node has no free place */
 export function welcome(c: u32, node: u32, caller: u32, mirror: u32): bool {
   let link = endWith(c, node, caller, NOWHERE_TO);
   const end = endLink(c, node);

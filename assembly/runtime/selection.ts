@@ -1,6 +1,6 @@
 /**
  * Peers that are not chosen uniformly: neighbours by weight, peers by zone, the nearest of a few, peers by distance.
- * Each draw depends only on (node, tick), on both clocks. So the order of the draws does not change the peers.
+ * Each sample depends only on (node, tick), on both clocks. So the order of the samples does not change the peers.
  * Tables: src/simulator/network/selection.ts.
  */
 import { div32, getU32, mul32, mulHigh, setU32, toF64 } from "../memory";
@@ -18,14 +18,14 @@ const WEIGHTED: u32 = 1;
 const ZONES: u32 = 2;
 const NEAREST: u32 = 3;
 
-/** Purposes; the low byte is the slot, bits 8 .. 17 belong to drawBelow, 18 .. 27 count draws. */
+/** Purposes; the low byte is the slot, bits 8 .. 17 belong to drawBelow, 18 .. 27 count attempts. */
 const CHOICE: u32 = 0xf0000000;
 const MEMBER: u32 = 0xf1000000;
 const REST: u32 = 0xf2000000;
 const NOBODY: u32 = 0xffffffff;
-/** Draws of one slot, as many as ten bits number: then the slot stays empty. */
-const DRAWS: u32 = 1024;
-/** Draws from a row by its table; after that one over what is left of the row, which takes a pass. */
+/** Attempts for one slot, as many as ten bits can count: then the slot stays empty. */
+const ATTEMPTS: u32 = 1024;
+/** Attempts with the table of a row; after that one with the rest of the row, which takes a pass. */
 const ROW_SAMPLES: u32 = 64;
 const WORD_SPAN: f64 = 4294967296.0;
 
@@ -36,7 +36,7 @@ export function isSelecting(c: u32): bool {
 
 /**
  * Stores distinct peers, which chosenPeer and chosenEdge return.
- * @returns their number; less than `wanted` when a zone or a row has no more, or DRAWS draws found none
+ * @returns their number; less than `wanted` when a zone or a row has no more, or ATTEMPTS tries found none
  */
 export function chooseSelected(c: u32, node: u32, wanted: u32): u32 {
   if (getU32(c, GRAPH) == 1) return chooseEdges(c, node, wanted);
@@ -60,8 +60,8 @@ export function isListed(list: u32, count: u32, value: u32): bool {
 function pickAnyone(c: u32, node: u32, list: u32, slot: u32): u32 {
   const kind = getU32(c, SELECTION);
   if (kind == NEAREST) return nearest(c, node, slot, list, 0, getU32(c, NODES) - 1);
-  for (let draw: u32 = 0; draw < DRAWS; draw++) {
-    const purpose = (draw << 18) | slot;
+  for (let attempt: u32 = 0; attempt < ATTEMPTS; attempt++) {
+    const purpose = (attempt << 18) | slot;
     const peer = kind == ZONES ? zonePeer(c, node, purpose) : spatialPeer(c, node, purpose);
     if (peer != NOBODY && !isListed(list, slot, peer)) return peer;
   }
@@ -94,8 +94,8 @@ function chooseEdges(c: u32, node: u32, wanted: u32): u32 {
 function weightedEdge(c: u32, node: u32, slot: u32, row: u32, degree: u32): u32 {
   const edges = getU32(c, EDGES_AT);
   const table = getU32(c, SELECTION_AT) + (row << 3);
-  for (let draw: u32 = 0; draw < ROW_SAMPLES; draw++) {
-    const word = threefry(getU32(c, SEED), CHOICE | (draw << 18) | slot, drawTick(c), node);
+  for (let attempt: u32 = 0; attempt < ROW_SAMPLES; attempt++) {
+    const word = threefry(getU32(c, SEED), CHOICE | (attempt << 18) | slot, drawTick(c), node);
     const side = threefrySecond();
     const low = mul32(word, degree);
     if (low < degree && low < rejectBelow(degree)) continue;
@@ -140,8 +140,8 @@ function openPart(table: u32, edges: u32, count: u32, row: u32, edge: u32, side:
 }
 
 /**
- * The one with the shortest delay among CANDIDATES uniform draws that are not listed; of equals the
- * first drawn. On a graph draws and result are edges, else peers.
+ * The one with the shortest delay among CANDIDATES uniform samples that are not listed; of equals the
+ * first. On a graph samples and result are edges, else peers.
  */
 function nearest(c: u32, node: u32, slot: u32, list: u32, row: u32, count: u32): u32 {
   const candidates = getU32(c, CANDIDATES);
@@ -149,8 +149,8 @@ function nearest(c: u32, node: u32, slot: u32, list: u32, row: u32, count: u32):
   const targets = getU32(c, TARGETS_AT);
   let best = NOBODY;
   let shortest: u32 = NOBODY;
-  for (let draw: u32 = 0; draw < DRAWS && (draw < candidates || best == NOBODY); draw++) {
-    const purpose = CHOICE | (draw << 18) | slot;
+  for (let attempt: u32 = 0; attempt < ATTEMPTS && (attempt < candidates || best == NOBODY); attempt++) {
+    const purpose = CHOICE | (attempt << 18) | slot;
     let item = row + drawBelow(getU32(c, SEED), purpose, drawTick(c), node, count);
     if (!graph && item >= node) item++;
     if (isListed(list, slot, item)) continue;
@@ -164,7 +164,7 @@ function nearest(c: u32, node: u32, slot: u32, list: u32, row: u32, count: u32):
   return best;
 }
 
-/** The peer a drawn step away on ring or torus, NOBODY when the word has to be rejected. */
+/** The peer a random step away on ring or torus, NOBODY when the word has to be rejected. */
 function spatialPeer(c: u32, node: u32, purpose: u32): u32 {
   const nodes = getU32(c, NODES);
   const columns = nodes - 1;
@@ -186,7 +186,7 @@ function wrapped(a: u32, b: u32, size: u32): u32 {
   return a >= size - b ? a - (size - b) : a + b;
 }
 
-/** A uniform peer of a drawn zone: another data centre, another rack, the own rack; empty ones give way. */
+/** A uniform peer of a random zone: another data centre, another rack, the own rack; empty ones give way. */
 function zonePeer(c: u32, node: u32, purpose: u32): u32 {
   const seed = getU32(c, SEED);
   const tick = drawTick(c);

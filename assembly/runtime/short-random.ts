@@ -1,5 +1,5 @@
 /**
- * Draws of an event clock, of which each message needs some: a mix of the trial's keys, the tick and two words, a
+ * Random words of an event clock, of which each message needs some: a mix of the trial's keys, the tick and two words, a
  * third of the work of a Threefry word. Like that word, it depends on what it is for alone.
  */
 import { getU32, mul32, mulHigh } from "../memory";
@@ -33,7 +33,7 @@ export function postWord(c: u32, from: u32, purpose: u32): u32 {
   return mixed(firstKey(c), secondKey(c) ^ mul32(purpose, 0xc2b2ae35), from, POST_NUMBERS | getU32(c, POSTED)) >>> 0;
 }
 
-/** An unbiased draw below `bound`. @param b its bits 8 .. 17 count attempts */
+/** An unbiased random number below `bound`. @param b its bits 8 .. 17 count attempts */
 export function mixedBelow(first: u32, second: u32, a: u32, b: u32, bound: u32): u32 {
   let attempt: u32 = 0;
   while (true) {

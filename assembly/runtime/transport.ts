@@ -143,7 +143,7 @@ function slowTicksOf(c: u32, node: u32): u32 {
   return longest;
 }
 
-/** The departure of a message over a connection. @param isResent true: the steps have drawn the loss of one segment */
+/** The departure of a message over a connection. @param isResent true: the steps have applied the loss of one segment */
 function overConnection(c: u32, from: u32, to: u32, size: f64, latency: u32, slow: u32, link: u32, isResent: bool): u32 {
   const left = leaveUplink(c, from, size);
   if (left == FULL) return DROPPED;

@@ -5,13 +5,13 @@ import { addF64, getF64, getU32, setF64, toF64 } from "../memory";
 import { threefry } from "../kernels/random";
 import { CELLS_AT, FIRST_CELLS_AT, LAST_CELLS_AT, NODES, ORIGIN, SEED } from "./context";
 
-/** Purpose of the draw of a node's first value. */
+/** Random stream of a node's first value. */
 const VALUE: u32 = 0x38000000;
 /** Kinds of first values; see src/protocols/shared/aggregation.ts. */
 const PEAK: u32 = 1;
 const LINEAR: u32 = 2;
 
-/** uniform: drawn from (0, 1); peak: 1 at the origin, else 0; linear: (node + 0.5) / nodes. */
+/** uniform: random in (0, 1); peak: 1 at the origin, else 0; linear: (node + 0.5) / nodes. */
 export function firstValue(c: u32, kind: u32, node: u32): f64 {
   if (kind == PEAK) return node == getU32(c, ORIGIN) ? 1.0 : 0.0;
   if (kind == LINEAR) return (toF64(node) + 0.5) / toF64(getU32(c, NODES));
@@ -33,7 +33,7 @@ export function raiseCell(c: u32, cell: u32, value: f64): void {
 export function firstCell(c: u32, cell: u32): f64 {
   return getF64(getU32(c, FIRST_CELLS_AT), cell);
 }
-/** A cell of all nodes as the last round ended. */
+/** A cell of all nodes at the end of the last round. */
 export function lastCell(c: u32, cell: u32): f64 {
   return getF64(getU32(c, LAST_CELLS_AT), cell);
 }

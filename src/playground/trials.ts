@@ -5,7 +5,7 @@ import type { Backend } from "../shared/kernels/backend.js";
 import { PROGRESS_INFORMED } from "../simulator/engine/control.js";
 import { runInline } from "../simulator/engine/inline.js";
 import type { TrialPlan } from "../simulator/engine/plan.js";
-import { prepareTrial, withRoom, type Prepared } from "../simulator/engine/prepare.js";
+import { prepareTrial, withCapacity, type Prepared } from "../simulator/engine/prepare.js";
 import type { TrialResult } from "../simulator/engine/trial-run.js";
 import { recordTrial } from "../simulator/microscope/record-trial.js";
 import type { BackendName, Scenario } from "../simulator/scenario/scenario.js";
@@ -24,7 +24,7 @@ export type OnProgress = (share: number, isLinear: boolean) => void;
 export class Trials {
   readonly #scenario: Scenario;
   #prepared: Prepared | undefined;
-  #room = 1;
+  #capacity = 1;
   #isTraced = false;
 
   constructor(scenario: Scenario) {
@@ -39,19 +39,19 @@ export class Trials {
   /** On the fastest path, as the command line times it. */
   run(name: BackendName, seed: number): Promise<TrialResult> {
     const settings = this.#scenario;
-    return withRoom(async (room) => {
-      const prepared = this.#prepare(room, false);
+    return withCapacity(async (capacity) => {
+      const prepared = this.#prepare(capacity, false);
       const backend = await this.#backend(name, prepared);
       return runInline({ ...prepared, settings, backend }, seed, { now });
-    }, this.#room);
+    }, this.#capacity);
   }
 
   /** The first seed, message by message. */
   trace(onProgress: OnProgress): Promise<{ result: TrialResult; film: Film }> {
     const settings = this.#scenario;
     const { protocol, nodes, stop, clock, seed } = settings;
-    return withRoom(async (room) => {
-      const prepared = this.#prepare(room, true);
+    return withCapacity(async (capacity) => {
+      const prepared = this.#prepare(capacity, true);
       const { plan, memory } = prepared;
       const plain = await this.#backend("wasm", prepared);
       const isRumor = plan.protocolFields.includes("since") && protocol.knows === undefined;
@@ -71,13 +71,13 @@ export class Trials {
       camera?.look(context, last, true);
       const film = camera?.film() ?? rumorFilm(settings, prepared, result.series.time.at(-1) ?? 0);
       return { result, film };
-    }, this.#room);
+    }, this.#capacity);
   }
 
-  #prepare(room: number, observe: boolean): Prepared {
-    if (room !== this.#room || observe !== this.#isTraced) this.#prepared = undefined;
-    [this.#room, this.#isTraced] = [room, observe];
-    return (this.#prepared ??= prepareTrial({ ...this.#scenario, observe, room }));
+  #prepare(capacity: number, observe: boolean): Prepared {
+    if (capacity !== this.#capacity || observe !== this.#isTraced) this.#prepared = undefined;
+    [this.#capacity, this.#isTraced] = [capacity, observe];
+    return (this.#prepared ??= prepareTrial({ ...this.#scenario, observe, capacity }));
   }
 
   async #backend(name: BackendName, { memory }: Prepared): Promise<Backend> {

@@ -15,7 +15,7 @@ import { commandLine, parseAddress } from "../../src/report/playground/address.j
 import { shellWords } from "../../src/shared/shell.js";
 import { wasmBackend, compileWasm } from "../../src/shared/kernels/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
-import { prepareTrial, withRoom } from "../../src/simulator/engine/prepare.js";
+import { prepareTrial, withCapacity } from "../../src/simulator/engine/prepare.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import { hearsayHere } from "../cli/in-process.js";
 import {
@@ -115,8 +115,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     for (const { id } of protocols) {
       const settings = { protocol: id, nodes, seed: 3, stop: { maxRounds } };
       const scenario = await resolveScenario([{ settings, label: String }]).build();
-      expected[id] = await withRoom((room) => {
-        const prepared = prepareTrial({ ...scenario, observe: false, room });
+      expected[id] = await withCapacity((capacity) => {
+        const prepared = prepareTrial({ ...scenario, observe: false, capacity });
         const backend = wasmBackend(compileWasm(), prepared.memory);
         return Promise.resolve(runInline({ ...prepared, backend, settings: scenario }, 3).digest);
       });

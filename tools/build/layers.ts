@@ -116,6 +116,7 @@ export const LAYERS: readonly Layer[] = [
     folder: "src/simulator/run/",
     may: [
       ...simulator("workers", "programs", "engine", "scenario", "compile", "metrics", "network"),
+      ...simulator("microscope"),
       ...PROTOCOLS,
       RECORDS,
       SHARED,

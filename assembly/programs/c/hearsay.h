@@ -2,7 +2,7 @@
  * A node of hearsay in C: include this file once, write start, message and timer, and build with
  *   clang --target=wasm32 -mbulk-memory -O2 -nostdlib -Wl,--no-entry,--export=__global_base,--export=__data_end \
  *     -o node.wasm node.c
- * The two exports say where all variables lie, so that a million nodes fit; a program with a heap leaves them out.
+ * The two exports declare where all variables lie, so that a million nodes fit; a program with a heap leaves them out.
  * Times are microseconds of simulated time. Version 1 of the interface.
  */
 #ifndef HEARSAY_H
@@ -41,8 +41,8 @@ HEARSAY_IMPORT("log") void hearsay_log(const char *text, uint32_t length);
 #ifndef HEARSAY_OWN_BUFFER
 extern uint8_t __heap_base;
 HEARSAY_EXPORT("buffer") void *hearsay_buffer(uint32_t length) {
-  uint32_t room = __builtin_wasm_memory_size(0) * 65536 - (uint32_t)&__heap_base;
-  return length <= room ? &__heap_base : 0;
+  uint32_t space = __builtin_wasm_memory_size(0) * 65536 - (uint32_t)&__heap_base;
+  return length <= space ? &__heap_base : 0;
 }
 #endif
 

@@ -16,7 +16,7 @@ static uint32_t other(void) {
   return peer + (peer >= self);
 }
 
-static void tell(uint32_t peer, uint8_t kind, uint32_t subject, uint32_t version) {
+static void send_to(uint32_t peer, uint8_t kind, uint32_t subject, uint32_t version) {
   uint8_t bytes[5] = {kind, subject, subject >> 8, version, version >> 8};
   send(peer, bytes, sizeof bytes, DATAGRAM);
 }
@@ -25,7 +25,7 @@ static void learn(uint32_t subject, uint32_t version) {
   if (subject == self || version <= versions[subject]) return;
   if ((version ^ versions[subject]) & 1) report(version & 1 ? DOWN : UP, subject);
   versions[subject] = version;
-  for (uint32_t i = 0; i < fanout; i++) tell(other(), NEWS, subject, version);
+  for (uint32_t i = 0; i < fanout; i++) send_to(other(), NEWS, subject, version);
 }
 
 void start(uint32_t id, uint32_t count) {
@@ -45,13 +45,13 @@ void timer(uint32_t id) {
   }
   asked = other();
   answered = 0;
-  tell(asked, PING, 0, 0);
+  send_to(asked, PING, 0, 0);
   set_timer(TIMEOUT, patience);
   set_timer(NEXT, period);
 }
 
 void message(uint32_t from, const uint8_t *at, uint32_t length, uint32_t how) {
-  if (at[0] == PING) tell(from, ANSWER, 0, 0);
+  if (at[0] == PING) send_to(from, ANSWER, 0, 0);
   if (at[0] == ANSWER && from == asked) answered = 1;
   if (at[0] == ANSWER && versions[from] & 1) learn(from, versions[from] + 1);
   if (at[0] == NEWS) learn(at[1] | at[2] << 8, at[3] | at[4] << 8);

@@ -10,9 +10,9 @@
 static pittacus_gossip_t *gossip;
 static uint32_t self, news;
 static struct { uint32_t from, length; const uint8_t *at; } inbox;
-static uint8_t room[65536];
+static uint8_t inbox[65536];
 
-HEARSAY_EXPORT("buffer") void *hearsay_buffer(uint32_t length) { return length <= sizeof room ? room : 0; }
+HEARSAY_EXPORT("buffer") void *hearsay_buffer(uint32_t length) { return length <= sizeof inbox ? inbox : 0; }
 
 static struct sockaddr_in address(uint32_t node) {
   struct sockaddr_in addr = {.sin_family = AF_INET, .sin_port = htons(7000), .sin_addr.s_addr = htonl(node + 1)};

@@ -175,7 +175,7 @@ let activeGained = 0;
 
 /**
  * splitAddUnseen for two generations of a filter. A hash is new when neither contains it; it is inserted into the
- * active one. It stops when `room` hashes were new to the active filter.
+ * active one. It stops when `capacity` hashes were new to the active filter.
  * @returns number of handled hashes; rotatingGained returns the number that was new to the active filter
  */
 export function rotatingAdd(
@@ -184,14 +184,14 @@ export function rotatingAdd(
   blocks: number,
   hashesAt: number,
   count: number,
-  room: number,
+  capacity: number,
   resultAt: number,
 ): number {
   const words = u32;
   const hashes = hashesAt >>> 2;
   activeGained = 0;
   let i = 0;
-  for (; i < count && activeGained < room; i++) {
+  for (; i < count && activeGained < capacity; i++) {
     const low = words[hashes + 2 * i]! | 0;
     const high = words[hashes + 2 * i + 1]!;
     const fresh = addToBlock(splitBlock(activeAt >>> 2, blocks, high), low);

@@ -1,4 +1,4 @@
-/** When the bits that say who is awake are written; see assembly/runtime/awake.ts. */
+/** When the bits of the awake nodes are written; see assembly/runtime/awake.ts. */
 import { NEVER } from "./environment.js";
 import type { TrialRun } from "./trial-run.js";
 

@@ -189,7 +189,7 @@ describe("the plan of an environment", () => {
 
 describe("ticks 0 to 19", () => {
   /** A digit for each tick. */
-  const course = (at: (tick: number) => number): string =>
+  const byTick = (at: (tick: number) => number): string =>
     Array.from({ length: 20 }, (_, tick) => at(tick).toString(36)).join("");
 
   it("have outages that last, are announced, and take the state of nodes", () => {
@@ -200,26 +200,26 @@ describe("ticks 0 to 19", () => {
         outage({ from: 18 }),
       ],
     });
-    expect(course((tick) => outagesAt(plan, "down", tick))).toBe("00222000011000011044");
-    expect(course((tick) => noticedAt(plan, tick))).toBe("02000001100001100001");
-    expect(course((tick) => forgettingAt(plan, tick))).toBe("00200000010000010000");
-    expect(course((tick) => outagesAt(plan, "paused", tick))).toBe("0".repeat(20));
+    expect(byTick((tick) => outagesAt(plan, "down", tick))).toBe("00222000011000011044");
+    expect(byTick((tick) => noticedAt(plan, tick))).toBe("02000001100001100001");
+    expect(byTick((tick) => forgettingAt(plan, tick))).toBe("00200000010000010000");
+    expect(byTick((tick) => outagesAt(plan, "paused", tick))).toBe("0".repeat(20));
   });
 
   it("have an outage that begins anew in each tick", () => {
     const again = outage({ from: 17, until: 18, every: 1, notice: 3 }, { stateLost: true });
     const plan = planOf({ outages: [again] });
-    expect(course((tick) => outagesAt(plan, "down", tick))).toBe("00000000000000000111");
-    expect(course((tick) => noticedAt(plan, tick))).toBe("00000000000000111000");
-    expect(course((tick) => forgettingAt(plan, tick))).toBe("00000000000000000111");
+    expect(byTick((tick) => outagesAt(plan, "down", tick))).toBe("00000000000000000111");
+    expect(byTick((tick) => noticedAt(plan, tick))).toBe("00000000000000111000");
+    expect(byTick((tick) => forgettingAt(plan, tick))).toBe("00000000000000000111");
   });
 
   it("have pauses, of which the first to end counts", () => {
     const pauses = [pause({ from: 1, until: 7 }), pause({ from: 3, until: 5, every: 10 })];
     const plan = planOf({ outages: [outage({ from: 0, until: 2 }), ...pauses] });
     expect(pausingOutages(plan)).toBe(0b110);
-    expect(course((tick) => outagesAt(plan, "paused", tick))).toBe("02266220000004400000");
-    expect(course((tick) => pausedUntil(plan, tick))).toBe("0775577000000ff00000");
+    expect(byTick((tick) => outagesAt(plan, "paused", tick))).toBe("02266220000004400000");
+    expect(byTick((tick) => pausedUntil(plan, tick))).toBe("0775577000000ff00000");
   });
 
   it("have partitions", () => {
@@ -227,8 +227,8 @@ describe("ticks 0 to 19", () => {
       return { from: { ms: 2 * from }, until: { ms: 2 * until }, first: 1, end };
     };
     const plan = planOf({ partitions: [cut(2, 5, 4), cut(5, 7, 8)] });
-    expect(course((tick) => cutAt(plan, tick)[0])).toBe("00111110000000000000");
-    expect(course((tick) => cutAt(plan, tick)[1])).toBe("00444880000000000000");
+    expect(byTick((tick) => cutAt(plan, tick)[0])).toBe("00111110000000000000");
+    expect(byTick((tick) => cutAt(plan, tick)[1])).toBe("00444880000000000000");
   });
 });
 

@@ -18,17 +18,17 @@ const CHUNK_HEADER_BYTES = 16;
 /** Messages of a chunk, and bytes up to which it may have more than the fewest. */
 const CHUNK_MESSAGES_MIN = 4;
 const CHUNK_MESSAGES = 32;
-const CHUNK_ROOM_BYTES = 1024;
+const CHUNK_BYTES_USUAL = 1024;
 /**
  * In long lists a chunk is larger, because each jump to another chunk waits for memory. In short lists a large chunk
  * would stay empty. So a chunk has this part of a list, up to a maximum of bytes.
  */
 const PARTS_OF_LIST = 8;
-const LONG_ROOM_BYTES = 16_384;
+const LONG_LIST_BYTES = 16_384;
 /** Larger messages belong to large rows. More of them than CHUNK_MESSAGES would not fit into the first cache with these. */
 const SMALL_MESSAGE_BYTES = 128;
 /** A chunk of contacts is run as one block of up to 512. It is written again while it is still in the cache. */
-const SORTED_ROOM_BYTES = 4080;
+const SORTED_LIST_BYTES = 4080;
 /** From here on the messages of shards differ little by chance. */
 const LARGE_SHARD_NODES = 2 ** 15;
 /** Messages one may follow from another in a tick's worth of traffic: call, answer, last word. */
@@ -75,7 +75,8 @@ export function planMessages(
   const owed = wheel.isByStretch && workers > 1 ? CHUNKS_OWED : 0;
   // A list needs a chunk for its first message: no more chunks than lists, nor than messages.
   const poolBytes = rooms.map(
-    (room) => (Math.ceil(room / chunkMessages) + Math.min(room, used) + owed) * chunkBytes,
+    (capacity) =>
+      (Math.ceil(capacity / chunkMessages) + Math.min(capacity, used) + owed) * chunkBytes,
   );
   const lists = (name: string, count: number, meaning: string): FieldSpec => {
     return { name, type: "u32", count: (count * LIST_BYTES) / 4, meaning };
@@ -111,16 +112,16 @@ function stretchPlaces({ windowTicks, longest }: Wheel): FieldSpec {
 
 /** Messages of a chunk. @param length of a list, in messages */
 function chunkSize(messageBytes: number, length: number, isByStretch: boolean): number {
-  const few = Math.min(CHUNK_MESSAGES, Math.floor(CHUNK_ROOM_BYTES / messageBytes));
-  const room = isByStretch ? SORTED_ROOM_BYTES : LONG_ROOM_BYTES;
-  const many = Math.min(length / PARTS_OF_LIST, room / messageBytes);
+  const few = Math.min(CHUNK_MESSAGES, Math.floor(CHUNK_BYTES_USUAL / messageBytes));
+  const capacity = isByStretch ? SORTED_LIST_BYTES : LONG_LIST_BYTES;
+  const many = Math.min(length / PARTS_OF_LIST, capacity / messageBytes);
   const most = messageBytes > SMALL_MESSAGE_BYTES ? CHUNK_MESSAGES : Infinity;
   return Math.max(CHUNK_MESSAGES_MIN, few, Math.floor(Math.min(many, most)));
 }
 
 /**
- * Part of all messages for which a worker has room: the part of its shards, and more for chance. On a graph, or when peers
- * are selected, one shard may contain all hubs. Then each worker with a shard has room for all messages.
+ * Share of all messages that a worker can hold: that of its shards, and a margin. On a graph, or when peers
+ * are selected, one shard may contain all hubs. Then each worker with a shard can hold all messages.
  */
 function shareOf(settings: TrialSettings, wheel: Wheel, worker: number): number {
   const { protocol, nodes, workers, network } = settings;
@@ -134,7 +135,7 @@ function shareOf(settings: TrialSettings, wheel: Wheel, worker: number): number 
 
 /** Messages that may have to be stored at once. */
 function messagesMax(settings: TrialSettings, asked: ProtocolSettings, wheel: Wheel): number {
-  const { clock, nodes, workers, room = 1 } = settings;
+  const { clock, nodes, workers, capacity = 1 } = settings;
   const { stretch, shards } = wheel;
   const { perTick, inFlight } = trafficBounds(settings, asked, wheel.paused);
   const timers = clock.timer === "periodic" ? 0 : nodes;
@@ -142,7 +143,7 @@ function messagesMax(settings: TrialSettings, asked: ProtocolSettings, wheel: Wh
   // began, all of it was under way.
   const others = Math.min(perTick * stretch, inFlight) * (1 - 1 / Math.min(workers, shards));
   const read = clock.kind === "round" ? perTick : others;
-  return (inFlight + perTick + read + 2 * timers) * room;
+  return (inFlight + perTick + read + 2 * timers) * capacity;
 }
 
 /** Lists of one worker that may hold messages at once. */
@@ -167,7 +168,7 @@ function trafficBounds(
   paused: number,
 ): TrafficBounds {
   const { protocol, network, nodes } = settings;
-  // Twice what resending adds to a delay in the mean, so that chance has room.
+  // Twice what resending adds to a delay in the mean, as a margin.
   const delayTicksMax = asked.delayTicksMax + Math.ceil(2 * planResends(settings).mean);
   const longest = protocol.traffic({ ...asked, delayTicksMax });
   const usual = protocol.traffic({ ...asked, delayTicksMax: delayTicksMax - paused });

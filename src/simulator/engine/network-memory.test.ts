@@ -44,7 +44,7 @@ it("has the links that a node dialled before those of its callers, each with its
   ]);
 });
 
-it("plays a round of an overlay between two rounds, from the same views in each trial", async () => {
+it("runs a round of an overlay between two rounds, from the same views in each trial", async () => {
   const nodes = 70;
   const partitions = [{ from: { rounds: 2 }, until: { rounds: 4 }, first: 10, end: 30 }];
   const lines: string[] = [];

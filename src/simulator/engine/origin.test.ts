@@ -12,7 +12,7 @@ import { eachHit } from "./outage-hits.js";
 const SEEDS = Array.from({ length: 60 }, (_, seed) => seed);
 const range = (first: number, end: number) => ({ kind: "range", first, end }) as const;
 
-/** "0:3 2:1": each origin that the seeds draw, and the number of nodes that it reaches. */
+/** "0:3 2:1": each origin that the seeds choose, and the number of nodes that it reaches. */
 function originsOf(network: Network): string {
   const all = SEEDS.map((seed) => Object.values(pickOrigin(network, seed)).join(":"));
   return [...new Set(all)].sort().join(" ");

@@ -7,7 +7,7 @@ import type { Network, Topology } from "../network/network.js";
 import { zoneSizes } from "../network/zones.js";
 import { eachHit } from "./outage-hits.js";
 
-/** Purpose of the draw of the origin. */
+/** Random stream that chooses the origin. */
 const ORIGIN_STREAM = 0x37000000;
 
 export interface Origin {
@@ -16,11 +16,11 @@ export interface Origin {
   readonly reachable: number;
 }
 
-/** After this number of draws without success there is no node to start from. */
+/** After this number of attempts without success there is no node to start from. */
 const ATTEMPTS_MAX = 100_000;
 
 /**
- * A node drawn by the seed that is up at the start; on a graph one that has a neighbour.
+ * A random node that is up at the start; on a graph one that has a neighbour.
  * @throws InputError when outages or a trace leave none up
  */
 export function pickOrigin(network: Network, seed: number): Origin {

@@ -4,7 +4,7 @@ import { threefry } from "../../shared/kernels/random.js";
 import type { Outage } from "../network/network.js";
 import type { ZoneSizes } from "../network/zones.js";
 
-/** Purpose of the draw; the low byte numbers the outage. */
+/** Random stream of outages; the low byte numbers the outage. */
 export const OUTAGE_STREAM = 0xe8000000;
 
 export interface Place {

@@ -39,7 +39,7 @@ function overlay(nodes: number): Network["topology"] {
 const SURROUNDINGS: Readonly<Record<string, (nodes: number) => Partial<Network>>> = {
   "constant delays": () => ({}),
   "long delays": () => ({ latency: { kind: "constant", ms: 700 } }),
-  "drawn delays": () => ({ latency: { kind: "quantiles", quantilesMs: times(3, 40, 300) } }),
+  "random delays": () => ({ latency: { kind: "quantiles", quantilesMs: times(3, 40, 300) } }),
   losses: () => ({ lossRatio: 0.15 }),
   zones: () => ({
     zones: { dcs: 2, racks: 1 },
@@ -116,7 +116,7 @@ function randomSettings(name: string, samples: Random, index: number): TrialSett
     ...SURROUNDINGS[name]!(nodes),
   };
   const isTimed = isEvent || network.environment !== undefined;
-  const options = { observe: samples.below(4) === 0, room: samples.oneOf([1, 1, 4]) };
+  const options = { observe: samples.below(4) === 0, capacity: samples.oneOf([1, 1, 4]) };
   const given = { ...model, ...options, nodes, network, ...(isTimed ? { clock } : {}) };
   return settingsOf(given, samples.oneOf([1, 1, 2, 3, 7]));
 }
@@ -168,7 +168,7 @@ describe("whole plans", () => {
 
 describe("a plan", () => {
   const network = (more: Partial<Network>): Network => ({ ...completeGraph(100), ...more });
-  const sampled = network(SURROUNDINGS["drawn delays"]!(100));
+  const sampled = network(SURROUNDINGS["random delays"]!(100));
   const uplink = { uplinkKbps: 9000, downlinkKbps: 0, queueMs: 100 };
 
   it.each<[string, TrialPlan["path"], Partial<InlineOptions>]>([
@@ -177,9 +177,9 @@ describe("a plan", () => {
     ["a traced trial", "mailbox", { observe: true }],
     ["zones", "mailbox", { network: network({ zones: { dcs: 2, racks: 1 } }) }],
     ["nodes that stop", "mailbox", { parameters: { activeRounds: 1 } }],
-    ["a drawn fanout", "mailbox", { parameters: { fanoutMean: 1 } }],
+    ["a random fanout", "mailbox", { parameters: { fanoutMean: 1 } }],
     ["events", "contacts", { clock: EVENTS }],
-    ["drawn delays", "contacts", { clock: EVENTS, network: sampled }],
+    ["random delays", "contacts", { clock: EVENTS, network: sampled }],
     ["two calls", "mailbox", { clock: EVENTS, parameters: { fanout: 2 } }],
     ["events with losses", "mailbox", { clock: EVENTS, network: network({ lossRatio: 0.1 }) }],
     ["Poisson timers", "mailbox", { clock: { ...EVENTS, timer: "poisson" } }],
@@ -188,17 +188,17 @@ describe("a plan", () => {
       "mailbox",
       { clock: EVENTS, network: network({ environment: { ...CALM, bandwidth: uplink } }) },
     ],
-  ])("plays %s as %s", (_, path, options) => {
+  ])("runs %s as %s", (_, path, options) => {
     expect(planOf(options).path).toBe(path);
   });
 
-  it("has the cumulative Poisson probabilities of a drawn fanout", () => {
+  it("has the cumulative Poisson probabilities of a random fanout", () => {
     const { fanoutTable, fanout } = planOf({ parameters: { fanoutMean: 1 } });
     const shares = fanoutTable.map((words) => (words / 2 ** 32) * Math.E);
     expect(shares.slice(0, 4).map((share) => share.toFixed(6))).toEqual(
       [1, 2, 2.5, 8 / 3].map((share) => share.toFixed(6)),
     );
-    // More than 12 peers are drawn less often than once in 2^32.
+    // More than 12 peers are chosen less often than once in 2^32.
     expect([fanout, fanoutTable.length, fanoutTable.at(-1)]).toEqual([13, 13, 0xffffffff]);
     expect(planOf({ parameters: { fanoutMean: 1 }, nodes: 9 }).fanout).toBe(8);
     expect(planOf({ parameters: { fanoutMean: 32 } }).fanout).toBe(64);
@@ -234,13 +234,13 @@ describe("a plan", () => {
     );
   });
 
-  it("halves the room of a model over links until the trial fits, down to a sixteenth", () => {
+  it("halves the capacity of a model over links until the trial fits, down to a sixteenth", () => {
     const given = { protocol: "gossipsub", nodes: 100, clock: EVENTS };
     const settings = settingsOf({ ...given, network: network({ topology: graph(100, 6) }) });
-    const messagesOf = (inFlight: number, room = 1, needsLinks = true): number | string => {
+    const messagesOf = (inFlight: number, capacity = 1, needsLinks = true): number | string => {
       const traffic = () => ({ perTick: 0, inFlight });
       const protocol = { ...settings.protocol, needsLinks, traffic };
-      const plan = orRefusal(() => planTrial({ ...settings, protocol, room }));
+      const plan = orRefusal(() => planTrial({ ...settings, protocol, capacity }));
       if (typeof plan === "string") return "refused";
       return Math.floor(plan.fields["messagePool"]!.bytes / plan.messageBytes / 1e7) * 1e7;
     };
@@ -294,7 +294,7 @@ it.each([
   expect(contactCut(nodes, workers).shards).toBe(shards);
 });
 
-it("gives each worker room for the messages of its own shards", () => {
+it("gives each worker memory for the messages of its own shards", () => {
   const options = { protocol: "push-sum", nodes: 1e6, clock: EVENTS };
   const [whole] = planOf(options).poolBytes;
   const shares = (workers: number): number[] =>

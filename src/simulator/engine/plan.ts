@@ -60,7 +60,7 @@ export interface TrialPlan extends ShardCut {
   readonly workers: number;
   readonly parameters: readonly number[];
   readonly fanout: number;
-  /** Thresholds of a drawn fanout; empty = exactly `fanout`. */
+  /** Thresholds of a random fanout; empty = exactly `fanout`. */
   readonly fanoutTable: readonly number[];
   readonly lossBelow: number;
   readonly clock: TrialSettings["clock"];
@@ -123,7 +123,7 @@ export interface TrialPlan extends ShardCut {
 export const CONTEXT_WORDS = 448;
 /** Counter tables of one worker: a ring of rounds, so that a table is read long before its reuse. */
 export const COUNT_RING = 4;
-/** Drawn fanouts are cut here; the chance of more is below 1e-7 for the largest mean allowed. */
+/** Random fanouts are cut here; the chance of more is below 1e-7 for the largest mean allowed. */
 const FANOUT_SAMPLED_MAX = 64;
 /** Contacts have a receiver, and a word of sender, place in the stretch and kind; see assembly/runtime/contact-words.ts. */
 const CONTACT_BYTES = 8;
@@ -135,8 +135,8 @@ export function stepsPerRound(clock: "round" | "event"): number {
   return clock === "round" ? 1 : WINDOWS_PER_PERIOD;
 }
 
-/** Smallest part of the room for messages that a protocol states. */
-const ROOM_MIN = 1 / 16;
+/** Smallest part of the capacity for messages that a protocol states. */
+const CAPACITY_MIN = 1 / 16;
 
 /** @throws InputError when the trial would not fit into WebAssembly memory. */
 export function planTrial(settings: TrialSettings): TrialPlan {
@@ -149,15 +149,19 @@ export function planTrial(settings: TrialSettings): TrialPlan {
 }
 
 /**
- * Protocols that send over links state room for messages on all links at once. Where that is more than a memory can hold, they
- * get a part of it: most trials need less than a tenth.
+ * Protocols that send over links declare a capacity for messages on all links at once. Where a memory cannot hold that,
+ * they get a part of it: most trials need less than a tenth.
  */
 function planFitting(settings: TrialSettings): TrialPlan {
   let plan = planAnySize(settings);
-  const { protocol, room: asked = 1 } = settings;
+  const { protocol, capacity: asked = 1 } = settings;
   if (protocol.needsLinks !== true || asked !== 1) return plan;
-  for (let room = 1 / 2; plan.memoryBytes > MEMORY_LIMIT_BYTES && room >= ROOM_MIN; room /= 2) {
-    plan = planAnySize({ ...settings, room });
+  for (
+    let capacity = 1 / 2;
+    plan.memoryBytes > MEMORY_LIMIT_BYTES && capacity >= CAPACITY_MIN;
+    capacity /= 2
+  ) {
+    plan = planAnySize({ ...settings, capacity });
   }
   return plan;
 }
@@ -479,7 +483,12 @@ function tickMachine(settings: TrialSettings, machine: TickMachine): FieldSpec[]
     { name: "counts", type: "f64", count: COUNT_RING * COUNTERS * workers, meaning: "counters" },
     { name: "gains", type: "f64", count: gains, meaning: "nodes informed, by tick of a step" },
     // For each slot the peers, the lost pushes and the lost replies.
-    { name: "scratch", type: "u8", count: 3 * slots * BLOCK_BYTES * workers, meaning: "draws" },
+    {
+      name: "scratch",
+      type: "u8",
+      count: 3 * slots * BLOCK_BYTES * workers,
+      meaning: "random words",
+    },
     { name: "cells", type: "f64", count: 2 * cells * shards, meaning: "two rounds, by shard" },
     { name: "allCells", type: "f64", count: 2 * cells, meaning: "first and last round" },
     { name: "lists", type: "u32", count: 128 * workers, meaning: "peers and edges of one action" },

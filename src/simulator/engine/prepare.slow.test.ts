@@ -1,4 +1,4 @@
-/** Room for messages: it grows where a trial needs more, changes no result, and has a limit. */
+/** The capacity for messages: it grows where a trial needs more, changes no result, and has a limit. */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor } from "../../../bench/inline-trial.js";
 import { smallScenario } from "../../../test/small-trial.js";
@@ -11,9 +11,9 @@ import { runInline } from "./inline.js";
 import { reserveBytes } from "./reserve.js";
 import { writeNetwork } from "./network-memory.js";
 import { planTrial } from "./plan.js";
-import { prepareTrial, withRoom } from "./prepare.js";
+import { prepareTrial, withCapacity } from "./prepare.js";
 
-describe("room for messages", () => {
+describe("the capacity for messages", () => {
   // Each node sends to all its neighbours in one round, and the declaration expects next to nothing.
   const understated = async (nodes: number, degree: number) => {
     const traffic = () => ({ perTick: 1, inFlight: 0 });
@@ -38,20 +38,20 @@ describe("room for messages", () => {
     expect(() => digestOf(settings, createMemory(plan.memoryBytes))).toThrow(MailboxesFull);
   });
 
-  it("has a reserve that doubles with the room", async () => {
+  it("has a reserve that doubles with the capacity", async () => {
     const { settings } = await understated(100, 4);
-    const [usual, doubled] = [1, 2].map((room) =>
-      reserveBytes(planTrial({ ...settings, room }), room),
+    const [usual, doubled] = [1, 2].map((capacity) =>
+      reserveBytes(planTrial({ ...settings, capacity }), capacity),
     );
     expect(doubled).toBe(2 * usual!);
   });
 
   it("changes no result", async () => {
-    const digests = [1, 4].map(async (room) => {
+    const digests = [1, 4].map(async (capacity) => {
       const executor = await inlineExecutor("wasm", {
         protocol: "rumor-mongering",
         nodes: 500,
-        room,
+        capacity,
       });
       return executor.runTrial(1).digest;
     });
@@ -60,13 +60,13 @@ describe("room for messages", () => {
   });
 
   it("has a limit, for messages that multiply without end", async () => {
-    const rooms: number[] = [];
-    const runTrial = (room: number): Promise<never> => {
-      rooms.push(room);
+    const capacities: number[] = [];
+    const runTrial = (capacity: number): Promise<never> => {
+      capacities.push(capacity);
       return Promise.reject(new MailboxesFull("mailboxes full"));
     };
-    await expect(withRoom(runTrial)).rejects.toThrow("mailboxes full");
-    expect(rooms).toEqual([1, 2, 4, 8, 16]);
+    await expect(withCapacity(runTrial)).rejects.toThrow("mailboxes full");
+    expect(capacities).toEqual([1, 2, 4, 8, 16]);
   });
 
   it("is a part of what the protocol states, where all of it would not fit into memory", async () => {
@@ -74,7 +74,7 @@ describe("room for messages", () => {
     const { protocol, ...settings } = await smallScenario(findProtocol("gossipsub")!, blocks);
     const plan = planTrial({ ...settings, protocol });
     expect(plan.memoryBytes).toBeLessThanOrEqual(4 * 2 ** 30);
-    expect(() => planTrial({ ...settings, protocol, room: 2 })).toThrow(
+    expect(() => planTrial({ ...settings, protocol, capacity: 2 })).toThrow(
       /needs \d+(\.\d)? GiB at 1e6 nodes/,
     );
   });

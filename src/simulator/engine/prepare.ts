@@ -1,4 +1,4 @@
-/** Plan and memory of a trial, with more room for messages where a trial needs more than its protocol states. */
+/** Plan and memory of a trial, with a larger pool of messages where a trial needs more than its protocol states. */
 import { MailboxesFull } from "../../shared/errors.js";
 import { createMemory } from "../../shared/memory/memory.js";
 import type { TrialSettings } from "../scenario/scenario.js";
@@ -6,8 +6,8 @@ import { reserveBytes } from "./reserve.js";
 import { writeNetwork } from "./network-memory.js";
 import { planTrial, type TrialPlan } from "./plan.js";
 
-/** Limit of the room, because the messages of a wrong protocol may multiply without end. */
-const ROOM_MAX = 16;
+/** Limit of the capacity, because the messages of a wrong protocol may multiply without end. */
+const CAPACITY_MAX = 16;
 
 export interface Prepared {
   readonly plan: TrialPlan;
@@ -24,21 +24,24 @@ export function usefulWorkers(settings: TrialSettings): number {
 /** @throws InputError when the trial would not fit, before anything is allocated */
 export function prepareTrial(settings: TrialSettings): Prepared {
   const plan = planTrial(settings);
-  const memory = createMemory(plan.memoryBytes + reserveBytes(plan, settings.room));
+  const memory = createMemory(plan.memoryBytes + reserveBytes(plan, settings.capacity));
   writeNetwork(plan, settings.network, memory);
   return { plan, memory };
 }
 
 /**
- * Runs a trial, and runs it again with twice the room as long as its mailboxes are full. The room changes no result.
- * @param run gets the room, in multiples of the room that the protocol states
+ * Runs a trial, and runs it again with twice the capacity as long as its mailboxes are full. The capacity changes no result.
+ * @param runTrial gets the capacity, in multiples of what the protocol states
  */
-export async function withRoom<T>(runTrial: (room: number) => Promise<T>, first = 1): Promise<T> {
-  for (let room = first; ; room *= 2) {
+export async function withCapacity<T>(
+  runTrial: (capacity: number) => Promise<T>,
+  first = 1,
+): Promise<T> {
+  for (let capacity = first; ; capacity *= 2) {
     try {
-      return await runTrial(room);
+      return await runTrial(capacity);
     } catch (error) {
-      if (!(error instanceof MailboxesFull) || room >= ROOM_MAX) throw error;
+      if (!(error instanceof MailboxesFull) || capacity >= CAPACITY_MAX) throw error;
     }
   }
 }

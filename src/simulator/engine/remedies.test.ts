@@ -28,7 +28,7 @@ describe("a trial that does not fit", () => {
     ["dynamo-kv", 1e8],
     ["phi-accrual", 1e9],
     ["push", 1e11],
-  ])("says how many nodes do: %s", (protocol, nodes) => {
+  ])("names the number of nodes that fit: %s", (protocol, nodes) => {
     const clock = findProtocol(protocol)!.clocks.includes("round") ? {} : { clock: EVENTS };
     const settings = settingsOf({ protocol, nodes, ...clock });
     const fewer = Number(/--nodes (\S+)/.exec(refusal(settings))![1]);
@@ -38,7 +38,7 @@ describe("a trial that does not fit", () => {
     expect(() => planTrial(sized((fewer / digit) * (digit + 1)))).toThrow(/4 GiB is the limit/);
   });
 
-  it("says which value of a parameter would fit", () => {
+  it("names the value of a parameter that would fit", () => {
     const settings = settingsOf({ protocol: "swim-basic", nodes: 1e7, clock: EVENTS });
     const [, value] = /--set subjects=(\d+)/.exec(refusal(settings)) ?? [];
     const withSubjects = (subjects: number): TrialSettings => {

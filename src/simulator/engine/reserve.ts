@@ -13,13 +13,16 @@ const RESERVE_CHUNKS = 4096;
  * Bytes behind the plan's memory, into which the pools grow. The system gives a page only when a message is written into
  * it, so a reserve that is not needed costs nothing.
  */
-export function reserveBytes(plan: TrialPlan, room = 1): number {
+export function reserveBytes(plan: TrialPlan, capacity = 1): number {
   if (plan.path === "bits") return 0;
   const { nodes, messageBytes, chunkBytes, workers, fields } = plan;
   const pairs = Math.min(RESERVE_PAIR_MESSAGES * nodes ** 2 * messageBytes, RESERVE_PAIR_BYTES_MAX);
   const edges = fields.targets?.count ?? (fields.links?.count ?? 0) / Math.max(1, plan.linkWords);
   const floor = Math.max(pairs, RESERVE_CHUNKS * chunkBytes, 2 * edges * messageBytes);
-  const wanted = Math.max(RESERVE_POOLS * (fields.messagePool?.bytes ?? 0), floor * workers * room);
+  const wanted = Math.max(
+    RESERVE_POOLS * (fields.messagePool?.bytes ?? 0),
+    floor * workers * capacity,
+  );
   return Math.min(wanted, MEMORY_LIMIT_BYTES - plan.memoryBytes);
 }
 

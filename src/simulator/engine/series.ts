@@ -42,11 +42,11 @@ export interface PackedSeries {
   readonly measures: Readonly<Record<string, Runs>>;
 }
 
-const FIRST_ROOM = 8;
+const FIRST_CAPACITY = 8;
 
 /** The values of one series. */
 export class Column {
-  #runs = new Float64Array(FIRST_ROOM);
+  #runs = new Float64Array(FIRST_CAPACITY);
   #end = 0;
   /** The run that is still open. */
   #value = NaN;

@@ -15,7 +15,7 @@ import type { TrialRun } from "./trial-run.js";
 
 /** Codes of CONTEXT.TIMER_KIND. */
 const TIMER_KINDS = { periodic: 0, poisson: 1, fresh: 2 } as const;
-/** Purpose of the draws of the keys of short draws. */
+/** Random stream of the keys of short-random.ts. */
 const KEYS_STREAM = 0x33000000;
 
 /** Clears a worker's part of the state. */
@@ -213,7 +213,7 @@ function postWords(run: TrialRun, worker: number): readonly (readonly [number, n
   ];
 }
 
-/** The timing wheel of a worker, and the keys of short draws. */
+/** The timing wheel of a worker, and the keys of short-random.ts. */
 function wheelWords(run: TrialRun, worker: number): readonly (readonly [number, number])[] {
   const { plan, seed } = run.task;
   const before = plan.poolBytes.slice(0, worker);

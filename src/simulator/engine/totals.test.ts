@@ -59,11 +59,11 @@ describe("the totals of a step", () => {
   it("add the counters of all workers", () => {
     const { run, totals, close } = trial();
     const one = { [SENT]: 4000, [REQUESTED]: 2000, [UNDER_WAY]: 7000, [LOST]: 1 };
-    const ended = { [CONTEXT.REQUESTS_LOST]: 2, [REDUNDANT]: 4, [CONTEXT.REQUESTS_ARRIVED]: 8 };
+    const arrived = { [CONTEXT.REQUESTS_LOST]: 2, [REDUNDANT]: 4, [CONTEXT.REQUESTS_ARRIVED]: 8 };
     const bytes = { [CONTEXT.BYTES]: 5, [CONTEXT.CARRIED]: 6, [CONTEXT.CROSS_DC]: 7 };
     const other = { [SENT]: 1, [INFORMED]: 16, [UNDER_WAY]: -62, [CONTEXT.CROSS_RACK]: 9 };
     close([
-      { ...one, ...ended },
+      { ...one, ...arrived },
       { ...bytes, ...other },
     ]);
     close([{ [LOST]: 38, [UNDER_WAY]: -38 }]);

@@ -72,9 +72,9 @@ export class Totals {
     if (this.#isExact) this.#noteSpread(step, gained, more);
     this.#run.note(time, more, counts);
     this.rounds = event ? time / plan.clock.periodTicks : time;
-    // Contacts are no messages of the wheel: their counts say how many are under way.
-    const ended = gained + redundant + at(CONTEXT.REQUESTS_ARRIVED);
-    this.#inFlight += plan.path === "contacts" ? sent + requests - ended : at(CONTEXT.UNDER_WAY);
+    // Contacts are no messages of the wheel: the number under way follows from their counts.
+    const arrived = gained + redundant + at(CONTEXT.REQUESTS_ARRIVED);
+    this.#inFlight += plan.path === "contacts" ? sent + requests - arrived : at(CONTEXT.UNDER_WAY);
     this.#run.writer.counts.inFlight.add(this.#inFlight);
     this.#quietTicks = sent + requests > 0 ? 0 : this.#quietTicks + this.#stepTicks;
     this.#deadTicks = sent + at(CONTEXT.ACTIVE) > 0 ? 0 : this.#deadTicks + this.#stepTicks;

@@ -20,7 +20,7 @@ interface Group {
   readonly isAsked: boolean;
 }
 
-/** Partitions that tell groups apart: their bits and those of outages fit into a double. */
+/** Partitions that separate groups: their bits and those of outages fit into a double. */
 const PARTITIONS_MAX = 20;
 
 /** As assembly/runtime/subjects.ts has them without a table. */
@@ -67,7 +67,7 @@ function groupsOf({ byNode, outages, partitions }: Hits): Group[] {
 
 /**
  * How much an alarm about each tracked node counts. Nodes that the same events hit share their tracked nodes, so a node
- * that is hit alone counts once. The mean weight is 1: as if the tracked nodes had been drawn from all.
+ * that is hit alone counts once. The mean weight is 1: as if the tracked nodes were a random sample of all.
  */
 export function trackedWeights({ byNode, partitions }: Hits, ids: readonly number[]): number[] {
   const cuts = partitions.slice(0, PARTITIONS_MAX);

@@ -30,7 +30,7 @@ export interface StepCounts {
 export interface TrialResult {
   readonly seed: number;
   readonly origin: number;
-  /** Of the whole course: the counts of every step and the state at the end. */
+  /** Of the whole trial: the counts of every step and the state at the end. */
   readonly digest: string;
   /** Digest after each round, when asked for. */
   readonly digests: readonly string[];
@@ -91,8 +91,8 @@ export class TrialRun {
   live: number;
   readonly #progress: Float64Array;
   /** Counts on their way into the digest, and the address of its state. */
-  readonly #room: Float64Array;
-  readonly #courseAt: number;
+  readonly #block: Float64Array;
+  readonly #historyAt: number;
   /** true: trials before this one left something in memory. */
   readonly #isUsed: boolean;
 
@@ -107,8 +107,12 @@ export class TrialRun {
     this.#isUsed = this.words[this.at("control") / 4 + CONTROL_WORDS.trials]! > 1;
     this.doubles = new Float64Array(memory.buffer);
     this.#progress = new Float64Array(memory.buffer, this.at("control"), 4);
-    this.#room = new Float64Array(memory.buffer, this.at("control") + COUNTS_OFFSET, COUNTS_LENGTH);
-    this.#courseAt = this.at("control") + COURSE_STATE_OFFSET;
+    this.#block = new Float64Array(
+      memory.buffer,
+      this.at("control") + COUNTS_OFFSET,
+      COUNTS_LENGTH,
+    );
+    this.#historyAt = this.at("control") + COURSE_STATE_OFFSET;
   }
 
   /** The series until now. */
@@ -188,31 +192,31 @@ export class TrialRun {
     return this.task.plan.protocolFields[0] === "informed";
   }
 
-  /** Takes counts of a step into the digest of the course. */
+  /** Takes counts of a step into the digest of the trial. */
   addToDigest(counts: readonly number[]): void {
-    const room = this.#room;
+    const block = this.#block;
     for (let first = 0; first < counts.length; first += COUNTS_LENGTH) {
       for (let index = 0; index < COUNTS_LENGTH; index++) {
         const count = first + index < counts.length ? counts[first + index]! : 0;
         // A NaN has many forms; the literal is one.
-        if (Number.isNaN(count)) room[index] = NaN;
-        else room[index] = count;
+        if (Number.isNaN(count)) block[index] = NaN;
+        else block[index] = count;
       }
-      this.backend.kernels.digestRange(room.byteOffset, 8 * COUNTS_LENGTH, this.#courseAt);
+      this.backend.kernels.digestRange(block.byteOffset, 8 * COUNTS_LENGTH, this.#historyAt);
     }
   }
 
   /** The same for counts that are in memory, where each NaN is the literal. @param first index in `doubles` */
   addTableToDigest(first: number, count: number): void {
     const { kernels } = this.backend;
-    const room = this.#room;
+    const block = this.#block;
     const whole = count - (count % COUNTS_LENGTH);
-    if (whole > 0) kernels.digestRange(8 * first, 8 * whole, this.#courseAt);
+    if (whole > 0) kernels.digestRange(8 * first, 8 * whole, this.#historyAt);
     if (whole === count) return;
     for (let index = 0; index < COUNTS_LENGTH; index++) {
-      room[index] = whole + index < count ? this.doubles[first + whole + index]! : 0;
+      block[index] = whole + index < count ? this.doubles[first + whole + index]! : 0;
     }
-    kernels.digestRange(room.byteOffset, 8 * COUNTS_LENGTH, this.#courseAt);
+    kernels.digestRange(block.byteOffset, 8 * COUNTS_LENGTH, this.#historyAt);
   }
 
   /**
@@ -222,7 +226,7 @@ export class TrialRun {
   digest(): string {
     const stateAt = this.at("control") + DIGEST_STATE_OFFSET;
     const state = new Uint32Array(this.memory.buffer, stateAt, 4);
-    state.set(new Uint32Array(this.memory.buffer, this.#courseAt, 4));
+    state.set(new Uint32Array(this.memory.buffer, this.#historyAt, 4));
     const { digestFields, fields } = this.task.plan;
     for (const name of digestFields) {
       const field = fields[name];

@@ -38,7 +38,7 @@ const inZones: Absence = ({ network }) =>
   network.zones === undefined ? "needs a network with data centres (dcs)" : undefined;
 const withBattery: Absence = ({ network }) =>
   network.environment?.energy === undefined
-    ? "needs to know what nodes draw (environment.awakeMilliwatts)"
+    ? "needs the power of nodes (environment.awakeMilliwatts)"
     : undefined;
 const amongViews: Absence = ({ network }) =>
   network.topology?.views === undefined

@@ -107,7 +107,7 @@ it("keeps an interval within the values that are possible", () => {
   expect(summarize(values)).toMatchObject({ min: 0, p50: 50, p90: 90, p99: 99, max: 100 });
 });
 
-it("has the load of the busiest hundredth of the nodes, and of the rounds that ended", () => {
+it("has the load of the busiest hundredth of the nodes, and of the complete rounds", () => {
   const counts = Uint32Array.from({ length: 201 }, (_, node) => [70_000, 5, 5, 5][node] ?? 0);
   expect(loadDistribution(counts)).toMatchObject({ topShare: 70_010 / 70_015, p50: 0, p99: 5 });
   expect(loadDistribution(Uint32Array.of(0))).toMatchObject({
@@ -171,7 +171,7 @@ describe("a measure", () => {
     ["coverage", runOf("swim-basic"), "swim-basic watches nodes and spreads no news"],
     ["redundancy", runOf("push-sum"), "push-sum spreads no single rumor"],
     ["falseAlarmsPerNodeHour", runOf("swim-basic", "round"), "needs an event clock"],
-    ["joulesPerNode", runOf("push"), "needs to know what nodes draw"],
+    ["joulesPerNode", runOf("push"), "needs the power of nodes"],
     ["viewBytesPerNode", runOf("push"), "needs a network whose nodes exchange views"],
   ])("%s is absent for a reason", (name, run, reason) => {
     expect(whyAbsent(name, run)).toContain(reason);

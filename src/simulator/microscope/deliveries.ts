@@ -3,7 +3,7 @@ import * as CONTEXT from "../../../assembly/runtime/context.js";
 import { watchedBackend } from "../../shared/kernels/ts.js";
 import type { Witness } from "../../shared/kernels/witness.js";
 import { runInline } from "../engine/inline.js";
-import { prepareTrial, withRoom } from "../engine/prepare.js";
+import { prepareTrial, withCapacity } from "../engine/prepare.js";
 import { withPrograms } from "../programs/host.js";
 import type { Scenario } from "../scenario/scenario.js";
 
@@ -41,8 +41,8 @@ export function watchDeliveries(
   scenario: Scenario,
   neededMs: (bytes: number) => number,
 ): Promise<Deliveries> {
-  return withRoom(async (room) => {
-    const settings = { ...scenario, workers: 1, observe: false, room };
+  return withCapacity(async (capacity) => {
+    const settings = { ...scenario, workers: 1, observe: false, capacity };
     const { protocol, seed, clock } = scenario;
     const { plan, memory } = prepareTrial(settings);
     const { backend: engine, bundle } = await watchedBackend(memory, protocol.built);
@@ -102,7 +102,8 @@ class DeliveryWatch implements Witness {
     const ms = (this.#words[(c >>> 2) + CONTEXT.TICK]! - tick) * this.#tickMs;
     // Times are rounded to ticks.
     if (ms + this.#tickMs < neededMs) deliveries.early = { bytes, ms, neededMs };
-    if (deliveries.early !== undefined || ++deliveries.count === DELIVERIES_MAX) throw new WatchOver();
+    if (deliveries.early !== undefined || ++deliveries.count === DELIVERIES_MAX)
+      throw new WatchOver();
   }
 
   readonly lost = ignore;

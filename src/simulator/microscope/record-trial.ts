@@ -3,7 +3,7 @@ import * as CONTEXT from "../../../assembly/runtime/context.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import { runInline } from "../engine/inline.js";
 import { CONTEXT_WORDS, type TrialPlan } from "../engine/plan.js";
-import { prepareTrial, withRoom } from "../engine/prepare.js";
+import { prepareTrial, withCapacity } from "../engine/prepare.js";
 import { RECORD_SCHEMA } from "../../records/head.js";
 import {
   RECORDED_NODES_MAX,
@@ -41,8 +41,8 @@ export function recordTrial(
   seed: number,
   onlyMessages = false,
 ): Promise<RecordedTrial> {
-  return withRoom((room) =>
-    record({ ...settings, workers: 1, observe: true, room }, seed, onlyMessages),
+  return withCapacity((capacity) =>
+    record({ ...settings, workers: 1, observe: true, capacity }, seed, onlyMessages),
   );
 }
 

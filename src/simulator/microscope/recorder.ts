@@ -33,7 +33,7 @@ interface Waiting {
 export class RecordingFull extends Error {}
 
 /** A message whose kind is not known yet: only its sender knows it. */
-const UNSAID = "";
+const UNKNOWN_KIND = "";
 
 export interface Clock {
   /** Time of a tick in the unit of the recording. */
@@ -90,7 +90,7 @@ export class Recorder implements Witness {
 
   pushLost(c: number, node: number, slot: number): void {
     const to = this.#at(this.#at(c, CONTEXT.PEERS_AT), slot);
-    this.#note(this.#at(c, CONTEXT.TICK), UNSAID, node, to).lost = "on its way";
+    this.#note(this.#at(c, CONTEXT.TICK), UNKNOWN_KIND, node, to).lost = "on its way";
   }
 
   gone(c: number, m: number): void {
@@ -133,7 +133,8 @@ export class Recorder implements Witness {
     const [pushed, ...others] = this.#pushed;
     const kind = others.length === 0 && pushed !== undefined ? pushed : "message";
     for (const event of this.events) {
-      if ("message" in event && event.kind === UNSAID) (event as Open<SeenMessage>).kind = kind;
+      if ("message" in event && event.kind === UNKNOWN_KIND)
+        (event as Open<SeenMessage>).kind = kind;
     }
     return this.events;
   }

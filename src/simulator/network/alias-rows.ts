@@ -1,6 +1,6 @@
 /**
  * Alias tables (Walker 1977) for the rows of a graph, built on the host in the format of the kernels: u32 threshold and
- * u32 alias of each column. A draw gives the item of the column when its second word is below the threshold, and the
+ * u32 alias of each column. A sample gives the item of the column when its second word is below the threshold, and the
  * alias otherwise.
  */
 import { invariant } from "../../shared/errors.js";

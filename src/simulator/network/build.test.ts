@@ -78,7 +78,7 @@ describe("buildNetwork", () => {
     });
   });
 
-  it("draws from the seed", async () => {
+  it("depends on the seed", async () => {
     const spec: NetworkSpec = { ...PLAIN, topology: "k-out", degree: 3 };
     const [one, same, other] = await Promise.all([1, 1, 2].map((s) => buildNetwork(spec, 500, s)));
     expect(same).toEqual(one);

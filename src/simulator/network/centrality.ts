@@ -6,7 +6,7 @@ import { invariant } from "../../shared/errors.js";
 import type { Csr } from "./network.js";
 import { seededStream } from "../../shared/seeded.js";
 
-/** Purpose of the draws of sources. topology.ts uses 1 .. 3. */
+/** Random stream of sources. topology.ts uses 1 .. 3. */
 const SOURCES_PURPOSE = 4;
 /** Damping of Brin and Page 1998. */
 const DAMPING = 0.85;

@@ -27,7 +27,7 @@ describe("a duty cycle", () => {
     }
   });
 
-  it("costs what nodes draw while they are awake, and what they send", () => {
+  it("costs what nodes consume while they are awake, and what they send", () => {
     const energy = { awakeShare: 0.1, awakeMilliwatts: 50, sendMicrojoules: 2 };
     // 0.1 of 20 s at 50 mW are 0.1 J; 1000 bytes at 2 µJ are 2 mJ.
     const metrics = energyMetrics(

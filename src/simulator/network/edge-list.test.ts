@@ -83,14 +83,14 @@ describe("readEdgeList", () => {
     expect((await read("\ufeff0 1\n")).nodes).toBe(2);
   });
 
-  it("knows numbers as programs write them, and says when a name stands among them", async () => {
+  it("knows numbers as programs write them, and reports a name among them", async () => {
     const list = await read("from,to\n1.0,2\n1e+05,1\n2.0,100000\n");
     expect([...list.ids]).toEqual([1, 2, 100_000]);
     const odd = await read("1 2\n2 3\n3 1O\n");
     expect(odd.notes).toEqual(['graph.txt: node "1O" (line 3) is a name, while most are numbers']);
   });
 
-  it("leaves out lines that lack a node, and says so", async () => {
+  it("leaves out lines that lack a node, and reports them", async () => {
     const list = await read("from,to\n1,2\n2,NaN\n3,\n3,1\n");
     expect(list).toMatchObject({ nodes: 3, edges: 2 });
     expect(list.notes).toEqual([
@@ -136,7 +136,7 @@ describe("readEdgeList", () => {
     expect([...sparse.ids]).toEqual([...dense.ids].map((id) => far(Number(id))));
   });
 
-  it("says how far a rumor can reach", async () => {
+  it("reports how far a rumor can reach", async () => {
     expect(await read("0 1\n1 2\n7 8\n")).toMatchObject({ largestComponent: 3, parts: 2 });
   });
 
@@ -222,7 +222,7 @@ describe("a file that is no edge list", () => {
     expect(await failure("/dev/null")).toBe("/dev/null is not a file, expected an edge list");
   });
 
-  it("is spoilt inside: the checksum tells", async () => {
+  it("is damaged inside, which the checksum shows", async () => {
     const spoilt = Buffer.from(packed);
     spoilt[2000]! ^= 1;
     expect(await failure(fileOf("a.gz", spoilt))).toMatch(

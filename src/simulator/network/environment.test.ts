@@ -220,7 +220,7 @@ describe("a churn trace", () => {
     ["node,up_s,down_s\n1,5,4\n", ':2: column 3 ("down_s") must be a time after 5'],
     ["node,up_s,down_s\n1,5,9\n1,7,12\n", ':3: sessions of node "1" must not overlap'],
     ["node,up_s,down_s\n", "must contain at least one session, got 0"],
-  ])("that says %j is refused", (csv, message) => {
+  ])("that contains %j is refused", (csv, message) => {
     expect(() => readChurnTrace(write("bad.csv", csv))).toThrow(message);
   });
 

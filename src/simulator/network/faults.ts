@@ -328,7 +328,7 @@ export function outageText(outage: Outage, { names }: Surroundings): string {
         : `${nodes.share} of all ${nodes.of}`;
   const again = outage.every === null ? "" : `, again every ${durationText(outage.every)}`;
   const state = outage.effect !== "down" ? "" : `, state ${stateLost ? "lost" : "kept"}`;
-  const notice = outage.notice === null ? "" : `, told ${durationText(outage.notice)} before`;
+  const notice = outage.notice === null ? "" : `, announced ${durationText(outage.notice)} before`;
   const rolling = batches === 1 ? "" : ` in ${batches} batches, the first`;
   return `${who} ${effectText(outage)}${rolling} ${spanText(outage)}${again}${state}${notice}`;
 }

@@ -78,7 +78,7 @@ describe.each(CITIES_PRESETS)("preset %s", (preset) => {
   // The slope of the formula, in one-way ms per ms of light in fibre.
   const k = (delayMsAt(preset, 10_000) - delayMsAt(preset, 0)) / (10_000 / FIBRE_KM_PER_MS);
 
-  it("looks up what the formula says, to within the stated error, never below light", () => {
+  it("looks up the value of the formula, to within the stated error, never below light", () => {
     for (let one = 0; one < cities.length; one++) {
       for (let other = one; other < cities.length; other++) {
         const km = haversineKm(cities[one]!, cities[other]!);

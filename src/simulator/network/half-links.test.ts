@@ -54,7 +54,7 @@ describe("halfLinks", () => {
     });
   });
 
-  it("lets each node dial as many as it is told to, of those that can be reached", () => {
+  it("lets each node dial as many as are set, of those that can be reached", () => {
     const csr = reachableOverlay(500, 4, 50, 1);
     const { rows } = sides(csr, halfLinks(csr));
     expect(rows.every(({ dialled }) => dialled.length === 4)).toBe(true);

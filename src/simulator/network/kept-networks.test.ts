@@ -1,6 +1,6 @@
 /**
  * The exact bytes of networks for a seed. Other tests check their statistics; stored digests of trials also need
- * every draw to stay the same.
+ * every sample to stay the same.
  */
 import { describe, expect, it } from "vitest";
 import { hashOf, lineOf, outcomesOf } from "../../../test/outcomes.js";
@@ -120,7 +120,7 @@ describe("a network of a seed", () => {
   });
 });
 
-it("tables and draws stay the same", () => {
+it("tables and samples stay the same", () => {
   const stream = seededStream(0xfedcba98, 5);
   const lines = Object.entries({
     words: [stream.nextU32(), stream.below(1000), stream.unit() * 2 ** 53],
@@ -144,7 +144,7 @@ function graph(nodes: number, from: number[], to: number[], symmetric: boolean) 
   return buildCsr(edges, { symmetric });
 }
 
-it("a word at the last whole multiple of a bound is drawn again", () => {
+it("a word at the last whole multiple of a bound is replaced", () => {
   // The first word of the state (0, b, 0, d) is d rotated left by 7 bits.
   const state = [0, 1, 0, 3 << 23] as const;
   const words = new SeededStream(state);

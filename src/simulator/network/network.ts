@@ -192,7 +192,7 @@ export interface Energy {
 /**
  * How nodes choose their peers, where the choice is not uniform. `weighted`: neighbours by an alias table for each row,
  * u32[2 * half-edges]; see alias-rows.ts. `zones`: peers outside the data centre, outside the rack, within the rack;
- * needs zones. `nearest`: the nearest of some uniform draws. `spatial`: peers by distance on a torus with rows of
+ * needs zones. `nearest`: the nearest of some uniform samples. `spatial`: peers by distance on a torus with rows of
  * `rowNodes` (a ring has one row), from one table of all steps, u32[2 * (nodes - 1)].
  */
 export type SelectionRule =

@@ -1,6 +1,6 @@
 /**
  * How nodes choose their peers, from a user's settings. It checks the fields and builds the tables from which
- * assembly/runtime/selection.ts draws. Without such settings the choice is uniform.
+ * assembly/runtime/selection.ts chooses. Without such settings the choice is uniform.
  */
 import { InputError } from "../../shared/errors.js";
 import { checkBudget } from "../../shared/memory/layout.js";
@@ -39,7 +39,7 @@ interface DescribedRule {
  */
 export function selectionOf(
   spec: NetworkValues,
-  ground: SelectionInput,
+  input: SelectionInput,
   seed: number,
 ): { readonly part: Selection; readonly description: Description } | undefined {
   const reader = new SettingsReader(NETWORK, spec, "network");
@@ -47,7 +47,7 @@ export function selectionOf(
   const name = reader.choice("selection");
   if (name === "uniform") return undefined;
   const rounds = reader.number("directedRounds");
-  const { rule, description } = ruleOf(reader, spec, name, ground, seed);
+  const { rule, description } = ruleOf(reader, spec, name, input, seed);
   const phase = rounds === 0 ? {} : { directedRounds: rounds };
   return {
     part: { rule, directedRounds: rounds },

@@ -16,7 +16,7 @@ import type { Payloads } from "./payloads.js";
 import type { Stage } from "./stage.js";
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 
-/** Purpose of the words that programs draw: the range of the one protocol that runs. */
+/** Stream of the programs' random words: the range of the one protocol that runs. */
 export const OWN_STREAM = 0x80000000;
 const TIMER_TICKS_MAX = 2 ** 30;
 const LOG_LINES_MAX = 1000;
@@ -41,7 +41,7 @@ export class Calls {
   readonly #stage: Stage;
   readonly #parts: Parts;
   readonly #values: ReadonlyMap<string, number>;
-  /** Words that each node drew. */
+  /** Random words that each node has used. */
   readonly #randomCount: Uint32Array;
   /** When the last bytes of a stream arrive, by sender and receiver. */
   readonly #streams = new Map<number, number>();

@@ -8,7 +8,7 @@ import { threefry } from "../../shared/kernels/random.js";
 import type { Program } from "../../protocols/protocol.js";
 import { nodeAlone } from "./alone.js";
 import { callSeconds, returnsInTime } from "./deadline.js";
-import { checkRoom, INSTANCES_MAX, touchedBytes } from "./instances.js";
+import { checkMemory, INSTANCES_MAX, touchedBytes } from "./instances.js";
 
 /** @throws TrialFailure for a program that does not return */
 export function defaultsAt(program: Program, nodes: number): Readonly<Record<string, number>> {
@@ -26,7 +26,7 @@ export function checkNodes(program: Program, nodes: number, trials: number): voi
   const { file, state, module } = program;
   const bytes = state === undefined ? startOne(module, file, nodes, {}) : state[1] - state[0];
   const instances = state === undefined ? INSTANCES_MAX : Infinity;
-  checkRoom({ nodes, file, trials }, { bytes, instances, free: freeBytes() });
+  checkMemory({ nodes, file, trials }, { bytes, instances, free: freeBytes() });
 }
 
 /** @returns bytes that the node takes */

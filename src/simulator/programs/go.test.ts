@@ -260,7 +260,7 @@ describe("a program in Go", () => {
     const print = (part: string) => call("wasmWrite", 2n, ...text(part));
     for (const part of ["main.early(", ")\n"]) print(part);
     expect(() => call("wasmExit", 3n)).toThrow(
-      expect.objectContaining({ message: "main() ended with code 3", stack: "" }),
+      expect.objectContaining({ message: "main() exited with code 3", stack: "" }),
     );
     print(
       "panic: lost\nruntime.gopanic(0x1)\nmain.(*node).ack(0x2)\nmain.main()\nfatal error: next\n",

@@ -7,7 +7,7 @@ import { threefry } from "../../shared/kernels/random.js";
 import { NodeFault } from "./fault.js";
 import { GO_MODULES, HOST_MODULE, type NodeExports } from "./interface.js";
 
-/** Purpose of the words that Go's runtime draws; those of programs and their versions have the two before. */
+/** Stream of the random words of Go's runtime; those of programs and their versions have the two before. */
 const GO_STREAM = 0x80000002;
 /** The linker leaves these addresses free for arguments. */
 const ARGUMENTS_AT = 4096;
@@ -80,7 +80,7 @@ class GoRuntime {
   readonly #note: (text: string) => void;
   readonly #seed: number;
   readonly #node: number;
-  /** Words that Go itself drew. */
+  /** Random words that Go itself has used. */
   #randomCount = 0;
   readonly #handlers: Handlers = {};
   #exports!: GoExports;
@@ -167,7 +167,7 @@ class GoRuntime {
   readonly calls: Readonly<Record<string, (sp: number) => void>> = {
     "runtime.wasmExit": (sp) => {
       const code = this.#view.getInt32(sp + 8, true);
-      const fault = new NodeFault(this.#panic || `main() ended with code ${code}`);
+      const fault = new NodeFault(this.#panic || `main() exited with code ${code}`);
       // The place is that of the panic, not that of the exit.
       fault.stack = "";
       throw fault;

@@ -249,14 +249,14 @@ describe("a node dies", () => {
     expect(crashes).toEqual([{ node: 0, ms: 0, cause: `${cause}, in start()` }]);
   });
 
-  it("without room for a message, and does not start again after an outage", () => {
+  it("without memory for a message, and does not start again after an outage", () => {
     const environment = { outages: [{ from: 2, until: 3, first: 1, count: 2 }] };
     const { crashes, whole } = scripted({ environment }, (event, node, api) => {
       if (node === 0) return event === "start" ? api.set_timer(0, 100_000) : api.send(1, 0, 99, 0);
       return undefined;
     });
     expect(crashes).toEqual([
-      { node: 1, ms: 130, cause: "buffer() has no room for a message of 99 bytes, in message()" },
+      { node: 1, ms: 130, cause: "buffer() has no space for a message of 99 bytes, in message()" },
     ]);
     expect(whole).toMatchSnapshot();
   });

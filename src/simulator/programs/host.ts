@@ -78,10 +78,10 @@ export class ProgramHost {
   readonly #outages: Uint32Array;
   readonly #pauses: Uint32Array;
   readonly #callAt: number;
-  readonly #courseAt: number;
+  readonly #packetHashAt: number;
   readonly #isObserved: boolean;
-  #course = 0;
-  #isTold = false;
+  #packetHash = 0;
+  #hasRumorBegun = false;
   /** undefined until a node has started. */
   #instanceBytes: number | undefined;
   #spreads = false;
@@ -124,7 +124,7 @@ export class ProgramHost {
         : new SharedInstance(make, plan.nodes, state);
     this.#calls.instances = this.#instances;
     this.#callAt = stage.fieldAt("calls")!;
-    this.#courseAt = stage.fieldAt("course")!;
+    this.#packetHashAt = stage.fieldAt("packetHash")!;
     this.#isObserved = stage.fieldAt("load") !== undefined;
   }
 
@@ -177,7 +177,7 @@ export class ProgramHost {
       for (; node !== NONE; node = kernels.nextActor(context, node) >>> 0) {
         if (this.#states[node] === STATE.waiting) this.#start(node);
       }
-    } else if (stage.program.spreads && !this.#isTold) this.#informOrigin();
+    } else if (stage.program.spreads && !this.#hasRumorBegun) this.#informOrigin();
   }
 
   #measure(context: number): void {
@@ -230,7 +230,7 @@ export class ProgramHost {
     const origin = this.#stage.at(CONTEXT.ORIGIN);
     const isHere = origin >= this.#stage.at(CONTEXT.FIRST) && origin < this.#stage.at(CONTEXT.END);
     if (!isHere || this.#states[origin] !== STATE.running || this.#isPaused(origin)) return;
-    this.#isTold = true;
+    this.#hasRumorBegun = true;
     this.#calls.setInformed(origin, true);
     this.#call(origin, CALL.inform, origin, 0, 0, 0);
   }
@@ -306,10 +306,10 @@ export class ProgramHost {
       const from = words[at + 1]!;
       kernels.countTaken(context);
       if (this.#isObserved) kernels.countLoad(context, node);
-      const course =
-        Math.imul(this.#course ^ tick, 0x9e3779b1) ^ (from + Math.imul(node, 0x85ebca6b));
-      this.#course = this.#payloads.hash(course, place, length);
-      words[this.#courseAt] = this.#course;
+      const packetHash =
+        Math.imul(this.#packetHash ^ tick, 0x9e3779b1) ^ (from + Math.imul(node, 0x85ebca6b));
+      this.#packetHash = this.#payloads.hash(packetHash, place, length);
+      words[this.#packetHashAt] = this.#packetHash;
       // A stream ends with the life that it was opened to.
       const isHeard =
         how === DATAGRAM || this.#payloads.markOf(place, length) === this.#lives[node];
@@ -357,7 +357,7 @@ export class ProgramHost {
   #deliver(node: number, from: number, place: number, length: number, how: number): void {
     const exports = this.#instances.exportsOf(node);
     const at = exports.buffer(length) >>> 0;
-    if (at === 0) throw new NodeFault(`buffer() has no room for a message of ${length} bytes`);
+    if (at === 0) throw new NodeFault(`buffer() has no space for a message of ${length} bytes`);
     this.#payloads.copyTo(this.#instances.memoryOf(node), at, place, length);
     exports.message(from, at, length, how);
   }

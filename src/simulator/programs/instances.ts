@@ -9,7 +9,7 @@ import type { Program } from "../../protocols/protocol.js";
 import { bytesOf, copy, WORD_BYTES, type Bytes } from "./bytes.js";
 import type { NodeExports } from "./interface.js";
 
-/** Each memory reserves address space, of which a process has room for 16,000 (measured with Node 26 on x86-64). */
+/** Each memory reserves address space, and a process can hold 16,000 of them (measured with Node 26 on x86-64). */
 export const INSTANCES_MAX = 15_000;
 /** What an instance takes beside its memory (measured). */
 const INSTANCE_BYTES = 8192;
@@ -52,7 +52,7 @@ export interface Instances {
  * @param instances the most instances of a process, and its free bytes
  * @throws InputError when the nodes do not fit
  */
-export function checkRoom(
+export function checkMemory(
   { nodes, file, trials }: Record<"nodes" | "trials", number> & { readonly file: string },
   { bytes, instances, free }: Record<"bytes" | "instances" | "free", number>,
 ): void {

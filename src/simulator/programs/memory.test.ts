@@ -1,10 +1,10 @@
-/** Memory of programs: copies, payloads under way, room for instances, and the watch on a call. */
+/** Memory of programs: copies, payloads under way, the limit of instances, and the watch on a call. */
 import { expect, it } from "vitest";
 import type { Program } from "../../protocols/protocol.js";
 import { bytesOf, copy } from "./bytes.js";
 import { CallWatch } from "./deadline.js";
 import {
-  checkRoom,
+  checkMemory,
   INSTANCES_MAX,
   memoryOfNodes,
   SeparateInstances,
@@ -33,7 +33,7 @@ it("a copy writes its bytes and no others, at any alignment", () => {
   }
 });
 
-it("payloads lie in blocks with room for a mark, and freed blocks are used again", () => {
+it("payloads lie in blocks with space for a mark, and freed blocks are used again", () => {
   const [payloads, from] = [new Payloads(), pattern(2 ** 20)];
   const lengths = [0, 12, 13, 28, 29, 2 ** 20 - 4, 5];
   const places = lengths.map((length, index) => {
@@ -71,7 +71,7 @@ it("an instance takes its written pages and 8 KiB", () => {
 
 it("nodes fit by free memory and by the number of instances", () => {
   const check = (nodes: number, trials: number, free: number) => () =>
-    checkRoom({ nodes, trials, file: "a.wasm" }, { bytes: 1024, instances: INSTANCES_MAX, free });
+    checkMemory({ nodes, trials, file: "a.wasm" }, { bytes: 1024, instances: INSTANCES_MAX, free });
   expect(check(3, 2, 7168)).not.toThrow();
   expect(check(4, 2, 7168)).toThrow(
     "4 nodes of a.wasm do not fit: each takes 1 KiB, and 7 KiB are free for 2 trials at once; try --nodes 3",
@@ -86,7 +86,7 @@ function instance() {
   return { exports: { memory, _initialize: () => new Uint8Array(memory.buffer).fill(9, 4, 16) } };
 }
 
-it("one instance keeps the whole words of each node's state, also after it grew or a node ended", () => {
+it("one instance keeps the whole words of each node's state, also after it grew or a node stopped", () => {
   const shared = new SharedInstance(instance, 3, [6, 13]);
   const state = (node: number): string => (
     shared.exportsOf(node),

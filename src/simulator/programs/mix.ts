@@ -2,7 +2,7 @@
 import { threefry } from "../../shared/kernels/random.js";
 import type { MixedProgram, Program } from "../../protocols/protocol.js";
 
-/** Purpose of the draws; programs draw their own words under 80. */
+/** Random stream of the mix; programs have stream 80. */
 const VERSION_STREAM = 0x80000001;
 const WORDS = 2 ** 32;
 

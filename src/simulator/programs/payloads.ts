@@ -65,7 +65,7 @@ export class Payloads {
   }
 }
 
-/** A block has room for a whole word behind the bytes. */
+/** A block has space for a whole word behind the bytes. */
 function shiftOf(length: number): number {
   return Math.max(LEAST_SHIFT, 32 - Math.clz32(length + 3));
 }

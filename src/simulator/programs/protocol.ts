@@ -26,7 +26,7 @@ const HEADER_BYTES = 28;
 export const SETTINGS_MAX = PARAMETERS_MAX - 1;
 /** Words of a packet, and of a timer, behind their header. */
 const PAYLOAD_WORDS = 2;
-/** Room for messages and timers under way: address space, of which only what is used costs memory. */
+/** Capacity for messages and timers under way: address space, of which only what is used costs memory. */
 const UNDER_WAY = { least: 2 ** 21, perNode: 32 } as const;
 /** Nodes start within one, and lengths of trials count them. */
 const PERIOD_MS = 1000;
@@ -87,7 +87,7 @@ function programFields(): readonly FieldSpec[] {
   const own = { type: "u32", shared: "by shard" } as const;
   return [
     { ...own, name: "calls", count: CALL_WORDS, meaning: "the call that runs" },
-    { ...own, name: "course", count: 1, meaning: "hash of all packets so far", digest: true },
+    { ...own, name: "packetHash", count: 1, meaning: "hash of all packets so far", digest: true },
   ];
 }
 

@@ -4,7 +4,7 @@ import type { TrialRecord } from "../../records/run/record.js";
 import { Claims } from "./claims.js";
 import type { QueueDatabase } from "./database.js";
 import * as jobs from "./jobs.js";
-import { Sender, type Ended, type Queued } from "./sender.js";
+import { Sender, type Finished, type Queued } from "./sender.js";
 
 function databaseOf(boss: object): QueueDatabase {
   return {
@@ -45,7 +45,7 @@ describe("a job", () => {
       seed: 1,
       series: { time: [0, 4, 9], coverage: [1], messages: [1] },
     } as TrialRecord;
-    expect(jobs.withoutCourse(trial)).toEqual({
+    expect(jobs.withoutSeries(trial)).toEqual({
       seed: 1,
       series: { time: [9], coverage: [], messages: [] },
     });
@@ -55,26 +55,26 @@ describe("a job", () => {
 describe("a runner", () => {
   /** @param waiting trials by the name of their queue */
   function runnerWith(memoryMib: number, waiting: Record<string, number>) {
-    const ended: string[] = [];
+    const finished: string[] = [];
     const boss = {
       fetch: (name: string) => ((waiting[name] ?? 0) > 0 ? [{ name, id: waiting[name]!-- }] : []),
-      complete: (name: string) => ended.push(`complete ${name}`),
-      fail: (name: string) => ended.push(`fail ${name}`),
+      complete: (name: string) => finished.push(`complete ${name}`),
+      fail: (name: string) => finished.push(`fail ${name}`),
     };
     const claims = new Claims(databaseOf(boss), "e", memoryMib);
     onTestFinished(() => claims.close());
-    return { claims, ended };
+    return { claims, finished };
   }
 
   it("takes trials while they fit into its memory, and gets the memory back", async () => {
-    const { claims, ended } = runnerWith(1280, { "e/256": 1, "e/1024": 3, "e/4096": 1 });
+    const { claims, finished } = runnerWith(1280, { "e/256": 1, "e/1024": 3, "e/4096": 1 });
     const [small, large, none] = [await claims.take(), await claims.take(), await claims.take()];
     expect([small?.name, large?.name, none]).toEqual(["e/256", "e/1024", undefined]);
     await claims.end(small!, { failure: "" });
     expect(await claims.take()).toBeUndefined();
     await claims.giveBack(large!);
     expect((await claims.take())?.name).toBe("e/1024");
-    expect(ended).toEqual(["complete e/256", "fail e/1024"]);
+    expect(finished).toEqual(["complete e/256", "fail e/1024"]);
   });
 
   it("stays within its memory when its slots ask at the same time", async () => {
@@ -96,7 +96,7 @@ describe("a sender", () => {
   const trialsOf = (length: number, queue: string): Queued[] =>
     Array.from({ length }, (_, index) => ({ id: `${index}`, queue }) as Queued);
 
-  function senderWith(rows: readonly Ended[], members: readonly string[] = []) {
+  function senderWith(rows: readonly Finished[], members: readonly string[] = []) {
     const log: string[] = [];
     const executeSql = (_: string, [ids]: string[][]) => ({
       rows: rows.filter(({ id }) => ids!.includes(id)),

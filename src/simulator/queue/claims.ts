@@ -62,7 +62,7 @@ export class Claims {
   /** Another runner may take it immediately. */
   async giveBack(claim: Claim): Promise<void> {
     await this.#database.use((boss) =>
-      boss.fail(claim.name, claim, { message: "the runner ended" }),
+      boss.fail(claim.name, claim, { message: "the runner stopped" }),
     );
     this.#drop(claim);
   }

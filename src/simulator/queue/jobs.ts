@@ -97,7 +97,7 @@ export function uuidOf(hex: string): string {
 }
 
 /** Summary of a trial without its series, which summaries do not need. The simulated length is kept. */
-export function withoutCourse(trial: TrialRecord): TrialRecord {
+export function withoutSeries(trial: TrialRecord): TrialRecord {
   const last = trial.series.time.slice(-1);
   return { ...trial, series: { time: last, coverage: [], messages: [] } };
 }

@@ -20,7 +20,7 @@ import {
   FILES_MISSING,
   PARCEL_QUEUE,
   uuidOf,
-  withoutCourse,
+  withoutSeries,
   type Parcels,
   type TrialJob,
   type TrialOutcome,
@@ -93,7 +93,7 @@ class JobExecutor {
   /** @returns undefined when the signal aborted */
   async runTrial({ data }: Claim, signal: AbortSignal): Promise<TrialOutcome | undefined> {
     try {
-      return { trial: withoutCourse(await this.#runTrial(data, signal)) };
+      return { trial: withoutSeries(await this.#runTrial(data, signal)) };
     } catch (error) {
       if (signal.aborted) return undefined;
       // After a thread has died, others of its trial may still run.

@@ -17,7 +17,7 @@ export interface Queued {
   readonly data: TrialJob;
 }
 
-export interface Ended {
+export interface Finished {
   readonly id: string;
   readonly state: "completed" | "cancelled" | "failed";
   readonly output: { readonly trial?: unknown; readonly failure?: string } | null;
@@ -71,8 +71,8 @@ export class Sender {
     for (const [queue, part] of byQueue(jobs)) {
       for (let from = 0; from < part.length; from += INSERT_MAX) {
         const batch = part.slice(from, from + INSERT_MAX);
-        const ended = await this.ended(batch.map(({ id }) => id));
-        const lost = ended.filter(
+        const finished = await this.finished(batch.map(({ id }) => id));
+        const lost = finished.filter(
           ({ state, output }) => state !== "completed" || output?.failure !== undefined,
         );
         await this.#database.use(async (boss) => {
@@ -91,7 +91,7 @@ export class Sender {
     }
   }
 
-  async ended(ids: readonly string[]): Promise<readonly Ended[]> {
+  async finished(ids: readonly string[]): Promise<readonly Finished[]> {
     const { rows } = await this.#database.use((boss) =>
       boss.getDb().executeSql(
         `SELECT id, state::text, output FROM ${SCHEMA}.job
@@ -99,7 +99,7 @@ export class Sender {
         [ids],
       ),
     );
-    return rows as Ended[];
+    return rows as Finished[];
   }
 
   async withdraw(jobs: readonly Queued[]): Promise<void> {

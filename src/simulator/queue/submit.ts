@@ -17,7 +17,7 @@ import {
   sizeOf,
   type Parcels,
 } from "./jobs.js";
-import { Sender, type Ended, type Queued } from "./sender.js";
+import { Sender, type Finished, type Queued } from "./sender.js";
 
 /** Trials in the queue at once: enough for any number of runners. */
 const AHEAD_MAX = 10_000;
@@ -58,8 +58,8 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
     try {
       for (await fill(); pending.size > 0;) {
         signal?.throwIfAborted();
-        const ended = await sender.ended([...pending.keys()]);
-        for (const each of ended) {
+        const finished = await sender.finished([...pending.keys()]);
+        for (const each of finished) {
           const { wanted, job } = pending.get(each.id)!;
           if (each.output?.failure === FILES_MISSING) await sender.put([job]);
           else {
@@ -67,7 +67,7 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
             keep(wanted, trialOf(each, wanted.scenario.name));
           }
         }
-        if (ended.length > 0) {
+        if (finished.length > 0) {
           silent = 0;
           await fill();
         } else if (++silent === SILENT_POLLS) {
@@ -117,7 +117,7 @@ function jobsOf(
   return jobs;
 }
 
-function trialOf({ state, output }: Ended, name: string): TrialRecord {
+function trialOf({ state, output }: Finished, name: string): TrialRecord {
   if (state === "cancelled")
     throw new Interrupted(`the trials of ${name} were cancelled in the queue`);
   if (state === "failed") {

@@ -1,4 +1,4 @@
-/** The cases that `hearsay check` draws for a seed, and the laws that it reads from the counts of a trial. */
+/** The cases that `hearsay check` generates for a seed, and the laws that it reads from the counts of a trial. */
 import { describe, expect, it } from "vitest";
 import { hashOf } from "../../../test/outcomes.js";
 import { smallScenario } from "./own-protocol.js";
@@ -14,7 +14,7 @@ const push = findProtocol("push")!;
 const casesOf = (protocol: Protocol, count: number) =>
   Array.from({ length: count }, (_, seed) => randomSettings(protocol, seededStream(seed, 0)));
 
-describe("the drawn cases", () => {
+describe("the random cases", () => {
   it("are the same for a seed, so that a user can repeat a failure", () => {
     const kinds: Readonly<Record<string, Partial<Protocol>>> = {
       "both clocks": {},
@@ -40,7 +40,7 @@ describe("the drawn cases", () => {
     `);
   });
 
-  it("are played from the given seed on, and those with faults are counted", async () => {
+  it("are run from the given seed on, and those with faults are counted", async () => {
     const [seed, cases] = [3, 5];
     const faulty = casesOf(push, seed + cases)
       .slice(seed)

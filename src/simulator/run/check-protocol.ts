@@ -78,8 +78,8 @@ export class FailedCase extends TrialFailure {
 
   constructor(law: string, seed: number, settings: Settings) {
     const { parameters, nodes, network, environment } = settings;
-    const told = Object.entries({ nodes, parameters, network, environment });
-    const own = told.filter(
+    const named = Object.entries({ nodes, parameters, network, environment });
+    const own = named.filter(
       ([, value]) => typeof value !== "object" || Object.keys(value).length > 0,
     );
     super(`${law} with ${JSON.stringify(Object.fromEntries(own))}`);

@@ -8,7 +8,7 @@ import type { Scenario } from "../scenario/scenario.js";
 
 type Event = NonNullable<ScenarioRecord["events"]>[number];
 
-/** When there are more outages, one span represents them all, because a chart has no room for more names. */
+/** When there are more outages, one span represents them all, because a chart has no space for more names. */
 const OUTAGES_MAX = 4;
 /** A repeated outage is listed at most this many times. */
 const REPEATS_MAX = 30;

@@ -59,7 +59,7 @@ describe("a picture", () => {
 });
 
 describe("a traced trial", () => {
-  it("has hops of informed nodes, and the load of the rounds that ended", () => {
+  it("has hops of informed nodes, and the load of the complete rounds", () => {
     const load = [9, 4, 2, 5, 3, 1, 0, 0, 0, 4, 0, 0];
     const fields = { since: [1, 3, 0, 2], hops: [0, 3, 1, 3], load };
     const { picture, ...rest } = observed(fields);
@@ -109,7 +109,7 @@ describe("a traced trial", () => {
     expect(linksOf([[], []]).degreeHistogram).toEqual([2]);
   });
 
-  it("draws up to 150 nodes and 3000 links, and lists degrees below 1000", () => {
+  it("shows up to 150 nodes and 3000 links, and lists degrees below 1000", () => {
     const partsOf = (nodes: number, first: number, degree: number): string => {
       const rowOf = (_: unknown, node: number): number[] =>
         Array.from({ length: node === 0 ? first : degree }, (__, peer) => peer);

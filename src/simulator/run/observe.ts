@@ -44,7 +44,7 @@ export function observe(scenario: Observable, executor: Traced, result: TrialRes
   return { ...observed, picture, losses: packLosses(losses, environment, time, ticks) };
 }
 
-/** A drawing of more links would be a grey disc. */
+/** A picture of more links would be a grey disc. */
 const SHOWN_NODES_MAX = 150;
 const SHOWN_LINKS_MAX = 3000;
 /** Longer lists are those of a few hubs. */

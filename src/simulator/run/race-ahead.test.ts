@@ -16,7 +16,7 @@ const GOAL: Goal = {
 const SIZE = { settings: 6, trialsMax: 20 };
 
 /** @returns the trials that the race got, in their order */
-function course(seed: number, threads: number): string[] {
+function history(seed: number, threads: number): string[] {
   const race = new Race({ ...SIZE, goals: [GOAL], direction: 1, trialsMin: 5 });
   const used: string[] = [];
   const ahead = new RaceAhead<RaceTrial>(race, SIZE, ({ setting, trial }, result) => {
@@ -37,8 +37,8 @@ function course(seed: number, threads: number): string[] {
   return used;
 }
 
-it.each(span(1, 5))("race %i has one course on 1, 2, 7 and 32 threads", (seed) => {
-  const alone = course(seed, 1);
+it.each(span(1, 5))("race %i runs the same way on 1, 2, 7 and 32 threads", (seed) => {
+  const alone = history(seed, 1);
   expect(alone.length).toBeGreaterThan(15);
-  for (const threads of [2, 7, 32]) expect(course(seed, threads)).toEqual(alone);
+  for (const threads of [2, 7, 32]) expect(history(seed, threads)).toEqual(alone);
 });

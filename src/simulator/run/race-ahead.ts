@@ -65,12 +65,12 @@ export class RaceAhead<Result> {
     // Every setting gets one trial.
     const fresh = this.#results.findIndex(({ length }) => length === 0);
     if (fresh >= 0) return fresh;
-    const hasRoom = (each: number): boolean => {
+    const canRunAhead = (each: number): boolean => {
       const used = this.#used[each]!;
       const most = Math.min(this.#trialsMax, used + Math.max(GUESSES, used));
       return this.#results[each]!.length < most;
     };
-    if (hasRoom(setting)) return setting;
-    return this.#race.rivals().find((rival) => hasRoom(rival.setting))?.setting;
+    if (canRunAhead(setting)) return setting;
+    return this.#race.rivals().find((rival) => canRunAhead(rival.setting))?.setting;
   }
 }

@@ -26,7 +26,7 @@ const raceOf = (more: Partial<RaceOptions>): Race =>
 describe("a race", () => {
   it("asks for the same trials, whatever its goals and however many trials run at once", () => {
     const samples = new Random("race");
-    const courses = Array.from({ length: 60 }, (_, index) => {
+    const histories = Array.from({ length: 60 }, (_, index) => {
       const goals = [
         goalOf(samples.oneOf(["mean", "max", "min", "p90"]), samples.oneOf(["<=", ">"]), 10),
       ];
@@ -50,8 +50,8 @@ describe("a race", () => {
       }
       return { order, trials: race.trials, standings: race.standings() };
     });
-    const trials = courses.reduce((sum, course) => sum + course.trials, 0);
-    expect(`${trials} trials, ${hashOf(courses)}`).toMatchInlineSnapshot(
+    const trials = histories.reduce((sum, history) => sum + history.trials, 0);
+    expect(`${trials} trials, ${hashOf(histories)}`).toMatchInlineSnapshot(
       `"1189 trials, f43187cf58"`,
     );
   });

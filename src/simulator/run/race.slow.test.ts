@@ -137,7 +137,7 @@ describe("the race finds the choice of the full grid", () => {
     expect(race.choice()?.setting).toBe(1);
   });
 
-  it("says how many trials without an event a goal on a rare event takes", () => {
+  it("prints how many trials without an event a goal on a rare event needs", () => {
     const goal = parseGoal("--goal", "falseAlarmsPerNodeHour <= 1", {
       protocol: findProtocol("swim-basic")!,
       clock: { kind: "event" },

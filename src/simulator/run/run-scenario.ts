@@ -86,7 +86,7 @@ export function slotsOf({
   if (backends.length > 1 || workers > 1 || nodes > SLOT_NODES_MAX) return 1;
   const slots = Math.min(trials, availableParallelism());
   if (program === undefined) return slots;
-  // As many as have room for their nodes.
+  // As many as can hold their nodes in memory.
   const most = program.state === undefined ? INSTANCES_MAX / nodes : Infinity;
   const fitting = freeBytes() / memoryOfNodes(program, nodes);
   return Math.max(1, Math.floor(Math.min(slots, most, fitting)));

@@ -4,28 +4,28 @@ import { runInSlots } from "./slots.js";
 
 /** Job N takes `turns[N]` turns of the event loop, and fails where it is in `failing`. */
 async function runJobs(slots: number, turns: readonly number[], failing: readonly number[] = []) {
-  const ended: string[] = [];
+  const finished: string[] = [];
   let next = 0;
   const outcome = await runInSlots<number>(slots, {
     next: () => (next < turns.length ? next++ : undefined),
     run: async (job, slot) => {
       for (let turn = 0; turn < turns[job]!; turn++) await setImmediate();
       if (failing.includes(job)) throw new Error(`job ${job}`);
-      ended.push(`${job} in ${slot}`);
+      finished.push(`${job} in ${slot}`);
     },
   }).catch((error: unknown) => (error as Error).message);
-  return { ended, outcome };
+  return { finished, outcome };
 }
 
 it("gives the next job to the slot that is free", async () => {
   expect(await runJobs(2, [9, 1, 1])).toEqual({
-    ended: ["1 in 1", "2 in 1", "0 in 0"],
+    finished: ["1 in 1", "2 in 1", "0 in 0"],
     outcome: undefined,
   });
 });
 
 it("finishes the jobs that run after a failure, and starts no other", async () => {
-  expect(await runJobs(2, [9, 1, 1], [1])).toEqual({ ended: ["0 in 0"], outcome: "job 1" });
+  expect(await runJobs(2, [9, 1, 1], [1])).toEqual({ finished: ["0 in 0"], outcome: "job 1" });
 });
 
 it.each([1, 2, 3])("reports the first job that fails, with %d slots", async (slots) => {

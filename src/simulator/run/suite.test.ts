@@ -52,7 +52,7 @@ it.each(["swim", "raft", "demo", "mimir"])(
   },
 );
 
-it("says that a script cannot be a node, and what else a path is not", async () => {
+it("reports that a script cannot be a node, and what else a path is not", async () => {
   const script = file("node.mjs", "export function onMessage() {}");
   const withDefault = file("class.mjs", "export default class Node {}");
   const naming = file("script.json", { name: "a", protocol: "node.mjs" });

@@ -25,7 +25,7 @@ export async function runSweepTasks(
   signal?: AbortSignal,
   runTrials: RunTrials = runSideBySide,
 ): Promise<void> {
-  const open = tasks.map((task) => ({ task, begun: 0, ended: 0, trials: [] as TrialRecord[] }));
+  const open = tasks.map((task) => ({ task, begun: 0, finished: 0, trials: [] as TrialRecord[] }));
   type Open = (typeof open)[number];
   interface Wanted {
     readonly scenario: Scenario;
@@ -47,7 +47,7 @@ export async function runSweepTasks(
     next,
     keep({ trial, of }, record) {
       of.trials[trial] = record;
-      if (++of.ended < of.task.scenario.trials) return;
+      if (++of.finished < of.task.scenario.trials) return;
       keep(sweptRun(of.task, of.trials, trialCount));
       of.trials.length = 0;
     },

@@ -26,7 +26,7 @@ function finished(
   const none = [0, 0, 0];
   const counts = { sent: [3, 7, 10], requests: [1, 1, 0], lost: [0, 2, 1], bytes: [0, 36, 0] };
   const zones = { carriedBytes: [50, 30, 0], crossDcBytes: [8, 12, 0], crossRackBytes: none };
-  const course = { time: [20, 40, 60], informed: [4, 9, 10], live: [], measures: {} };
+  const curve = { time: [20, 40, 60], informed: [4, 9, 10], live: [], measures: {} };
   return {
     seed: 5,
     origin: 0,
@@ -37,7 +37,7 @@ function finished(
     elapsedMs: 6,
     lastInformedTick: 0,
     spread: { ticks: [], informed: [] },
-    series: { ...course, ...counts, ...zones, redundant: [0, 1, 4], inFlight: none, ...series },
+    series: { ...curve, ...counts, ...zones, redundant: [0, 1, 4], inFlight: none, ...series },
     ...more,
   };
 }
@@ -49,7 +49,7 @@ function timesOf(scenario: Scenario, result: FinishedTrial): unknown[] {
 }
 
 describe("the record of a trial", () => {
-  it("has its course from time 0, and the cost of a node in a round", () => {
+  it("has its series from time 0, and the cost of a node in a round", () => {
     const { metrics, ...trial } = trialRecord(events, finished());
     expect(trial).toEqual({
       seed: 5,

@@ -67,7 +67,6 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
     isWeighted: true,
     series: { time, measures },
   };
-  const idle = idleSettings(scenario, result);
   return {
     seed: result.seed,
     digest: result.digest,
@@ -75,16 +74,27 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
     stopped: result.stopped,
     elapsedMs,
     ...(result.kernelMs === undefined ? {} : { kernelMs: result.kernelMs }),
-    ...(idle.length === 0 ? {} : { idleSettings: idle }),
-    ...(result.queueDrops === undefined ? {} : { queueDrops: result.queueDrops }),
-    ...(result.untrackedRoles === undefined ? {} : { untrackedRoles: [...result.untrackedRoles] }),
-    ...(result.vacantRoles === undefined ? {} : { vacantRoles: [...result.vacantRoles] }),
+    ...incidentFields(scenario, result),
     nsPerNodeRound,
     metrics: withNulls(
       { ...metrics, ...namedMetrics(measuresOf(scenario), whole, scenario) },
       scenario,
     ),
     series: keptSeries(scenario, series, whole.series),
+  };
+}
+
+/** What the measures hide. A field is absent when there is nothing to report. */
+function incidentFields(
+  scenario: Scenario,
+  result: FinishedTrial,
+): Pick<TrialRecord, "idleSettings" | "queueDrops" | "untrackedRoles" | "vacantRoles"> {
+  const idle = idleSettings(scenario, result);
+  return {
+    ...(idle.length === 0 ? {} : { idleSettings: idle }),
+    ...(result.queueDrops === undefined ? {} : { queueDrops: result.queueDrops }),
+    ...(result.untrackedRoles === undefined ? {} : { untrackedRoles: [...result.untrackedRoles] }),
+    ...(result.vacantRoles === undefined ? {} : { vacantRoles: [...result.vacantRoles] }),
   };
 }
 

@@ -2,7 +2,7 @@
 import { PROGRESS_INFORMED, PROGRESS_ROUND } from "../engine/control.js";
 import { pickOrigin } from "../engine/origin.js";
 import type { TrialPlan } from "../engine/plan.js";
-import { prepareTrial, usefulWorkers, withRoom, type Prepared } from "../engine/prepare.js";
+import { prepareTrial, usefulWorkers, withCapacity, type Prepared } from "../engine/prepare.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { CallWatch } from "../programs/deadline.js";
 import { checkNodes } from "../programs/defaults.js";
@@ -19,7 +19,7 @@ export class TrialExecutor {
   readonly #settings: TrialSettings;
   readonly #pool: WorkerPool;
   readonly #module: WebAssembly.Module;
-  #room = 1;
+  #capacity = 1;
   #prepared: Prepared;
 
   /** @throws InputError when the trial would not fit, before anything is allocated. */
@@ -50,11 +50,11 @@ export class TrialExecutor {
     watch: (round: number, coverage: number) => void,
     signal?: AbortSignal,
   ): Promise<FinishedTrial> {
-    return withRoom((room) => {
-      if (room > this.#room) this.#prepared = prepareTrial({ ...this.#settings, room });
-      this.#room = room;
+    return withCapacity((capacity) => {
+      if (capacity > this.#capacity) this.#prepared = prepareTrial({ ...this.#settings, capacity });
+      this.#capacity = capacity;
       return this.#runTrial(backend, seed, watch, signal);
-    }, this.#room);
+    }, this.#capacity);
   }
 
   async #runTrial(

@@ -23,7 +23,7 @@ const layerOf = (settings: Settings, prefix = ""): SettingsLayer => {
 const built = (settings: Settings): Promise<Scenario> =>
   resolveScenario([layerOf(settings)]).build();
 /** The notes of a scenario, or the message with which it is refused. */
-const saidOf = (settings: Settings, prefix = ""): string =>
+const messageOf = (settings: Settings, prefix = ""): string =>
   orRefusal(() => resolveScenario([layerOf(settings, prefix)]).notes.join("\n"));
 
 const event = (clock: Settings["clock"]): Settings => ({ clock: { kind: "event", ...clock } });
@@ -114,20 +114,20 @@ it.each<[string, Settings, string]>([
   ],
   ["a list", { nodes: [5, 6] }, "nodes must have one value here, got a list"],
 ])("has its notes or its refusal for %s", (_, settings, expected) => {
-  expect(saidOf(settings)).toBe(expected);
+  expect(messageOf(settings)).toBe(expected);
 });
 
 describe("a scenario", () => {
   it("refuses seeds beyond 32 bits, unknown answers, and flags without effect", () => {
-    expect(saidOf({ seed: 2 ** 32 - 2, trials: 3 })).toMatch(/^seed must be .* to 4294967293/);
-    expect(saidOf({ answer: ["allKnow", "nothing"] })).toMatch(/^answer must be .*"nothing"/);
-    expect(saidOf({ protocol: "gossipsub", clock: { kind: "round" } })).toMatch(
+    expect(messageOf({ seed: 2 ** 32 - 2, trials: 3 })).toMatch(/^seed must be .* to 4294967293/);
+    expect(messageOf({ answer: ["allKnow", "nothing"] })).toMatch(/^answer must be .*"nothing"/);
+    expect(messageOf({ protocol: "gossipsub", clock: { kind: "round" } })).toMatch(
       /^clock.kind must be/,
     );
-    expect(saidOf({ clock: { periodMs: 5 } }, "--")).toMatch(
+    expect(messageOf({ clock: { periodMs: 5 } }, "--")).toMatch(
       /^--clock.periodMs needs an event clock/,
     );
-    expect(saidOf(serf(100), "--")).toMatch(/--set gossipInterval=100$/);
+    expect(messageOf(serf(100), "--")).toMatch(/--set gossipInterval=100$/);
   });
 
   it("announces an overlay from 200,000 nodes on", () => {

@@ -218,7 +218,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
     clock: { tickMs: 5 },
   },
   "endpoint-gossip": {
-    summary: "the same endpoints told by gossip: memberlist's LAN defaults",
+    summary: "the same endpoints spread by gossip: memberlist's LAN defaults",
     protocol: "k8s-endpoint-churn",
     parameters: {
       mode: "gossip",

@@ -64,6 +64,6 @@ export type TrialSettings = Pick<
   Scenario,
   "protocol" | "parameters" | "nodes" | "network" | "clock" | "stop" | "workers" | "observe"
 > & {
-  /** Room for messages, in multiples of the room that the protocol states. */
-  readonly room?: number;
+  /** Capacity for messages, in multiples of what the protocol states. */
+  readonly capacity?: number;
 };

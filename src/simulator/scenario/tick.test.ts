@@ -47,7 +47,7 @@ describe("the tick of an event clock", () => {
     expect(clock).toMatchObject({ tickMs, periodTicks: 200 / tickMs });
   });
 
-  it("is said to be too long where it was set", async () => {
+  it("is reported as too long where it was set", async () => {
     const network = constant(0.3);
     const coarse = await build({ protocol: "push", network, clock: { tickMs: 1 } });
     expect(coarse.clock.tickMs).toBe(1);

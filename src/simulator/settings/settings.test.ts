@@ -31,7 +31,7 @@ describe("the table of settings", () => {
     expect(checked).toBeGreaterThan(15);
   });
 
-  it("says which settings follow a kind of latency, in the order of its flag", () => {
+  it("lists the settings that follow a kind of latency, in the order of its flag", () => {
     expect(readersOf(NETWORK, "latency", "zones")).toEqual([
       "latencyMs",
       "latencyMsAcross",

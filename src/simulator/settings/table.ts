@@ -303,7 +303,7 @@ export const NETWORK = {
   },
   candidates: {
     kind: "number",
-    // The number of a draw has ten bits, which include repeated draws.
+    // The number of an attempt has ten bits, which include repeated attempts.
     range: { min: 2, max: 16, integer: true },
     default: 2,
     of: { selection: ["nearest"] },

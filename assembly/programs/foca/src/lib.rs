@@ -25,9 +25,9 @@ impl Identity for Id {
     }
 }
 
-struct Draws;
+struct HostRandom;
 
-impl rand::RngCore for Draws {
+impl rand::RngCore for HostRandom {
     fn next_u32(&mut self) -> u32 {
         random()
     }
@@ -72,7 +72,7 @@ impl Runtime<Id> for Host<'_> {
 }
 
 struct Swim {
-    foca: Foca<Id, Wire, Draws, NoCustomBroadcast>,
+    foca: Foca<Id, Wire, HostRandom, NoCustomBroadcast>,
     timers: Timers,
 }
 
@@ -97,7 +97,7 @@ fn config(nodes: u32) -> Config {
         NonZeroUsize::new(count("indirectChecks", config.num_indirect_probes.get()) as usize).unwrap();
     config.max_transmissions =
         NonZeroU8::new(count("transmissions", config.max_transmissions.get().into()) as u8).unwrap();
-    // Whether a node that is taken for down is told so, and comes back.
+    // Whether a node that is taken for down is informed of that, and comes back.
     config.notify_down_members = setting("notifyDown", f64::from(u8::from(config.notify_down_members))) != 0.0;
     let gossip = config.periodic_gossip.take().expect("foca gossips on a local network");
     let frequency = time("gossipInterval", gossip.frequency);
@@ -107,9 +107,9 @@ fn config(nodes: u32) -> Config {
 
 impl Node for Swim {
     fn start(me: u32, nodes: u32) -> Self {
-        // Seconds since the first start tell the lives of a node apart.
+        // Seconds since the first start distinguish the lives of a node.
         let life = (now() / 1e6) as u16;
-        let mut node = Swim { foca: Foca::new(Id(me, life), config(nodes), Draws, Wire), timers: Timers::default() };
+        let mut node = Swim { foca: Foca::new(Id(me, life), config(nodes), HostRandom, Wire), timers: Timers::default() };
         let host = Host(&mut node.timers);
         // All know each other from the start, but for who comes back.
         if life == 0 {

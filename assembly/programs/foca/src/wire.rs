@@ -9,7 +9,7 @@ pub struct Short;
 
 impl std::fmt::Display for Short {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("no room, or a message cut short")
+        f.write_str("no space, or a message cut short")
     }
 }
 

@@ -27,7 +27,7 @@ type Node interface {
 // Rumor is a Node that spreads a rumor.
 type Rumor interface {
 	Node
-	// Inform says that the rumor begins at this node.
+	// Inform is called when the rumor begins at this node.
 	Inform()
 }
 
@@ -90,14 +90,14 @@ func Log(text string) {
 	pass([]byte(text), func(at float64, length int) { host.Call("log", at, length) })
 }
 
-// Informed says that the node has the rumor.
+// Informed reports that the node has the rumor.
 func Informed() { host.Call("report", 1, 0) }
 
-// Up says that the node believes another one up again.
+// Up reports that the node believes another one up again.
 func Up(node int) { host.Call("report", 2, node) }
 
-// Down says that the node believes another one down.
+// Down reports that the node believes another one down.
 func Down(node int) { host.Call("report", 3, node) }
 
-// Broken says that a law of the program's own is broken, by its number: the trial ends.
+// Broken reports that a law of the program's own is broken, by its number: the trial ends.
 func Broken(law int) { host.Call("report", 4, law) }

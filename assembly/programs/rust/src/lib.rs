@@ -20,7 +20,7 @@ mod host {
 pub const DATAGRAM: u32 = 0;
 pub const STREAM: u32 = 1;
 
-/// What a node says to be measured.
+/// What a node reports for the measures.
 pub enum Report {
     /// It has the rumor.
     Informed,

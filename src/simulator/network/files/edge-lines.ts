@@ -88,7 +88,7 @@ export class EdgeLineParser {
     }
     if (edges !== size - 1 || (found.names === undefined && !fits(found, nodes))) return found;
     const meaning = `line ${line} (${nodes} ${edges}) is taken as ${nodes} nodes and ${edges} edges`;
-    const note = `${meaning}, as so many lines follow; a header "from to" above it says otherwise`;
+    const note = `${meaning}, as so many lines follow; a header "from to" above it changes that`;
     return { ...withoutFirst(found, note), nodes };
   }
 
@@ -220,7 +220,7 @@ function isHeader({ sources, targets, names }: FoundEdges): boolean {
 function withoutHeader(found: FoundEdges): FoundEdges {
   const [from, to] = found.names!;
   const note = `"${from!} ${to!}" is taken as a header, as no other line has its names`;
-  return withoutFirst(found, `${note}; a header "from to" above it says otherwise`);
+  return withoutFirst(found, `${note}; a header "from to" above it changes that`);
 }
 
 /** false when an edge after the first has an id that is impossible with `nodes` nodes, counted from 0 or 1. */

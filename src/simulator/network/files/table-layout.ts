@@ -209,7 +209,7 @@ function endsOf(
   // "from to latency" has a note of its own; the attributes that networkx writes are no column.
   if (!(wantsLatency && columns === 3) && !edges[0]!.cells[2]!.startsWith("{")) {
     notes.push(
-      `columns ${from + 1} and ${to + 1} are taken as the ends of edges; a header with "from" and "to" says otherwise`,
+      `columns ${from + 1} and ${to + 1} are taken as the ends of edges; a header with "from" and "to" changes that`,
     );
   }
   return [from, to];
@@ -231,7 +231,7 @@ function latencyOf(
     throw noLatency(label, names ?? [`${columns} columns without a header`]);
   }
   notes.push(
-    'column 3 is taken as latencies in ms; a header such as "from to latency_s" says otherwise',
+    'column 3 is taken as latencies in ms; a header such as "from to latency_s" changes that',
   );
   return { name: "column 3", msPerUnit: 1, isExact: false, unit: "ms", column: 2 };
 }

@@ -67,7 +67,7 @@ describe("a matrix", () => {
     [",a,b,c / a,FALSE,TRUE,FALSE / b,TRUE,FALSE,TRUE / c,FALSE,TRUE,FALSE", "a-b b-c"],
     ["[[0,1,null],[1,0,2],[null,2,0]]", "0-1 1-2"],
     ["from,to,weight / 0,1,5 / 1,0,7 / 1,2,0", "0-1 1-2"],
-  ])("is told from an edge list: %s", async (text, expected) => {
+  ])("is distinguished from an edge list: %s", async (text, expected) => {
     expect(await edges(text)).toBe(expected);
   });
 
