@@ -7,6 +7,7 @@ import { prepareTrial } from "../src/simulator/engine/prepare.js";
 import { watchDeliveries } from "../src/simulator/microscope/deliveries.js";
 import { brokenSurrounding, type RunFirst } from "../src/simulator/run/check-surroundings.js";
 import type { Scenario } from "../src/simulator/scenario/scenario.js";
+import { emptyFolder } from "./cli/hearsay.js";
 import { hearsayHere } from "./cli/in-process.js";
 import { sample } from "./sample.js";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -98,3 +99,13 @@ it.each([
     rmSync(folder, { recursive: true });
   }
 });
+
+it.each(["raft-gossip --nodes 3", "swim-basic --nodes 5 --partition 1:datagrams@1s"])(
+  "run %s has no note about a cut of datagrams",
+  async (line) => {
+    const flags = "--trials 1 --max-rounds 20 --backend wasm --json --quiet --no-report";
+    const { code, stdout } = await hearsayHere(`run ${line} ${flags}`.split(" "), emptyFolder());
+    expect(code).toBe(0);
+    expect(stdout).not.toContain("the cut of datagrams");
+  },
+);

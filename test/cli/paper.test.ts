@@ -118,6 +118,16 @@ describe("a LaTeX table", () => {
     expect(parseFloat(row.split(" & ")[3]!)).toBeCloseTo(mean!, 1);
   });
 
+  it.each([
+    ["whole", [8, 12], / & 10\.0 .*pm.* 2\.0 /],
+    ["cut at 0", [-2, 22], / & 10\.0 \(0\.0 to 22\.0\) /],
+  ] as const)("writes an interval that is %s", async (_, ci95, cell) => {
+    const record = stored<RunRecord>("run.json");
+    Object.assign(record.arms[0]!.summary["timeTo99"]!, { mean: 10, ci95 });
+    writeFileSync(join(folder, "interval.json"), JSON.stringify(record));
+    expect((await hearsay("report interval.json --tex --measure timeTo99")).stdout).toMatch(cell);
+  });
+
   it("escapes what LaTeX would read as a command", async () => {
     const { stdout } = await hearsay(
       "report run.json --tex --title",

@@ -160,3 +160,16 @@ it("fades a colour", () => {
     ["00", "05", "80", "ff"].map((byte) => `#102030${byte}`),
   );
 });
+
+it.each([
+  [1.9, 1],
+  [4.9, 2],
+  [5, 5],
+  [70, 50],
+])("a narrow forest that ends at %d has its outer ticks at %d", (max, end) => {
+  const x = { label: "change", min: -max, max };
+  const { options } = forestConfig({ kind: "forest", x, rows: [] } as never, THEME);
+  const scale = { chart: { width: 300 }, ticks: [] };
+  options!.scales!["x"]!.afterBuildTicks!(scale as never);
+  expect(scale.ticks).toEqual([{ value: -end }, { value: 0 }, { value: end }]);
+});

@@ -110,3 +110,12 @@ it("names the choice of a search, and none where the search has none", () => {
   expect(answerOf("5/0")).toMatch(/^Fanout 5, 0 % loss is the cheapest that meets the goal/);
   expect(answerOf(null)).toBe("No setting is known to meet the goal.");
 });
+
+it("counts the cheaper settings that miss a goal only when no other setting is undecided", () => {
+  const text = (undecided: string[]): string => {
+    const tune = { least: "bytesPerNode", choice: "4/0", undecided, budgetMs: 1, repeat: null };
+    return renderMarkdown(sweepContent([{ ...swept([1, 2, 3, 4], [0]), tune }]));
+  };
+  expect(text([])).toContain("2 cheaper settings miss a goal");
+  expect(text(["3/0"])).not.toContain("cheaper settings miss");
+});
