@@ -50,8 +50,8 @@ export default {
       ignore: generated,
       // Programs of the system.
       ignoreBinaries: ["hyperfine", "mount", "openssl", "taskset", "umount"],
-      // tools/build starts typescript-7 by its path. Tests write bench files that import mitata.
-      ignoreDependencies: ["mitata", "typescript-7"],
+      // tools/build starts the linter and typescript-7 by their paths. Tests write bench files that import mitata.
+      ignoreDependencies: ["mitata", "oxlint", "oxlint-tsgolint", "typescript-7"],
     },
     "bench/fidelity/npm": { entry: ["bittorrent-dht.ts", "gossipsub.ts"] },
     // test/gate starts this vitest by its path.
