@@ -208,6 +208,10 @@ export const LAYERS: readonly Layer[] = [
   { folder: "assembly/runtime/bit-calls.ts", may: [...PORTABLE, "assembly/views/neighbours.ts"] },
   { folder: "assembly/views/", may: ["assembly/kernels/", "assembly/memory.ts"] },
   { folder: "assembly/runtime/", may: ["assembly/kernels/", "assembly/memory.ts"] },
-  { folder: "assembly/kernels/", may: [...ROUND_CONSTANTS, "assembly/memory.ts"] },
+  {
+    folder: "assembly/kernels/",
+    may: [...ROUND_CONSTANTS, "assembly/memory.ts", "assembly/held.ts"],
+  },
+  { folder: "assembly/held.ts", may: [] },
   { folder: "assembly/memory.ts", may: [] },
 ];
