@@ -70,7 +70,7 @@ interface Times extends Cost {
   readonly digest: string;
 }
 
-/** Name, turns and settings of the trials that two workers share. The models have a barrier in each tick. */
+/** Name, turns and settings of the trials that two workers share. The workers of the models meet in each tick. */
 const SHARED_TRIALS = [
   ["push-pull, rounds", 15, { protocol: "push-pull", nodes: 1.2e7 }],
   [

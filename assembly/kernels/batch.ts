@@ -1,6 +1,6 @@
 /**
  * Loops over the columns of an outbox (assembly/runtime/stages.ts), four messages at a time. An entry is the address of
- * its word in the first column. Columns have room for a last group of four. Twin: src/shared/kernels/batch.ts.
+ * its word in the first column. Columns have space for a last group of four. Twin: src/shared/kernels/batch.ts.
  */
 import { heldWords } from "../held";
 import { mixWords } from "./random";
@@ -157,8 +157,8 @@ export function countDoomed(first: u32, end: u32): u32 {
 }
 
 /**
- * Takes room for messages at the ends of their lists, from the entry `start` on. The address of each message replaces
- * that of its list. @returns the first entry whose list has no room in its chunk, or `end`
+ * Takes memory for messages at the ends of their lists, from the entry `start` on. The address of each message replaces
+ * that of its list. @returns the first entry whose list has no space in its chunk, or `end`
  */
 export function takePlaces(start: u32, end: u32, size: u32): u32 {
   for (let entry = start; entry < end; entry += 4) {

@@ -1,10 +1,10 @@
 /**
  * A rumor that spreads by single calls, on an event clock where nothing is lost or observed (`contacts` in
  * src/simulator/engine/plan.ts). Calls are answered from the state at the start of the tick. So the order of the contacts
- * of a tick changes nothing, and any worker may play any shard.
+ * of a tick changes nothing, and any worker may run any shard.
  *
  * While the rumor spreads, nobody can predict who knows it, nor can a processor. So the loops over contacts have no branch
- * that depends on it. They play blocks, and each does one thing: first drafts of what is sent are listed, by receiver,
+ * that depends on it. They run blocks, and each does one thing: first drafts of what is sent are listed, by receiver,
  * sender and kind, and then all get their delays.
  */
 import { getBit, getU32, mul32, mulHigh, setBit, setU32, toF64 } from "../memory";
@@ -117,7 +117,7 @@ function callBlock(c: u32, nodes: u32, count: u32, cold: u32, hot: u32): u32 {
   post(c, calls);
   return known;
 }
-/** Until its peer is drawn, a draft has the purpose of that draw in its place. @returns as callBlock */
+/** Until its peer is chosen, a draft has the number of the random stream in its place. @returns as callBlock */
 function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, cold: u32, hot: u32): u32 {
   const purpose = EVENT_PEER;
   let draft = drafts;
@@ -133,7 +133,7 @@ function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, cold: u3
   }
   return known;
 }
-/** Makes peers of random words, as mixedBelow does. @returns the first draft whose word may have to be drawn again */
+/** Makes peers of random words, as mixedBelow does. @returns the first draft whose word may have to be replaced */
 function takePeers(first: u32, end: u32, others: u32): u32 {
   for (let draft = first; draft < end; draft += 4) {
     const word = getU32(draft + WORDS, 0);
@@ -142,7 +142,7 @@ function takePeers(first: u32, end: u32, others: u32): u32 {
   }
   return end;
 }
-/** Numbers from the caller's own on mean the next node. The sign bit says so: V8 compiles a comparison to a branch. */
+/** Numbers from the caller's own on mean the next node. The sign bit decides this: V8 compiles a comparison to a branch. */
 function setPeer(draft: u32, sampled: u32): void {
   setU32(draft + TO, 0, sampled + ((getU32(draft + FROM, 0) - 1 - sampled) >>> 31));
 }

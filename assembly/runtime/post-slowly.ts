@@ -61,7 +61,7 @@ function postToChosen(c: u32, from: u32, kind: u32, payload: u32, bytes: u32): u
   }
   return wordsOfPost(c, first);
 }
-/** The bit path draws the loss of a call and of its answer by the caller's slot. Messages take the same words. */
+/** The bit path decides the loss of a call and of its answer by the caller's slot. Messages take the same words. */
 function slotFates(c: u32, from: u32, slot: u32): u32 {
   if (getU32(c, LOSS_BY_SLOT) == 0) return 0;
   const answer = isReplyLost(c, from, slot) == 1 ? ANSWER_DOOMED : ANSWER_SPARED;

@@ -3,7 +3,7 @@
  * loss, delay, cuts and rates. Nodes that are down lose it on arrival (mailbox.ts).
  *
  * Each function returns an address for the payload (word 3) and the protocol's own words. The address is valid until the next
- * message or timer. It does not say whether the message is lost.
+ * message or timer. It does not show whether the message is lost.
  */
 import { getU32 } from "../memory";
 import {

@@ -21,18 +21,18 @@ export const CURSOR_BYTES: u32 = 32;
 const BLOCK_SHIFT: u32 = 8;
 /** Lists of later blocks; what waits for more ticks than they have passes them again. */
 const FAR_LISTS: u32 = 16384;
-/** Longest delay that a message can say it had. */
+/** Longest delay that a message can store. */
 export const WAIT_MAX: u32 = 0x3fffff;
 /** Due tick and a spare word, which keeps doubles aligned. */
 const DUE_BYTES: u32 = 8;
 
-/** Values of OVERFLOW: the host ends the trial and says why. On a round clock every message takes one tick. */
+/** Values of OVERFLOW: the host ends the trial and reports why. On a round clock every message takes one tick. */
 const POOL_FULL: u32 = 1;
 const NOT_IN_A_TICK: u32 = 2;
 export const SENT_TOO_LATE: u32 = 3;
 
 /**
- * Room for a message to `to`.
+ * Memory for a message to `to`.
  * @param ticks from now until it is due, 1 or more
  * @returns its address; 0 when the pool is full
  */
@@ -47,7 +47,7 @@ function placeNear(c: u32, due: u32, to: u32): u32 {
   return append(c, list, getU32(c, MESSAGE_BYTES));
 }
 
-/** Room for a message at the end of a list; 0 when the pool is full. */
+/** Memory for a message at the end of a list; 0 when the pool is full. */
 export function append(c: u32, list: u32, bytes: u32): u32 {
   let m = getU32(list, 1);
   if (m == getU32(list, 2)) {
@@ -58,7 +58,7 @@ export function append(c: u32, list: u32, bytes: u32): u32 {
   return m;
 }
 
-/** Call it for a timer, and for a message with COPY and CONTROL, before the barrier after which it is read. */
+/** Call it for a timer, and for a message with COPY and CONTROL, in a stretch before the one that reads it. */
 export function noteIrregular(c: u32): void {
   if (getU32(getU32(c, KIND_FLAGS_AT), IRREGULAR) == 0) setU32(getU32(c, KIND_FLAGS_AT), IRREGULAR, 1);
 }
@@ -90,7 +90,7 @@ function farList(c: u32, block: u32): u32 {
 
 /**
  * Prepares this worker's lists for the ticks from now on.
- * @param last first tick of those played since the last call: all workers have read their messages
+ * @param last first tick of those run since the last call: all workers have read their messages
  */
 export function openStretch(c: u32, last: u32): void {
   const tick = getU32(c, TICK);
@@ -192,7 +192,7 @@ export function clearList(list: u32): void {
 }
 
 /**
- * Takes back the chunks that this worker filled for other workers' shards, for a tick which all have played. Those for
+ * Takes back the chunks that this worker filled for other workers' shards, for a tick which all have run. Those for
  * its own were free as soon as they were read: what is written next finds them in the cache.
  */
 function takeBack(c: u32, tick: u32): void {

@@ -1,20 +1,20 @@
 /**
  * Draws of events that need an unknown number of them (joins, walks): an event is keyed by what it
- * is, the round and the node, and counts its own draws.
+ * is, the round and the node, and counts its own random numbers.
  */
 import { getU32, setU32 } from "../memory";
 import { drawBelow, threefry, threefrySecond } from "../kernels/random";
 import { CONTACT, EVENT, IN_EVENT, ROUND, SEED } from "./context";
 import { isAlive } from "./rows";
 
-/** Starts the draws of one event of `node` in this round. */
+/** Starts the random numbers of one event of `node` in this round. */
 export function openEvent(c: u32, purpose: u32, node: u32): void {
   setU32(c, EVENT, threefry(getU32(c, SEED), purpose, getU32(c, ROUND), node));
   setU32(c, EVENT + 1, threefrySecond());
   setU32(c, EVENT + 2, 0);
 }
 
-/** The event's next draw, unbiased below `bound`. */
+/** The next random number of the event, unbiased below `bound`. */
 export function nextRandom(c: u32, bound: u32): u32 {
   const count = getU32(c, EVENT + 2);
   setU32(c, EVENT + 2, count + 1);

@@ -106,7 +106,7 @@ function fetchLists(c: u32, walkers: u32, count: u32): void {
 function step(c: u32, at: u32, newcomer: u32): u32 {
   const view = scampView(c, at);
   const size = listLength(view);
-  // One draw decides both: 0 keeps the copy, any other value is the index of the next node.
+  // One random number decides both: 0 keeps the copy, any other value is the index of the next node.
   let sampled = nextRandom(c, size + 1);
   if (sampled == 0) {
     if (at != newcomer && listIndex(view, newcomer) == size) {

@@ -88,8 +88,8 @@ function lineWidth({ columns = 0 }: ProgressStream): number {
   return Math.min(columns > 0 ? columns : TERMINAL_COLUMNS, GAUGE_LINE_MAX) - 1;
 }
 
-function plainLine({ place, backend, state: course, rate, left }: GaugeParts): string {
-  const parts = [`${backend} trial ${place}`, ...course, rate, left];
+function plainLine({ place, backend, state, rate, left }: GaugeParts): string {
+  const parts = [`${backend} trial ${place}`, ...state, rate, left];
   return `  ${parts.filter((part) => part !== "").join(", ")}`;
 }
 

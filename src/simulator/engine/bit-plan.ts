@@ -4,7 +4,7 @@ import { CONTROL_BYTES } from "./control.js";
 
 /** Counters of one worker and round. */
 export const COUNTERS = 56;
-/** A block of draws. */
+/** A block of random words. */
 export const BLOCK_BYTES = 4096;
 /** From here on both bit fields outgrow the cache and contacts are sorted first (measured). */
 const BUCKETED_NODES = 2 ** 26;
@@ -50,7 +50,7 @@ export function bitMachine(nodes: number, workers: number, fanout: number): Fiel
   const scratch = scratchBytes(fanout);
   const fields: FieldSpec[] = [
     controlField(),
-    { name: "scratch", type: "u8", count: scratch * workers, meaning: "blocks of draws" },
+    { name: "scratch", type: "u8", count: scratch * workers, meaning: "blocks of random words" },
     {
       name: "results",
       type: "f64",
@@ -92,7 +92,7 @@ export function markWords(nodes: number): number {
   return Math.ceil(nodes / 32 / 2 ** markShiftOf(nodes));
 }
 
-/** Contacts of a bucket, with room for all contacts of one more block. */
+/** Contacts of a bucket, with space for all contacts of one more block. */
 export function bucketCapacity(fanout: number): number {
   return BUCKET_CONTACTS + (fanout * BLOCK_BYTES) / 4;
 }

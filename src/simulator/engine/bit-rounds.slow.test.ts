@@ -1,11 +1,11 @@
-/** Marks and buckets serve very large trials only. They must not change the course. */
+/** Marks and buckets serve very large trials only. They must not change the result. */
 import { expect, it } from "vitest";
 import { completeGraph, settingsOf } from "../../../bench/inline-trial.js";
 import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
 import { runInline } from "./inline.js";
 import { prepareTrial } from "./prepare.js";
 
-it("a trial with marks, or with buckets, takes the course of a trial without", () => {
+it("a trial with marks, or with buckets, has the result of a trial without", () => {
   const nodes = 2 ** 26 + 777;
   const settings = settingsOf({
     protocol: "push",

@@ -4,7 +4,7 @@
 export const CONTROL_WORDS = {
   /** Helpers that have started. */
   arrived: 0,
-  /** Not 0 when the trial has ended, and when the host aborts it. */
+  /** Not 0 when the trial is over, and when the host aborts it. */
   ended: 1,
   abort: 2,
   /** Trials that this memory was prepared for. */

@@ -45,7 +45,7 @@ export interface MessagePlan {
 interface Wheel extends ShardCut {
   readonly messageBytes: number;
   readonly edges: number;
-  /** Longest delay in ticks, queues and pauses included; ticks between two barriers. */
+  /** Longest delay in ticks, queues and pauses included; ticks of a stretch. */
   readonly longest: number;
   /** Of that what pauses add. */
   readonly paused: number;

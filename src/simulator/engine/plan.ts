@@ -67,7 +67,7 @@ export interface TrialPlan extends ShardCut {
   readonly roundTicks: number;
   /** Ticks between two points of the series on an event clock. */
   readonly windowTicks: number;
-  /** Ticks that workers run without a barrier; see ticks.ts. */
+  /** Ticks that workers run before they meet; see ticks.ts. */
   readonly stretchTicks: number;
   readonly stop: TrialSettings["stop"];
   readonly latencyKind: number;

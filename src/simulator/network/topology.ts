@@ -6,13 +6,13 @@ import { buildCsr, type Edges } from "./csr.js";
 import type { Csr } from "./network.js";
 import { seededStream } from "../../shared/seeded.js";
 
-/** Purposes of the draws, so that no two builders use the same stream. */
+/** Random streams, so that no two builders use the same stream. */
 const K_OUT_PURPOSE = 1;
 const SMALL_WORLD_PURPOSE = 2;
 const SCALE_FREE_PURPOSE = 3;
 const REACHABLE_PURPOSE = 4;
 /**
- * Number of draws for each node that can be reached. After so many draws, the chance that a free node was missed is
+ * Number of attempts for each node that can be reached. After so many attempts, the chance that a free node was missed is
  * e^-20.
  */
 const ATTEMPTS_MAX = 20;
