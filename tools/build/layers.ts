@@ -205,13 +205,25 @@ export const LAYERS: readonly Layer[] = [
   { folder: "assembly/programs/", may: [] },
   { folder: "assembly/steps.ts", may: PORTABLE },
   // The bit path calls the peers that are in the views.
-  { folder: "assembly/runtime/bit-calls.ts", may: [...PORTABLE, "assembly/views/neighbours.ts"] },
+  {
+    folder: "assembly/runtime/bit-calls.ts",
+    may: [
+      "assembly/views/neighbours.ts",
+      "assembly/runtime/",
+      "assembly/kernels/",
+      "assembly/memory.ts",
+    ],
+  },
   { folder: "assembly/views/", may: ["assembly/kernels/", "assembly/memory.ts"] },
-  { folder: "assembly/runtime/", may: ["assembly/kernels/", "assembly/memory.ts"] },
+  {
+    folder: "assembly/runtime/",
+    may: [...ROUND_CONSTANTS, "assembly/kernels/", "assembly/memory.ts"],
+  },
   {
     folder: "assembly/kernels/",
     may: [...ROUND_CONSTANTS, "assembly/memory.ts", "assembly/held.ts"],
   },
+  ...ROUND_CONSTANTS.map((folder) => ({ folder, may: [] })),
   { folder: "assembly/held.ts", may: [] },
   { folder: "assembly/memory.ts", may: [] },
 ];
