@@ -201,7 +201,7 @@ describe("a message", () => {
     mkdirSync(join(folder, "empty"));
     await expect(loadProtocol(join(folder, "empty"))).rejects.toThrow("has no protocol.ts");
     expect(() => writeProtocol(own)).toThrow("which exists");
-    expect(() => writeProtocol(join(folder, "push"))).toThrow("a protocol of the package");
+    expect(() => writeProtocol(join(folder, "push"))).toThrow("a built-in protocol");
   });
 
   it("finds syntax outside the portable subset, and ignores comments and imports", () => {

@@ -60,6 +60,16 @@ interface Found {
 
 /** Writes nothing. @throws InputError for a store of a later version, and when the schema has tables of others */
 export async function findLayout(database: Database): Promise<Layout> {
+  let layout!: Layout;
+  await database.transaction(async () => {
+    // Otherwise a first writer could move the tables between two queries.
+    await database.all("SELECT pg_advisory_xact_lock_shared(hashtext(?))", [SCHEMA]);
+    layout = await readLayout(database);
+  });
+  return layout;
+}
+
+async function readLayout(database: Database): Promise<Layout> {
   const { own, old } = await find(database);
   const stores = [own, old].filter((schema): schema is Schema => has(schema, "archive"));
   const [first] = stores;
