@@ -11,13 +11,10 @@ export function addPost(c: u32, index: u32, from: u32, to: u32, kind: u32, paylo
   const entry = getU32(c, OUTBOX_AT) + (index << 2);
   const row = wordsOfPost(c, index);
   setU32(c, OUTBOX_COUNT, index + 1);
-  writeEntry(entry, from, to, kind, bytes);
-  setU32(row, 3, payload);
-  return row;
-}
-export function writeEntry(entry: u32, from: u32, to: u32, kind: u32, bytes: u32): void {
   writeColumns(entry, from, to, kind | ((~kind & 0x80) >>> 1) | (bytes == 0 ? 0 : SIZED));
   if (bytes != 0) setU32(entry + POST_BYTES, 0, bytes);
+  setU32(row, 3, payload);
+  return row;
 }
 
 export function bytesOfPost(entry: u32): u32 {
@@ -38,9 +35,13 @@ export function wordsOfPost(c: u32, index: u32): u32 {
 /** Fills the column of payloads from the rows. An entry with SAME_WORDS takes the payload of the entry before it. */
 export function gatherPayloads(c: u32, first: u32, count: u32): void {
   let payload: u32 = 0;
-  for (let index: u32 = 0; index < count; index++) {
-    if ((getU32(first + POST_KIND, index) & SAME_WORDS) == 0) payload = getU32(wordsOfPost(c, index), 3);
-    setU32(first + POST_PAYLOAD, index, payload);
+  const rowBytes = getU32(c, POST_ROW_BYTES);
+  const end = first + (count << 2);
+  let row = wordsOfPost(c, 0);
+  for (let entry = first; entry < end; entry += 4) {
+    if ((getU32(entry + POST_KIND, 0) & SAME_WORDS) == 0) payload = getU32(row, 3);
+    setU32(entry + POST_PAYLOAD, 0, payload);
+    row += rowBytes;
   }
 }
 

@@ -1,12 +1,13 @@
 /** The ways of post.ts for a message that is more than one further entry of the outbox. */
 import { getU32, setU32 } from "../memory";
+import { writeColumns } from "../kernels/batch";
 import {
   ANSWER_DOOMED, ANSWER_SPARED, ANY_PEER, BY_EDGE, DOOMED, EVENT_PEER, LATENCY, LOSS_BY_SLOT, NO_EDGE, NO_LINK,
-  OUTBOX_AT, OUTBOX_COUNT, POST_EDGE, SAME_WORDS, SLOT_SHIFT, SPARED, STAGED_SLOTS, STAGING, WITH_EDGE,
+  OUTBOX_AT, OUTBOX_COUNT, POST_BYTES, POST_EDGE, POST_KIND, SAME_WORDS, SLOT_SHIFT, SPARED, STAGED_SLOTS, STAGING, WITH_EDGE,
 } from "./context";
 import { carry, countPosted, isPostLost, lose, wholeKind } from "./carry";
 import { latencyOf, replyDelay } from "./delay";
-import { addPost, wordsOfPost, writeEntry } from "./entries";
+import { addPost, wordsOfPost } from "./entries";
 import { messageFrom, messageTo } from "./message";
 import { makeRoom, sendPostedFirst } from "./outbox";
 import { choosePeers, chosenEdge, chosenPeer, isReplyLost, isSlotCallLost } from "./peers";
@@ -44,12 +45,14 @@ export function postToSlots(c: u32, from: u32, kind: u32, payload: u32, bytes: u
   if (slots == 0) return postToChosen(c, from, kind, payload, bytes);
   const first = makeRoom(c);
   const entries = getU32(c, OUTBOX_AT) + (first << 2);
-  addPost(c, first, from, EVENT_PEER, kind | ANY_PEER, payload, bytes);
+  const row = addPost(c, first, from, EVENT_PEER, kind | ANY_PEER, payload, bytes);
+  const same = getU32(entries + POST_KIND, 0) | SAME_WORDS;
   setU32(c, OUTBOX_COUNT, first + slots);
   for (let slot: u32 = 1; slot < slots; slot++) {
-    writeEntry(entries + (slot << 2), from, EVENT_PEER | slot, kind | ANY_PEER | SAME_WORDS | (slot << SLOT_SHIFT), bytes);
+    writeColumns(entries + (slot << 2), from, EVENT_PEER | slot, same | (slot << SLOT_SHIFT));
+    if (bytes != 0) setU32(entries + POST_BYTES, slot, bytes);
   }
-  return wordsOfPost(c, first);
+  return row;
 }
 function postToChosen(c: u32, from: u32, kind: u32, payload: u32, bytes: u32): u32 {
   const first = makeRoom(c);
