@@ -1,6 +1,6 @@
 /**
- * What the releases offered, a line each. A file in releases/ is named by its commit, and has the lines that this release
- * added. With HEARSAY_RELEASE=COMMIT the tests write the file of a new release. Existing lines never change.
+ * What the releases offered, a line each. A file in releases/ is named by its version or commit, and has the lines that this release
+ * added. With HEARSAY_RELEASE=VERSION the tests write the file of a new release. Existing lines never change.
  */
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
