@@ -85,7 +85,9 @@ for (const { file, width, height, scheme, part, tall, run, choose, step } of nam
   await page.waitForSelector("html.ready");
   if (run === true) {
     await page.click("#try-run");
-    await page.waitForSelector('.pg[data-state="done"]');
+    // A run of a million nodes waits for a second click.
+    await page.getByRole("button", { name: "Run it" }).click();
+    await page.waitForSelector('.pg[data-state="done"]', { timeout: 180_000 });
   }
   for (const [id, value] of Object.entries(choose ?? {})) {
     await page.selectOption(`#${id}`, value);
