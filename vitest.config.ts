@@ -55,6 +55,8 @@ export default defineConfig({
       // Part of `npm run check`.
       project("architecture", true, [ARCHITECTURE]),
     ],
+    // As in CI: a missing snapshot fails its test, and only `-u` writes one.
+    update: "none",
     setupFiles: ["test/resolve.ts", "test/seed.ts"],
     sequence: { setupFiles: "list" },
     // Fewer collections while a process starts.

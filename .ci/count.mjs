@@ -1,8 +1,18 @@
 /**
- * `node .ci/count.mjs STATUS REPORT...` prints the sum of vitest's reports, and fails unless all went well.
+ * `node .ci/count.mjs STATUS REPORT...` prints the failed tests and the sum of vitest's reports. It fails unless all went well.
  * It is JavaScript, because it also runs when the pinned Node could not be installed.
  */
 import { existsSync, readFileSync } from "node:fs";
+
+/** Repeats the failures of one test file, so that they stand at the end of a long log. */
+function printFailures({ name, message, assertionResults }) {
+  const print = (what, text) =>
+    console.log(`ci: FAILED ${what}\n  ${text.split("\n")[0].slice(0, 300)}`);
+  if (message) print(name, message);
+  for (const test of assertionResults)
+    if (test.status === "failed")
+      print(`${name} > ${test.fullName}`, test.failureMessages[0] ?? "");
+}
 
 const [status, ...files] = process.argv.slice(2);
 let [passed, failed, skipped] = [0, 0, 0];
@@ -11,6 +21,7 @@ for (const file of files) {
   // A part that ran no test counts as one failure.
   if (!report?.numTotalTests) failed++;
   if (report === undefined) continue;
+  report.testResults.forEach(printFailures);
   passed += report.numPassedTests;
   failed += report.numFailedTests;
   skipped += report.numPendingTests + report.numTodoTests;
