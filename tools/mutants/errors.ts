@@ -105,8 +105,8 @@ function alter(node: ts.Node, replace: Replace): void {
   if (!ts.isCallExpression(node)) return;
   const { expression, arguments: given } = node;
   if (ts.isPropertyAccessExpression(expression)) {
-    const other = FUNCTIONS[expression.name.text];
-    if (other !== undefined) replace(expression.name, other);
+    const { name } = expression;
+    if (Object.hasOwn(FUNCTIONS, name.text)) replace(name, FUNCTIONS[name.text]!);
   }
   const [first, second] = given;
   if (first === undefined || second === undefined) return;
