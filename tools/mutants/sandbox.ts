@@ -90,6 +90,7 @@ export interface Note {
 
 export interface Outcome {
   readonly end: "passed" | "failed" | "endless";
+  readonly ms: number;
   readonly log: readonly (Note | number)[];
 }
 
@@ -190,6 +191,7 @@ export class Sandbox {
       env: { ...process.env, CI: "1", HEARSAY_TEST_SEED: "1" },
     });
     this.#running = child.pid;
+    const start = performance.now();
     const timer = setTimeout(() => this.end(), msMax);
     const code = await new Promise((done) => child.on("close", done));
     clearTimeout(timer);
@@ -197,6 +199,7 @@ export class Sandbox {
     const lines = readFileSync(this.log, "utf8").split("\n").slice(0, -1);
     return {
       end: code === 0 ? "passed" : code === null ? "endless" : "failed",
+      ms: performance.now() - start,
       log: lines.map((line) => JSON.parse(line) as Note | number),
     };
   }
