@@ -21,4 +21,4 @@ export * from "./views/framework";
 export * from "./views/hyparview";
 export * from "./views/neighbours";
 export * from "./views/newscast";
-export { callRound, countUp } from "./runtime/bit-calls";
+export { applyChurn, callRound, countUp } from "./runtime/bit-calls";

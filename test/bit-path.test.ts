@@ -1,4 +1,4 @@
-/** Rounds on graphs, on views that change, and with outages give the same result as bit operations and as single messages. */
+/** Rounds on graphs, on views that change, and with faults and zones give the same result as bit operations and as single messages. */
 import { expect, it } from "vitest";
 import { inlineExecutor } from "../bench/inline-trial.js";
 import type { SettingsLayer } from "../src/simulator/scenario/layer.js";
@@ -10,6 +10,8 @@ const NETWORKS = [
   { topology: "k-out", degree: 2 },
   { topology: "ring", degree: 1 },
   { topology: "scale-free", degree: 1 },
+  { dcs: 3, racks: 20 },
+  { topology: "k-out", degree: 3, dcs: 2 },
 ] as const;
 const VIEWS = [
   { topology: "cyclon", degree: 3 },
@@ -26,6 +28,38 @@ const OUTAGES = [
     { from: 4, first: 7 },
   ],
 ];
+const CHURN = { session: 3, downtime: 0.8 };
+/** Half a round is a tick of pull and push-pull. */
+const FAULTS = [
+  ...OUTAGES.map((outages) => ({ outages })),
+  {
+    outages: [
+      { from: 0, until: 2, share: 0.5, state: "lost" },
+      { from: 5, until: 7, share: 0.6, state: "lost" },
+    ],
+  },
+  { outages: [{ from: 4.5, until: 5.6, every: 3, share: 0.7, state: "lost" }] },
+  { outages: [{ from: 3, until: 4, first: 0, share: 1, batches: 9, state: "lost" }] },
+  { outages: [{ from: 2, until: 3, first: 0, share: 1, batches: 40, state: "lost" }] },
+  { partitions: [{ from: 2, until: 7.5, share: 0.3 }] },
+  {
+    partitions: [{ from: 3.5, until: 9, first: 70, count: 500, direction: "out" }],
+    outages: [{ from: 4, share: 0.1 }],
+  },
+  { churn: CHURN },
+  { churn: { ...CHURN, session: 9, state: "lost" } },
+  {
+    churn: { ...CHURN, state: "lost" },
+    outages: [{ from: 6, until: 8, every: 3.5, share: 0.3, state: "lost" }],
+  },
+];
+/** Views that change allow one partition at a time. */
+const OVERLAPPING = {
+  partitions: [
+    { from: 0, until: 8, first: 0, count: 400, direction: "in" },
+    { from: 5, first: 300, count: 333, transport: "datagrams" },
+  ],
+};
 const RULES = [
   ["push", {}],
   ["pull", {}],
@@ -34,17 +68,17 @@ const RULES = [
   ["push-pull", { requestLoss: "off" }],
 ] as const;
 
-const casesOn = (networks: readonly object[]) =>
+const casesOn = (networks: readonly object[], environments: readonly object[]) =>
   RULES.flatMap(([protocol, own]) =>
     networks.flatMap((network) =>
-      OUTAGES.flatMap((outages) =>
+      environments.flatMap((environment) =>
         [1, 3].flatMap((fanout) =>
           [0, 0.2].map((lossRatio) => ({
             protocol,
             nodes: 1100,
             parameters: { ...own, fanout },
             network: { ...network, lossRatio },
-            environment: { outages },
+            environment,
             stop: { maxRounds: 14 },
           })),
         ),
@@ -52,7 +86,10 @@ const casesOn = (networks: readonly object[]) =>
     ),
   );
 
-const cases = [...sample(casesOn(NETWORKS), 20), ...sample(casesOn(VIEWS), 6)];
+const cases = [
+  ...sample(casesOn(NETWORKS, [...FAULTS, OVERLAPPING]), 40),
+  ...sample(casesOn(VIEWS, FAULTS), 6),
+];
 
 it.each(cases.map((each) => [JSON.stringify(each), each] as const))("%s", async (_, given) => {
   const layer = { settings: given as SettingsLayer["settings"], label: (field: string) => field };

@@ -1,11 +1,14 @@
 /**
- * A round of a rumor as bit operations, on a graph or with nodes that are down. kernels/rumor.ts has the same round
- * for the complete graph with all nodes up. Both choose the peers and losses that messages would have (peers.ts).
+ * A round of a rumor as bit operations, on a graph, with faults or with zones. kernels/rumor.ts has the same round
+ * for the complete graph without these. Both choose the peers and losses that messages would have (peers.ts).
  */
 import { addF64, getBit, getU32, lowestBit, mul32, popcount, setU32, toF64 } from "../memory";
 import { BLOCK_WORDS, drawBelow, peerBlock, rawBlock } from "../kernels/random";
 import { isBlank, lossMask, peersInBoth, pickNeighbours } from "../kernels/rumor-words";
 import { listViews } from "../views/neighbours";
+import { blockedCalls, countCrossings, hasCuts } from "./bit-borders";
+import { AWAKE_AT, DC_SIZE, LIVES_AT, TICK } from "./context";
+import { churnUp } from "./lives";
 import { LOSS_OF_PUSH, LOSS_OF_REPLY, NEIGHBOUR, REPEAT } from "./peer-words";
 import { LIVE, LIVE_INFORMED, LOST, PUSHED, REPLIED, REQUESTS } from "./round-counts";
 
@@ -15,14 +18,19 @@ const CALLERS: u32 = 8192;
 /**
  * Runs one round for the nodes [from, to). The first arguments are those of rumorRound.
  * @param scratchAt u32[(fanout + 3) * 1024]
- * @param upAt three bit fields, `stride` bytes apart: who is up as calls leave, as they arrive, and as answers arrive
+ * @param leaving the context as calls leave; `arriving`: as they arrive; `ending`: as answers arrive
  * @param graphAt offsets of a fixed graph, or the context of views that change; 0 for the complete graph
  * @param targetsAt targets of a fixed graph; otherwise 0
  */
 export function callRound(
   informedAt: u32, nextAt: u32, from: u32, to: u32, nodes: u32, push: u32, pull: u32, fanout: u32, seed: u32, round: u32,
-  lossBelow: u32, scratchAt: u32, resultAt: u32, upAt: u32, stride: u32, graphAt: u32, targetsAt: u32,
+  lossBelow: u32, scratchAt: u32, resultAt: u32, leaving: u32, arriving: u32, ending: u32, graphAt: u32, targetsAt: u32,
 ): void {
+  const upAt = getU32(leaving, AWAKE_AT);
+  const reachedAt = getU32(arriving, AWAKE_AT);
+  const hearingAt = getU32(ending, AWAKE_AT);
+  const isCut = hasCuts(leaving) || hasCuts(arriving);
+  const hasZones = getU32(leaving, DC_SIZE) != 0;
   const lossAt = scratchAt + (fanout << 12);
   const callersAt = lossAt + CALLERS;
   for (let first = from; first < to; first += BLOCK_WORDS) {
@@ -47,12 +55,15 @@ export function callRound(
         const calling = getU32(callersAt, (node - first) >>> 5);
         if (calling == 0) continue;
         const copies: u32 = push != 0 ? calling & known : 0;
-        const dropped: u32 = lossBelow == 0 ? 0 : (pull == 2 ? calling : copies) & lossMask(lossAt + place, lossBelow);
-        const answers: u32 = pull == 0 ? 0 : calling & ~dropped & peersInBoth(informedAt, upAt + stride, calls);
+        let dropped: u32 = lossBelow == 0 ? 0 : (pull == 2 ? calling : copies) & lossMask(lossAt + place, lossBelow);
+        if (isCut) dropped |= blockedCalls(leaving, node, calls, false);
+        const answers: u32 = pull == 0 ? 0 : calling & ~dropped & peersInBoth(informedAt, reachedAt, calls);
         // A peer that answers is up and informed, so a copy changes nothing there.
-        const missed = informPeers(nextAt, upAt + stride, calls, copies & ~dropped & ~answers);
-        let heard = answers & getU32(upAt + (stride << 1), node >>> 5);
-        if (lossBelow != 0) heard &= ~lossMask(lossAt + 4096 + place, lossBelow);
+        const missed = informPeers(nextAt, reachedAt, calls, copies & ~dropped & ~answers);
+        let returned = lossBelow == 0 ? answers : answers & ~lossMask(lossAt + 4096 + place, lossBelow);
+        if (isCut) returned &= ~blockedCalls(arriving, node, calls, true);
+        if (hasZones) countCrossings(leaving, resultAt, node, calls, calling & ~copies & ~dropped, copies & ~dropped, returned);
+        const heard = returned & getU32(hearingAt, node >>> 5);
         setU32(nextAt, node >>> 5, getU32(nextAt, node >>> 5) | heard);
         addF64(resultAt, PUSHED, toF64(popcount(copies)));
         addF64(resultAt, REQUESTS, toF64(popcount(calling & ~copies)));
@@ -103,6 +114,28 @@ function informPeers(nextAt: u32, upAt: u32, calls: u32, callers: u32): u32 {
     down += up ^ 1;
   }
   return down;
+}
+
+/** In the words [from, to) of the nodes that are up, clears the bits of those that churn has down now. */
+export function applyChurn(c: u32, from: u32, to: u32): void {
+  const upAt = getU32(c, AWAKE_AT);
+  const livesAt = getU32(c, LIVES_AT);
+  const tick = getU32(c, TICK);
+  for (let word = from; word < to; word++) {
+    let up: u32 = 0;
+    let due: u32 = 0;
+    for (let node = (word << 5) + 32; node != word << 5;) {
+      node--;
+      const life = getU32(livesAt, node);
+      up = (up << 1) | (life & 1);
+      due = (due << 1) | (((life >>> 1) - tick - 1) >>> 31);
+    }
+    // As on the path of messages, the churn of a node waits while an outage has it down.
+    const spared = getU32(upAt, word);
+    up &= ~due;
+    for (let rest = due & spared; rest != 0; rest &= rest - 1) up |= churnUp(c, (word << 5) + lowestBit(rest)) << lowestBit(rest);
+    setU32(upAt, word, up & spared);
+  }
 }
 
 /** Counts the nodes that are up in the words [from, to), and the informed ones among them. */

@@ -26,10 +26,10 @@ export const UP: u32 = 0;
 export const DOWN: u32 = 1;
 const LONGEST_WAIT: u32 = 2;
 /** Words of a further partition. */
-const FIRST_ID: u32 = 0;
-const END_ID: u32 = 1;
+export const FIRST_ID: u32 = 0;
+export const END_ID: u32 = 1;
 const ROLE_BIT: u32 = 2;
-const FLAGS: u32 = 3;
+export const FLAGS: u32 = 3;
 /** Returned for a message that a full queue drops. */
 export const DROPPED: u32 = 0xffffffff;
 
@@ -61,7 +61,7 @@ function crossesFurtherCut(c: u32, from: u32, to: u32, outward: u32, inward: u32
   }
   return false;
 }
-function furtherCut(c: u32, index: u32): u32 {
+export function furtherCut(c: u32, index: u32): u32 {
   return c + (FURTHER_CUT_WORDS << 2) + (index << 4);
 }
 function isInsideCut(c: u32, cut: u32, node: u32): bool {

@@ -153,7 +153,8 @@ export function forgetNode(c: u32, node: u32): void {
   }
 }
 
-function churnUp(c: u32, node: u32): u32 {
+/** Brings the churn of a node up to now. @returns 1 while churn has it up */
+export function churnUp(c: u32, node: u32): u32 {
   const lives = getU32(c, LIVES_AT);
   const tick = getU32(c, TICK);
   let life = getU32(lives, node);

@@ -10,4 +10,8 @@ export const GAINED: u32 = 3;
 export const REQUESTS: u32 = 4;
 export const LIVE: u32 = 5;
 export const LIVE_INFORMED: u32 = 6;
-export const ROUND_COUNTS: u32 = 7;
+/** With zones: bytes that the network took, and those that went into another data centre or another rack. */
+export const CARRIED: u32 = 7;
+export const CROSS_DC: u32 = 8;
+export const CROSS_RACK: u32 = 9;
+export const ROUND_COUNTS: u32 = 10;

@@ -1,6 +1,7 @@
 /** The memory of a rumor that is run as bit operations. */
 import { BIT_PADDING, type FieldSpec } from "../../shared/memory/layout.js";
 import { CONTROL_BYTES } from "./control.js";
+import type { EnvironmentPlan } from "./environment.js";
 
 /** Counters of one worker and round. */
 export const COUNTERS = 56;
@@ -106,12 +107,24 @@ export function bucketBytes(nodes: number, fanout: number): number {
 /** Calls leave, calls arrive, answers arrive. */
 export const UP_MOMENTS = 3;
 
-/** Who is up, and whom each outage hits, for rounds on a graph or with outages. */
-export function upFields(nodes: number, outages: number): FieldSpec[] {
-  const bits = 8 * paddedBytes(nodes);
+/** The memory of bit-lives.ts. @param contextWords of one context */
+export function upFields(nodes: number, plan: EnvironmentPlan, contextWords: number): FieldSpec[] {
+  const bits = (name: string, count: number, meaning: string): FieldSpec => ({
+    name,
+    type: "bits",
+    count: count * 8 * paddedBytes(nodes),
+    meaning,
+  });
   return [
-    { name: "upBits", type: "bits", count: UP_MOMENTS * bits, meaning: "who is up in a round" },
-    { name: "hitBits", type: "bits", count: outages * bits, meaning: "whom each outage hits" },
+    {
+      name: "contexts",
+      type: "u32",
+      count: UP_MOMENTS * contextWords,
+      meaning: "faults of a round",
+    },
+    bits("upBits", UP_MOMENTS, "who is up in a round"),
+    bits("hitBits", plan.outages.length, "whom each outage hits"),
+    ...(plan.churnForgets ? [bits("keptBits", 1, "who keeps its state in a round")] : []),
   ];
 }
 

@@ -50,13 +50,14 @@ interface Rounds {
  */
 export function bitLoop(run: TrialRun, directions: Directions): () => PackedResult {
   const { team, task } = run;
+  const lives = task.plan.fields.upBits && new BitLives(run);
   const rounds: Rounds = {
     run,
     directions,
-    lives: task.plan.fields.upBits && new BitLives(run),
-    clear: team.define((worker) => run.clear(worker, ["informed", "next", "hitBits"])),
+    lives,
+    clear: team.define((worker) => run.clear(worker, ["informed", "next", "hitBits", "lives"])),
     markGroups: team.define((worker, plain) => markGroups(run, worker, plain)),
-    call: team.define((worker, round, marksAt) => call(run, directions, worker, round, marksAt)),
+    call: team.define((worker, round, marksAt) => call(rounds, worker, round, marksAt)),
     merge: team.define((worker) => merge(run, worker)),
   };
   return () => runRounds(rounds);
@@ -68,7 +69,7 @@ function runRounds(parts: Rounds): PackedResult {
   const { seed, origin } = task;
   parts.clear();
   run.words[(run.at("informed") >>> 2) + (origin >>> 5)]! |= 1 << origin;
-  lives?.markHits();
+  lives?.open();
   const overlay = task.plan.overlay && new Overlay(run, task.plan.overlay);
   overlay?.open();
   overlay?.note();
@@ -78,7 +79,9 @@ function runRounds(parts: Rounds): PackedResult {
   while (stopped === undefined) {
     lives?.update(rounds);
     parts.call(rounds, lives === undefined ? mark(parts) : 0);
+    lives?.forgetBeforeAnswers();
     parts.merge();
+    lives?.forgetAtEnd();
     // As on the path of messages, views change when the calls of a round have left, from the second round on.
     if (overlay !== undefined && rounds > 0) {
       lives?.noteAwake(run.at("overlayAwake"));
@@ -127,9 +130,9 @@ function closeRound(
     lost,
     redundant: sent - lost - gained,
     bytes: 0,
-    carriedBytes: 0,
-    crossDcBytes: 0,
-    crossRackBytes: 0,
+    carriedBytes: at(COUNT.CARRIED),
+    crossDcBytes: at(COUNT.CROSS_DC),
+    crossRackBytes: at(COUNT.CROSS_RACK),
   });
   run.writer.counts.inFlight.add(0);
   return run.stopReason(rounds) ?? (sent + requests === 0 && !plan.rests ? "quiescent" : undefined);
@@ -142,8 +145,7 @@ function resultsOf(run: TrialRun, worker: number): number {
 
 /** The calls of a round. */
 function call(
-  run: TrialRun,
-  { push, pull }: Directions,
+  { run, directions: { push, pull }, lives }: Rounds,
   worker: number,
   round: number,
   marksAt: number,
@@ -158,9 +160,9 @@ function call(
   const bucketsAt = bucketShift === 0 ? 0 : run.at("buckets") + worker * bucketBytes(nodes, fanout);
   const asks = !pull ? 0 : plan.posts.losesRequests ? 2 : 1;
   const rule = [nodes, Number(push), asks, fanout, seed] as const;
-  const { upBits, offsets, targets, overlayState } = plan.fields;
+  const { offsets, targets, overlayState } = plan.fields;
   const graphAt = (overlayState ?? offsets)?.at ?? 0;
-  const around = upBits && ([upBits.at, paddedBytes(nodes), graphAt, targets?.at ?? 0] as const);
+  const around = lives && ([...lives.contexts, graphAt, targets?.at ?? 0] as const);
   const resultAt = resultsOf(run, worker);
   run.doubles.fill(0, resultAt / 8, resultAt / 8 + COUNT.ROUND_COUNTS);
   const isBucketed = bucketShift !== 0 && marksAt === 0 && around === undefined;

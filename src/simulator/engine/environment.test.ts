@@ -9,7 +9,7 @@ import {
   cutAt,
   environmentFields,
   forgettingAt,
-  suitsBits,
+  isCalm,
   lossFields,
   NEVER,
   noticedAt,
@@ -76,7 +76,7 @@ describe("the plan of an environment", () => {
       downlink: 0,
       waitTicks: 0,
     });
-    expect([suitsBits(plan), waitTicksMax(plan)]).toEqual([true, 0]);
+    expect([isCalm(plan), waitTicksMax(plan)]).toEqual([true, 0]);
   });
 
   it.each<[string, Partial<Environment>, Partial<EnvironmentPlan>, string]>([
@@ -122,7 +122,7 @@ describe("the plan of an environment", () => {
     const settings = settingsWith(given);
     const plan = planEnvironment(settings);
     expect(plan).toMatchObject(expected);
-    expect(suitsBits(plan) && !plan.mortal).toBe(false);
+    expect(isCalm(plan)).toBe(false);
     const own = environmentFields(plan, settings.network, {
       nodes: NODES,
       shards: 2,

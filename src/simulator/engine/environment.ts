@@ -193,18 +193,38 @@ export function pauseTicksMax({ outages }: EnvironmentPlan): number {
   return Math.min(longest, PLANNED_PAUSE_MAX);
 }
 
-/** Nothing but nodes that go down at planned times and keep their state: the bit path can run the trial. */
-export function suitsBits(plan: EnvironmentPlan): boolean {
-  const { outages, churn, duplicateBelow, partitions, uplink, downlink, connections } = plan;
-  const hasTransport = uplink + downlink > 0 || connections !== undefined;
-  const isPlanned = outages.every(
-    ({ effect, stateLost, nodes, turns }) =>
-      effect === "down" && !stateLost && nodes.kind !== "role" && turns === undefined,
-  );
-  return (
-    isPlanned && churn === 0 && duplicateBelow === 0 && partitions.length === 0 && !hasTransport
-  );
+/** true when no message is duplicated, and none waits for a link or a connection. */
+function hasPlainLinks({
+  duplicateBelow,
+  uplink,
+  downlink,
+  connections,
+}: EnvironmentPlan): boolean {
+  return duplicateBelow + uplink + downlink === 0 && connections === undefined;
 }
+
+/** true when only delay and loss act on messages. */
+export function isCalm(plan: EnvironmentPlan): boolean {
+  return hasPlainLinks(plan) && !plan.mortal && plan.partitions.length === 0;
+}
+
+/** true when the bit path can apply these faults. It knows three ticks of a round, and no roles. */
+export function suitsBits(plan: EnvironmentPlan, { roundTicks }: { roundTicks: number }): boolean {
+  const areDown = plan.outages.every(
+    ({ effect, nodes, from, until }) =>
+      effect === "down" && nodes.kind !== "role" && (from < until || from === NEVER),
+  );
+  // A partition without nodes asks for the counts of departures, which only messages have.
+  const haveNodes = plan.partitions.every(({ first, end }) => first < end);
+  return isCalm(plan) || (hasPlainLinks(plan) && areDown && haveNodes && roundTicks <= 2);
+}
+
+export const FIELD_WIDTHS: FieldSpec = {
+  name: "fieldWidths",
+  type: "u32",
+  count: 32,
+  meaning: "bits of a node in each field",
+};
 
 /**
  * Memory of the environment, by the parts that it has.
@@ -212,14 +232,14 @@ export function suitsBits(plan: EnvironmentPlan): boolean {
  */
 export function environmentFields(
   plan: EnvironmentPlan,
-  { environment }: Network,
+  network: Network,
   { nodes, shards, halfLinks }: Readonly<Record<"nodes" | "shards" | "halfLinks", number>>,
 ): FieldSpec[] {
   const fields: FieldSpec[] = [];
   const add = (name: string, type: FieldSpec["type"], count: number, meaning: string): void => {
     fields.push({ name, type, count, meaning });
   };
-  if (plan.mortal) add("fieldWidths", "u32", 32, "bits of a node in each field");
+  if (plan.mortal) fields.push(FIELD_WIDTHS);
   if (plan.mortal && halfLinks > 0) {
     add("firstLinks", "u32", 2 * halfLinks, "half-links as a trial begins: peer, mirror");
   }
@@ -235,14 +255,32 @@ export function environmentFields(
     const count = plan.tracked + ALARM_TALLIES * shards;
     add("trackedWeights", "f64", count, "weight of each tracked node; weighted alarms by shard");
   }
-  if (plan.churn > 0) add("lives", "u32", nodes, "up or down, and until when");
-  if (plan.churn === 1)
-    add("sessions", "f64", SESSION_TABLES * SESSION_ENTRIES, "lengths in ticks");
-  if (environment?.churn?.kind === "trace") {
-    add("traceOffsets", "u32", environment.churn.offsets.length, "where a host's changes begin");
-    add("traceTicks", "u32", environment.churn.timesMs.length, "changes, in ticks");
+  return [...fields, ...churnFields(plan, network, nodes), ...transportFields(plan, nodes)];
+}
+
+export function churnFields(
+  { churn }: EnvironmentPlan,
+  { environment }: Network,
+  nodes: number,
+): FieldSpec[] {
+  const words = (name: string, count: number, meaning: string): FieldSpec => ({
+    name,
+    type: "u32",
+    count,
+    meaning,
+  });
+  if (churn === 0) return [];
+  const lives = words("lives", nodes, "up or down, and until when");
+  if (environment?.churn?.kind !== "trace") {
+    const count = SESSION_TABLES * SESSION_ENTRIES;
+    return [lives, { name: "sessions", type: "f64", count, meaning: "lengths in ticks" }];
   }
-  return [...fields, ...transportFields(plan, nodes)];
+  const { offsets, timesMs } = environment.churn;
+  return [
+    lives,
+    words("traceOffsets", offsets.length, "where a host's changes begin"),
+    words("traceTicks", timesMs.length, "changes, in ticks"),
+  ];
 }
 
 /** Changes of a node that a traced trial keeps; see assembly/runtime/lives.ts. */

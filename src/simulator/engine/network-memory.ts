@@ -63,5 +63,5 @@ export function writeNetwork(plan: TrialPlan, network: Network, memory: WebAssem
   const rule = network.selection?.rule;
   if (rule !== undefined && "table" in rule) write("selection", rule.table);
   if (network.latency.kind === "distance") write("places", network.latency.places);
-  if (plan.path !== "bits") writeEnvironment(plan, network, memory);
+  writeEnvironment(plan, network, memory);
 }

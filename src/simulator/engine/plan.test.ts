@@ -175,7 +175,12 @@ describe("a plan", () => {
     ["rounds", "bits", {}],
     ["rounds with losses", "bits", { network: network({ lossRatio: 0.1 }) }],
     ["a traced trial", "mailbox", { observe: true }],
-    ["zones", "mailbox", { network: network({ zones: { dcs: 2, racks: 1 } }) }],
+    ["zones", "bits", { network: network({ zones: { dcs: 2, racks: 1 } }) }],
+    [
+      "zones on events",
+      "mailbox",
+      { clock: EVENTS, network: network({ zones: { dcs: 2, racks: 1 } }) },
+    ],
     ["nodes that stop", "mailbox", { parameters: { activeRounds: 1 } }],
     ["a random fanout", "mailbox", { parameters: { fanoutMean: 1 } }],
     ["events", "contacts", { clock: EVENTS }],

@@ -27,12 +27,15 @@ import {
   COUNTERS,
   markShiftOf,
 } from "./bit-plan.js";
+import { pathOf, type Path } from "./path.js";
 import { delayTables, type DelayTables } from "./delays.js";
 import {
   awakeFields,
   environmentFields,
   stretchLimit,
-  suitsBits,
+  isCalm,
+  churnFields,
+  FIELD_WIDTHS,
   lossFields,
   pauseTicksMax,
   planEnvironment,
@@ -55,7 +58,7 @@ export interface TrialPlan extends ShardCut {
    * bits: the bit-level round kernel. contacts: the same on an event clock, by whole shards. mailbox: portable steps over
    * mailboxes.
    */
-  readonly path: "bits" | "contacts" | "mailbox";
+  readonly path: Path;
   readonly nodes: number;
   readonly workers: number;
   readonly parameters: readonly number[];
@@ -303,13 +306,18 @@ function placeTrial(settings: TrialSettings, environment: EnvironmentPlan) {
 
 function bitSurroundings(
   settings: TrialSettings,
-  { outages }: EnvironmentPlan,
+  environment: EnvironmentPlan,
   tables: DelayTables,
 ): FieldSpec[] {
-  if (settings.network.topology.kind === "complete" && outages.length === 0) return [];
-  const views = liveViews(settings.network.topology);
-  const graph = views ? overlayFields(views, settings.nodes) : topologyFields(settings, tables, 1);
-  return [...graph, ...upFields(settings.nodes, outages.length)];
+  const { network, nodes } = settings;
+  if (network.topology.kind === "complete" && network.zones === undefined && isCalm(environment))
+    return [];
+  const views = liveViews(network.topology);
+  const graph = views ? overlayFields(views, nodes) : topologyFields(settings, tables, 1);
+  // The kernel reads the churn of 32 nodes at once.
+  const churn = churnFields(environment, network, 32 * Math.ceil(nodes / 32));
+  const widths = environment.churnForgets ? [FIELD_WIDTHS] : [];
+  return [...graph, ...upFields(nodes, environment, CONTEXT_WORDS), ...widths, ...churn];
 }
 
 function fieldsByName(
@@ -361,33 +369,6 @@ function protocolSettings(
     delayTicksMax: longest,
   };
   return { ...place, nodes, parameters, clock: kind, ...time, observe };
-}
-
-/**
- * Whole blocks of nodes run uniform calls: in rounds by the bit kernels, on an event clock by
- * assembly/runtime/contacts.ts. This is possible only when no figure needs the sender of a copy, the load of a node, or
- * the zones of a call.
- */
-function pathOf(
-  settings: TrialSettings,
-  environment: EnvironmentPlan,
-  latencyKind: number,
-): TrialPlan["path"] {
-  const { protocol, parameters, network, clock, observe } = settings;
-  const isPlain =
-    protocol.bitRounds !== undefined &&
-    !observe &&
-    network.selection === undefined &&
-    network.zones === undefined &&
-    (parameters.activeRounds ?? 0) === 0 &&
-    (parameters.fanoutMean ?? 0) === 0 &&
-    suitsBits(environment);
-  if (!isPlain) return "mailbox";
-  if (clock.kind === "round") return "bits";
-  if (network.topology.kind !== "complete" || environment.mortal) return "mailbox";
-  const isCall =
-    (parameters.fanout ?? 1) === 1 && network.lossRatio === 0 && protocol.measures === undefined;
-  return isCall && clock.timer === "periodic" && latencyKind <= 1 ? "contacts" : "mailbox";
 }
 
 /** Contacts need only who is informed. */

@@ -4,7 +4,7 @@ import { InputError } from "../../shared/errors.js";
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import { connectedKinds, type Protocol } from "../../protocols/protocol.js";
 import type { TrialSettings } from "../scenario/scenario.js";
-import { suitsBits, type EnvironmentPlan } from "./environment.js";
+import { isCalm, suitsBits, type EnvironmentPlan } from "./environment.js";
 import { transportWords } from "./transport.js";
 
 const HEADER_WORDS = 4;
@@ -34,7 +34,7 @@ export function planPosts(settings: TrialSettings, environment: EnvironmentPlan)
   const { protocol, clock, network, parameters } = settings;
   const isStaged = stagesPay(settings);
   const hasBitTwin =
-    suitsBits(environment) && (!environment.mortal || protocol.bitRounds !== undefined);
+    protocol.bitRounds === undefined ? isCalm(environment) : suitsBits(environment, protocol);
   const isLossBySlot = clock.kind === "round" && network.lossRatio > 0 && hasBitTwin;
   const isUniform = network.selection === undefined && (parameters.fanoutMean ?? 0) === 0;
   return {
