@@ -1,6 +1,6 @@
 /**
  * The functions of every declaration, called with made-up settings, cells, series and rows. No trial is run. The
- * snapshot has the values for the defaults, and a digest for each function. After a change on purpose, run it with -u.
+ * snapshot has the values for the defaults, and a digest for each function. After an intended change, run it with -u.
  */
 import { describe, expect, it } from "vitest";
 import { Random, EDGES } from "../../test/random.js";
@@ -159,7 +159,7 @@ describe.each(protocols)("the declaration of $id", (protocol) => {
     }
   });
 
-  it("states memory, traffic and times", () => {
+  it("computes memory, traffic and times", () => {
     const sampled = settingsOf(protocol, SETTINGS);
     const all = [...sampled, ...nearLimits(sampled[0]!)].map((each) => valuesAt(protocol, each));
     const counts = all.flatMap(({ fields, payloadWords, linkWords = 0 }) => [

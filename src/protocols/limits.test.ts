@@ -18,7 +18,7 @@ function noteOf(id: string, { nodes = 10, parameters = {}, ...cut }: Given): str
 const state = (nodes: number, stateLimit: number): Given => {
   return { nodes, parameters: { stateLimit } };
 };
-// A member has 70 bytes beside its name and its metadata.
+// A member has 70 bytes besides its name and its metadata.
 const bytes = (nodes: number): Given => {
   return { nodes, parameters: { stateLimit: 1, nameBytes: 20, metaBytes: 38 } };
 };

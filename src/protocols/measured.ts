@@ -16,15 +16,15 @@ export interface Defaults extends Partial<Protocol> {
   readonly fields: Protocol["fields"];
 }
 
-/** What the defaults read of a declaration. */
+/** The parts of a declaration that the defaults read. */
 interface Declared extends Pick<Partial<Protocol>, "periodMs"> {
   readonly parameters: Readonly<Record<string, { readonly unit?: string }>>;
 }
 
-/** The period of an event clock that nobody has set. */
+/** The default period of an event clock. */
 const PERIOD_MS = 200;
 
-/** Trials that watch last 60 periods, or three times as long as all parameters in ms together. */
+/** Trials of an endless model last 60 periods, or three times as long as all parameters in ms together. */
 function watching({ parameters, periodMs }: Declared): Partial<Protocol> {
   const times = Object.keys(parameters).filter((name) => parameters[name]!.unit === "ms");
   const periods = (values: Parameters, ms: number): number =>
@@ -46,7 +46,7 @@ const WITH_TIMERS: Partial<Protocol> = {
   timerTicks: ({ ticksPerMs }) => 10_000 * ticksPerMs,
 };
 
-/** @returns entries that the declaration's own ones replace */
+/** @returns default entries, which the declaration's own entries replace */
 function offered(sort: NonNullable<Model["measuredAs"]>, declared: Declared): Partial<Protocol> {
   const all = {
     rumor: { fields: rumorFields, answer: RUMOR_ANSWERS },

@@ -50,7 +50,7 @@ export function checkModel(model: Model): void {
             .find((name) => !messages.includes(name))
         : undefined;
     if (unknown !== undefined)
-      throw new Error(`${entry}: ${unknown} is no message${meantName(unknown, messages)}`);
+      throw new Error(`${entry}: ${unknown} is not a message${meantName(unknown, messages)}`);
   }
   if (model.measuredAs !== undefined) checkDurable(model);
   if (model.measuredAs === undefined && (model.counts ?? model.gauges) !== undefined) {
@@ -63,7 +63,7 @@ export function checkModel(model: Model): void {
   }
 }
 
-/** A restart keeps or clears a whole field. Any other `durable` would have no effect, or one on its neighbours. */
+/** A restart keeps or clears a whole field. Any other `durable` would have no effect, or would affect other members. */
 function checkDurable({ node = {}, types = {}, link = {} }: Model): void {
   const durables = (members: string | Members): string[] =>
     Object.entries(members).flatMap(([name, type]) =>

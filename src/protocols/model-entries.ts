@@ -11,9 +11,9 @@ type Entries = Pick<
 > &
   Pick<Protocol, "needsLinks" | "linkWords" | "scratchBytes">;
 
-/** @param given the fields that the declaration has itself */
+/** @param given the declaration's own fields */
 export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
-  // Most commands use one protocol of many.
+  // The layout is computed lazily, because most commands use only one protocol.
   let laidOut: Layout | undefined;
   const layout = (): Layout => (laidOut ??= layoutOf(model));
   const letters = lettersOf(model);

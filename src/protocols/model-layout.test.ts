@@ -93,7 +93,7 @@ describe("a declaration with a model", () => {
     expect(overTcp).toEqual([2]);
   });
 
-  it("keeps the places of its family's sizes, with its own formulas", () => {
+  it("keeps the indices of its family's sizes, with its own formulas", () => {
     const family: Model = { sizes: { capacity: () => 2 }, node: { entries: "u32[capacity]" } };
     const member: Model = { extends: family, sizes: { more: () => 7, capacity: () => 5 } };
     expect(declare(family).sizes!(settings)).toEqual([2, 8]);

@@ -1,4 +1,4 @@
-/** A whole model in memory: its fields, its messages, and the table of sizes that the host computes for the steps. */
+/** The memory layout of a model: its fields, its messages, and the table of sizes that the host computes for the steps. */
 import { meantName } from "../shared/check.js";
 import { lettersOf, lineage } from "./model.js";
 import type { Letter, Members, Model, SizeSettings, State } from "./model.js";
@@ -34,7 +34,7 @@ export interface Layout {
 /** Words of a message before its members: to, from, kind. Over a link the next word names the link. */
 export const HEADER_WORDS = 3;
 
-/** All entries of one name in a model and those that it extends. */
+/** Merges the entries of one name from a model and from the models that it extends. */
 function merged<T>(models: readonly Model[], of: (model: Model) => Entries<T> | undefined) {
   return Object.assign({}, ...models.map(of)) as Entries<T>;
 }
@@ -64,7 +64,7 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
     if (name === "nodes" || name === "shards") return formula(name, (settings) => settings[name]);
     if (parameters?.includes(name) !== false) return formula(name, (s) => s.parameters[name]);
     const known = [...parameters, ...Object.keys(sizes), "nodes"];
-    throw new Error(`${name} is no parameter and no size${meantName(name, known)}`);
+    throw new Error(`${name} is neither a parameter nor a size${meantName(name, known)}`);
   };
   const groups = mapped(
     merged(models, (each) => each.groups),
@@ -131,7 +131,7 @@ function columnsOf(model: Model, names: Names): Column[] {
   ];
 }
 
-/** The engine takes the first word after the header as a number. So a list, a set or a record begins behind it. */
+/** The engine takes the first word after the header as a number. So a list, a set or a record begins after it. */
 function letterType({ like, members, isOverLink, isTimer }: Letter, names: Names): RecordType {
   const type = recordOf(like, members, names, HEADER_WORDS + (isOverLink ? 1 : 0));
   const isNumber = (type.slots[0]?.type.sort ?? "number") === "number";
@@ -139,7 +139,7 @@ function letterType({ like, members, isOverLink, isTimer }: Letter, names: Names
 }
 
 /**
- * @param parameters names of the declared ones; without them no name of a length is refused
+ * @param parameters the names of the declared parameters; without them any name is accepted as a length
  * @throws Error that names the member, for a model that cannot be laid out
  */
 export function layoutOf(model: Model, parameters?: readonly string[]): Layout {

@@ -9,7 +9,7 @@ export interface Formula {
 export type Extent = number | Formula;
 
 interface Sized {
-  /** As the declaration writes it. */
+  /** The type's text in the declaration. */
   readonly text: string;
   readonly bytes: Extent;
   /** 8 when it contains an f64, otherwise 4. */
@@ -17,7 +17,7 @@ interface Sized {
 }
 export interface NumberType extends Sized {
   readonly sort: "number";
-  /** As steps see it: u32 for u8 and u16, f64 for f32. */
+  /** The type that steps see: u32 for u8 and u16, f64 for f32. */
   readonly name: string;
   readonly bits: number;
   readonly isNullable: boolean;
@@ -40,7 +40,7 @@ export interface SetType extends Sized {
 }
 export type Type = NumberType | RecordType | ListType | SetType;
 
-/** A member of a record. It begins `bit` bits behind byte `base`. */
+/** A member of a record. It begins `bit` bits after byte `base`. */
 export interface Slot {
   readonly name: string;
   readonly type: Type;
@@ -51,7 +51,7 @@ export interface Slot {
   readonly isView: boolean;
 }
 
-/** What the names within a type mean. */
+/** Resolves the names within a type. */
 export interface Names {
   /** A record, another name for a type, or undefined for a kind of number. @throws for unknown names */
   type(name: string): Type | undefined;
@@ -83,7 +83,7 @@ export const NUMBERS = ["u8", "u16", "u32", "i32", "f32", "f64", "bool"];
 
 export interface Member {
   readonly type: Type;
-  /** In bits, where the text names the place. */
+  /** The position in bits, if the text gives one. */
   readonly at: number | undefined;
   readonly flags: readonly string[];
 }
@@ -176,7 +176,7 @@ export function recordOf(text: string, members: Members, names: Names, first = 0
   return { sort: "record", text, slots, bytes, alignment };
 }
 
-/** The formulas that steps need in order to find their way in a type. */
+/** The formulas that steps need to compute addresses within a type. */
 export function formulasOf(type: Type): Formula[] {
   const own: (Extent | undefined)[] = [type.bytes];
   if (type.sort === "record") {

@@ -1,34 +1,37 @@
-/** A real system that a model stands for: the keys of its configuration, and the values that it accepts. */
+/** A real system that a model represents: the keys of its configuration, and the values that it accepts. */
 
 type Values = Readonly<Record<string, number>>;
 
 export interface SystemKey {
   /** The parameter that the key sets, or "clock.periodMs". */
   readonly sets: string;
-  /** How a file writes the value; "whole" by default. A duration is one of Go, such as "1m30s". */
+  /** The form of the value in a file. Default: "whole". A duration has Go's syntax, such as "1m30s". */
   readonly form?: "whole" | "real" | "duration" | "switch";
   /** The key's default, where it is not the value of its parameter. */
   readonly default?: number;
-  /** Least and most value of the parameter with which the system starts. */
+  /** The minimum and maximum of the parameter with which the system starts. */
   readonly accepts?: readonly [min: number, max: number];
-  /** The parameter's value for a value of the key, where they differ. */
+  /** Converts a value of the key to that of the parameter, if they differ. */
   readonly convert?: (value: number) => number;
-  /** Other parameters that the system computes from the key. @param parameters with the key's value in them */
+  /** Other parameters that the system computes from the key. @param parameters the values, including that of this key */
   readonly implies?: (parameters: Values) => Values;
 }
 
 export interface System {
-  /** As its makers write it: "Cassandra". */
+  /** The system's official name: "Cassandra". */
   readonly name: string;
-  /** Presets that make the model this system. Without them the model is this system in every run. */
+  /** The presets under which the model represents this system. Default: it does so in every run. */
   readonly presets?: readonly string[];
-  /** By their whole name in the system's configuration, with a dot after each section. */
+  /** The keys, by their full name in the system's configuration, with a dot after each section. */
   readonly keys: Readonly<Record<string, SystemKey>>;
   /** Keys about gossip and failures that the model does not have. */
   readonly unmodelled?: readonly string[];
-  /** With it a variable sets a key: "ETCD_" for ETCD_ELECTION_TIMEOUT. */
+  /** The prefix of environment variables that set keys: "ETCD_" for ETCD_ELECTION_TIMEOUT. */
   readonly variablePrefix?: string;
-  /** A rule over several keys that these values break, as the end of a sentence that begins with the name. */
+  /**
+   * Returns a rule over several keys that these values break, as the end of a sentence that begins with the system's
+   * name.
+   */
   readonly refuses?: (parameters: Values) => string | undefined;
 }
 

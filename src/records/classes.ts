@@ -1,14 +1,14 @@
 /**
- * Times compare within one class of environment: the same CPU model, Node, V8 and flags (environment.ts). This is the
- * one rule for all that puts times of two records side by side. Shards of a run and trends do not: what they compare
- * was measured in turns on one machine.
+ * Times are comparable within one class of environment: the same CPU model, Node, V8 and flags (environment.ts). All
+ * code that compares the times of two records uses this rule. Shards of a run and trends do not need it: their sides
+ * were measured alternately on one machine.
  */
 import { InputError } from "../shared/errors.js";
 
 export interface Classed {
-  /** Names the record in messages. */
+  /** The name of the record in messages. */
   readonly source: string;
-  /** Left out where a tool does not report it: then a comparison is allowed. */
+  /** Absent when a tool does not report it. Then a comparison is allowed. */
   readonly class?: string | undefined;
 }
 
@@ -16,7 +16,7 @@ export function isSameClass(a: Pick<Classed, "class">, b: Pick<Classed, "class">
   return a.class === undefined || b.class === undefined || a.class === b.class;
 }
 
-/** @throws InputError, one line, where classes differ and nobody asked for it */
+/** @throws InputError, one line, when the classes differ and the user did not allow this */
 export function checkClasses(a: Classed, b: Classed, isAsked: boolean): void {
   if (isAsked || isSameClass(a, b)) return;
   throw new InputError(

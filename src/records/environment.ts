@@ -1,5 +1,5 @@
 /**
- * What a time was measured on. Times are only compared within one class: same CPU model, same Node
+ * The environment in which a time was measured. Times are only compared within one class: same CPU model, same Node
  * major.minor, same V8, same flags.
  */
 import { execFileSync } from "node:child_process";

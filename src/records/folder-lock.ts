@@ -1,4 +1,4 @@
-/** A lock on a folder, for commands that look at its files and then replace one. It is held for milliseconds. */
+/** A lock on a folder, for commands that read its files and then replace one. It is held for milliseconds. */
 import { lstatSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join, resolve } from "node:path";
@@ -6,10 +6,10 @@ import { cannotWrite, isRunning, makeFolder } from "./whole-file.js";
 
 const LOCK = ".hearsay.lock";
 const POLL_MS = 10;
-/** A lock that has not changed for so long is left from a killed process on another machine. */
+/** A lock that is unchanged for this long was left by a killed process on another machine. */
 const STALE_MS = 10_000;
 
-/** Creates the folder. Not nested. @throws InputError when the folder cannot be written */
+/** Creates the folder. Calls must not be nested. @throws InputError when the folder cannot be written */
 export function withFolderLock<T>(folder: string, work: () => T): T {
   const lock = join(folder, LOCK);
   try {
@@ -32,7 +32,7 @@ function acquire(lock: string): void {
     const changedAt = lstatSync(lock, { throwIfNoEntry: false })?.mtimeMs;
     waitedMs = changedAt === seen ? waitedMs + POLL_MS : 0;
     seen = changedAt;
-    // The second look is for an owner that released the lock just before it exited.
+    // The second check is for an owner that released the lock just before it exited.
     if (waitedMs > STALE_MS || (isAbandoned(lock) && isAbandoned(lock))) {
       rmSync(lock, { force: true });
     }
@@ -59,7 +59,7 @@ function isAbandoned(lock: string): boolean {
     const [pid, host] = readFileSync(lock, "utf8").split(" ");
     return host === hostname() && !isRunning(Number(pid));
   } catch {
-    // It was released meanwhile.
+    // The lock was released meanwhile.
     return false;
   }
 }

@@ -1,9 +1,9 @@
-/** What records of all kinds share: the name of their format, and the machine that they were made on. */
+/** The fields of all records: the name of their format, and the machine that they were made on. */
 import { z } from "zod";
 import { machineSchema } from "./machine.js";
 
 export const RECORD_SCHEMA = "hearsay.record/2";
-/** Records that are read. 1 knew neither what was lost nor the places of nodes. */
+/** The formats that can be read. Version 1 has neither losses nor the locations of nodes. */
 export const RECORD_SCHEMAS = ["hearsay.record/1", RECORD_SCHEMA] as const;
 
 export const environmentSchema = z.strictObject({
@@ -20,7 +20,7 @@ export const environmentSchema = z.strictObject({
   flags: z.array(z.string()),
   /** Hash of CPU model, Node major.minor, V8 and flags: times compare only within a class. */
   class: z.string(),
-  /** Left out by records from before it was asked. */
+  /** Absent in old records. */
   machine: machineSchema.optional(),
 });
 

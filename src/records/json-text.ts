@@ -45,7 +45,7 @@ export function parseToolJson(place: string, text: string): unknown {
   }
 }
 
-/** Of text that is JSON: its depth, and the number of names as written. */
+/** The depth of a valid JSON text, and the number of keys in the text. */
 function shapeOf(text: string): { readonly depth: number; readonly names: number } {
   let depth = 0;
   let names = 0;
@@ -60,7 +60,7 @@ function shapeOf(text: string): { readonly depth: number; readonly names: number
   return { depth: deepest, names };
 }
 
-/** @param start of its opening quote @returns place of the closing one */
+/** @param start the index of the opening quote @returns the index of the closing quote */
 function endOfString(text: string, start: number): number {
   let at = start + 1;
   while (text[at] !== '"') at += text[at] === "\\" ? 2 : 1;

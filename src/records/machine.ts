@@ -1,4 +1,4 @@
-/** What the system reports about its machine; every answer may be missing, and then is null. */
+/** Reads what the operating system reports about the machine. A value that it does not report is null. */
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -9,19 +9,19 @@ const text = z.string().nullable();
 
 export const machineSchema = z.strictObject({
   microcode: text,
-  /** Of the first core: "performance", "schedutil", "powersave". */
+  /** The CPU governor of the first core: "performance", "schedutil", "powersave". */
   governor: text,
   boost: z.boolean().nullable(),
-  /** Two threads share a core. */
+  /** true: two threads share a core. */
   smt: z.boolean().nullable(),
-  /** "docker", "kubernetes", "virtual machine": a hint; null: no sign of one. */
+  /** A guess: "docker", "kubernetes" or "virtual machine". Null when there is no sign of one. */
   container: text,
-  /** Of package-lock.json: other packages are another program. */
+  /** The hash of package-lock.json, because other dependencies make another program. */
   lockfile: text,
   assemblyScript: text,
   /** Options of the release target in asconfig.json. */
   compileFlags: text,
-  /** Processes that wanted a core in the last minute, per core, as the run began. */
+  /** The load average of the last minute, per core, at the start of the run. */
   load: z.number().nullable(),
   /** Share of CPU time since boot that the hypervisor kept for others. */
   steal: z.number().nullable(),
@@ -29,7 +29,7 @@ export const machineSchema = z.strictObject({
 
 export type Machine = z.infer<typeof machineSchema>;
 
-/** Reads a file of the system; tests give another. */
+/** Reads a file of the system; tests pass their own function. */
 export type Read = (file: string) => string | null;
 
 /** null where the file is missing or may not be read. */
@@ -65,7 +65,7 @@ function flag(value: string | null): boolean | null {
   return value === null ? null : value.trim() === "1";
 }
 
-/** AMD and others report whether it is on, Intel's driver whether it is off. */
+/** AMD and others report whether boost is on. Intel's driver reports whether it is off. */
 function boostOf(read: Read): boolean | null {
   const boost = flag(read(`${CPU}/cpufreq/boost`));
   const noTurbo = flag(read(`${CPU}/intel_pstate/no_turbo`));

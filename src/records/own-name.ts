@@ -1,8 +1,8 @@
-/** Names that hearsay chooses for its files. A file that is in the way is never replaced unless hearsay made it. */
+/** Names that hearsay chooses for its files. An existing file is never replaced unless hearsay made it. */
 import { closeSync, lstatSync, openSync, readSync } from "node:fs";
 import { extname } from "node:path";
 
-/** Every file of hearsay declares its kind within this many bytes. A page's heading is right behind its style. */
+/** Every file of hearsay declares its kind within this many bytes. A page's heading is right after its style. */
 export const HEAD_BYTES = 65_536;
 
 /**

@@ -1,10 +1,10 @@
 /**
- * Records as JSON, in pieces: V8 holds no string of more than 2^29 characters, and many long trials need more. They
- * are indented as by JSON.stringify, but a list of numbers takes one line. This needs a third of the length.
+ * Writes records as JSON in pieces, because V8 holds no string of more than 2^29 characters, and many long trials need
+ * more. They are indented as by JSON.stringify, but a list of numbers takes one line. This needs a third of the length.
  */
 import type { TrialRecord } from "./run/record.js";
 
-/** Numbers in the series of a trial: nearly all of a long record. */
+/** The count of numbers in the series of a trial. They are nearly all of a long record. */
 export function numbersIn({ series }: TrialRecord): number {
   return series.time.length * (3 + Object.keys(series.measures ?? {}).length);
 }
@@ -24,7 +24,7 @@ export function* recordText(value: unknown): Generator<string> {
   yield `${gathered}\n`;
 }
 
-/** @param line its end, and the indentation of what holds the value */
+/** @param line a line end, and the indentation of the value's parent */
 function* pieces(value: unknown, line: string): Generator<string> {
   const entries = entriesOf(value);
   if (entries === undefined) {
@@ -41,7 +41,7 @@ function* pieces(value: unknown, line: string): Generator<string> {
   yield `${line}${close}`;
 }
 
-/** What takes lines of its own, each with its name as written; undefined for what is on one line. */
+/** The entries of a value that takes several lines, each with its key as written. Undefined for a value on one line. */
 function entriesOf(value: unknown): (readonly [string, unknown])[] | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   if (Array.isArray(value)) {

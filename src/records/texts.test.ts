@@ -1,4 +1,4 @@
-/** The files directly in this folder: JSON with its limits, facts of a machine, modules without shared memory. */
+/** Tests of the files directly in this folder: JSON and its limits, machine facts, and modules without shared memory. */
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -13,12 +13,12 @@ import { numbersIn, recordText } from "./record-text.js";
 import type { TrialRecord } from "./run/record.js";
 
 describe("JSON", () => {
-  it("is read in the encoding that its mark names", () => {
+  it("is read in the encoding that its byte order mark names", () => {
     const files = [[], [65], [0xef, 0xbb, 0xbf, 65], [0xff, 0xfe, 65, 0], [0xfe, 0xff, 0, 65]];
     expect(files.map((bytes) => textOf(Uint8Array.from(bytes)))).toEqual(["", "A", "A", "A", "A"]);
   });
 
-  it("may be 64 deep", () => {
+  it("may be nested 64 levels deep", () => {
     const nested = (depth: number): string =>
       `[{},[],${'{"a":'.repeat(depth - 1)}1${"}".repeat(depth - 1)},[]]`;
     expect(parseJson("f", nested(64))).toHaveLength(4);
@@ -133,7 +133,7 @@ describe("a machine", () => {
   });
 });
 
-it("clears the bit of shared memory behind long sections and names, and no other bit", () => {
+it("clears the bit of shared memory after long sections and names, and no other bit", () => {
   const header = [0, 97, 115, 109, 1, 0, 0, 0];
   // 300 and 128 take two bytes each. The bytes 2 look like imports of a memory.
   const custom = [0, 0xac, 2, ...new Array<number>(300).fill(2)];

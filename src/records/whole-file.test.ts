@@ -1,4 +1,4 @@
-/** Files that are whole or not there, and JSON that is longer than a string. */
+/** Atomic writes of files, and JSON that is longer than a string. */
 import {
   lstatSync,
   mkdtempSync,
@@ -19,7 +19,7 @@ import { replaceWhole } from "./whole-file.js";
 it("removes only the temporary files of killed processes", () => {
   const folder = mkdtempSync(join(tmpdir(), "hearsay-test-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  // No system has so high an id.
+  // No system has such a high process id.
   const [left, young, own] = [
     ".hearsay-999999999-0000000a.tmp",
     ".hearsay-999999999-0000000b.tmp",

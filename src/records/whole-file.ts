@@ -1,4 +1,4 @@
-/** Files that are whole or not there, also after a killed process, a full disk or a power failure. */
+/** Atomic writes: a file is complete or absent, also after a killed process, a full disk or a power failure. */
 import { randomBytes } from "node:crypto";
 import {
   closeSync,
@@ -21,10 +21,9 @@ import { shown } from "../shared/check.js";
 import { InputError } from "../shared/errors.js";
 
 /**
- * Writes beside the target, puts it on the disk and renames: a reader, and a machine that lost its power,
- * has the old file or the whole new one. A link stays a link, and a file keeps its permissions. A device or a pipe is
- * written to, not replaced.
- * @param text or its pieces, where it is longer than a string can be
+ * Writes a temporary file, syncs it and renames it. A reader finds the old file or the complete new one, also after a
+ * power failure. A link stays a link, and a file keeps its permissions. A device or a pipe is written to, not replaced.
+ * @param text the text, or its pieces if it is longer than a string can be
  * @throws InputError, one line; the old file stays
  */
 export function replaceWhole(file: string, text: string | Iterable<string>): void {
@@ -44,7 +43,7 @@ export function isStream(file: string): boolean {
   return found !== undefined && !found.isFile() && !found.isDirectory();
 }
 
-/** Where a link leads, also when nothing is there yet. @throws ELOOP for a loop of links */
+/** The target of a link, also when it does not exist yet. @throws ELOOP for a loop of links */
 function linkTarget(file: string): string {
   if (statSync(file, { throwIfNoEntry: false }) !== undefined) return realpathSync(file);
   const isLink = lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() === true;
@@ -72,7 +71,7 @@ function replaceFile(file: string, pieces: Iterable<string>): void {
     rmSync(unfinished, { force: true });
     throw error;
   }
-  // A name is on the disk when its folder is. Windows opens no folder.
+  // The new name is durable only when its folder is synced. Windows cannot open a folder.
   if (process.platform !== "win32") withFile(folder, "r", fsyncSync);
 }
 
@@ -100,7 +99,7 @@ function writePieces(handle: number, pieces: Iterable<string>): void {
 }
 
 const swept = new Set<string>();
-/** Younger files may be of a process on another machine. */
+/** Younger files may belong to a process on another machine. */
 const LEFT_MS = 3_600_000;
 
 /** Removes temporary files of killed processes, once per folder. @param now by the clock of the file system */
@@ -147,7 +146,7 @@ export function makeFolder(folder: string): void {
   }
 }
 
-/** The system's error as one line; other errors are bugs and stay what they are. */
+/** Turns a system error into one line. Other errors are bugs, and are returned unchanged. */
 export function cannotWrite(file: string, error: unknown): Error {
   const { code } = error as NodeJS.ErrnoException;
   if (code === undefined) return error as Error;

@@ -1,6 +1,6 @@
 /**
- * Validators that name the field: every message reads `FIELD must be RANGE, got VALUE`.
- * They run once, at the edge; below it nothing is checked again.
+ * Validators that name the field: every message reads `FIELD must be RANGE, got VALUE`. They run once, where input
+ * enters. Later code does not check again.
  */
 import { InputError } from "./errors.js";
 import { mayHavePassword } from "./postgres/address.js";
@@ -83,10 +83,10 @@ export function nearestName(name: string, candidates: readonly string[]): string
   return best?.candidate;
 }
 
-/** Shorter names would be the beginning of too many. */
+/** A shorter text would match the beginning of too many names. */
 const PART_CHARS_MIN = 3;
 
-/** How many typos lead from one name to the other; parts of one count as near. */
+/** The number of typos between two names. A part of a name counts as near. */
 function slipsBetween(name: string, candidate: string): number {
   const [typed, meant] = [name.toLowerCase(), candidate.toLowerCase()];
   const { whole, start } = editDistances(typed, meant);

@@ -3,7 +3,7 @@
  * Nothing else in the project decides an exit code; cli/ maps these classes to numbers.
  */
 
-/** The user's input cannot be used. The message is one line: place, allowed, got. */
+/** The user's input cannot be used. The message is one line: the place, the allowed values and the given value. */
 export class InputError extends Error {
   override readonly name = "InputError";
 }
@@ -13,17 +13,17 @@ export class TrialFailure extends Error {
   override readonly name: string = "TrialFailure";
 }
 
-/** A node did in a trial what the declaration of its protocol names under `never`. */
+/** A node broke a law that its protocol declares under `never`. */
 export class BrokenLaw extends TrialFailure {
   override readonly name = "BrokenLaw";
 }
 
-/** A trial has more messages under way than its memory has room for. */
+/** A trial has more messages in flight than fit into its memory. */
 export class MailboxesFull extends TrialFailure {
   override readonly name = "MailboxesFull";
 }
 
-/** The user asked for an end before there was anything to keep: exit code 130. */
+/** The user interrupted the command before it had any result to keep: exit code 130. */
 export class Interrupted extends Error {
   override readonly name = "Interrupted";
 }

@@ -1,4 +1,4 @@
-/** The generator against its reference vector, and the streams against what uniform means. */
+/** The generator against its reference vector, and the streams for uniformity. */
 import { describe, expect, it } from "vitest";
 import { SeededStream, seededStream } from "./seeded.js";
 

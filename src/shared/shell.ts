@@ -8,7 +8,7 @@ export function shellWord(text: string, platform: NodeJS.Platform = process.plat
   if (platform !== "win32") {
     return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
   }
-  // PowerShell takes a comma for a list, and a leading @ for a variable.
+  // PowerShell reads a comma as a list, and a leading @ as a variable.
   if (/^[\w+=:./\\-]+$/.test(text)) return text;
   return /["$`]|\\$/.test(text) ? `'${text.replaceAll("'", "''")}'` : `"${text}"`;
 }

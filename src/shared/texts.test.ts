@@ -89,7 +89,7 @@ it.each([
   expect(nearestName(name, candidates)).toBe(meant);
 });
 
-it("the nearest name is that of a recursive definition of slips, for all short words", () => {
+it("the nearest name is that of a recursive definition of typos, for all short words", () => {
   const slips = (a: string, b: string): number => {
     if (a === "" || b === "") return a.length + b.length;
     const swapped = a.length > 1 && a[0] === b[1] && a[1] === b[0];

@@ -1,4 +1,7 @@
-/** Numbers with their units: read as people write them, and formatted alike in the terminal, in reports and in errors. */
+/**
+ * Numbers with their units: read as people write them, and formatted in the same way in the terminal, in reports and in
+ * errors.
+ */
 
 /** Units in which a quantity may be written, with their factors, by the unit in which it is stored. */
 export const UNITS: Readonly<Record<string, Readonly<Record<string, number>>>> = {

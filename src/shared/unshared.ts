@@ -5,7 +5,7 @@ const IMPORTS = 2;
 const MEMORY = 2;
 const SHARED = 2;
 
-/** The module for a memory that is not shared: a page opened from a file has no other. */
+/** Changes the module to import an unshared memory. A page that is opened from a file cannot have a shared one. */
 export function unshared(module: Uint8Array): Uint8Array<ArrayBuffer> {
   const bytes = Uint8Array.from(module);
   let at = 8;
@@ -34,7 +34,7 @@ export function unshared(module: Uint8Array): Uint8Array<ArrayBuffer> {
           bytes[at] = bytes[at]! & ~SHARED;
           return bytes;
         }
-        // A function: its type.
+        // A function import has only its type.
         number();
       }
     }

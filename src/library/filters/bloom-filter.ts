@@ -24,11 +24,11 @@ export interface BloomFilterOptions {
   readonly falsePositiveRate?: number;
   /** Default: "split-block". */
   readonly kind?: BloomKind;
-  /** Of a blocked filter; default 512, one cache line. */
+  /** Block size of a blocked filter. Default: 512, one cache line. */
   readonly blockBits?: 64 | 256 | 512;
-  /** Size in bits, rounded up to whole blocks, in place of a rate. */
+  /** Size in bits, rounded up to whole blocks. Overrides `falsePositiveRate`. */
   readonly bits?: number;
-  /** Bits set per key, in place of the number that suits the size; a split block has 8. */
+  /** Bits set per key. Default: the best number for the size. A split-block filter always has 8. */
   readonly probes?: number;
   readonly backend?: BackendName;
 }
@@ -60,22 +60,24 @@ export class BloomFilter extends Filter {
     return this.#bytes;
   }
 
-  /** By the formula of its kind, with `items` keys in it; by default the number it was sized for. */
+  /** The theoretical rate of false positives with `items` keys. Default: the number that the filter was sized for. */
   expectedFalsePositiveRate(items: number = this.items): number {
     return falsePositiveRate(this.shape, items);
   }
 
-  /** Number of distinct keys added, estimated from the bits set; Infinity when all are. */
+  /** Number of distinct keys added, estimated from the bits set; Infinity when all bits are set. */
   estimateCardinality(): number {
     const ones = this.space.kernels.filterOnes(this.#at, this.#bytes) >>> 0;
     return cardinalityOf(this.shape, ones);
   }
 
-  /** Adds all keys of `other`. @throws InputError unless both have one shape */
+  /** Adds all keys of `other`. @throws InputError unless both filters have the same shape */
   union(other: BloomFilter): void {
     const [own, theirs] = [shapeText(this.shape), shapeText(other.shape)];
     if (own !== theirs) {
-      throw new InputError(`union: both filters must have one shape, got ${own} and ${theirs}`);
+      throw new InputError(
+        `union: both filters must have the same shape, got ${own} and ${theirs}`,
+      );
     }
     if (other.space === this.space) {
       this.space.kernels.filterUnion(this.#at, other.#at, this.#bytes);
@@ -91,7 +93,7 @@ export class BloomFilter extends Filter {
     this.space.kernels.filterClear(this.#at, this.#bytes);
   }
 
-  /** A copy of the bits; of a split-block filter, the bitset that Parquet stores. */
+  /** A copy of the bits. For a split-block filter, this is the bitset that Parquet stores. */
   body(): Uint8Array {
     return this.space.u8.slice(this.#at, this.#at + this.#bytes);
   }

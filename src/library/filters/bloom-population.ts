@@ -1,7 +1,7 @@
 /**
  * A split-block Bloom filter for every node of a population, in one memory. It handles batches of (node, message)
- * pairs, as deduplication in a round of gossip does. With two generations a node remembers the messages since the turn
- * before the last one.
+ * pairs, as deduplication in a round of gossip does. With two generations a node remembers the messages since the
+ * second-last call of `turn`.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -15,9 +15,9 @@ export interface BloomPopulationOptions {
   readonly itemsPerNode?: number;
   /** Default: 0.01; ignored when `bitsPerNode` is given. */
   readonly falsePositiveRate?: number;
-  /** Bits of one filter, a multiple of 256, in place of a rate. */
+  /** Bits of one filter, a multiple of 256. Overrides `falsePositiveRate`. */
   readonly bitsPerNode?: number;
-  /** Default: 1: nothing is ever forgotten. */
+  /** Default: 1, which never forgets a message. */
   readonly generations?: 1 | 2;
   readonly backend?: BackendName;
 }
@@ -62,7 +62,7 @@ export class BloomPopulation {
     return this.nodes * this.bytesPerNode;
   }
 
-  /** Of one node with `items` messages in each generation; by default the number it was sized for. */
+  /** One node's rate of false positives with `items` messages in each generation. Default: `itemsPerNode`. */
   expectedFalsePositiveRate(items: number = this.itemsPerNode): number {
     const shape = { kind: "split-block", probes: 8, blockBits: 256 } as const;
     const one = falsePositiveRate({ ...shape, bits: this.#blocks * 256 }, items);
@@ -77,7 +77,7 @@ export class BloomPopulation {
     });
   }
 
-  /** 1 for each pair that may have been added. */
+  /** Returns 1 for each pair that may have been added, else 0. */
   hasMany(nodes: Uint32Array, messages: Uint32Array): Uint8Array {
     const results = new Uint8Array(nodes.length);
     this.#each(nodes, messages, (nodesAt, messagesAt, count, from, resultsAt) => {
@@ -156,7 +156,7 @@ export class BloomPopulation {
   ): void {
     if (nodes.length !== messages.length) {
       throw new InputError(
-        `nodes and messages must have one length, got ${nodes.length} and ${messages.length}`,
+        `nodes and messages must have the same length, got ${nodes.length} and ${messages.length}`,
       );
     }
     for (let index = 0; index < nodes.length; index++) {

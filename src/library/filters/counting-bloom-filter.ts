@@ -18,7 +18,7 @@ const RATE = { min: 1e-9, max: 0.5 };
 
 export class CountingBloomFilter extends Filter {
   readonly items: number;
-  /** As of a classic filter, a counter for each bit. */
+  /** The shape of a classic filter, with one counter in place of each bit. */
   readonly shape: BloomShape;
   readonly #at: number;
 

@@ -10,7 +10,7 @@ import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { checkBody, pack, unpack } from "./packed.js";
 
 export interface CuckooFilterOptions {
-  /** Room for this many keys, at a load of 0.95. */
+  /** The capacity in keys, at a load of 0.95. */
   readonly items: number;
   /** 8 (default) or 16. */
   readonly fingerprintBits?: 8 | 16;
@@ -21,11 +21,11 @@ const ITEMS = { min: 1, max: 2 ** 28, integer: true };
 const BUCKET = 4;
 /** Share of slots that fills without failing (Fan et al., section 4). */
 const LOAD = 0.95;
-/** Of the kernel: slots that an insertion may pass through. */
+/** Scratch memory in which the kernel lists the slots that an insertion visits. */
 const PATH_BYTES = 2000;
 
 export class CuckooFilter extends Filter {
-  /** Keys it is sized for. */
+  /** The capacity in keys. */
   readonly room: number;
   readonly fingerprintBits: 8 | 16;
   readonly #buckets: number;
@@ -50,22 +50,22 @@ export class CuckooFilter extends Filter {
     return (this.#buckets * BUCKET * this.fingerprintBits) / 8;
   }
 
-  /** Keys in it; one that was added twice counts twice. */
+  /** The number of stored keys. A key that was added twice counts twice. */
   get items(): number {
     return this.#held;
   }
 
-  /** Share of slots taken. */
+  /** The share of slots that are used. */
   get load(): number {
     return this.#held / (this.#buckets * BUCKET);
   }
 
-  /** 1 - (1 - 1 / (2^f - 1))^(8 load): 0 is no fingerprint. Default: the load now. */
+  /** 1 - (1 - 1 / (2^f - 1))^(8 load), because 0 is not a valid fingerprint. Default: the current load. */
   expectedFalsePositiveRate(load: number = this.load): number {
     return 1 - (1 - 1 / (2 ** this.fingerprintBits - 1)) ** (2 * BUCKET * load);
   }
 
-  /** false: full, and nothing has changed. A key that is added twice takes two slots. */
+  /** Returns false, and changes nothing, when the filter is full. A key that is added twice takes two slots. */
   override add(key: FilterKey): boolean {
     const buffer = keyBuffer(this.space);
     buffer.one(key);

@@ -222,7 +222,7 @@ it.each([
   expect(text).toMatchSnapshot();
 });
 
-it("the exact set answers as a Set, and is at most half full", () => {
+it("the exact set gives the same answers as a Set, and is at most half full", () => {
   const text = transcript((note, backend) => {
     const [set, model] = [new SeenSet({ backend }), new Set<number>()];
     const add = (pairs: readonly number[]): void => {

@@ -1,4 +1,4 @@
-/** What all filters have in common: keys in, one answer per key out. */
+/** The base class of filters. It hashes keys and returns one answer for each key. */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { keyBuffer, type FilterKey, type FilterKeys, type KeyBuffer } from "./keys.js";
@@ -7,7 +7,7 @@ export abstract class Filter {
   protected readonly space: Workspace;
   readonly #keys: KeyBuffer;
 
-  /** @throws InputError for another backend than wasm or ts */
+  /** @throws InputError unless the backend is wasm or ts */
   protected constructor(backend: BackendName) {
     this.space = workspace(backend);
     this.#keys = keyBuffer(this.space);
@@ -24,9 +24,9 @@ export abstract class Filter {
 
   /** Inserts `count` hashes. */
   protected abstract insertHashes(hashesAt: number, count: number): void;
-  /** Writes 1 at resultsAt + i where hash i may be in, else 0. */
+  /** Writes 1 at resultsAt + i where hash i may be in the filter, else 0. */
   protected abstract queryHashes(hashesAt: number, count: number, resultsAt: number): void;
-  /** Inserts; writes 1 at resultsAt + i where hash i was not in, else 0. */
+  /** Inserts; writes 1 at resultsAt + i where hash i was not in the filter, else 0. */
   protected abstract addUnseenHashes(hashesAt: number, count: number, resultsAt: number): void;
 
   /** @throws InputError for a key of another type or range */
@@ -35,7 +35,7 @@ export abstract class Filter {
     this.insertHashes(this.#keys.hashesAt, 1);
   }
 
-  /** false: the key was never added. true: it was, or this is a false positive. */
+  /** Returns false if the key was never added. True means that it was added, or is a false positive. */
   has(key: FilterKey): boolean {
     this.#keys.one(key);
     this.queryHashes(this.#keys.hashesAt, 1, this.#keys.resultsAt);
@@ -53,7 +53,7 @@ export abstract class Filter {
     this.#keys.each(keys, (count) => this.insertHashes(this.#keys.hashesAt, count));
   }
 
-  /** 1 for each key that may be in, in the order of the keys. */
+  /** Returns 1 for each key that may be in the filter, in the order of the keys. */
   hasMany(keys: FilterKeys): Uint8Array {
     return this.#answers(keys, (count) => {
       this.queryHashes(this.#keys.hashesAt, count, this.#keys.resultsAt);

@@ -1,4 +1,4 @@
-/** Laws of the filters on both backends: nothing added is ever missed, rates are as computed, bytes agree. */
+/** Laws of the filters on both backends: no added key is missed, rates match their formulas, and bytes are equal. */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { InputError } from "../../shared/errors.js";
@@ -39,7 +39,7 @@ function bloom(backend: Backend, shape: Partial<BloomFilterOptions>): BloomFilte
   return new BloomFilter({ items: 50, backend, ...shape });
 }
 
-/** Stored bytes; each kind makes its own. */
+/** For each kind of filter, a function that makes stored bytes. */
 const STORED: Readonly<
   Record<string, (backend: Backend, keys: readonly FilterKey[]) => Uint8Array>
 > = Object.fromEntries([
@@ -83,11 +83,14 @@ const LOADERS: Readonly<Record<string, (bytes: Uint8Array) => { serialise(): Uin
 describe.each(Object.entries(STORED))("stored filter %s", (name, make) => {
   const load = LOADERS[name] ?? ((bytes: Uint8Array) => BloomFilter.load(bytes));
 
-  test.prop([keys])("has the same bytes on both backends, and loads as it was", (list) => {
-    const bytes = make("wasm", list);
-    expect(make("ts", list)).toEqual(bytes);
-    expect(load(bytes).serialise()).toEqual(bytes);
-  });
+  test.prop([keys])(
+    "has the same bytes on both backends, and is unchanged after loading",
+    (list) => {
+      const bytes = make("wasm", list);
+      expect(make("ts", list)).toEqual(bytes);
+      expect(load(bytes).serialise()).toEqual(bytes);
+    },
+  );
 
   test.prop([keys, fc.nat(), fc.integer({ min: 1, max: 255 })])(
     "is refused when a byte is altered or bytes are missing",
@@ -104,25 +107,28 @@ describe.each(Object.entries(STORED))("stored filter %s", (name, make) => {
 
 describe.each(BACKENDS)("on %s", (backend) => {
   describe.each(SHAPES)("a Bloom filter %o", (shape) => {
-    test.prop([keys, keys])("misses nothing, dedups as it answers, unites", (first, second) => {
-      const both = bloom(backend, shape);
-      const left = bloom(backend, shape);
-      const right = bloom(backend, shape);
-      left.addMany(first);
-      right.addMany(second);
-      both.addMany([...first, ...second]);
-      expect(first.every((each) => left.has(each))).toBe(true);
-      expect([...left.hasMany(first)]).toEqual(first.map(() => 1));
-      left.union(right);
-      expect(left.serialise()).toEqual(both.serialise());
-      const expected = [...first, ...second].map(() => 0);
-      expect([...both.addUnseenMany([...first, ...second])]).toEqual(expected);
-      both.clear();
-      expect(both.estimateCardinality()).toBe(0);
-      const fresh = both.addUnseenMany(first);
-      expect(fresh[0]).toBe(1);
-      for (const filter of [both, left, right]) filter.dispose();
-    });
+    test.prop([keys, keys])(
+      "finds every added key, deduplicates consistently, and supports union",
+      (first, second) => {
+        const both = bloom(backend, shape);
+        const left = bloom(backend, shape);
+        const right = bloom(backend, shape);
+        left.addMany(first);
+        right.addMany(second);
+        both.addMany([...first, ...second]);
+        expect(first.every((each) => left.has(each))).toBe(true);
+        expect([...left.hasMany(first)]).toEqual(first.map(() => 1));
+        left.union(right);
+        expect(left.serialise()).toEqual(both.serialise());
+        const expected = [...first, ...second].map(() => 0);
+        expect([...both.addUnseenMany([...first, ...second])]).toEqual(expected);
+        both.clear();
+        expect(both.estimateCardinality()).toBe(0);
+        const fresh = both.addUnseenMany(first);
+        expect(fresh[0]).toBe(1);
+        for (const filter of [both, left, right]) filter.dispose();
+      },
+    );
   });
 
   it("measures the rate that its formula gives, and estimates how many keys it holds", () => {
@@ -158,7 +164,7 @@ describe.each(BACKENDS)("on %s", (backend) => {
     },
   );
 
-  it("a rotating filter remembers the last n, forgets the rest, and turns over", () => {
+  it("a rotating filter remembers the last n keys, forgets older ones, and switches generations", () => {
     const items = 1000;
     const filter = new RotatingBloomFilter({ items, falsePositiveRate: 0.001, backend });
     for (let from = 0; from < 10_000; from += 100) {
@@ -175,7 +181,7 @@ describe.each(BACKENDS)("on %s", (backend) => {
     filter.dispose();
   });
 
-  it("a stable filter calls recent keys seen, and gradually forgets old ones", () => {
+  it("a stable filter reports recent keys as seen, and gradually forgets old ones", () => {
     const filter = new StableBloomFilter({ cells: 100_000, fade: 20, backend });
     const batch = (from: number): Uint32Array =>
       Uint32Array.from({ length: 1000 }, (_, index) => from + index);
@@ -200,7 +206,7 @@ describe.each(BACKENDS)("on %s", (backend) => {
   });
 
   test.prop([fc.array(fc.tuple(fc.nat(20), fc.nat(20)), { maxLength: 300 })])(
-    "a population's filters answer as one set per node does, but for false positives",
+    "a population's filters behave like one set per node, except for false positives",
     (pairs) => {
       const nodes = Uint32Array.from(pairs, ([node]) => node);
       const messages = Uint32Array.from(pairs, ([, message]) => message);
@@ -275,24 +281,27 @@ describe.each(BACKENDS)("on %s", (backend) => {
 });
 
 describe("keys", () => {
-  it.each(BACKENDS)("of any length and type, alone or in a list, hash alike on %s", (backend) => {
-    const list: FilterKey[] = ["", "ascii", "gr\u00fc\u00df", "x".repeat(20_000), 7, 7n, 2 ** 40];
-    list.push(
-      new Uint8Array(50_000).fill(3),
-      "\u{1f600}".repeat(9000),
-      ...Array<string>(3000).fill("y"),
-    );
-    const alone = new BloomFilter({ items: 100, backend });
-    const together = new BloomFilter({ items: 100, backend });
-    for (const each of list) alone.add(each);
-    together.addMany(new Set(list));
-    expect(together.serialise()).toEqual(alone.serialise());
-    expect([...together.hasMany(list)]).toEqual(list.map(() => 1));
-    const bytes = new TextEncoder().encode("gr\u00fc\u00df");
-    expect(together.has(bytes)).toBe(true);
-    expect(together.has(Uint8Array.of(7, 0, 0, 0, 0, 0, 0, 0))).toBe(true);
-    expect(together.estimateCardinality()).toBeLessThan(12);
-  });
+  it.each(BACKENDS)(
+    "of any length and type have the same hash alone and in a list on %s",
+    (backend) => {
+      const list: FilterKey[] = ["", "ascii", "gr\u00fc\u00df", "x".repeat(20_000), 7, 7n, 2 ** 40];
+      list.push(
+        new Uint8Array(50_000).fill(3),
+        "\u{1f600}".repeat(9000),
+        ...Array<string>(3000).fill("y"),
+      );
+      const alone = new BloomFilter({ items: 100, backend });
+      const together = new BloomFilter({ items: 100, backend });
+      for (const each of list) alone.add(each);
+      together.addMany(new Set(list));
+      expect(together.serialise()).toEqual(alone.serialise());
+      expect([...together.hasMany(list)]).toEqual(list.map(() => 1));
+      const bytes = new TextEncoder().encode("gr\u00fc\u00df");
+      expect(together.has(bytes)).toBe(true);
+      expect(together.has(Uint8Array.of(7, 0, 0, 0, 0, 0, 0, 0))).toBe(true);
+      expect(together.estimateCardinality()).toBeLessThan(12);
+    },
+  );
 });
 
 describe("bad input", () => {
@@ -333,7 +342,7 @@ describe("bad input", () => {
       () => BloomFilter.load(new StableBloomFilter({ cells: 100 }).serialise()),
       "kind must be split-block or blocked or classic, got stable",
     ],
-  ])("%# is one line", (run, text) => {
+  ])("%# gives an error of one line", (run, text) => {
     expect(run).toThrow(InputError);
     expect(run).toThrow(text);
     expect(run).not.toThrow(/\n/);

@@ -1,4 +1,4 @@
-/** Fixed and cuckoo filters: no key is lost, rates and sizes are those of the papers, one table on both backends. */
+/** Fixed and cuckoo filters lose no key, have the papers' rates and sizes, and build the same table on both backends. */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { InputError } from "../../shared/errors.js";
@@ -25,7 +25,7 @@ function sum(answers: Uint8Array): number {
   return answers.reduce((total, answer) => total + answer, 0);
 }
 
-/** Share of `asked` keys never added that the filter reports; four standard errors around `expected`. */
+/** Expects the rate of false positives among `asked` keys to be within four standard errors of `expected`. */
 function expectRate(filter: FixedFilter | CuckooFilter, expected: number, asked: number): void {
   const error = Math.sqrt((expected * (1 - expected)) / asked);
   const rate = sum(filter.hasMany(numbers(2 ** 31, asked))) / asked;
@@ -51,7 +51,7 @@ describe.each(BACKENDS)("on %s", (backend) => {
         const filter = new FixedFilter(numbers(0, count), { kind, backend });
         expect(filter.items).toBe(count);
         expect(sum(filter.hasMany(numbers(0, count)))).toBe(count);
-        // Few keys leave places that none has set: a rate of its own.
+        // With few keys many slots stay unset, so the rate differs from the formula.
         if (count >= 1000) expectRate(filter, filter.expectedFalsePositiveRate(), 400_000);
         filter.dispose();
       },
@@ -60,7 +60,7 @@ describe.each(BACKENDS)("on %s", (backend) => {
 
   describe.each([8, 16] as const)("a cuckoo filter of %i bits", (fingerprintBits) => {
     test.prop([fc.uniqueArray(fc.nat(), { minLength: 1, maxLength: 300 }), fc.nat(300)])(
-      "holds what was added and not taken back",
+      "contains the keys that were added and not removed",
       (given, cut) => {
         const filter = new CuckooFilter({ items: 2 * given.length, fingerprintBits, backend });
         filter.addMany(given);
@@ -103,7 +103,7 @@ describe.each(BACKENDS)("on %s", (backend) => {
   });
 });
 
-it.each(KINDS)("%s: both backends build one table", (kind) => {
+it.each(KINDS)("%s: both backends build the same table", (kind) => {
   const [wasm, ts] = BACKENDS.map((backend) =>
     new FixedFilter(numbers(7, 50_000), { kind, backend }).serialise(),
   );

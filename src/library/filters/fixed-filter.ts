@@ -18,9 +18,9 @@ export interface FixedFilterOptions {
   readonly backend?: BackendName;
 }
 
-/** Seeds tried before giving up; one fails with a chance of a few percent at most. */
+/** The most seeds to try. Each fails with a chance of a few percent at most. */
 const ATTEMPTS = 100;
-/** While it is built, 45 bytes a key are needed: 3 GB for this many. */
+/** Building needs 45 bytes for each key, which is 3 GB at this limit. */
 const KEYS_MAX = 2 ** 26;
 const KINDS = ["binary-fuse", "xor"] as const;
 /** Longest segment of a binary fuse filter: beyond it places lie too far apart for the cache. */
@@ -35,7 +35,7 @@ interface Shape {
 
 export class FixedFilter {
   readonly kind: FixedFilterKind;
-  /** Distinct keys. */
+  /** The number of distinct keys. */
   readonly items: number;
   readonly #space: Workspace;
   readonly #shape: Shape;
@@ -77,7 +77,7 @@ export class FixedFilter {
     return 1 / 256;
   }
 
-  /** false: the key is not in the set. true: it is, or this is a false positive. */
+  /** Returns false if the key is not in the set. True means that it is in the set, or is a false positive. */
   has(key: FilterKey): boolean {
     const buffer = keyBuffer(this.#space);
     buffer.one(key);
@@ -85,7 +85,7 @@ export class FixedFilter {
     return this.#space.u8[buffer.resultsAt] === 1;
   }
 
-  /** 1 for each key that may be in the set, in the order of the keys. */
+  /** Returns 1 for each key that may be in the set, in the order of the keys. */
   hasMany(keys: FilterKeys): Uint8Array {
     const buffer = keyBuffer(this.#space);
     const list = keys instanceof Uint32Array || keys instanceof BigUint64Array ? keys : [...keys];
@@ -126,7 +126,7 @@ export class FixedFilter {
     }
   }
 
-  /** Fills the table. @returns the seed for which that can be done */
+  /** Fills the table. @returns the seed with which this succeeded */
   #build(hashesAt: number, scratch: object): number {
     const { kernels } = this.#space;
     const { width, starts, places } = this.#shape;

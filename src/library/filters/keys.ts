@@ -1,14 +1,14 @@
 /**
- * Keys on their way into filters: hashed in chunks that stay in L1. One buffer per workspace serves all
- * filters, since a call fills it and uses it up.
+ * Hashes keys for filters, in chunks that fit the L1 cache. All filters of a workspace share one buffer, because no
+ * call leaves data in it.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
 
 /**
- * Number: a whole one, 0 .. 2^53 - 1; bigint: 0 .. 2^64 - 1; both are hashed as 8 little-endian bytes, so
- * that 7 and 7n are one key. Text is hashed as UTF-8, bytes as they are. The hash is XXH64, seed 0.
+ * A whole number, 0 .. 2^53 - 1, or a bigint, 0 .. 2^64 - 1, is hashed as 8 little-endian bytes. So 7 and 7n are the
+ * same key. Text is hashed as UTF-8, and bytes as they are. The hash is XXH64 with seed 0.
  */
 export type FilterKey = number | bigint | string | Uint8Array;
 export type FilterKeys = Uint32Array | BigUint64Array | Iterable<FilterKey>;
@@ -46,7 +46,7 @@ export class KeyBuffer {
     else this.#hashAppended();
   }
 
-  /** Hashes chunk by chunk; `visit` finds `count` hashes at hashesAt, those of keys from `from` on. */
+  /** Hashes the keys in chunks. For each chunk, `visit` finds `count` hashes at hashesAt. The first is that of key `from`. */
   each(keys: FilterKeys, visit: (count: number, from: number) => void): void {
     if (keys instanceof Uint32Array) this.#eachWord(keys, visit);
     else if (keys instanceof BigUint64Array) this.#eachLong(keys, visit);
@@ -101,7 +101,7 @@ export class KeyBuffer {
     this.#space.kernels.hashKeyBytes(this.#keysAt, this.#startsAt, this.#count, this.hashesAt);
   }
 
-  /** Writes the bytes of a key behind the others; false where there is no room. */
+  /** Appends the bytes of a key. Returns false when the buffer is full. */
   #append(key: FilterKey): boolean {
     let bytes: number;
     if (typeof key === "string") bytes = this.#writeText(key);
@@ -123,7 +123,7 @@ export class KeyBuffer {
     return true;
   }
 
-  /** Bytes written, or -1 where there is no room. */
+  /** Returns the number of bytes written, or -1 when the buffer is full. */
   #writeText(text: string): number {
     if (text.length > TEXT_BYTES - this.#filled) return -1;
     const { u8 } = this.#space;
@@ -154,7 +154,7 @@ export class KeyBuffer {
     return 8;
   }
 
-  /** A key longer than the buffer, hashed to the front of the chunk. */
+  /** Hashes a key that is longer than the buffer, to the front of the chunk. */
   #hashLong(key: string | Uint8Array): void {
     const bytes = typeof key === "string" ? encoder.encode(key) : key;
     const owner = {};

@@ -1,4 +1,4 @@
-/** The limits of all filters and of their stored form, with whole messages. */
+/** The limits of all filters and of their stored form, with their complete error messages. */
 import { expect, it } from "vitest";
 import { span } from "../../../test/random.js";
 import { refusals } from "../../../test/transcript.js";
@@ -78,7 +78,7 @@ it("keys and pairs", () => {
   expect(text).toMatchSnapshot();
 });
 
-it("a scalable filter ends when the rate of its next slice would be below 1e-9", () => {
+it("a scalable filter refuses more keys when the rate of its next slice would be below 1e-9", () => {
   const filter = new ScalableBloomFilter({ items: 1, falsePositiveRate: 1.024e-6 });
   filter.addMany(span(1, 1022));
   expect(() => filter.add(0)).toThrow(

@@ -27,7 +27,7 @@ export type PackedKind = (typeof KINDS)[number];
 
 export interface PackedFilter {
   readonly kind: PackedKind;
-  /** What the kind needs besides its body. */
+  /** The parameters of the filter. Their meaning depends on the kind. */
   readonly numbers: readonly [number, number, number, number];
   readonly body: Uint8Array;
 }
@@ -46,7 +46,7 @@ export function pack({ kind, numbers, body }: PackedFilter): Uint8Array {
 }
 
 /**
- * @param kinds those that the caller can load
+ * @param kinds the kinds that the caller can load
  * @throws InputError for bytes that are truncated, altered, of another kind or of a newer format
  */
 export function unpack(bytes: Uint8Array, kinds: readonly PackedKind[]): PackedFilter {

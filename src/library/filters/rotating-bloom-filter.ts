@@ -1,7 +1,7 @@
 /**
- * Deduplication of an endless stream with two generations (Yoon 2010, "A2"). Both are asked, and the active one gets
+ * Deduplication of an endless stream with two generations (Yoon 2010, "A2"). Both are queried, and the active one gets
  * new keys. When it contains `items` keys, the older one is emptied and becomes active. So the last `items` to 2 *
- * `items` keys are remembered, and none of them is ever called new.
+ * `items` keys are remembered, and none of them is ever reported as new.
  */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
@@ -12,7 +12,7 @@ import { falsePositiveRate, shapeFor } from "./sizing.js";
 export interface RotatingBloomFilterOptions {
   /** Keys per generation. */
   readonly items: number;
-  /** Of one full generation; both together stay below twice that. Default: 0.01. */
+  /** The rate of one full generation. Both together stay below twice this rate. Default: 0.01. */
   readonly falsePositiveRate?: number;
   readonly backend?: BackendName;
 }
@@ -38,7 +38,7 @@ export class RotatingBloomFilter extends Filter {
     this.#otherAt = this.#activeAt + this.bytes / 2;
   }
 
-  /** Of both generations. */
+  /** The size of both generations together. */
   get bytes(): number {
     return this.#blocks * 64;
   }

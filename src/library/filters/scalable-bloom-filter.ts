@@ -9,9 +9,9 @@ import { BloomFilter } from "./bloom-filter.js";
 import type { FilterKey, FilterKeys } from "./keys.js";
 
 export interface ScalableBloomFilterOptions {
-  /** Keys of the first slice; default 1024. */
+  /** The capacity of the first slice. Default: 1024. */
   readonly items?: number;
-  /** Bound for any number of keys; default 0.01. */
+  /** The highest rate, for any number of keys. Default: 0.01. */
   readonly falsePositiveRate?: number;
   readonly backend?: BackendName;
 }
@@ -70,7 +70,7 @@ export class ScalableBloomFilter {
     for (const key of keys) this.add(key);
   }
 
-  /** 1 for each key that may be in, in the order of the keys. */
+  /** Returns 1 for each key that may be in the filter, in the order of the keys. */
   hasMany(keys: FilterKeys): Uint8Array {
     return Uint8Array.from([...keys], (key) => Number(this.has(key)));
   }

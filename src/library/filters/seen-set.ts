@@ -31,7 +31,7 @@ export class SeenSet {
     return this.#table.places * 8;
   }
 
-  /** Adds all pairs; returns 1 for each that was not in the filter before. */
+  /** Adds all pairs; returns 1 for each that was not in the set before. */
   addUnseenMany(nodes: Uint32Array, messages: Uint32Array): Uint8Array {
     return this.#each(
       nodes,
@@ -46,7 +46,7 @@ export class SeenSet {
     );
   }
 
-  /** 1 for each pair that is in. */
+  /** Returns 1 for each pair that is in the set. */
   hasMany(nodes: Uint32Array, messages: Uint32Array): Uint8Array {
     return this.#each(
       nodes,
@@ -93,7 +93,7 @@ export class SeenSet {
   ): Uint8Array {
     if (nodes.length !== messages.length) {
       throw new InputError(
-        `nodes and messages must have one length, got ${nodes.length} and ${messages.length}`,
+        `nodes and messages must have the same length, got ${nodes.length} and ${messages.length}`,
       );
     }
     const results = new Uint8Array(nodes.length);
@@ -110,7 +110,7 @@ export class SeenSet {
     return results;
   }
 
-  /** Writes the pairs but (0, 0), which is answered here; returns where their results belong. */
+  /** Writes all pairs except (0, 0), which this function answers itself. Returns where their results belong. */
   #place(
     nodes: Uint32Array,
     messages: Uint32Array,

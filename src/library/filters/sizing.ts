@@ -13,11 +13,11 @@ export interface BloomShape {
   readonly bits: number;
   /** Bits set per key; 8 in a split block. */
   readonly probes: number;
-  /** 256 for a split block; the whole filter counts as one block of a classic one: 64. */
+  /** 256 for a split-block filter, 64 for a classic filter. */
   readonly blockBits: number;
 }
 
-/** Share of keys never added that the filter reports, with `items` keys in it. */
+/** The rate of false positives of a filter that contains `items` keys. */
 export function falsePositiveRate(shape: BloomShape, items: number): number {
   const { kind, bits, probes, blockBits } = shape;
   if (kind === "classic") return (1 - (1 - 1 / bits) ** (probes * items)) ** probes;
@@ -53,7 +53,7 @@ function ratesByKeys(blockBits: number, probes: number, keysMax: number): Float6
   return rates;
 }
 
-/** Counts of a Poisson number beyond which the terms are below 1e-20. */
+/** The count beyond which the terms of a Poisson distribution are below 1e-20. */
 function lastOf(mean: number): number {
   return Math.ceil(mean + 12 * Math.sqrt(mean) + 30);
 }
@@ -115,7 +115,7 @@ export function cardinalityOf(shape: BloomShape, ones: number): number {
   const { kind, bits, probes, blockBits } = shape;
   const logs = Math.log(bits / (bits - ones));
   if (kind === "classic") return (bits / probes) * logs;
-  // A bit stays clear of one key of its block with probability `miss`.
+  // A key leaves a given bit of its block clear with probability `miss`.
   const miss = kind === "split-block" ? 31 / 32 : (1 - 1 / blockBits) ** probes;
   return ((bits / blockBits) * logs) / (1 - miss);
 }

@@ -9,7 +9,7 @@ import { Filter } from "./filter.js";
 import { pack, unpack } from "./packed.js";
 
 export interface StableBloomFilterOptions {
-  /** One byte each. */
+  /** The number of cells. Each takes one byte. */
   readonly cells: number;
   /** Cells per key; default 3. */
   readonly probes?: number;
@@ -69,7 +69,7 @@ export class StableBloomFilter extends Filter {
   serialise(): Uint8Array {
     const { probes, most, fade } = this;
     const body = this.space.u8.slice(this.#at, this.#at + this.cells);
-    // Probes and most are below 2^8: one number holds both.
+    // `probes` and `most` are below 2^8, so one number holds both.
     const numbers = [probes * 256 + most, fade, this.#seed, this.#added] as const;
     return pack({ kind: "stable", numbers, body });
   }

@@ -1,4 +1,4 @@
-/** Exact results of Merkle trees and populations, and their limits with whole messages. */
+/** Exact results of Merkle trees and populations, and their limits with their complete error messages. */
 import { describe, expect, it } from "vitest";
 import { Random, grid, span } from "../../../test/random.js";
 import { guarded, refusals, transcript } from "../../../test/transcript.js";

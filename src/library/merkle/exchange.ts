@@ -19,9 +19,9 @@ export interface ExchangeCost {
 }
 
 /**
- * Cost of an exchange in which a message settles `levelsPerMessage` levels. Only the hashes of the
- * deepest of them travel: those above follow from them. One level per message is the classic way down
- * from the root; as many as there are sends all leaves at once.
+ * The cost of an exchange in which each message compares `levelsPerMessage` levels. Only the hashes of the deepest
+ * level are sent, because those above follow from them. With 1 this is the classic descent from the root. With all
+ * levels, one message has all leaves.
  * @param differing differing nodes per level, root first
  */
 export function exchangeCost(

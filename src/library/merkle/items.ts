@@ -1,6 +1,6 @@
 /**
- * Items on their way into trees: keys, versions and node ids as 64-bit and 32-bit words in a workspace.
- * One buffer per workspace serves all trees, since a call fills it and uses it up.
+ * Writes keys, versions and node ids into a workspace, as 64-bit and 32-bit words. All trees of a workspace share one
+ * buffer, because no call leaves data in it.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -8,7 +8,7 @@ import { UPDATE_BLOCK } from "../../shared/kernels/merkle.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import type { KeyPlacement } from "./shape.js";
 
-/** Number: a whole one, 0 .. 2^53 - 1. bigint: 0 .. 2^64 - 1. Text (UTF-8) and bytes: their XXH64. */
+/** A whole number, 0 .. 2^53 - 1, or a bigint, 0 .. 2^64 - 1. For text (UTF-8) and bytes, the key is their XXH64. */
 export type MerkleKey = number | bigint | string | Uint8Array;
 /** A whole number, 0 .. 2^53 - 1, or a bigint, 0 .. 2^64 - 2. */
 export type MerkleVersion = number | bigint;
@@ -58,7 +58,7 @@ export class ItemBuffer {
     return this.#list.at;
   }
 
-  /** Writes `keys[from ..]` to `keysAt`; `count` of them. */
+  /** Writes `count` keys, starting at `keys[from]`, to `keysAt`. */
   setKeys(keys: ArrayLike<MerkleKey>, from: number, count: number, placement: KeyPlacement): void {
     if (placement.range === 0 && this.#copyWords(this.keysAt, keys, from, count)) return;
     for (let i = 0; i < count; i++) {
@@ -98,7 +98,7 @@ export class ItemBuffer {
     }
   }
 
-  /** Copies 64-bit words as they are; false where `values` are of another type. */
+  /** Copies 64-bit words unchanged. Returns false when `values` have another type. */
   #copyWords(at: number, values: ArrayLike<unknown>, from: number, count: number): boolean {
     if (!(values instanceof BigUint64Array)) return false;
     const bytes = new Uint8Array(values.buffer, values.byteOffset + from * 8, count * 8);
@@ -128,7 +128,7 @@ export class ItemBuffer {
     }
   }
 
-  /** XXH64 of bytes as the word at `at`. */
+  /** Writes the XXH64 of the bytes to the word at `at`. */
   #setHash(at: number, bytes: Uint8Array): void {
     const { low, high } = this.hashOf(bytes);
     this.#space.u32[at >>> 2] = low;

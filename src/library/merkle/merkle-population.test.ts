@@ -1,4 +1,4 @@
-/** MerklePopulation on both backends: node by node the same as a MerkleTree of its own. */
+/** MerklePopulation on both backends: each node's tree equals a separate MerkleTree. */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { InputError } from "../../shared/errors.js";
@@ -67,7 +67,7 @@ describe.each(["wasm", "ts"] as const)("MerklePopulation on %s", (backend) => {
     population.dispose();
   });
 
-  it("does batches of more than one block", () => {
+  it("handles batches of more than one block", () => {
     const nodes = 3000;
     const population = new MerklePopulation({ nodes, backend });
     const all = Uint32Array.from({ length: nodes }, (_, node) => node);
@@ -114,7 +114,7 @@ describe("MerklePopulation", () => {
     expectRefusal(() => new MerklePopulation(options), message);
   });
 
-  it("refuses entries that are no node", () => {
+  it("refuses invalid node ids", () => {
     const population = new MerklePopulation({ nodes: 3 });
     const one = { nodes: [3], keys: [1], oldVersions: [undefined], newVersions: [1] };
     expectRefusal(() => population.update(one), /^nodes\[0\] must be .* from 0 to 2, got 3$/);

@@ -1,7 +1,7 @@
 /**
- * A small Merkle tree per node, a million of them in one memory: what anti-entropy in a gossip round does,
- * as batches of updates and of comparisons. With 64 leaves a tree takes 552 bytes at fanout 16 (69 hashes),
- * 1016 at fanout 2 (127 hashes).
+ * One small Merkle tree for each node, for a million nodes in one memory. Updates and comparisons come in batches, as
+ * in a round of anti-entropy. With 64 leaves a tree takes 552 bytes at fanout 16 (69 hashes), 1016 at fanout 2 (127
+ * hashes).
  */
 import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -25,7 +25,7 @@ const POPULATION_LEAVES_MAX = 64;
 const POPULATION_NODES_MAX = 2 ** 26;
 
 export interface MerklePopulationOptions {
-  /** Trees, 1 .. 2^26. */
+  /** The number of trees, 1 .. 2^26. */
   readonly nodes: number;
   /** A power of two, 2 .. 64; default 64. */
   readonly leaves?: number;
@@ -37,7 +37,7 @@ export interface MerklePopulationOptions {
   readonly backend?: BackendName;
 }
 
-/** Entry i: node `nodes[i]` replaces what it holds of `keys[i]`; `undefined` versions stand for "nothing". */
+/** Entry i changes the version of `keys[i]` at node `nodes[i]`. An `undefined` version means that the key is absent. */
 export interface PopulationUpdates {
   readonly nodes: ArrayLike<number>;
   readonly keys: ArrayLike<MerkleKey>;
@@ -156,7 +156,7 @@ export class MerklePopulation {
     this.#space.release(this);
   }
 
-  /** Hashes one empty tree and copies it, twice as many each time. */
+  /** Hashes one empty tree and copies it. Each step doubles the number of copies. */
   #fillEmpty(): void {
     const { kernels, u8 } = this.#space;
     kernels.merkleHashLevels(this.#treesAt, this.#formAt);

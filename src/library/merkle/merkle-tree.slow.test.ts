@@ -150,7 +150,7 @@ describe.each(["wasm", "ts"] as const)("MerkleTree on %s", (backend) => {
     },
   );
 
-  test.prop([forms, anyItems])("is what it was after serialise and load", (form, items) => {
+  test.prop([forms, anyItems])("is unchanged after serialise and load", (form, items) => {
     const tree = build({ ...form, backend }, items);
     const loaded = MerkleTree.load(tree.serialise(), { backend });
     expect(loaded.root()).toBe(tree.root());
@@ -206,7 +206,7 @@ describe.each(["wasm", "ts"] as const)("MerkleTree on %s", (backend) => {
     tree.dispose();
   });
 
-  it("counts what the exchange costs, by hand", () => {
+  it("counts the cost of an exchange as a worked example does", () => {
     const form = { leaves: 16, fanout: 2, keyRange: 16, backend } as const;
     const a = build(form, new Map([[3, 1], [4, 1], [12, 1]])); // prettier-ignore
     const b = build(form, new Map([[3, 2], [4, 2], [12, 1]])); // prettier-ignore

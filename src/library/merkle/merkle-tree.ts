@@ -40,13 +40,17 @@ export interface MerkleTreeOptions {
   /** A power of two, 2 .. 2^24 (2^20 with sha256). */
   readonly leaves: number;
   /**
-   * Children of a node; default 16, which takes half the memory and a quarter of the round trips of 2,
-   * and sends about twice the hashes. The root takes the rest, so any power of two of leaves fits.
+   * The number of children of a node. Default: 16. Compared with 2, this needs half the memory and a quarter of the
+   * round trips, but sends about twice as many hashes. The root may have fewer children, so `leaves` can be any power
+   * of two.
    */
   readonly fanout?: MerkleFanout;
   /** Default xxh64. */
   readonly hash?: MerkleHash;
-  /** Keys are whole numbers below this, in leaves of equal width; left out, keys are placed by their XXH64. */
+  /**
+   * If given, keys are whole numbers below it, and all leaves cover ranges of equal width. Default: a key's XXH64
+   * decides its leaf.
+   */
   readonly keyRange?: number;
   /** Default wasm. */
   readonly backend?: BackendName;
@@ -57,18 +61,18 @@ export interface MerkleLoadOptions {
 }
 
 export interface MerkleDiffOptions {
-  /** Levels that one message settles, 1 .. 25; default 1. */
+  /** The number of levels that one message compares, 1 .. 25. Default: 1. */
   readonly levelsPerMessage?: number;
 }
 
 export interface MerkleDiff extends ExchangeCost {
   /** Indexes of the leaves that differ, ascending. */
   readonly leaves: Uint32Array;
-  /** The same, neighbours joined. */
+  /** The differing leaves, joined into ranges. */
   readonly ranges: readonly LeafRange[];
   /** Differing nodes of all levels, leaves included. */
   readonly differingNodes: number;
-  /** The same per level, root first. */
+  /** The number of differing nodes in each level, root first. */
   readonly differingPerLevel: readonly number[];
 }
 
@@ -101,7 +105,7 @@ export class MerkleTree {
   }
 
   /**
-   * Replaces the content by these items, one version per key, in any order; no key twice.
+   * Replaces the content with these items, in any order. Each key must occur once, with one version.
    * @throws InputError naming the key or version that cannot be used; the tree is then empty
    */
   build(keys: ArrayLike<MerkleKey>, versions: ArrayLike<MerkleVersion>): void {
@@ -125,7 +129,7 @@ export class MerkleTree {
     this.set(key, undefined, version);
   }
 
-  /** Replaces the version of a key: O(depth). `oldVersion` must be what the tree holds. */
+  /** Replaces the version of a key: O(depth). `oldVersion` must be the version in the tree. */
   update(key: MerkleKey, oldVersion: MerkleVersion, newVersion: MerkleVersion): void {
     this.set(key, oldVersion, newVersion);
   }
@@ -135,7 +139,7 @@ export class MerkleTree {
     this.set(key, version, undefined);
   }
 
-  /** The general point update; `undefined` on either side means that the key is not there. */
+  /** Inserts, updates or deletes one key. An `undefined` version means that the key is absent. */
   set(
     key: MerkleKey,
     oldVersion: MerkleVersion | undefined,
@@ -173,16 +177,15 @@ export class MerkleTree {
     return this.#nodes.leafOfFirst();
   }
 
-  /** Positions of a leaf, `to` excluded: keys where the tree has a key range, else the XXH64 of keys. */
+  /** The range that a leaf covers, `to` excluded. It is a range of keys if the tree has a `keyRange`, else of their XXH64. */
   leafRange(leaf: number): { from: bigint; to: bigint } {
     checkNumber("leaf", leaf, { min: 0, max: this.shape.leaves - 1, integer: true });
     return leafPositions(leaf, this.shape, this.#placement);
   }
 
   /**
-   * Leaves that differ from those of `other`, and what an exchange over a network would cost:
-   * `levelsPerMessage` 1 (the default) goes down level by level, more settle several levels per
-   * round trip; see exchangeCost.
+   * Finds the leaves that differ from those of `other`, and the cost of this comparison over a network. Each round trip
+   * compares `levelsPerMessage` levels; see exchangeCost.
    * @throws InputError unless both trees have the same form, hash and backend
    */
   diff(other: MerkleTree, { levelsPerMessage = 1 }: MerkleDiffOptions = {}): MerkleDiff {
@@ -208,8 +211,8 @@ export class MerkleTree {
   }
 
   /**
-   * The tree that `serialise` gave.
-   * @throws InputError where bytes are missing, too many or altered
+   * Loads a tree from the bytes of `serialise`.
+   * @throws InputError when the bytes are too few, too many or altered
    */
   static load(bytes: Uint8Array, { backend = "wasm" }: MerkleLoadOptions = {}): MerkleTree {
     const { hash, shape, keyRange, leafBytes } = unpackTree(workspace(backend), bytes);
@@ -226,7 +229,7 @@ export class MerkleTree {
     this.#space.release(this);
   }
 
-  /** Fills the buffer with keys, block by block, and hands each block on. */
+  /** Writes the keys into the buffer in blocks, and calls back for each block. */
   #inBlocks(
     keys: ArrayLike<MerkleKey>,
     use: (buffer: ItemBuffer, from: number, count: number) => void,

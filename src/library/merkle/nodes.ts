@@ -11,7 +11,7 @@ export interface MerkleNodes {
   leafOfFirst(): number;
   /** Empties all leaves; inner nodes are out of date until hashLevels. */
   clear(): void;
-  /** Adds the first `count` items of the buffer (keys, new versions); hashLevels is to follow. */
+  /** Adds the first `count` items of the buffer (keys, new versions); call hashLevels afterwards. */
   addItems(count: number): void;
   hashLevels(): void;
   /** Replaces the old versions of the first `count` items by the new ones, paths included. */
@@ -22,6 +22,6 @@ export interface MerkleNodes {
   diff(other: this): { leaves: Uint32Array; differing: readonly number[] };
   /** The leaf sums one after the other, `hashBytes` each, little-endian. */
   leafBytes(): Uint8Array;
-  /** Takes over what leafBytes gave. */
+  /** Restores the leaves from the result of leafBytes. */
   setLeafBytes(bytes: Uint8Array): void;
 }

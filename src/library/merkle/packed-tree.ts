@@ -27,7 +27,7 @@ export interface PackedTree {
   readonly leafBytes: Uint8Array;
 }
 
-/** @param space whose XXH64 makes the checksum */
+/** @param space the workspace that computes the checksum */
 export function packTree(space: Workspace, tree: PackedTree): Uint8Array {
   const { hash, shape, keyRange, leafBytes } = tree;
   const bytes = new Uint8Array(HEADER_BYTES + leafBytes.length + CHECKSUM_BYTES);
@@ -46,7 +46,7 @@ export function packTree(space: Workspace, tree: PackedTree): Uint8Array {
   return bytes;
 }
 
-/** @throws InputError unless the bytes are those that packTree gave */
+/** @throws InputError unless the bytes are a result of packTree */
 export function unpackTree(space: Workspace, bytes: Uint8Array): PackedTree {
   const length = bytes.length;
   if (length < HEADER_BYTES + CHECKSUM_BYTES) {

@@ -24,7 +24,7 @@ export class Sha256Nodes implements MerkleNodes {
   readonly #firsts: readonly number[];
   readonly #item = new Uint8Array(16);
 
-  /** @param owner the object whose memory the form is: it ends with `space.release(owner)` */
+  /** @param owner the object that owns the memory; `space.release(owner)` frees it */
   constructor(space: Workspace, owner: object, shape: MerkleShape, placement: KeyPlacement) {
     this.shape = shape;
     this.#space = space;

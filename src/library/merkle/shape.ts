@@ -12,7 +12,7 @@ import {
   FORM_WIDTH_LOW,
 } from "../../shared/kernels/merkle.js";
 
-/** 2^25 hashes of 8 bytes take 256 MiB: some such trees fit beside each other into 4 GiB. */
+/** 2^25 hashes of 8 bytes take 256 MiB: several such trees fit into 4 GiB. */
 export const LEAVES_MAX = 2 ** 24;
 /** Levels of such a tree with fanout 2. */
 export const LEVELS_MAX = 25;
@@ -59,13 +59,13 @@ export function merkleShape(leaves: number, fanout: number, leavesMax = LEAVES_M
 }
 
 /**
- * Where keys fall. Without a range a key's place is its XXH64, so that leaves fill evenly; with one it is
- * the key itself, 0 .. range - 1, and each leaf takes `width` neighbours.
+ * How keys map to leaves. Without a range, a key's position is its XXH64, so leaves fill evenly. With a range, the
+ * position is the key itself, 0 .. range - 1, and each leaf covers `width` consecutive keys.
  */
 export interface KeyPlacement {
-  /** 0: by hash. */
+  /** 0 when keys are placed by hash. */
   readonly range: number;
-  /** Keys per leaf, 0 by hash; where it does not divide the range, the last leaves stay empty. */
+  /** Keys per leaf, or 0 when they are placed by hash. If it does not divide the range, the last leaves stay empty. */
   readonly width: number;
 }
 

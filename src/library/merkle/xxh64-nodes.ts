@@ -16,7 +16,7 @@ export class Xxh64Nodes implements MerkleNodes {
   readonly #countsAt: number;
   readonly #treeAt: number;
 
-  /** @param owner the object whose memory this is: it ends with `space.release(owner)` */
+  /** @param owner the object that owns the memory; `space.release(owner)` frees it */
   constructor(space: Workspace, owner: object, shape: MerkleShape, placement: KeyPlacement) {
     this.shape = shape;
     this.#space = space;

@@ -1,4 +1,4 @@
-/** XXH64 of bytes that are outside the workspace, for users: what texts and bytes as keys go through. */
+/** XXH64 for users: the hash that trees apply to keys that are text or bytes. */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
 import { itemBuffer } from "./items.js";

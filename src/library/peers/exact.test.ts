@@ -1,4 +1,4 @@
-/** Exact samples of each law, exact weights, and the limits of samplers with whole messages. */
+/** Exact samples of each law, exact weights, and the limits of samplers with their complete error messages. */
 import { describe, expect, it } from "vitest";
 import { grid, span } from "../../../test/random.js";
 import { refusals, transcript } from "../../../test/transcript.js";

@@ -25,7 +25,7 @@ export interface Law {
   sample(outAt: number, strip: number, strips: number, key: SampleKey): number;
   /**
    * Samples for one node into u32[k] at `outAt`, without those of u32[excluded] at `excludedAt`.
-   * @param exclude the same, ascending, the node itself among them
+   * @param exclude the excluded ids, ascending, including the node itself
    * @returns peers found; less than k when fewer are left
    */
   sampleExcept(outAt: number, node: number, exclude: Excluded, key: SampleKey): number;
@@ -37,7 +37,7 @@ export interface Excluded {
   readonly at: number;
 }
 
-/** Room for the tables of a law, owned by `owner`. */
+/** The workspace for the tables of a law, and the owner of that memory. */
 export interface Place {
   readonly space: Workspace;
   readonly owner: object;
@@ -54,7 +54,7 @@ export function storeWords(
   return at;
 }
 
-/** Every other node alike. */
+/** All other nodes are equally likely. */
 export function uniformLaw({ space: { kernels } }: Place, nodes: number): Law {
   return {
     sample(outAt, strip, strips, { k, distinct, seed, tick, scratchAt }) {
@@ -82,7 +82,7 @@ export function uniformLaw({ space: { kernels } }: Place, nodes: number): Law {
   };
 }
 
-/** Every neighbour alike. */
+/** All neighbours are equally likely. */
 export function graphLaw(place: Place, graph: PeerGraph): Law & GraphAddresses {
   const { space } = place;
   const { kernels } = space;
@@ -112,7 +112,7 @@ export function graphLaw(place: Place, graph: PeerGraph): Law & GraphAddresses {
       const row = space.u32[offsetsAt / 4 + node]!;
       const degree = space.u32[offsetsAt / 4 + node + 1]! - row;
       const targets = space.u32.subarray(targetsAt / 4 + row, targetsAt / 4 + row + degree);
-      // Excluded ids become excluded places of the row, over the ids, which are no longer needed.
+      // Overwrites the excluded ids with their positions in the row. The ids are no longer needed.
       let excluded = 0;
       let edge = 0;
       for (const id of ids) {
@@ -130,7 +130,7 @@ export function graphLaw(place: Place, graph: PeerGraph): Law & GraphAddresses {
   };
 }
 
-/** Where the rows of a graph stand, for the order of probes. */
+/** The addresses of a graph's rows, for the order of probes. */
 export interface GraphAddresses {
   readonly offsetsAt: number;
   readonly targetsAt: number;

@@ -1,7 +1,4 @@
-/**
- * PeerSampler on both backends: its distributions, that samples depend on (seed, tick, node)
- * alone, what must never be chosen, and what it refuses.
- */
+/** PeerSampler on both backends: distributions, exclusions and errors. Samples depend only on (seed, tick, node). */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { binomialZ, chiSquareZ, uniformZ, Z_MAX } from "../../../test/chi-square.js";
@@ -190,7 +187,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     ["3 of 6", 7, 3],
     ["2 of 9", 10, 2],
     ["all 4", 5, 4],
-  ])("gives every ordered choice of %s peers alike", (_, nodes, k) => {
+  ])("gives every ordered choice of %s peers the same chance", (_, nodes, k) => {
     sampler({ nodes, seed: 5 }, (made) => {
       const counts = new Map<string, number>();
       for (let tick = 0; tick < 4000; tick++) {
@@ -209,7 +206,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     });
   });
 
-  it("takes the excluded out and leaves the rest alike, in each law", () => {
+  it("skips excluded nodes and keeps the proportions of the others, in each law", () => {
     const nodes = 12;
     const exclude = [0, 3, 4, 11];
     for (const [options, share] of [
@@ -261,7 +258,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     });
   });
 
-  it("samples by group: a share that stays, weights, latencies between groups", () => {
+  it("samples by group: a share within the group, weights, latencies between groups", () => {
     const groups = Uint8Array.from({ length: 24 }, (_, node) => Math.floor(Math.sqrt(node)));
     const sizes = new Uint32Array(5);
     for (const group of groups) sizes[group]!++;
@@ -381,24 +378,27 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
 
   test.prop([fc.integer({ min: 2, max: 150 }), word, fc.integer({ min: 0, max: 1000 })], {
     numRuns: 20,
-  })("visits every other node once an epoch, in a new order each", (nodes, seed, epoch) => {
-    sampler({ nodes, seed }, (made) => {
-      const node = epoch % nodes;
-      const orders = [epoch, epoch + 1].map((each) =>
-        Array.from({ length: nodes - 1 }, (_, place) =>
-          made.roundRobin(node, each * (nodes - 1) + place),
-        ),
-      );
-      const others = Array.from({ length: nodes }, (_, id) => id).filter((id) => id !== node);
-      for (const order of orders) expect(order.toSorted((a, b) => a - b)).toEqual(others);
-      // 29! orders: two do not agree by chance.
-      if (nodes > 30) expect(orders[0]).not.toEqual(orders[1]);
-      const index = epoch * 3 + 1;
-      const all = made.roundRobinRound(index).slice();
-      expect(made.roundRobin(node, index)).toBe(all[node]);
-      expect(made.roundRobinRound(index, { from: node, to: nodes })).toEqual(all.subarray(node));
-    });
-  });
+  })(
+    "visits every other node once in each epoch, in a new order each time",
+    (nodes, seed, epoch) => {
+      sampler({ nodes, seed }, (made) => {
+        const node = epoch % nodes;
+        const orders = [epoch, epoch + 1].map((each) =>
+          Array.from({ length: nodes - 1 }, (_, place) =>
+            made.roundRobin(node, each * (nodes - 1) + place),
+          ),
+        );
+        const others = Array.from({ length: nodes }, (_, id) => id).filter((id) => id !== node);
+        for (const order of orders) expect(order.toSorted((a, b) => a - b)).toEqual(others);
+        // 29! orders: two do not agree by chance.
+        if (nodes > 30) expect(orders[0]).not.toEqual(orders[1]);
+        const index = epoch * 3 + 1;
+        const all = made.roundRobinRound(index).slice();
+        expect(made.roundRobin(node, index)).toBe(all[node]);
+        expect(made.roundRobinRound(index, { from: node, to: nodes })).toEqual(all.subarray(node));
+      });
+    },
+  );
 
   it("visits every neighbour once an epoch", () => {
     const graph = graphOf(40, (node) => node % 9);
@@ -428,7 +428,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
     );
   });
 
-  it("refuses what it cannot sample from, in one line that names the field", () => {
+  it("refuses invalid options, in one line that names the field", () => {
     const groups = Uint8Array.of(0, 0, 1);
     const refused: readonly [Partial<PeerSamplerOptions>, RegExp][] = [
       [{ nodes: 1 }, /^nodes must be a whole number from 2 /],

@@ -20,7 +20,7 @@ import { weightedLaw } from "./weighted-laws.js";
 import { checkGraph, type PeerGraph, type PeerWeights } from "./weights.js";
 
 export interface PeerSamplerOptions {
-  /** 2 .. 2^32; with weights or a graph as many as memory holds. */
+  /** The number of nodes, 2 .. 2^32. With weights or a graph, memory limits it. */
   readonly nodes: number;
   /** u32, default 1. */
   readonly seed?: number;
@@ -50,7 +50,7 @@ export interface RoundOptions {
 const NODES_MAX = 2 ** 32;
 const WORD_MAX = 2 ** 32 - 1;
 
-/** Memory that grows to what a call needs; its content does not outlive the growth. */
+/** A buffer that grows as needed. It loses its content when it grows. */
 class Buffer {
   readonly #space: Workspace;
   #bytes = 0;
@@ -129,8 +129,8 @@ export class PeerSampler {
   }
 
   /**
-   * One peer of `node` at `tick`, the same as the first of `peers` and of `round`. Calls in the
-   * order of nodes share a strip of 128 samples; others cost a strip each.
+   * One peer of `node` at `tick`, the same as the first of `peers` and of `round`. Calls in the order of nodes share a
+   * strip of 128 samples; other calls compute a whole strip each.
    * @returns PeerSampler.NONE for a node without neighbours
    */
   peer(node: number, tick: number): number {
@@ -148,7 +148,7 @@ export class PeerSampler {
    * `k` distinct peers of `node` at `tick`, in random order: the first j are those of a call with k = j.
    * With `replace` repeats are allowed.
    * @param k 1 .. 256
-   * @returns all of them when there are fewer than k
+   * @returns all peers when there are fewer than k
    * @throws InputError when the weights do not let k peers be found in 2^20 attempts each
    */
   peers(node: number, tick: number, k: number, options: PeersOptions = {}): Uint32Array {
@@ -174,8 +174,8 @@ export class PeerSampler {
 
   /**
    * Peers of all nodes, or of `from` .. `to` - 1, at `tick`.
-   * @returns u32[(to - from) * k], node by node; a view that the next call for many nodes
-   *   writes over, PeerSampler.NONE where a node has no neighbour left
+   * @returns u32[(to - from) * k], node by node; PeerSampler.NONE where a node has no neighbour left. The next call for
+   * many nodes overwrites this array.
    * @throws InputError as `peers`, and for a k above nodes - 1
    */
   round(tick: number, options: RoundOptions = {}): Uint32Array {
@@ -197,9 +197,8 @@ export class PeerSampler {
   }
 
   /**
-   * Peer at place `index` of the order in which `node` visits all others (its neighbours, with a
-   * graph), as SWIM chooses whom to probe: each once in nodes - 1 calls, then in a new order.
-   * Weights do not count here.
+   * The peer at position `index` of the order in which `node` visits all other nodes (with a graph, its neighbours).
+   * SWIM chooses whom to probe in this way. Each peer comes once, and then a new order begins. Weights are ignored.
    * @param index 0, 1, 2, ...; below 2^32 with a graph
    */
   roundRobin(node: number, index: number): number {
@@ -207,7 +206,7 @@ export class PeerSampler {
     return this.#ordered(node, node + 1, index)[0]!;
   }
 
-  /** Such peers of all nodes, or of `from` .. `to` - 1; a view, as from `round`. */
+  /** `roundRobin` for all nodes, or for `from` .. `to` - 1. The result is a view, as that of `round`. */
   roundRobinRound(index: number, options: Pick<RoundOptions, "from" | "to"> = {}): Uint32Array {
     const { from, to } = this.#range(options);
     return this.#ordered(from, to, index);
@@ -253,7 +252,7 @@ export class PeerSampler {
   #fill(strip: Strip, node: number, tick: number, k: number, distinct: 0 | 1): void {
     const index = Math.floor(node / STRIP_NODES);
     const outAt = strip.buffer.reserve(STRIP_NODES * k * 4);
-    strip.tick = -1; // nothing stands there while it is computed, or when that fails
+    strip.tick = -1; // The strip is invalid while it is computed, and when that fails.
     this.#sampleInto(outAt, index, 1, tick, k, distinct);
     strip.first = index * STRIP_NODES;
     strip.tick = tick;
@@ -302,7 +301,7 @@ export class PeerSampler {
     return this.#space.u32.slice(outAt / 4, outAt / 4 + found);
   }
 
-  /** The ids ascending, with the node itself; undefined when there are none but that. */
+  /** The excluded ids and the node itself, ascending. Undefined when no other node is excluded. */
   #exclude(node: number, exclude: Iterable<number>): Uint32Array | undefined {
     const ids = new Set<number>([node]);
     for (const id of exclude) {

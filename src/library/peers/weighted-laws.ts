@@ -77,7 +77,7 @@ function groupWeight(
   };
 }
 
-/** Nodes by weight; at least two must have some, so that every node has a peer. */
+/** Samples nodes by weight. At least two weights must be above 0, so that every node has a peer. */
 function nodeLaw(place: Place, field: string, nodes: number, weights: Float64Array): Law {
   checkWeights(field, weights, nodes, 2);
   return tableLaw(place, nodes, weights, 0);
@@ -145,7 +145,7 @@ function groupLaw(
     if (counts[own] === 0) row.fill(1);
     checkWeights(`weights of group ${own}`, row, count, 1);
   }
-  // The kernel samples whole strips: nodes that are not there count to the group of the last one.
+  // The kernel samples whole strips, so the padding gets the group of the last node.
   const padded = new Uint32Array(Math.ceil(nodes / STRIP_NODES) * STRIP_NODES);
   padded.fill(groups[nodes - 1]!).set(groups);
   const groupsAt = storeWords(place, padded);
@@ -197,7 +197,8 @@ function countsOf(groups: Groups, count: number): Uint32Array {
 }
 
 /**
- * Builds one table of `columns` after the other; the weights are in kernel memory only meanwhile.
+ * Builds the tables one after another, each with `columns` columns. The weights are in kernel memory only during this
+ * call.
  */
 function buildTables(
   { space }: Place,

@@ -42,7 +42,7 @@ export type PeerWeights =
    */
   | { readonly by: "spatial"; readonly exponent: number; readonly width?: number };
 
-/** Most groups: a table per group takes 8 * groups^2 bytes, 32 MiB at this limit. */
+/** The most groups. Their tables take 8 * groups^2 bytes, 32 MiB at this limit. */
 const GROUPS_MAX = 2048;
 const EXPONENT_MAX = 64;
 /** Sums of weights outside this range lose digits by overflow or underflow. */
@@ -113,7 +113,7 @@ export function checkGraph(field: string, { offsets, targets }: PeerGraph, nodes
   }
 }
 
-/** Number of groups, one more than the largest named. */
+/** The number of groups: the largest group number plus one. */
 export function checkGroups(field: string, groups: Groups, nodes: number): number {
   checkLength(field, groups, nodes);
   let count = 0;

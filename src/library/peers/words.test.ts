@@ -1,4 +1,4 @@
-/** The generator as the library offers it: keys, streams, ranges. */
+/** The library's random generator: keys, streams and ranges. */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { randomBelow, randomWords } from "./words.js";
@@ -26,7 +26,7 @@ describe("random words and integers by key", () => {
     },
   );
 
-  it("differ by every part of the key", () => {
+  it("change when any part of the key changes", () => {
     const base = { seed: 1, purpose: 2, tick: 3 };
     const all = [base, { ...base, seed: 9 }, { ...base, purpose: 9 }, { ...base, tick: 9 }];
     const texts = all.map((each) => randomWords(8, 0, each).join());

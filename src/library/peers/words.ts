@@ -1,9 +1,9 @@
-/** The generator for use on its own: random words and bounded integers, keyed by their purpose. */
+/** The random generator for direct use: words and bounded integers, keyed by their purpose. */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
 
-/** What a random value is for. Equal keys give equal values, on both backends. */
+/** The key of a random value. Equal keys give equal values, on both backends. */
 export interface DrawKey {
   /** u32, default 1. */
   readonly seed?: number;

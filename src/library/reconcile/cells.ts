@@ -1,6 +1,6 @@
 /**
- * Cells of IBLTs, plain and rateless, on their way out of memory: into lists of ids and into messages.
- * In memory a cell is 16 bytes { i32 count, u32 checkSum, u64 idSum }.
+ * Converts the cells of plain and rateless IBLTs into lists of ids and into messages. In memory a cell is 16 bytes {
+ * i32 count, u32 checkSum, u64 idSum }.
  */
 import { InputError } from "../../shared/errors.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
@@ -10,7 +10,7 @@ import { unzigzag, zigzag, type MessageReader, type MessageWriter } from "./mess
 export const CELL_BYTES = 16;
 const COUNT_MAX = 2 ** 31 - 1;
 
-/** Ids of cells that hold one each, by the sign of their count. */
+/** The ids of cells that hold exactly one id, split by the sign of their count. */
 export function cellsOf({ u32 }: Workspace, at: number, count: number): Difference {
   const first = at >>> 2;
   const ids = { extra: new Uint32Array(2 * count), missing: new Uint32Array(2 * count) };
@@ -27,8 +27,8 @@ export function cellsOf({ u32 }: Workspace, at: number, count: number): Differen
 }
 
 /**
- * Appends cells: one byte 0 for an empty one, else 1 + the zigzag of how far its count is from what is
- * expected as a varint, checkSum and idSum. Counts near the expected one take a byte.
+ * Appends cells. An empty cell is one byte 0. Another cell is a varint, checkSum and idSum. The varint is 1 +
+ * zigzag(count - expected count), so counts near the expected one take one byte.
  */
 export function writeCells(
   space: Workspace,

@@ -11,7 +11,7 @@ import {
 } from "./reconcile.js";
 
 export interface ReconcileCurveOptions {
-  /** Ids of each side, 1 .. 2^24. */
+  /** The number of ids on each side, 1 .. 2^24. */
   readonly items: number;
   /** Ids that only one side has, both sides together: 0 .. 2 * items. */
   readonly differences: readonly number[];
@@ -19,7 +19,7 @@ export interface ReconcileCurveOptions {
   readonly methods?: readonly ReconcileMethod[];
   /** Seed of the ids; default 1. */
   readonly seed?: number;
-  /** For all methods; see ReconcileSettings. */
+  /** Settings for all methods; see ReconcileSettings. */
   readonly settings?: ReconcileSettings;
   /** Default wasm. */
   readonly backend?: BackendName;
@@ -61,7 +61,7 @@ export function differingSets(
   const { kernels } = workspace("wasm");
   const extra = Math.floor(differences / 2);
   const ids = BigUint64Array.from({ length: items + differences - extra }, (_, i) =>
-    // XXH64 of a word is a permutation: no id comes twice.
+    // XXH64 of a word is a permutation: no id occurs twice.
     bigintOf(kernels.xxh64Of8(i, 0, seed, 0), kernels.xxh64High()),
   );
   // a: the first `items`; b: all but the first `extra`.

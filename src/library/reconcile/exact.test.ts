@@ -114,7 +114,7 @@ it("the trace of a range exchange", () => {
   expect(text).toMatchSnapshot();
 });
 
-it("a stream of symbols is given up when it proves nothing", () => {
+it("a stream of symbols is abandoned when it gives no verified difference", () => {
   const settings = { symbolsPerMessage: 1, seed: 0 };
   const { unreleased } = guarded(workspace("wasm"), () => {
     withSides("wasm", [small(1, 2), small(2, 4)], (sides) => {

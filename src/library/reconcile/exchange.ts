@@ -8,7 +8,7 @@ export class Exchange {
   /** Messages with their headers, both directions. */
   bytes = 0;
   messages = 0;
-  /** Answers that followed a message of `a`; a stream of answers is one. */
+  /** The number of answers to messages of `a`. A stream of answers counts once. */
   roundTrips = 0;
   #last: "a" | "b" = "b";
 

@@ -1,11 +1,11 @@
 /**
- * GF(2^bits) over addresses of a workspace, for PinSketch: an element is a u64, a polynomial its
- * coefficients from the lowest. Owns the tables that the kernels of kernels/galois.ts ask for.
+ * GF(2^bits) over addresses of a workspace, for PinSketch: an element is a u64, a polynomial its coefficients from the
+ * lowest. Owns the tables that the kernels of kernels/galois.ts need.
  */
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 
-/** minisketch knows 2 .. 64; these are multiples of four bits, which the tables are made of. */
+/** minisketch supports 2 .. 64 bits. These are multiples of four, because the tables work on four bits at a time. */
 export const FIELD_BITS = [12, 32, 64] as const;
 export type FieldBits = (typeof FIELD_BITS)[number];
 
@@ -28,7 +28,7 @@ export class Field {
     space.kernels.gfSquareTable(this.#squareAt, bits);
   }
 
-  /** The one field of these bits of a backend. */
+  /** The shared instance for this number of bits and this backend. */
   static of(bits: FieldBits, backend: BackendName): Field {
     const name = `${backend}${bits}`;
     const existing = fields.get(name);

@@ -46,7 +46,7 @@ export function ibltExchange(sides: Sides, settings: IbltSettings): Difference |
   }
 }
 
-/** What a asks for: cells where it knows how many, else it sends its strata. */
+/** The request of a: the number of cells if a has an estimate, else its strata. */
 function request({ a, space }: Sides, { estimate, seed }: IbltSettings): MessageWriter {
   const writer = writeSummary(new MessageWriter(), a);
   if (estimate !== undefined) return writer.varint(cellsFor(estimate));
@@ -56,7 +56,7 @@ function request({ a, space }: Sides, { estimate, seed }: IbltSettings): Message
   return writer;
 }
 
-/** b's answer: that the sets are equal, or its summary and a table. */
+/** The answer of b: either "equal", or its summary and a table. */
 function firstAnswer(sides: Sides, asked: MessageReader, settings: IbltSettings): MessageWriter {
   const { b, space } = sides;
   if (isSummaryOf(readSummary(asked), b)) return new MessageWriter().byte(EQUAL);

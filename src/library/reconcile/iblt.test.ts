@@ -35,22 +35,25 @@ describe.each(BACKENDS)("an IBLT on %s", (backend) => {
     },
   );
 
-  test.prop([anyIds(50), anyIds(50)])("holds a difference, whichever way it is asked", (a, b) => {
-    const options = { cells: 500, backend };
-    const [left, right] = [new Iblt(options), new Iblt(options)];
-    left.insert(a);
-    right.insert(b);
-    const asked = left.decodeDifference(right);
-    expect(asked.isComplete).toBe(true);
-    expect(new Set(asked.extra)).toEqual(new Set(a).difference(new Set(b)));
-    expect(new Set(asked.missing)).toEqual(new Set(b).difference(new Set(a)));
-    left.subtract(right);
-    expect(left.decode()).toEqual(asked);
-  });
+  test.prop([anyIds(50), anyIds(50)])(
+    "gives the same difference by subtract and by decodeDifference",
+    (a, b) => {
+      const options = { cells: 500, backend };
+      const [left, right] = [new Iblt(options), new Iblt(options)];
+      left.insert(a);
+      right.insert(b);
+      const asked = left.decodeDifference(right);
+      expect(asked.isComplete).toBe(true);
+      expect(new Set(asked.extra)).toEqual(new Set(a).difference(new Set(b)));
+      expect(new Set(asked.missing)).toEqual(new Set(b).difference(new Set(a)));
+      left.subtract(right);
+      expect(left.decode()).toEqual(asked);
+    },
+  );
 
   it("reports when it holds too much, and lists no id that it does not hold", () => {
     const [ids] = differingSets(1000, 0, 1);
-    const table = new Iblt({ cells: 1200, backend }); // 4 hashes want 1.3 cells an id
+    const table = new Iblt({ cells: 1200, backend }); // With 4 hashes, an id needs 1.3 cells.
     table.insert(ids);
     const { extra, missing, isComplete } = table.decode();
     expect(isComplete).toBe(false);
@@ -86,7 +89,7 @@ describe.each(BACKENDS)("an IBLT on %s", (backend) => {
     },
   );
 
-  it("is refused with one line for bad options and unlike tables", () => {
+  it("is refused with one line for bad options and tables of different shapes", () => {
     expect(() => new Iblt({ cells: 0, backend })).toThrow("cells must be a whole number from 1 to");
     expect(() => new Iblt({ cells: 9, hashes: 9, backend })).toThrow("hashes must be");
     const [a, b] = [new Iblt({ cells: 8, backend }), new Iblt({ cells: 8, seed: 1, backend })];
@@ -145,7 +148,7 @@ describe.each(BACKENDS)("rateless symbols on %s", (backend) => {
     fc.integer({ min: 0, max: 400 }),
     fc.integer({ min: 0, max: 100 }),
     fc.array(fc.integer({ min: 1, max: 90 }), { minLength: 1, maxLength: 6 }),
-  ])("decode the same, in whatever portions they come", (shared, differences, portions) => {
+  ])("decode to the same result for any batch size", (shared, differences, portions) => {
     const sets = differingSets(shared + differences, differences, 5);
     const owner = {};
     const [own, theirs] = sets.map((ids) => {

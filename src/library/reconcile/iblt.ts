@@ -17,9 +17,12 @@ const MAGIC = 0x54_4c_42_49; // "IBLT"
 const VERSION = 1;
 
 export interface IbltOptions {
-  /** Rounded up to a multiple of `hashes`; a difference of d ids needs 1.3 d to 2 d, and more if small. */
+  /**
+   * The number of cells, rounded up to a multiple of `hashes`. A difference of d ids needs 1.3 d to 2 d, and more if d
+   * is small.
+   */
   readonly cells: number;
-  /** Cells that an id is in; default 4. With 3, two ids share all cells too often (1 in 200 tables). */
+  /** The number of cells for each id; default 4. With 3, two ids share all cells too often (1 in 200 tables). */
   readonly hashes?: number;
   /** Tables are subtracted only when their seeds are equal; default 0. */
   readonly seed?: number;
@@ -29,7 +32,7 @@ export interface IbltOptions {
 
 /** `extra`: ids inserted, or only in the table subtracted from; `missing`: deleted, or only in the other. */
 export interface IbltDecoded extends Difference {
-  /** Whether nothing was left over. When false, the lists hold what could be found. */
+  /** Whether all ids were decoded. When false, the lists hold the ids that were found. */
   readonly isComplete: boolean;
 }
 
@@ -57,7 +60,7 @@ export class Iblt {
     this.#tableAt = this.#space.allocate(this, this.cells * CELL_BYTES);
   }
 
-  /** Adds ids that are not in the table: one that is in it twice cannot be decoded. */
+  /** Adds ids that are not in the table. An id that is in the table twice cannot be decoded. */
   insert(ids: Ids): void {
     this.#add(ids, 1);
   }
@@ -122,7 +125,7 @@ export class Iblt {
     return table;
   }
 
-  /** Appends the cells alone to a message, for a receiver that knows the options. */
+  /** Appends only the cells to a message, for a receiver that knows the options. */
   writeCells(writer: MessageWriter): void {
     const net = this.#netCount();
     const expected = Math.round(net / this.#partCells);
@@ -192,7 +195,7 @@ export class Iblt {
   }
 }
 
-/** Cells that let a difference of `ids` ids be decoded in over 99 of 100 tables with 4 hashes. */
+/** The number of cells with which a difference of `ids` ids decodes in over 99 % of tables with 4 hashes. */
 export function cellsFor(ids: number): number {
   return 2 * ids + 20; // eppstein-2011-iblt.json: 2 d fails in 0.1 % at 100, small d need more
 }

@@ -1,19 +1,19 @@
 /**
- * Sets of 64-bit ids: sorted, each id once, with a checksum that a difference can be proved by: the sum
- * modulo 2^64 of the XXH64 of all ids.
+ * Sorted sets of distinct 64-bit ids. Their checksum verifies a difference: it is the sum modulo 2^64 of the XXH64 of
+ * all ids.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import { bigintOf } from "./message.js";
 
-/** Ids of one set: 8 bytes each in the caller's array, up to 32 in a method's memory. */
+/** The most ids in one set. Each takes 8 bytes in the caller's array, and up to 32 in a method's memory. */
 const IDS_MAX = 2 ** 26;
 const ID_MAX = 2n ** 64n - 1n;
 /** High seed word of the hashes of checksums; those of tables have 0 there. */
 const CHECKSUM_SEED_HIGH = 1;
 
-/** 64-bit ids in any order; an id that comes twice counts once. */
+/** 64-bit ids in any order; an id that occurs twice counts once. */
 export type Ids = BigUint64Array | Iterable<bigint>;
 
 /** Difference of two sets as one side sees it; both ascending. */
@@ -46,7 +46,7 @@ export function sortedIds(field: string, ids: Ids): BigUint64Array {
   return sorted.subarray(0, kept);
 }
 
-/** The ids as they come; an array of words is not copied. @throws InputError naming the invalid id */
+/** The ids in their given order. A BigUint64Array is not copied. @throws InputError naming the invalid id */
 export function idArray(field: string, ids: Ids): BigUint64Array {
   if (ids instanceof BigUint64Array) return ids;
   const list: bigint[] = [];
@@ -73,7 +73,7 @@ export function wordsOf(ids: BigUint64Array): Uint32Array {
   return new Uint32Array(ids.buffer, ids.byteOffset, ids.length * 2);
 }
 
-/** Sum modulo 2^64 of the hashes of all ids; 0 of none. */
+/** Sum modulo 2^64 of the hashes of all ids; 0 for an empty set. */
 export function checksumOf({ kernels }: Workspace, ids: BigUint64Array): bigint {
   const words = wordsOf(ids);
   let low = 0;

@@ -1,6 +1,6 @@
 /**
- * Reconciliation by Merkle trees: hashes down to the leaves that differ, a asking, then b sends its ids in
- * these leaves right after its last answer.
+ * Reconciliation by Merkle trees. Side a sends hashes, down to the leaves that differ. Right after its last answer, b
+ * sends the ids that it has in these leaves.
  */
 import type { MerkleFanout } from "../merkle/shape.js";
 import { MerkleTree } from "../merkle/merkle-tree.js";

@@ -1,6 +1,6 @@
 /**
- * Messages as bytes: a writer that grows and a reader that refuses what is too short. Numbers of any size
- * are varints, seven bits a byte, lowest first; 64-bit words are little-endian.
+ * Messages as bytes: a writer that grows and a reader that refuses a truncated message. Numbers of any size are
+ * varints, seven bits a byte, lowest first; 64-bit words are little-endian.
  */
 import { InputError } from "../../shared/errors.js";
 
@@ -64,7 +64,7 @@ export class MessageWriter {
   }
 }
 
-/** Reads what a MessageWriter wrote, in its order. Every method throws InputError at the end. */
+/** Reads what a MessageWriter wrote, in its order. Every method throws InputError when it reads past the end. */
 export class MessageReader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;

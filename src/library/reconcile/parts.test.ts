@@ -1,4 +1,4 @@
-/** The parts of reconciliation alone: messages, bounds, fingerprints, tables, sketches and estimators. */
+/** Unit tests of reconciliation: messages, bounds, fingerprints, tables, sketches and estimators. */
 import { describe, expect, it } from "vitest";
 import { Random, span } from "../../../test/random.js";
 import { refusals, transcript } from "../../../test/transcript.js";

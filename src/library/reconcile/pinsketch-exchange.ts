@@ -1,7 +1,7 @@
 /**
- * Reconciliation by PinSketch, as Erlay does it (Naumenko et al. 2019): b sends a sketch, a adds its own and
- * decodes. A sketch that was too small is extended by further syndromes, those sent stay in use. Where
- * elements are shorter than ids they are salted hashes, and a asks for the ids of those it does not know.
+ * Reconciliation by PinSketch, as Erlay does it (Naumenko et al. 2019): b sends a sketch, a adds its own and decodes.
+ * If the sketch was too small, b sends more syndromes, and a keeps the earlier ones. Where elements are shorter than
+ * ids they are salted hashes, and a asks for the ids of those it does not know.
  */
 import type { FieldBits } from "./field.js";
 import { isProved, wordsOf, type Difference, type IdSet } from "./id-set.js";
@@ -32,13 +32,13 @@ const SHORT_SEED_HIGH = 5;
 /** The elements of a set under one salt. */
 interface Elements {
   readonly list: BigUint64Array;
-  /** Id of an element; of several ids with one element, the last. */
+  /** The id of each element. If several ids share an element, the last one. */
   readonly ids: ReadonlyMap<bigint, bigint>;
-  /** Whether the id 0 is in the set: it is no element of the field. */
+  /** Whether the id 0 is in the set: it cannot be an element of the field. */
   readonly hasZero: boolean;
 }
 
-/** @returns undefined when a sketch would cost more than all ids, or no salt led to a proved difference */
+/** @returns undefined when a sketch would cost more than all ids, or no salt led to a verified difference */
 export function pinsketchExchange(
   sides: Sides,
   settings: PinSketchSettings,
@@ -58,7 +58,7 @@ export function pinsketchExchange(
   return undefined;
 }
 
-/** Sketches of growing capacity, until one gives a proved difference or growing is of no use. */
+/** Sends sketches of growing capacity, until one gives a verified difference or a larger one cannot help. */
 function underSalt(
   sides: Sides,
   { bits, capacity }: PinSketchSettings,
@@ -84,7 +84,7 @@ function underSalt(
     if (elements !== undefined) {
       const found = difference(sides, own, theirs, theyHaveZero, bits, elements);
       if (isProved(sides.space, sides.a.checksum, summary.checksum, found)) return found;
-      // With a syndrome to spare the elements are right: a short one stood for several ids.
+      // With a spare syndrome the decoded elements are right. So several ids had the same short element.
       if (elements.length < end) return undefined;
     }
     [from, end] = [end, end * 2];
@@ -95,7 +95,7 @@ function underSalt(
   }
 }
 
-/** Syndromes from .. end - 1 as they came. */
+/** The received syndromes from .. end - 1. */
 interface Part {
   readonly from: number;
   readonly end: number;
@@ -106,7 +106,7 @@ function capacityMax(bits: FieldBits): number {
   return Math.min(CAPACITY_MAX, 2 ** bits - 1);
 }
 
-/** What b sends: syndromes of its set. */
+/** The syndromes that b sends for its set. */
 function partOf(
   { space }: Sides,
   { list }: Elements,
@@ -121,7 +121,7 @@ function partOf(
   return bytes;
 }
 
-/** What a decodes from its own sketch and all parts received. */
+/** The elements that a decodes from its own sketch and all received parts. */
 function decodedElements(
   { space }: Sides,
   { list }: Elements,
@@ -160,7 +160,7 @@ function difference(
     for (let left = asked.varint(); left > 0; left--) {
       let element = 0n;
       for (let byte = 0; byte < bits; byte += 8) element |= BigInt(asked.byte()) << BigInt(byte);
-      // One that b does not know comes from a wrong decoding; the checksums will not fit.
+      // An element that b does not know was decoded wrongly. The checksums will then differ.
       answer.word64(theirs.ids.get(element) ?? 0n);
     }
     missing = [...exchange.send("b", answer).words64(unknown.length)];
@@ -173,7 +173,7 @@ function difference(
   };
 }
 
-/** Elements of a field of 64 bits are the ids; shorter ones their salted hashes, 0 replaced by 1. */
+/** In a field of 64 bits, the elements are the ids. Shorter elements are salted hashes of the ids, with 0 replaced by 1. */
 function elementsOf({ space }: Sides, set: IdSet, bits: FieldBits, salt: number): Elements {
   const { kernels } = space;
   const words = wordsOf(set.ids);

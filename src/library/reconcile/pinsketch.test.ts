@@ -72,7 +72,7 @@ describe.each(BACKENDS)("a sketch on %s", (backend) => {
         expect(bytes).toHaveLength(sketchBytes(bits, options.capacity));
         const loaded = PinSketch.load(bytes, options);
         expect(loaded.serialise()).toEqual(bytes);
-        // Added a second time, elements are gone.
+        // Adding an element a second time removes it.
         loaded.merge(sketch);
         expect(loaded.decode()).toEqual(new BigUint64Array(0));
         sketch.dispose();
@@ -82,7 +82,7 @@ describe.each(BACKENDS)("a sketch on %s", (backend) => {
   }
 
   test.prop([fc.uniqueArray(anyElement(64), { minLength: 8, maxLength: 30 })], { numRuns: 30 })(
-    "gives nothing beyond its capacity",
+    "decodes nothing beyond its capacity",
     (elements) => {
       const sketch = new PinSketch({ capacity: 7, backend });
       sketch.add(elements);
@@ -96,7 +96,7 @@ describe.each(BACKENDS)("a sketch on %s", (backend) => {
     },
   );
 
-  it("of equal syndromes on both backends", () => {
+  it("has equal syndromes on both backends", () => {
     const sketches = BACKENDS.map((each) => {
       const sketch = new PinSketch({ bits: 12, capacity: 9, backend: each });
       sketch.add([1n, 2n, 3n, 4095n, 77n]);

@@ -9,11 +9,11 @@ import { ELEMENT_BYTES, Field, FIELD_BITS, type FieldBits } from "./field.js";
 import { idArray, type Ids } from "./id-set.js";
 import { decodeSyndromes } from "./sketch-decoder.js";
 
-/** Decoding takes some 100 c^2 products in the field: a second at 1024, which is measured, four here. */
+/** Decoding takes about 100 c^2 products in the field. That is a second at 1024 (measured), and so four at this limit. */
 export const CAPACITY_MAX = 2048;
 
 export interface PinSketchOptions {
-  /** Elements that can be decoded, 1 .. 2048. */
+  /** The most elements that can be decoded, 1 .. 2048. */
   readonly capacity: number;
   /** Bits of an element; default 64. */
   readonly bits?: FieldBits;
@@ -59,7 +59,7 @@ export class PinSketch {
     space.release(owner);
   }
 
-  /** Adds the other sketch: what both hold cancels out. @throws InputError unless both have the same form */
+  /** Adds the other sketch. Elements that are in both cancel out. @throws InputError unless both have the same form */
   merge(other: PinSketch): void {
     for (const option of ["backend", "bits", "capacity"] as const) {
       if (this[option] !== other[option]) {
@@ -96,7 +96,7 @@ export class PinSketch {
     return sketch;
   }
 
-  /** The syndromes from .. end - 1: what extends a sketch of capacity `from` to one of `end`. */
+  /** The syndromes from .. end - 1. They extend a sketch of capacity `from` to capacity `end`. */
   syndromes(from: number, end: number): Uint8Array {
     const bytes = new Uint8Array(sketchBytes(this.bits, end - from));
     const { u8 } = this.#field.space;
@@ -145,7 +145,7 @@ export function sketchBytes(bits: number, capacity: number): number {
   return Math.ceil((bits * capacity) / 8);
 }
 
-/** Bits that CPISync (Minsky, Trachtenberg, Zippel 2003) needs for the same: (bits + 1) * capacity. */
+/** Bits that CPISync (Minsky, Trachtenberg, Zippel 2003) needs for the same capacity: (bits + 1) * capacity. */
 export function cpisyncBits(bits: number, capacity: number): number {
   return (bits + 1) * capacity;
 }

@@ -1,7 +1,7 @@
 /**
- * Range-based reconciliation (Meyer, SRDS 2023) in the manner of negentropy: a range whose fingerprints
- * differ is cut into buckets of equal size, a small one is sent as a list of ids. A message is a row of
- * ranges, each up to a bound; what it leaves out at the end is settled.
+ * Range-based reconciliation (Meyer, SRDS 2023), as in negentropy. A range whose fingerprints differ is split into
+ * buckets of equal size. A small range is sent as a list of ids. A message is a list of ranges, each with its upper
+ * bound. Ranges that it omits at the end are reconciled.
  */
 import { differenceOf, type Difference } from "./id-set.js";
 import { MessageWriter, type MessageReader } from "./message.js";
@@ -22,7 +22,7 @@ export interface RangeSettings {
   readonly idListBelow: number;
 }
 
-/** What happened on the way, to be set beside published counts. */
+/** Counts of an exchange, for comparison with published counts. */
 export interface RangeTrace {
   readonly difference: Difference;
   readonly fingerprints: number;
@@ -67,7 +67,7 @@ export function rangeExchange(
   };
 }
 
-/** One side: answers messages from its own set; the asking one collects what differs. */
+/** One side of the exchange. It answers messages from its own set. The asking side also collects the difference. */
 class Speaker {
   readonly #set: FingerprintedSet;
   readonly #settings: RangeSettings;
@@ -90,7 +90,7 @@ class Speaker {
     return row.writer;
   }
 
-  /** The answer to a message; the asking side gives undefined when nothing is open any more. */
+  /** The answer to a message. The asking side returns undefined when all ranges are reconciled. */
   answer(heard: MessageReader): MessageWriter | undefined {
     const set = this.#set;
     const row = new RangeRow();
@@ -116,7 +116,7 @@ class Speaker {
     return this.#asks && row.isEmpty ? undefined : row.writer;
   }
 
-  /** All that was found; ranges came in ascending order only within a message. */
+  /** The difference found. It must be sorted, because ranges ascend only within one message. */
   difference(): Difference {
     const joined = (side: keyof Difference): BigUint64Array => {
       const parts = this.#found.map((each) => each[side]);
@@ -160,7 +160,7 @@ class Speaker {
   }
 }
 
-/** Ranges in ascending order; settled ones are joined, and left out at the end. */
+/** Ranges in ascending order. Reconciled ranges are joined, and omitted at the end. */
 class RangeRow {
   readonly writer = new MessageWriter();
   isEmpty = true;

@@ -1,6 +1,6 @@
 /**
- * A sorted set whose ranges have fingerprints: the sums modulo 2^64 of two hashes of the ids and their
- * number, hashed to 16 bytes. negentropy sums the ids themselves, which are hashes of 256 bits there.
+ * A sorted set whose ranges have fingerprints: the sums modulo 2^64 of two hashes of the ids and their number, hashed
+ * to 16 bytes. negentropy sums the ids themselves, because its ids are 256-bit hashes.
  */
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import { wordsOf } from "./id-set.js";
@@ -9,7 +9,7 @@ import type { MessageReader, MessageWriter } from "./message.js";
 export const FINGERPRINT_BYTES = 16;
 /** High seed words of the two hashes of an id. */
 const SEEDS_HIGH = [3, 4] as const;
-/** What is hashed: two sums and a count, 8 bytes each. */
+/** The size of the hash's input: two sums and a count, 8 bytes each. */
 const HASHED_BYTES = 24;
 
 /** Above every id. */
@@ -93,7 +93,7 @@ export function boundBetween(below: bigint, id: bigint): bigint {
   return id;
 }
 
-/** A length byte and this many leading bytes; the rest is 0. */
+/** Writes a length byte, and then that many leading bytes. The other bytes are 0. */
 export function writeBound(writer: MessageWriter, bound: bigint): void {
   if (bound === BOUND_END) {
     writer.byte(END_LENGTH);

@@ -1,7 +1,7 @@
 /**
- * Reconciliation by rateless IBLT (Yang, Gilad, Alizadeh 2024): b streams coded symbols, without waiting
- * for anything, until a has decoded the difference and asks to stop. No estimate is needed. What is under way
- * when the stop is sent depends on the link and is not counted.
+ * Reconciliation by rateless IBLT (Yang, Gilad, Alizadeh 2024): b streams coded symbols, without waiting for anything,
+ * until a has decoded the difference and asks to stop. No estimate is needed. Symbols that are in flight at the stop
+ * depend on the link, and are not counted.
  */
 import { isProved, type Difference } from "./id-set.js";
 import { MessageWriter } from "./message.js";
@@ -17,7 +17,7 @@ import {
 } from "./sides.js";
 
 export interface RatelessSettings {
-  /** Symbols of a message; later messages carry a sixteenth of those before, if that is more. */
+  /** Symbols in a message. A later message has a sixteenth of all symbols sent so far, if that is more. */
   readonly symbolsPerMessage: number;
   readonly seed: number;
 }
@@ -27,7 +27,7 @@ function symbolsMax(ids: number): number {
   return 3 * ids + 100;
 }
 
-/** @returns undefined when symbols do not lead to a difference that the checksums prove */
+/** @returns undefined when the symbols give no difference that matches the checksums */
 export function ratelessExchange(sides: Sides, settings: RatelessSettings): Difference | undefined {
   const { a, b, exchange } = sides;
   const asked = exchange.send("a", writeSummary(new MessageWriter(), a));

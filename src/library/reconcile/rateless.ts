@@ -1,6 +1,6 @@
 /**
- * Rateless IBLT (Yang, Gilad, Alizadeh 2024): the coded symbols of a set, as many as are asked for, and a
- * decoder that takes the symbols of another set until the difference is known.
+ * Rateless IBLT (Yang, Gilad, Alizadeh 2024). An encoder makes any number of coded symbols of a set. A decoder reads
+ * the symbols of another set until it knows the difference.
  */
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import { CELL_BYTES, readCells, writeCells } from "./cells.js";
@@ -12,7 +12,7 @@ const SOURCE_BYTES = 24;
 /** Symbols made at first; then their number doubles. */
 const SYMBOLS_START = 64;
 
-/** Ids in one symbol of a set of `count`, on average: what counts in messages are relative to. */
+/** The mean number of ids in a symbol, for a set of `count` ids. Messages store counts relative to it. */
 function expectedCount(count: number, symbol: number): number {
   return Math.round(count / (1 + symbol / 2));
 }
@@ -66,7 +66,7 @@ export class CodedSymbols {
   }
 }
 
-/** What a decoder holds for up to `symbols` symbols; addresses. */
+/** The addresses of a decoder's memory, for up to `symbols` symbols. */
 interface DecoderMemory {
   readonly owner: object;
   readonly symbols: number;
@@ -95,14 +95,14 @@ export class RatelessDecoder {
     this.#memory = decoderMemory(space, SYMBOLS_START);
   }
 
-  /** Symbols taken in so far. */
+  /** The number of symbols read so far. */
   get taken(): number {
     return this.#taken;
   }
 
   /**
-   * Takes in the next `count` symbols of a set with `theirCount` ids from a message.
-   * @returns how many symbols were needed in all, 0 when more are
+   * Reads the next `count` symbols of a set with `theirCount` ids from a message.
+   * @returns how many symbols were needed in all, or 0 when more are needed
    */
   read(reader: MessageReader, count: number, theirCount: number): number {
     const from = this.#taken;
@@ -152,7 +152,7 @@ export class RatelessDecoder {
     return this.#memory.cellsAt + this.#taken * CELL_BYTES;
   }
 
-  /** The new cells hold the other set's symbols: subtracts its own and what was found before. */
+  /** The new cells hold the other set's symbols. Subtracts the local symbols, and the ids that were found before. */
   #decode(from: number, end: number): number {
     const { ibltSubtract, ratelessEncode, ratelessDecode } = this.#space.kernels;
     const ownAt = this.#own.reach(end) + from * CELL_BYTES;

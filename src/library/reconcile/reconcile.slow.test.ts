@@ -13,7 +13,7 @@ import { sample } from "../../../test/sample.js";
 
 const BACKENDS = ["wasm", "ts"] as const;
 
-/** Settings beside the defaults that are other ways through a method. */
+/** Settings that take other code paths than the defaults. */
 const VARIANTS: readonly [ReconcileMethod, ReconcileSettings][] = [
   ...RECONCILE_METHODS.map((method): [ReconcileMethod, ReconcileSettings] => [method, {}]),
   ["full", { checksumFirst: false }],
@@ -45,7 +45,7 @@ const anyId = fc.oneof(
   { weight: 1, arbitrary: fc.bigInt({ min: 2n ** 64n - 300n, max: 2n ** 64n - 1n }) },
 );
 
-/** Two sets by what they share and what only one has; every part may be empty. */
+/** Two sets, given as their common ids and the ids that only one has. Each part may be empty. */
 const anySets = fc
   .tuple(
     fc.integer({ min: 0, max: 2000 }),
@@ -168,7 +168,7 @@ describe("the cost of methods", () => {
     }
   });
 
-  it("is two short messages for equal sets, but for trees and ranges", () => {
+  it("is two short messages for equal sets, except for trees and ranges", () => {
     for (const method of ["full", "iblt", "rateless-iblt", "pinsketch"] as const) {
       const settings = method === "iblt" ? { estimate: 10 } : {};
       const { bytes, messages } = reconcile(a, a, { ...settings, method });

@@ -1,6 +1,6 @@
 /**
- * Set reconciliation behind one interface: two sets of 64-bit ids, a method, and what it costs until the
- * asking side knows the difference. The caller handles the payloads of the ids.
+ * Set reconciliation with one interface for all methods. It finds the difference of two sets of 64-bit ids, and counts
+ * the messages that this takes. The caller handles the payloads of the ids.
  */
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -29,7 +29,7 @@ export const RECONCILE_METHODS = [
 ] as const;
 export type ReconcileMethod = (typeof RECONCILE_METHODS)[number];
 
-/** Settings of all methods; each reads its own. */
+/** Settings of all methods. Each method reads only its own. */
 export interface ReconcileSettings {
   /** full: a checksum goes first, so that equal sets cost two short messages. Default true. */
   readonly checksumFirst?: boolean;
@@ -37,17 +37,17 @@ export interface ReconcileSettings {
   readonly leaves?: number;
   /** merkle: children of a node, 2 or 16; default 16. */
   readonly fanout?: MerkleFanout;
-  /** merkle: levels settled in one round trip; default 1. */
+  /** merkle: levels compared in one round trip; default 1. */
   readonly levelsPerMessage?: number;
-  /** iblt: expected differences, 0 .. 2^20; left out, a strata estimator is sent first. */
+  /** iblt: expected differences, 0 .. 2^20; without it, a strata estimator is sent first. */
   readonly estimate?: number;
-  /** iblt: cells an id is in, 2 .. 8; default 4. */
+  /** iblt: cells for each id, 2 .. 8; default 4. */
   readonly hashes?: number;
   /** rateless-iblt: coded symbols of the first messages, 1 .. 4096; default 16. */
   readonly symbolsPerMessage?: number;
-  /** range: parts of a range that differs, 2 .. 256; default 16. */
+  /** range: the number of parts into which a differing range is split, 2 .. 256; default 16. */
   readonly buckets?: number;
-  /** range: a range of fewer ids is sent as a list; default twice the buckets, which is also the least. */
+  /** range: a range of fewer ids is sent as a list; default twice the buckets, which is also the minimum. */
   readonly idListBelow?: number;
   /** pinsketch: bits of an element, 12, 32 or 64; default 64. Shorter ones are hashes of ids. */
   readonly bits?: FieldBits;
@@ -64,19 +64,19 @@ export interface ReconcileOptions extends ReconcileSettings {
 }
 
 export interface Reconciliation extends Difference {
-  /** Bytes of all messages in both directions, 28 of header each. */
+  /** Bytes of all messages in both directions, including a header of 28 bytes for each. */
   readonly bytes: number;
   readonly messages: number;
-  /** Answers that a waited for; a stream of answers counts once. */
+  /** The number of answers that `a` waited for. A stream of answers counts once. */
   readonly roundTrips: number;
-  /** Whether the method gave up and the sets were sent in full; that is counted too. */
+  /** Whether the method gave up and sent all ids. The costs include this. */
   readonly fellBack: boolean;
 }
 
 /**
- * Finds the difference of the sets, as seen from `a`: `missing` are the ids that only `b` has, `extra` those
- * that only `a` has, both ascending. The result is exact: where a method may be wrong, checksums of the sets
- * prove the difference, and one that is not proved is looked for again or by a full exchange.
+ * Finds the difference of the sets, as seen from `a`: `missing` are the ids that only `b` has, `extra` those that only
+ * `a` has, both ascending. The result is exact. If a method can be wrong, checksums of the sets verify its result. When
+ * they do not match, it tries again or sends all ids.
  * @throws InputError naming the id or the setting that cannot be used
  */
 export function reconcile(a: Ids, b: Ids, options: ReconcileOptions): Reconciliation {
@@ -101,7 +101,7 @@ export function reconcile(a: Ids, b: Ids, options: ReconcileOptions): Reconcilia
   }
 }
 
-/** Each method gives undefined where it finds no difference that is proved. */
+/** A method returns undefined when it finds no verified difference. */
 const METHODS: Readonly<
   Record<ReconcileMethod, (sides: Sides, settings: Checked) => Difference | undefined>
 > = {

@@ -1,11 +1,11 @@
 /**
- * From the syndromes of a PinSketch to its elements, as in minisketch: Berlekamp-Massey finds the
- * polynomial whose roots they are, Berlekamp's trace algorithm finds the roots. Polynomials are monic and
- * stored without their leading 1, so that the factors of one take the same room as the polynomial.
+ * Decodes the syndromes of a PinSketch, as minisketch does. Berlekamp-Massey finds the polynomial whose roots are the
+ * elements. Berlekamp's trace algorithm finds the roots. Polynomials are monic and stored without their leading 1, so
+ * the factors fit into the memory of their product.
  */
 import { ELEMENT_BYTES, type Field } from "./field.js";
 
-/** u64[count] beginning at an address. */
+/** The address of word `index` in the u64 array at `at`. */
 function cell(at: number, index: number): number {
   return at + index * ELEMENT_BYTES;
 }
@@ -83,7 +83,7 @@ function locatorOf(
     }
     shift += 2;
   }
-  // A leading 0 would be a root 0, which is no element.
+  // A leading 0 would be a root 0, which is not a valid element.
   if (field.isZero(cell(connectionAt, length))) return -1;
   for (let i = 0; i < length; i++) copy(field, cell(outAt, i), cell(connectionAt, length - i), 1);
   return length;
@@ -98,7 +98,7 @@ interface Factor {
   readonly degree: number;
 }
 
-/** Splits a polynomial into linear factors in place: what is left at `at` are its roots. */
+/** Splits a polynomial into linear factors in place: afterwards `at` holds its roots. */
 class RootFinder {
   readonly #field: Field;
   readonly #at: number;
@@ -182,7 +182,7 @@ class RootFinder {
     }
   }
 
-  /** The factor as the product of two, where the trace separates some of its roots. */
+  /** Splits the factor into two, if the trace separates some of its roots. */
   #parts(factor: Factor): readonly Factor[] {
     const field = this.#field;
     const { at, degree } = factor;

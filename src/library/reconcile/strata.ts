@@ -17,7 +17,7 @@ const STRATUM_CELLS = 80;
 const PLACE_SEED_HIGH = 2;
 
 export interface StrataOptions {
-  /** As of Iblt; default 0. */
+  /** The seed of the tables, as in Iblt. Default: 0. */
   readonly seed?: number;
   /** Default wasm. */
   readonly backend?: BackendName;
@@ -34,7 +34,7 @@ export class StrataEstimator {
     this.#strata = Array.from({ length: STRATA }, () => new Iblt(options));
   }
 
-  /** Adds ids that are not in it. */
+  /** Adds ids that are not yet in the estimator. */
   insert(ids: Ids): void {
     for (const [i, own] of strataOf(workspace(this.backend), idArray("ids", ids)).entries()) {
       if (own.length === 0) continue;
@@ -55,7 +55,7 @@ export class StrataEstimator {
     return found;
   }
 
-  /** Appends the strata to a message; one without ids takes a byte. */
+  /** Appends the strata to a message; an empty stratum takes a byte. */
   write(writer: MessageWriter): void {
     for (const [i, stratum] of this.#strata.entries()) {
       writer.byte(this.#holdsIds[i]!);
@@ -85,7 +85,7 @@ function strataOf({ kernels }: Workspace, ids: BigUint64Array): BigUint64Array[]
   const sizes = new Uint32Array(STRATA);
   for (let i = 0; i < ids.length; i++) {
     const hash = kernels.xxh64Of8(words[i * 2]!, words[i * 2 + 1]!, 0, PLACE_SEED_HIGH);
-    // Zeros at the end of the hash's low word; 31 stands for all that have more.
+    // Counts the trailing zeros of the hash's low word, up to 31.
     const marked = hash | 0x80000000;
     places[i] = 31 - Math.clz32(marked & -marked);
     sizes[places[i]!]!++;

@@ -1,8 +1,8 @@
-/** Connected parts of a graph, directions ignored: disjoint sets with path halving. */
+/** Connected components of a graph, with directions ignored. It uses disjoint sets with path halving. */
 
 export interface Components {
   readonly count: number;
-  /** Number of nodes in the largest part. */
+  /** Number of nodes in the largest component. */
   readonly largest: number;
 }
 

@@ -1,4 +1,7 @@
-/** Exact results of the peer sampling service, of overlays and of trials; defaults and limits with whole messages. */
+/**
+ * Exact results of the peer sampling service, of overlays and of trials; defaults and limits with their complete error
+ * messages.
+ */
 import { describe, expect, it } from "vitest";
 import { grid, span } from "../../../test/random.js";
 import { brief, refusals, transcript } from "../../../test/transcript.js";
@@ -123,7 +126,7 @@ describe("overlays", () => {
 });
 
 describe("a trial", () => {
-  it("looks at the first rounds, and then at even distances up to the last round", () => {
+  it("measures the first rounds, and then at even intervals up to the last round", () => {
     expect(lookedAt(30)).toEqual(span(0, 30));
     expect(lookedAt(31)).toEqual([...span(0, 10), ...span(5, 15).map((i) => 2 * i + 1)]);
     expect(lookedAt(20, 7)).toEqual([0, 1, 2, 4, 8, 12, 16, 20]);
@@ -151,7 +154,7 @@ describe("a trial", () => {
     ]).toMatchSnapshot();
   });
 
-  it("looks only at the chosen rounds", () => {
+  it("measures only the chosen rounds", () => {
     const plan = { nodes: 5, seed: 1, rounds: 45, crash: 0, healRounds: 0, now: () => 0 };
     const { looks } = runOverlay({ ...plan, settings: OVERLAYS.cyclon, backends: ["wasm"] });
     expect(looks.map(([round]) => round)).toEqual(lookedAt(45));

@@ -3,10 +3,10 @@
  * counted and left out.
  */
 
-/** Links in the direction in which nodes know each other. */
+/** Directed links, from each node to the nodes in its view. */
 export interface OutGraph {
   readonly nodes: number;
-  /** Nodes that live; others have no links. */
+  /** The live nodes. Dead nodes have no links. */
   readonly live: Uint32Array;
   /** Links of node v: outTargets[outOffsets[v] .. outOffsets[v + 1]). */
   readonly outOffsets: Uint32Array;
@@ -23,7 +23,7 @@ export interface ViewGraph extends OutGraph {
 export interface ViewSource {
   readonly nodes: number;
   isAlive(node: number): boolean;
-  /** Entries of a node's view, at most `room` of them. */
+  /** The number of entries in a node's view, at most `room`. */
   sizeOf(node: number): number;
   /** Writes the ids of a node's view to `into` from `at` on; returns how many. */
   copyView(node: number, into: Uint32Array, at: number): number;
@@ -45,7 +45,7 @@ export function snapshot(source: ViewSource): ViewGraph {
   return { ...graph, inOffsets, inSources };
 }
 
-/** The same in one direction alone, which takes less time. */
+/** Only the outgoing links, which takes less time. */
 export function outLinks(source: ViewSource): OutGraph {
   const { nodes } = source;
   const live = liveNodes(source);

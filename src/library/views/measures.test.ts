@@ -35,7 +35,7 @@ describe("measures of an overlay", () => {
     expect(eccentricityMean).toBeCloseTo((2 + 2 + 1 + 2 + 1 + 1) / 6, 12);
   });
 
-  it("leave the dead out and count links to them", () => {
+  it("leave out dead nodes, and count the links to them", () => {
     const graph = graphOf(views, [2]);
     expect([...graph.live]).toEqual([0, 1, 3, 4, 5]);
     expect(graph.deadLinks).toBe(1);

@@ -1,6 +1,6 @@
 /**
- * Measures of an overlay. In-degree follows the directions of links; clustering, paths and components
- * take links as undirected, as Jelasity et al. 2007 (section 5) do. All are of live nodes.
+ * Measures of an overlay. In-degree follows the directions of links; clustering, paths and components take links as
+ * undirected, as Jelasity et al. 2007 (section 5) do. All measures cover only live nodes.
  */
 import { componentsOf, type Components } from "./components.js";
 import type { OutGraph, ViewGraph } from "./graph.js";
@@ -11,16 +11,16 @@ export interface InDegree {
   readonly sd: number;
   readonly min: number;
   readonly max: number;
-  /** histogram[d] = live nodes that d live nodes know. */
+  /** histogram[d] = the number of live nodes that are in the views of d live nodes. */
   readonly histogram: readonly number[];
   /** Share of nodes whose in-degree is within 5 % of the mean. */
   readonly shareWithin5Percent: number;
 }
 
 export interface PathLength {
-  /** Mean over sampled sources and all that they reach. */
+  /** The mean distance from the sampled sources to all nodes that they reach. */
   readonly mean: number;
-  /** Mean over sampled sources of the distance of the farthest node that they reach. */
+  /** The mean distance from a sampled source to the farthest node that it reaches. */
   readonly eccentricityMean: number;
   readonly sources: number;
 }
@@ -54,7 +54,7 @@ export function inDegree({ live, inOffsets }: ViewGraph): InDegree {
  */
 export function clustering(graph: ViewGraph, sample: Uint32Array): number {
   const { outOffsets, outTargets } = graph;
-  // mark[u] = sampled node + 1 whose neighbour u is.
+  // mark[u] = v + 1 when u is a neighbour of the sampled node v.
   const mark = new Uint32Array(graph.nodes);
   const neighbours: number[] = [];
   let sum = 0;
@@ -72,7 +72,7 @@ export function clustering(graph: ViewGraph, sample: Uint32Array): number {
       for (let entry = outOffsets[peer]!; entry < outOffsets[peer + 1]!; entry++) {
         const other = outTargets[entry]!;
         if (mark[other] !== node + 1) continue;
-        // Of two that know each other the smaller one's link counts.
+        // When two nodes know each other, only the link of the smaller one counts.
         if (other > peer || !knows(graph, other, peer)) links++;
       }
     }
@@ -136,7 +136,7 @@ export function components({ live, outOffsets, outTargets }: OutGraph): Componen
   return componentsOf(outOffsets, outTargets, live);
 }
 
-/** Calls `see` for every link to or from a node: one that goes both ways is seen twice. */
+/** Calls `see` for every link to or from a node. A link in both directions is visited twice. */
 function eachNeighbour(graph: ViewGraph, node: number, see: (peer: number) => void): void {
   const { outOffsets, outTargets, inOffsets, inSources } = graph;
   for (let entry = outOffsets[node]!; entry < outOffsets[node + 1]!; entry++) {

@@ -29,7 +29,7 @@ const CHUNK_VALUES = 15;
 
 export interface RowLayout {
   readonly rowBytes: number;
-  /** Slots of ids, 0 for lists; and where the ages are behind them, 0 where there are none. */
+  /** The number of id slots, 0 for lists. Then the offset of the ages, 0 when there are none. */
   readonly slots: number;
   readonly agesOffset: number;
 }
@@ -114,7 +114,7 @@ export class ViewMemory {
     else u32[word]! &= ~bit;
   }
 
-  /** Adds room for `values` values in lists; what was left of the room before stays in use. */
+  /** Adds capacity for `values` values in lists. The remaining old capacity stays usable. */
   addChunks(values: number): void {
     const chunks = Math.max(1024, Math.ceil(values / CHUNK_VALUES));
     const region = { bytes: chunks * CHUNK_BYTES, at: 0 };

@@ -1,4 +1,4 @@
-/** What a user may set of a peer sampling service, per protocol: defaults, ranges, checks. */
+/** The options of the peer sampling service for each protocol: defaults, ranges and checks. */
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 
@@ -12,7 +12,10 @@ interface CommonOptions {
   readonly backend?: BackendName;
 }
 
-/** random: every node knows `view` random others; lattice: those that follow it on a ring; star: node 0. */
+/**
+ * The initial views. random: each node knows `view` random nodes. lattice: it knows the nodes that follow it on a ring.
+ * star: it knows node 0.
+ */
 export type ViewStart = "random" | "lattice" | "star";
 
 export interface CyclonOptions extends CommonOptions {
@@ -32,9 +35,9 @@ export interface FrameworkOptions extends CommonOptions {
   readonly view?: number;
   /** rand: any peer; tail: the oldest (default). */
   readonly peerSelection?: "rand" | "tail";
-  /** H, oldest entries given up first, 0 .. view / 2; default 1. */
+  /** H: how many of the oldest entries are dropped first, 0 .. view / 2. Default: 1. */
   readonly healer?: number;
-  /** S, sent entries given up next, 0 .. view / 2, rounded up; default view / 2 - H. */
+  /**  how many of the sent entries are dropped next, 0 .. view / 2, rounded up. Default: view / 2 - H. */
   readonly swapper?: number;
   readonly exchange?: "push" | "push-pull";
   /**
@@ -54,7 +57,7 @@ export interface NewscastOptions extends CommonOptions {
 
 export interface ScampOptions extends CommonOptions {
   readonly protocol: "scamp";
-  /** Copies of a subscription beyond those to all whom the contact knows (c), 0 .. 64; default 1. */
+  /** c: the copies of a subscription in addition to one for each peer of the contact, 0 .. 64. Default: 1. */
   readonly copies?: number;
   /** Rounds after which a subscription ends and is renewed; 0 (default): never. */
   readonly leaseRounds?: number;
@@ -66,7 +69,7 @@ export interface HyParViewOptions extends CommonOptions {
   readonly active?: number;
   /** Entries of the passive view, 1 .. 64; default 30. */
   readonly passive?: number;
-  /** Steps of a join's walks (ARWL), also of a shuffle's, 1 .. 64; default 6. */
+  /** ARWL: the length of the walks of a join and of a shuffle, 1 .. 64. Default: 6. */
   readonly activeWalk?: number;
   /** Steps left when a join's walk enters passive views (PRWL), 0 .. activeWalk; default 3. */
   readonly passiveWalk?: number;
@@ -99,7 +102,7 @@ export interface ViewSettings {
   readonly nodesMax: number;
   readonly seed: number;
   readonly backend: BackendName;
-  /** Most entries of a view; of HyParView the active one; 0: no limit. */
+  /** The most entries of a view (in HyParView, of the active view). 0 means no limit. */
   readonly view: number;
   /** null: nodes join one after another. */
   readonly start: ViewStart | null;

@@ -1,6 +1,6 @@
 /**
- * An overlay as the network of a run: who knows whom once its protocol has run for a while, and all that a trial needs to
- * continue from there.
+ * An overlay as the network of a run: the views after its protocol has run for some rounds, and the state that a trial
+ * needs to continue from there.
  */
 import { AGES_OFFSET, P0, ROW_BYTES, SLOTS, VIEW } from "../../../assembly/views/context.js";
 import { rowLayout } from "./memory.js";
@@ -14,7 +14,7 @@ export interface LiveViews {
   /** Words of the context that describe the rows; see assembly/views/context.ts. */
   readonly words: readonly (readonly [word: number, value: number])[];
   readonly rowBytes: number;
-  /** Most peers of a node. */
+  /** The most peers that a node can have. */
   readonly view: number;
   /** Rounds that were run. */
   readonly rounds: number;
@@ -23,7 +23,7 @@ export interface LiveViews {
 }
 
 export interface BuiltOverlay {
-  /** Whom each node knows: peers of node v are targets[offsets[v] .. offsets[v + 1]). */
+  /** The peers of node v are targets[offsets[v] .. offsets[v + 1]). */
   readonly offsets: Uint32Array;
   readonly targets: Uint32Array;
   /** undefined for SCAMP, whose views do not change while nobody joins or leaves. */
@@ -40,7 +40,7 @@ const CONNECTION = { message: 40, entry: 6 };
 export type OnRound = (round: number, rounds: number) => void;
 
 /**
- * @param view most peers of a node; undefined: as the overlay's authors have it, or what fewer nodes allow
+ * @param view the most peers of a node. Default: the value of the overlay's authors, reduced if there are too few nodes
  * @throws InputError for more than 4 GiB
  */
 export function buildOverlay(
@@ -84,7 +84,7 @@ export function buildOverlay(
   }
 }
 
-/** Views of another length, with what depends on it. */
+/** The options for another view size, including the parameters that depend on it. */
 function sized(name: OverlayName, nodes: number, view: number | undefined): object {
   const preset: Readonly<Record<string, unknown>> = OVERLAYS[name];
   const { protocol } = preset;

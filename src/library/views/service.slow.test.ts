@@ -34,7 +34,7 @@ const OPTIONS: Readonly<Record<ViewProtocol, fc.Arbitrary<Own>>> = {
   }),
 };
 
-/** Cuts random values down to what the random number of nodes allows. */
+/** Limits random values to the range that the random number of nodes allows. */
 function fitted(protocol: ViewProtocol, nodes: number, own: Own): PeerSamplingOptions {
   const length = Math.min(Number(own.view ?? 2), nodes - 1);
   const half = Math.floor(length / 2);
@@ -73,7 +73,7 @@ describe.each(Object.keys(OPTIONS) as ViewProtocol[])("%s", (protocol) => {
   const share = fc.constantFrom(0, 0.3, 0.8);
 
   test.prop([size, OPTIONS[protocol], joins, share, fc.nat()], { numRuns: 40 })(
-    "keeps views sound, and the same on both backends, through joins and failures",
+    "keeps views valid, and the same on both backends, through joins and failures",
     (nodes, own, joining, killed, seed) => {
       const options = { ...fitted(protocol, nodes, own), nodes, nodesMax: nodes + joining, seed };
       const pair = (["wasm", "ts"] as const).map(
@@ -167,7 +167,7 @@ describe("the framework", () => {
     service.dispose();
   });
 
-  it("never heals when the oldest, dead peers are asked and kept", () => {
+  it("never heals when the oldest, dead peers are contacted and kept", () => {
     const service = new PeerSamplingService({
       protocol: "framework",
       nodes: 1000,
@@ -218,7 +218,7 @@ describe("HyParView", () => {
     service.run(3);
     expectSymmetric();
     const { components, deadLinksPerNode } = service.measures();
-    // A few that lost all others find only peers that are full, and stay among themselves.
+    // A few nodes that lost all other peers find only peers with full views, and stay connected only to each other.
     expect(components.largest).toBeGreaterThan(470);
     expect(deadLinksPerNode).toBe(0);
     service.dispose();
@@ -226,14 +226,14 @@ describe("HyParView", () => {
 });
 
 describe("SCAMP", () => {
-  it("forgets the dead when leases end", () => {
+  it("forgets dead nodes when leases end", () => {
     const service = new PeerSamplingService({ protocol: "scamp", nodes: 500, leaseRounds: 10 });
     expect(service.healing(0.3, 10).at(-1)!.deadLinksPerNode).toBe(0);
     expect(service.measures().components.largest).toBeGreaterThan(345);
     service.dispose();
   });
 
-  it("loses as many links as it must when nodes leave, and no view names who left", () => {
+  it("loses as many links as it must when nodes leave, and no view contains a node that left", () => {
     const service = new PeerSamplingService({ protocol: "scamp", nodes: 1000 });
     const mean = links(service) / 1000;
     const leaving = Array.from({ length: 500 }, (_, index) => 2 * index);
@@ -269,7 +269,7 @@ describe("the order of a round", () => {
   }
 
   test.prop([fc.integer({ min: 1, max: 3000 })], { numRuns: 30 })(
-    "names every node once, the same on both backends",
+    "contains every node once, the same on both backends",
     (nodes) => {
       const [order] = orders("wasm", nodes, 1) as [Uint32Array];
       expect([...order].toSorted((a, b) => a - b)).toEqual([...order.keys()]);
@@ -277,7 +277,7 @@ describe("the order of a round", () => {
     },
   );
 
-  it.each([10, 37, 64])("puts each of %i nodes anywhere equally often", (nodes) => {
+  it.each([10, 37, 64])("puts each of %i nodes at each position equally often", (nodes) => {
     const rounds = 400 * nodes;
     const counts = new Uint32Array(nodes * nodes);
     for (const order of orders("wasm", nodes, rounds)) {

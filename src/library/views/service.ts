@@ -23,12 +23,12 @@ import { checkOptions, type PeerSamplingOptions, type ViewSettings } from "./opt
 
 export interface ViewEntry {
   readonly peer: number;
-  /** Exchanges of its holders since the descriptor was made; of Newscast, rounds. */
+  /** The number of exchanges that its holders made since the descriptor was created. In Newscast, the number of rounds. */
   readonly age: number;
 }
 
 export interface MeasureOptions {
-  /** Nodes whose clustering is measured, default 1000; all when there are fewer. */
+  /** The number of nodes whose clustering is measured. Default: 1000, or all if there are fewer. */
   readonly clusteringSample?: number;
   /** Nodes from which paths are measured, default 20. */
   readonly pathSources?: number;
@@ -44,7 +44,7 @@ export interface ViewMeasures {
   readonly deadLinksPerNode: number;
 }
 
-/** State of the links before the failure's first round (round 0) and after each. */
+/** The state of the links right after a failure (round 0), or after a later round. */
 export interface HealingStep {
   readonly round: number;
   readonly deadLinksPerNode: number;
@@ -65,7 +65,7 @@ export class PeerSamplingService {
   #turns = 0;
   #kills = 0;
 
-  /** @throws InputError for an option out of its range, or when 4 GiB would be passed */
+  /** @throws InputError for an option out of its range, or when the memory would exceed 4 GiB */
   constructor(options: PeerSamplingOptions) {
     const settings = checkOptions(options);
     const space = workspace(settings.backend);
@@ -99,7 +99,7 @@ export class PeerSamplingService {
     return this.#rounds;
   }
 
-  /** Bytes of all views over the nodes there is room for. */
+  /** The bytes of all views, divided by `nodesMax`. */
   get bytesPerNode(): number {
     return this.#memory.bytes() / this.#settings.nodesMax;
   }
@@ -112,8 +112,8 @@ export class PeerSamplingService {
   }
 
   /**
-   * Part of a round: the next `turns` turns of its order, in which ids without a live node have a turn
-   * too. The round ends with the last of `nodesMax` turns; `run` first ends a round that has begun.
+   * Runs part of a round: the next `turns` turns. Ids without a live node have a turn too, so a round has `nodesMax`
+   * turns. `run` first completes a round that has begun.
    */
   runTurns(turns: number): void {
     const left = this.#settings.nodesMax - this.#turns;
@@ -130,7 +130,7 @@ export class PeerSamplingService {
   }
 
   /**
-   * The next `count` ids join one after another, each through a random live node among those before.
+   * The next `count` ids join one after another, each through a random live node that joined earlier.
    * @returns the first id
    */
   join(count = 1): number {
@@ -147,7 +147,7 @@ export class PeerSamplingService {
    * Nodes crash at once, without notice: they stop, and entries that name them stay until the
    * protocol drops them.
    * @param which share of the live nodes to choose at random, 0 .. 1; or ids
-   * @returns nodes that died
+   * @returns the number of nodes that crashed
    */
   kill(which: number | Iterable<number>): number {
     const victims = typeof which === "number" ? this.#sampleShare(which) : this.#ids(which);
@@ -161,7 +161,7 @@ export class PeerSamplingService {
     return died;
   }
 
-  /** Nodes leave by their protocol's rule: SCAMP unsubscribes; all others have none, and just stop. */
+  /** Nodes leave by their protocol's rule. In SCAMP they unsubscribe. In the other protocols they just stop. */
   leave(ids: Iterable<number>): number {
     const leaving = this.#ids(ids);
     if (this.#settings.protocol !== "scamp") return this.kill(leaving);
@@ -176,7 +176,7 @@ export class PeerSamplingService {
     return this.#memory.isAlive(this.#checkedId(node));
   }
 
-  /** Whom a node knows; of HyParView its active view. */
+  /** The peers that a node knows. In HyParView, its active view. */
   neighbours(node: number): Uint32Array {
     const from = this.#checkedId(node);
     const peers = new Uint32Array(this.#sizeOf(from));
@@ -184,7 +184,7 @@ export class PeerSamplingService {
     return peers;
   }
 
-  /** Entries of a node's view with their ages; SCAMP and HyParView have none: 0. */
+  /** The entries of a node's view, with their ages. In SCAMP and HyParView the age is always 0. */
   view(node: number): ViewEntry[] {
     const from = this.#checkedId(node);
     const { agesOffset } = this.#memory.layout;
@@ -192,7 +192,7 @@ export class PeerSamplingService {
     const { u8 } = this.#memory.space;
     return Array.from(this.neighbours(from), (peer, slot) => {
       const word = u8[ages + 2 * slot]! | (u8[ages + 2 * slot + 1]! << 8);
-      // Newscast holds the round after the one in which a descriptor was made.
+      // Newscast stores the round after the one in which a descriptor was made.
       const age = this.#settings.protocol === "newscast" ? this.#rounds - word : word;
       return { peer, age: agesOffset === 0 ? 0 : age };
     });
@@ -208,7 +208,7 @@ export class PeerSamplingService {
     return u32.slice(ids, ids + u32[row + 1]!);
   }
 
-  /** Measures of the overlay of live nodes. Samples follow from the seed, the same at every call. */
+  /** Measures of the overlay of live nodes. The samples depend on the seed, and are the same in every call. */
   measures(options: MeasureOptions = {}): ViewMeasures {
     if (this.#live === 0) throw new InputError("measures needs a live node, got none");
     const range = { min: 1, max: 2 ** 26, integer: true };
@@ -261,7 +261,7 @@ export class PeerSamplingService {
     return digest;
   }
 
-  /** Whom each node knows, as rows: peers of node v are targets[offsets[v] .. offsets[v + 1]). */
+  /** All views as rows: the peers of node v are targets[offsets[v] .. offsets[v + 1]). */
   links(): { readonly offsets: Uint32Array; readonly targets: Uint32Array } {
     const offsets = new Uint32Array(this.#joined + 1);
     for (let node = 0; node < this.#joined; node++) {
@@ -342,7 +342,7 @@ export class PeerSamplingService {
     for (let at = step(first) >>> 0; at < end; at = step(at) >>> 0) this.#addChunks();
   }
 
-  /** A fifth more than there is: growth costs little, and no list is copied. */
+  /** Adds a fifth of the current capacity. Growth is cheap, because no list is copied. */
   #addChunks(): void {
     this.#memory.addChunks(this.#memory.bytes() / 20);
   }
@@ -394,7 +394,7 @@ export class PeerSamplingService {
     return this.#sample(live, Math.round(checked * live.length), KILL, this.#kills++);
   }
 
-  /** `count` of the nodes, all when there are no more, sampled without replacement (Fisher-Yates). */
+  /** Samples `count` of the nodes without replacement (Fisher-Yates), or all if there are fewer. */
   #sample(nodes: Uint32Array, count: number, purpose: number, salt: number): Uint32Array {
     const { seed } = this.#settings;
     const list = nodes.slice();

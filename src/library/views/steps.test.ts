@@ -13,7 +13,7 @@ import { checkOptions, type PeerSamplingOptions } from "./options.js";
 import type { OverlaySettings } from "./presets.js";
 
 const [NODES, NODES_MAX] = [100, 120];
-/** Of the scratch: the nodes of the last batch, their likely peers, and the sum of the words that were read ahead. */
+/** Scratch words: the nodes of the last batch, their likely peers, and the sum of the words that were read ahead. */
 const AHEAD_WORDS = 129;
 
 function memoryOf(options: PeerSamplingOptions, backend: BackendName) {
@@ -162,7 +162,7 @@ describe.each(["wasm", "ts"] as const)("lists on %s", (backend) => {
     release();
   });
 
-  it("of SCAMP take more copies than walk at one time", () => {
+  it("of SCAMP handle more copies than can walk at the same time", () => {
     const { memory, kernels, c, link, valuesOf, release } = scamp(601, { copies: 0 });
     const contact = kernels.drawBelow(1, C.CONTACT, 0, 600, 600);
     const others = span(0, 599).filter((node) => node !== contact);

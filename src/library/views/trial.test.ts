@@ -1,17 +1,20 @@
-/** An overlay's trial: what is looked at, and that looking and backends change nothing. */
+/** An overlay's trial: which rounds are measured, and that neither measuring nor the backend changes the result. */
 import { describe, expect, it } from "vitest";
 import { OVERLAY_NAMES, OVERLAYS } from "./presets.js";
 import { PeerSamplingService } from "./service.js";
 import { lookedAt, runOverlay } from "./trial.js";
 
-describe("rounds that are looked at", () => {
-  it.each([0, 1, 10, 50, 1000])("of %i rounds begin and end it, and are few", (rounds) => {
-    const looked = lookedAt(rounds);
-    expect(looked[0]).toBe(0);
-    expect(looked.at(-1)).toBe(rounds);
-    expect(looked.length).toBeLessThanOrEqual(32);
-    expect(looked).toEqual([...new Set(looked)].sort((a, b) => a - b));
-  });
+describe("the measured rounds", () => {
+  it.each([0, 1, 10, 50, 1000])(
+    "of %i rounds are few, and include the first and the last",
+    (rounds) => {
+      const looked = lookedAt(rounds);
+      expect(looked[0]).toBe(0);
+      expect(looked.at(-1)).toBe(rounds);
+      expect(looked.length).toBeLessThanOrEqual(32);
+      expect(looked).toEqual([...new Set(looked)].sort((a, b) => a - b));
+    },
+  );
 });
 
 describe.each(OVERLAY_NAMES)("%s", (name) => {
@@ -42,7 +45,7 @@ describe.each(OVERLAY_NAMES)("%s", (name) => {
     expect(healing.at(-1)!.deadLinksPerNode).toBeLessThanOrEqual(healing[0]!.deadLinksPerNode);
   });
 
-  it("runs no crash where none is asked for", () => {
+  it("crashes no node unless a crash is requested", () => {
     const { healing, survivors } = runOverlay({ ...plan, crash: 0, backends: ["wasm"] });
     expect([healing, survivors]).toEqual([[], 300]);
   });

@@ -23,9 +23,9 @@ export interface OverlayPlan {
 
 interface OverlayVariant {
   readonly backend: BackendName;
-  /** Before the crash, and at the end. */
+  /** The digests before the crash and at the end. */
   readonly digests: readonly [string, string];
-  /** Of the rounds alone. */
+  /** The time of the rounds, without measuring. */
   readonly elapsedMs: number;
 }
 
@@ -33,19 +33,19 @@ export interface OverlayTrial {
   readonly arms: readonly OverlayVariant[];
   readonly looks: readonly (readonly [round: number, measures: ViewMeasures])[];
   readonly healing: readonly HealingStep[];
-  /** Nodes that live at the end. */
+  /** The number of live nodes at the end. */
   readonly survivors: number;
   readonly bytesPerNode: number;
 }
 
-/** Looks at an overlay, and at one that takes seconds to measure. */
+/** The most times that an overlay is measured, and the limit for one that takes seconds to measure. */
 const LOOKS_MAX = 30;
 const LOOKS_MAX_OF_MANY = 12;
 const MANY_NODES = 200_000;
 /** Nodes from which paths are measured: fewer where a search visits many. */
 const SOURCES = { min: 2, max: 20, visits: 2_000_000 };
 
-/** Rounds that are looked at: all of the first third, then ever fewer, and the last. */
+/** The rounds that are measured: all of the first third, then fewer and fewer, and the last. */
 export function lookedAt(rounds: number, most: number = LOOKS_MAX): number[] {
   const eachUntil = Math.floor(most / 3);
   const stride = Math.max(1, Math.ceil((rounds - eachUntil) / (most - eachUntil)));
@@ -85,7 +85,7 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
   return { arms: variants, looks, healing, survivors, bytesPerNode };
 }
 
-/** @param looks receives the measures; undefined: the overlay is run and not looked at */
+/** @param looks receives the measures; undefined: the overlay is run without measuring */
 function runVariant(
   { nodes, rounds, crash, healRounds, now }: OverlayPlan,
   service: PeerSamplingService,

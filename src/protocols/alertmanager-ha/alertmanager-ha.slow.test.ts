@@ -53,7 +53,7 @@ describe("notifications", () => {
     expect(notifications!.findIndex((count) => count > 0) * STEP_MS).toBeLessThan(2 * INTERVAL_MS);
   });
 
-  it("come from every peer when nobody can hear the others", async () => {
+  it("come from every peer when no peer can reach the others", async () => {
     const nodes = 4;
     const alone = await runTrial({
       nodes,
@@ -61,7 +61,7 @@ describe("notifications", () => {
       parameters: { alerts: 1, retransmitMult: 12 },
       environment: { partitions: [{ from: "0 s", until: "119 s", share: 0.5 }] },
     });
-    // The first peer of either side notifies, and the others hear it.
+    // The first peer on each side notifies, and the others learn of it.
     expect(last(alone.notifications)).toBe(2);
     const deaf = await runTrial({
       nodes,
@@ -69,16 +69,16 @@ describe("notifications", () => {
       seconds: 60,
       parameters: { alerts: 2, alertInterval: 1000, pushPullInterval: 3_600_000 },
     });
-    // The second alert fires when the exchanges with which peers start are over.
+    // The second alert fires after the peers' initial exchanges.
     expect(last(deaf.notifications)).toBeGreaterThanOrEqual(1 + nodes);
   });
 
-  it("are sent again by every peer when turns are shorter than the news takes", async () => {
+  it("are sent again by every peer when a turn is shorter than the gossip delay", async () => {
     const hasty = { nodes: 10, parameters: { peerTimeout: 0, alerts: 3 } };
     let duplicates = 0;
     for (let seed = 1; seed <= 6; seed++)
       duplicates += last((await runTrial(hasty, seed)).duplicates);
-    // 9.9 a trial, of 27 that are possible; a single trial has 7 to 14.
+    // The mean is 9.9 of 27 possible duplicates; a single trial has 7 to 14.
     expect(duplicates / 6).toBeGreaterThan(8);
     expect(duplicates / 6).toBeLessThan(12);
     const patient = await runTrial({ nodes: 10, parameters: { peerTimeout: 5000, alerts: 3 } });
@@ -113,7 +113,7 @@ describe("a turn", () => {
 });
 
 describe("a group", () => {
-  it("is ready 30 s after its alert, at all peers alike", async () => {
+  it("is ready 30 s after its alert, at the same time at all peers", async () => {
     const parameters = { alerts: 2, settle: 50, groupWait: 30_000 };
     const cut = await runTrial({ seconds: 80, parameters });
     const { alertsFired, alertsReady, alertsNotified, duplicates } = cut;
@@ -158,7 +158,7 @@ describe("a peer that starts again", () => {
 
   it("notifies of old alerts again when it does not settle first", async () => {
     const environment = { outages: [restart] };
-    // The first peer's turn is at once: the answer to its exchange comes too late.
+    // The first peer's turn begins at once, so the answer to its exchange comes too late.
     expect(last((await runTrial({ environment })).notifications)).toBe(6);
     expect(last((await runTrial({ environment, parameters: { settle: 10 } })).notifications)).toBe(
       3,

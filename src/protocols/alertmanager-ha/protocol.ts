@@ -11,9 +11,9 @@ import { sharedField } from "../shared/fields.js";
 import { retransmitLimit } from "../shared/swim-model.js";
 import { systems } from "./systems.js";
 
-/** An alert is a bit of a word. */
+/** Each alert is one bit of a word. */
 const ALERTS_MAX = 32;
-/** Turns that a trial waits for after an event: so many peers of the lowest positions may be gone. */
+/** The turns that a trial waits after an event, because this many peers of the lowest positions may be down. */
 const TURNS_MAX = 32;
 /** Time for an entry of the log to reach all peers. */
 const SPREAD_MS = 5000;
@@ -86,7 +86,7 @@ const parameters = {
 } satisfies Record<string, ParameterSpec>;
 
 const CELLS = ["complete", "running", "fired", "ready"] as const;
-/** Alerts by the time alone: all peers count the same. */
+/** These counts of alerts depend only on the time, so they are equal at all peers. */
 const TIMES = new Set<string>(["fired", "ready"]);
 
 const named: Measures["named"] = {
@@ -147,7 +147,7 @@ const measures: Measures = {
 
 export const alertmanagerHa = defineProtocol({
   title: "Alertmanager cluster",
-  summary: "peers take turns to notify, and stay silent when the gossiped log has the alert",
+  summary: "peers take turns to notify, and skip an alert that the gossiped log already has",
   answer: { calm: ["notificationsPerAlert", "notificationDelay", "alertsNeverNotified"] },
   workload: ["alerts", "alertInterval", "receiverDelay", "receiverFailsAt", "receiverFailsFor"],
   source: "Prometheus Alertmanager, cluster/ and nflog/; memberlist underneath",
@@ -155,7 +155,7 @@ export const alertmanagerHa = defineProtocol({
   parameters,
   clocks: ["event"],
   endless: true,
-  // Every alert, its first notification, and the turns of two more peers.
+  // Long enough for every alert, its first notification, and the turns of two more peers.
   length: (given) => {
     const { alerts, alertInterval, groupWait, peerTimeout, receiverFailsFor } = given;
     const turnsMs = (alerts - 1) * alertInterval + groupWait + 2 * peerTimeout;
@@ -171,7 +171,7 @@ export const alertmanagerHa = defineProtocol({
     return { fanout: half, retransmitMult: half };
   },
   timing: {
-    // The next alert, and the turn of the last peer.
+    // Until the next alert, and then the turn of the last peer.
     settles: ({ nodes, parameters: given, periodMs }) => {
       const turnsMs = Math.min(nodes - 1, TURNS_MAX) * given.peerTimeout + given.receiverDelay;
       return (given.alertInterval + given.groupWait + turnsMs) / periodMs + given.settle;
@@ -206,7 +206,7 @@ export const alertmanagerHa = defineProtocol({
         startedAt: "u32?",
         lastTurn: "u32?",
         sending: "Alerts",
-        // Of each alert, as in shared/steps/countdown.ts.
+        // The transmit count of each alert, as in shared/steps/countdown.ts.
         transmits: "u32[digits]",
       },
     },

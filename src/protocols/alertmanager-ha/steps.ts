@@ -2,7 +2,7 @@
  * Alertmanager's cluster (cluster/, nflog/, notify/). Every peer gets every alert.
  * - When the group of an alert is ready, a peer waits one peer timeout for each peer before it.
  * - It then notifies the receiver, unless its log has the alert. It tries until the receiver accepts.
- * - It logs the alert. Peers gossip new entries, and exchange their whole logs now and then.
+ * - It logs the alert. Peers gossip new entries, and exchange their whole logs periodically.
  */
 import { REDUNDANT, countArrived, hasTurn, ticksPerMs } from "../../../assembly/steps";
 import { countDown, countingDown, setCountdown } from "../shared/steps/countdown";
@@ -15,7 +15,7 @@ const FIRST_WAIT_MS = 500.0;
 const WAIT_FACTOR = 1.5;
 const LONGEST_WAIT_MS = 60000.0;
 
-/** Rows of zeros are peers that have not started. */
+/** Nothing to do: a row of zeros is a peer that has not started. */
 export function start(): void {}
 
 /** One gossip interval. */
@@ -36,7 +36,7 @@ export function onTurn(node: Node): void {
     if (exchanges && i == 0) node.send.exchange(peers[i], { alerts: node.log }, { bytes: bytesOf(node.log) });
   }
 }
-/** The attempts of a peer end with it, so it takes a new turn for their alerts. */
+/** A peer's attempts are lost when it stops, so it takes a new turn for their alerts. */
 function restart(node: Node): void {
   node.startedAt = now;
   node.decided.deleteAll(node.sending);
@@ -94,7 +94,7 @@ function merge(node: Node, alerts: Alerts): bool {
   for (const alert of scratch.news) learn(node, alert);
   return !scratch.news.isEmpty();
 }
-/** Logs an alert, to be passed on. */
+/** Logs an alert, and queues it for gossip. */
 function learn(node: Node, alert: u32): void {
   if (node.log.has(alert)) return;
   node.log.add(alert);
@@ -130,11 +130,11 @@ export function measure(): void {
   if (shard.isFirst) cells.ready = Math.max(cells.ready, dueAlerts());
   addTallies();
 }
-/** Alerts for which the first peer that runs has had its turn. When none runs, all that are ready. */
+/** Alerts for which the first running peer has had its turn. When no peer runs, all alerts that are ready. */
 function dueAlerts(): u32 {
   for (const node of shard.nodes) {
     if (!node.isAwake) continue;
-    // It decides once in a period.
+    // A peer decides once in a period.
     const wait = waitOf(node) + period;
     return node.startedAt == null || settledAt(node) + wait > now ? 0 : firedBefore(ticksOf(settings.groupWait) + wait);
   }

@@ -1,4 +1,4 @@
-/** Laws of anti-entropy: what is conserved, how fast gaps close, and what no method may change. */
+/** Laws of anti-entropy: conserved counts, the speed of convergence, and results that do not depend on the method. */
 import { describe, expect, it } from "vitest";
 import {
   completeGraph,
@@ -38,7 +38,7 @@ const eventClock = (nodes: number, lossRatio = 0): Pick<InlineOptions, "clock" |
   network: { ...completeGraph(nodes, lossRatio), latency: { kind: "constant", ms: 7 } },
 });
 
-describe(`what is conserved (HEARSAY_TEST_SEED=${testSeed})`, () => {
+describe(`conserved counts (HEARSAY_TEST_SEED=${testSeed})`, () => {
   const stream = seededStream(testSeed, 0);
   const pick = <T>(values: readonly T[]): T => values[stream.below(values.length)]!;
   const cases = Array.from({ length: 24 }, (_, index) => {
@@ -66,7 +66,7 @@ describe(`what is conserved (HEARSAY_TEST_SEED=${testSeed})`, () => {
     };
   });
 
-  it.each(cases)("every pair has, lacks or lost an update: case $index", async (sampled) => {
+  it.each(cases)("every node has, lacks or has lost each update: case $index", async (sampled) => {
     const { parameters, seed, ...options } = sampled;
     const result = await runTrial(parameters, { ...options, seed });
     const { nodes } = sampled;
@@ -74,19 +74,22 @@ describe(`what is conserved (HEARSAY_TEST_SEED=${testSeed})`, () => {
       const at = (name: string): number => Math.round(nodes * measure(result, name)[step]!);
       const learned = at("byExchangePerNode") + at("byRumorPerNode");
       const overwritten = measure(result, "overwritten")[step]!;
-      // The node at which an update is born has it without learning it.
+      // The node that creates an update has it without learning it.
       const accounted = born + learned + overwritten + at("missingPerNode");
       expect(accounted, JSON.stringify(sampled)).toBe(born * nodes);
     });
   });
 
-  it.each(cases)("every message ends once: case $index", async ({ parameters, ...options }) => {
-    const { series } = await runTrial(parameters, options);
-    for (const count of series.inFlight) {
-      if (options.clock === undefined) expect(count).toBe(0);
-      else expect(count).toBeGreaterThanOrEqual(0);
-    }
-  });
+  it.each(cases)(
+    "every message is accounted for once: case $index",
+    async ({ parameters, ...options }) => {
+      const { series } = await runTrial(parameters, options);
+      for (const count of series.inFlight) {
+        if (options.clock === undefined) expect(count).toBe(0);
+        else expect(count).toBeGreaterThanOrEqual(0);
+      }
+    },
+  );
 });
 
 describe("methods", () => {
@@ -101,7 +104,7 @@ describe("methods", () => {
     { rule: { updatesPerRound: 0.7, streamRounds: 30 }, options: {} },
     { rule: { initialUpdates: 40, initialAt: SIDES, direction: PULL }, options: {} },
     { rule: { updatesPerRound: 2, every: 4, k: 2, slots: 32 }, options: eventClock(2000, 0.1) },
-  ])("change bytes and round trips alone: $rule", async ({ rule, options }) => {
+  ])("change only bytes and round trips: $rule", async ({ rule, options }) => {
     const results = await Promise.all(
       METHODS.map((_, method) => runTrial({ ...rule, method }, { ...options, maxRounds: 60 })),
     );
@@ -126,7 +129,7 @@ describe("methods", () => {
     }
   });
 
-  it("stream equal keys only where leaves hold several", async () => {
+  it("stream equal keys only when a leaf holds several keys", async () => {
     // Two nodes, one update between them: its leaf has 1e6 / 2^10 other keys, then one or none.
     const rule = { method: METHODS.indexOf("merkle"), keys: 1e6 };
     const once = { nodes: 2, maxRounds: 1, untilQuiet: true };
@@ -137,7 +140,7 @@ describe("methods", () => {
   });
 });
 
-describe("a gap", () => {
+describe("the share of missing updates", () => {
   const NODES = 20_000;
   const start = { initialUpdates: 64, initialAt: SHARE, initialShare: 0.7 };
   /** Share of the pairs that lack an update, round by round. */
@@ -155,7 +158,7 @@ describe("a gap", () => {
 
   it("is multiplied by exp(-(1 - p)) by a push, by nearly 1 / e at the end", async () => {
     const gap = await gaps(PUSH);
-    // All updates of a node travel together: fewer nodes than this are too few to judge by.
+    // All updates of a node travel together, so fewer nodes than this give no reliable figure.
     const judged = gap.filter((share) => share * NODES > 1000).length;
     expect(gap[judged - 1]).toBeLessThan(0.15);
     for (let round = 0; round < judged; round++) {
@@ -164,12 +167,12 @@ describe("a gap", () => {
     }
   });
 
-  it("shrinks by both factors when both sides give", async () => {
+  it("shrinks by both factors with push-pull", async () => {
     const [p0 = 0, p1 = 0] = await gaps(BOTH);
     expect(Math.abs(p1 / (p0 ** 2 * Math.exp(p0 - 1)) - 1)).toBeLessThan(0.05);
   });
 
-  it("takes log2 n + ln n rounds of push from one node, log3 n and little more of both", async () => {
+  it("takes log2 n + ln n rounds with push from one node, and a little more than log3 n with push-pull", async () => {
     const rounds = async (direction: number): Promise<number> => {
       const finished = await Promise.all(
         Array.from({ length: 12 }, (_, seed) => runTrial({ direction }, { nodes: 1000, seed })),
@@ -180,19 +183,19 @@ describe("a gap", () => {
     expect(await rounds(BOTH)).toBeLessThan(11);
   });
 
-  it("that a partition left closes wholly, and sides that were equal stay so", async () => {
+  it("after a partition falls to 0, and sides that were equal stay equal", async () => {
     const result = await runTrial({ initialUpdates: 30, initialAt: SIDES, direction: BOTH });
     expect(result.stopped).toBe("coverage");
     expect(measure(result, "missingPerNode")[0]).toBe(15);
     expect(last(result, "missingPerNode")).toBe(0);
     expect(last(result, "byExchangePerNode")).toBe(15);
-    // A pair differs in nothing or in all 30, at first.
+    // At first a pair differs in no update or in all 30.
     expect(Math.abs(measure(result, "differencePerExchange")[1]! / 15 - 1)).toBeLessThan(0.15);
   });
 });
 
 describe("exchanges", () => {
-  it("come once in so many rounds for every node", async () => {
+  it("happen at the set interval for every node", async () => {
     const result = await runTrial(
       { every: 7, updatesPerRound: 1 },
       { maxRounds: 21, untilQuiet: true },
@@ -203,7 +206,7 @@ describe("exchanges", () => {
     expect(Math.abs(single * 7 - 1)).toBeLessThan(0.25);
   });
 
-  it("whose answer is lost leave the callee as it was, and take longer", async () => {
+  it("whose answer is lost leave the callee unchanged, and take longer", async () => {
     const rule = { initialUpdates: 16 };
     const sound = await runTrial(rule, { nodes: 2000 });
     const lossy = await runTrial(rule, { nodes: 2000, network: completeGraph(2000, 0.3) });
@@ -258,7 +261,7 @@ describe("rumor mongering", () => {
     );
   });
 
-  it("starts again where an exchange found an update, if it may", async () => {
+  it("starts again at a node that learned an update in an exchange, if this is enabled", async () => {
     const rule = { k: 1, every: 8, initialUpdates: 20 };
     const cold = await runTrial(rule);
     const hot = await runTrial({ ...rule, redistribute: 1 });
@@ -288,7 +291,7 @@ describe("nodes that lose their state", () => {
     const options = { protocol: "anti-entropy", nodes, network, parameters };
     const result = (await inlineExecutor(backend, options)).runTrial(3);
     const missing = measure(result, "missingPerNode");
-    // All are up again as round 24 begins, and a quarter of them has nothing of some 20 updates.
+    // All nodes are up again when round 24 begins, and a quarter of them lack all of about 20 updates.
     expect(missing[23]).toBeLessThan(4);
     expect(missing[24]).toBeGreaterThan(7);
     expect(result.stopped).toBe("coverage");
@@ -306,7 +309,7 @@ describe("a partition", () => {
     const stream = { updatesPerRound: 1, streamRounds: 30, initialUpdates: 0 };
     const result = await runTrial(stream, { nodes, network });
     const missing = measure(result, "missingPerNode");
-    // Half of the nodes lacks each update; the youngest are still on their way on their own side.
+    // Half of the nodes lacks each update; the youngest are still spreading on their own side.
     expect(missing[30]).toBeGreaterThan(14.9);
     expect(missing[30]).toBeLessThan(21);
     expect(missing[31]).toBeLessThan(0.8 * missing[30]!);
@@ -332,7 +335,7 @@ describe("figures", () => {
     expect(delayQuantile([0, 0], 0.5)).toBeNull();
   });
 
-  it("of delays of rarely compared databases stand in the right bins", async () => {
+  it("of delays of rarely compared databases are in the right bins", async () => {
     // Two nodes and one update, learned in the round of the first turn of either.
     const executor = await inlineExecutor("wasm", {
       protocol: "anti-entropy",

@@ -1,4 +1,4 @@
-/** The model's bytes and round trips beside those of the real reconcilers, on the same sets in size. */
+/** Compares the model's bytes and round trips with those of the real reconcilers, for sets of the same size. */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor } from "../../../bench/inline-trial.js";
 import { expectedCosts } from "../../../bench/published/merkle.js";
@@ -56,7 +56,7 @@ async function modelled(
     Array.from({ length: runs }, (_, run) => {
       const { measures } = executor.runTrial(run + 1).series;
       expect(measures.differencePerExchange?.[1]).toBe(difference);
-      // Either calls the other, so a node's share is that of one exchange.
+      // Each node calls the other, so a node's cost is that of one exchange.
       const [bytes, trips] = [measures.comparingBytesPerNode, measures.tripsPerExchange];
       return { bytes: bytes![1]!, trips: trips![1]! };
     }),
@@ -98,20 +98,20 @@ const SETTINGS: readonly Setting[] = [
 ];
 const KEYS = [2000, 20_000];
 const DIFFERENCES = [0, 1, 3, 12, 60, 300];
-/** Rounding of means; and of a rateless stream how many symbols it takes, which is fitted. */
+/** Allows for the rounding of means, and for the number of symbols of a rateless stream, which is a fit. */
 const TOLERANCE = 0.025;
 const RATELESS_TOLERANCE = 0.05;
 
 describe.each(SETTINGS)("%s %j", (method, options, parameters) => {
-  it.each(KEYS)("costs what the real one does, with %i keys", async (keys) => {
+  it.each(KEYS)("costs as much as the real reconciler, with %i keys", async (keys) => {
     for (const difference of sample(DIFFERENCES, keys > 2000 ? 1 : 3)) {
       // Sketches of many elements take long to decode.
       if (method === "pinsketch" && difference > 100) continue;
       const isRateless = method === "rateless-iblt";
-      // How long a short stream is varies much.
+      // The length of a short stream varies widely.
       const realRuns = isRateless && difference <= 12 ? 100 : 5;
       const expected = real(options, { keys, difference, runs: realRuns });
-      // Only trees and ranges depend on where keys stand.
+      // Only trees and ranges depend on the positions of the keys.
       const runs = method === "merkle" || method === "range" ? 60 : 2;
       const found = await modelled(method, { keys, difference, runs }, parameters);
       const tolerance = isRateless ? RATELESS_TOLERANCE : TOLERANCE;
@@ -150,7 +150,7 @@ describe("checksum", () => {
   const cost = (keys: number, difference: number, more: Readonly<Record<string, number>>) =>
     modelled("checksum", { keys, difference, runs: 1 }, more);
 
-  it("costs a request and a word where nothing differs, as the real one", async () => {
+  it("costs a request and a word when nothing differs, like the real reconciler", async () => {
     const expected = real({ method: "full" }, { keys: 2000, difference: 0, runs: 1 });
     expect((await cost(2000, 0, {})).bytes).toBe(expected.bytes);
   });

@@ -20,7 +20,7 @@ const SUMS = [
   "byRumor",
 ] as const;
 const DELAY_BINS = 58;
-/** What each shard counts. The bins are rounds from the birth of an update until a node has it. */
+/** The counts of each shard. The bins are rounds from the creation of an update until a node has it. */
 export const tallies = {
   ...Object.fromEntries(SUMS.map((name) => [name, "f64"])),
   delay: `f64[${DELAY_BINS}]`,

@@ -98,7 +98,8 @@ const model: Model<Name> = {
   types: {
     // A set of updates, by their slots.
     Updates: "bits[rowBits]",
-    // Updates that only the caller has, that only the called node has, and all of the called node. Then the cost.
+    // Updates that only the caller has, that only the called node has, and all that the called node has. Then the cost
+    // of the comparison.
     Pair: { extra: "u32", missing: "u32", held: "u32", bytes: "f64", trips: "f64" },
   },
   node: { known: "Updates", learned: "Updates", hot: "Updates", interest: "u8[rowBits]" },
@@ -109,11 +110,11 @@ const model: Model<Name> = {
       used: "Updates",
       young: "Updates",
       births: "u32[rowBits]",
-      // Where the key of an update is among all keys, as a share of 2^32; the used slots in this order.
+      // The position of each update's key among all keys, as a share of 2^32. Then the used slots in this order.
       places: "u32[rowBits]",
       byPlace: "u32[rowBits]",
     },
-    // For the time of one step. On a round clock the engine needs the model's `scratch` for the choice of peers.
+    // Valid during one step. On a round clock the engine needs the model's `scratch` for the choice of peers.
     work: {
       pair: "Pair scratch",
       updates: "Updates",
@@ -125,7 +126,7 @@ const model: Model<Name> = {
   world: { costs: "f64[]" },
   tallies: { tallies },
   messages: {
-    // `born` is the number of updates that were born when the message left.
+    // `born` is the number of updates that existed when the message was sent.
     call: { born: "u32", updates: "Updates" },
     answer: "call",
     answerWithUpdates: "call",

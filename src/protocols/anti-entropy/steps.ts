@@ -57,7 +57,7 @@ export function onTurn(node: Node): void {
   }
 }
 
-/** A node calls every `every` rounds, from a random one on. */
+/** A node calls every `every` rounds, starting in a random round. */
 function isCalling(node: Node): bool {
   if (settings.every <= 1) return settings.every == 1;
   const phase = drawBelow(getU32(c, SEED), TURN, 0, node, settings.every);
@@ -141,7 +141,7 @@ function learn(node: Node, updates: Updates, isHot: bool): u32 {
     countArrived(c, REDUNDANT);
     return 0;
   }
-  // What comes in a round counts as known from the next round on, so the order of messages has no effect.
+  // An update that arrives in a round counts as known from the next round on, so the order of messages has no effect.
   if (sizes.hasRounds == 1) node.learned.addAll(news);
   else node.known.addAll(news);
   shard.hasLearned = sizes.hasRounds == 1;

@@ -1,4 +1,4 @@
-/** Compact blocks against sizes and times worked out by hand, and forks against their chance. Seeds are fixed. */
+/** Compares compact blocks with sizes and times from worked examples, and forks with their probability. Seeds are fixed. */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
@@ -26,15 +26,15 @@ const last = (result: TrialResult, name: string): number => result.series.measur
 
 describe("a pair of nodes", () => {
   it.each([
-    // One latency where the peer sends at once.
+    // One latency when the peer sends at once.
     ["at once", { missShare: 0 }, 50],
     ["with missing transactions", { missShare: 1 }, 150],
-    // Checked first; then header, request, block.
+    // The block is checked first. Then come header, request and block.
     ["on request", { highBandwidth: 0, missShare: 0 }, 150],
     ["whole", { compact: 0 }, 150],
   ])("has a block %s", async (_, parameters, ms) => {
     const { runTrial } = await executor(2, {}, { blocks: 1, validationMs: 0, ...parameters });
-    // The origin dialled the other, or was dialled: either is a high-bandwidth peer of one side only.
+    // The origin dialled the other, or was dialled: the link has high bandwidth in one direction only.
     const delays = [0, 1].map((origin) => last(runTrial(1, origin), "deliveredMsMean"));
     expect(Math.min(...delays)).toBe(ms);
   });
@@ -49,13 +49,13 @@ describe("an overlay", () => {
     expect(last(result, "messagesHeaders")).toBeLessThan(10);
   });
 
-  it("brings each block to all, and has as many stale ones as its delays make likely", async () => {
+  it("brings each block to all nodes, with as many stale blocks as its delays predict", async () => {
     const overlay = { topology: "reachable", reachable: 0.2 } as const;
     const { runTrial } = await executor(300, overlay, { blocks: 400, interval: 4000, miners: 50 });
     const result = runTrial(1);
     expect(result.series.informed.at(-1)).toBeGreaterThan(0.99 * 300);
     const [stale, expected] = [last(result, "staleShare"), last(result, "staleExpected")];
-    // 400 blocks: the share errs by about a sixth of itself.
+    // With 400 blocks, the relative error of the share is about a sixth.
     expect(expected).toBeGreaterThan(0.04);
     expect(Math.abs(stale - expected)).toBeLessThan(0.6 * expected);
   });

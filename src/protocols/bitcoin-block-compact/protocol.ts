@@ -13,7 +13,7 @@ const FRAME_BYTES = 21;
 const LIMIT = "max" as const;
 
 const parameters = {
-  blocks: whole("blocks that miners find in all", [10, 1, 100_000], "blocks"),
+  blocks: whole("blocks that miners find in a trial", [10, 1, 100_000], "blocks"),
   interval: whole("mean time between two blocks", [600_000, 100, 86_400_000], "ms"),
   miners: whole("nodes that find blocks, all at the same rate", [20, 1, 10_000], "nodes"),
   compact: onOff("a node sends a block as the ids of its transactions", 1),
@@ -124,7 +124,7 @@ export const bitcoinBlockCompact = defineProtocol({
   needsLinks: true,
   redials: true,
   overTcp: true,
-  // Nothing in it is periodic: the usual limit of 1000 periods is to hold ten blocks and more.
+  // Nothing in the model is periodic. This period makes the usual limit of 1000 periods hold ten blocks or more.
   periodMs: ({ interval }) => 1000 * Math.max(1, Math.round(interval / 60_000)),
   timesInMs: true,
   model,

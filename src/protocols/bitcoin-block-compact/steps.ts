@@ -43,7 +43,7 @@ function isNew(node: Node, link: Link, block: Found): bool {
   link.known.add(slotOf(block));
   return !node.have.has(slotOf(block));
 }
-/** The same each time that a node is sent this block. */
+/** The result is the same each time that a node receives this block. */
 function lacksTransactions(node: Node, block: Found): bool {
   return drawBelow(getU32(c, SEED), MISSING_STREAM, block.number, node, 1_000_000) < settings.missShare * 1_000_000.0;
 }
@@ -60,7 +60,7 @@ export function onChecked(node: Node, m: Checked): void {
   publish(node, m.found);
 }
 
-// --- Passing on
+// --- Relaying
 
 /** Peers that want blocks at once get the first block of each height before it is checked. */
 function hold(node: Node, block: Found): void {

@@ -26,12 +26,12 @@ describe("bitcoin-erlay", () => {
     const flood = await runTrial("bitcoin-tx-trickle", STREAM);
     const erlay = await runTrial("bitcoin-erlay", STREAM);
     expect(erlay.series.informed.at(-1)).toBeCloseTo(NODES, 6);
-    // Ends whose clocks have not fired yet announce ids that both have: a good half of the ids is left.
+    // Nodes whose clocks have not fired yet announce ids that both ends have, so over half of the ids remain.
     expect(last(erlay, "bytesInv")).toBeLessThan(0.7 * last(flood, "bytesInv"));
     expect(last(erlay, "deliveredMsTo50")).toBeGreaterThan(last(flood, "deliveredMsTo50"));
   });
 
-  it("announces a transaction once to each node where sets fill at once and no link floods", async () => {
+  it("announces a transaction once to each node when sets fill at once and no link floods", async () => {
     const sets = { ...STREAM, invToDialled: 0, invToCallers: 0, callerWaitMs: 0, settleMs: 10_000 };
     const idsOf = (result: TrialResult): number =>
       (last(result, "bytesInv") - 22 * last(result, "messagesInv")) / 36 / STREAM.items;
@@ -49,7 +49,7 @@ describe("bitcoin-erlay", () => {
     expect(last(result, "txsPerReachable")).toBeGreaterThan(2);
   });
 
-  it("is a flood where nobody speaks it", async () => {
+  it("is a flood when no node supports it", async () => {
     const flood = await runTrial("bitcoin-tx-trickle", {});
     const erlay = await runTrial("bitcoin-erlay", { adoption: 0 });
     expect(erlay.spread).toEqual(flood.spread);

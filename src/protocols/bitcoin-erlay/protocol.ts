@@ -37,12 +37,12 @@ const parameters = {
   setsAtOnce: onOff("an id enters the set of a link at once, not when the link's clock fires", 0),
 };
 
-/** A message carries the set that its sketch stands for. Its size is that of the real message. */
+/** A message carries the set in place of its sketch. Its size is that of the real message. */
 const model: Model<keyof typeof parameters> = {
   extends: transactionModel,
-  // The place of the dialled link that is reconciled next.
+  // The index of the dialled link that is reconciled next.
   node: { turns: "u32" },
-  // What is to be reconciled, and the expected difference as a share of the smaller set.
+  // The set to reconcile, and the expected difference as a share of the smaller set.
   link: { set: "Items", q: "u32" },
   messages: {
     reqrecon: { ...withItems, q: "u32" },

@@ -20,7 +20,7 @@ import { nextShare, sketchCapacity } from "./steps/sketch";
 export { onChecked, onDue, onGetdata, onInv, onTx } from "../shared/steps/transactions";
 
 const FIRST_ROUND_STREAM: u32 = 0x20000;
-/** q has 15 bits behind the point on the wire. */
+/** q has 15 fractional bits on the wire. */
 const Q_ONE: f64 = 32767.0;
 /** An element of a sketch, and a short id. */
 const SHORT_BYTES: u32 = 4;
@@ -36,7 +36,7 @@ export function onDialledClock(node: Node, m: DialledClock): void {
 export function onCallersClock(node: Node): void {
   if (callersFire(node)) for (const link of node.callers) announce(node, link);
 }
-/** The queue of a link goes out as an inv, or into its set. */
+/** Sends the queue of a link as an inv, or moves it into the link's set. */
 function announce(node: Node, link: Link): void {
   const items = scratch.items;
   if (!takeQueue(node, link, items)) return;
@@ -59,7 +59,7 @@ function fillSet(node: Node, link: Link): void {
 
 // --- Rounds
 
-/** Asks the next dialled peer that speaks Erlay for a sketch. */
+/** Asks the next dialled peer that supports Erlay for a sketch. */
 export function onRound(node: Node): void {
   if (now > ticks(settings.interval * (settings.items - 1.0) + settings.settleMs)) return;
   node.inTicks.round(roundTicks(node));
@@ -81,7 +81,7 @@ function roundTicks(node: Node): u32 {
   if (node.dialled.length <= flooding) return 0;
   return Math.max(1, ticks(settings.roundMs / (node.dialled.length - flooding)));
 }
-/** The peer gives its set away. With an empty set on either side the sketch is empty. */
+/** The peer sends a sketch of its set, and empties the set. If either set is empty, the sketch is empty. */
 export function onReqrecon(node: Node, m: Reqrecon): void {
   const link = m.link;
   countMessage(node);
@@ -147,7 +147,7 @@ export function act(): void {
     if (between != 0 && speaks(node)) node.inTicks.round(1 + node.drawBelow(FIRST_ROUND_STREAM, between));
   }
 }
-/** Clocks and rounds go on while a node is down. */
+/** Clocks and rounds continue while a node is down. */
 export function receive(): void {
   retireItems(c, 2);
   for (const m of inbox) {

@@ -47,7 +47,7 @@ describe("two nodes", () => {
     ["dialler", 0, 2000, 2150],
     ["dialled", 1, 5000, 150],
   ] as const)(
-    "from the %s a transaction takes its clock, the wait and three latencies",
+    "from the %s node, a transaction takes one clock interval, the wait and three latencies",
     async (_, origin, clockMs, rest) => {
       const { runTrial } = await executor(pair, 50);
       const times = Array.from(
@@ -55,14 +55,14 @@ describe("two nodes", () => {
         (_, seed) => runTrial(seed, origin).lastInformedTick,
       );
       const mean = times.reduce((sum, time) => sum + time, 0) / times.length;
-      // The mean of so many exponential times errs by 4.1 %.
+      // The mean of this many exponential times has a standard error of 4.1 %.
       expect(Math.abs(mean - rest - clockMs)).toBeLessThan(4 * clockMs * 0.041);
       expect(Math.min(...times)).toBeGreaterThanOrEqual(rest);
     },
   );
 });
 
-it("releases no more than the load limit lets pass, on both backends", async () => {
+it("releases no more than the load limit allows, on both backends", async () => {
   const pair = buildCsr(
     { nodes: 2, sources: Uint32Array.of(0), targets: Uint32Array.of(1) },
     { symmetric: true },
@@ -75,7 +75,7 @@ it("releases no more than the load limit lets pass, on both backends", async () 
   );
   const { series, digest } = wasm!.runTrial(1);
   expect(ts!.runTrial(1).digest).toBe(digest);
-  // Half of the transactions are born at each node; (128 - 28) / 20 s for those of the dialled one.
+  // Each node creates half of the transactions. Those of the dialled node take (128 - 28) / 20 s.
   const all = series.time[series.informed.findIndex((count) => count > 2 - 1e-9)]!;
   expect(Math.abs(all - 5000)).toBeLessThan(1500);
 });
@@ -87,20 +87,20 @@ describe("an overlay", () => {
     const { series } = (await executor(csr, 1)).runTrial(3);
     const { messagesInv, messagesGetdata, messagesTx } = series.measures;
     expect(last(series.informed)).toBe(2200);
-    // A second inv crosses the first on few links.
+    // On a few links, two invs cross each other.
     expect(last(messagesInv)).toBeGreaterThanOrEqual(8);
     expect(last(messagesInv)).toBeLessThan(8.02);
     expect(last(messagesGetdata) * 2200).toBeCloseTo(2199, 6);
     expect(last(messagesTx) * 2200).toBeCloseTo(2199, 6);
   });
 
-  it("spreads a stream whose slots are used again", async () => {
+  it("spreads a stream whose slots are reused", async () => {
     const parameters = { items: 100, activeItems: 64, interval: 700 };
     const { series } = (await executor(csr, 1, { parameters })).runTrial(3);
     expect(last(series.informed)).toBeCloseTo(2200, 6);
   });
 
-  it("dials others when peers are gone", async () => {
+  it("dials other nodes when peers go down", async () => {
     const where = { nodes: 2200, zones: undefined, clock: "event" } as const;
     const isDown = (node: number): boolean => node >= 150 && node < 1150;
     const outages = [{ from: "1 s", first: 150, count: 1000 }];
@@ -124,20 +124,20 @@ describe("an overlay", () => {
     }
   });
 
-  it("asks others when a peer does not answer", async () => {
-    // A third of the nodes go while most invs are on their way.
+  it("asks another peer when a peer does not answer", async () => {
+    // A third of the nodes go down while most invs are in flight.
     const where = { nodes: 2200, zones: undefined, clock: "event" } as const;
     const { environment } = buildEnvironment({ outages: [{ from: "6 s", share: 0.33 }] }, where);
-    // Half of the transactions are born later, at nodes that are up.
+    // Half of the transactions are created later, at nodes that are up.
     const parameters = { items: 8, interval: 1500 };
     const { runTrial } = await executor(csr, 300, { more: { environment }, parameters });
     const ends = Array.from({ length: 6 }, (_, seed) => runTrial(seed + 1));
     for (const { series, stopped } of ends) {
       expect(last(series.informed)).toBe(last(series.live));
-      // Clocks and requests of nodes that are gone do not keep it from ending.
+      // Clocks and requests of nodes that are down do not keep the trial running.
       expect(stopped).toBe("coverage");
     }
-    // Who waited for an answer for a minute got the transaction after that.
+    // A node that waited a minute for an answer got the transaction after that.
     expect(ends.some(({ series }) => last(series.time) > 60_000)).toBe(true);
   });
 });

@@ -39,9 +39,9 @@ const model: Model<Name> = {
     callersLimit: ({ parameters: given }) => reached(given.limitCallers, given),
     buckets: ({ parameters: given }) => (isLimited(given) ? 2 : 0),
   },
-  // What a bucket lacks to be full, the tick at which that was so, and the transactions that it has released.
+  // The tokens that a bucket lacks, the tick at which they were counted, and the transactions that it has released.
   types: { Bucket: { lacks: "u32", since: "u32", released: "Items" } },
-  // One for the dialled peers, one for the callers.
+  // One bucket for the dialled peers, and one for the inbound peers.
   node: { buckets: "Bucket[buckets] scratch" },
 };
 

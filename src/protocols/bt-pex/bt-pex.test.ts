@@ -1,4 +1,4 @@
-/** A swarm finds itself through one peer that each newcomer knows; without the exchange it does not. */
+/** Peer exchange connects a swarm in which each newcomer knows one peer. Without it the swarm stays disconnected. */
 import { describe, expect, it } from "vitest";
 import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
@@ -30,7 +30,7 @@ async function swarm(
 }
 
 describe("newcomers who know two peers each", () => {
-  // The tracker is gone before anybody comes.
+  // The tracker fails before any peer joins.
   const lonely = { trackerLostMs: 1, dhtPeers: 2, unreachable: 0, joinMs: 600_000 };
 
   it("find the swarm by the exchange", async () => {
@@ -40,14 +40,14 @@ describe("newcomers who know two peers each", () => {
     expect(reported.connections).toBeGreaterThan(30);
   });
 
-  it("stay with these when nobody reports others", async () => {
+  it("keep only these peers when no peer reports others", async () => {
     const silent = await swarm(20, { ...lonely, added: 0 });
     expect(silent.connections).toBeLessThan(15);
     expect(silent.messagesPex).toBe(0);
   });
 });
 
-it("keeps to the limit of connections, and fails to dial whom it cannot reach", async () => {
+it("respects the limit of connections, and cannot dial unreachable peers", async () => {
   const { connections, failedDialShare, aloneShare } = await swarm(10, { connections: 20 });
   expect(connections).toBeGreaterThan(14);
   expect(connections).toBeLessThanOrEqual(20);
@@ -87,7 +87,7 @@ describe("libtorrent's rules", () => {
     expect((await swarm(30, untracked, {}, 2)).messagesDial).toBe(3);
   });
 
-  it("accepts only so many peers from one connection", async () => {
+  it("accepts a limited number of addresses from one connection", async () => {
     const few = { ...open, trackerPeers: 2, connections: 100, joinMs: 60_000 };
     const [one, many] = [
       await swarm(2, { ...few, accepted: 1 }, {}, 100),

@@ -13,7 +13,7 @@ const FIRST_MAX = 100;
 /** IPv4 and TCP. */
 const HEADER_BYTES = 40;
 const HOUR_PERIODS = 60;
-/** Parts that merge in time are one: a new leader is known to all after some minutes. */
+/** Steps until merged parts count as one. All peers know a new leader after some minutes. */
 const STEPS_TO_AGREE = 100;
 
 const parameters = {
@@ -74,7 +74,7 @@ const SUMS = ["came", "settled", "dials", "failed", "refused", "named", "common"
 
 const session = {
   isMember: "bool:1",
-  // The timer dialDue runs.
+  // true while the timer dialDue runs.
   isDialling: "bool:1",
   // null once the peer has had enough connections.
   waitsSince: "u32?",
@@ -84,7 +84,7 @@ const session = {
   known: "u32",
   resting: "u32",
   boostsLeft: "u32",
-  // The smallest name in this part of the swarm, and the latest tick at which its peer was there.
+  // The smallest name in this part of the swarm, and the latest tick at which its peer was up.
   leader: "u32",
   leaderAt: "u32",
   reportedAt: "u32",
@@ -242,7 +242,7 @@ export const btPex = defineProtocol({
   },
   timers: ["dialDue", "comes"],
   model,
-  // A peer that will come back in days.
+  // Long enough for a peer that comes back after days.
   timerTicks: () => 4_194_303,
   fields: (settings) => [
     {

@@ -18,9 +18,9 @@ import { lastOf, measure, sums } from "../shared/measure.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { systems } from "./systems.js";
 
-/** Header, cluster name and partitioner of a SYN; of the others not much less. */
+/** Header, cluster name and partitioner of a SYN. The other messages need nearly as much. */
 const MESSAGE_BYTES = 60;
-/** A version is a generation above so many heartbeats. */
+/** A version is generation * GENERATION + heartbeats. */
 const GENERATION = 2 ** 18;
 const STEPS_PER_PERIOD = 10;
 const TALLIES = ["handled", "handledBySeeds", "synBytes", "ackBytes", "ack2Bytes"];
@@ -34,7 +34,7 @@ const model: Model = {
     // The flags above the version: steps/versions.ts.
     Entry: { version: "u32:26", _flags: "u32:6" },
     Entries: "Entry[subjects]",
-    // Endpoints that a node takes for live and for unreachable, and the subjects among the unreachable ones.
+    // Endpoints that a node believes live and unreachable, and the subjects among the unreachable ones.
     View: { live: "f64", unreachable: "f64", noticedShare: "f64", downSubjects: "u32" },
   },
   // When a node last checked phi, and when it last noticed that it had been paused.

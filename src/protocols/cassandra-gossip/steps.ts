@@ -40,7 +40,7 @@ export function start(): void {
   }
 }
 
-/** Gossiper.GossipTask. Verdicts come before the messages, so that one pass over the subjects serves both. */
+/** Gossiper.GossipTask. Verdicts are made before the messages, so that one pass over the subjects serves both. */
 export function onTurn(node: Node): void {
   const time = clock();
   const own = asSubject(node);
@@ -97,7 +97,7 @@ export function onAck2(node: Node, m: Ack2): void {
   applyDeltas(node, m.entries);
 }
 
-/** A newer version is an arrival. After a verdict or a restart the node wants an answer from the subject itself. */
+/** A newer version is an arrival. After a verdict or a restart the node needs an answer from the subject itself. */
 function applyDeltas(node: Node, entries: Entries): void {
   const own = asSubject(node);
   const time = clock();
@@ -122,13 +122,13 @@ export function onEchoReply(node: Node, m: EchoReply): void {
   if (node.heard[m.subject].version > REMOVED) believeUp(node, m.subject);
 }
 
-/** Heartbeats are those of all endpoints. Whole states, of new generations, are only those of the subjects. */
+/** The size counts heartbeats for all endpoints. It counts whole states, of new generations, only for the subjects. */
 function deltaBytes(node: Node, theirs: Entries, deltas: Subjects): f64 {
   if (deltas.isEmpty()) return 0.0;
   const states = countOtherGenerations(node, theirs, deltas);
   return endpointsOf(deltas.count() - states) * settings.heartbeatBytes + states * settings.stateBytes;
 }
-/** Endpoints that so many subjects represent. */
+/** The number of endpoints that this many subjects represent. */
 function endpointsOf(subjects: f64): f64 {
   return (subjects * nodes.length) / sizes.subjects;
 }

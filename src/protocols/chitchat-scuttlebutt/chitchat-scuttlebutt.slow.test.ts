@@ -1,4 +1,4 @@
-/** What Scuttlebutt owes: everybody gets every version in order, whatever a packet holds. */
+/** Scuttlebutt must deliver every version to every node in order, whatever the size of a packet. */
 import { describe, expect, it } from "vitest";
 import {
   completeGraph,
@@ -20,7 +20,7 @@ describe("every version", () => {
     ["in large packets", {}],
     ["in packets of 14 entries, the furthest behind first", { ...TIGHT, order: 0 }],
     ["in packets of 14 entries, all a little", { ...TIGHT, order: 1 }],
-  ])("comes to all nodes %s", async (_, parameters) => {
+  ])("reaches all nodes %s", async (_, parameters) => {
     const { informed, measures } = await runTrial({ parameters });
     expect(last(informed)).toBe(300);
     expect(last(measures.versionsBehindMean)).toBe(0);
@@ -30,7 +30,7 @@ describe("every version", () => {
     expect(last(entriesPerNode) - last(wastedPerNode)).toBeCloseTo(lacking, 6);
   });
 
-  it("comes through loss and a partition", async () => {
+  it("arrives despite loss and a partition", async () => {
     const environment = { partitions: [{ from: 0, until: 60, share: 0.5 }] };
     const { measures } = await runTrial({ lossRatio: 0.3, environment });
     expect(measures.pairsBehindShare![55]).toBeGreaterThan(0.4);
@@ -42,7 +42,7 @@ describe("phi", () => {
   const crash = { outages: [{ from: 60, first: 0 }] };
   const settings = { parameters: { writeRounds: 1000 }, environment: crash, maxRounds: 100 };
 
-  it("exceeds the threshold after so many mean intervals, and nobody errs before", async () => {
+  it("exceeds the threshold after the expected number of mean intervals, with no false alarm before", async () => {
     for (const threshold of [6, 8, 12]) {
       const { measures } = await runTrial({
         ...settings,
@@ -50,7 +50,7 @@ describe("phi", () => {
       });
       const first = measures.subjectsNoticed!.indexOf(1) - measures.subjectsDown!.indexOf(1);
       const all = measures.subjectsKnownByAll!.indexOf(1) - measures.subjectsDown!.indexOf(1);
-      // A heartbeat a round, but a node does not hear of each: means lie above one.
+      // There is one heartbeat in a round, but a node misses some, so the mean interval is above one.
       const mean = measures.meanInterval![55]!;
       expect(mean).toBeGreaterThan(0.99);
       expect(mean).toBeLessThan(1.8);
@@ -60,7 +60,7 @@ describe("phi", () => {
     }
   });
 
-  it("takes nodes on the other side of a cut for dead, and takes it back", async () => {
+  it("marks the nodes beyond a partition as dead, and later as alive again", async () => {
     const environment = { partitions: [{ from: 40, until: 70, share: 0.5 }] };
     const { measures } = await runTrial({ ...settings, environment });
     expect(measures.falseBeliefs![69]).toBe(16 * 150);
@@ -94,7 +94,7 @@ describe("heartbeats on a clock", () => {
     return trial(1).series.measures;
   };
 
-  it("grow with every message received, so that they come more often than once a round", async () => {
+  it("grow with every message received, so they arrive more often than once a round", async () => {
     const measures = await watch({ outages: [{ from: "300 s", first: 0 }] }, 320);
     const seconds = (name: string) => (measures[name]!.indexOf(1) - 3000) / 10;
     // 0.68 s by a simulation of the exchange alone; 1.05 s with one heartbeat a round, and then 8 to 11 s to convict.
@@ -108,7 +108,7 @@ describe("heartbeats on a clock", () => {
   it("convict nodes that stop for 6 s", async () => {
     const stop = { from: "300 s", until: "306 s", first: 0, effect: "paused" } as const;
     const { falseAlarms, falseBeliefs } = await watch({ outages: [stop] }, 320);
-    // The node stands for itself alone, so its weight is 16 writers in 100 nodes.
+    // The node represents only itself, so its weight is 16 writers in 100 nodes.
     expect(last(falseAlarms) / (16 / 100)).toBeGreaterThan(10);
     expect(last(falseBeliefs)).toBe(0);
   });
@@ -186,7 +186,7 @@ describe("a deleted key", () => {
     expect(await zombies(5, 0)).toEqual([0, 0]);
   });
 
-  it("stays where a partition outlived the tombstone", async () => {
+  it("stays when a partition lasted longer than the tombstone", async () => {
     // Half of the writers are on the other side; each deleted a key in every round, and after some rounds
     // only keys that were written since: 19 versions are 4.75 rounds, with one tombstone in each.
     const [keys, resets] = await zombies(30, 0);
@@ -195,13 +195,13 @@ describe("a deleted key", () => {
     expect(resets).toBe(0);
   });
 
-  it("is gone there too when such nodes are reset, as chitchat does", async () => {
+  it("is removed in that case too when such nodes are reset, as in chitchat", async () => {
     const [keys, resets] = await zombies(30, 1);
     expect(keys).toBe(0);
     expect(resets).toBeGreaterThanOrEqual(4);
   });
 
-  it("is none where every version would delete one", async () => {
+  it("does not occur when every version would be a deletion", async () => {
     const [all, none] = await Promise.all(
       [1, 0].map((deleteEvery) =>
         runTrial({

@@ -107,7 +107,7 @@ const model: Model<Name> = {
       Math.floor(given.writesPerRound * given.writeRounds) + 1,
     digestBytes: (settings) => Math.min(digestBytes(settings), 2 ** 31),
     entriesAlone: ({ parameters: given }) => Math.floor(given.packetBytes / given.entryBytes),
-    // The entries of a SYN-ACK share the datagram with the digest, as long as that fits itself.
+    // The entries of a SYN-ACK share the datagram with the digest, as long as the digest itself fits.
     entriesBesideDigest(settings) {
       const given = settings.parameters;
       const left = UDP_BYTES_MAX - digestBytes(settings);
@@ -116,12 +116,12 @@ const model: Model<Name> = {
     deleters: ({ parameters: given }) => (given.deleteEvery > 1 ? given.writers : 0),
   },
   types: {
-    // So many entries of a writer, up to the version `last`.
+    // `count` entries of a writer, up to the version `last`.
     Run: { last: "u16", count: "u16" },
     // The result of the kernel gapsBelow.
     Gaps: { sum: "u32", count: "u32", widest: "u32" },
   },
-  // Of each writer: the version that a node has, and the deleted keys that it still has.
+  // For each writer: the version that a node has, and the deleted keys that it still has.
   node: { versions: "u16[subjects] ahead", zombies: "u16[deleters]" },
   tallies: arrivalTallies(TALLIES),
   scratch: {
@@ -185,7 +185,7 @@ const arrivals = arrivalMeasures({
     const values = (name: string): readonly number[] => series[name] ?? [];
     const behind = values("versionsBehindMean");
     return {
-      // A rate by hour would need the length of a step, which on a round clock is another.
+      // A rate per hour would need the length of a step, which differs on a round clock.
       falseDownsPerPairHour: null,
       versionsBehindMean: behind.reduce((sum, v) => sum + v, 0) / Math.max(1, behind.length),
       versionsBehindMax: values("versionsBehindMax").reduce((most, v) => Math.max(most, v), 0),
@@ -197,7 +197,7 @@ const arrivals = arrivalMeasures({
     };
   },
 });
-/** Coverage is of versions, not of beliefs. */
+/** Coverage counts versions, not beliefs. */
 const measures: Measures = {
   ...arrivals,
   covered: arrivals.cells.findIndex(({ name }) => name === "covered"),

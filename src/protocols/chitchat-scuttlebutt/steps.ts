@@ -1,5 +1,5 @@
 /**
- * Scuttlebutt reconciliation as chitchat has it: every node writes only its own keys, so one version for each writer
+ * Scuttlebutt reconciliation as in chitchat: every node writes only its own keys, so one version for each writer
  * describes the data of a node. A node sends its digest (SYN). The peer answers with its own digest and the entries
  * that the caller lacks (SYN-ACK), and gets those that it lacks itself (ACK). Packets have a limited size.
  * steps/heartbeats.ts has the failure detector, and steps/tombstones.ts the deleted keys.
@@ -17,7 +17,7 @@ import { deletes, missDeletions, writtenBy } from "./steps/tombstones";
 
 export { measure } from "./steps/measure";
 
-/** Purposes of random numbers: whether to call a dead node, a seed; with 1 added which one. */
+/** Purposes of random numbers: whether to call a dead node, and a seed. The purpose plus 1 chooses which one. */
 const DEAD_STREAM = 0xf3000000;
 const SEED_STREAM = 0xf3000002;
 
@@ -45,7 +45,7 @@ export function onTurn(node: Node): void {
   if (settings.seeds > 0 && (!hasMetSeed || live < settings.seeds)) callSeed(node, live);
 }
 
-/** With these calls two sides that have given each other up meet again. */
+/** These calls reconnect two sides that believe each other dead. */
 function callDead(node: Node, dead: u32): void {
   let index = pick(c, DEAD_STREAM | 1, node, dead);
   for (const writer of node.downs) {
@@ -97,7 +97,7 @@ function addDigest(m: Syn, node: Node): void {
   writeVersions(m.beats, node.heard, sizes.subjects);
 }
 
-/** Takes the entries that follow on those of the node. After a gap the entries before it would be lost. */
+/** Takes only entries that directly follow the node's version. After a gap, the entries in the gap would be lost. */
 function applyDelta(node: Node, m: Syn): void {
   if (m.entries == 0) return;
   const versions = node.versions;

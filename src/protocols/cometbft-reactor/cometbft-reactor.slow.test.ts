@@ -1,4 +1,4 @@
-/** CometBFT: what a flush wait costs, and one decision for each height under faults; a broken rule must break that. */
+/** CometBFT: the cost of the flush wait, and one decision for each height under faults. A broken rule must break that law. */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { withBrokenRule } from "../../../test/broken-rules.js";
@@ -38,13 +38,13 @@ describe("a block", () => {
         return last(trial, "precommitTicksMean");
       }),
     );
-    // Two or three links for the block, as many for the prevotes.
+    // The block crosses two or three links, and so do the prevotes.
     expect(precommitMs[1]! - precommitMs[0]!).toBeGreaterThan(3 * 90);
   });
 });
 
 describe("a node that is behind", () => {
-  it("gets each stored block at once, so it catches up with a chain that goes on", async () => {
+  it("gets each stored block at once, so it catches up with a growing chain", async () => {
     const outages = [{ from: "100 ms", until: "10 s", first: 9, state: "kept" as const }];
     const setting = await options(10, 10, { validators: 4, heights: 12 }, { outages });
     const trial = (await inlineExecutor("wasm", setting)).runTrial(1);
@@ -56,7 +56,7 @@ describe("a node that is behind", () => {
 });
 
 describe("the largest block, of 31 parts", () => {
-  it("is decided on both backends alike", async () => {
+  it("is decided with the same result on both backends", async () => {
     const setting = await options(20, 1, { validators: 10, heights: 2, blockBytes: 2_000_000 });
     const [wasm, ts] = [await inlineExecutor("wasm", setting), await inlineExecutor("ts", setting)];
     const trial = wasm.runTrial(1);
@@ -93,7 +93,7 @@ describe("one decision for each height", () => {
     }
   });
 
-  it("is broken when half of the validators are taken for two thirds", async () => {
+  it("is broken when the quorum is half of the validators, not two thirds", async () => {
     const runBroken = await withBrokenRule({
       file: "cometbft-reactor/steps/rounds.ts",
       rule: "3 * votes > 2 * sizes.voters",
@@ -107,8 +107,8 @@ describe("one decision for each height", () => {
   });
 
   /**
-   * Validator 0 proposes, stands still while 2 and 3 precommit, and is cut off as it hears that: it alone decides. Validator 1
-   * was down. It has no proof of those votes, and proposes another block in the next round.
+   * Validator 0 proposes, is paused while 2 and 3 precommit, and is cut off when it receives their votes. So only it decides.
+   * Validator 1 was down. It has no proof of those votes, and proposes another block in the next round.
    */
   const alone = (): Promise<InlineOptions> => {
     const outages = [
@@ -123,7 +123,7 @@ describe("one decision for each height", () => {
     return options(4, 10, parameters, { outages, partitions });
   };
 
-  it("needs the lock: who precommitted a block prevotes for no other", async () => {
+  it("needs the lock: a validator that precommitted a block prevotes for no other block", async () => {
     const setting = await alone();
     const trial = (await inlineExecutor("wasm", setting)).runTrial(1);
     expect(trial.stopped).toBe("coverage");

@@ -13,7 +13,7 @@ import { systems } from "./systems.js";
 const PART_BYTES = 65_536;
 const PERIOD_MS = 1000;
 const STEPS = ["new height", "propose", "prevote", "precommit"] as const;
-/** NewRoundStep, and what frames a message. */
+/** The size of NewRoundStep with the framing of a message. */
 const SHORT_BYTES = 20;
 
 const parameters = {
@@ -120,7 +120,7 @@ const model: Model<Name> = {
     Height: { proposedAt: "u32?", content: "u32" },
   },
   node: {
-    // A content is a number above 0, and 0 is none. A node logs all of this before it acts on it.
+    // A block's content is a number above 0, and 0 means no block. A node logs all of this before it acts on it.
     rows: {
       height: "u32 durable",
       round: "u32",
@@ -131,7 +131,7 @@ const model: Model<Name> = {
       lockedRound: "u32?",
       // The last content that had enough prevotes.
       valid: "u32",
-      // A notice waits for the flush, and announces so many votes.
+      // true while a notice waits for the flush. The next field counts the votes that it announces.
       isFlushing: "bool",
       newVotes: "u32",
       // The steps whose timeout has started.
@@ -198,7 +198,7 @@ export const cometbftReactor = defineProtocol({
   choosesPeers: false,
   rests: () => true,
   timing: {
-    // Three rounds that each wait for all their timeouts.
+    // Long enough for three rounds that each wait for all their timeouts.
     settles: ({ parameters: given, periodMs }) =>
       (3 * (given.timeoutPropose + 2 * given.timeoutVotes + given.timeoutCommit)) / periodMs,
     work: {

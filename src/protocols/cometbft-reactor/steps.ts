@@ -17,7 +17,7 @@ export { onPart, onProposal, onStored } from "./steps/blocks";
 export { onState } from "./steps/peers";
 export { onVotes } from "./steps/votes";
 
-/** Timers also end while their node is down, so that its loops go on when it returns. */
+/** Timers also expire while their node is down, so that its loops continue when it returns. */
 export function receive(): void {
   for (const m of inbox) {
     if (m.kind == Kind.dataTurn) onDataTurn(m.to, m as DataTurn);

@@ -1,4 +1,4 @@
-/** What a configuration owes its nodes: everybody gets it whole, canaries first, and a bad one goes away. */
+/** A configuration must reach every node completely, canaries first, and a bad one must be rolled back. */
 import { describe, expect, it } from "vitest";
 import { runRounds, type RoundsSetting } from "../../../bench/inline-trial.js";
 
@@ -13,11 +13,11 @@ describe("a change", () => {
     ["pushed", PUSH],
     ["exchanged", EXCHANGE],
     ["exchanged in chunks", { ...EXCHANGE, chunks: 16, chunksPerMessage: 3 }],
-  ])("comes to all nodes when it is %s", async (_, parameters) => {
+  ])("reaches all nodes when it is %s", async (_, parameters) => {
     const { informed, measures } = await runTrial({ parameters });
     expect(last(informed)).toBe(500);
     expect(last(measures.behindShare)).toBe(0);
-    // Nobody can have it without one payload each, but the writer.
+    // Each node except the writer needs at least one payload.
     expect(last(measures.payloadsPerNode)).toBeGreaterThanOrEqual(499 / 500);
   });
 
@@ -28,16 +28,16 @@ describe("a change", () => {
     expect(last(pushed.measures.payloadsPerNode)).toBeGreaterThan(5);
   });
 
-  it("is not in force before all its chunks are there", async () => {
+  it("is not applied before all its chunks have arrived", async () => {
     const nodes = 40;
     const chunked = { ...EXCHANGE, chunks: 32, chunksPerMessage: 1 };
     const { informed, measures } = await runTrial({ nodes, parameters: chunked });
-    // A node receives at most a few chunks a round: 32 take at least some rounds.
+    // A node receives only a few chunks in a round, so 32 chunks take several rounds.
     expect(informed.findIndex((count) => count > 1)).toBeGreaterThan(5);
     expect(last(measures.payloadsPerNode)).toBeGreaterThanOrEqual((nodes - 1) / nodes);
   });
 
-  it("comes through loss and a partition", async () => {
+  it("arrives despite loss and a partition", async () => {
     const environment = { partitions: [{ from: 0, until: 30, share: 0.5 }] };
     const { measures } = await runTrial({ lossRatio: 0.3, environment, parameters: EXCHANGE });
     expect(measures.behindShare![25]).toBeGreaterThan(0.3);
@@ -48,18 +48,18 @@ describe("a change", () => {
 describe("changes one after the other", () => {
   const stream = { ...EXCHANGE, changes: 5, changeRounds: 20 };
 
-  it("leave no node more than one version behind when each has its time", async () => {
+  it("leave no node more than one version behind when there is enough time between them", async () => {
     const { measures } = await runTrial({ parameters: stream });
     expect(last(measures.behindShare)).toBe(0);
     expect(Math.max(...measures.versionSkew!)).toBe(1);
   });
 
-  it("leave those who are cut off behind, and two writers split versions", async () => {
+  it("leave nodes behind that are cut off, and two writers create different versions", async () => {
     const environment = { partitions: [{ from: 5, until: 90, share: 0.5 }] };
     const cut = await runTrial({ parameters: stream, environment });
     expect(Math.max(...cut.measures.versionSkew!)).toBeGreaterThanOrEqual(3);
     expect(last(cut.measures.behindShare)).toBe(0);
-    // With a writer on either side both go on, and the greater number wins in the end.
+    // With a writer on each side both sides continue, and the greater number wins in the end.
     const both = await runTrial({ parameters: { ...stream, writers: 2 }, environment });
     expect(Math.max(...both.measures.versionSkew!)).toBeLessThan(
       Math.max(...cut.measures.versionSkew!),
@@ -71,7 +71,7 @@ describe("changes one after the other", () => {
 describe("a bad change", () => {
   const bad = { ...EXCHANGE, badChange: 1, canaryRounds: 25 };
 
-  it("reaches canaries only, and goes away", async () => {
+  it("reaches only the canaries, and is rolled back", async () => {
     const { measures } = await runTrial({ parameters: { ...bad, canaryShare: 0.1 } });
     const most = Math.max(...measures.onBadNodes!);
     // A tenth of 500, with a binomial standard deviation of 6.7.
@@ -80,7 +80,7 @@ describe("a bad change", () => {
     expect(last(measures.onBadNodes)).toBe(0);
   });
 
-  it("reaches everybody when there are no canaries, and goes away as fast as it came", async () => {
+  it("reaches all nodes when there are no canaries, and is rolled back as fast as it spread", async () => {
     const { measures } = await runTrial({ parameters: bad });
     const counts = measures.onBadNodes!;
     expect(Math.max(...counts)).toBe(500);

@@ -152,7 +152,8 @@ export const configSpread = defineProtocol({
     sizes: {
       chunkBytes: ({ parameters: given }) => Math.ceil(given.payloadBytes / given.chunks),
     },
-    // The newest revision heard of, the chunks held of it, the revision in force, and since which tick + 1.
+    // The newest known revision, the chunks of it that the node holds, the running revision, and the tick + 1 since
+    // which it runs.
     node: { rows: { newest: "u32", held: "u32", running: "u32", runningSince: "u32" } },
     tallies: { tallies: { chunks: "f64", wasted: "f64" } },
     messages: {

@@ -19,13 +19,16 @@ export function act(): void {
   for (const node of actors) onTurn(node);
 }
 
-/** A writer has its own revision whole. While it is down it publishes nothing. */
+/** A writer has all chunks of its own revision. While it is down it publishes nothing. */
 function publish(revision: u32): void {
   const writer = nodes[((changeOf(revision) - 1) % settings.writers) * Math.floor(nodes.length / settings.writers)];
   if (shard.has(writer) && writer.isUp) take(writer, revision, allChunks());
 }
 
-/** A node calls its peers: with the payload while that is new to it, or always with what it has. */
+/**
+ * A node calls its peers. With push it sends the payload while that is new. Otherwise it always sends a list of its
+ * chunks.
+ */
 export function onTurn(node: Node): void {
   const revision = node.newest;
   const held = node.held;
@@ -37,7 +40,7 @@ export function onTurn(node: Node): void {
   }
 }
 
-/** Whether a node took its revision within its active rounds. */
+/** Whether the node received its revision recently enough to push it. */
 function isSpreading(node: Node): bool {
   if (node.running == 0 || node.running != node.newest) return false;
   return now + 1 - node.runningSince < settings.activeRounds * period;
@@ -51,7 +54,7 @@ export function onChunks(node: Node, m: Push): void {
   onPush(node, m);
 }
 
-/** The called node answers in any case, with the chunks that the caller lacks. */
+/** The called node always answers, with the chunks that the caller lacks. */
 export function onSyn(node: Node, m: Push): void {
   take(node, m.revision, 0);
   const chunks = chunksFor(node, m);

@@ -1,4 +1,4 @@
-/** Nodes are found by gossip: in two hops where groups know each other, in more over ever nearer contacts. */
+/** Lookups by gossip take two hops with groups whose members know each other, and more hops over ever closer contacts. */
 import { expect, it } from "vitest";
 import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
@@ -24,7 +24,7 @@ async function locate(
   return Object.fromEntries(Object.entries(measures).map(([name, all]) => [name, all.at(-1)!]));
 }
 
-it("finds nodes in two hops where they know all of their group, else in more", async () => {
+it("finds nodes in two hops when nodes know their whole group, and otherwise in more", async () => {
   const [contacts, groups] = [await locate(0), await locate(GROUPS)];
   expect(contacts.success).toBeGreaterThan(0.97);
   expect(groups.success).toBeGreaterThan(0.97);
@@ -33,7 +33,7 @@ it("finds nodes in two hops where they know all of their group, else in more", a
   expect(contacts.contacts).toBeLessThan(groups.contacts!);
 });
 
-it("still names nodes that have just gone, and finds the others", async () => {
+it("still returns nodes that have just gone down, and finds the others", async () => {
   const crash: EnvironmentSpec = { outages: [{ from: "95000 ms", share: 0.3 }] };
   const { staleShare, success, silentShare } = await locate(GROUPS, crash);
   expect(staleShare).toBeGreaterThan(0.3);

@@ -10,7 +10,7 @@ import { growingWork } from "../shared/work.js";
 
 const HEADER_BYTES = 28;
 const PERIOD_MS = 2000;
-/** Time after the last lookup has begun in which it ends. */
+/** The time that the last lookup gets to finish. */
 const REST_MS = 30_000;
 
 const parameters = {
@@ -45,7 +45,7 @@ const parameters = {
 type Name = keyof typeof parameters;
 
 const SUMS = ["begun", "found", "hopSum", "absent", "stale", "silent", "asked", "upkeepBytes"];
-/** The last counts longer ways too. */
+/** The last bin also counts longer paths. */
 const HOPS = 16;
 const hopCells = Array.from({ length: HOPS }, (_, hop) => `hops${hop + 1}`);
 

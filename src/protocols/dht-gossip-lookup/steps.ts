@@ -19,7 +19,7 @@ export { onSwap, onSwapped } from "./steps/swap";
 /** A lookup with more hops is dropped. */
 const HOPS_MAX: u32 = 64;
 const QUERY_BYTES: u32 = 60;
-/** The table of one node in so many is measured. */
+/** The table of one in this many nodes is measured. */
 const SAMPLED: u32 = 32;
 const ASKER: u32 = 0x80000002;
 const TARGET: u32 = 0x80000003;

@@ -1,4 +1,7 @@
-/** Blocks in turn: handovers, links that prune themselves, elections, and one final block for each height under faults. */
+/**
+ * Producers make blocks in turn: handovers, pruning of links, elections, and one final block for each height under
+ * faults.
+ */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
@@ -45,7 +48,7 @@ async function runTrial(
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 
 describe("a handover", () => {
-  it("makes a fork where blocks take longer than the offset, and only there", async () => {
+  it("makes a fork exactly when blocks take longer than the offset", async () => {
     const near = await runTrial(60, 50, { slots: 120 });
     expect([last(near, "handoverForks"), last(near, "missedSlots")]).toEqual([0, 0]);
     const far = await runTrial(60, 400, { slots: 120, producerLinks: 0 });
@@ -68,12 +71,12 @@ describe("a producer that restarts", () => {
     expect(last(await runTrial(10, 10, alone, spec), "height")).toBe(20);
   });
 
-  it("goes on from the chain on its disk with stale production", async () => {
+  it("continues from the chain on its disk with stale production", async () => {
     const trial = await runTrial(10, 10, { ...alone, staleProduction: 1 }, spec);
     expect([last(trial, "height"), last(trial, "missedSlots")]).toEqual([57, 3]);
   });
 
-  it("takes its next turn when the others have gone on", async () => {
+  it("takes its next turn when the others have continued", async () => {
     const trial = await runTrial(10, 10, { producers: 4, slots: 96 }, spec);
     expect([last(trial, "height"), last(trial, "missedSlots")]).toEqual([96, 0]);
   });
@@ -97,7 +100,8 @@ describe("votes for blocks", () => {
   });
 
   it("stay weak after a change of branch, until a block claims one of the new branch", async () => {
-    // Two producers change the branch. A block needs 105 ms and a vote 100 ms, so slots of 50 ms claim late.
+    // Two producers change the branch. A block needs 105 ms and a vote 100 ms, so with slots of 50 ms the claim comes
+    // late.
     const spec = { partitions: [{ from: "1 s", until: "4 s", share: 0.5 }] };
     const rules = { finality: 1, producers: 4, slotTime: 50, offset: 300, slots: 200 };
     expect(last(await runTrial(4, 100, rules), "weakVotes")).toBe(0);
@@ -109,7 +113,7 @@ describe("votes for blocks", () => {
 
 describe("an offset", () => {
   const turn = { repetitions: 3, slotTime: 100, slots: 30 };
-  it("may be a whole turn, on both backends alike", async () => {
+  it("may be a whole turn, with the same result on both backends", async () => {
     const setting = await options(60, 10, { ...turn, offset: 300 });
     const [wasm, ts] = [await inlineExecutor("wasm", setting), await inlineExecutor("ts", setting)];
     const trial = wasm.runTrial(1);
@@ -127,13 +131,13 @@ describe("an offset", () => {
 describe("slow checks", () => {
   it("keep all blocks that wait", async () => {
     const trial = await runTrial(60, 10, { slots: 500, slotTime: 100, validation: 5000 });
-    // Producers that hear nothing of each other reach a height of 36.
+    // Producers that get no blocks from each other reach a height of 36.
     expect(last(trial, "height")).toBeGreaterThan(36);
   });
 });
 
 describe("links", () => {
-  it("prune themselves: most blocks come once", async () => {
+  it("are pruned, so most blocks arrive once", async () => {
     const pruned = await runTrial(100, 10, { slots: 240 });
     const whole = await runTrial(100, 10, { slots: 240, nacks: 0 });
     expect(last(whole, "duplicateShare")).toBeGreaterThan(0.75);

@@ -10,7 +10,7 @@ import { measure, sums } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 
 const BLOCK_WORDS = 12;
-/** A header and its signature; a notice, a refusal, a request. */
+/** The size of a header with its signature, and of a notice, a refusal or a request. */
 const HEADER_BYTES = 200;
 const CONTROL_BYTES = 41;
 
@@ -163,7 +163,7 @@ const measures: Measures = {
   summary: lastValues(named),
 };
 
-/** Producers at first, and those who may replace them. */
+/** The number of candidates: the initial producers, and those that may replace them. */
 const candidatesOf = (nodes: number, { producers, elections }: Parameters<Name>): number =>
   Math.min(nodes, producers + elections);
 
@@ -221,7 +221,7 @@ const model: Model<Name> = {
       votes: "BlockVotes[votedBlocks]",
     },
   },
-  // Blocks in a row that the peer had already.
+  // The number of consecutive blocks that the peer had already.
   link: { nacks: "u32:3", hadLast: "bool:1" },
   firstShard: {
     chain: "Block[blocks] scratch",
@@ -300,7 +300,7 @@ export const dposBlocks = defineProtocol({
   roles,
   knows: ({ row, value }) => {
     const head = row("rows")[0]! * BLOCK_WORDS;
-    // Of a block its height, and up to where the chain is final.
+    // Shows the height of the node's newest block, and the height up to which the chain is final.
     return {
       height: value("chain", head + 1),
       final: value("chain", head + 6),

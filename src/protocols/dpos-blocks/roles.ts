@@ -1,13 +1,13 @@
 /** Roles that a fault may name, by the schedule of the newest block that each node has. */
 import type { Roles, RoleState } from "../protocol.js";
 
-/** Ids from one candidate to the next. The first 1024 nodes share a shard. */
+/** The distance between the ids of two candidates. The first 1024 nodes share a shard. */
 export function spacingOf({ nodes, parameters }: Pick<RoleState, "nodes" | "parameters">): number {
   const candidates = Math.min(nodes, parameters["producers"]! + parameters["elections"]!);
   return parameters["spread"] === 1 ? Math.floor(Math.min(nodes, 1024) / candidates) : 1;
 }
 
-/** Whether the node has a turn. Elections replace the producers one place after the other. */
+/** Whether the node has this turn. Elections replace the producers one position after the other. */
 function hasTurn(state: RoleState, turn: number): boolean {
   const producers = Math.min(state.nodes, state.parameters["producers"]!);
   const place = turn % producers;

@@ -1,4 +1,4 @@
-/** What the store owes its clients: quorums that overlap, hints that come home, replicas that agree in the end. */
+/** The store's guarantees: quorums overlap, hints reach their home nodes, and replicas agree in the end. */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
@@ -62,7 +62,7 @@ const CUT: EnvironmentSpec = { partitions: [{ from: "10 s", until: "40 s", share
 const CRASH: EnvironmentSpec = { outages: [{ from: "10 s", until: "40 s", share: 0.1 }] };
 
 describe("quorums", () => {
-  it("that overlap never read less than what was acknowledged", async () => {
+  it("that overlap always read every acknowledged write", async () => {
     for (const [readQuorum, writeQuorum] of [
       [2, 2],
       [1, 3],
@@ -78,7 +78,7 @@ describe("quorums", () => {
   });
 
   it("lose nothing to lost packets, and wait for TCP to send them again", async () => {
-    // A call and its answer: 20 ms, and for each 200 ms (p + 2 p^2 + 4 p^3) in the mean.
+    // A call and its answer take 20 ms, and loss adds a mean of 200 ms (p + 2 p^2 + 4 p^3) to each.
     const parameters = { replicas: 2, readQuorum: 2, writeShare: 0, requestTimeout: 900 };
     const { reads, readTicks } = await runTrial({ seconds: 60, parameters, lossRatio: 0.02 });
     const resent = 200 * (0.02 + 0.0008 + 0.000032);
@@ -87,7 +87,7 @@ describe("quorums", () => {
     expect(Math.abs((TICK_MS * last(readTicks)) / last(reads) - 20 - 2 * resent)).toBeLessThan(1.6);
   });
 
-  it("are checked with random timers, too, where no phases are known", async () => {
+  it("are also checked with random timers, which have no fixed phases", async () => {
     const { reads, hintsStored } = await runTrial({
       seconds: 20,
       timer: "fresh",
@@ -97,7 +97,7 @@ describe("quorums", () => {
     expect(last(hintsStored)).toBeGreaterThan(0);
   });
 
-  it("that do not overlap read old versions, by as much as messages take", async () => {
+  it("that do not overlap read old versions while the writes are in flight", async () => {
     // A write reaches the others 10 ms after it was acknowledged; a key is written 0.08 times a second.
     const parameters = { readQuorum: 1, writeQuorum: 1, activeKeys: 1, tokens: 1, writeShare: 1 };
     const near = await runTrial({ seconds: 60, parameters });
@@ -116,7 +116,7 @@ describe("quorums", () => {
 });
 
 describe("homes that are down", () => {
-  it("get what they missed from hints", async () => {
+  it("get the missed writes from hints", async () => {
     const { hintsStored, hintsDelivered, hintsLost, hintsHeld, informed, failedWrites, writes } =
       await runTrial({
         seconds: 80,
@@ -132,7 +132,7 @@ describe("homes that are down", () => {
     expect(last(failedWrites) / last(writes)).toBeLessThan(0.01);
   });
 
-  it("get it from nobody when no hints are stored and nothing compares replicas", async () => {
+  it("never get them without hints and without anti-entropy", async () => {
     const parameters = { hints: 0, repair: 0, readRepair: 0, tokens: 16, activeKeys: 4 };
     const without = await runTrial({ seconds: 80, environment: CRASH, parameters });
     const repaired = await runTrial({
@@ -140,13 +140,13 @@ describe("homes that are down", () => {
       environment: CRASH,
       parameters: { ...parameters, repair: 2, syncInterval: 1000 },
     });
-    // A step looks at one range of a node in each of eight: so the mean is more exact than the last value.
+    // Only one step in eight inspects a range of a node, so the mean is more exact than the last value.
     expect(meanOfLast(100, without.informed)).toBeLessThan(197);
     expect(meanOfLast(100, repaired.informed)).toBeGreaterThan(199);
     expect(last(repaired.repairedKeys)).toBeGreaterThan(0);
   });
 
-  it("lose the hints that a substitute keeps when that crashes and forgets", async () => {
+  it("lose their hints when the substitute crashes and loses its state", async () => {
     const environment: EnvironmentSpec = {
       outages: [
         { from: "10 s", until: "60 s", share: 0.1 },
@@ -193,19 +193,19 @@ describe("anti-entropy", () => {
   });
 
   it("costs 1.9 kB of hashes to find one key by a tree of depth 15", async () => {
-    // A range has one recent key, so a walk finds one; its leaf holds one other on average.
+    // A range has one recent key, so a walk finds one; its leaf holds one other key on average.
     const tree = { repair: 2, activeKeys: 1, valueBytes: 0, leafBits: 15, keysPerRange: 32_768 };
     const { syncBytes, syncs, streamedKeys, repairedKeys } = await runTrial({
       seconds: 90,
       environment: CRASH,
       parameters: { ...parameters, ...tree },
     });
-    // Both roots in each comparison; the streamed keys with their versions from both sides; the rest is hashes.
+    // Each comparison sends both roots, and both sides stream keys with their versions. The rest is hashes.
     const roots = last(syncs) * 2 * 32;
     const walks = (last(syncBytes) - roots - last(streamedKeys) * 2 * 32) / (15 * 2 * 2 * 32);
     expect(Number.isInteger(walks)).toBe(true);
     expect(walks).toBeGreaterThan(20);
-    // A walk repairs one side or both, or none where the caller had the key meanwhile.
+    // A walk repairs one side or both, or neither if the caller got the key meanwhile.
     expect(last(repairedKeys)).toBeGreaterThan(walks / 2);
     expect(last(repairedKeys)).toBeLessThanOrEqual(2 * walks);
     expect(Math.abs(last(streamedKeys) / walks - 2)).toBeLessThan(4 / Math.sqrt(walks));
@@ -222,7 +222,7 @@ describe("anti-entropy", () => {
 });
 
 describe("removals", () => {
-  it("spread to all by gossip, move ranges, and the new homes get their keys", async () => {
+  it("spread to all nodes by gossip, move ranges, and give the new homes their keys", async () => {
     const parameters = { removals: 4, removeAt: 20_000, syncInterval: 1000, treeRebuild: 3000 };
     const figures = await runTrial({ seconds: 120, parameters });
     const { changesKnownShare, treesRebuilt, informed, movedShare } = figures;
@@ -254,7 +254,7 @@ describe("a node that joins", () => {
   const NODES = 200;
   const parameters = { joins: 1, joinAt: 20_000, treeRebuild: 3000, repair: 0, readRepair: 0 };
 
-  it("takes over 1 / (n + 1) of the keys, whose bytes come from those who held them", async () => {
+  it("takes over 1 / (n + 1) of the keys, whose bytes come from their previous homes", async () => {
     const { series } = await trialOf({ seconds: 60, parameters });
     const { movedShare, changesKnownShare, reads } = series.measures;
     expect(movedShare![stepOf(19)]).toBe(0);
@@ -270,7 +270,7 @@ describe("a node that joins", () => {
     expect(last(reads)).toBeGreaterThan(10_000);
   });
 
-  it("has every write once the ranges have come, and not before", async () => {
+  it("has every write once the ranges have arrived, and not before", async () => {
     const late = { ...parameters, joins: 8, writeShare: 0.2, handoverTime: 15_000 };
     const { informed, stale } = await runTrial({ seconds: 100, parameters: late });
     expect(Math.min(...informed!.slice(stepOf(10), stepOf(20)))).toBe(NODES);
@@ -281,7 +281,7 @@ describe("a node that joins", () => {
     expect(last(stale)).toBe(stale![stepOf(60)]);
   });
 
-  it("gets its ranges over the links between data centres, where these are counted", async () => {
+  it("gets its ranges over the links between data centres, and these bytes are counted", async () => {
     const { series } = await trialOf({ seconds: 30, parameters, zones: { dcs: 2, racks: 1 } });
     const sum = (counts: readonly number[]): number => counts.reduce((all, n) => all + n, 0);
     // Messages have a fixed size besides.
@@ -289,7 +289,7 @@ describe("a node that joins", () => {
     expect(sum(series.crossDcBytes)).toBeGreaterThan(4 * 65_536 * 1032 - 1);
   });
 
-  it("leaves the same bytes on both backends, while others leave", async () => {
+  it("gives the same bytes on both backends, while other nodes leave", async () => {
     const options = {
       protocol: "dynamo-kv",
       nodes: 60,

@@ -1,4 +1,4 @@
-/** The ring without a table: every place has one owner, every node its tokens, neighbours are distinct. */
+/** The ring without a table: every position has one owner, every node has its tokens, and neighbours are distinct. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { NODES, SEED } from "../../../assembly/runtime/context.js";
@@ -27,7 +27,7 @@ function open({ nodes, seed }: { readonly nodes: number; readonly seed: number }
 }
 
 describe("a hash ring", () => {
-  it("gives each node one place in each round, and any neighbours to different nodes", () => {
+  it("gives each node one position in each round, and gives neighbouring positions to different nodes", () => {
     fc.assert(
       fc.property(setting, ({ nodes, tokens, window, seed }) => {
         open({ nodes, seed });
@@ -70,7 +70,7 @@ describe("a hash ring", () => {
     }
   });
 
-  it("gives a node other neighbours in each round", () => {
+  it("gives a node different neighbours in each round", () => {
     open({ nodes: 10_000, seed: 1 });
     wasm.writeRing(CONTEXT, RING, 8, 6, PURPOSE);
     const followers = Array.from({ length: 8 }, (_, token) =>

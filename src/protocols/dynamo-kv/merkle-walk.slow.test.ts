@@ -1,4 +1,4 @@
-/** The counted walk of anti-entropy against Merkle trees of the library over the same keys. */
+/** Compares the counted walk of anti-entropy with the library's Merkle trees over the same keys. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { tsBackend } from "../../shared/kernels/ts.js";
@@ -11,7 +11,7 @@ import { MerkleTree } from "../../library/merkle/merkle-tree.js";
 const memory = createMemory(65_536);
 const { kernels: ts } = await tsBackend(memory);
 const { kernels: wasm } = wasmBackend(compileWasm(), memory);
-/** As steps/merkle-walk.ts has it. */
+/** The same as in steps/merkle-walk.ts. */
 const LEAF_STREAM = 0xef000202;
 const HASH_BYTES = 32;
 const word = fc.integer({ min: 0, max: 0xffffffff });
@@ -34,7 +34,7 @@ function replicas(seed: number, place: number, depth: number, clocks: number[][]
 }
 
 describe("the counted walk", () => {
-  it("meets the nodes, and costs the bytes, of a walk down real trees", () => {
+  it("visits the same nodes and costs the same bytes as a walk down real trees", () => {
     const inputs = fc.record({
       seed: word,
       place: word,

@@ -189,7 +189,7 @@ export const dynamoKv = defineProtocol({
   periodMs: ({ operationInterval }) => operationInterval,
   model,
   fields: () => [],
-  // A range on its way to a new home.
+  // The time to stream a range to a new home.
   timerTicks: ({ parameters: given, periodTicks, delayTicksMax }) => {
     const { removals, joins, handoverTime, operationInterval } = given;
     const isMoving = removals + joins > 0;

@@ -3,7 +3,7 @@ import type { Model, SizeSettings } from "../model.js";
 
 /** A clock has an entry for each candidate of a range. */
 const CANDIDATES_MAX = 4;
-/** Checks of open operations in a period, at most. */
+/** The most checks of open operations in a period. */
 const CHECKS = 16;
 const WORD_MAX = 2 ** 32 - 1;
 
@@ -43,7 +43,7 @@ const upToNodes =
     );
 const homes = upToNodes("replicas");
 const changes = upToNodes("removals", "joins");
-/** A range has one more candidate than homes where nodes come or go. */
+/** A range has one more candidate than homes when nodes join or leave. */
 const width: Size = (s) => Math.min(CANDIDATES_MAX, s.nodes, homes(s) + (changes(s) > 0 ? 1 : 0));
 
 /** A parameter in ms as a number of parts of a period. */
@@ -97,14 +97,14 @@ export const model: Model = {
       willWrite: "bool:1",
       isRetried: "bool:1",
       isAcknowledged: "bool:1",
-      // These four together.
+      // The four fields above, as one word.
       state: "u32 @0",
       ...where,
       place: "u32",
       began: "u32",
       askedAt: "u32",
       clock: "u32",
-      // A read: the writes that were acknowledged before it. A write: its count in the clock.
+      // For a read, the writes that were acknowledged before it. For a write, its count in the clock.
       truth: "u32",
       writes: "u32 @6",
       sequence: "u32",
@@ -130,7 +130,7 @@ export const model: Model = {
       clocks: "Clocks[slots]",
     },
     hints: "KeptHint[hints] scratch",
-    // The range that the measures looked at last had all acknowledged writes.
+    // true when the last range that the measures inspected had all acknowledged writes.
     synced: "bool scratch",
     // Loops read these bits instead of rows: an operation is open; the node had a hint or knows of a change.
     waiting: "bool scratch",

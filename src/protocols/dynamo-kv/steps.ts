@@ -28,14 +28,14 @@ const MEMBERS_PHASE: u32 = 0;
 const HINTS_PHASE: u32 = 1;
 const SYNC_PHASE: u32 = 2;
 const RETRY_PHASE: u32 = 3;
-/** The measures look at one range of a node in one of so many steps. */
+/** The measures inspect one range of a node in one of this many steps. */
 const LOOK_EVERY: u32 = 8;
 
 export function start(): void {
   buildRing();
 }
 
-/** A node's period: one operation of a client, and what else is due. @param look index of the planned range */
+/** A node's period: one operation of a client, and other work that is due. @param look index of the planned range */
 function takeTurn(look: u32): void {
   const node = scratch.looks[look].node;
   checkOperation(node);
@@ -127,7 +127,7 @@ export function measure(): void {
   addTallies();
 }
 
-/** Notes whether the ranges of these looks have every acknowledged write. @returns how many have */
+/** Records whether the inspected ranges have every acknowledged write. @returns the number of ranges that do */
 function judge(looks: u32): u32 {
   readLooks(looks);
   let inSync: u32 = 0;

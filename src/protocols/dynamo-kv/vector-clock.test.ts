@@ -1,4 +1,4 @@
-/** Vector clocks in a word against sets of versions with the history that each has replaced. */
+/** Compares vector clocks in one word with a reference: sets of versions, each with the history that it has replaced. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { countOf, knowsAll, liveVersions, mergeClocks, writeClock } from "./steps/vector-clock.js";
@@ -67,7 +67,7 @@ describe("a clock in a word", () => {
     );
   });
 
-  it("merges in any order to the same word, and then knows what either knew", () => {
+  it("merges in any order to the same word, which includes the writes of both clocks", () => {
     const clock = fc.integer({ min: 0, max: 0xffffffff });
     fc.assert(
       fc.property(clock, clock, clock, (a, b, c) => {

@@ -1,6 +1,6 @@
 /**
  * Relay of Ethereum blocks before the Merge (devp2p, caps/eth.md).
- * - A node that has checked a block's header sends the block to as many peers as the square root of all, rounded down.
+ * - A node that has checked a block's header sends the block to floor(sqrt(n)) of its n peers.
  * - After it has run the transactions, it sends the hash to the other peers. They may ask for the block (../shared/steps/eth-relay.ts).
  */
 import {

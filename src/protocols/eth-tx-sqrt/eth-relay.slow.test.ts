@@ -47,13 +47,13 @@ describe("two nodes", () => {
 describe.each(["eth-tx-sqrt", "eth-block-legacy"])("%s", (protocol) => {
   const csr = kOut(2500, 8, 1);
 
-  it("reaches all nodes, though a third of them delivers nothing", async () => {
+  it("reaches all nodes, though a third of them deliver nothing", async () => {
     const result = await runTrial(protocol, csr, { hostile: 0.33 });
     expect(last(result, "messagesRequest")).toBeGreaterThan(0);
     expect(result.series.informed.at(-1)).toBe(2500);
   });
 
-  it("has hostile nodes pass no item on", async () => {
+  it("hostile nodes forward no item", async () => {
     const result = await runTrial(protocol, kOut(200, 8, 1), { hostile: 1 });
     // Only the author sends its item, to the square root of about 16 peers.
     expect(result.series.informed.at(-1)).toBeLessThanOrEqual(1 + 5);

@@ -1,6 +1,6 @@
 /**
  * Relay of Ethereum transactions, as go-ethereum does it.
- * - A node that has checked a transaction sends it to as many peers as the square root of all, rounded up.
+ * - A node that has checked a transaction sends it to ceil(sqrt(n)) of its n peers.
  * - The other peers get its hash, and may ask for it (../shared/steps/eth-relay.ts).
  * - Large transactions and those with blobs are sent as hashes only.
  */

@@ -1,6 +1,6 @@
 /**
- * Flood: a node that receives the rumor for the first time forwards it at once to all neighbours but the
- * one it came from. `ttl` limits the hops; 0 means no limit.
+ * Flood: a node that receives the rumor for the first time forwards it at once to all neighbours except the sender.
+ * `ttl` limits the hops; 0 means no limit.
  */
 import { informOrigin } from "../../../assembly/steps";
 import { Node, Rumor, c, now, origin, settings, shard } from "./model";

@@ -33,14 +33,14 @@ async function runTrial(
   return Array.from({ length: runs }, (_, index) => executor.runTrial(index + 1));
 }
 
-/** Root of r = 1 - exp(-mean r) above 0. */
+/** The positive root of r = 1 - exp(-mean r). */
 function survivingShare(offspring: number): number {
   let share = 1;
   for (let step = 0; step < 2000; step++) share = 1 - Math.exp(-offspring * share);
   return share;
 }
 
-/** Chance that the branching process of the first copies ends: each node has `fanout` children with p. */
+/** Chance that the branching process of the first copies dies out. Each node has `fanout` children with probability p. */
 function chanceToDie(fanout: number, p: number): number {
   let chance = 0;
   for (let step = 0; step < 10_000; step++) chance = 1 - p + p * chance ** fanout;
@@ -81,18 +81,18 @@ describe("constant probability on the complete graph", () => {
   it.each([
     { fanout: 4, p0: 0.2 },
     { fanout: 2, p0: 0.4 },
-  ])("%j dies out: one over one minus the offspring", async ({ fanout, p0 }) => {
+  ])("%j dies out after a mean of 1 / (1 - offspring) nodes", async ({ fanout, p0 }) => {
     const runs = await runTrial({ fanout, p0 }, 2000);
     const counts = runs.map(reached);
     expect(Math.max(...counts)).toBeLessThan(NODES / 10);
-    // The origin has `fanout` children, each of whom founds a family of 1 / (1 - fanout p0).
+    // The origin has `fanout` children, and each starts a tree of 1 / (1 - fanout p0) nodes.
     const expected = 1 + fanout / (1 - fanout * p0);
     const spread = Math.sqrt(mean(counts.map((count) => (count - expected) ** 2)));
     expect(Math.abs(mean(counts) - expected)).toBeLessThan((4 * spread) / Math.sqrt(runs.length));
   });
 });
 
-describe("probability that falls", () => {
+describe("a falling probability", () => {
   const factors: readonly [Rule, (round: number) => number][] = [
     [{ fanout: 8, p0: 1, hopFactor: 0.8 }, (round) => 0.8 ** round],
     [{ fanout: 8, p0: 0.9, ageRounds: 12 }, (round) => 0.9 * Math.exp(-round / 12)],
@@ -107,7 +107,7 @@ describe("probability that falls", () => {
       const fresh = informed[round]! - informed[round - 1]!;
       if (fresh < 2000) continue;
       checked++;
-      // Whoever was informed in `round` decides in the next one.
+      // A node that was informed in `round` decides in the next round.
       const p = probability(round + 1);
       const error = Math.sqrt((fresh * p * (1 - p)) / fresh ** 2);
       expect(Math.abs(sent[round + 1]! / 8 / fresh - p)).toBeLessThan(4.5 * error);
@@ -118,7 +118,7 @@ describe("probability that falls", () => {
     expect(checked).toBeGreaterThan(2);
   });
 
-  it("with copies heard while waiting: p0 / (1 + c)^b", async () => {
+  it("falls with the copies received while waiting: p0 / (1 + c)^b", async () => {
     const rule = { fanout: 6, p0: 0.9, wait: 2, copyPower: 1.5 };
     const executor = await inlineExecutor("wasm", optionsOf(rule, { nodes: 100_000 }));
     executor.runTrial(3);
@@ -135,7 +135,7 @@ describe("probability that falls", () => {
     }
   });
 
-  it("to nothing once enough copies were heard", async () => {
+  it("falls to 0 once enough copies were received", async () => {
     const rule = { fanout: 4, p0: 1, wait: 3, copiesMax: 3 };
     const executor = await inlineExecutor("wasm", optionsOf(rule));
     const all = await runTrial({ ...rule, copiesMax: 0 }, 1);
@@ -149,7 +149,7 @@ describe("probability that falls", () => {
     expect(sum(run.series.sent)).toBeLessThan(0.95 * sum(all[0]!.series.sent));
   });
 
-  it("with the degree: kappa over it", async () => {
+  it("falls with the degree: kappa / degree", async () => {
     const network = await buildNetwork(
       { topology: "scale-free", latency: "round", lossRatio: 0, degree: 4 },
       20_000,
@@ -183,7 +183,7 @@ describe("probability that falls", () => {
         }
       }
       expect(decided).toBeGreaterThan(500);
-      // The origins pass it on in any case.
+      // The origins always forward the rumor.
       expect(Math.abs(passed - expected)).toBeLessThan(4.5 * Math.sqrt(variance) + 4);
     }
   });
@@ -200,7 +200,7 @@ function stateOf(
 }
 
 describe("first hops and repair", () => {
-  it("passes on in any case within certainHops, and never later with p0 0", async () => {
+  it("always forwards within certainHops, and never later when p0 is 0", async () => {
     for (const run of await runTrial({ fanout: 3, p0: 0, certainHops: 4 }, 20)) {
       const { sent, informed } = run.series;
       expect(sum(sent.slice(0, 4))).toBe(3 * (informed[2] ?? 0));
@@ -219,7 +219,7 @@ describe("first hops and repair", () => {
     expect(await died(3)).toBeLessThan(0.2 * (await died(1)));
   });
 
-  it("leaves nobody silent who heard too few copies", async () => {
+  it("makes every node forward that received too few copies", async () => {
     for (const options of [{}, eventClock]) {
       const rule = { fanout: 4, p0: 0.3, repairCopies: 2, repairWait: 2 };
       const executor = await inlineExecutor("wasm", optionsOf(rule, options));

@@ -1,8 +1,8 @@
 /**
- * Probabilistic propagation: a node that receives the rumor decides once whether it passes it on, to `fanout` peers
- * or to all neighbours. The probability falls with the hops of the rumor, its age, the further copies heard while
+ * Probabilistic propagation: a node that receives the rumor decides once whether it passes it on, to `fanout` peers or
+ * to all neighbours. The probability falls with the hops of the rumor, its age, the further copies received while
  * waiting, and the node's degree. Within the first hops it is 1. A node that kept silent may still pass the rumor on
- * when it heard too few copies.
+ * when it received too few copies.
  */
 import { EVENT_CLOCK, SEED, getU32, threefry } from "../../../assembly/steps";
 import { Fate, Node, Rumor, c, now, period, round, settings, stayActive } from "./model";
@@ -12,7 +12,7 @@ const REPEATS_MAX = 255;
 /** Purpose of the random number for a node's one decision. */
 const DECISION = 0x3e000000;
 
-/** Copies count where, and as long as, they may still change what the node does. */
+/** Copies are counted only while they can still change what the node does. */
 export function onRumor(node: Node, m: Rumor): void {
   if (node.inform(m.hops)) return;
   const doCopiesCount = settings.copiesMax > 0 || settings.repairCopies > 0 || settings.copyPower != 0;
@@ -38,7 +38,7 @@ function isDone(node: Node): bool {
   return node.fate == Fate.forwarded || node.fate == Fate.silent;
 }
 
-/** The node's one decision. Its random word depends on the node alone, so a larger probability adds nodes. */
+/** The node's one decision. Its random word depends only on the node, so a larger probability only adds forwarding nodes. */
 function decides(node: Node): bool {
   if (node.hops < settings.certainHops) return true;
   if (settings.copiesMax > 0 && node.repeats + 1 >= settings.copiesMax) return false;

@@ -19,7 +19,7 @@ async function runTrial(
 const last = (result: TrialResult, name: string): number => result.series.measures[name]!.at(-1)!;
 
 describe("gossipsub", () => {
-  it("carries as many copies a delivery as a node has links in the mesh, less one", async () => {
+  it("sends one copy fewer for each delivery than a node has mesh links", async () => {
     const result = await runTrial({ items: 20, interval: 500, floodPublish: 0 });
     expect(result.series.informed.at(-1)).toBeCloseTo(NODES, 6);
     const mesh = last(result, "meshDegree");
@@ -37,7 +37,7 @@ describe("gossipsub", () => {
     expect(await most(1)).toBe(8);
   });
 
-  it("spares copies by IDONTWANT where messages take time to check", async () => {
+  it("saves copies with IDONTWANT when messages take time to check", async () => {
     const slow = { items: 20, interval: 500, checkMs: 300, messageBytes: 4096 };
     const without = await runTrial({ ...slow, version: 1 });
     const half = await runTrial({ ...slow, version: 2, adoption: 0.5 });
@@ -63,7 +63,7 @@ describe("gossipsub", () => {
     expect(last(result, "messagesIhave")).toBeCloseTo(3 * 6, 0);
   });
 
-  it("accepts a GRAFT for a full mesh in v1.0, and refuses a caller's in v1.1", async () => {
+  it("accepts a GRAFT for a full mesh in v1.0, and refuses that of an inbound peer in v1.1", async () => {
     // In the first heartbeat every node grafts 4 links, and is grafted by as many.
     const tight = { d: 4, dLow: 4, dHigh: 4, keepHigh: 1, dOut: 0 };
     const most = async (version: number): Promise<number> =>
@@ -71,7 +71,7 @@ describe("gossipsub", () => {
     expect(await most(0)).toBeGreaterThan((await most(1)) + 1);
   });
 
-  it("brings messages by IHAVE and IWANT around nodes that pass nothing on", async () => {
+  it("delivers messages by IHAVE and IWANT around nodes that forward nothing", async () => {
     const result = await runTrial({ items: 20, interval: 500, hostile: 0.7, floodPublish: 0 });
     expect(last(result, "messagesIwant")).toBeGreaterThan(0);
     expect(result.series.informed.at(-1)! / NODES).toBeGreaterThan(0.85);

@@ -100,7 +100,7 @@ const model: Model<Name> = {
     honestTallies: { honestCopies: "f64", honestMs: "f64" },
   },
   node: {
-    // A node offers and gives away only messages that it has checked.
+    // A node offers and sends only messages that it has checked.
     rows: { _own: "u32", have: "Items", _asked: "Items", checked: "Items" },
     cache: "Items[gossipBeats]",
     // For each message, the last tick at which a copy counts for P3.
@@ -109,7 +109,7 @@ const model: Model<Name> = {
   // `known` has the messages that the peer has or has declined.
   link: { inMesh: "bool:1", backoffUntil: "u32:31", seen: "Seen" },
   messages: {
-    // The kind `message`, whose name the form keeps for itself.
+    // The kind `message`. A model cannot use that name, because it is reserved.
     publish: { ...withItems, hops: "u32" },
     ihave: withItems,
     iwant: withItems,
@@ -225,7 +225,7 @@ const measures: Measures = {
   summary: lastValues(named),
 };
 
-/** Each link may carry each message that is born within a delay, and ids in each heartbeat. */
+/** Each link may carry each message that is published within a delay, and ids in each heartbeat. */
 function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, edges, parameters: given, ticksPerMs, delayTicksMax, periodTicks } = settings;
   const { items, interval, checkMs, activeItems } = given;
@@ -284,7 +284,8 @@ export const gossipsub = defineProtocol({
   fields: itemFields,
   traffic,
   measures,
-  // Of an RPC: lengths, topic and signature of a message; lengths of a control message. TCP and noise beside it.
+  // The overhead of an RPC: lengths, topic and signature for a message, and lengths for a control message. Both include
+  // TCP and Noise.
   wireBytes: () => ({ rumor: 150, control: 30 }),
   knows: hasItems,
   outsideDomain: ({ parameters: given }) =>

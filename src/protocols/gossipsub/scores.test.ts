@@ -38,7 +38,7 @@ describe("peer scores", () => {
   it.each([
     ["silent nodes", { hostile: 0.5 }, 0.4],
     ["an eclipse", { hostile: 0.5, attack: 1 }, 0.7],
-  ])("clear the mesh of %s", async (_, attack, share) => {
+  ])("remove %s from the mesh", async (_, attack, share) => {
     const [open, scored] = [await run({ ...attack, scores: 0 }), await run(attack)];
     expect(open("hostileMeshShare")).toBeGreaterThan(share);
     expect(scored("hostileMeshShare")).toBeLessThan(share / 3);

@@ -46,7 +46,7 @@ type Name = keyof typeof scoreParameters | "version" | "interval" | "items" | "h
 export const isScored = ({ scores, version }: Parameters<"scores" | "version">): boolean =>
   scores === 1 && version > 0;
 
-/** A note when scores cannot do their work with these settings. */
+/** A note when scores cannot work with these settings. */
 export function scoreCaution(given: Parameters<Name>): string | undefined {
   const { hostile, version, interval, items, meshWeight, meshThreshold, meshActivationMs } = given;
   if (!isScored(given)) {

@@ -21,11 +21,11 @@ export { onGraft, onPrune, onSubscribe } from "./steps/mesh";
 
 const GOSSIP_PICK: u32 = 3;
 const SPEAKS_IDONTWANT: u32 = 0x6964776e;
-/** Longer paths count as this one. */
+/** Longer paths count as this many hops. */
 const HOPS_MAX: u32 = 8;
 /** Heartbeats after the last message, so that nodes without it can still ask. */
 const LAST_BEATS: u32 = 6;
-/** IWantFollowupTime: a message that was asked for must have come by then. */
+/** IWantFollowupTime: a message that was asked for must arrive within this time. */
 const PROMISE_MS: u32 = 3000;
 
 export function start(): void {
@@ -75,7 +75,7 @@ export function onPublish(node: Node, m: Publish): void {
   if (check == 0) passOn(node, m.link, m.items, m.hops);
   else node.inTicks.checked(check, { source: m.link, retired: retiredItems(c), items: m.items, hops: m.hops });
 }
-/** IDONTWANT leaves before the message is checked. */
+/** IDONTWANT is sent before the message is checked. */
 function refuseCopies(node: Node, source: Link, items: Items): void {
   if (settings.messageBytes < settings.dontWantFrom || !isChosen(c, node, SPEAKS_IDONTWANT, settings.adoption)) return;
   const bytes = idBytes(items);
@@ -154,7 +154,7 @@ export function onIhave(node: Node, m: Ihave): void {
   if (m.items.isEmpty() || isBelow(m.link, settings.gossipThreshold)) return;
   node.send.iwant(m.link, { retired: retiredItems(c), items: m.items }, { bytes: idBytes(m.items) });
   if (!keepsScores()) return;
-  // One message of the request is watched.
+  // The node tracks one message of the request as a promise.
   scratch.items.clear();
   scratch.items.add(m.items.next(0)!);
   node.later.followup(PROMISE_MS, { source: m.link, retired: retiredItems(c), items: scratch.items });

@@ -1,4 +1,4 @@
-/** A broadcast tree: no copy too many once it has settled, and whole again after most nodes crashed. */
+/** A broadcast tree sends no redundant copy once it has settled, and is repaired after most nodes crash. */
 import { describe, expect, it } from "vitest";
 import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
@@ -26,7 +26,7 @@ async function broadcast(
 }
 
 describe("a broadcast tree", () => {
-  it("reaches all, each with one copy", async () => {
+  it("reaches all nodes, each with one copy", async () => {
     const { deliveryLeast, redundancy, connections } = await broadcast({});
     expect(deliveryLeast).toBe(1);
     expect(redundancy).toBe(0);
@@ -35,13 +35,13 @@ describe("a broadcast tree", () => {
 
   const crash = (share: number): EnvironmentSpec => ({ outages: [{ from: "10500 ms", share }] });
 
-  it("is whole again some seconds after 80 % of the nodes crashed at once", async () => {
+  it("is repaired some seconds after 80 % of the nodes crashed at once", async () => {
     const { deliveryLast, aloneShare } = await broadcast({}, crash(0.8));
     expect(deliveryLast).toBeGreaterThan(0.99);
     expect(aloneShare).toBe(0);
   });
 
-  it("reaches more of the others than plain gossip does, whose peers are mostly gone", async () => {
+  it("reaches more survivors than plain gossip, whose peers are mostly down", async () => {
     const [tree, gossip] = [
       await broadcast({}, crash(0.8)),
       await broadcast({ spread: GOSSIP }, crash(0.8)),

@@ -10,7 +10,7 @@ import { growingWork } from "../shared/work.js";
 /** IPv4 and TCP. */
 const HEADER_BYTES = 40;
 const PERIOD_MS = 1000;
-/** Time for what a broadcast leaves behind. */
+/** Time for the last messages of a broadcast. */
 const REST_MS = 1000;
 
 const parameters = {
@@ -30,13 +30,13 @@ const parameters = {
   payloadBytes: whole("size of a broadcast", [1024, 0, 1_000_000], "bytes"),
 } as const;
 
-/** Of all finished broadcasts, then of the latest: nodes that were up, that got it, copies sent, hops. */
+/** Sums over all finished broadcasts, then values of the latest: live nodes, nodes that got it, copies sent, hops. */
 const JUDGED = ["owed", "delivered", "live", "got", "copies", "hops"] as const;
 const row = {
   // Requests for a connection that have no answer yet, and all attempts since the node's last turn.
   waiting: "u16",
   attempts: "u16",
-  // Of each of the latest four broadcasts.
+  // For each of the latest four broadcasts.
   nextGraft: "u32[4]",
   hopsOf: "u8[4]",
   active: "Slot[active]",
@@ -45,7 +45,7 @@ const row = {
 };
 const tallies = {
   ...Object.fromEntries([...JUDGED, "mostHops"].map((name) => [name, "f64"])),
-  // Of each of the latest four broadcasts.
+  // For each of the latest four broadcasts.
   copiesOf: "f64[4]",
   hopsOf: "f64[4]",
   mostHopsOf: "f64[4]",

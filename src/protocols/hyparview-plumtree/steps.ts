@@ -40,7 +40,7 @@ export function act(): void {
   const sender = senderOf(broadcast);
   if (sender != null && shard.has(sender)) spread(sender, broadcast, 0, null);
 }
-/** A node of any shard that is up. */
+/** A live node, of any shard, that starts the broadcast. */
 function senderOf(broadcast: u32): Node | null {
   const isOne = settings.senders == Senders.one;
   if (isOne && !isAway(origin)) return origin;
@@ -51,7 +51,7 @@ function senderOf(broadcast: u32): Node | null {
   return null;
 }
 
-/** Counts the nodes of the shard that have a broadcast, and clears the tallies of the next but one. */
+/** Counts the nodes of the shard that have a broadcast, and clears the tallies of the broadcast after the next. */
 function judge(broadcast: u32): void {
   count.live = 0;
   count.got = 0;

@@ -1,4 +1,4 @@
-/** How soon proxies know: held against what uplinks, leases, gossip and sync intervals come to by arithmetic. */
+/** How soon proxies learn of changes, compared with times computed from uplinks, leases, gossip and sync intervals. */
 import { describe, expect, it } from "vitest";
 import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
@@ -33,7 +33,7 @@ async function runTrial(setting: Setting, seed = 1): Promise<TrialResult> {
 }
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
-/** Steps until a staircase reaches `count`, in ms from the first step at which `before` does. */
+/** The ms from the first step at which `before` reaches `count` until the other series reaches it. */
 function delayMs(
   before: readonly number[] | undefined,
   after: readonly number[] | undefined,
@@ -44,14 +44,14 @@ function delayMs(
 }
 
 describe("a watch", () => {
-  it("sends each change to every watcher once, and the last waits for the uplink", async () => {
+  it("sends each change to every watcher once, and the last watcher waits for the uplink", async () => {
     // One service of all endpoints, so that every slice is full: 100 * 100 bytes and 400 of headers.
     const parameters = { changes: 1, services: 1, hubMbps: 10 };
     const { measures } = (await runTrial({ mode: WATCH, seconds: 40, parameters })).series;
     expect(last(measures.hubMessages)).toBe(199);
     expect(last(measures.hubBytes)).toBe(199 * 10_400);
     const ms = delayMs(measures.changesHappened, measures.changesKnownByAll, 1);
-    // 199 * 10,400 bytes at 1250 bytes a millisecond; then up to a second until the last proxy looks.
+    // 199 * 10,400 bytes at 1250 bytes a millisecond; then up to a second until the last proxy updates.
     const serialized = (199 * 10_400) / 1250;
     expect(ms).toBeGreaterThan(serialized - 1000);
     expect(ms).toBeLessThan(serialized + 1200);
@@ -63,8 +63,9 @@ describe("a watch", () => {
     expect(slower - ms).toBeLessThan(serialized + 1000);
   });
 
-  it("takes a dead node's endpoints away when its lease has run out", async () => {
-    // Renewed up to 10 s before the crash, 50 s of patience, looked at every 5 s, and a second for the proxies.
+  it("removes a dead node's endpoints when its lease has expired", async () => {
+    // The lease was renewed up to 10 s before the crash, lasts 50 s and is checked every 5 s. The proxies need another
+    // second.
     for (const seed of [1, 2, 3]) {
       const environment = { outages: [{ from: "20 s", first: 100 }] };
       const parameters = { subjects: 2 };
@@ -74,7 +75,7 @@ describe("a watch", () => {
       const ms = delayMs(measures.crashes, measures.crashesKnownByAll, 1);
       expect(ms).toBeGreaterThanOrEqual(40_000);
       expect(ms).toBeLessThanOrEqual(56_200);
-      // Until then one request in 200 goes to a node that is not there.
+      // Until then one request in 200 goes to a node that is down.
       const during = measures.deadRequestShare!.slice(250, 450);
       expect(sum(during) / during.length).toBeCloseTo(1 / 200, 4);
       expect(last(measures.deadRequestShare)).toBe(0);
@@ -84,7 +85,7 @@ describe("a watch", () => {
   it.each([
     ["watches", WATCH],
     ["gossip", GOSSIP],
-  ])("of a drained node is gone before it stops, by %s", async (_, mode) => {
+  ])("removes the endpoints of a drained node before it stops, by %s", async (_, mode) => {
     const stop = { from: "20 s", until: "24 s", first: 100 };
     const requests = async (notice: object): Promise<number> => {
       const environment = { outages: [{ ...stop, ...notice }] };
@@ -97,7 +98,7 @@ describe("a watch", () => {
     expect(await requests({ notice: "5 s" })).toBe(0);
   });
 
-  it("of many drained nodes takes as many bytes as when they crash", async () => {
+  it("takes as many bytes for many drained nodes as for crashed ones", async () => {
     const stop = { from: "20 s", first: 100, count: 20 };
     const bytes = async (notice: object): Promise<number> => {
       const environment = { outages: [{ ...stop, ...notice }] };
@@ -105,11 +106,11 @@ describe("a watch", () => {
       const { series } = await runTrial({ mode: WATCH, seconds: 40, environment, parameters });
       return last(series.measures.hubBytes);
     };
-    // Those that are drained still watch.
+    // Drained nodes still watch.
     expect((await bytes({ notice: "5 s" })) / (await bytes({}))).toBeCloseTo(200 / 180, 1);
   });
 
-  it("is listed again by all that restart, at the rate of the uplink", async () => {
+  it("is listed again by all nodes that restart, at the rate of the uplink", async () => {
     const environment = { outages: [{ from: "5 s", until: "9 s", first: 100, count: 100 }] };
     const parameters = { changes: 1, changeInterval: 1, hubMbps: 100 };
     const { measures } = (await runTrial({ mode: WATCH, seconds: 30, environment, parameters }))
@@ -124,7 +125,7 @@ describe("a watch", () => {
     expect(waits).toBeLessThan(5800);
   });
 
-  it("that was cut goes on where it stopped, without a list", async () => {
+  it("that was cut continues where it stopped, without a list", async () => {
     const environment = { partitions: [{ from: "1 s", until: "20 s", share: 0.5 }] };
     const parameters = { changeInterval: 1000 };
     const { measures } = (await runTrial({ mode: WATCH, seconds: 40, environment, parameters }))
@@ -136,25 +137,25 @@ describe("a watch", () => {
 });
 
 describe("gossip", () => {
-  it("reaches all in about log4 n intervals, and as often as memberlist's limit allows", async () => {
+  it("reaches all nodes in about log4 n intervals, with as many packets as memberlist's limit allows", async () => {
     const parameters = { changes: 1, pushPullInterval: 3_600_000, proxySync: 200 };
     const { series } = await runTrial({ mode: GOSSIP, seconds: 30, nodes: 1000, parameters });
     const { measures } = series;
     const ms = delayMs(measures.changesHappened, measures.changesKnownByAll, 1, 20);
     expect(ms).toBeGreaterThan(((200 * Math.log(1000)) / Math.log(4)) * 0.5);
     expect(ms).toBeLessThan(200 * (Math.log(1000) / Math.log(4) + 8));
-    // 4 times the digits of 1000 is 16 packets, of every node that knows.
+    // Every node that knows sends 16 packets: 4 times the digits of 1000.
     expect(sum(series.sent)).toBe(1000 * 16);
   });
 
-  it("exchanges everything more seldom where there are more nodes, as memberlist does", async () => {
+  it("exchanges the full state less often with more nodes, as memberlist does", async () => {
     // 30 s up to 32 nodes, 90 s for 65 to 128: two exchanges of two messages each.
     const parameters = { changes: 1, changeInterval: 1 };
     const { series } = await runTrial({ mode: GOSSIP, seconds: 180, nodes: 100, parameters });
     expect(sum(series.requests)).toBe(100 * 2 * 2);
   });
 
-  it("hears of a dead node after a ping and the shortest suspicion", async () => {
+  it("learns of a dead node after a ping and the shortest suspicion", async () => {
     const environment = { outages: [{ from: "10 s", first: 100 }] };
     const { measures } = (
       await runTrial({ mode: GOSSIP, seconds: 40, environment, parameters: { subjects: 2 } })
@@ -198,11 +199,11 @@ describe("consul", () => {
     ).series;
     expect(measures.changesHappened![200]).toBe(32);
     expect(measures.changesKnownByAll![290]).toBeLessThan(10);
-    // And two for the proxies and the agents' own periods.
+    // Two more seconds for the periods of the proxies and the agents.
     expect(measures.changesKnownByAll![360]).toBe(32);
   });
 
-  it("registers again what its server did not hear", async () => {
+  it("registers changes again that its server did not receive", async () => {
     const environment = { outages: [{ from: "1 s", until: "70 s", first: 0 }] };
     const parameters = { changes: 4, changeInterval: 2000, reportInterval: 60_000, hubs: 1 };
     const { measures } = (

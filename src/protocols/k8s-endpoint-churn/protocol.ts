@@ -96,7 +96,7 @@ const parameters = {
 } satisfies Record<string, ParameterSpec>;
 type Name = keyof typeof parameters;
 
-/** Words of changes: those of endpoints, of nodes that went down, and of nodes that came back. */
+/** The words of a set of changes: those of endpoints, of nodes that went down, and of nodes that came back. */
 const wordsOf = ({ changes }: Parameters<Name>): number => Math.ceil(changes / 32) + 2;
 const gossipWords = (given: Parameters<Name>): number =>
   given.mode === GOSSIP ? wordsOf(given) : 0;
@@ -294,7 +294,7 @@ export const k8sEndpointChurn = defineProtocol({
   parameters,
   clocks: ["event"],
   endless: true,
-  // All changes, and the time after which a silent node is given up.
+  // Long enough for all changes, and for the timeout of a silent node.
   length: (given) => {
     const { changes, changeInterval, leaseDuration } = given;
     return (changes * changeInterval + leaseDuration) / periodMs(given);

@@ -13,7 +13,7 @@ import { sampleChanges, noteTruth } from "./steps/truth";
 
 export { measure } from "./steps/measure";
 
-/** Phases of what is rarer than a period. */
+/** The phases of actions that are rarer than a period. */
 const SYNC_PHASE = 40;
 const REPORT_PHASE = 41;
 const SERVER_UP_PHASE = 43;
@@ -44,11 +44,11 @@ function announceChanges(): void {
   }
 }
 
-/** A period of a node: its proxy follows what the node has heard. Then it gossips, or reports to its hub. */
+/** A period of a node: its proxy applies the changes that the node has received. Then it gossips, or reports to its hub. */
 export function onTurn(node: Node): void {
   const isGossip = settings.mode == Mode.gossip;
   const isHub = !isGossip && node < settings.hubs;
-  // Periods that were missed are an outage: the watch is gone.
+  // Missed periods mean an outage, in which the watch was lost.
   const isBack = now + 1 - node.afterLastTurn > 2.5 * period;
   node.afterLastTurn = now + 1;
   if (isBack && !isHub) reconnect(node);

@@ -60,7 +60,7 @@ it("waits for all of the nearest 20 with the follow-up", async () => {
   expect(full.queries).toBeGreaterThan(20);
 });
 
-it("refreshes in cycles, and pings only contacts that were silent for several", async () => {
+it("refreshes in cycles, and pings only contacts that were silent for several cycles", async () => {
   const cycle = { upkeep: 4, refreshMs: 60_000, lookups: 1, k: 4, alpha: 2, settled: 0 };
   // With K = 4 and alpha = 2 the limit is 2 cycles. At the start a contact is at most one cycle old.
   const [first, third] = [await measured(cycle), await measured(cycle, {}, 3)];

@@ -1,4 +1,7 @@
-/** Lookups over stored and lazy tables, what upkeep is good for, sizes. Published figures: test/published/dht.test.ts. */
+/**
+ * Lookups over stored and lazy tables, the effect of table maintenance, and sizes. Published figures:
+ * test/published/dht.test.ts.
+ */
 import { describe, expect, it } from "vitest";
 import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
@@ -34,7 +37,7 @@ const LAZY = { tables: 1 };
 const FIGURES = ["success", "hops", "queries", "roundsPerLookup", "lookupMs"] as const;
 
 describe("lazy tables", () => {
-  it("answer as full ones do that nodes keep", async () => {
+  it("give the same results as full stored tables", async () => {
     const [kept, sampled] = [
       await measured({ nodes: 700 }),
       await measured({ nodes: 700, parameters: LAZY }),
@@ -43,7 +46,7 @@ describe("lazy tables", () => {
     expect(kept.last.success).toBe(1);
   });
 
-  it("do so nearly while nodes come and go", async () => {
+  it("give nearly the same results under churn", async () => {
     const churn = { law: "exponential", session: "1 h", downtime: "20 min" } as const;
     const setting = { nodes: 600, environment: { churn } };
     const after = 3_600_000;
@@ -64,7 +67,7 @@ describe("after half of the nodes are gone", () => {
   const environment = { outages: [{ from: "10 s", share: 0.5 }] } as const;
   const after = 2_400_000;
 
-  it("tables that are cared for forget them", async () => {
+  it("tables with maintenance drop the dead nodes", async () => {
     const shares: number[] = [];
     for (const upkeep of [0, 3]) {
       const { last } = await measured({ nodes: 400, environment, parameters: { after, upkeep } });
@@ -77,7 +80,7 @@ describe("after half of the nodes are gone", () => {
   });
 });
 
-it("keeps the same tables where numbers of nodes need more bits", async () => {
+it("keeps the same tables when node ids need more bits", async () => {
   const parameters = { k: 4, upkeep: 3, refreshMs: 30_000, lookups: 500 };
   const [few, many] = [
     await measured({ nodes: FEW_NODES - 1, parameters }),

@@ -13,10 +13,10 @@ import { growingWork } from "../shared/work.js";
 const HEADER_BYTES = [28, 70];
 const LIBP2P = 1;
 const MINUTE_MS = 60_000;
-/** A node that asks its oldest contact does so this often (libtorrent). */
+/** The interval at which a node queries its oldest contact (libtorrent). */
 const OLDEST_MS = 5000;
 const OLDEST = 2;
-/** Time after the last lookup has begun in which it ends. */
+/** The time that the last lookup gets to finish. */
 const REST_MS = 30_000;
 
 type Given = Readonly<Record<string, number>>;
@@ -188,7 +188,7 @@ export const kadDht = defineProtocol({
   },
   timers: ["lookupDue", "pingOver", "comes", "again"],
   model,
-  // A node that will come back in days.
+  // Long enough for a node that comes back after days.
   timerTicks: () => 4_194_303,
   fields: (settings) => {
     const { nodes, shards, parameters: given } = settings;

@@ -17,7 +17,7 @@ type Name =
 
 /** Below this, the number of a node leaves eight bits of a contact's word free. They store half of its time. */
 export const FEW_NODES = 0x20000;
-/** Longer ways count as this one. */
+/** Longer paths count as this many hops. */
 export const HOPS = 12;
 export const SUMS = ["finished", "found", "hopSum", "queries", "rounds", "silent", "endMs"];
 const LAZY = 1;
@@ -38,7 +38,7 @@ function places(settings: Settings): number {
   return capacities.reduce((sum, capacity) => sum + capacity);
 }
 
-/** Lookups of a shard at once. Stored tables need lookups for their upkeep. */
+/** The most concurrent lookups of a shard. Stored tables need lookups for their maintenance. */
 function lookupSlots(settings: Settings): number {
   const { nodes, shards, parameters } = settings;
   const shardNodes = shards === 1 ? nodes : 2 ** Math.ceil(Math.log2(nodes / shards));
@@ -60,7 +60,7 @@ const rules = {
   lastSerial: "u32",
   outages: "u32",
   outageSince: "u32[32]",
-  // Shards do not share a cache line.
+  // Padding, so that shards do not share a cache line.
   _gap: "u32[11]",
 };
 const tallies = {
@@ -69,12 +69,15 @@ const tallies = {
   hops: `f64[${HOPS}]`,
   upkeepBytes: "f64",
 };
-/** A mark names a lookup: an answer may come when its slot has another lookup. It is 0 after the end. */
+/**
+ * A mark identifies a lookup, because an answer may arrive when another lookup has taken its slot. It is 0 after the
+ * lookup ends.
+ */
 const markAt = (word: number) => ({
   mark: `u32 @${word}`,
   slot: `u32:20 @${word}`,
   serial: `u32:11 @${word}.20`,
-  // The lookup is no upkeep.
+  // true for a user's lookup, false for maintenance.
   isUsers: `bool:1 @${word}.31`,
 });
 
@@ -94,7 +97,7 @@ export const model: Model<Name> = {
     lostTicks: inTicks("timeoutMs"),
   },
   enums: {
-    // A probe is a single question that shows whether a contact is there.
+    // A probe is a single query that checks whether a contact is up.
     Purpose: ["none", "measured", "refresh", "join", "probe", "store"],
     Fate: ["unasked", "asked", "slow", "answered", "silent"],
   },
@@ -108,7 +111,7 @@ export const model: Model<Name> = {
       isPinged: "bool:1",
       hasAnswered: "bool:1",
     },
-    // A node that a lookup knows. `since` is the tick of the question, later that of the answer.
+    // A node that a lookup knows. `since` is the tick of the query, later that of the answer.
     Entry: {
       distance: "u32",
       peer: "Node",

@@ -1,4 +1,4 @@
-/** The median-counter rule: all are informed, and then it falls silent at a bounded cost. */
+/** The median-counter rule informs all nodes, and then stops at a bounded cost. */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import type { TrialSeries } from "../../simulator/engine/series.js";
@@ -17,7 +17,7 @@ async function runTrial(options: Partial<InlineOptions>, runs: number): Promise<
 const total = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
 describe("median-counter", () => {
-  it.each([0, 0.1])("informs all and falls silent, loss %d", async (lossRatio) => {
+  it.each([0, 0.1])("informs all nodes and then stops, loss %d", async (lossRatio) => {
     const network = completeGraph(2000, lossRatio);
     for (const { informed, sent, lost, redundant } of await runTrial({ network }, 40)) {
       expect(informed.at(-1)).toBe(2000);
@@ -54,7 +54,7 @@ describe("median-counter", () => {
     },
   );
 
-  it("hears of state C: with one informed node in C all who learn of it start in C", async () => {
+  it("spreads state C: a node that learns the rumor from a node in C starts in C", async () => {
     // The origin is in C at once; each generation spreads for lastRounds rounds, as infect and die does.
     const parameters = { counterMax: 1, lastRounds: 1 };
     const executor = await inlineExecutor("wasm", {

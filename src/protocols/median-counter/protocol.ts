@@ -6,10 +6,10 @@ import { payloadBytes, rumorFields } from "../shared/rumor.js";
 import { whole } from "../shared/parameters.js";
 import { RUMOR_ANSWERS } from "../shared/answers.js";
 
-/** Stages are u8 and 255 is the last of them: counterMax + lastRounds stay below. */
+/** Stages are u8 and the last is 255, so counterMax + lastRounds must stay below it. */
 const STAGES_MAX = 120;
 
-/** The first stage of state C: the parameter, or for 0 two more than ln ln n rounded up. */
+/** The first stage of state C: the parameter, or ceil(ln ln n) + 2 if that is 0. */
 function firstOfC({ nodes, parameters }: ProtocolSettings): number {
   return parameters["counterMax"] || 2 + Math.max(1, Math.ceil(Math.log(Math.log(nodes))));
 }
@@ -18,7 +18,7 @@ const model: Model = {
   sizes: { firstOfC },
   node: {
     stage: "u8",
-    // Contacts since its last turn: those that are as far or farther, less the others.
+    // Contacts since its last turn: the number at the same or a later stage, minus the others.
     balance: "i32 scratch",
     // 1: has heard the rumor from a node in state C since its last turn.
     heard: "u8 scratch",

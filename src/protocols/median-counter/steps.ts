@@ -1,7 +1,7 @@
 /**
- * Median-counter push-pull (Karp et al. 2000, section on the median-counter algorithm). In each round every node
- * calls one peer, and both send their stage. Nodes of the middle stages also send the rumor. A node enters the next
- * stage when most of its contacts are at least as far as itself.
+ * Median-counter push-pull (Karp et al. 2000, section on the median-counter algorithm). In each round every node calls
+ * one peer, and both send their stage. Nodes of the middle stages also send the rumor. A node enters the next stage
+ * when most of its contacts are at its stage or a later one.
  *
  * Stages: A (does not know), B-1 … B-(counterMax - 1), then C for `lastRounds` rounds, then D, which spreads no more.
  */
@@ -23,7 +23,7 @@ export function onCall(node: Node, m: Call): void {
   m.reply.answer({ hops: node.hops, stage: node.stage }, { isCopy: spreads(node.stage) });
 }
 
-/** Takes the rumor, where the message carries it, and compares the stages. */
+/** Takes the rumor, if the message carries it, and compares the stages. */
 export function onAnswer(node: Node, m: Call): void {
   if (spreads(m.stage)) node.inform(m.hops);
   if (m.stage >= sizes.firstOfC && m.stage != D) node.heard = 1;
@@ -35,7 +35,7 @@ function spreads(stage: u32): bool {
   return stage != A && stage != D;
 }
 
-/** Before a node acts: its stage after the contacts since its last turn. */
+/** Updates a node's stage from the contacts since its last turn. Called before the node acts. */
 function advance(node: Node): void {
   const stage = node.stage;
   if (stage == D || !node.isInformed) return;

@@ -1,4 +1,4 @@
-/** Addresses have one owner while views agree: none until a crash is noticed, two across a partition. */
+/** An address has one owner while views agree. It has none until a crash is noticed, and two during a partition. */
 import { describe, expect, it } from "vitest";
 import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
@@ -33,7 +33,7 @@ describe("an address", () => {
     expect(most(doublyOwnedAddresses!)).toBe(0);
   });
 
-  it("of crashed speakers has none until they are declared dead, and then one again", async () => {
+  it("of a crashed speaker has no owner until the speaker is declared dead, and then one again", async () => {
     const { unownedAddresses, doublyOwnedAddresses, subjectsKnownByAll, subjectsDown } =
       await runTrial({ outages: [{ from: "10 s", first: 0, count: 8 }] }, 50);
     const [none, two] = [unownedAddresses!, doublyOwnedAddresses!];
@@ -44,7 +44,7 @@ describe("an address", () => {
     const known = subjectsKnownByAll!.findIndex((count) => count === 8);
     expect(subjectsDown![stepOf(12)]).toBe(8);
     expect(known).toBeGreaterThan(stepOf(12));
-    // Who is next in line has to have noticed, not everybody.
+    // Only the next speaker in the order must have noticed the crash.
     expect(most(none.slice(known))).toBe(0);
     expect(two.at(-1)).toBe(0);
   });
@@ -54,10 +54,10 @@ describe("an address", () => {
     const { unownedAddresses, doublyOwnedAddresses } = await runTrial(cut, 120);
     expect(doublyOwnedAddresses![stepOf(59)]).toBe(ADDRESSES);
     expect(unownedAddresses![stepOf(59)]).toBe(0);
-    // Each tries once a minute, at a time of its own.
+    // Each speaker tries once a minute, at its own phase.
     expect(doublyOwnedAddresses![stepOf(61)]).toBe(ADDRESSES);
     expect(doublyOwnedAddresses!.at(-1)).toBe(0);
-    // memberlist alone does not.
+    // memberlist alone never joins them again.
     expect((await runTrial(cut, 120, 0)).doublyOwnedAddresses!.at(-1)).toBe(ADDRESSES);
   });
 

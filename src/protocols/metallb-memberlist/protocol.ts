@@ -24,7 +24,7 @@ const parameters = {
   ),
 };
 
-/** Cells behind those of the engine: how many speakers announce each address. */
+/** Cells after those of the engine: how many speakers announce each address. */
 const FIRST_OWNERS = swimMeasures.cells.length;
 const ADDRESSES = Object.keys(parameters).indexOf("addresses");
 

@@ -1,6 +1,7 @@
 /**
  * Speakers of MetalLB in layer 2, over memberlist. The speakers are the tracked members.
- * - Each address has its own order of the speakers. A speaker announces it when it believes all before itself dead.
+ * - Each address has its own order of the speakers. A speaker announces it when it believes that all speakers before it
+ *   are dead.
  * - So an address has no owner until a crash is noticed, and two owners while the speakers disagree.
  * - Once in a join interval a speaker calls all speakers that it believes dead (speakerlist.go, mlJoin).
  */

@@ -1,4 +1,7 @@
-/** Groups decide writes while gossip spreads their leaders: how far news is, what it saves clients, and one leader a term. */
+/**
+ * Groups decide writes while gossip spreads their leaders. Tests the delay of gossip, the time that it saves clients, and
+ * one leader in a term.
+ */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { withBrokenRule } from "../../../test/broken-rules.js";
@@ -30,7 +33,7 @@ const runTrial = async (setting: InlineOptions, seed = 1): Promise<TrialResult> 
 
 it("reaches all nodes within a few hops, and decides a write in two round trips", async () => {
   const trial = await runTrial(await options(500, {}));
-  // Links of 500 nodes with 8 each: no node is more than 5 hops away.
+  // With 500 nodes of 8 links each, no node is more than 5 hops away.
   expect(last(trial, "knownTicksP99")).toBeLessThanOrEqual(5 * 10 + 5);
   expect(last(trial, "written")).toBe(400);
   expect(last(trial, "writtenTicks")).toBeCloseTo(4 * 10, -1);
@@ -39,7 +42,7 @@ it("reaches all nodes within a few hops, and decides a write in two round trips"
   ]);
 });
 
-it("spares clients the search for a new leader", async () => {
+it("saves clients the search for a new leader", async () => {
   const crash = { outages: [{ from: "10 s", first: 0, count: 12 }] };
   const [silent, gossiping] = await Promise.all(
     [0, 1].map(async (gossip) => runTrial(await options(500, { gossip }, crash))),
@@ -50,7 +53,7 @@ it("spares clients the search for a new leader", async () => {
   );
 });
 
-describe("one leader a term, and no lost write", () => {
+describe("one leader in a term, and no lost write", () => {
   const faulty = (): Promise<InlineOptions> => {
     const spans = [5, 15, 25, 35].map((from) => ({
       from: `${from} s`,

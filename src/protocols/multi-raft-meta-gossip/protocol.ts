@@ -9,9 +9,9 @@ import { onOff, whole } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 
-/** Of an info: its stamp and its content. */
+/** The words of an info: its stamp and its content. */
 const INFO_WORDS = 2;
-/** A length and a type, key, origin, stamp, expiry; a message of a group without a value. */
+/** The sizes of an info (length, type, key, origin, stamp, expiry), and of a message within a group without a value. */
 const INFO_BYTES = 110;
 const CONTROL_BYTES = 60;
 
@@ -120,7 +120,7 @@ const measures: Measures = {
 
 const infosOf = ({ ranges, capacities }: Parameters<Name>): number => ranges + capacities;
 
-/** Of all messages within a group. */
+/** The members of all messages within a group. */
 const IN_GROUP = { sender: "u8", receiver: "u8", range: "u16", term: "u32" };
 
 const model: Model<Name> = {
@@ -134,7 +134,7 @@ const model: Model<Name> = {
   types: {
     // The stamp is a tick plus 1; 0 for an info that the node lacks.
     Info: { stamp: "u32", content: "u32" },
-    // A store in a group. It names the other stores by their places in the group.
+    // A store in a group. It names the other stores by their positions in the group.
     Replica: {
       term: "u32",
       vote: "u32?",
@@ -144,7 +144,7 @@ const model: Model<Name> = {
       leader: "u32?",
       last: "u32",
       lastTerm: "u32",
-      // Of a leader: the entry up to which it owes no client an answer, and the entries that each store has.
+      // For a leader: the last entry whose client has been answered, and the entries that each store has.
       finished: "u32",
       match: "u32[7]",
       range: "u32",
@@ -162,7 +162,7 @@ const model: Model<Name> = {
   firstShard: {
     groups: "Replica[ranges][replicas]",
     leaders: "Truth[ranges]",
-    // After the last term nobody asks for votes.
+    // After the last term no store asks for votes.
     terms: "Term[ranges][16384] scratch",
     // The writes that wait for their majority at a leader, by their index.
     pending: "u32[ranges][replicas][1024] scratch",
@@ -181,7 +181,7 @@ const model: Model<Name> = {
     write: { write: "u32", place: "u32" },
     done: { write: "u32" },
     refused: { write: "u32", leader: "u32?" },
-    // The entries after `previous` up to `last`, which is of `lastTerm`.
+    // The entries after `previous` up to `last`, whose term is `lastTerm`.
     append: { ...IN_GROUP, previous: "u32", last: "u32", lastTerm: "u32" },
     // `shared` is the last entry that both logs have, or may have.
     appended: { ...IN_GROUP, isTaken: "bool", shared: "u32" },

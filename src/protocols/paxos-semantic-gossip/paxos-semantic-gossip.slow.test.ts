@@ -1,4 +1,4 @@
-/** Paxos over gossip: flooding without its two switches, less with them, and one value for each entry under faults. */
+/** Paxos over gossip: the messages with and without filtering and merging, and one value for each entry under faults. */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor } from "../../../bench/inline-trial.js";
 import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
@@ -35,14 +35,14 @@ async function runTrial(
 }
 
 describe("votes", () => {
-  it("are flooded message for message when nodes neither filter nor merge", async () => {
+  it("are flooded one by one when nodes neither filter nor merge", async () => {
     const flooded = sum((await runTrial("flood", {})).series.sent);
     const trial = await runTrial(PROTOCOL, { filter: 0, mergeWait: 0 });
     expect(last(trial, "votesSent")).toBe(20 * 31 * flooded);
     expect(last(trial, "filteredVotes")).toBe(0);
   });
 
-  it("are fewer with each of both, and decide as soon when nothing is gathered", async () => {
+  it("are fewer with filtering and with merging, and filtering alone delays no decision", async () => {
     const settings = [
       { filter: 0, mergeWait: 0 },
       { filter: 1, mergeWait: 0 },
@@ -66,7 +66,7 @@ describe("one value for each entry under crashes, restarts, partitions, pauses a
     window: [4, 16],
   });
 
-  it("is decided, and all entries are in the end", async () => {
+  it("holds, and all entries are decided in the end", async () => {
     for (let index = 0; index < 40; index++) {
       const { options, seed } = faultyCluster(PROTOCOL, index, rules);
       const trial = (await inlineExecutor("wasm", options)).runTrial(seed);
@@ -99,7 +99,7 @@ describe("one value for each entry under crashes, restarts, partitions, pauses a
         instead: "ballot",
       },
     ],
-  ])("is not with %s", async (_, rule) => {
+  ])("is broken with %s", async (_, rule) => {
     const runBroken = await withBrokenRule(rule);
     const isBroken = (index: number): boolean => {
       const { options, seed } = faultyCluster(PROTOCOL, index, rules);

@@ -1,4 +1,4 @@
-/** Paxos over a flooded overlay that knows what its messages mean; its steps are in steps.ts. */
+/** Paxos over an overlay that floods, filters and merges its messages; its steps are in steps.ts. */
 import { roles } from "./roles.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
@@ -65,7 +65,7 @@ const model: Model<Name> = {
   extends: decisionModel,
   sizes: {
     committee: ({ nodes, parameters: given }) => acceptorsOf(nodes, given),
-    // The entries under way, and as many decided ones.
+    // The entries in progress, and as many decided ones.
     remembered: ({ parameters: given }) => 2 * given.window,
     mergedMax: ({ nodes, parameters: given }) =>
       given.mergeWait > 0 ? acceptorsOf(nodes, given) : 0,
@@ -89,7 +89,7 @@ const model: Model<Name> = {
     rows: { ballot: "u32", isMerging: "bool", promises: "Votes", slots: "Slot[remembered]" },
   },
   groups: {
-    // All of it is on disk.
+    // All of this state is on disk.
     Acceptor: {
       count: "acceptors",
       members: {

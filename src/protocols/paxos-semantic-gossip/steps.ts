@@ -1,6 +1,6 @@
 /**
  * Paxos for one entry after the other. A leader with the promises of a majority proposes, acceptors vote, and a majority
- * of votes decides. All messages are flooded over the links, by nodes that know what votes mean. Phase 1:
+ * of votes decides. All messages are flooded over the links, and nodes filter and merge votes. Phase 1:
  * steps/ballots.ts. Phase 2: steps/proposals.ts.
  */
 import { startTimers, timerFires } from "../../../assembly/steps";
@@ -29,7 +29,7 @@ export function receive(): void {
   for (const m of inbox) {
     const node = m.to;
     const mark = acceptors.has(node) ? bytesMark() : 0.0;
-    // This timer also ends while its node is down.
+    // This timer also expires while its node is down.
     if (m.kind == Kind.mergeEnds) onMergeEnds(node);
     else if (m.kind != Kind.turn) deliver(node, m);
     else if (timerFires(c, m, node) == 1) askAround(node);

@@ -1,4 +1,4 @@
-/** Both models of PBFT: what their votes cost, and their law under faults and lies, which broken rules must break. */
+/** Both models of PBFT: the cost of their votes, and their law under faults and lies. Broken rules must break the law. */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
@@ -27,7 +27,7 @@ async function runTrial(
 }
 
 describe("votes", () => {
-  it("cost less than to everybody only when they are merged", async () => {
+  it("cost less than a broadcast only when they are merged", async () => {
     const setting = { validators: 64 };
     const direct = await runTrial("pbft-broadcast", 64, setting);
     const relayed = await runTrial("pbft-gossip", 64, setting);
@@ -72,7 +72,7 @@ describe("the timer of a view change", () => {
   });
 });
 
-/** Liars that so many validators bear. */
+/** The number of liars that this many validators tolerate. */
 const liars = (nodes: number): number => Math.floor((nodes - 1) / 3);
 const shared = (nodes: number): Readonly<Record<string, readonly number[]>> => ({
   validators: [1023],

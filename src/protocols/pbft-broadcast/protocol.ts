@@ -1,4 +1,4 @@
-/** PBFT as its paper has it: every vote goes to every validator. */
+/** PBFT as in its paper: every vote goes to every validator. */
 import { defineProtocol } from "../define.js";
 import { pbftParameters, pbftShared } from "../shared/pbft.js";
 import { DECISION_ANSWERS } from "../shared/answers.js";

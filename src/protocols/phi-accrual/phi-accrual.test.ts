@@ -44,7 +44,7 @@ const crash = { outages: [{ from: 60, first: 0 }] };
 describe("direct heartbeats", () => {
   const parameters = { subjects: 8, spreading: 1 };
 
-  it("are convicted after 18.4 intervals, by the next check: half a period later, less half since the last", async () => {
+  it("lead to a verdict after 18.4 intervals, on average", async () => {
     const times = await Promise.all(
       [1, 2, 3, 4].map(async (seed) =>
         meanDetection(await runTrial({ parameters, environment: crash }, seed)),
@@ -56,10 +56,10 @@ describe("direct heartbeats", () => {
     expect(sum(times) / times.length).toBeLessThan(expected + 0.6);
   });
 
-  it("raise no alarm without loss, and with it as often as so many in a row are lost", async () => {
+  it("raise no alarm without loss, and under loss as often as enough consecutive heartbeats are lost", async () => {
     const quiet = await runTrial({ parameters: { ...parameters, threshold: 1 } });
     expect(quiet.falseAlarms!.at(-1)).toBe(0);
-    // Phi above 1.37 is more than 3.15 means of 1 / (1 - loss) periods: more than 4.5 periods.
+    // Phi above 1.37 is more than 3.15 mean intervals of 1 / (1 - loss) periods: more than 4.5 periods.
     const lossRatio = 0.3;
     const lossy = await runTrial({
       parameters: { ...parameters, threshold: 1.37, longest: 8 },
@@ -72,7 +72,7 @@ describe("direct heartbeats", () => {
     expect(rate / lossRatio ** 4).toBeLessThan(1.2);
   });
 
-  it("without any spread are noticed much sooner by the normal law", async () => {
+  it("without any variance let the normal law notice a crash much sooner", async () => {
     const exponential = meanDetection(await runTrial({ parameters, environment: crash }));
     const normal = meanDetection(
       await runTrial({ parameters: { ...parameters, law: 1 }, environment: crash }),
@@ -83,14 +83,14 @@ describe("direct heartbeats", () => {
     expect(exponential).toBeGreaterThan(6 * normal);
   });
 
-  it("of a subject that returns are believed at once", async () => {
+  it("of a subject that returns mark it as up at once", async () => {
     const series = await runTrial({
       parameters,
       environment: { outages: [{ from: 40, until: 70, first: 0, state: "lost" }] },
     });
     const { falseBeliefs = [], retractions = [] } = series;
     expect(falseBeliefs[72 * STEPS]).toBe(0);
-    // The subject stands for itself alone.
+    // The subject represents only itself.
     expect(retractions.at(-1)).toBeCloseTo(((NODES - 1) * parameters.subjects) / NODES, 9);
   });
 });
@@ -129,7 +129,7 @@ describe("an accepted pause", () => {
 });
 
 describe("heartbeats by gossip", () => {
-  it("reach all nodes, and are convicted later: their intervals are longer and vary", async () => {
+  it("reach all nodes, and lead to a later verdict, because their intervals are longer and vary", async () => {
     const series = await runTrial({ parameters: { subjects: 8, fanout: 2 }, environment: crash });
     const { meanInterval } = phiAccrual.measures!.summary(series);
     expect(meanInterval).toBeGreaterThan(1);

@@ -48,10 +48,10 @@ const model: Model<"subjects" | "longest" | "acceptedPause"> = {
   },
   copies: ["digest", "heartbeat"],
 };
-/** Subjects that may have the same phase by chance, beyond four times as many as come on average. */
+/** A margin for subjects that have the same phase by chance, added to four times the mean number. */
 const TOGETHER = 8;
 
-/** Directly a subject sends to all nodes in one tick; in digests nodes take turns. */
+/** With direct heartbeats a subject sends to all nodes in one tick. With digests, nodes take turns. */
 function traffic(settings: ProtocolSettings<"subjects">): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
   if (parameters.spreading !== DIRECT) return contactTraffic(settings);

@@ -1,7 +1,7 @@
 /**
  * The phi accrual failure detector (Hayashibara et al. 2004). Subjects send heartbeats: to all nodes, or in digests
  * that nodes push to peers. A node stores the intervals between arrivals, and computes how unlikely the current silence
- * is, less an accepted pause. Above the threshold it believes the subject down, until the next heartbeat arrives.
+ * is, minus an accepted pause. Above the threshold it believes the subject down, until the next heartbeat arrives.
  */
 import { writeVersions } from "../../../assembly/kernels/versions";
 import { isDownNow } from "../../../assembly/steps";
@@ -41,7 +41,7 @@ function sendHeartbeats(node: Node, subject: u32): void {
   }
 }
 
-/** A heartbeat that came twice, or was overtaken, is no arrival. */
+/** A heartbeat that came twice, or was overtaken, does not count as an arrival. */
 export function onHeartbeat(node: Node, m: Heartbeat): void {
   if (m.version <= node.heard[m.subject].version) return;
   arrive(node, m.subject, m.version, clock());
@@ -103,7 +103,7 @@ function forgetIntervals(node: Node, s: u32): void {
 function isTooLong(node: Node, s: u32, silence: f64): bool {
   const window = node.windows[s];
   if (settings.law != Law.exponential) return window.count > 0 && phiOf(node, s, silence) > settings.threshold;
-  // The same without a division. Without samples both sides are 0.
+  // The same test without a division. Without samples both sides are 0.
   return (silence - sizes.acceptedPause) * window.count > settings.threshold * LN_10 * window.sum;
 }
 
@@ -116,7 +116,7 @@ function phiOf(node: Node, s: u32, silence: f64): f64 {
   return settings.law == Law.akka ? phiLogistic(excess, mean, deviation) : phiNormal(excess, mean, deviation);
 }
 
-/** Notes phi of one subject in turn, if it is up and known. */
+/** Records the phi of the next subject in turn, if it is up and known. */
 function sample(node: Node, own: u32 | null, time: u32): void {
   const s = sampledSubject(node, time);
   if (s == own || node.windows[s].count == 0 || isDownNow(c, nodeOf(s)) == 1) return;

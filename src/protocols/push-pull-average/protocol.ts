@@ -24,7 +24,7 @@ function traffic(settings: ProtocolSettings): TrafficBounds {
   return contactTraffic(settings);
 }
 
-/** Estimates are values, or with epochs the results of the last one, which are the first values at first. */
+/** Estimates are the values. With epochs they are the results of the last epoch, and the initial values before that. */
 function fields({
   nodes,
   parameters,
@@ -41,7 +41,7 @@ function fields({
 function missesOf(cells: Cells, isFirst: boolean, nodes: number, aggregate: number): number {
   const [, sums, offsets, squares, least, most, , , misses, living] = cells;
   if (!isFirst) return misses;
-  // The first figures were taken before the truth was known, around 0.
+  // The first figures were computed around 0, because the true value was not known yet.
   const truth = [sums / nodes, most, least][aggregate]!;
   const all = Math.max(0, squares - 2 * truth * offsets + nodes * truth * truth);
   return (all * living) / nodes;

@@ -27,7 +27,7 @@ const eventClock = {
 } as const;
 
 describe("perfect matchings", () => {
-  it("pair every node with one other, but one of an odd number", async () => {
+  it("pair every node with one other, except one node when their number is odd", async () => {
     for (const nodes of [2, 3, 100, 101, 5001]) {
       const executor = await inlineExecutor("wasm", {
         protocol: "push-pull-average",
@@ -53,7 +53,7 @@ describe("perfect matchings", () => {
     }
   });
 
-  it("are another one in each round: the variance halves in each", async () => {
+  it("differ in each round, and each round halves the variance", async () => {
     const { variance, sumDrift } = await runTrial(
       { pairing: 1, tolerance: 1e-12 },
       { nodes: 50_000 },
@@ -78,29 +78,32 @@ describe("perfect matchings", () => {
 
 describe("drift", () => {
   const drift = 0.01;
-  it("without epochs the error grows by it in each round", async () => {
+  it("without epochs the error grows by the drift in each round", async () => {
     const { trackingError } = await runTrial({ drift });
     for (let round = 25; round <= 40; round++) {
       expect(Math.abs(trackingError![round]! - drift * round)).toBeLessThan(1e-6);
     }
   });
 
-  it.each([0, 1, 2])("with epochs of 20 the error stays: drift (20 + j), %i", async (aggregate) => {
-    const { trackingError, sumDrift, estimateMean } = await runTrial(
-      { drift, epochRounds: 20, aggregate },
-      { maxRounds: 90 },
-    );
-    // What is shown in an epoch is the truth as the epoch before it began.
-    for (let round = 21; round <= 90; round++) {
-      const age = 20 + ((round - 1) % 20) + 1;
-      expect(Math.abs(trackingError![round]! - drift * age)).toBeLessThan(1e-4);
-      expect(estimateMean![round]! - estimateMean![21]!).toBeCloseTo(
-        drift * 20 * (Math.ceil(round / 20) - 2),
-        3,
+  it.each([0, 1, 2])(
+    "with epochs of 20 the error stays bounded: drift (20 + j), %i",
+    async (aggregate) => {
+      const { trackingError, sumDrift, estimateMean } = await runTrial(
+        { drift, epochRounds: 20, aggregate },
+        { maxRounds: 90 },
       );
-      if (aggregate === 0) expect(Math.abs(sumDrift![round]!)).toBeLessThan(1e-9);
-    }
-  });
+      // The estimate in an epoch is the true value at the start of the epoch before it.
+      for (let round = 21; round <= 90; round++) {
+        const age = 20 + ((round - 1) % 20) + 1;
+        expect(Math.abs(trackingError![round]! - drift * age)).toBeLessThan(1e-4);
+        expect(estimateMean![round]! - estimateMean![21]!).toBeCloseTo(
+          drift * 20 * (Math.ceil(round / 20) - 2),
+          3,
+        );
+        if (aggregate === 0) expect(Math.abs(sumDrift![round]!)).toBeLessThan(1e-9);
+      }
+    },
+  );
 
   it("with epochs keeps up on an event clock too", async () => {
     const { trackingError } = await runTrial(
@@ -114,7 +117,7 @@ describe("drift", () => {
 });
 
 describe("epochs", () => {
-  it("heal what lost answers broke", async () => {
+  it("repair the error of lost answers", async () => {
     const network = completeGraph(NODES, 0.2);
     const parameters = { initial: 2, tolerance: 1e-12 };
     const options = { network, maxRounds: 400 } as const;
@@ -122,7 +125,7 @@ describe("epochs", () => {
       Math.max(...values.map((value) => Math.abs(value)));
     const once = await runTrial(parameters, options);
     const again = await runTrial({ ...parameters, epochRounds: 20 }, options);
-    // Once settled a wrong mean stays; an epoch's error is its own.
+    // Without epochs a wrong mean stays. With them each epoch has only its own error.
     const frozen = once.sumDrift!.slice(100);
     expect(Math.abs(Math.max(...frozen) - Math.min(...frozen))).toBeLessThan(1e-6);
     expect(spread(frozen)).toBeGreaterThan(1e-4);

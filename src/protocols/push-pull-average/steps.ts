@@ -2,7 +2,7 @@
  * Push-pull averaging (Jelasity, Montresor, Babaoglu 2005). A call carries the caller's value. Both nodes move by half
  * the difference, so a pair keeps its sum also when the caller's value has changed meanwhile. A lost call changes
  * nothing, and a lost answer breaks the sum. With `max` or `min` both take the larger or the smaller value. With epochs
- * all nodes start again from their input every so many rounds, and show the estimate of the epoch before.
+ * all nodes start again from their input at a fixed interval, and show the estimate of the epoch before.
  */
 import {
   ARRIVAL_ROUND, EVENT_CLOCK, SEED, drawTick, firstValue, getU32, isWithin, threefry,
@@ -77,7 +77,7 @@ function enterEpoch(node: Node, epoch: u32): void {
   node.epoch = epoch;
 }
 
-/** By how much all inputs have drifted as an epoch begins. */
+/** The drift of all inputs at the start of an epoch. */
 function driftBy(epoch: u32): f64 {
   return settings.drift * epoch * settings.epochRounds;
 }

@@ -63,7 +63,7 @@ export const pushSum = defineProtocol({
       const [, sums, weights, defined, errors, squares, potential, least, most] = cells as Cells;
       const [, firstSums, firstWeights] = first as Cells;
       const truth = firstSums / firstWeights;
-      // The first figures were taken around 0, all later ones around the truth.
+      // The first figures were computed around 0, and all later ones around the true value.
       const isFirst = cells === first;
       const meanError = errors / defined - (isFirst ? truth : 0);
       const meanSquare = isFirst

@@ -27,7 +27,7 @@ export function onShare(node: Node, m: Share): void {
   node.weight += m.weight;
 }
 
-/** The truth is the sum over the weight of all nodes at the start. Errors are taken around it. */
+/** The true value is the total sum divided by the total weight at the start. Errors are measured from it. */
 export function measure(): void {
   const truth = firstCells.sums / firstCells.weights;
   const pivot = truth == truth ? truth : 0;

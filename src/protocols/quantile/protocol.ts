@@ -71,7 +71,7 @@ export const quantile = defineProtocol({
     derive(cells, first, { nodes, parameters }) {
       const [, defined, estimates, squares, least, most] = cells as unknown as Cells;
       const truth = quantileOf(first.slice(OWN_CELLS), parameters[0]!, parameters[1]!);
-      // The first figures were taken around 0, all later ones around the truth.
+      // The first figures were computed around 0, and all later ones around the true value.
       const square =
         cells === first ? squares - 2 * truth * estimates + defined * truth * truth : squares;
       return {
@@ -89,7 +89,7 @@ export const quantile = defineProtocol({
     }),
   },
   wireBytes: ({ bins }) => vectorBytes(8 * bins),
-  // The first bin up to which half of the nodes lie.
+  // The first bin at which the cumulative share reaches one half.
   knows: ({ row }) => {
     let left = 0.5;
     const shares = Array.from(row("shares"));

@@ -38,11 +38,11 @@ describe("the estimate", () => {
     for (const estimate of [estimateMin!.at(-1)!, estimateMax!.at(-1)!]) {
       expect(Math.abs(estimate - exact)).toBeLessThan(1 / bins + 1 / NODES);
     }
-    // On a flat distribution interpolation leaves next to nothing of that.
+    // On a flat distribution, interpolation removes almost all of that error.
     if (skew === 1) expect(Math.abs(estimateMax!.at(-1)! - exact)).toBeLessThan(2 / NODES);
   });
 
-  it("of random values is theirs, not that of the distribution", async () => {
+  it("of random values is their own quantile, not that of the distribution", async () => {
     const VALUE = 0x38000000;
     for (const nodes of [101, 501]) {
       const values = Array.from(
@@ -60,7 +60,7 @@ describe("the estimate", () => {
 });
 
 describe("averaging", () => {
-  it("keeps the mass to rounding and settles as fast as the average of values", async () => {
+  it("keeps the mass up to rounding errors, and converges as fast as the average of values", async () => {
     const result = await runTrial({ tolerance: 1e-12 }, { untilQuiet: true, maxRounds: 40 });
     const { massDrift, errorRms } = result.series.measures;
     for (const drift of massDrift!) expect(Math.abs(drift)).toBeLessThan(1e-12);
@@ -70,7 +70,7 @@ describe("averaging", () => {
     expect(factor).toBeLessThan(0.76);
   });
 
-  it("with lost messages all nodes agree, on something else", async () => {
+  it("with lost messages all nodes agree on a wrong value", async () => {
     const network = completeGraph(NODES, 0.2);
     const result = await runTrial(
       { tolerance: 1e-12 },

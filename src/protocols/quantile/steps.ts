@@ -38,7 +38,7 @@ export function onAnswer(node: Node, m: Answer): void {
   for (let bin = 0; bin < settings.bins; bin++) own[bin] += m.changes[bin];
 }
 
-/** The truth is the quantile of the histogram of all values at the start. */
+/** The true value is the quantile of the histogram of all values at the start. */
 export function measure(): void {
   const isStart = firstCells.defined != firstCells.defined;
   for (let bin = 0; bin < settings.bins; bin++) scratch.all[bin] = firstCells.bin[bin];
@@ -68,6 +68,6 @@ function quantileOf(shares: Histogram): f64 {
     if (share > 0 && below + share >= level) return (bin + (level - below) / share) / settings.bins;
     below += share;
   }
-  // Rounding left the level just above the sum, or there is nothing.
+  // Rounding left the level just above the sum, or the histogram is empty.
   return total > 0 ? 1.0 : 0.0 / total;
 }

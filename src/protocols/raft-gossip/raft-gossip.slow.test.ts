@@ -1,6 +1,6 @@
 /**
- * Raft: what leaves the leader for an entry, what a crash costs, and its two laws under faults. Each law is held against
- * protocols with one broken rule, which must break it.
+ * Raft: the leader's messages for an entry, the cost of a crash, and its two laws under faults. Each law is also tested
+ * on protocols with one broken rule, which must break it.
  */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
@@ -51,7 +51,7 @@ const sum = (counts: readonly number[]): number => counts.reduce((all, count) =>
 describe("plain Raft", () => {
   const plain = { relay: 0, tellCommits: 0 };
 
-  it("sends each entry once to each other voter, and each heartbeat; all are answered", async () => {
+  it("sends each entry and each heartbeat once to each other voter, and all are answered", async () => {
     // The last entry comes at 950 ms, and the heartbeat after it announces that it is decided.
     const trial = await runTrial({ nodes: 5, parameters: plain });
     expect(sum(trial.series.sent)).toBe(20 * 4);
@@ -64,7 +64,7 @@ describe("plain Raft", () => {
     expect(last(trial, "leaderShare")).toBeGreaterThan(0.6);
   });
 
-  it("is the same whatever the settings of gossip are", async () => {
+  it("does not depend on the settings of gossip", async () => {
     const few = await runTrial({ nodes: 7, parameters: { ...plain, voterFanout: 1, voters: 7 } });
     const many = await runTrial({ nodes: 7, parameters: { ...plain, voterFanout: 6, voters: 7 } });
     expect(few.digest).toBe(many.digest);
@@ -108,7 +108,7 @@ describe("etcd's rules", () => {
 });
 
 describe("gossip", () => {
-  it("takes the load from the leader, and reaches a thousand learners", async () => {
+  it("reduces the load of the leader, and reaches a thousand learners", async () => {
     const shared = { nodes: 1000, seconds: 60 };
     const direct = await runTrial({ ...shared, parameters: { relay: 0 } });
     const relayed = await runTrial({ ...shared, parameters: { relay: 1 } });
@@ -118,7 +118,7 @@ describe("gossip", () => {
     expect(last(relayed, "learnedTicksP99")).toBeLessThan(1500);
   });
 
-  it("keeps no dead leader alive by old rumors", async () => {
+  it("does not keep a dead leader alive with old heartbeats", async () => {
     const spec = { outages: [{ from: "500 ms", first: 0 }] };
     const parameters = { voters: 25, voterFanout: 4, entries: 40 };
     for (let seed = 1; seed <= 5; seed++) {
@@ -199,7 +199,8 @@ describe("laws under crashes, restarts, partitions, pauses and losses", () => {
 
   /**
    * Figure 8 of the Raft paper. Nodes 0 and 1 have entries that the others lack; 4 leads a later term and reaches nobody. Then 0
-   * leads again, and its old entries reach 2 and 3 one by one. Before one of its own term does, 0 and 1 go, and 4 comes back.
+   * leads again, and its old entries reach 2 and 3 one by one. Before an entry of its own term does, 0 and 1 crash, and 4 comes
+   * back.
    */
   const figureEight = (): InlineOptions => {
     const state = "kept" as const;
@@ -223,7 +224,7 @@ describe("laws under crashes, restarts, partitions, pauses and losses", () => {
     };
   };
 
-  it("need that only an entry of the leader's own term decides those before", async () => {
+  it("need the rule that only an entry of the leader's own term commits earlier entries", async () => {
     const options = figureEight();
     const trial = (await inlineExecutor("wasm", options)).runTrial(798);
     expect(trial.stopped).toBe("coverage");

@@ -4,7 +4,7 @@ import type { System } from "../system.js";
 const ELECTION_MS_MAX = 50_000;
 const HEARTBEATS_MIN = 5;
 
-/** etcd counts in heartbeats: a timeout is a random number from e / h of them up to twice as many. */
+/** etcd counts in heartbeats. A timeout is a random number of heartbeats, from e / h up to twice that. */
 function timeouts({
   heartbeatInterval = 1,
   electionTimeoutMin = 1,

@@ -18,7 +18,7 @@ import { systems } from "./systems.js";
 
 /** Columns of a table: 4096^2 cells are 250 MB. */
 const COLUMNS_MAX = 4096;
-/** The project's own aim: clusters of about so many nodes. */
+/** Redis is designed for clusters of about this many nodes. */
 const DESIGN_NODES = 1000;
 const RUNS = 10;
 /** cluster_legacy.h: the header of every message. */
@@ -223,7 +223,7 @@ export const redisCluster = defineProtocol({
       ? `${nodes} nodes are outside its design domain of about ${DESIGN_NODES}`
       : undefined,
   rests: () => true,
-  // Whom a node pings is the protocol itself.
+  // The protocol itself decides which nodes a node pings.
   choosesPeers: false,
   periodMs: () => 1000,
   model,

@@ -1,6 +1,6 @@
 /**
- * What the bus of a Redis Cluster must do: PFAIL after node_timeout, FAIL by a majority alone, one new master in a
- * new epoch, few pings; and tracked subjects like all nodes. Seeds of trials are fixed.
+ * The bus of a Redis Cluster must reach PFAIL after node_timeout, and FAIL only by a majority. It must elect one new
+ * master in a new epoch, and send few pings. Tracked nodes must behave like all nodes. Seeds of trials are fixed.
  */
 import { describe, expect, it } from "vitest";
 import { eventExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
@@ -50,12 +50,12 @@ const mean = (values: readonly number[]): number =>
 function pingRate({ series }: TrialResult, nodes: number, from: number): number {
   return (mean(series.requests.slice(from * STEPS)) * STEPS) / nodes;
 }
-/** A field of times, owners or reports as the trial has left it. */
+/** A field of times, owners or reports at the end of the trial. */
 function fieldOf({ plan, memory }: InlineExecutor, name: "owners" | "reports"): Uint16Array {
   const { at, bytes } = plan.fields[name]!;
   return new Uint16Array(memory.buffer, at, bytes / 2);
 }
-/** Nodes that have some other one in a part of their rows: bits behind nine words, as state.ts has them. */
+/** The number of nodes that have any bit set in a part of their row. The bits follow nine words, as in state.ts. */
 function nodesWith({ plan, memory }: InlineExecutor, part: "pfails" | "fails"): number[] {
   const { at, count } = plan.fields.rows!;
   const words = new Uint32Array(memory.buffer, at, count);
@@ -80,7 +80,7 @@ describe("a crash of a master", () => {
         expect(fail).toBeGreaterThan(summary.pfailFirstSteps!);
         expect(fail).toBeLessThan(2 * TIMEOUT);
         expect(summary.allKnowSteps! - fail).toBeLessThan(STEPS);
-        // 500 ms, up to 500 ms by chance; the votes come with the next run of the cron.
+        // The replica waits 500 ms plus up to 500 ms at random, and the votes come with the next run of the cron.
         expect(summary.promotedFirstSteps! - fail).toBeGreaterThanOrEqual(5);
         expect(summary.promotedFirstSteps! - fail).toBeLessThan(20);
         expect([summary.elections, summary.promotions]).toEqual([1, 1]);
@@ -90,7 +90,7 @@ describe("a crash of a master", () => {
     }
   });
 
-  it("is found where most reports come from other shards, and are only counted", async () => {
+  it("is detected when most reports come from other shards and are only counted", async () => {
     const parameters = { subjects: 8, columns: 32, nodeTimeout: 2000, reportMegabytes: 1 };
     const environment = { outages: [{ from: 2, first: 0 }] };
     const trial = await executor({ nodes: 2500, seconds: 8, environment, parameters });
@@ -100,7 +100,7 @@ describe("a crash of a master", () => {
     expect(firstDetectionSteps).toBeLessThan(2 * 20);
   });
 
-  it("leaves one owner of the slots, whom the old master follows when it returns", async () => {
+  it("leaves one owner of the slots, which the old master follows when it returns", async () => {
     const environment = { outages: [{ from: 30, until: 70, first: 0 }] };
     const parameters = { replicas: 2 };
     const trial = await executor({ nodes: 45, seconds: 90, environment, parameters });
@@ -112,12 +112,12 @@ describe("a crash of a master", () => {
       expect(own & 15, "a replica").toBeGreaterThan(0);
       expect(own >>> 4, "in a new epoch").toBeGreaterThan(0);
       for (let node = 0; node < 45; node++) expect(owners[node * 45]).toBe(own);
-      // Nobody holds anything against it any more.
+      // No node still marks it as FAIL or PFAIL.
       expect([nodesWith(trial, "fails"), nodesWith(trial, "pfails")]).toEqual([[], []]);
     }
   });
 
-  it("has no election without replicas, and no end without a majority of masters", async () => {
+  it("causes no election without replicas, and no failover without a majority of masters", async () => {
     const alone = await executor({
       nodes: 40,
       seconds: 80,
@@ -134,7 +134,7 @@ describe("a crash of a master", () => {
 });
 
 describe("verdicts about nodes that are up", () => {
-  it("are FAIL on the larger side of a partition alone, and end after it heals", async () => {
+  it("are FAIL only on the larger side of a partition, and are cleared after it heals", async () => {
     const environment = { partitions: [{ from: 30, until: 100, share: 0.3 }] };
     for (const [seconds, share] of [
       [75, 0.7],
@@ -146,7 +146,7 @@ describe("verdicts about nodes that are up", () => {
     }
   });
 
-  it("come for nodes that stop for longer than the timeout, and go when they go on", async () => {
+  it("are given for nodes that pause for longer than the timeout, and cleared when they continue", async () => {
     const pause = { share: 0.1, effect: "paused" } as const;
     for (const [until, isLate] of [
       [40, false],
@@ -162,7 +162,7 @@ describe("verdicts about nodes that are up", () => {
 });
 
 describe("traffic", () => {
-  it("is far below two pings a timeout for each other node, because of the gossip of others", async () => {
+  it("is far below two pings to each other node in a timeout, because gossip brings their pongs", async () => {
     const nodes = 200;
     const naive = (2 * nodes) / (TIMEOUT / STEPS);
     const rates: number[] = [];
@@ -188,7 +188,7 @@ describe("traffic", () => {
 });
 
 describe("size", () => {
-  it("is cautioned about above the thousand nodes that the system is made for", () => {
+  it("gets a warning above the thousand nodes that Redis is designed for", () => {
     const caution = (nodes: number) => redisCluster.outsideDomain!({ nodes, parameters: {} });
     expect(caution(1000)).toBeUndefined();
     expect(caution(1001)).toContain("outside its design domain");
@@ -210,26 +210,26 @@ describe("shards without a master", () => {
   const masters = (crashed: number) =>
     Array.from({ length: crashed }, (_, group) => ({ from: 5, first: 2 * group }));
 
-  it("are none after a failover, and none after the crash of a replica", async () => {
+  it("do not exist after a failover, or after the crash of a replica", async () => {
     expect(await count(masters(1))).toEqual([0, 1]);
     expect(await count([{ from: 5, first: 1 }])).toEqual([0, 0]);
   });
 
-  it("stay when half of the masters crash, because no majority is left", async () => {
+  it("remain when half of the masters crash, because no majority is left", async () => {
     expect(await count(masters(6))).toEqual([6, 6]);
     expect(await count(masters(6), { columns: 4 })).toEqual([6, 6]);
   });
 
-  it("stay when a master crashes with its replica", async () => {
+  it("remain when a master crashes with its replica", async () => {
     expect(await count([{ from: 5, first: 0, count: 2 }])).toEqual([1, 1]);
   });
 });
 
 describe("failure reports", () => {
-  /** Memory that is enough for a time of each report, for bits alone, and for neither, at 60 nodes. */
+  /** Memory limits at 60 nodes: enough for the time of each report, for bits only, and for neither. */
   const FORMS = { times: 1, bits: 0.1, counts: 0 };
 
-  it("end in the same verdicts as times, as bits and as counts", async () => {
+  it("give the same verdicts when stored as times, as bits and as counts", async () => {
     const detected: Record<string, number[]> = {};
     const bytes: number[] = [];
     for (const [form, reportMegabytes] of Object.entries(FORMS)) {
@@ -248,8 +248,8 @@ describe("failure reports", () => {
     );
   });
 
-  it("leave the same bytes on both backends, whatever their form", async () => {
-    // Nodes that stop are reported, return, and are reported again two windows later.
+  it("give the same bytes on both backends, whatever their form", async () => {
+    // Paused nodes are reported, return, and are reported again two windows later.
     const outages = [{ from: 2, until: 10, every: 16, share: 0.2, effect: "paused" }] as const;
     for (const reportMegabytes of Object.values(FORMS)) {
       const parameters = { reportMegabytes, nodeTimeout: 5000 };
@@ -264,7 +264,7 @@ describe("failure reports", () => {
 });
 
 describe("tracked subjects", () => {
-  it("are found as fast as with a cell for every node, by as many pings", async () => {
+  it("are detected as fast, and with as many pings, as with a cell for every node", async () => {
     const trialsWith = async (columns: number): Promise<{ times: number[]; rate: number }> => {
       const parameters = { subjects: 16, columns };
       const trial = await executor({ nodes: 64, seconds: 80, environment: crash, parameters });
@@ -280,7 +280,7 @@ describe("tracked subjects", () => {
     expect(tracked.rate / exact.rate).toBeLessThan(1.25);
   });
 
-  it("are suspected as often when they only stop", async () => {
+  it("are suspected as often when they only pause", async () => {
     const outages = [{ from: 30, until: 50, share: 0.2, effect: "paused" }] as const;
     const trialsWith = async (columns: number): Promise<number[]> => {
       const parameters = { subjects: 16, columns };

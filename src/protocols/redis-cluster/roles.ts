@@ -1,4 +1,4 @@
-/** Roles that a fault may name. A node is a master when it takes itself for the owner of its group's slots. */
+/** Roles that a fault may name. A node is a master when it believes that it owns its group's slots. */
 import type { Roles, RoleState } from "../protocol.js";
 
 /** The bits of an Owner that name the member; see state.ts. */

@@ -21,9 +21,9 @@ interface Cluster {
 /** Words of a row before its sets of columns, and the parts that have a word for each 32 columns. */
 export const ROW_WORDS = 9;
 const ROW_PARTS = 6;
-/** Rows begin with a line of cache. */
+/** Each row begins at a cache line. */
 const LINE_WORDS = 16;
-/** Messages that all nodes together may send on purpose in one run of their crons, and one node at least. */
+/** The most messages that the crons of all nodes together may send in one run, and the least limit for one node. */
 export const BURST_TOTAL = 262_144;
 const BURST_MIN = 4;
 const ENTRIES_MIN = 3;
@@ -31,7 +31,7 @@ const ENTRIES_MIN = 3;
 const COUNT_MAX = 32_768;
 const REPORT_FORMS = ["times", "marks", "counts"];
 
-/** Masters at first, each with its replicas. */
+/** The number of groups: the initial masters, each with its replicas. */
 function groupsOf({ nodes, parameters }: Cluster): number {
   return Math.ceil(nodes / (1 + parameters.replicas));
 }
@@ -52,8 +52,8 @@ function reportForm(cluster: Cluster): 0 | 1 | 2 {
 }
 
 /**
- * All nodes, or each subject and as many nodes behind it as leave memory for marks of reports. The fewer columns, the
- * larger the waves in which nodes are pinged.
+ * The number of columns. It is all nodes, or each subject and as many following nodes as leave memory for marks of
+ * reports. With fewer columns, nodes are pinged in larger waves.
  */
 export function columnsOf(cluster: Cluster): number {
   const { columns, subjects } = cluster.parameters;
@@ -66,7 +66,7 @@ const usedWords = (cluster: Cluster): number => ROW_WORDS + ROW_PARTS * columnWo
 const rowWords = (cluster: Cluster): number =>
   LINE_WORDS * Math.ceil(usedWords(cluster) / LINE_WORDS);
 
-/** Entries of a section beside those about nodes that are PFAIL. */
+/** The entries of a gossip section, besides those about PFAIL nodes. */
 function entriesOf({ nodes, parameters }: Cluster): number {
   const wanted = Math.max(ENTRIES_MIN, Math.floor(nodes / parameters.gossipDivisor));
   return Math.min(wanted, Math.max(0, nodes - 2));
@@ -78,7 +78,7 @@ export const model: Model<Name> = {
     columns: columnsOf,
     columnWords,
     rowPadding: (cluster) => rowWords(cluster) - usedWords(cluster),
-    // Of a reduced table: its columns, the nodes from one subject to the next, and the columns among these.
+    // For a reduced table: its columns, the nodes from one subject to the next, and the columns among these.
     listedColumns: (cluster) => (columnsOf(cluster) < cluster.nodes ? columnsOf(cluster) : 0),
     stride: ({ nodes, parameters }) => Math.floor(nodes / parameters.subjects),
     subjectColumns: (cluster) => Math.floor(columnsOf(cluster) / cluster.parameters.subjects),
@@ -128,7 +128,7 @@ export const model: Model<Name> = {
       electionAt: "u32?",
       electionEpoch: "u32",
       votes: "u32",
-      // What the node is sending to all others, and who is next.
+      // The broadcast that the node is sending, and its next receiver.
       announcedFail: "u32?:16",
       isAsking: "bool:1",
       hasWon: "bool:1",
@@ -137,7 +137,7 @@ export const model: Model<Name> = {
       owedPings: "u32",
       pfails: "Columns",
       fails: "Columns",
-      // FAIL that is still to be broadcast; a ping without its pong; there may be failure reports.
+      // Sets of columns: FAIL is still to be broadcast; a ping has no pong yet; there may be failure reports.
       unannounced: "Columns",
       awaited: "Columns",
       reported: "Columns",
@@ -179,7 +179,7 @@ export const model: Model<Name> = {
 /** The fields of the nodes. Some of their flags depend on the settings, which a model cannot express. */
 export function fields(settings: ProtocolSettings<Name>): ReturnType<Protocol["fields"]> {
   const cells = settings.nodes * columnsOf(settings);
-  // Short rows are read ahead; of long ones a message needs a few places only.
+  // Short rows are read ahead. In a long row a message needs only a few places.
   const ahead = columnsOf(settings) < settings.nodes;
   const stamps = (name: string, meaning: string) =>
     stateField(name, "u16", cells, `by column, tenths of a second: ${meaning}`);

@@ -1,8 +1,8 @@
 /**
  * The bus of a Redis Cluster. A node pings the nodes without a pong for half of node_timeout, and one random node each
- * second. Pings and pongs carry gossip about a tenth of all nodes (steps/bus.ts). No answer for node_timeout is PFAIL,
- * and PFAIL at a majority of masters is FAIL. Then a replica of the failed master asks for votes (steps/failover.ts).
- * A period is a second: ten runs of the cron (steps/cron.ts).
+ * second. Pings and pongs carry gossip about a tenth of all nodes (steps/bus.ts). A node that does not answer for
+ * node_timeout is PFAIL. It is FAIL when a majority of masters report PFAIL. Then a replica of the failed master asks
+ * for votes (steps/failover.ts). A period is a second: ten runs of the cron (steps/cron.ts).
  */
 import {
   NONE, SEED, TIMER_KIND, drawBelow, firstLate, getU32, nextLate, nextTurn, startTimers,
@@ -64,7 +64,7 @@ export function act(): void {
 }
 
 export function nextWork(): u32 {
-  // Reporters are counted in each tick. With a node for each tick of a run few ticks are empty.
+  // Reporters are counted in each tick. With at least one node for each tick of a run, few ticks are empty.
   if (sizes.reportForm == ReportForm.counts || nodes.length >= lagOf(1)) return now + 1;
   let next = NONE;
   for (let run = 0; run < runs(); run++) next = Math.min(next, nextTurn(c, lagOf(run)));

@@ -1,4 +1,4 @@
-/** Rumors with anti-entropy behind them: sampled peers, a Bloom filter and a Merkle tree on every node. */
+/** Rumors backed up by anti-entropy: sampled peers, a Bloom filter and a Merkle tree on every node. */
 import { defineProtocol } from "../define.js";
 import { sizeOf } from "../model-layout.js";
 import type {

@@ -1,4 +1,7 @@
-/** The kernels decide: filters lose updates at the rate of their formula, trees bring them back, and roots are those of the library. */
+/**
+ * Tests the kernels within the model. Filters lose updates at the rate of their formula, trees repair them, and roots equal those
+ * of the library.
+ */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import { falsePositiveRate } from "../../library/filters/sizing.js";
@@ -69,7 +72,7 @@ function finalVersions(keys: number, updates: number): number[] {
 }
 
 describe("a filter that is too small", () => {
-  // With 12 peers nearly every update comes to every filter.
+  // With 12 peers nearly every update reaches every filter.
   const parameters = { updates: 96, updatesPerRound: 4, fanout: 12, filterBits: 256 };
   const shape = { kind: "split-block", bits: 256, probes: 8, blockBits: 256 } as const;
   const rate = mean(Array.from({ length: 96 }, (_, before) => falsePositiveRate(shape, before)));
@@ -94,7 +97,7 @@ describe("a filter that is too small", () => {
     expect(new Set(trial.all.map(trial.rootOf))).toEqual(new Set([root]));
   });
 
-  it("is the only cause: a large filter loses nothing", async () => {
+  it("is the only cause of loss: a large filter loses nothing", async () => {
     const large = { ...parameters, filterBits: 16_384, compareEvery: 0 };
     expect((await run({ nodes: 600, parameters: large })).last("lostToFilter")).toBe(0);
   });
@@ -160,7 +163,7 @@ describe("the rule", () => {
     ).toBeLessThan(30);
   });
 
-  it("measures the same where nodes could fail, but none does", async () => {
+  it("gives the same measures when nodes could fail, but none does", async () => {
     const parameters = { keys: 20, updates: 50, updatesPerRound: 5 };
     const calm = await run({ nodes: 1500, parameters });
     const late = await run({

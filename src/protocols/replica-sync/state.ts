@@ -76,7 +76,8 @@ export const model: Model = {
       answerers: "Nodes",
       askerReplicas: "Numbers",
       answererReplicas: "Numbers",
-      // Of the requests whose roots differ: their index in the lists above, 64 bits of differing leaves, the hashes compared.
+      // For the requests whose roots differ: their index in the lists above, 64 bits of differing leaves, the hashes
+      // compared.
       requests: "Numbers",
       leaves: "Numbers",
       hashes: "Numbers",
@@ -93,11 +94,11 @@ export const model: Model = {
   node: {
     filters: "u32[filterWords]",
     sets: {
-      // The node has them, or a later version of their key.
+      // The updates that the node has, or whose key it has in a later version.
       known: "Updates",
-      // To push in the next turn.
+      // The updates to push in the next turn.
       hot: "Updates",
-      // Known, but not in the tree yet.
+      // The updates that are known, but not in the tree yet.
       unwritten: "Updates",
     },
     offered: "u8[updateBytes]",

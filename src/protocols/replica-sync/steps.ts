@@ -1,5 +1,5 @@
 /**
- * Rumors with anti-entropy behind them.
+ * Rumors backed up by anti-entropy.
  * - A client writes an update at a random node.
  * - In its next turn a node pushes a new update once, to sampled peers (steps/turns.ts).
  * - The receiver's Bloom filter decides whether a push is new (steps/filters.ts).
@@ -49,7 +49,7 @@ export function measure(): void {
   measureReplicas(now == 0 ? 0 : writtenBy(now));
 }
 
-/** Number of updates until a tick. On a round clock they come at the start of a round. */
+/** The number of updates written by a tick. On a round clock they are written at the start of a round. */
 function writtenBy(tick: u32): u32 {
   const interval = 1 / settings.updatesPerRound;
   if (sizes.hasRounds == 1) return bornBy(tick >>> 1, interval, settings.updates);
@@ -79,7 +79,8 @@ function readInbox(): void {
       receivePushes(pushes);
       pushes = 0;
     } else if (kind - Kind.hashes < 2) {
-      // Hashes and repairs come mixed, so no branch separates them. Only a repair stays in the list: hashes were compared at their sender.
+      // Hashes and repairs arrive in a random mix, so they are separated without a branch. Only a repair stays in the list: hashes were
+      // compared at their sender.
       batch.pullers[repairs] = m.to;
       batch.pulled[repairs] = (m as Push).update;
       repairs += kind - Kind.hashes;

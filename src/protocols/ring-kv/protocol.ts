@@ -12,7 +12,7 @@ import { sharedField } from "../shared/fields.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { systems } from "./systems.js";
 
-/** No shorter partition makes members forget each other. */
+/** The shortest partition that can make members forget each other. */
 const APART_MS = 60_000;
 /** An entry without its tokens, and a token in the packed list. */
 const ENTRY_BYTES = 100;
@@ -182,7 +182,8 @@ export const ringKv = defineProtocol({
         // Messages in the queue, and the tick at which they were counted.
         waiting: "u32 scratch",
         countedAt: "u32",
-        // Turns that the present partition has lasted. The nodes in the range and those outside have forgotten each other.
+        // The turns that the current partition has lasted. Then the range of nodes that the other nodes have forgotten,
+        // and that have forgotten them.
         turnsApart: "u32",
         splitFirst: "u32",
         splitEnd: "u32",

@@ -1,4 +1,7 @@
-/** What a ring owes its readers: who is alive, how fresh the news is, and where it breaks down. */
+/**
+ * A ring must show which instances are alive. Tests its verdicts, the age of its heartbeats, and its behaviour under
+ * overload.
+ */
 import { describe, expect, it } from "vitest";
 import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
@@ -38,23 +41,23 @@ const sum = (values: readonly number[] | undefined): number => values!.reduce((a
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
 
 describe("a ring", () => {
-  it("knows heartbeats within little more than half an interval on average", async () => {
+  it("has heartbeats whose mean age is a little more than half an interval", async () => {
     const { heartbeatAgeTicks, falseBeliefs, droppedShare } = await runTrial({ seconds: 60 });
     const later = heartbeatAgeTicks!.slice(stepOf(30));
     const meanMs = (sum(later) / later.length) * TICK_MS;
-    // 2.5 s for the heartbeats, and what gossip takes: about log_4 of 64 intervals.
+    // 2.5 s for the heartbeats, and about log_4(64) intervals for gossip.
     expect(meanMs).toBeGreaterThan(2500);
     expect(meanMs).toBeLessThan(2500 + 6 * INTERVAL_MS);
     expect(last(falseBeliefs)).toBe(0);
     expect(last(droppedShare)).toBe(0);
   });
 
-  it("exchanges everything more seldom where there are more instances, as memberlist does", async () => {
+  it("exchanges the whole ring less often with more instances, as memberlist does", async () => {
     // 30 s up to 32 instances, 60 s up to 64: two exchanges of two messages each.
     expect(sum((await runTrial({ seconds: 120 })).requests)).toBe(64 * 2 * 2);
   });
 
-  it("loses no packet where the network does: they go over TCP, and come later", async () => {
+  it("loses no packet on a lossy network: packets go over TCP, and arrive later", async () => {
     const [{ heartbeatAgeTicks }, lossy] = await Promise.all([
       runTrial({ seconds: 60 }),
       runTrial({ seconds: 60, lossRatio: 0.2 }),
@@ -65,7 +68,7 @@ describe("a ring", () => {
     expect(older).toBeLessThan(1.1);
   });
 
-  it("calls a dead instance unhealthy a timeout after its last heartbeat", async () => {
+  it("marks a dead instance as unhealthy one timeout after its last heartbeat", async () => {
     const environment = { outages: [{ from: "20 s", first: 0 }] };
     const { subjectsNoticed, subjectsKnownByAll } = await runTrial({ seconds: 100, environment });
     const noticed = subjectsNoticed!.indexOf(1);
@@ -75,7 +78,7 @@ describe("a ring", () => {
     expect(known).toBeLessThan(stepOf(80) + 3 * 10);
   });
 
-  it("takes live instances for dead where queues overflow", async () => {
+  it("marks live instances as dead when queues overflow", async () => {
     const few = { mergesPerSecond: 3, queue: 8, pushPullInterval: 3_600_000 };
     const { droppedShare, falseAlarms } = await runTrial({
       seconds: 120,

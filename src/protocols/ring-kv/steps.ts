@@ -1,7 +1,7 @@
 /**
  * A hash ring in a gossiped key-value store, as dskit keeps it for Loki, Mimir and Tempo.
  * - An instance rewrites its entry at each heartbeat. One that leaves marks it as left.
- * - A node that receives a newer entry passes it on in its next packets. Now and then it exchanges the whole ring.
+ * - A node that receives a newer entry passes it on in its next packets. Periodically it exchanges the whole ring.
  * - Received entries wait in a queue, which drops them when it is full.
  * - An instance whose heartbeat is older than the timeout is unhealthy.
  * Each tracked instance represents several: its entry takes the bytes and the work of all of them.
@@ -59,7 +59,10 @@ function rewrite(entry: Entry, beats: u32, hasLeft: bool): void {
   entry.isUnhealthy = false;
 }
 
-/** Ends tombstones, and finds instances that have been silent for too long. @returns entries with transmits left */
+/**
+ * Removes expired tombstones, and finds instances that have been silent for too long. @returns entries with transmits
+ * left
+ */
 function review(node: Node, own: u32): u32 {
   const timeout = ticksOf(settings.heartbeatTimeout);
   const isTombstoneOver = now > ticksOf(settings.leaveAt + settings.tombstone);
@@ -80,9 +83,9 @@ function review(node: Node, own: u32): u32 {
   return queued;
 }
 
-/** Sends the entries with transmits left, as many as a packet takes. @param number of the packet in this turn */
+/** Sends the entries with transmits left, as many as fit into a packet. @param number the index of the packet in this turn */
 function sendEntries(node: Node, peer: Node, number: u32, queued: u32): void {
-  // Heartbeats do not come together: an entry competes with all that the other tracked ones represent.
+  // Heartbeats are not simultaneous, so an entry competes with all entries that the other tracked instances represent.
   const capacity = settings.packetBytes / sizes.entryBytes / (1.0 + (queued - 1) * weight());
   const entries = node.entries;
   const subjects = settings.subjects;
@@ -145,7 +148,7 @@ function ringSize(): u32 {
 
 /**
  * Takes newer entries. Of two with the same heartbeat, the one that has left wins.
- * @param share of the entries that are not dropped
+ * @param share the share of the entries that are not dropped
  * @returns true when one was newer
  */
 function merge(node: Node, m: Entries, share: f64): bool {

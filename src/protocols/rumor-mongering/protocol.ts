@@ -1,4 +1,4 @@
-/** Rumor mongering whole; its steps are in steps.ts. */
+/** Rumor mongering with all its variants; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Protocol, ProtocolSettings } from "../protocol.js";
@@ -15,7 +15,7 @@ const HUNTS_MAX = 7;
 /** Counters are u8, 255 means removed. */
 const K_MAX = 254;
 
-/** The rumor's fields and two bytes; what a connection limit or a sequence needs only where used. */
+/** The rumor's fields and two bytes. The fields for a connection limit or a sequence exist only when they are used. */
 function fields(settings: ProtocolSettings<Name>): ReturnType<Protocol["fields"]> {
   const { nodes, parameters, clock } = settings;
   const limited = parameters.connectionLimit > 0;

@@ -1,4 +1,4 @@
-/** Laws of rumor mongering that hold for every rule, and what each of its options must do. */
+/** Laws of rumor mongering that hold for every rule, and the effect of each option. */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import type { TrialSeries } from "../../simulator/engine/series.js";
@@ -76,11 +76,14 @@ describe("every rule", () => {
 });
 
 describe("push", () => {
-  it.each([1, 2, 5])("blind with counter %i: every informed node sends so often", async (k) => {
-    for (const series of await runTrial({ ...BLIND, k }, 5)) {
-      expect(sum(series.sent)).toBe(k * reached(series));
-    }
-  });
+  it.each([1, 2, 5])(
+    "blind with counter %i: every informed node sends that many times",
+    async (k) => {
+      for (const series of await runTrial({ ...BLIND, k }, 5)) {
+        expect(sum(series.sent)).toBe(k * reached(series));
+      }
+    },
+  );
 
   it("infects and dies with activeRounds 1", async () => {
     for (const series of await runTrial({ k: 200, activeRounds: 1 }, 5)) {
@@ -88,7 +91,7 @@ describe("push", () => {
     }
   });
 
-  it("needs no order where nobody asks whether a copy was useful", async () => {
+  it("does not depend on the order of calls when the rule ignores whether a copy was useful", async () => {
     const options = { protocol: "rumor-mongering", nodes: NODES, untilQuiet: true };
     const digest = async (judgement: number): Promise<string> => {
       const parameters = { ...BLIND, k: 3, judgement };
@@ -117,7 +120,7 @@ describe("push", () => {
 });
 
 describe("a connection limit", () => {
-  it("lets in so many, each caller as likely", async () => {
+  it("accepts the set number of calls, and each caller is equally likely", async () => {
     const leaves = 40;
     const network = star(leaves);
     const parameters = { ...BLIND, mode: PULL, k: 200, connectionLimit: 3 };
@@ -140,7 +143,7 @@ describe("a connection limit", () => {
     expect(Math.abs(mean(firsts) - 20.5)).toBeLessThan(4 * error);
   });
 
-  it("makes push better than exp(-m) and pull worse; hunting brings them together", async () => {
+  it("makes push better than exp(-m) and pull worse; hunting reduces the difference", async () => {
     const rule = { k: 2, connectionLimit: 1 };
     const push = await runTrial(rule, 100);
     const pull = await runTrial({ ...rule, mode: PULL }, 100);

@@ -1,7 +1,7 @@
 /**
  * Rumor mongering (Demers et al. 1987). Infective nodes spread the rumor, and are removed when they lose interest.
- * Removed nodes keep the rumor but spread it no more. Parameters choose the variant: push, pull or both; blind or with
- * feedback; by coin or counter; minimization; connection limit and hunting.
+ * Removed nodes keep the rumor but no longer spread it. Parameters choose the variant: push, pull or both; blind or
+ * with feedback; by coin or counter; minimization; connection limit and hunting.
  */
 import {
   ARRIVAL_ROUND, EVENT_CLOCK, SENT, TIMER, countLoad, countSent, getU32, knewAt, timerFires,

@@ -9,13 +9,13 @@ import type { Model } from "../model.js";
 
 const FILTERS = ["exact", "split-block", "classic", "rotating"] as const;
 const [EXACT, , CLASSIC, ROTATING] = [0, 1, 2, 3];
-/** An entry of an exact set: 8 bytes in a table at most half full, as src/library/filters/seen-set.ts has it. */
+/** An entry of an exact set: 8 bytes in a table at most half full, as in src/library/filters/seen-set.ts. */
 const EXACT_ENTRY_BYTES = 16;
-/** Bits of a block of a split-block filter, and granule of a classic one. */
+/** Bits of a block of a split-block filter, and the unit of size of a classic one. */
 const BLOCK_BITS = 256;
 const CLASSIC_BITS = 64;
 
-/** Bytes of one generation of a node's filter; 0 where the given bits alone are the memory. */
+/** Bytes of one generation of a node's filter; 0 when the node stores exact ids. */
 function generationBytes({ filter, filterBits }: Parameters<Name>): number {
   if (filter === EXACT) return 0;
   if (filter === CLASSIC) return (Math.ceil(filterBits / CLASSIC_BITS) * CLASSIC_BITS) / 8;
@@ -23,12 +23,12 @@ function generationBytes({ filter, filterBits }: Parameters<Name>): number {
   return (Math.ceil(bits / BLOCK_BITS) * BLOCK_BITS) / 8;
 }
 
-/** Rumors alive at once, at most. */
+/** The most rumors that are alive at the same time. */
 function aliveMax({ rumors, rumorsPerRound, lifetimeRounds }: Parameters<Name>): number {
   return Math.min(rumors, Math.ceil(rumorsPerRound * lifetimeRounds) + 1);
 }
 
-/** What a real node keeps to recognise the rumors that it has seen. */
+/** The bytes that a real node needs to recognise the rumors that it has seen. */
 function filterBytes(parameters: Parameters<Name>): number {
   if (parameters.filter === EXACT) return EXACT_ENTRY_BYTES * aliveMax(parameters);
   return generationBytes(parameters) * (parameters.filter === ROTATING ? 2 : 1);
@@ -80,7 +80,8 @@ const model: Model = {
       acceptedAgain: "f64",
       expired: "f64",
       deliveryTicks: "f64",
-      // Of the first shard: rumors judged, the largest share of nodes that one missed, rumors below half.
+      // Only in the first shard: rumors measured, the largest share of nodes that one missed, and rumors that reached
+      // less than half.
       judged: "f64",
       missedMost: "f64",
       unreached: "f64",

@@ -1,4 +1,4 @@
-/** Laws of a stream of rumors: plain push without a filter, the filter's own rate with one, and bounds. */
+/** Laws of a stream of rumors: without a filter it is plain push, and with one it loses rumors at the filter's rate. */
 import { describe, expect, it } from "vitest";
 import {
   completeGraph,
@@ -47,7 +47,7 @@ const eventClock = {
   network: { ...completeGraph(NODES), latency: { kind: "constant", ms: 3 } },
 } as const;
 
-/** Share of nodes that infect and die reaches: r = 1 - exp(-fanout r), and with filters on the way less. */
+/** The share of nodes that infect-and-die reaches: r = 1 - exp(-fanout r). With filters it is less. */
 function epidemicShare(fanout: number): number {
   let share = 1;
   for (let step = 0; step < 200; step++) share = 1 - Math.exp(-fanout * share);
@@ -72,7 +72,7 @@ describe("without a filter", () => {
 
   it.each([2, 3, 5])("fanout %i reaches r = 1 - exp(-fanout r) on average", async (fanout) => {
     const rule = { fanout, filter: EXACT, rumors: 40, rumorsPerRound: 2.5, lifetimeRounds: 30 };
-    // Half a run's rumors die at once with fanout 2: judge those that came off the ground.
+    // With fanout 2, half of the rumors die at once. Only those that spread are measured.
     const runs = await runTrial(rule, 12);
     const shares = runs.map((series) => last(series, "deliveredShare"));
     const early = sum(runs.map((series) => last(series, "rumorsUnderHalf"))) / (12 * 40);
@@ -116,13 +116,13 @@ describe("without a filter", () => {
 });
 
 describe("the stream", () => {
-  it.each([0.3, 1, 2.5])("of %d rumors a round is born and ends on time", async (rate) => {
+  it.each([0.3, 1, 2.5])("of %d rumors a round starts and ends on time", async (rate) => {
     const lifetimeRounds = 7;
     const rule = { filter: EXACT, rumorsPerRound: rate, rumors: 20, lifetimeRounds };
     for (const options of [{}, eventClock]) {
       const [series] = await runTrial(rule, 1, options);
       const { rumorsFinished } = series!.measures;
-      // What a tick begins with is seen in the step that this tick belongs to or closes.
+      // An event at the start of a tick appears in the step that contains this tick or ends with it.
       const period = options === eventClock ? eventClock.clock.periodTicks : 1;
       const ends = Array.from(
         { length: 20 },
@@ -155,7 +155,7 @@ describe("the stream", () => {
     const [series] = await runTrial(rule, 1, { network });
     const share = last(series!, "deliveredShare");
     expect(share).toBeGreaterThan(0.2);
-    // Sessions of nine rounds against lifetimes of 24: many came too late.
+    // Sessions last nine rounds and rumors 24, so many nodes came too late.
     expect(share).toBeLessThan(0.9);
     series!.informed.forEach((informed, step) => {
       expect(informed).toBeLessThanOrEqual(series!.live[step]!);
@@ -188,7 +188,7 @@ describe("false positives", () => {
     expect(Math.abs(mean - expected)).toBeLessThan(4 * error + 0.02 * expected);
   });
 
-  it("grow fewer with every bit, and are deliveries that stay lost", async () => {
+  it("become fewer with every bit, and each is a delivery that stays lost", async () => {
     const least = [
       [SPLIT_BLOCK, 256],
       [CLASSIC, 256],
@@ -226,7 +226,7 @@ describe("false positives", () => {
 describe("an endless stream", () => {
   const stream = { filterBits: 512, lifetimeRounds: 14, rumorsPerRound: 2, rotateRounds: 16 };
 
-  it("fills a Bloom filter until nothing is new, while two that rotate go on", async () => {
+  it("fills a Bloom filter until nothing is new, while two rotating filters keep working", async () => {
     const half = async (filter: number): Promise<readonly [number, number]> => {
       const [series] = await runTrial({ ...stream, filter, rumors: 600 }, 1);
       const finished = series!.measures.rumorsFinished!;
@@ -253,7 +253,7 @@ describe("an endless stream", () => {
     expect(await bytes(1_000_000)).toBe(await bytes(1000));
   });
 
-  it("comes back where filters forget before a rumor's end, and stops at that end", async () => {
+  it("spreads a rumor again when filters forget it, until its lifetime ends", async () => {
     const rule = { ...stream, filter: ROTATING, filterBits: 8192, rumors: 40, lifetimeRounds: 30 };
     const [forgetful] = await runTrial({ ...rule, rotateRounds: 2 }, 1);
     const [lasting] = await runTrial({ ...rule, rotateRounds: 30 }, 1);
@@ -262,7 +262,7 @@ describe("an endless stream", () => {
     expect(last(forgetful!, "acceptedAgain")).toBeGreaterThan(0.5);
     expect(last(forgetful!, "expired")).toBeGreaterThan(0);
     expect(last(forgetful!, "redundancy")).toBeGreaterThan(1.5 * last(lasting!, "redundancy"));
-    // What is forgotten is at least delivered.
+    // A filter that forgets still delivers the rumors.
     expect(last(forgetful!, "deliveredShare")).toBeGreaterThan(last(lasting!, "deliveredShare"));
   });
 });
@@ -287,7 +287,7 @@ describe("both backends", () => {
     }
   });
 
-  it("and three workers", async () => {
+  it("agree with three workers too", async () => {
     const parameters = { filter: ROTATING, activeRounds: 4, rumorsPerRound: 3, rotateRounds: 4 };
     const nodes = 9000;
     const network = completeGraph(nodes, 0.05);

@@ -1,7 +1,7 @@
 /**
- * A stream of rumors. Each is born at a random node. A node that accepts one forwards it in its next `activeRounds`
- * turns to `fanout` peers, a message for each copy. The node's filter decides whether a copy is new. Which rumors the
- * node really has is kept beside it, to judge the filter by.
+ * A stream of rumors. Each starts at a random node. A node that accepts one forwards it in its next `activeRounds`
+ * turns to `fanout` peers, a message for each copy. The node's filter decides whether a copy is new. The model also
+ * stores which rumors the node really has, to measure the filter's errors.
  */
 import {
   INFORMED, LAST_TICK, REDUNDANT, SEED, TIMER, addArrived, bornTick, countLatest, drawBelow, getU32, lowestBit,
@@ -17,7 +17,7 @@ import { retire } from "./steps/measure";
 
 export { measure } from "./steps/measure";
 
-/** Purpose of the random words that choose where a rumor is born. */
+/** Purpose of the random words that choose where a rumor starts. */
 const BIRTHPLACE = 0xf4000000;
 
 /** Collects the copies that arrive into batches. */
@@ -55,7 +55,7 @@ export function act(): void {
   const retired = retiredBefore(now + 1);
   const born = bornBefore(now + 1);
   for (let rumor = bornBefore(now); rumor < born; rumor++) giveBirth(rumor);
-  // The trial goes on until the last rumor's lifetime is over.
+  // The trial continues until the last rumor's lifetime is over.
   if (retired < settings.rumors && shard.isFirst) stayActive();
   for (const node of actors) forward(node, retired);
 }

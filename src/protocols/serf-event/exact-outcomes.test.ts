@@ -1,4 +1,4 @@
-/** The exact run is the yardstick of the model, so its own outcomes are kept: a change in it must be made on purpose. */
+/** The exact run is the reference for the model, so its own outcomes are stored. They must change only on purpose. */
 import { expect, it } from "vitest";
 import { hashOf } from "../../../test/outcomes.js";
 import { runExactly, type ExactSettings } from "./exact-run.js";
@@ -48,7 +48,7 @@ const CASES: Readonly<Record<string, Partial<ExactSettings>>> = {
   "more peers than nodes": { events: 3, nodes: 3, gossipNodes: 5 },
 };
 
-it("has the outcomes that it had", () => {
+it("keeps its stored outcomes", () => {
   const lines = Object.entries(CASES).map(([name, settings]) => {
     const outcomes = [1, 2, 3].map((seed) => runExactly({ ...base, ...settings }, seed));
     const { spreadMs, deliveredShare, tooOld, queueDepthMax } = outcomes[0]!;

@@ -1,6 +1,7 @@
 /**
- * The model's reductions against a run without them: bits and transmit counters, event slots, the buffer by
- * comparison of times, spread times taken in steps. Same rules, other random numbers: distributions must agree.
+ * Compares the model with an exact run that lacks its reductions. These are bits and transmit counters, event slots, a
+ * buffer by comparison of times, and spread times in steps. The rules are the same but the random numbers differ, so
+ * only the distributions must agree.
  */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
@@ -47,7 +48,7 @@ async function modelRuns(settings: ExactSettings): Promise<readonly ExactOutcome
       activeEvents: 256,
       gossipNodes: settings.gossipNodes,
       retransmitMult: settings.transmitLimit / 2,
-      // Above 32 nodes the interval of exchanges is stretched: once more up to 64.
+      // Above 32 nodes the interval of exchanges is stretched: it doubles for up to 64 nodes.
       probeInterval: 0,
       pushPullInterval: settings.pushPullMs / 2,
     },
@@ -71,7 +72,7 @@ function exactRuns(settings: ExactSettings): readonly ExactOutcome[] {
 const meanSpread = ({ spreadMs }: ExactOutcome): number =>
   spreadMs.reduce((sum, ms) => sum + ms, 0) / spreadMs.length;
 
-/** Passed by chance once in a thousand. */
+/** Chance exceeds this distance once in a thousand tests. */
 const DISTANCE_MAX = ksDistanceMax(0.001, RUNS, RUNS);
 
 interface Pair {
@@ -86,17 +87,17 @@ function expectAgreement({ model, exact }: Pair, figure: (run: ExactOutcome) => 
   const sides = `${String(ours)} against ${String(theirs)}`;
   expect(ksDistance(ours, theirs), sides).toBeLessThan(DISTANCE_MAX);
 }
-/** To the end of a step, as the model takes it. */
+/** Rounded up to the end of a step, as the model measures it. */
 const inSteps = (run: ExactOutcome): number => Math.ceil(meanSpread(run) / STEP_MS) * STEP_MS;
 
 describe("serf-event and an exact run agree in", () => {
   it("the time in which an event reaches all", async () => {
     expectAgreement(await both(base), inSteps);
   });
-  it("the same with a third of the packets lost", async () => {
+  it("that time with a third of the packets lost", async () => {
     expectAgreement(await both({ ...base, lossRatio: 0.33, transmitLimit: 12 }), inSteps);
   });
-  it("whom two copies from each node miss", async () => {
+  it("the nodes that are missed when each node sends two copies", async () => {
     const pair = await both({ ...base, transmitLimit: 2 });
     expectAgreement(pair, ({ deliveredShare }) => deliveredShare);
   });
@@ -107,7 +108,7 @@ describe("serf-event and an exact run agree in", () => {
     expectAgreement(pair, ({ queueDepthMax }) => queueDepthMax);
     expectAgreement(pair, (run) => Math.round(run.copiesPerDelivery * 50));
   });
-  it("copies too old for a buffer of four Lamport times, and what it delivers", async () => {
+  it("copies too old for a buffer of four Lamport times, and the deliveries", async () => {
     const pair = await both({ ...base, events: 40, eventIntervalMs: 25, bufferTimes: 4 });
     expectAgreement(pair, ({ tooOld }) => tooOld);
     expectAgreement(pair, ({ deliveredShare }) => deliveredShare);

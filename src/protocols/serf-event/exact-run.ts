@@ -1,7 +1,7 @@
 /**
- * The rules of serf-event once more, as Serf and memberlist write them: objects in place of bits, a ring of
- * Lamport times in place of a comparison, queues that are sorted. For tests of the model's reductions: slow,
- * and with its own random numbers, so that only distributions can agree.
+ * A second implementation of serf-event, written as Serf and memberlist are: objects in place of bits, a ring of
+ * Lamport times in place of a comparison, queues that are sorted. Tests of the model's reductions use it. It is slow
+ * and has its own random numbers, so only distributions can agree.
  */
 import { seededStream } from "../../shared/seeded.js";
 
@@ -21,7 +21,7 @@ export interface ExactSettings {
 }
 
 export interface ExactOutcome {
-  /** Of each event, when the last node delivered it, from its birth; Infinity when not all did. */
+  /** For each event, the time from its creation until the last node delivered it. Infinity when not all did. */
   readonly spreadMs: readonly number[];
   readonly deliveredShare: number;
   /** Copies of events that arrived in packets, for each delivery. */
@@ -66,7 +66,7 @@ class ExactRun {
   readonly #members: readonly Member[];
   readonly #born: number[] = [];
   readonly #latest: number[] = [];
-  /** What arrives in each millisecond. */
+  /** The deliveries of each millisecond. */
   readonly #due: Delivery[][] = [];
   #now = 0;
   #copies = 0;
@@ -160,7 +160,7 @@ class ExactRun {
     this.#deepest = Math.max(this.#deepest, member.queue.length);
   }
 
-  /** memberlist's GetBroadcasts: fewest transmits first, of these the newest; all are as long. */
+  /** memberlist's GetBroadcasts: fewest transmits first, and among those the newest. All events have the same size. */
   #packet(member: Member): UserEvent[] {
     const { eventBytes, transmitLimit } = this.#settings;
     const capacity = Math.floor((UDP_BYTES - COMPOUND_BYTES) / (eventBytes + PART_BYTES));
@@ -197,7 +197,7 @@ class ExactRun {
     });
   }
 
-  /** What an exchange brings is not passed on. */
+  /** Events from an exchange are not gossiped. */
   #merge(member: Member, clock: number, events: readonly UserEvent[]): void {
     member.clock = Math.max(member.clock, clock);
     for (const event of events) this.#handle(member, event);

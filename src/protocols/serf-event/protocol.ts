@@ -276,7 +276,7 @@ const model: Model<Name> = {
     mayHaveQueue: "bool scratch",
   },
   shard: {
-    // Events that are over and born by this tick.
+    // The events that are over, and those that were created, by this tick.
     figures: {
       over: "u32 scratch",
       born: "u32",
@@ -350,7 +350,7 @@ export const serfEvent = defineProtocol({
   dies: true,
   systems: [consul(parameters)],
   timing: evenWork("events", "eventInterval"),
-  // Whom a node gossips with is the protocol itself.
+  // The protocol itself decides which nodes a node gossips with.
   choosesPeers: false,
   periodMs: ({ gossipInterval }) => gossipInterval,
   measures,

@@ -1,4 +1,4 @@
-/** What Serf's events must do, and must not: limits, drops, cuts and repair. Laws over all members in exact-run. */
+/** Serf's events: limits, drops, partitions and repair. exact-run.slow.test.ts compares the model with an exact run. */
 import { describe, expect, it } from "vitest";
 import { eventExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
 import { InputError } from "../../shared/errors.js";
@@ -34,7 +34,8 @@ describe("dissemination", () => {
       times.push(last((await runTrial({ nodes, parameters: QUIET })).spreadMsTo99));
     }
     const [small, middle, large] = times as [number, number, number];
-    // A beat multiplies the nodes that have it by 4 at most: log4 16 = 2 beats of 200 ms at least.
+    // An interval multiplies the informed nodes by 4 at most, so this takes at least log4 16 = 2 more intervals of 200
+    // ms.
     expect(middle - small).toBeGreaterThan(100);
     expect(large - middle).toBeLessThan(4 * GOSSIP_MS);
   });
@@ -45,19 +46,19 @@ describe("dissemination", () => {
     expect(plan.dies).toBe(true);
     expect(stopped).toBe("coverage");
     expect(last(series.measures.queueDepth)).toBe(0);
-    // 8 copies of 64 nodes; three a beat.
+    // Each of 64 nodes sends 8 copies, three in an interval.
     expect(series.sent.reduce((sum, count) => sum + count, 0)).toBe(8 * 64);
     expect(rounds).toBeLessThan(20);
   });
 
-  it("ends while pings are always under way", async () => {
+  it("ends although pings are always in flight", async () => {
     const { series, rounds, stopped } = (await executor({ latencyMs: 100 })).runTrial(3);
     expect(last(series.inFlight)).toBeGreaterThan(0);
     expect(stopped).toBe("coverage");
     expect(rounds).toBeLessThan(30);
   });
 
-  it("rides on pings and answers, too", async () => {
+  it("also uses pings and their answers", async () => {
     // News of members fills the packets of gossip.
     const parameters = { membershipBytes: 1400, pushPullInterval: 0 };
     const { deliveredShare, copiesPerDelivery } = await runTrial({ parameters });
@@ -76,7 +77,7 @@ describe("packets", () => {
     expect(last(small.crowdedOut)).toBe(0);
   });
 
-  it("carry nothing where news of members fills them", async () => {
+  it("carry no event when news of members fills them", async () => {
     const parameters = { ...QUIET, membershipBytes: 1400 };
     expect(last((await runTrial({ parameters, maxRounds: 30 })).deliveredShare)).toBe(1 / 64);
   });
@@ -88,7 +89,7 @@ describe("packets", () => {
 });
 
 describe("Lamport times", () => {
-  it("of one source are never too old in a buffer that holds all", async () => {
+  it("of one source are never too old in a buffer that holds all events", async () => {
     const parameters = { ...QUIET, events: 60, eventInterval: 20, source: 1 };
     const { tooOld, deliveredShare } = await runTrial({ parameters });
     expect([last(tooOld), last(deliveredShare)]).toEqual([0, 1]);
@@ -101,7 +102,7 @@ describe("Lamport times", () => {
     expect(last(deliveredShare)).toBeLessThan(1);
   });
 
-  it("of events with one name, fired at once, make one event of them", async () => {
+  it("merge events of the same name that are fired at the same time", async () => {
     const parameters = { ...QUIET, events: 20, eventInterval: 1, eventNames: 1 };
     const { merged, deliveredShare } = await runTrial({ parameters });
     expect(last(merged)).toBeGreaterThan(0);
@@ -111,13 +112,13 @@ describe("Lamport times", () => {
   });
 });
 
-describe("a cut", () => {
+describe("a partition", () => {
   const environment = { partitions: [{ from: 0, until: 40, share: 0.5 }] };
 
   it("holds events back until exchanges bring them across, unless there are none", async () => {
     const parameters = { probeInterval: 0, pushPullInterval: 2000 };
     const { deliveredShare, repairedShare } = await runTrial({ environment, parameters });
-    // Half of the copies meet the cut: those who sit on the event's side may still miss it.
+    // Half of the copies are lost at the partition, so nodes on the event's side may still miss it.
     expect(deliveredShare![39 * 10]).toBeLessThanOrEqual(0.5);
     expect(last(deliveredShare)).toBe(1);
     expect(last(repairedShare)).toBeGreaterThan(0.45);
@@ -142,7 +143,7 @@ describe("a cut", () => {
 describe("a node that was down", () => {
   it("fetches the events it missed when it comes back without its state", async () => {
     const outages = [{ from: 2, until: 30, first: 5, state: "lost" as const }];
-    // The second event comes when the node is back: the trial goes on until then.
+    // The second event comes when the node is back: the trial continues until then.
     const rare = { probeInterval: 0, pushPullInterval: 600_000, source: 1 };
     const parameters = { ...rare, events: 2, eventInterval: 8000 };
     for (let seed = 1; seed <= 5; seed++) {

@@ -1,4 +1,4 @@
-/** Laws of the models that aggregate: mass, extremes, and what a size estimate tends to. */
+/** Laws of the models that aggregate: mass, extremes, and the limit of a size estimate. */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import { factorPerRound } from "./aggregation.js";
@@ -6,30 +6,33 @@ import { factorPerRound } from "./aggregation.js";
 const NODES = 2000;
 
 describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
-  it.each(["push-sum", "push-pull-average"])("%s keeps the sum to rounding", async (protocol) => {
-    for (const kind of ["round", "event"] as const) {
-      const clock =
-        kind === "round"
-          ? {}
-          : {
-              clock: { kind, tickMs: 1, periodTicks: 50, timer: "fresh" as const },
-              network: {
-                ...completeGraph(NODES),
-                latency: { kind: "constant" as const, ms: 3 },
-              },
-            };
-      const parameters = { tolerance: 1e-12, initial: 2 };
-      const options = { protocol, nodes: NODES, parameters, maxRounds: 40, ...clock };
-      const { series } = (await inlineExecutor(backend, options)).runTrial(5);
-      const { sumDrift, estimateMin, estimateMax } = series.measures;
-      // On an event clock some mass is under way, for 3 ticks of 50; the final estimates show that none was lost.
-      const most = kind === "round" ? 1e-9 : 0.06;
-      for (const drift of sumDrift!) expect(Math.abs(drift)).toBeLessThan(most);
-      for (const estimates of [estimateMin!, estimateMax!]) {
-        expect(estimates.at(-1)).toBeCloseTo(0.5, kind === "round" ? 3 : 5);
+  it.each(["push-sum", "push-pull-average"])(
+    "%s keeps the sum up to rounding errors",
+    async (protocol) => {
+      for (const kind of ["round", "event"] as const) {
+        const clock =
+          kind === "round"
+            ? {}
+            : {
+                clock: { kind, tickMs: 1, periodTicks: 50, timer: "fresh" as const },
+                network: {
+                  ...completeGraph(NODES),
+                  latency: { kind: "constant" as const, ms: 3 },
+                },
+              };
+        const parameters = { tolerance: 1e-12, initial: 2 };
+        const options = { protocol, nodes: NODES, parameters, maxRounds: 40, ...clock };
+        const { series } = (await inlineExecutor(backend, options)).runTrial(5);
+        const { sumDrift, estimateMin, estimateMax } = series.measures;
+        // On an event clock some mass is in flight, for 3 ticks of 50; the final estimates show that none was lost.
+        const most = kind === "round" ? 1e-9 : 0.06;
+        for (const drift of sumDrift!) expect(Math.abs(drift)).toBeLessThan(most);
+        for (const estimates of [estimateMin!, estimateMax!]) {
+          expect(estimates.at(-1)).toBeCloseTo(0.5, kind === "round" ? 3 : 5);
+        }
       }
-    }
-  });
+    },
+  );
 
   it("push-sum loses mass with messages, and its weights with it", async () => {
     const network = completeGraph(NODES, 0.1);
@@ -71,7 +74,7 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
 });
 
 describe("factorPerRound", () => {
-  it("is the geometric mean, up to where rounding takes over", () => {
+  it("is the geometric mean, until rounding errors dominate", () => {
     expect(factorPerRound([8, 4, 2, 1])).toBeCloseTo(0.5, 12);
     expect(factorPerRound([1, 1e-20, 1e-30, 1e-29])).toBeCloseTo(1e-20, 30);
     expect(factorPerRound([0, 0])).toBeNull();

@@ -1,4 +1,4 @@
-/** What the models that aggregate values share on the host: first values, tolerance, traffic, sizes. */
+/** Shared declarations of the models that aggregate values: initial values, tolerance, traffic, sizes. */
 import type { ParameterSpec, WireBytes } from "../protocol.js";
 import { choice, real } from "./parameters.js";
 
@@ -12,16 +12,16 @@ export const initial: ParameterSpec = choice(
 );
 
 export const tolerance: ParameterSpec = real(
-  "a node counts as covered while its estimate is off by at most this share of the truth",
+  "a node counts as covered while its estimate is off by at most this share of the true value",
   [0.01, 1e-12, 1],
 );
 
-/** Every message carries so many doubles. */
+/** Every message carries this many doubles. */
 export function valueBytes(doubles: number): WireBytes {
   return vectorBytes(8 * doubles);
 }
 
-/** Every message carries so many bytes of values. */
+/** Every message carries this many bytes of values. */
 export function vectorBytes(valuesBytes: number): WireBytes {
   const bytes = HEADER_BYTES + valuesBytes;
   return { rumor: bytes, control: bytes };
@@ -30,13 +30,13 @@ export function vectorBytes(valuesBytes: number): WireBytes {
 /** Geometric mean of the factors from entry to entry, until the series has lost its digits. */
 export function factorPerRound(series: readonly number[]): number | null {
   const first = series[0] ?? 0;
-  // Rounding errors of doubles take over at about 1e-26 of the first variance.
+  // Rounding errors of doubles dominate at about 1e-26 of the first variance.
   const end = series.findIndex((value) => !(value > first * 1e-26));
   const last = (end === -1 ? series.length : end) - 1;
   return first > 0 && last > 0 ? (series[last]! / first) ** (1 / last) : null;
 }
 
-/** Mean over the second half of a series, where what began at its start has settled. */
+/** Mean over the second half of a series, where the start no longer matters. */
 export function meanOfLaterHalf(series: readonly number[]): number | null {
   const later = series.slice(Math.floor(series.length / 2));
   return later.length === 0 ? null : later.reduce((sum, value) => sum + value, 0) / later.length;

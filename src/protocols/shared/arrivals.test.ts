@@ -37,7 +37,7 @@ function windowMeans(samples: readonly number[], size: number, kernels: typeof t
 
 describe(`a window of arrivals (HEARSAY_TEST_SEED=${seed})`, () => {
   const stream = seededStream(seed, 0);
-  /** Intervals of one to two periods as gossip has them: the second of two halves is missed. */
+  /** Intervals of one to two periods, as gossip gives them. */
   const samples = Array.from({ length: 20_000 }, () =>
     stream.below(3) === 0 ? 256 + stream.below(256) : 180 + stream.below(150),
   );
@@ -47,7 +47,7 @@ describe(`a window of arrivals (HEARSAY_TEST_SEED=${seed})`, () => {
     expect(means).toEqual(ringMeans(samples.slice(0, 1000), 1000));
   });
 
-  it("stays within 1 % of the ring's mean at rest, in the mean within 0.2 %", () => {
+  it("stays within 1 % of the ring's mean in a steady state, and within 0.2 % on average", () => {
     const own = windowMeans(samples, 1000, ts).slice(1000);
     const ring = ringMeans(samples, 1000).slice(1000);
     const errors = own.map((mean, index) => mean / ring[index]! - 1);
@@ -58,7 +58,7 @@ describe(`a window of arrivals (HEARSAY_TEST_SEED=${seed})`, () => {
     expect(Math.abs(bias)).toBeLessThan(0.002);
   });
 
-  it("follows a change as fast as the ring at half of it, more slowly to its end", () => {
+  it("follows the first half of a change as fast as the ring, and the rest more slowly", () => {
     const change = [
       ...Array.from({ length: 1000 }, () => 256),
       ...Array.from({ length: 3000 }, () => 384),
@@ -70,7 +70,7 @@ describe(`a window of arrivals (HEARSAY_TEST_SEED=${seed})`, () => {
     expect(own.at(-1)! / ring.at(-1)!).toBeGreaterThan(0.97);
   });
 
-  it("never has a mean of 0, at the least samples that are taken", () => {
+  it("never has a mean of 0, even with the smallest samples", () => {
     const means = windowMeans(new Array<number>(5000).fill(1), 100, ts);
     expect(Math.min(...means)).toBe(1);
   });

@@ -1,4 +1,7 @@
-/** What detectors share that read arrivals of heartbeats: state, tallies and measures of phi. Steps: steps/arrivals.ts. */
+/**
+ * Shared declarations of the detectors that measure the arrivals of heartbeats: state, tallies and measures of phi.
+ * Steps: steps/arrivals.ts.
+ */
 import type { Members, Model } from "../model.js";
 import type { Measures, MeasureSettings, ParameterSpec, ProtocolSettings } from "../protocol.js";
 import { detectorMeasures } from "./detector.js";
@@ -71,7 +74,7 @@ export const arrivalModel: Model = {
     },
     downs: "Subjects ahead",
   },
-  // How often each subject was started, as its disk has it. Only the subject writes its entry.
+  // How often each subject was started, as stored on its disk. Only the subject writes its entry.
   firstShard: { boots: "u8[subjects] scratch" },
   tallies: arrivalTallies([]),
 };
@@ -142,7 +145,7 @@ export function arrivalMeasures(more: {
   };
 }
 
-/** From the tallies, which only grow: all that was sampled until now. */
+/** Computed from the tallies, which only grow, so it covers all samples until now. */
 function deriveArrivals([pairs = 0, means = 0, ...rest]: readonly number[]): Parameters {
   const bins = rest.slice(0, PHI_BINS);
   return {
@@ -164,7 +167,7 @@ function noticedMean({ subjectsDown = [], awareShare = [] }: Series): number | n
   return sum(subjectsDown.map((count, step) => count * (1 - awareShare[step]!))) / down;
 }
 
-/** Mean interval in the windows, over the second half of a trial; null when none was looked at. */
+/** Mean interval in the windows, over the second half of a trial; null when no window was sampled. */
 function laterMean({ pairsSampled = [], meanInterval = [] }: Series): number | null {
   const last = pairsSampled.length - 1;
   const half = Math.floor(last / 2);

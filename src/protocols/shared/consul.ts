@@ -16,7 +16,7 @@ const KEYS: System["keys"] = {
   retransmit_mult: { sets: "retransmitMult" },
 };
 
-/** @param parameters of a model; keys for others are left out */
+/** @param parameters those of a model; keys for other parameters are left out */
 export function consul(parameters: object): System {
   const keys = Object.entries(KEYS).filter(([, { sets }]) => sets in parameters);
   const pools = ["gossip_lan", "gossip_wan"].flatMap((pool) =>

@@ -1,6 +1,6 @@
 /**
- * What the consensus models declare alike: clients ask for entries at fixed times, a committee decides their order, and
- * all nodes learn what is decided. Their steps: steps/decisions.ts.
+ * Shared declarations of the consensus models. Clients ask for entries at fixed times, a committee decides their order,
+ * and all nodes learn what is decided. Their steps: steps/decisions.ts.
  */
 import type { Model } from "../model.js";
 import type { Measures, Parameters, ParameterSpec, Timing } from "../protocol.js";
@@ -10,7 +10,7 @@ import { fanout } from "./rumor.js";
 import { whole } from "./parameters.js";
 import { measure, sums } from "./measure.js";
 
-/** First in every model, in this order. */
+/** The first parameters of every model, in this order. */
 export const decisionParameters = {
   entries: whole("requests of clients in a trial", [20, 1, 100_000], "entries"),
   entryInterval: {
@@ -52,9 +52,9 @@ const TALLIES = ["leaderBytes", "allBytes"] as const;
 export const decisionModel: Model<Name> = {
   sizes: { committee: () => 0, carriedMax: ({ parameters }) => parameters["window"] ?? 0 },
   types: {
-    // What was voted for last, and in which term; term 0 for nothing.
+    // The last vote and its term. Term 0 means no vote.
     Choice: { term: "u32", content: "u32" },
-    // What a new leader takes over: `informed` knows all decisions before the entry `first`.
+    // The state that a new leader takes over. The node `informed` knows all decisions before the entry `first`.
     Carried: { term: "u32", first: "u32", informed: "Node", choices: "Choice[carriedMax]" },
     // For laws: the requests so far, and the first decision of each entry.
     Ledger: { born: "u32", decisions: "u32[entries]" },
@@ -123,7 +123,7 @@ const named: NonNullable<Measures["named"]> = {
   }),
 };
 
-/** Measures of a model, behind the shared ones. @param own cells that sum over shards, with their names as measures */
+/** Adds a model's own measures after the shared ones. @param own cells that sum over shards, with their names as measures */
 export function decisionMeasures(own: {
   readonly named?: Measures["named"];
   readonly tallies?: readonly string[];
@@ -158,7 +158,7 @@ export function decisionMeasures(own: {
         ...derive(Object.fromEntries(tallies.map((name, index) => [name, values[index] ?? 0]))),
       };
     },
-    /** Everything is counted from the start: the end has it all. */
+    /** All counts are cumulative, so the last value is the total. */
     summary: lastValues({ ...named, ...own.named }),
   };
 }

@@ -1,6 +1,6 @@
-/** Bins of delays, as steps/delay-bins.ts fills them; in rounds or what else a model counts. */
+/** Bins of delays, as steps/delay-bins.ts fills them; in rounds or another unit of the model. */
 
-/** Bins are single units up to here, then four to a doubling. */
+/** Up to here each bin is one unit wide. Above it there are four bins for each doubling. */
 const FINE_BINS = 16;
 
 /** Longest delay of a bin. */
@@ -10,7 +10,7 @@ export function binDelay(bin: number): number {
   return (4 + (next & 3)) * 2 ** ((next >> 2) + 2) - 1;
 }
 
-/** Delay within which `share` of what was learned was learned; null when nothing was. */
+/** The delay within which `share` of the deliveries arrived. Null when there were none. */
 export function delayQuantile(bins: readonly number[], share: number): number | null {
   const total = bins.reduce((sum, entries) => sum + entries, 0);
   let below = 0;

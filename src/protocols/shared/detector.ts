@@ -37,7 +37,7 @@ export function detectorLength(): number {
   return 60;
 }
 
-/** A trial of so many nodes times periods takes some tenths of a second. */
+/** A trial of this many nodes times periods takes some tenths of a second. */
 export const CALM_NODE_ROUNDS = 100_000;
 
 /** The first field of such a model. */
@@ -67,7 +67,7 @@ const DOWN: number = OWN.length;
 const BELIEVERS = DOWN + SUBJECTS_MAX;
 const OWN_CELLS = BELIEVERS + SUBJECTS_MAX;
 
-/** What every detector measures, as users see it. */
+/** The measures of every detector, with their texts for users. */
 export const DETECTOR_MEASURES: Readonly<Record<string, MeasureText>> = {
   allKnow: measure("time", "from a crash until all nodes know of it", "lower", {
     label: "time until all know of a crash",
@@ -96,7 +96,7 @@ export const DETECTOR_MEASURES: Readonly<Record<string, MeasureText>> = {
     meaning: "that a slow node believes a live node down",
     from: "falseAlarmsOfSlow",
   },
-  flapsPerNodeHour: measure("per hour", "that a node takes such a verdict back", "lower", {
+  flapsPerNodeHour: measure("per hour", "that a node retracts such a verdict", "lower", {
     label: "alarms taken back per node and hour",
     from: "retractions",
   }),
@@ -120,14 +120,15 @@ export const DETECTOR_MEASURES: Readonly<Record<string, MeasureText>> = {
 };
 
 /**
- * Measures of a detector: per step how many subjects are down, how many of these somebody (everybody)
+ * Measures of a detector: per step how many subjects are down, how many of these one node noticed and all nodes
  * noticed, and how many pairs (observer, subject) are wrong about a subject that is up.
- * @param more measures and cells of the model itself, these numbered from OWN_CELLS on, and what to derive from them
+ * @param more measures and cells of the model itself, with cells numbered from OWN_CELLS on, and what to derive from
+ * them
  */
 export function detectorMeasures(more?: {
   readonly named?: Measures["named"];
   readonly cells: Measures["cells"];
-  /** Place of `subjects` among the parameters; with it a small cluster does not pay for 64 subjects. */
+  /** The index of `subjects` among the parameters. With it, a small cluster does not pay for 64 subjects. */
   readonly subjectsAt?: number;
   derive(cells: readonly number[]): ProtocolSettings["parameters"];
 }): Measures {
@@ -195,8 +196,8 @@ export function meanDelay(down: readonly number[], noticed: readonly number[]): 
 }
 
 /**
- * How long a join takes to converge: mean steps from a subject's return until no live node believes it down.
- * null when none returned, or some are still doubted at the end. False alarms behind the first return count too.
+ * How long a join takes to converge: mean steps from a subject's return until no live node believes it down. null when
+ * none returned, or some are still doubted at the end. False alarms after the first return count too.
  * @param doubted subjects that are up and believed down by some node, per step
  */
 function rejoinDelay(down: readonly number[], doubted: readonly number[]): number | null {

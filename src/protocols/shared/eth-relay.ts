@@ -1,4 +1,4 @@
-/** What relays of Ethereum transactions and blocks declare alike; steps/eth-relay.ts runs by it. */
+/** Shared declarations of the relays of Ethereum transactions and blocks. Their steps are in steps/eth-relay.ts. */
 import type { Model } from "../model.js";
 import type { Measures, Protocol, ProtocolSettings, TrafficBounds } from "../protocol.js";
 import {
@@ -47,7 +47,7 @@ export const ethModel: Model<Name> = {
   copies: ["whole"],
 };
 
-/** An item is on a node's links once at most, beside a request and a wait; and each node checks it once. */
+/** An item is on a node's links at most once, besides a request and a wait. Each node checks it once. */
 function ethTraffic({ nodes, edges, parameters }: ProtocolSettings<Name>): TrafficBounds {
   const { items, activeItems, interval, checkMs, importMs = 0 } = parameters;
   const atOnce = Math.min(items, activeItems, 4);
@@ -65,7 +65,7 @@ const measures: Measures = {
   summary: lastValues(itemMeasures),
 };
 
-/** What is the same in each declaration of such a protocol. */
+/** The entries that the declarations of all such protocols share. */
 export const ethRelay = {
   ...itemRelay,
   kinds: ethKinds,

@@ -1,7 +1,7 @@
 /**
- * What several protocols declare alike, and portable code that they share reads by name: the build numbers it as
- * `RumorField`, `SwimCell` and so on (assembly/runtime/names.ts). A family with a `model` also gets the types
- * for readable steps, in steps/NAME.model.ts.
+ * Declarations that several protocols share, and that their common portable code reads by name. The build numbers them
+ * as `RumorField`, `SwimCell` and so on (assembly/runtime/names.ts). A family with a `model` also gets the types for
+ * readable steps, in steps/NAME.model.ts.
  */
 import { modelEntries } from "../model-entries.js";
 import type { Measures, Protocol, ProtocolSettings } from "../protocol.js";
@@ -24,18 +24,18 @@ import {
 
 interface Family extends Pick<Protocol, "kinds" | "timers" | "model"> {
   readonly parameters?: Protocol["parameters"];
-  /** Is called with the defaults of `parameters`. */
+  /** Called with the defaults of `parameters`. */
   fields?(this: void, settings: ProtocolSettings): ReturnType<Protocol["fields"]>;
   readonly cells?: readonly { readonly name: string }[];
 }
 
 const none = { cells: [], derive: () => ({}), summary: () => ({}) };
 
-/** The families as the compiler of steps reads declarations. */
+/** The families, in the form in which the compiler of steps reads declarations. */
 export function familyDeclarations() {
   return Object.entries(families).map(
     ([id, { cells = [], fields: own = () => [], ...declared }]) => {
-      // Of measures, only the names of the cells are read.
+      // Only the names of the measures' cells are read.
       const measures = { cells } as unknown as Measures;
       const fields = declared.model === undefined ? own : modelEntries(declared.model, own).fields;
       return { parameters: {}, ...declared, id, fields, measures };

@@ -19,7 +19,7 @@ export function stateField(...given: Arguments): FieldSpec {
   return { ...field(...given), digest: true };
 }
 
-/** Values of all nodes together, which shards read of each other. */
+/** Values of all nodes together. Shards read each other's values. */
 export function sharedField(...given: Arguments): FieldSpec {
   return { ...field(...given), shared: true };
 }

@@ -1,4 +1,4 @@
-/** What protocols whose items spread over links declare alike; assembly/runtime/items.ts runs by it. */
+/** Shared declarations of the protocols whose items spread over links. Their runtime is assembly/runtime/items.ts. */
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import type { Model } from "../model.js";
 import type {
@@ -36,7 +36,7 @@ export function setWords({ items, activeItems }: Parameters<Name>): number {
 export const itemSets = { have: "Items", asked: "Items", waiting: "Items" };
 /** The members of a message with items; see openItems. */
 export const withItems = { retired: "u32 @4", items: "Items" };
-/** The same for a timer that remembers a link. */
+/** The members of a timer with items that also remembers a link. */
 export const withSource = { source: "Link", ...withItems };
 
 export const itemModel: Model<Name> = {
@@ -47,7 +47,7 @@ export const itemModel: Model<Name> = {
   scratch: { items: "Items", rest: "Items" },
 };
 
-/** Bins up to 16 ms are of one ms, then there are eight to a doubling, up to half an hour. */
+/** Up to 16 ms each bin is 1 ms wide. Above it there are eight bins for each doubling, up to half an hour. */
 const DELAY_BINS = 152;
 const binStart = (bin: number): number =>
   bin < 16 ? bin : (8 + (bin & 7)) * 2 ** ((bin >> 3) - 1);
@@ -93,13 +93,13 @@ export const lastValues =
       return Number.isFinite(value) ? value : null;
     };
     const own = Object.entries(named).map(([name, { from = name }]) => [from, last(from)] as const);
-    // Of many items, the time until nodes know counts from the birth of each, not of the first.
+    // With many items, the time until nodes know an item counts from its own creation, not from that of the first.
     const isStream = (last("itemsInAll") ?? 1) > 1;
     const times = isStream ? TIMES.map((time) => [`latencyMsTo${time}`, last(timeName(time))]) : [];
     return Object.fromEntries([...own, ...times]) as Record<string, number | null>;
   };
 
-/** Cells of such bins, for a model of its own. */
+/** The cells of such bins, for a model with its own measures. */
 export const delayCells = (): Measures["cells"] => itemCells.slice(1);
 /** From the cells: how long deliveries took, as a distribution over all items and nodes. */
 export function deliveryTimes(
@@ -112,7 +112,7 @@ export function deliveryTimes(
   });
   return { itemsInAll, ...Object.fromEntries(times) };
 }
-/** Within a bin delays are taken to be spread evenly. NaN where nothing was delivered. */
+/** Assumes that delays are spread evenly within a bin. NaN when nothing was delivered. */
 export function quantile(bins: readonly number[], share: number): number {
   let left = share * bins.reduce((all, count) => all + count, 0);
   if (left === 0) return NaN;
@@ -123,7 +123,7 @@ export function quantile(bins: readonly number[], share: number): number {
   return binStart(bins.length);
 }
 
-/** What is the same in each declaration of a relay of items. */
+/** The entries that the declarations of all relays of items share. */
 export const itemRelay = {
   clocks: ["event"],
   dies: true,

@@ -1,9 +1,12 @@
-/** What nodes know, in words, where a trial is looked at; several declarations share it. */
+/** Functions that describe a node's knowledge for the microscope. Several declarations share them. */
 import type { NodeState, Protocol } from "../protocol.js";
 
 type Knows = NonNullable<Protocol["knows"]>;
 
-/** Of a detector: what a node believes of each other node that is tracked. @param belief of subject `s` */
+/**
+ * For a detector: what a node believes of each other node that is tracked. @param belief returns the belief about
+ * subject `s`
+ */
 export function believes(belief: (state: NodeState, s: number) => string): Knows {
   return (state) => {
     const others = state.tracked.map((other, s) => [other, belief(state, s)] as const);
@@ -18,7 +21,7 @@ export const believesDown: Knows = believes(({ row }, s) =>
 
 const BELIEFS = ["alive", "suspected", "dead"] as const;
 const CELL_WORDS = 3;
-/** Of the SWIM family: the lowest bits of a subject's cell are its status. */
+/** For the SWIM family: the lowest bits of a subject's cell are its status. */
 export const believesStatus: Knows = believes(
   ({ row }, s) => BELIEFS[row("members")[s * CELL_WORDS]! & 3] ?? "alive",
 );

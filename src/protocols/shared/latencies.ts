@@ -2,7 +2,7 @@
 import { sums } from "./measure.js";
 
 const BINS = 160;
-/** Bins are single ticks up to here, then eight to a doubling. */
+/** Up to here each bin is one tick wide. Above it there are eight bins for each doubling. */
 const FINE_BINS = 16;
 
 /** Cells of one histogram, in the order of the portable table. */

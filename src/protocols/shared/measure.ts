@@ -1,7 +1,7 @@
-/** Measures of a model in few words: texts for people, and cells that all nodes add to. */
+/** Short ways to declare the measures of a model: their texts, and cells that all nodes add to. */
 import type { Measures, MeasureText, MeasureUnit } from "../protocol.js";
 
-/** Its unit, what it means, which direction is good, and what else a text needs. */
+/** A measure's text from its unit, its meaning, its good direction, and further entries. */
 export function measure(
   unit: MeasureUnit,
   meaning: string,

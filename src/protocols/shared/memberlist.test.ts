@@ -45,7 +45,7 @@ describe("after a long partition", () => {
     expect(await ring(420, 60_000)).toBe(0);
   });
 
-  it("a ring is split when memberlist with the probes of dskit is", async () => {
+  it("a ring splits when memberlist with the probes of dskit splits", async () => {
     const probes = { subjects: 6, probeInterval: 5000, probeTimeout: 2000, tcpPings: 0 };
     for (const [seconds, wrong] of [
       [240, 0],
@@ -94,7 +94,7 @@ describe("a member of Serf that leaves", () => {
     expect((await leaves(busy)).leaveTimeoutShare!.at(-1)).toBe(1);
   });
 
-  it("is taken for failed where its process ends before the intent has spread", async () => {
+  it("is considered failed when its process ends before the intent has spread", async () => {
     const hasty = await leaves({ ...busy, broadcastTimeout: 100, leavePropagateDelay: 0 });
     expect(hasty.takenForFailedShare!.at(-1)).toBeGreaterThan(0.9);
   });

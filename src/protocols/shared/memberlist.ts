@@ -1,4 +1,4 @@
-/** What the models that run over memberlist share on the host: its parameters, and all that follows from them. */
+/** Shared declarations of the models that run over memberlist: its parameters, and the values that follow from them. */
 import type { Model } from "../model.js";
 import type { Parameters, Protocol, TimedRun } from "../protocol.js";
 import { CALM_NODE_ROUNDS, detectorLength, subjects } from "./detector.js";
@@ -138,7 +138,7 @@ export const memberlistState: Model<Name> = {
   },
 };
 
-/** Periods until a crashed node is probed, with few exceptions, and beats of gossip until news has reached all. */
+/** Periods until a crashed node is probed, with few exceptions, and gossip intervals until news has reached all. */
 const PROBED_PERIODS = 18;
 const SPREAD_BEATS = 10;
 /** Intervals in which some member reconnects to a lone failed one, in 19 of 20 cases. */
@@ -157,7 +157,7 @@ export function memberlistSettles({ nodes, parameters, hasReturns }: TimedRun<Na
   return PROBED_PERIODS + suspicion + waitMs / parameters.probeInterval;
 }
 
-/** The model sends news less often than memberlist would. */
+/** A warning when the model sends news less often than memberlist would. */
 function manyTransmits({
   nodes,
   parameters,
@@ -183,7 +183,7 @@ function staysSplit({
   );
 }
 
-/** All of such a model but its names and measures. */
+/** The whole declaration of such a model, except its names and measures. */
 export const memberlistModel = {
   clocks: ["event"],
   model: memberlistState,
@@ -191,7 +191,7 @@ export const memberlistModel = {
   endless: true,
   length: detectorLength,
   timing: { settles: memberlistSettles, calmNodeRounds: CALM_NODE_ROUNDS },
-  // Whom a node probes and gossips with is the protocol itself.
+  // The protocol itself decides which nodes a node probes and gossips with.
   choosesPeers: false,
   timerTicks: swimTimerTicks,
   periodMs: ({ probeInterval: ms }) => ms,

@@ -98,7 +98,10 @@ export const ELECTION_MEASURES: Measures = {
   },
 };
 
-/** Mean steps for which a series is 0, after its first other value. null when it never is, or still is at the end. */
+/**
+ * The mean length in steps of the gaps in which a series is 0, after its first other value. Null when there is no gap,
+ * or the series ends in one.
+ */
 export function meanGap(series: readonly number[]): number | null {
   const later = series.slice(series.findIndex((value) => value > 0));
   const gaps = later.filter((value, step) => value === 0 && later[step - 1]! > 0).length;

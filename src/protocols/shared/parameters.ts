@@ -1,4 +1,4 @@
-/** Parameters in one line: what they mean, then default, least and most. */
+/** Short ways to declare parameters: the meaning, then default, minimum and maximum. */
 import type { ParameterSpec } from "../protocol.js";
 
 type Limits = readonly [byDefault: number, min: number, max: number];

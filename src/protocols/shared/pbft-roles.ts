@@ -1,7 +1,7 @@
 /** Roles of PBFT that a fault may name, by the view that each validator is in. */
 import type { Roles, RoleState } from "../protocol.js";
 
-/** undefined for a node that is no validator. */
+/** undefined for a node that is not a validator. */
 function leads({ node, nodes, parameters, known }: RoleState): boolean | undefined {
   const { view } = known();
   if (view === undefined) return undefined;

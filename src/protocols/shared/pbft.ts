@@ -1,4 +1,4 @@
-/** What the two models of PBFT declare alike; their steps: steps/pbft.ts and its files. */
+/** Shared declarations of the two models of PBFT. Their steps are in steps/pbft.ts and its files. */
 import { sizeOf } from "../model-layout.js";
 import type { Model } from "../model.js";
 import type { NodeState, Parameters, Protocol } from "../protocol.js";
@@ -14,7 +14,7 @@ import { roles } from "./pbft-roles.js";
 import { measure } from "./measure.js";
 
 const REPLICA_WORDS = 8;
-/** A vote: kind, view, number, digest, signature. A request goes with the same. */
+/** A vote: kind, view, number, digest, signature. A request has the same overhead. */
 const VOTE_BYTES = 128;
 
 /** The parameters of gossip come last. Without gossip they are 0, and each message is sent to all validators. */
@@ -104,7 +104,7 @@ export const pbftModel: Model<Name> = {
   types: {
     Votes: "bits[validators]",
     Merged: "bits[mergedMax]",
-    // An entry under way. Contents are numbers above 0.
+    // An entry in progress. Contents are numbers above 0.
     Slot: {
       entry: "u32?",
       proposed: "u32",
@@ -131,9 +131,9 @@ export const pbftModel: Model<Name> = {
           isChanging: "bool",
           // Views that it asked for since the last decision.
           failed: "u32",
-          // Its place in its order of peers.
+          // Its position in its order of peers.
           cursor: "u32",
-          // The tick at which merged votes leave; 0 while it has none.
+          // The tick at which it sends its merged votes; 0 while it has none.
           mergeAt: "u32",
           patienceEnd: "u32",
           // The last view whose proof it has asked for.
@@ -161,7 +161,7 @@ export const pbftModel: Model<Name> = {
   copies: ["prePrepare"],
 };
 
-/** What a validator makes of the entry that is to be decided next: words of its Slot. */
+/** A validator's state of the next entry to decide, from the words of its Slot. */
 function nextEntry(
   replica: number,
   decided: number,
@@ -177,7 +177,7 @@ function nextEntry(
   return at(1) === 0 ? "" : "proposed";
 }
 
-/** What both declare; each adds its name and parameters. */
+/** The entries that both models declare. Each adds its name and parameters. */
 export const pbftShared = {
   source: "Castro, Liskov 1999, Practical Byzantine Fault Tolerance, sections 4.2 to 4.5",
   clocks: ["event"],

@@ -27,7 +27,7 @@ export function ticksOf(
   return Math.max(1, Math.round((ms * periodTicks) / parameters.probeInterval));
 }
 
-/** Each model gives these sizes, or lacks the feature. */
+/** A model without such a feature leaves its size at 0. */
 const none = (): number => 0;
 /** The sequence number shares a word with the packet's count. */
 const WITH_NEWS = { sequence: "u8 @4.8", packet: "Packet @4" };
@@ -53,7 +53,7 @@ export const swimModel: Model<"subjects" | "probeInterval" | "probeTimeout" | "r
     gossipToDeadTicks: none,
     exchangePeriods: none,
     reconnectPeriods: none,
-    // The limit at which exchanges are refused, where they exceed it.
+    // The size limit, if exchanges exceed it and are refused.
     refusedMiB: none,
     // Bytes beyond the fixed size of a datagram, and the most pieces of news in one.
     pingBytes: none,
@@ -105,7 +105,7 @@ export const swimModel: Model<"subjects" | "probeInterval" | "probeTimeout" | "r
     probe: "Probe",
     members: "Member[subjects]",
     isProbing: "bool scratch",
-    // What is rare. A timer's tick is 0 while it is not set.
+    // Rarely used state. A timer's tick is 0 while it is not set.
     rows: {
       gossipDue: "u32",
       queued: "Subjects",

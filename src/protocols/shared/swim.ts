@@ -1,4 +1,4 @@
-/** What the models of the SWIM family share on the host: parameters, notes and measures. Their state is in swim-model.ts. */
+/** Shared declarations of the SWIM family: parameters, notes and measures. Their state is in swim-model.ts. */
 import type { Measures, Protocol, ProtocolSettings } from "../protocol.js";
 import { formatBytes, formatNodes } from "../../shared/units.js";
 import { believerField, detectorMeasures, subjects } from "./detector.js";
@@ -15,7 +15,7 @@ const TALLIES = [
   "exchangesRefused",
 ] as const;
 const OWN = ["healthScores", "unhealthyNodes", "spreaders"] as const;
-/** IPv4 and UDP headers, and a message of type and sequence number alone. */
+/** IPv4 and UDP headers, and a message with only type and sequence number. */
 export const DATAGRAM_BYTES = 28 + 13;
 
 export const probeInterval = whole(
@@ -49,12 +49,12 @@ export const memberSizes = {
     "MiB",
   ),
 };
-/** Members in an exchange of full state, and its bytes for each beside name and meta. */
+/** The most members in an exchange of full state, and the bytes of each besides name and meta. */
 const STATE_NODES_MAX = 1_048_576;
 const MEMBER_BYTES = 70;
 const MIB = 1_048_576;
 
-/** Settings of a probe that leave helpers no time. */
+/** A warning when the probe's timeout leaves helpers no time. */
 export function hastyProbe({
   parameters,
 }: Pick<ProtocolSettings, "parameters">): string | undefined {
@@ -75,7 +75,10 @@ export function memberBytes({ parameters }: Pick<ProtocolSettings, "parameters">
   return MEMBER_BYTES + (parameters.nameBytes ?? 0) + (parameters.metaBytes ?? 0);
 }
 
-/** memberlist's net.go refuses an exchange for its members or its bytes. @returns the limit then, otherwise 0 */
+/**
+ * memberlist's net.go refuses an exchange with too many members or bytes. @returns the limit if it is refused,
+ * otherwise 0
+ */
 export function refusedMiB(settings: Pick<ProtocolSettings, "nodes" | "parameters">): number {
   const {
     nodes,
@@ -86,7 +89,7 @@ export function refusedMiB(settings: Pick<ProtocolSettings, "nodes" | "parameter
     : 0;
 }
 
-/** Large groups have no exchanges of full state. */
+/** A warning when a group is too large for exchanges of full state. */
 export function refusedState(
   settings: Pick<ProtocolSettings, "nodes" | "parameters">,
 ): string | undefined {
@@ -106,7 +109,7 @@ export function swimFields(settings: ProtocolSettings): ReturnType<Protocol["fie
   return [believerField(settings)];
 }
 
-/** Longest timer: a suspicion that ends within a period, a beat of gossip, a timeout. */
+/** Longest timer: a suspicion that ends within a period, a gossip interval, a timeout. */
 export function swimTimerTicks(
   settings: Pick<ProtocolSettings, "periodTicks" | "parameters">,
 ): number {
@@ -147,7 +150,7 @@ const SWIM_MEASURES: Measures["named"] = {
   unhealthyNodesMax: measure("number", "most nodes with a local health score above 0"),
 };
 
-/** Cells as values, but the first: `probes`. */
+/** Maps cells to values by name, except the first one, `probes`. */
 function byName(names: readonly string[]): (cells: readonly number[]) => Record<string, number> {
   return (cells) =>
     Object.fromEntries(names.map((name, index) => [name, cells[index] ?? 0] as const).slice(1));

@@ -1,4 +1,4 @@
-/** What relays of Bitcoin transactions declare alike; steps/transactions.ts runs by it. */
+/** Shared declarations of the relays of Bitcoin transactions. Their steps are in steps/transactions.ts. */
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { Model } from "../model.js";
@@ -59,7 +59,7 @@ export const transactionKinds = {
 export const transactionModel: Model<Name> = {
   extends: itemModel,
   types: { Traffic: { messages: "f64", ids: "f64", txs: "f64", sketched: "f64" } },
-  // For how many dialled links a clock runs, and whether that of the callers runs.
+  // The number of dialled links whose clock runs, and whether the clock of the inbound peers runs.
   node: { rows: { dialledClocks: "u16", hasCallersClock: "bool:1", ...itemSets } },
   shard: {
     relayed: {
@@ -151,7 +151,7 @@ export const transactionMeasures: Measures = {
   },
 };
 
-/** What is the same in each declaration of such a protocol. */
+/** The entries that the declarations of all such protocols share. */
 export const transactionRelay = {
   ...itemRelay,
   // GETDATA_TX_INTERVAL of node/txdownloadman.h.

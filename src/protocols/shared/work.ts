@@ -21,7 +21,7 @@ export function evenWork(count: string, interval: string, start?: string): Timin
   };
 }
 
-/** The same for work that tests the network: it goes on until after the last event. */
+/** Like evenWork, for work that tests the network. It continues until after the last event. */
 export function growingWork(count: string, interval: string, start?: string): Timing {
   return { ...evenWork(count, interval, start), settles: () => AFTER_ROUNDS };
 }

@@ -5,7 +5,7 @@ import { initial, vectorBytes } from "../shared/aggregation.js";
 import { choice, whole } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
 
-/** A cell for each variate; beyond this averaging is the better way. */
+/** A cell for each variate. For more variates, averaging is the better method. */
 const VARIATES_MAX = 256;
 type Cells = [number, number, number, number, number, number, number];
 
@@ -66,7 +66,7 @@ export const sketch = defineProtocol({
     derive(cells, first) {
       const [converged, estimates, squares, least, most, , living] = cells as unknown as Cells;
       const [, , , , , truth] = first as unknown as Cells;
-      // The first figures were taken around 0, all later ones around the truth.
+      // The first figures were computed around 0, and all later ones around the true value.
       const square =
         cells === first ? squares - 2 * truth * estimates + living * truth * truth : squares;
       return {

@@ -1,4 +1,4 @@
-/** What the sketch estimates, how wrong it is, and how fast it spreads. */
+/** The sketch's estimate, its error, and how fast it spreads. */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
@@ -60,7 +60,7 @@ describe("the estimate", () => {
   });
 
   it("follows from the variates: recomputed here from all nodes' first vectors", async () => {
-    // Whole vectors of four words, and a rest.
+    // Whole vectors of four words, and a remainder.
     const variates = 15;
     const executor = await inlineExecutor("wasm", {
       protocol: "sketch",
@@ -96,7 +96,7 @@ describe("spreading", () => {
     expect(lossy).toBeLessThan(2 * full);
   });
 
-  it("reaches all that are up, and those who crashed early may be missing", async () => {
+  it("reaches all live nodes, and may miss the nodes that crashed early", async () => {
     const nodes = NODES;
     const outages = [{ from: 0, share: 0.3 }];
     const { environment } = buildEnvironment(

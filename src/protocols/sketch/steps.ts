@@ -6,7 +6,7 @@
 import { SEED, firstValue, getU32, raiseU32, threefry, threefrySecond } from "../../../assembly/steps";
 import { Aggregate, Call, Node, c, cells, firstCells, settings, shard } from "./model";
 
-/** Purpose of the random words of variates; counted by (number, node). */
+/** Purpose of the random words of variates. Each word depends on (number, node). */
 const VARIATE = 0x38100000;
 const WORDS = 4294967296.0;
 
@@ -50,7 +50,7 @@ function totalOf(node: Node): f64 {
   return total;
 }
 
-/** Estimates are those of the nodes that are up. The truth is what all nodes had at the start. */
+/** Estimates are those of the nodes that are up. The true value covers all nodes at the start. */
 export function measure(): void {
   const isStart = firstCells.values != firstCells.values;
   if (isStart) measureStart();

@@ -1,4 +1,4 @@
-/** SWIM as its paper has it; its steps are in steps.ts. */
+/** SWIM as in its paper; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import { CALM_NODE_ROUNDS, detectorLength } from "../shared/detector.js";
 import {
@@ -71,7 +71,7 @@ export const swimBasic = defineProtocol({
     settles: ({ nodes, parameters }) => parameters.suspicionPeriods + 20 + 2 * Math.log2(nodes),
     calmNodeRounds: CALM_NODE_ROUNDS,
   },
-  // Whom a node probes and gossips with is the protocol itself.
+  // The protocol itself decides which nodes a node probes and gossips with.
   choosesPeers: false,
   timerTicks: swimTimerTicks,
   periodMs: ({ probeInterval: ms }) => ms,

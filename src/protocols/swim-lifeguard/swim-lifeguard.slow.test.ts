@@ -1,6 +1,6 @@
 /**
- * What SWIM with and without Lifeguard must do, and must not: detection within its bounds, refutation, what
- * health and confirmations are for. Tracked subjects against all nodes tracked: test/published/reductions.test.ts.
+ * SWIM with and without Lifeguard: bounds of detection, refutation, and the effects of local health and confirmations.
+ * test/published/reductions.test.ts compares tracking a few nodes with tracking all.
  */
 import { describe, expect, it } from "vitest";
 import { eventExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
@@ -37,7 +37,7 @@ async function runTrial(
   return series.measures;
 }
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
-/** Periods from `crash` to the first step at which somebody (everybody) knows. */
+/** Periods from `crash` to the first step at which one node knows, or all nodes know, depending on `values`. */
 function delay(values: readonly number[] | undefined, crash: number): number {
   const step = values!.findIndex((count) => count > 0);
   return step < 0 ? Infinity : step / STEPS_PER_PERIOD - crash;
@@ -57,7 +57,7 @@ describe("detection", () => {
     }
   });
 
-  it("comes to every node within 2n - 1 periods when each keeps its verdicts to itself", async () => {
+  it("reaches every node within 2n - 1 periods when verdicts are not gossiped", async () => {
     const nodes = 12;
     for (let seed = 1; seed <= 10; seed++) {
       const { awareShare } = await runTrial(
@@ -74,7 +74,7 @@ describe("detection", () => {
     }
   });
 
-  it("takes the longest suspicion when nobody may confirm", async () => {
+  it("takes the longest suspicion without confirmations", async () => {
     const parameters = { subjects: 1, suspicionMult: 2, suspicionMaxTimeoutMult: 6 };
     const { subjectsNoticed } = await runTrial({ environment: CRASH, parameters });
     // suspicionMult - 2 = 0 confirmations are waited for: the timer is 2 * log10(64) = 3.6 periods.
@@ -84,7 +84,7 @@ describe("detection", () => {
 });
 
 describe("false alarms", () => {
-  it("do not come of lost datagrams, with TCP pings and indirect probes", async () => {
+  it("are not caused by lost datagrams, with TCP pings and indirect probes", async () => {
     const measures = await runTrial({ lossRatio: 0.2, nodes: 300 });
     // The ping and all three helpers fail. TCP is too late when its ping or its ack is lost twice: 200 + 400 ms.
     const failing = (1 - 0.8 ** 2) * (1 - 0.8 ** 4) ** 3 * (1 - (1 - 0.2 ** 2) ** 2);
@@ -101,7 +101,7 @@ describe("false alarms", () => {
     expect(last(measures.falseAlarms)).toBe(0);
   });
 
-  it("are verdicts at once: without suspicion each failed probe is one", async () => {
+  it("are verdicts at once: without suspicion each failed probe is a verdict", async () => {
     const parameters = { subjects: 32, indirectChecks: 0, retransmitMult: 0 };
     const measures = await runTrial({
       protocol: "swim-basic",
@@ -173,14 +173,14 @@ describe("leaving", () => {
       expect(measures.subjectsKnownByAll![leaves], `seed ${seed}`).toBe(1);
       expect(last(measures.falseAlarms), `seed ${seed}`).toBe(0);
       expect(last(measures.healthyAccused), `seed ${seed}`).toBe(0);
-      // Back with a later incarnation, everybody takes it for alive again.
+      // The node returns with a later incarnation, and all nodes believe it alive again.
       expect(last(measures.falseBeliefs), `seed ${seed}`).toBe(0);
-      // The node stands for itself alone: 1 of 64, where the mean of the 8 tracked nodes is 8.
+      // The node represents only itself: 1 of 64, where the mean of the 8 tracked nodes is 8.
       expect(last(measures.retractions), `seed ${seed}`).toBe(63 / 8);
     }
   });
 
-  it("goes on in swim-basic, on pings alone", async () => {
+  it("also works in swim-basic, with only pings", async () => {
     const outages = [{ from: 30, first: 0, notice: 25 }];
     const setting = { protocol: "swim-basic", environment: { outages }, maxRounds: 35 };
     const measures = await runTrial({

@@ -69,7 +69,8 @@ const model: Model<Name> = {
     tallies: { ...Object.fromEntries(SUMS.map((name) => [name, "f64"])), delay: `f64[${BINS}]` },
   },
   scratch: { records: "Records", lost: "Records", versions: "Versions", lastVersions: "Versions" },
-  // A broadcast of changes; what was new in an exchange; the exchange. A record that a message lacks has version 0.
+  // The messages: a broadcast of changes, the new records from an exchange, and the exchange itself. A record that a
+  // message lacks has version 0.
   messages: { update: { versions: "Versions" }, news: "update", all: "update" },
   timers: { routesReady: { sendAs: "u32:2", source: "Node?:30", records: "Records" } },
   copies: ["update", "news", "all"],

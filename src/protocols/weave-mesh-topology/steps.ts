@@ -41,7 +41,7 @@ export function act(): void {
   for (const node of actors) onTurn(node);
 }
 
-/** The ends of a link notice that it has come or gone. A peer that was down notices when it is back. */
+/** The ends of a link notice that it went up or down. A peer that was down notices when it is back. */
 function changeLinks(): void {
   const changes = changesUntil(now);
   for (let record: u32 = 0; record < sizes.records; record++) {
@@ -69,7 +69,7 @@ function broadcast(node: Node): void {
   passOn(node, Kind.update, scratch.records, null);
 }
 
-/** Once in an interval, in a second of its own, a peer sends all that it knows. */
+/** Once in an interval, at its own phase, a peer sends its whole topology. */
 export function onTurn(node: Node): void {
   const second = drawBelow(getU32(c, SEED), TURN_STREAM, 0, node, sizes.gossipPeriods);
   if (Math.floor(now / period) % sizes.gossipPeriods != second) return;
@@ -120,7 +120,7 @@ export function onRoutesReady(node: Node, m: RoutesReady): void {
   gossip(node, m.sendAs as Kind, m.records, m.source);
 }
 
-/** Sends to `gossipPeers` neighbours in a row, from a random one on. */
+/** Sends to `gossipPeers` consecutive neighbours, starting at a random one. */
 function gossip(node: Node, kind: Kind, records: Records, source: Node | null): void {
   const degree = node.neighbours.length;
   if (degree == 0) return;
@@ -155,7 +155,7 @@ function bytesOf(records: Records): f64 {
   return bytes;
 }
 
-// --- The changes of the tracked links. They go round the links, so a link is gone while its version is odd.
+// --- The changes of the tracked links. They take the links in turn, and a link is down while its version is odd.
 
 /** Collects the node's own records whose links are gone. @returns true when there is one */
 function findLostLinks(node: Node, lost: Records): bool {

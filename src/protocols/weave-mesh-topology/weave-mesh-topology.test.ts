@@ -1,6 +1,6 @@
 /**
- * What a mesh that gossips its topology owes its peers, against arithmetic on the graph itself: a change is sent after a
- * second, and passed on from peer to peer. Seeds are fixed.
+ * Compares the spread of topology changes with times computed from the graph. A change is sent after a second, and
+ * forwarded from peer to peer. Seeds are fixed.
  */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, type InlineExecutor } from "../../../bench/inline-trial.js";
@@ -56,11 +56,11 @@ const sum = (values: readonly number[]): number =>
   values.reduce((total, value) => total + value, 0);
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
 
-describe("a link that goes", () => {
+describe("a link that goes down", () => {
   const change = { links: 1, changes: 1, changeInterval: 500, gossipInterval: NEVER };
 
   it.each([100, 1500])(
-    "is sent a second later, and by each of %i peers within 0.1 s",
+    "is announced a second later, and forwarded by each of %i peers within 0.1 s",
     async (nodes) => {
       const trial = await executor({ nodes, maxRounds: 4, parameters: change });
       const { series, stopped } = trial.runTrial(1);
@@ -72,7 +72,8 @@ describe("a link that goes", () => {
       );
       const { learnMsMax, outdatedMsPerPeer, learnedPerPeer } = series.measures;
       expect(last(learnedPerPeer)).toBeCloseTo(hops.length / nodes, 9);
-      // A peer passes on when its routes are worked out, 0.1 s after the first news: the other end's may have come before.
+      // A peer forwards when it has computed its routes, 0.1 s after the first news. That may be the news of the other
+      // end.
       const meanMs = last(outdatedMsPerPeer) / last(learnedPerPeer);
       const meanHops = sum(hops) / hops.length;
       expect(meanMs).toBeLessThanOrEqual(1000 + (100 + LATENCY_MS) * meanHops);
@@ -84,7 +85,7 @@ describe("a link that goes", () => {
     },
   );
 
-  it("waits for the exchange where nobody broadcasts, and then walks from peer to peer", async () => {
+  it("waits for the exchange when no peer broadcasts, and then spreads from peer to peer", async () => {
     const parameters = { ...change, gossipInterval: 10_000, broadcast: 0 };
     const trial = await executor({ nodes: 100, maxRounds: 12, parameters });
     const { series, stopped } = trial.runTrial(1);
@@ -97,7 +98,7 @@ describe("a link that goes", () => {
 });
 
 describe("many changes", () => {
-  it("at once reach all peers, without an exchange", async () => {
+  it("at the same time reach all peers, without an exchange", async () => {
     const parameters = { links: 16, changes: 16, atOnce: 16, changeInterval: 500 };
     const setting = {
       nodes: 100,
@@ -112,7 +113,7 @@ describe("many changes", () => {
     }
   });
 
-  it("end with the highest version everywhere, on both backends alike", async () => {
+  it("end with the highest version everywhere, on both backends", async () => {
     const parameters = {
       links: 3,
       changes: 200,

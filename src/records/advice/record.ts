@@ -22,18 +22,21 @@ const hunkSchema = z.strictObject({
 
 const answersSchema = z.strictObject({
   trials: z.int(),
-  /** Milliseconds from a crash, by measure; the first is the answer. `count` trials saw the event. */
+  /**
+   * The times from a crash in ms, for each measure. The first is the main one. `count` is the number of trials that saw
+   * the event.
+   */
   times: z.array(z.strictObject({ measure: z.string(), label: z.string(), ms: summarySchema })),
   /** null: no pause leads to a verdict. */
   longestPauseMs: z.number().nullable(),
   bytesPerNodeSecond: z.number(),
   /** Without a crash: false alarms per node and hour, or for etcd elections per hour. */
   alarms: z.array(z.strictObject({ loss: z.number(), perHour: z.number(), hours: z.number() })),
-  /** With a last one for --longest-pause. */
+  /** The goals. --longest-pause adds a last one. */
   goals: z.array(goalSchema),
-  /** Repeats the trials with a crash. */
+  /** The command that repeats the trials with a crash. */
   command: z.string(),
-  /** Repeats the trials with the longest pause. */
+  /** The command that repeats the trials with the longest pause. */
   pauseCommand: z.string().nullable(),
 });
 
@@ -44,7 +47,7 @@ const growthSchema = z.strictObject({
   ms: z.number().nullable(),
   longestPauseMs: z.number().nullable(),
   bytesPerNodeSecond: z.number(),
-  /** Limits that this size crosses and no smaller one. */
+  /** The limits that this size is the first to exceed. */
   crosses: z.array(z.string()),
 });
 
@@ -61,7 +64,7 @@ export const adviceRecordSchema = z.strictObject({
     protocol: z.string(),
     preset: z.string(),
     nodes: z.int(),
-    /** Those of the preset, and those that the configuration sets. */
+    /** The parameters of the preset, and those that the configuration sets. */
     parameters: parametersSchema,
     keys: z.array(
       z.strictObject({
@@ -76,14 +79,15 @@ export const adviceRecordSchema = z.strictObject({
     unmodelled: z.array(z.strictObject({ key: z.string(), ...place })),
   }),
   seed: z.int(),
-  /** The node that crashes or pauses, and what a pause must not cause. */
+  /** Text for the node that crashes or pauses, and for the alarm that a pause must not cause. */
   words: z.strictObject({ victim: z.string(), alarm: z.string(), alarms: z.string() }),
   notes: z.array(z.strictObject({ text: z.string(), ...place })),
   answers: answersSchema,
   growth: z.array(growthSchema),
   /**
-   * met: the configuration meets all goals, or there are none. changed: it does with `change`. missed: it does not,
-   * and no change was searched. impossible: no accepted values do. undecided: trials or time were too few.
+   * met: the configuration meets all goals, or there are none. changed: it meets them with `change`. missed: it misses
+   * them, and no change was searched. impossible: no allowed values meet the goals. undecided: trials or time were too
+   * few.
    */
   outcome: z.enum(["met", "changed", "missed", "impossible", "undecided"]),
   /** The keys whose values were tried, each with its range. */

@@ -1,6 +1,6 @@
 /**
- * The record of a bench of kernels: raw times in the order of the rounds, with what they were checked
- * against. Times are nanoseconds of one operation; ratios are time of a variant over time of WASM.
+ * The record of a bench of kernels: raw times in the order of the rounds, and the digests of the results. Times are
+ * nanoseconds for one operation. A ratio is the time of a variant divided by that of WASM.
  */
 import { z } from "zod";
 import { environmentSchema, RECORD_SCHEMAS } from "../head.js";
@@ -12,9 +12,9 @@ const benchVariantSchema = z.strictObject({
   name: z.string(),
   /** wrong: its result differs, so it was not timed; missing: it is not installed here. */
   status: z.enum(["timed", "wrong", "missing"]),
-  /** What is wrong or missing, and how to get it. */
+  /** The reason for a wrong or missing variant, and how to install it. */
   note: z.string().nullable(),
-  /** Of the result; null for a peer whose results cannot equal ours and were checked otherwise. */
+  /** The digest of the result. Null for another library whose results cannot equal ours and were checked in another way. */
   digest: z
     .string()
     .regex(/^[0-9a-f]{16}$/)
@@ -22,7 +22,7 @@ const benchVariantSchema = z.strictObject({
   /** Median block of each round, in time order. */
   nsPerOperation: z.array(time),
   summary: z.strictObject({ p50: time, min: time, max: time }).nullable(),
-  /** Time of this variant over time of WASM, paired by round; null where either was not timed. */
+  /** Time of this variant divided by the time of WASM, paired by round; null where either was not timed. */
   overWasm: z
     .strictObject({ ratio: time, ci95: z.tuple([time.nullable(), time.nullable()]) })
     .nullable(),
@@ -59,7 +59,7 @@ export const benchRecordSchema = z.strictObject({
   status: z.enum(["complete", "partial"]),
   command: z.string(),
   environment: environmentSchema,
-  /** Rounds per bench, and the least time of one block. */
+  /** Rounds per bench, and the minimum time of one block. */
   rounds: z.int().min(1),
   blockMs: z.number().positive(),
   seed: z.int(),

@@ -12,7 +12,7 @@ export function isGithubAction(value: readonly unknown[]): boolean {
   return typeof first === "object" && first !== null && "unit" in first && "value" in first;
 }
 
-/** @throws InputError for what is not a time: rates and sizes are not compared as times */
+/** @throws InputError for a value that is not a time, such as a rate or a size */
 export function readGithubAction(name: string, value: unknown): Found {
   const entries = checked(`${name} of ${TOOL}`, z.array(entry).min(1), value);
   const benches = entries.map(({ name: id, unit, value: time }) => {

@@ -31,7 +31,7 @@ const file = z.object({
 
 type Entry = z.infer<typeof entry>;
 
-/** What follows a benchmark's name in that of an aggregate; the last two are of its complexity, and no times. */
+/** The suffix of an aggregate's name. The last two describe the complexity, and are not times. */
 const AGGREGATE = /^(.+)_(mean|median|stddev|cv|min|max|BigO|RMS)$/;
 const COMPLEXITY = ["BigO", "RMS"];
 

@@ -28,7 +28,7 @@ export function readHyperfine(name: string, value: unknown): Found {
   return {
     tool: "hyperfine",
     benches: runs.map(({ command, ns, codes }, index) => {
-      // Time of a command that failed is the time to a failure.
+      // The time of a failed command shows nothing about its speed.
       const bad = codes.find((code) => code !== 0);
       if (bad !== undefined) throw new InputError(`${name}: ${command} ended with ${bad}`);
       return fromSamples(ids[index]!, ns);

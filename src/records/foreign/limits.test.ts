@@ -1,4 +1,4 @@
-/** Smallest files of other tools, with one value at a limit in each: what is read, or the whole refusal. */
+/** Minimal files of other tools, each with one value at a limit. Checks the result, or the complete error message. */
 import { expect, it } from "vitest";
 import { contentLines } from "../../../test/content-lines.js";
 import { lineOf, outcomesOf } from "../../../test/outcomes.js";
@@ -6,7 +6,7 @@ import { importContent } from "../../report/documents/foreign/document.js";
 import { fromSamples, nsOf, type ForeignRun } from "./record.js";
 import { readForeign, readForeignFolder } from "./read.js";
 
-/** Each bench as id, samples, count, mean, deviation, median, least and most. */
+/** Each bench as id, samples, count, mean, deviation, median, minimum and maximum. */
 function read<T>(
   inputs: readonly T[],
   fileOf: (input: T) => unknown = (input) => input,

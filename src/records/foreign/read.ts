@@ -12,7 +12,7 @@ import { readPytest } from "./pytest.js";
 import { isTinybenchTable, printedRows, readTinybenchTable } from "./tinybench-table.js";
 import { readTinybench, readVitestOutput, readVitestReport } from "./tinybench.js";
 
-/** Fields that only this tool's files have together, and one that the entries of the last field have. */
+/** For each tool: the fields that identify its files, and a field that the entries of the last one have. */
 const READERS: readonly {
   readonly fields: readonly string[];
   readonly inner: string;

@@ -1,6 +1,6 @@
 /**
- * What other tools' results have in common. They measured one program after the other. The order of the
- * times is lost, so drift of the machine is unknown. Such a result cannot fail a gate.
+ * The common form of other tools' results. These tools measure one program after the other. The order of the times is
+ * lost, so drift of the machine is unknown. Such a result cannot fail a gate.
  */
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
@@ -13,19 +13,19 @@ const sample = z.number().min(0);
 
 const foreignBenchSchema = z.strictObject({
   id: z.string().min(1),
-  /** Nanoseconds of one call, one value a sample, as the file has them; empty where it has figures only. */
+  /** Nanoseconds for one call, one value for each sample of the file. Empty when the file has only statistics. */
   samplesNs: z.array(sample),
-  /** Samples behind the figures, as the tool counts them. */
+  /** The number of samples behind the statistics, as the tool counts them. */
   count: z.int().min(1),
   meanNs: time,
-  /** Of the samples; null where there is one, or the tool does not report. */
+  /** The standard deviation of the samples. Null when there is only one, or the tool does not report it. */
   stddevNs: z.number().min(0).nullable(),
   medianNs: sample.nullable(),
   minNs: sample.nullable(),
   maxNs: time.nullable(),
 });
 
-/** An imported result, as a record of hearsay keeps it. */
+/** An imported result, as a record of hearsay stores it. */
 export const foreignRunSchema = z.strictObject({
   schema: z.enum(RECORD_SCHEMAS),
   kind: z.literal("import"),
@@ -42,7 +42,7 @@ export const foreignRunSchema = z.strictObject({
 export type ForeignBench = z.infer<typeof foreignBenchSchema>;
 export type ForeignRun = z.infer<typeof foreignRunSchema>;
 
-/** What a reader finds in a file. */
+/** The result of reading a file. */
 export interface Found {
   readonly tool: string;
   readonly createdAt?: string | null | undefined;
@@ -89,7 +89,7 @@ export function nsOf(place: string, unit: string): number {
   throw new InputError(`${place}: the unit must be ${Object.keys(NS_OF).join(", ")}`);
 }
 
-/** Checks a part of a file that has fields we do not know, too. @throws InputError, one line */
+/** Validates a part of a file, and allows unknown fields. @throws InputError, one line */
 export function checked<T>(name: string, schema: z.ZodType<T>, value: unknown): T {
   const found = schema.safeParse(value);
   if (found.success) return found.data;

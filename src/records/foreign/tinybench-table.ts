@@ -43,7 +43,7 @@ export function printedRows(text: string): readonly Row[] | null {
   return isTinybenchTable(rows) ? rows : null;
 }
 
-/** console.table puts texts between quotes, and escapes what ends them. */
+/** console.table quotes strings, and escapes quotes inside them. */
 function unquoted(cell: string): string {
   const text = cell.trim();
   const [, , inner] = /^(['"`])(.*)\1$/.exec(text) ?? [];

@@ -26,7 +26,7 @@ type Latency = z.infer<typeof latency>;
 const named = z.object({ name: z.string().min(1) });
 /** tinybench 2 has the figures in the result itself. */
 const result = z.union([z.object({ latency }), latency.transform((own) => ({ latency: own }))]);
-/** One that threw, or never ran, has a name and no figures. */
+/** A task that threw, or never ran, has a name and no figures. */
 const timed = z.union([named.extend({ latency }), named]);
 const task = z.union([named.extend({ latency }), named.extend({ result }), named]);
 
@@ -107,7 +107,7 @@ export function readVitestReport(name: string, value: unknown): Found {
 }
 
 function isoDate(name: string, ms: number): string {
-  // Beyond this Date has no text.
+  // Date cannot format a larger value.
   if (Math.abs(ms) > 8.64e15) throw new InputError(`${name}: startTime is not a time`);
   return new Date(ms).toISOString();
 }

@@ -1,6 +1,6 @@
 /**
- * The records themselves, append-only: one JSON Lines file each, named by what it holds. Writers never share
- * a file, no file is ever changed, and a record that is added twice is stored once.
+ * The append-only archive of records: one JSON Lines file each, named by the hash of its content. Writers never share a
+ * file, no file is ever changed, and a record that is added twice is stored once.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -13,19 +13,19 @@ import { replaceWhole } from "../whole-file.js";
 export interface Archive {
   /** Keys of all texts, in no particular order. */
   keys(): Promise<readonly string[]>;
-  /** When it returns, the text is on the disk. A key that is there already stands for the same text. */
+  /** When it returns, the text is on the disk. An existing key already has the same text. */
   put(key: string, text: string): Promise<void>;
   get(key: string): Promise<string>;
 }
 
-/** First 16 hex digits of SHA-256: the text's name wherever it is kept. */
+/** The first 16 hex digits of the text's SHA-256. Every store uses it as the text's name. */
 export function keyOf(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 16);
 }
 
 const FILE = /^([0-9a-f]{16})\.jsonl$/;
 
-/** @param folder is made with the first record */
+/** @param folder is created with the first record */
 export function folderArchive(folder: string): Archive {
   const fileOf = (key: string): string => join(folder, `${key}.jsonl`);
   return {

@@ -1,4 +1,4 @@
-/** What a history knows of a record without reading it again: its entry, and the result of each row. */
+/** The indexed data of a record: its entry, and the result of each row. */
 import { rowName, type TimingRecord } from "../timing/record.js";
 
 /** A record as the history lists it. */
@@ -12,14 +12,14 @@ export interface HistoryEntry {
   readonly head: string | null;
   /** Class of its environment. */
   readonly class: string;
-  /** Without canaries. */
+  /** The number of rows, without canaries. */
   readonly rows: number;
 }
 
 /** One row of one record, with a finding. */
 export interface HistoryPoint {
   readonly key: string;
-  /** Of the row: "random/raw-words/wasm". */
+  /** The id of the row: "random/raw-words/wasm". */
   readonly row: string;
   /** ln(head / base) and its 95 % interval. */
   readonly delta: number;
@@ -29,12 +29,12 @@ export interface HistoryPoint {
   readonly floor: number;
 }
 
-/** One exact row of one record: what a protocol did, or how large a built file was. */
+/** One exact row of one record: a count of a protocol, or the size of a built file. */
 export interface HistoryFigure {
   readonly key: string;
-  /** Of the row: "size/dist/hearsay.wasm". */
+  /** The id of the row: "size/dist/hearsay.wasm". */
   readonly id: string;
-  /** Of the row: "raw". */
+  /** The metric of the row: "raw". */
   readonly metric: string;
   readonly unit: string;
   readonly base: number;

@@ -21,7 +21,7 @@ import type { Place } from "./store.js";
 
 const INDEX = "index.sqlite";
 
-/** As SQLite keeps them. All versions have created the tables with this text. */
+/** The statements as SQLite stores them. All versions have created the tables with this text. */
 const STATEMENTS = new Map(
   Object.entries(INDEX_TABLES).map(([table, columns]) => [
     table,
@@ -50,8 +50,8 @@ export function folderPlace(folder: string): Place {
 }
 
 /**
- * Gives an index that cannot be used another name, so that a new one can be made. Nothing proves that a damaged file is
- * hearsay's, so it is not deleted, and it is moved only when records are beside it.
+ * Renames an unusable index, so that a new one can be made. Nothing proves that a damaged file is hearsay's, so it is
+ * not deleted, and it is moved only when records are beside it.
  */
 export async function setDamagedIndexAside(folder: string): Promise<void> {
   const file = join(folder, INDEX);
@@ -95,7 +95,7 @@ async function readIndex(name: string, file: string): Promise<readonly Findings[
     // A writer may have changed the file meanwhile.
     if (version <= INDEX_VERSION) return changedAt() === before ? all : [];
   } catch (error) {
-    // The records have everything that an unreadable index has.
+    // The records contain all data of the unreadable index.
     if (!(error instanceof InputError)) throw error;
   } finally {
     await database?.close();
@@ -148,7 +148,7 @@ async function ownTables(database: Database): Promise<string[]> {
   return (await listTables(database)).flatMap(({ table, isOwn }) => (isOwn ? [table] : []));
 }
 
-/** True for a database with nothing but tables of hearsay, and for a whole index to which a user has added tables. */
+/** True for a database that has only tables of hearsay, and for a complete index to which a user has added tables. */
 async function isIndex(database: Database): Promise<boolean> {
   const tables = await listTables(database);
   const others = tables.filter(({ isOwn }) => !isOwn);

@@ -23,24 +23,24 @@ export const INDEX_TABLES = {
 /** The tables that every version of the index has. */
 export const FIRST_TABLES = ["versions", "records", "points"] as const;
 
-/** @param name of the store @throws InputError for the index of a later version */
+/** @param name the name of the store @throws InputError for the index of a later version */
 export function checkVersion(name: string, version: number): void {
   if (version <= INDEX_VERSION) return;
   throw new InputError(`${name} was written by a newer version of hearsay: update hearsay`);
 }
 
-/** Only for tables that were recognised as hearsay's own. */
+/** Use it only for tables that were recognised as hearsay's own. */
 export class IndexTables {
   readonly #database: Database;
   readonly #at: string;
 
-  /** @param at is before the name of each table: a quoted schema and a dot, or nothing */
+  /** @param at the prefix of each table's name: a quoted schema and a dot, or nothing */
   constructor(database: Database, at = "") {
     this.#database = database;
     this.#at = at;
   }
 
-  /** 0 for an index whose creation did not end. */
+  /** Returns 0 for an index whose creation did not complete. */
   async version(): Promise<number> {
     const [row] = await this.#database.all(`SELECT max(version) AS top FROM ${this.#at}versions`);
     return Number(row?.["top"]);
@@ -83,7 +83,7 @@ export class IndexTables {
     }));
   }
 
-  /** All of a record or nothing. Adding it again changes nothing. */
+  /** Adds a record completely or not at all. Adding it again changes nothing. */
   add(findings: Findings): Promise<void> {
     return this.#database.transaction(() => this.#add(findings));
   }

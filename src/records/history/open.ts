@@ -43,7 +43,7 @@ async function findPlace(where: string, mode: Mode): Promise<Place> {
   return folderPlace(where);
 }
 
-/** @returns undefined when the path leads nowhere */
+/** @returns undefined when the path does not exist */
 function isDirectory(path: string): boolean | undefined {
   try {
     return statSync(path).isDirectory();

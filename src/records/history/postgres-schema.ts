@@ -1,5 +1,5 @@
 /**
- * Where the tables of a history are in PostgreSQL. They have a schema of their own. Earlier versions put them into the
+ * Finds the tables of a history in PostgreSQL. They have a schema of their own. Earlier versions put them into the
  * current schema, beside the user's tables; there they are recognised by their columns and by the hashes of the records.
  * No table is ever dropped.
  */
@@ -27,7 +27,7 @@ const TABLES = new Map(
   }).map(([table, columns]) => [table, columns.replaceAll("REAL", "DOUBLE PRECISION")]),
 );
 
-/** What a reader uses. Each place is a quoted schema and a dot. */
+/** The tables that a reader uses. Each place is a quoted schema and a dot. */
 export interface Layout {
   /** An earlier version that is still in use adds its records to the old place. */
   readonly archives: readonly string[];
@@ -44,9 +44,9 @@ interface Table {
 
 interface Schema {
   readonly name: string;
-  /** Stands before the name of a table. */
+  /** The prefix of a table's name. */
   readonly at: string;
-  /** Those with one of hearsay's names. */
+  /** The tables that have one of hearsay's names. */
   readonly tables: ReadonlyMap<string, Table>;
 }
 
@@ -109,7 +109,7 @@ export async function prepareLayout(database: Database): Promise<string> {
   return at;
 }
 
-/** The first write. @returns the schema of the store from now on */
+/** Prepares the first write. @returns the schema of the store from now on */
 async function settle(database: Database, { own, old, current }: Found): Promise<Schema> {
   const rights = await rightsIn(database, own.name);
   const tables = [...(old?.tables.values() ?? [])];
@@ -151,7 +151,7 @@ async function oldStore(database: Database, schema: Schema): Promise<Schema | un
   if (!has(schema, "archive")) return undefined;
   const hasIndex = FIRST_TABLES.every((table) => has(schema, table));
   if (!hasIndex && !schema.tables.get("archive")!.mayRead) return undefined;
-  // A few records: one may be damaged.
+  // Checks a few records, because one may be damaged.
   const rows = await database.all(`SELECT key, text FROM ${schema.at}archive LIMIT 3`);
   const isOurs =
     rows.length === 0 ? hasIndex : rows.some(({ key, text }) => keyOf(String(text)) === key);
@@ -194,7 +194,7 @@ async function inspect(database: Database, name: string): Promise<Schema> {
 
 interface Rights {
   readonly exists: boolean;
-  /** The schema, or tables in it when it exists. */
+  /** Whether the user may create the schema, or tables in it if it exists. */
   readonly mayCreate: boolean;
 }
 
@@ -207,7 +207,7 @@ async function rightsIn(database: Database, schema: string): Promise<Rights> {
   return { exists: row!["inside"] !== null, mayCreate: Boolean(row!["inside"] ?? row!["beside"]) };
 }
 
-/** Whoever may use the current schema may use the new one. The rights on the tables decide what they can read. */
+/** Every user who may use the current schema may use the new one. The rights on the tables decide what they can read. */
 async function createSchema(
   database: Database,
   name: string,

@@ -1,4 +1,4 @@
-/** SQLite as it comes with Node: one file, and every commit on the disk before it returns. */
+/** Node's built-in SQLite, with one file. Every commit is on the disk before it returns. */
 import { existsSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
@@ -6,10 +6,10 @@ import { InputError } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
 import type { Database, SqlRow, SqlValue } from "./database.js";
 
-/** A writer waits so long for another: a transaction here takes milliseconds. */
+/** How long a writer waits for another. A transaction here takes milliseconds. */
 export const BUSY_MS = 10_000;
 
-/** The file is no database, or a broken one. */
+/** The file is not a database, or is damaged. */
 export class DamagedIndex extends InputError {}
 
 /**
@@ -54,7 +54,7 @@ export function openSqlite(file: string, mode: "read" | "write"): Database {
   };
 }
 
-/** SQLite's error about a file, a full disk or a folder that cannot be written, as one line. */
+/** Turns SQLite's errors about a file, a full disk or a read-only folder into one line. */
 function printed<T>(file: string, work: () => T): T {
   try {
     return work();

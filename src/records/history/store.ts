@@ -17,7 +17,7 @@ import {
 import type { IndexTables } from "./index-tables.js";
 
 export interface HistoryStore {
-  /** For messages. It contains no address. */
+  /** The name for messages. It contains no address. */
   readonly name: string;
   /** @returns its entry, and whether it was there before. @throws InputError for a partial record or a shard */
   add(record: TimingRecord): Promise<{ readonly entry: HistoryEntry; readonly isNew: boolean }>;
@@ -35,13 +35,13 @@ export interface HistoryStore {
 
 /** Where a history is kept: a folder, or PostgreSQL. */
 export interface Place {
-  /** For messages. */
+  /** The name for messages. */
   readonly name: string;
   /** `put` needs `prepare` first. */
   readonly archive: Archive;
-  /** The content of the index; nothing when it is missing or older. Writes nothing. */
+  /** The content of the index; empty when it is missing or has an older version. Writes nothing. */
   indexed(): Promise<readonly Findings[]>;
-  /** Creates or migrates what a writer needs. @throws InputError when that would change what hearsay did not make */
+  /** Creates or migrates the tables. @throws InputError when that would change what hearsay did not make */
   prepare(): Promise<IndexTables>;
   close(): Promise<void>;
 }
@@ -57,7 +57,7 @@ export class History implements HistoryStore {
     this.#place = place;
   }
 
-  /** Makes the place ready for writing, and adds to the index what it lacks. */
+  /** Makes the place ready for writing, and adds missing records to the index. */
   async prepare(): Promise<IndexTables> {
     if (this.#index !== undefined) return this.#index;
     const index = await this.#place.prepare();

@@ -1,16 +1,16 @@
 /**
- * All that happened in a small cluster, in order of time: what the microscope shows. A simulated trial makes such a
- * recording, and so can anything else that knows who sent what to whom. As a file it has the heading on the first line and
- * an event on each further one; docs/microscope.md describes it.
+ * The recording that the microscope shows: all events of a small cluster, in order of time. A simulated trial makes one,
+ * and so can any program that sees the messages. As a file it has the heading on the first line and an event on each
+ * further one; docs/microscope.md describes it.
  */
 import { z } from "zod";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { RECORD_SCHEMA } from "../head.js";
 
-/** More nodes leave no room between their lines. */
+/** With more nodes their lines are too close together. */
 export const RECORDED_NODES_MAX = 100;
-/** A page of more is slow to open. */
+/** A page with more messages is slow to open. */
 export const RECORDED_MESSAGES_MAX = 50_000;
 const NAME_CHARS_MAX = 200;
 
@@ -27,7 +27,7 @@ const value = z.union([name, z.number(), z.boolean()]);
 const headingSchema = z.strictObject({
   schema: z.literal(RECORD_SCHEMA),
   kind: z.literal("messages"),
-  /** The protocol, as people and as commands call it. */
+  /** The protocol's title for people, and its name in commands. */
   title: name,
   protocol: name,
   nodes: z.int().min(1).max(RECORDED_NODES_MAX),
@@ -45,26 +45,26 @@ const headingSchema = z.strictObject({
 
 const messageSchema = z.strictObject({
   at: time,
-  /** Counts messages from 1, in the order of the file. */
+  /** The number of the message, from 1 in the order of the file. */
   message,
   kind: name,
   from: node,
   to: node,
   /** When it arrives. */
   arrives: time.optional(),
-  /** On its way, or at its receiver: that is down, or takes no more. */
+  /** Where the message was lost. A receiver loses it when it is down or full. */
   lost: z.enum(["on its way", "at its receiver"]).optional(),
-  /** The message that its sender had just received, and sent this one for. */
+  /** The received message that caused this one. */
   after: message.optional(),
 });
 
-/** A node knows something new; at the start all that it knows. */
+/** A change of a node's knowledge. At the start it lists all that the node knows. */
 const changeSchema = z.strictObject({
   at: time,
   node,
   /** Names and their values now. A name that is a whole number stands for the node of this number. */
   knows: z.record(name, value),
-  /** The message that brought it; without it, the node changed by itself. */
+  /** The message that caused the change. Absent when the node changed by itself. */
   after: message.optional(),
 });
 
@@ -72,11 +72,11 @@ const fateSchema = z.strictObject({
   at: time,
   node,
   is: z.enum(["up", "down", "paused"]),
-  /** The fault of a program by which the node died. */
+  /** The program's fault that killed the node. */
   cause: z.string().optional(),
 });
 
-/** From now on these nodes and all others do not reach each other; none: the partition has healed. */
+/** A partition between these nodes and all others begins. An empty list means that the partition has healed. */
 const cutSchema = z.strictObject({ at: time, apart: z.array(node) });
 
 /** A law of the protocol was broken. The recording ends here. */
@@ -131,7 +131,7 @@ function parsed(where: string, line: string): object {
   throw new InputError(`${where} must be a JSON object, got ${shown(line)}`);
 }
 
-/** Events name nodes of the cluster and messages of the file, in order of time. */
+/** Checks that events are in order of time, and refer to existing nodes and messages. */
 function checkEvents(
   file: string,
   { nodes }: RecordingHeading,

@@ -7,12 +7,12 @@ import { z } from "zod";
 import { RECORD_SCHEMAS, environmentSchema } from "../head.js";
 
 /**
- * What digests of trials cover. "course": the counts of every step and the state at the end. Records from before
- * that lack this field: their digests cover the state at the end alone. Digests of two kinds are never compared.
+ * Names the data that the digests of trials cover. "course": the counts of every step and the state at the end. Older
+ * records lack this field, and their digests cover only the final state. Digests of two kinds are never compared.
  */
 export const DIGEST_KIND = "course";
 
-/** A measure may be missing (null): rounds to a coverage that was never reached. */
+/** A measure may be missing (null), such as the rounds to a coverage that was never reached. */
 const measure = z.number().nullable();
 
 export const summarySchema = z.strictObject({
@@ -35,7 +35,7 @@ const seriesSchema = z.strictObject({
   coverage: z.array(z.number()),
   /** Rumor copies sent since the previous point. */
   messages: z.array(z.number()),
-  /** Figures of the state itself, where the protocol has them, and of what crosses zones; by name. */
+  /** By name: the model's measures of its state, and the traffic between zones. */
   measures: z.record(z.string(), z.array(z.number().nullable())).optional(),
 });
 
@@ -58,7 +58,7 @@ export const trialSchema = z.strictObject({
     .optional(),
   /** Messages that full queues of links dropped; absent when there were none. */
   queueDrops: z.number().optional(),
-  /** A sentence for each surrounding that had no effect; absent when there was none. */
+  /** A sentence for each setting of the network or of faults that had no effect. Absent when there was none. */
   idleSettings: z.array(z.string()).optional(),
   /** Roles that no node had when their fault began; absent when there were none. */
   vacantRoles: z.array(z.string()).optional(),
@@ -82,21 +82,21 @@ const pictureSchema = z.strictObject({
   /** base64 of raw-deflated u8[nodes]. */
   data: z.string(),
   /**
-   * Where the nodes stand, if that is known: base64 of raw deflate of u32[places] nodes there, then
-   * i16[places] latitudes and i16[places] longitudes in hundredths of degrees, little-endian. Nodes
-   * are at the places in the order of their ids.
+   * The locations of the nodes, if known: base64 of raw deflate of u32[places] counts of nodes, then i16[places]
+   * latitudes and i16[places] longitudes in hundredths of degrees, little-endian. Nodes are at the places in the order
+   * of their ids.
    */
   places: z.string().optional(),
 });
 
-/** What was lost in the traced trial, in the steps of its picture. */
+/** The losses of the traced trial, in the steps of its picture. */
 const lossesSchema = z.strictObject({
   /**
    * base64 of raw-deflated bytes: for each node the steps at which it was first seen to go down, come
    * back, go down, …, ascending, and a zero. Missing where no node could be down.
    */
   changes: z.string().optional(),
-  /** Nodes that may have changed more often than is kept. */
+  /** The number of nodes that may have more changes than are stored. */
   cutNodes: z.int().min(0).optional(),
   /** Nodes [first, end) and all others did not reach each other in the steps [from, until). */
   cuts: z.array(
@@ -112,11 +112,11 @@ const lossesSchema = z.strictObject({
    * cut off or its link was full; 255 = that many or more. Losses of the links themselves are not in it.
    */
   lost: z.string(),
-  /** Most messages lost at one node. */
+  /** The most messages that one node lost. */
   lostMax: z.int().min(0),
 });
 
-/** What only a traced trial can measure; its digest equals the timed trial of the same seed. */
+/** Measures that need a traced trial. Its digest equals that of the timed trial with the same seed. */
 const observedSchema = z.strictObject({
   seed: z.int(),
   digest: z.string(),
@@ -134,9 +134,12 @@ const observedSchema = z.strictObject({
     edges: z.array(z.number()),
     bins: z.array(z.number()),
   }),
-  /** degreeHistogram[d] = nodes that d others send to, where not all know each other; as the trial begins. */
+  /** degreeHistogram[d] = nodes that d others send to, at the start of the trial. Absent on the complete graph. */
   degreeHistogram: z.array(z.number()).optional(),
-  /** A network of few nodes: links as pairs of nodes in a row, and for each node the step that informed it, 0 = none. */
+  /**
+   * Only for a small network: its links as consecutive pairs of nodes, and for each node the step that informed it, 0 =
+   * none.
+   */
   graph: z.strictObject({ links: z.array(z.number()), informed: z.array(z.number()) }).optional(),
   picture: pictureSchema.optional(),
   losses: lossesSchema.optional(),
@@ -155,13 +158,13 @@ const runVariantSchema = z.strictObject({
 
 /** A goal and its result in the trials; see src/simulator/metrics/goals.ts. */
 export const goalSchema = z.strictObject({
-  /** As it was given: "allKnow <= 20 s". */
+  /** The goal as the user wrote it: "allKnow <= 20 s". */
   text: z.string(),
   measure: z.string(),
-  /** The statistic over the trials to which it applies. */
+  /** The statistic over the trials that is compared with the limit. */
   of: z.enum(["mean", "min", "p50", "p90", "p99", "max"]),
   comparison: z.enum(["<=", ">=", "<", ">"]),
-  /** As value and interval in the unit of the measure. */
+  /** In the unit of the measure, like the value and the interval. */
   limit: z.number(),
   unit: z.string(),
   state: z.enum(["met", "missed", "undecided"]),
@@ -169,30 +172,30 @@ export const goalSchema = z.strictObject({
   value: measure,
   ci95: z.tuple([measure, measure]),
   trials: z.int().min(0),
-  /** Trials that miss the goal by themselves. */
+  /** The number of single trials that miss the goal. */
   trialsMissed: z.int().min(0),
 });
 
-/** The length of trials, in rounds or periods. Records made before it existed have none. */
+/** The length of trials, in rounds or periods. Absent in old records. */
 const stopSchema = z.strictObject({
   /** No trial is longer. */
   maxRounds: z.number(),
-  /** By then every planned event has happened, and the model's own timers have run out. */
+  /** By then every planned event has happened, and the model's own timers have expired. */
   neededRounds: z.number(),
 });
 
 export const scenarioSchema = z.strictObject({
   name: z.string(),
-  /** Measures that answer the run, the most important first. Old records have it only where a scenario file named them. */
+  /** The main measures of the run, the most important first. Old records have it only where a scenario file named them. */
   answer: z.array(z.string()).optional(),
   /** Measures that mean nothing for this run. Tables and pages leave them out. */
   omitted: z.array(z.string()).optional(),
-  /** Values that describe the work. Runs that differ in one of them do not compete. */
+  /** Values that describe the work. Runs that differ in one of them are not ranked against each other. */
   workload: z.record(z.string(), z.number()).optional(),
   /** Name of the scenario that this one is compared with. */
   against: z.string().optional(),
   protocol: z.string(),
-  /** Of a user's protocol: the cache key of its compiled steps. */
+  /** For a user's protocol, the cache key of its compiled steps. */
   steps: z
     .string()
     .regex(/^[0-9a-f]{32}$/)
@@ -223,11 +226,11 @@ const speedupSchema = z.strictObject({
   /** Time of TypeScript divided by time of WASM: above 1, WASM is faster. */
   ratio: z.number(),
   ci95: z.tuple([measure, measure]),
-  /** Paired trials behind the ratio. */
+  /** The number of paired trials behind the ratio. */
   rounds: z.int(),
 });
 
-/** What a measure means, for readers without the model that has it. */
+/** The description of a measure, so that a record can be read without its model. */
 export const measureTextSchema = z.strictObject({
   /** "time": ms, on a round clock rounds. */
   unit: z.enum([
@@ -245,7 +248,7 @@ export const measureTextSchema = z.strictObject({
   ]),
   better: z.enum(["lower", "higher"]).optional(),
   meaning: z.string(),
-  /** Words of a headline: with # for the value, when it never happened, where a fault did not occur. */
+  /** Texts for headlines: `says` with # for the value, `never` if the event never happened, `none` if no fault occurred. */
   says: z.string().optional(),
   never: z.string().optional(),
   none: z.string().optional(),
@@ -271,7 +274,7 @@ export const recordSchema = z.strictObject({
   scenario: scenarioSchema,
   environment: environmentSchema,
   arms: z.array(runVariantSchema),
-  /** Measures that the model alone has, by their names in `metrics` and `summary`. */
+  /** Descriptions of the model's own measures, by their names in `metrics` and `summary`. */
   measures: z.record(z.string(), measureTextSchema).optional(),
   observed: observedSchema.nullable(),
   agreement: z.strictObject({ digestsEqual: z.boolean().nullable() }),

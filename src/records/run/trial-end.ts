@@ -7,7 +7,7 @@ type Stop = NonNullable<ScenarioRecord["stop"]>;
 /** The largest value of --max-rounds. */
 const ROUNDS_MAX = 1e6;
 
-/** A --max-rounds for trials that stopped before their question was decided: enough for all timers, or twice as many. */
+/** The --max-rounds to suggest when trials stopped too early: enough for all timers, or twice as many. */
 export function roundsToTry({ maxRounds, neededRounds }: Stop): number {
   const rounds = neededRounds > maxRounds ? neededRounds : 2 * maxRounds;
   // Two digits are easier to type.
@@ -16,7 +16,7 @@ export function roundsToTry({ maxRounds, neededRounds }: Stop): number {
 }
 
 /**
- * For a measure that some trial lacks: when the round limit stopped trials, and a limit to try.
+ * Explains a measure that some trial lacks: the time at which the round limit stopped trials, and a limit to try.
  * @returns `end` in the unit of the series' time; undefined when no trial stopped at the limit
  */
 export function cutShort(record: FinishedRun): { end: number; tryMaxRounds: number } | undefined {
@@ -26,7 +26,7 @@ export function cutShort(record: FinishedRun): { end: number; tryMaxRounds: numb
   return { end: endOf(cut), tryMaxRounds: roundsToTry(stop) };
 }
 
-/** Events that no trial lasted long enough for. Repetitions of an outage are none. */
+/** The events that would have begun after the end of all trials. Repetitions of an outage do not count. */
 export function lateEvents(record: FinishedRun): NonNullable<ScenarioRecord["events"]> {
   const trials = trialsOf(record);
   if (trials.length === 0) return [];

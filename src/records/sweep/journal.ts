@@ -1,6 +1,6 @@
 /**
- * The runs of a sweep in progress: a line for each as it ends. What an interrupted sweep left is read when the
- * same sweep begins again; its runs are known by their keys.
+ * The journal of a sweep in progress, with a line for each finished run. When an interrupted sweep starts again, it
+ * reads the journal and recognises its runs by their keys.
  */
 import { appendFileSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
@@ -8,11 +8,11 @@ import { sweptRunSchema, type SweptRun } from "./record.js";
 import { cannotWrite, makeFolder } from "../whole-file.js";
 
 export interface SweepJournal {
-  /** By key. */
+  /** The finished runs, by key. */
   readonly done: ReadonlyMap<string, SweptRun>;
   /** @throws InputError when it cannot be written */
   append(run: SweptRun): void;
-  /** The whole record takes its place. */
+  /** Removes the journal, when the complete record replaces it. */
   remove(): void;
 }
 
@@ -35,7 +35,7 @@ export function openSweepJournal(file: string): SweepJournal {
   };
 }
 
-/** A line that was cut off when the process died, or is of an older format, is run again. */
+/** A run is repeated if its line was cut off when the process died, or has an older format. */
 function readRuns(text: string): Map<string, SweptRun> {
   const runs = new Map<string, SweptRun>();
   for (const line of text.split("\n")) {

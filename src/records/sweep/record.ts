@@ -1,7 +1,7 @@
 /**
  * The record of a sweep: settings that take several values, and for each combination of these the summaries of its
- * trials. A run of it is the result of one job, named by a key made from all that decides the outcome, so that it can
- * be run anywhere and put into place here.
+ * trials. Each run is the result of one job. Its key is a hash of all inputs of the result, so any machine can run the
+ * job.
  */
 import { z } from "zod";
 import { environmentSchema } from "../head.js";
@@ -18,27 +18,27 @@ const value = z.union([z.number(), z.string(), z.boolean()]);
 const sweptSettingSchema = z.strictObject({
   /** Dotted path in a scenario file: "nodes", "parameters.fanout"; "scenario" where a suite is swept. */
   field: z.string(),
-  /** As people call it: "fanout", "loss". */
+  /** The name for people: "fanout", "loss". */
   name: z.string(),
   unit: z.string(),
   values: z.array(value).min(1),
 });
 
 export const sweptRunSchema = z.strictObject({
-  /** 32 hex digits over the settings, the files they name and the module that runs them. */
+  /** A hash of the settings, the files that they name, and the module that runs them: 32 hex digits. */
   key: z.string(),
   /** One for each setting, in their order. */
   values: z.array(value),
   nodes: z.int().min(2),
-  /** Trials that the summaries are of. */
+  /** The number of trials behind the summaries. */
   trials: z.int().min(1),
   /** Time of all trials, added up. */
   elapsedMs: z.number(),
   /** Trials that stopped at the round limit. */
   atRoundLimit: z.int().min(0),
-  /** Of the digests of all trials. Records made before it existed have none. */
+  /** The hash of the digests of all trials. Absent in old records. */
   digest: z.string().optional(),
-  /** By name of the measure; one that no trial has is left out. */
+  /** The summary of each measure, by name. A measure that no trial has is left out. */
   summary: z.record(z.string(), summarySchema),
   /** The value of each trial, for the names of `summary`. Old records and very large sweeps have none. */
   trialValues: z.record(z.string(), z.array(z.number().nullable())).optional(),
@@ -49,14 +49,14 @@ export const sweptRunSchema = z.strictObject({
 
 /** A search for the cheapest combination that meets all goals. Combinations have as many trials as they needed. */
 const tuneSchema = z.strictObject({
-  /** The measure that is to be as good as possible. */
+  /** The measure to optimise. */
   least: z.string(),
-  /** Key of the choice; null where none is known to meet all goals. */
+  /** The key of the chosen combination. Null when none is known to meet all goals. */
   choice: z.string().nullable(),
-  /** Keys of those that may be better than the choice, but are not decided. */
+  /** The keys of undecided combinations that may be better than the choice. */
   undecided: z.array(z.string()),
   budgetMs: z.number(),
-  /** An undecided goal on a rare event, and the trials without that event which would decide it. */
+  /** An undecided goal on a rare event, and the number of trials without that event that would decide it. */
   unseen: z.strictObject({ goal: z.string(), trials: z.number() }).optional(),
   /** The command that repeats the choice. */
   repeat: z.string().nullable(),
@@ -73,7 +73,7 @@ export const sweepRecordSchema = z.strictObject({
   command: z.string(),
   title: z.string(),
   settings: z.array(sweptSettingSchema),
-  /** The first combination in full: what all have in common is read here. */
+  /** The complete scenario of the first combination. It provides the values that all combinations share. */
   scenario: scenarioSchema,
   /** For each protocol the texts of its own measures. */
   measures: z.record(z.string(), z.record(z.string(), measureTextSchema)).optional(),

@@ -8,7 +8,7 @@ import { sweepRecordSchema, type SweepRecord } from "./record.js";
 import { sum } from "../../shared/statistics/sum.js";
 
 /**
- * @returns the file; it has a number when `wanted` has more results, those of another search, or something else
+ * @returns the file. Its name gets a number when `wanted` already holds more results, another search, or other content
  * @throws InputError when it cannot be written
  */
 export function storeSweep(wanted: string, record: SweepRecord): string {
@@ -35,7 +35,7 @@ function readSweep(file: string): SweepRecord | undefined {
   try {
     return sweepRecordSchema.safeParse(JSON.parse(readFileSync(file, "utf8"))).data;
   } catch {
-    // It is kept for whoever has changed it.
+    // Somebody has changed the file, so it is kept.
     return undefined;
   }
 }

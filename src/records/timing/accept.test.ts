@@ -1,4 +1,4 @@
-/** The accept file: strict, for some commits, up to a limit, until a day. */
+/** The accept file is checked strictly. An entry applies to some commits, up to a limit, until a date. */
 import { describe, expect, it } from "vitest";
 import { randomRecord } from "../../../test/cli/measured.js";
 import { outcomeOf } from "../../cli/gate/outcome.js";
@@ -63,7 +63,7 @@ describe("what is accepted", () => {
     return `${first!.outcome} ${outcomeOf(record, { accepted: [first!] })}`;
   };
 
-  it("depends on row, commit and limit; only what is accepted passes", async () => {
+  it("depends on row, commit and limit; only accepted slowdowns pass", async () => {
     expect(await outcome({}, "c2")).toBe("accepted 0");
     expect(await outcome({}, "c1")).toBe("accepted 0");
     expect(await outcome({}, "c0")).toBe("other commits 1");
@@ -76,7 +76,7 @@ describe("what is accepted", () => {
   });
 });
 
-describe("exits", () => {
+describe("exit codes", () => {
   const same = randomRecord([{ id: "a/ts", percent: 0 }]);
   const [canary, row] = same.rows as [(typeof same.rows)[0], (typeof same.rows)[0]];
   const exit = (changes: object, flags: object = {}): number => {
@@ -85,13 +85,13 @@ describe("exits", () => {
   };
   const open = { verdict: { ...row.verdict, state: "inconclusive" } };
 
-  it("are those of the manual; a fault never looks like no regression", () => {
+  it("match the manual; a fault never looks like a pass", () => {
     expect(exit({})).toBe(0);
     expect(exit({ verdict: { ...row.verdict, state: "regressed" } })).toBe(1);
     expect([exit(open), exit(open, { strict: true })]).toEqual([0, 3]);
     expect(exit({ status: "incorrect" })).toBe(4);
     expect(exit({ status: "failed" })).toBe(4);
-    // Dead code, a bench that is gone: nothing was timed at all.
+    // With dead code or a removed bench, nothing was timed at all.
     expect(exit({ status: "dead-code", ...open })).toBe(4);
     expect(exit({ status: "missing-head", ...open })).toBe(4);
     expect(exit({ status: "missing-head", ...open }, { requireAll: true })).toBe(5);

@@ -20,13 +20,13 @@ const word = z.string().trim().min(1).max(500);
 const entrySchema = z.strictObject({
   /** The full id of the row. */
   benchmark: word,
-  /** Heads it is for: `from` and what came after it, up to `to` where there is one. */
+  /** The heads that the entry applies to: `from` and later commits, up to `to` if it is given. */
   commits: z.strictObject({ from: word, to: word.optional() }),
   /** Largest slowdown that is accepted, in %. */
   limit: z.number().positive().max(10_000),
   reason: word,
   owner: word,
-  /** Last day on which it counts, as YYYY-MM-DD in UTC. */
+  /** The last day on which the entry applies, as YYYY-MM-DD in UTC. */
   expires: z.iso.date({ error: "must be a date as YYYY-MM-DD" }),
 });
 
@@ -37,12 +37,12 @@ export type AcceptEntry = z.infer<typeof entrySchema>;
 /**
  * @param name names the file in messages
  * @param today YYYY-MM-DD
- * @throws InputError, one line, for what is not an accept file, and for an entry that has expired
+ * @throws InputError, one line, for an invalid accept file, and for an entry that has expired
  */
 export function parseAccept(name: string, text: string, today: string): readonly AcceptEntry[] {
   if (text.length > CHARS_MAX)
     throw new InputError(`${name} has more than ${CHARS_MAX} characters`);
-  // A file of comments alone, or one whose last entry was removed, accepts nothing.
+  // A file with only comments, or one whose last entry was removed, accepts nothing.
   const { value } = parseYaml(name, text);
   if (value === null || isDeepStrictEqual(value, { accept: null })) return [];
   const found = acceptSchema.safeParse(value);
@@ -64,14 +64,14 @@ export function parseAccept(name: string, text: string, today: string): readonly
 
 export interface Accepted {
   readonly entry: AcceptEntry;
-  /** Its outcome: "accepted", or why it does not count. */
+  /** "accepted", or the reason why the entry does not apply. */
   readonly outcome: "accepted" | "not slower" | "no such row" | "other commits" | "over its limit";
-  /** The row it names; null where there is none. */
+  /** The row that the entry names, or null if there is none. */
   readonly row: TimingRow | null;
 }
 
 /**
- * @param head commit of the head; null where it is a folder or a variant: then no entry counts
+ * @param head commit of the head; null for a folder or a variant, and then no entry applies
  * @param isAncestor whether one commit is, or comes before, another
  */
 export async function applyAccept(

@@ -6,20 +6,20 @@ import type { TimingRecord, TimingRow } from "./record.js";
 export type Ending = "passed" | "regressed" | "undecided" | "wrong" | "missing" | "interrupted";
 
 export interface EndingFlags {
-  /** A row that stays open, or a canary that moved, ends the run as undecided. */
+  /** true: an inconclusive row, or a canary that changed, makes the outcome "undecided". */
   readonly strict?: true;
-  /** A benchmark that the head lacks ends the run as missing. */
+  /** true: a benchmark that the head lacks makes the outcome "missing". */
   readonly requireAll?: true;
 }
 
-/** What a record does not contain, and reports of it need. */
+/** Options that reports need and that the record does not contain. */
 export interface TimingOptions extends EndingFlags {
   readonly title?: string;
-  /** Of the accept file. */
+  /** The entries of the accept file, with their outcomes. */
   readonly accepted?: readonly Accepted[];
 }
 
-/** The worst outcome decides: a fault of the harness never looks like no regression. */
+/** The worst outcome decides, so a fault of the harness never looks like a pass. */
 export function endingOf(
   { header, rows }: TimingRecord,
   { accepted = [], strict, requireAll }: TimingOptions = {},
@@ -37,7 +37,7 @@ export function endingOf(
   if (requireAll === true && has(({ status }) => status === "missing-head")) {
     return "missing";
   }
-  // Nothing that both sides have was timed, or what was timed does nothing.
+  // No benchmark of both sides was timed, or the timed code does nothing.
   const walls = judged.filter(({ kind }) => kind === "wall" || kind === "count");
   const timed = walls.filter(({ status }) => status === "measured");
   const isNew = walls.every(({ status }) => status === "missing-base");

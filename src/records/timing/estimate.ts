@@ -9,16 +9,16 @@ import { median, medianError } from "../../shared/statistics/quantile.js";
 export const FIRST_TASK = "the first task of each bench";
 
 export interface PairEstimate {
-  /** Time of the head over time of the base. */
+  /** The time of the head divided by the time of the base. */
   readonly ratio: number;
   /**
-   * Interval over rounds of new processes, or over the quads of one process, which is less reliable; null: too few of
-   * either.
+   * The interval over rounds of new processes, or over the quads of one process, which is less reliable. Null when
+   * there are too few of either.
    */
   readonly ci95: readonly [number, number] | null;
 }
 
-/** null: nothing was timed. */
+/** Returns null when nothing was timed. */
 export function pairEstimate(row: TimingRow): PairEstimate | null {
   const rounds = row.rounds.filter(({ confirms }) => !confirms).map(roundLogRatio);
   if (rounds.length === 0) return null;
@@ -41,8 +41,8 @@ export function blocksOfSide({ rounds }: TimingRow, side: "A" | "B"): number[][]
 }
 
 /**
- * The time of a call, and half the width of its 95 % interval as a logarithm: over rounds, or over the blocks of the
- * only one.
+ * The time of a call, and half the width of its 95 % interval as a logarithm. The interval is over rounds, or over
+ * blocks if there is only one round.
  */
 export function timeEstimate(rounds: readonly (readonly number[])[]): {
   ns: number;

@@ -1,8 +1,8 @@
-/** The values of rows that hold another figure than time, such as growth with size. */
+/** The values of rows that hold a figure other than time, such as growth with size. */
 import { meanInterval } from "../../shared/statistics/interval.js";
 import type { MeasuredRound, TimingRow } from "./record.js";
 
-/** Base and head of a round of such a row. */
+/** The values of the base and the head in one round of such a row. */
 export function valuesOf({ quads: [quad] }: MeasuredRound): readonly [base: number, head: number] {
   return [quad!.ns[0], quad!.ns[1]];
 }

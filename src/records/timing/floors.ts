@@ -26,7 +26,7 @@ export function parseFloors(name: string, text: string): Floors {
   }
 }
 
-/** Floor of a row as a ratio; `least` where past runs give a lower floor, or too few values. */
+/** The floor of a row as a ratio. It is `least` when past runs give a lower floor or too few values. */
 export function floorOf(floors: Floors | null, id: string, least: number): number {
   const past = pastOf(floors, id);
   if (past.length < FLOOR_VALUES_MIN) return least;
@@ -35,7 +35,7 @@ export function floorOf(floors: Floors | null, id: string, least: number): numbe
   return Math.max(least, Math.expm1(3 * 1.4826 * deviation));
 }
 
-/** The floors with one more A/A run in them, oldest values dropped. */
+/** Returns the floors with one more A/A run. The oldest values are dropped. */
 export function withRun(
   floors: Floors | null,
   environmentClass: string,

@@ -1,7 +1,7 @@
 /**
- * The record of a run in progress: a header marked partial, then one line for every round as it ends,
- * each on the disk before the next begins. The whole record takes its place at the end, in one step. So a
- * run that is killed leaves what it measured, and its file is marked as partial.
+ * The record of a run in progress: a header marked partial, then one line for each finished round. Each line is on the
+ * disk before the next round begins. At the end the complete record replaces the journal atomically. So a killed run
+ * leaves its measurements in a file that is marked as partial.
  */
 import { closeSync, openSync } from "node:fs";
 import {
@@ -13,18 +13,18 @@ import {
 import { cannotWrite, replaceWhole, writeAll } from "../whole-file.js";
 
 export interface TimingJournal {
-  /** Returns when the row is on the disk. @param row with the new round alone, or with none */
+  /** Returns when the row is on the disk. @param row has only the new round, or no round */
   append(row: TimingRow): void;
-  /** The whole record instead of the journal: a reader sees either. @throws InputError; the journal stays */
+  /** Replaces the journal with the complete record, atomically. @throws InputError; the journal then stays */
   finish(text: string): void;
   /** Leaves the journal as it is. */
   close(): void;
 }
 
 /**
- * Starts the file; missing folders are made.
+ * Creates the file, and any missing folders.
  * @param header `rows` counts the rows that are planned
- * @throws InputError, one line, when it cannot be written: then there is none
+ * @throws InputError, one line, when it cannot be written; no file is left
  */
 export function openJournal(file: string, header: TimingHeader): TimingJournal {
   // The file is created with its header, so it is never empty.

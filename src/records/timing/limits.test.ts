@@ -1,4 +1,4 @@
-/** Limits of the files of measuring: bounds of fields, cut records, floors, and what a merge refuses. */
+/** Limits of timing records: bounds of fields, truncated records, floors, and the parts that a merge refuses. */
 import { expect, it } from "vitest";
 import { z } from "zod";
 import { randomRecord } from "../../../test/cli/measured.js";
@@ -54,7 +54,7 @@ const record = randomRecord([
   { id: "b", percent: 0 },
 ]);
 
-it("a cut or damaged record reports what it lacks", async () => {
+it("a truncated or damaged record reports what it lacks", async () => {
   const [header, canary, a, b] = renderTimingRecord(record).split("\n") as [
     string,
     string,
@@ -115,7 +115,7 @@ it("a slowdown is accepted up to its limit, from a file of up to a million chara
   expect(accepted.map(({ outcome }) => outcome)).toEqual(["accepted", "over its limit"]);
 });
 
-it("shards that ran apart get one id, the earliest time and a command without --shard", () => {
+it("shards that ran separately get one id, the earliest time and a command without --shard", () => {
   const parts = splitRecord(record, 2).map(({ header, rows }, at): TimingRecord => ({
     rows,
     header: {

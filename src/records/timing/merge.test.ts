@@ -1,4 +1,4 @@
-/** Shards and the whole: split and merge give the same bytes, and parts of other runs are refused. */
+/** Split and merge give the same bytes, and parts of other runs are refused. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { randomRecord } from "../../../test/cli/measured.js";
@@ -91,7 +91,7 @@ describe("split and merge", () => {
   });
 });
 
-describe("shards that ran apart", () => {
+describe("shards that ran separately", () => {
   const plan = ["canary/x", "a", "b"];
   const shard = (index: number, percent: number, canary: number): TimingRecord => {
     const id = index === 1 ? "a" : "b";
@@ -155,14 +155,14 @@ describe("shards that ran apart", () => {
   });
 });
 
-describe("dealing out", () => {
+describe("assigning benchmarks to shards", () => {
   const names = Array.from({ length: 17 }, (_, index) => `bench-${index}`);
   const shares = (past: ReadonlyMap<string, number>, count: number): string[][] =>
     Array.from({ length: count }, (_, index) => [
       ...shardOf(names, past, { index: index + 1, count }),
     ]);
 
-  it("gives every benchmark to one shard, about as many to each where nothing is known", () => {
+  it("gives every benchmark to one shard, and about equally many to each when no times are known", () => {
     for (const count of [1, 2, 5, 17]) {
       const parts = shares(new Map(), count);
       expect(parts.flat().toSorted()).toEqual(names.toSorted());
@@ -172,7 +172,7 @@ describe("dealing out", () => {
     expect(() => shares(new Map(), 18)).toThrow(InputError);
   });
 
-  it("takes the longest first: no shard is longer than 4/3 of the best by much", () => {
+  it("assigns the longest first, so the longest shard is within about 4/3 of the optimum", () => {
     const past = new Map(names.map((name, index) => [name, (index + 1) ** 2]));
     const total = [...past.values()].reduce((sum, ms) => sum + ms, 0);
     for (const count of [2, 3, 4]) {

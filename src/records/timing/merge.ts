@@ -1,21 +1,21 @@
 /**
- * Merges the shards of a run, when all are present and belong to the same run. Also splits one
- * record into parts. Verdicts are not touched here; a family is judged when it is whole.
+ * Merges the shards of a run, when all are present and belong to the same run. Also splits one record into parts. This
+ * file changes no verdict: rows are judged together after the merge.
  */
 import { createHash } from "node:crypto";
 import { InputError } from "../../shared/errors.js";
 import { rowKey, type TimingHeader, type TimingRecord, type TimingRow } from "./record.js";
 
 export interface Part {
-  /** Names the file in messages. */
+  /** The name of the file in messages. */
   readonly name: string;
   readonly record: TimingRecord;
 }
 
 /**
- * Rows in the order of the whole run. Canaries that differ keep the number of their shard in the name, and
- * `header.parts` lists which rows they stand for.
- * @throws InputError, one line, where a part is missing, doubled, partial or of another run
+ * Merges the rows in the order of the whole run. Canaries that differ keep the number of their shard in the name, and
+ * `header.parts` lists which rows they apply to.
+ * @throws InputError, one line, when a part is missing, repeated, partial or from another run
  */
 export function mergeParts(parts: readonly Part[]): TimingRecord {
   const ordered = checkedParts(parts);
@@ -40,7 +40,7 @@ export function mergeParts(parts: readonly Part[]): TimingRecord {
   return { header: { ...header, parts: apart }, rows };
 }
 
-/** Cuts a record into parts that merge into it again; canaries are in each. */
+/** Splits a record into parts that can be merged again. Each part has all canaries. */
 export function splitRecord({ header, rows }: TimingRecord, count: number): TimingRecord[] {
   const ids = [...new Set(rows.filter((row) => row.scope !== "canary").map(({ id }) => id))];
   if (count > ids.length) {
@@ -55,7 +55,7 @@ export function splitRecord({ header, rows }: TimingRecord, count: number): Timi
   });
 }
 
-/** What has to be the same in all parts. */
+/** The fields that must be equal in all parts. */
 const SAME: readonly (readonly [what: string, of: (header: TimingHeader) => unknown])[] = [
   ["purpose", ({ purpose }) => purpose],
   ["commits", ({ commits }) => commits],
@@ -67,7 +67,7 @@ const SAME: readonly (readonly [what: string, of: (header: TimingHeader) => unkn
   ["plan", ({ plan }) => plan ?? null],
 ];
 
-/** By their number, when there is one of each and all belong to one run. */
+/** Sorts the parts by number. Checks that each number occurs once and that all belong to one run. */
 function checkedParts(parts: readonly Part[]): Part[] {
   const [first] = parts;
   if (first === undefined) throw new InputError("merge needs at least one part");
@@ -108,7 +108,7 @@ interface Shard {
   readonly rows: readonly TimingRow[];
 }
 
-/** Canaries of a run are measured once and are in all its parts; those of shards are their own. */
+/** The parts of a split record share their canaries. Shards that ran separately each have their own. */
 function withOwnCanaries(part: Part, first: Part): Shard {
   const known = new Map(first.record.rows.map((row) => [rowKey(row), JSON.stringify(row)]));
   const { index } = part.record.header.shard;
@@ -119,7 +119,7 @@ function withOwnCanaries(part: Part, first: Part): Shard {
   return { part, rows };
 }
 
-/** The plan's order; several rows of one id follow each other unless the plan names it as often. */
+/** Sorts rows by the plan. Rows with the same id follow each other, unless the plan lists the id once for each. */
 function inOrder(plan: readonly string[], shards: readonly Shard[]): TimingRow[] {
   if (plan.length === 0) return [...shards[0]!.rows];
   const waiting = new Map<string, TimingRow[]>();
@@ -129,7 +129,7 @@ function inOrder(plan: readonly string[], shards: readonly Shard[]): TimingRow[]
   for (const shard of shards) {
     for (const row of shard.rows) {
       const before = owner.get(row.id);
-      // Equal canaries are one; others were renamed, which no plan knows.
+      // Equal canaries are merged. The others were renamed, so no plan lists them.
       const isCanary = row.scope === "canary";
       if (isCanary && before !== undefined && before !== shard) continue;
       if (isCanary && !planned.has(row.id)) {

@@ -1,4 +1,4 @@
-/** Records of measuring: what is read back, and what is refused in one line. */
+/** Timing records: which files are read, and which are refused with one line. */
 import { describe, expect, it } from "vitest";
 import { randomRecord } from "../../../test/cli/measured.js";
 import { InputError } from "../../shared/errors.js";
@@ -15,7 +15,7 @@ const record: TimingRecord = {
 const text = renderTimingRecord(record);
 
 describe("measure record", () => {
-  it("is read back as it was written, and written the same again", () => {
+  it("is read back unchanged, and written again to the same bytes", () => {
     const read = parseTimingRecord("r", text);
     expect(read).toEqual(record);
     expect(renderTimingRecord(read)).toBe(text);
@@ -42,7 +42,7 @@ describe("measure record", () => {
 });
 
 describe("floors", () => {
-  it("count from ten values on, three robust deviations wide, never below the least", () => {
+  it("need ten values, are three robust deviations wide, and are never below the minimum", () => {
     const past = [0.01, -0.01, 0.01, -0.01, 0.01, -0.01, 0.01, -0.01, 0.01, -0.01];
     const floors = { class: "c", rows: { a: past, b: past.slice(1), c: past.map(() => 0) } };
     expect(floorOf(floors, "a", 0.02)).toBeCloseTo(Math.expm1(3 * 1.4826 * 0.01), 12);

@@ -1,7 +1,7 @@
 /**
- * The record of paired measuring, as JSON Lines: one header, then one row per benchmark and metric, in the
- * order measured. Raw quads stay in time order, so that a verdict can be worked out again from the
- * file alone. A partial file, of a run that was killed or a copy that was cut, can be distinguished from a whole one.
+ * The record of paired measuring, as JSON Lines: one header, then one row per benchmark and metric, in the order
+ * measured. Raw quads stay in time order, so that a verdict can be computed again from the file alone. A partial file,
+ * of a run that was killed or a truncated copy, can be distinguished from a complete one.
  */
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
@@ -28,7 +28,7 @@ export const verdictStateSchema = z.enum([
   "equivalent",
   "inconclusive",
   "advisory",
-  /** Of exact metrics, apart from speed. */
+  /** An exact metric changed. This is independent of speed. */
   "behaviour-changed",
   "same",
 ]);
@@ -43,16 +43,19 @@ const verdictSchema = z.strictObject({
   ci95: z.tuple([finite, finite]).nullable(),
   /** Smallest change that counts, as a ratio above 1: 0.02 is 2 %. */
   floor: z.number().min(0),
-  /** One-sided: slower by more than the floor, faster by more, within it. */
+  /** One-sided p-values: slower by more than the floor, faster by more than the floor, and within the floor. */
   pRegressed: share.nullable(),
   pImproved: share.nullable(),
   pEquivalent: share.nullable(),
-  /** Change found with 80 % power, as `floor`. */
+  /** The smallest change that is detected with 80 % power, as a ratio like `floor`. */
   detectable: finite.nullable(),
   /** Rounds used; `look` counts from 1. */
   rounds: z.int().min(0),
   look: z.int().min(0),
-  /** Of a verdict that no time supports. same-work: equal counts and equal files. counts: judged by `--count`. */
+  /**
+   * The reason for a verdict that is not based on times. same-work: equal counts and equal files. counts: judged by
+   * `--count`.
+   */
   reason: z.enum(["same-work", "counts"]).optional(),
 });
 
@@ -72,13 +75,13 @@ const warmUpSchema = z.strictObject({
 const measuredRoundSchema = z.strictObject({
   /** Decides the random orders of its quads and which variant starts first. */
   seed: z.int().min(0),
-  /** true: of the confirmation, which is judged apart. */
+  /** true: the round belongs to the confirmation, which is judged separately. */
   confirms: z.boolean(),
   quads: z.array(quadSchema),
   warmUp: z.strictObject({ base: warmUpSchema, head: warmUpSchema }),
-  /** Milliseconds that the round cost, processes and warm-up too. */
+  /** The duration of the round in ms, including process starts and warm-up. */
   costMs: z.number().min(0),
-  /** Left out by records of other tools. */
+  /** Absent in records of other tools. */
   evidence: roundEvidenceSchema.optional(),
 });
 
@@ -89,24 +92,24 @@ export const timingRowSchema = z.strictObject({
   unit: z.string(),
   scope: z.enum(["compute", "call", "end-to-end", "canary"]),
   /**
-   * wall: times in quads; exact: one value a side, compared for equality; size: the same, bytes of what was built;
-   * count: the same, steps of one call.
+   * wall: times in quads. exact: one value for each side, compared for equality. size: like exact, the bytes of a built
+   * file. count: like exact, the steps of one call.
    */
   kind: z.enum(["wall", "exact", "size", "count"]),
   size: z.int().min(0),
   status: z.enum(["measured", "incorrect", "dead-code", "failed", "missing-base", "missing-head"]),
-  /** What is wrong, where status is not "measured". */
+  /** The problem, when `status` is not "measured". */
   note: z.string().nullable(),
   digests: z.strictObject({ base: z.string().nullable(), head: z.string().nullable() }),
   /** Calls in one block. */
   blockCalls: z.int().min(0),
-  /** Of the head, where it is faster or slower by far; left out: as many. */
+  /** Calls in one block of the head, if it is much faster or slower. Default: `blockCalls`. */
   blockCallsHead: z.int().min(1).optional(),
-  /** Time of a block of empty calls over time of a block; null where none was timed. */
+  /** The time of a block of empty calls divided by the time of a block. Null when it was not timed. */
   overhead: z.number().min(0).nullable(),
-  /** Time of half a block over time of a block, of the slower variant: 0.5 is right. */
+  /** The time of half a block divided by the time of a block, for the slower variant. It should be 0.5. */
   halving: z.number().min(0).nullable(),
-  /** Of a user's suite: its loader, names and warnings. */
+  /** For a user's suite: its loader, names and warnings. */
   tasks: rowTasksSchema.optional(),
   rounds: z.array(measuredRoundSchema),
   exact: z.strictObject({ base: finite, head: finite }).nullable(),
@@ -122,36 +125,39 @@ export const timingHeaderSchema = z.strictObject({
   kind: z.literal("measure"),
   id: z.string(),
   createdAt: z.string(),
-  /** history and anchor: against the pinned reference, and of a new reference against the old; bisect: one step. */
+  /**
+   * history: a run against the pinned reference. anchor: a new reference against the old one. bisect: one step of a
+   * bisection.
+   */
   purpose: z.enum(["compare", "gate", "calibrate", "history", "anchor", "bisect"]),
   status: z.enum(["complete", "partial"]),
   command: z.string(),
-  /** Of everything that decides what is measured and how it is judged; shards of one run share it. */
+  /** The hash of all settings that decide what is measured and how it is judged. Shards of one run share it. */
   configHash: z.string(),
   /** Commit or name of each side; null where there is none. */
   commits: z.strictObject({ base: z.string().nullable(), head: z.string().nullable() }),
   seed: z.int().min(0),
   environment: environmentSchema,
-  /** i of n, from 1. */
+  /** Shard `index` of `count`, numbered from 1. */
   shard: z.strictObject({ index: z.int().min(1), count: z.int().min(1) }),
   looks: z.array(z.int().min(2)),
   quads: z.int().min(1),
-  /** Rows that follow, canaries too: fewer make a partial file. */
+  /** The number of rows that follow, including canaries. A file with fewer rows is partial. */
   rows: z.int().min(0),
   /** A against an identical A', by name: ln of their ratio and whether it is too large. */
   canaries: z.array(z.strictObject({ id: z.string(), delta: finite, stable: z.boolean() })),
   /** Milliseconds before the first round, for builds and counts. A budget has to cover them too. */
   setupMs: z.number().min(0).optional(),
-  /** Of a shard: ids of the whole run's rows in their order, so that a merge knows what has to be there. */
+  /** Only in a shard: the ids of all rows of the run, in order. A merge checks that all are present. */
   plan: z.array(z.string()).min(1).optional(),
-  /** Of a merged record whose shards ran apart: what each measured, where and when. */
+  /** Only in a record that was merged from separate shards: what each shard measured, where and when. */
   parts: z
     .array(
       z.strictObject({
         id: z.string(),
         createdAt: z.string(),
         environment: environmentSchema,
-        /** Ids, canaries too. */
+        /** The ids of its rows, including canaries. */
         rows: z.array(z.string()),
       }),
     )
@@ -171,7 +177,7 @@ export interface TimingRecord {
   readonly rows: readonly TimingRow[];
 }
 
-/** Through the schema, whose order of fields is the file's: equal records are equal bytes. */
+/** Writes the fields in the order of the schema, so equal records give equal bytes. */
 export function renderTimingRecord({ header, rows }: TimingRecord): string {
   const lines = [
     timingHeaderSchema.parse(header),
@@ -183,12 +189,12 @@ export function renderTimingRecord({ header, rows }: TimingRecord): string {
 export interface ReadTiming {
   /** `header.status` marks a partial file, and `header.rows` counts the rows that are there. */
   readonly record: TimingRecord;
-  /** What is missing, as a line for the reader; null: it is whole. */
+  /** One line that describes what is missing. Null when the record is complete. */
   readonly partial: string | null;
 }
 
 /**
- * Reads a whole record, as `renderTimingRecord` wrote it.
+ * Reads a complete record, as `renderTimingRecord` wrote it.
  * @param name names the file in messages
  * @throws InputError, one line, for anything that is not such a record or lacks rows
  */
@@ -200,7 +206,7 @@ export function parseTimingRecord(name: string, text: string): TimingRecord {
   return record;
 }
 
-/** Reads a whole record or what a partial one holds. @throws InputError for anything else */
+/** Reads a complete or a partial record. @throws InputError for anything else */
 export function readTimingRecord(name: string, text: string): ReadTiming {
   const { record, planned } = collect(name, text);
   const { header, rows } = record;
@@ -215,7 +221,7 @@ export function readTimingRecord(name: string, text: string): ReadTiming {
 
 function collect(name: string, text: string): { record: TimingRecord; planned: number } {
   const lines = text.split("\n");
-  // What follows the last line break was not written to its end.
+  // Text after the last line break is an incomplete line.
   const torn = lines.pop() ?? "";
   const kept = lines.filter((line) => line.trim() !== "");
   if (kept.length === 0) {
@@ -241,12 +247,12 @@ export function rowKey({ id, metric }: Pick<TimingRow, "id" | "metric">): string
   return JSON.stringify([id, metric]);
 }
 
-/** What a reader calls a row: times by their id alone, other metrics of the same id with their name. */
+/** The name of a row for readers: the id for a time, else the id and the metric. */
 export function rowName({ id, metric }: Pick<TimingRow, "id" | "metric">): string {
   return metric === "wall" ? id : `${id} ${metric}`;
 }
 
-/** A journal names a row again with every round of it. */
+/** Joins the lines of a journal, which repeats a row for each of its rounds. */
 function joined(rows: readonly TimingRow[]): TimingRow[] {
   const byKey = new Map<string, TimingRow>();
   for (const row of rows) {

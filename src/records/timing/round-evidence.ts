@@ -7,7 +7,7 @@ const count = z.int().min(0);
 const collectionsSchema = z.strictObject({
   /** Milliseconds in blocks, all kinds. */
   ms: z.number().min(0),
-  /** Blocks of this variant that hold a full collection, counted from 0 in their order. */
+  /** Blocks of this variant that contain a full collection, counted from 0 in their order. */
   majorBlocks: z.array(count),
 });
 
@@ -17,15 +17,15 @@ export const roundEvidenceSchema = z.strictObject({
   collections: z.strictObject({ base: collectionsSchema, head: collectionsSchema }),
   /** Share of CPU time that the hypervisor kept for others; null where the system does not report. */
   steal: z.number().min(0).max(1).nullable(),
-  /** Share of blocks' time in which other work had the processor, which their times do not hold. */
+  /** The share of the blocks' duration in which other work had the processor. The times of the blocks exclude it. */
   waited: z.number().min(0).max(1).optional(),
-  /** Share of the round in which a quota held the processes; null where there is none. */
+  /** Share of the round in which a CPU quota throttled the processes. Null when there is no quota. */
   throttled: z.number().min(0).nullable(),
 });
 
 const reached = z.union([z.boolean(), z.literal("unknown")]);
 
-/** From a process of its own with V8's natives on. */
+/** Measured in a separate process, with V8's native syntax enabled. */
 const variantTiersSchema = z.strictObject({
   /** The timed function has code of its own at the top tier; one that is inlined into its loop may never have. */
   run: reached,
@@ -33,14 +33,14 @@ const variantTiersSchema = z.strictObject({
   loop: reached,
   /** WASM exports compiled by TurboFan, of all that were called; null: no WASM. */
   exports: z.strictObject({ top: count, all: count }).nullable(),
-  /** Times that the function or its loop left the top tier. */
+  /** How often the function or its loop left the top tier. */
   deopts: count,
-  /** Blocks until nothing changed any more. */
+  /** The number of blocks until the tiers stopped changing. */
   blocks: count,
 });
 
 export const rowEvidenceSchema = z.strictObject({
-  /** Bytes on the heap that one call allocates; null where it was not asked. */
+  /** Bytes on the heap that one call allocates; null when it was not measured. */
   allocated: z.strictObject({ base: z.number(), head: z.number() }).nullable(),
   /** null: no probe ran. */
   tiers: z.strictObject({

@@ -1,4 +1,4 @@
-/** What a row knows of a task from a user's suite, besides its times. */
+/** The facts that a row stores about a task of a user's suite, besides its times. */
 import { z } from "zod";
 
 /** A few calls take much of the time, as a flush or a rehash does. Times are nanoseconds of one call. */
@@ -13,12 +13,12 @@ const rareCallsSchema = z.strictObject({
 
 const taskFactsSchema = z.strictObject({
   file: z.string(),
-  /** What resolved and transformed the file. Node runs the modules in both cases. */
+  /** The loader that resolved and transformed the file. Node runs the modules in both cases. */
   loader: z.enum(["node", "vite"]),
-  /** Names from the outside in. */
+  /** The names of the enclosing groups, the outermost first. */
   group: z.array(z.string()),
   name: z.string(),
-  /** Lines about its file, such as options that are not honoured. */
+  /** Notes about the task's file, such as options that are ignored. */
   notes: z.array(z.string()),
   /** It returns no result, so V8 may remove its work. */
   returnsNothing: z.boolean(),

@@ -1,4 +1,4 @@
-/** What a row of the gate knows besides its times: counted work, changes of its bench, and a profile. */
+/** The facts that a row of the gate stores besides its times: counted work, changes of its bench, and a profile. */
 import { z } from "zod";
 
 const amount = z.number().min(0);
@@ -6,9 +6,9 @@ const amount = z.number().min(0);
 const place = {
   /** "" for a function without a name. */
   name: z.string(),
-  /** Below the top folder of the repository. */
+  /** The path from the top folder of the repository. */
   file: z.string(),
-  /** In the head, where the head has the function; null: unknown. */
+  /** The line in the head, if the head has the function. Null when unknown. */
   line: z.int().min(1).nullable(),
 };
 
@@ -29,9 +29,9 @@ export const rowWorkSchema = z.strictObject({
   changedFiles: z.array(z.string()),
   /** Why the row may read files that were not compared; null: it reads none. */
   unseen: z.string().nullable(),
-  /** Which of its work is missing in the counts, apart from built-in functions; null: none. */
+  /** The work that the counts miss, apart from built-in functions. Null when there is none. */
   uncounted: z.string().nullable(),
-  /** The functions that changed most, those that do more first, with the steps of one call of the row. */
+  /** The functions that changed most, with their steps in one call of the row. Increases come first. */
   functions: z.array(
     z.strictObject({
       ...place,
@@ -45,11 +45,11 @@ export const rowWorkSchema = z.strictObject({
   ),
 });
 
-/** Of a row whose bench is not the same in both commits. */
+/** Only for a row whose bench differs between the commits. */
 export const rowBenchSchema = z.strictObject({
-  /** The bench file that ran in the head's form on both sides. */
+  /** The bench file whose head version ran on both sides. */
   shared: z.string().optional(),
-  /** Files of benches that ran in another form on each side. So the sides may have had different inputs. */
+  /** Files of benches that ran in a different version on each side. So the sides may have had different inputs. */
   differs: z.array(z.string()).optional(),
   /** The id that the row seems to have had in the base. */
   renamedFrom: z.string().optional(),
@@ -58,7 +58,7 @@ export const rowBenchSchema = z.strictObject({
 export const rowProfileSchema = z.strictObject({
   /** Paths of the .cpuprofile files. */
   files: z.strictObject({ base: z.string(), head: z.string() }),
-  /** Nanoseconds of one call of the row that each function took itself, the longest first. */
+  /** The self time of each function in one call of the row, in nanoseconds, the longest first. */
   functions: z.array(z.strictObject({ ...place, base: amount, head: amount })),
 });
 

@@ -5,22 +5,22 @@
 import { z } from "zod";
 import { environmentSchema, RECORD_SCHEMAS } from "../head.js";
 
-/** Of a case, from the best on; a measure has all but the last. */
+/** The verdicts of a case, the best first. A measure can have all except the last. */
 export const CASE_VERDICTS = ["pass", "open", "off", "fail", "shown", "skipped"] as const;
 const [pass, open, off, fail, shown] = CASE_VERDICTS;
 
 const validatedMeasureSchema = z.strictObject({
-  /** Name in the source's file: "mean_rounds"; of a series, "ratio_series.3". */
+  /** Name in the source's file: "mean_rounds", or for a series "ratio_series.3". */
   name: z.string(),
   expected: z.number(),
-  /** Standard error of the expected value, where it was measured itself: on a real system, or by an exact run. */
+  /** Standard error of the expected value, if that value was measured too: on a real system, or by an exact run. */
   expectedError: z.number().min(0).optional(),
   measured: z.number().nullable(),
   standardError: z.number().min(0),
   runs: z.int().min(1),
   /** Largest difference that passes; null: the source gives no tolerance, so it is only shown. */
   reach: z.number().min(0).nullable(),
-  /** open: what was measured fits, but so would half of the expected value: too few trials to decide. */
+  /** open: the measurement fits, but half of the expected value would fit too. The trials are too few to decide. */
   verdict: z.enum([pass, open, off, fail, shown]),
 });
 
@@ -32,16 +32,16 @@ const validatedCaseSchema = z.strictObject({
   parameters: z.record(z.string(), z.unknown()),
   acceptance: z.enum(["hard", "soft", "reference-only"]),
   measures: z.array(validatedMeasureSchema),
-  /** off: a soft case beyond its tolerance, but within three times of it. */
+  /** off: a soft case beyond its tolerance, but within three times the tolerance. */
   verdict: z.enum(CASE_VERDICTS),
-  /** Why it was skipped or could not be measured. With measures: where they differ from its parameters. */
+  /** Why the case was skipped or could not be measured. If it has measures: how they differ from its parameters. */
   note: z.string().nullable(),
   elapsedMs: z.number().min(0),
 });
 
 export const validateRecordSchema = z.strictObject({
   schema: z.enum(RECORD_SCHEMAS),
-  /** fidelity: what is expected was measured on real systems, not published. */
+  /** fidelity: the expected values were measured on real systems, not published. */
   kind: z.enum(["validate", "fidelity"]),
   id: z.string(),
   createdAt: z.string(),
@@ -54,7 +54,7 @@ export const validateRecordSchema = z.strictObject({
   cases: z.array(validatedCaseSchema),
 });
 
-/** Whether the cases of a validation are held against exact runs of the same model, not against publications. */
+/** Whether the cases of a validation are compared with exact runs of the same model, not with publications. */
 export function areExactRuns(
   kind: ValidateRecord["kind"],
   cases: readonly ValidatedCase[],

@@ -1,13 +1,13 @@
 /**
- * The record of overlays of the peer sampling service: what they look like round by round, and how they
- * heal after a crash. Figures are of live nodes; times are milliseconds of the rounds alone.
+ * The record of overlays of the peer sampling service: what they look like round by round, and how they heal after a
+ * crash. Figures cover live nodes. Times are the milliseconds of the rounds, without measuring.
  */
 import { z } from "zod";
 import { environmentSchema, RECORD_SCHEMA } from "../head.js";
 
 const digest = z.string().regex(/^[0-9a-f]{16}$/);
 
-/** One look at an overlay. */
+/** One measurement of an overlay. */
 const viewPointSchema = z.strictObject({
   round: z.int().min(0),
   /** Standard deviation of the in-degree over the nodes. */
@@ -19,7 +19,7 @@ const viewPointSchema = z.strictObject({
   components: z.int().min(1),
 });
 
-/** Links some rounds after the crash; round 0 is the moment of it. */
+/** The state of the links some rounds after the crash. Round 0 is the moment of the crash. */
 const healingPointSchema = z.strictObject({
   round: z.int().min(0),
   deadLinksPerNode: z.number().min(0),
@@ -30,7 +30,7 @@ const healingPointSchema = z.strictObject({
 
 const viewVariantSchema = z.strictObject({
   backend: z.enum(["wasm", "ts"]),
-  /** Of all views before the crash and at the end. */
+  /** The digests of all views before the crash and at the end. */
   digests: z.tuple([digest, digest]),
   elapsedMs: z.number().min(0),
   nsPerNodeRound: z.number().min(0),
@@ -40,7 +40,7 @@ const viewTrialSchema = z.strictObject({
   seed: z.int().min(0).max(0xffffffff),
   arms: z.array(viewVariantSchema).min(1),
   points: z.array(viewPointSchema).min(1),
-  /** histogram[d] = nodes that d nodes know, before the crash. */
+  /** histogram[d] = the number of nodes that are in d views, before the crash. */
   inDegree: z.array(z.int().min(0)),
   healing: z.array(healingPointSchema),
 });
@@ -70,7 +70,7 @@ export const viewsRecordSchema = z.strictObject({
   healRounds: z.int().min(0),
   trials: z.int().min(1),
   seed: z.int(),
-  /** Random nodes from which paths are measured; 20 where it is not stored. */
+  /** The number of random nodes from which paths are measured. 20 if it is not stored. */
   pathSources: z.int().min(1).optional(),
   overlays: z.array(overlaySchema),
 });

@@ -1,19 +1,19 @@
 /**
- * The record of WASM beside TypeScript: phases of a start, tiers of V8, three scopes, the boundary, memory and
- * the module's size. Times are nanoseconds, sizes bytes; raw samples are beside every figure made of them.
+ * The record of WASM beside TypeScript: phases of a start, tiers of V8, three scopes, the boundary, memory and the
+ * module's size. Times are nanoseconds, sizes bytes; each figure is stored with its raw samples.
  */
 import { z } from "zod";
 import { environmentSchema, RECORD_SCHEMA } from "../head.js";
 
 const time = z.number().min(0);
-/** Of a kernel or a way to start: it becomes part of ids in the page. */
+/** The name of a kernel or of a V8 configuration. It becomes part of ids in the page. */
 const name = z.string().regex(/^[a-z0-9-]{1,40}$/);
 const interval = z.tuple([z.number().nullable(), z.number().nullable()]);
 const digest = z.string().regex(/^[0-9a-f]{16}$/);
 
 export const WASM_PARTS = ["phases", "scopes", "boundary", "memory", "size"] as const;
 export const WASM_SCOPES = ["compute", "call", "end-to-end"] as const;
-/** In the order in which they come; `compile` of TypeScript is to load and run its bundle. */
+/** The phases in order. For TypeScript, `compile` is loading and running its bundle. */
 export const WASM_PHASES = [
   "read",
   "compile",
@@ -24,17 +24,17 @@ export const WASM_PHASES = [
   "marshal-out",
 ] as const;
 
-/** Samples in time order, one of each process; the median with its interval (BCa, 95 %). */
+/** Samples in time order, one from each process, and their median with its interval (BCa, 95 %). */
 const sampledSchema = z.strictObject({ ns: z.array(time).min(1), median: time, ci95: interval });
-/** Time over time, paired by round: geometric mean and Student's interval of the logarithm. */
+/** A ratio of two times, paired by round: geometric mean and Student's interval of the logarithm. */
 const ratioSchema = z.strictObject({ ratio: z.number().positive(), ci95: interval });
 
-/** One way to start V8. */
+/** One configuration of V8. */
 const variantSchema = z.strictObject({
   /** "default", "lazy-off", "baseline-only", "optimiser-only". */
   name,
   flags: z.array(z.string()),
-  /** What it is for, or why it could not be run. */
+  /** Its purpose, or why it could not be run. */
   note: z.string(),
   available: z.boolean(),
 });
@@ -44,16 +44,16 @@ const startSchema = z.strictObject({
   arm: z.enum(["wasm", "ts"]),
   variant: name,
   digest,
-  /** Tier of the timed export after the warm-up, asked in a process that is not timed; null: of TypeScript. */
+  /** The tier of the timed export after the warm-up, read in a process that is not timed. Null for TypeScript. */
   tier: z.enum(["baseline", "top", "unknown"]).nullable(),
   phases: z
     .array(sampledSchema.extend({ phase: z.enum(WASM_PHASES) }))
     .refine((all) => WASM_PHASES.every((wanted) => all.some(({ phase }) => phase === wanted)), {
       message: `each of ${WASM_PHASES.join(", ")} must be there`,
     }),
-  /** Steady time over that of `default`. */
+  /** The steady time divided by that of `default`. */
   overDefault: ratioSchema.nullable(),
-  /** Steady time of TypeScript over this one's; null where flags are not those of production. */
+  /** The steady time of TypeScript divided by that of this variant. Null when its flags differ from production. */
   tsOver: ratioSchema.nullable(),
 });
 
@@ -63,22 +63,22 @@ const timedBackendSchema = <N extends string>(variant: N) =>
 const scopeRowSchema = z.strictObject({
   kernel: name,
   scope: z.enum(WASM_SCOPES),
-  /** Bytes that pass the boundary in one operation, both ways. */
+  /** Bytes that cross the boundary in one operation, both ways. */
   bytes: z.int().min(0),
   /** Time of one operation: the median block of each round. */
   arms: z.tuple([timedBackendSchema("wasm"), timedBackendSchema("ts")]),
-  /** Time of TypeScript over time of WASM: above 1, WASM is faster. */
+  /** Time of TypeScript divided by time of WASM: above 1, WASM is faster. */
   tsOverWasm: ratioSchema,
 });
 
 const lineSchema = z.strictObject({
-  /** Nanoseconds of a call. */
+  /** The fixed cost of a call, in nanoseconds. */
   c0: z.number(),
   c0Ci95: interval,
-  /** Nanoseconds of a byte. */
+  /** The cost of each byte, in nanoseconds. */
   c1: z.number(),
   c1Ci95: interval,
-  /** Weighted squares around the line over the degrees of freedom: about 1 where it fits. */
+  /** The reduced chi-square of the line: about 1 when it fits. */
   chiSquare: z.number().nullable(),
 });
 
@@ -96,9 +96,9 @@ const boundarySchema = z.strictObject({
       bytes: z.number().min(0).nullable(),
     })
     .nullable(),
-  /** Smallest measured size from which on every interval has WASM faster. */
+  /** The smallest measured size from which all intervals show that WASM is faster. */
   surelyFasterFrom: z.int().min(0).nullable(),
-  /** Of time t in bytes n, fitted to ln t = a + b ln n over sizes from 1 KiB on. */
+  /** The exponents b of the fit ln t = a + b ln n, for time t and n bytes, over sizes from 1 KiB on. */
   exponents: z
     .strictObject({
       wasm: z.strictObject({ b: z.number(), ci95: interval }),
@@ -110,14 +110,14 @@ const boundarySchema = z.strictObject({
 const memoryRowSchema = z.strictObject({
   kernel: name,
   backend: z.enum(["wasm", "ts"]),
-  /** Bytes that the work asks for: its state and its results. */
+  /** Bytes that the work needs: its state and its results. */
   workBytes: z.int().min(0),
   pagesBefore: z.int().min(0),
   pagesAfter: z.int().min(0),
   grows: z.int().min(0),
-  /** Of all growths of one process. */
+  /** The time of all memory growths in one process. */
   grow: sampledSchema,
-  /** Held by the allocator: at work, and when all was disposed of. */
+  /** The bytes that the allocator holds during the work, and after everything was disposed of. */
   liveBytes: z.int().min(0),
   liveBytesEnd: z.int().min(0),
   /** Buffers outside the JavaScript heap, by V8; a shared linear memory is not among them. */
@@ -132,15 +132,15 @@ const moduleSizeSchema = z.strictObject({
   brotliBytes: z.int().min(0),
   /** In the order of the file, headers included: they add up to rawBytes. */
   sections: z.array(z.strictObject({ name: z.string(), bytes: z.int().min(0) })),
-  /** Largest first; null: it is neither exported nor named. */
+  /** The functions, the largest first. The name is null for one that is neither exported nor named. */
   functions: z.array(z.strictObject({ name: z.string().nullable(), bytes: z.int().min(0) })),
 });
 
 const share = z.number().min(0).max(1);
-/** Of the time of the WASM side: within the module, in the glue, and for entering the module. They add up to 1. */
+/** Shares of the WASM side's time: within the module, in the glue, and for entering the module. They add up to 1. */
 const sharesSchema = z.strictObject({ computing: share, copying: share, calling: share });
 
-/** Of `hearsay wasm FOLDER`. Its times are the one entry of `boundary`, whose `bytes` are sizes in `unit`. */
+/** The result of `hearsay wasm FOLDER`. Its times are the one entry of `boundary`, whose `bytes` are sizes in `unit`. */
 const functionSchema = z.strictObject({
   name: z.string(),
   folder: z.string(),
@@ -158,7 +158,7 @@ const functionSchema = z.strictObject({
       allocated: z.strictObject({ wasm: z.number(), ts: z.number() }).nullable(),
     }),
   ),
-  /** To import the side and instantiate its module, and its first call at the smallest size. */
+  /** The time to import the side and instantiate its module, and that of its first call at the smallest size. */
   starts: z.array(
     z.strictObject({
       arm: z.enum(["wasm", "ts"]),
@@ -181,10 +181,10 @@ export const wasmRecordSchema = z.strictObject({
   command: z.string(),
   environment: environmentSchema,
   seed: z.int(),
-  /** Processes of each start, rounds of each row. */
+  /** The number of processes for each start, and of rounds for each row. */
   samples: z.int().min(1),
   rounds: z.int().min(1),
-  /** What was asked for. */
+  /** The parts that the user asked for. */
   parts: z.array(z.enum(WASM_PARTS)),
   variants: z.array(variantSchema),
   starts: z.array(startSchema),

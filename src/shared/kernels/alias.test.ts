@@ -18,7 +18,7 @@ function tableOf(space: Workspace, weights: readonly number[]): Uint32Array {
   return table;
 }
 
-/** Chance of each item: its part of its own column and what others leave to it. */
+/** The probability of each item: its part of its own column, plus its parts of other columns. */
 function chancesOf(table: Uint32Array): Float64Array {
   const count = table.length / 2;
   const chances = new Float64Array(count);
@@ -60,7 +60,7 @@ describe.each(["wasm", "ts"] as const)("alias tables on %s", (backend) => {
     // The second is below the mean, and its part of the mean is rounded to 1.
     ["all but equal", [999999.9999999988, 999999.9999999987]],
     ["one", [0.3]],
-  ])("hold at the edges: %s", (_, weights) => {
+  ])("are correct in edge cases: %s", (_, weights) => {
     const total = weights.reduce((sum, each) => sum + each, 0);
     const chances = chancesOf(tableOf(space, weights));
     chances.forEach((chance, item) => expect(chance).toBeCloseTo(weights[item]! / total, 8));

@@ -8,15 +8,15 @@ export type BackendName = "wasm" | "ts";
 
 /** The portable functions of a protocol; each works on the shard that the context names. */
 export interface Steps {
-  /** Sets up the state before the first tick; models with measures have it. */
+  /** Sets up the state before the first tick. Models with measures have this function. */
   start?(context: number): void;
   /** Adds the shard's share to its cells. */
   measure?(context: number): void;
   receive(context: number): void;
   act(context: number): void;
-  /** Looks for broken laws at all nodes; for a protocol whose own loops do not. */
+  /** Checks the laws at all nodes, for a protocol whose own loops do not. */
   never?(context: number): void;
-  /** The next tick at which `receive` or `act` has work beside messages. Without it every tick is run. */
+  /** The next tick at which `receive` or `act` has work besides messages. Without it every tick is run. */
   nextWork?(context: number): number;
 }
 

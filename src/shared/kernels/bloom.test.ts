@@ -1,4 +1,4 @@
-/** The filter kernels: both backends leave the same bytes, and split blocks are those of Parquet. */
+/** The filter kernels: both backends write the same bytes, and split blocks are those of Parquet. */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { workspace, type Workspace } from "./workspace.js";
@@ -9,7 +9,7 @@ const SALTS = [
 ];
 const FILTER_BYTES = 4096;
 
-/** Hashes at their place, room for a filter and results. */
+/** Writes the hashes, and reserves memory for a filter and its results. */
 function prepare(
   space: Workspace,
   hashes: Uint32Array,
@@ -22,7 +22,7 @@ function prepare(
   return { at, items, out, owner };
 }
 
-/** What a run on one backend leaves: its answers, its results, its filter. */
+/** The output of a run on one backend: its answers, its results and its filter. */
 function bytesAfter(
   backend: (typeof BACKENDS)[number],
   words: readonly number[],
@@ -91,7 +91,7 @@ const RUNS: Readonly<Record<string, Parameters<typeof bytesAfter>[2]>> = {
     kernels.hashKeys64(items, Math.min(count, 250), at),
   ],
   population: ({ kernels, u32 }, at, items, count, out) => {
-    // Nodes 0 .. 15, two blocks each; the other generation is behind.
+    // Nodes 0 .. 15, two blocks each; the other generation follows them.
     for (let i = 0; i < count; i++) u32[items / 4 + i]! &= 15;
     const messages = items + count * 4;
     return [
@@ -104,7 +104,7 @@ const RUNS: Readonly<Record<string, Parameters<typeof bytesAfter>[2]>> = {
 };
 
 describe.each(Object.entries(RUNS))("%s", (_, run) => {
-  test.prop([words])("leaves the same bytes on both backends", (given) => {
+  test.prop([words])("writes the same bytes on both backends", (given) => {
     expect(bytesAfter("ts", given, run)).toEqual(bytesAfter("wasm", given, run));
   });
 });

@@ -28,7 +28,7 @@ export function hashKeys32(keysAt: number, count: number, hashesAt: number): voi
   }
 }
 
-/** The same for 64-bit keys, u32[2 * count], low word first. */
+/** Like hashKeys32 for 64-bit keys, u32[2 * count], low word first. */
 export function hashKeys64(keysAt: number, count: number, hashesAt: number): void {
   const words = u32;
   const keys = keysAt >>> 2;

@@ -1,4 +1,4 @@
-/** The twins of all filter kernels leave the same bytes: for empty and full tables, and for each length of a tail. */
+/** The twins of all filter kernels write the same bytes: for empty and full tables, and for each length of a tail. */
 import { expect, it } from "vitest";
 import { grid, span } from "../../../test/random.js";
 import { constantOfTwins, onTwins, type Arena } from "../../../test/twins.js";

@@ -219,7 +219,7 @@ export function xorPlaces(
   }
 }
 
-/** The same for a binary fuse filter. @param length of a segment, a power of two */
+/** Like xorPlaces for a binary fuse filter. @param length the length of a segment, a power of two */
 export function fusePlaces(
   hashesAt: number,
   count: number,

@@ -1,13 +1,13 @@
 /**
- * Twin of assembly/kernels/galois.ts: an element is two 32-bit words; results of the functions that stay
- * inside this file are in `low` and `high`.
+ * Twin of assembly/kernels/galois.ts: an element is two 32-bit words; private functions return their result in `low`
+ * and `high`.
  */
 import { u32 } from "./memory.js";
 
 /** Words of the sixteen entries for four bits of the input. */
 const WINDOW_WORDS = 32;
 
-/** The element at work. */
+/** The current element. */
 let low = 0;
 let high = 0;
 
@@ -167,7 +167,7 @@ export function gfSyndromes(
   }
 }
 
-/** Times x; the moduli are those of the assembly. */
+/** Multiplies by x. The moduli are those of the AssemblyScript twin. */
 function double(bits: number): void {
   if (bits === 64) {
     const carry = high >>> 31;

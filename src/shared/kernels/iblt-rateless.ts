@@ -84,7 +84,7 @@ export function ratelessEncode(
  * @param minusAt sources[end] of the ids with count -1
  * @param foundAt u32[2]: numbers of plus and minus sources, read and written
  * @param stackAt u32[end], overwritten
- * @returns symbols taken in when all was recovered, 0 when more are needed
+ * @returns the number of symbols used when all ids were recovered, 0 when more are needed
  */
 export function ratelessDecode(
   cellsAt: number,
@@ -108,7 +108,7 @@ export function ratelessDecode(
       const isPlus = count === 1;
       const slot = (foundAt >>> 2) + (isPlus ? 0 : 1);
       const found = words[slot]!;
-      if (found === end) return 0; // sound symbols hold no more ids than there are symbols
+      if (found === end) return 0; // Valid symbols hold no more ids than there are symbols.
       words[slot] = found + 1;
       const idLow = words[cell + 2]!;
       const idHigh = words[cell + 3]!;

@@ -1,9 +1,9 @@
-/** The WASM backend over an instance, however it was made: in a thread of Node or in a reader's browser. */
+/** The WASM backend over an instance, in a thread of Node or in a browser. */
 import { findSteps, type Backend } from "./backend.js";
 import { clockMs } from "./clock.js";
 import type { Kernels } from "./functions.js";
 
-/** What the module asks of its host. */
+/** The imports that the module needs. */
 export function moduleImports(memory: WebAssembly.Memory): WebAssembly.Imports {
   const abort = (): never => {
     throw new Error("hearsay bug: assertion failed in the WASM module");
@@ -19,7 +19,7 @@ export function instanceBackend({ exports }: WebAssembly.Instance): Backend {
   };
 }
 
-/** The same kernels with the steps of a user's protocol, compiled apart from them. */
+/** The same kernels with the steps of a user's protocol, which were compiled separately. */
 export function withSteps(backend: Backend, { exports }: WebAssembly.Instance): Backend {
   return { ...backend, steps: (symbol) => findSteps(exports, symbol) };
 }

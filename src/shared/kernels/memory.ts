@@ -88,7 +88,7 @@ export function mulHigh(a: number, b: number): number {
   return b >>> 0 <= EXACT_FACTOR ? ((a >>> 0) * b * TWO_TO_MINUS_32) >>> 0 : mulHighByParts(a, b);
 }
 
-/** The same by 16-bit parts, for any factors. */
+/** Like mulHigh, by 16-bit parts, for any factors. */
 function mulHighByParts(a: number, b: number): number {
   const aLow = a & 0xffff;
   const aHigh = a >>> 16;

@@ -25,9 +25,9 @@ export const UPDATE_BLOCK = 64;
 /** Pairs of trees that are compared together. */
 const PAIR_BLOCK = 128;
 
-/** The hash of an item, on its way into a leaf. */
+/** The hash of the item that is being added to a leaf. */
 const itemHash = new BigUint64Array(1);
-/** What was read ahead goes here, so that V8 keeps the loads. */
+/** Values that were read ahead are stored here, so that V8 keeps the loads. */
 const touched = new Int32Array(1);
 
 /**
@@ -231,7 +231,7 @@ export function merkleDiffPairs(
           end - from,
         );
       for (let i = from; i < end; i++) {
-        // Parents are at most 32, so they are in the low word; only leaves may reach the high one.
+        // There are at most 32 parents, so they are in the low word; only leaves may reach the high one.
         let parents = words[masks + i * 2]! | 0;
         if (parents === 0) continue;
         const a = level + words[firsts + i]! * treeWords;
@@ -315,7 +315,7 @@ function diffPairs(
   return Math.abs(write - start);
 }
 
-/** The same for nodes with 4, 8 or 16 children. */
+/** Like diffPairs for nodes with 4, 8 or 16 children. */
 function diffWide(
   a: number,
   b: number,

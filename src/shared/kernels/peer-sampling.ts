@@ -53,7 +53,7 @@ export function uniformPeers(
       placesOfSlot(places, strip + each, bound - first, first, slot, seed, tick);
       const out = (outAt >>> 2) + each * moves + slot;
       if (first === 0) {
-        // Stepping over self keeps the choice uniform over the others; `+` of a boolean: no branch.
+        // Skipping the node itself keeps the choice uniform over the others. `+` of a boolean avoids a branch.
         for (let i = 0; i < STRIP_NODES; i++) {
           const rank = words[places + i]!;
           words[out + i * k] = rank + +(rank >= self + i);

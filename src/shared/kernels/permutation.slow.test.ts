@@ -1,6 +1,4 @@
-/**
- * Keyed permutations: bijections at every size, all orders of small sets alike, epochs independent.
- */
+/** Keyed permutations: bijections at every size, equal chances for all orders of small sets, and independent epochs. */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { uniformZ, Z_MAX } from "../../../test/chi-square.js";
@@ -87,7 +85,7 @@ describe.each(["wasm", "ts"] as const)("permute on %s", (backend) => {
     },
   );
 
-  it.each([2, 3, 4, 5])("gives all orders of %i alike", (size) => {
+  it.each([2, 3, 4, 5])("gives all orders of %i the same chance", (size) => {
     const counts = new Map<string, number>();
     let orders = 1;
     for (let i = 2; i <= size; i++) orders *= i;
@@ -100,25 +98,28 @@ describe.each(["wasm", "ts"] as const)("permute on %s", (backend) => {
     expect(Math.abs(uniformZ([...counts.values()]))).toBeLessThan(Z_MAX);
   });
 
-  it.each([7, 10, 17, 50, 63, 64, 101])("gives all pairs of places in %i alike", (size) => {
-    for (const [first, second] of [
-      [0, 1],
-      [0, size - 1],
-    ] as const) {
-      const cells = new Uint32Array(size * size);
-      for (let key = 0; key < 30_000 + 10 * size ** 2; key++) {
-        const key0 = kernels.threefry(5, 7, key, size);
-        const key1 = kernels.threefrySecond();
-        const image = kernels.permute(first, size, key0, key1);
-        cells[image * size + kernels.permute(second, size, key0, key1)]!++;
+  it.each([7, 10, 17, 50, 63, 64, 101])(
+    "gives all pairs of places in %i the same chance",
+    (size) => {
+      for (const [first, second] of [
+        [0, 1],
+        [0, size - 1],
+      ] as const) {
+        const cells = new Uint32Array(size * size);
+        for (let key = 0; key < 30_000 + 10 * size ** 2; key++) {
+          const key0 = kernels.threefry(5, 7, key, size);
+          const key1 = kernels.threefrySecond();
+          const image = kernels.permute(first, size, key0, key1);
+          cells[image * size + kernels.permute(second, size, key0, key1)]!++;
+        }
+        const pairs = cells.filter((_, cell) => cell % (size + 1) !== 0);
+        expect(cells.reduce((sum, count) => sum + count)).toBe(pairs.reduce((sum, n) => sum + n));
+        expect(Math.abs(uniformZ(pairs))).toBeLessThan(Z_MAX);
       }
-      const pairs = cells.filter((_, cell) => cell % (size + 1) !== 0);
-      expect(cells.reduce((sum, count) => sum + count)).toBe(pairs.reduce((sum, n) => sum + n));
-      expect(Math.abs(uniformZ(pairs))).toBeLessThan(Z_MAX);
-    }
-  });
+    },
+  );
 
-  it("leads from neighbouring places to independent ones", () => {
+  it("maps neighbouring places to independent ones", () => {
     const size = 1000;
     const cells = new Uint32Array(100);
     for (let key = 0; key < 40; key++) {

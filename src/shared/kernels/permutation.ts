@@ -78,7 +78,7 @@ export function orderedPeers(
 }
 
 /**
- * The same for nodes of a list, each at its own place. The epoch follows from the place.
+ * Like orderedPeers for the nodes of a list, each at its own place. The epoch follows from the place.
  * @param placesAt u32[count rounded up to 4]: places of all epochs; each is replaced by the peer
  * @param nodesAt  u32[count rounded up to 4]
  */
@@ -132,7 +132,7 @@ export function orderedNeighbours(
   }
 }
 
-/** Number of left halves. With (size - 1) / lefts + 1 right halves, fewer than `lefts` pairs are no values. */
+/** Number of left halves. With (size - 1) / lefts + 1 right halves, fewer than `lefts` pairs are not valid values. */
 function leftsOf(size: number): number {
   return Math.ceil(Math.sqrt(size));
 }

@@ -1,9 +1,8 @@
 /**
- * Uniformity and independence of the random words: within a stream, across streams,
- * ticks, seeds, purposes and nodes. Every statistic becomes a normal deviate; chance passes 5.6
- * once in 5e7 (two-sided), so a sound generator fails one of the about 800 below for one in 6e4
- * choices of SEED. The same tests must find generators that are known to be weak. Both backends
- * give equal words (random.slow.test.ts), so one is enough here.
+ * Uniformity and independence of the random words: within a stream, across streams, ticks, seeds, purposes and nodes.
+ * Every statistic becomes a normal deviate; chance exceeds 5.6 once in 5e7 (two-sided). So a good generator fails one
+ * of the about 800 checks for one in 6e4 choices of SEED. The same tests must find generators that are known to be
+ * weak. Both backends give equal words (random.slow.test.ts), so one is enough here.
  */
 import { describe, expect, it } from "vitest";
 import * as CONTEXT from "../../../assembly/runtime/context.js";
@@ -185,7 +184,7 @@ describe(`words of the generator (seed ${SEED})`, () => {
     expect(failures(words())).toEqual([]);
   });
 
-  it("seeds and streams side by side share no words beyond chance", () => {
+  it("neighbouring seeds and streams share no more words than by chance", () => {
     const words = collected(512, (i) => firstWords(512, SEED + (i & 15), 0, i >> 4, i % 3)).sort();
     let repeats = 0;
     for (let i = 1; i < WORDS; i++) if (words[i] === words[i - 1]) repeats++;

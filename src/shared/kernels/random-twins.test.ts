@@ -1,4 +1,4 @@
-/** The twins of all kernels with random numbers leave the same bytes, also where a word is rejected and sampled again. */
+/** The twins of all kernels with random numbers write the same bytes, also where a word is rejected and sampled again. */
 import { expect, it } from "vitest";
 import { grid, span } from "../../../test/random.js";
 import { constantOfTwins, onTwins, type Arena } from "../../../test/twins.js";

@@ -22,7 +22,7 @@ export function threefry(key0: number, key1: number, counter0: number, counter1:
   return mixed(key0, key1, counter0, counter1) >>> 0;
 }
 
-/** The same, signed. */
+/** Like threefry, but signed. */
 function mixed(key0: number, key1: number, counter0: number, counter1: number): number {
   const key2 = 0x1bd11bda ^ key0 ^ key1;
   let x0 = (counter0 + key0) | 0;
@@ -94,7 +94,7 @@ export function rejectBelow(bound: number): number {
 
 /**
  * Unbiased random integer below `bound` for one node, independent of the block streams.
- * @param purpose what it is for; bits 8..17 are used here to count attempts
+ * @param purpose the purpose of the value; bits 8..17 are used here to count attempts
  * @param bound 1 .. 2^32 - 1
  */
 export function drawBelow(

@@ -1,4 +1,4 @@
-/** Every line of every row is read, and nothing else: both backends return the same mix of their first words. */
+/** Every line of every row is read, and nothing else: both backends return the same hash of the lines' first words. */
 import { afterAll, describe, expect, it } from "vitest";
 import { workspace } from "./workspace.js";
 

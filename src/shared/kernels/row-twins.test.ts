@@ -1,4 +1,4 @@
-/** The twins of the kernels over rows leave the same bytes: for each length of a tail, and for equal values. */
+/** The twins of the kernels over rows write the same bytes: for each length of a tail, and for equal values. */
 import { expect, it } from "vitest";
 import { grid, span } from "../../../test/random.js";
 import { onTwins } from "../../../test/twins.js";

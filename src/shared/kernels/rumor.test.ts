@@ -1,4 +1,4 @@
-/** Kernels of a trial alone, where whole trials are too small to run them, or have the same result whatever they do. */
+/** Unit tests of a trial's kernels, for cases that whole trials are too small to reach or cannot detect. */
 import { describe, expect, it } from "vitest";
 import { workspace } from "./workspace.js";
 
@@ -40,7 +40,10 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
     space.release(owner);
   });
 
-  /** One round of 5000 nodes: who is informed next, and the counts. @param isInformed at first */
+  /**
+   * One round of 5000 nodes. Returns the newly informed nodes and the counts. @param isInformed the nodes informed at
+   * the start
+   */
   function round(
     way: "plain" | "bucketed" | "marked",
     [push, pull]: readonly [number, number],
@@ -93,7 +96,7 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
   ] as const;
 
   it.each(DIRECTIONS)(
-    "a round in buckets, as from 2^26 nodes on, is the same round: push %i, pull %i",
+    "a round in buckets, as used from 2^26 nodes on, equals a plain round: push %i, pull %i",
     (push, pull) => {
       const isThird = (node: number): boolean => node % 3 === 0;
       // The first and the fourth block have no informed node, and most words have none.
@@ -109,7 +112,7 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
   );
 
   it.each(DIRECTIONS)(
-    "a round by marks, where few are informed or few are not, is the same round: push %i, pull %i",
+    "a round by marks, as used when few nodes are informed or uninformed, equals a plain round: push %i, pull %i",
     (push, pull) => {
       const isRare = (node: number): boolean => node % 700 === 0;
       const isCommon = (node: number): boolean => node % 700 !== 0;

@@ -1,4 +1,4 @@
-/** The twins of hashes, Merkle trees, IBLTs and finite fields leave the same bytes, also for damaged tables. */
+/** The twins of hashes, Merkle trees, IBLTs and finite fields write the same bytes, also for damaged tables. */
 import { expect, it } from "vitest";
 import { grid, span } from "../../../test/random.js";
 import { constantOfTwins, onTwins, type Arena } from "../../../test/twins.js";

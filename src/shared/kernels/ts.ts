@@ -26,7 +26,7 @@ export async function tsBackend(memory: WebAssembly.Memory, built?: string): Pro
   return bound(await loadBundle("backend-ts.js", built), memory);
 }
 
-/** The same over a bundle of its own, for a trial that is looked at. */
+/** Like tsBackend with a separate bundle, for a trial that the microscope records. */
 export async function watchedBackend(
   memory: WebAssembly.Memory,
   built?: string,

@@ -77,7 +77,7 @@ describe.each(["wasm", "ts"] as const)("versions on %s", (backend) => {
     prior: fc.constantFrom(0, 4),
     limit: fc.double({ min: 0.1, max: 1e4, noNaN: true }),
   });
-  test.prop([subjects, limits])("finds whoever is silent for too long", (row, given) => {
+  test.prop([subjects, limits])("finds the subjects that are silent for too long", (row, given) => {
     write(row);
     const { now, prior, limit } = given;
     const isLong = row.some((one) => {

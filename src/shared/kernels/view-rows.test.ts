@@ -100,7 +100,7 @@ describe.each(["wasm", "ts"] as const)("view rows on %s", (backend) => {
     expect(counts.size).toBe(60);
     const mean = samples / 60;
     const chiSquare = [...counts.values()].reduce((sum, n) => sum + (n - mean) ** 2 / mean, 0);
-    // 59 degrees of freedom: 1e-4 of right generators lie above.
+    // 59 degrees of freedom: a correct generator exceeds this with probability 1e-4.
     expect(chiSquare).toBeLessThan(105);
   });
 
@@ -112,7 +112,7 @@ describe.each(["wasm", "ts"] as const)("view rows on %s", (backend) => {
       counts[space.u8[at + 13]!]!++;
     }
     const chiSquare = counts.reduce((sum, n) => sum + (n - 1000) ** 2 / 1000, 0);
-    // 63 degrees of freedom: 1e-4 of right generators lie above.
+    // 63 degrees of freedom: a correct generator exceeds this with probability 1e-4.
     expect(chiSquare).toBeLessThan(110);
   });
 });

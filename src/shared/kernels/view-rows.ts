@@ -132,7 +132,7 @@ export function listSlots(list: number, size: number): void {
  * Shuffles u8[size] at `list` as far as positions from .. to - 1, which become a uniform ordered choice
  * out of positions from .. size - 1 (Fisher-Yates). A word gives four positions (Brackett-Rozinsky, Lemire
  * 2024: the low half of one product is the word for the next position).
- * @param purpose what it is for; bits 0..7 are used here to count words, 8..17 attempts
+ * @param purpose the purpose of the values; bits 0..7 are used here to count words, 8..17 attempts
  */
 export function shuffleFront(
   list: number,
@@ -166,7 +166,7 @@ export function shuffleFront(
   }
 }
 
-/** The word itself, or another where it would favour some positions. */
+/** Returns the word, or another word if this one would bias the positions. */
 function acceptedWord(
   first: number,
   bound: number,

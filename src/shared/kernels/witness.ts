@@ -1,6 +1,6 @@
 /**
- * Stands in for assembly/runtime/witness.ts in the one bundle that a microscope runs with, and forwards all calls.
- * Functions and what they mean are those of that file.
+ * Replaces assembly/runtime/witness.ts in the microscope's bundle, and forwards all calls. That file describes the
+ * functions.
  */
 
 export interface Witness {
@@ -14,7 +14,7 @@ export interface Witness {
 
 let witness: Witness | undefined;
 
-/** Of this thread's bundle; undefined ends it. */
+/** Sets the listener of this thread's bundle. Undefined removes it. */
 export function listen(listener: Witness | undefined): void {
   witness = listener;
 }

@@ -37,7 +37,7 @@ export class Workspace {
       this.kernels = wasmBackend(compileWasm(), this.#memory).kernels;
       this.#rebind = () => undefined;
     } else {
-      // A bundle of its own: the engine binds the other one to the memory of its trial.
+      // A separate bundle, because the engine binds the other one to the memory of its trial.
       const require = createRequire(import.meta.url);
       const bundle = require(artifact("library-ts.js")) as Bundle;
       this.kernels = bundle;
@@ -65,7 +65,7 @@ export class Workspace {
   /**
    * Reserves zeroed memory that `owner` holds until `release(owner)` or until it is collected.
    * @returns an address, a multiple of 128
-   * @throws InputError when 4 GiB, the limit of WebAssembly memory, would be passed
+   * @throws InputError when 4 GiB, the limit of WebAssembly memory, would be exceeded
    */
   allocate(owner: object, bytes: number): number {
     if (!(bytes <= MEMORY_LIMIT_BYTES - this.#allocator.end)) {
@@ -123,7 +123,7 @@ const workspaces = new Map<BackendName, Workspace>();
 
 /**
  * This thread's workspace of a backend, made at first use.
- * @throws InputError for another name than wasm or ts
+ * @throws InputError unless the name is wasm or ts
  */
 export function workspace(backend: BackendName): Workspace {
   const name = checkChoice("backend", backend, ["wasm", "ts"] as const);

@@ -55,7 +55,7 @@ export function xxh64Absorb(stateAt: number, at: number, bytes: number): void {
 
 /**
  * Hash of the pieces and of the `rest` bytes at `at`, fewer than 32.
- * @param bytes of all together
+ * @param bytes the total length
  * @returns low word; the high word through xxh64High
  */
 export function xxh64End(stateAt: number, at: number, rest: number, bytes: number): number {
@@ -114,7 +114,7 @@ function absorb(at: number, end: number): void {
   }
 }
 
-/** Adds the length, absorbs what no stripe took, fewer than 32 bytes, and mixes. */
+/** Adds the length, absorbs the last bytes (fewer than 32), and mixes. */
 function hashTail(at: number, rest: number, bytes: number): number {
   const end = at + rest;
   let p = at;

@@ -20,7 +20,7 @@ export class Allocator {
     this.#end = start;
   }
 
-  /** First address above everything ever handed out: what the memory must hold. */
+  /** First address above everything ever handed out. The memory must reach this far. */
   get end(): number {
     return this.#end;
   }

@@ -1,6 +1,6 @@
 /**
- * Field list -> addresses. Arithmetic only: nothing is allocated here, so a budget can be stated
- * (and refused) before a byte of memory is reserved.
+ * Computes the addresses of a list of fields. It allocates nothing, so a run that is too large can be refused before
+ * any memory is reserved.
  */
 import { InputError } from "../errors.js";
 import { formatBytes, formatNodes } from "../units.js";
@@ -14,22 +14,22 @@ export interface FieldSpec {
   /** Elements; for "bits" the number of bits. */
   readonly count: number;
   readonly meaning: string;
-  /** true: part of the trial's final state, enters the digest. */
+  /** true: the field is part of the trial's final state, and enters the digest. */
   readonly digest?: boolean;
   /**
-   * Of all nodes together, not kept by node; it outlives a node that forgets. true: shards read what others wrote, at
-   * the earliest a tick later. "by shard": none reads another's part while the trial runs, which is faster with several
-   * workers.
+   * The field belongs to all nodes together, and survives when a node loses its state. true: shards read each other's
+   * writes, at the earliest a tick later. "by shard": no shard reads another's part during the trial, which is faster
+   * with several workers.
    */
   readonly shared?: boolean | "by shard";
-  /** true: a node that comes back after churn still has it, even where churn takes its state. */
+  /** true: a node that comes back after churn still has it, even when churn clears its state. */
   readonly durable?: boolean;
   /**
-   * true: whoever receives a message or acts needs all that its node has here, so it is read ahead; see
+   * true: a node needs its whole part of the field when it receives or acts, so the part is read ahead. See
    * assembly/runtime/ahead.ts.
    */
   readonly ahead?: boolean;
-  /** true: no result depends on what it contains, and that may differ between backends. */
+  /** true: no result depends on the content, which may differ between backends. */
   readonly scratch?: boolean;
 }
 
@@ -87,7 +87,7 @@ export function layOut(fields: readonly FieldSpec[], start: number = FIELDS_STAR
 /**
  * Refuses a layout that cannot fit, with the numbers a user needs.
  * @param bytes what the run would need at `nodes`
- * @param remedies settings that would make it fit; asked for only when it does not
+ * @param remedies settings that would make it fit; called only when it does not fit
  * @throws InputError "needs 6.1 GiB at 1e9 nodes; 4 GiB is the limit …; try --nodes 6e8"
  */
 export function checkBudget(
@@ -103,7 +103,7 @@ export function checkBudget(
   );
 }
 
-/** Where bytes grow as nodes do. */
+/** Suggests a smaller number of nodes, assuming that the bytes are proportional to the nodes. */
 function fewerNodes(bytes: number, nodes: number): string {
   const fitting = nodes * (MEMORY_LIMIT_BYTES / bytes);
   const magnitude = 10 ** Math.floor(Math.log10(fitting));

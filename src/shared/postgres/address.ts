@@ -3,7 +3,7 @@
  * into the host or the database. So no record, page or message contains an address, or any part of one.
  */
 
-/** Stands for an address in messages and commands. */
+/** Replaces an address in messages and commands. */
 export const HIDDEN_ADDRESS = "postgres://…";
 
 const URL_FORM = /^\s*(postgres(ql)?:\/\/|pg:\/\/|socket:\/)/i;
@@ -14,7 +14,7 @@ export function isAddress(text: string): boolean {
   return URL_FORM.test(text) || PAIRS_FORM.test(text);
 }
 
-/** True for a text that is or contains an address with room for a password. Such a text is left out whole. */
+/** True for a text that is or contains an address that could have a password. Such a text is omitted completely. */
 export function mayHavePassword(text: string): boolean {
   const scheme = text.indexOf("://");
   if (scheme >= 0 && text.includes("@", scheme)) return true;

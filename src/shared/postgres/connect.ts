@@ -17,7 +17,7 @@ const TLS_MODES = [
 ];
 
 export interface Connection {
-  /** The caller ends it. */
+  /** The caller closes it. */
   readonly client: Client;
   /** Settings that worked, for further connections. */
   readonly config: ClientConfig;
@@ -37,7 +37,7 @@ export async function connect(flag: string, address: string): Promise<Connection
   const config = configOf(flag, () => new pg.Client(tls.url));
   const attempt = async (settings: ClientConfig): Promise<Connection> => {
     const client = new pg.Client(settings);
-    // A server that goes away is reported by the next statement.
+    // A lost connection is reported by the next statement.
     client.on("error", () => undefined);
     try {
       await client.connect();
@@ -53,7 +53,7 @@ export async function connect(flag: string, address: string): Promise<Connection
   return attempt(config);
 }
 
-/** Makes pg read sslmode as libpq does. By itself it takes every mode for verify-full, and prints a warning. */
+/** Makes pg read sslmode as libpq does. By default it treats every mode as verify-full, and prints a warning. */
 function withTls(flag: string, url: string): { url: string; isOptional: boolean } {
   const query = new URLSearchParams(/\?(.*)/s.exec(url)?.[1]);
   const { PGSSLMODE, PGSSLROOTCERT } = process.env;
@@ -64,7 +64,7 @@ function withTls(flag: string, url: string): { url: string; isOptional: boolean 
   }
   const authority = query.get("sslrootcert") ?? PGSSLROOTCERT ?? "";
   const isOptional = mode === "allow" || mode === "prefer";
-  // Without an authority of its own any public one would pass, so the name of the host must be checked.
+  // Without the user's own certificate authority, any public one would pass. So the name of the host must be checked.
   const isFull = mode === "verify-ca" && authority === "";
   const added = new URLSearchParams({
     sslmode: isOptional || mode === "no-verify" ? "prefer" : isFull ? "verify-full" : mode,

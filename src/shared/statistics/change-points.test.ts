@@ -1,4 +1,4 @@
-/** Change points: the exact fit against all ways to cut a series, known breaks, and none where none is. */
+/** Change points: the exact fit against all ways to split a series, known breaks, and series without a break. */
 import "../../../test/seed.js";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -15,7 +15,7 @@ const point = fc.record({
   weight: fc.integer({ min: 1, max: 9 }),
 });
 
-/** Every cut of the series, each level tried at each of the segment's values. */
+/** The least cost over all splits of the series. Each value of a segment is tried as its level. */
 function leastByForce(points: readonly SeriesPoint[], gamma: number): number {
   let least = Infinity;
   for (let cuts = 0; cuts < 2 ** (points.length - 1); cuts++) {
@@ -54,7 +54,7 @@ function seriesOf(levels: readonly (readonly [number, number])[], seed: number):
 }
 
 describe("the fit", () => {
-  it("costs what the best of all cuts costs", () => {
+  it("has the cost of the best of all splits", () => {
     fc.assert(
       fc.property(
         fc.array(point, { minLength: 1, maxLength: 9 }),
@@ -149,7 +149,7 @@ describe("change points", () => {
     expect(changePoints([], 0.02)).toEqual([]);
   });
 
-  it("count in the whole series when it is longer than what is fitted", () => {
+  it("have indices in the whole series when only its end is fitted", () => {
     const found = changePoints(
       seriesOf(
         [

@@ -1,12 +1,12 @@
 /**
- * Where a series of measured values changes its level: an exact piecewise-constant fit under weighted L1 cost,
- * then only those breaks that a Welch test, a least size and enough points on both sides support.
+ * Finds where a series of measured values changes its level. It makes an exact piecewise-constant fit under weighted L1
+ * cost. It keeps only the breaks that pass Welch's test, have a minimum size, and have enough points on both sides.
  */
 import { studentTCdf } from "./distributions.js";
 
 export interface SeriesPoint {
   readonly value: number;
-  /** One over the width of the value's interval: what is known better counts more. */
+  /** 1 divided by the width of the value's interval, so more precise values count more. */
   readonly weight: number;
 }
 
@@ -15,7 +15,7 @@ export interface ChangePoint {
   readonly index: number;
   /** New level minus old level. */
   readonly size: number;
-  /** Of Welch's test, two-sided. */
+  /** The two-sided p-value of Welch's test. */
   readonly p: number;
 }
 
@@ -63,7 +63,7 @@ export function changePoints(
   }
 }
 
-/** The fit whose penalty, of a geometric grid, has the least (4 ln n / n) jumps + ln(cost). */
+/** The fit whose penalty, from a geometric grid, minimises (4 ln n / n) jumps + ln(cost). */
 export function chosenFit(points: readonly SeriesPoint[]): Fit {
   const costs = segmentCosts(points);
   const count = points.length;
@@ -109,7 +109,7 @@ function fitOf(costs: readonly Float64Array[], gamma: number): Fit {
   return { starts, cost };
 }
 
-/** [left][right]: sum of w |y - weighted median| from left to right, both within. */
+/** [left][right]: sum of w |y - weighted median| from left to right, both included. */
 function segmentCosts(points: readonly SeriesPoint[]): readonly Float64Array[] {
   const count = points.length;
   return points.map((_, left) => {

@@ -53,7 +53,7 @@ describe("Student t", () => {
     }
   });
 
-  it("has no seam where the method changes, at 200 degrees of freedom", () => {
+  it("has no jump where the method changes, at 200 degrees of freedom", () => {
     for (const t of [0.01, 0.5, 1.5, 2.5, 5]) {
       const below = studentTCdf(-t, 200);
       const above = studentTCdf(-t, 200.000001);
@@ -74,7 +74,7 @@ describe("Student t", () => {
     fc.assert(check);
   });
 
-  it("nears the normal from outside as freedom grows", () => {
+  it("approaches the normal distribution from outside as the degrees of freedom grow", () => {
     const check = fc.property(fc.double({ min: 0.01, max: 6, noNaN: true }), (z) => {
       const tails = [1, 5, 50, 500, 5e4, Infinity].map((freedom) => studentTCdf(-z, freedom));
       expect(tails).toEqual(tails.toSorted((a, b) => b - a));
@@ -119,7 +119,7 @@ describe("normal", () => {
 
   it("quantile and CDF, written from two sources, invert each other", () => {
     const check = fc.property(fc.double({ min: -35, max: 5, noNaN: true }), (z) => {
-      const scale = z > 0 ? 1e-9 : 1e-13; // above zero 1 - p has lost the digits
+      const scale = z > 0 ? 1e-9 : 1e-13; // Above zero, 1 - p has lost digits.
       expect(Math.abs(normalQuantile(normalCdf(z)) - z)).toBeLessThan(scale * Math.max(1, -z));
     });
     fc.assert(check, { numRuns: 1000 });

@@ -7,7 +7,7 @@
 const PRECISION = 1e-16;
 /** Bound on the terms of the beta fraction; Student's t needs fewer than 200 of them. */
 const TERMS_MAX = 1000;
-/** Stands in for zero in Lentz's method, where a zero denominator would end the recurrence. */
+/** Replaces zero in Lentz's method, where a zero denominator would end the recurrence. */
 const TINY = 1e-300;
 /** Above this many degrees of freedom the expansion is exact and the beta fraction loses digits. */
 const FREEDOM_EXACT_MAX = 200;
@@ -72,7 +72,7 @@ export function studentTQuantile(probability: number, freedom: number): number {
 /**
  * Regularised incomplete beta function I_x(a, b) for a, b > 0 and 0 <= x <= 1.
  * Continued fraction of DLMF 8.17.22, evaluated by Lentz's method (Thompson, Barnett 1986).
- * @param complement 1 - x, given apart because it may be known without cancellation
+ * @param complement 1 - x, passed separately because it may be known without cancellation
  */
 export function regularizedBeta(x: number, a: number, b: number, complement = 1 - x): number {
   if (!(a > 0 && b > 0 && x >= 0 && x <= 1)) return NaN;
@@ -139,7 +139,7 @@ function equivalentZ(t: number, freedom: number): number {
   return ((correction + y + 3) / b + 1) * Math.sqrt(y);
 }
 
-/** Leading term of the t tail where t^2 dwarfs the degrees of freedom: relative error below 1e-13. */
+/** Leading term of the t tail where t^2 is far larger than the degrees of freedom: relative error below 1e-13. */
 function farTail(t: number, freedom: number): number {
   const a = freedom / 2;
   return Math.exp(a * (Math.log(freedom) - 2 * Math.log(t)) - logBeta(a, 0.5)) / freedom;

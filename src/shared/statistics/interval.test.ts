@@ -53,7 +53,7 @@ describe("mean interval", () => {
     fc.assert(check);
   });
 
-  it("is a point for equal values and open for one", () => {
+  it("is a point for equal values, and has no ends for a single value", () => {
     const check = fc.property(value, fc.integer({ min: 2, max: 20 }), (sampled, count) => {
       const x = sampled + 0; // -0 and 0 are one value here
       const equal = meanInterval(new Array<number>(count).fill(x));

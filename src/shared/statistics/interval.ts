@@ -6,12 +6,12 @@ import { invariant } from "../errors.js";
 import { studentTQuantile } from "./distributions.js";
 import { sum } from "./sum.js";
 
-/** Lower and upper end; both null where fewer than two samples leave it open. */
+/** The lower and the upper end. Both are null with fewer than two samples. */
 export type Interval = [low: number | null, high: number | null];
 
 export interface MeanInterval {
   readonly mean: number;
-  /** Of the sample, divisor n - 1; null for a single value. */
+  /** The standard deviation of the sample, with divisor n - 1. Null for a single value. */
   readonly stddev: number | null;
   readonly ci95: Interval;
 }
@@ -63,7 +63,7 @@ export function pairedRatio(
   };
 }
 
-/** A sample by its figures; `stddev` is null for a single value. */
+/** The statistics of a sample. `stddev` is null for a single value. */
 export interface SampleFigures {
   readonly count: number;
   readonly mean: number;
@@ -71,7 +71,7 @@ export interface SampleFigures {
 }
 
 /**
- * Mean of one sample over the mean of an independent one, with the interval of its logarithm: the delta
+ * The mean of one sample divided by the mean of an independent one, with the interval of its logarithm: the delta
  * method's standard error and Welch's degrees of freedom. Both means must be above zero.
  */
 export function ratioOfMeans(

@@ -22,7 +22,7 @@ describe("a histogram of latencies", () => {
     }
   });
 
-  it("has no percentile of nothing, and counts what is too long as the longest", () => {
+  it("has no percentile when it is empty, and counts too long values as the longest", () => {
     expect(() => new LatencyHistogram().percentile(0.5)).toThrow("without values");
     expect(percentiles([2 ** 60], [1])).toEqual(percentiles([2 ** 52 - 1], [1]));
   });

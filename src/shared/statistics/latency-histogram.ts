@@ -24,7 +24,10 @@ export class LatencyHistogram {
     this.#count++;
   }
 
-  /** The smallest value that at least `share` of all are not above, to three digits; share from 0 to 1. */
+  /**
+   * The percentile for a `share` from 0 to 1, to three digits: the smallest value that at least this share does not
+   * exceed.
+   */
   percentile(share: number): number {
     invariant(this.#count > 0, "a histogram without values has no percentile");
     const rank = Math.max(1, Math.ceil(share * this.#count));
@@ -46,7 +49,7 @@ function cellOf(ns: number): number {
   return step < 0 ? octave * STEPS + STEPS - 1 : (octave + 1) * STEPS + step;
 }
 
-/** Of the values that a cell holds. */
+/** The middle of the values that a cell holds. */
 function middleOf(cell: number): number {
   if (cell < STEPS) return cell;
   const octave = Math.floor(cell / STEPS) - 1;

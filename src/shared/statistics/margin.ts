@@ -1,6 +1,6 @@
 /**
- * A mean against a margin: beyond it, within it, and how small a change would be found. Values are on a
- * scale with zero for no change (log ratios); freedom is samples less one.
+ * Tests a mean against a margin: whether it is beyond it or within it, and the smallest detectable change. Values are
+ * on a scale with zero for no change (log ratios); the degrees of freedom are the samples minus one.
  */
 import { studentTCdf, studentTQuantile } from "./distributions.js";
 import { meanInterval } from "./interval.js";
@@ -18,12 +18,13 @@ export function meanEstimate(values: readonly number[]): MeanEstimate {
   return { mean, standardError: (stddev ?? NaN) / Math.sqrt(count), count };
 }
 
-/** Of the values, at either end. */
+/** The share of the values that is trimmed at each end. */
 const TRIM = 0.2;
 
 /**
- * Mean without the lowest and the highest fifth of the values, which a few disturbed ones do not move, and its standard
- * error (Tukey, McLaughlin 1963). `count` is of the values that are left: freedom is one less (Yuen 1974).
+ * The trimmed mean, without the lowest and the highest fifth of the values, and its standard error (Tukey, McLaughlin
+ * 1963). A few outliers do not move it. `count` is the number of remaining values, and the degrees of freedom are one
+ * less (Yuen 1974).
  */
 export function trimmedEstimate(values: readonly number[]): MeanEstimate {
   const sorted = values.toSorted((a, b) => a - b);
@@ -37,7 +38,7 @@ export function trimmedEstimate(values: readonly number[]): MeanEstimate {
   return { mean: meanInterval(kept).mean, standardError, count };
 }
 
-/** @param tail left out at either end */
+/** @param tail the probability that is left out at each end */
 export function intervalOf(
   { mean, standardError, count }: MeanEstimate,
   tail = 0.025,

@@ -7,7 +7,7 @@ interface TimedQuad {
   readonly ns: readonly [number, number, number, number];
 }
 
-/** ln(head / base) of a quad: half the sum over B's blocks less that over A's. */
+/** ln(head / base) of a quad: half the sum over B's blocks minus that over A's. */
 export function quadLogRatio({ order, ns }: TimedQuad): number {
   const [outer, inner] = [Math.log(ns[0] * ns[3]), Math.log(ns[1] * ns[2])];
   return (order === "ABBA" ? inner - outer : outer - inner) / 2;

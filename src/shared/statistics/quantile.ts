@@ -11,7 +11,7 @@ export function quantile(sorted: ArrayLike<number>, probability: number): number
 }
 
 /**
- * The same where the sample is not at hand as an array.
+ * Like quantile, for a sample that is not an array.
  * @param count sample size, at least 1
  * @param valueAt value at a zero-based rank of the ascending sample
  */

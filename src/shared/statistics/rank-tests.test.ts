@@ -21,7 +21,7 @@ import {
   signFlipP,
 } from "./rank-tests.js";
 
-/** Darwin's corn, crossed less self-fertilised, eighths of an inch (Fisher 1935, section 17). */
+/** Darwin's corn, crossed minus self-fertilised, eighths of an inch (Fisher 1935, section 17). */
 const CORN = [49, -67, 8, 16, 6, 23, 28, 41, 14, 29, 56, 24, 75, 60, -48];
 const whole = fc.integer({ min: -20, max: 20 });
 
@@ -52,7 +52,7 @@ describe("sign flips", () => {
     expect(signFlipP([0, 0], unused)).toBe(1);
   });
 
-  it("mirrored p-values overlap only where sums equal the one seen", () => {
+  it("mirrored p-values overlap only where sums equal the observed one", () => {
     fc.assert(
       fc.property(fc.array(whole, { minLength: 1, maxLength: 10 }), (values) => {
         const p = signFlipP(values, unused);
@@ -72,7 +72,7 @@ describe("ranks", () => {
     expect(hodgesLehmann(CORN.map((v) => v + 100))).toBeCloseTo(hodgesLehmann(CORN) + 100, 10);
   });
 
-  it("Mann-Whitney's U is the rank sum of simple-statistics less n (n + 1) / 2", () => {
+  it("Mann-Whitney's U is the rank sum of simple-statistics minus n (n + 1) / 2", () => {
     const values = fc.array(whole, { minLength: 2, maxLength: 15 });
     fc.assert(
       fc.property(values, values, (a, b) => {
@@ -107,7 +107,7 @@ describe("ranks", () => {
 });
 
 describe("Kolmogorov-Smirnov", () => {
-  it("distance of hand-worked samples, ties and what never came included", () => {
+  it("distance of hand-worked samples, including ties and infinite values", () => {
     expect(ksDistance([1, 2, 3, 4], [3, 4, 5, 6])).toBe(0.5);
     expect(ksDistance([1, 1, 2], [1, 2, 2])).toBeCloseTo(1 / 3, 12);
     expect(ksDistance([1, 2], [2, 1, 1, 2])).toBe(0);
@@ -214,7 +214,7 @@ describe("margins", () => {
     ];
     expect(benjaminiHochberg(p, 0.05).filter(Boolean)).toHaveLength(4);
     expect(benjaminiHochberg(p.toReversed(), 0.05).slice(-4)).toEqual([true, true, true, true]);
-    // Passing is decided from above: 0.04 pulls 0.03 along.
+    // Passing is decided from the largest p-value down, so 0.04 makes 0.03 pass.
     expect(benjaminiHochberg([0.03, 0.04], 0.04)).toEqual([true, true]);
     expect(benjaminiHochberg([], 0.05)).toEqual([]);
   });

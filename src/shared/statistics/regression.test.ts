@@ -1,4 +1,4 @@
-/** The fitted line against hand-worked points, simple-statistics, its laws and its own promise. */
+/** The fitted line against hand-worked points, simple-statistics, its laws, and the coverage of its interval. */
 import fc from "fast-check";
 import * as oracle from "simple-statistics";
 import { describe, expect, it } from "vitest";
@@ -27,7 +27,7 @@ describe("least squares", () => {
     expect(line.points).toBe(5);
   });
 
-  it("has no width on a line, no interval through two points, and no line through one place", () => {
+  it("has an interval of width 0 for points on a line, no interval for two points, and no line for a single x", () => {
     const exact = leastSquares([0, 1, 2, 3], [7, 9, 11, 13])!;
     expect(exact).toMatchObject({ slope: 2, intercept: 7, ci95: [2, 2], residualStddev: 0 });
     expect(leastSquares([1, 3], [5, 1])).toEqual({
@@ -43,7 +43,7 @@ describe("least squares", () => {
     expect(leastSquares([0, 1e-200, 0], [1, 2, 3])).toBeNull();
   });
 
-  it("refuses what is no point", () => {
+  it("refuses invalid points", () => {
     expect(() => leastSquares([1, 2], [1])).toThrow("differ in number");
     expect(() => leastSquares([1, NaN], [1, 2])).toThrow("not finite");
     expect(() => leastSquares([1, 2], [1, Infinity])).toThrow("not finite");
@@ -62,7 +62,7 @@ describe("least squares", () => {
     fc.assert(check);
   });
 
-  it("turns with the axes: y moved and stretched, x stretched", () => {
+  it("follows the axes when y is shifted and scaled, and x is scaled", () => {
     const check = fc.property(cloud, fc.integer({ min: 1, max: 64 }), (points, factor) => {
       const xs = points.map(([x]) => x);
       const ys = points.map(([, y]) => y);
@@ -84,7 +84,7 @@ describe("least squares", () => {
   });
 
   it("covers the true slope in 95 of 100 samples", () => {
-    // 2000 samples of 8 points around 3 + 1.5 x: hits are binomial, 1900 -+ 9.7; five of these off.
+    // 2000 samples of 8 points around 3 + 1.5 x: hits are binomial, 1900 -+ 9.7. Five standard deviations are allowed.
     let state = 12_345;
     const uniform = (): number => {
       state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
@@ -146,7 +146,7 @@ describe("weighted least squares", () => {
     expect(led.slope).toBeCloseTo(1, 6);
   });
 
-  it("has no interval through two points, no line through one place, and refuses what is no weight", () => {
+  it("has no interval for two points and no line for a single x, and refuses invalid weights", () => {
     expect(weightedLeastSquares([1, 3], [5, 1], [2, 2])).toEqual({
       slope: -2,
       intercept: 7,

@@ -9,7 +9,7 @@ import type { Interval } from "./interval.js";
 export interface Line {
   readonly slope: number;
   readonly intercept: number;
-  /** Of the slope; both ends null for two points, which leave no freedom. */
+  /** The interval of the slope. Both ends are null for two points, which leave no degree of freedom. */
   readonly ci95: Interval;
   /** Standard deviation of the points around the line, divisor n - 2; null for two points. */
   readonly residualStddev: number | null;
@@ -57,12 +57,12 @@ function mean(values: readonly number[]): number {
 export interface WeightedLine {
   readonly slope: number;
   readonly intercept: number;
-  /** Both ends null for two points, which leave no freedom. */
+  /** Both ends null for two points, which leave no degree of freedom. */
   readonly slopeCi95: Interval;
   readonly interceptCi95: Interval;
   /**
-   * Weighted squares around the line over n - 2; null for two points. With weights 1 / variance it is about 1
-   * where a line fits, and far above 1 where the points do not lie on one.
+   * The reduced chi-square: the weighted squared residuals divided by n - 2. Null for two points. With weights 1 /
+   * variance it is about 1 when a line fits, and far above 1 when it does not.
    */
   readonly chiSquare: number | null;
   readonly points: number;

@@ -45,7 +45,7 @@ export function normalName(name: string): string {
 }
 
 /**
- * What a file is, if it is not text.
+ * Describes a file that is not text.
  * @param head its first bytes, unpacked
  * @returns the end of a sentence that begins with the name of the file
  */

@@ -8,7 +8,7 @@ import { expandsTooFar, packingOf, unpackedBytesMax } from "./packed.js";
 export interface TextLimits {
   /** Name of the file in messages; its path by default. */
   readonly label?: string;
-  /** Of the file, and of its content when it is packed. */
+  /** The most bytes of the file, and of its content when it is compressed. */
   readonly bytesMax?: number;
 }
 
@@ -115,7 +115,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   Z_DATA_ERROR: "it is not a valid gzip file",
 };
 
-/** An error of the system or of zlib as one line. Other errors stay what they are. */
+/** Turns an error of the system or of zlib into one line. Other errors are returned unchanged. */
 export function readFailure(error: unknown, label: string): unknown {
   const code = error instanceof Error && "code" in error ? String(error.code) : undefined;
   if (code === undefined) return error;

@@ -50,7 +50,7 @@ describe("a text file", () => {
     expect(() => read(bytes)).toThrow(message);
   });
 
-  it("is refused on a stream without end", async () => {
+  it("is refused on a stream that never ends", async () => {
     function* endless(): Generator<string> {
       for (;;) yield "yes\n";
     }

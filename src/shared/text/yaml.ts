@@ -38,7 +38,7 @@ export function parseYaml(label: string, text: string): YamlContent {
       throw failure(broken.pos[0], "a second document begins here; the file must contain one");
     }
     if (broken !== undefined) {
-      // Text from a web page has them, and an editor shows them as blanks.
+      // Text from a web page has no-break spaces, and an editor shows them as blanks.
       const space = /(?<=[: ]|^)\u00a0/m.exec(text);
       if (space !== null) throw failure(space.index, "this is a no-break space; type a normal one");
       throw failure(broken.pos[0], firstLine(broken));

@@ -1,4 +1,7 @@
-/** Which measures answer a run, and which mean nothing for it. Both follow from the model and from what happens to its nodes. */
+/**
+ * Chooses the main measures of a run (its answer), and the measures that mean nothing for it. Both follow from the model and
+ * its faults.
+ */
 import type { Answers, Protocol } from "../../protocols/protocol.js";
 import { DETECTOR_ANSWERS, RUMOR_ANSWERS } from "../../protocols/shared/answers.js";
 import { checkChoice, shown } from "../../shared/check.js";
@@ -15,12 +18,12 @@ interface Faults {
   readonly pause: boolean;
 }
 
-/** A Scenario is an example. */
+/** The settings that decide the answer. A Scenario fits this type. */
 export interface AnsweredRun extends MeasuredRun {
   readonly protocol: MeasuredRun["protocol"] & Pick<Protocol, "answer">;
   readonly parameters: Readonly<Record<string, number>>;
   readonly stop?: { readonly coverage: number };
-  /** What the user asks for. */
+  /** The measures that the user asks for. */
   readonly answer?: readonly string[] | undefined;
   readonly goals?: readonly { readonly measure: string }[] | undefined;
 }
@@ -40,7 +43,7 @@ function faultsOf({ network }: Pick<AnsweredRun, "network">): Faults {
   };
 }
 
-/** Of several faults the gravest decides. */
+/** With several faults, the most severe one decides. */
 function answerFor(answers: Answers, faults: Faults): readonly string[] {
   const { calm, crash = calm, pause = calm, restart = pause, churn = pause } = answers;
   if (faults.churn) return churn;
@@ -59,8 +62,9 @@ function isPossible({ needs }: Pick<Measure, "needs">, faults: Faults): boolean 
 const OWN_MAX = 2;
 
 /**
- * Answers of a protocol that declares none, and of old records of such protocols. Without measures of its own it spreads
- * a rumor. With the measures of a detector it is one. Otherwise its first measures answer, then its traffic.
+ * Answers of a protocol that declares none, and of old records of such protocols. A protocol without its own measures
+ * counts as a rumor protocol, and one with a detector's measures as a detector. Otherwise the answer is its first
+ * measures, then its traffic.
  */
 export function undeclaredAnswers(own: readonly Measure[], isEndless: boolean): Answers {
   const names = own.map(({ name }) => name);
@@ -91,7 +95,7 @@ function answersOf({ protocol, parameters, clock }: AnsweredRun): Answers {
   return answer ?? undeclaredAnswers(own, endless);
 }
 
-/** The measures that answer the run, the most important first: the user's, or else the model's. */
+/** The main measures of the run, the most important first: the user's, or else the model's. */
 export function answerOfRun(run: AnsweredRun): string[] {
   // The answer of a suite may name measures that only some of its runs have.
   const asked = (run.answer ?? []).filter((name) => whyAbsent(name, run) === undefined);
@@ -111,7 +115,10 @@ export function answerOfRun(run: AnsweredRun): string[] {
 /** Counts that only a model with a rumor can divide into messages with it and without it. */
 const OF_RUMORS = ["messagesPerNode", "redundancy", "messages", "requests", "lost"];
 
-/** Measures that a record of the run contains, and that its tables and pages leave out. What the user asks for is shown. */
+/**
+ * Measures that a record of the run contains, and that its tables and pages leave out. A measure that the user asks for
+ * is always shown.
+ */
 export function omittedOf(run: AnsweredRun): string[] {
   const answers = answersOf(run);
   const { protocol } = run;
@@ -129,7 +136,7 @@ export function omittedOf(run: AnsweredRun): string[] {
   return [...unrelated.filter((name) => !asked.includes(name)), ...impossible];
 }
 
-/** Values of the parameters that describe the work. `bytes` is the size of what spreads, under one name for all models. */
+/** Values of the parameters that describe the work. `bytes` is the size of the spread item, under one name for all models. */
 export function workloadOf({
   protocol,
   parameters,
@@ -155,7 +162,7 @@ const ENTRIES = [
 ] as const satisfies (keyof Answers)[];
 
 /**
- * Checks what a user declares, with the default parameters. A misspelt name would leave the run without an answer.
+ * Checks a user's declared answer, with the default parameters. A misspelt name would leave the run without an answer.
  * @throws InputError
  */
 export function checkAnswer(protocol: Protocol, file: string): void {

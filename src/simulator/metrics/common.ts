@@ -4,13 +4,13 @@ import { COVERAGE_PERCENTS, timeToName } from "./coverage.js";
 
 export interface Measure extends MeasureText {
   readonly name: string;
-  /** In place of `says` at the start of a sentence. */
+  /** Replaces `says` at the start of a sentence. */
   readonly leads?: string;
   /** The total that this rate is made from; see rates.ts. */
   readonly rateOf?: string;
 }
 
-/** The settings that decide which measures a run has. A Scenario is an example. */
+/** The settings that decide which measures a run has. A Scenario fits this type. */
 export interface MeasuredRun {
   readonly protocol: Pick<Protocol, "id" | "measures" | "kinds" | "endless" | "program">;
   readonly clock: { readonly kind: "round" | "event" };
@@ -29,7 +29,7 @@ export interface MeasuredRun {
   };
 }
 
-/** Reason why a run does not have a measure, or undefined when it has. */
+/** Reason why a run does not have a measure, or undefined when it has it. */
 type Absence = (run: MeasuredRun) => string | undefined;
 
 export const onEventClock: Absence = ({ clock }) =>
@@ -48,10 +48,10 @@ const ofRumors: Absence = ({ protocol }) =>
   protocol.measures === undefined && protocol.program === undefined
     ? undefined
     : `${protocol.id} spreads no single rumor`;
-/** Models that only watch count all nodes as covered from the start. */
+/** Models that only monitor nodes count all nodes as covered from the start. */
 const ofSpread: Absence = ({ protocol }) => {
   const cell = protocol.measures?.cells[protocol.measures.covered ?? 0]?.name;
-  return cell === "observers" ? `${protocol.id} watches nodes and spreads no news` : undefined;
+  return cell === "observers" ? `${protocol.id} monitors nodes and spreads no news` : undefined;
 };
 const ofSpreadWithEnd: Absence = (run) =>
   ofSpread(run) ??
@@ -104,7 +104,7 @@ export function spreadMeasures(reached = "know"): Measure[] {
 }
 
 interface CommonMeasure extends Measure {
-  /** Without it every run has the measure. */
+  /** Default: every run has the measure. */
   readonly absence?: Absence;
 }
 

@@ -1,8 +1,8 @@
 /** What the engine counts during a trial: the only input of coverage and traffic metrics. */
 
 /**
- * Counts of one trial. The arrays have one length, at least 1; entry i describes the step that finished
- * at time[i]. A series may open with the state at time 0, in which nothing has been sent.
+ * Counts of one trial. The arrays have the same length, at least 1; entry i describes the step that finished at
+ * time[i]. A series may begin with the state at time 0, in which nothing has been sent.
  */
 export interface TrialCounts {
   readonly nodes: number;
@@ -17,7 +17,7 @@ export interface TrialCounts {
   readonly spread?: { readonly time: readonly number[]; readonly informed: readonly number[] };
   /** Time at which the last node was informed, where only that is known. */
   readonly lastTime?: number;
-  /** Nodes that were up at time[i]. Coverage is their share. Without this array all nodes were up. */
+  /** Nodes that were up at time[i]. Coverage is a share of these. Without this array all nodes were up. */
   readonly live?: readonly number[];
   /** Rumor copies sent in step i: pushes and replies, lost ones included. */
   readonly sent: readonly number[];

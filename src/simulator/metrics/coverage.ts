@@ -1,4 +1,4 @@
-/** How far the rumor came and how fast: coverage, residue and the times at which shares were reached. */
+/** How far and how fast the rumor spread: coverage, residue, and the times at which shares were reached. */
 import type { ClockKind, Metrics, TrialCounts } from "./counts.js";
 
 /** Shares of nodes, in percent, whose times are reported. */
@@ -34,7 +34,7 @@ export function timeTo(counts: TrialCounts, percent: number): number | null {
       informed > 0 && informed * whole >= tenths * (counts.live?.[index] ?? counts.nodes),
   );
   const time = counts.time[step];
-  // The end of a step may lie after the time at which the last node was informed.
+  // The end of a step may be after the time at which the last node was informed.
   return time === undefined ? null : Math.min(time, lastTime);
 }
 

@@ -3,7 +3,7 @@ import type { Metrics } from "./counts.js";
 
 /**
  * - joulesPerNode: mean over all nodes, until the end of the trial
- * - joulesPerReached: the energy of all nodes for each that knows the news at the end; null where none does
+ * - joulesPerReached: the energy of all nodes divided by the nodes that know the news at the end; null when none does
  * @param ms length of the trial
  * @param reached nodes that know at its end
  */

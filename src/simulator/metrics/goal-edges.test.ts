@@ -1,4 +1,4 @@
-/** Goals and measures at their edges: equal values, missing values, intervals, units and texts. */
+/** Goals and measures in edge cases: equal values, missing values, intervals, units and texts. */
 import { describe, expect, it } from "vitest";
 import { findProtocol } from "../../protocols/registry.js";
 import { judgeGoal, parseGoal, worstState, type Goal } from "./goals.js";
@@ -168,7 +168,7 @@ describe("a measure", () => {
   });
 
   it.each([
-    ["coverage", runOf("swim-basic"), "swim-basic watches nodes and spreads no news"],
+    ["coverage", runOf("swim-basic"), "swim-basic monitors nodes and spreads no news"],
     ["redundancy", runOf("push-sum"), "push-sum spreads no single rumor"],
     ["falseAlarmsPerNodeHour", runOf("swim-basic", "round"), "needs an event clock"],
     ["joulesPerNode", runOf("push"), "needs the power of nodes"],

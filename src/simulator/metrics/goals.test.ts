@@ -32,8 +32,8 @@ describe("parseGoal", () => {
     ["allKnow", /must be a measure and its limit/],
     ["allKnow <= 20", /must have one of the units ms, s, min, h, d, got "allKnow <= 20"/],
     ["allKnow <= 20 KiB", /one of the units/],
-    ["p95(allKnow) <= 20 s", /must be of mean, min, p50, p90, p99, max, got "p95"/],
-    ["alKnow <= 20 s", /alKnow is no measure of swim-lifeguard .*did you mean allKnow\?/],
+    ["p95(allKnow) <= 20 s", /must use one of mean, min, p50, p90, p99, max, got "p95"/],
+    ["alKnow <= 20 s", /alKnow is not a measure of swim-lifeguard .*did you mean allKnow\?/],
   ])("refuses %s", (text, message) => {
     expect(() => goal(text)).toThrow(message);
   });
@@ -57,16 +57,16 @@ describe("judgeGoal", () => {
     expect(judge("allKnow <= 20 s", [10_000])).toBe("undecided");
   });
 
-  it("is missed where a trial never got there", () => {
+  it("is missed when the event did not happen in one trial", () => {
     expect(judge("allKnow <= 20 s", [10_000, 11_000, null])).toBe("missed");
   });
 
-  it("takes no event for no proof: 3 in the hours that were watched", () => {
+  it("does not accept zero events as proof: it assumes up to 3 in the simulated hours", () => {
     expect(judge("falseAlarmsPerNodeHour <= 1", [0, 0, 0], 2.9)).toBe("undecided");
     expect(judge("falseAlarmsPerNodeHour <= 1", [0, 0, 0], 3.1)).toBe("met");
   });
 
-  it("judges the slowest trial by itself, and counts trials that miss what the mean meets", () => {
+  it("judges the slowest trial by itself, and counts the trials that miss a goal although the mean meets it", () => {
     expect(judge("max(allKnow) <= 12 s", [10_000, 11_000, 12_500])).toBe("missed");
     const values = [9000, 9000, 9000, 9100, 9000, 9000, 9000, 10_100];
     expect(judgeGoal(goal("allKnow <= 10 s"), { values, hours: 0 })).toMatchObject({

@@ -1,7 +1,7 @@
 /**
  * Goals, such as "coverage >= 99.99%" or "p90(allKnow) <= 10 s": reads them, and judges them by the trials of a run. A
- * goal without a function means the mean, and the 95 % interval of the mean decides. Goals with min, p50, p90, p99 or
- * max are decided by the values of the trials.
+ * goal without a function applies to the mean, and the 95 % interval of the mean decides. Goals with min, p50, p90, p99
+ * or max are decided by the values of the trials.
  */
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -14,7 +14,7 @@ import { possibleInterval, summarize, type SampleSummary } from "./summary.js";
 const STATISTICS = ["mean", "min", "p50", "p90", "p99", "max"] as const;
 
 export interface Goal {
-  /** As it was given: "allKnow <= 10 s". */
+  /** The goal as the user wrote it: "allKnow <= 10 s". */
   readonly text: string;
   readonly measure: string;
   readonly of: (typeof STATISTICS)[number];
@@ -31,7 +31,7 @@ export interface GoalResult extends Goal {
   /** Interval of the mean. An end is null when the trials do not limit it. */
   readonly ci95: readonly [number | null, number | null];
   readonly trials: number;
-  /** Trials that miss the goal by themselves. */
+  /** The number of single trials that miss the goal. */
   readonly trialsMissed: number;
 }
 
@@ -42,8 +42,8 @@ const FORM =
   /^\s*(?:(\w+)\s*\(\s*(\w+)\s*\)|(\w+))\s*(<=|>=|<|>|≤|≥)\s*([-+\d._e]+)\s*((?!,)\S*)\s*$/;
 
 /**
- * @param field how messages name where the goal stands: "--goal"
- * @throws InputError for what is no goal, and for a measure that such a run cannot have
+ * @param field the name of the setting in messages: "--goal"
+ * @throws InputError for an invalid goal, and for a measure that such a run cannot have
  */
 export function parseGoal(field: string, text: string, run: MeasuredRun): Goal {
   const [, statistic = "mean", inner, alone, sign = "", digits = "", unit = ""] =
@@ -58,12 +58,14 @@ export function parseGoal(field: string, text: string, run: MeasuredRun): Goal {
   }
   const of = STATISTICS.find((each) => each === statistic);
   if (of === undefined) {
-    throw new InputError(`${field} must be of ${STATISTICS.join(", ")}, got ${shown(statistic)}`);
+    throw new InputError(
+      `${field} must use one of ${STATISTICS.join(", ")}, got ${shown(statistic)}`,
+    );
   }
   const measures = measuresOf(run);
   const measure = measures.find((each) => each.name === name);
   if (measure === undefined) {
-    const why = whyAbsent(name, run) ?? "is no measure";
+    const why = whyAbsent(name, run) ?? "is not a measure";
     const hint = meantName(
       name,
       measures.map((each) => each.name),
@@ -104,7 +106,7 @@ export interface GoalSample {
   readonly hours: number;
 }
 
-/** @param level of the interval that decides; many looks at the same data need more than 0.95 */
+/** @param level the confidence level of the deciding interval; repeated tests of the same data need more than 0.95 */
 export function judgeGoal(goal: Goal, { values, hours }: GoalSample, level = 0.95): GoalResult {
   const summary = summarize(values);
   // When the event never happened, its time is longer than any limit.

@@ -32,7 +32,7 @@ export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
   return Object.fromEntries(entries);
 }
 
-/** @param counts messages and bytes of each kind in turn, of all nodes */
+/** @param counts messages and bytes of each kind in turn, summed over all nodes */
 export function kindValues(
   kinds: readonly string[],
   counts: readonly number[],

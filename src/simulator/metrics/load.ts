@@ -12,7 +12,7 @@ export interface LoadDistribution {
   readonly max: number;
   /** Share of all counts that the busiest 1 % of nodes have, at least one node; 0 when all are 0. */
   readonly topShare: number;
-  /** Whole numbers from 0, ascending, one more than bins; four to a doubling where that is possible. */
+  /** Whole numbers from 0, ascending, one more than bins; four for each doubling where possible. */
   readonly edges: number[];
   /** bins[i] nodes have a count in [edges[i], edges[i + 1]). */
   readonly bins: number[];

@@ -43,7 +43,7 @@ const swim = protocols.find(({ id }) => id === "swim-basic")!;
 const push = protocols.find(({ id }) => id === "push")!;
 const outage = { outages: [{}] };
 
-describe("what a run can have", () => {
+describe("the measures that a run can have", () => {
   const run = (given: Partial<MeasuredRun>): MeasuredRun => ({
     protocol: swim,
     clock: { kind: "event" },
@@ -51,10 +51,10 @@ describe("what a run can have", () => {
     ...given,
   });
 
-  it("needs what the measure is about", () => {
+  it("need the event that they measure", () => {
     expect(whyAbsent("allKnow", run({}))).toBeUndefined();
     expect(whyAbsent("allKnow", run({ network: {} }))).toContain("needs a node that crashes");
-    expect(whyAbsent("allKnow", run({ protocol: push }))).toBe("is no measure of push");
+    expect(whyAbsent("allKnow", run({ protocol: push }))).toBe("is not a measure of push");
     expect(whyAbsent("coverage", run({}))).toContain("spreads no news");
     expect(whyAbsent("bytesPerNodeSecond", run({ clock: { kind: "round" } }))).toContain("event");
     expect(whyAbsent("crossDcBytes", run({ protocol: push }))).toContain("data centres");
@@ -90,7 +90,7 @@ describe("values of a record", () => {
   const values = (name: string) =>
     measureValues(record, SHARED_MEASURES.get(name) ?? { name, unit: "number", meaning: "" });
 
-  it("are times and rates, also of records from before the names", () => {
+  it("are times and rates, also in old records without these names", () => {
     expect(values("allKnow")).toEqual([3_600_000]);
     expect(values("timeTo99")).toEqual([70]);
     // 8 nodes for half an hour and 4 for another: 6 hours.

@@ -21,7 +21,7 @@ export const COMMON_MEASURES: readonly Measure[] = COMMON.map(
   ({ absence: _, ...measure }) => measure,
 );
 
-/** Those that a model declares. */
+/** The measures that a model declares. */
 export function modelMeasures(protocol: Own): Measure[] {
   return named(ownTexts(protocol));
 }
@@ -55,7 +55,7 @@ function ownTexts({ measures, kinds = {}, program }: Own): Readonly<Record<strin
   return { ...measures?.named, ...kindTexts(kinds), ...ofProgram };
 }
 
-/** What is measured, before its meaning; and the unit in which a value is given. */
+/** For each unit: the words that come before a measure's meaning, and the unit in which values are given. */
 const UNIT_WORDS: Readonly<Record<MeasureUnit, readonly [thing: string, unit: string]>> = {
   time: ["time ", "ms or rounds"],
   ms: ["time ", "ms"],
@@ -118,7 +118,7 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
   const own = ownTexts(protocol)[name];
   if (own === undefined) {
     const common = COMMON.find((measure) => measure.name === name);
-    return common === undefined ? `is no measure of ${protocol.id}` : common.absence?.(run);
+    return common === undefined ? `is not a measure of ${protocol.id}` : common.absence?.(run);
   }
   if (own.unit === "per hour" && clock.kind !== "event") return onEventClock(run);
   const { outages = [], churn } = network.environment ?? {};
@@ -128,7 +128,7 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
 
 /** Data of a finished or stored trial. */
 export interface MeasuredTrial {
-  /** true: an alarm counts as much as the nodes that its tracked node stands for. Old records have no weights. */
+  /** true: each alarm is weighted by the number of nodes that its tracked node represents. Old records have no weights. */
   readonly isWeighted?: boolean;
   readonly rounds: number;
   readonly elapsedMs: number;
@@ -185,7 +185,7 @@ export function valueOf(
   return value;
 }
 
-/** "roundsTo99" for timeTo99 on a round clock; undefined for a measure that is no such time. */
+/** "roundsTo99" for timeTo99 on a round clock; undefined for a measure that is not such a time. */
 export function storedTime(name: string, clock: "round" | "event"): string | undefined {
   const unit = clock === "round" ? "rounds" : "ms";
   return STORED_TIMES.find((each) => each.standsFor === name && each.unit === unit)?.name;

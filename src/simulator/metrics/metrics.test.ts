@@ -71,7 +71,7 @@ describe("coverage", () => {
     });
   });
 
-  it("has no share, and no time, of no nodes that are up", () => {
+  it("has no share and no time when no node is up", () => {
     const down = { ...trial, informed: [1, 1, 0, 0, 0], live: [10, 10, 0, 0, 0] };
     const metrics = coverageMetrics(down, "round");
     expect(metrics).toMatchObject({ coverage: null, residue: null, roundsTo99: null });
@@ -144,7 +144,7 @@ describe("traffic", () => {
 });
 
 describe("zones", () => {
-  it("adds up what crosses, as a share of what was carried", () => {
+  it("adds up the bytes between zones, as a share of all carried bytes", () => {
     const carriedBytes = [0, 400, 300, 500, 220];
     const crossDcBytes = [0, 100, 30, 200, 0];
     const crossRackBytes = [0, 0, 0, 100, 60];

@@ -1,6 +1,6 @@
 /**
- * A measure without a value is null. The formulas of a model need no case for a trial in which nobody is up or nothing
- * has arrived yet: what they give then is not finite, or is negative, and becomes null here.
+ * A measure without a value is null. A model's formulas need no special case for a trial in which no node is up or
+ * nothing has arrived. Their result is then negative or not finite, and becomes null here.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Metrics } from "./counts.js";

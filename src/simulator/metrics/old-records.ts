@@ -1,4 +1,7 @@
-/** Old records do not store which measures answer them, and old sweeps do not explain their measures. The built-in model does. */
+/**
+ * Old records do not store their main measures, and old sweeps do not explain their measures. This file takes both from the
+ * built-in model.
+ */
 import { findProtocol } from "../../protocols/registry.js";
 import type { RunRecord } from "../../records/run/record.js";
 import { answerOfRun, omittedOf, workloadOf, type AnsweredRun } from "./answer.js";

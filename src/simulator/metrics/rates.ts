@@ -1,8 +1,8 @@
-/** Rates in place of totals. Trials of a set length differ in length when a setting changes the period. */
+/** Rates in place of totals. Trials with a fixed number of periods differ in length when a setting changes the period. */
 import type { MeasuredRun, Measure } from "./common.js";
 import { measurePhrase, SHARED_MEASURES, type MeasuredTrial } from "./measures.js";
 
-/** The measure by which such runs are ranked: the given one, or its rate where it adds up over a set time. */
+/** The measure by which such runs are ranked: the given one, or its rate if it adds up over a fixed time. */
 export function comparable(measure: Measure, { protocol, clock }: MeasuredRun): Measure {
   if (measure.total !== true || protocol.endless !== true) return measure;
   const isTimed = clock.kind === "event";
@@ -19,7 +19,7 @@ export function comparable(measure: Measure, { protocol, clock }: MeasuredRun): 
   };
 }
 
-/** The trial with the value of a rate from `comparable`; as it is for any other measure. */
+/** Adds the value of a rate from `comparable` to the trial. For any other measure the trial is unchanged. */
 export function withRate<T extends MeasuredTrial>(
   trial: T,
   { name, rateOf }: Measure,

@@ -8,7 +8,7 @@ export interface Described {
   readonly measures?: Readonly<Record<string, object>> | undefined;
 }
 
-/** The measure of this name, in the unit of the record's clock; undefined for a figure that is no measure. */
+/** The measure of this name, in the unit of the record's clock; undefined for a figure that is not a measure. */
 export function measureIn(
   { scenario, measures = {} }: Described,
   name: string,

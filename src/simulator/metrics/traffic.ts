@@ -15,8 +15,8 @@ const MS_PER_SECOND = 1000;
  * - requests: messages without the rumor
  * - lost: rumor copies lost
  * - bytes, bytesPerNode: sent by all nodes, requests included
- * - redundancy: copies received per node beyond the one that informed it; a copy still under way
- *   at the end of the trial counts as received
+ * - redundancy: copies received per node beyond the one that informed it; a copy still in flight at the end of the
+ *   trial counts as received
  */
 export function trafficMetrics(counts: TrialCounts, size: MessageBytes): Metrics {
   const { nodes } = counts;

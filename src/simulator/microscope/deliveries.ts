@@ -65,7 +65,7 @@ class DeliveryWatch implements Witness {
   readonly #words: Uint32Array;
   readonly #tickMs: number;
   readonly #neededMs: (bytes: number) => number;
-  /** Messages under way, by receiver, sender and kind. */
+  /** Messages in flight, by receiver, sender and kind. */
   readonly #underWay = new Map<string, Sent[]>();
 
   constructor(memory: WebAssembly.Memory, tickMs: number, neededMs: (bytes: number) => number) {
@@ -78,7 +78,7 @@ class DeliveryWatch implements Witness {
     const context = this.#words.subarray(c >>> 2);
     const word = this.#words[(m >>> 2) + 2]!;
     if ((word & (COPY | CONTROL)) === 0) return;
-    // A message that has passed no link has no size there, but still the fixed size of its kind.
+    // A message that has passed no link has no size field, but still has the fixed size of its kind.
     const fixed =
       (word & COPY ? context[CONTEXT.COPY_BYTES]! : 0) +
       (word & CONTROL ? context[CONTEXT.CONTROL_BYTES]! : 0);

@@ -16,7 +16,7 @@ export class Knowledge {
   readonly #values: ReadonlyMap<string, ArrayLike<number>>;
   readonly #knows: (node: number) => Known;
   readonly #last: Known[];
-  /** Fields that have been read, with their values at the last look. */
+  /** Fields that have been read, with their values at the last check. */
   readonly #seen: { readonly name: string; readonly now: Uint8Array; readonly then: Uint8Array }[] =
     [];
   readonly #memory: WebAssembly.Memory;
@@ -100,7 +100,7 @@ export class Knowledge {
   }
 }
 
-/** Node compares many times as fast as a loop. A browser has no Buffer. */
+/** Node's Buffer compares many times as fast as a loop. A browser has no Buffer. */
 function areEqual(one: Uint8Array, other: Uint8Array): boolean {
   if (typeof Buffer !== "undefined") return Buffer.compare(one, other) === 0;
   for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false;

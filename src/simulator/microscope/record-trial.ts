@@ -22,7 +22,7 @@ export interface RecordedTrial {
   readonly recording: Recording;
   /**
    * Digest of the trial, to compare with a trial that is not recorded. There is none when a law was broken or the trial
-   * did not end.
+   * did not finish.
    */
   readonly digest?: string;
 }
@@ -127,7 +127,7 @@ function withDeaths(events: readonly SeenEvent[], crashes: readonly Crash[]): re
   );
 }
 
-/** On a round clock a trial ends as the next round begins, and nobody receives what is sent in that one. */
+/** On a round clock a trial ends when the next round begins, so the messages of that round are never received. */
 function eventsUntil(events: readonly SeenEvent[], until: number, broken?: SeenEvent): SeenEvent[] {
   const seen = events.filter((event) => {
     const isVain = broken === undefined && "message" in event && event.at === until && until > 0;
@@ -156,7 +156,7 @@ function endingOf(
   return { broken: { at: clock.timeOf(tick), node, broken } };
 }
 
-/** The same steps, with a look at all nodes at the start and after all nodes have acted. */
+/** The same steps, but they also inspect all nodes at the start and after all nodes have acted. */
 function lookedAt(
   backend: Backend,
   recorder: Recorder,
@@ -171,7 +171,7 @@ function lookedAt(
       const steps = backend.steps(symbol);
       return {
         ...steps,
-        // Churn takes a node in any tick, so each tick is looked at.
+        // Churn can take a node down in any tick, so each tick is inspected.
         ...(skips ? {} : { nextWork: () => 0 }),
         act: (c) => {
           steps.act(c);

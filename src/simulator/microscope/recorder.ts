@@ -46,7 +46,7 @@ export interface Clock {
 
 export class Recorder implements Witness {
   readonly events: SeenEvent[] = [];
-  /** Tick of the last look. */
+  /** The tick of the last call of `look`. */
   lastTick = 0;
   readonly #words: Uint32Array;
   readonly #bundle: WatchedBundle;
@@ -118,7 +118,7 @@ export class Recorder implements Witness {
     this.#taken = { node: this.#at(m, TO), ...(message === undefined ? {} : { message }) };
   }
 
-  /** At the start, and when all nodes have acted in a tick. */
+  /** Inspects all nodes. Called at the start, and when all nodes have acted in a tick. */
   look(c: number, tick: number): void {
     this.#settle(c, tick);
     this.lastTick = tick;
@@ -139,7 +139,7 @@ export class Recorder implements Witness {
     return this.events;
   }
 
-  /** What the node sent for the message that it handled, and the knowledge that it gained. */
+  /** Records the messages that the node sent for the message that it handled, and the knowledge that it gained. */
   #settle(c: number, tick: number): void {
     this.#bundle.sendPosted(c);
     if (this.#taken !== undefined) this.#ask(tick, this.#taken.node, this.#taken.message);
@@ -191,7 +191,7 @@ export class Recorder implements Witness {
     return this.#clock.kindOf(word & KIND, flags);
   }
 
-  /** Who is down or paused, and where the network is cut. */
+  /** Records which nodes are down or paused, and the partitions. */
   #surroundings(c: number, tick: number): void {
     const at = this.#clock.timeOf(tick);
     const canChange =

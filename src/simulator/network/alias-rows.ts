@@ -14,7 +14,7 @@ export class AliasRows {
   readonly #open: Uint32Array;
   readonly #rests: Float64Array;
 
-  /** @param items of all rows; @param longest items of the longest row */
+  /** @param items the items of all rows; @param longest the items of the longest row */
   constructor(items: number, longest: number) {
     this.table = new Uint32Array(2 * items);
     this.#open = new Uint32Array(longest);
@@ -47,7 +47,7 @@ export class AliasRows {
       const heavy = this.#open[heavies]!;
       this.#set(first + light, Math.floor(this.#rests[light]! * 2 ** 32), heavy);
       this.#rests[heavy]! -= 1 - this.#rests[light]!;
-      // The slot of the light one is free for the heavy one that has become light.
+      // The heavy column that has become light takes the free slot of the light column.
       if (this.#rests[heavy]! < 1) {
         heavies++;
         this.#open[lights++] = heavy;

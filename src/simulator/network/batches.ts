@@ -4,10 +4,10 @@ import type { Duration, Outage } from "./network.js";
 
 export type Span = Pick<Outage, "from" | "until">;
 
-/** One bit each in the state of a node. */
+/** Each outage takes one bit in the state of a node. */
 export const OUTAGES_MAX = 31;
 
-/** In the unit that a duration has. */
+/** The number of a duration, in its own unit. */
 export function amount(duration: Duration): number {
   return "ms" in duration ? duration.ms : duration.rounds;
 }

@@ -62,14 +62,14 @@ type Description = Record<string, number | string | boolean>;
 interface Described<T> {
   readonly part: T;
   readonly description: Description;
-  /** Of a file: see Network. */
+  /** Only for a file; see Network. */
   readonly given?: Pick<Network, "names" | "notes">;
 }
 
 /**
  * Builds the network of `spec`; the same arguments give the same bytes.
- * @param nodes 2 .. 2^32 - 2; a topology "file" takes the file's nodes instead and does not look at
- *   this, so read the count from the result
+ * @param nodes 2 .. 2^32 - 2; a topology "file" takes the file's nodes instead and ignores this, so read the count from
+ * the result
  * @param seed u32, for the random topologies
  * @param onRound called while an overlay is built, which takes seconds with many nodes
  * @throws InputError "network.FIELD must be …, got …", or the error of readEdgeList for a file
@@ -138,7 +138,7 @@ export function isOverlay(name: TopologyName): name is OverlayTopology {
   return (OVERLAY_TOPOLOGIES as readonly string[]).includes(name);
 }
 
-/** Most connections of HyParView; see src/library/views/options.ts. */
+/** The most connections of HyParView; see src/library/views/options.ts. */
 const ACTIVE_MAX = 32;
 
 /** Overlays whose views change during a trial, or stay as they are at one moment. */
@@ -155,9 +155,7 @@ async function topologyOfOverlay(
   const { offsets, targets, live } = buildOverlay(name, nodes, seed, degree, onRound);
   const { frozen = false, directed = true } = spec;
   if (!directed && !frozen && live !== undefined) {
-    throw new InputError(
-      "network.directed false needs views that stay: set network.frozen to true",
-    );
+    throw new InputError("network.directed false needs fixed views: set network.frozen to true");
   }
   const sources = new Uint32Array(targets.length);
   for (let node = 0; node < nodes; node++) sources.fill(node, offsets[node], offsets[node + 1]);

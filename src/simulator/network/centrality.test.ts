@@ -16,7 +16,7 @@ const rowOf = ({ offsets, targets }: Csr, node: number): number[] => [
   ...targets.slice(offsets[node], offsets[node + 1]),
 ];
 
-/** Takes away whoever has fewer than k neighbours left, for every k. */
+/** For every k, repeatedly removes the nodes that have fewer than k neighbours left. */
 function corenessByDefinition(csr: Csr): number[] {
   const cores = new Array<number>(nodesOf(csr)).fill(1);
   for (let k = 1; k <= 64; k++) {
@@ -84,7 +84,7 @@ describe("coreness", () => {
     expect([...coreness(clique)]).toEqual([3, 3, 3, 3, 1]);
   });
 
-  it("is what taking nodes away leaves", () => {
+  it("equals the result of removing nodes", () => {
     for (let seed = 1; seed <= 20; seed++) {
       for (const csr of [kOut(60, 1 + (seed % 5), seed), scaleFree(50, 3, seed), ring(20, 2)]) {
         expect([...coreness(csr)]).toEqual(corenessByDefinition(csr));
@@ -108,7 +108,7 @@ describe("PageRank", () => {
     for (const leaf of leaves) expect(leaf).toBeCloseTo((5 - exact) / 4, 3);
   });
 
-  it("keeps its sum, also where nodes know nobody", () => {
+  it("keeps its sum, also when nodes have no neighbours", () => {
     const csr = graphOf(6, [
       [0, 1],
       [1, 2],

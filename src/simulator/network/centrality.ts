@@ -30,7 +30,7 @@ export function coreness({ offsets, targets }: Csr): Float64Array {
   const nodes = offsets.length - 1;
   const left = Uint32Array.from({ length: nodes }, (_, v) => offsets[v + 1]! - offsets[v]!);
   const most = left.reduce((max, degree) => Math.max(max, degree), 0);
-  // order lists nodes by neighbours left; starts[d] is where those with d begin, places inverts order.
+  // order lists nodes by remaining neighbours; starts[d] is where those with d begin, places inverts order.
   const starts = new Uint32Array(most + 2);
   for (const degree of left) starts[degree + 1]!++;
   for (let d = 0; d <= most; d++) starts[d + 1]! += starts[d]!;
@@ -86,9 +86,9 @@ export function pagerank({ offsets, targets }: Csr): Float64Array {
 }
 
 /**
- * 1 + betweenness, estimated from shortest paths that start at `sources` nodes sampled without
- * repetition and scaled to all: Brandes 2001, A Faster Algorithm for Betweenness Centrality; Brandes,
- * Pich 2007, Centrality Estimation in Large Networks. O(sources * edges). The 1 keeps leaves in reach.
+ * 1 + betweenness, estimated from shortest paths that start at `sources` nodes sampled without repetition and scaled to
+ * all: Brandes 2001, A Faster Algorithm for Betweenness Centrality; Brandes, Pich 2007, Centrality Estimation in Large
+ * Networks. O(sources * edges). The 1 gives leaves a chance to be chosen.
  */
 export function betweenness(csr: Csr, sources: number, seed: number): Float64Array {
   const nodes = csr.offsets.length - 1;

@@ -47,7 +47,7 @@ const DATE = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(Z|[-+]\d\d:?\
 interface Column {
   readonly index: number;
   readonly name: string;
-  /** In the name; "" without one. */
+  /** The unit in the column's name, or "" without one. */
   readonly unit: string;
 }
 
@@ -166,7 +166,7 @@ function sessionOf(row: Row, layout: Layout): Session {
   );
 }
 
-/** NaN for a cell that is no time. */
+/** NaN for a cell that is not a time. */
 function secondsOf(cell: string, column: Column, decimals: Decimals, place: () => string): number {
   const date = DATE.exec(cell);
   if (date !== null)
@@ -184,7 +184,7 @@ function secondsOf(cell: string, column: Column, decimals: Decimals, place: () =
   return ms >= 1000 ? number * (ms / 1000) : number / (1000 / ms);
 }
 
-/** Each host's place among all: numbers in ascending order, names in the order of their characters. */
+/** The rank of each host: numbers in ascending order, names in the order of their characters. */
 function hostRanks(sessions: readonly Session[]): Map<string, number> {
   const hosts = [...new Set(sessions.map(({ host }) => host))];
   const areNumbers = hosts.every((host) => /^[-+]?\d+$/.test(host));

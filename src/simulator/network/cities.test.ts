@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { apportion, loadCities, placesFromCities, type City, type Placement } from "./cities.js";
 import { haversineKm, placeVector } from "./geography.js";
 
-/** The city in which a node stands. */
+/** The city of a node. */
 function cityOf({ cities, firstNodes }: Placement, node: number): City {
   let low = 0;
   let high = cities.length - 1;
@@ -45,14 +45,14 @@ describe("loadCities", () => {
 
 describe("apportion", () => {
   it("is Hamilton's method", () => {
-    // Quotas 6.63, 2.21, 1.16; the seat left goes to the remainder .63.
+    // Quotas 6.63, 2.21, 1.16; the last seat goes to the remainder .63.
     expect(apportion(10, [57, 19, 10])).toEqual([7, 2, 1]);
     expect(apportion(2, [1, 5, 4])).toEqual([0, 1, 1]);
     expect(apportion(1, [3, 3])).toEqual([1, 0]);
     expect(apportion(0, [3, 3])).toEqual([0, 0]);
   });
 
-  it("stays exact where seats times weight pass 2^53", () => {
+  it("stays exact when seats times weight exceed 2^53", () => {
     const shares = apportion(4_000_000_000, [22_000_000, 22_000_001, 1]);
     expect(shares.reduce((sum, share) => sum + share, 0)).toBe(4_000_000_000);
     expect(shares[2]).toBe(91);
@@ -72,7 +72,7 @@ describe.each([2, 3, 1000, 62_586, 1_000_000])("placesFromCities(%i)", (nodes) =
     });
   });
 
-  it("puts each node where its city stands", () => {
+  it("puts each node at the location of its city", () => {
     for (let node = 0; node < nodes; node += Math.ceil(nodes / 997)) {
       const city = cityOf(placement, node);
       expect([...places.subarray(4 * node, 4 * node + 4)]).toEqual([...placeVector(city), 0]);
@@ -81,7 +81,7 @@ describe.each([2, 3, 1000, 62_586, 1_000_000])("placesFromCities(%i)", (nodes) =
 });
 
 describe("cityOf", () => {
-  it("names the cities of the first and last node of each", () => {
+  it("finds the city of each city's first and last node", () => {
     const placement = placesFromCities(1000);
     const { cities, firstNodes } = placement;
     cities.forEach((city, index) => {
@@ -99,7 +99,7 @@ describe("cityOf", () => {
 });
 
 describe("memory", () => {
-  it("is stated before places of too many nodes are allocated", () => {
+  it("is checked before the places of too many nodes are allocated", () => {
     expect(() => placesFromCities(1e9)).toThrow(/^needs 7.45 GiB at 1e9 nodes; 4 GiB/);
   });
 });

@@ -1,7 +1,6 @@
 /**
- * The world's cities as a place for every node: nodes are dealt out by population, and their ids
- * follow a Hilbert curve over the map, so that neighbouring ids are near each other.
- * Source and licence of the data: data/README.md (GeoNames, CC BY 4.0).
+ * Places nodes in the world's cities, in proportion to population. Their ids follow a Hilbert curve over the map, so
+ * that neighbouring ids are near each other. Source and licence of the data: data/README.md (GeoNames, CC BY 4.0).
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +18,7 @@ export interface City extends Place {
   readonly population: number;
 }
 
-/** Where each of a network's nodes stands. */
+/** The location of each node of a network. */
 export interface Placement {
   /** i16[4 * nodes]: x, y, z by placeVector, and a zero. */
   readonly places: Int16Array;
@@ -33,7 +32,7 @@ export interface Placement {
 const PLACE_BYTES = 8;
 /** The map is cut into 2^15 x 2^15 cells, 1.2 km wide at the equator. */
 const MAP_ORDER = 15;
-/** geonameid,name,country,population,lat,lon; a name with a comma stands in quotes. */
+/** geonameid,name,country,population,lat,lon; a name with a comma is quoted. */
 const CITY_LINE = /^\d+,("(?:[^"]|"")*"|[^,"]*),([A-Z]{2}),(\d+),(-?[\d.]+),(-?[\d.]+)$/;
 
 /** The cities of data/cities.csv, in the order of the curve. */
@@ -84,8 +83,8 @@ export function inhabitedPlaces({ cities, firstNodes }: Placement): CityPlace[] 
 }
 
 /**
- * Deals out `seats` in proportion to `weights`, exactly: each gets its quota rounded down, and what
- * is left goes to the largest remainders (Hamilton's method), the heavier first among equals.
+ * Distributes `seats` in proportion to `weights`, exactly: each gets its quota rounded down, and what is left goes to
+ * the largest remainders (Hamilton's method), and to the larger weight in a tie.
  * @param weights whole numbers
  */
 export function apportion(seats: number, weights: readonly number[]): number[] {

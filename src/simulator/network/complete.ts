@@ -1,7 +1,7 @@
-/** The network without places: everyone may talk to everyone, a message takes one round. */
+/** The complete network: every node can send to every other node, and a message takes one round. */
 import type { Network } from "./network.js";
 
-/** As buildNetwork makes it of { topology: "complete", latency: "round", lossRatio }. */
+/** The same as buildNetwork with { topology: "complete", latency: "round", lossRatio }. */
 export function completeNetwork(nodes: number, lossRatio = 0): Network {
   return {
     topology: { kind: "complete", nodes },

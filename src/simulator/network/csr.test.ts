@@ -32,7 +32,7 @@ describe("buildCsr", () => {
     expect(rowsOf(buildCsr(edges, { symmetric: true }))).toEqual([[1, 3], [0, 2], [1], [0]]);
   });
 
-  it("keeps the latency of a listed direction, mirrors the other, lets the first repeat count", () => {
+  it("keeps the latency of a listed direction, mirrors it for the other, and uses the first of repeated edges", () => {
     const edges = edgesOf(3, [
       [1, 0],
       [0, 1],
@@ -111,7 +111,7 @@ describe("facts of a graph", () => {
     expect(firstDeadEnd(buildCsr(gap, { symmetric: false }))).toBe(1);
   });
 
-  it("states the bytes of the rows", () => {
+  it("computes the bytes of the rows", () => {
     const csr = buildCsr(edgesOf(3, [[0, 1]]), { symmetric: true });
     expect(csrBytes(3, 2)).toBe(csr.offsets.byteLength + csr.targets.byteLength);
   });

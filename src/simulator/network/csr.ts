@@ -28,10 +28,9 @@ const INSERTED_MAX = 48;
 const FITTED_SHARE = 15 / 16;
 
 /**
- * Rows of `edges`, without self-loops and repeats. Symmetrised, every edge also goes back; a
- * direction that is listed keeps its own latency, one that is not takes that of its mirror, and of
- * repeated edges the first counts. The source of an edge dialled its target; where both are listed, half of the lower
- * ids did.
+ * Rows of `edges`, without self-loops and repeats. With `symmetrise`, every edge also goes back. A listed direction
+ * keeps its own latency, and an added one takes that of its mirror. Of repeated edges the first counts. The source of
+ * an edge dialled its target. If both directions are listed, the lower id dialled in half of the pairs.
  * @param edges read only; ends below `nodes`
  */
 export function buildCsr(edges: Edges, options: { readonly symmetric: boolean }): Csr {
@@ -57,7 +56,7 @@ export function buildCsr(edges: Edges, options: { readonly symmetric: boolean })
   return { ...csr, latencyMs };
 }
 
-/** Appends each target to the row of its source. @param next the first free entry of each row; is moved on */
+/** Appends each target to the row of its source. @param next the first free entry of each row; it is advanced */
 function distribute(
   rows: Uint32Array,
   next: Uint32Array,
@@ -155,10 +154,10 @@ export function firstDeadEnd({ offsets }: Csr): number | undefined {
   return undefined;
 }
 
-/** The parts of a graph between which there is no path, directions ignored. */
+/** The connected components of a graph, with directions ignored. */
 export interface Components {
   readonly parts: number;
-  /** Number of nodes in the largest part. A rumor that starts there cannot reach more. */
+  /** Number of nodes in the largest component. A rumor that starts there cannot reach more. */
   readonly largestComponent: number;
 }
 
@@ -169,7 +168,7 @@ export function components({ offsets, targets }: Csr): Components {
 
 /**
  * The graph without nodes that no edge touches.
- * @returns kept: u8[nodes], 1 where a node stays; undefined where all do
+ * @returns kept: u8[nodes], 1 where a node stays; undefined when all stay
  */
 export function withoutIsolated(csr: Csr): { csr: Csr; kept: Uint8Array | undefined } {
   const { offsets, targets } = csr;

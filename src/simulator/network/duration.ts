@@ -11,7 +11,7 @@ const ROUNDS_RANGE = { min: 0, max: 1e9, unit: "rounds" } as const;
 const MS_MAX = 1e12;
 
 /**
- * @param clock a round clock knows no milliseconds
+ * @param clock a round clock has no milliseconds
  * @throws InputError naming `field`
  */
 export function parseDuration(
@@ -38,7 +38,7 @@ export function parseDuration(
   return { ms };
 }
 
-/** "5 rounds", "250 ms": how a record states it. */
+/** The text for a record: "5 rounds", "250 ms". */
 export function durationText(duration: Duration): string {
   if ("rounds" in duration) return `${duration.rounds} rounds`;
   const unit = Object.entries(UNITS["ms"]!).findLast(([, ms]) => duration.ms >= ms) ?? ["ms", 1];

@@ -4,7 +4,7 @@ import { energyMetrics } from "../metrics/energy.js";
 import { dutyCycle } from "./duty-cycle.js";
 import type { Outage } from "./network.js";
 
-/** Whether an outage holds at a time, in ms. */
+/** Whether an outage is active at a time, in ms. */
 function isOn({ from, until, every }: Outage, time: number): boolean {
   const [start, end, period] = [from, until!, every ?? { ms: Infinity }].map((span) =>
     "ms" in span ? span.ms : NaN,

@@ -4,12 +4,12 @@
  */
 import type { Duration, Outage } from "./network.js";
 
-/** A group takes up to two outages, of which a trial has 31. */
+/** A group takes up to two of a trial's 31 outages. */
 const GROUPS = 10;
 
 /**
- * @param awakeShare of its time for which a node is awake, below 1
- * @param every from one waking of a node to the next
+ * @param awakeShare the share of time for which a node is awake, below 1
+ * @param every the time from one wake-up of a node to the next
  */
 export function dutyCycle(nodes: number, awakeShare: number, every: Duration): Outage[] {
   const length = "ms" in every ? every.ms : every.rounds;

@@ -1,4 +1,4 @@
-/** Networks from files: edge lists, every way they can be broken, and the real overlays where they are. */
+/** Networks from files: edge lists, every way they can be broken, and real overlays if their files are present. */
 import {
   appendFileSync,
   existsSync,
@@ -36,7 +36,7 @@ function read(content: string, options: EdgeListOptions = {}): Promise<EdgeList>
   return readEdgeList(fileOf("graph.txt", content), options);
 }
 
-/** The message of the InputError that reading `file` ends in, with the folder left out. */
+/** The message of the InputError that reading `file` throws, with the folder left out. */
 async function failure(file: string, options: EdgeListOptions = {}): Promise<string> {
   const error: unknown = await readEdgeList(file, options).catch((reason: unknown) => reason);
   expect(error).toBeInstanceOf(InputError);
@@ -83,7 +83,7 @@ describe("readEdgeList", () => {
     expect((await read("\ufeff0 1\n")).nodes).toBe(2);
   });
 
-  it("knows numbers as programs write them, and reports a name among them", async () => {
+  it("reads numbers as programs write them, and reports a name among them", async () => {
     const list = await read("from,to\n1.0,2\n1e+05,1\n2.0,100000\n");
     expect([...list.ids]).toEqual([1, 2, 100_000]);
     const odd = await read("1 2\n2 3\n3 1O\n");
@@ -99,7 +99,7 @@ describe("readEdgeList", () => {
     expect((await read("NA ZA\nZA BW\nBW NA\n")).nodes).toBe(3);
   });
 
-  it("takes two words as a header only where no line at all repeats them", async () => {
+  it("takes two words as a header only when no other line repeats them", async () => {
     const friends = await read("user friend\nann bob\nbob eve\neve ann\n");
     expect([friends.nodes, friends.notes.length]).toEqual([3, 1]);
     expect((await read("user friend\nann bob\nbob eve\neve user\n")).nodes).toBe(5);
@@ -124,7 +124,7 @@ describe("readEdgeList", () => {
     expect((await read("1 2 7\n", { latency: true })).notes).toHaveLength(1);
   });
 
-  it("finds nodes by search as by table: sparse ids give the graph of dense ones", async () => {
+  it("gives the same graph for sparse ids (by search) and dense ids (by table)", async () => {
     const pairs = Array.from({ length: 300 }, (_, i) => [
       (i * 37) % 101,
       (i * 37 + 1 + (i % 7)) % 101,
@@ -187,7 +187,7 @@ describe("a broken line", () => {
   });
 });
 
-describe("a file that is no edge list", () => {
+describe("a file that is not an edge list", () => {
   const packed = gzipSync("0 1\n".repeat(50_000), { level: 0 });
   it.each<[string, string | Buffer, string]>([
     ["a.txt", "", "a.txt is empty, expected an edge list"],
@@ -245,7 +245,7 @@ describe("a file that is no edge list", () => {
 });
 
 describe("a directed gap", () => {
-  it("is refused with the node's id in the file and the mend", async () => {
+  it("is refused with the node's id in the file and a way to fix it", async () => {
     const file = fileOf("graph.txt", "10 20\n20 30\n");
     expect(await failure(file, { directed: true })).toBe(
       "graph.txt: node 30 has no outgoing edge, so it could never gossip; " +
@@ -261,8 +261,8 @@ if (!present) console.log("real overlays skipped: no ../shared/data beside the c
 
 describe.skipIf(!present)("real overlays", () => {
   it.each([
-    // File, nodes, edges, lines, largest component, highest degree: as their sources state them;
-    // for as-2000 less its 661 self-loops, which the stated 13,233 edges and degree 1,459 include.
+    // File, nodes, edges, lines, largest component, highest degree: as their sources state them; for as-2000 without
+    // its 661 self-loops, which the stated 13,233 edges and degree 1,459 include.
     ["gnutella-2002/p2p-Gnutella31.edges.gz", 62_586, 147_892, 147_892, 62_561, 95],
     ["as-2000/as20000102.txt.gz", 6474, 12_572, 13_895, 6474, 1458],
     ["goerli-testnet/goerliTopology.edgelist.gz", 1355, 19_146, 19_146, 1355, 712],

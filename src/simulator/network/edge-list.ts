@@ -1,7 +1,7 @@
 /**
- * A user's network from a file: who may talk to whom in a real overlay. Edge lists with any usual separator,
- * header and order of columns, adjacency lists and matrices, Matrix Market, GraphML, GEXF, GML and JSON; plain or
- * packed, in any usual encoding. docs/networks.md has the formats.
+ * Reads a user's network from a file, such as the links of a real overlay. It reads edge lists with any usual
+ * separator, header and order of columns, adjacency lists and matrices, Matrix Market, GraphML, GEXF, GML and JSON;
+ * plain or compressed, in any usual encoding. docs/networks.md has the formats.
  */
 import { basename } from "node:path";
 import { InputError } from "../../shared/errors.js";
@@ -20,13 +20,13 @@ import type { Csr } from "./network.js";
 
 export interface EdgeList extends Components {
   readonly csr: Csr;
-  /** Nodes with an edge. */
+  /** The number of nodes that have an edge. */
   readonly nodes: number;
   /** Distinct edges without self-loops; undirected ones count once. */
   readonly edges: number;
   /** Edges in the file, with self-loops and repeats. */
   readonly lines: number;
-  /** What the file calls each node: ids in ascending order, or names in the order of their characters. */
+  /** The name of each node in the file: ids in ascending order, or names in the order of their characters. */
   readonly ids: Uint32Array | readonly string[];
   /** Assumptions that were made and data that was ignored, one sentence each. */
   readonly notes: readonly string[];
@@ -42,7 +42,7 @@ export interface EdgeListOptions {
 /**
  * Reads a network; the same edges give the same nodes in any order and format.
  * @param file path as the user gave it; messages repeat it
- * @throws InputError "FILE:LINE: expected …, got …", or one line on what ails the file as a whole
+ * @throws InputError "FILE:LINE: expected …, got …", or one line about a problem of the whole file
  */
 export async function readEdgeList(file: string, options: EdgeListOptions = {}): Promise<EdgeList> {
   const label = pathLabel(file);
@@ -120,7 +120,7 @@ function parserOf(
 
 interface Compacted {
   readonly ids: Uint32Array | readonly string[];
-  /** Node of an end as the file has it. */
+  /** Maps an end of an edge in the file to its node. */
   readonly ranks: (end: number) => number;
 }
 

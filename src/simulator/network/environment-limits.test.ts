@@ -1,4 +1,4 @@
-/** Whole environments and whole refusals, on both sides of each limit. */
+/** Complete environments and complete error messages, on both sides of each limit. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -47,7 +47,7 @@ describe("an environment", () => {
     });
   });
 
-  it("finds a node by what the file of the network calls it", () => {
+  it("finds a node by its name in the network's file", () => {
     const crash = (first: string | number, names?: Uint32Array | readonly string[]) =>
       buildEnvironment({ outages: [{ from: 0, first }] }, { ...place, nodes: 3, names });
     const ids = Uint32Array.of(1, 2, 7);
@@ -60,7 +60,7 @@ describe("an environment", () => {
     expect(() => crash("9")).toThrow("a node of a network from a file");
   });
 
-  it("wants both halves of a duty cycle, and an event clock for it", () => {
+  it("needs both settings of a duty cycle, and an event clock", () => {
     expect(() => build({ awakeShare: 0.1 })).toThrow("need each other");
     expect(() => build({ wakeEvery: "10 s" })).toThrow("need each other");
     expect(() => build({ awakeMilliwatts: 50 }, "round")).toThrow("needs an event clock");
@@ -77,7 +77,7 @@ describe("an environment", () => {
     expect(description).toMatchObject({ awakeShare: 0.1, wakeEvery: "10 s", awakeMilliwatts: 50 });
   });
 
-  it("takes ids in a row as shares", () => {
+  it("accepts a share of consecutive ids", () => {
     const nodes = (first: number, share: number) =>
       build({ outages: [{ from: 0, first, share }] }).environment.outages[0]!.nodes;
     expect(nodes(0.25, 0.1)).toEqual({ kind: "range", first: 250, end: 350 });
@@ -98,7 +98,7 @@ describe("an environment", () => {
     );
   });
 
-  it("states itself for the record", () => {
+  it("describes itself for the record", () => {
     const { description } = build({
       duplicateRatio: 0.01,
       outages: [{ from: "3 s", until: "2 min", share: 0.2, of: "racks" }],
@@ -123,7 +123,7 @@ describe("an environment", () => {
     ],
     [
       { outages: [{ from: 5, until: 6, share: 0.1, batches: 2 }] },
-      "environment.outages[0].batches needs ids in a row (first, count or dc), until, and no every, got 2",
+      "environment.outages[0].batches needs consecutive ids (first, count or dc), until, and no every, got 2",
     ],
     [
       { outages: [{ from: 5, until: 6, first: 0, count: 4, batches: 5 }] },
@@ -177,18 +177,18 @@ describe("an environment", () => {
 });
 
 describe("session lengths", () => {
-  // Mean of what is left: E[X^2] / (2 E[X]^2) = G(1 + 2/k) / (2 G(1 + 1/k)^2).
+  // Mean remaining time: E[X^2] / (2 E[X]^2) = G(1 + 2/k) / (2 G(1 + 1/k)^2).
   it.each([
     [1, 1],
     [0.5, 24 / (2 * 2 ** 2)],
     [2, 1 / (2 * (Math.PI / 4))],
-  ])("of shape %d have mean 1, and what is left of them mean %d", (shape, restMean) => {
+  ])("of shape %d have mean 1, and their remaining times have mean %d", (shape, restMean) => {
     const { whole, rest } = weibullTables(shape);
     expect(meanOf(whole)).toBeCloseTo(1, 2);
     expect(meanOf(rest) / restMean).toBeCloseTo(1, 2);
   });
 
-  it("of shape 1 are exponential, whole and left", () => {
+  it("of shape 1 are exponential, and so are their remaining times", () => {
     const { whole, rest } = weibullTables(1);
     for (const entry of [1, 16, 32, 100, 300]) {
       const exact = -Math.log(2 ** -Math.floor(entry / 32) * (1 - (entry % 32) / 64));
@@ -230,7 +230,7 @@ describe("a churn trace", () => {
     expect(() => readChurnTrace(file)).toThrow("has 268435457 bytes, 268435456 is the limit");
   });
 
-  it("that is not there is refused", () => {
+  it("that is missing is refused", () => {
     expect(() => readChurnTrace(join(folder, "gone.csv"))).toThrow("cannot be read: no such file");
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Settings -> environment: duplicates, partitions, outages, churn and bandwidth, checked and named in
- * full. Times are rounds or, on an event clock, spans with a unit; see duration.ts.
+ * Builds the environment from settings: duplicates, partitions, outages, churn and bandwidth. It checks them and adds
+ * defaults. Times are rounds or, on an event clock, spans with a unit; see duration.ts.
  */
 import { basename } from "node:path";
 import { InputError } from "../../shared/errors.js";

@@ -1,4 +1,4 @@
-/** Settings of partitions and outages, checked and named in full. */
+/** Checks the settings of partitions and outages, and adds their defaults. */
 import { checkChoice, checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { normalName } from "../../shared/text/decode.js";
@@ -23,7 +23,7 @@ export interface Surroundings {
   readonly nodes: number;
   readonly zones: Zones | undefined;
   readonly clock: "round" | "event";
-  /** What a user's file calls each node. */
+  /** The name of each node in a user's file. */
   readonly names?: Uint32Array | readonly string[] | undefined;
   /** false: the network does not record which node dialled which. */
   readonly hasCallers?: boolean;
@@ -138,7 +138,7 @@ export function outageOf(spec: OutageSpec, field: string, place: Surroundings): 
   };
 }
 
-/** As long as the longest latency. */
+/** The same as the longest latency. */
 const DELAY_MS_MAX = 60_000;
 
 function delayOf({ delay }: OutageSpec, field: string): Duration {
@@ -157,7 +157,7 @@ function batchesOf(
 ): number {
   if (batches === undefined) return 1;
   if (nodes.kind !== "range" || until === null || every !== null) {
-    const range = "needs ids in a row (first, count or dc), until, and no every";
+    const range = "needs consecutive ids (first, count or dc), until, and no every";
     throw new InputError(`${field}.batches ${range}, got ${shown(batches)}`);
   }
   const range = { min: 2, max: nodes.end - nodes.first, integer: true };
@@ -198,7 +198,7 @@ function everyOf(
   );
 }
 
-/** The nodes that an outage names: a data centre, ids in a row, or a share of all units. */
+/** The nodes that an outage names: a data centre, consecutive ids, or a share of all units. */
 function failing(spec: OutageSpec, field: string, place: Surroundings): Outage["nodes"] {
   const { dc, first, share, role } = spec;
   if (role !== undefined) return withRole(spec, role, field, place);
@@ -245,7 +245,7 @@ function withRole(
   return { kind: "role", role, count: reader.number("count", { max: nodes }) };
 }
 
-/** Ids in a row, at least one, whose number grows with the nodes. */
+/** A range of consecutive ids, at least one, whose length is a share of the nodes. */
 function shareInARow(spec: OutageSpec, field: string, place: Surroundings): Outage["nodes"] {
   for (const name of ["count", "of"] as const) {
     if (spec[name] === undefined) continue;
@@ -312,7 +312,7 @@ export function cutText({ direction, isOfDatagrams }: Partition): string {
   return `unable to ${verb}${isOfDatagrams === true ? " datagrams" : ""}`;
 }
 
-/** The same for an outage. */
+/** What an outage does to its nodes, as words that follow their names. */
 export function effectText({ effect, delay }: Outage): string {
   return delay === undefined ? effect : `${effect} by ${durationText(delay)}`;
 }

@@ -1,4 +1,4 @@
-/** Distances and delays: known pairs, the table against the formula, and light as the floor. */
+/** Distances and delays: known pairs, the table against the formula, and the speed of light as the lower limit. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";

@@ -21,7 +21,7 @@ export const FIBRE_KM_PER_MS = 199.86;
 interface DistanceModel {
   /** RTT at distance 0. */
   readonly interceptMs: number;
-  /** Route length over great circle, k. */
+  /** The length of a route divided by the great-circle distance, k. */
   readonly routeFactor: number;
   /** Spread of ln(RTT / modelled RTT) over pairs: the log-normal sigma of the inflation. */
   readonly inflationSigma: number;
@@ -63,9 +63,8 @@ export function haversineKm(from: Place, to: Place): number {
 }
 
 /**
- * A place as x, y, z of length PLACE_SCALE in whole numbers: of the eight corners around the exact
- * point the longest that is not too long. So no dot product leaves -2^28 .. 2^28, and the table
- * needs no clamp.
+ * A place as an integer vector x, y, z of length PLACE_SCALE. Of the eight integer points around the exact one, it is
+ * the longest that does not exceed this length. So no dot product leaves -2^28 .. 2^28, and the table needs no clamp.
  */
 export function placeVector({ lat, lon }: Place): readonly [number, number, number] {
   const exact = [
@@ -94,10 +93,10 @@ export function dotIndex(dot: number): number {
 }
 
 /**
- * Latency of kind "distance" over `places`. The table holds the delay at the middle of the
- * distances that share an entry: off by at most k * 0.3 ms (60 km) below 100 km and near the
- * antipode, where entries are widest, and by less than k * 0.02 ms between 1,500 and 18,500 km.
- * The factors' median is 1; they are cut off below so that no delay undercuts the light floor.
+ * Latency of kind "distance" over `places`. The table holds the delay at the middle of the distances that share an
+ * entry: off by at most k * 0.3 ms (60 km) below 100 km and near the antipode, where entries are widest, and by less
+ * than k * 0.02 ms between 1,500 and 18,500 km. The factors' median is 1; they are cut off below so that no delay is
+ * shorter than that of light.
  * @param places i16[4 * nodes], kept, not copied
  */
 export function distanceLatency(
@@ -127,7 +126,7 @@ export function delayMsAt(preset: CitiesPreset, km: number): number {
   return oneWayMs(MODELS[preset], km);
 }
 
-/** @throws InputError naming `field` when `name` is no preset. */
+/** @throws InputError naming `field` when `name` is not a preset. */
 export function checkPreset(field: string, name: string): CitiesPreset {
   return checkChoice(field, name, CITIES_PRESETS);
 }

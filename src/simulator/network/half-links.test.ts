@@ -1,11 +1,11 @@
-/** Who dialled, and which ends belong together, on graphs small enough to read. */
+/** Tests on small graphs: which node dialled, and which ends of links belong together. */
 import { describe, expect, it } from "vitest";
 import { buildCsr } from "./csr.js";
 import { halfLinks } from "./half-links.js";
 import type { Csr } from "./network.js";
 import { kOut, reachableOverlay } from "./topology.js";
 
-/** For each node whom it dialled and who dialled it. */
+/** For each node, the peers that it dialled and the peers that dialled it. */
 function sides(
   { offsets, targets }: Csr,
   { places, mirrors, dialled }: ReturnType<typeof halfLinks>,
@@ -54,14 +54,14 @@ describe("halfLinks", () => {
     });
   });
 
-  it("lets each node dial as many as are set, of those that can be reached", () => {
+  it("lets each node dial the set number of reachable nodes", () => {
     const csr = reachableOverlay(500, 4, 50, 1);
     const { rows } = sides(csr, halfLinks(csr));
     expect(rows.every(({ dialled }) => dialled.length === 4)).toBe(true);
     expect(rows.filter(({ callers }) => callers.length > 0).length).toBe(50);
   });
 
-  it("links nodes twice to none, where hardly more can be reached than a node dials", () => {
+  it("links no pair twice, even when few nodes are reachable", () => {
     const csr = reachableOverlay(300, 12, 27, 1);
     const { rows } = sides(csr, halfLinks(csr));
     expect(Math.max(...rows.map(({ dialled }) => dialled.length))).toBe(12);

@@ -26,7 +26,7 @@ describe("hilbertIndex", () => {
     }
   });
 
-  it("stays exact where squares pass 32 bits", () => {
+  it("stays exact when squares exceed 32 bits", () => {
     const side = 2 ** 20;
     expect(hilbertIndex(20, side - 1, 0)).toBe(side * side - 1);
   });

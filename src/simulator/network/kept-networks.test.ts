@@ -180,7 +180,7 @@ it("nodes without an edge are removed, and nodes that only receive stay", () => 
   ]);
 });
 
-it("of equal remainders the heavier gets the seat", () => {
+it("with equal remainders, the larger weight gets the seat", () => {
   expect(apportion(2, [1, 3])).toEqual([0, 2]);
 });
 

@@ -28,7 +28,7 @@ export type Topology =
       readonly views?: LiveViews;
     };
 
-/** Data centres and racks: runs of node ids of equal length, the last one shorter where it must be. */
+/** Data centres and racks: ranges of node ids of equal length. The last one may be shorter. */
 export interface Zones {
   readonly dcs: number;
   /** Racks of each data centre. */
@@ -72,34 +72,34 @@ export interface Partition {
   readonly until: Duration | null;
   readonly first: number;
   readonly end: number;
-  /** In place of the ids, which are then none: the nodes that have a role when the partition begins. */
+  /** Replaces the range of ids, which is then empty: the nodes that have a role when the partition begins. */
   readonly holders?: Outage["nodes"] & { readonly kind: "role" };
-  /** Only the messages that leave these ids, or that go to them. Without it both are lost. */
+  /** Cuts only the messages that leave these ids, or only those that go to them. Default: both. */
   readonly direction?: "out" | "in";
   /** true: messages over connections pass. */
   readonly isOfDatagrams?: true;
 }
 
 /**
- * From `from` until `until`, and again at every multiple of `every` after that, some nodes are down (they
- * neither send nor receive), paused (they do neither, but find what came when they go on) or slow.
+ * From `from` until `until`, and again at every multiple of `every` after that, some nodes are down (they neither send
+ * nor receive), paused (they do neither, but receive the waiting messages when they continue) or slow.
  */
 export interface Outage {
   readonly from: Duration;
   readonly until: Duration | null;
   readonly every: Duration | null;
   readonly effect: "down" | "paused" | "slow";
-  /** What a slow node adds to each message from it or to it. */
+  /** The delay that a slow node adds to each message from it or to it. */
   readonly delay?: Duration;
-  /** A rolling restart: so many groups of the ids fail in turn. `from` and `until` are those of the first group. */
+  /** A rolling restart: this many groups of the ids fail in turn. `from` and `until` are those of the first group. */
   readonly batches?: number;
   /** The rolling restart of which this outage is one batch. */
   readonly partOf?: Outage;
-  /** The nodes know for this time before the outage that they will leave. */
+  /** How long before the outage the nodes know that they will leave. */
   readonly notice: Duration | null;
   /**
-   * Which nodes fail: a random share of all nodes, racks or data centres, each of them whole; or those of
-   * one range of ids; or those with a role when the outage begins: all, a random share or a random number.
+   * The nodes that fail. This is a random share of the nodes, of whole racks or of whole data centres. Or it is a range
+   * of ids. Or it is the nodes that have a role when the outage begins: all, a random share or a random number.
    */
   readonly nodes:
     | { readonly kind: "share"; readonly share: number; readonly of: "nodes" | "racks" | "dcs" }
@@ -117,9 +117,9 @@ export interface Outage {
 }
 
 /**
- * Nodes come and go. `sessions`: time up and time down alternate, sampled anew each time; at the start the
- * process has been going on for ever. `trace`: recorded sessions, host i for node i; nodes beyond the
- * hosts take them again at another time of the trace.
+ * Nodes come and go. `sessions`: time up and time down alternate, sampled anew each time; the process starts in its
+ * steady state. `trace`: recorded sessions, host i for node i; further nodes reuse the hosts at another time of the
+ * trace.
  */
 export type Churn =
   | {
@@ -158,11 +158,11 @@ export interface Connections {
 
 /** A node's access link, on an event clock; see assembly/runtime/rates.ts. */
 export interface Bandwidth extends Rates {
-  /** In place of the two rates: node i has entry i mod length. */
+  /** Replaces the two rates: node i has entry i mod length. */
   readonly nodeRates?: readonly Rates[];
   /** Both rates of the nodes that others dial. */
   readonly reachableKbps?: number;
-  /** Without it large messages over connections share a link in equal parts. */
+  /** Default: large messages over connections share a link in equal parts. */
   readonly sharing?: "queue";
   /** A message that would wait longer than this is lost. */
   readonly queueMs: number;
@@ -176,7 +176,7 @@ export interface Environment {
   readonly outages: readonly Outage[];
   readonly churn?: Churn;
   readonly bandwidth?: Bandwidth;
-  /** Without it connections are warm and have no limit. */
+  /** Default: connections are already open and have no limit. */
   readonly connections?: Connections;
   readonly energy?: Energy;
 }
@@ -207,7 +207,7 @@ export interface Selection {
   readonly directedRounds: number;
 }
 
-/** Degrees, and how many nodes stand there. */
+/** A city's location in degrees, and its number of nodes. */
 export interface CityPlace {
   readonly lat: number;
   readonly lon: number;
@@ -225,9 +225,9 @@ export interface Network {
   readonly environment?: Environment;
   /** Without a selection all peers are equally likely. */
   readonly selection?: Selection;
-  /** The settings that made this network, as they enter the record. */
+  /** The settings that made this network, as the record stores them. */
   readonly description: Readonly<Record<string, number | string | boolean>>;
-  /** What a user's file calls each node: its id or name. */
+  /** The id or name of each node in a user's file. */
   readonly names?: Uint32Array | readonly string[];
   /** Assumptions about a user's file, one sentence each. */
   readonly notes?: readonly string[];

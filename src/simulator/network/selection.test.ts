@@ -1,4 +1,4 @@
-/** Selections as a user states them: defaults, what enters the record, tables, refusals. */
+/** Peer selection from a user's settings: defaults, the description in the record, tables and errors. */
 import { describe, expect, it } from "vitest";
 import { buildNetwork, type NetworkSpec } from "./build.js";
 import { AliasRows } from "./alias-rows.js";
@@ -43,7 +43,7 @@ describe("alias rows", () => {
 });
 
 describe("selection", () => {
-  it("is none where peers are uniform, and then leaves no trace in the record", async () => {
+  it("is absent when peers are uniform, and then adds nothing to the record", async () => {
     for (const spec of [{}, { selection: "uniform" } as const]) {
       const network = await build(spec);
       expect(network.selection).toBeUndefined();
@@ -51,7 +51,7 @@ describe("selection", () => {
     }
   });
 
-  it("states what it used, defaults included", async () => {
+  it("records its settings, including defaults", async () => {
     const output = async (spec: Partial<NetworkSpec>): Promise<unknown> => {
       const { description } = await build(spec);
       const { topology, latency, lossRatio, edges, degree, ...others } = description;
@@ -162,7 +162,7 @@ describe("selection", () => {
     },
   );
 
-  it("refuses a torus of nodes that make no rows", async () => {
+  it("refuses a torus whose nodes do not fill whole rows", async () => {
     const spec = { selection: "spatial", space: "torus" } as const;
     await expect(build(spec, 101)).rejects.toThrow("nearly square rows");
   });

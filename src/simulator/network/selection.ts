@@ -90,7 +90,7 @@ function ruleOf(
 function graphFor(name: SelectionName, topology: Topology): Topology & { readonly kind: "graph" } {
   if (topology.kind === "graph" && topology.views !== undefined) {
     throw new InputError(
-      `network.selection ${name} needs neighbours that stay: set network.frozen to true`,
+      `network.selection ${name} needs fixed neighbours: set network.frozen to true`,
     );
   }
   if (topology.kind === "graph") return topology;

@@ -5,7 +5,7 @@
  */
 
 export const SESSION_ENTRIES = 1025;
-/** Points of the finer grid over which means and rests are integrated, a multiple of the table's. */
+/** Points of the finer grid over which means and remaining times are integrated, a multiple of the table's. */
 const GRID_PER_ENTRY = 64;
 
 export interface SessionTables {
@@ -23,14 +23,17 @@ export function weibullTables(shape: number): SessionTables {
   return sessionTables((survival) => (-Math.log(survival)) ** (1 / shape));
 }
 
-/** @param length of the session that a share `survival` (0 < survival <= 1) exceeds; its mean may be any */
+/**
+ * @param length returns the length that a share `survival` of the sessions exceeds, 0 < survival <= 1; it may have any
+ * mean
+ */
 function sessionTables(length: (survival: number) => number): SessionTables {
   const points = (SESSION_ENTRIES - 1) * GRID_PER_ENTRY + 1;
   const survivals = Float64Array.from({ length: points }, (_, point) =>
     survivalAt(point / GRID_PER_ENTRY),
   );
   const lengths = survivals.map(length);
-  // Area under the survival curve up to each point, by trapezes.
+  // Area under the survival curve up to each point, by the trapezoidal rule.
   const areas = new Float64Array(points);
   for (let point = 1; point < points; point++) {
     const step = lengths[point]! - lengths[point - 1]!;

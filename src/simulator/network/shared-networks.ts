@@ -4,7 +4,7 @@ import type { Network } from "./network.js";
 
 export type BuildNetwork = typeof buildNetwork;
 
-/** Returns a network again for the same settings. Loss is only a number, so it is set for each scenario. */
+/** Returns the same network for the same settings. Loss is only a number, so it is set for each scenario. */
 export function networkBuilder(): BuildNetwork {
   const built = new Map<string, Promise<Network>>();
   return async (spec: NetworkSpec, nodes: number, seed: number) => {

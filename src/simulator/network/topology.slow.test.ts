@@ -72,7 +72,7 @@ describe.each(builders)("%s", (_name, build) => {
 });
 
 describe("degrees", () => {
-  it("k-out: at least k each, mean 2k less the pairs that pick each other", () => {
+  it("k-out: at least k each, mean 2k minus the pairs that pick each other", () => {
     const nodes = 10_000;
     const csr = kOut(nodes, 4, SEED);
     expect(Math.min(...degreesOf(csr))).toBeGreaterThanOrEqual(4);
@@ -121,7 +121,7 @@ describe("degrees", () => {
     }
   });
 
-  it("scale-free: mean near 2m, least m, tail (degree + 1)^-2 of the exact solution", () => {
+  it("scale-free: mean near 2m, minimum m, tail (degree + 1)^-2 of the exact solution", () => {
     const nodes = 50_000;
     const m = 3;
     const csr = scaleFree(nodes, m, SEED);
@@ -146,7 +146,7 @@ describe("degrees", () => {
     expect(rowOf(grid(9, { torus: true }), 0)).toEqual([1, 2, 3, 6]);
   });
 
-  it("grid: a last row that is not full still hangs together, at any size", () => {
+  it("grid: a last row that is not full is still connected, at any size", () => {
     for (let nodes = 2; nodes < 60; nodes++) {
       for (const torus of [false, true]) {
         const csr = grid(nodes, { torus });

@@ -60,7 +60,7 @@ export function smallWorld(nodes: number, degree: number, rewire: number, seed: 
   const edges = ringEdges(nodes, degree);
   const { targets } = edges;
   const degrees = new Uint32Array(nodes).fill(2 * degree);
-  // Edge `side` of node v stands at v * degree + side: a pair is linked when either lists the other.
+  // Edge `side` of node v is at v * degree + side: a pair is linked when either lists the other.
   const linked = (one: number, other: number): boolean =>
     holds(targets, one * degree, (one + 1) * degree, other) ||
     holds(targets, other * degree, (other + 1) * degree, one);
@@ -162,8 +162,8 @@ export function scaleFreeEdges(nodes: number, degree: number): number {
 }
 
 /**
- * Nodes in rows of round(sqrt(nodes)), the last row as long as they last; neighbours are left,
- * right, above, below. As a torus each row and each column closes on itself.
+ * Nodes in rows of round(sqrt(nodes)), the last row may be shorter; neighbours are left, right, above, below. As a
+ * torus each row and each column closes on itself.
  */
 export function grid(nodes: number, options: { readonly torus: boolean }): Csr {
   const width = Math.round(Math.sqrt(nodes));
@@ -183,7 +183,7 @@ export function grid(nodes: number, options: { readonly torus: boolean }): Csr {
   return buildCsr(edges, { symmetric: true });
 }
 
-/** Edge `side` of node v, to v + side + 1, stands at v * degree + side. */
+/** Edge `side` of node v, to v + side + 1, is at v * degree + side. */
 function ringEdges(nodes: number, degree: number): Edges {
   const edges = emptyEdges(nodes, nodes * degree);
   const { sources, targets } = edges;

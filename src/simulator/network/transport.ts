@@ -1,4 +1,4 @@
-/** Settings of the rates of links and of connections, checked and named in full. */
+/** Checks the settings of link rates and connections, and adds their defaults. */
 import { InputError } from "../../shared/errors.js";
 import { ENVIRONMENT, NODE_RATES } from "../settings/environment.js";
 import { SettingsReader } from "../settings/read.js";
@@ -80,7 +80,7 @@ function ratesOf(spec: RatesSpec, field: string, usual: Rates): Rates {
   return { uplinkKbps: rate("uplinkKbps"), downlinkKbps: rate("downlinkKbps") };
 }
 
-/** undefined for warm connections without a limit. */
+/** Returns undefined for warm connections without a limit. */
 function connectionsOf(spec: TransportSpec): Connections | undefined {
   const reader = new SettingsReader(ENVIRONMENT, spec, "environment");
   const state = reader.choice("connections");

@@ -2,12 +2,12 @@
 import type { Zones } from "./network.js";
 
 export interface ZoneSizes {
-  /** Nodes of a data centre, of a rack; 0 without zones. */
+  /** The nodes of a data centre, and of a rack. Both are 0 without zones. */
   readonly dc: number;
   readonly rack: number;
 }
 
-/** Sizes of which the portable code reads zones: data centre = node / dc, rack = node % dc / rack. */
+/** The sizes from which the portable code computes zones: data centre = node / dc, rack = node % dc / rack. */
 export function zoneSizes(nodes: number, zones: Zones | undefined): ZoneSizes {
   if (zones === undefined) return { dc: 0, rack: 0 };
   const dc = Math.ceil(nodes / zones.dcs);

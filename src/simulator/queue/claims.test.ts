@@ -111,7 +111,7 @@ describe("a sender", () => {
     return { sender: new Sender(databaseOf(boss), "e", (line) => log.push(line)), log };
   }
 
-  it("adds trials in batches, and removes earlier ends without a result first", async () => {
+  it("adds trials in batches, and removes earlier jobs that ended without a result first", async () => {
     const { sender, log } = senderWith([
       { id: "1", state: "completed", output: { trial: {} } },
       { id: "2", state: "completed", output: { failure: "" } },

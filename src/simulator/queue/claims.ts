@@ -1,6 +1,6 @@
 /**
- * The trials that a runner has taken. It takes them from the queue, reports that it is still working on them, and ends
- * them.
+ * The trials that a runner has taken. It takes them from the queue, reports that it is still working on them, and
+ * completes them.
  */
 import type { Job } from "pg-boss";
 import type { QueueDatabase } from "./database.js";
@@ -8,7 +8,7 @@ import { queueName, SIZES_MIB, TRIAL_QUEUE, type TrialJob, type TrialOutcome } f
 
 export type Claim = Job<TrialJob>;
 
-/** A claim ends after heartbeatSeconds without a report. */
+/** A claim expires after heartbeatSeconds without a report. */
 const BEAT_MS = (TRIAL_QUEUE.heartbeatSeconds * 1000) / 6;
 
 export class Claims {
@@ -30,7 +30,7 @@ export class Claims {
 
   /** @returns undefined when no trial waits that fits into the memory that is free now */
   take(): Promise<Claim | undefined> {
-    // Lanes take in turn. Otherwise each slot would count on the same free memory.
+    // Slots take trials one at a time. Otherwise each slot would count on the same free memory.
     const taken = this.#taking.then(() => this.#takeFitting());
     this.#taking = taken.catch(() => undefined);
     return taken;
@@ -51,7 +51,7 @@ export class Claims {
     return undefined;
   }
 
-  /** The same trial always gives the same result, so the first runner that ends it decides. */
+  /** The same trial always gives the same result, so the first runner that completes it decides. */
   async end(claim: Claim, outcome: TrialOutcome): Promise<void> {
     await this.#database.use((boss) =>
       boss.complete(claim.name, claim.id, outcome, { includeQueued: true }),
@@ -78,7 +78,7 @@ export class Claims {
 
   async #beat(): Promise<void> {
     for (const [name, claims] of Map.groupBy(this.#held, (claim) => claim.name)) {
-      // While the database is away, other runners cannot take them either.
+      // While the database is unreachable, other runners cannot take them either.
       await this.#database.use((boss) => boss.touch(name, claims)).catch(() => undefined);
     }
   }

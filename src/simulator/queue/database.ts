@@ -1,6 +1,6 @@
 /**
- * The queue in PostgreSQL: pg-boss with its own schema. When the database goes away, the program waits for it. When it
- * comes back without the queue, the queue is created again.
+ * The queue in PostgreSQL: pg-boss with its own schema. When the database becomes unreachable, the program waits for
+ * it. When it comes back without the queue, the queue is created again.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClientConfig } from "pg";
@@ -20,7 +20,7 @@ const CONNECTIONS = 3;
 export interface QueueUser {
   /** Name of this program for others; see `connectedRunners`. */
   readonly name: string;
-  /** Its version; see engineName. */
+  /** The version of this program; see engineName. */
   readonly engine: string;
   /** Prints a line for the user. */
   readonly note: (line: string) => void;
@@ -60,7 +60,7 @@ export class QueueDatabase implements QueueAccess {
   #boss: PgBoss;
   /** true while the queue is missing: the database has answered without it, and it has not been created again. */
   #isMissing = false;
-  /** The creation of the queue while it runs. Several slots may find at once that it is missing. */
+  /** The creation of the queue, while it is in progress. Several slots may notice at once that it is missing. */
   #installing: Promise<boolean> | undefined;
 
   private constructor(config: ClientConfig, user: QueueUser, boss: PgBoss) {

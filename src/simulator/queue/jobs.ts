@@ -1,6 +1,6 @@
 /**
- * Content of the queue: a trial with everything that decides its result, and the result. The id of a job is a hash of
- * its content, so the same trial is never run twice.
+ * The jobs of the queue. A job is a trial with all its inputs, and later its result. The id of a job is a hash of its
+ * content, so the same trial is never run twice.
  */
 import { createHash } from "node:crypto";
 import { packageVersion } from "../../shared/artifacts.js";
@@ -11,7 +11,7 @@ import type { PlainSettings } from "../scenario/schema.js";
 export interface Parcels {
   /** A list of links. */
   readonly network?: string;
-  /** A trace of who is up. */
+  /** A trace of which nodes are up. */
   readonly churn?: string;
   /** The compiled folder of a user's protocol. */
   readonly protocol?: string;
@@ -22,7 +22,7 @@ export interface Parcels {
 }
 
 export interface TrialJob {
-  /** Names the combination of settings. */
+  /** The key of the combination of settings. */
   readonly key: string;
   /** "fanout 3, 5 % loss", or the scenario's name: for `hearsay queue`. */
   readonly title: string;
@@ -34,7 +34,7 @@ export interface TrialJob {
 /** The reason, for a trial that can never succeed. */
 export type TrialOutcome = { readonly trial: TrialRecord } | { readonly failure: string };
 
-/** The failure of a trial whose files are not in the queue. A sender that waits for it puts both back. */
+/** The failure of a trial whose files are not in the queue. A sender that waits for it adds the trial and its files again. */
 export const FILES_MISSING =
   "the queue no longer has the files of this run: give its command again";
 
@@ -57,7 +57,7 @@ export const PARCEL_QUEUE_OPTIONS = { retentionSeconds: 60 * DAY_S } as const;
 /** Data of a runner for other programs that are connected to the queue. */
 export interface RunnerName {
   readonly engine: string;
-  /** Largest trials that it takes. */
+  /** The memory of the largest trials that it takes. */
   readonly memoryMib: number;
 }
 
@@ -80,7 +80,7 @@ export function queueName(engine: string, sizeMib: number): string {
   return `${engine}/${sizeMib}`;
 }
 
-/** @returns undefined for more than any runner can have */
+/** @returns undefined for more memory than any runner can have */
 export function sizeOf(bytes: number): number | undefined {
   return SIZES_MIB.find((size) => bytes <= size * 2 ** 20);
 }

@@ -1,4 +1,4 @@
-/** What `queue` and `runner` do with a database. Commands get it from their host, and tests replace it. */
+/** The database operations of `queue` and `runner`. Commands get them from their host, and tests replace them. */
 import { QueueDatabase, readQueue } from "./database.js";
 import { engineName } from "./jobs.js";
 import { serveQueue } from "./runner.js";

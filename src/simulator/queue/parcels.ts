@@ -17,13 +17,13 @@ import { formatBytes } from "../../shared/units.js";
 import { sum } from "../../shared/statistics/sum.js";
 
 export interface Parcel {
-  /** 64 hex digits over the content. */
+  /** The hash of the content, 64 hex digits. */
   readonly id: string;
   /** By name: gzip in Base64. */
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** PostgreSQL keeps no larger value. */
+/** PostgreSQL stores no larger value. */
 const PARCEL_BYTES_MAX = 200 * 2 ** 20;
 
 /** @throws InputError when the packed files are too large for the queue */
@@ -49,7 +49,7 @@ function parcelFolder(id: string): string {
   return cacheFolder("queue", id);
 }
 
-/** @returns the folder with the files @throws InputError when the content is not what its id declares */
+/** @returns the folder with the files @throws InputError when the content does not match its id */
 export function unpack({ id, files }: Parcel): string {
   const folder = parcelFolder(id);
   if (existsSync(folder)) return folder;

@@ -32,10 +32,10 @@ const IDLE_MS = 250;
 
 export interface RunnerOptions {
   readonly engine: string;
-  /** Trials at the same time, each on a thread of its own. */
+  /** The number of trials that run at the same time, each on its own thread. */
   readonly slots: number;
   readonly memoryMib: number;
-  /** End when no trial waits. */
+  /** true: stop when no trial is waiting. */
   readonly untilEmpty: boolean;
   readonly signal: AbortSignal;
   readonly onEnd: (title: string, outcome: TrialOutcome) => void;
@@ -148,7 +148,7 @@ class JobExecutor {
     return { ...(await resolved.build()), workers: 1 };
   }
 
-  /** Loaded once for all jobs: a small trial is run for it. */
+  /** A program is loaded once for all jobs, because loading runs a small trial. */
   async #programOf({ program, mixed = [] }: Parcels): Promise<PlainSettings> {
     if (program === undefined) return {};
     const key = JSON.stringify([program, mixed]);

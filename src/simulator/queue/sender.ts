@@ -1,4 +1,4 @@
-/** Statements of the program that gives trials to runners: add trials, look for results, remove trials. */
+/** The sender's side of the queue: add trials, poll for results, remove trials. */
 import type { PgBoss } from "pg-boss";
 import type { MixedProgram } from "../../protocols/protocol.js";
 import { formatCount } from "../../shared/units.js";
@@ -115,7 +115,7 @@ export class Sender {
     }
   }
 
-  /** There has been no result for some time. */
+  /** Called when there has been no result for some time. */
   async look(jobs: readonly Queued[]): Promise<void> {
     // A database that was restored from an older copy may lack some trials.
     await this.put(jobs);

@@ -1,4 +1,4 @@
-/** Content of the queue, for a user who looks at trials, cancels them or retries them. */
+/** Lists, cancels and retries the trials in the queue. */
 import type { QueueAccess } from "./database.js";
 import { runnerOf, type RunnerName, type TrialJob } from "./jobs.js";
 import { SCHEMA } from "./schema.js";

@@ -22,7 +22,7 @@ import { Sender, type Finished, type Queued } from "./sender.js";
 /** Trials in the queue at once: enough for any number of runners. */
 const AHEAD_MAX = 10_000;
 const POLL_MS = 200;
-/** After this number of looks without a result, print the reason and check that the trials still exist. */
+/** After this number of polls without a result, print the reason and check that the trials still exist. */
 const SILENT_POLLS = 25;
 
 export interface Submission {

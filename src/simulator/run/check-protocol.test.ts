@@ -100,7 +100,7 @@ describe("the search for the simplest case", () => {
     expect(await triedFor(50, () => true)).toEqual([13, 4, 3]);
   });
 
-  it("ends after 60 tries", async () => {
+  it("stops after 60 tries", async () => {
     const tried = await triedFor(1000, (nodes) => nodes > 600);
     expect([tried.length, tried.at(-1)]).toEqual([60, 980]);
   });

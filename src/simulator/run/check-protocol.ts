@@ -1,7 +1,7 @@
 /**
  * Tests the laws of all protocols on one protocol, with random settings and faults: both backends and any number of
- * workers end in the same state, every message is accounted for, no node forgets, and the protocol's own laws hold.
- * The law of surroundings comes last.
+ * workers end in the same state, every message is accounted for, no node forgets, and the protocol's own laws hold. The
+ * checks of check-surroundings.ts come last.
  */
 import { withIndexChecks } from "../compile/readable.js";
 import type { TrialResult } from "../engine/trial-run.js";
@@ -25,10 +25,7 @@ const SHARED_NODES_MAX = 5000;
 /** Protocols with laws of their own are tried on small clusters, where each fault hits much of the state. */
 const SMALL_NODES = { min: 5, max: 13 } as const;
 const ROUNDS = 40;
-/**
- * A parameter without its default is at most this far above its least value. Large values take time and find no more
- * errors.
- */
+/** A changed parameter is at most this far above its minimum. Large values take time and find no more errors. */
 const PARAMETER_REACH = 8;
 
 type Settings = Partial<ScenarioSettings>;
@@ -124,11 +121,11 @@ async function checkCase(
       return fail((error as Error).message);
     }
   };
-  // TypeScript is first: it names an index outside a list, which may end WebAssembly in any way.
+  // TypeScript runs first, because it reports an index outside a list. WebAssembly could fail in any way.
   const other = await runTrial("ts", 1);
   const alone = await runTrial("wasm", 1);
   if (scenario.protocol.program !== undefined) {
-    if (other.digest !== alone.digest) fail("the same seed gives other messages");
+    if (other.digest !== alone.digest) fail("the same seed gives different messages");
     const [death] = alone.output?.crashes ?? [];
     if (death !== undefined) fail(`node ${death.node} dies after ${death.ms} ms: ${death.cause}`);
   } else {

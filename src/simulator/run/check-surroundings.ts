@@ -1,7 +1,7 @@
 /**
- * The law of surroundings. Each one changes the result of a protocol, or is refused, or the run has a note that it has
- * no effect. The share of lost datagrams is the loss that was set. Duplicates reach the steps.
- * No message is faster than its size and its links allow.
+ * The law of surroundings: each setting of the network or of faults changes the result of a protocol, or is refused, or
+ * the run has a note that it has no effect. The share of lost datagrams is the loss that was set. Duplicates reach the
+ * steps. No message is faster than its size and its links allow.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import { InputError } from "../../shared/errors.js";
@@ -34,9 +34,9 @@ const DUPLICATES = 0.5;
 const DUPLICATED_MIN = 40;
 /** A result may stay the same by chance, but not with so many seeds. */
 const SEEDS = 3;
-/** Standard errors by which the share of lost datagrams may miss the loss. */
+/** Standard errors by which the share of lost datagrams may differ from the loss that was set. */
 const ERRORS_MAX = 5;
-/** With the narrow link of the last law a usual message needs so long. */
+/** The time that a usual message needs on the narrow link of the last law. */
 const NARROW_MS = 200;
 
 const half = { from: 0, share: 0.5 };
@@ -81,7 +81,7 @@ export async function brokenSurrounding(
       stop: { maxRounds: ROUNDS },
     };
     const trials = new Trials(plain, run);
-    // A partition without nodes cuts nothing, but the engine then counts what leaves.
+    // A partition without nodes cuts nothing, but the engine then counts the messages that are sent.
     const calm = await trials.with({ environment: { partitions: [{ from: 0, share: 0 }] } });
     if (calm === undefined || messagesOf(calm.result) === 0) continue;
     const broken =
@@ -159,7 +159,7 @@ async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | unde
 
 async function wrongLoss(trials: Trials, calm: Trial): Promise<BrokenSurrounding | undefined> {
   const { datagrams, connected } = calm.result.departures!;
-  // Steps that count messages which they do not send leave no way to count the lost ones.
+  // If steps count messages that they do not send, the lost messages cannot be counted.
   if (datagrams + connected !== messagesOf(calm.result)) return undefined;
   const trial = await trials.with({
     environment: calm.settings.environment,
@@ -216,7 +216,7 @@ async function fastMessage(
   return undefined;
 }
 
-/** undefined when the settings are refused. */
+/** Returns undefined when the settings are refused. */
 async function unlessRefused<T>(work: () => Promise<T>): Promise<T | undefined> {
   try {
     return await work();

@@ -4,7 +4,7 @@ import { runUntried } from "./endless.js";
 
 const LIMIT_MS = 200;
 
-it("ends a round that computes without end, not one that waits for a busy machine", async () => {
+it("stops a round with an endless loop, but not one that waits for a busy machine", async () => {
   let open = true;
   const computes = runUntried(
     {

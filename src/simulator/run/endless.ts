@@ -6,7 +6,7 @@ import type { TrialExecutor } from "./trials.js";
 import type { BackendName } from "../scenario/scenario.js";
 
 /**
- * One round of a small trial needs more CPU time than this only in an endless loop. The clock is no measure on a busy
+ * One round of a small trial needs more CPU time than this only in an endless loop. Wall time is unreliable on a busy
  * machine.
  */
 const ENDLESS_MS = 5000;

@@ -1,10 +1,10 @@
-/** Surroundings that were set and had no effect on a trial, or only on a part of it. */
+/** Finds settings of the network and of faults that had no effect on a trial, or only on a part of it. */
 import { connectedKinds } from "../../protocols/protocol.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { TrialResult } from "../engine/trial-run.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 
-/** Rates apply to less than this share of the counted bytes: the run has a note. */
+/** The run gets a note when rates apply to less than this share of the counted bytes. */
 const CARRIED_MIN = 0.8;
 
 /** One sentence for each such setting. */

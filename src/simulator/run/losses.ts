@@ -41,7 +41,7 @@ export function packLosses(
   };
 }
 
-/** Per node the steps of its changes and a zero; two changes within one step are none. */
+/** For each node, the steps of its changes and a zero. Two changes within one step cancel out. */
 function packChanges(
   changes: Uint32Array,
   { stepOf }: PictureTime,

@@ -1,6 +1,6 @@
 /**
- * The time of a message in a user's program, as a bench of the gate: a node is given again, alone, what it was given in a
- * trial. Built into dist/measure/program.js, which the gate loads.
+ * Times a message in a user's program, as a bench of the gate. It replays the inputs that one node had in a trial. Built
+ * into dist/measure/program.js, which the gate loads.
  */
 import { join } from "node:path";
 import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
@@ -12,7 +12,7 @@ import { Replay, Tape } from "../programs/tape.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import { loadProgram } from "./own-program.js";
 
-/** Few, so that Go's nodes start within a second; the node hears of a crash, and loses messages. */
+/** Few nodes, so that Go's nodes start within a second. The node learns of a crash, and loses messages. */
 const NODES = 32;
 const SEED = 1;
 const WORLD = {
@@ -21,15 +21,18 @@ const WORLD = {
   trials: 1,
   network: { lossRatio: 0.05 },
   crash: ["17@20s"],
-  // Most of a long trial with few nodes is ticks.
+  // A long trial with few nodes spends most of its time on ticks.
   clock: { tickMs: 10 },
 };
-/** What a node takes only at first, such as the pages of its memory, has to vanish among messages: Go's are the slow ones. */
+/**
+ * The number of periods. Enough messages must hide the costs of a node's start, such as new memory pages. Go's messages
+ * are slow.
+ */
 const PERIODS = { go: 60, others: 600 } as const;
-/** Any but the first, which others may join. */
+/** The recorded node. It is not the first node, which others may join. */
 const HEARD = 1;
 
-/** Of one bench, as src/gate/child.ts takes it. */
+/** One bench, in the form that src/gate/child.ts takes. */
 export interface MessageBench {
   readonly id: string;
   readonly sizes: readonly [number];
@@ -39,9 +42,9 @@ export interface MessageBench {
 
 interface MessageVariant {
   readonly name: string;
-  /** All that the node was given. */
+  /** Replays all inputs of the node. */
   run(): void;
-  /** So far, as if a call of `run` was one message. */
+  /** The time so far, scaled as if a call of `run` were one message. */
   ownMs(): number;
 }
 
@@ -68,7 +71,7 @@ async function loadVariant(file: string): Promise<MessageVariant> {
   };
 }
 
-/** @throws Error where a node does not do the same again, or gets no message */
+/** @throws Error when a node behaves differently in the replay, or gets no message */
 export async function taped(
   file: string,
 ): Promise<{ readonly replay: Replay; readonly messages: number }> {
@@ -78,7 +81,7 @@ export async function taped(
   const given = { ...WORLD, stop, protocol: known.id };
   const layer = { settings: given, label: (field: string) => field };
   const scenario = await resolveScenario([layer]).build();
-  // Until the last period, whoever has the rumor.
+  // Runs until the last period, at any coverage.
   const lasting = { ...scenario.stop, coverage: Infinity };
   const settings = { ...scenario, stop: lasting, workers: 1, observe: false };
   const protocol = { ...settings.protocol, program };

@@ -1,4 +1,4 @@
-/** The data of a traced trial, from fields that are written by hand: picture, links, losses, places and events. */
+/** The data of a traced trial, from fields that the test writes: picture, links, losses, places and events. */
 import { inflateRawSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { completeGraph } from "../../../bench/inline-trial.js";
@@ -70,7 +70,7 @@ describe("a traced trial", () => {
     expect(observed({ since: [1, 0] }).picture?.steps).toBe(1);
   });
 
-  it("has lost messages and cuts, in steps that go on until its end", () => {
+  it("has lost messages and partitions, in steps that continue until its end", () => {
     const cut = (from: number, until: number) => ({ first: 0, end: 1, from, until });
     const partitions = [cut(1, 5), cut(2, 3), cut(3, 99), cut(50, 99)];
     const fields = { since: [1, 2, 0], lostAt: [255, 300, 7] };
@@ -101,7 +101,7 @@ describe("a traced trial", () => {
     return observed({ since: rows.map((_, node) => node % 3) }, { network });
   }
 
-  it("has each link once, and how many nodes know a node", () => {
+  it("has each link once, and the in-degree of the nodes", () => {
     expect(linksOf([[1, 2], [0], [], [2]])).toMatchObject({
       degreeHistogram: [1, 2, 1],
       graph: { links: [0, 1, 0, 2, 3, 2], informed: [0, 1, 2, 0] },

@@ -47,7 +47,7 @@ export function observe(scenario: Observable, executor: Traced, result: TrialRes
 /** A picture of more links would be a grey disc. */
 const SHOWN_NODES_MAX = 150;
 const SHOWN_LINKS_MAX = 3000;
-/** Longer lists are those of a few hubs. */
+/** The longest histogram of degrees. Only a few hubs have higher degrees. */
 const DEGREES_MAX = 1000;
 
 /** Distribution of the number of neighbours. In small networks also all links. */
@@ -79,7 +79,7 @@ function isEvent({ clock }: Observable): boolean {
   return clock.kind === "event";
 }
 
-/** undefined where messages were lost only by links. */
+/** Returns undefined when only links lost messages. */
 function keptLosses(executor: Traced): KeptLosses | undefined {
   const { fields } = executor.plan;
   if (fields["lostAt"] === undefined) return undefined;

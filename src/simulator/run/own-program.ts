@@ -18,7 +18,7 @@ import { TrialExecutor } from "./trials.js";
 /** The first trial: few nodes for ten seconds. */
 const NODES = 4;
 const PERIOD_TICKS = 1000;
-/** Hex digits that name a module by its content. */
+/** The hex digits of the hash that identifies a module. */
 const KEY_LENGTH = 32;
 
 /** true for the name of a file that holds a module. */
@@ -27,10 +27,10 @@ export function isProgramFile(name: string): boolean {
 }
 
 /**
- * Makes the program known as a protocol, by the name of its file.
+ * Registers the program as a protocol, under the name of its file.
  * @param mix other programs that some nodes run; see parseMix
- * @param field how messages name where these stand
- * @throws InputError for a module that is no node
+ * @param field the name of the `mix` setting in messages
+ * @throws InputError for a module that cannot be a node
  */
 export async function loadProgram(
   file: string,
@@ -61,14 +61,14 @@ export async function loadProgram(
   return protocol;
 }
 
-/** A program beside the first one, as the user named it. */
+/** An additional program of a mix, as the user named it. */
 interface Other {
   readonly text: string;
   readonly program: Program;
   readonly part: MixPart;
 }
 
-/** Its settings are those that any of the programs asks for. One instance serves nodes of one program only. */
+/** The mix has the settings of all its programs. One instance serves nodes of one program only. */
 function mixedWith({ state: _, ...own }: Program, others: readonly Other[]): Program {
   const settings = Object.assign({}, ...others.map(({ program }) => program.settings)) as object;
   return {
@@ -113,7 +113,7 @@ function compileProgram(file: string, bytes: Buffer<ArrayBuffer>): WebAssembly.M
   }
 }
 
-/** "target/foca_node.wasm" -> "foca-node"; another module, or mix, of that name gets part of its key. */
+/** "target/foca_node.wasm" -> "foca-node". If another module or mix has that name, a part of the key is appended. */
 function freeId({ file, key, mixed }: Program): string {
   const name = basename(file, extname(file))
     .toLowerCase()

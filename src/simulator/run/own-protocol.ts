@@ -1,4 +1,4 @@
-/** Loads the protocol of a user's folder; one that was just compiled runs a small trial on both backends first. */
+/** Loads the protocol in a user's folder. A newly compiled protocol first runs a small trial on both backends. */
 import { compileFolder } from "../compile/folder.js";
 import { withIndexChecks } from "../compile/readable.js";
 import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
@@ -17,7 +17,7 @@ const ROUNDS = 10;
 
 /**
  * Compiles the protocol if its files have changed, and registers it under the name of its folder.
- * @throws InputError for what the files have wrong
+ * @throws InputError for errors in the files
  */
 export async function loadProtocol(folder: string): Promise<Protocol> {
   const protocol = await compileFolder(folder, (compiled) => tryOut(compiled, folder));
@@ -33,7 +33,7 @@ export async function loadProtocol(folder: string): Promise<Protocol> {
 
 async function tryOut(protocol: Protocol, folder: string): Promise<void> {
   const digests: string[] = [];
-  // TypeScript is first: it names an index outside a list, which may end WebAssembly in any way.
+  // TypeScript runs first, because it reports an index outside a list. WebAssembly could fail in any way.
   for (const backend of ["ts", "wasm"] as const) {
     const scenario = smallScenario(backend === "ts" ? withIndexChecks(protocol) : protocol);
     const pool = new WorkerPool(1);

@@ -1,4 +1,4 @@
-/** A race gets the same trials however many threads run them, and in whatever order they end. */
+/** A race gets the same trials with any number of threads, and in any order of completion. */
 import { expect, it } from "vitest";
 import { Random, span } from "../../../test/random.js";
 import type { Goal } from "../metrics/goals.js";

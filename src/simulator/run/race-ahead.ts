@@ -1,5 +1,5 @@
 /**
- * Runs a race on many threads with the outcome that it has on one. The race asks for one trial at a time, and gets the
+ * Runs a race on many threads with the same outcome as on one thread. The race asks for one trial at a time, and gets the
  * results in this order. Free threads run trials that it will probably ask for. Those that it never asks for are dropped.
  */
 import type { Race } from "./race.js";
@@ -9,16 +9,19 @@ export interface RaceStep {
   readonly trial: number;
 }
 
-/** Trials of a setting that may run before the race asks for them; more when the setting has had more. */
+/**
+ * The number of a setting's trials that may run before the race asks for them. It grows with the trials that the
+ * setting has had.
+ */
 const GUESSES = 8;
 
 export class RaceAhead<Result> {
   readonly #race: Race;
   readonly #trialsMax: number;
   readonly #use: (step: RaceStep, result: Result) => void;
-  /** By setting, then by trial. A trial that runs has an entry without a result. */
+  /** Indexed by setting, then by trial. A running trial has an entry without a result. */
   readonly #results: (Result | undefined)[][];
-  /** Trials of each setting that the race has got. */
+  /** The number of trials of each setting that the race has received. */
   readonly #used: number[];
   #awaited: RaceStep | undefined;
 
@@ -40,7 +43,7 @@ export class RaceAhead<Result> {
     return this.#awaited === undefined;
   }
 
-  /** A trial for a free thread; undefined when none is of use. */
+  /** The next trial for a free thread, or undefined when no trial is useful. */
   next(): RaceStep | undefined {
     const setting = this.#awaited && this.#choose(this.#awaited);
     if (setting === undefined) return undefined;

@@ -66,7 +66,7 @@ describe("a race", () => {
     // The costs of the choice differ by 10 % of their mean. Setting 1 is a rival below 100 / 0.8.
     const choice = [90, 100, 110];
     expect([124.9, 125.1].map((cost) => rivalsAt([cost], choice))).toEqual([1, 0]);
-    // A setting that costs as much is no rival. A setting without a trial is always a rival.
+    // A setting with the same cost is not a rival. A setting without a trial is always a rival.
     expect([-0.001, 0.001, 0].map((cost) => rivalsAt([cost], [0, 0]))).toEqual([1, 0, 0]);
     expect(rivalsAt([], choice)).toBe(1);
   });
@@ -121,7 +121,7 @@ function twoLanes(log: string[]): RunTrials {
   };
 }
 
-it("a sweep keeps a lane at its scenario, and lets lanes help at the end", async () => {
+it("a sweep keeps a slot on its scenario, and lets free slots help at the end", async () => {
   const [log, runs] = [[] as string[], [] as SweptRun[]];
   const tasks = [
     taskOf("a", 10, 1),

@@ -1,6 +1,6 @@
 /**
- * The race against the full grid: every setting is run with all its trials once, the race is fed from these, and
- * must find the setting that the grid names, with a fraction of the trials.
+ * Compares the race with the full grid. All trials of every setting run once, and the race reads their results. It must
+ * find the grid's choice with a fraction of the trials.
  */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor } from "../../../bench/inline-trial.js";
@@ -54,7 +54,7 @@ const QUESTIONS: Readonly<Record<string, Question>> = {
   },
 };
 
-/** Every setting with all its trials, in this thread: so small a trial takes less time than its way to a worker. */
+/** Runs all trials of every setting in this thread. Such a small trial takes less time than sending it to a worker. */
 async function gridOf({ settings, least }: Question) {
   const below = { backend: "wasm" as const, trials: TRIALS, observe: false };
   const layer = { settings: { ...below, ...settings }, label: (field: string) => field };
@@ -108,7 +108,7 @@ describe("the race finds the choice of the full grid", () => {
     expect(race.trials).toBeLessThan((trials.length * TRIALS) / 4);
   });
 
-  it("does not take a setting that fails in 1 of 12 trials", () => {
+  it("does not choose a setting that fails in 1 of 12 trials", () => {
     const goal = parseGoal("--goal", "coverage >= 1", {
       protocol: findProtocol("push")!,
       clock: { kind: "round" },
@@ -128,7 +128,7 @@ describe("the race finds the choice of the full grid", () => {
     expect(race.choice()).toMatchObject({ setting: 1, trials: 30 });
   });
 
-  it("knows no choice before a trial, and none of which a trial had no cost", () => {
+  it("has no choice before the first trial, and never chooses a setting with a trial that has no cost", () => {
     const race = new Race({ settings: 2, goals: [], direction: 1, trialsMin: 2, trialsMax: 4 });
     expect(race.choice()).toBeUndefined();
     race.keep(0, { cost: null, values: [], hours: 0 });

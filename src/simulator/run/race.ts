@@ -1,7 +1,7 @@
 /**
  * Chooses the next trial in the search for the cheapest setting that meets all goals. Every setting gets one trial,
- * which shows its cost. After that, only settings get more trials that cost less than the cheapest setting known to
- * meet the goals, and are not known to miss a goal. Expensive settings get no second trial.
+ * which shows its cost. After that, a setting gets more trials only if it may meet the goals, and costs less than the
+ * cheapest setting that is known to meet them. Expensive settings get no second trial.
  */
 import { judgeGoal, worstState, type Goal, type GoalResult } from "../metrics/goals.js";
 import { meanInterval } from "../../shared/statistics/interval.js";
@@ -25,7 +25,7 @@ export interface RaceOptions {
    * A setting is known to meet a goal only after this number of trials, because fewer trials may miss rare failures.
    */
   readonly trialsMin: number;
-  /** A setting that is undecided after this number of trials stays so. */
+  /** A setting that is undecided after this number of trials stays undecided. */
   readonly trialsMax: number;
 }
 
@@ -45,7 +45,7 @@ export interface Standing {
 const REACH = 2;
 /** Assumed relative error of a cost until a setting has two trials. */
 const SPREAD_AT_FIRST = 0.05;
-/** Level of each look. It is high because settings are judged many times. */
+/** The confidence level of each decision. It is high because settings are judged many times. */
 const LOOK_LEVEL = 0.99;
 
 export class Race {
@@ -126,7 +126,7 @@ export class Race {
     if (rival !== undefined) return rival.setting;
     if (choice === undefined) return undefined;
     if (this.#begun[choice.setting]! < trialsMin) return choice.setting;
-    // Others that meet the goals and cost as much, as far as is known.
+    // Other settings that meet the goals and, as far as is known, cost the same.
     return this.standings()
       .filter(
         (each) => each.state === "met" && each !== choice && this.#least(each) < this.#rank(choice),
@@ -138,7 +138,7 @@ export class Race {
     return cost === null ? Infinity : cost * this.#options.direction;
   }
 
-  /** Lowest cost that agrees with the trials of a setting. */
+  /** Lowest cost that is consistent with the trials of a setting. */
   #least(standing: Standing): number {
     const { setting, cost } = standing;
     if (cost === null) return this.#trials[setting]!.length === 0 ? -Infinity : Infinity;
@@ -146,7 +146,7 @@ export class Race {
     return this.#rank(standing) - REACH * error;
   }
 
-  /** Standard deviation of the cost over its mean, pooled over all settings with two trials or more. */
+  /** Standard deviation of the cost divided by its mean, pooled over all settings with two trials or more. */
   #spread(): number {
     let [squares, freedom] = [0, 0];
     for (const trials of this.#trials) {

@@ -2,7 +2,7 @@
 import type { Picture } from "../../records/run/record.js";
 import type { Scenario } from "../scenario/scenario.js";
 
-/** Steps a picture can show beside "never" and "origin". */
+/** The number of steps that a picture can show, besides "never" and "origin". */
 const PICTURE_STEPS_MAX = 253;
 
 export interface Raster {
@@ -20,9 +20,9 @@ export interface PictureTime {
 }
 
 /**
- * Near-square; on an event clock time is cut into equal steps.
+ * Makes a nearly square picture. On an event clock, time is divided into equal steps.
  * @param since u32[nodes]: rounds or ticks at which the node was informed plus one; 0 = never
- * @param end last stamp to be shown where the picture goes on after the last node was informed
+ * @param end the last stamp to show, if the picture continues after the last node was informed
  */
 export function rasterize(
   { nodes, clock, network }: Pick<Scenario, "nodes" | "clock" | "network">,

@@ -9,14 +9,14 @@ import type { Scenario } from "../scenario/scenario.js";
  * (records/json-text.ts).
  */
 export const NUMBERS_MAX = 40_000_000;
-/** Time, coverage and messages; who is up, and what crosses data centres. */
+/** Time, coverage, messages, live nodes, and traffic between data centres. */
 const SERIES = 5;
 
 /** Series of more steps than this are thinned to about so many points, which no chart exceeds. */
 const STEPS_MAX = 10_000;
 const POINTS = 2000;
 
-/** Steps from one point of a record's series to the next. All trials of a scenario have the same. */
+/** The number of steps between two points of a record's series. It is the same for all trials of a scenario. */
 export function stepsPerPoint({
   protocol,
   clock,

@@ -1,4 +1,4 @@
-/** One protocol with settings, from the library. */
+/** The library's functions that run one protocol with settings. */
 import type { RunRecord } from "../../records/run/record.js";
 import { resolveParameters } from "../scenario/parameters.js";
 import { resolveScenario } from "../scenario/resolve.js";
@@ -11,13 +11,13 @@ import type { Scenario } from "../scenario/scenario.js";
 /** A scenario from settings, in the form of a scenario file. Other settings have the defaults of `hearsay run`. */
 export type ShortScenario = Partial<ScenarioSettings> & { readonly protocol: string };
 
-/** @param scenario settings, of which `protocol` is enough, or a whole scenario */
+/** @param scenario settings, of which `protocol` is enough, or a complete scenario */
 export function runScenario(
   scenario: Scenario | ShortScenario,
   hooks: RunHooks = {},
 ): Promise<RunRecord> {
   if (!isShort(scenario)) {
-    // A whole scenario may leave parameters out, too.
+    // A complete scenario may omit parameters too.
     const defaults = resolveParameters(scenario.protocol, {}, (field) => field);
     return runResolved({ ...scenario, parameters: { ...defaults, ...scenario.parameters } }, hooks);
   }
@@ -32,7 +32,7 @@ function isShort(scenario: Scenario | ShortScenario): scenario is ShortScenario 
 /**
  * Runs a protocol as `hearsay run` does, without files.
  * @param name a protocol of the package, or the folder of one
- * @param settings as a scenario file has them
+ * @param settings in the form of a scenario file
  */
 export async function runProtocol(
   name: string,

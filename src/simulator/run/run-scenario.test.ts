@@ -1,4 +1,4 @@
-/** Small whole runs on threads: the order of their trials, their records, and how they end early. */
+/** Small complete runs on threads: the order of their trials, their records, and how they stop early. */
 import { availableParallelism } from "node:os";
 import { describe, expect, it } from "vitest";
 import type { Program } from "../../protocols/protocol.js";
@@ -36,7 +36,7 @@ const seedsOf = ({ arms: variants }: RunRecord): string =>
     .join(" ");
 
 describe("a run", () => {
-  it("lets the backends take turns, compares them, and traces the first seed again", async () => {
+  it("alternates the backends, compares them, and traces the first seed again", async () => {
     const goals = ["max(rounds) < 2 rounds"];
     const { record, ends, order } = await runOf({ trials: 3, goals }, { command: "run" });
     expect(order).toBe("wasm 0/4, ts 0/4, ts 1/4, wasm 1/4, wasm 2/4, ts 2/4, wasm 3/4");
@@ -64,7 +64,7 @@ describe("a run", () => {
     expect(ratio >= Math.min(...ratios) && ratio <= Math.max(...ratios)).toBe(true);
   });
 
-  it("keeps the order of the seeds where one backend runs trials side by side", async () => {
+  it("keeps the order of the seeds when one backend runs trials in parallel", async () => {
     const network = { latency: "constant", latencyMs: 30 } as const;
     const given = { protocol: "swim-basic", backend: "ts", trials: 3, network } as const;
     const { record, ends } = await runOf({
@@ -108,7 +108,7 @@ describe("a run", () => {
   });
 });
 
-it("runs the settings of a library call as it runs their whole scenario", async () => {
+it("gives the same result for the settings of a library call and for their complete scenario", async () => {
   const settings = {
     protocol: "pull",
     nodes: 20,
@@ -145,7 +145,7 @@ it("stores a scenario with the parts that it has", async () => {
   });
 });
 
-it("runs trials side by side only where they are small and not compared", async () => {
+it("runs trials in parallel only when they are small and not compared", async () => {
   const cores = availableParallelism();
   const scenario = await scenarioOf({ backend: "wasm", trials: 5000 });
   const slots = (more: Partial<Scenario>): number => slotsOf({ ...scenario, ...more });

@@ -1,7 +1,7 @@
 /**
- * Runs a scenario: trials on each backend, paired by seed and in alternating order, then one traced
- * trial; returns the record. Trials of both backends on one seed must end in equal digests, and so
- * must the traced trial, although it runs every message where the timed ones may run bits.
+ * Runs a scenario: trials on each backend, paired by seed and in alternating order, then one traced trial; returns the
+ * record. Trials of both backends on one seed must end in equal digests, and so must the traced trial, although it
+ * simulates every message while the timed trials may use bit operations.
  */
 import { randomUUID } from "node:crypto";
 import { availableParallelism } from "node:os";
@@ -73,8 +73,8 @@ export async function runScenario(scenario: Scenario, hooks: RunHooks = {}): Pro
 }
 
 /**
- * Trials that may run side by side, each on its own thread and memory. Only where nothing is compared:
- * beside a neighbour a trial is slower, so runs of both backends keep the machine to themselves.
+ * The number of trials that may run in parallel, each with its own thread and memory. Parallel trials slow each other
+ * down, so a run that compares both backends runs one trial at a time.
  */
 export function slotsOf({
   backends,
@@ -86,13 +86,13 @@ export function slotsOf({
   if (backends.length > 1 || workers > 1 || nodes > SLOT_NODES_MAX) return 1;
   const slots = Math.min(trials, availableParallelism());
   if (program === undefined) return slots;
-  // As many as can hold their nodes in memory.
+  // As many trials as have memory for their nodes.
   const most = program.state === undefined ? INSTANCES_MAX / nodes : Infinity;
   const fitting = freeBytes() / memoryOfNodes(program, nodes);
   return Math.max(1, Math.floor(Math.min(slots, most, fitting)));
 }
 
-/** An abort or a dead worker ends the run early; what was finished is kept. */
+/** An abort or a dead worker stops the run early. The finished trials are kept. */
 function isEarlyEnd(error: unknown): boolean {
   return error instanceof Error && ["TrialAborted", "TrialFailure"].includes(error.name);
 }
@@ -106,7 +106,7 @@ export function measureTexts(scenario: Scenario): Pick<RunRecord, "measures"> {
 /** The scenario as the record contains it. */
 export function scenarioRecord(scenario: Scenario): ScenarioRecord {
   const { built, program } = scenario.protocol;
-  // Hash of the ran files.
+  // The hash of the files that ran.
   const steps = built === undefined ? program?.key : basename(built);
   const events = eventsOf(scenario);
   return {
@@ -169,7 +169,7 @@ export class Session {
     try {
       await runInSlots(executors.length, { next: () => (next < trials ? next++ : undefined), run });
     } finally {
-      // A trial that did not end leaves a gap.
+      // A trial that did not finish leaves a gap.
       for (const backend of backends)
         this.#trials[backend] = results[backend].filter((result) => result !== undefined);
     }
@@ -180,7 +180,7 @@ export class Session {
     this.#trials[backend].push(this.#kept(result));
   }
 
-  /** @throws TrialFailure when the record is full: its trials can still be written and read again */
+  /** @throws TrialFailure when the record is full. Its trials so far can still be written and read again */
   #kept(result: FinishedTrial): TrialRecord {
     const trial = trialRecord(this.#scenario, result);
     if (result.output !== undefined) this.#hooks.onSaid?.(result.seed, result.output);
@@ -205,7 +205,7 @@ export class Session {
   #traceHere(executor: TrialExecutor, result: FinishedTrial): void {
     const { observe: wanted, seed } = this.#scenario;
     if (!wanted || !this.tracesTimedTrial(executor) || result.seed !== seed) return;
-    // Hops, load and picture are of a rumor: a model of values has none.
+    // Hops, load and picture describe a rumor, so a model of values has none.
     if (!executor.plan.protocolFields.includes("since")) return;
     this.#observed ??= observe(this.#scenario, executor, result);
   }
@@ -260,8 +260,8 @@ export class Session {
   }
 
   /**
-   * false where trials of one seed gave different final states. true where both backends ran a seed. null where there
-   * is nothing to compare; a traced trial is no second backend.
+   * false when trials of one seed gave different final states. true when both backends ran a seed. null when there is
+   * nothing to compare; a traced trial does not count as a second backend.
    */
   #agreement(): boolean | null {
     const { wasm, ts } = this.#trials;

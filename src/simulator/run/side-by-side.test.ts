@@ -1,10 +1,10 @@
-/** The failures of trials that are run side by side. */
+/** The failures of trials that run in parallel. */
 import { expect, it } from "vitest";
 import { findProtocol } from "../../protocols/registry.js";
 import { smallScenario } from "./own-protocol.js";
 import { runSideBySide } from "./side-by-side.js";
 
-it("ends all slots when a trial fails, and reports that failure", async () => {
+it("stops all slots when a trial fails, and reports that failure", async () => {
   const good = smallScenario(findProtocol("push")!, 10);
   const unknown = { ...good, protocol: { ...good.protocol, id: "unknown" } };
   let asked = 0;

@@ -1,6 +1,6 @@
 /**
- * Trials of many scenarios side by side: each slot has its own thread and memory, and takes the next trial that is
- * wanted as soon as it is free. All slots share one pool and the compiled module.
+ * Runs trials of many scenarios in parallel. Each slot has its own thread and memory, and takes the next requested
+ * trial as soon as it is free. All slots share one pool and the compiled module.
  */
 import { availableParallelism } from "node:os";
 import { TrialFailure } from "../../shared/errors.js";
@@ -19,11 +19,11 @@ export interface WantedTrial {
 }
 
 export interface SideBySide<W extends WantedTrial> {
-  /** Nodes of the largest scenario, which limits how many trials fit into memory side by side. */
+  /** Nodes of the largest scenario, which limits how many trials fit into memory at the same time. */
   readonly nodesMax: number;
   /**
    * Returns the next trial of a free slot; undefined ends the slot.
-   * @param last what it ran before: another trial of the same scenario needs no new memory
+   * @param last the slot's previous trial. Another trial of the same scenario needs no new memory
    */
   readonly next: (last: W | undefined) => W | undefined;
   readonly keep: (wanted: W, trial: TrialRecord) => void;
@@ -41,7 +41,10 @@ export type RunTrials = <W extends WantedTrial>(
 /** Larger trials run one after another, so that only one of them needs its memory. */
 export const SLOT_NODES_MAX = 10_000_000;
 
-/** Trials that this machine runs side by side, each on so many threads. @param nodesMax of the largest trial */
+/**
+ * The number of trials that this machine runs in parallel, each on `workers` threads. @param nodesMax the nodes of the
+ * largest trial
+ */
 export function slotsFor(workers: number, nodesMax: number): number {
   if (nodesMax > SLOT_NODES_MAX) return 1;
   return Math.max(1, Math.floor(availableParallelism() / workers));
@@ -75,7 +78,7 @@ export async function runSideBySide<W extends WantedTrial>(
   }
 }
 
-/** On both backends where both are asked for; their digests must agree. */
+/** Runs the trial on both backends if both are requested. Their digests must be equal. */
 export async function runOneTrial(
   executor: TrialExecutor,
   scenario: Scenario,

@@ -1,14 +1,14 @@
-/** The one loop that spreads trials over cores. A slot runs one job at a time, and takes the next when it is free. */
+/** The one loop that distributes trials over cores. A slot runs one job at a time, and takes the next when it is free. */
 
 export interface SlotWork<Job> {
   /** Returns the next job of a free slot; undefined ends that slot. @param last the slot's previous job */
   readonly next: (last: Job | undefined) => Job | undefined;
-  /** @param slot from 0, for what a slot keeps between its jobs, such as memory */
+  /** @param slot the slot's index, for state that it keeps between jobs, such as memory */
   readonly run: (job: Job, slot: number) => Promise<void>;
 }
 
 /**
- * Returns when all slots have finished. After a failure no job starts, and those that run are finished.
+ * Returns when all slots have finished. After a failure no job starts, and running jobs complete.
  * @throws the failure of the job that started first, which is the one that a single slot would report
  */
 export async function runInSlots<Job>(slots: number, { next, run }: SlotWork<Job>): Promise<void> {

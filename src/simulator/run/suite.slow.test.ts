@@ -1,4 +1,4 @@
-/** Folders of protocols whose names or paths could be taken for something else. */
+/** Folders of protocols whose names or paths could be mistaken for something else. */
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

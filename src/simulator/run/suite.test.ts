@@ -43,7 +43,7 @@ it("gives a file's programs their mix, and an id that no other protocol has", as
 });
 
 it.each(["swim", "raft", "demo", "mimir"])(
-  "runs the program %s.wasm, not what the package calls so",
+  "runs the program %s.wasm, not the built-in of that name",
   async (name) => {
     const path = program(`${name}.wasm`, "node");
     const { scenarios } = await openSuite(path);

@@ -17,7 +17,7 @@ import { loadProtocol } from "./own-protocol.js";
 type Opened = Map<string, { readonly path: string; readonly protocol: Protocol }>;
 
 /**
- * A path runs what it names, also where a built-in scenario has the name of that file or folder.
+ * A path always means the file or folder, even if a built-in scenario has the same name.
  * @param name a built-in scenario, a protocol, the folder of a protocol, a program, or a scenario file
  * @param mix other programs that some nodes of a program run; see loadProgram
  */
@@ -85,7 +85,10 @@ function programsOf({ protocol = [] }: SettingsLayer["settings"]): string[] {
   return [protocol].flat().filter(isProgramFile);
 }
 
-/** `protocol: ./my-gossip` -> its id; one, or each of a list. @param typed what --mix adds to the file's own */
+/**
+ * Replaces `protocol: ./my-gossip`, or each entry of a list, with its id. @param typed the programs that --mix adds to
+ * those of the file
+ */
 async function withOwnProtocol(
   { settings, label }: SettingsLayer,
   typed: readonly string[],
@@ -125,7 +128,7 @@ function contentOf({ program, built }: Protocol): string | undefined {
   return program?.key ?? built;
 }
 
-/** `hearsay run bitcoin --out bitcoin` leaves a folder of results, which is no protocol. */
+/** `hearsay run bitcoin --out bitcoin` leaves a folder of results, which is not a protocol. */
 function isOwnFolder(name: string): boolean {
   if (!isProtocolFolder(name)) return false;
   return !isShipped(name) || existsSync(join(name, "protocol.ts"));

@@ -10,7 +10,7 @@ import { measureTexts, scenarioRecord } from "./run-scenario.js";
 import type { SweepTask } from "./sweep.js";
 
 export interface FinishedSweep {
-  /** Of the suite. */
+  /** The title of the suite. */
   readonly title: string;
   readonly command: string;
   readonly environment: Environment;
@@ -61,7 +61,7 @@ export function sweepRecord(finished: FinishedSweep): SweepRecord {
   };
 }
 
-/** Values for optional entries that the first scenario has and another has not. */
+/** Values for optional entries that the first scenario has and another lacks. */
 const UNSET: Partial<ScenarioRecord> = { endless: false, events: [] };
 
 function differing(first: ScenarioRecord, other: ScenarioRecord): Partial<ScenarioRecord> {

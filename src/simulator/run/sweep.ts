@@ -1,4 +1,4 @@
-/** Runs the combinations of a sweep side by side, and keeps a summary of each. */
+/** Runs the combinations of a sweep in parallel, and keeps a summary of each. */
 import { createHash } from "node:crypto";
 import type { TrialRecord } from "../../records/run/record.js";
 import { TRIALS_KEPT_MAX, type SweptRun } from "../../records/sweep/record.js";
@@ -9,7 +9,7 @@ import type { PlainSettings } from "../scenario/schema.js";
 import type { Scenario } from "../scenario/scenario.js";
 import { sum } from "../../shared/statistics/sum.js";
 
-/** A combination of values: a job of its own, whose key names its outcome. */
+/** The job for one combination of values. Its key identifies its result. */
 export interface SweepTask {
   readonly key: string;
   readonly values: SweptRun["values"];
@@ -55,7 +55,7 @@ export async function runSweepTasks(
   });
 }
 
-/** @param trialCount of all combinations */
+/** @param trialCount the number of trials of all combinations */
 export function sweptRun(
   { key, values, scenario }: SweepTask,
   trials: readonly TrialRecord[],

@@ -84,7 +84,7 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
   };
 }
 
-/** What the measures hide. A field is absent when there is nothing to report. */
+/** Incidents that the measures do not show. A field is absent when there is nothing to report. */
 function incidentFields(
   scenario: Scenario,
   result: FinishedTrial,
@@ -124,7 +124,7 @@ function keptSeries(
   };
 }
 
-/** Cost of the upkeep of an overlay until the end, for networks whose views change. */
+/** The total cost of maintaining an overlay, for networks whose views change. */
 function viewTotals(series: Readonly<Record<string, readonly number[]>>): Metrics {
   const names = ["viewMessagesPerNode", "viewBytesPerNode"].filter((name) => name in series);
   return Object.fromEntries(names.map((name) => [name, series[name]!.at(-1)!]));
@@ -145,7 +145,7 @@ function ownMetrics(
   );
 }
 
-/** Times that count from the birth of the first news. */
+/** Times that count from the creation of the first news. */
 function countedFrom(counts: TrialCounts, leadMs: number): TrialCounts {
   if (leadMs === 0) return counts;
   const since = (times: readonly number[]): number[] =>

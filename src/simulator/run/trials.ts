@@ -100,7 +100,7 @@ export class TrialExecutor {
     }
   }
 
-  /** A protocol field as it stands after the trial. */
+  /** A protocol field after the trial. */
   field(name: string): Uint32Array | Uint16Array {
     const { plan, memory } = this.#prepared;
     const placed = plan.fields[name];

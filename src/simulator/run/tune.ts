@@ -1,4 +1,4 @@
-/** The search for the cheapest combination that meets all goals: a race whose trials are run side by side. */
+/** The search for the cheapest combination that meets all goals: a race whose trials run in parallel. */
 import type { TrialRecord } from "../../records/run/record.js";
 import type { SweptRun } from "../../records/sweep/record.js";
 import type { Measure } from "../metrics/common.js";
@@ -27,7 +27,7 @@ const AHEAD = 32;
 
 export interface Tuned {
   readonly race: Race;
-  /** By key. */
+  /** The runs, by key. */
   readonly runs: ReadonlyMap<string, SweptRun>;
 }
 
@@ -67,7 +67,7 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
       signal: either,
     });
   } catch (error) {
-    // The race or its time is over, so the result follows from the trials that it has got.
+    // The race has finished or its time is over, so the result uses the trials so far.
     if (!either.aborted) throw error;
   }
   // The verdicts of the race: a few trials that agree do not yet prove that a goal is met.

@@ -2,10 +2,10 @@
 import type { BackendName } from "../scenario/scenario.js";
 import type { ProgramOutput } from "../programs/host.js";
 
-/** Progress of one trial, for a person to watch. */
+/** Progress of one trial, for display. */
 export interface TrialProgress {
   readonly backend: BackendName;
-  /** Index of the trial and their number, the traced one included. */
+  /** The index of the trial, and the number of trials including the traced one. */
   readonly trial: number;
   readonly trials: number;
   /** Completed rounds and the share informed so far. */

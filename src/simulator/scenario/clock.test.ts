@@ -1,10 +1,10 @@
-/** A record stores which times ran, also where a file's period scaled them. */
+/** A record stores the times that were used, also when a file's period scaled them. */
 import { expect, it } from "vitest";
 import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import { ranParameters } from "./clock.js";
 import { resolveScenario } from "./resolve.js";
 
-it("stores the times that ran, with which a trial runs the same", async () => {
+it("stores the times that were used, and they give the same trial", async () => {
   const settings = {
     protocol: "swim-lifeguard",
     nodes: 40,

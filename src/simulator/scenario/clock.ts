@@ -16,7 +16,7 @@ interface Given {
   readonly parameters: Parameters;
 }
 
-/** Event clock where messages take time, the protocol's first clock otherwise. */
+/** Chooses the event clock if messages take time, otherwise the protocol's first clock. */
 export function resolveClock(
   protocol: Protocol,
   given: Given,
@@ -58,7 +58,7 @@ function refuseFlag(periodMs: number | undefined, label: Label, why: string): vo
   if (periodMs !== undefined && field.startsWith("--")) throw new InputError(`${field} ${why}`);
 }
 
-/** Where a parameter sets how long a period is, another period scales all times of the model. */
+/** Notes for a model whose period is set by a parameter. Another period scales all times of such a model. */
 function scalingNotes(
   protocol: Protocol,
   { settings: { clock = {} }, parameters }: Given,
@@ -96,7 +96,7 @@ function periodParameter(protocol: Protocol, parameters: Parameters): string | u
 }
 
 /**
- * Parameters with the times that were really run. When the period of a file differs from the parameter that sets it,
+ * Parameters with the times that were really used. When the period of a file differs from the parameter that sets it,
  * all times of the model are scaled. These parameters with that period give the same trial.
  */
 export function ranParameters({

@@ -22,7 +22,7 @@ const layerOf = (settings: Settings, prefix = ""): SettingsLayer => {
 };
 const built = (settings: Settings): Promise<Scenario> =>
   resolveScenario([layerOf(settings)]).build();
-/** The notes of a scenario, or the message with which it is refused. */
+/** Returns the notes of a scenario, or its error message. */
 const messageOf = (settings: Settings, prefix = ""): string =>
   orRefusal(() => resolveScenario([layerOf(settings, prefix)]).notes.join("\n"));
 
@@ -113,7 +113,7 @@ it.each<[string, Settings, string]>([
     'network.selection has no effect on gossipsub, got "degree"',
   ],
   ["a list", { nodes: [5, 6] }, "nodes must have one value here, got a list"],
-])("has its notes or its refusal for %s", (_, settings, expected) => {
+])("gives the expected notes or error for %s", (_, settings, expected) => {
   expect(messageOf(settings)).toBe(expected);
 });
 
@@ -142,7 +142,7 @@ describe("a scenario", () => {
     expect(all.map(({ observe }) => observe)).toEqual([true, false]);
   });
 
-  it("names the crash that is wrong, behind the outages of a file", async () => {
+  it("names the invalid crash when a file has outages before it", async () => {
     const environment = { outages: [{ from: 1, first: 1 }] };
     await expect(built({ environment, crash: ["2@1", "99@1"] })).rejects.toThrow(
       /^crash 99@1: first must/,
@@ -260,7 +260,7 @@ describe("the tick", () => {
     expect(tickOf({ kind: "round" }, clockOf(9), { topology })).toBe(1);
   });
 
-  it("has a caution where more than a tenth of the latencies are shorter", () => {
+  it("gives a warning when more than a tenth of the latencies are shorter", () => {
     const cautionOf = (latency: Latency) =>
       tickCaution({ clock: clockOf(9), network: { ...completeGraph(2), latency } });
     expect([cautionOf(some(2, 0)), cautionOf(sampled())]).toEqual([undefined, undefined]);

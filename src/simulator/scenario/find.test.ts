@@ -4,7 +4,7 @@ import { resolveScenario } from "./resolve.js";
 import { builtinNames, findSuite } from "./find.js";
 
 describe("findSuite", () => {
-  it("knows the preset of a system, which names the protocol", async () => {
+  it("finds the preset of a system, which names the protocol", async () => {
     const { scenarios } = await findSuite("consul-lan");
     expect(resolveScenario(scenarios)).toMatchObject({ name: "consul-lan", nodes: 100_000 });
     expect(resolveScenario((await findSuite("valkey")).scenarios)).toMatchObject({ nodes: 6 });
@@ -14,7 +14,7 @@ describe("findSuite", () => {
     );
   });
 
-  it("knows a protocol by its id, which no built-in suite takes", async () => {
+  it("finds a protocol by its id, and no built-in suite has that name", async () => {
     for (const { id } of protocols) {
       expect(builtinNames()).not.toContain(id);
       const { scenarios } = await findSuite(id);

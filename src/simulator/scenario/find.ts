@@ -24,14 +24,14 @@ export function builtinNames(): string[] {
     .sort();
 }
 
-/** Loads a built-in; messages name it by its file name alone. */
+/** Loads a built-in scenario. Messages use its file name without the folder. */
 export async function loadBuiltin(name: string): Promise<LoadedSuite> {
   const suite = await loadSuite(join(builtinFolder, `${name}.yaml`));
   const scenarios = suite.scenarios.map((layer) => ({ ...layer, isShipped: true }));
   return { ...suite, scenarios, isBuiltin: true };
 }
 
-/** true for a name that means something without any file of the user's. */
+/** Whether the name belongs to something in the package, and needs no file of the user's. */
 export function isShipped(name: string): boolean {
   return (
     builtinNames().includes(name) ||
@@ -84,7 +84,7 @@ export async function findSuite(name: string): Promise<LoadedSuite> {
   );
 }
 
-/** Presets of a system: those whose names contain the word, such as consul-lan, or whose summary mentions it. */
+/** Suggests presets whose names contain the word, such as consul-lan, or whose summary mentions it. */
 function meantNames(name: string, builtins: readonly string[]): string {
   // Some presets and scenarios have the same name.
   const known = [...new Set([...SYSTEM_PRESETS, ...builtins, ...protocols.map(({ id }) => id)])];

@@ -1,6 +1,7 @@
 /**
- * Settings that were written for more nodes than a later layer asks for, such as a preset or a file below --nodes. They
- * become as large as these nodes allow. A value beside the number of nodes, or above it, stays and is checked.
+ * Adapts settings that were written for more nodes, such as a preset or a file with a smaller --nodes. They become as
+ * large as the nodes allow. A value from the same layer as the number of nodes, or from a later layer, stays and is
+ * checked.
  */
 import { findProtocol } from "../../protocols/registry.js";
 import { mostFor } from "./parameters.js";
@@ -24,7 +25,7 @@ export function looseFields(layers: readonly Layer[]): IsLoose {
   };
 }
 
-/** @param isBuiltin true: the events are those of a built-in scenario, so they may also hit other nodes than they name */
+/** @param isBuiltin true: the events come from a built-in scenario, so they may also hit other nodes than they name */
 export function fitted(
   settings: PlainSettings,
   isLoose: IsLoose,
@@ -62,7 +63,7 @@ function fittedNetwork(network: Network, nodes: number, isLoose: IsLoose): Netwo
     return { [name]: Math.max(1, Math.min(value, Math.floor(most))) };
   };
   if (network.topology === "reachable" && nodes === 2 && isLoose("network", "topology")) {
-    // Of two nodes one dials the other.
+    // With two nodes, one dials the other.
     const { reachable: _, ...others } = network;
     return fittedNetwork({ ...others, topology: "k-out" }, nodes, isLoose);
   }
@@ -96,7 +97,7 @@ function fittedParameters(
 type Outage = NonNullable<NonNullable<PlainSettings["environment"]>["outages"]>[number];
 type Partition = Pick<Outage, "from" | "first" | "dc">;
 
-/** An event at the last node or data centre, where it names one beyond. */
+/** Moves an event to the last node or data centre if it names one that does not exist. */
 function withinNetwork<Event extends Partition>(event: Event, nodes: number, dcs: number): Event {
   const { first, dc } = event;
   return {

@@ -15,7 +15,7 @@ import { parseSettings, pathText } from "./schema.js";
 const REFUSED = expect.stringMatching(/^field/) as unknown;
 
 describe("lists of values", () => {
-  it("make each combination once, the first list slowest", () => {
+  it("make each combination once, and the first list varies slowest", () => {
     const environment = { outages: [{ from: 1 }] };
     const same = { crash: ["1@1", "2@2"], environment };
     const variants = variantsOf({ nodes: [5, 6, 5], parameters: { a: [1, 2], b: 3 }, ...same });
@@ -133,7 +133,7 @@ it("fits zones of an earlier layer to the nodes of a later layer", () => {
   });
 });
 
-it("has a key for a job that only the deciding settings change", () => {
+it("gives a job a key that changes only with settings that affect the result", () => {
   const settings = { nodes: 5, crash: ["1@1", "2@2"], parameters: { b: 1, a: 2 } };
   const { key } = jobOf(settings, "engine");
   // Queues and interrupted sweeps store keys.
@@ -144,7 +144,7 @@ it("has a key for a job that only the deciding settings change", () => {
   );
 });
 
-it("has the presets that it had, with the values that a small scenario replaces", () => {
+it("keeps its presets, and the values that a small scenario replaces in them", () => {
   const settings = Object.values(PRESETS).map(({ summary: _, ...preset }) => preset);
   expect(hashOf(settings)).toMatchInlineSnapshot(`"3385b3fe4a"`);
 });

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import type { PlainSettings } from "./schema.js";
 
 export interface Job {
-  /** 32 hex digits: equal keys, equal results. */
+  /** 32 hex digits. Equal keys give equal results. */
   readonly key: string;
   /** All settings that were given, each with one value. resolveScenario makes the scenario from them. */
   readonly settings: PlainSettings;

@@ -1,4 +1,4 @@
-/** Settings as one source gives them: a preset, a file, or the flags. */
+/** Settings from one source: a preset, a file, or the flags. */
 import type { ScenarioSettings } from "./schema.js";
 
 /** Settings from one place, and how messages name a field of that place ("--nodes", "a.yaml:3: nodes"). */

@@ -1,6 +1,6 @@
 /**
  * How long the trials of a scenario last: until every planned event has happened, all work of the model is done, and
- * its timers have run out. A model declares what it needs in `length` and `timing`.
+ * its timers have expired. A model declares what it needs in `length` and `timing`.
  */
 import { InputError } from "../../shared/errors.js";
 import type { Protocol, TimedRun } from "../../protocols/protocol.js";
@@ -13,12 +13,12 @@ import type { PlainSettings } from "./schema.js";
 
 type Planned = Pick<Scenario, "protocol" | "parameters" | "nodes" | "network" | "clock">;
 
-/** No trial without events is made longer than this to look for false alarms. */
+/** The longest time to which a trial without events is extended, to find false alarms. */
 const CALM_MS = 3_600_000;
 /** A step of an event clock: the nodes that an event hits are counted at its end. */
 const STEP_ROUNDS = 0.1;
 
-/** In rounds. Of an outage that repeats, the first time counts. */
+/** Times in rounds. For an outage that repeats, the first occurrence counts. */
 interface Events {
   readonly lastStart: number;
   /** The last start or end. */
@@ -43,15 +43,15 @@ function timedRun(planned: Planned, events: Events | undefined): TimedRun {
   const { protocol, nodes, clock } = planned;
   const isInMs = protocol.timesInMs === true;
   const parameters = isInMs ? ranParameters(planned) : planned.parameters;
-  // Another period than its own scales all times of a model, unless they count in ms.
+  // A period other than its own scales all times of a model, unless they count in ms.
   const ownMs = isInMs ? undefined : protocol.periodMs?.(parameters);
   const periodMs = clock.kind === "round" ? 1 : (ownMs ?? clock.tickMs * clock.periodTicks);
   return { nodes, parameters, periodMs, hasReturns: events?.hasReturns ?? false };
 }
 
 /**
- * The parameters, with more work where an event would come after all of it: such an event would have no effect.
- * @param asked parameters that somebody chose; they stay
+ * Adds work to the parameters if an event would come after all work, because it would then have no effect.
+ * @param asked parameters that the user chose; they are not changed
  */
 export function withEnoughWork(planned: Planned, asked: object): Planned["parameters"] {
   const { protocol, parameters } = planned;
@@ -83,7 +83,7 @@ export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}):
   const neededRounds = whole(
     Math.max(last + Math.max(length, settling), (work?.lasts(run) ?? 0) + settling),
   );
-  // Work that an event holds up keeps the trial going by itself.
+  // Work that an event delays keeps the trial running by itself.
   const isPending = events !== undefined && events.lastStart < (work?.lasts(run) ?? 0);
   const calm = events === undefined ? calmRounds(planned) : 0;
   const maxRounds = given.maxRounds ?? whole(usualRounds(protocol, neededRounds, calm));
@@ -113,7 +113,7 @@ function calmRounds({ protocol, nodes, network, clock }: Planned): number {
   return Math.min(hour, (protocol.timing?.calmNodeRounds ?? 0) / nodes);
 }
 
-/** The length as a record has it. */
+/** The length of trials in the form of a record. */
 export function stopRecord({ maxRounds, neededRounds = maxRounds }: StopRule): {
   maxRounds: number;
   neededRounds: number;

@@ -15,7 +15,7 @@ function file(name: string, text: string | Buffer): string {
   return path;
 }
 
-/** The one-line message of the InputError that loading ends in, without the folder's name. */
+/** The one-line message of the InputError that loading throws, without the folder's name. */
 async function refusal(name: string, text: string): Promise<string> {
   try {
     await loadSuite(file(name, text));
@@ -75,7 +75,7 @@ describe("loadSuite", () => {
     expect(suite.title).toBe("Two");
     const label = suite.scenarios[1]!.label("protocol").replace(`${folder}/`, "");
     expect(label).toBe("two.yaml:5: scenarios[1].protocol");
-    // A field that is not there stands where its mapping stands.
+    // A missing field gets the line of its mapping.
     expect(suite.scenarios[1]!.label("nodes").replace(`${folder}/`, "")).toBe(
       "two.yaml:4: scenarios[1].nodes",
     );
@@ -150,7 +150,7 @@ describe("loadSuite", () => {
     expect(await refusal(name, text)).toMatch(message);
   });
 
-  it("refuses a file that is not there and a folder", async () => {
+  it("refuses a missing file, and a folder", async () => {
     await expect(loadSuite(join(folder, "gone.yaml"))).rejects.toThrow(/cannot be read: no such/);
     mkdirSync(join(folder, "is.yaml"));
     await expect(loadSuite(join(folder, "is.yaml"))).rejects.toThrow(/cannot be read: it is a fol/);
@@ -165,7 +165,7 @@ describe("the schema", () => {
     expect(text).toContain('"small-world"');
   });
 
-  it("takes text with a unit as the number that it means", () => {
+  it("reads text with a unit as a number", () => {
     const given = { latency: "constant", latencyMs: ["2 ms", "0.5 s"], lossRatio: "5%" };
     const settings = { name: "a", protocol: "push", network: given };
     const [scenario] = parseSettings(settings, pathText).scenarios;
@@ -176,7 +176,7 @@ describe("the schema", () => {
     );
   });
 
-  it("takes what YAML and JSON can write and keeps it", () => {
+  it("accepts and keeps every value that YAML and JSON can write", () => {
     const settings = { name: "a", protocol: "push", clock: { kind: "event", periodMs: 0.5 } };
     expect(parseSettings(settings, pathText).scenarios).toEqual([settings]);
   });

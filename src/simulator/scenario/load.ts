@@ -37,7 +37,7 @@ export const SCENARIO_EXTENSIONS = [
   ".mjs",
 ] as const;
 
-/** For a user who gives a script where a node is expected. */
+/** The message for a user who gives a script as the program of a node. */
 export const SCRIPT_IS_NO_NODE =
   "JavaScript and TypeScript cannot be a node, only a WebAssembly module can (docs/your-code.md)";
 
@@ -51,11 +51,11 @@ export function isPath(name: string): boolean {
   return /[/\\]|^\.\.?$/.test(name);
 }
 
-/** Largest scenario file, 16 MiB. A larger file is probably no scenario. */
+/** Largest scenario file, 16 MiB. A larger file is probably not a scenario. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
- * @param file path as the user typed it; it is how messages name the file
+ * @param file path as the user typed it; messages use it
  * @throws InputError when it cannot be read, parsed, or contains something the schema does not allow
  */
 export async function loadSuite(file: string): Promise<LoadedSuite> {
@@ -86,7 +86,7 @@ function withAnswer(
   return { ...settings, answer: [...answer] };
 }
 
-/** A scenario is compared with another one of its file. */
+/** Checks that `against` names another scenario of the same file. */
 function checkAgainst(scenarios: readonly SettingsLayer[]): void {
   const names = scenarios.map(({ settings }) => settings.name ?? "");
   for (const { settings, label } of scenarios) {
@@ -123,7 +123,7 @@ function parseJson(file: string, text: string): unknown {
   }
 }
 
-/** A top-level key that is no field may hold the anchors of a file, as in `defaults: &defaults`. */
+/** A top-level key that is not a field may hold the anchors of a file, as in `defaults: &defaults`. */
 async function readYaml(file: string, text: string): Promise<Content> {
   const { parseYaml } = await import("../../shared/text/yaml.js");
   const { scenarioSettingsSchema } = await import("./schema.js");

@@ -1,6 +1,7 @@
 /**
- * Programs that some nodes run: "old.wasm:30%" is a share of the nodes, "new.wasm@60s" all that start from that time on,
- * "new.wasm@60s..10min" a rolling upgrade: each node restarts once in that span, at a time of its own.
+ * Parses the programs that some nodes run. "old.wasm:30%" is for a share of the nodes. "new.wasm@60s" is for all nodes
+ * that start from that time on. "new.wasm@60s..10min" is a rolling upgrade: each node restarts once in that span, at its
+ * own time.
  */
 import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";

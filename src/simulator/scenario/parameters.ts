@@ -40,7 +40,7 @@ export function resolveParameters(
   );
 }
 
-/** Values with a unit, such as "1.5 s", as numbers in the unit of the parameter; names of choices stay. */
+/** Converts values with a unit, such as "1.5 s", to numbers in the unit of the parameter. Names of choices are unchanged. */
 export function withoutUnits(
   protocol: Protocol,
   given: Readonly<Record<string, OrList<number | string>>>,
@@ -65,7 +65,7 @@ export function plainValue(
   return choice ?? inUnit(spec?.unit ?? "", value);
 }
 
-/** "1.5 s", or parts as Go writes a duration ("1m30s"), as a number in a unit; all other values stay. */
+/** Converts "1.5 s", or a Go duration such as "1m30s", to a number in `unit`. Other values are unchanged. */
 function inUnit(unit: string, value: number | string): number | string {
   if (typeof value !== "string") return value;
   const parts = /^(?:[\d.]+(?:h|m|s|ms)){2,}$/.test(value)
@@ -123,8 +123,8 @@ export function mostFor(spec: ParameterSpec, nodes: number): number {
 }
 
 /**
- * Adapts parameters to the number of nodes. A node cannot contact more distinct peers than there are: a default becomes
- * smaller. So does a value of the user where a real system would run with it; elsewhere it is refused.
+ * Adapts parameters to the number of nodes. A node cannot contact more distinct peers than exist, so a default is
+ * reduced. A user's value is reduced too if the real system would accept it. Otherwise it is refused.
  * @returns notes for the user
  */
 export function fitToNodes(

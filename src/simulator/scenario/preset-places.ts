@@ -1,7 +1,7 @@
 /** Latency, loss, links and churn of typical places. The values are plausible, not measured. */
 import type { ScenarioSettings } from "./schema.js";
 
-/** Settings with a sentence about them. Where a preset is that of a system, it has a protocol and its parameters. */
+/** Settings with a one-sentence summary. The preset of a system also has a protocol and its parameters. */
 export interface Preset extends Pick<
   Partial<ScenarioSettings>,
   "network" | "environment" | "clock" | "protocol" | "parameters"
@@ -13,7 +13,7 @@ export interface Preset extends Pick<
 
 export const PLACES: Readonly<Record<string, Preset>> = {
   "lan-dc": {
-    summary: "one data centre: 0.25 ms, 10 Gbit/s, next to no loss",
+    summary: "one data centre: 0.25 ms, 10 Gbit/s, almost no loss",
     network: { latency: "lognormal", latencyMs: 0.25, latencySigma: 0.6, lossRatio: 1e-5 },
     environment: { uplinkKbps: 1e7, downlinkKbps: 1e7 },
     clock: { tickMs: 0.1 },
@@ -69,8 +69,7 @@ export const PLACES: Readonly<Record<string, Preset>> = {
     clock: { tickMs: 50, periodMs: 60_000 },
   },
   cassandra: {
-    summary:
-      "two data centres of ten racks, 0.5 and 40 ms; gossip once a second, as Cassandra has it",
+    summary: "two data centres of ten racks, 0.5 and 40 ms; gossip once a second, as in Cassandra",
     network: {
       latency: "zones",
       latencyMs: 0.5,

@@ -1,4 +1,4 @@
-/** Systems as their makers set them up: a protocol, its parameters, and the place where it usually runs. */
+/** Presets of real systems with their defaults: a protocol, its parameters, and its usual network. */
 import type { Preset } from "./preset-places.js";
 import type { ScenarioSettings } from "./schema.js";
 
@@ -43,7 +43,7 @@ const HOMES: ScenarioSettings["network"] = {
   lossRatio: 0.01,
 };
 
-/** The source of each value of Akka, Redis and chitchat: their pages in docs/systems. */
+/** The pages in docs/systems give the source of each value of Akka, Redis and chitchat. */
 const AKKA = {
   protocol: "phi-accrual",
   parameters: {
@@ -89,8 +89,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
     ...REDIS_CLUSTER,
   },
   valkey: {
-    summary:
-      "a Valkey cluster in one data centre, with the rules of Redis: elections wait as long as there",
+    summary: "a Valkey cluster in one data centre, with the rules and election delays of Redis",
     ...REDIS_CLUSTER,
     usualNodes: 6,
   },
@@ -99,7 +98,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
     ...AKKA,
   },
   pekko: {
-    summary: "the failure detector of Pekko Cluster: akka",
+    summary: "the failure detector of Pekko Cluster: the same as akka",
     ...AKKA,
   },
   cometbft: {
@@ -135,7 +134,8 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
     usualNodes: 3,
   },
   dynamo: {
-    summary: "the store of the Dynamo paper: three homes a key, two for each read and write",
+    summary:
+      "the store of the Dynamo paper: three replicas of each key, two for each read and write",
     protocol: "dynamo-kv",
     parameters: { replicas: 3, readQuorum: 2, writeQuorum: 2, membershipInterval: 1000 },
     network: DATA_CENTRE,
@@ -146,7 +146,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
     ...CONSUL_LAN,
   },
   consul: {
-    summary: "Consul's agents in one data centre: consul-lan",
+    summary: "Consul's agents in one data centre: the same as consul-lan",
     ...CONSUL_LAN,
     usualNodes: 100,
   },
@@ -211,7 +211,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
   // The source of each value of these three: src/protocols/k8s-endpoint-churn/README.md.
   kubernetes: {
     summary:
-      "kube-proxies that watch one API server: silent nodes go after 50 s, slices of 100 endpoints",
+      "kube-proxies that watch one API server: silent nodes are removed after 50 s, slices of 100 endpoints",
     protocol: "k8s-endpoint-churn",
     parameters: { mode: "watch", hubs: 1, reportInterval: 10_000, leaseDuration: 50_000 },
     network: DATA_CENTRE,
@@ -266,11 +266,11 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
   },
   chitchat: {
     summary:
-      "Quickwit's nodes: three peers and their share of a seed a second, tombstones for 2 hours",
+      "Quickwit's nodes: gossip with three peers and sometimes a seed each second, tombstones for 2 hours",
     ...CHITCHAT,
   },
   quickwit: {
-    summary: "a Quickwit cluster in one data centre: chitchat",
+    summary: "a Quickwit cluster in one data centre: the same as chitchat",
     ...CHITCHAT,
     usualNodes: 30,
   },
@@ -292,7 +292,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
   },
   // 8 full-relay links: MAX_OUTBOUND_FULL_RELAY_CONNECTIONS of net.h. Reachable nodes: 10,000 of 110,000, as in Hyperion's
   // published runs. Latency and rates are assumptions: the median between cities, a common home line, and a small server for
-  // a reachable node with its 88 callers. A message is dropped when it would wait for more than a minute.
+  // a reachable node with its 88 inbound peers. A message is dropped when it would wait for more than a minute.
   bitcoin: {
     summary:
       "Bitcoin's network: each node dials 8 of the 9 % that can be reached; 20 and 100 Mbit/s",
@@ -321,7 +321,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
     network: GOSSIPSUB_NETWORK,
   },
   "gossipsub-go": {
-    summary: "gossipsub as go-libp2p-pubsub has it: meshes of 5 to 11 links",
+    summary: "gossipsub with the defaults of go-libp2p-pubsub: meshes of 5 to 11 links",
     protocol: "gossipsub",
     // gossipsub.go at 41b11d5. Flood publishing needs the option WithFloodPublish.
     parameters: { version: "v1.2", dLow: 5, dHigh: 12, floodPublish: "off" },
@@ -329,7 +329,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
   },
   "gossipsub-js": {
     summary:
-      "gossipsub as @libp2p/gossipsub has it: meshes of 4 to 12 links, IDONTWANT from 512 bytes",
+      "gossipsub with the defaults of @libp2p/gossipsub: meshes of 4 to 12 links, IDONTWANT from 512 bytes",
     protocol: "gossipsub",
     parameters: {
       version: "v1.2",
@@ -356,7 +356,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
       messageBytes: 100_000,
       // Prysm does not set WithFloodPublish (beacon-chain/p2p/pubsub.go).
       floodPublish: "off",
-      // Lighthouse, Nimbus and Lodestar do so; Prysm, on go-libp2p-pubsub, does not.
+      // Lighthouse, Nimbus and Lodestar skip senders. Prysm, on go-libp2p-pubsub, does not.
       skipSenders: "on",
       // With this and the uplink 95 % of the nodes have a block after 0.8 s, as measured in August 2025 (ethresear.ch 23016).
       checkMs: 50,
@@ -372,15 +372,14 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
   },
   alertmanager: {
     summary:
-      "Alertmanager's peers: 15 s a position, gossip every 200 ms to half of them, at least 3",
+      "Alertmanager's peers: a wait of 15 s for each position, gossip every 200 ms to half of them, at least 3",
     protocol: "alertmanager-ha",
     parameters: { peerTimeout: 15_000, gossipInterval: 200 },
     network: DATA_CENTRE,
   },
   // The source of each value of these rings: docs/systems/ring-kv.md.
   loki: {
-    summary:
-      "a ring of ingesters as Loki's: heartbeats every 5 s, 128 tokens, exchanges every 30 s",
+    summary: "Loki's ring of ingesters: heartbeats every 5 s, 128 tokens, exchanges every 30 s",
     ...RING,
     parameters: { heartbeatInterval: 5000, tokens: 128, pushPullInterval: 30_000 },
   },
@@ -390,7 +389,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
     parameters: { heartbeatInterval: 15_000 },
   },
   mimir: {
-    summary: "a ring of ingesters as Mimir's: heartbeats every 15 s, 128 tokens",
+    summary: "Mimir's ring of ingesters: heartbeats every 15 s, 128 tokens",
     ...RING,
     parameters: { heartbeatInterval: 15_000, tokens: 128, pushPullInterval: 30_000 },
   },
@@ -406,7 +405,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
     },
   },
   tempo: {
-    summary: "a ring of ingesters as Tempo's: gossip each second to 2 nodes, unhealthy after 5 min",
+    summary: "Tempo's ring of ingesters: gossip each second to 2 nodes, unhealthy after 5 min",
     ...RING,
     parameters: { gossipInterval: 1000, fanout: 2, retransmitMult: 2, heartbeatTimeout: 300_000 },
   },
@@ -435,7 +434,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
   },
   libtorrent: {
     summary:
-      "BitTorrent's DHT as libtorrent runs it: 5 at once, one more after a second of silence",
+      "BitTorrent's DHT as libtorrent runs it: 5 queries at once, one more after a second of silence",
     protocol: "kad-dht",
     parameters: {
       k: 8,
@@ -452,7 +451,7 @@ export const SYSTEMS: Readonly<Record<string, Preset>> = {
     clock: { tickMs: 5 },
   },
   webtorrent: {
-    summary: "BitTorrent's DHT as WebTorrent runs it: 20 contacts a bucket, 16 at once",
+    summary: "BitTorrent's DHT as WebTorrent runs it: 20 contacts a bucket, 16 queries at once",
     protocol: "kad-dht",
     parameters: {
       k: 20,

@@ -18,7 +18,7 @@ export function programNotes(
   }
   if (workers === 1) return [];
   return [
-    `${label("workers")} ${workers}: one thread runs a trial of ${id}, trials run side by side`,
+    `${label("workers")} ${workers}: one thread runs a trial of ${id}, trials run in parallel`,
   ];
 }
 
@@ -27,7 +27,7 @@ export function withRestarts(spec: EnvironmentSpec): EnvironmentSpec {
   const { outages = [], churn } = spec;
   const restarted = <T extends { readonly state?: unknown }>(each: T, field: string): T => {
     if (each.state !== "kept") return { ...each, state: "lost" };
-    throw new InputError(`${field}.state must be lost where nodes are programs, got "kept"`);
+    throw new InputError(`${field}.state must be lost when nodes are programs, got "kept"`);
   };
   return {
     ...spec,

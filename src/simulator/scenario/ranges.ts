@@ -47,7 +47,7 @@ function isFault(name: string): name is FaultName {
   return name in FAULTS;
 }
 
-/** "leader@5s,followers:1@5s" is two variants. */
+/** "leader@5s,followers:1@5s" has two variants. */
 function hasVariants(text: string): boolean {
   return /@.*,.*@/.test(text);
 }
@@ -66,7 +66,7 @@ function faultRange(field: FaultName, texts: readonly string[]): Range[] {
 }
 
 function rangeOf(field: string, value: unknown): Range[] {
-  // An empty list is one of mappings, such as `outages: []`.
+  // An empty list is a list of mappings, such as `outages: []`.
   if (!Array.isArray(value) || value.length === 0) return [];
   if (value.some((each) => typeof each === "object")) return [];
   return [{ field, values: [...new Set(value as readonly Value[])] }];

@@ -38,8 +38,8 @@ describe("resolveScenario", () => {
     expect(scenario.network.topology).toEqual({ kind: "complete", nodes: 100_000 });
   });
 
-  it("gives a program the surroundings of a system, and none of its parameters", async () => {
-    // Nothing but a memory.
+  it("gives a program the network and faults of a system's preset, but none of its parameters", async () => {
+    // A module that has only a memory.
     const bytes = Buffer.from("AGFzbQEAAAAFAwEAAQcKAQZtZW1vcnkCAA==", "base64");
     const module = new WebAssembly.Module(bytes);
     const program = { file: "n.wasm", key: "", module, spreads: false, settings: {} };
@@ -53,7 +53,7 @@ describe("resolveScenario", () => {
     expect(own.network.description["latency"]).toBe(system.network.description["latency"]);
   });
 
-  it("runs a model without an end for as long as shows its purpose", async () => {
+  it("runs an endless model for its declared length", async () => {
     const rounds = async (settings: Parameters<typeof layer>[1]): Promise<number> => {
       const scenario = await resolveScenario([layer("flags", { nodes: 8, ...settings })]).build();
       return scenario.stop.maxRounds;
@@ -61,9 +61,9 @@ describe("resolveScenario", () => {
     expect(await rounds({ protocol: "redis-cluster", nodes: 1000 })).toBe(60);
     expect(await rounds({ protocol: "redis-cluster", stop: { maxRounds: 7 } })).toBe(7);
     expect(await rounds({ protocol: "ring-kv", nodes: 1000 })).toBe(600);
-    // It begins when the last node has crashed.
+    // The length counts from the last crash.
     expect(await rounds({ protocol: "swim-basic", crash: ["3@90s"] })).toBe(150);
-    // However long its timeouts are, they run out.
+    // Even very long timeouts expire within the trial.
     const parameters = { heartbeatTimeout: 3_600_000 };
     expect(await rounds({ protocol: "ring-kv", parameters })).toBe(18_300);
     const endless = protocols.filter((protocol) => protocol.endless === true);
@@ -92,7 +92,7 @@ describe("resolveScenario", () => {
       clock: { kind: "event", tickMs: 2, periodTicks: 5, timer: "poisson" },
     });
     expect(scenario.parameters["fanout"]).toBe(3);
-    // The ring's degree and the constant's ms went with them.
+    // The degree of the ring and the ms of the constant latency were removed with their kinds.
     expect(scenario.network.description).toMatchObject({
       topology: "grid",
       latency: "uniform",
@@ -102,7 +102,7 @@ describe("resolveScenario", () => {
     });
   });
 
-  it("shrinks a default number of peers to a small population, not one that was asked for", async () => {
+  it("reduces a default number of peers for a small population, but not a value of the user", async () => {
     const file = { protocol: "swim-basic", nodes: 10, network: { latency: "round" } } as const;
     const { parameters } = await resolveScenario([layer("file", file)]).build();
     expect(parameters.subjects).toBe(10);
@@ -124,7 +124,7 @@ describe("resolveScenario", () => {
     expect((await build(4e6 + 1)).observe).toBe(false);
   });
 
-  it("names a field as the layer does that set it", async () => {
+  it("names a field as in the layer that set it", async () => {
     const file = layer("file", { protocol: "push", nodes: 5, parameters: { fanout: 9 } });
     expect(refusal(file)).toBe(
       "file parameters.fanout must be a whole number from 1 to 4 with 5 nodes, got 9",

@@ -1,6 +1,6 @@
 /**
- * Settings -> Scenario: merges layers (a file, then the command line), fills in defaults, checks
- * what depends on more than one field, and builds the network. Below this nothing is optional.
+ * Turns settings into a Scenario. It merges layers (a file, then the command line), fills in defaults, checks rules
+ * that involve several fields, and builds the network. In the result nothing is optional.
  */
 import { checkChoice, checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -46,7 +46,7 @@ export interface ResolvedScenario {
   readonly notes: readonly string[];
   /** Why the real system would not start with these values. The model runs them, and `notes` has this line. */
   readonly refusal?: string;
-  /** Work before the first trial that takes a while. */
+  /** A description of slow work before the first trial. */
   readonly preparing?: string;
   /** Builds the network, which takes memory and time. Throws InputError for errors that only building shows. */
   build(buildOne?: BuildNetwork): Promise<Scenario>;
@@ -72,7 +72,7 @@ export interface ResolvedVariants {
 }
 
 export interface ResolvedVariant {
-  /** One for each range, in their order. */
+  /** One value for each range, in the order of the ranges. */
   readonly values: readonly Value[];
   /** All settings that were given, with these values instead of the ranges. */
   readonly settings: PlainSettings;
@@ -80,7 +80,7 @@ export interface ResolvedVariant {
 }
 
 /**
- * @param given lowest first; a later layer's fields replace an earlier one's
+ * @param given the layers; a later layer's fields replace an earlier one's
  * @throws InputError naming the field as its layer does
  */
 export function resolveVariants(given: readonly SettingsLayer[]): ResolvedVariants {
@@ -112,7 +112,7 @@ function overPresets(
   return { ranges: [{ field: "preset", values: presets }, ...parts[0]!.ranges], variants };
 }
 
-/** As resolveVariants, where every setting has one value. */
+/** Like resolveVariants, for settings that each have one value. */
 export function resolveScenario(given: readonly SettingsLayer[]): ResolvedScenario {
   const { settings, complete, ...origin } = mergeLayers(given);
   const [range] = rangesOf(settings);
@@ -130,7 +130,7 @@ interface Origin {
 
 interface Merged extends Origin {
   readonly settings: Settings;
-  /** Adds what follows from one combination of values, and fits it to its number of nodes. */
+  /** Adds the settings that follow from one combination of values, and fits them to its number of nodes. */
   readonly complete: (settings: PlainSettings) => PlainSettings;
 }
 
@@ -270,7 +270,7 @@ async function buildScenario(choice: Choice, buildOne: BuildNetwork): Promise<Sc
     seed,
     trials,
     backends: backend === "both" ? ["wasm", "ts"] : [backend],
-    // One thread runs a trial of programs; trials run side by side.
+    // One thread runs a trial of programs; trials run in parallel.
     workers: isProgram ? 1 : (settings.workers ?? RUN.workers.default),
     stop: stopRuleOf(planned, settings.stop),
     hasShippedTimes: choice.hasShippedTimes,
@@ -291,7 +291,7 @@ function measureNames(): string[] {
   return [...new Set([...COMMON_MEASURES, ...own].map(({ name }) => name))];
 }
 
-/** Settings of the preset that the last layer with a preset names. All other layers replace them. */
+/** The settings of the last preset that a layer names. All other layers replace them. */
 function presetLayer(given: readonly SettingsLayer[]): SettingsLayer[] {
   const naming = layerWithPreset(given);
   if (naming === undefined) return [];
@@ -301,7 +301,7 @@ function presetLayer(given: readonly SettingsLayer[]): SettingsLayer[] {
   const { protocol } = merge(given.map((layer) => layer.settings));
   const program = typeof protocol === "string" ? findProtocol(protocol) : undefined;
   if (program?.program === undefined) return [{ settings, label, isShipped: true }];
-  // A program has other parameters than the model of its system, so it takes the surroundings alone.
+  // A program has other parameters than the model of its system, so it takes only the network and faults.
   const { parameters: __, ...surroundings } = settings;
   return [{ settings: surroundings, label, isShipped: true }];
 }

@@ -3,7 +3,7 @@ import type { Goal } from "../metrics/goals.js";
 import type { Network } from "../network/network.js";
 import type { Protocol } from "../../protocols/protocol.js";
 
-/** Models keep times in words that they share with other things: 29 bits are left. */
+/** Models pack times into words together with other data, which leaves 29 bits. */
 export const TICKS_MAX = 2 ** 29;
 
 export type BackendName = "wasm" | "ts";
@@ -25,15 +25,15 @@ export interface Scenario {
   /** Threads that share one trial. */
   readonly workers: number;
   readonly stop: StopRule;
-  /** Measures that answer the question of the scenario, the most important first. */
+  /** The main measures of the scenario, the most important first. */
   readonly answer?: readonly string[];
   /** Name of the scenario of the same suite that this one is compared with. */
   readonly against?: string;
   /** Trace one extra trial per scenario: hops, load per node, the picture. */
   readonly observe: boolean;
-  /** true: latencies and tick are those of a preset or a built-in scenario, and suit their model. */
+  /** true: latencies and tick come from a preset or a built-in scenario, and suit their model. */
   readonly hasShippedTimes?: boolean;
-  /** Judged when the trials are over. */
+  /** Goals, which are judged after the trials. */
   readonly goals?: readonly Goal[];
 }
 
@@ -53,9 +53,9 @@ export interface StopRule {
   readonly maxRounds: number;
   /** No trial ends at its coverage before this round, because events are still to come. */
   readonly minRounds?: number;
-  /** By then every planned event has happened, and the model's own timers have run out. */
+  /** By then every planned event has happened, and the model's own timers have expired. */
   readonly neededRounds?: number;
-  /** true: nobody chose the length, and the trial goes on beyond `neededRounds` only to find rare false alarms. */
+  /** true: the user did not set the length, and the trial continues after `neededRounds` only to find rare false alarms. */
   readonly isExtended?: boolean;
 }
 
@@ -64,6 +64,6 @@ export type TrialSettings = Pick<
   Scenario,
   "protocol" | "parameters" | "nodes" | "network" | "clock" | "stop" | "workers" | "observe"
 > & {
-  /** Capacity for messages, in multiples of what the protocol states. */
+  /** Capacity for messages, as a multiple of the protocol's estimate. */
   readonly capacity?: number;
 };

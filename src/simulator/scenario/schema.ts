@@ -21,7 +21,7 @@ import { CLOCK, NETWORK, RUN, STOP, type NetworkValues } from "../settings/table
 /** Longest name; it becomes part of a file name. */
 const NAME_LENGTH_MAX = 64;
 const NAME_RULE = `must be 1 to ${NAME_LENGTH_MAX} of a-z, 0-9 and "-", a letter or digit first`;
-/** Most scenarios in one suite. */
+/** The most scenarios in one suite. */
 const SCENARIOS_MAX = 1000;
 
 const name = z
@@ -52,7 +52,7 @@ const answer = z
 export const scenarioSettingsSchema = z.strictObject({
   name,
   title: z.string().optional(),
-  /** Measures that answer the question of the scenario. Pages and the terminal begin with them. */
+  /** The main measures of the scenario. Pages and the terminal begin with them. */
   answer: answer.optional(),
   /** Name of the scenario of the same file that this one is compared with. */
   against: z.string().optional(),
@@ -68,16 +68,16 @@ export const scenarioSettingsSchema = z.strictObject({
   clock: z.strictObject(fieldsOf(CLOCK)).optional(),
   stop: z.strictObject(fieldsOf(STOP)).optional(),
   observe: z.boolean().optional(),
-  /** Faults in short, as their flags have them: "17@60s". */
+  /** Faults in the short form of their flags: "17@60s". */
   ...byFault(() => z.array(z.string()).optional()),
-  /** "allKnow <= 20 s": judged when the trials are over. */
+  /** Goals, such as "allKnow <= 20 s". They are judged after the trials. */
   goals: z.array(z.string()).optional(),
 });
 
 export const suiteSettingsSchema = z.strictObject({
   name: name.optional(),
   title: z.string().optional(),
-  /** For all scenarios without their own value. */
+  /** The default for scenarios without their own `answer`. */
   answer: answer.optional(),
   scenarios: z.array(scenarioSettingsSchema).min(1).max(SCENARIOS_MAX),
 });
@@ -117,7 +117,7 @@ export function scenarioJsonSchema(): object {
 /**
  * Checks a file's content against the schema; a top-level `scenarios` makes it a suite.
  * @param where name of a field for a message: file, line where known, path
- * @throws InputError naming the first wrong field, what is allowed and what stands there
+ * @throws InputError naming the first wrong field, the allowed values and the value found
  */
 export function parseSettings(content: unknown, where: (path: FieldPath) => string): SuiteSettings {
   const isSuite = typeof content === "object" && content !== null && "scenarios" in content;
@@ -157,7 +157,7 @@ function fieldsOf<T extends Settings>(table: T): Fields<T> {
   return Object.fromEntries(entries) as Fields<T>;
 }
 
-/** The same without lists, for mappings inside a list. */
+/** Like fieldsOf without lists, for mappings inside a list. */
 function plainFieldsOf<T extends Settings>(table: T): PlainFields<T> {
   const entries = Object.entries(table).map(([key, setting]) => {
     const field = schemaOf(setting).describe(setting.sentence);
@@ -270,7 +270,7 @@ function unknownField(
   return new InputError(`${field} is not a field; allowed: ${allowed.join(", ")}${hint}`);
 }
 
-/** Names of the fields of the mapping that stands at `path`. */
+/** Names of the fields of the mapping at `path`. */
 function fieldsAt(schema: z.ZodType, path: FieldPath): string[] {
   let at: z.ZodType = schema;
   for (const part of path) {

@@ -1,6 +1,6 @@
 /**
- * What shipped scenarios and presets come to at a small size: settings and notes. An error in how settings
- * become a trial shows here, and so does a number of a preset. Who changes one on purpose runs it with -u.
+ * The resolved settings and notes of shipped scenarios and presets, at a small size. An error in resolving shows here,
+ * and so does a changed number of a preset. After an intended change, run it with -u.
  */
 import { expect, it } from "vitest";
 import { hashOf } from "../../../test/outcomes.js";
@@ -16,7 +16,7 @@ const label = (field: string): string => field;
 /** Some networks need more nodes. */
 const NODES = [60, 200];
 
-/** Notes name the file, whose place is another on each machine. */
+/** Notes contain the file's path, which differs between machines. */
 const placeless = (note: string): string => note.replaceAll(packageRoot, "");
 
 async function lineOf(layer: SettingsLayer): Promise<string> {
@@ -30,7 +30,7 @@ async function lineOf(layer: SettingsLayer): Promise<string> {
   return "";
 }
 
-/** A line for the first of its variants: the others differ in what the file lists. */
+/** A line for the first variant. The others differ only in the values that the file lists. */
 async function lineAt(layer: SettingsLayer, count: number): Promise<string> {
   const small = { settings: { nodes: count, stop: { maxRounds: 3 } }, label };
   const { variants } = resolveVariants([layer, small]);

@@ -1,4 +1,4 @@
-/** Faults in a few characters, as flags have them: "17@60s", "masters:50%@30s", "7:out@10s..40s". */
+/** Parses the short faults of flags: "17@60s", "masters:50%@30s", "7:out@10s..40s". */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { formatShare, quantityIn } from "../../shared/units.js";
@@ -18,7 +18,7 @@ export interface WithFaults {
   readonly sources: ReadonlyMap<string, string>;
 }
 
-/** The environment with the short faults behind its own. @throws InputError */
+/** Appends the short faults to those of the environment. @throws InputError */
 export function withShortFaults(
   settings: ShortFaults & { readonly environment?: EnvironmentSpec | undefined },
   place: Place,
@@ -59,7 +59,7 @@ function placeOf({ from }: PartitionSpec, cuts: readonly { spec: PartitionSpec }
   return next < 0 ? cuts.length : next;
 }
 
-/** undefined when the text has not the form of its flag. */
+/** Returns undefined when the text does not have the form of its flag. */
 export function parseFault(
   name: FaultName,
   text: string,
@@ -88,12 +88,12 @@ function withSpan<A extends object, const B extends object>(
   return who && { ...span, ...who };
 }
 
-/** A time without a unit is one in rounds. */
+/** A time without a unit is in rounds. */
 function timeOf(text: string): DurationText {
   return /^\d+$/.test(text) ? Number(text) : text;
 }
 
-/** Where the file of the network names its nodes, a number is a name, and a name goes before a role. */
+/** If the network's file names its nodes, a number is read as a name, and a name takes priority over a role. */
 function whoOf(text: string, { names, roles = [] }: Place): Who | undefined {
   const [, percent, dc] = /^(?:([\d.]+)%|dc:(\d+))$/.exec(text) ?? [];
   if (percent !== undefined) return { share: Number(percent) / 100 };
@@ -135,7 +135,7 @@ function rollingOf(text: string, { nodes }: Place): Omit<OutageSpec, "from"> | u
   return { first: Number(first ?? 0), count, ...(batches > 1 && { batches }) };
 }
 
-/** Notes on outages whose share is less than half a node. They hit one, so that something happens. */
+/** Notes on outages whose share is less than half a node. They hit one node, so that something happens. */
 export function smallShares({ outages }: Environment, nodes: number): string[] {
   return outages.flatMap(({ nodes: who }) => {
     const isSmall =

@@ -1,4 +1,4 @@
-/** Built-in scenarios run with any number of nodes: what they fix in numbers must scale, or fit. */
+/** Built-in scenarios run with any number of nodes. Their fixed numbers must scale, or be reduced to fit. */
 import { describe, expect, it } from "vitest";
 import { planTrial } from "../engine/plan.js";
 import { builtinNames, findSuite } from "./find.js";
@@ -18,7 +18,7 @@ describe("built-in scenarios", () => {
     }
   });
 
-  it("fit thousands of nodes, however many a table has cells for", async () => {
+  it("fit thousands of nodes, whatever the size of a table", async () => {
     for (const layer of (await findSuite("redis")).scenarios) {
       for (const nodes of [1100, 2000, 10_000]) {
         const flags = { settings: { nodes }, label: (field: string) => `--${field}` };
@@ -42,7 +42,7 @@ describe("built-in scenarios", () => {
     expect([batches[0], batches.at(-1)]).toEqual([range(10, 12), range(48, 50)]);
   });
 
-  it("have fewer racks on fewer nodes, while a layer that asks for both is refused", async () => {
+  it("have fewer racks on fewer nodes, but one layer that sets both is refused", async () => {
     const [layer] = (await findSuite("dc-aware")).scenarios;
     const label = (field: string): string => `--${field}`;
     const few = await resolveScenario([layer!, { settings: { nodes: 50 }, label }]).build();

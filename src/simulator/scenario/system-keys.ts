@@ -1,4 +1,7 @@
-/** A system's own keys in the place of parameters, such as cluster-node-timeout, and the values that it accepts. */
+/**
+ * Translates a system's own keys, such as cluster-node-timeout, to parameters, and checks the values that the system
+ * accepts.
+ */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Protocol } from "../../protocols/protocol.js";
@@ -27,7 +30,7 @@ function keysIn({ settings }: SettingsLayer, { parameters, systems = [] }: Proto
 }
 
 /**
- * The layer with parameters in the place of keys. Messages still name the key.
+ * Replaces the keys of a layer with parameters. Messages still name the key.
  * @throws InputError when two names give one parameter different values
  */
 export function withoutKeys(layer: SettingsLayer, protocol: Protocol): SettingsLayer {
@@ -65,7 +68,10 @@ function parameterValue(value: Value, { sets, convert }: SystemKey, protocol: Pr
   return convert === undefined ? plain : convert(plain);
 }
 
-/** Adds the parameters that a system computes from the keys in these layers. A parameter that is named itself stays. */
+/**
+ * Adds the parameters that a system computes from the keys in these layers. A parameter that is set directly is not
+ * changed.
+ */
 export function implied(
   layers: readonly SettingsLayer[],
   protocol: Protocol,
@@ -80,7 +86,7 @@ export function implied(
   return (settings) =>
     rules.reduce(({ parameters = {}, ...others }, rule) => {
       const all = { ...Object.fromEntries(defaults), ...parameters } as Record<string, number>;
-      // A value that is no number is refused later, under its own name.
+      // A value that is not a number is refused later, under its own name.
       const more = Object.entries(rule(all)).filter(
         ([name, value]) => !named.includes(name) && Number.isFinite(value),
       );

@@ -1,4 +1,4 @@
-/** The tick that a network gets where none is set, and the message about one that is too long. */
+/** The default tick of a network, and the message about a tick that is too long. */
 import { describe, expect, it } from "vitest";
 import { completeNetwork } from "../network/complete.js";
 import { findProtocol } from "../../protocols/registry.js";
@@ -24,7 +24,7 @@ describe("the tick of an event clock", () => {
     expect(clock).toMatchObject({ tickMs, periodTicks: 200 / tickMs });
   });
 
-  it("is refused where no tick is as short as the latency", async () => {
+  it("is refused when the latency is shorter than every tick", async () => {
     const built = build({ protocol: "push", network: constant(0) });
     await expect(built).rejects.toThrow("network.latencyMs must be at least 0.001 ms");
   });
@@ -33,7 +33,7 @@ describe("the tick of an event clock", () => {
     { of: "links that take no time", latencyMs: [0, 0, 5], tickMs: 1 },
     { of: "latencies too far apart for any tick", latencyMs: [0.01, 0.01, 900], tickMs: 0.02 },
     { of: "a latency too long for all", latencyMs: [0.01, 0.01, 1e6], tickMs: 1 },
-  ])("does what it can for $of", ({ latencyMs, tickMs }) => {
+  ])("is as short as possible for $of", ({ latencyMs, tickMs }) => {
     const offsets = Uint32Array.of(0, 1, 2, 3);
     const csr = {
       offsets,
@@ -47,7 +47,7 @@ describe("the tick of an event clock", () => {
     expect(clock).toMatchObject({ tickMs, periodTicks: 200 / tickMs });
   });
 
-  it("is reported as too long where it was set", async () => {
+  it("is reported as too long when the user set it", async () => {
     const network = constant(0.3);
     const coarse = await build({ protocol: "push", network, clock: { tickMs: 1 } });
     expect(coarse.clock.tickMs).toBe(1);

@@ -14,8 +14,8 @@ type Distances = Pick<Network, "latency" | "topology">;
 const SHORT_SHARE_MAX = 0.1;
 
 /**
- * The clock of a scenario without a given tick, with a tick that is not longer than the latencies. Models that watch
- * for seconds keep the usual tick, because a shorter one would only take more time.
+ * The clock of a scenario without a given tick, with a tick that is not longer than the latencies. Models that monitor
+ * nodes for seconds keep the usual tick, because a shorter one would only take more time.
  */
 export function withFineTick(
   clock: ClockSettings,
@@ -58,7 +58,7 @@ function isNearlyWhole(value: number, error: number): boolean {
   return Math.abs(value - Math.round(value)) <= error * value;
 }
 
-/** false for a constant latency that a tick would round. Errors of random latencies cancel each other. */
+/** false for a constant latency that a tick would round. Errors of random latencies cancel out. */
 function isOnTick({ latency }: Network, tickMs: number): boolean {
   return latency.kind !== "constant" || isNearlyWhole(latency.ms / tickMs, 0.01);
 }

@@ -18,7 +18,7 @@ const PINSKETCH: u32 = 6;
 export const HEADER: f64 = 28;
 export const ID: f64 = 8;
 const TAG: f64 = 1;
-/** Form of a tree: bits of the leaves' numbers, of a node's children; levels settled in one round trip. Then a hash. */
+/** Bytes for the form of a tree (leaf bits, child bits, levels for each round trip), and for a hash. */
 export const FORM: f64 = 2;
 export const HASH: f64 = 8;
 /** Checksum of a set. */
@@ -50,8 +50,8 @@ export function whole(bytes: f64): f64 {
 }
 
 /**
- * Entries of a table: what the caller's first message holds, the mean bound of a range, then bytes and round
- * trips by difference.
+ * Entries of a table: the size of the caller's first message, the mean bound of a range, then bytes and round trips by
+ * difference.
  */
 const FIRST: u32 = 0;
 const BOUND: u32 = 1;
@@ -89,7 +89,7 @@ export function writeCosts(table: u32, method: u32, keys: f64, most: u32, size: 
   if (method == RANGE) first = splitBytes(table) - boundBytes(table) + 1.0;
   if (method == IBLT) first = summary + 1.0 + strataBytes(keys);
   setF64(table, FIRST, whole(first));
-  // Equal sets cost a request and a word, where the method looks at checksums first.
+  // Equal sets cost a request and a word, if the method compares checksums first.
   setCost(table, 0, HEADER + getF64(table, FIRST) + HEADER + TAG, 1.0);
   if (method == IBLT) writeIblt(table, keys, most);
   else if (method == RATELESS) writeRateless(table, keys, most, size);
@@ -107,7 +107,7 @@ function writeIblt(table: u32, keys: f64, most: u32): void {
   }
 }
 
-/** Strata i holds an id with probability 2^-(i + 1); one without ids is a byte. */
+/** Stratum i holds an id with probability 2^-(i + 1). An empty stratum takes one byte. */
 function strataBytes(keys: f64): f64 {
   let bytes: f64 = 0;
   let ids = keys;
@@ -123,13 +123,13 @@ function strataBytes(keys: f64): f64 {
   return bytes;
 }
 
-/** Mean bytes of a cell that each of `ids` ids stands in with probability `share`; an empty one is a byte. */
+/** The mean bytes of a cell that contains each of `ids` ids with probability `share`. An empty cell takes one byte. */
 function cellBytes(ids: f64, share: f64): f64 {
   const empty = exponential(0.0 - ids * share);
   return empty + (1.0 - empty) * (CELL + tagBytes(ids, share));
 }
 
-/** Bytes of how far the count of a cell is from its mean: two from 64 on, three from 8192 on. */
+/** The bytes that encode the distance of a cell's count from its mean: two from 64 on, three from 8192 on. */
 function tagBytes(ids: f64, share: f64): f64 {
   const variance = ids * share * (1.0 - share);
   if (variance < 1.0) return 1.0;
@@ -137,7 +137,7 @@ function tagBytes(ids: f64, share: f64): f64 {
   return 1.0 + 2.0 * normalBelow(-63.5 / deviation) + 2.0 * normalBelow(-8191.5 / deviation);
 }
 
-/** b streams messages of `symbols` symbols, later a sixteenth of all before, until a stops it. */
+/** b streams messages of `symbols` symbols, later a sixteenth of all symbols so far, until a stops it. */
 function writeRateless(table: u32, keys: f64, most: u32, symbols: u32): void {
   const summary = summaryBytes(keys);
   const ends = HEADER + summary + HEADER + TAG;
@@ -168,7 +168,7 @@ function isSent(difference: u32, symbols: f64): f64 {
   return normalBelow(off / symbolsDeviation(difference));
 }
 
-/** Symbols that a difference of some ids takes on average, between those that were measured. */
+/** The mean number of symbols that a difference needs, interpolated between measured values. */
 function symbolsMean(difference: u32): f64 {
   const d = toF64(difference);
   if (d < 2.0) return 1.0;
@@ -179,7 +179,7 @@ function symbolsMean(difference: u32): f64 {
   if (d < 100.0) return d * between(d, 50.0, 1.516, 100.0, 1.454);
   return d * between(d, 100.0, 1.454, 512.0, 1.388);
 }
-/** On the line over ln d through two points. */
+/** Interpolates linearly in ln d between two points. */
 function between(d: f64, d0: f64, y0: f64, d1: f64, y1: f64): f64 {
   return y0 + ((y1 - y0) * naturalLog(d / d0)) / naturalLog(d1 / d0);
 }
@@ -188,7 +188,7 @@ function symbolsDeviation(difference: u32): f64 {
   return 1.6 / exponential(-0.43 * naturalLog(toF64(difference)));
 }
 
-/** Sketches of doubled capacity; those sent stay in use. */
+/** Each sketch doubles the capacity. Syndromes that were sent stay in use. */
 function writePinSketch(table: u32, keys: f64, most: u32, capacity: u32): void {
   const summary = summaryBytes(keys);
   for (let difference: u32 = 1; difference <= most; difference++) {
@@ -203,11 +203,11 @@ function writePinSketch(table: u32, keys: f64, most: u32, capacity: u32): void {
   }
 }
 
-/** A range cut into parts: each a bound, what follows, and a fingerprint. */
+/** The bytes of a range that is split into parts. Each part has a bound, a mode and a fingerprint. */
 export function splitBytes(table: u32): f64 {
   return BUCKETS * (boundBytes(table) + TAG + FINGERPRINT);
 }
-/** A settled range before an open one. */
+/** The bytes that skip a reconciled range before an unreconciled one. */
 export function skipBytes(table: u32): f64 {
   return boundBytes(table) + TAG;
 }

@@ -147,7 +147,7 @@ function distinctPrefixes(bits: u32): u32 {
   return prefixes;
 }
 
-/** Of those, the ones above 0 whose predecessor is not among them; bits > 0. */
+/** The number of such prefixes above 0 whose predecessor does not occur. `bits` is above 0. */
 function startedPrefixes(bits: u32): u32 {
   let prefixes: u32 = 0;
   let next: u32 = 0;

@@ -70,7 +70,7 @@ function fillSlot(slot: u32, place: u32): void {
   shard.byPlace[index] = slot;
 }
 
-/** Nodes without the old update no longer receive it. */
+/** Frees a slot. Nodes without its old update no longer receive it. */
 function emptySlot(slot: u32): void {
   shard.used.delete(slot);
   const last = shard.used.count();
@@ -86,7 +86,10 @@ function emptySlot(slot: u32): void {
   }
 }
 
-/** Removes from a received set the slots that got a new update on its way. @param born updates when it was sent */
+/**
+ * Removes from a received set the slots that got a new update while it was in flight. @param born the number of updates
+ * when it was sent
+ */
 export function dropReplaced(updates: Updates, born: u32): void {
   const end = Math.min(shard.born, born + settings.slots);
   for (let update = born; update < end; update++) updates.delete(update % settings.slots);
@@ -99,7 +102,7 @@ function markYoung(): void {
   collectBorn(shard.young, now < window ? 0 : now - window + 1, NONE);
 }
 
-/** Collects the updates that were born from tick `first` on, and before tick `end`. */
+/** Collects the updates that were created from tick `first` on, and before tick `end`. */
 export function collectBorn(updates: Updates, first: u32, end: u32): void {
   updates.clear();
   for (const slot of shard.used) if (shard.births[slot] >= first && shard.births[slot] < end) updates.add(slot);

@@ -1,7 +1,7 @@
 /**
  * The peers that send blocks at once (BIP 152, high-bandwidth mode).
- * - A peer that brought a new block becomes the last of the list, and the first one drops out.
- * - The only dialled peer of the list does not drop out for a caller.
+ * - A peer that brought a new block moves to the end of the list, and the first one is removed.
+ * - The only dialled peer of the list is not replaced by an inbound peer.
  */
 import { Link, Node, Sendcmpct, settings } from "../model";
 
@@ -29,7 +29,7 @@ export function prefer(node: Node, link: Link): void {
   list[place] = link;
   if (isNew) node.send.sendcmpct(link, { isWanted: true }, { bytes: SENDCMPCT_BYTES });
 }
-/** Of a full list. */
+/** Call it only for a full list. */
 function isFirstOnlyDialled(node: Node): bool {
   let dialled = 0;
   for (const link of node.fastPeers) if (node.dialled.has(link!)) dialled++;

@@ -1,5 +1,5 @@
 /**
- * Who finds blocks, and how long the blocks take.
+ * Mining, and the measures of block delays.
  * - Miners are spread over the nodes that others dialled. One of them finds the next block after an exponential time.
  * - Nodes know the latest blocks by a bit. A new block takes the slot of an old one.
  */
@@ -8,19 +8,19 @@ import { Found, Node, c, cells, nodes, now, origin, settings, shard, ticks } fro
 
 export const SLOTS: u32 = 32;
 const MINER_STREAM: u32 = 0x80000000;
-/** The clock of all miners, beside those of nodes. */
+/** The id of the clock of all miners. It differs from the clocks of nodes. */
 const MINING_CLOCK: u32 = 0xffff;
 const NO_NODE: u32 = 0xffffffff;
 
 export function slotOf(block: Found): u32 {
   return block.number % SLOTS;
 }
-/** The first block comes when the peers know who wants blocks at once. */
+/** The first block is mined after the nodes know which peers want blocks at once. */
 export function start(): void {
   shard.blocksFound = 0;
   shard.nextBlockAt = ticks(1000);
 }
-/** Fills `block` with the next block. All shards agree on it. @returns its miner; null when that is of another shard */
+/** Fills `block` with the next block. All shards agree on it. @returns its miner; null when the miner is in another shard */
 export function findBlock(block: Found): Node | null {
   block.number = shard.blocksFound;
   block.born = now;
@@ -48,7 +48,7 @@ function forget(slot: u32): void {
 
 // --- Figures
 
-/** Then a block counts for the nodes that are up when it loses its slot, or when a step ends. */
+/** Whether nodes can fail. Then a block counts for the nodes that are up when it loses its slot, or when a step ends. */
 function canFail(): bool {
   return getU32(c, MORTAL) != 0;
 }

@@ -1,6 +1,7 @@
 /**
  * Which links of a node still flood with Erlay.
- * - hybrid: each transaction goes to invToDialled dialled peers and a share of the callers. Each has its own links.
+ * - hybrid: each transaction goes to invToDialled dialled peers and a share of the inbound peers. The links differ for
+ *   each transaction.
  * - backup: the first floodLinks dialled links flood everything, in both directions. The others only reconcile.
  * - paper: a reachable node floods to its first floodLinks dialled peers.
  */

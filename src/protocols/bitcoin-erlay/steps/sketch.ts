@@ -1,8 +1,8 @@
-/** How long a sketch of a set has to be (BIP 330), from the sizes of both sets and what the last round would have needed. */
+/** The capacity that a sketch needs (BIP 330), from the sizes of both sets and the result of the last round. */
 import { toF64, toU32 } from "../../../../assembly/steps";
 
 /**
- * Differences that a sketch can name: the difference of the sizes, the share `q` of the smaller set beyond it, and one.
+ * The capacity is the difference of the sizes, plus the share `q` of the smaller set, plus one.
  * @param a elements of one set @param b elements of the other
  */
 export function sketchCapacity(a: u32, b: u32, q: f64): u32 {
@@ -10,7 +10,7 @@ export function sketchCapacity(a: u32, b: u32, q: f64): u32 {
   return sizes + toU32(q * toF64(a < b ? a : b) + 0.5) + 1;
 }
 
-/** The share that would have been right for two sets, neither of them empty, that differ so much; 1 at most. */
+/** The `q` that would have been exact for two non-empty sets with this difference. At most 1. */
 export function nextShare(a: u32, b: u32, difference: u32): f64 {
   const sizes: u32 = a > b ? a - b : b - a;
   const q = toF64(difference - sizes) / toF64(a < b ? a : b);

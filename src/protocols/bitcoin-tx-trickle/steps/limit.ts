@@ -1,6 +1,6 @@
 /**
  * The load limit of Bitcoin Core since mid-2026 (net_processing.cpp).
- * - A node releases a limited number of transactions a second to its callers, and more to the peers that it dialled.
+ * - A node releases a limited number of transactions a second to its inbound peers, and more to the peers that it dialled.
  * - Each direction has a bucket, which is full at the start. While it is empty, transactions stay in the queues of the links.
  */
 import { toMs } from "../../../../assembly/steps";
@@ -34,7 +34,7 @@ function refill(bucket: Bucket, perSecond: u32): void {
   bucket.lacks = lacks > 0 ? Math.floor(lacks) : 0;
   bucket.since = now;
 }
-/** Before a node gets a transaction: its slot may have been released for an older one, which the node has no more. */
+/** Call it before a node gets a transaction. Its slot may still be marked as released, for an older transaction. */
 export function forgetReleased(node: Node): void {
   for (const bucket of node.buckets) bucket.released.keepOnly(node.have);
 }

@@ -57,7 +57,7 @@ function review(node: Node, own: u32 | null, time: u32, mayJudge: bool, view: Vi
     view.downSubjects++;
     if (isReallyGone) noticed++;
   }
-  // Of the other nodes that are gone, it has noticed the same share as of the subjects.
+  // Assume that the node has noticed the same share of the other dead nodes as of the subjects.
   if (gone > 0) view.noticedShare = noticed / gone;
   view.unreachable = view.downSubjects + Math.max(0.0, goneNodes(c, shard.reach, node) - gone) * view.noticedShare;
 }
@@ -75,7 +75,7 @@ function endQuarantine(node: Node, s: u32, time: u32): void {
 }
 
 function wasPaused(node: Node, time: u32): bool {
-  // When no node is ever paused, each node checks in every period, and nothing must be stored.
+  // When no node is ever paused, each node checks in every period, and nothing needs to be stored.
   if (getU32(c, MORTAL) == 0 && getU32(c, PAUSING_OUTAGES) == 0 && getU32(c, TIMER_KIND) == 0) return false;
   const eighths = (Math.floor(time / EIGHTH) & EIGHTHS_MASK) + 1;
   if (node.checked != 0 && ((eighths - node.checked) & EIGHTHS_MASK) > PAUSE_EIGHTHS) node.stood = eighths;
@@ -84,7 +84,7 @@ function wasPaused(node: Node, time: u32): bool {
   return node.stood != 0;
 }
 
-/** Notes phi of one subject in turn, if it is up and known. */
+/** Records the phi of the next subject in turn, if it is up and known. */
 function sample(node: Node, own: u32 | null, time: u32): void {
   const s = sampledSubject(node, time);
   if (s == own || node.heard[s].version <= REMOVED || node.windows[s].count == 0) return;

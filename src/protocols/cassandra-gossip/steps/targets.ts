@@ -1,4 +1,7 @@
-/** Whom a node calls in a period: a live endpoint, perhaps an unreachable one, and perhaps a seed. null is no call. */
+/**
+ * Chooses the nodes that a node calls in a period: a live endpoint, perhaps an unreachable one, and perhaps a seed.
+ * null means no call.
+ */
 import { GRAPH, getU32 } from "../../../../assembly/steps";
 import { asSubject, nodeOf } from "../../shared/steps/arrivals";
 import { coin, pick, pickOther } from "../../shared/steps/coin";
@@ -7,14 +10,14 @@ import { isSeed, seedNode } from "../../shared/steps/seeds";
 import { Node, View, c, settings, sizes } from "../model";
 import { REMOVED } from "./versions";
 
-/** Candidates for a live endpoint. When half of all nodes are gone, 64 fail once in 2^64. */
+/** Tries to find a live endpoint. When half of all nodes are down, all 64 fail with a chance of 2^-64. */
 const TRIES = 64;
-/** Purposes of random numbers, each a coin; with 1 added a choice. */
+/** Purposes of random numbers. Each is for a coin toss, and the purpose plus 1 is for the choice of a node. */
 const LIVE_STREAM = 0xfb000000;
 const UNREACHABLE_STREAM = 0xfb000002;
 const SEED_STREAM = 0xfb000004;
 
-/** A uniform choice among those that the node believes up. */
+/** A uniform choice among the nodes that the node believes up. */
 export function liveTarget(node: Node, view: View): Node | null {
   if (view.live < 1) return null;
   if (getU32(c, GRAPH) == 1) {

@@ -7,7 +7,7 @@ import { popcount } from "../../../../assembly/steps";
 import { GENERATION_MASK, VERSION_MASK } from "../../shared/steps/arrivals";
 import { Entries, Node, Subjects, scratch, sizes } from "../model";
 
-/** In place of a version: the endpoint was removed, and news of it are refused for a while. */
+/** In place of a version: the endpoint was removed, and news of it is refused for a while. */
 export const REMOVED = 1;
 /** Flags above the version of an entry: it brings this version, or asks for later ones. A digest has no flag. */
 export const DELTA = 0x40000000;

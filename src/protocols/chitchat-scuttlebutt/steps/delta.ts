@@ -6,7 +6,7 @@ import { widestGap, writeGaps } from "../../../../assembly/kernels/version-gaps"
 import { Node, Order, Syn, count, scratch, settings, sizes } from "../model";
 import { deletes, liveAgain } from "./tombstones";
 
-/** Chooses up to `capacity` entries that the sender of `m` lacks. @returns how many; with any, `scratch.delta` has them */
+/** Chooses up to `capacity` entries that the sender of `m` lacks. @returns their number; `scratch.delta` then has them */
 export function chooseEntries(node: Node, m: Syn, capacity: u32): u32 {
   const chosen = scratch.chosen;
   const lacking = writeGaps(chosen, node.versions, m.versions, sizes.subjects);

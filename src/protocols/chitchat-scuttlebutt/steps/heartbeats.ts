@@ -1,6 +1,6 @@
 /**
- * chitchat's failure_detector.rs. A newer heartbeat in a digest is an arrival. Phi is the silence over the mean interval,
- * and a writer with a phi above the threshold is dead.
+ * chitchat's failure_detector.rs. A newer heartbeat in a digest is an arrival. Phi is the silence divided by the mean
+ * interval, and a writer with a phi above the threshold is dead.
  */
 import { laterBits } from "../../../../assembly/kernels/versions";
 import { isDownNow } from "../../../../assembly/steps";
@@ -10,9 +10,9 @@ import {
 } from "../../shared/steps/arrivals";
 import { Node, Syn, c, scratch, settings, sizes } from "../model";
 
-/** Weight of the initial interval in a mean, beside the sample that an empty window begins with: five in all. */
+/** The weight of the initial interval in a mean. With the first sample of an empty window, the weight is five. */
 const PRIOR = 4.0;
-/** A share of the threshold that no rounding makes up for. */
+/** A share of the threshold that is safely below it, even after rounding. */
 const NEARLY = 0.999999;
 
 /** A writer's heartbeat grows with every message that it receives, and once a round (lib.rs, update_self_heartbeat). */

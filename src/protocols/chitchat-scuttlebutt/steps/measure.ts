@@ -5,7 +5,7 @@ import { measureVerdicts, nodeOf } from "../../shared/steps/arrivals";
 import { Gaps, Node, addTallies, c, cells, now, scratch, shard, sizes } from "../model";
 import { deletes, writtenBy } from "./tombstones";
 
-/** Neighbours whose versions are measured at once. */
+/** The number of consecutive nodes whose versions are measured at once. */
 const MEASURED_NODES = 1024;
 
 export function measure(): void {

@@ -9,7 +9,7 @@ export function writtenBy(tick: u32): u32 {
   return Math.min(Math.floor((tick / period) * settings.writesPerRound) + 1, sizes.totalWrites);
 }
 
-/** Were every version a tombstone, there would be nothing to delete. */
+/** If every version were a tombstone, there would be nothing to delete. */
 export function deletes(): bool {
   return settings.deleteEvery > 1;
 }
@@ -43,7 +43,7 @@ export function missDeletions(node: Node, writer: u32, own: u32, last: u32): voi
     return;
   }
   const every = settings.deleteEvery;
-  // A tombstone's key is so many versions older, and never a tombstone itself.
+  // A tombstone deletes a key that is this many versions older, and that is never a tombstone itself.
   const age = Math.ceil(settings.keyVersions / every) * every - 1;
   const from = Math.max(own, age);
   const until = Math.min(Math.min(last, own + age), collected());

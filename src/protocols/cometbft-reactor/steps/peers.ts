@@ -26,7 +26,7 @@ export function startLoops(node: Node): void {
   }
 }
 
-/** One word of the set of all validators that have voted, for whatever. */
+/** One word of the set of all validators that have voted, for any value. */
 export function votersIn(votes: VoteSet, word: u32): u32 {
   return votes.block.words[word] | votes.nothing.words[word] | votes.other.words[word];
 }
@@ -80,7 +80,7 @@ function resetPeer(link: Link, height: u32, round: u32): void {
 
 // --- Connections
 
-/** A connection breaks when one of its ends is down or cut off. A loop that finds it whole again only sends a notice. */
+/** A connection breaks when one of its ends is down or cut off. A loop that finds it working again only sends a notice. */
 export function isConnected(node: Node, link: Link): bool {
   if (!node.isUp || isGone(c, node, link.peer)) link.isBroken = true;
   else if (link.isBroken) reconnect(node, link, true);

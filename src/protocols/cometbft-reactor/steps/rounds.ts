@@ -42,7 +42,7 @@ function wait(node: Node, step: Step, ms: u32): void {
   node.timeouts.add(step);
   node.later.timeout(ms + node.round * settings.timeoutDelta, { step, round: node.round, height: node.height });
 }
-/** The timeout of a node that is down comes when it is back. */
+/** The timeout of a node that is down fires when the node is back. */
 export function onTimeout(node: Node, m: Timeout): void {
   if (!node.isUp) {
     node.later.timeout(settings.gossipSleep, { step: m.step, round: m.round, height: m.height });
@@ -67,14 +67,14 @@ export function beginRound(node: Node, round: u32): void {
   if ((node.height + round) % sizes.voters == node) propose(node);
   wait(node, Step.propose, settings.timeoutPropose);
 }
-/** A block that had a quorum of prevotes is proposed again. A new block is named by its round. */
+/** A block that had a quorum of prevotes is proposed again. A new block is identified by its round. */
 function propose(node: Node): void {
   node.proposal = node.valid == 0 ? node.round + 1 : node.valid;
   for (let part = 0; part < sizes.parts; part++) node.parts.add(part);
   noteProposal(node.height);
 }
 
-/** Does all that the node's state allows. */
+/** Takes all steps that the node's state allows. */
 export function progress(node: Node): void {
   if (node.locked != 0 && node.lockedRound! < node.round) {
     const isOther = node.proposal != 0 && node.proposal != node.locked && isQuorum(node.prevotes.block.count());

@@ -50,7 +50,7 @@ export function onVotes(node: Node, m: Votes): void {
     return;
   }
   if (m.round > node.round) {
-    // A quorum has gone on to a later round, and the node follows.
+    // A quorum has moved to a later round, and the node follows.
     if (!isQuorum(arrived)) return;
     beginRound(node, m.round);
   }

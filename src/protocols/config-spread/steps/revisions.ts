@@ -36,12 +36,12 @@ export function isRollback(revision: u32): bool {
   return settings.badChange > 0 && revision == 2 * settings.badChange;
 }
 
-/** Version that a node runs with a revision in force: canaries run what is on trial. */
+/** The version that a node runs for a revision. Canaries run the change that is being tested. */
 export function versionOf(node: Node, revision: u32): u32 {
   const change = changeOf(revision);
   if (revision == 0 || !isStaged()) return change;
   if ((revision & 1) == 0) return isRollback(revision) ? change - 1 : change;
   if (threefry(getU32(c, SEED), CANARY, 0, node) < settings.canaryShare * 4294967296.0) return change;
-  // What was promoted before; a change that was rolled back is skipped.
+  // The last promoted change. A change that was rolled back is skipped.
   return change > 1 && change - 1 == settings.badChange ? change - 2 : change - 1;
 }

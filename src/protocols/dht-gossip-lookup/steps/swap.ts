@@ -7,7 +7,7 @@ import { groupOf, isFresh, learn, rowStart, sharesGroup } from "./table";
 
 /** An id, an address with a port, a time. */
 const ENTRY_BYTES: u32 = 28;
-/** One turn of so many goes to any member. */
+/** One in this many turns goes to a random member. */
 const SAMPLED_TURNS: u32 = 4;
 const TRIES: u32 = 16;
 /** Purposes of random numbers. */
@@ -21,7 +21,7 @@ export function swap(node: Node): void {
   const out = node.send.swap(partner, { size: 0 }, { bytes: countedBytes() });
   if (out != null) nameNodes(node, partner, out);
 }
-/** The answer has what the node knew before. */
+/** The answer has the contacts that the node knew before this message. */
 export function onSwap(node: Node, m: Swap): void {
   const out = node.send.swapped(m.from, { size: 0 }, { bytes: countedBytes() });
   if (out != null) nameNodes(node, m.from, out);
@@ -30,7 +30,7 @@ export function onSwap(node: Node, m: Swap): void {
 export function onSwapped(node: Node, m: Swapped): void {
   for (let i = 0; i < m.size; i++) learn(node, m.entries[i].peer, m.entries[i].heard);
 }
-/** The size of a message. It is upkeep for both ends. */
+/** The size of a message. It counts as upkeep for both ends. */
 function countedBytes(): u32 {
   const bytes = settings.entries * ENTRY_BYTES;
   count.upkeepBytes += 2 * bytesOf(c, CONTROL, bytes);
@@ -47,7 +47,7 @@ function partnerOf(node: Node): Node | null {
   }
   return randomMember(node);
 }
-/** Stands for a peer sampling service. Without it, nodes that know only each other would stay apart. */
+/** Replaces a peer sampling service. Without it, nodes that know only each other would stay apart. */
 function randomMember(node: Node): Node | null {
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const other = seededNode(BOOTSTRAP, now ^ (attempt << 26), node) as Node;
@@ -65,7 +65,7 @@ function heardAt(node: Node, place: u32): u32 {
   return place < sizes.members ? node.members[place] : node.contacts[place - sizes.members].heard;
 }
 
-/** Names the node itself, then nodes near the receiver in up to half of the message, then random others. */
+/** Lists the node itself, then nodes near the receiver in up to half of the message, then random others. */
 function nameNodes(node: Node, to: Node, out: Swap): void {
   const places = sizes.members + sizes.places;
   const near = sharesGroup(node, to) ? 0 : sizes.members + rowStart(node, to);

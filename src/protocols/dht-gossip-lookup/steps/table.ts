@@ -19,7 +19,7 @@ export function groupOf(node: Node): u32 {
 export function sharesGroup(node: Node, other: Node): bool {
   return inGroups() && groupOf(node) == groupOf(other);
 }
-/** The place of a node among the members of its group. */
+/** The index of a node among the members of its group. */
 function memberIndex(node: Node): u32 {
   return Math.floor(node / sizes.rows);
 }

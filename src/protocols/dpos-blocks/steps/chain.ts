@@ -1,16 +1,16 @@
 /**
  * All blocks that were made, and which of them a node has. Nodes and messages name a block by its number. The first shard
- * writes a block before it reaches any other.
+ * writes a block before it reaches any other shard.
  */
 import { Block, Node, count, now, period, settings, world } from "../model";
 
-/** A node remembers which of so many blocks it has. Older ones count as known. */
+/** The number of recent blocks for which a node remembers whether it has them. Older ones count as known. */
 const REMEMBERED = 64;
 
 export function blockOf(number: u32): Block {
   return world.chain[number];
 }
-/** The block itself at its own height. */
+/** The ancestor of a block at a height. At its own height this is the block itself. */
 export function ancestorAt(block: u32, height: u32): u32 {
   let ancestor = block;
   while (blockOf(ancestor).height > height) ancestor = blockOf(ancestor).parent;
@@ -28,9 +28,9 @@ export function hasParent(node: Node, block: u32): bool {
   return hasBlock(node, blockOf(block).parent);
 }
 
-/** The node builds on the block with the most that is final, then on the longer chain, then on what it had first. */
+/** The node prefers the block with the highest final height, then the longer chain, then the block that came first. */
 export function keepBlock(node: Node, block: u32): void {
-  // The places of the numbers in between still have the bits of older blocks.
+  // The slots of the numbers in between still have the bits of older blocks.
   const from = node.highest + REMEMBERED < block ? block - REMEMBERED : node.highest;
   for (let skipped = from + 1; skipped < block; skipped++) node.seen.delete(skipped % REMEMBERED);
   node.highest = Math.max(node.highest, block);
@@ -47,7 +47,7 @@ function hasScheduleBegun(block: Block): bool {
   return now > turn * settings.repetitions * period;
 }
 
-/** The node gets a block with all that it lacks before it. */
+/** Gives the node a block, and all its ancestors that the node lacks. */
 export function keepChain(node: Node, block: u32): void {
   let missing = 0;
   for (let each = block; !hasBlock(node, each) && missing < REMEMBERED; each = blockOf(each).parent) missing++;

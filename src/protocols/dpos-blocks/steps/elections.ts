@@ -1,14 +1,14 @@
 /**
- * Who produces. Candidates are numbered, and the first ones produce at the start. Election e replaces the producer at
- * place e by the next candidate. Its vote spreads as a transaction, enters the chain, is counted, and takes effect when the
- * count is final.
+ * Elections of producers. Candidates are numbered, and the first ones produce at the start. Election e replaces the
+ * producer at position e by the next candidate. Its vote spreads as a transaction, enters the chain, is counted, and takes
+ * effect when the count is final.
  */
 import { SEED, drawBelow, getU32 } from "../../../../assembly/steps";
 import { Block, Election, Link, Node, c, count, nodes, now, period, settings, shard, sizes, ticks } from "../model";
 
 /** Purpose of the random number that chooses the node that casts a vote. */
 const VOTERS = 0x80000001;
-/** Bytes of a transaction, beyond a short message. */
+/** Bytes of a transaction, in addition to a short message. */
 const ELECTION_MORE = 129;
 
 /** More than two thirds of the producers. */
@@ -29,13 +29,13 @@ export function candidateAt(node: Node): u32 | null {
   return Math.floor(node / sizes.spacing);
 }
 
-/** Whether a producer needs a link of its own to reach another. A schedule may name more candidates than there are nodes. */
+/** Whether a producer needs a direct link to reach another. A schedule may name more candidates than there are nodes. */
 export function needsDirect(node: Node, other: Node): bool {
   for (const link of node.links) if (link.peer == other) return false;
   return other != node && nodes.has(other);
 }
 
-/** Elections are as many slots apart as two counts. */
+/** The time between two elections equals the time between two counts. */
 export function castElections(): void {
   for (let election = 0; election < settings.elections; election++) {
     if (now != ticks(settings.electionTime) + election * settings.electionBlocks * period) continue;

@@ -1,16 +1,16 @@
-/** Which blocks a new one makes final, by the rules of block_header_state_legacy.cpp and finality_core.cpp. */
+/** Computes which blocks a new block makes final, by the rules of block_header_state_legacy.cpp and finality_core.cpp. */
 import { noteBroken } from "../../../../assembly/steps";
 import { Block, Node, c, count, world } from "../model";
 import { ancestorAt, blockOf } from "./chain";
 import { nodeOf, quorum } from "./elections";
 import { keepsVotes, votesFor } from "./votes";
 
-/** A law, as the declaration numbers it. */
+/** The number of this law in the declaration. */
 const TWO_FINAL_BLOCKS = 1;
 
 /**
  * Legacy: a block confirms all heights since its producer's last one. It claims the highest that two thirds have
- * confirmed. What two thirds of the producers claim is final.
+ * confirmed. A height that two thirds of the producers claim is final.
  */
 export function settleLegacy(number: u32): void {
   const block = blockOf(number);
@@ -36,7 +36,7 @@ function confirmedHeight(newest: u32): u32 {
   return 0;
 }
 
-/** Claims only fall towards older blocks. So the last producer that a quorum needs has the lowest. */
+/** Older blocks never have higher claims. So the last producer that a quorum needs has the lowest claim. */
 function claimedHeight(newest: u32): u32 {
   const seen = world.confirmations;
   seen.clear();

@@ -1,6 +1,7 @@
 /**
  * Producers and their times (producer_plugin.cpp). A turn begins at the time of the last block before it. Each of its
- * blocks takes a slot, less its share of the offset. A block builds on the newest one that its producer has at the start.
+ * blocks takes a slot, minus its share of the offset. A block builds on the newest one that its producer has at the
+ * start.
  */
 import { TICKS_PER_MS, getF64, noteBroken } from "../../../../assembly/steps";
 import { Finality, c, count, now, period, settings, sizes, world } from "../model";
@@ -9,7 +10,7 @@ import { countElections, nodeOf, producerOf } from "./elections";
 import { noteFinal, settleLegacy, settleSavanna } from "./finality";
 import { afterBlock, sendToProducers } from "./relay";
 
-/** A law, as the declaration numbers it. */
+/** The number of this law in the declaration. */
 const CONFIRMS_TWICE = 2;
 
 /** Begins and ends blocks. All candidates share one clock. */

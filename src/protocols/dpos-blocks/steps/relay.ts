@@ -12,7 +12,7 @@ import { voteFor } from "./votes";
 const NACKS_MAX = 4;
 /** def_resp_expected_wait. */
 const ANSWER_WAIT_MS = 5000;
-/** Bytes of two ids, beyond a short message. */
+/** Bytes of two ids, in addition to a short message. */
 const NOTICE_MORE = 40;
 
 export function onBlock(node: Node, m: BlockMessage): void {
@@ -39,7 +39,10 @@ function isKnown(node: Node, block: u32): bool {
   return true;
 }
 
-/** A new block is passed on, and a producer votes for it. The time of the receiver's check is part of the way. */
+/**
+ * A new block is passed on, and a producer votes for it. The time of the receiver's check is added to the message's
+ * delay.
+ */
 export function afterBlock(node: Node, block: u32, source: Link | null): void {
   const isOwn = nodeOf(blockOf(block).producer) == node;
   for (const link of node.links) {
@@ -93,7 +96,7 @@ function request(node: Node, link: Link): void {
   node.requestEnd = now + ticks(ANSWER_WAIT_MS);
   node.send.request(link, { block: node.head });
 }
-/** One message stands for all missing blocks, and names the last. */
+/** One message represents all missing blocks, and names the last. */
 export function onRequest(node: Node, m: BlockMessage): void {
   m.link.nacks = 0;
   m.link.hadLast = false;

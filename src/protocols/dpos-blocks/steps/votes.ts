@@ -1,7 +1,7 @@
 /**
- * Savanna's votes (finalizer.cpp). A producer votes for later blocks each time. It votes for no chain without the block
- * that it is locked on, unless that chain claims a newer one. After a change of branch its votes are weak, until a block
- * claims one that is as new as its last vote on the other branch.
+ * Savanna's votes (finalizer.cpp). Each vote of a producer is for a later block than its last vote. It votes only for a
+ * chain that contains its locked block, or that claims a newer block. After a change of branch its votes are weak, until
+ * a block claims one that is as new as its last vote on the other branch.
  */
 import {
   BlockVotes, Candidate, DirectVote, Link, Node, Strength, Vote, VoteRelay, count, settings, sizes, world,
@@ -9,7 +9,7 @@ import {
 import { blockOf, extendsBlock } from "./chain";
 import { candidateAt, needsDirect, nodeOf, producerOf } from "./elections";
 
-/** Bytes of a key and a signature, beyond a short message. */
+/** Bytes of a key and a signature, in addition to a short message. */
 const VOTE_MORE = 284;
 
 export function voteFor(candidate: u32, block: u32): void {
@@ -39,7 +39,7 @@ function decideVote(own: Candidate, block: u32): Strength {
   if (timeOf(claim) > timeOf(own.lock)) own.lock = claim;
   return Strength.strong;
 }
-/** In slots. The start of the chain has 0. */
+/** The time of a block in slots. The start of the chain has time 0. */
 function timeOf(block: u32): u32 {
   return block == 0 ? 0 : blockOf(block).slot + 1;
 }

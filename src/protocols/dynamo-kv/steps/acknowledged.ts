@@ -1,8 +1,8 @@
 /**
- * The truth that reads and replicas are measured against: how many writes of a key each candidate has acknowledged.
- * Only that candidate writes the entry, and any shard reads it. A write counts from the next tick on, so the order of
- * the shards has no effect. An entry is one word, so no shard sees half of a change: a stamp of the tick, the count
- * before that tick, and the count now.
+ * The reference for the measures of reads and replicas: how many writes of a key each candidate has acknowledged. Only
+ * that candidate writes the entry, and any shard reads it. A write counts from the next tick on, so the order of the
+ * shards has no effect. An entry is one word, so no shard sees half of a change: a stamp of the tick, the count before
+ * that tick, and the count now.
  */
 import { Look, now, settings, shard, sizes, world } from "../model";
 import { candidateOf, placeOf } from "./ranges";

@@ -1,8 +1,8 @@
 /**
- * A consistent hashing ring without a table. It has `tokens` rounds of n places; in round t place i belongs to
- * node (c_t i + b_t) mod n with a random c_t prime to n, so every node has one token in each round, every round
- * gives it other neighbours, and whose a place is and where a node's tokens are is arithmetic. b_t is
- * chosen again until nodes stay distinct across the seams, too. Equal ranges: Dynamo's third strategy of partitioning.
+ * A consistent hashing ring without a table. It has `tokens` rounds of n places. In round t, place i belongs to node
+ * (c_t i + b_t) mod n, with a random c_t that is coprime to n. So every node has one token in each round, with
+ * different neighbours each time, and owners and tokens can be computed. b_t is chosen again until neighbours are also
+ * distinct where two rounds meet (a seam). All ranges are equal, as in Dynamo's third strategy of partitioning.
  */
 import { NODES, SEED, div32, drawBelow, getU32, mul32, setU32, toF64, toU32 } from "../../../../assembly/steps";
 
@@ -16,13 +16,13 @@ const SHIFT: u32 = 2;
 const ROUND_WORDS: u32 = 3;
 export const ROUNDS_MAX: u32 = 16;
 
-/** With fewer nodes all rounds are alike: seams are then like any other place. */
+/** With fewer nodes all rounds are equal, so seams need no special care. */
 const NODES_MIN: u32 = 256;
 const ATTEMPTS: u32 = 64;
 
 /**
  * Writes the ring at `r`; n < 2^26, so that products are exact in a double.
- * @param window so many consecutive places belong to different nodes; at most the nodes
+ * @param window this many consecutive places belong to different nodes; at most the nodes
  */
 export function writeRing(c: u32, r: u32, rounds: u32, window: u32, purpose: u32): void {
   const nodes = getU32(c, NODES);

@@ -1,6 +1,6 @@
 /**
  * Hinted handoff. A substitute keeps a write for a home that did not answer, and offers it to the home from time to time.
- * It forgets the hint when the home has it, when it is too old, or when a newer hint needs its place.
+ * It forgets the hint when the home has the write, when the hint is too old, or when a newer hint needs its place.
  */
 import { Hint, Node, PutHint, count, now, settings, sizes } from "../model";
 import { siblingBytes, takeWrite } from "./ranges";

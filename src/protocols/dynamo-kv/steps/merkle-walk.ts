@@ -9,7 +9,7 @@ import { leadingZeros, lowestBit, mul32, threefry } from "../../../../assembly/s
 const LEAF_STREAM: u32 = 0xef000202;
 
 /**
- * Inner nodes above leaves that differ; a walk compares both children of each, beside the root.
+ * Counts the inner nodes above differing leaves. A walk compares the root, and both children of each of them.
  * @param place range of keys
  * @param differing a bit for each of 32 recent keys
  * @param depth of the tree, 0 .. 31; it has 2^depth leaves
@@ -33,16 +33,19 @@ export function differingLeaves(seed: u32, place: u32, differing: u32, depth: u3
 }
 
 /**
- * Keys that stand in differing leaves beside those that differ, each in any leaf alike; rounded so that the mean
- * over `word` is exact.
- * @param keys all others of the range; leaves * keys < 2^32 - 2^depth
+ * Counts the equal keys in differing leaves, if keys are spread uniformly. It is rounded so that the mean over `word`
+ * is exact.
+ * @param keys all other keys of the range; leaves * keys < 2^32 - 2^depth
  * @param word uniform, u32
  */
 export function keysBeside(leaves: u32, keys: u32, depth: u32, word: u32): u32 {
   return (mul32(leaves, keys) + (word & ((1 << depth) - 1))) >>> depth;
 }
 
-/** Levels of the path to a key's leaf, the root and the leaf included, that lead to earlier differing keys, too. */
+/**
+ * The number of levels, root and leaf included, that the path to a key's leaf shares with the paths of earlier
+ * differing keys.
+ */
 function knownLevels(seed: u32, place: u32, differing: u32, key: u32, depth: u32): u32 {
   const leaf = threefry(seed, LEAF_STREAM, place, key);
   let known: u32 = 0;

@@ -89,7 +89,7 @@ function askHomes(node: Node, op: Operation): void {
   }
 }
 
-/** Asks the next node behind the candidates in the place of a home, while there is one. */
+/** Asks the next node after the candidates in place of a home, if one is left. */
 function askSubstitute(node: Node, op: Operation, candidate: u32): void {
   const used = popcount(op.substituted);
   if (used >= sizes.substitutes) return;
@@ -199,7 +199,7 @@ function endOperation(node: Node): void {
   node.waiting = false;
 }
 
-/** Read repair: homes that answered with less than all answers together get the rest. */
+/** Read repair: each home that answered with old versions gets the merged result of all answers. */
 function repairReplicas(node: Node, op: Operation): void {
   const key = op.key;
   const clock = op.clock;

@@ -1,6 +1,6 @@
 /**
  * Which nodes store a range. A range is a place of the ring. The owners of the next `width` places are its candidates,
- * and those behind them its substitutes. Its homes are the first `homes` candidates that are members.
+ * and the owners after them are its substitutes. Its homes are the first `homes` candidates that are members.
  *
  * A node numbers its ranges by slots: one for each of its tokens and each position among the candidates.
  * Sets of candidates, and sets of joins and removals, are the bits of a number.
@@ -78,7 +78,7 @@ export function takeClock(replica: Clocks, key: u32, clock: u32): bool {
   replica[key] = merged;
   return true;
 }
-/** The same for a write that arrives. */
+/** Like takeClock, for a write that arrives. */
 export function takeWrite(replica: Clocks, key: u32, clock: u32): void {
   if (!takeClock(replica, key, clock)) countArrived(c, REDUNDANT);
 }
@@ -93,7 +93,7 @@ export function takeClocks(replica: Clocks, clocks: Clocks): u32 {
 export function valueBytes(clock: u32): u32 {
   return liveVersions(clock) * settings.valueBytes;
 }
-/** The same without the first value, which is part of the fixed size of a write. */
+/** Like valueBytes without the first value, which is part of the fixed size of a write. */
 export function siblingBytes(clock: u32): u32 {
   return (Math.max(liveVersions(clock), 1) - 1) * settings.valueBytes;
 }

@@ -7,7 +7,7 @@ export function readReceivers(first: Message, end: u32): void {
   const bytes = getU32(c, MESSAGE_BYTES);
   let all: u32 = 0;
   for (let at = first as u32; at < end; at += bytes) {
-    // A put has its slot where a get has it.
+    // The slot has the same position in a put and in a get.
     const m = at as Get;
     const node = m.to;
     all ^= m.kind == Kind.get || m.kind == Kind.put ? node.clocks[m.slot][0] : node.operation.state ^ node.suspects[0];

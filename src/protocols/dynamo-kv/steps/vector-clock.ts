@@ -1,7 +1,7 @@
 /**
- * Vector clocks of a key with up to four coordinators, in one word: a counter of seven bits each, and above
- * them a bit that shows whether the coordinator's latest write is a live version, that no other has replaced.
- * A coordinator's later write replaces its earlier one, as in Dynamo's list of (node, counter) pairs.
+ * Vector clocks of a key with up to four coordinators, in one word: a counter of seven bits each, and above them a bit
+ * that shows whether the coordinator's latest write is a live version (one that no other has replaced). A coordinator's
+ * later write replaces its earlier one, as in Dynamo's list of (node, counter) pairs.
  */
 
 const COORDINATORS_MAX: u32 = 4;
@@ -26,7 +26,7 @@ export function liveVersions(clock: u32): u32 {
   return (live & 1) + ((live >>> 1) & 1) + ((live >>> 2) & 1) + (live >>> 3);
 }
 
-/** What two replicas know together: a version stays live unless the other side knows that it was replaced. */
+/** Merges the clocks of two replicas. A version stays live unless the other side knows that it was replaced. */
 export function mergeClocks(a: u32, b: u32): u32 {
   if (a == b) return a;
   let merged: u32 = 0;
@@ -40,8 +40,8 @@ export function mergeClocks(a: u32, b: u32): u32 {
 }
 
 /**
- * A write through coordinator `i`, whose replica holds `held`. It replaces the versions of `context`, which its
- * client has read; others stay beside it. @param count of the coordinator's writes, this one included
+ * A write through coordinator `i`, whose replica holds `stored`. It replaces the versions of `context`, which its
+ * client has read; others stay beside it. @param count the number of the coordinator's writes, this one included
  */
 export function writeClock(stored: u32, context: u32, i: u32, count: u32): u32 {
   let written = entry(i, count, 1);
@@ -55,14 +55,14 @@ export function writeClock(stored: u32, context: u32, i: u32, count: u32): u32 {
   return written >>> 0;
 }
 
-/** 1 when `clock` knows of every write that `counts`, counters alone, has; else 0. */
+/** Returns 1 when `clock` includes every write in `counts`, a word with only counters. Else 0. */
 export function knowsAll(clock: u32, counts: u32): u32 {
   for (let i: u32 = 0; i < COORDINATORS_MAX; i++) {
     if (countOf(clock, i) < countOf(counts, i)) return 0;
   }
   return 1;
 }
-/** A word of counters alone, to be joined by `|`. */
+/** A word with only one counter set. Combine such words with `|`. */
 export function countAt(i: u32, count: u32): u32 {
   return entry(i, count, 0);
 }

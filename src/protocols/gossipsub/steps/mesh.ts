@@ -1,9 +1,10 @@
 /**
  * The mesh of a topic: links that both ends agreed on by GRAFT, and that either end may leave by PRUNE.
  * - With fewer than dLow links a heartbeat grafts random peers, up to d. With dHigh or more it prunes down to d.
- * - v1.1: after a prune neither end grafts for a while. A node keeps dOut links that it dialled, and refuses callers when it is full.
- * - With scores a peer below 0 is pruned and not grafted. A prune keeps the dScore best links. Now and then a node whose
- *   mesh has a low median score grafts two better peers.
+ * - v1.1: after a prune neither end grafts for a while. A node keeps dOut links that it dialled, and refuses inbound peers when it is
+ *   full.
+ * - With scores a peer below 0 is pruned and not grafted. A prune keeps the dScore best links. Periodically a node whose mesh has a
+ *   low median score grafts two better peers.
  */
 import { firstKey, mixedBelow, secondKey } from "../../../../assembly/steps";
 import { Graft, Link, Node, Prune, Subscribe, Version, c, now, period, settings, ticks } from "../model";
@@ -18,7 +19,7 @@ const BETTER_PICK: u32 = 4;
 const BETTER_PEERS: u32 = 2;
 const GRAFT_FLOOD_MS: u32 = 10_000;
 
-/** What a heartbeat does for the mesh. */
+/** The mesh maintenance of a heartbeat. */
 export function tendMesh(node: Node): void {
   if (isEclipsing(node)) {
     for (const link of node.links) if (!link.inMesh && link.backoffUntil <= now) graft(node, link);
@@ -44,7 +45,7 @@ function graftBetter(node: Node): void {
     return;
   }
 }
-/** Links of the mesh with a better score. Among equal scores the order counts, from the link at the place `start` on. */
+/** The number of mesh links with a better score. Ties are decided by the order of the links, starting at index `start`. */
 function rankOf(node: Node, link: Link, start: u32): u32 {
   const score = scoreOf(link);
   let rank = 0;
@@ -75,11 +76,11 @@ function isCandidate(node: Node, link: Link, pick: u32, median: f64 = 0.0): bool
   if (pick == BETTER_PICK) return scoreOf(link) > median;
   return !isBelow(link, 0.0) && (pick != DIALLED_PICK || node.dialled.has(link));
 }
-/** Picks `wanted` of the `left` candidates that are still to come, in one pass. Each set of them is as likely. */
+/** Picks `wanted` of the `left` candidates that are still to come, in one pass. All subsets are equally likely. */
 export function isPicked(link: Link, pick: u32, wanted: u32, left: u32): bool {
   return mixedBelow(firstKey(c), secondKey(c), link, pick, left) < wanted;
 }
-/** Prunes links from a random one on. The best ones and the last dOut dialled ones stay. */
+/** Prunes links starting at a random one. The best ones and the last dOut dialled ones stay. */
 function pruneSome(node: Node, count: u32): void {
   let spareDialled = Math.max(dialledInMesh(node), leastDialled()) - leastDialled();
   let wanted = count;
@@ -96,7 +97,7 @@ function pruneSome(node: Node, count: u32): void {
     wanted--;
   }
 }
-/** Some links that the node dialled stay, because all callers could belong to one attacker. */
+/** Some links that the node dialled stay, because all inbound peers could belong to one attacker. */
 function leastDialled(): u32 {
   return settings.version == Version.v1_0 ? 0 : settings.dOut;
 }
@@ -106,7 +107,7 @@ export function onGraft(node: Node, m: Graft): void {
   if (link.inMesh) return;
   if (link.backoffUntil > now) {
     punish(link);
-    // Soon after the prune it counts twice.
+    // A GRAFT soon after the prune counts twice.
     if (now + ticks(settings.backoff) < link.backoffUntil + ticks(GRAFT_FLOOD_MS)) punish(link);
   }
   // v1.0 accepts every GRAFT, and prunes at the next heartbeat.
@@ -118,7 +119,10 @@ export function onPrune(node: Node, m: Prune): void {
   leave(m.link);
 }
 
-/** @libp2p/gossipsub: the links of a new node come up one after the other. Each is grafted while an end has few. */
+/**
+ * @libp2p/gossipsub: the links of a new node come up one after the other. Each is grafted while one end has few mesh
+ * links.
+ */
 export function greetPeers(node: Node): void {
   for (const link of node.dialled) {
     graftIfFew(node, link);

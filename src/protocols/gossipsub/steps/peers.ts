@@ -4,7 +4,7 @@ import { Attack, Items, Node, c, cells, count, settings, ticks } from "../model"
 
 const SLOW: u32 = 0x736c6f77;
 
-/** A hostile node publishes its own messages, and passes no other one on. */
+/** A hostile node publishes its own messages, and forwards no others. */
 export function isWithholding(node: Node): bool {
   return isHostile(c, node, settings.hostile);
 }

@@ -13,7 +13,7 @@ import {
   remember,
 } from "./views";
 
-/** A number of a broadcast, and an address with a port. */
+/** The sizes of a broadcast's number, and of an address with a port. */
 export const MESSAGE_BYTES: u32 = 8;
 const ENTRY_BYTES: u32 = 6;
 /** ka and kp of the paper: entries of each view in a shuffle. */

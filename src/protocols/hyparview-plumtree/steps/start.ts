@@ -18,7 +18,7 @@ export function openViews(node: Node): void {
   }
   for (let i = 0; i < settings.passive; i++) remember(node, seededNode(KNOWN, i, node) as Node);
 }
-/** @returns the node itself where it has no such peer */
+/** @returns the node itself when it has no such peer */
 function firstPeer(node: Node, link: u32): Node {
   const first = seededWord(ORDER, link >>> 1, 0);
   const second = threefrySecond();

@@ -69,7 +69,10 @@ export function disconnect(slot: Slot): void {
 
 // --- The passive view
 
-/** A passive slot has no flag, so a kernel can compare whole words. It also reads up to three words behind the view. */
+/**
+ * A passive slot has no flag, so a kernel can compare whole words. It also reads up to three words past the end of the
+ * view.
+ */
 function passiveSlot(node: Node, peer: Node | null): Slot | null {
   const index = slotOf(node.passive as u32, (settings.passive + 3) & ~3, (peer as u32) + 1);
   return index < settings.passive ? node.passive[index] : null;

@@ -1,4 +1,4 @@
-/** Sizes of changes and lists on the wire. The change of a tracked node has the size of all nodes that it stands for. */
+/** Sizes of changes and lists on the wire. The change of a tracked node has the size of all nodes that it represents. */
 import { LEAVING_NOW, OUTAGES_NOW, getU32, isGone, subjectNode } from "../../../../assembly/steps";
 import { hitNodes } from "../../shared/steps/reach";
 import { Mode, c, settings, shard } from "../model";
@@ -10,7 +10,7 @@ import { allEndpoints, isEndpoint, serviceSize } from "./truth";
  */
 const NODE_NEWS_BYTES = 80;
 
-/** Nodes that are down or drained, for each tracked one that is. */
+/** The number of down or drained nodes that one such tracked node represents. */
 export function standsFor(): f64 {
   let tracked = 0;
   for (let s = 0; s < settings.subjects; s++) tracked += isGone(c, subjectNode(c, settings.subjects, s));

@@ -1,6 +1,6 @@
 /**
- * Changes over memberlist. A node sends each new change in a limited number of packets. Now and then two nodes exchange
- * all that they know, over TCP.
+ * Changes over memberlist. A node sends each new change in a limited number of packets. Periodically two nodes exchange
+ * their full state, over TCP.
  */
 import { MORTAL, getU32, isDownNow, isDue, lowestBit, subjectNode } from "../../../../assembly/steps";
 import { coin } from "../../shared/steps/coin";
@@ -17,7 +17,7 @@ const REPORTER_STEP = 7919;
 /** Purpose of the random number that gives one of many records a place in a packet; its low bits number the change. */
 const PLACES = 0xf6300000;
 
-/** A node hears of a change. With gossip it will pass it on. @returns whether it is new */
+/** A node learns of a change. With gossip it queues the change for its packets. @returns whether it is new */
 export function learn(node: Node, change: u32): bool {
   if (node.heard.has(change)) return false;
   node.heard.add(change);
@@ -64,8 +64,8 @@ export function gossip(node: Node): void {
 }
 
 /**
- * Chooses the changes of the next packet, from a word on that moves with each interval. When more nodes are gone than
- * fit, a random number decides whether the news of the tracked one is in. @returns bytes; 0 for no packet
+ * Chooses the changes of the next packet, starting at a word that moves with each interval. When more nodes are gone
+ * than fit, a random number decides whether the news of the tracked node is included. @returns bytes; 0 for no packet
  */
 function fillPacket(node: Node): f64 {
   const limit = settings.packetBytes;
@@ -77,7 +77,8 @@ function fillPacket(node: Node): f64 {
     for (let queued = countingDown(node.transmits[word], sizes.digits); queued != 0; queued &= queued - 1) {
       const change = 32 * word + lowestBit(queued);
       const size = recordBytes(change);
-      // One endpoint goes however large it is. Of the nodes that a tracked one stands for, as many go as fit.
+      // One endpoint is always sent, however large. Of the nodes that a tracked node represents, as many are sent as
+      // fit.
       const fitting = isEndpoint(change) ? size : Math.min(size, limit);
       if (bytes + fitting > limit && bytes > 0) continue;
       bytes += fitting;

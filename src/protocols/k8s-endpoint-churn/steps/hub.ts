@@ -9,10 +9,10 @@ import { Hub, List, Mode, Node, Report, Share, c, count, nodes, now, settings, s
 import { listBytes, watchBytes } from "./bytes";
 import { deathOf, goneFor, perMs, returnOf, ticksOf } from "./truth";
 
-/** Watchers that a hub checks in a tick for one that waits. */
+/** The number of watchers that a hub checks in a tick, to find one that waits. */
 const LOOKS = 4096;
 const HEADER_BYTES = 400;
-/** A megabit a second is so many bytes a millisecond. */
+/** Bytes in a millisecond at 1 Mbit/s. */
 const BYTES_OF_MBPS = 125.0;
 
 /** A report renews the lease of a tracked node. */
@@ -36,7 +36,7 @@ function enqueue(hub: Node, change: u32): void {
   world.hubs[hub].pending.add(change);
 }
 
-/** A watcher connects again and wants everything. */
+/** A watcher reconnects and requests the full list. */
 export function onList(hub: Node, m: List): void {
   const watcher = m.from;
   if (!watcher.restarted) world.hubs[hub].waiting++;
@@ -93,7 +93,7 @@ function sendChange(hub: Node, state: Hub, change: u32): f64 {
   state.nextWatcher++;
   if (isDownNow(c, watcher) == 1) return 0;
   if (isCut(c, hub, watcher)) {
-    // The watch breaks. It continues where it stopped when the cut is gone.
+    // The watch breaks. It continues where it stopped when the partition heals.
     if (!watcher.behind) state.waiting++;
     watcher.behind = true;
     return 0;

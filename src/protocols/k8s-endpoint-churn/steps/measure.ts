@@ -5,7 +5,7 @@ import { standsFor } from "./bytes";
 
 /** Endpoints that are removed: odd changes. */
 const REMOVALS = 0xaaaaaaaa;
-/** The cell of the first crash, behind those of the changes. */
+/** The cell of the first crash, after those of the changes. */
 const CRASHES = 32;
 
 export function measure(): void {
@@ -38,7 +38,7 @@ function areEqual(a: Changes, b: Changes): bool {
   return true;
 }
 
-/** So many proxies follow these changes. */
+/** Counts `proxies` proxies that follow these changes. */
 function countProxies(followed: Changes, proxies: f64): void {
   const happened = shard.happened.words;
   const deaths = sizes.endpointWords;

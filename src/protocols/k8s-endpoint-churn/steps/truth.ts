@@ -1,6 +1,6 @@
 /**
- * What is true of the endpoints: which changes have happened, and which tracked nodes are gone or back with their pods.
- * Every shard computes it for itself, from random numbers and outages alone.
+ * The true state of the endpoints: which changes have happened, and which tracked nodes are gone or back with their
+ * pods. Every shard computes it for itself, from random numbers and outages alone.
  *
  * Changes have numbers. First come those of single endpoints: an even one is added, an odd one is removed. A word of
  * tracked nodes that went down follows, then a word of those that came back.
@@ -60,7 +60,7 @@ function setIntervals(): void {
   shard.detectTicks = Math.floor((FIRST_PING + 1 + suspicion) * PROBE_MS * perMs());
 }
 
-/** Chooses times, owners and services of all changes; the same in every shard. */
+/** Chooses times, owners and services of all changes. The result is the same in every shard. */
 export function sampleChanges(): void {
   setIntervals();
   const batch = Math.ceil(settings.changes / BATCHES);
@@ -92,7 +92,7 @@ export function allEndpoints(): f64 {
   return (nodes.length as f64) * settings.endpointsPerNode;
 }
 
-/** Notes what happens in this tick. */
+/** Records the changes of this tick. */
 export function noteTruth(): void {
   const changes = shard.changes;
   for (let change = 0; change < changes.length; change++) {

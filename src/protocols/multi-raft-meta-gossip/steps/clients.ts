@@ -7,7 +7,7 @@ import { clientOf, storeOf } from "./stores";
 
 /** Further tries count as this many. */
 const TRIES_MAX = 254;
-/** In place of the tries. */
+/** Replaces the count of tries when the write is done. */
 const DONE = 255;
 
 function writeInterval(): f64 {
@@ -37,7 +37,7 @@ export function onRetry(client: Node, m: Retry): void {
   count.retries++;
   tryNext(client, m.write);
 }
-/** Where the store knows no leader, the client waits for its timer. */
+/** When the store knows no leader, the client waits for its timer. */
 export function onRefused(client: Node, m: Refused): void {
   if (m.leader == null || world.tries[m.write] >= TRIES_MAX) return;
   keep(client, m.write % settings.ranges, m.leader);

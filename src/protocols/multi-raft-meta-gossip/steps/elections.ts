@@ -1,6 +1,6 @@
 /**
- * The leader of a group sends heartbeats. A store that hears none asks for votes in a new term. A store has one vote a
- * term, for a store whose log is not behind its own. A new leader publishes itself by gossip.
+ * The leader of a group sends heartbeats. A store that receives none asks for votes in a new term. A store has one vote
+ * in a term, for a store whose log is not behind its own. A new leader publishes itself by gossip.
  */
 import { MORTAL, getU32 } from "../../../../assembly/steps";
 import { Ask, Node, Replica, Role, Vote, c, count, nodes, now, settings, sizes, ticks, world } from "../model";
@@ -8,7 +8,7 @@ import { isRenewal, publish } from "./infos";
 import { isMajority, storeOf } from "./stores";
 import { noteLeader, openTerm } from "./terms";
 
-/** At first the first store of each group leads. */
+/** At the start, the first store of each group leads. */
 export function startGroups(): void {
   for (let range = 0; range < settings.ranges; range++) {
     for (let place = 0; place < sizes.places; place++) {
@@ -30,7 +30,7 @@ export function waitForLeader(replica: Replica): void {
   replica.due = now + least + replica.store.drawBelow(replica.range, least);
 }
 
-/** A store that restarts has term, vote and log on disk. It follows in all its groups. */
+/** A store that restarts has term, vote and log on disk. It becomes a follower in all its groups. */
 function restart(store: Node): void {
   store.started = true;
   for (const group of world.groups) {
@@ -95,7 +95,7 @@ function campaign(replica: Replica): void {
   countVote(replica, replica.place);
 }
 
-/** Follows in a newer term. @returns false for an older one */
+/** Becomes a follower if the term is newer. @returns false for an older one */
 export function enterTerm(replica: Replica, term: u32): bool {
   if (term <= replica.term) return term == replica.term;
   if (replica.role == Role.leader) waitForLeader(replica);

@@ -1,11 +1,11 @@
 /**
  * An info has a key, a stamp and a content, and the newer stamp wins. A node sends a new info at once to all peers that
- * lack it. The first keys are ranges, with the place of their leader. The others are capacities of stores.
+ * lack it. The first keys are ranges, with the position of their leader. The others are capacities of stores.
  */
 import { addLatency } from "../../shared/steps/latencies";
 import { InfoMessage, Node, count, nodes, now, settings, sizes, ticks } from "../model";
 
-/** Stores an info that the node has at first hand. */
+/** Stores an info that the node itself creates. */
 export function keep(node: Node, key: u32, content: u32): void {
   node.infos[key].stamp = now + 1;
   node.infos[key].content = content;

@@ -9,7 +9,7 @@ import { agreesAt, noteFinished, termAt } from "./terms";
 
 // --- The leader
 
-/** A store that does not lead names the leader. */
+/** A store that does not lead answers with the leader. */
 export function onWrite(store: Node, m: Write): void {
   const range = m.write % settings.ranges;
   const replica = world.groups[range][m.place];
@@ -79,7 +79,10 @@ export function onAppend(store: Node, m: Append): void {
   const shared = isTaken ? m.last : mayShare(replica, m.previous);
   store.send.appended(m.from, { sender: m.receiver, receiver: m.sender, range: m.range, term: m.term, isTaken, shared });
 }
-/** The last entry that may be the leader's too. Where two logs differ in an entry, all entries of its term may differ. */
+/**
+ * The last entry that the leader's log may also have. Where two logs differ in an entry, all entries of its term may
+ * differ.
+ */
 function mayShare(replica: Replica, refused: u32): u32 {
   if (replica.last < refused) return replica.last;
   return world.terms[replica.range][termAt(replica.range, replica.lastTerm, refused)].first - 1;

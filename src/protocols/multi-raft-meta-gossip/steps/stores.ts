@@ -1,7 +1,7 @@
 /** Where stores and clients are. All stores are in the first shard. */
 import { Node, nodes, sizes } from "../model";
 
-/** The stores of a group are spread over all stores. At first neighbours lead neighbouring ranges. */
+/** The stores of a group are spread over all stores. At the start, neighbouring stores lead neighbouring ranges. */
 export function storeOf(range: u32, place: u32): Node {
   return nodes[(range + place * Math.floor(sizes.storeCount / sizes.places)) % sizes.storeCount];
 }

@@ -5,7 +5,7 @@
 import { noteBroken } from "../../../../assembly/steps";
 import { Replica, c, world } from "../model";
 
-/** Laws, as the declaration numbers them. */
+/** The numbers of the laws in the declaration. */
 const TWO_LEADERS = 1;
 const LOST_WRITE = 2;
 

@@ -1,6 +1,7 @@
 /**
  * Phase 1. An acceptor that wants to lead asks all to promise that they accept no older ballot. With the promises of a
- * majority it leads, and proposes again what any of these has accepted. A promise refers to the disk of its sender.
+ * majority it leads, and proposes again the values that any of them has accepted. A promise refers to the disk of its
+ * sender.
  */
 import { carry, openCarried } from "../../shared/steps/carried";
 import { askFor } from "../../shared/steps/decisions";
@@ -53,7 +54,10 @@ function weighPromises(acceptor: Acceptor, ballot: u32): void {
   propose(acceptor);
 }
 
-/** For each entry the value of the newest ballot counts. What any acceptor knows to be decided is not proposed again. */
+/**
+ * For each entry the value of the newest ballot counts. An entry that any acceptor knows to be decided is not proposed
+ * again.
+ */
 function takeOver(leader: Acceptor): void {
   let informed = leader;
   for (const other of leader.promises) if (other.decided > informed.decided) informed = other;

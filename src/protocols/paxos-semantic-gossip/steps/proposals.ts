@@ -6,7 +6,7 @@ import { Acceptor, Node, Proposal, Slot, Vote, Votes, acceptors, c, count, setti
 import { floodProposal, passVotes } from "./overlay";
 import { isRemembered, isUnderWay, majority, restartPatience, slotOf } from "./rows";
 
-/** The leader proposes what clients asked for, as far as the window reaches. A new value is named by its ballot. */
+/** The leader proposes what clients asked for, up to the end of the window. A new value is identified by its ballot. */
 export function propose(acceptor: Acceptor): void {
   if (!acceptor.leads) return;
   const ballot = acceptor.promised;
@@ -50,7 +50,7 @@ function accept(acceptor: Acceptor, entry: u32, ballot: u32, value: u32): void {
   weigh(acceptor, slot);
 }
 
-/** Votes of an older ballot count no more. @returns false for a ballot that is too old itself */
+/** Votes of an older ballot no longer count. @returns false for a ballot that is too old itself */
 function openVotes(slot: Slot, ballot: u32, value: u32): bool {
   if (ballot <= slot.ballot) return ballot == slot.ballot;
   slot.ballot = ballot;

@@ -3,7 +3,7 @@ import { NO_ALARM, setAlarm } from "../../shared/steps/alarms";
 import { requestTick, ticksOf } from "../../shared/steps/decisions";
 import { Acceptor, Node, Slot, acceptors, now, settings } from "../model";
 
-/** An acceptor that is further behind the leader waits no longer. */
+/** Acceptors that are further behind the leader than this all wait equally long. */
 const RANK_MAX = 8;
 
 export function majority(): u32 {
@@ -19,7 +19,7 @@ export function nextBallot(acceptor: Acceptor): u32 {
   const size = acceptors.length;
   return acceptor.promised + 1 + ((acceptor + size - (acceptor.promised % size)) % size);
 }
-/** The acceptor waits again for a decision: the longer, the further it is behind the leader. */
+/** Restarts the acceptor's wait for a decision. The further it is behind the leader, the longer it waits. */
 export function restartPatience(acceptor: Acceptor): void {
   if (acceptor.decided >= settings.entries) {
     setAlarm(acceptor, NO_ALARM);
@@ -29,11 +29,11 @@ export function restartPatience(acceptor: Acceptor): void {
   setAlarm(acceptor, Math.max(now, requestTick(acceptor.decided)) + rank * ticksOf(settings.ballotTimeout));
 }
 
-/** Earlier entries are decided, and later ones have to wait. */
+/** Whether an entry is in progress. Earlier entries are decided, and later ones must wait. */
 export function isUnderWay(node: Node, entry: u32): bool {
   return entry >= node.decided && entry < node.decided + settings.window;
 }
-/** A node remembers the entries under way and as many decided ones, so that it passes each message on once. */
+/** A node remembers the entries in progress and as many decided ones, so that it passes each message on once. */
 export function isRemembered(node: Node, entry: u32): bool {
   return entry + settings.window >= node.decided && entry < node.decided + settings.window;
 }

@@ -1,15 +1,15 @@
 /**
- * Perfect matchings of all nodes, one a round: places 2 i and 2 i + 1 of a random order are a pair. Any
- * node finds its own pair alone. On the complete graph only.
+ * Perfect matchings of all nodes, one a round: places 2 i and 2 i + 1 of a random order are a pair. Each node computes
+ * its own partner. On the complete graph only.
  */
 import { permute, permuteInverse } from "../../../../assembly/kernels/permutation";
 import { SEED, getU32, threefry, threefrySecond } from "../../../../assembly/steps";
 import { Node, c, nodes, now, period } from "../model";
 
-/** Purpose of the keys of an order; counted by the round. */
+/** Purpose of the keys of an order. The number of the round is added. */
 const MATCHING = 0x39100000;
 
-/** The number of the round that begins now; on an event clock of the period. */
+/** The number of the round that begins now, or on an event clock that of the period. */
 export function roundNumber(): u32 {
   return Math.floor(now / period);
 }

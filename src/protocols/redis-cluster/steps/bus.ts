@@ -1,6 +1,6 @@
 /**
  * Pings and pongs. Each has the sender's claim to slots, and a gossip section: random nodes with the time of their last
- * pong, and all nodes that are PFAIL. What a master reports as failing is a failure report.
+ * pong, and all nodes that are PFAIL. A master's entry about a failing node is a failure report.
  */
 import { firstKey, mixed, mulHigh, rejectBelow, secondKey } from "../../../../assembly/steps";
 import { Beat, Node, Ping, Pong, Update, c, count, nodes, scratch, settings, sizes } from "../model";
@@ -50,7 +50,7 @@ export function onPong(node: Node, m: Pong): void {
   readBeat(node, m.from, m.beat, time);
 }
 
-/** Any data puts off the timeout of an open ping. If the link was given up before, the ping goes out again. */
+/** Any data delays the timeout of an open ping. If the link was given up before, the ping is sent again. */
 export function hearFrom(node: Node, peer: Node): void {
   const column = columnOf(peer);
   if (column == null || !node.awaited.has(column)) return;
@@ -104,7 +104,7 @@ export function failIfMajority(node: Node, column: u32, time: u32): void {
   node.unannounced.add(column);
 }
 
-/** A later pong that another node received counts like an own pong, unless a ping is open or a report is valid. */
+/** A later pong that another node received counts like the node's own pong, unless a ping is open or a report is valid. */
 function readEntries(node: Node, sender: Node, beat: Beat, time: u32): void {
   const stamp = stampOf(time);
   for (let i = 0; i < beat.length; i++) {

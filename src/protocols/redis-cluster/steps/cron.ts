@@ -42,8 +42,8 @@ function awaitPong(node: Node, column: u32, stamp: u32): void {
 }
 
 /**
- * Pings nodes that were silent for half of the timeout, and suspects nodes without an answer for the whole timeout.
- * Pongs only get younger. So each 32 columns have a time before which only their open pings need a look.
+ * Pings nodes that were silent for half of the timeout, and suspects nodes without an answer for the whole timeout. The
+ * times of pongs only increase. So each block of 32 columns has a time before which only its open pings need a check.
  */
 export function watchPongs(node: Node, run: u32, time: u32): void {
   let capacity = sizes.burst;
@@ -80,7 +80,7 @@ function watchColumns(node: Node, word: u32, run: u32, time: u32, capacity: u32)
       if (isReduced()) pinged += pingBlock(node, column, capacity - pinged);
     }
   }
-  // What did not fit into the burst is due in the next run.
+  // Pings that did not fit into the burst are due in the next run.
   node.nextWatch[word] = time + 1 + half - Math.min(oldest, half);
   return pinged;
 }

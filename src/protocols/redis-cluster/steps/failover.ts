@@ -21,7 +21,7 @@ export function onFail(node: Node, m: Fail): void {
   if (m.column != columnOf(node) && !node.fails.has(m.column)) markFail(node, m.column, tenths());
 }
 
-/** The column of a replica's master, when `node` takes that master for FAIL; otherwise null. */
+/** The column of a replica's master, when `node` believes that this master is FAIL; otherwise null. */
 function failedMasterOf(node: Node, replica: Node, slots: u32): u32 | null {
   const master = columnOf(nodes[replica - memberOf(replica) + node.owners[slots].member]);
   return master != null && node.fails.has(master) ? master : null;
@@ -59,12 +59,12 @@ export function failOver(node: Node): void {
   }
 }
 
-/** Offsets of replicas are taken to follow their ids. */
+/** The model assumes that the replication offsets of replicas follow their ids. */
 function electionDelay(node: Node, master: u32): u32 {
   const rank = memberOf(node) > master ? memberOf(node) - 1 : memberOf(node);
   return ticksOf(DELAY_MS + rank * DELAY_RANK_MS) + pick(c, DELAY_STREAM, node, ticksOf(DELAY_MS) + 1);
 }
-/** The cluster's second is a period. */
+/** One second of the cluster is one period. */
 function ticksOf(ms: f64): u32 {
   return Math.floor((ms * period) / 1000);
 }
@@ -108,7 +108,7 @@ export function broadcast(node: Node): void {
   }
 }
 
-/** Without another broadcast, the node takes up the next FAIL. */
+/** Without another broadcast, the node starts to broadcast the next FAIL. */
 function hasBroadcast(node: Node): bool {
   if (node.hasWon || node.isAsking || node.announcedFail != null) return true;
   const column = node.unannounced.next(0);

@@ -18,7 +18,7 @@ export function measure(): void {
 }
 
 /**
- * A group is served while a member that is up takes itself for the owner of its slots. Only groups with a column can
+ * A group is served while a member that is up believes that it owns the group's slots. Only groups with a column can
  * fail over. In a reduced table they represent the others, by the first masters that are down.
  */
 function measureMasters(): void {

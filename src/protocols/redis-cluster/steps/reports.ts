@@ -28,7 +28,7 @@ export function addReport(node: Node, column: u32, master: Node, time: u32): voi
   else countReport(node, column, master);
 }
 
-/** The master reports that the column's node is well. */
+/** The master reports that the column's node is up. */
 export function withdrawReport(node: Node, column: u32, master: Node): void {
   if (sizes.reportForm == ReportForm.times) timesOf(node, column)[groupOf(master)] = 0;
   else if (sizes.reportForm == ReportForm.counts) uncountReport(node, column, master);
@@ -85,7 +85,7 @@ function countReport(node: Node, column: u32, master: Node): void {
   counts.recent++;
 }
 
-/** Some of the masters that report no more are still counted. */
+/** Some of the masters that no longer report are still counted. */
 function uncountReport(node: Node, column: u32, master: Node): void {
   const counts = countsOf(node, column);
   if (counted(counts) == 0) return;
@@ -96,7 +96,7 @@ function uncountReport(node: Node, column: u32, master: Node): void {
   else counts.recent--;
 }
 
-/** From 0 to below 1. */
+/** A random number from 0 to below 1. */
 function coin(node: Node, column: u32, master: Node): f64 {
   return threefry(getU32(c, SEED), (now * 0x9e3779b1) ^ (COIN | column), master, node) / WORDS;
 }
@@ -105,7 +105,7 @@ function isWholeUnit(): bool {
   return (threefrySecond() as f64) * sizes.countUnit < WORDS;
 }
 
-/** Masters beside the node that took the column's node for failing in the last tick. */
+/** The other masters that believed in the last tick that the column's node is failing. */
 function otherReporters(node: Node, column: u32): f64 {
   let reporters = 0;
   for (const ofShard of world.reporters[(now + 1) & 1]) reporters += ofShard[column];

@@ -10,9 +10,9 @@ import { Node, Owner, c, count, nodes, now, period, settings, sizes, world } fro
 
 /** Runs of the cron in a period, which is a second. */
 export const RUNS = 10;
-/** Stamps repeat after so many tenths of a second; 0 = never. */
+/** Stamps repeat after this many tenths of a second. The stamp 0 means never. */
 const STAMPS = 65535;
-/** What began before a trial has smaller stamps, too: they first repeat after an hour and a half. */
+/** Events before the start of a trial also need smaller stamps. Stamps first repeat after an hour and a half. */
 const FIRST_TIME = 665350;
 const FIRST_REPEAT = 720885;
 const EPOCH_MAX = 4095;
@@ -23,7 +23,7 @@ export function tenths(): u32 {
 export function stampOf(time: u32): u32 {
   return (time % STAMPS) + 1;
 }
-/** Tenths of a second from a stamp to the stamp of now. What never happened is oldest. */
+/** Tenths of a second from a stamp to the stamp of now. The stamp 0 gives the greatest age. */
 export function ageOf(nowStamp: u32, stamp: u32): u32 {
   if (stamp == 0) return STAMPS;
   return nowStamp >= stamp ? nowStamp - stamp : nowStamp + STAMPS - stamp;
@@ -44,7 +44,7 @@ export function columnOf(node: Node): u32 | null {
   const column = getU32(c, TRACKED_AT) != 0 ? placeIn(world.columnNodes, sizes.columns, node) : spreadColumn(node);
   return column < sizes.columns ? column : null;
 }
-/** The subject that a column is, or null. */
+/** The subject of a column, or null. */
 export function subjectOfColumn(column: u32): u32 | null {
   const s = subjectOf(c, settings.subjects, columnNode(column));
   return s < settings.subjects ? s : null;
@@ -104,7 +104,7 @@ export function listColumns(): void {
 export function groupOf(node: Node): u32 {
   return Math.floor(node / sizes.groupSize);
 }
-/** A node's place in its group. Member 0 starts as master. */
+/** A node's position in its group. Member 0 starts as master. */
 export function memberOf(node: Node): u32 {
   return node % sizes.groupSize;
 }
@@ -112,7 +112,7 @@ export function memberOf(node: Node): u32 {
 export function slotsColumn(member: Node): u32 | null {
   return columnOf((member - memberOf(member)) as Node);
 }
-/** true when `node` takes `other` for a master with slots. */
+/** true when `node` believes that `other` is a master with slots. */
 export function isMaster(node: Node, other: Node): bool {
   const slots = slotsColumn(other);
   return memberOf(other) == (slots == null ? 0 : node.owners[slots].member);

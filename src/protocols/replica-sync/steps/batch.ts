@@ -5,7 +5,7 @@ import { TOUCHED, setU32 } from "../../../../assembly/steps";
 /** Entries of a batch: 4 strips of the sampling kernel. Its lists stay in the first two caches. */
 export const BATCH: u32 = 512;
 
-/** Loads the rows of the listed nodes in a short loop, so that the waits for memory overlap. Long rows are left alone. */
+/** Loads the rows of the listed nodes in a short loop, so that the waits for memory overlap. Long rows are skipped. */
 export function readAhead(c: u32, rows: u32, bytes: u32, nodes: u32, count: u32): void {
   if (bytes <= 128) setU32(c, TOUCHED, readRows(rows, bytes, nodes, 4, count));
 }

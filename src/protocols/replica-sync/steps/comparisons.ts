@@ -1,4 +1,4 @@
-/** Requests to compare that arrive: both trees are walked from the root down, and the differing leaves name the keys to send. */
+/** Handles requests to compare. Both trees are walked from the root down, and the differing leaves give the keys to send. */
 import { clockMs } from "../../../../assembly/kernels/clock";
 import { merkleDiffPairs } from "../../../../assembly/kernels/merkle";
 import { latencyOf } from "../../../../assembly/runtime/delay";

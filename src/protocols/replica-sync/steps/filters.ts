@@ -1,4 +1,4 @@
-/** Pushes that arrive: the receiver's Bloom filter alone decides whether one is new. */
+/** Handles incoming pushes. Only the receiver's Bloom filter decides whether one is new. */
 import { populationAddUnseen } from "../../../../assembly/kernels/bloom";
 import { clockMs } from "../../../../assembly/kernels/clock";
 import { Kernel, addKernelTime } from "../../../../assembly/runtime/kernel-times";

@@ -121,7 +121,7 @@ function copyReplica(to: u32, from: u32): void {
   world.replicas[to].copy(world.replicas[from]);
   publishRoot(to);
 }
-/** Most comparisons end at equal roots. With the roots in a list of their own, these need not read a tree. */
+/** Most comparisons end at equal roots. The roots have their own list, so these comparisons read no tree. */
 function publishRoot(replica: u32): void {
   const root = treeOf(replica);
   const published = world.roots[replica];
@@ -129,7 +129,7 @@ function publishRoot(replica: u32): void {
   published.high = root.high;
 }
 
-/** The replica behind those of all nodes keeps the initial content. It stands for a node that lost its state. */
+/** An extra replica, after those of all nodes, keeps the initial content. It is used for a node that lost its state. */
 export function replicaOf(node: Node, hasReplica: bool): u32 {
   return hasReplica ? (node as u32) : nodes.length;
 }

@@ -1,4 +1,4 @@
-/** A node's turn: it pushes its new updates to sampled peers, and now and then sends the root of its tree to one. */
+/** A node's turn: it pushes its new updates to sampled peers, and periodically sends the root of its tree to one. */
 import { clockMs } from "../../../../assembly/kernels/clock";
 import { NO_PEER, neighbourPeers, uniformPeers } from "../../../../assembly/kernels/peer-sampling";
 import { Kernel, addKernelTime } from "../../../../assembly/runtime/kernel-times";
@@ -9,7 +9,7 @@ import { BATCH, oneIfAny } from "./batch";
 
 /** Number of the random choice of one peer among the chosen ones. */
 const ONE_OF_THEM: u32 = 0;
-/** The sampling kernels serve strips of so many nodes. */
+/** The sampling kernels work on strips of this many nodes. */
 const STRIP: u32 = 128;
 
 function sendPushes(pushers: Nodes, length: u32): void {
@@ -114,7 +114,7 @@ export function finishTurns(): void {
 
 // --- Peers
 
-/** true when the sampling kernel serves a whole block. A node's peers are then in the row of its place in the block. */
+/** true when the sampling kernel serves a whole block. A node's peers are then in the row with its index in the block. */
 function isByBlock(): bool {
   return sizes.hasRounds == 1 && !isSelecting(c);
 }

@@ -22,7 +22,7 @@ export function measureRing(): void {
     if (node.waiting != 0) cells.backlog += waitingNow(node);
   }
   if (leaverHasLeft()) cells.ghosts += live - scratch.unknowing[leaver()];
-  // An age is the time since heartbeat 0, less an interval for each heartbeat.
+  // An age is the time since heartbeat 0, minus an interval for each heartbeat.
   let ages = -beats * beatTicks();
   for (let s = 0; s < settings.subjects; s++) {
     if (scratch.ageless.has(s)) continue;
@@ -41,7 +41,7 @@ function countEntries(node: Node): u32 {
   const subjects = settings.subjects;
   let beats = 0;
   let unusual = 0;
-  // Most rings have only heartbeats, so this loop has no branch. Only 0 less 1 has high bits.
+  // Most rings have only heartbeats, so this loop has no branch. Only 0 - 1 has high bits set.
   for (const entry of entries) {
     beats += entry.beats;
     unusual |= entry.flags | ((entry.beats - 1) >>> 16);

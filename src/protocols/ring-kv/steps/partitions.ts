@@ -22,7 +22,10 @@ export function watchPartition(node: Node): void {
   node.splitFirst = first;
   node.splitEnd = end;
 }
-/** Until the smaller side has declared all others dead, and sends them no more gossip. Fitted to swim-lifeguard; see the README. */
+/**
+ * The time until the smaller side has declared all others dead, and sends them no more gossip. Fitted to swim-lifeguard; see
+ * the README.
+ */
 function forgetMs(cutOff: u32): f64 {
   const side = Math.min(cutOff, nodes.length - cutOff);
   const suspicionMs = SUSPICION_MS * Math.max(Math.log(nodes.length) / LN_10, 1.0);

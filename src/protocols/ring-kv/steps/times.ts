@@ -1,4 +1,4 @@
-/** What follows from the time alone in a ring: heartbeats, the instance that leaves, and the length of a queue. */
+/** The parts of a ring that depend only on the time: heartbeats, the instance that leaves, and the length of a queue. */
 import { phaseWord, ticksPerMs } from "../../../../assembly/steps";
 import { Node, c, now, settings } from "../model";
 
@@ -30,7 +30,7 @@ export function leaverHasLeft(): bool {
   return settings.leaveAt > 0 && now >= ticksOf(settings.leaveAt);
 }
 
-/** Messages in a node's queue: those of the last count, less those that it has merged since. */
+/** Messages in a node's queue: those of the last count, minus those that it has merged since. */
 export function waitingNow(node: Node): f64 {
   const passedMs = (now - node.countedAt) / ticksPerMs(c, settings.gossipInterval);
   return Math.max(node.waiting - (passedMs * settings.mergesPerSecond) / 1000.0, 0.0);

@@ -12,7 +12,7 @@ export function isLimited(): bool {
   return settings.connectionLimit > 0;
 }
 
-/** Refused by admitCallers, or on an event clock once the period's connections are used up. */
+/** Whether a call is refused: by admitCallers, or on an event clock when the period's connections are used up. */
 export function isRefused(node: Node, m: Call): bool {
   if (getU32(c, EVENT_CLOCK) == 0) return m.isRefused;
   if (node.admitted >= settings.connectionLimit) return true;
@@ -50,8 +50,9 @@ export function countBearers(): void {
 }
 
 /**
- * Whether the caller's copy is needed. On a snapshot, all copies are that reach a node which lacked the rumor as the
- * round began. In sequence only the first is, and each copy of a tick is as likely to be the first.
+ * Whether the caller's copy is needed. With a snapshot, every copy is needed whose receiver lacked the rumor at the
+ * start of the round. In sequence only the first copy is needed, and each copy of a tick is equally likely to be the
+ * first.
  */
 export function isFirstCopy(node: Node, m: Call): bool {
   if (settings.judgement != Judgement.sequential || getU32(c, EVENT_CLOCK) == 1) {

@@ -9,7 +9,7 @@ const COIN = 0x3a000000;
 
 /**
  * `node` learns the result of a contact in which it sent the rumor.
- * @param wasNeeded the other node lacked the rumor; a blind node takes no notice of it
+ * @param wasNeeded the other node lacked the rumor; a blind node ignores this
  * @param otherCounter null when the other node is not infective, or sent nothing
  */
 export function noteContact(node: Node, other: Node, wasNeeded: bool, otherCounter: u32 | null): void {
@@ -31,7 +31,7 @@ function isSpared(node: Node, otherCounter: u32): bool {
   return settings.minimization == Minimization.smaller ? node.counter > otherCounter : node.counter < otherCounter;
 }
 
-/** Before a node acts: what its contacts since the last turn mean for its interest. */
+/** Updates a node's interest from its contacts since the last turn. Called before the node acts. */
 export function sampleConclusions(node: Node): void {
   const contacts = node.contacts;
   if (contacts.all == 0 && settings.activeRounds == 0) return;

@@ -6,7 +6,7 @@ import { SEED, getU32, threefry } from "../../../../assembly/steps";
 import { Filter, Node, Salt, c, nodes, now, scratch, settings, shard, sizes } from "../model";
 import { ticksOf } from "./lives";
 
-/** Purpose of the random word that sets this trial's keys apart from another's. */
+/** Purpose of the random word that makes the keys differ between trials. */
 const TRIAL_SALT = 0xf5000000;
 const NODE_SALT = 0x9e3779b1;
 /** Words of a block of a split-block filter. */

@@ -1,4 +1,4 @@
-/** When rumors are born and end. Rumors that are alive at once have different slots, and 32 slots share a cell. */
+/** When rumors start and end. Rumors that are alive at once have different slots, and 32 slots share a cell. */
 import { bornBy } from "../../../../assembly/steps";
 import { Node, Slots, period, settings, sizes } from "../model";
 

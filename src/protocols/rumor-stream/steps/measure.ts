@@ -1,4 +1,4 @@
-/** Who has received which rumor. No node decides by these counts. */
+/** Counts which nodes have received which rumor. No decision of a node depends on these counts. */
 import { SHARDS, getU32, popcount } from "../../../../assembly/steps";
 import { c, cells, count, now, period, shard, world } from "../model";
 import { bitOf, bornBefore, cellOf, retiredBefore, slotOf } from "./lives";

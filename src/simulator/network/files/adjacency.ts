@@ -16,7 +16,7 @@ const SAMPLE_LINES = 200;
 
 /**
  * @param head text from the start of the file
- * @param isWhole there is no more
+ * @param isWhole true when `head` is the whole file
  * @returns undefined for an edge list
  */
 export function adjacencyKind(
@@ -55,7 +55,7 @@ function isAdjacencyList(data: readonly string[], isWhole: boolean): boolean {
   if (data.every((line) => /^\s*[^\s:]+\s*:(\s|$)/.test(line))) return true;
   const rows = data.map((line) => cellsOf(line, ""));
   if (rows.every((row) => row.length === rows[0]!.length)) return false;
-  // Lines of two nodes are edges: a shorter one is broken.
+  // Lines of two nodes are edges, so a shorter line is an error.
   if (rows.every((row) => row.length <= 2)) return false;
   const owners = new Set(rows.map(([owner]) => owner));
   if (owners.size !== rows.length) return false;
@@ -68,7 +68,7 @@ export class AdjacencyParser {
   readonly #store: EdgeStore;
   readonly #lines: LineSplitter;
   readonly #decoder = new LineDecoder();
-  /** Nodes that had their line. */
+  /** The number of nodes whose line has been read. */
   #nodes = 0;
   #isStarted = false;
 

@@ -8,7 +8,7 @@ export type Separator = "\t" | ";" | "," | "|" | "";
 
 /** The most reliable separator first: a comma may be part of a name or of a number. */
 const SEPARATORS = ["\t", ";", "|", ","] as const;
-/** An arrow between two nodes parts them, too: "a -> b", "a -- b". */
+/** An arrow between two nodes separates them, too: "a -> b", "a -- b". */
 const BLANKS = /\s*[\t;|,]\s*|\s*<?[-=]{1,2}>\s*|\s+--\s+|\s+/;
 /** A quoted cell, in which "" is a quote; or what comes before the next separator. */
 const QUOTED: Readonly<Record<Separator, RegExp>> = {
@@ -56,6 +56,6 @@ export function separatorOf(lines: readonly string[]): Separator {
   const found = SEPARATORS.find((separator) =>
     parted.every((line) => bare(line).includes(separator)),
   );
-  // "1 2 0,5": blanks part the cells, and the comma is a decimal one.
+  // "1 2 0,5": blanks separate the cells, and the comma is a decimal mark.
   return found === "," && parted.every((line) => /^\s*\d+\s+\d+\s/.test(line)) ? "" : (found ?? "");
 }

@@ -23,7 +23,7 @@ export interface LatencyColumn {
 const FROM = /^(from|source|src|start|origin|sender|citing)(node|vertex|id|name|host|ip)*$/;
 const TO =
   /^(to|target|tgt|dst|dest|destination|end|receiver|cited)(node|vertex|id|name|host|ip)*$/;
-/** Two columns of one name and two marks: node1 node2, host_a host_b, u v. */
+/** Pairs of suffixes that distinguish the two ends: node1 node2, host_a host_b, u v. */
 const PAIRS = [
   ["1", "2"],
   ["a", "b"],
@@ -88,7 +88,7 @@ export function wordsOf(name: string): string[] {
 /** The kind of latency that a name means: "latency_s", "delayMs", "rtt (us)"; undefined for "weight". */
 function latencyColumn(name: string): LatencyColumn | undefined {
   const words = wordsOf(name);
-  // "latencyms" is one word; the s of "delays" is none.
+  // "latencyms" is one word with a unit. The s of "delays" is not a unit.
   const glued = /^(?:latency|delay|rtt|ping)(ns|us|µs|ms|sec)$/.exec(words.at(-1) ?? "")?.[1];
   const unit = glued ?? words.findLast((word) => Object.hasOwn(MS_PER_UNIT, word));
   const isDelay = words.some((word) => /^(latenc|delay|rtt|ping|lag$)|roundtrip/.test(word));
@@ -109,7 +109,7 @@ function latencyColumn(name: string): LatencyColumn | undefined {
 const NO_LATENCY =
   /(^|[^a-z])(cnt|count|num|n|samples|std|stdev|sd|var|variance|loss|jitter)([^a-z]|$)/i;
 
-/** The best of several names that speak of latencies: one-way before round trips, means before extremes. */
+/** The best of several names that mean latencies: one-way before round trips, means before extremes. */
 export function findLatency(names: readonly string[]): LatencyColumn | undefined {
   const found = names
     .filter((name) => !NO_LATENCY.test(name))

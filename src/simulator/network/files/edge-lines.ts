@@ -12,7 +12,7 @@ import type { Counts, TableLayout } from "./table-layout.js";
 import { repeats, rowCells } from "./table.js";
 import { nodeName } from "./values.js";
 
-/** With attributes a line may be long; a file without line ends is no edge list. */
+/** With attributes a line may be long; a file without line ends is not an edge list. */
 const LINE_BYTES_MAX = 1 << 16;
 
 const TAB = 9;
@@ -58,7 +58,7 @@ export class EdgeLineParser {
     });
   }
 
-  /** @throws InputError for the first line that is no edge, comment or blank. */
+  /** @throws InputError for the first line that is not an edge, a comment or blank. */
   push(chunk: Buffer): void {
     this.#lines.push(chunk);
   }
@@ -192,7 +192,7 @@ export class EdgeLineParser {
   }
 }
 
-/** The edges without the first, which was no edge. */
+/** The edges without the first, which was not an edge. */
 function withoutFirst(found: FoundEdges, note: string): FoundEdges {
   const { sources, targets, latencyMs, notes } = found;
   return {

@@ -13,7 +13,7 @@ export interface FoundEdges {
   readonly targets: Uint32Array;
   /** One-way ms, where they were asked for. */
   readonly latencyMs: Float32Array | undefined;
-  /** Where ends are names: names[sources[e]]. Otherwise ends are ids. */
+  /** If ends are names, the name of an end is names[sources[e]]. Otherwise ends are ids. */
   readonly names: readonly string[] | undefined;
   /** Number of nodes, where the file lists or counts them. Some may have no edge. */
   readonly nodes?: number | undefined;
@@ -132,7 +132,7 @@ function idOf(name: string): number | undefined {
   return id !== undefined && id <= NODE_ID_MAX ? id : undefined;
 }
 
-/** `larger` with `list` at its start. */
+/** Copies `list` to the start of `larger`. */
 function grown<T extends Uint32Array | Float32Array>(list: T, larger: T): T {
   larger.set(list);
   return larger;

@@ -162,7 +162,7 @@ function converterOf(head: Buffer, label: string): Converter {
   }
   const encoding = utf16Of(head);
   const decoder = encoding === undefined ? undefined : new TextDecoder(encoding);
-  /** Returns at the end of a chunk, of which the next chunk shows whether a "\n" follows. */
+  /** Carriage returns at the end of a chunk. The next chunk shows whether a "\n" follows. */
   let held: Buffer = Buffer.alloc(0);
   return (chunk, isLast) => {
     const bytes =

@@ -1,4 +1,4 @@
-/** One network in every format, encoding and layout that people have; it must come out the same. */
+/** One network in every format, encoding and layout that people use. Each must give the same graph. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -40,7 +40,7 @@ function neighbours({ csr: { offsets, targets } }: EdgeList): number[][] {
   ]);
 }
 
-/** A line an edge. */
+/** One line for each edge. */
 function lines(line: (from: number, to: number) => string): string {
   return PAIRS.map(([from, to]) => `${line(from, to)}\n`).join("");
 }

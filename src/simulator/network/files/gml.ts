@@ -1,7 +1,7 @@
 /** GML: keys with numbers, texts or lists in brackets (Himsolt 1997). Nodes and edges are lists within "graph". */
 import type { EdgeCollector } from "./edge-collector.js";
 
-/** A bracket, a text, or a word; comments begin with # where a line does. */
+/** A bracket, a text, or a word; a line that begins with # is a comment. */
 const TOKEN = /\s*(?:#[^\n]*\n\s*)*(?:(\[)|(\])|"([^"]*)"|([^\s[\]"]+))/y;
 /** Maximum depth of lists. Files of yEd need a little less. */
 const DEPTH_MAX = 32;

@@ -31,7 +31,10 @@ export function readJson(text: string, collector: EdgeCollector): void {
 
 type Matrix = readonly (readonly (number | null)[])[];
 
-/** As many lists as numbers in each. Three lists of three may be edges with latencies, unless they look like a matrix. */
+/**
+ * A matrix has as many lists as numbers in each list. Three lists of three may be edges with latencies, unless they
+ * look like a matrix.
+ */
 function isMatrix(content: unknown): content is Matrix {
   if (!Array.isArray(content) || content.length < 3) return false;
   const isRow = (row: unknown): boolean =>

@@ -1,5 +1,5 @@
 /**
- * Files that can be read in several ways: the edges that come out, the notes about each guess, and whole refusals.
+ * Files that can be read in several ways: the resulting edges, the notes about each guess, and complete error messages.
  * The cases lie on both sides of each rule.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -250,7 +250,7 @@ it("documents", async () => {
   expect(await readAll(timed, true)).toMatchSnapshot();
 });
 
-it("lists of GML may be 32 deep, and JSON must be whole", async () => {
+it("lists of GML may be 32 deep, and JSON must be complete", async () => {
   const nested = (depth: number): string =>
     `graph [ edge [ source 1 target 2 ] ${"a [ ".repeat(depth - 1)} b 1 ${"] ".repeat(depth)}`;
   expect(await read(nested(32))).toBe("1-2 of 1");

@@ -19,7 +19,7 @@ export class LineSplitter {
   /** Number of the line that is being read, from 1. */
   line = 0;
 
-  /** @param bytesMax a longer line is refused: the file is none of lines */
+  /** @param bytesMax a longer line is refused, because such a file is not a table */
   constructor(label: string, bytesMax: number, read: LineReader) {
     this.#label = label;
     this.#bytesMax = bytesMax;

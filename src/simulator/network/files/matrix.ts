@@ -23,7 +23,7 @@ import {
 import { isMissing, quantityOf } from "./values.js";
 
 interface Shape {
-  /** Nodes of the columns. */
+  /** The node of each column. */
   readonly names: readonly string[];
   readonly header?: Row | undefined;
   /** Column of each node's values. */
@@ -42,7 +42,7 @@ export interface MatrixLayout extends Shape, Dialect {
 const SAMPLE_ROWS = 200;
 /** No edge list has so many columns of numbers. */
 const EDGE_COLUMNS_MAX = 16;
-/** A table with a larger share of other cells than numbers is no matrix with typing errors. */
+/** A table with a larger share of non-numeric cells is not a matrix, not even one with typing errors. */
 const ODD_SHARE_MAX = 0.25;
 const CELLS: LatencyColumn = { name: "cells", msPerUnit: 1, isExact: false, unit: "ms" };
 
@@ -60,8 +60,8 @@ function isValue(cell: string): boolean {
 
 /**
  * @param head text from the start of the file
- * @param isWhole there is no more
- * @returns undefined for a file that is no matrix
+ * @param isWhole true when `head` is the whole file
+ * @returns undefined for a file that is not a matrix
  */
 export function matrixLayout(head: string, isWhole: boolean): MatrixLayout | undefined {
   // A matrix of a megabyte has fewer than 1,024 rows.
@@ -147,7 +147,7 @@ function oddShare(cells: readonly string[]): number {
   return cells.filter((cell) => !isValue(cell)).length / cells.length;
 }
 
-/** As many rows as columns of values, and no node beside itself, or the same above and below the diagonal. */
+/** A matrix without names. It is square, and has an empty diagonal or is symmetric. */
 function plainShape(
   sample: Sample,
   [from, to]: readonly [number, number],
@@ -162,7 +162,7 @@ function plainShape(
   const rows = sample.rows.slice(Number(header !== undefined));
   const isLabelled =
     rows.filter(({ cells }) => !isValue(cells[from] ?? "")).length * 2 > rows.length;
-  // pandas and R number the rows, and leave the cell above the numbers empty or out.
+  // pandas and R number the rows, and leave the cell above the numbers empty or omit it.
   const isNumbered = header !== undefined && filledCount(header.cells) === to - from - 1;
   const isUnlabelled =
     header !== undefined &&
@@ -207,7 +207,7 @@ export class MatrixParser {
   readonly #lines: LineSplitter;
   /** undefined: latencies were not asked for. */
   readonly #latency: LatencyColumn | undefined;
-  /** Nodes that have not had their row yet. */
+  /** Nodes whose row has not been read yet. */
   readonly #waiting: Set<string>;
   readonly #notes: string[] = [];
 
@@ -282,7 +282,7 @@ export class MatrixParser {
     }
   }
 
-  /** The node of a row; undefined when all have had theirs. */
+  /** The node of a row; undefined when all rows have been read. */
   #ownerOf({ cells, line }: Row): string | undefined {
     const { names, nameColumn } = this.#layout;
     if (nameColumn === undefined) {
@@ -295,7 +295,7 @@ export class MatrixParser {
       ? name
       : names.find((each) => keyOf(each) === keyOf(name));
     if (owner !== undefined && this.#waiting.delete(owner)) return owner;
-    const problem = owner === undefined ? "is the name of no column" : "has a second row";
+    const problem = owner === undefined ? "is not the name of a column" : "has a second row";
     throw new InputError(`${cellPlace(this.#label, line, nameColumn)}: ${shown(name)} ${problem}`);
   }
 }

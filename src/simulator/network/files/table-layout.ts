@@ -16,21 +16,21 @@ export interface TableLayout {
   readonly columns: number;
   /** Columns of the two ends. */
   readonly ends: readonly [number, number];
-  /** Where latencies were asked for. */
+  /** The column of latencies, if they were asked for. */
   readonly latency: (LatencyColumn & { readonly column: number }) | undefined;
-  /** Numbers of nodes and edges before the edges, where there are such. */
+  /** The numbers of nodes and edges, if the file states them before the edges. */
   readonly counts: Counts | undefined;
   readonly hasHeader: boolean;
   /** Cells of the header, where it is a row. */
   readonly header?: readonly string[] | undefined;
-  /** true: the first ends are numbers, so R's NA is a missing node and no name. */
+  /** true: the first ends are numbers, so R's NA is a missing node and not a name. */
   readonly hasIds?: boolean;
   /** Formats in which only some lines are edges: "e 1 2" (DIMACS), lines below "*Edges" (Pajek). */
   readonly sections?: "dimacs" | "pajek" | undefined;
   readonly notes: readonly string[];
 }
 
-/** "5 6" or "5 5 6" in the first line: 5 nodes, 6 edges; or an edge like the others, unless so many follow. */
+/** "5 6" or "5 5 6" in the first line. It means 5 nodes and 6 edges if 6 edges follow. Otherwise it is an edge. */
 export interface Counts {
   readonly nodes: number;
   readonly edges: number;
@@ -41,7 +41,7 @@ export interface Counts {
 
 interface Header {
   readonly names: readonly string[];
-  /** Rows that it takes: none where it is a comment. */
+  /** The rows that it takes: 0 if it is a comment. */
   readonly rows: 0 | 1;
 }
 
@@ -50,7 +50,7 @@ const SAMPLE_ROWS = 100;
 const WHOLE = /^\d+$/;
 /** A time in s or ms, or a date. Such a column contains no ids when the other columns have none of these values. */
 const TIME = /^(1\d{9}(\d{3})?(\.\d+)?|\d{4}-\d\d-\d\d.*)$/;
-/** Names of columns that are no end of an edge. */
+/** Names of columns that are not an end of an edge. */
 const NO_END = /^(|id|index|no|nr|time.*|date|weight|label|type|kind|key|unnamed.*)$/i;
 
 /**
@@ -206,7 +206,7 @@ function endsOf(
     const header = `only ${(names ?? []).join(", ")}`;
     throw new InputError(`${label} has no two columns of nodes, ${header}; call them from and to`);
   }
-  // "from to latency" has a note of its own; the attributes that networkx writes are no column.
+  // "from to latency" has a note of its own; the attributes that networkx writes are not a column.
   if (!(wantsLatency && columns === 3) && !edges[0]!.cells[2]!.startsWith("{")) {
     notes.push(
       `columns ${from + 1} and ${to + 1} are taken as the ends of edges; a header with "from" and "to" changes that`,

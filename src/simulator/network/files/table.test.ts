@@ -71,7 +71,7 @@ describe("a matrix", () => {
     expect(await edges(text)).toBe(expected);
   });
 
-  it("does not take the numbers that pandas gives to rows and columns for values", async () => {
+  it("does not mistake the row and column numbers of pandas for values", async () => {
     expect(await edges(",0,1,2 / 0,0,5,0 / 1,5,0,7 / 2,0,7,0", true)).toBe("0-1=5 1-2=7");
   });
 
@@ -91,7 +91,7 @@ describe("a matrix", () => {
       "f:3: expected a square matrix of 3 nodes, got a row of 2",
     ],
     [",a,b,c / a,0,1,0 / b,1,0,2", 'node "c" has no row'],
-    [",a,b,c / b,1,0,2 / a,0,1,0 / d,0,2,0", 'f:4: column 1: "d" is the name of no column'],
+    [",a,b,c / b,1,0,2 / a,0,1,0 / d,0,2,0", 'f:4: column 1: "d" is not the name of a column'],
   ])("is refused with the place of the fault: %s", async (text, message) => {
     await expect(edges(text, true)).rejects.toThrow(message);
   });
@@ -120,7 +120,7 @@ describe("an edge list", () => {
     expect(await edges(text)).toBe("1-2 2-3");
   });
 
-  it("keeps Namibia", async () => {
+  it("keeps NA, the code of Namibia, as a name", async () => {
     expect(await edges("from,to / NA,ZA / ZA,BW")).toBe("BW-ZA NA-ZA");
   });
 

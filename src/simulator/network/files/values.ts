@@ -21,7 +21,7 @@ export function isMissing(cell: string): boolean {
   return cell === "" || MISSING.test(cell) || /^(na|\.|[-+]?(inf|infinity|∞))$/i.test(cell);
 }
 
-/** 1.25 to some, 1250 to others. */
+/** A number such as 1,250, which can mean 1.25 or 1250. */
 const TWO_WAYS = /^[-+]?[1-9]\d{0,2}([.,])\d{3}(?![\d.,e])/i;
 const VALUE = /^([-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)\s*(\p{L}*)$/iu;
 /** Groups of thousands that cannot be decimals: "1 250", "1'250", "1,250.5", "1.250.000". */
@@ -39,7 +39,7 @@ export function decimalsOf(
 
 export interface Quantity {
   readonly number: number;
-  /** In small letters; "" without one. */
+  /** In lower case; "" without a unit. */
   readonly unit: string;
 }
 
