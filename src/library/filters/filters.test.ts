@@ -324,7 +324,7 @@ describe("bad input", () => {
     [() => new BloomFilter({ items: 2 ** 32, falsePositiveRate: 1e-9 }), "bits must be"],
     [
       () => new BloomFilter({ items: 10 }).union(new BloomFilter({ items: 1000 })),
-      "union: both filters must have one shape",
+      "union: both filters must have the same shape",
     ],
     [() => new BloomPopulation({ nodes: 3, bitsPerNode: 300 }), "multiple of 256"],
     [
@@ -333,7 +333,7 @@ describe("bad input", () => {
     ],
     [
       () => new BloomPopulation({ nodes: 3 }).addMany(Uint32Array.of(1), Uint32Array.of(1, 2)),
-      "must have one length",
+      "must have the same length",
     ],
     [() => new BloomPopulation({ nodes: 3 }).turn(), "two generations"],
     [() => new FixedFilter([]), "keys must be from 1"],
