@@ -145,7 +145,7 @@ export class FixedFilter {
   }
 }
 
-/** What `FixedFilter.load` passes to the constructor. */
+/** The arguments that `FixedFilter.load` passes to the constructor. */
 class StoredTable {
   readonly count: number;
   readonly seed: number;

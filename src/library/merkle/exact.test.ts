@@ -110,7 +110,7 @@ describe.each(["wasm", "ts"] as const)("the buffer of items on %s", (backend) =>
     expect(texts.map((text) => xxh64(text, backend))).toEqual(texts.map(hex));
   });
 
-  it("treats all forms of a key alike, up to the largest key", () => {
+  it("treats all forms of a key in the same way, up to the largest key", () => {
     const rootOf = (keys: ArrayLike<number | bigint | string>, more = {}): string => {
       const tree = new MerkleTree({ ...more, leaves: 4, backend });
       tree.build(keys, new BigUint64Array(keys.length));

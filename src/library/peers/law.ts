@@ -43,7 +43,7 @@ export interface Place {
   readonly owner: object;
 }
 
-/** Copies words into memory that `owner` holds, with zeros up to `room` words behind them. */
+/** Copies words into memory that `owner` holds, padded with zeros to `room` words. */
 export function storeWords(
   { space, owner }: Place,
   words: Uint32Array | Uint8Array,

@@ -21,7 +21,7 @@ describe.each(BACKENDS)("an IBLT on %s", (backend) => {
       table.insert(ids.slice(0, half));
       table.delete(ids.slice(half));
       const { extra, missing, isComplete } = table.decode();
-      // With two or three hashes, ids share all their cells now and then.
+      // With two or three hashes, ids sometimes share all their cells.
       if (hashes > 3) expect(isComplete).toBe(true);
       const sorted = (list: bigint[]): BigUint64Array => BigUint64Array.from(list).sort();
       if (isComplete) {

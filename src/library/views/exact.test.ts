@@ -72,7 +72,7 @@ it("SCAMP gets more chunks while nodes join and leave", () => {
 });
 
 it.each(["cyclon", "framework", "newscast"] as const)(
-  "%s: the centre of a star knows nobody, and may act first",
+  "%s: the centre of a star has an empty view, and may act first",
   (protocol) => {
     const views = span(1, 6).map((seed) => {
       const service = new PeerSamplingService({ protocol, nodes: 2, start: "star", seed });

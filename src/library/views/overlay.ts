@@ -26,7 +26,7 @@ export interface BuiltOverlay {
   /** The peers of node v are targets[offsets[v] .. offsets[v + 1]). */
   readonly offsets: Uint32Array;
   readonly targets: Uint32Array;
-  /** undefined for SCAMP, whose views do not change while nobody joins or leaves. */
+  /** undefined for SCAMP, whose views do not change while no node joins or leaves. */
   readonly live: LiveViews | undefined;
 }
 

@@ -8,7 +8,7 @@ import { REDUNDANT, countArrived, hasTurn, ticksPerMs } from "../../../assembly/
 import { countDown, countingDown, setCountdown } from "../shared/steps/countdown";
 import { Alerts, Entries, Node, addTallies, c, cells, count, now, period, scratch, settings, shard, sizes } from "./model";
 
-/** Only a peer that was down or paused misses so many intervals. */
+/** Only a peer that was down or paused misses this many intervals. */
 const MISSED_INTERVALS = 8;
 /** The waits between attempts to notify. */
 const FIRST_WAIT_MS = 500.0;

@@ -63,7 +63,7 @@ async function modelled(
   );
 }
 
-/** Cost of real sets that differ in so many ids; both hold `keys` others. */
+/** Cost of real sets that differ in this many ids; both hold `keys` others. */
 function real(options: ReconcileOptions, { keys, difference, runs }: Sets): Cost {
   const extra = Math.floor(difference / 2);
   return costOf(

@@ -7,7 +7,7 @@ type Settings = Readonly<Record<string, number>>;
 const NODES = 100;
 const SETTLE = 12;
 
-/** @returns the value of a measure after so many heartbeats, by default at the end */
+/** @returns the value of a measure after this many heartbeats, by default at the end */
 async function run(given: Settings, latencyMs = 20) {
   const spec = { topology: "k-out", degree: 12, latency: "constant", lossRatio: 0 } as const;
   const network = await buildNetwork({ ...spec, latencyMs }, NODES, 1);

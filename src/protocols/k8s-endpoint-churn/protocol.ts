@@ -230,7 +230,7 @@ const measures: Measures = {
     const [, live = 0, stale = 0, deadRequests = 0, listsWaiting = 0, ...rest] = cells;
     const happened = rest.slice(TALLIES.length, TALLIES.length + FOLLOWED);
     const unknown = rest.slice(TALLIES.length + FOLLOWED);
-    /** Of the random changes, or of the crashes behind them: those unknown to at most such a share. */
+    /** The number of random changes, or of crashes (whose cells follow), that at most `share` of the nodes do not know. */
     const known = (from: number, share: number): number =>
       happened
         .slice(from, from + TRACKED)

@@ -55,7 +55,7 @@ function fieldOf({ plan, memory }: InlineExecutor, name: "owners" | "reports"): 
   const { at, bytes } = plan.fields[name]!;
   return new Uint16Array(memory.buffer, at, bytes / 2);
 }
-/** The number of nodes that have any bit set in a part of their row. The bits follow nine words, as in state.ts. */
+/** The nodes that have any bit set in a part of their row. The bits follow nine words, as in state.ts. */
 function nodesWith({ plan, memory }: InlineExecutor, part: "pfails" | "fails"): number[] {
   const { at, count } = plan.fields.rows!;
   const words = new Uint32Array(memory.buffer, at, count);

@@ -155,7 +155,7 @@ describe("the stream", () => {
     const [series] = await runTrial(rule, 1, { network });
     const share = last(series!, "deliveredShare");
     expect(share).toBeGreaterThan(0.2);
-    // Sessions last nine rounds and rumors 24, so many nodes came too late.
+    // Sessions last nine rounds and rumors 24, and many nodes came too late.
     expect(share).toBeLessThan(0.9);
     series!.informed.forEach((informed, step) => {
       expect(informed).toBeLessThanOrEqual(series!.live[step]!);

@@ -84,7 +84,7 @@ const lineSchema = z.strictObject({
 
 const boundarySchema = z.strictObject({
   kernel: name,
-  /** What one operation does. */
+  /** The description of one operation. */
   title: z.string(),
   points: z.array(scopeRowSchema.omit({ kernel: true, scope: true })),
   wasm: lineSchema.nullable(),
@@ -145,7 +145,7 @@ const functionSchema = z.strictObject({
   name: z.string(),
   folder: z.string(),
   unit: z.string(),
-  /** What the WASM side was loaded from. given: the file of inputs exports the function itself. */
+  /** The source of the WASM side. given: the file of inputs exports the function itself. */
   kind: z.enum(["given", "JavaScript", "AssemblyScript", "module"]),
   loader: z.enum(["node", "vite"]),
   sizes: z.array(

@@ -58,7 +58,7 @@ function isPossible({ needs }: Pick<Measure, "needs">, faults: Faults): boolean 
   return needs === "crash" ? faults.crash : faults.restart;
 }
 
-/** A sentence contains at most so many of a protocol's own measures. */
+/** A sentence contains at most this many of a protocol's own measures. */
 const OWN_MAX = 2;
 
 /**

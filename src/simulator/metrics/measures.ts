@@ -191,7 +191,7 @@ export function storedTime(name: string, clock: "round" | "event"): string | und
   return STORED_TIMES.find((each) => each.standsFor === name && each.unit === unit)?.name;
 }
 
-/** What the `from` of a time counts, as the contract of `MeasureText.from` defines it. */
+/** The unit of a time's `from`, as the contract of `MeasureText.from` defines it. */
 export function countedIn(from: string): "ticks" | "steps" | undefined {
   if (/Ticks(?=$|[A-Z])/.test(from)) return "ticks";
   return /Steps(?=$|[A-Z])/.test(from) ? "steps" : undefined;

@@ -1,4 +1,4 @@
-/** What the names in a record mean: from the texts of the record, or from the table of common measures. Nothing is guessed. */
+/** Looks up the names in a record in the texts of the record, or in the table of common measures. Nothing is guessed. */
 import { STORED_TIMES, type Measure } from "./common.js";
 import { countedIn, onClock, SHARED_MEASURES } from "./measures.js";
 

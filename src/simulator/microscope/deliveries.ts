@@ -11,7 +11,7 @@ import type { Scenario } from "../scenario/scenario.js";
 const COPY = 0x80;
 const CONTROL = 0x40;
 const SIZE_BITS = 0x3fffffff;
-/** The watch stops after so many deliveries. */
+/** The watch stops after this many deliveries. */
 const DELIVERIES_MAX = 2000;
 
 export interface Deliveries {
@@ -36,7 +36,7 @@ interface Sent {
 
 class WatchOver extends Error {}
 
-/** @param neededMs the least time for a message of so many bytes */
+/** @param neededMs the least time for a message of this many bytes */
 export function watchDeliveries(
   scenario: Scenario,
   neededMs: (bytes: number) => number,

@@ -12,8 +12,8 @@ const SMALL_WORLD_PURPOSE = 2;
 const SCALE_FREE_PURPOSE = 3;
 const REACHABLE_PURPOSE = 4;
 /**
- * Number of attempts for each node that can be reached. After so many attempts, the chance that a free node was missed is
- * e^-20.
+ * Number of attempts for each node that can be reached. After this many attempts, the chance that a free node was missed
+ * is e^-20.
  */
 const ATTEMPTS_MAX = 20;
 

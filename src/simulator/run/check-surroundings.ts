@@ -30,9 +30,9 @@ const ROUNDS = 30;
 const LATENCY_MS = 20;
 const LOSS = 0.3;
 const DUPLICATES = 0.5;
-/** Among so many messages some have a duplicate. */
+/** Among this many messages some have a duplicate. */
 const DUPLICATED_MIN = 40;
-/** A result may stay the same by chance, but not with so many seeds. */
+/** A result may stay the same by chance, but not with this many seeds. */
 const SEEDS = 3;
 /** Standard errors by which the share of lost datagrams may differ from the loss that was set. */
 const ERRORS_MAX = 5;

@@ -12,7 +12,7 @@ export const NUMBERS_MAX = 40_000_000;
 /** Time, coverage, messages, live nodes, and traffic between data centres. */
 const SERIES = 5;
 
-/** Series of more steps than this are thinned to about so many points, which no chart exceeds. */
+/** Series of more steps than this are thinned to about this many points, which no chart exceeds. */
 const STEPS_MAX = 10_000;
 const POINTS = 2000;
 

@@ -68,7 +68,7 @@ export function withEnoughWork(planned: Planned, asked: object): Planned["parame
   return { ...parameters, [count]: Math.min(most, parameters[count]! + more) };
 }
 
-/** @throws InputError when the model cannot run its parameters together, or not for so long */
+/** @throws InputError when the model cannot run its parameters together, or not for this long */
 export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}): StopRule {
   const { protocol, nodes, parameters, clock } = planned;
   const events = eventsOf(planned);

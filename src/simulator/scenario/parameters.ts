@@ -116,7 +116,7 @@ function parameterValue(spec: ParameterSpec, value: number | string, field: stri
   return checkNumber(field, value, { min, max, integer, unit });
 }
 
-/** The largest value of a parameter that so many nodes allow. */
+/** The largest value of a parameter that this many nodes allow. */
 export function mostFor(spec: ParameterSpec, nodes: number): number {
   if (spec.distinctPeers !== true) return Infinity;
   return Math.max(spec.min, spec.countsSelf === true ? nodes : nodes - 1);

@@ -55,7 +55,7 @@ export interface ResolvedScenario {
 /** With more nodes a traced trial needs too much memory for its picture (2000 x 2000). */
 const OBSERVED_NODES_MAX = 4e6;
 
-/** Building an overlay of so many nodes takes seconds. */
+/** Building an overlay of this many nodes takes seconds. */
 const SLOW_OVERLAY_NODES = 200_000;
 
 /** Settings that select a kind. When another kind is selected, the details of the old kind are removed. */

@@ -33,7 +33,7 @@ describe("the tick of an event clock", () => {
     { of: "links that take no time", latencyMs: [0, 0, 5], tickMs: 1 },
     { of: "latencies too far apart for any tick", latencyMs: [0.01, 0.01, 900], tickMs: 0.02 },
     { of: "a latency too long for all", latencyMs: [0.01, 0.01, 1e6], tickMs: 1 },
-  ])("is as short as possible for $of", ({ latencyMs, tickMs }) => {
+  ])("is the best possible one for $of", ({ latencyMs, tickMs }) => {
     const offsets = Uint32Array.of(0, 1, 2, 3);
     const csr = {
       offsets,

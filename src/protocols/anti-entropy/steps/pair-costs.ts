@@ -140,7 +140,7 @@ function countPrefixes(a: Updates, b: Updates): void {
   shard.differingCount = found;
 }
 
-/** Number of different prefixes of so many bits. There is at least one place. */
+/** Number of different prefixes of this many bits. There is at least one place. */
 function distinctPrefixes(bits: u32): u32 {
   let prefixes: u32 = 1;
   for (let shared: u32 = 0; shared < bits; shared++) prefixes += shard.sharedBits[shared];

@@ -1,6 +1,6 @@
 /**
- * What the writers have written so far. One of `deleteEvery` versions is a tombstone, which nodes keep for a while. A
- * node that does not hear of it in this time keeps the deleted key, unless it is reset.
+ * The versions that the writers have written so far. One of `deleteEvery` versions is a tombstone, which nodes keep for
+ * a while. A node that does not hear of it in this time keeps the deleted key, unless it is reset.
  */
 import { Node, count, now, period, settings, sizes } from "../model";
 

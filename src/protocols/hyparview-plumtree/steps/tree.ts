@@ -8,7 +8,7 @@ import { Copy, Graft, Have, Missing, Node, Prune, Spread, count, now, settings, 
 import { MESSAGE_BYTES, repair, resetUnknown } from "./membership";
 import { activeSlot, disconnect, randomBelow, reaches } from "./views";
 
-/** Hops and copies are kept for so many broadcasts. */
+/** Hops and copies are kept for this many broadcasts. */
 export const LATEST: u32 = 4;
 const HOPS_MAX: u32 = 255;
 const GOSSIP_PEER: u32 = 10;

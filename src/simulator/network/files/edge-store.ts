@@ -23,7 +23,7 @@ export interface FoundEdges {
 
 /** Largest node id: 2^32 - 1 stands for "no node" elsewhere. */
 export const NODE_ID_MAX = 2 ** 32 - 2;
-/** Rows of so many edges, both ways, fill the 4 GiB that a WebAssembly memory may have. */
+/** Rows of this many edges, both ways, fill the 4 GiB that a WebAssembly memory may have. */
 const EDGES_MAX = 2 ** 29;
 /** Entries of a Map in V8. */
 const NAMES_MAX = 2 ** 24;

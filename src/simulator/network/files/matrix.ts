@@ -40,7 +40,7 @@ export interface MatrixLayout extends Shape, Dialect {
 
 /** Rows that are examined in a file above a megabyte. */
 const SAMPLE_ROWS = 200;
-/** No edge list has so many columns of numbers. */
+/** No edge list has this many columns of numbers. */
 const EDGE_COLUMNS_MAX = 16;
 /** A table with a larger share of non-numeric cells is not a matrix, not even one with typing errors. */
 const ODD_SHARE_MAX = 0.25;

@@ -1,4 +1,4 @@
-/** What the cells of a table mean: missing values, numbers with their units, and names of nodes. */
+/** Reads the cells of a table: missing values, numbers with their units, and names of nodes. */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 
