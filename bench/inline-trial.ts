@@ -26,10 +26,10 @@ export interface InlineOptions {
   readonly minRounds?: number;
   readonly observe?: boolean;
   readonly digestEachRound?: boolean;
-  /** true: run on when all are informed, until nothing is sent any more. */
+  /** true: continue after all nodes are informed, until nothing is sent. */
   readonly untilQuiet?: boolean;
   readonly module?: WebAssembly.Module;
-  /** Room for messages, as TrialSettings has it. */
+  /** The capacity for messages; see TrialSettings. */
   readonly capacity?: number;
 }
 
@@ -96,7 +96,7 @@ export async function inlineExecutor(
 export interface EventsSetting extends Pick<InlineOptions, "protocol" | "nodes" | "parameters"> {
   readonly environment?: EnvironmentSpec;
   readonly lossRatio?: number;
-  /** Of every message. */
+  /** The latency of every message. */
   readonly latencyMs: number;
   readonly tickMs: number;
   readonly periodMs: number;

@@ -1,8 +1,9 @@
 /**
- * `npm run bench` ends with every protocol of the registry at 100,000 nodes, and `npm run bench -- --models [NAME ...]` runs
- * all, or those named, at a million, on both backends: state, memory, and the wall time of a delivered message and of a node's round, the least of two
- * trials each: the first also waits for compilers and fresh memory. Nothing is asserted but that digests agree.
- * `--against DIR` before the names runs each on WebAssembly alone, in turns with another built copy.
+ * `npm run bench` ends with every protocol of the registry at 100,000 nodes, and `npm run bench --
+ * --models [NAME ...]` runs all, or those named, at a million, on both backends: state, memory, and
+ * the wall time of a delivered message and of a node's round, the least of two trials each: the
+ * first also waits for compilers and fresh memory. It only asserts that digests agree. `--against
+ * DIR` before the names runs each only on WebAssembly, alternating with another built copy.
  */
 import type { RunRecord } from "../src/records/run/record.js";
 import { loadBuilt, root, runHearsay, temporaryFolder, type Library } from "./built.ts";
@@ -11,7 +12,7 @@ import { loadBuilt, root, runHearsay, temporaryFolder, type Library } from "./bu
 const THREAD_CLOCK = new URL("thread-clock.ts", import.meta.url).href;
 const TURNS = 2;
 const NODES = 1e6;
-/** Of the table that `npm run bench` always prints. */
+/** The size for the table that `npm run bench` always prints. */
 export const FEWER_NODES = 1e5;
 const NS_PER_MS = 1e6;
 const BYTES_PER_MB = 1e6;
@@ -31,8 +32,9 @@ const TITLES = [
 ];
 
 /**
- * What a protocol needs beyond its defaults to be worth a million nodes; few rounds where all cost the same. Where each node
- * hears from all others, a committee decides, or a round lasts a minute, there are fewer nodes.
+ * Flags that a protocol needs for a useful run at a million nodes. It runs few rounds if all rounds
+ * cost the same. It has fewer nodes if each node hears from all others, a committee decides, or a
+ * round lasts a minute.
  */
 const FLAGS: Readonly<Record<string, string>> = {
   flood: "--network k-out --degree 8",
@@ -91,7 +93,7 @@ function run(name: string, out: string, { nodes, flags = [], ...where }: RunOpti
   return JSON.parse(runHearsay(args, where).stdout) as RunRecord;
 }
 
-/** Least wall time of the trials in ns: of a delivered message, of a node and round. */
+/** The shortest wall time of the trials in ns: per delivered message, and per node and round. */
 function timesOf({ trials }: RunRecord["arms"][number]): [number, number] {
   const messages = trials.map(({ elapsedMs, metrics: { messages: sent, requests, lost } }) => {
     return (elapsedMs * NS_PER_MS) / (sent! + requests! - lost!);
@@ -117,8 +119,8 @@ async function chosen(names: readonly string[]): Promise<string[]> {
 }
 
 /**
- * This build and another in turns, who is first changing: least processor time of a trial in ms, and how many times as
- * long the other one takes.
+ * Runs this build and another in alternating order. Prints the shortest processor time of a trial
+ * in ms, and how many times as long the other build takes.
  */
 export async function printModelsAgainst(
   other: string,

@@ -31,7 +31,7 @@ function startRunner(): ChildProcess {
 interface SweepResult {
   readonly seconds: number;
   readonly trials: number;
-  /** Of all runs of the sweep. */
+  /** The digests of all runs of the sweep. */
   readonly digests: string;
 }
 
@@ -106,7 +106,7 @@ async function killRunners(): Promise<void> {
     while (!isOver) {
       const runner = startRunner();
       const exit = new Promise((resolve) => runner.on("exit", resolve));
-      // Also while it starts.
+      // A runner may also be killed while it starts.
       await delay(killed < kills ? randomInt(300, 2300) : 1e9, undefined, {
         ref: false,
       }).catch(() => undefined);

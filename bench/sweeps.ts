@@ -1,6 +1,7 @@
 /**
- * `node bench/sweeps.ts`: how long a sweep takes from the command to its page, its processor time, and how much of the
- * time of all threads is not spent in trials. Only the processor time is worth something on a busy machine.
+ * `node bench/sweeps.ts`: how long a sweep takes from the command to its page, its processor time,
+ * and how much of the time of all threads is not spent in trials. Only the processor time is
+ * meaningful on a busy machine.
  */
 import { availableParallelism } from "node:os";
 import type { SweepRecord } from "../src/records/sweep/record.js";

@@ -1,6 +1,6 @@
 /**
- * Loaded ahead of a built copy (`node --import`): trials are timed by the processor time of their thread, which other
- * programs do not lengthen as they do the time on the wall.
+ * Preloaded into a built copy (`node --import`). It times trials by their thread's processor time,
+ * which other programs do not affect.
  */
 import { performance } from "node:perf_hooks";
 import { isMainThread } from "node:worker_threads";

@@ -1,6 +1,6 @@
 /**
- * Two workers beside one, for `npm run bench`. The cores of a shared machine change their speed within a second. So single
- * trials take turns, and each ratio is of neighbours in time.
+ * Compares two workers with one, for `npm run bench`. The cores of a shared machine change their
+ * speed within a second. So single trials alternate, and each ratio uses two consecutive trials.
  */
 import { compileWasm } from "../src/shared/kernels/wasm.js";
 import type { ShortScenario } from "../src/simulator/run/run-protocol.js";
@@ -9,7 +9,7 @@ import { resolveScenario } from "../src/simulator/scenario/resolve.js";
 import type { Scenario } from "../src/simulator/scenario/scenario.js";
 import { WorkerPool } from "../src/simulator/workers/pool.js";
 
-/** Turns that wait for compilers and fresh memory, and do not count. */
+/** The first turns do not count, because they wait for compilers and fresh memory. */
 const FIRST_TURNS = 2;
 
 /** Wall times of whole trials in ms, one for each turn. */

@@ -1,4 +1,7 @@
-/** Every form of address connects to a server that checks passwords, and none reaches a record, a page or a message. */
+/**
+ * Tests that every form of database URL connects to a server that checks passwords, and that none
+ * reaches a record, a page or a message.
+ */
 import { execFileSync, spawnSync } from "node:child_process";
 import { chownSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +23,7 @@ describe.skipIf(!hasPostgres("tests of addresses"))("an address", () => {
   let server: PostgresServer;
   let admin = "";
   let port = "";
-  /** Without a password. */
+  /** The URL without a password. */
   let bare = "";
 
   beforeAll(async () => {
@@ -54,7 +57,7 @@ describe.skipIf(!hasPostgres("tests of addresses"))("an address", () => {
     expect(shown).toMatchObject({ code: 0, stderr: "" });
   });
 
-  it("takes the password from a file, without a warning", () => {
+  it("reads the password from a file, without a warning", () => {
     const cwd = emptyFolder();
     const lines = ["# a note", "other:*:*:*:no", `127.0.0.1:*:test1:${CHECKED_USER}:a SECRET\\:@x`];
     writeFileSync(join(cwd, ".pgpass"), lines.join("\n"), { mode: 0o600 });
@@ -83,7 +86,7 @@ describe.skipIf(!hasPostgres("tests of addresses"))("an address", () => {
     }
   });
 
-  it("is in no record, page or command of a sweep and a search", async () => {
+  it("appears in no record, page or command of a sweep or a search", async () => {
     const cwd = emptyFolder();
     startHearsay(["runner", "--queue", bare, "--threads", "1"], cwd, { PGPASSWORD: WORD });
     const small = ["push", "--nodes", "20", "--trials", "2", "--set", "fanout=1,2", "--json"];

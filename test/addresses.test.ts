@@ -1,10 +1,13 @@
-/** No part of an address reaches a message or a stack, whatever is wrong with the address or the command line. */
+/**
+ * Tests that no part of a database URL reaches a message or a stack, whatever is wrong with the URL
+ * or the command line.
+ */
 import { readdirSync } from "node:fs";
 import { expect, it } from "vitest";
 import { emptyFolder } from "./cli/hearsay.js";
 import { hearsayHere } from "./cli/in-process.js";
 
-/** Each is refused before a connection is made, or stands where nothing connects. */
+/** Each is refused before a connection is made, or is used where nothing connects. */
 const UNUSABLE = [
   "postgres://u:SECRET#b@127.0.0.1/d",
   "postgres://u:SECRET/b@127.0.0.1/d",

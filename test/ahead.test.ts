@@ -1,4 +1,7 @@
-/** Fields that are read ahead: rows of every node's own, in whole bytes, and no more than their table holds. */
+/**
+ * Tests the fields that are prefetched: each is a row per node, in whole bytes, and they fit into
+ * their table.
+ */
 import { expect, it } from "vitest";
 import { completeGraph, settingsOf } from "../bench/inline-trial.js";
 import { planTrial } from "../src/simulator/engine/plan.js";
@@ -7,7 +10,7 @@ import { kOut } from "../src/simulator/network/topology.js";
 import { protocols } from "../src/protocols/registry.js";
 
 const NODES = 1001;
-/** On few links, as models need them that send over each. */
+/** A sparse network, because some models send over every link. */
 const network = {
   ...completeGraph(NODES),
   topology: { kind: "graph", nodes: NODES, csr: kOut(NODES, 4, 1) },

@@ -1,6 +1,6 @@
 /**
- * Rules for the source: where packages enter, twins of kernels, lengths and exports. Each is also tried on small bad
- * examples, which it must find. The layers are in tools/build/layers.ts.
+ * Rules for the source: where packages are imported, twins of kernels, lengths and exports. Each is
+ * also tried on small bad examples, which it must find. The layers are in tools/build/layers.ts.
  */
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -16,7 +16,7 @@ import {
 import { outsideSubset } from "../src/simulator/compile/subset.js";
 import { readModules, readSources, type Module } from "./architecture/modules.js";
 
-/** Where each third-party package enters, so that it can be replaced there. */
+/** The files that may import each third-party package, so that it is easy to replace. */
 const PACKAGES: PackagePlaces = {
   commander: ["src/cli/*"],
   acorn: ["src/gate/count/blocks.ts"],
@@ -44,11 +44,12 @@ const PACKAGES: PackagePlaces = {
       ["bench/*"],
     ]),
   ),
-  // The compilers of protocols, where a user has one.
+  // The compilers of protocols, if a user has installed them.
   assemblyscript: ["src/simulator/compile/*"],
   esbuild: ["src/simulator/compile/*"],
-  // Files named at run time: a user's scenario, the built TypeScript backend, the built benches. The compiler of steps is
-  // named so too, since its types would change those of all files.
+  // Imports whose path is computed at run time: a user's scenario, the built TypeScript backend,
+  // the built benches. The compiler of steps is imported this way too, because its types would
+  // change those of all files.
   "(computed)": [
     "src/simulator/compile/binaryen.ts",
     "src/simulator/compile/compile.ts",
@@ -97,7 +98,7 @@ describe("this repository", () => {
     expect(own?.imports.map(({ target }) => target)).toContain("test/architecture/laws.ts");
   });
 
-  it("lets each third-party package enter in one place", () => {
+  it("imports each third-party package in one place only", () => {
     expect(packageViolations(modules, PACKAGES)).toEqual([]);
   });
 
@@ -106,7 +107,7 @@ describe("this repository", () => {
     expect(longFunctionNotes(modules)).toEqual([]);
   });
 
-  it("replaces modules and clocks only in tests with a process of their own; see vitest.config.ts", () => {
+  it("replaces modules and clocks only in tests that have their own process; see vitest.config.ts", () => {
     const shared = [...sources].filter(([path]) =>
       /^(src|test\/published)\/.*\.test\.ts$/.test(path),
     );
@@ -115,12 +116,12 @@ describe("this repository", () => {
     expect(shared.flatMap(([path, text]) => (replacing.test(text) ? [path] : []))).toEqual([]);
   });
 
-  it("gives every word of the context one place", () => {
+  it("gives every word of the context its own offset", () => {
     const text = sources.get("assembly/runtime/context.ts")!;
     const words = text.slice(0, text.indexOf("export const FIELDS"));
     /** Names that begin a table of this many words. */
     const tables: Readonly<Record<string, number>> = { TURNS: 12 };
-    // Limits, and the one place that counts doubles, are no words.
+    // Limits, and the one index that counts doubles, are not word offsets.
     const isWord = (name: string): boolean => !name.endsWith("_MAX") && name !== "TICKS_PER_MS";
     const owners = new Map<number, string[]>();
     for (const [, name = "", at] of words.matchAll(/^export const (\w+): u32 = (\d+);/gm)) {
@@ -150,7 +151,7 @@ function example(texts: Readonly<Record<string, string>>): readonly Module[] {
 }
 
 describe("the rules", () => {
-  it("find a package at a second place and a package without a place", () => {
+  it("find a package that is imported elsewhere, and a package without an entry", () => {
     const found = packageViolations(
       example({
         "src/cli/main.ts": 'import { Command } from "commander";\nimport "node:fs";',

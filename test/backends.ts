@@ -13,7 +13,7 @@ afterAll(() => pool.close());
 const release = compileWasm();
 const debug = compileWasm("debug");
 
-/** What must agree; times of day must not. */
+/** The parts of a result that must be equal. Wall times are left out. */
 export function facts(result: TrialResult): unknown {
   const { digest, digests, rounds, stopped, series, lastInformedTick, spread } = result;
   return { digest, digests, rounds, stopped, series, lastInformedTick, spread };

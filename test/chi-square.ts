@@ -1,9 +1,10 @@
 /**
  * Tests of fit as normal deviates, so that one threshold serves all. Samples have fixed seeds: a
- * threshold states how likely a sound generator was to be rejected once, not how often a test flickers.
+ * threshold states how likely a good generator was to be rejected once, not how often a test is
+ * flaky.
  */
 
-/** Two-sided chance 1e-6 that a sound source passes it: 4.89 standard deviations. */
+/** A good generator exceeds it with a two-sided probability of 1e-6: 4.89 standard deviations. */
 export const Z_MAX = 4.89;
 
 /**
@@ -18,7 +19,7 @@ export function chiSquareZ(counts: ArrayLike<number>, expected: ArrayLike<number
   return (Math.cbrt(sum / (counts.length - 1)) - (1 - spread)) / Math.sqrt(spread);
 }
 
-/** The same where all cells are alike. */
+/** The same for equal expected counts. */
 export function uniformZ(counts: ArrayLike<number>): number {
   let total = 0;
   for (let i = 0; i < counts.length; i++) total += counts[i]!;

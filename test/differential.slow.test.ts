@@ -1,4 +1,7 @@
-/** The law of both backends in large random cases, and in fixed cases that random ones seldom reach. */
+/**
+ * Tests that both backends agree in large random cases, and in fixed cases that random ones seldom
+ * reach.
+ */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor, settingsOf } from "../bench/inline-trial.js";
 import { buildNetwork, type NetworkSpec } from "../src/simulator/network/build.js";
@@ -14,7 +17,7 @@ describe(`both backends, any number of workers (HEARSAY_TEST_SEED=${testSeed})`,
   });
 
   it.each(["cyclon", "newscast", "hyparview", "framework-healer"] as const)(
-    "views of %s go on changing, and heal after a crash",
+    "views of %s keep changing, and heal after a crash",
     async (topology) => {
       const nodes = 3000;
       const spec = { topology, latency: "round", lossRatio: 0 } as const;
@@ -93,7 +96,7 @@ describe("both ways to run an event clock", () => {
     });
   }
 
-  it("what short loops cannot run is left to single messages", async () => {
+  it("cases that short loops cannot run use single messages", async () => {
     const nodes = 2000;
     const complete = latencies[1]!;
     const specs: readonly NetworkSpec[] = [

@@ -1,6 +1,7 @@
 /**
- * The law of both backends: for random protocols, parameters, networks, seeds and numbers of workers, every round leaves
- * equal digests and equal counts. Larger cases are in differential.slow.test.ts.
+ * Tests that both backends agree: for random protocols, parameters, networks, seeds and numbers of
+ * workers, every round leaves equal digests and equal counts. Larger cases are in
+ * differential.slow.test.ts.
  */
 import { describe, it } from "vitest";
 import { expectEqualBackends } from "./backends.js";

@@ -15,7 +15,7 @@ import { smallExecutor } from "./small-trial.js";
 const NODES = 60;
 /** When about half of the nodes know the rumor. */
 const TICK = 5;
-/** Of a chunk of messages; see assembly/runtime/mailbox.ts. */
+/** The header of a chunk of messages; see assembly/runtime/mailbox.ts. */
 const HEADER_WORDS = 4;
 
 /** Push among 60 nodes; `meddle` sees the words of memory after the nodes have acted in TICK. */
@@ -43,7 +43,7 @@ function runPush(
 
 describe("the digest", () => {
   it.each(protocols)(
-    "$id: another seed gives another one, the same seed the same",
+    "$id: changes with the seed, and is equal for the same seed",
     async (protocol) => {
       const executor = await smallExecutor(protocol, { network: { lossRatio: 0.1 } });
       // One origin: the digest does not cover which node starts.
@@ -60,7 +60,7 @@ describe("the digest", () => {
     expect(executor.runTrial(1, 1).digest).not.toBe(executor.runTrial(1, 0).digest);
   });
 
-  it("is another one when one node calls another peer on the way", () => {
+  it("changes when one node calls a different peer during the trial", () => {
     const plain = runPush(() => undefined);
     let changes = 0;
     const changed = runPush((words, c, informedAt) => {

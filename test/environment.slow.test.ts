@@ -1,6 +1,6 @@
 /**
- * What the environment does to a trial, compared with its settings: who is up, what is cut, what
- * comes twice, how long queues are. Random parts are checked within four standard errors at fixed seeds.
+ * Compares the effects of the environment with its settings: outages, partitions, duplicates and
+ * queue lengths. Random parts are checked within four standard errors at fixed seeds.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -106,7 +106,7 @@ describe("outages", () => {
       });
       expect(series.informed[28]).toBe(NODES);
       expect(series.informed[29]).toBe(NODES / 2);
-      // In the round after the outage pulling informs all but 1/e of those who forgot.
+      // In the round after the outage pull informs all but 1/e of the nodes that forgot.
       expect(series.informed[30]).toBeGreaterThanOrEqual(known);
       expect(series.informed.at(-1)).toBe(NODES);
     }
@@ -128,7 +128,7 @@ describe("outages", () => {
 });
 
 describe("pauses", () => {
-  it("hold messages back, lose none, and come again", async () => {
+  it("hold messages back, lose none, and repeat", async () => {
     const pause = { from: 10, until: 14, every: 20, share: 0.5, effect: "paused" } as const;
     const world = network({ outages: [pause] }, { clock: "event", nodes: 4000 });
     const clock = { kind: "event", tickMs: 1, periodTicks: 50, timer: "periodic" } as const;
@@ -158,7 +158,7 @@ describe("pauses", () => {
     expect(series.inFlight.at(-1)).toBeGreaterThan(0);
   });
 
-  it("leave room for the answers to all that waited, which are sent in one tick", async () => {
+  it("leave room for the answers to all waiting messages, which are sent in one tick", async () => {
     const pause = { from: 2, until: 6, share: 0.5, effect: "paused" } as const;
     const world = network({ outages: [pause] }, { clock: "event", latencyMs: 21 });
     const clock = { kind: "event", tickMs: 1, periodTicks: 200, timer: "periodic" } as const;
@@ -181,7 +181,7 @@ describe("churn", () => {
       });
       const error = 4 * Math.sqrt((0.75 * 0.25) / NODES);
       for (const live of series.live) expect(Math.abs(live / NODES - 0.75)).toBeLessThan(error);
-      // Nodes leave and come back: hardly two rounds have the same number.
+      // Nodes leave and come back, so almost every round has a different number.
       expect(new Set(series.live).size).toBeGreaterThan(40);
       // Joins and leaves: each live node leaves at rate 1 / 30 per round.
       const coverage = series.informed.map((informed, step) => informed / series.live[step]!);
@@ -222,7 +222,7 @@ describe("churn", () => {
     expect(await share(lost)).toBeGreaterThan(0.9);
   });
 
-  /** A trace in a folder of the test's own. */
+  /** Writes a trace into a temporary folder. */
   function traceOf(sessions: readonly string[]): string {
     const folder = mkdtempSync(join(tmpdir(), "hearsay-trace-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -1,4 +1,7 @@
-/** The event clock where small trials do not take it: long lists, very long timers, messages that come too early. */
+/**
+ * Tests cases of the event clock that small trials do not reach: long lists, very long timers,
+ * messages that come too early.
+ */
 import { afterAll, describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, settingsOf } from "../bench/inline-trial.js";
 import type { InlineOptions } from "../bench/inline-trial.js";
@@ -24,7 +27,7 @@ describe("thousands of messages in each tick, as at a million nodes", () => {
     ["push-pull", 2, 5],
     ["push", 3, 3],
     ["pull", 1, 9],
-    // Answers that nobody needs, beyond the ticks that have lists of their own.
+    // Unneeded answers that arrive beyond the ticks that have their own lists.
     ["push-pull", 7, 600],
   ])("%s with %i to %i ms gives the same result on all paths", async (protocol, min, max) => {
     const nodes = max < 100 ? 130_000 : 40_000;

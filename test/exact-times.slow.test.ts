@@ -1,4 +1,7 @@
-/** Times to shares of the nodes on an event clock: to the tick, and none after that of a larger share. */
+/**
+ * Tests times to shares of the nodes on an event clock. They are exact to the tick, and never later
+ * than for a larger share.
+ */
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor } from "../bench/inline-trial.js";
 import type { Metrics } from "../src/simulator/metrics/counts.js";
@@ -21,7 +24,7 @@ const timesOf = (metrics: Metrics): (number | null | undefined)[] =>
 
 describe("times to shares of the nodes", () => {
   it("are those at which nodes were informed", async () => {
-    // Two neighbours more each 2 ms: 1, 3, 5 of 5 nodes.
+    // Two more neighbours every 2 ms: 1, 3, then 5 of 5 nodes.
     const ring = { topology: "ring", degree: 1, latency: "constant", latencyMs: 2 } as const;
     const metrics = await metricsOf({ protocol: "flood", nodes: 5, network: ring });
     expect(timesOf(metrics)).toEqual([2, 4, 4, 4, 4]);

@@ -1,4 +1,7 @@
-/** The steps of a family are lowered once. So each protocol that uses them must number what they read as the family does. */
+/**
+ * The steps of a family are lowered once. So each protocol that uses them must number its fields as
+ * the family does.
+ */
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, it } from "vitest";

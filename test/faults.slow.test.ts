@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { artifact } from "../src/shared/artifacts.js";
 import { recordSchema } from "../src/records/run/record.js";
 
-describe("a step that takes for ever", () => {
+describe("a step that never ends", () => {
   it("still ends on SIGTERM, with a valid partial record", { timeout: 60_000 }, async () => {
     const out = mkdtempSync(join(tmpdir(), "hearsay-fault-"));
     onTestFinished(() => rmSync(out, { recursive: true }));

@@ -1,6 +1,6 @@
 /**
- * Small clusters with crashes, restarts, partitions, pauses, losses and repeated messages, each generated from its number: what
- * the laws of a consensus protocol are tried on.
+ * Small clusters with crashes, restarts, partitions, pauses, losses and repeated messages, each
+ * generated from its number. They test the laws of consensus protocols.
  */
 import { completeGraph, type InlineOptions } from "../bench/inline-trial.js";
 import { buildEnvironment, type EnvironmentSpec } from "../src/simulator/network/environment.js";

@@ -1,6 +1,6 @@
 /**
- * What `npm run fidelity` promises whatever systems are installed: what is missing is reported, waits are
- * bounded, no process stays behind; and how real and modelled figures are judged.
+ * Tests `npm run fidelity` without real systems: missing ones are reported, waits are bounded, and
+ * no process is left. Also tests how real and modelled figures are judged.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
@@ -36,7 +36,7 @@ const pidsOf = (fleet: Fleet): number[] =>
   fleet.lines.map(({ text }) => Number(text.slice("word ".length)));
 
 describe("a fleet", () => {
-  it("keeps the lines it was asked for, and leaves no process and no file behind", async () => {
+  it("keeps the requested lines, and leaves no process and no file behind", async () => {
     const fleet = fleetOf(3, "echo noise; echo word $$; exec sleep 1000");
     await fleet.until("three words", PATIENCE_MS, () => {
       return fleet.firstLines(0, () => true).size === 3;
@@ -115,7 +115,7 @@ describe("npm run fidelity", () => {
   });
 });
 
-it("nodes from npm send nothing to another address than loopback", () => {
+it("nodes from npm send only to loopback", () => {
   // No real socket: what it is asked to send is recorded.
   const sent: unknown[] = [];
   const send = (...given: unknown[]): void => void sent.push(given[4]);
@@ -145,7 +145,7 @@ describe("real and modelled figures", () => {
     expect(judgedOf([100, 101, 99], [108, 109, 107])).toBe("pass");
     expect(judgedOf([100, 101, 99], [119, 120, 121])).toBe("off");
     expect(judgedOf([100, 101, 99], [200, 201, 199])).toBe("fail");
-    // A wide spread of few real runs excuses what a narrow one does not, and proves nothing.
+    // A wide spread of a few real runs allows a larger difference, and proves nothing.
     expect(judgedOf([60, 100, 140], [119, 120, 121])).toBe("open");
   });
 });

@@ -30,7 +30,7 @@ const jumping = protocols.filter(
 );
 
 /** Random settings on an event clock with periodic timers: outages, pauses and notices; and with a partition. */
-it.each(jumping)("$id ends in the digest that it has when every tick is run", async (protocol) => {
+it.each(jumping)("$id gives the same digest as when every tick is run", async (protocol) => {
   const base = randomSettings(protocol, protocol.clocks[0] === "event" ? 4 : 5);
   const partitions = [{ from: 4, until: 7, share: 0.3 }];
   const environment = { ...base.environment, partitions };
@@ -44,7 +44,7 @@ it.each(jumping)("$id ends in the digest that it has when every tick is run", as
 });
 
 it.each(["consul", "etcd", "valkey", "loki", "quickwit", "alertmanager", "metallb", "cometbft"])(
-  "%s with 3 nodes and a crash leaves out most ticks",
+  "%s with 3 nodes and a crash skips most ticks",
   async (preset) => {
     const stop = { maxRounds: 20 };
     const scenario = await scenarioOf({ preset, nodes: 3, crash: ["0@2"], stop });

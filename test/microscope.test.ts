@@ -1,4 +1,7 @@
-/** What the microscope records is what the trial did: the same state at the end, each message counted, each loss. */
+/**
+ * Tests that the microscope records what the trial did: the same final state, every message and
+ * every loss.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";

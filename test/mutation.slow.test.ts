@@ -1,6 +1,6 @@
 /**
- * Proof that the differential law can fail: with one operator swapped in the TypeScript backend, equal
- * digests turn unequal.
+ * Proof that the differential law can fail: with one operator swapped in the TypeScript backend,
+ * the digests differ.
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -14,7 +14,10 @@ function plain(_: string, value: unknown): unknown {
   return value.toPrecision(DIGITS);
 }
 
-/** Ten hex digits of numbers or bytes that are too many to read. Never of words: a snapshot of a text is the text. */
+/**
+ * Ten hex digits for numbers or bytes that are too many to read. Do not use it for text: a snapshot
+ * of a text is the text.
+ */
 export function hashOf(value: unknown): string {
   const text = typeof value === "string" ? value : JSON.stringify([value], plain);
   return createHash("sha256").update(text).digest("hex").slice(0, 10);

@@ -1,6 +1,6 @@
 /**
- * Protocols of users: folders in the portable form, the messages about files that
- * are wrong, and the laws. The compilers are loaded once, and what is compiled is kept in a folder of the test's own.
+ * Protocols of users: folders in the portable form, the messages about files that are wrong, and
+ * the laws. The compilers are loaded once, and their output is cached in a temporary folder.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -44,7 +44,7 @@ function copyWritten(name: string, to: string): void {
   }
 }
 
-/** The folder again under another name, with `from` in one file replaced. */
+/** Copies the folder under another name, with `from` replaced in one file. */
 function changed(name: string, file: string, from: string, to: string): string {
   const copy = join(folder, name);
   mkdirSync(copy);
@@ -125,7 +125,7 @@ describe("a protocol in the portable form", () => {
   });
 });
 
-it("is judged in a repository, where a change of its steps shows", async () => {
+it("is judged in a repository, where a change of its steps is detected", async () => {
   const [base, head] = ["base", "head"].map((side) => {
     cpSync(own, join(folder, side, "my-gossip"), { recursive: true });
     return join(folder, side);
@@ -146,7 +146,7 @@ it("sends over links that keep state", async () => {
   expect(record.agreement.digestsEqual).toBe(true);
   const { coverage, messagesRumor } = record.arms[0]!.summary;
   expect(coverage!.mean).toBe(1);
-  // A copy for each link at the most, and one for each node but the origin at the least.
+  // At most one copy per link, and at least one per node except the origin.
   expect(messagesRumor!.mean! * nodes).toBeLessThanOrEqual(nodes * degree);
   expect(messagesRumor!.mean! * nodes).toBeGreaterThanOrEqual(nodes - 1);
 });

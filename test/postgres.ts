@@ -1,4 +1,4 @@
-/** A PostgreSQL server of a test's own on loopback, from Debian's package. */
+/** A temporary PostgreSQL server on loopback, from Debian's package. */
 import { execFileSync } from "node:child_process";
 import {
   chmodSync,
@@ -15,7 +15,7 @@ import { join } from "node:path";
 import pg from "pg";
 
 const INSTALLED = "/usr/lib/postgresql";
-/** The server refuses to run as root: Debian's user nobody has no rights at all. */
+/** The server refuses to run as root. Debian's user nobody has no rights. */
 const NOBODY = 65_534;
 
 const programs = existsSync(INSTALLED)
@@ -24,7 +24,10 @@ const programs = existsSync(INSTALLED)
       .find((folder) => existsSync(join(folder, "initdb")))
   : undefined;
 
-/** @param what is printed as skipped when no server is installed @returns whether one is */
+/**
+ * @param what the name that is printed as skipped when no server is installed
+ * @returns whether a server is installed
+ */
 export function hasPostgres(what: string): boolean {
   if (programs === undefined) console.warn(`${what} skipped: apt-get install postgresql`);
   return programs !== undefined;
@@ -36,7 +39,7 @@ export interface PostgresServer {
   /** Folder of its socket and its data. */
   readonly folder: string;
   start(): void;
-  /** At once, as a machine that fails. */
+  /** Stops at once, like a machine that fails. */
   stop(): void;
   remove(): void;
 }

@@ -1,10 +1,13 @@
-/** The digest of every protocol in eight fixed, random settings. After a change on purpose, run this test with -u. */
+/**
+ * The digest of every protocol in eight fixed, random settings. After an intended change, run this
+ * test with -u.
+ */
 import { describe, expect, it } from "vitest";
 import { protocols } from "../src/protocols/registry.js";
 import { randomSettings } from "./random-settings.js";
 import { executorOf, smallScenario } from "./small-trial.js";
 
-/** Each surroundings on each clock. */
+/** Each environment on each clock. */
 const SAMPLED = 8;
 
 describe.each(protocols)("$id in random settings", (protocol) => {

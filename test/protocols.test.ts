@@ -1,7 +1,7 @@
 /**
- * What every protocol of the registry keeps, in one small run on each of its clocks; a new protocol is covered by itself.
- * The metrics of a rougher run are kept in a snapshot. If you change one, explain it in the commit, and rewrite them with
- * `npx vitest run test/protocols.test.ts -u`.
+ * Checks every built-in protocol in one small run on each of its clocks. A new protocol is covered
+ * automatically. The metrics of a run with faults are kept in a snapshot. If you change one,
+ * explain it in the commit, and rewrite them with `npx vitest run test/protocols.test.ts -u`.
  */
 import { describe, expect, it } from "vitest";
 import type { InlineExecutor } from "../bench/inline-trial.js";
@@ -11,9 +11,9 @@ import { trialRecord } from "../src/simulator/run/trial-record.js";
 import type { ScenarioSettings } from "../src/simulator/scenario/schema.js";
 import { executorOf, smallExecutor, smallScenario } from "./small-trial.js";
 
-/** Two data centres: what crosses them is counted where messages are carried. */
+/** Two data centres, so that the transport counts the traffic between them. */
 const ZONES = { dcs: 2 } as const;
-/** What a protocol does about losses and failures shows only where there are some. */
+/** A protocol's handling of losses and failures shows only if there are some. */
 const ROUGH = {
   network: { ...ZONES, racks: 2, lossRatio: 0.05 },
   environment: {
@@ -48,7 +48,7 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
     expect(messages).toBeGreaterThan(0);
 
     const { delayTicks, windowTicks, wireBytes } = executor.plan;
-    // Without losses, what is under way was sent within one delay.
+    // Without losses, every message in flight was sent within one delay.
     const steps = kind === "round" ? 0 : Math.ceil(delayTicks / windowTicks) + 1;
     inFlight.forEach((count, step) => {
       const recent = [Math.max(0, step + 1 - steps), step + 1] as const;
@@ -58,7 +58,7 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
     });
 
     const counted = sum(sent) * wireBytes.rumor + sum(requests) * wireBytes.control + sum(bytes);
-    // A mean size may have a fraction, which no message on its way has.
+    // A mean size may have a fraction, but a message in flight has whole bytes.
     const cut = Number.isInteger(sum(bytes)) ? 0 : messages;
     expect(sum(carriedBytes)).toBeLessThanOrEqual(counted);
     expect(sum(carriedBytes)).toBeGreaterThanOrEqual(counted - cut);
@@ -88,7 +88,10 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
   });
 });
 
-/** Fields and bounds on traffic: too little capacity ends large trials alone, and too much is never seen. */
+/**
+ * Guards fields and traffic bounds. Too little capacity fails only in large trials, and too much is
+ * never noticed.
+ */
 it.each(protocols)("$id needs the stored amount of memory", async (protocol) => {
   const bytes = protocol.clocks.map(async (kind) => {
     const { plan } = await smallExecutor(protocol, { clock: { kind } });

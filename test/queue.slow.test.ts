@@ -54,7 +54,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     return JSON.parse(readFileSync(join(folder, out, file!), "utf8")) as SweepRecord;
   };
 
-  it("gives the results of one machine, though a runner is killed and the database ends", async () => {
+  it("gives the results of one machine, even if a runner is killed and the database stops", async () => {
     writeFileSync(join(folder, "links.txt"), LINKS.join("\n"));
     const sweep = [
       "run",
@@ -75,7 +75,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     server.stop();
     await queued.printed("waits for the queue's database");
     server.start();
-    // As if the time without a sign of life were over.
+    // Pretend that the runner's heartbeat has timed out.
     await query(
       "UPDATE hearsay_queue.job SET heartbeat_on = now() - interval '1 hour' WHERE state = 'active'",
     );
@@ -94,7 +94,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     );
     expect(counted).toEqual({ jobs: 12 });
 
-    // A password is in no record, page, message or row.
+    // No record, page, message or row contains a password.
     const files = readdirSync(join(folder, "queued")).map((name) =>
       readFileSync(join(folder, "queued", name), "utf8"),
     );
@@ -109,7 +109,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect(all).not.toContain(PASSWORD);
   });
 
-  it("carries programs, each once, and those that they are mixed with", async () => {
+  it("transfers each program once, including mixed-in programs", async () => {
     const programs = join(import.meta.dirname, "programs");
     const mix = `${join(programs, "faults.wasm")}:30%`;
     const sweep = ["run", join(programs, "watch.wasm"), "--mix", mix, "--set", "fanout=1,2"];
@@ -162,7 +162,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     await database.close();
   });
 
-  it("reports what it waits for, makes a queue again that is gone, and ends when its trials are cancelled", async () => {
+  it("reports what it waits for, recreates a deleted queue, and ends when its trials are cancelled", async () => {
     writeFileSync(join(folder, "links.txt"), LINKS.join("\n"));
     const sweep = ["run", "push", "--network", "links.txt", "--set", "fanout=1,2"];
     const queued = start(...sweep, "--queue", url);
@@ -175,7 +175,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     await admin.query(`CREATE DATABASE ${name}`);
     await admin.end();
     await queued.printed("the queue works again");
-    // The trials are put into it once more.
+    // The trials are queued again.
     const waiting = () => run("queue", "--queue", url).stdout;
     await expect.poll(waiting).toMatch(/ 10 +0 +0 +0 +0\n/);
     expect(await query("SELECT id FROM hearsay_queue.job WHERE name = 'parcels'")).toHaveLength(1);
@@ -203,7 +203,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect((await queued.end).code).toBe(0);
   });
 
-  it("is shown without a write, and a schema of somebody else is left alone", async () => {
+  it("is shown without a write, and does not change another program's schema", async () => {
     const show = (address = url, ...more: string[]) =>
       hearsayHere(["queue", "--queue", address, ...more]);
     const schemas = "SELECT nspname FROM pg_namespace WHERE nspname LIKE 'hearsay%'";
@@ -227,7 +227,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect(await query("SELECT * FROM hearsay_queue.version")).toEqual([{ version: 30 }]);
   });
 
-  it("refuses what has no queue in one line", () => {
+  it("refuses a wrong use of --queue in one line", () => {
     const refused = (...args: string[]) => expect(run(...args).stderr);
     refused("run", "push", "--queue", url).toMatch(
       /^hearsay: --queue needs a setting with a range, such as /,

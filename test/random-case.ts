@@ -38,7 +38,7 @@ function randomNodes(most: number): number {
 export async function randomCase(index: number): Promise<RandomCase> {
   stream = seededStream(testSeed, index);
   const protocol = pick(protocols).id;
-  // Models of membership hold and send far more by node than those of a rumor.
+  // Models of membership hold and send far more per node than models of a rumor.
   const { endless = false, notesLaws = false } = findProtocol(protocol)!;
   const isHeavy = endless || notesLaws;
   const nodes = randomNodes(protocol === "redis-cluster" ? 1300 : isHeavy ? 3000 : 100_000);
@@ -52,7 +52,8 @@ export async function randomCase(index: number): Promise<RandomCase> {
   );
   const randomEvent = pick([false, false, true]);
   const event = randomEvent || !findProtocol(protocol)!.clocks.includes("round");
-  // A Redis node may have all others to ping at once: on slow links more is under way than memory holds.
+  // A Redis node may have all others to ping at once: on slow links more messages are in flight
+  // than fit in memory.
   const isCrowded = protocol === "redis-cluster" && nodes > 300;
   const delays = isCrowded
     ? (["constant"] as const)
@@ -60,7 +61,7 @@ export async function randomCase(index: number): Promise<RandomCase> {
   const spec: NetworkSpec = {
     topology: nodes < 12 && !isLinked ? "complete" : nodes < 12 ? "grid" : topology,
     latency: event ? pick(delays) : "round",
-    // Half of the messages of this many nodes, sent again, are more than memory holds too.
+    // With this many nodes, resending half of the messages would not fit in memory either.
     lossRatio: pick(isCrowded ? [0, 0, 0.1, 0.1] : [0, 0, 0.1, 0.5]),
   };
   const timed: NetworkSpec = { ...spec, ...latencyFields(spec.latency) };
@@ -99,7 +100,7 @@ export async function randomCase(index: number): Promise<RandomCase> {
     network: disturbed,
     seed: stream.nextU32(),
     workers: nodes > SHARD_NODES ? 2 + stream.below(3) : 1 + stream.below(2),
-    // Long enough for all that an environment does: it ends by round 15.
+    // Long enough for all events of an environment, which end by round 15.
     maxRounds: isCrowded ? 8 : isHeavy && nodes > 500 ? 16 : 30,
     observe: pick([false, true]),
     digestEachRound: true,
@@ -118,8 +119,8 @@ export async function randomSmallCase(index: number): Promise<RandomCase> {
 }
 
 /**
- * Each worker has room for more than its share of the messages: where that is too much for memory, fewer run.
- * Where it is too much for one, a Redis node knows fewer others.
+ * Reduces a case until it fits in memory. Each worker reserves more than its share of the messages,
+ * so it first uses fewer workers. If one is still too much, a Redis node knows fewer others.
  */
 function fitting(testCase: RandomCase): RandomCase | undefined {
   for (let workers = testCase.workers; workers > 0; workers--) {
@@ -139,7 +140,7 @@ function fits(testCase: RandomCase, workers: number): boolean {
   }
 }
 
-/** Now and then nodes fail and links break; on an event clock links may also be narrow. */
+/** Sometimes adds node failures and broken links. On an event clock, links may also be slow. */
 function withEnvironment(network: Network, event: boolean): Network {
   if (pick([true, false])) return network;
   const { nodes } = network.topology;
@@ -171,7 +172,10 @@ function withEnvironment(network: Network, event: boolean): Network {
   return { ...network, environment };
 }
 
-/** Parameters that only some models have: now and then off their default, within their range. */
+/**
+ * Parameters that only some models have. They sometimes differ from their default, within their
+ * range.
+ */
 function randomParameters(id: string, nodes: number): Record<string, number> {
   const { parameters } = findProtocol(id)!;
   const shared = ["fanout", "activeRounds", "fanoutMean", "payloadBytes"];
@@ -195,7 +199,7 @@ function latencyFields(latency: NetworkSpec["latency"]): Partial<NetworkSpec> {
   return {};
 }
 
-/** Zones now and then, and whom nodes address: any selection that the network allows. */
+/** Sometimes adds zones, and any peer selection that the network allows. */
 function selectionFields(
   spec: NetworkSpec,
   nodes: number,
@@ -231,7 +235,7 @@ function selectionFields(
   return { ...way, directedRounds };
 }
 
-/** What a failure shows of a case. */
+/** The description of a case in a failure message. */
 export function caseLabel(testCase: RandomCase): string {
   const { protocol, nodes, parameters, seed, workers, clock, network } = testCase;
   const { description, environment } = network;

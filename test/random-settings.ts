@@ -1,6 +1,7 @@
 /**
- * Settings in which a protocol meets much of what it can do: half of its parameters off their defaults, in one of several
- * surroundings. Each is generated from the names alone, so that a new parameter leaves the others as they were.
+ * Settings that exercise much of a protocol: half of its parameters differ from their defaults, in
+ * one of several environments. Each value depends only on names, so that a new parameter leaves the
+ * others as they were.
  */
 import { createHash } from "node:crypto";
 import type { ParameterSpec, Protocol } from "../src/protocols/protocol.js";
@@ -120,7 +121,7 @@ function delaysOf(network: Network): Network {
   return Object.fromEntries(kept);
 }
 
-/** Other values of a parameter: each where it has few, else a smaller and a greater one. */
+/** Other values of a parameter: all if it has few, else a smaller and a greater one. */
 function othersOf(spec: ParameterSpec): number[] {
   const { default: preset, min, integer, distinctPeers } = spec;
   const max = distinctPeers === true ? Math.min(spec.max, NODES_MIN - 1) : spec.max;

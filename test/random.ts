@@ -31,7 +31,10 @@ export class Random {
     return low + Math.floor((this.word() / 2 ** 32) * (high - low + 1));
   }
 
-  /** A whole number from `min` to `max`. Each magnitude is as likely, and a third of the numbers are near an edge. */
+  /**
+   * A whole number from `min` to `max`. All magnitudes are equally likely, and a third of the
+   * numbers are near an edge.
+   */
   size(min: number, max: number): number {
     const edge = this.oneOf(EDGES) + this.below(3) - 1;
     if (this.below(3) === 0 && edge >= min && edge <= max) return edge;

@@ -20,7 +20,7 @@ function pageOf(
   return expect(text).toMatchFileSnapshot(join(packageRoot, "docs", "reference", `${name}.md`));
 }
 
-/** Text of the program as text of Markdown. */
+/** Escapes the program's text for Markdown. */
 function plain(text: string): string {
   return text.replace(/[<*_|]/g, (sign) => `\\${sign}`);
 }

@@ -15,7 +15,7 @@ import { buildEnvironment, type EnvironmentSpec } from "../src/simulator/network
 import { reachableOverlay } from "../src/simulator/network/topology.js";
 
 export interface Message {
-  /** Times are ms, and a tick is one. */
+  /** Times are in ms, and a tick is 1 ms. */
   readonly at?: number;
   readonly from?: number;
   readonly to?: number;
@@ -28,7 +28,7 @@ export interface Script {
   readonly environment?: EnvironmentSpec;
   readonly lossRatio?: number;
   readonly seed?: number;
-  /** So many nodes, spread over the ids, can be dialled. Without it the network is complete. */
+  /** This many nodes, spread over the ids, can be dialled. Without it the network is complete. */
   readonly reachable?: number;
 }
 
@@ -40,7 +40,7 @@ export const LATENCY_MS = 60;
 const NODES = 12;
 const [CONNECTED, DATAGRAM] = [1, 2];
 
-/** Kernels and memory mean their TypeScript twins, as in the build. */
+/** Resolves kernels and memory to their TypeScript twins, as the build does. */
 const twins: Plugin = {
   name: "twins",
   setup(builder) {

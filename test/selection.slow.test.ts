@@ -1,6 +1,6 @@
 /**
- * Whom nodes address: the random peers against the law of each selection, on both backends, and what a
- * selection does to a rumor. Replay a failure with HEARSAY_TEST_SEED=<seed>.
+ * Tests peer selection on both backends: the chosen peers against each selection's distribution,
+ * and the effect on a rumor. Replay a failure with HEARSAY_TEST_SEED=<seed>.
  */
 import { describe, expect, it } from "vitest";
 import { inlineExecutor, type InlineOptions } from "../bench/inline-trial.js";
@@ -16,7 +16,9 @@ import { binomialZ } from "./chi-square.js";
 import type { NetworkValues } from "../src/simulator/settings/table.js";
 import { sample, testSeed } from "./sample.js";
 
-/** Deviates of rare peers have long tails: this one is passed by a correct sampler in all but 1 in 1e6 runs. */
+/**
+ * Deviates of rare peers have long tails. A correct sampler exceeds this limit in 1 of 1e6 runs.
+ */
 const LIMIT = 6.5;
 const ROUNDS: NetworkSpec = { topology: "complete", latency: "round", lossRatio: 0 };
 
@@ -24,8 +26,8 @@ const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b
 const mean = (values: readonly number[]): number => sum(values) / values.length;
 
 /**
- * Nodes that `origin` addressed in its first action, for seeds from testSeed on: hops are 1 there. On an
- * event clock a later action may follow, a period after the first: it does not count.
+ * The nodes that `origin` sent to in its first action (their hops are 1), for seeds from testSeed
+ * on. On an event clock a later action may follow, a period after the first: it does not count.
  */
 async function pickedBy(
   backend: "wasm" | "ts",
@@ -152,7 +154,7 @@ describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
     const score = "pagerank" as const;
     const network = await buildNetwork({ ...spec, selection: "centrality", score }, 20, 3);
     const { csr } = network.topology as { csr: Csr };
-    // By the rule itself, often enough: rank = 0.15 + 0.85 * sum of rank / degree over neighbours.
+    // Iterate the definition: rank = 0.15 + 0.85 * sum of rank / degree over neighbours.
     let ranks = new Array<number>(20).fill(1);
     const rowOf = (node: number): number[] => [
       ...csr.targets.slice(csr.offsets[node], csr.offsets[node + 1]),
@@ -188,7 +190,7 @@ describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
     const lone = await buildNetwork({ ...ROUNDS, selection: "zones", dcs: 4 }, 10, 1);
     await expectLaw(lone, 9, [...new Array<number>(9).fill(1 / 9), 0]);
     await expectLaw(lone, 0, [0, 0.45, 0.45, ...new Array<number>(7).fill(0.1 / 7)]);
-    // Racks of one: nobody in the own rack, so all that stay in the data centre leave the rack.
+    // With racks of one node, every peer in the data centre is in another rack.
     const racks = { ...zones, outsideRack: 0, dcs: 2, racks: 3 };
     const thin = await buildNetwork({ ...ROUNDS, ...racks }, 6, 1);
     await expectLaw(thin, 1, [0.35, 0, 0.35, 0.1, 0.1, 0.1]);
@@ -225,7 +227,7 @@ describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
     }
   });
 
-  /** Chance to be the nearest of d uniform samples; equals share theirs. */
+  /** The probability to be the nearest of d uniform samples. Ties share it. */
   function nearestOf(delays: readonly (number | undefined)[], candidates: number): number[] {
     const known = delays.filter((delay) => delay !== undefined);
     return delays.map((delay) => {
@@ -236,7 +238,7 @@ describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
     });
   }
 
-  it("nearest: the shortest of some delays, over edges and between cities", async () => {
+  it("nearest: the shortest of several delays, over edges and between cities", async () => {
     const pairs = Array.from({ length: 9 }, (_, leaf) => [0, leaf + 1] as const);
     const csr = { ...graphOf(10, pairs), latencyMs: new Float32Array(18).fill(9) };
     csr.latencyMs.set([7, 3, 12, 3, 9, 20, 5, 3, 11]);
@@ -249,7 +251,8 @@ describe(`the law of each selection (HEARSAY_TEST_SEED=${testSeed})`, () => {
     const network = await buildNetwork(spec, 25, 1);
     const { latency } = network;
     if (latency.kind !== "distance") throw new Error("cities have places");
-    // The delay of a pair depends on the seed through its route: without it the law is exact.
+    // Route inflation makes a pair's delay depend on the seed. Without it the distribution is
+    // exact.
     const plain = { ...latency, inflation: latency.inflation.map(() => 1) };
     const { places, delayMsByDot } = latency;
     const delays = Array.from({ length: 25 }, (_, node) => {
@@ -311,7 +314,7 @@ describe("a rumor", () => {
     expect(half(await push({ selection: "degree" }))).toBeGreaterThan(half(await push({})));
   });
 
-  it("loses more by the loss of its hubs when it calls them first", async () => {
+  it("is hurt more by the failure of its hubs when it calls them first", async () => {
     const nodes = 20_000;
     // Low ids are the hubs: the first 1 % fails at the start.
     const place = { nodes, zones: { dcs: 100, racks: 1 }, clock: "round" } as const;
@@ -331,7 +334,7 @@ describe("a rumor", () => {
     expect(directed).toBeGreaterThan(2 * uniform);
   });
 
-  it("crosses data centres as often as it was set to, whoever sends", async () => {
+  it("crosses data centres at the configured rate, whichever node sends", async () => {
     const nodes = 10_000;
     const options = { untilQuiet: true, maxRounds: 40, parameters: { payloadBytes: 100 } };
     for (const outsideDc of [0.05, 0.5]) {
@@ -346,7 +349,8 @@ describe("a rumor", () => {
         expect(Math.abs(share - outsideDc)).toBeLessThan(4 * sigma);
       }
     }
-    // Uniform: four of five peers are elsewhere, as do calls and answers of push-pull.
+    // With uniform selection four of five peers are in another data centre. So are the calls and
+    // answers of push-pull.
     const { results, size } = await runTrial({ dcs: 5 }, nodes, { maxRounds: 20 }, 1);
     const { sent, requests, carriedBytes, crossDcBytes, crossRackBytes } = results[0]!.series;
     const all = sum(sent) * size.rumor + sum(requests) * size.control;
@@ -364,7 +368,7 @@ describe("a rumor", () => {
     }
   });
 
-  it("reaches distance d in few rounds where 1 < rho < 2, and in rounds like d far above", async () => {
+  it("reaches distance d in few rounds for 1 < rho < 2, and in about d rounds for a much larger rho", async () => {
     const nodes = 2 ** 13;
     /** Median round in which nodes about `distance` away from the origin heard it. */
     const roundsAt = async (rho: number, distances: readonly number[]): Promise<number[]> => {
@@ -382,7 +386,8 @@ describe("a rumor", () => {
     const far = [128, 2048];
     const [near15, far15] = (await roundsAt(1.5, far)) as [number, number];
     const [near4, far4] = (await roundsAt(4, far)) as [number, number];
-    // Sixteen times as far: logarithms to a power against proportion.
+    // At sixteen times the distance, the rounds grow polylogarithmically in one case, and linearly
+    // in the other.
     expect(far15 / near15).toBeLessThan(2.5);
     expect(far4 / near4).toBeGreaterThan(8);
     expect(far15).toBeLessThan(40);

@@ -1,4 +1,4 @@
-/** What a session does with rounds, whatever these found: here they are random, and no process runs. */
+/** Tests how a session schedules rounds. Their results are random, and no process runs. */
 import { expect, it, vi } from "vitest";
 import { measureSession, type SessionWorld, type Target } from "../src/gate/session.js";
 
@@ -99,7 +99,7 @@ it.each([
   ["in every round", Infinity, "inconclusive"],
 ])("a canary that moves %s gets more rounds before it counts", async (_, until, state) => {
   let count = 0;
-  // How many rounds canaries get before depends on the time.
+  // The number of earlier canary rounds depends on the time.
   measureRound.mockImplementation((pair, { seed, confirms }) => {
     clock.ms += 1;
     if (pair.base.bench !== "canary/js-allocation") {

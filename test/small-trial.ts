@@ -1,6 +1,6 @@
 /**
- * One small trial of any protocol, with the defaults that `hearsay run` has for it. What a protocol of a user's needs
- * to run is in its declaration, so a new one is covered by itself.
+ * One small trial of any protocol, with the defaults that `hearsay run` has for it. A protocol's
+ * declaration has all that it needs to run, so a new one is covered automatically.
  */
 import { inlineExecutor, type InlineExecutor } from "../bench/inline-trial.js";
 import type { Protocol } from "../src/protocols/protocol.js";
@@ -21,7 +21,7 @@ function roundsOf(protocol: Protocol): number {
   return usualPeriodMs(protocol) > 30_000 ? 12 : 60;
 }
 
-/** Parameters that let something happen in so short a trial. */
+/** Parameters that let something happen in such a short trial. */
 const SOONER: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   "alertmanager-ha": { groupWait: 1000 },
 };
@@ -31,7 +31,7 @@ export function isLinked({ needsLinks, choosesPeers, findsPeers }: Protocol): bo
   return findsPeers !== true && (needsLinks === true || choosesPeers === false);
 }
 
-/** @param settings beside the protocol's defaults */
+/** @param settings settings that replace the protocol's defaults */
 export function smallScenario(protocol: Protocol, settings: SmallSettings = {}): Promise<Scenario> {
   const network = isLinked(protocol) ? { topology: "k-out" as const, degree: 4 } : {};
   const given = {

@@ -1,4 +1,7 @@
-/** Messages in batches, and the bits that mark who is awake, change no result: each is compared with the plain way. */
+/**
+ * Tests that batches of messages, and the bits that mark awake nodes, change no result. Each is
+ * compared with the plain path.
+ */
 import { describe, expect, it } from "vitest";
 import { findProtocol, protocols } from "../src/protocols/registry.js";
 import { tsBackend } from "../src/shared/kernels/ts.js";
@@ -121,7 +124,7 @@ it.each(["pull", "push-pull", "push-pull-3msg"])("%s loses its requests too", as
     await smallScenario(findProtocol(id)!, { ...settings, clock }),
     "wasm",
   );
-  // Nothing has arrived yet: what is not under way is lost.
+  // Nothing has arrived yet, so every message that is not in flight is lost.
   const share = 1 - series.inFlight.at(-1)! / (sum(series.sent) + sum(series.requests));
   expect(share).toBeCloseTo(0.4, 1);
 });

@@ -1,4 +1,7 @@
-/** The law of surroundings, for the protocols of the package and for runs that ignore one. */
+/**
+ * Tests the rule that loss, faults and rates must have an effect or a note: for built-in protocols,
+ * and for runs that ignore a setting.
+ */
 import { expect, it } from "vitest";
 import { findProtocol, protocols } from "../src/protocols/registry.js";
 import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
@@ -15,7 +18,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 const module = compileWasm();
-/** Narrow links and pauses keep many messages under way. */
+/** Narrow links and pauses keep many messages in flight. */
 const CAPACITY = 8;
 
 const run: RunFirst = (scenario) => {

@@ -1,4 +1,7 @@
-/** Models of real systems have their defaults, their keys and their limits, and run with as few nodes as they do. */
+/**
+ * Tests that models of real systems have their defaults, keys and limits, and run with as few nodes
+ * as the real ones.
+ */
 import { describe, expect, it } from "vitest";
 import { protocols } from "../src/protocols/registry.js";
 import { runInline } from "../src/simulator/engine/inline.js";
@@ -142,7 +145,7 @@ it.each<[Settings, string | undefined]>([
   expect([refusal, notes]).toEqual([expected, expected === undefined ? [] : [expected]]);
 });
 
-it("cuts a fan-out to the peers of a small cluster, as the system does", () => {
+it("limits a fan-out to the peers of a small cluster, as the system does", () => {
   const { notes } = resolveScenario([
     layerOf({ preset: "loki", nodes: 3, parameters: { gossip_nodes: 5 } }),
   ]);

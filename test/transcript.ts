@@ -35,7 +35,7 @@ export function brief(value: unknown): string {
     : `[${text}]`;
 }
 
-/** The message of the InputError of each action, one in a line. */
+/** The message of the InputError of each action, one per line. */
 export function refusals(...actions: (() => unknown)[]): string {
   const messages = actions.map((action) => {
     try {

@@ -5,7 +5,7 @@ import { Random } from "./random.js";
 import { deliver, LATENCY_MS, type Message } from "./scripted-messages.js";
 
 const MB = { bytes: 1e6 };
-/** 1000 bytes in a millisecond; of them 950 are payload of a connection. */
+/** 1000 bytes per millisecond, of which 950 are payload of a connection. */
 const KBPS = 8000;
 const LONG = { queueMs: 60_000 };
 
@@ -169,7 +169,7 @@ describe("a downlink", () => {
     expect(timesOf({ ...down, uplinkKbps: KBPS / 2 }, { bytes: 950_000 })).toEqual([2060]);
   });
 
-  it("is shared by the transfers under way", () => {
+  it("is shared by the transfers in progress", () => {
     expect(timesOf(down, ...[2, 3, 4, 5].map((from) => ({ from, bytes: 95_000 })))).toEqual([
       460, 460, 460, 460,
     ]);

@@ -47,7 +47,7 @@ describe("a crash is seen, however late it comes and however long the timers are
     expect(trial!.stopped).toBe("coverage");
   });
 
-  it("leaves a workload that was chosen, or that outlasts the event", async () => {
+  it("does not change a workload that the user chose, or that outlasts the event", async () => {
     const heights = async (settings: Settings): Promise<number> =>
       (await scenarioOf({ preset: "cometbft", nodes: 4, ...settings })).parameters["heights"]!;
     expect(await heights({ crash: ["3@1s"] })).toBe(20);
@@ -67,7 +67,7 @@ describe("Alertmanager without its first peer", () => {
     expect(metrics["notificationDelay"]).toBeCloseTo(90.1 * SECOND, -3);
   });
 
-  it("misses no alert whose turn is still to come when a trial is cut short", async () => {
+  it("misses no alert whose turn is still to come when a trial ends early", async () => {
     const short = { ...settings, stop: { maxRounds: 800 } };
     const [trial] = await trialsOf(short);
     expect(trial!.metrics).toMatchObject({ alertsNeverNotified: 0, notificationDelay: null });
@@ -77,14 +77,14 @@ describe("Alertmanager without its first peer", () => {
   });
 });
 
-it("gives a workload that is longer than 1000 rounds its time", async () => {
+it("gives enough time to a workload that is longer than 1000 rounds", async () => {
   const parameters = { events: 3, eventInterval: "2min" };
   const [trial] = await trialsOf({ preset: "serf-lan", nodes: 5, parameters });
   expect([trial!.stopped, trial!.metrics["coverage"]]).toEqual(["coverage", 1]);
   expect(trial!.rounds).toBeGreaterThan(1200);
 });
 
-it("watches a small calm cluster for an hour, and a large one for a minute", async () => {
+it("watches a small cluster without faults for an hour, and a large one for a minute", async () => {
   const roundsAt = async (nodes: number): Promise<number> =>
     (await scenarioOf({ preset: "consul", nodes })).stop.maxRounds;
   expect(await Promise.all([5, 100, 5000].map(roundsAt))).toEqual([3600, 1000, 60]);

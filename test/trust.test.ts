@@ -16,7 +16,7 @@ import { makeRecord } from "./report/fixture.js";
 const NOTE = "Written by test/trust.test.ts from src/protocols/NAME/trust.json: do not edit.";
 
 const trustSchema = z.strictObject({
-  /** What the rules were taken from. */
+  /** The source of the model's rules. */
   basis: z.enum(["source code", "publication", "own design"]),
   /** The release or the publication. */
   follows: z.string().min(1).optional(),
@@ -25,7 +25,7 @@ const trustSchema = z.strictObject({
   comparedWith: z.string().min(1).optional(),
 });
 
-/** From the most trusted on. */
+/** The levels, most trusted first. */
 const LEVELS = {
   system: "compared with the running system",
   figures: "compared with published figures or formulas",

@@ -1,9 +1,11 @@
-/** Whoever a crash, a pause or a cut hits is tracked, and counts once. */
+/** Tests that every node that a crash, a pause or a partition hits is tracked, and counts once. */
 import { describe, expect, it } from "vitest";
 import { meanOf, valuesOf, type Settings } from "./trials.js";
 
 const NODES = 100;
-/** One of the evenly spread tracked nodes, one between them, and one behind the last. None is a seed. */
+/**
+ * One of the evenly spread tracked nodes, one between them, and one after the last. None is a seed.
+ */
 const HIT = [24, 7, 98];
 const TRIALS = 4;
 const CLOCK = { tickMs: 10 };
@@ -45,7 +47,7 @@ describe.each(DETECTORS)("%s", (protocol, own) => {
     environment: { outages: [{ from: "15 s", ...outage }] },
   });
 
-  it("finds a crash as fast, whichever node it hits", async () => {
+  it("finds a crash equally fast, whichever node it hits", async () => {
     const means: number[] = [];
     for (const first of HIT)
       means.push(meanOf(await valuesOf("allKnow", settings({ first }, 45), TRIALS)));
@@ -94,7 +96,7 @@ it.each([0.01, 0.3, 0.99])(
   },
 );
 
-it("tracks every node of a small cluster, and hits one where a share is less", async () => {
+it("tracks every node of a small cluster, and hits one node when a share is less than one", async () => {
   for (const crash of ["2@5s", "10%@5s"]) {
     const [allKnow] = await valuesOf("allKnow", { preset: "consul", nodes: 3, crash: [crash] });
     expect(allKnow).toBeGreaterThan(4000);

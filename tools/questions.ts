@@ -44,7 +44,7 @@ const QUESTIONS = [
   },
 ];
 
-/** The first sentence of its page */
+/** The first sentence of the command's page. */
 function answerOf(command: string): string {
   const folder = temporaryFolder("questions");
   const words = [...command.matchAll(/"([^"]*)"|(\S+)/g)].map(

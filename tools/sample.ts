@@ -27,7 +27,7 @@ function hearsay(...words: string[]): void {
   execFileSync(process.execPath, [main, ...words], { cwd: folder, stdio: "inherit" });
 }
 
-/** Nodes without places make a random picture, which takes half a megabyte. */
+/** Nodes without locations make a random picture, which takes half a megabyte. */
 function withoutNoise(file: string): void {
   const record = JSON.parse(readFileSync(file, "utf8")) as RunRecord;
   if (record.observed?.picture === undefined || record.observed.picture.order === "hilbert") return;

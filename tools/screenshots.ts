@@ -102,7 +102,7 @@ for (const { file, width, height, scheme, part, tall, run, choose, step } of nam
   if (part === undefined) await page.screenshot({ path });
   else if (tall === undefined) await page.locator(part).screenshot({ path });
   else {
-    // A noise of a million pixels would make megabytes of PNG: `tall` leaves it out.
+    // A million random pixels would make megabytes of PNG, so `tall` leaves them out.
     const box = (await page.locator(part).boundingBox())!;
     const scrolled = await page.evaluate(() => scrollY);
     const rows = Math.min(box.height, tall);

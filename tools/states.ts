@@ -15,7 +15,7 @@ type NamedPage = readonly [name: string, file: string];
 
 const WIDTHS = [360, 768, 1440];
 const SCHEMES = ["light", "dark"] as const;
-/** A longer picture is shrunk until nothing can be read. */
+/** A longer picture would be shrunk until it is unreadable. */
 const SLICE_PIXELS = 2600;
 
 const folder = resolve(process.argv[2] ?? join(root, "reports", "states"));

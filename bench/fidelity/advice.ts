@@ -1,6 +1,7 @@
 /**
- * The proof of `hearsay advise`: a real cluster starts with a file, and again with the proposed diff applied to it.
- * Each time members crash, and the measured time is beside the predicted one.
+ * Checks `hearsay advise` against reality. A real cluster starts with a file, and again with the
+ * proposed diff applied. Each time members crash, and the measured time is shown beside the
+ * predicted one.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -94,7 +95,7 @@ const PROOFS: readonly Proof[] = [
   },
 ];
 
-/** The text with a diff of whole lines applied. */
+/** Applies a diff of whole lines to a text. */
 export function patched(text: string, hunks: readonly Hunk[]): string {
   const lines = text.split("\n");
   for (const { kind, line, removed, added } of hunks.toReversed()) {

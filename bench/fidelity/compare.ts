@@ -1,4 +1,4 @@
-/** A real system beside its model: means with their errors, and whether they agree. */
+/** Compares a real system with its model: means with their errors, and whether they agree. */
 import type { ValidatedCase, ValidatedMeasure } from "../../src/records/validate/record.js";
 import { meanOf, passOrOpen, verdictOf, type Estimate } from "../published/source.js";
 import type { Samples } from "./samples.js";
@@ -23,7 +23,7 @@ export function meansOf(samples: Samples): Means {
   return Object.fromEntries(Object.entries(samples).map(([name, all]) => [name, meanOf(all)]));
 }
 
-/** One case; every figure that both sides have is a measure of it. */
+/** Builds one case. Every figure that both sides have becomes a measure. */
 export function comparedCase(given: Comparison, index: number): ValidatedCase {
   const { source, label, parameters, real, model, elapsedMs } = given;
   const measures = Object.keys(real)

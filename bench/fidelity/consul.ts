@@ -9,7 +9,7 @@ export const CONSUL_LINES = /EventMember(?:Join|Failed)/;
 const FIRST_PORT = 22_000;
 const PATIENCE_MS = 90_000;
 const SETTLE_MS = 3000;
-/** No request to HashiCorp for updates, and no port but that of gossip. */
+/** Turns off update checks, and all ports except the one for gossip. */
 const PRIVATE = "disable_update_check = true ports { dns = -1 http = -1 }";
 
 const nameOf = (index: number): string => `agent-${index}`;
@@ -29,7 +29,7 @@ function startAgent(fleet: Fleet, file: string, index: number): void {
   ]);
 }
 
-/** Milliseconds from each kill until all other agents call the killed one failed. */
+/** Milliseconds from each kill until all other agents mark the killed one as failed. */
 export async function measureConsul(
   fleet: Fleet,
   file: string,

@@ -14,7 +14,7 @@ import { missingFrom, versionOf, type FidelitySystem } from "./system.js";
 
 const SIZES = [3, 5];
 const KILLS = 15;
-/** As etcd has them where nothing is set. */
+/** The defaults of etcd. */
 const HEARTBEAT_MS = 100;
 const ELECTION_MS = 1000;
 
@@ -68,7 +68,7 @@ export async function measureElections(
     return fleet.firstLines(0, hasLeader).size === members;
   });
   for (let kill = 0; kill < KILLS; kill++) {
-    // At any moment between two heartbeats.
+    // Kill at a random moment between two heartbeats.
     await pause(ELECTION_MS + randomInt(HEARTBEAT_MS));
     const old = newest();
     const from = fleet.kill(old.member);

@@ -1,6 +1,7 @@
 /**
- * Real processes of one system on loopback: started together, listened to line by line, killed one by one
- * or all. None outlives this process: the kernel kills them with it (setpriv), and `close` does before.
+ * Manages real processes of one system on loopback: starts them, reads their output line by line,
+ * and kills them. None outlives this process: `close` kills them, or else the kernel does
+ * (setpriv).
  */
 import { spawn, type ChildProcess } from "node:child_process";
 import { accessSync, constants, mkdtempSync, rmSync } from "node:fs";
@@ -11,7 +12,7 @@ import { createInterface } from "node:readline";
 export interface Line {
   readonly member: string;
   readonly text: string;
-  /** Milliseconds on the clock of `performance.now`, as the line arrived here. */
+  /** The time at which the line arrived, from `performance.now`. */
   readonly at: number;
 }
 
@@ -45,8 +46,8 @@ export class Fleet {
   readonly #keeps: RegExp;
 
   /**
-   * @param keeps what a line must match to be kept: logs are long
-   * @param signal ends every wait, and with it the measurement
+   * @param keeps the pattern of lines to keep, because logs are long
+   * @param signal ends every wait, and so the measurement
    */
   constructor(keeps: RegExp, signal: AbortSignal) {
     this.#keeps = keeps;
@@ -77,7 +78,7 @@ export class Fleet {
       this.#failure ??= `${member} has exited: ${last || `code ${code}`}`;
       for (const listener of this.#listeners) listener();
     });
-    // A member that does not start is missed by whoever waits for its first line.
+    // A failed start shows as a timeout in the wait for the member's first line.
     child.on("error", () => undefined);
   }
 
@@ -112,8 +113,8 @@ export class Fleet {
   }
 
   /**
-   * Waits until `done`, which is asked after every line.
-   * @throws Error when it takes longer, naming what was waited for, or when a member fails
+   * Waits until `done` returns true. It is called after every line.
+   * @throws Error on a timeout, or when a member fails
    */
   async until(what: string, timeoutMs: number, done: () => boolean): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<undefined>();

@@ -1,6 +1,7 @@
 /**
  * `npm run fidelity [SYSTEM ...]`: real systems on loopback beside our models at the same size and
- * settings. Prints which one is missing; writes a record and a page. Exit codes as everywhere.
+ * settings. It prints which systems are missing, and writes a record and a page. Exit codes are
+ * those of hearsay.
  */
 import { randomUUID } from "node:crypto";
 import { parseArgs } from "node:util";
@@ -19,7 +20,7 @@ import type { Progress } from "../../src/cli/terminal/progress.js";
 import { validateContent } from "../../src/report/documents/validate/document.js";
 
 const USAGE = `Usage: npm run fidelity [-- SYSTEM ... --minutes M --out FOLDER]
-SYSTEM is one of ${systems.map(({ id }) => id).join(", ")}; without one all that can start.`;
+SYSTEM is one of ${systems.map(({ id }) => id).join(", ")}; the default is all that can start.`;
 
 const MINUTES_MAX = 60;
 
@@ -66,7 +67,7 @@ function readArguments() {
   }
 }
 
-/** Measures one system after the other; what was measured before a failure is kept. */
+/** Measures one system after the other. Results from before a failure are kept. */
 async function compare(
   present: readonly FidelitySystem[],
   bound: AbortSignal,
@@ -117,7 +118,7 @@ function chosenSystems(names: readonly string[]): readonly FidelitySystem[] {
 /** Prints why a system cannot start, and how to install it. */
 function canStart({ id, prepare }: FidelitySystem): boolean {
   const reason = prepare();
-  if (reason !== undefined) process.stderr.write(`${id}: left out, since ${reason}\n`);
+  if (reason !== undefined) process.stderr.write(`${id}: left out, because ${reason}\n`);
   return reason === undefined;
 }
 

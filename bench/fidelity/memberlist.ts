@@ -1,6 +1,7 @@
 /**
- * HashiCorp's memberlist, as the node that `hearsay new program --from memberlist` writes, built from Debian's source packages:
- * its own code in simulated time, beside our model. A crash is known to the first of the others, and to all, after so long.
+ * Compares HashiCorp's memberlist with our model. It builds the node of `hearsay new program --from
+ * memberlist` from Debian's source packages, and runs it in simulated time. It measures the time
+ * until the first node, and all nodes, know of a crash.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

@@ -8,12 +8,16 @@ import { sum } from "../../src/shared/statistics/sum.js";
 const TICK_MS = 1;
 /** A period of the event clock has ten steps, at whose ends beliefs are counted. */
 const STEPS_PER_PERIOD = 10;
-/** Gossip is over by then: what it missed (1 event in 60 at 50 nodes) waits for an exchange of state. */
+/**
+ * Gossip is over by then. An event that it missed (1 in 60 at 50 nodes) waits for an exchange of
+ * state.
+ */
 const GOSSIP_MS_MAX = 5000;
 
 /**
- * memberlist with Serf's LAN settings: milliseconds from a crash to the first node that knows, and to all.
- * @param seeds trials; each has new random phases for all nodes
+ * memberlist with Serf's LAN settings: milliseconds from a crash to the first node that knows, and
+ * to all.
+ * @param seeds the number of trials; each has new random phases for all nodes
  */
 export async function modelDetection(nodes: number, seeds: number): Promise<Samples> {
   const parameters = parametersOf("consul-lan");
@@ -81,8 +85,8 @@ export async function modelEvents(nodes: number, seeds: number): Promise<Samples
 }
 
 /**
- * A Redis Cluster of masters with a replica each: pings of a node and second at rest, and milliseconds from a
- * master's silence to what it leads to.
+ * A Redis Cluster with one replica per master: pings per node and second at rest, and the
+ * milliseconds from a master's silence to each later event.
  */
 export async function modelCluster(
   nodes: number,

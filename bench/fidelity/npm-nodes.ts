@@ -1,6 +1,7 @@
 /**
- * Real nodes that npm has, many in a process, beside our models: @libp2p/gossipsub and bittorrent-dht. Their packages are
- * installed into a folder of their own when they are first compared, so that nobody else waits for them.
+ * Compares our models with real nodes from npm, many in one process: @libp2p/gossipsub and
+ * bittorrent-dht. Their packages are installed into a separate folder at first use, so that a
+ * normal install does not need them.
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
@@ -47,7 +48,10 @@ function versionOf(name: string): string {
   return `${name} ${(JSON.parse(readFileSync(file, "utf8")) as { version: string }).version}`;
 }
 
-/** Runs a program of the folder some times, one after the other: each has the processor to itself. */
+/**
+ * Runs a program of the folder several times in sequence, so that each run has the processor to
+ * itself.
+ */
 async function runTrial(
   program: string,
   run: GossipsubRun | DhtRun,
@@ -98,7 +102,7 @@ async function compare(
 const NETWORKS = 3;
 const NEVER_BYTES = 10_485_760;
 
-/** A mesh of 48 nodes, each of which dials 8; messages of some size, checked for some time. */
+/** A mesh of 48 nodes, each of which dials 8, with the given message size and validation time. */
 function meshCase(label: string, messageBytes: number, checkMs: number): Comparing {
   const run: GossipsubRun = {
     nodes: 48,

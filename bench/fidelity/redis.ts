@@ -1,7 +1,8 @@
 /**
- * A Redis Cluster (Debian's redis-server) on loopback, half masters and half replicas: pings counted by
- * CLUSTER INFO, and what a silent master leads to. A master is stopped (SIGSTOP), not killed: the sockets
- * of a killed process refuse at once, which a dead host's do not.
+ * A Redis Cluster (Debian's redis-server) on loopback, half masters and half replicas: pings
+ * counted by CLUSTER INFO, and the events after a master falls silent. A master is stopped
+ * (SIGSTOP), not killed: the sockets of a killed process refuse connections at once, unlike those
+ * of a dead host.
  */
 import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
@@ -99,7 +100,7 @@ async function sentPings({ fleet, cli }: Cluster): Promise<number[]> {
   return counts;
 }
 
-/** Milliseconds from a master's silence to what it leads to. */
+/** Milliseconds from a master's silence to each later event. */
 export async function measureSilence(cluster: Cluster, count: number): Promise<Samples> {
   const { fleet, nodes } = cluster;
   const first: number[] = [];

@@ -1,6 +1,7 @@
 /**
- * Serf agents (Debian's package) on loopback, as their LAN profile has them: how long the news of a killed
- * agent takes, and how long a user event. Times are read off the agents' own logs as the lines arrive.
+ * Serf agents (Debian's package) on loopback, with their LAN profile: how long the news of a killed
+ * agent takes, and how long a user event takes. Times are read off the agents' own logs as the
+ * lines arrive.
  */
 import { execFile } from "node:child_process";
 import { setTimeout as pause } from "node:timers/promises";
@@ -17,7 +18,7 @@ const FIRST_PORT = 21_000;
 const FIRST_RPC_PORT = 23_000;
 /** Detection takes about ten seconds at fifty agents; a restart about one. */
 const PATIENCE_MS = 60_000;
-/** What an agent needs after a change until its neighbours are quiet again. */
+/** The time after a change until an agent's neighbours are quiet again. */
 const SETTLE_MS = 4000;
 
 const nameOf = (index: number): string => `agent-${index}`;
@@ -37,7 +38,8 @@ function startAgent(fleet: Fleet, program: string, index: number): void {
 export async function startAgents(fleet: Fleet, program: string, agents: number): Promise<void> {
   for (let index = 0; index < agents; index++) {
     startAgent(fleet, program, index);
-    // Agent 0 must listen before the others ask it; all at once would only fight for the processor.
+    // Agent 0 must listen before the others join. Starting all at once would overload the
+    // processor.
     if (index % 5 === 0) await pause(300);
   }
   const joined = (name: string) => (line: Line) => line.text.includes(`EventMemberJoin: ${name} `);
@@ -77,7 +79,10 @@ export async function measureEvents(
   return { eventHalfMs: half, eventAllMs: all };
 }
 
-/** Milliseconds from a kill to the first agent, and to all agents, that call the killed one failed. */
+/**
+ * Milliseconds from a kill to the first agent, and to all agents, that mark the killed one as
+ * failed.
+ */
 export async function measureKills(fleet: Fleet, program: string, count: number): Promise<Samples> {
   const first: number[] = [];
   const all: number[] = [];

@@ -5,7 +5,10 @@ import { findProgram } from "./fleet.js";
 
 export interface FidelitySystem {
   readonly id: string;
-  /** Prepares the system for a start. @returns why it cannot */
+  /**
+   * Prepares the system for a start.
+   * @returns the reason if it cannot start
+   */
   readonly prepare: () => string | undefined;
   /** Name and version of what is installed. */
   readonly describe: () => string;

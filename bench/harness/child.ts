@@ -1,4 +1,7 @@
-/** One of the sampler's child processes, asked directly: what src/gate/messages.ts names. */
+/**
+ * A direct client for one of the sampler's child processes, with the requests of
+ * src/gate/messages.ts.
+ */
 import { execFileSync, fork } from "node:child_process";
 import { join } from "node:path";
 import type { Reply, Request } from "../../src/gate/messages.js";
@@ -21,7 +24,10 @@ export class Child {
     });
   }
 
-  /** As src/gate/cores.ts does; before the first answer, threads that are yet to start would be moved too. */
+  /**
+   * Pins the process, as src/gate/cores.ts does. Call it after the first reply, or later threads
+   * would be pinned too.
+   */
   moveTo(core: number): void {
     execFileSync("taskset", ["-pc", String(core), String(this.#child.pid)], { stdio: "ignore" });
   }

@@ -134,7 +134,7 @@ function slowdown(folder: string, run: number, share: number, flags: readonly st
 
 interface Part {
   readonly goal: string;
-  /** Share of the runs that must be right, each within so many seconds. */
+  /** The share of runs that must be right, and the time limit of each. */
   readonly share: number;
   readonly seconds: number;
   readonly run: (folder: string, run: number) => Outcome;

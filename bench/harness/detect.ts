@@ -1,9 +1,11 @@
 /**
- * `node bench/harness/detect.ts [--changes 0,5,10] [--runs 10] [--only random/raw-words/ts] [--quads 20]`: how often a
- * change of this many % is called a regression: by the paired sampler, by tinybench, one side after the other, by vitest's
- * bench.compare, both sides in one process, and by hyperfine, whole processes. The last is left out where it is not
- * installed. HEAD is copied and built once for each change and once for the base, each in a folder of its own; the
- * changed copies' TypeScript rawWords gets a real extra loop over this many % of its words. At 0 every red is a false one.
+ * `node bench/harness/detect.ts [--changes 0,5,10] [--runs 10] [--only random/raw-words/ts]
+ * [--quads 20]`: how often a change of this many % is called a regression: by the paired sampler,
+ * by tinybench, one side after the other, by vitest's bench.compare, both sides in one process, and
+ * by hyperfine, whole processes. The last is left out where it is not installed. HEAD is copied and
+ * built once for each change and once for the base, each in a folder of its own; the changed
+ * copies' TypeScript rawWords gets a real extra loop over this many % of its words. At 0 every
+ * reported regression is a false alarm.
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -23,7 +25,7 @@ const { values } = parseArgs({
 });
 const changes = values.changes.split(",").map(Number);
 const runs = Number(values.runs);
-/** What a common gate does: red when the mean rose by more than this. */
+/** The rule of a common gate: fail when the mean rose by more than this. */
 const LIMIT = 0.02;
 
 /** A loop of the same steps as the lanes', over words that are written again afterwards. */
@@ -120,10 +122,10 @@ const TOOLS: Readonly<Record<string, (base: string, head: string, folder: string
 const hasHyperfine = spawnSync("hyperfine", ["--version"]).status === 0;
 if (!hasHyperfine) console.log("hyperfine is not installed (apt install hyperfine): left out");
 const tools = Object.keys(TOOLS).filter((name) => name !== "hyperfine" || hasHyperfine);
-/** Calls of a quarter of a second, so that starting Node is little of a process. */
+/** Calls for a quarter of a second, so that the start of Node is a small part of the process. */
 let hyperfineCalls = 1;
 
-/** Seconds that each tool took in all: a tool that takes longer may know more. */
+/** The total seconds of each tool. A tool that takes longer may be more accurate. */
 const seconds = new Map<string, number>();
 
 function timed<T>(name: string, work: () => T): T {
@@ -133,7 +135,7 @@ function timed<T>(name: string, work: () => T): T {
   return result;
 }
 
-/** One run of every tool: who calls head slower than base. */
+/** Runs every tool once, and returns which of them call the head slower. */
 function redOf(base: string, head: string, seed: number, folder: string): string[] {
   const only = ["--only", values.only, "--quads", values.quads, "--seed", String(seed)];
   const args = ["compare", base, head, ...only];

@@ -39,7 +39,7 @@ const JUDGED_MIN = 0.8;
 const measuredTrees = ["HEAD:src", "HEAD:assembly", "HEAD:bench/kernels"];
 const trees = execFileSync("git", ["rev-parse", ...measuredTrees], { cwd: root, encoding: "utf8" });
 const { budget, quads, only } = values;
-/** Runs are counted together when all of this is the same. */
+/** Runs belong to one study when all these values are equal. */
 const study = [...trees.trim().split("\n"), parts, budget, quads, only].join(" ");
 const journal = join(values.out, "runs.jsonl");
 const finished = existsSync(journal)
@@ -57,14 +57,14 @@ function isSuspect({ rounds, verdict }: TimingRow): boolean {
   return verdict.look === 0 && Math.abs(sum) > ratios.length * verdict.floor;
 }
 
-/** What one run found; canaries and sizes are no rows. */
+/** The findings of one run, without canaries and sizes. */
 function measured(copies: readonly string[], seed: number) {
   const start = performance.now();
   const args = ["compare", ...copies, "--only", only, "--seed", String(seed), "--quads", quads];
   if (budget !== "") args.push("--budget", budget);
   if (parts > 1) args.push("--shard", `${(seed % parts) + 1}/${parts}`);
   const found = runHearsay([...args, "--json", "--quiet", "--no-report", "--out", values.out]);
-  // Code 1 is a slower row.
+  // Exit code 1 means a slower row.
   if (found.code > 1) throw new Error(`exit code ${found.code}: ${found.stderr}`);
   const [header, ...all] = found.stdout
     .trim()
@@ -83,7 +83,7 @@ function measured(copies: readonly string[], seed: number) {
     equivalent: rows.filter(({ verdict }) => verdict.state === "equivalent").length,
     slower: idsOf(({ verdict }) => verdict.state === "regressed"),
     faster: idsOf(({ verdict }) => verdict.state === "improved"),
-    // Confirmed or not: what a gate without a second look would have called.
+    // Rows that a gate without a confirmation would have called slower.
     suspected: idsOf(({ rounds }) => rounds.some(({ confirms }) => confirms)),
     moved: header.canaries.some(({ stable }) => !stable),
   };
@@ -92,9 +92,9 @@ function measured(copies: readonly string[], seed: number) {
 const folder = temporaryFolder("same");
 const seeds = Array.from({ length: runs }, (_, index) => index + 1);
 const left = seeds.filter((seed) => finished.every((run) => run.seed !== seed));
-if (finished.length > 0) console.log(`${finished.length} runs of this study are there already`);
+if (finished.length > 0) console.log(`${finished.length} runs of this study are already done`);
 const copies = left.length === 0 ? [] : [builtCopy(folder, "one"), builtCopy(folder, "another")];
-// What protocols do is exact: without a command line a copy is not asked for it.
+// Protocol behaviour is exact, so skip it: a copy without a command line has no such rows.
 for (const copy of copies) rmSync(join(copy, "dist/cli"), { recursive: true });
 mkdirSync(values.out, { recursive: true });
 for (const seed of left) {

@@ -19,8 +19,9 @@ const { values, positionals } = parseArgs({
 });
 
 /**
- * Steps of a task; the second value is for a head with 5 % more work. So many that the call itself takes no share of the time:
- * with a tenth of them 5 % more steps take 4.7 % more time.
+ * Steps of a task; the second value is for a head with 5 % more work. The number is large, so that
+ * the cost of the call does not matter: with a tenth of the steps, 5 % more steps take 4.7 % more
+ * time.
  */
 const STEPS = [20_000, 21_000] as const;
 /** Kinds of work that a machine disturbs in different ways: arithmetic, memory that is collected, a table of hashes. */

@@ -12,7 +12,7 @@ const { values } = parseArgs({
   options: { only: { type: "string", default: "" }, busy: { type: "string", default: "700" } },
 });
 const busyMs = Number(values.busy);
-/** Milliseconds that the twin runs before. */
+/** The twin's warm-up in milliseconds. */
 const TWIN_MS = 1200;
 const EDGES = [0, 15, 30, 60, 100, 150, 200, 300, 450, busyMs];
 

@@ -1,6 +1,6 @@
 /**
- * How a kernel's bench is declared: one measured thing, several variants that do the same work on the same
- * inputs, several sizes. Variants prepare in `prepare`; what `run` does is what is timed.
+ * How a kernel's bench is declared: one operation, several variants that do the same work on the
+ * same inputs, and several sizes. Only `run` is timed, not `prepare`.
  */
 import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
 
@@ -16,13 +16,14 @@ export interface KernelVariant {
   /** Does all operations once. Every call does the same work and leaves the same result. */
   run(): void;
   /**
-   * 16 hex digits over the result of the last run: variants are timed only when their digests are equal.
-   * Left out by a peer whose results cannot equal ours (another hash, another stream); `check` must then be there.
+   * 16 hex digits over the result of the last run: variants are timed only when their digests are
+   * equal. Left out by a peer whose results cannot equal ours (another hash, another stream); it
+   * must then have `check`.
    */
   digest?(): string;
   /** Returns what is wrong with the result of the last run, undefined when it is right. */
   check?(): string | undefined;
-  /** Gives back memory. */
+  /** Frees memory. */
   dispose?(): void;
 }
 
@@ -39,9 +40,9 @@ export interface KernelBench {
   readonly id: string;
   readonly title: string;
   readonly scope: Scope;
-  /** What one operation is: "key", "word", "leaf", "shuffle". */
+  /** The name of one operation: "key", "word", "leaf", "shuffle". */
   readonly operation: string;
-  /** From what fits in L1 to what needs DRAM; the first is the smoke size that tests run. */
+  /** Sizes from one that fits in L1 to one that needs DRAM. Tests run the first. */
   readonly sizes: readonly number[];
   /** Size whose ratios are judged against the goals. */
   readonly headlineSize: number;
@@ -64,7 +65,7 @@ export function digestOf({ kernels }: Workspace, at: number, bytes: number): str
   return high.toString(16).padStart(8, "0") + low.toString(16).padStart(8, "0");
 }
 
-/** The same for bytes at another place. */
+/** The same for bytes outside a workspace. */
 export function digestOfBytes(bytes: Uint8Array): string {
   const space = workspace("wasm");
   const owner = {};

@@ -3,7 +3,10 @@ import type { KernelBench } from "./bench.js";
 import { computeBench, emptied, filter, results, type Rule } from "./filter-batch.js";
 
 const PROBES = 6;
-/** Of a stable filter (Deng, Rafiei 2006): cells per key, their highest value, cells that fade per key. */
+/**
+ * The parameters of a stable filter (Deng, Rafiei 2006): cells per key, their highest value, cells
+ * that fade per key.
+ */
 const STABLE = { probes: 3, most: 3, fade: 10 };
 
 const RULES: readonly Rule[] = [

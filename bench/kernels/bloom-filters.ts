@@ -17,7 +17,7 @@ import {
 import { packageOf } from "./absent.js";
 
 const BITS_PER_KEY = 16;
-/** bloom-filters takes some 20 microseconds a key: it stays out of larger sizes. */
+/** bloom-filters takes about 20 microseconds per key, so it is left out of larger sizes. */
 const SLOW_PEER_KEYS_MAX = 1000;
 
 interface PeerFilter<K> {
@@ -38,7 +38,7 @@ function peerVariant<K>(
   });
 }
 
-/** Answers must be right but for false positives. */
+/** Answers must be right except for false positives. */
 function builtVariant<K>(
   name: string,
   keys: ArrayLike<K>,
@@ -61,7 +61,7 @@ function builtVariant<K>(
   };
 }
 
-/** Ours: all keys as one list, in memory made once. */
+/** Our variant: all keys as one list, in memory that is allocated once. */
 function ownVariant(
   backend: "wasm" | "ts",
   keys: FilterKeys,
@@ -108,10 +108,16 @@ async function strings(size: number): Promise<Prepared> {
   return { arms: variants, operations: half * 3, workingSetBytes: bits / 8 + size * 8 };
 }
 
-/** What one writes by hand for integers: a Uint32Array of bits and eight places by double hashing. */
+/**
+ * A typical hand-written filter for integers: a Uint32Array of bits, and eight positions by double
+ * hashing.
+ */
 class PlainFilter {
   readonly #words: Uint32Array;
-  /** A word times this is a place: a remainder of words beyond 2^31 costs V8 ten times as much. */
+  /**
+   * Scales a word to a bit position. In V8, the remainder of a word above 2^31 costs ten times as
+   * much.
+   */
   readonly #scale: number;
 
   constructor(bits: number) {
@@ -173,7 +179,7 @@ async function integers(size: number): Promise<Prepared> {
   });
 }
 
-/** One kernel call per hash, as code that cannot wait for a batch does it. */
+/** One kernel call per hash, as in code that cannot wait for a batch. */
 function callVariant(backend: "wasm" | "ts", size: number): KernelVariant {
   const space = workspace(backend);
   const { kernels } = space;

@@ -1,4 +1,4 @@
-/** What the bench uses of bloomfilter 1.1.0, which brings no types. */
+/** Types for the part of bloomfilter 1.1.0 that the bench uses. The package has none. */
 declare module "bloomfilter" {
   export class BloomFilter {
     constructor(bits: number, probes: number);

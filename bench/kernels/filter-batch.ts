@@ -1,6 +1,6 @@
 /**
- * What benches of filters share: keys, their hashes, a filter and room for answers in the memory of a
- * backend. The C twins make the same inputs (bench/native/bench.h).
+ * The shared setup of filter benches: keys, their hashes, a filter and room for answers in the
+ * memory of a backend. The C twins make the same inputs (bench/native/bench.h).
  */
 import type { Kernels } from "../../src/shared/kernels/functions.js";
 import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
@@ -30,7 +30,7 @@ export interface Batch {
   readonly resultsAt: number;
 }
 
-/** @param nodes filters side by side, each of `blocks` blocks */
+/** @param nodes the number of filters, each of `blocks` blocks */
 function batch(backend: "wasm" | "ts", size: number, blocks: number, nodes: number): Batch {
   const space = workspace(backend);
   const owner = {};
@@ -55,14 +55,14 @@ export interface Rule {
   readonly title: string;
   readonly operation: string;
   readonly sizes?: readonly number[];
-  /** Filters of a population: one per key; else one filter for all. */
+  /** true: one filter per key. Otherwise all keys share one filter. */
   readonly isPopulation?: boolean;
   setUp?(batch: Batch): void;
   run(batch: Batch): unknown;
-  /** What the digest is taken over. */
+  /** The memory range that the digest covers. */
   result(batch: Batch): readonly [at: number, bytes: number];
   operations?(batch: Batch): number;
-  /** Of the filter; preset 2. */
+  /** The filter's size per key. Default: 2. */
   readonly bytesPerKey?: number;
 }
 

@@ -3,7 +3,7 @@ import type { KernelBench } from "./bench.js";
 import { computeBench, emptied, results, type Batch, type Rule } from "./filter-batch.js";
 
 const CUCKOO_BITS = 8;
-/** Slots a key; a binary fuse filter of many keys needs 1.125, of 4000 keys 1.3. */
+/** Slots per key. A binary fuse filter needs 1.125 for many keys, and 1.3 for 4000 keys. */
 const FUSE_FACTOR = 1.3;
 
 /** A table at the load for which a filter is sized. */
@@ -17,7 +17,7 @@ function fuseShape(size: number): { readonly width: number; readonly starts: num
   return { width, starts: (Math.ceil((size * FUSE_FACTOR) / width) - 2) * width };
 }
 
-/** Where a build finds what it needs in the filter's memory: table, scratch, places, fingerprints. */
+/** The layout of the filter's memory during a build: table, scratch, positions, fingerprints. */
 function fuseLayout({
   filterAt,
   size,
@@ -37,7 +37,7 @@ const RULES: readonly Rule[] = [
     run(own) {
       emptied(own);
       const { kernels, filterAt, hashesAt, keysAt, size } = own;
-      // The keys have been hashed: their place serves as the path of moves.
+      // The keys are hashed already, so their memory can hold the path of moves.
       return kernels.cuckooInsert(filterAt, buckets(size), CUCKOO_BITS, hashesAt, size, keysAt);
     },
     result: ({ filterAt, size }) => [filterAt, buckets(size) * 4],
@@ -58,7 +58,7 @@ const RULES: readonly Rule[] = [
     operation: "key",
     sizes: [4_000, 100_000, 1_000_000],
     bytesPerKey: 40,
-    // None twice: equal keys can never be peeled.
+    // The keys must be distinct, because equal keys can never be peeled.
     setUp({ space, kernels, keysAt, hashesAt, size }) {
       for (let i = 0; i < size; i++) space.u32[keysAt / 4 + i] = i;
       kernels.hashKeys32(keysAt, size, hashesAt);
@@ -78,7 +78,7 @@ const RULES: readonly Rule[] = [
     title: "Binary fuse filter: query",
     operation: "key",
     setUp: ({ space, filterAt, filterBytes, hashesAt }) =>
-      // Any table will do: all three places of a key are read, whatever they hold.
+      // Any table works: all three positions of a key are read, whatever they hold.
       space.u8.copyWithin(filterAt, hashesAt, hashesAt + filterBytes),
     run: ({ kernels, filterAt, hashesAt, size, resultsAt }) => {
       const { width, starts } = fuseShape(size);

@@ -46,7 +46,7 @@ export async function measure(
     for (let round = 0; round < options.rounds && !options.signal.aborted; round++) {
       for (const variant of shuffled(timed, options.seed + round))
         variant.times.push(variant.block());
-      // Lets Ctrl-C and the progress line through.
+      // Yields, so that Ctrl-C and the progress line work.
       await new Promise((resolve) => setImmediate(resolve));
     }
     const wasm = timed.find(({ name }) => name === "wasm")?.times;
@@ -68,7 +68,7 @@ export async function measure(
   }
 }
 
-/** Runs every variant once and lets those take part whose result is right. */
+/** Runs every variant once, and admits those with the right result. */
 function admit(
   bench: KernelBench,
   size: number,
@@ -156,7 +156,7 @@ function untimed(
   return { name, status, note, digest, nsPerOperation: [], summary: null, overWasm: null };
 }
 
-/** Fisher-Yates with a small multiplicative generator: the order has to vary, not to be good. */
+/** Fisher-Yates with a small multiplicative generator: the order only has to vary. */
 function shuffled<T>(values: readonly T[], seed: number): T[] {
   const result = [...values];
   let state = (Math.imul(seed, 0x9e3779b1) ^ 0x5bd1e995) >>> 0;

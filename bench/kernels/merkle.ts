@@ -13,7 +13,7 @@ import { packageOf } from "./absent.js";
 /** Leaves that differ between "nearly equal" trees, and comparisons per run. */
 const FEW = 10;
 const FEW_REPEATS = 64;
-/** One item in so many differs between trees that are far apart. */
+/** One in this many items differs between dissimilar trees. */
 const MANY_SHARE = 16;
 /** Point updates per run and direction. */
 const UPDATES = 4096;
@@ -73,7 +73,7 @@ class Bed {
     this.space.kernels.merkleHashLevels(this.trees, this.formAt);
   }
 
-  /** Tree `index` goes to the later versions of the first `count` items. */
+  /** Updates the first `count` items of tree `index` to their later versions. */
   update(index: number, count: number): void {
     const at = this.trees + index * this.treeBytes;
     const { kernels } = this.space;
@@ -105,7 +105,7 @@ interface Work extends Pick<KernelVariant, "run" | "digest"> {
 }
 
 interface TreeBench extends Pick<KernelBench, "title" | "operation"> {
-  /** Name of the bench, and of its C twin with the fanout behind it. */
+  /** The name of the bench. Its C twin has the fanout appended. */
   readonly name: string;
   readonly kernel?: string;
   readonly fanout: MerkleFanout;

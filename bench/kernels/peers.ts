@@ -22,26 +22,26 @@ const TICK = 3;
 const K = 3;
 const DEGREE = 16;
 const GROUPS = 16;
-/** A member of the node's own group weighs so much more than any other node. */
+/** A member of the node's own group has this weight relative to any other node. */
 const OWN_WEIGHT = 64;
 const EPOCH = 1;
 const POSITION = 5;
 const SIZES = [2 ** 12, 2 ** 16, 2 ** 20, 2 ** 22];
-/** Where rows of a graph or orders are the cost. */
+/** Sizes for benches whose cost comes from the rows of a graph, or from orders. */
 const ROW_SIZES = [2 ** 12, 2 ** 16, 2 ** 20];
-/** Tables grow to what needs DRAM; peers are chosen for the first SAMPLED_MAX nodes only. */
+/** Tables grow until they need DRAM. Peers are chosen only for the first SAMPLED_MAX nodes. */
 const TABLE_SIZES = [2 ** 12, 2 ** 16, 2 ** 20, 2 ** 23];
 const SAMPLED_MAX = 2 ** 18;
 const BACKENDS = ["wasm", "ts"] as const;
 
-/** Memory of one variant: results, scratch, and what its law needs. */
+/** Memory of one variant: results, scratch, and the tables of its distribution. */
 interface Bed {
   readonly space: Workspace;
   readonly owner: object;
   readonly outAt: number;
   readonly scratchAt: number;
   readonly nodes: number;
-  /** Nodes that peers are chosen for. */
+  /** The number of nodes that get peers. */
   readonly senders: number;
 }
 
@@ -165,7 +165,7 @@ function uniformBench(id: string, title: string, k: number): KernelBench {
 /** What a bench measures per node, and how many nodes it has. */
 interface Shape {
   readonly sizes: readonly number[];
-  /** Nodes of each size that results are for. */
+  /** The number of nodes that get results, for each size. */
   readonly results: (nodes: number) => number;
   readonly peers: number;
   readonly resultBytes: number;
@@ -298,7 +298,7 @@ function byGroup(bed: Bed): () => void {
   };
 }
 
-/** What one writes without alias tables: search in running sums. */
+/** The usual code without alias tables: a search in running sums. */
 async function searchVariants(nodes: number): Promise<readonly KernelVariant[]> {
   const sums = heavyWeights(nodes);
   for (let node = 1; node < nodes; node++) sums[node]! += sums[node - 1]!;
@@ -324,7 +324,7 @@ async function searchVariants(nodes: number): Promise<readonly KernelVariant[]> 
   );
 }
 
-/** Three distinct places of a row, sampled again while one is repeated. */
+/** Three distinct positions of a row. A repeated one is sampled again. */
 async function rowVariants(nodes: number): Promise<readonly KernelVariant[]> {
   const targets = randomTargets(nodes);
   return (await generators()).map(([name, below]) => {

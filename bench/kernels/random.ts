@@ -54,7 +54,7 @@ function unbalanced(values: Uint32Array, bound: number): string | undefined {
   return Math.abs(z) < 6 ? undefined : `its mean is ${z.toFixed(1)} standard errors off`;
 }
 
-/** Plain typed-array xoshiro128** (Blackman, Vigna 2018): what one would write by hand. */
+/** Plain typed-array xoshiro128** (Blackman, Vigna 2018): a typical hand-written generator. */
 function plainXoshiro(seed: number): () => number {
   const s = Int32Array.of(seed, 0x9e3779b9, 0x243f6a88, 0xb7e15162);
   return () => {

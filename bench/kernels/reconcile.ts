@@ -113,7 +113,10 @@ function buffersOf(ids: BigUint64Array): Buffer[] {
 
 type TableClass = typeof InvertibleBloomFilter;
 
-/** Where it runs only: the package takes longer to load than all the rest. */
+/**
+ * Loads the package only when its variant runs, because it takes longer to load than everything
+ * else.
+ */
 async function peerClass(): Promise<TableClass> {
   return (await packageOf("bloom-filters", () => import("bloom-filters"))).InvertibleBloomFilter;
 }

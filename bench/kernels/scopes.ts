@@ -26,18 +26,20 @@ export interface KernelMemory {
   allocate(owner: object, bytes: number): number;
 }
 
-/** One operation in its steps; what `compute` leaves does not depend on how often it ran. */
+/** One operation, split into steps. The result of `compute` does not depend on how often it ran. */
 interface Steps {
-  /** The export that does most of the work: its tier is asked. */
+  /** The export that does most of the work. Its tier is reported. */
   readonly exportName: string;
   readonly marshalIn: () => void;
   readonly compute: () => void;
-  /** @returns the result, in memory of JavaScript's own */
+  /** @returns the result, in JavaScript's own memory */
   readonly marshalOut: () => Uint8Array;
 }
 
 interface Work {
-  /** Lays out the data; calls no kernel of the room, so that the first call is the first. */
+  /**
+   * Lays out the data. It calls no kernel of `kernelMemory`, so that the first timed call is cold.
+   */
   steps?(kernelMemory: KernelMemory, owner: object, bytes: number): Steps;
   /** The argument of `Whole.run`. It is the same for both backends; with SEED it is the data of `steps`. */
   input(bytes: number, seed: number, backend: BackendName): unknown;
@@ -146,7 +148,7 @@ const merkleDiff: Work = {
     const { kernels, u8, u32 } = kernelMemory;
     writeForm(u32, formAt, shape, { range: 0, width: 0 });
     u8.set(own, ownAt + treeBytes - bytes);
-    // By the twin in this bundle: the room's own kernels are still untouched.
+    // Use the twin in this bundle, so that the measured kernels stay cold.
     bindMemory(u8.buffer);
     merkleHashLevels(ownAt, formAt);
     let found = 0;
@@ -185,7 +187,7 @@ const peerSampling: Work = {
     const out = new Uint8Array(bytes);
     return {
       exportName: "uniformPeers",
-      // Arguments are all that goes in.
+      // Only the arguments go in.
       marshalIn: () => undefined,
       compute: () => {
         kernels.uniformPeers(outAt, 0, strips, nodes - 1, 1, 1, SEED, TICK, scratchAt);

@@ -1,7 +1,7 @@
 /**
- * The same protocols as one would write them down from the papers: a view is an array of entries, order
- * and choices come from a small generator. Entries rest in typed arrays between exchanges, since a
- * million nodes' worth of objects would not fit.
+ * The same protocols in plain code, straight from the papers. A view is an array of entries, and a
+ * small generator makes the choices. Between exchanges, entries are stored in typed arrays, because
+ * the objects of a million nodes would not fit.
  */
 
 interface Entry {
@@ -58,7 +58,10 @@ export class PlainViews {
     this.#round++;
   }
 
-  /** What is wrong with the views, undefined when all are full and hold neither self nor repeats. */
+  /**
+   * Checks the views. Returns undefined when all are full, and contain neither the node itself nor
+   * duplicates.
+   */
   check(): string | undefined {
     for (let node = 0; node < this.#nodes; node++) {
       const ids = this.#load(node).map(({ id }) => id);
@@ -194,7 +197,7 @@ function exchanged(
   return [...view.filter((entry) => !gone.has(entry)), ...fresh];
 }
 
-/** The youngest entry of each id, in the order of first appearance but for those replaced. */
+/** The youngest entry of each id, in the order of first appearance except for replaced ones. */
 function youngest(entries: readonly Entry[]): Entry[] {
   const best = new Map<number, Entry>();
   for (const entry of entries) {

@@ -12,7 +12,7 @@ import { PlainViews, type PlainProtocol, type PlainShape } from "./views-plain.j
 const TURNS_MAX = 20_000;
 const SIZES = [1000, 10_000, 100_000, 1_000_000];
 
-/** Options of each protocol without what all have; the same values in bench/native/views.c. */
+/** The options that are specific to each protocol. bench/native/views.c has the same values. */
 type Setting<O = PeerSamplingOptions> = O extends PeerSamplingOptions
   ? Omit<O, "nodes" | "backend" | "seed">
   : never;
@@ -28,7 +28,7 @@ function variant(
   return {
     name: backend,
     run: () => service.runTurns(turns),
-    // Rounds go on as the variant is timed: its result is that of the first run.
+    // Timing runs further rounds, so the result is that of the first run.
     digest: () => (digest ??= service.digest()),
     dispose: () => service.dispose(),
   };

@@ -27,7 +27,7 @@ function inputs(size: number): { bytes: Uint8Array; count: number } {
   return { bytes: new Uint8Array(inputWords((count * size) / 4, 1).buffer), count };
 }
 
-/** The variant that calls `hashAll` and hands out what it wrote. */
+/** The variant that calls `hashAll` and returns what it wrote. */
 function variant(name: string, count: number, hashAll: (hashes: Hashes) => void): KernelVariant {
   const hashes = new Uint32Array(count * 2);
   return {

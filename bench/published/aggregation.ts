@@ -46,7 +46,7 @@ export const pushSumFigures: PublishedSource = {
   id: "kempe-2003-pushsum",
   async measure(given, effort) {
     oneOf(given, "protocol", ["push-sum", "push-sum, keep half send half, uniform partner"]);
-    // No node may come within its tolerance: the trial would end.
+    // No node may reach its tolerance, or the trial would end.
     const shared = { protocol: "push-sum", parameters: { tolerance: 1e-12 } };
     if (oneOf(given, "potential", ["sum over i,j of (v_ij - w_i/n)^2"]) !== undefined) {
       const nodes = numberOr(given, "n", { any: 1000 });
@@ -73,7 +73,7 @@ export const pushSumFigures: PublishedSource = {
   },
 };
 
-/** A cycle of two perfect matchings is two rounds, for one matching is one. */
+/** A cycle of two perfect matchings is two rounds, because each matching is one round. */
 async function matchings(nodes: number, runs: number): Promise<Outcome> {
   const parameters = { tolerance: 1e-12, pairing: 1 };
   const rule = { protocol: "push-pull-average", nodes, parameters };

@@ -6,7 +6,7 @@ import { completeGraph, inlineExecutor } from "../inline-trial.js";
 import { chosen } from "./settings.js";
 import { meanOf, spreadOf, type Effort, type PublishedSource } from "./source.js";
 
-/** To a unit of time. Few runs have errors beside which longer ticks do not show. */
+/** Ticks per unit of time. With few runs, the sampling error hides the effect of longer ticks. */
 const TICKS: Readonly<Record<Effort, number>> = { quick: 256, normal: 256, full: 4096 };
 const NODES_MAX: Readonly<Record<Effort, number>> = { quick: 1000, normal: 1e5, full: 1e6 };
 

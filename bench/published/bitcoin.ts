@@ -138,7 +138,7 @@ async function closedForms(given: Parameters, effort: Effort): Promise<Outcome> 
   return { measures: { mean_time_s: meanOf(samples) } };
 }
 
-/** Two nodes, of which the second dialled the first: both list the other, see buildCsr. */
+/** Two nodes, where the second dialled the first. Both list the other; see buildCsr. */
 async function pairOf(
   protocol: string,
   parameters: Settings,
@@ -174,8 +174,8 @@ const BACKLOG = 128;
 const BUCKET = 420;
 
 /**
- * A node has a backlog and a full bucket. The model follows fewer transactions at once, so backlog, bucket and time are
- * smaller by one factor. Clocks of links come on top: they are short.
+ * A node has a backlog and a full bucket. The model follows fewer transactions at once, so backlog,
+ * bucket and time are smaller by one factor. The timers of links add a short delay.
  */
 async function loadLimit(given: Parameters, effort: Effort): Promise<Outcome> {
   const scale = BACKLOG / Number(given.backlog);
@@ -200,7 +200,7 @@ async function loadLimit(given: Parameters, effort: Effort): Promise<Outcome> {
         limitCallers: perSecond,
         limitDialled: 0,
       }),
-      // Core lets two and a half times as many pass to peers that it dialled.
+      // Core sends 2.5 times as many to peers that it dialled.
       seconds_until_all_announced_to_dialled: await secondsWith({
         limitCallers: 0,
         limitDialled: 2.5 * perSecond,

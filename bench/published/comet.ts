@@ -6,7 +6,10 @@ import { exactly } from "./source.js";
 import type { Effort, Outcome, Parameters, PublishedSource } from "./source.js";
 
 const TICK_MS = 0.5;
-/** Transactions a second from which on processing decides, which a model of messages does not have. */
+/**
+ * Above this many transactions per second, processing is the bottleneck. A model of messages does
+ * not include it.
+ */
 const SATURATED = 400;
 
 async function measure(parameters: Parameters, effort: Effort): Promise<Outcome> {

@@ -17,16 +17,22 @@ import {
 import { sum } from "../../src/shared/statistics/sum.js";
 
 /**
- * Runs by effort: the tolerances are made for `full`; below it the standard errors are allowed for. With `normal` three
- * of them are less than the tolerance of every figure but the smallest residue.
+ * Runs by effort: the tolerances are for `full`, and lower efforts add the standard errors. With
+ * `normal` three of them are less than the tolerance of every figure but the smallest residue.
  */
 const PUSH_RUNS: Readonly<Record<Effort, number>> = { quick: 200, normal: 1000, full: 5000 };
 const PULL_RUNS: Readonly<Record<Effort, number>> = { quick: 50, normal: 800, full: 20_000 };
 const LAW_RUNS: Readonly<Record<Effort, number>> = { quick: 100, normal: 500, full: 2000 };
 const END_PHASE_RUNS: Readonly<Record<Effort, number>> = { quick: 20, normal: 200, full: 1000 };
-/** Pulls never end: long after the last copy even of the slowest runs (measured; checked in each). */
+/**
+ * Pulls never end, so trials stop here: long after the last copy of the slowest runs (measured, and
+ * checked in each run).
+ */
 const PULL_ROUNDS = 60;
-/** Shares of the uninformed between which the end phase is measured: late, yet not a handful. */
+/**
+ * Shares of the uninformed between which the end phase is measured: late, but with more than a
+ * handful of nodes.
+ */
 const END_PHASE = { above: 0.01, below: 0.5 };
 
 /** The result of one trial of rumor mongering. */
@@ -69,7 +75,7 @@ function ruleOf(given: Parameters): Record<string, number> {
   return { mode, ...chosen(given, "removal", REMOVALS), k: Number(given.k) };
 }
 
-/** Trials of a rule, from seed 1 on: the law takes those of the cases before it. */
+/** The trials of each rule, from seed 1 on. The law reuses those of earlier cases. */
 const finished = new Map<string, readonly Spread[]>();
 
 async function spreads(
@@ -109,7 +115,7 @@ async function spreads(
   return all;
 }
 
-/** Mean residue; where hardly a run leaves a node, the error is that of a share of all nodes. */
+/** The mean residue. If almost no run misses a node, the error is that of a share of all nodes. */
 function residueOf(results: readonly Spread[], nodes: number): Estimate {
   const residues = results.map(({ residue }) => residue);
   const estimate = meanOf(residues);

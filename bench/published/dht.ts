@@ -98,7 +98,7 @@ function laterMean(series: Series, name: string, earlier: number): number {
   return (all * series[name]!.at(-1)! - sumBefore) / (all - before);
 }
 
-/** All nodes join, 20 at a time, then some look random ids up. */
+/** All nodes join, 20 at a time. Then some look up random ids. */
 async function measureYoung(parameters: Parameters, effort: Effort): Promise<Outcome> {
   const { nodes: size = 200, K = 8, alpha = 3, lookups = 400 } = parameters;
   const nodes = Number(size);
@@ -137,7 +137,7 @@ async function measureYoung(parameters: Parameters, effort: Effort): Promise<Out
   };
 }
 
-/** Servers of IPFS: about 7000, found by its clients' rule. */
+/** About 7000 IPFS servers, looked up by the rule of its clients. */
 async function measureDeployed(_: Parameters, effort: Effort): Promise<Outcome> {
   const { parameters } = PRESETS.ipfs!;
   const rules = Object.entries(parameters ?? {}).filter(([, value]) => typeof value === "number");

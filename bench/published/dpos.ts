@@ -43,7 +43,7 @@ async function measures({
   return (name) => series[name]!.at(-1)!;
 }
 
-/** Whole turns, so that means are of all blocks of a turn alike. */
+/** Use whole turns, so that all blocks of a turn have the same weight in the means. */
 const wholeTurns = (producers: number, repetitions: number): number =>
   repetitions * Math.ceil(3.5 * producers);
 
@@ -56,7 +56,7 @@ async function legacy(producers: number, repetitions: number): Promise<Outcome> 
     measures: {
       turn_s: exactly(turn),
       round_s: exactly(turn * producers),
-      // Each confirmation is a turn away, and there are two rows of them.
+      // Each confirmation takes a turn, and finality needs two series of them.
       needed_confirmations: exactly(((least - 1) / repetitions + 3) / 2),
       lib_lag_blocks_min: exactly(least),
       lib_lag_blocks_mean: exactly(at("finalityLagBlocks")),

@@ -1,4 +1,7 @@
-/** Relay of Ethereum transactions and blocks: to whom the first node sends, and whom no whole transaction reaches. */
+/**
+ * Relay of Ethereum transactions and blocks: which peers the first node sends to, and which nodes
+ * never get a whole transaction.
+ */
 import { threefry } from "../../src/shared/kernels/random.js";
 import { buildCsr } from "../../src/simulator/network/csr.js";
 import type { Csr, Network } from "../../src/simulator/network/network.js";
@@ -30,7 +33,10 @@ async function firstNode(protocol: string, peers: number, parameters: Settings) 
   return { whole: sent("messagesWhole"), hashes: sent("messagesHashes") };
 }
 
-/** Random circles through all nodes, of two links each, and a random matching where the number of peers is odd. */
+/**
+ * Random cycles through all nodes, of two links each, and a random matching where the number of
+ * peers is odd.
+ */
 function regularOverlay(nodes: number, peers: number): Csr {
   const sources: number[] = [];
   const targets: number[] = [];

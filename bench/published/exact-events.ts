@@ -7,7 +7,9 @@ import { sum } from "../../src/shared/statistics/sum.js";
 /** The model takes spread times ten times in a period, at the end of a step. */
 const STEPS_PER_PERIOD = 10;
 
-/** By name, as the model's own summary has them; Infinity for an event that some node never got. */
+/**
+ * The figures by the names in the model's summary. Infinity for an event that some node never got.
+ */
 export function eventsExactly(
   scenario: Scenario,
   firstSeed: number,

@@ -20,19 +20,19 @@ import { sum } from "../../src/shared/statistics/sum.js";
 
 const KEYS = 100_000;
 const CHUNK = 100_000;
-/** False positives that are waited for, and most keys asked. */
+/** The number of false positives to wait for, and the maximum number of keys to query. */
 const EFFORTS: Readonly<Record<Effort, { readonly wanted: number; readonly asked: number }>> = {
   quick: { wanted: 300, asked: 400_000 },
   normal: { wanted: 2000, asked: 4_000_000 },
   full: { wanted: 20_000, asked: 100_000_000 },
 };
 
-/** Keys from .. from + count - 1: none twice. */
+/** The distinct keys from `from` to `from + count - 1`. */
 function keysFrom(from: number, count: number): Uint32Array {
   return Uint32Array.from({ length: count }, (_, index) => from + index);
 }
 
-/** Asks for keys that were never added until enough were found. */
+/** Queries keys that were never added, until enough false positives are found. */
 function falsePositives(
   hasMany: (keys: Uint32Array) => Uint8Array,
   effort: Effort,
@@ -173,7 +173,7 @@ export const stableFigures: PublishedSource = {
       });
       filter.addMany(keysFrom(seed * 1_000_000, Number(inserts)));
       zeros.push(filter.zeroShare());
-      // Of new keys of the stream itself: each also fades cells, as the formula assumes.
+      // Query with new keys of the stream itself. Each also fades cells, as the formula assumes.
       const unseen = filter.addUnseenMany(keysFrom(2 ** 31, 100_000));
       rates.push(1 - sum(unseen) / unseen.length);
       filter.dispose();

@@ -14,7 +14,7 @@ const LOOPBACK_MS = 2;
  * checked; ids have 32 bytes.
  */
 const JS = { graftAtOnce: 1, keepHigh: 1, skipSenders: 1, idBytes: 32, version: 2 };
-/** No message is as large. */
+/** A size that no message reaches. */
 const NEVER_BYTES = 10_485_760;
 
 async function loopback(given: Parameters, effort: Effort): Promise<Outcome> {
@@ -70,7 +70,7 @@ async function loopback(given: Parameters, effort: Effort): Promise<Outcome> {
 
 interface Mesh {
   readonly nodes: number;
-  /** Peers that a node dials; as many dial it. */
+  /** The number of peers that a node dials. The same number dial it. */
   readonly dials: number;
   readonly latency: Pick<NetworkSpec, "latency"> & Partial<NetworkSpec>;
   /** Adds the rates of the links. */
@@ -79,7 +79,7 @@ interface Mesh {
   readonly parameters: Readonly<Record<string, number>>;
 }
 interface Spread {
-  /** Beside the copy that each node needs. */
+  /** Duplicates per node, besides the one copy that it needs. */
   readonly duplicates: Estimate;
   readonly bytes: Estimate;
   /** Seconds from the first copy of the message until a share of the nodes has it. */
@@ -114,7 +114,7 @@ async function spreadOf(mesh: Mesh, runs: number): Promise<Spread> {
 }
 const SETTLE_BEATS = 12;
 
-/** Blocks as the preset ethereum-consensus has them. */
+/** Blocks with the settings of the preset ethereum-consensus. */
 async function beaconBlocks(given: Parameters, effort: Effort): Promise<Outcome> {
   const mesh = { d: Number(given.D ?? 8), dLow: 6, dHigh: 12, skipSenders: 1, floodPublish: 0 };
   // The time to check a block and the uplink are chosen so that 95 % of the nodes have the block after 0.8 s.
@@ -152,7 +152,7 @@ const UPLINKS: Readonly<Record<string, readonly [number, number]>> = {
 
 /** Node i is of class i mod 5, as in shadow/topogen.py of vacp2p/dst-gossipsub-test-node (March 2024). */
 const CLASSES = 5;
-/** Of yamux in nim-libp2p. */
+/** The window of yamux in nim-libp2p. */
 const WINDOW_BYTES = 262_144;
 
 function classLatencyMs(one: number, other: number): number {

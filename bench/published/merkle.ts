@@ -27,7 +27,7 @@ function distinct(count: number, bound: number, run: number): number[] {
 
 /** Differences of `runs` pairs of trees; in each, other leaves differ. */
 function measured({ fanout, leaves, differing }: MerkleSetting, runs: number): MerkleDiff[] {
-  // A key per leaf: the key is the leaf.
+  // One key per leaf, equal to the leaf's index.
   const a = new MerkleTree({ fanout, leaves, keyRange: leaves });
   const b = new MerkleTree({ fanout, leaves, keyRange: leaves });
   const none = Array.from({ length: differing }, () => undefined);

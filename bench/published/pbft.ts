@@ -18,7 +18,7 @@ async function counts(
     nodes,
     maxRounds: 20,
     network: { ...completeGraph(nodes), latency, environment },
-    // All are asked for at once.
+    // All entries are requested at once.
     parameters: { validators: nodes, entries, entryInterval: 0.01, window: 32 },
     clock: { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" },
   });
@@ -35,14 +35,15 @@ async function measure(parameters: Parameters): Promise<Outcome> {
     ? {
         outages: [
           { from: "2 ms", first: 0 },
-          // The commits of the others arrive now: nobody is there.
+          // The other nodes are down when their commits arrive.
           { from: "3 ms", until: "4 ms", first: 1, count: nodes - 1 },
         ],
       }
     : { outages: silent === 0 ? [] : [{ from: 0, first: 1, count: others.length }] };
   const series = await counts(nodes, entries, spec);
   const all = (name: string): number => series[name]!.at(-1)!;
-  // The first try of the old view is not part of a view change: what was sent by the end of its first step is left out.
+  // The first attempt of the old view is not part of the view change. So leave out what was sent in
+  // the first step.
   const since = (name: string): number => all(name) - (isChange ? series[name]![1]! : 0);
   const [prepare, commit] = [since("prepares"), since("commits")];
   const before = isChange

@@ -18,7 +18,10 @@ import {
 } from "./source.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 
-/** Heartbeats come at exponential intervals; 50 ticks to the mean keep whole ticks from mattering. */
+/**
+ * Heartbeats come at exponential intervals. With a mean of 50 ticks, rounding to ticks does not
+ * matter.
+ */
 const MEAN_TICKS = 50;
 const NODES = 200;
 const SUBJECTS = 32;
@@ -31,7 +34,7 @@ const ELAPSED = Object.fromEntries(Array.from({ length: 10 }, (_, sd) => [`mean 
 
 function phi(given: Parameters): number {
   const { kernels } = wasmBackend(compileWasm(), createMemory(65_536));
-  // Any mean and deviation do: phi depends on the ratio alone.
+  // Any mean and deviation work, because phi depends only on their ratio.
   return oneOf(given, "distribution", ["normal", "exponential (Cassandra variant)"]) === "normal"
     ? kernels.phiNormal(7 + 2.5 * chosen(given, "elapsed", ELAPSED), 7, 2.5)
     : kernels.phiExponential(3 * Number(given.elapsed_over_mean), 3);
@@ -49,7 +52,7 @@ async function wrongSuspicions(effort: Effort): Promise<Estimate> {
   });
   const { measures } = executor.runTrial(1).series;
   const last = (name: string): number => measures[name]!.at(-1)!;
-  // Observers of one heartbeat see the same interval: only those of a subject count as runs.
+  // All observers of a heartbeat see the same interval. So each interval of a subject counts once.
   const intervals = Math.round(last("arrivals") / (NODES - 1));
   return shareOf(Math.round(last("falseAlarms") / (NODES - 1)), intervals);
 }
@@ -65,7 +68,10 @@ export const phiFigures: PublishedSource = {
   },
 };
 
-/** Node 0 crashes when windows have filled for so long; trials go on until thresholds up to 12 are passed. */
+/**
+ * Node 0 crashes in this period, when the windows have filled. Trials continue until thresholds up
+ * to 12 are passed.
+ */
 const CRASH_PERIOD = 60;
 const PERIODS_AFTER = 60;
 const STEPS_PER_PERIOD = 10;
@@ -74,7 +80,7 @@ const RUNS: Readonly<Record<Effort, number>> = { quick: 5, normal: 20, full: 200
 interface Detection {
   /** Periods from the crash until an observer notices, over all observers. */
   readonly periods: number;
-  /** The same in mean intervals as the windows had them when it crashed. */
+  /** The same time, in units of the windows' mean interval at the crash. */
   readonly means: number;
 }
 

@@ -11,7 +11,7 @@ const BROADCASTS: Readonly<Record<Effort, number>> = { quick: 10, normal: 60, fu
 const SETTLED = 5;
 const LATENCY_MS = 10;
 
-/** What each broadcast measured, or of a tree that has settled the later ones. */
+/** The figures of each broadcast. For a settled tree, only the later broadcasts count. */
 async function runTrial(
   parameters: Readonly<Record<string, number>>,
   effort: Effort,

@@ -16,7 +16,7 @@ interface Setting {
   readonly seconds: number;
 }
 
-/** Plain Raft, voters alone. */
+/** Plain Raft, with only voters. */
 function executor({
   nodes,
   parameters,
@@ -44,9 +44,12 @@ interface Election {
   readonly terms: number;
 }
 
-/** Late enough for heartbeats of any phase, of the slowest cluster. */
+/** Late enough for heartbeats of any phase, even in the slowest cluster. */
 const CRASH_MS = 600;
-/** The second request, which ends a trial, is created when the leader goes down: the next one takes it. */
+/**
+ * The second request, which ends a trial, is created when the leader goes down. The next leader
+ * handles it.
+ */
 const SECOND_MS = CRASH_MS + 1;
 
 /** The leader crashes, and another is elected. */
@@ -185,12 +188,15 @@ async function measureEtcd(parameters: Parameters, effort: Effort): Promise<Outc
 
 export const etcdFigures: PublishedSource = { id: "etcd-loopback", measure: measureEtcd };
 
-/** Uplinks of 8 Mbit/s carry this many bytes in a ms; clients ask for half as much again. */
+/** Uplinks of 8 Mbit/s carry this many bytes in a ms; clients request 1.5 times as much. */
 const UPLINK_BYTES = 1000;
 const OVERLOAD = 1.5;
 const SECONDS = 10;
 
-/** What is decided in ten seconds is what the leader can send. @param copies of each entry that leave it */
+/**
+ * The leader's uplink limits what is decided in ten seconds.
+ * @param copies how many copies of each entry it sends
+ */
 async function decidedInTime(
   voters: number,
   entryBytes: number,

@@ -21,7 +21,10 @@ import {
 const CELL_BYTES = 16;
 const SOURCE_BYTES = 24;
 
-/** A table of the kernels' own, used again for many seeds: thousands of trials a second. */
+/**
+ * A table that uses the kernels directly. It is reused for many seeds, which allows thousands of
+ * trials per second.
+ */
 class TrialTable {
   readonly #space: Workspace;
   readonly #hashes: number;
@@ -92,7 +95,8 @@ function cellsPerKey(hashes: number, keys: number, runs: number): Estimate {
     return (sorted[half]! + sorted[sorted.length - 1 - half]!) / 2;
   };
   const samples = ratios(keys * middle(ratios(1500, 9)), runs);
-  // Of a normal sample, the error of the median is 1.2533 times that of the mean; tails are cut off.
+  // For a normal sample, the error of the median is 1.2533 times that of the mean; tails are cut
+  // off.
   const inner = samples.slice(Math.floor(runs * 0.1), Math.ceil(runs * 0.9));
   return {
     value: middle(samples),
@@ -123,7 +127,7 @@ const ibltFigures: PublishedSource = {
       });
     }
     const ids = Number(difference);
-    // A table of 1000 takes ten times one of 100.
+    // A table of 1000 ids takes ten times as long as one of 100.
     const runs = FAILURE_RUNS[effort] / (ids > 100 ? 4 : 1);
     const table = new TrialTable(Number(cells), Number(k), ids);
     let failures = 0;

@@ -1,6 +1,7 @@
 /**
- * Models that follow a few nodes for all, beside the same model following every node: are these the same
- * distributions? What is expected is no published figure but our own exact run, at the sizes that it can take.
+ * Compares models that track only some nodes with the same model tracking every node. Both must
+ * have the same distributions. The expected values come from our own exact run, at sizes that it
+ * can handle.
  */
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
@@ -18,22 +19,27 @@ interface Reduction {
   readonly scenario: Omit<ScenarioSettings, "name">;
   /** Parameters of the protocol that make a run the reduced one, and the exact one. */
   readonly reduced: Values;
-  /** null: a program of its own runs the rules, as serf-event is never without its reductions. */
+  /**
+   * null: a separate program runs the exact rules, because serf-event always uses its reductions.
+   */
   readonly exact: Values | null;
-  /** Trials of each with the quick effort. */
+  /** The trials of each side at the quick effort. */
   readonly trials: number;
   /** Figures of a trial whose distribution must be the same. */
   readonly distributions?: readonly string[];
-  /** Figures whose mean must be, as runs average over more or fewer nodes; beside it the parameter to divide by. */
+  /**
+   * Figures whose means must be equal, because the runs average over different numbers of nodes.
+   * Each has a parameter to divide by, or null.
+   */
   readonly means?: Readonly<Record<string, string | null>>;
 }
 
 /** A distance that two samples of one distribution exceed once in a thousand cases. */
 const LEVEL = 0.001;
 const TIMES: Readonly<Record<Effort, number>> = { quick: 1, normal: 3, full: 25 };
-/** Larger ones need a longer run than the quick one. */
+/** Larger cases need more than the quick effort. */
 const QUICK_NODES_MAX = 100;
-/** Trials of the two sides have seeds of their own: samples must be independent. */
+/** The two sides use different seeds, because the samples must be independent. */
 const EXACT_SEED = 1_000_001;
 
 type Samples = Readonly<Record<string, readonly number[]>>;
@@ -92,7 +98,7 @@ export const reductions: PublishedSource = {
     if (effort === "quick" && nodes > QUICK_NODES_MAX) {
       return { skipped: `${nodes} nodes need a longer run` };
     }
-    // The exact one only differs in what a user may not ask for: as many tracked nodes as there are.
+    // The exact scenario differs only in a setting that users cannot choose: it tracks all nodes.
     const layer = {
       settings: { ...settings, parameters: { ...settings.parameters, ...reduced } },
       label: (field: string) => `reductions: ${field}`,

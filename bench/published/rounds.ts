@@ -28,7 +28,10 @@ const EFFORTS: Readonly<
   full: { nodesMax: 1e8, runs: (nodes) => Math.max(runsBySize(nodes), fullRuns(nodes)) },
 };
 
-/** Its calls never end; at 1e6 nodes the last copy is sent in round 23 (measured; checked in each). */
+/**
+ * The median-counter protocol never stops calling; at 1e6 nodes the last copy is sent in round 23
+ * (measured; checked in each).
+ */
 const MEDIAN_COUNTER_ROUNDS = 30;
 
 /** A few runs can agree by chance and hide their spread. So a mean needs at least this many. */
@@ -42,7 +45,7 @@ function runsBySize(nodes: number): number {
   return nodes <= 100_000 ? 75 : nodes <= 1e6 ? 10 : 2;
 }
 
-/** Trials by what they run: the sources share many of them. */
+/** Finished trials by their settings. The sources share many of them. */
 const finished = new Map<string, Outcome>();
 
 async function measure(given: Parameters, effort: Effort): Promise<Outcome> {

@@ -1,6 +1,7 @@
 /**
- * Serf's events: what follows from memberlist's transmit limit (copies of each member, and whom they miss),
- * and, for reference, Serf's own convergence simulator. Neither pings nor exchanges of state carry events.
+ * Serf's events: what follows from memberlist's transmit limit (copies per member, and missed
+ * members), and, for reference, Serf's own convergence simulator. Neither pings nor exchanges of
+ * state carry events.
  */
 import { completeGraph, inlineExecutor, type InlineExecutor } from "../inline-trial.js";
 import { oneOf } from "./settings.js";

@@ -77,15 +77,15 @@ function kindOf(value: unknown): string {
 interface Watch {
   /** The settings to give to the source. */
   readonly watched: Parameters;
-  /** What the source should have read, each as "name value". */
+  /** The settings that the source should have read, each as "name value". */
   unread(): string[];
   /** The settings that it did not read because the model lacks them, with their reasons. */
   differences(): string[];
 }
 
 /**
- * Notes which settings a source reads. Three kinds may stay unread: the file's `labels`, its `unmodelled` settings, and a
- * setting with one possible value, which the source has built in.
+ * Records which settings a source reads. Three kinds may stay unread: the file's `labels`, its
+ * `unmodelled` settings, and a setting with one possible value, which the source has built in.
  */
 export function watchSettings(
   { settings = {}, labels = {}, unmodelled = {} }: PublishedFile,

@@ -17,7 +17,10 @@ export interface Estimate {
   readonly value: number;
   readonly standardError: number;
   readonly runs: number;
-  /** true: the error is in proportion to the true value, which judging takes to be the expected one. */
+  /**
+   * true: the error is proportional to the true value. The judgement uses the expected value for
+   * that.
+   */
   readonly isScale?: boolean;
 }
 
@@ -28,18 +31,21 @@ export interface Law {
   /** Standard error of `expected`, where it was measured too. */
   readonly expectedError?: number;
   readonly estimate: Estimate;
-  /** Largest difference that passes, where a test has a limit of its own. */
+  /** The largest difference that passes, if the test has its own limit. */
   readonly reach?: number;
-  /** Largest value that there is, where what is expected is 0: a distance of two distributions has 1. */
+  /**
+   * The largest possible value, for a figure that is expected to be 0. For a distance of two
+   * distributions it is 1.
+   */
   readonly most?: number;
 }
 
 export type Outcome =
   | {
-      /** By names of the case's `expected`; what it does not expect is left out of the judgement. */
+      /** Estimates by the names in the case's `expected`. Others are not judged. */
       readonly measures?: Readonly<Record<string, Estimate>>;
       readonly laws?: readonly Law[];
-      /** Where the measurement differs from the settings of the case. */
+      /** How the measurement differs from the settings of the case. */
       readonly note?: string;
     }
   | { readonly skipped: string }
@@ -55,7 +61,7 @@ export interface PublishedSource {
 }
 
 export interface PublishedCase {
-  /** Name of the case. Left out: the parameters that differ from the other cases. */
+  /** Name of the case. Default: the parameters that differ from the other cases. */
   readonly title?: string;
   readonly parameters: Parameters;
   readonly expected: Readonly<Record<string, unknown>>;
@@ -87,7 +93,7 @@ interface Tolerance {
   readonly oracle_se?: number;
 }
 
-/** Where a source names no number of standard errors, this many of our own are allowed for. */
+/** If a source gives no number of standard errors, this many of our own are allowed. */
 const STANDARD_ERRORS = 3;
 /** A soft case fails beyond this many times its tolerance. */
 const GROSS = 3;
@@ -197,7 +203,7 @@ export function judge(
   return { ...shared, measures, verdict: verdictOf(measures), note: outcome.note ?? null };
 }
 
-/** Of a case: the worst of its measures. */
+/** The verdict of a case: the worst of its measures. */
 export function verdictOf(measures: readonly ValidatedMeasure[]): ValidatedMeasure["verdict"] {
   const worst = (["fail", "off", "open", "pass"] as const).find((each) =>
     measures.some(({ verdict }) => verdict === each),
@@ -206,9 +212,10 @@ export function verdictOf(measures: readonly ValidatedMeasure[]): ValidatedMeasu
 }
 
 /**
- * Of a measure that lies within `reach`: a tolerance that also accepts half of the value, or 0, proves
- * nothing yet. More trials make it smaller.
- * @param value what is expected; of what should be 0, the largest there is. 0: any tolerance is a proof
+ * The verdict of a measure that lies within `reach`. It is "open" if the tolerance also accepts
+ * half of the value, or 0. More trials make the tolerance smaller.
+ * @param value the expected value; for a figure that should be 0, its largest possible value. 0:
+ * always pass
  */
 export function passOrOpen(value: number, reach: number): "pass" | "open" {
   return value !== 0 && reach >= Math.abs(value) / 2 ? "open" : "pass";

@@ -1,6 +1,7 @@
 /**
- * SWIM (Das, Gupta, Motivala 2002): first detection, false suspicions under loss, load; and what memberlist's
- * formulas give (Lifeguard, 2018). Nodes keep verdicts to themselves: each period is a fresh chance.
+ * SWIM (Das, Gupta, Motivala 2002): first detection, false suspicions under loss, load; and what
+ * memberlist's formulas give (Lifeguard, 2018). Nodes do not gossip their verdicts, so the periods
+ * are independent.
  */
 import { subjectStride } from "../../src/protocols/shared/detector.js";
 import { sizeOf } from "../../src/protocols/model-layout.js";
@@ -27,9 +28,9 @@ const CRASH = CRASH_PERIOD + 1 / PERIOD_TICKS;
 /** Fewer than one crash in 10,000 waits longer; with half of the nodes down twice as long. */
 const PERIODS = 14;
 const PERIODS_OF_FEW = 24;
-/** Crashes of one trial: each is an outage of its own, and there are 32 at most. */
+/** The most crashes in one trial. Each is a separate outage, and a trial has at most 32. */
 const CRASHES_MAX = 29;
-/** One crash in so many nodes changes the share of the living by less than the tolerance. */
+/** One crash in this many nodes changes the share of live nodes by less than the tolerance. */
 const NODES_PER_CRASH = 200;
 const LARGE_NODES = 10_000;
 
@@ -65,7 +66,7 @@ function firstPings({
   });
 }
 
-/** @param alive share of nodes that do not crash, beside single ones */
+/** @param alive the share of nodes that do not crash, apart from the single crashes */
 async function firstPing(
   nodes: number,
   alive: number,
@@ -142,7 +143,7 @@ async function measureSwim(parameters: Parameters, effort: Effort): Promise<Outc
 
 export const swimFigures: PublishedSource = { id: "das-2002-swim", measure: measureSwim };
 
-/** What a shard runs by, as the model wrote it: one tick is a millisecond here. */
+/** Reads the values that the model wrote for a shard. One tick is a millisecond here. */
 async function measureLifeguard(given: Parameters): Promise<Outcome> {
   const nodes = Number(given.n);
   const network = { ...completeGraph(nodes), latency: { kind: "constant" as const, ms: 1 } };

@@ -26,9 +26,9 @@ const RUNS: Readonly<Record<Effort, number>> = { quick: 1, normal: 1, full: 5 };
 /** Exchanges (nodes times rounds) and copies (nodes times copies) of one run that an effort allows. */
 const WORK_MAX: Readonly<Record<Effort, number>> = { quick: 1.5e6, normal: 2e7, full: Infinity };
 const COPIES_MAX: Readonly<Record<Effort, number>> = { quick: 5e4, normal: 1e5, full: Infinity };
-/** So many that mean clustering is known to about 1 %, mean paths to about 0.004. */
+/** Sample sizes that give the mean clustering to about 1 %, and mean paths to about 0.004. */
 const SAMPLES: MeasureOptions = { clusteringSample: 3000, pathSources: 100 };
-/** A few dozen triangles among all nodes: none may be missed. */
+/** A sparse overlay has only a few dozen triangles, so all nodes are sampled. */
 const SPARSE: MeasureOptions = { ...SAMPLES, clusteringSample: 1e6 };
 
 const TOO_LONG: Outcome = { skipped: "so many rounds or joins need a longer run" };

@@ -24,7 +24,7 @@ import { createMemory } from "../../src/shared/memory/memory.js";
 import { median } from "../../src/shared/statistics/quantile.js";
 import { resultDigest, wholeOf, workOf, type KernelMemory } from "../kernels/scopes.js";
 
-/** What a start's kernel may take: batches are of 16 KiB. */
+/** The memory for the kernel of a start. Batches have 16 KiB. */
 const START_MEMORY_BYTES = 2 ** 22;
 const START_BLOCK_NS = 5e5;
 const STEADY_BLOCKS = 16;
@@ -60,7 +60,7 @@ async function steadyNs(run: () => unknown, warmUpMs: number): Promise<number> {
   return median(ns);
 }
 
-/** Every step of a start, once: the process is fresh, nothing was compiled in it before. */
+/** Times every step of a start once. The process is new, so nothing is compiled yet. */
 async function startOf(
   { kernel, backend: name, bytes }: RowSource,
   warmUpMs: number,

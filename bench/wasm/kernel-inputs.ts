@@ -1,4 +1,7 @@
-/** A kernel as a function of a user: the exports of a file wasm-inputs.ts. Both sides are the class that users call. */
+/**
+ * Wraps a kernel like a user's function, as the exports of a wasm-inputs.ts. Both sides use the
+ * public class.
+ */
 import {
   BOUNDARY_CASE,
   bytesOfKernel,

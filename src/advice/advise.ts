@@ -1,4 +1,6 @@
-/** From a configuration and a question to the findings of a record: what was read, the answers, and the change. */
+/**
+ * Answers a question about a configuration: the settings that were read, the results, and a change.
+ */
 import { findProtocol } from "../protocols/registry.js";
 import type { AdviceRecord } from "../records/advice/record.js";
 import { InputError, Interrupted } from "../shared/errors.js";
@@ -23,13 +25,13 @@ export type Findings = Omit<
 >;
 
 export interface AdviseOptions {
-  /** false: goals are only judged. */
+  /** false: only check the goals, and search for no change. */
   readonly searches: boolean;
-  /** false: no larger sizes. */
+  /** false: skip the results for larger clusters. */
   readonly grows?: boolean;
   readonly budgetMs: number;
   readonly signal: AbortSignal;
-  /** @param step of `steps`, from 0 */
+  /** @param step the current step, from 0 to `steps` */
   readonly onProgress?: (text: string, step: number, steps: number) => void;
 }
 
@@ -104,8 +106,8 @@ function nodesOf({ size, family, system, settings, entries }: Configuration): nu
   if (size.nodes >= min && size.nodes <= max) return size.nodes;
   const range = `${min} to ${formatCount(max)} nodes of ${system.name}, not ${size.nodes}`;
   throw (
-    size.at?.failure(`advice is for ${range}; add --nodes`) ??
-    new InputError(`--nodes: advice is for ${range}`)
+    size.at?.failure(`advise supports ${range}; add --nodes`) ??
+    new InputError(`--nodes: advise supports ${range}`)
   );
 }
 
@@ -117,7 +119,7 @@ function shown({ spec, sources }: Setting, value: number): string {
   return valueText(spec.form ?? "whole", value, sources.at(-1)?.text);
 }
 
-/** As a scenario file has them. */
+/** The parameters in the form of a scenario file. */
 function namedParameters(
   configuration: Configuration,
   values: Values,

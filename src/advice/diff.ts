@@ -10,7 +10,7 @@ import type { Entry, Text } from "./read/text.js";
 import { valueText } from "./read/values.js";
 
 const HARMLESS = /^(?:[\s"'=:,\\{}[\]-]|export|Environment|value|gossip_[lw]an)*$/;
-/** What may come before an entry that begins its line. */
+/** Matches the text that may come before the first entry of a line. */
 const LINE_HEAD = /^(\s*(?:- +(?:name: +)?|export +|Environment=)?)(["']?)$/;
 
 /** A key without its block, and its new value. */
@@ -40,7 +40,7 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
   ]);
   const block = /^(.*)\./.exec(missing[0]?.key ?? "")?.[1];
   const added = items.length === 0 ? [] : additions(configuration, own, block, items);
-  // Containers may share a line, by an alias.
+  // Containers may share a line through a YAML alias.
   const distinct = new Map([...added, ...replaced].map((hunk) => [JSON.stringify(hunk), hunk]));
   return [...distinct.values()].sort(
     (a, b) => (a.file ?? 0) - (b.file ?? 0) || (a.line ?? 0) - (b.line ?? 0),
@@ -78,7 +78,9 @@ function replacement({ key, spec, value }: Setting, source: Source, text: string
   return hunk("value", line, at.text);
 }
 
-/** A missing key goes before an entry of its block, or else of its system, in each container. */
+/**
+ * Inserts each missing key in each container: before an entry of its block, or else of its system.
+ */
 function additions(
   configuration: Configuration,
   own: readonly Entry[],

@@ -1,4 +1,4 @@
-/** The answers at 2, 4 and 10 times the size, and the limits that each size crosses. */
+/** The results at 2, 4 and 10 times the size, and the limits that each size crosses. */
 import type { Growth } from "../records/advice/record.js";
 import { formatDuration } from "../shared/units.js";
 import { judgeGoal } from "../simulator/metrics/goals.js";
@@ -14,7 +14,7 @@ interface Figures extends Omit<Growth, "crosses"> {
   readonly missed: readonly string[];
 }
 
-/** @param studyAt the same values at another size */
+/** @param studyAt returns the study of the same values at another size */
 export async function growthOf(
   { configuration, pauseMs }: Question,
   base: Study,

@@ -12,9 +12,9 @@ interface Slot {
 }
 
 export class Lab {
-  /** Trials that are finished. */
+  /** The number of finished trials. */
   done = 0;
-  /** Aborts the trials that are asked for from now on. */
+  /** Aborts the trials that are requested from now on. */
   signal: AbortSignal | undefined;
   readonly #free: Slot[] = Array.from({ length: slotsFor(1, 1) }, () => ({}));
   readonly #waiting: ((slot: Slot) => void)[] = [];

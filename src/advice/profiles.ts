@@ -11,38 +11,46 @@ export interface Cluster {
 
 /** A key that the search may change. */
 export interface Dial {
-  /** Without its block. */
+  /** The key's name without its block. */
   readonly key: string;
-  /** Round values, from the one that detects a crash soonest. */
+  /** Round values to try. The first detects a crash soonest. */
   readonly values: readonly number[];
-  /** Another key that must change with it. @param now the values of all keys, by their names without a block */
+  /**
+   * Returns another key that must change with this one.
+   * @param now the values of all keys, by their names without a block
+   */
   readonly along?: (now: Values) => Values;
 }
 
 export interface Profile {
   readonly words: { readonly victim: string; readonly alarm: string; readonly alarms: string };
   readonly nodes: readonly [min: number, max: number];
-  /** Who crashes or pauses, as --crash names it. */
+  /** The node that crashes or pauses, in the syntax of --crash. */
   readonly victim: string;
-  /** Its role, where the printed commands name that instead. */
+  /** The victim's role, if the printed commands use it instead of the id. */
   readonly role?: string;
   /** Measures of a crash with their labels; the first is the answer. */
   readonly times: (cluster: Cluster) => Readonly<Record<string, string>>;
-  /** The time of the first verdict: no longer pause is survived. */
+  /** The measure for the time of the first verdict. A longer pause is not survived. */
   readonly verdict: string;
-  /** The count of a trial that a survived pause leaves at 0, and its rate; without one, the count per hour. */
+  /**
+   * The measure that stays 0 when a pause is survived, and its rate (default: the count per hour).
+   */
   readonly alarms: readonly [count: string, rate?: string];
-  /** Until the timers of the nodes have drifted apart, and the detectors have their samples. */
+  /** The time until the nodes' timers have drifted apart, and the detectors have enough samples. */
   readonly warmUpMs: (cluster: Cluster) => number;
-  /** Time from a crash to the end of a trial, where the model's own is needlessly long. */
+  /** Time from a crash to the end of a trial, if the model's default is longer than needed. */
   readonly followMs?: (cluster: Cluster) => number;
   /** Parameters that no key sets. */
   readonly workload?: (cluster: Cluster, isCalm: boolean) => Values;
-  /** Nodes of all trials of one question: large clusters get fewer trials. */
+  /** The budget of nodes for all trials of one question, so large clusters get fewer trials. */
   readonly work: number;
   /** Growth is simulated up to this size. */
   readonly simulatedMax: number;
-  /** From a simulated cluster to one of `nodes`: ms that times and pauses gain, and the factor of the bytes. */
+  /**
+   * Extrapolates a simulated cluster to `nodes`: the ms added to times and pauses, and the factor
+   * of the bytes.
+   */
   readonly grows: (from: Cluster, nodes: number) => Grown;
   readonly limits: (cluster: Cluster, system: string) => readonly (string | false)[];
   readonly dials: readonly Dial[];
@@ -62,7 +70,7 @@ function steps(from: number, to: number, step: number): number[] {
   );
 }
 
-/** Milliseconds that people write, at most a quarter apart from 400 on. */
+/** Round numbers of milliseconds. From 400 on they are at most 25 % apart. */
 function roundTimes(min: number, max: number): number[] {
   const decade = [...steps(10, 19, 1), ...steps(20, 45, 5), ...steps(50, 90, 10)];
   return [10, 100, 1000, 10_000]
@@ -83,7 +91,10 @@ const CONSUL_AGENTS = 5000;
 /** The model was compared with real agents only from this interval on. */
 const PROBE_MS_MIN = 500;
 
-/** Bytes a second: a probe and its answer, and both sides of an exchange, whose interval grows beyond 32 nodes. */
+/**
+ * Bytes per second: a probe and its answer, and both sides of an exchange, whose interval grows
+ * beyond 32 nodes.
+ */
 function memberlistBytes({ nodes, parameters }: Cluster): number {
   const { probeInterval, pushPullInterval, nameBytes, metaBytes } = parameters;
   const stretch = 1 + Math.max(0, Math.ceil(Math.log2(nodes / 32)));
@@ -126,14 +137,17 @@ const consul: Profile = {
       "The model was not compared with agents that probe more often than every 500 ms.",
     probeTimeout! >= probeInterval! &&
       "probe_timeout is not below probe_interval, so a probe fails before a helper can answer.",
-    "The answers are valid for one crash in a quiet pool. The model has no bursts of joins and leaves.",
+    "The results are valid for one crash in a quiet pool. The model has no bursts of joins and leaves.",
   ],
 };
 
 const mastersOf = ({ nodes, parameters }: Cluster): number =>
   Math.ceil(nodes / (1 + parameters.replicas!));
 
-/** A header and an entry for each node that is mentioned. The rate of pings grows with the root of the size. */
+/**
+ * A message has a header, and an entry for each node that is mentioned. The rate of pings grows
+ * with the root of the size.
+ */
 function busBytes({ nodes, parameters }: Cluster): number {
   return (2256 + 104 * Math.max(3, nodes / parameters.gossipDivisor!)) * Math.sqrt(nodes);
 }
@@ -175,7 +189,7 @@ const redis: Profile = {
   ],
 };
 
-/** Entries come slowly, so that heartbeats keep the leader, and not requests. */
+/** Entries are rare, so that heartbeats, not requests, keep the leader in place. */
 const entryIntervalOf = ({ parameters }: Cluster): number =>
   Math.max(1000, parameters.electionTimeoutMin!);
 
@@ -206,7 +220,7 @@ const etcd: Profile = {
     },
   ],
   notes: () => [
-    "Bytes are those of a nearly idle cluster. The model has no slow disks: count a slow fsync as a pause.",
+    "Traffic is estimated for a nearly idle cluster. The model has no slow disks: count a slow fsync as a pause.",
   ],
 };
 

@@ -14,7 +14,7 @@ const GLANCE = 6;
 /** Bytes that differ by less are equal. */
 const BYTES_NOISE = 0.03;
 
-/** What a set of values needs: to detect sooner, later, or nothing. */
+/** Whether a set of values must detect a crash sooner, later, both, or needs no change. */
 type Need = "faster" | "slower" | "both" | "nothing";
 
 export class Search {
@@ -22,10 +22,10 @@ export class Search {
   readonly #base: Study;
   readonly #studyOf: (values: Values) => Study;
   readonly #dials: readonly Dial[];
-  /** Whole names of the keys, by their names without a block. */
+  /** Full names of the keys, by their names without a block. */
   readonly #keys: ReadonlyMap<string, string>;
 
-  /** @param studyOf the same object for the same values */
+  /** @param studyOf must return the same object for the same values */
   constructor(question: Question, base: Study, studyOf: (values: Values) => Study) {
     this.#question = question;
     this.#base = base;
@@ -83,7 +83,7 @@ export class Search {
     return values.filter((value) => sign * (value - now) > 0).sort((a, b) => sign * (a - b));
   }
 
-  /** undefined when the system or the model refuses the result. */
+  /** The values with one key changed; undefined when the system or the model refuses them. */
   #with(from: Values, { key, along }: Dial, value: number): Values | undefined {
     const short = Object.fromEntries([...this.#keys].map(([name, whole]) => [name, from[whole]!]));
     const changed = { ...short, [key]: value };
@@ -136,7 +136,10 @@ export class Search {
     return Object.keys(values).filter((key) => values[key] !== this.#base.values[key]).length;
   }
 
-  /** Fewest keys. Then fewest bytes if a pause was asked for, else the longest pause. */
+  /**
+   * Chooses the change with the fewest keys, then with the fewest bytes if a pause is required,
+   * else with the longest pause.
+   */
   async #cheapest(studies: readonly Study[]): Promise<Study | undefined> {
     const fewest = Math.min(...studies.map((study) => this.#changes(study)));
     let costs = await Promise.all(
@@ -160,7 +163,7 @@ function opposite(direction: "faster" | "slower"): "faster" | "slower" {
   return direction === "faster" ? "slower" : "faster";
 }
 
-/** An upper limit of a time asks for faster settings; one of bytes or alarms for slower ones. */
+/** A time limit needs faster settings. A limit on bytes or alarms needs slower ones. */
 function directionOf({ unit, comparison }: GoalRecord): "faster" | "slower" {
   return (unit === "ms") === comparison.startsWith("<") ? "faster" : "slower";
 }

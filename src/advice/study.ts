@@ -1,4 +1,4 @@
-/** The questions about one size and one set of values. Each is simulated when it is first asked. */
+/** The simulations for one size and one set of values. Each runs when it is first needed. */
 import type { Answers } from "../records/advice/record.js";
 import type { GoalRecord, TrialRecord } from "../records/run/record.js";
 import { findProtocol } from "../protocols/registry.js";
@@ -35,7 +35,7 @@ const LOSSES = [0, 0.01, 0.05];
 
 type Settings = Partial<ScenarioSettings>;
 
-/** Of a run with a crash. */
+/** The results of a run with a crash. */
 interface Crashes {
   readonly scenario: Scenario;
   readonly trials: readonly TrialRecord[];
@@ -108,7 +108,7 @@ export class Study {
     });
   }
 
-  /** @param count of the first trials only: a quick look */
+  /** @param count use only this many trials, for a quick check */
   async goals(count = this.trials): Promise<GoalRecord[]> {
     const { scenario, trials } = await this.#crashes(Math.min(count, this.trials));
     return goalResults(scenario, trials);
@@ -118,7 +118,10 @@ export class Study {
     return measured((await this.#calm(0)).trial, "bytesPerNodeSecond") ?? 0;
   }
 
-  /** By bisection, which starts just below the earliest verdict. null: no crash led to a verdict. */
+  /**
+   * Finds the longest pause by bisection, from just below the earliest verdict. null: no crash led
+   * to a verdict.
+   */
   longestPause(): Promise<number | null> {
     return this.#once("longest pause", async () => {
       const [first] = await this.#earliest();
@@ -202,7 +205,7 @@ export class Study {
     });
   }
 
-  /** Trials that a short run leaves without an answer are repeated with the model's own length. */
+  /** Trials that end without a result are repeated with the model's default length. */
   async #crashes(count = this.trials): Promise<Crashes> {
     const followMs = this.#profile.followMs?.(this.cluster);
     const short = await this.#crashRun(count, followMs);
@@ -228,7 +231,10 @@ export class Study {
     return { scenario, trials: await Promise.all(trials) };
   }
 
-  /** The parameters that differ from the preset. A fan-out is cut to the other nodes, as the systems do. */
+  /**
+   * The parameters that differ from the preset. A fan-out is limited to the number of other nodes,
+   * as the systems do.
+   */
   #parameters(isCalm: boolean): Values {
     const { preset, protocol } = this.#question.configuration;
     const { nodes, parameters } = this.cluster;

@@ -25,7 +25,7 @@ export function valueAxis(
       color: theme.muted,
       font: { family: theme.font, size: 11 },
       padding: 6,
-      // A bound that is no round number gets no tick.
+      // A bound gets a tick only if it is a round number.
       includeBounds: false,
       maxRotation: 0,
       autoSkipPadding: 14,
@@ -47,10 +47,10 @@ export function valueAxis(
   };
 }
 
-/** Ticks where the chart library's decimal steps would read badly. */
+/** Custom ticks, where the chart library's decimal steps would be hard to read. */
 function ownTicks({ scale, format, gutter, min, max }: Axis): object {
   if (gutter !== undefined) {
-    // Nearer to the lower end of a log axis: a place for "none", else one for "never".
+    // An extra position near the lower end of a log axis stands for "none", otherwise for "never".
     const isLow =
       scale === "log" && min !== undefined && max !== undefined && gutter.at ** 2 < min * max;
     return {
@@ -71,7 +71,7 @@ function ownTicks({ scale, format, gutter, min, max }: Axis): object {
   return { afterBuildTicks: (axis: Scale) => void (axis.ticks = byteTicks(axis.max)) };
 }
 
-/** From zero in steps of a power of two: whole KiB, not 1.95. */
+/** Ticks from zero in steps of a power of two: whole KiB, not 1.95. */
 function byteTicks(max: number): { value: number }[] {
   const step = 2 ** Math.ceil(Math.log2(Math.max(1, max / BYTE_TICKS_MAX)));
   return Array.from({ length: Math.floor(max / step) + 1 }, (_, index) => ({
@@ -79,7 +79,7 @@ function byteTicks(max: number): { value: number }[] {
   }));
 }
 
-/** Powers of two, so far apart that few are left: 1 KiB, 8 KiB, 64 KiB. */
+/** A few ticks at powers of two: 1 KiB, 8 KiB, 64 KiB. */
 function byteLogTicks(min: number, max: number): { value: number }[] {
   const [first, last] = [Math.ceil(Math.log2(min)), Math.floor(Math.log2(max))];
   const stride = Math.ceil((last - first + 1) / BYTE_TICKS_MAX);
@@ -100,7 +100,7 @@ function logTicks(min: number, max: number): { value: number }[] {
       if (value >= min * 0.999 && value <= max * 1.001) ticks.push({ value });
     }
   }
-  // Sizes that lie close, as 3,000 and 4,096, have no round number between them.
+  // Close sizes, such as 3,000 and 4,096, have no round number between them.
   return ticks.length > 0 ? ticks : [{ value: min }, { value: max }];
 }
 

@@ -1,4 +1,7 @@
-/** Draws every chart of the page from its embedded model, and walks its points by keyboard. */
+/**
+ * Draws every chart of the page from its embedded model, and lets the keyboard move through its
+ * points.
+ */
 import {
   BarController,
   BarElement,
@@ -42,14 +45,17 @@ Chart.register(
 
 /** A rendered chart. */
 interface Mounted {
-  /** Draws it again in the colours of the moment. */
+  /** Draws the chart again in the current theme. */
   readonly redraw: () => void;
   readonly remove: () => void;
 }
 
 const mounted = new Set<Mounted>();
 
-/** Draws from the top of the page on, a task for each chart: the page scrolls meanwhile. Resolves when all are drawn. */
+/**
+ * Draws the charts from the top, each in its own task, so that the page can scroll. Resolves when
+ * all are done.
+ */
 export async function mountCharts(): Promise<void> {
   for (const canvas of document.querySelectorAll<HTMLCanvasElement>("canvas[data-chart]")) {
     mountChart(canvas);
@@ -60,7 +66,7 @@ export async function mountCharts(): Promise<void> {
   });
 }
 
-/** A message, not a timer: those wait a second each in a tab that nobody looks at. */
+/** Uses a message, because a timer waits a second in a background tab. */
 function nextTask(): Promise<void> {
   return new Promise((resolve) => {
     const { port1, port2 } = new MessageChannel();
@@ -175,7 +181,7 @@ function walkByKeyboard(canvas: HTMLCanvasElement, model: ChartModel, current: (
       ArrowUp: () => (place.datasetIndex = (place.datasetIndex + seriesCount - 1) % seriesCount),
       Escape: () => (place.index = -1),
     };
-    // The rows of a forest are below each other, so that up and down go along them.
+    // The rows of a forest plot are stacked, so up and down move between them.
     const key = isForest ? (FOREST_KEYS[event.key] ?? event.key) : event.key;
     const move = moves[key];
     if (move === undefined) return;

@@ -1,26 +1,29 @@
 /**
- * What the reader chose stays in the address (#picture-run=1&picture-step=12): after a reload, and for anybody who gets the link.
- * Every selection and slider with an id belongs to it.
+ * Stores the reader's choices in the URL (#picture-run=1&picture-step=12), for reloads and shared
+ * links. This covers every select and slider that has an id.
  */
 type Choice = HTMLSelectElement | HTMLInputElement;
 
 const CHOICES = "main select[id], main input[type=range][id]";
 
-/** Puts the selections of the address into the page, before anything is rendered. */
+/** Applies the selections in the URL to the page, before anything is rendered. */
 export function restoreSelections(): void {
   for (const [choice, value] of storedChoices()) {
     if (choice instanceof HTMLSelectElement && hasOption(choice, value)) choice.value = value;
   }
 }
 
-/** Moves the sliders to the values in the address, once their ranges are known; from then on the address follows the reader. */
+/**
+ * Sets the sliders from the URL, once their ranges are known. After that, each change updates the
+ * URL.
+ */
 export function keepChoices(): void {
   for (const [choice, value] of storedChoices()) {
     if (choice instanceof HTMLSelectElement) continue;
     choice.value = value;
     choice.dispatchEvent(new Event("input"));
   }
-  // A slider changes the address when it is released.
+  // A slider changes the URL when it is released.
   document.addEventListener("change", ({ target }) => {
     if (!(target instanceof Element) || !target.matches(CHOICES)) return;
     const { id, value } = target as Choice;
@@ -32,7 +35,7 @@ export function keepChoices(): void {
 
 function choicesOfAddress(): URLSearchParams {
   const text = location.hash.slice(1);
-  // The address of a section has no value.
+  // A link to a section has no value.
   return new URLSearchParams(text.includes("=") ? text : "");
 }
 

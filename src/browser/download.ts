@@ -25,6 +25,6 @@ export function saveBlob(blob: Blob, name: string): void {
   link.href = URL.createObjectURL(blob);
   link.download = name;
   link.click();
-  // The browser has taken the address by the next task.
+  // By then the browser has started the download.
   setTimeout(() => URL.revokeObjectURL(link.href), 1000);
 }

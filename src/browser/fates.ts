@@ -3,7 +3,7 @@ import type { Losses } from "../records/run/record.js";
 import { inflate } from "./inflate.js";
 import { paintCells, pixel, RAMP, type CellLayout, type Raster, type Rgb } from "./raster.js";
 
-/** In the order of their weight: where nodes share a cell the heaviest is shown. */
+/** In order of priority: where nodes share a cell, the highest is shown. */
 export const FATES = [
   { text: "up, informed", colour: [84, 98, 124] },
   { text: "up, not yet informed", colour: [36, 44, 58] },
@@ -17,9 +17,9 @@ const [INFORMED, WAITING, NEVER, CUT, DOWN] = [0, 1, 2, 3, 4] as const;
 export interface Fates {
   readonly raster: Raster;
   readonly losses: Losses | undefined;
-  /** Per node its changes and a zero; empty where no node could be down. */
+  /** For each node, its changes and then a zero. Empty if no node could be down. */
   readonly changes: Uint8Array;
-  /** u8[nodes]: messages lost at the node; empty where nothing kept them. */
+  /** u8[nodes]: messages lost at the node; empty if they were not recorded. */
   readonly lost: Uint8Array;
 }
 
@@ -66,7 +66,10 @@ export function paintFates(
   return counts;
 }
 
-/** Messages lost at each node over the whole trial: none, then dark to light on a log scale. */
+/**
+ * Paints the messages lost at each node in the whole trial: none, then dark to light on a log
+ * scale.
+ */
 export function paintLost(canvas: HTMLCanvasElement, fates: Fates, layout: CellLayout): void {
   const palette = new Uint32Array(256);
   for (let count = 0; count < 256; count++) palette[count] = pixel(lostColour(fates, count));

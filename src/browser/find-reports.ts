@@ -1,4 +1,4 @@
-/** The index of reports: shows those that have the words and the kind that the reader asks for. */
+/** Filters the index of reports by the words and the kind that the reader enters. */
 const form = document.getElementById("find")!;
 const words = document.getElementById("find-words") as HTMLInputElement;
 const kind = document.getElementById("find-kind") as HTMLSelectElement;

@@ -1,4 +1,6 @@
-/** Thin rows with their intervals before the band of what does not count: model -> configuration of Chart.js. */
+/**
+ * The Chart.js configuration of a forest plot: rows with intervals, in front of the floor's band.
+ */
 import type { Chart, ChartConfiguration, Plugin, Scale, ScaleOptions } from "chart.js";
 import { FOREST_LOOKS, type ForestModel, type ForestRow } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
@@ -10,7 +12,7 @@ import { textTooltip } from "./tooltip.js";
 const NAME_SHARE = 0.37;
 const NAME_MAX = 320;
 const NAME_GAP = 8;
-/** The change of a row, right of the plot. */
+/** The width for a row's change, right of the plot. */
 const FIGURE_WIDTH = 64;
 
 export function forestConfig(model: ForestModel, theme: Theme): ChartConfiguration {
@@ -84,7 +86,7 @@ function changeAxis(axis: ForestModel["x"], theme: Theme): ScaleOptions<"linear"
   } as ScaleOptions<"linear">;
 }
 
-/** The largest of 1, 2 and 5 times a power of ten that is not above. */
+/** The largest of 1, 2 and 5 times a power of ten that is not above `value`. */
 function roundBelow(value: number): number {
   const power = 10 ** Math.floor(Math.log10(value));
   return [5, 2, 1].find((step) => step * power <= value)! * power;
@@ -94,7 +96,7 @@ function nameWidth({ width }: Chart): number {
   return Math.min(NAME_MAX, width * NAME_SHARE);
 }
 
-/** What does not count, behind every row: rows may have floors of their own. */
+/** Draws the floor as a band behind each row. Each row may have its own floor. */
 function bands({ rows, x: { min, max } }: ForestModel, theme: Theme): Plugin {
   return {
     id: "bands",
@@ -147,7 +149,7 @@ function names({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
   };
 }
 
-/** Names without a last part that all share: "/wasm-over-ts" does not distinguish rows. */
+/** Removes a suffix that all names share, such as "/wasm-over-ts". */
 function withoutSameEnd(names: readonly string[]): readonly string[] {
   const end = /[^/]\/[^/]+$/.exec(names[0] ?? "")?.[0].slice(1);
   if (names.length < 2 || end === undefined) return names;
@@ -156,7 +158,7 @@ function withoutSameEnd(names: readonly string[]): readonly string[] {
     : names;
 }
 
-/** Text that loses its beginning: names of one family differ at their ends. */
+/** Shortens text at its beginning, because names of one family differ at their ends. */
 function fitTail(ctx: CanvasRenderingContext2D, text: string, width: number): string {
   if (ctx.measureText(text).width <= width) return text;
   const characters = [...text];

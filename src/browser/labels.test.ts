@@ -1,6 +1,6 @@
 /**
- * The plugins that write names into a plot, on stand-ins for charts. All places are whole pixels in a small plot, so
- * names often touch each other and its edges. See test/documents/outputs.ts.
+ * Tests the plugins that write names into a plot, with stub charts. All positions are whole pixels
+ * in a small plot, so names often touch each other and its edges. See test/documents/outputs.ts.
  */
 import type { Chart, Plugin } from "chart.js";
 import { expect, it } from "vitest";
@@ -89,7 +89,7 @@ it("follows a line in steps of 8 pixels, 60 steps at most", () => {
   ]);
 });
 
-it("names of lines", () => {
+it("places the names of lines", () => {
   const sums = strokeSums(500, (random) => {
     const [width, height] = [random.pick(70, 120, 200), random.pick(40, 70, 120)];
     const count = random.pick(1, 1, 2, 2, 2, 3, 3, 4, 7, 8);
@@ -127,7 +127,7 @@ it("reserves the corner of a shade for its name", () => {
   ]);
 });
 
-it("names of points", () => {
+it("places the names of points", () => {
   const sums = strokeSums(500, (random) => {
     const [width, height] = [random.pick(50, 100, 160), random.pick(30, 70, 120)];
     const reach = random.pick(3, 12, 200);
@@ -151,7 +151,7 @@ it("names of points", () => {
   expect(sums).toMatchSnapshot();
 });
 
-it("names and figures of rows, and titles", () => {
+it("places the names and figures of rows, and titles", () => {
   const sums = strokeSums(500, (random) => {
     const rows = namesOf(random, random.int(1, 3));
     const figures = rows.map(() => random.pick("", "12", "3.5 ns"));
@@ -174,7 +174,7 @@ it("names and figures of rows, and titles", () => {
   expect(sums).toMatchSnapshot();
 });
 
-it("totals of bars, and rows of a forest", () => {
+it("draws the totals of bars, and the rows of a forest plot", () => {
   const sums = strokeSums(200, (random, seed) => {
     const bars = randomChart("bars", seed % 5);
     const totals = bars.kind === "bars" ? [barTotals(bars, THEME)] : [];

@@ -18,7 +18,7 @@ export interface Point {
 }
 
 export const LABEL_HEIGHT = 14;
-/** More names than this are no longer read in the plot; the key below lists them. */
+/** More names than this are unreadable in the plot; the key below lists them. */
 const LINE_LABELS_MAX = 7;
 
 /** Title of the y axis, above the plot at its left edge. */
@@ -36,18 +36,18 @@ export function axisTitle(text: string, theme: Theme): Plugin {
   };
 }
 
-/** What of a line its name needs. */
+/** The part of a line's model that its label needs. */
 interface Named {
-  /** Nothing is written where empty. */
+  /** An empty label is not drawn. */
   readonly label: string;
   readonly style: number;
 }
 
 /**
- * Names beside their lines, where each crosses no other. `done` is called with whether all found a place; the
- * key is shown where not.
+ * Draws names beside their lines, without overlap. `done` gets whether all names fit; if not, the
+ * key is shown.
  * @param first `order` of the data set that holds the first line
- * @param taken places where something else is written
+ * @param taken boxes that already contain text
  */
 export function lineLabels(
   lines: readonly Named[],
@@ -81,7 +81,7 @@ export function lineLabels(
   };
 }
 
-/** Overlaps nothing. */
+/** A box that overlaps nothing. */
 const NOWHERE: Box = { left: -1e6, top: -1e6, right: -1e6, bottom: -1e6 };
 
 /** One box per line; undefined where a name would lie on another name. */
@@ -105,7 +105,7 @@ function placeLabels(
     let bestCost = Infinity;
     const line = lines[index]!;
     for (const [at, point] of line.entries()) {
-      // All else equal, near the end of the line, where a reader looks for its name.
+      // Prefer the end of the line, where a reader looks for its name.
       const early = 2 * (1 - at / line.length);
       for (const box of boxesBeside(point, width)) {
         const inside =
@@ -157,7 +157,10 @@ function boxesBeside({ x, y }: Point, width: number): Box[] {
   ];
 }
 
-/** Pixels of any line under the name weigh most, the own line least; then nearness of other lines. */
+/**
+ * The cost of a label's position. Covering another line costs most, its own line less, and being
+ * near another line least.
+ */
 function costOf(box: Box, own: number, lines: readonly (readonly Point[])[]): number {
   let cost = 0;
   lines.forEach((line, index) => {
@@ -178,7 +181,9 @@ export function overlaps(a: Box, b: Box): boolean {
   return a.left < b.right + 4 && b.left < a.right + 4 && a.top < b.bottom && b.top < a.bottom;
 }
 
-/** Rows closer than this, in pixels: names are smaller and stand higher, clear of the figures. */
+/**
+ * When rows are closer than this, in pixels, names are smaller and higher, to avoid the figures.
+ */
 const DENSE_PITCH = 36;
 
 /** From this width of a chart on, in pixels, names of rows are beside their rows and not above them. */
@@ -195,8 +200,8 @@ export function rowLabelPadding({ width }: Chart): { left: number; right: number
 }
 
 /**
- * Names of rows at the left edge, figures at the right edge: beside the row where the chart is wide, else above what
- * is rendered in it.
+ * Draws the names of rows at the left edge, and figures at the right edge. They are beside the row
+ * in a wide chart, else above it.
  */
 export function rowLabels(
   rows: readonly string[],
@@ -252,10 +257,13 @@ export function rowLabels(
   };
 }
 
-/** Where a row ends below its marks, in rows: the next one's name stands just below. */
+/** The distance from a row's marks to its lower end, in rows. The next name is just below. */
 const ROW_END = 0.42;
 
-/** Hairlines between rows whose names are above them: of two marks the lower is near the next name. */
+/**
+ * Draws thin lines between rows whose names are above them. Otherwise a low mark seems to belong to
+ * the next name.
+ */
 export function rowRules(rows: number, theme: Theme): Plugin {
   return {
     id: "rowRules",
@@ -273,7 +281,7 @@ export function rowRules(rows: number, theme: Theme): Plugin {
   };
 }
 
-/** The sum of a row's parts, behind its bar. */
+/** Draws the sum of a row's parts after its bar. */
 export function barTotals(model: BarsModel, theme: Theme): Plugin {
   return {
     id: "barTotals",
@@ -294,7 +302,10 @@ export function barTotals(model: BarsModel, theme: Theme): Plugin {
   };
 }
 
-/** Long names that begin alike would be cut to the same text: of "SWIM, a leave" and "SWIM, a crash" the ends are left. */
+/**
+ * Removes a common prefix, so that shortened names stay distinct: "SWIM, a leave" and "SWIM, a
+ * crash" keep their ends.
+ */
 function withoutSharedStart(names: readonly string[]): readonly string[] {
   const [first = "", ...others] = names;
   const isShared = (length: number): boolean =>
@@ -308,7 +319,7 @@ function withoutSharedStart(names: readonly string[]): readonly string[] {
   });
 }
 
-/** Words in at most `most` lines of `width` pixels; the last one is cut. */
+/** Wraps words into at most `most` lines of `width` pixels; the last one is cut. */
 function linesOf(
   ctx: CanvasRenderingContext2D,
   text: string,

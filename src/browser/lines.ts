@@ -1,4 +1,4 @@
-/** Curves with bands: model -> configuration of Chart.js. */
+/** The Chart.js configuration of curves with bands. */
 import type { ChartConfiguration, ChartDataset } from "chart.js";
 import { DASHES, MARKERS, type LineSeries, type LinesModel } from "../report/chart.js";
 import { valueAxis } from "./axes.js";
@@ -32,7 +32,7 @@ export function linesConfig(
       normalized: true,
       font: { family: theme.font },
       layout: { padding: { top: 24, right: 10 } },
-      // Among many lines the nearest is meant, not all at that place.
+      // With many lines, the tooltip shows only the nearest one.
       interaction: {
         mode: "nearest",
         axis: named.length < model.series.length ? "xy" : "x",
@@ -104,7 +104,7 @@ function faintLine(
   };
 }
 
-/** Two unseen lines with the space between them filled. */
+/** A band: two invisible lines with the space between them filled. */
 function bandOf(
   series: LineSeries,
   index: number,

@@ -1,4 +1,4 @@
-/** The browser side of pages that run nothing. */
+/** The script of pages that run no simulation. */
 import { mountPage } from "./page.js";
 
 mountPage();

@@ -11,7 +11,10 @@ import type { CellLayout, Raster, Rgb } from "./raster.js";
 export const ASPECT = 2.0546;
 const COLUMNS_MIN = 640;
 const COLUMNS_MAX = 2600;
-/** Columns for each square root of nodes: so most nodes find a cell near their place. */
+/**
+ * Columns per square root of the node count. With this many, most nodes get a cell near their
+ * place.
+ */
 const COLUMNS_PER_ROOT = 8.2;
 /** More cells than these push neighbouring countries into the sea. */
 const CELLS_FILLED_MAX = 100_000;
@@ -20,7 +23,10 @@ const OCEAN: Rgb = [16, 20, 28];
 const LINES: Rgb = [32, 39, 51];
 const LAND: Rgb = [34, 40, 52];
 const COAST_LINE: Rgb = [72, 84, 104];
-/** Not informed, or not yet: lighter than the land, so that cities are seen before it reaches them. */
+/**
+ * The colour of uninformed nodes. It is lighter than the land, so cities are visible from the
+ * start.
+ */
 const WAITING: Rgb = [72, 80, 98];
 
 /** @param places of the raster */
@@ -63,7 +69,7 @@ function fillCells(places: Places, nodes: number, share: number, size: Size): Ui
     const row = Math.round(((1 - y) / 2) * (height - 1));
     const end = Math.min(nodes, node + places.nodes[place]!);
     for (let at = 0; node < end; at += 2) {
-      // Beyond the last offset nothing is free for far around: the place's own cell takes the rest.
+      // If no cell is free within the last offset, the remaining nodes share the place's own cell.
       const [atX, atY] = [column + (offsets[at] ?? 0), row + (offsets[at + 1] ?? 0)];
       if (atX < 0 || atY < 0 || atX >= width || atY >= height) continue;
       const cell = atY * width + atX;
@@ -77,7 +83,7 @@ function fillCells(places: Places, nodes: number, share: number, size: Size): Ui
   return cells;
 }
 
-/** Steps to all cells within a radius, the nearest first: dx and dy in turn. */
+/** Offsets of all cells within a radius, the nearest first: dx and dy in turn. */
 function nearestFirst(radius: number): Int16Array {
   const side = 2 * radius + 1;
   // Sorted as plain numbers: pairs and a comparing function take seven times as long.
@@ -107,7 +113,7 @@ function rise(theta: number): number {
   return theta * (A1 + A2 * square + square ** 3 * (A3 + A4 * square));
 }
 
-/** Degrees -> -1 .. 1 to the right and up. */
+/** Projects degrees to x (right) and y (up), each from -1 to 1. */
 export function project(lat: number, lon: number): readonly [x: number, y: number] {
   const theta = Math.asin(HALF_ROOT * Math.sin((lat * Math.PI) / 180));
   const square = theta * theta;

@@ -23,7 +23,7 @@ export function withMarks(
       display: true,
       content: label,
       position: axis === "x" ? "start" : "end",
-      // Above the plot, where no name of a point stands.
+      // Above the plot, where no point has a label.
       yAdjust: axis === "x" ? -18 : 0,
       backgroundColor: theme.paper,
       color: theme.ink,

@@ -1,4 +1,4 @@
-/** The browser side of a page of paired measuring: charts, the chosen row unpacked, downloads. */
+/** The script of a timing page: draws charts, unpacks the chosen row, and offers downloads. */
 import type { TimingRow } from "../records/timing/record.js";
 import { distributionChart, differencesChart } from "../report/documents/timing/row-charts.js";
 import { timeLineChart } from "../report/documents/timing/time-line.js";
@@ -43,7 +43,7 @@ async function mountRows(): Promise<void> {
       return showChart(place, chart);
     });
     note.textContent =
-      source.warmUps === null ? "Only the record has the warm-ups of this row." : "";
+      source.warmUps === null ? "The warm-up times of this row are only in the record file." : "";
   };
   const move = (step: number): void => {
     const count = choice.options.length;
@@ -78,7 +78,9 @@ function mountDownloads(): void {
   offer("download-quads", "hearsay-quads.csv", "text/csv", csv);
 }
 
-/** Record after record, its rows in their order: what a command wrote, where the page holds all of it. */
+/**
+ * The records and their rows as JSON Lines. It equals the command's file if the page has all data.
+ */
 async function jsonLines(): Promise<string> {
   const lines: string[] = [];
   for (const [index, header] of packed.headers.entries()) {

@@ -1,4 +1,4 @@
-/** Names beside points: all of them where they find room, else their numbers, which the key explains. */
+/** Labels points with their names if all fit, else with numbers that the key explains. */
 import type { Chart, Plugin } from "chart.js";
 import type { ScatterModel } from "../report/chart.js";
 import { LABEL_HEIGHT, linePixels, overlaps, type Box, type Point } from "./labels.js";
@@ -15,7 +15,7 @@ interface Mark extends Point {
   readonly radius: number;
 }
 
-/** Distances from the mark's edge at which a name may stand; from the second on a thin line leads to it. */
+/** Possible distances from a mark's edge to its name. All but the first get a thin leader line. */
 const GAPS = [5, 16, 30, 48, 70] as const;
 const ATTEMPTS = 6;
 /** Directions in the order in which readers expect a name: beside, above, below, then diagonal. */
@@ -62,7 +62,7 @@ export function pointNames(
   };
 }
 
-/** Where marks lie on each other, so do their numbers: some can be read, and all are in the list. */
+/** Where marks overlap, their numbers overlap too. The list below has all of them. */
 function besideMarks(chart: Chart, marks: readonly Mark[], texts: readonly string[]): Box[] {
   return marks.map(
     (mark, index) => boxesAround(mark, chart.ctx.measureText(texts[index]!).width)[0]!,
@@ -81,7 +81,10 @@ function marksOf(chart: Chart, model: ScatterModel): Mark[] {
   });
 }
 
-/** One box per mark, on no mark, no other name and if possible no line; the crowded marks choose first. */
+/**
+ * One box per mark. It covers no mark, no other name and, if possible, no line. Crowded marks are
+ * placed first.
+ */
 function placeNames(
   chart: Chart,
   marks: readonly Mark[],
@@ -92,7 +95,7 @@ function placeNames(
     .map((mark, index) => ({ index, crowd: crowdOf(mark, marks) }))
     .sort((a, b) => b.crowd - a.crowd)
     .map(({ index }) => index);
-  // A name that finds no room chooses first in the next attempt.
+  // A name that does not fit is placed first in the next attempt.
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const found = placeInOrder(chart, { marks, texts, path }, order);
     if (typeof found !== "number") return found;

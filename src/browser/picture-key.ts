@@ -29,7 +29,10 @@ export function swatch(colour: string): HTMLElement {
   return mark;
 }
 
-/** Colours follow the order of arrival; so the legend shows by when a share of the nodes had heard. */
+/**
+ * Colours follow the order of arrival; so the legend shows by when a share of the nodes was
+ * informed.
+ */
 export function arrivalLegend(raster: Raster, waiting: Rgb = BACKGROUND): HTMLElement[] {
   const { counts, picture } = raster;
   const informed = counts.subarray(1).reduce((sum, count) => sum + count, 0);

@@ -10,7 +10,7 @@ import { loadRaster, paint, plainLayout, type CellLayout, type Raster } from "./
 import { mountSecondPicture } from "./second-picture.js";
 import { sum } from "../shared/statistics/sum.js";
 
-/** A whole playback takes so long, or less where there are few steps. */
+/** The duration of a playback. It is shorter when there are few steps. */
 const PLAY_MS = 7000;
 const STEP_MS_MAX = 450;
 
@@ -31,17 +31,17 @@ interface Caption {
   readonly name: string;
   /** One sentence for screen readers. */
   readonly summary: string;
-  /** Element with the same figures. */
+  /** The id of the element that has the same figures as a table. */
   readonly details?: string;
 }
 
 /** A picture with its slider: the controls that pictureControls(prefix) made. */
 interface PictureView {
-  /** Shows the end of an epidemic. */
+  /** Shows the final state of a run. */
   show(raster: Raster, caption: Caption): void;
-  /** Puts the nodes elsewhere; the moment stays. */
+  /** Changes the layout, and keeps the current moment. */
   place(layout: CellLayout): void;
-  /** Lets nothing move any more. */
+  /** Stops the animation. */
   stop(): void;
 }
 
@@ -161,7 +161,7 @@ interface Player {
   stop(): void;
 }
 
-/** Where motion is to be reduced nothing moves by itself: each press goes one step on. */
+/** With prefers-reduced-motion there is no animation: each press moves one step. */
 function createPlayer(
   panel: Panel,
   range: () => { readonly from: number; readonly to: number },
@@ -178,7 +178,7 @@ function createPlayer(
     frame = undefined;
     rest();
   };
-  /** The clock decides which step is due: a slow picture skips some, and takes no longer. */
+  /** The clock selects the step. A slow picture skips steps instead of taking longer. */
   const start = (first: number, to: number): void => {
     const stepMs = Math.min(STEP_MS_MAX, PLAY_MS / to);
     let startedAt: number | undefined;
@@ -206,7 +206,7 @@ function createPlayer(
   return { toggle, stop };
 }
 
-/** Before this many nodes know, nothing can be seen. */
+/** Nothing is visible until this share of the nodes is informed. */
 const SEEN_SHARE = 0.001;
 
 /** Steps that are worth animating. */
@@ -221,7 +221,7 @@ function finishedRange({ picture, counts }: Raster): {
   return { from: Math.max(1, step), to: picture.steps };
 }
 
-/** What stays while a run is looked at: the key, the slider's range, the names. */
+/** Shows the parts that are fixed for a run: the key, the slider's range and the names. */
 function showRun(panel: Panel, raster: Raster, { summary, details }: Caption): void {
   const { picture } = raster;
   panel.canvas.setAttribute("aria-label", summary);

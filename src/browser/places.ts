@@ -1,7 +1,7 @@
 /**
- * Where nodes are, and in which order those of one place are rendered: by the time that informed them. A city
- * is then a patch with the first in its middle, not a noise that a smaller screen mixes into one colour.
- * For the same reason towns beside each other are one place.
+ * The locations of nodes. Nodes of one place are rendered in the order in which they were informed.
+ * So a city is a patch with the first nodes in its middle, not noise that a small screen blurs into
+ * one colour. For the same reason, nearby towns are merged.
  */
 import { inflate } from "./inflate.js";
 
@@ -10,7 +10,7 @@ const PLACE_BYTES = 8;
 const TOWN_DISTANCE = 75;
 
 export interface Places {
-  /** Nodes of each place, in the order of their ids. */
+  /** The number of nodes of each place, in the order of their ids. */
   readonly nodes: Uint32Array;
   /** Hundredths of degrees. */
   readonly lat: Int16Array;
@@ -28,7 +28,10 @@ export async function loadPlaces(packed: string): Promise<Places> {
   });
 }
 
-/** Towns of one region follow each other in the order of ids. A joined place is where most of its nodes are. */
+/**
+ * Towns of one region follow each other in the order of ids. A merged place gets the location of
+ * most of its nodes.
+ */
 export function joined({ nodes, lat, lon }: Places): Places {
   const groups: { nodes: number; largest: number }[] = [];
   let first = 0;

@@ -1,4 +1,4 @@
-/** Colours and places of the picture: what must be seen of an epidemic that is over. */
+/** Tests the colours and positions in the picture of a finished run. */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { byArrival, joined } from "./places.js";
@@ -26,7 +26,7 @@ describe("colours of the picture", () => {
     }
   });
 
-  it("are spread over the nodes, not over the clock", () => {
+  it("follow the order of arrival, not the time", () => {
     // Push-pull on 10,000 nodes, and a last node that took ten times as long.
     const counts = [0, 1, 2, 5, 16, 50, 160, 500, 1500, 3400, 3000, 1200, 165];
     const steps = Uint8Array.from([
@@ -43,7 +43,7 @@ describe("colours of the picture", () => {
 });
 
 describe("nodes of a place", () => {
-  it("are those of its towns too, where most of them are", () => {
+  it("include those of nearby towns, at the location of the largest", () => {
     // Manila, Quezon City, Cebu.
     const places = {
       nodes: Uint32Array.of(5, 8, 3),

@@ -26,14 +26,14 @@ export interface Raster {
   readonly picture: PictureShape;
   /** u8[nodes]: the step that informed the node; 0 = never. */
   readonly steps: Uint8Array;
-  /** As of CellLayout. */
+  /** See CellLayout. */
   readonly cells: Uint32Array | undefined;
   readonly order: Uint32Array | undefined;
-  /** undefined where it is not known where nodes are. */
+  /** undefined if the nodes have no locations. */
   readonly places: Places | undefined;
   /** counts[step] = nodes with that step. */
   readonly counts: Uint32Array;
-  /** u32[256]: pixel of each step once it has come. */
+  /** u32[256]: the pixel of each step, once the replay has reached it. */
   readonly palette: Uint32Array;
 }
 
@@ -50,7 +50,7 @@ export const RAMP: readonly Rgb[] = [
   [132, 88, 222],
   [72, 96, 224],
 ];
-/** Not informed, or not yet; the same in both themes, as a photograph is. */
+/** The colour of uninformed nodes. It is the same in both themes. */
 export const BACKGROUND: Rgb = [16, 20, 28];
 
 export async function loadRaster(picture: Picture): Promise<Raster> {
@@ -117,7 +117,7 @@ export function plainLayout({ picture: { width, height }, cells, order }: Raster
   return { width, height, cells, order };
 }
 
-/** Paints what is informed by `step`; cells without a node stay transparent. */
+/** Paints the nodes that are informed by `step`; cells without a node stay transparent. */
 export function paint(
   canvas: HTMLCanvasElement,
   raster: Raster,
@@ -152,7 +152,7 @@ export function paintCells(
   const stateAt = (position: number): number => states[order?.[position] ?? position]!;
   for (let first = 0; first < states.length;) {
     const cell = cells?.[first] ?? first;
-    // Nodes that share a cell are at positions that follow each other.
+    // Nodes that share a cell have consecutive positions.
     let end = first + 1;
     while (cells !== undefined && cells[end] === cell) end++;
     let state = stateAt((first + end - 1) >>> 1);

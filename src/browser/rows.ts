@@ -1,4 +1,4 @@
-/** Bars and dots, one row per run: models -> configurations of Chart.js. */
+/** The Chart.js configurations of bars and dots, with one row per run. */
 import type { ChartConfiguration, ChartDataset } from "chart.js";
 import { MARKERS, ROW_SHIFT, type BarsModel, type DotsModel } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
@@ -7,7 +7,7 @@ import { barTotals, rowLabelPadding, rowLabels, rowRules } from "./labels.js";
 import { faded, type Theme } from "./theme.js";
 import { tooltip } from "./tooltip.js";
 
-/** Space for the figure behind the longest bar. */
+/** Space for the figure after the longest bar. */
 const TOTAL_WIDTH = 64;
 /** Free space below the last row for the name of the reference line, in rows. */
 const REFERENCE_ROOM = 0.6;
@@ -42,7 +42,7 @@ export function barsConfig(model: BarsModel, theme: Theme): ChartConfiguration {
       interaction: { mode: "nearest", axis: "y", intersect: false },
       scales: {
         x: { ...valueAxis(model.x, "x", theme), stacked: true },
-        // Bars make room at the ends of their axis, which rowAxis has made already.
+        // Bars add padding at the ends of their axis by default, but rowAxis has added it already.
         y: { ...rowAxis(model.rows.length), stacked: true, offset: false },
       },
       plugins: {

@@ -1,4 +1,4 @@
-/** Under each chart's figures: the chart as PNG and SVG, on the page's paper, and its figures as CSV. */
+/** The buttons under each chart: save it as PNG or SVG, or its figures as CSV. */
 import { csvCell } from "../report/formats/csv.js";
 import { saveBlob } from "./download.js";
 import { readTheme } from "./theme.js";

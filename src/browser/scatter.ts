@@ -1,4 +1,6 @@
-/** Points with whiskers or names, and lines through or beside them: model -> configuration of Chart.js. */
+/**
+ * The Chart.js configuration of points with whiskers or names, and of lines through or beside them.
+ */
 import type { ChartConfiguration, ChartDataset } from "chart.js";
 import {
   DASHES,
@@ -15,13 +17,13 @@ import { faded, type Theme } from "./theme.js";
 import { textTooltip } from "./tooltip.js";
 
 const RADIUS = 5;
-/** Of one point among hundreds. */
+/** The radius of a point when there are hundreds. */
 const FINE_RADIUS = 1.75;
-/** What a ring of size 1 has more. */
+/** The extra radius of a ring of size 1. */
 const RING_GROWTH = 8;
 
 export interface Hidden {
-  /** All lines, all points have their names beside them. */
+  /** These report whether all lines, or all points, got a label in the plot. */
   lines(complete: boolean): void;
   points(complete: boolean): void;
 }
@@ -41,7 +43,7 @@ export function scatterConfig(
   const labelled = model.lines.map(({ label, style, isReference }) => {
     return { label: isReference === true || isNamed ? "" : label, style };
   });
-  // Marks of several kinds that no line names are distinguished by the key alone.
+  // Without labelled lines, only the key distinguishes several kinds of marks.
   const needsKey = model.series.length > 1 && labelled.every(({ label }) => label === "");
   return {
     type: "scatterWithErrorBars",
@@ -80,7 +82,7 @@ function pointsOf(
   const radii = isSmall ? points.map(() => FINE_RADIUS) : points.map(pointRadius);
   return {
     label,
-    // What sums up the others lies above them.
+    // A summary series is drawn above the others.
     order: isLarge === true ? -1 : index,
     data: points.map(({ x, y, low, high, words }) => ({
       x,
@@ -127,7 +129,7 @@ function pathOf(line: ScatterLine, order: number, theme: Theme): ChartDataset<"l
   };
 }
 
-/** A faint line before what has no value on the scale. */
+/** A faint line that separates the points that have no value on the scale. */
 function gutterLine({ x, series }: ScatterModel, theme: Theme): object {
   const never = x.gutter!.at;
   const last = Math.max(

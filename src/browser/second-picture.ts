@@ -1,4 +1,4 @@
-/** Beside the first picture: what was lost at the same moment, its legend, and its two ways to look. */
+/** The second picture: what was lost at the same moment. It has a legend and two modes. */
 import type { Losses } from "../records/run/record.js";
 import { formatCount } from "../shared/units.js";
 import { saveBlob } from "./download.js";
@@ -53,7 +53,7 @@ export function mountSecondPicture(prefix: string, name: () => string): SecondPi
   };
 }
 
-/** Every state in words and figures, in the order of their weight, the heaviest first. */
+/** The legend: each state with its count, highest priority first. */
 function fateLegend(counts: readonly number[]): Node[] {
   return FATES.map(({ text, colour }, index) =>
     entry(colour, `${text}: ${formatCount(counts[index]!)}`),

@@ -1,4 +1,4 @@
-/** Stretches of the x axis on a tinted background, with their names. */
+/** Shaded ranges of the x axis, with their names. */
 import type { Chart } from "chart.js";
 import type { Shade } from "../report/chart.js";
 import type { Box } from "./labels.js";
@@ -7,7 +7,7 @@ import { faded, type Theme } from "./theme.js";
 const PADDING = 4;
 const LINE_HEIGHT = 14;
 
-/** Where the names of the stretches are written. */
+/** The positions of the ranges' names. */
 export function shadeNames(
   { ctx, chartArea, scales }: Chart,
   shades: readonly Shade[],
@@ -27,7 +27,7 @@ export function shadeNames(
 
 /**
  * Options for the annotation plugin.
- * @param edge of the plot where the names stand: lines that rise leave room at its end, the bottom
+ * @param edge the edge of the plot that gets the names; rising lines leave room at the bottom
  */
 export function shadedBoxes(
   shades: readonly Shade[],

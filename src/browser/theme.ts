@@ -1,4 +1,4 @@
-/** Colours of the page as the style sheet has them now: light, dark or print. */
+/** The current colours of the style sheet: light, dark or print. */
 
 export interface Theme {
   readonly ink: string;

@@ -1,4 +1,4 @@
-/** What is beside the pointer, and what a keyboard reader hears: the same words for both. */
+/** The text of tooltips. Screen readers get the same text. */
 import type { Chart, TooltipItem, TooltipOptions } from "chart.js";
 import type { Axis } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
@@ -38,7 +38,7 @@ export function tooltip(
   } as unknown as TooltipOptions;
 }
 
-/** For points that bring their own words: the first is the title. */
+/** A tooltip for points that have their own lines of text. The first line is the title. */
 export function textTooltip(
   theme: Theme,
   isShown: (datasetIndex: number) => boolean,

@@ -34,7 +34,10 @@ export const completionCommand = defineCommand({
 interface Flag {
   readonly name: string;
   readonly description: string;
-  /** Its value: a list of names, or any text, such as a file. null: it takes none. */
+  /**
+   * The flag's possible values: a list of names, or any text, such as a file. null: it takes no
+   * value.
+   */
   readonly values: readonly string[] | null;
 }
 
@@ -49,7 +52,7 @@ interface Words {
 async function wordsOf(program: Command): Promise<readonly Words[]> {
   const { names, values } = await namesOf();
   return program.commands.map((command) => {
-    // Of a command with commands of its own: their names, and the flags of them all.
+    // A command with subcommands offers their names, and all their flags.
     const commands = [command, ...command.commands];
     const flags = commands.flatMap(({ options }) =>
       options.map(({ long, short, description, required }): Flag => {
@@ -94,7 +97,7 @@ async function namesOf(): Promise<{ readonly names: Names; readonly values: Name
   };
 }
 
-/** bash and zsh share the choice of words; where it is empty, or no word fits, the shell offers files. */
+/** bash and zsh share the code that chooses words. If no word matches, the shell offers files. */
 function shellScript(all: readonly Words[], shell: "bash" | "zsh"): string {
   const commands = all.map(({ command }) => command).join(" ");
   const afterFlag = all.flatMap(({ command, flags }) =>

@@ -1,4 +1,6 @@
-/** Flags with limits of their own: the values at each end are taken, and the next ones are refused. */
+/**
+ * Tests the limits of flags: the values at each end are accepted, and the next ones are refused.
+ */
 import { expect, it } from "vitest";
 import { renderFindings } from "./doctor.js";
 import { createProgram } from "./program.js";
@@ -33,7 +35,7 @@ it.each([
   ["run", "--set", "a=1_0,b, ", { a: [10, "b", " "] }],
   ["run", "--network", "cyclon:frozen", { topology: "cyclon", frozen: true }],
   ["run", "--latency", "5", { latency: "constant", latencyMs: 5 }],
-])("%s %s takes %s", (command, flag, text, value) => {
+])("%s %s accepts %s", (command, flag, text, value) => {
   expect(optionOf(command, flag).parseArg!(text, undefined)).toEqual(value);
 });
 

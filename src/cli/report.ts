@@ -1,4 +1,4 @@
-/** `hearsay report`: a page, or another format, from stored records alone. */
+/** `hearsay report`: a page, or another format, from stored records. */
 import { dirname, extname, join } from "node:path";
 import { InputError } from "../shared/errors.js";
 import { checkFileWritable, shownPath, writeWhole } from "./terminal/files.js";

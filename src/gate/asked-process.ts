@@ -5,13 +5,16 @@ import { fork, type ChildProcess, type ForkOptions } from "node:child_process";
 import { artifact } from "../shared/artifacts.js";
 import { TrialFailure } from "../shared/errors.js";
 
-/** A request that takes longer hangs. Even loading a thousand modules on a busy machine takes less. */
+/**
+ * A request that takes longer counts as a hang. Even loading a thousand modules on a busy machine
+ * takes less.
+ */
 const REPLY_MS_MAX = 180_000;
 
 export interface ChildSource {
-  /** Below dist/. */
+  /** The path of the entry, below dist/. */
   readonly file: readonly string[];
-  /** Of V8 and Node. */
+  /** Flags for V8 and Node. */
   readonly flags: readonly string[];
   readonly env?: NodeJS.ProcessEnv;
   readonly cwd?: string;

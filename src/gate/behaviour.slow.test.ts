@@ -1,4 +1,7 @@
-/** Exact rows from built folders whose command lines are stand-ins: equal, changed, missing, broken. */
+/**
+ * Tests exact rows with built folders whose command lines are stubs: equal, changed, missing,
+ * broken.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -64,7 +67,7 @@ describe("behaviourRows", () => {
     for (const row of await behaviourRows(base, head, "")) timingRowSchema.parse(row);
   });
 
-  it("of changed protocols report the mean change over seeds, which the record gives again", async () => {
+  it("of changed protocols report the mean change over seeds, and the record reproduces it", async () => {
     const [base, head] = [folder("h", { push: 5, pull: 7 }), folder("i", { push: 5, pull: 8 })];
     const rows = await behaviourRows(base, head, "");
     const averaged = rows.filter(({ rounds }) => rounds.length > 0);
@@ -81,7 +84,7 @@ describe("behaviourRows", () => {
     expect(withVerdicts(rows, { looks: [8], seed: 1 })).toEqual(rows);
   });
 
-  it("are those whose name was asked for, and none where a folder has no command line", async () => {
+  it("are filtered by name, and are empty for a folder without a command line", async () => {
     const both = folder("c", { push: 5, pull: 7 });
     expect(await linesOf(both, both, "protocol/pull")).toHaveLength(4);
     expect(await linesOf(both, both, "random/")).toEqual([]);
@@ -89,16 +92,16 @@ describe("behaviourRows", () => {
     expect(await linesOf(bare, bare)).toEqual([]);
   });
 
-  it("compare no digests of two kinds", async () => {
+  it("do not compare digests of different kinds", async () => {
     const messages = { push: 5 };
-    const [old, young] = [folder("j", messages), folder("k", messages, { digestKind: "course" })];
-    const rows = await behaviourRows(old, young, "");
+    const [old, newer] = [folder("j", messages), folder("k", messages, { digestKind: "course" })];
+    const rows = await behaviourRows(old, newer, "");
     expect(rows.slice(0, 3).map(({ verdict }) => verdict.state)).toEqual(Array(3).fill("same"));
     expect(rows[3]).toMatchObject({ metric: "digest", status: "missing-base", exact: null });
     expect(rows[3]).toMatchObject({ digests: { base: null }, unit: "32 bits of course" });
     // The same protocol on both sides: nothing is averaged over seeds.
     expect(rows.flatMap(({ rounds }) => rounds)).toEqual([]);
-    expect((await behaviourRows(young, young, ""))[3]!.verdict.state).toBe("same");
+    expect((await behaviourRows(newer, newer, ""))[3]!.verdict.state).toBe("same");
     expect((await behaviourRows(old, old, ""))[3]!.unit).toBe("32 bits");
   });
 
@@ -109,7 +112,7 @@ describe("behaviourRows", () => {
     expect(rows[4]).toMatch(/^protocol\/pull rounds missing-base inconclusive/);
   });
 
-  it("fail where the head cannot be asked, and only lack a base that cannot", async () => {
+  it("fail when the head's command line fails, and mark the base as missing when its command line fails", async () => {
     const works = folder("f", { push: 5 });
     const breaks = folder("g", { push: 5 }, { end: 'console.error("boom"); process.exit(4);' });
     const failed = await behaviourRows(works, breaks, "");

@@ -49,7 +49,7 @@ export const BEHAVIOUR_PREFIX = "protocol/";
 
 interface Behaviour {
   readonly digest: string;
-  /** The content of its digest; undefined: only the final state, as in older commits. */
+  /** What the digest covers; undefined: only the final state, as in older commits. */
   readonly digestKind: string | undefined;
   /** Values by metric; null: never reached. */
   readonly values: Readonly<Record<string, number | null>>;
@@ -75,7 +75,7 @@ const ALL_UNITS: Readonly<Record<string, string>> = { ...UNITS, ...PROGRAM_UNITS
 export const BEHAVIOUR_METRICS: readonly string[] = Object.keys(ALL_UNITS);
 
 interface Side {
-  /** One for each seed, in their order. */
+  /** Each protocol's results: one for each seed, in order. */
   readonly found: ReadonlyMap<string, readonly Behaviour[]>;
   /** Reason why its protocols are missing; null: none is missing. */
   readonly failure: string | null;
@@ -103,7 +103,7 @@ type Whose = "ours" | "a user's";
 /** Runs a command line of hearsay. @returns its output */
 export type Ask = (main: string, args: readonly string[]) => Promise<string>;
 
-/** Protocols and programs of a user below `root`. */
+/** Finds a user's protocols and programs below `root`. */
 export function ownProtocols(root: string): readonly string[] {
   const found = (pattern: string): string[] =>
     // Cargo keeps second copies of what it builds in "deps".
@@ -122,7 +122,7 @@ function isNode(file: string): boolean {
     const module = new WebAssembly.Module(readFileSync(file));
     return WebAssembly.Module.imports(module).some(({ module: from }) => /^hearsay_\d/.test(from));
   } catch {
-    // This is no module, or it needs a later version of WebAssembly.
+    // The file is not a module, or needs a later version of WebAssembly.
     return false;
   }
 }
@@ -241,7 +241,7 @@ function behavioursIn(
       ? {}
       : alarms === undefined
         ? { latencyMsTo99 }
-        : // A rate has no last digit: four are compared.
+        : // A rate is not a whole number, so only four digits are compared.
           { firstKnows, allKnow, falseAlarmsPerNodeHour: alarms && Number(alarms.toPrecision(4)) };
     return {
       digest,
@@ -269,7 +269,7 @@ function rowsOf(
   const metrics = Object.keys(before?.values ?? head?.values ?? UNITS);
   return metrics.map((metric): TimingRow => {
     const isDigest = metric === "digest";
-    // When the digests of base and head have different content, they are not compared.
+    // When the digests of base and head cover different data, they are not compared.
     const base = isDigest && !isOneKind ? undefined : before;
     const status = statusOf(base, head, young.failure);
     const [was = null, is = null] = [base?.values[metric], head?.values[metric]];
@@ -312,7 +312,7 @@ function lackOf(base: number | null, head: number | null): string | null {
   return `never reached in the ${side}`;
 }
 
-/** Digests with different content have different units, so that no trend compares them. */
+/** Digests that cover different data have different units, so that no trend compares them. */
 function digestUnit(behaviour: Behaviour | undefined): string {
   const kind = behaviour?.digestKind;
   return kind === undefined ? UNITS.digest : `${UNITS.digest} of ${kind}`;

@@ -1,6 +1,7 @@
 /**
- * Bench files that differ between base and head. A bench with half the input would hide a library that is twice as
- * slow. So such a file runs in the head's form on both sides where it can, and else its rows are marked.
+ * Bench files that differ between base and head. A bench with half the input would hide a library
+ * that is twice as slow. So such a file runs in the head's version on both sides if possible.
+ * Otherwise its rows are marked.
  */
 import {
   existsSync,
@@ -31,7 +32,7 @@ export interface FormPlan {
 
 export interface Aligned<T extends Target> {
   readonly targets: readonly T[];
-  /** Gives the base its own bench files again. */
+  /** Restores the base's own bench files. */
   readonly restore: () => void;
 }
 
@@ -110,7 +111,7 @@ export function putFiles(root: string, files: ReadonlyMap<string, Buffer>): () =
   return () => write(before);
 }
 
-/** A folder on the way may be a link to files of the user, which must not be replaced. */
+/** A parent folder may be a link to the user's files, which must not be replaced. */
 function checkInside(root: string, file: string): void {
   let folder = dirname(join(root, file));
   while (!existsSync(folder)) folder = dirname(folder);
@@ -136,7 +137,8 @@ export async function isShareable(root: string, file: string, bytes: Buffer): Pr
 }
 
 /**
- * Helpers and inputs of benches declare no task. They are known by their folder, and each side keeps its own.
+ * Helpers and inputs of benches declare no task. They are recognised by their folder, and each side
+ * keeps its own.
  * @param files that a row has used, below the top folder of the repository
  */
 export function changedBenchParts({ base, head }: Target, files: Iterable<string>): string[] {

@@ -10,8 +10,8 @@ export interface SideCalls {
 }
 
 /**
- * When one side is this many times as slow, each side has its own number of calls. Otherwise the slow side would take
- * very long.
+ * If one side is this many times as slow, each side has its own number of calls. Otherwise the slow
+ * side would take very long.
  */
 const UNLIKE = 16;
 
@@ -28,7 +28,7 @@ export function callsOfRow({
   return { base, head };
 }
 
-/** As a row stores them. */
+/** The numbers of calls in the form that a row stores. */
 export function storedCalls({
   base,
   head,
@@ -50,7 +50,7 @@ const SETTLED_NS = 5e7;
  */
 const HOOKED_MS_MAX = 40;
 
-/** Nanoseconds: of a block, and of all calls before its size is final. */
+/** Minimum times in nanoseconds: of a block, and of all calls before the block's size is final. */
 export interface BlockLength {
   readonly blockNs: number;
   readonly settledNs: number;

@@ -13,20 +13,20 @@ import type { Inspected } from "./suites/timed.js";
 
 export interface TimedVariant {
   readonly run: () => unknown;
-  /** Of a task from a user's suite; see suites/task.ts. */
+  /** The custom loop of a task from a user's suite; see suites/task.ts. */
   loop?(): Loop;
   ownMs?(): number;
   /** A function without work, whose result the loop treats like that of `run`. */
   readonly empty?: () => unknown;
 }
 
-/** All that a timer reads of its process. */
+/** Everything that a timer reads from its process. */
 export interface Clock {
-  /** Milliseconds. */
+  /** The time in milliseconds. */
   readonly now: () => number;
   readonly moment: typeof moment;
   readonly allocatedBytes: typeof allocatedBytes;
-  /** In use now, with buffers outside the heap. */
+  /** The bytes in use now, including buffers outside the heap. */
   readonly heapBytes: () => number;
   readonly collectGarbage: typeof collectGarbage;
 }
@@ -47,7 +47,7 @@ const sink = new Int32Array(new SharedArrayBuffer(4));
 const OWN_SHARE_MIN = 0.2;
 /** An empty call of a user's task counts as at least this long, also where V8 has removed its whole loop. */
 const EMPTY_NS_MIN = 0.5;
-/** Long blocks are repeated three times only. */
+/** Blocks longer than this are repeated only three times. */
 const INSPECT_NS = 5e7;
 /** V8 counts allocations in pages of 256 KiB. This number of blocks makes the error of a page small. */
 const ALLOCATION_BLOCKS = 16;
@@ -57,7 +57,7 @@ const SAMPLE_BYTES = 2 ** 16;
 const SAMPLES = 5;
 
 export class BlockTimer {
-  /** It sees no other function than that of the variant. */
+  /** A loop that calls only this variant's function. */
   readonly loop: Loop;
   readonly #variant: TimedVariant;
   readonly #clock: Clock;
@@ -68,7 +68,10 @@ export class BlockTimer {
     this.loop = this.#newLoop();
   }
 
-  /** Start and end are readings of the machine's monotonic clock, so blocks of both processes can be put into order. */
+  /**
+   * Times one block. Start and end come from the machine's monotonic clock, so blocks of both
+   * processes can be put into order.
+   */
   async block(calls: number, run = this.#run(), loop = this.loop): Promise<Block> {
     const variant = this.#variant;
     const ownMs = variant.ownMs?.();
@@ -129,7 +132,10 @@ export class BlockTimer {
     return { halving, overhead: Math.max(empty, floor) / whole, allocated };
   }
 
-  /** Bytes of a call. These calls are not timed, because reading the clock allocates, too. */
+  /**
+   * The bytes that one call allocates. These calls are not timed, because reading the clock
+   * allocates too.
+   */
   async #allocated(calls: number): Promise<number> {
     const { allocatedBytes, heapBytes } = this.#clock;
     const total = Math.max(0, await this.#growth(allocatedBytes, calls)) / calls;

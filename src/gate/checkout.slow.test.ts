@@ -1,4 +1,7 @@
-/** Commits as built folders: many at once in one repository, each its own, and nothing left of them. */
+/**
+ * Tests builds of commits: many at once in one repository, each in its own folder, with nothing
+ * left behind.
+ */
 import {
   existsSync,
   mkdirSync,
@@ -16,17 +19,18 @@ import { expect, it, onTestFinished } from "vitest";
 import { gateRepository } from "../../test/cli/gate-repository.js";
 import { buildCommit, isAncestor } from "./checkout.js";
 
-it("builds commits side by side, while others are removed", async () => {
+it("builds commits in parallel, while others are removed", async () => {
   const repository = mkdtempSync(join(tmpdir(), "hearsay-test-"));
   onTestFinished(() => rmSync(repository, { recursive: true, force: true }));
   const { commits, git } = gateRepository(repository, { digest: "head" });
-  // What a killed run left behind; no system has so high an id.
+  // The folder of a killed run. No system has such a high process id.
   const killed = join(
     tmpdir(),
     `hearsay-tree-999999999-${String(process.pid).padStart(6, "0").slice(-6)}`,
   );
   git("worktree", "add", "--detach", join(killed, "tree"));
-  // git fails at a worktree that another git is adding: without turns, one of three runs of this failed.
+  // git fails on a worktree that another git is adding. Without a queue, this test failed in one of
+  // three runs.
   const roots = await Promise.all(
     Array.from({ length: 12 }, async (_, index) => {
       const checkout = await buildCommit(repository, commits[index % 2]!, {});
@@ -75,7 +79,7 @@ it("reports a compiler's error from stdout or stderr", async () => {
   );
 });
 
-it("gives each commit its packages: those installed, after a release too, or its own", async () => {
+it("gives each commit the installed packages, also after a version change, or else installs its own", async () => {
   const repository = realpathSync(mkdtempSync(join(tmpdir(), "hearsay-test-")));
   onTestFinished(() => rmSync(repository, { recursive: true, force: true }));
   const part = (name: string) => JSON.stringify({ name, version: "1.0.0" });
@@ -111,7 +115,7 @@ it("gives each commit its packages: those installed, after a release too, or its
     symlinkSync(join(repository, to), join(repository, at));
   };
   link("deps/one", "node_modules/dep");
-  // As pnpm leaves it: a part of the workspace has its own links.
+  // As in pnpm, a package of the workspace has its own links.
   link("packages/b", "packages/a/node_modules/b");
   expect(commits).not.toContain(other);
   const packagesOf = async (hash: string): Promise<(string | null)[]> => {

@@ -29,7 +29,7 @@ export class BuildFailure extends InputError {
 export interface Checkout {
   readonly root: string;
   readonly commit: string;
-  /** Paths of submodules that could not be filled. */
+  /** Paths of submodules that could not be checked out. */
   readonly emptySubmodules?: readonly string[];
   remove(): Promise<void>;
 }
@@ -53,7 +53,7 @@ export async function resolveCommit(repository: string, reference: string): Prom
   }
 }
 
-/** Clones of CI often have one commit, and no local branches. */
+/** Clones in CI often have one commit, and no local branches. */
 async function hintFor(repository: string, reference: string): Promise<string> {
   const isOutside = (await findPlace(repository).catch(() => null)) === null;
   if (isOutside) return ": it is no git repository, or git is not installed";
@@ -71,8 +71,9 @@ export async function isShallow(repository: string): Promise<boolean> {
 }
 
 /**
- * The commits of a branch itself, without those of the branches that were merged into it, oldest first.
- * @param from it and the commits before it are left out
+ * The commits of a branch itself, without those of the branches that were merged into it, oldest
+ * first.
+ * @param from this commit and earlier ones are left out
  */
 export async function mainLine(
   repository: string,
@@ -153,10 +154,10 @@ export interface Recipe {
   readonly build?: string | null;
 }
 
-/** Beginning of a folder's name. The id of its process follows. */
+/** The prefix of a folder's name. The id of its process follows. */
 const FOLDERS = "hearsay-tree-";
 
-/** Folders that killed processes left behind. */
+/** Removes folders that killed processes left behind. */
 async function sweepKilled(repository: string): Promise<void> {
   const { stdout } = await inTurn(() => git(repository, ["worktree", "list", "--porcelain"]));
   for (const [, folder = "", pid] of stdout.matchAll(TREE)) {
@@ -203,8 +204,10 @@ function sweep(): void {
 }
 
 /**
- * A commit in a folder of its own, built there. WORKING_TREE is HEAD with the edits that are not committed.
- * @param folderInRepository the top one, or a part whose counterpart is returned
+ * Checks out a commit into a new folder, and builds it. WORKING_TREE is HEAD with the edits that
+ * are not committed.
+ * @param folderInRepository the root, or a subfolder; the same subfolder of the checkout is
+ * returned
  * @param signal ends the build; the folder is removed before the promise is rejected
  */
 export async function buildCommit(
@@ -283,7 +286,7 @@ function step(
     // The build also ends when this process ends suddenly. Otherwise it would write into a removed folder.
     process.prependOnceListener("exit", end);
     let text = "";
-    // Some compilers complain on stdout.
+    // Some compilers print errors on stdout.
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding("utf8").on("data", (chunk: string) => {
         text = (text + chunk).slice(-OUTPUT_CHARS);
@@ -327,8 +330,8 @@ function inTurn<T>(work: () => Promise<T>): Promise<T> {
 }
 
 /**
- * The top folder of the repository, and the path of the working directory below it. A part of a workspace can be
- * measured by itself.
+ * The top folder of the repository, and the path of the working directory below it. A package of a
+ * workspace can be measured by itself.
  */
 async function findPlace(folder: string): Promise<{ readonly top: string; readonly part: string }> {
   const asked = ["rev-parse", "--show-toplevel", "--show-prefix"];

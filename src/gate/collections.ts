@@ -7,7 +7,7 @@ interface Span {
   readonly to: number;
 }
 
-/** Types of the platform leave Node's detail out. */
+/** The platform's types lack Node's field `detail`. */
 export interface GcEntry {
   readonly startTime: number;
   readonly duration: number;
@@ -29,7 +29,7 @@ export class CollectionLog {
     this.#observe = observe;
   }
 
-  /** Blocks are recorded from here on. Collections between blocks do not count. */
+  /** Starts recording blocks. Collections between blocks do not count. */
   begin(): void {
     this.#blocks = [];
     this.#entries.length = 0;

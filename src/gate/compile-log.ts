@@ -1,6 +1,7 @@
 /**
- * V8's log of the functions that it compiles for the top tier or deoptimises. Natives need the function itself, but the
- * log also covers the kernels that a timed function calls. Only the size of the log is read, not its content.
+ * V8's log of the functions that it compiles for the top tier or deoptimises. V8's native functions
+ * need the function itself, but the log also covers the kernels that a timed function calls. Only
+ * the size of the log is read, not its content.
  */
 import { closeSync, fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

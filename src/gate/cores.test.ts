@@ -24,7 +24,7 @@ describe("cores", () => {
     expect(coresOf("")).toEqual([]);
   });
 
-  it("are shared by the main threads of both sides, and free to V8's own", async (context) => {
+  it("are shared by the main threads of both sides, while V8's threads may use all", async (context) => {
     if (!canShareCore()) return context.skip("needs two cores and taskset");
     started.push(new VariantProcess(), new VariantProcess());
     const source = { root: null, bench: "canary/js-integer", variant: "same", smallest: true };

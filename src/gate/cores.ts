@@ -22,7 +22,10 @@ export const CORES: Cores = {
     }),
 };
 
-/** false: the two sides may run on different cores, which other guests of the machine slow unequally. */
+/**
+ * false: the two sides may run on different cores, which other virtual machines slow down
+ * unequally.
+ */
 export function canShareCore({ count, canPin }: Cores = CORES): boolean {
   return count() > 1 && canPin();
 }
@@ -41,7 +44,7 @@ export async function shareCore(
 ): Promise<void> {
   const status = read(`/proc/${pids[0]}/status`) ?? "";
   const allowed = coresOf(/^Cpus_allowed_list:\s*(\S+)/m.exec(status)?.[1] ?? "");
-  // Interrupts go to the first.
+  // Avoid the first core, which handles interrupts.
   const cores = allowed.length > 2 ? allowed.slice(1) : allowed;
   if (cores.length < 2) return;
   const core = cores[Math.floor(choice * cores.length)]!;

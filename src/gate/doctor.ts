@@ -12,7 +12,7 @@ export interface Observed {
   readonly throttledMs: number | null;
   /** Share of CPU time that other virtual machines used in the last half second. */
   readonly steal: number | null;
-  /** Nanoseconds: smallest step of the clock, and one reading of it. */
+  /** In nanoseconds: the clock's smallest step, and the cost of reading it. */
   readonly clock: { readonly stepNs: number; readonly costNs: number };
   /** Flags of Node, from the command line and NODE_OPTIONS. */
   readonly flags: readonly string[];
@@ -28,7 +28,7 @@ export interface Finding {
   readonly name: string;
   readonly level: "ok" | "warn" | "bad";
   readonly found: string;
-  /** Advice; "" when there is nothing to do. */
+  /** What to do; "" when nothing is needed. */
   readonly advice: string;
 }
 
@@ -118,7 +118,7 @@ function shareFindings(seen: Observed): Finding[] {
           ...(["steal", steal > 0.01 ? "bad" : "ok", `${(100 * steal).toFixed(1)} %`] as const),
           steal > 0.01 ? "the host is shared: use another" : "",
         ),
-    finding("container", "ok", machine.container ?? "no sign of one", ""),
+    finding("container", "ok", machine.container ?? "none detected", ""),
   ];
 }
 
@@ -128,7 +128,7 @@ function memoryFindings({ memory: { availableShare, pressure } }: Observed): Fin
     availableShare === null ? UNKNOWN : `${(100 * availableShare).toFixed(0)} % free`,
     ...(pressure === null ? [] : [`stalls ${pressure.toFixed(1)} %`]),
   ];
-  const advice = isShort ? "free some: paging shows as noise" : "";
+  const advice = isShort ? "free memory: paging adds noise" : "";
   return [finding("memory", isShort ? "bad" : "ok", values.join(", "), advice)];
 }
 

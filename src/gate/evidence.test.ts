@@ -11,7 +11,7 @@ import { uniform } from "./random.js";
 import { variantTime, varianceSplit } from "./variance.js";
 import { emptyRow } from "./session.js";
 
-/** Ends after short-lived objects have made V8 collect. */
+/** Resolves after short-lived objects have triggered a garbage collection. */
 async function withGarbage(log: CollectionLog): Promise<Collections> {
   let kept: unknown = null;
   for (let count = 0; count < 3e6; count++) kept = { count };
@@ -56,7 +56,7 @@ describe("collections", () => {
       { from: 20, to: 22 },
     ];
     const found = collectionsIn(blocks, [
-      { from: 4, to: 9, isMajor: true }, // between blocks, as it was asked for
+      { from: 4, to: 9, isMajor: true }, // between blocks, as requested
       { from: 11.5, to: 13, isMajor: true },
       { from: 20.25, to: 20.5, isMajor: false },
     ]);
@@ -185,7 +185,7 @@ function noisyRounds(count: number, quads: number, between: number, within: numb
 }
 
 describe("the split of noise", () => {
-  it("finds both parts, and asks for more quads where these are the noise", () => {
+  it("finds both parts, and asks for more quads when the quads cause the noise", () => {
     const calls = { base: 10_000, head: 10_000 }; // blocks of 1 ms
     const noisy = varianceSplit(noisyRounds(200, 20, 0.01, 0.05), calls);
     expect(Math.sqrt(noisy.between)).toBeGreaterThan(0.007);

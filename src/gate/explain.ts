@@ -27,7 +27,7 @@ export function explainLines(
     `${rowName(row)}: ${row.verdict.state}${row.verdict.note === null ? "" : ` (${row.verdict.note})`}`,
     isTime
       ? `blocks of ${blockText(row)} calls; a quad's d = (ln B + ln B - ln A - ln A) / 2; a round's D = median d`
-      : `${row.unit}, one value a side and round; D = ln B - ln A`,
+      : `${row.unit}, one value per side and round; D = ln B - ln A`,
     ...row.rounds.map(
       (round, index) =>
         `round ${index + 1}${round.confirms ? " (confirms)" : ""}: ` +
@@ -59,7 +59,7 @@ export function explainLines(
       ? `Benjamini-Hochberg over ${judged.length} rows at ${RATE} / ${judging.length} looks`
       : `an early look can only call a row equivalent, at p <= ${SETTLED_P}`,
     `Hodges-Lehmann ${percent(judgement.hodgesLehmann ?? 0)}, ` +
-      `signed ranks p = ${judgement.signFlip === null ? "not asked for" : digits(judgement.signFlip)}`,
+      `signed ranks p = ${judgement.signFlip === null ? "not computed" : digits(judgement.signFlip)}`,
   );
   if (confirmRounds.length > 1) {
     const again = trimmedEstimate(confirmRounds);
@@ -88,8 +88,8 @@ function workLines({ work }: TimingRow): string[] {
   if (work === undefined) return [];
   const { calls, size, base, head, changedFileCount, changedFiles, functions } = work;
   return [
-    `counted ${calls} calls at size ${size}: ${base} and ${head} steps a call`,
-    `files with other bytes: ${changedFileCount}${changedFiles.map((file) => `, ${file}`).join("")}`,
+    `counted ${calls} calls at size ${size}: ${base} and ${head} steps per call`,
+    `changed files: ${changedFileCount}${changedFiles.map((file) => `, ${file}`).join("")}`,
     ...functions.map(
       (one) =>
         `  ${one.name || "(anonymous)"} ${one.file}:${one.line ?? "?"}: ${one.base} and ${one.head}`,
@@ -114,14 +114,14 @@ function evidenceLines(row: TimingRow): string[] {
     lines.push(
       `order: ${sum(({ order }) => order.blocks)} blocks, ` +
         `${sum(({ order }) => order.overlaps)} began before the previous one was finished`,
-      `collections in blocks: ${ms.toFixed(1)} ms; blocks with a full one: ` +
+      `garbage collection in blocks: ${ms.toFixed(1)} ms; blocks with a full one: ` +
         `${major("base")} of the base, ${major("head")} of the head`,
     );
   }
   const { allocated, tiers } = row.evidence ?? {};
   if (allocated !== undefined && allocated !== null) {
     const bytes = [allocated.base, allocated.head].map((value) => Math.round(value)).join(" and ");
-    lines.push(`allocated a call: ${bytes} bytes (base, head)`);
+    lines.push(`allocated per call: ${bytes} bytes (base, head)`);
   }
   for (const side of ["base", "head"] as const) {
     const found = tiers?.[side];
@@ -143,7 +143,7 @@ function tierText({ run, loop, exports, deopts, blocks }: VariantTiers): string 
     `function ${tierName(run)}, loop ${tierName(loop)}`,
     ...(exports === null || exports.all === 0
       ? []
-      : [`WASM exports ${exports.top} of ${exports.all} at the top`]),
+      : [`WASM exports ${exports.top} of ${exports.all} at the top tier`]),
     `${deopts} deopts, nothing compiled after ${blocks} blocks`,
   ].join(", ");
 }
@@ -159,12 +159,10 @@ function noiseLines(row: TimingRow, seed: number): string[] {
   const { within, between, bestQuads } = varianceSplit(rounds, callsOfRow(row));
   const sd = (variance: number): string => `${(100 * Math.sqrt(variance)).toFixed(2)} %`;
   const advice =
-    bestQuads === null
-      ? "rounds differ by no more than that"
-      : `best at ${bestQuads} quads a round`;
+    bestQuads === null ? "the quads explain all noise" : `best at ${bestQuads} quads per round`;
   return [
     `a call: base ${time("A")}, head ${time("B")}; median of rounds, BCa bootstrap`,
-    `noise of a round: ${sd(within)} by its quads, ${sd(between)} besides: ${advice}`,
+    `noise of a round: ${sd(within)} from its quads, ${sd(between)} from other causes: ${advice}`,
   ];
 }
 

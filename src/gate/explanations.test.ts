@@ -31,7 +31,7 @@ describe.each([
     expect(texts.join("\n\n")).toMatchSnapshot();
   });
 
-  it("shards share what it took", () => {
+  it("shards divide the measured time", () => {
     const record = recordOf();
     const times = pastTimes([record]);
     const names = [...times.keys(), "new/one", "new/two"];
@@ -99,7 +99,7 @@ it("samples have the statistics that vitest shows", () => {
 
 const results = readdirSync(join(TESTS, "foreign")).filter((name) => name.endsWith(".json"));
 
-it.each(results)("%s is read, and compared with itself a tenth slower", (name) => {
+it.each(results)("%s is read, and compared with a copy that is 10 % slower", (name) => {
   const run = readForeign(name, readFileSync(join(TESTS, "foreign", name), "utf8"));
   const benches = run.benches.map((bench) => ({ ...bench, meanNs: 1.1 * bench.meanNs }));
   const rows = compareForeign(run, { ...run, benches }, 0.02);

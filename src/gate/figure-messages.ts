@@ -1,4 +1,4 @@
-/** Requests to a variant for other figures than time. One request is one turn of one side. */
+/** Requests to a variant for figures other than time. One request is one turn of one side. */
 import type { Stream } from "./open-loop.js";
 
 export type FigureRequest =

@@ -1,4 +1,4 @@
-/** A child's answers about other figures than time: usage, latency under load, growth with size. */
+/** Measures figures other than time in the child: usage, latency under load, growth with size. */
 import { LatencyHistogram } from "../shared/statistics/latency-histogram.js";
 import { median } from "../shared/statistics/quantile.js";
 import { PROCESS_CLOCK, type Clock } from "./block-timer.js";
@@ -88,8 +88,9 @@ export class FigureSide {
 }
 
 /**
- * Five sizes. Each is the one before, multiplied by the same power of two. They go from the smallest size to the
- * headline size, or to the next larger size when the factor is below 16. There are none when no size is large enough.
+ * Five sizes. Each is the previous one, multiplied by the same power of two. They go from the
+ * smallest size to the headline size, or to the next larger size when the factor is below 16. There
+ * are none when no size is large enough.
  */
 export function growthSizes({
   sizes,

@@ -1,4 +1,7 @@
-/** Figures besides time: a stall shows in the tails, an exponent is found, and each makes a row that is judged. */
+/**
+ * Tests figures other than time: a stall shows in the tails, an exponent is found, and each makes a
+ * row that is judged.
+ */
 import { describe, expect, it } from "vitest";
 import type { MeasuredRound } from "../records/timing/record.js";
 import { LatencyHistogram } from "../shared/statistics/latency-histogram.js";
@@ -18,7 +21,7 @@ function served(stallAt: number | null): LatencyHistogram {
   const serve = (): void => {
     clock += message++ === stallAt ? 200 : 0.5;
   };
-  // Waiting moves the clock on as well.
+  // Waiting also advances the clock.
   const now = (): number => (clock += 0.001);
   serveStream(serve, { messages: 2000, gapNs: 1e6 }, histogram, now);
   return histogram;
@@ -30,14 +33,15 @@ describe("tails under load", () => {
     const stalled = served(1000);
     expect(calm.percentile(1) / 1e6).toBeCloseTo(0.5, 1);
     expect(stalled.percentile(0.5) / 1e6).toBeCloseTo(0.5, 1);
-    // 400 messages wait, the first 200 ms, the last hardly: one in a hundred of all 2000 waits 190 ms or more.
+    // 400 messages wait: the first for 200 ms, the last hardly at all. So 1 % of all 2000 wait 190
+    // ms or more.
     expect(stalled.percentile(0.99) / 1e6).toBeCloseTo(190, -1);
     expect(stalled.percentile(0.9) / 1e6).toBeCloseTo(100, -1);
     // One of 2000 would be beyond the 99th percentile of a closed loop.
     expect(stalled.count).toBe(2000);
   });
 
-  it("streams come at half of what the slower side can serve, and end in time", () => {
+  it("streams run at half the rate that the slower side can serve, and end in time", () => {
     expect(streamOf(4000)).toEqual({ gapNs: 8000, messages: 12_500 });
     expect(streamOf(200_000)).toEqual({ gapNs: 400_000, messages: 1000 });
     expect(streamOf(5e6)).toEqual({ gapNs: 1e7, messages: 100 });
@@ -46,7 +50,7 @@ describe("tails under load", () => {
 });
 
 describe("growth", () => {
-  it("takes five sizes by the same factor, where a bench spans enough", () => {
+  it("takes five sizes with a constant factor, if the bench's sizes span enough", () => {
     expect(growthSizes({ sizes: [4096, 65536], headlineSize: 65536 })).toEqual([
       4096, 8192, 16384, 32768, 65536,
     ]);

@@ -1,6 +1,7 @@
 /**
- * Other figures than the time of a call: CPU time and heap, latency under load, growth with size. Each round gives one
- * value for each side. Each figure has its own row, which is judged by the same rule as times.
+ * Figures other than the time of a call: CPU time and heap, latency under load, growth with size.
+ * Each round gives one value for each side. Each figure has its own row, which is judged by the
+ * same rule as times.
  */
 import type { MeasuredRound, TimingRow } from "../records/timing/record.js";
 import { leastSquares } from "../shared/statistics/regression.js";
@@ -20,9 +21,9 @@ interface Metric {
 
 /** Data of a round that figures need. */
 export interface FigureContext {
-  /** Calls of a block. */
+  /** The number of calls in a block. */
   readonly calls: number;
-  /** Nanoseconds of one call, of the slower side. */
+  /** The nanoseconds of one call on the slower side. */
   readonly callNs: number;
 }
 
@@ -35,7 +36,10 @@ interface FigureKind {
 
 /** Messages come at half the rate that the slower side can serve. */
 const LOAD = 0.5;
-/** A stream lasts for the first time and continues until it has enough messages, but no longer than the second time. */
+/**
+ * A stream lasts at least `min`. It continues until it has enough messages, but no longer than
+ * `max`.
+ */
 const STREAM_MS = { min: 100, max: 1000 };
 const STREAM_MESSAGES = { min: 1000, max: 1_000_000 };
 /** A percentile is reported when at least this number of messages is above it. */
@@ -112,7 +116,7 @@ export function exponentOf(times: readonly Pick<SizedTime, "size" | "ns">[]): nu
   return line!.slope;
 }
 
-/** One value a side. */
+/** One value per side. */
 export type FigureValues = Readonly<
   Record<string, { readonly base: number; readonly head: number }>
 >;
@@ -163,7 +167,7 @@ function checkDigests(replies: Readonly<Record<"base" | "head", readonly FigureR
   }
 }
 
-/** Additional rows of each target. */
+/** The number of additional rows for each target. */
 export function figureCount(names: readonly FigureName[]): number {
   return sum(names, (name) => FIGURES[name].metrics.length);
 }
@@ -197,7 +201,7 @@ export function figureRows(
   );
 }
 
-/** The rows with one more round. The target's own row already contains it. */
+/** Adds one round to the figures' rows. The target's own row already contains it. */
 export function withFigures(
   rows: readonly TimingRow[],
   { status, size, note, blockCalls, digests, rounds }: TimingRow,

@@ -5,7 +5,7 @@ import { runInNewContext } from "node:vm";
 /** A full collection takes 5 ms. It is skipped when less than this was allocated since the last one. */
 const COLLECT_BYTES_MIN = 2 ** 20;
 
-/** @returns a function that collects when enough was allocated since it last did */
+/** @returns a function that collects when enough was allocated since the last collection */
 export function collector(allocated: () => number, collect: () => void): () => void {
   let collectedAt = -Infinity;
   return () => {
@@ -25,7 +25,7 @@ export const collectGarbage = collector(allocatedBytes, () => (gc ??= exposedGc(
  */
 export function allocatedBytes(statistics: () => HeapInfo = getHeapStatistics): number {
   const { total_allocated_bytes, used_heap_size, external_memory } = statistics() as HeapInfo & {
-    /** Older versions than Node 25 do not report it. There the growth of the heap is used. */
+    /** Versions before Node 25 do not report it. There the growth of the heap is used. */
     total_allocated_bytes?: number;
   };
   return (total_allocated_bytes ?? used_heap_size) + external_memory;

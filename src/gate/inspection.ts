@@ -1,9 +1,9 @@
 /** What a process that counts or profiles shares with the code that loads a user's AssemblyScript. */
 export const inspection = {
-  /** true: modules need the names of their functions, and the clock must not decide what runs. */
+  /** true: modules must keep their function names, and the clock must not decide what runs. */
   isOn: false,
   /** The names of compiled functions begin with a path from this folder. */
   sourceFolder: null as string | null,
-  /** Runs work that is no part of a bench, such as a compiler. */
+  /** Runs work that is not part of a bench, such as a compiler. */
   unnoted: (work: () => void): void => work(),
 };

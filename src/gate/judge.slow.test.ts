@@ -1,4 +1,4 @@
-/** The rule by hand-made rounds, and its simulation against the table of the method. */
+/** Tests the rule with hand-made rounds, and its simulation against the table in the docs. */
 import { describe, expect, it } from "vitest";
 import { intervalOf } from "../shared/statistics/margin.js";
 import { judge, type Evidence } from "./judge.js";
@@ -14,7 +14,7 @@ function evidence(part: Partial<Evidence>): Evidence {
 }
 
 describe("judge", () => {
-  it("knows the five states", () => {
+  it("returns each of the five verdicts", () => {
     const states = judge(
       [
         evidence({ rounds: around(0.05), confirmRounds: around(0.05) }),
@@ -44,7 +44,7 @@ describe("judge", () => {
     expect(judge([evidence({ rounds: between })], rule)[0]!.estimate!.count).toBe(6);
   });
 
-  it("an early look settles equal rows, and finds no change however clear", () => {
+  it("an early look settles equal rows, but reports no change, even a clear one", () => {
     const early = { looks: [4, 8, 14, 20], seed: 1 };
     const of = (centre: number, count: number) =>
       evidence({ rounds: around(centre).slice(0, count) });
@@ -56,7 +56,7 @@ describe("judge", () => {
     const [settled, slower] = judge([of(0, 8), of(0.05, 8)], early);
     expect(settled!.estimate!.count).toBe(4);
     expect(slower).toMatchObject({ awaits: true, look: 2 });
-    // The only look there is judges, also with fewer than eight rounds.
+    // A single look always judges, even with fewer than eight rounds.
     expect(judge([of(-0.05, 6)], { looks: [6], seed: 1 })[0]!.state).toBe("improved");
   });
 

@@ -234,7 +234,7 @@ export function confirmLow({ mean, standardError, count }: MeanEstimate): number
   return mean - studentTQuantile(0.95, count - 1) * standardError;
 }
 
-/** Smallest ratio less 1 that is found with 80 % power; null before the first look. */
+/** The smallest relative change that is found with 80 % power; null before the first look. */
 export function detectable(estimate: MeanEstimate | null, floor: number): number | null {
   if (estimate === null) return null;
   return Math.expm1(detectableMean(estimate, Math.log1p(floor), { alpha: 0.05, power: 0.8 }));

@@ -54,7 +54,7 @@ describe("a block", () => {
     expect(callsOfSides({ base: 32, head: 2 })).toEqual({ base: 32, head: 2 });
   });
 
-  it("does not overlap what only touches it, and leaves out waiting", () => {
+  it("does not overlap an adjacent block, and excludes waiting time", () => {
     const blocks = [0, 5, 9].map((from) => ({
       ns: 1,
       waited: 0,
@@ -169,7 +169,7 @@ describe("figures", () => {
     ]).toEqual([",2,3", 1e6, 166, 1666]);
   });
 
-  it("are asked in a random order, and left out where one side has no value", async () => {
+  it("are requested in a random order, and left out if one side has no value", async () => {
     let order = "";
     const ask = (letter: string, reply: FigureReply) => () =>
       Promise.resolve(((order += letter), reply));
@@ -235,14 +235,14 @@ it("times of other tools are read against the floor", () => {
   ]);
 });
 
-it("shards take the longest benchmark first, and unknown ones as the mean", () => {
+it("shards take the longest benchmark first, and assume the mean time for unknown ones", () => {
   const past = new Map(Object.entries({ a: 9, b: 5, c: 3, d: 1 }));
   const shards = (names: string, times: Map<string, number>, count: number): string[] =>
     Array.from({ length: count }, (_, at) =>
       [...shardOf([...names], times, { index: at + 1, count })].join(""),
     );
   expect(shards("abcdx", past, 2)).toEqual(["ac", "bxd"]);
-  // Equal times go by SHA-256: d, c, b, a.
+  // Equal times are ordered by SHA-256: d, c, b, a.
   expect(shards("abcd", new Map(), 2)).toEqual(["db", "ca"]);
   expect(shards("ab", new Map(Object.entries({ a: 0, b: 0 })), 2)).toEqual(["b", "a"]);
   const rows = ["a/b/ts", "a/b/wasm", "plain"].map((id) => ({

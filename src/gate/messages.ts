@@ -13,7 +13,7 @@ export interface VariantSource {
   /** Folder of the built checkout with the bench; null: a canary, which is part of this package. */
   readonly root: string | null;
   /**
-   * Path of a user's file in this folder: a suite that declares the bench, or a program that is one. Left out:
+   * A user's file in this folder: a suite that declares the bench, or a node program. Absent:
    * dist/bench/kernels.js declares it. null: no file does.
    */
   readonly suite?: string | null;
@@ -36,9 +36,9 @@ export interface WarmUpPlan {
 
 /** How a child loads the suite of a request. */
 export interface SuiteLoader {
-  /** The socket that provides its modules; null: Node loads it. */
+  /** The socket of the vite server that provides the modules; null: Node loads them. */
   readonly vite?: string | null;
-  /** From its listing: waiting for the end of the file is of no use. */
+  /** true: the listing showed that the file never ends, so do not wait for its end. */
   readonly neverEnds?: boolean;
 }
 
@@ -46,12 +46,12 @@ export interface SuiteLoader {
 export interface Listing {
   readonly benches: readonly {
     readonly id: string;
-    /** Names of its group, from the outside in. */
+    /** The names of the enclosing groups, outermost first. */
     readonly path: readonly string[];
-    /** Names of its tasks. The file runs those of one batch together. */
+    /** The names of the tasks, by batch. The file runs the tasks of one batch together. */
     readonly batches: readonly (readonly string[])[];
   }[];
-  /** Lines for the user, such as options that are not honoured. */
+  /** Lines for the user, such as ignored options. */
   readonly notes: readonly string[];
   /** The file keeps Node running, and declares nothing after its last line. */
   readonly neverEnds: boolean;
@@ -75,9 +75,9 @@ export type Request =
   | { readonly ask: "block"; readonly calls: number; readonly collects: boolean }
   /** Garbage collections in the blocks since the warm-up. */
   | { readonly ask: "collections" }
-  /** Requests for other figures than times. */
+  /** Requests for figures other than time. */
   | ({ readonly ask: "figure" } & FigureRequest)
-  /** Answer of a process with V8's natives, whose times do not count. */
+  /** Asks a process with V8's natives for the tiers. Its times do not count. */
   | { readonly ask: "tiers"; readonly calls: number };
 
 /** Nanoseconds of one call; start and end on the machine's monotonic clock, nanoseconds as text. */
@@ -96,10 +96,10 @@ export interface Reply {
   /** By the name of a task: its times, or why it has none. */
   readonly timed?: readonly (readonly [name: string, timed: TimedTask | string])[];
   readonly digest?: string | null;
-  /** Of the first calls of a task whose results are compared. */
+  /** The digests of the first calls, for a task whose results are compared. */
   readonly digests?: readonly string[];
   readonly result?: ShownResult;
-  /** Of a task of a user's suite. */
+  /** Set only for a task of a user's suite. */
   readonly task?: TaskFacts;
   readonly rare?: RareCalls;
   readonly survey?: SurveyReply;

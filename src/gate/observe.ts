@@ -8,7 +8,7 @@ import type { Observed } from "./doctor.js";
 const WATCH_MS = 500;
 const CLOCK_READINGS = 1024;
 
-/** @param root folder of the package; takes half a second */
+/** @param root the package's folder. The call takes half a second. */
 export async function observe(
   root: string,
   system: Cores = CORES,
@@ -42,7 +42,7 @@ export async function observe(
   };
 }
 
-/** Control groups of version 2, then 1. */
+/** Reads the CPU quota from control groups: version 2, then version 1. */
 function quotaOf(read: Read): number | null {
   const [quota, period] = read("/sys/fs/cgroup/cpu.max")?.trim().split(" ") ?? [
     read("/sys/fs/cgroup/cpu/cpu.cfs_quota_us")?.trim(),
@@ -52,7 +52,7 @@ function quotaOf(read: Read): number | null {
   return Number.isFinite(cores) && cores > 0 ? cores : null;
 }
 
-/** From readings in a row: the smallest step above zero, and the time of one reading. */
+/** Measures the clock: the smallest step above zero, and the time of one reading. */
 function clockOf(now: () => number): Observed["clock"] {
   const readings = Float64Array.from({ length: CLOCK_READINGS + 1 }, () => now());
   const steps = Array.from({ length: CLOCK_READINGS }, (_, i) => readings[i + 1]! - readings[i]!);

@@ -64,7 +64,7 @@ function lockOf(root: string, file: string): string | null {
 export async function sharePackages(repository: string, root: string): Promise<void> {
   if (!existsSync(join(repository, FOLDER))) return;
   const installRoot = dirname(await realpath(join(repository, FOLDER)));
-  // Parts of a workspace may have packages of their own; with pnpm all have.
+  // Packages of a workspace may have their own node_modules. With pnpm they all do.
   const { stdout } = await run("git", ["ls-files", "-z", "--", ":(glob)**/package.json"], {
     cwd: root,
     maxBuffer: 2 ** 28,

@@ -9,7 +9,7 @@ import { THIS_MACHINE, type Child, type Machine, type Pair } from "./round.js";
 
 /**
  * Both run at the same time, because their times do not count. null: the side cannot be probed.
- * @param calls of a block, as in the rounds
+ * @param calls the calls per block, as in the rounds
  */
 export async function probePair(
   { base, head }: Pair,

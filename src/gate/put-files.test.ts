@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { emptyFolder } from "../../test/cli/hearsay.js";
 import { putFiles } from "./bench-forms.js";
 
-it("replaces a file of the commit, and none behind a link that leads out", () => {
+it("replaces a file of the commit, but none behind a link that leads outside", () => {
   const [root, outside] = [emptyFolder(), emptyFolder()];
   mkdirSync(join(root, ".git"));
   writeFileSync(join(outside, "a.js"), "mine");

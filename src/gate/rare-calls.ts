@@ -5,24 +5,29 @@
 import type { RareCalls } from "../records/timing/task-facts.js";
 import { median } from "../shared/statistics/quantile.js";
 
-/** Time of the search, and its limit when long calls were seen. */
+/** The duration of the search, and its limit when long calls were seen. */
 const FIRST_MS = 300;
 const LONGEST_MS = 1500;
-/** The search times parts of a block, which place a long call more exactly. */
+/** The search times parts of a block, to locate a long call more exactly. */
 const PARTS = 16;
-/** A part is long from this multiple of the median on. Other programs seldom slow a part as much. */
+/**
+ * A part counts as long at this multiple of the median. Other programs seldom slow a part so much.
+ */
 const LONG_FACTOR = 3;
-/** Long calls matter from this share of all time on. */
+/** Long calls matter when they take at least this share of all time. */
 const SHARE_MIN = 0.15;
 const EVENTS_WANTED = 12;
-/** Limits of the new blocks. At uneven distances a block needs several long calls, or its time would be chance. */
+/**
+ * Limits of the new blocks. At uneven distances a block needs several long calls, or its time would
+ * be random.
+ */
 const BLOCK_NS_WANTED = 1e7;
 const BLOCK_NS_MAX = 3e8;
 const UNEVEN_EVENTS = 8;
 const UNEVEN_FROM = 0.2;
 
 interface LongCall {
-  /** Number of its part. */
+  /** The index of the part. */
   readonly at: number;
   /** Time above the median, in nanoseconds of one call of the part. */
   excess: number;
@@ -30,8 +35,8 @@ interface LongCall {
 
 /**
  * @param block runs this number of calls and returns the nanoseconds of one call
- * @param calls of a block so far
- * @returns the calls of a block from now on
+ * @param calls the current calls per block
+ * @returns the new calls per block
  */
 export async function withRareCalls(
   block: (calls: number) => Promise<number>,
@@ -57,7 +62,7 @@ export async function withRareCalls(
   const least = evenGap(gaps, step) === null ? UNEVEN_EVENTS : 1;
   // Each block has many of them already.
   if (everyCalls * UNEVEN_EVENTS <= calls) return { calls };
-  // Hooks and clocks of a task's own make a call last longer than its time.
+  // A task's own hooks and clocks make a call last longer than its measured time.
   const callNs = Math.max(meanNs, ((now() - start) * 1e6) / (ns.length * step));
   const events = Math.max(least, Math.round(BLOCK_NS_WANTED / (everyCalls * callNs)));
   const isIncluded = events * everyCalls * callNs <= BLOCK_NS_MAX;
@@ -65,7 +70,7 @@ export async function withRareCalls(
   return { calls: isIncluded ? Math.round(events * everyCalls) : calls, rare };
 }
 
-/** The distance that most long calls have. Other programs may add a long part here and there. */
+/** The most common distance between long calls. Other programs may add an occasional long part. */
 function evenGap(gaps: readonly number[], step: number): number | null {
   const middle = median(gaps);
   const near = gaps.filter((gap) => Math.abs(gap - middle) <= Math.max(step, UNEVEN_FROM * middle));

@@ -30,9 +30,15 @@ export interface RoundPlan {
   readonly confirms: boolean;
   /** Maximum number of quads. There are fewer when the round's median is known well enough. */
   readonly quads: number;
-  /** Calls of a block, from an earlier round of the row; null: this round finds the number and inspects the row. */
+  /**
+   * The calls per block, from an earlier round of the row; null: this round finds the number and
+   * inspects the row.
+   */
   readonly calls: SideCalls | null;
-  /** Number of blocks after which V8 had compiled everything in a probe. The warm-up lasts half as long again. */
+  /**
+   * Number of blocks after which V8 had compiled everything in a probe. The warm-up lasts 1.5 times
+   * as long.
+   */
   readonly probedBlocks: number;
   /** Other figures to measure besides times. */
   readonly figures?: readonly FigureName[];
@@ -46,7 +52,7 @@ export interface RoundPlan {
 
 /** How long a round prepares its sides. */
 export interface Effort {
-  /** Left out: as in a gate, where blocks are also made long enough for rare long calls. */
+  /** Default: as in a gate, where blocks are also made long enough for rare long calls. */
   readonly length?: BlockLength;
   readonly warmUpMs: number;
   /** Whether a first round looks for removed work, and counts allocations. */
@@ -55,7 +61,7 @@ export interface Effort {
 
 export type Child = Pick<VariantProcess, "pid" | "ask" | "stop" | "close">;
 
-/** All that a round uses of the system. */
+/** The system services that a round uses. */
 export interface Machine {
   start(options: VariantProcessOptions): Child;
   now(): number;
@@ -362,7 +368,10 @@ export function inspectionOf(...[base, head]: readonly Inspected[]): Inspection 
   };
 }
 
-/** A busy machine can make half a block slow once. Code that does nothing is found every time. */
+/**
+ * Repeats a suspicious inspection: a busy machine can slow half a block once, but code that does
+ * nothing is found every time.
+ */
 export async function inspectSurely(inspect: () => Promise<Inspected>): Promise<Inspected> {
   let found = { halving: Infinity, overhead: Infinity, allocated: 0 };
   for (let attempt = 0; attempt < ATTEMPTS && found.halving > HALVING_MAX; attempt++) {

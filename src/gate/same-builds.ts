@@ -2,7 +2,10 @@
 import { existsSync, globSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 
-/** What the command line of a build loads or reads. Source maps and the keys of the build's cache do not run. */
+/**
+ * The files that a build's command line loads or reads. Source maps and cache keys are left out,
+ * because they do not run.
+ */
 const PATTERNS = [
   "dist/**/*.{js,wasm}",
   "src/simulator/network/data/**",

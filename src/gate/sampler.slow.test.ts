@@ -1,4 +1,7 @@
-/** The sampler with real processes: turns are taken, results compared, nothing is left running. */
+/**
+ * Tests the sampler with real processes: the sides take turns, results are compared, and no process
+ * is left.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -70,7 +73,7 @@ describe("a round", () => {
     }
   });
 
-  it("times nothing whose results differ, and reports what is missing", async () => {
+  it("does not time sides whose results differ, and reports what is missing", async () => {
     const right = built(LOOP, '"d"');
     const wrong = await round(right, built(LOOP, '"e"'));
     expect(wrong).toMatchObject({ status: "incorrect", round: null });
@@ -115,7 +118,7 @@ describe("a round", () => {
     await expect(round(dies, dies)).rejects.toThrow("exit 9");
   });
 
-  it("reports usage, tails and growth of both sides where it is asked", async () => {
+  it("reports usage, tails and growth of both sides on request", async () => {
     const source = { root: built(LOOP, '"d"'), bench: "b", variant: "ts", smallest: false };
     const { figures } = await measureRound(
       { base: source, head: source },
@@ -165,7 +168,7 @@ describe("a session", () => {
     return { id: "b/ts", scope: "call", floor: 0.02, base: source, head: source };
   };
 
-  it("measures rows and canaries to the look, and keeps evidence of both", async () => {
+  it("measures rows and canaries up to the look, and keeps the evidence of both", async () => {
     const rows = await measureSession(plan([target(built(LOOP, '"d"'))], null), { onRound: noop });
     const [row] = rows.filter(({ scope }) => scope !== "canary");
     expect(row!.rounds.filter(({ confirms }) => !confirms)).toHaveLength(2);
@@ -188,7 +191,7 @@ describe("a session", () => {
     expect(text).toMatch(/tiers, base: function (top|below|unknown)/);
   });
 
-  it("measures nothing that its budget has no time for, and reports it", async () => {
+  it("skips rows that do not fit its budget, and reports it", async () => {
     const rows = await measureSession(plan([target(built(LOOP, '"d"'))], 0), { onRound: noop });
     expect(rows.every(({ rounds }) => rounds.length === 0)).toBe(true);
     expect(rows.at(-1)!.verdict).toMatchObject({
@@ -205,7 +208,7 @@ describe("a session", () => {
     expect(plannedRounds(40, 10, spent(1000, 9000))).toBe(40);
   });
 
-  it("sees the tiers of WASM exports in a process of its own", async () => {
+  it("reads the tiers of WASM exports in a separate process", async () => {
     const pair = canaryTargets().find(({ id }) => id === "canary/wasm-integer")!;
     const { base } = await probePair(pair, { base: 512, head: 512 });
     expect(base!.exports).toMatchObject({ all: 1 });
@@ -222,7 +225,7 @@ describe("estimates", () => {
     }
   });
 
-  it("steady is neither trend nor step", () => {
+  it("steady times have neither a trend nor a step", () => {
     const noise = [0, 2, 1, 3, 0, 1, 3, 2, 1, 0, 2, 3, 1, 2, 0, 1].map((v) => 100 + v / 10);
     expect(isSteady(noise)).toBe(true);
     expect(isSteady(noise.map((v, i) => v + i))).toBe(false);
@@ -240,7 +243,7 @@ const row = (id: string, percent: number, scope: TimingRow["scope"] = "call"): T
 describe("verdicts of rows", () => {
   const rule = { looks: [8], seed: 1 };
 
-  it("names the slower row, explains it, and gives the same again", () => {
+  it("names the slower row, explains it, and is repeatable", () => {
     const rows = withVerdicts([row("slow", 5), row("same", 0)], rule);
     expect(rows.map(({ verdict }) => verdict.state)).toEqual(["regressed", "equivalent"]);
     expect(withVerdicts(rows, rule)).toEqual(rows);
@@ -258,7 +261,7 @@ describe("verdicts of rows", () => {
     });
     // Eight rounds, each off by 1 %: the root of 8 x 0.01^2 / 7. One quad a round gives no estimate of the noise within a round.
     expect(explainLines([noisy], noisy, rule).join("\n")).toContain(
-      "0.00 % by its quads, 1.07 % besides",
+      "0.00 % from its quads, 1.07 % from other causes",
     );
   });
 

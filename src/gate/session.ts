@@ -20,13 +20,16 @@ export interface Target extends Pair {
   readonly id: string;
   readonly scope: TimingRow["scope"];
   readonly floor: number;
-  /** What is known of its row before it is timed. A row with another status than "measured" is not timed. */
+  /**
+   * The fields of its row that are known before timing. A row with a status other than "measured"
+   * is not timed.
+   */
   readonly known?: Partial<
     Pick<TimingRow, "status" | "note" | "digests" | "size" | "work" | "bench">
   >;
 }
 
-/** What a session uses of the machine. Tests replace it. */
+/** The system services that a session uses. Tests replace them. */
 export interface SessionWorld {
   readonly now: () => number;
   readonly timeout: (ms: number) => AbortSignal;
@@ -49,7 +52,7 @@ export interface SessionPlan extends JudgeRule {
   readonly signal: AbortSignal;
   /** Limits by the name of the canary, as ratios; left out: 1 % each. */
   readonly canaryFloor?: (id: string) => number;
-  /** Other figures than times, each in its own rows, and the floor of these rows. */
+  /** Figures other than time. Each has its own rows, with their own floor. */
   readonly figures?: readonly FigureName[];
   readonly figureFloor?: (id: string, metric: string, least: number) => number;
   /** false: no extra process checks the tiers of V8. */
@@ -156,7 +159,7 @@ class Session {
     await this.#recheck();
   }
 
-  /** Takes rows to their verdicts. They may use all that is left of the budget. */
+  /** Measures rows until they have verdicts. They may use the rest of the budget. */
   async #decide(works: readonly Work[]): Promise<void> {
     const spent = (this.#world.now() - this.#start) / (this.plan.budgetMs || Infinity);
     const ofRest = (share: number): number => spent + share * (1 - spent);
@@ -169,7 +172,7 @@ class Session {
     await this.#confirm();
   }
 
-  /** Canaries that seem moved are judged by more rounds, the first ones included. */
+  /** Measures more rounds of canaries that seem to have moved. The first rounds still count. */
   async #recheck(): Promise<void> {
     const judged = canariesOf(this.rows());
     const moved = new Set(judged.filter(({ stable }) => !stable).map(({ id }) => id));
@@ -199,7 +202,7 @@ class Session {
     return this.#works.filter(
       (work) =>
         work.costMs !== null &&
-        // A figure without a value gets none from more rounds either.
+        // More rounds do not help a figure that has no value.
         rowsOf(work).some((row) => open.has(row) && roundsOf(row) > 0) &&
         this.#nextLook(work) > 0,
     );
@@ -240,7 +243,7 @@ class Session {
     }
   }
 
-  /** The canaries with the fewest rounds, as many as their share of the time allows. */
+  /** Measures the canaries with the fewest rounds, as long as their share of the time allows. */
   async #canary(rowRounds: number, share: number): Promise<boolean> {
     for (;;) {
       const next = this.#canaries.toSorted((a, b) => roundsOf(a.row) - roundsOf(b.row))[0]!;

@@ -8,16 +8,17 @@ import type { TimingRecord } from "../records/timing/record.js";
 import { mean, sum } from "../shared/statistics/sum.js";
 
 export interface ShardChoice {
-  /** From 1. */
+  /** The shard's number, from 1. */
   readonly index: number;
   readonly count: number;
 }
 
 /**
- * @param names of benchmarks without their variants, which stay together
- * @param pastMs time of a round of each, where it is known
+ * @param names the benchmarks; the variants of one stay together
+ * @param pastMs the time of a round of each, if known
  * @returns names of this shard
- * @throws InputError when there are more shards than benchmarks, because an empty shard would measure nothing
+ * @throws InputError when there are more shards than benchmarks, because an empty shard would
+ * measure nothing
  */
 export function shardOf(
   names: readonly string[],

@@ -1,4 +1,7 @@
-/** Sizes of built files: what counts together, what a change of them is called, and that a merge leaves them alone. */
+/**
+ * Tests sizes of built files: which files count together, the verdict of a change, and that a merge
+ * keeps them.
+ */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -53,7 +56,7 @@ it("counts a bundle with the chunks that it imports, whatever they are called", 
   for (const row of rows) expect(timingRowSchema.parse(row)).toEqual(row);
 });
 
-it("reports growth, which fails only beyond a limit, and which sections it is in", async () => {
+it("reports growth and its sections, and fails only beyond a limit", async () => {
   const [base, head] = [built({ "a.wasm": module(90) }), built({ "a.wasm": module(110) })];
   const rows = await sizeRows(base, head, { ...plan, files: ["*.wasm"] });
   expect(linesOf(rows).filter(([metric]) => metric !== "gzip" && metric !== "brotli")).toEqual([
@@ -74,7 +77,7 @@ it("reports growth, which fails only beyond a limit, and which sections it is in
     return row!.verdict.state;
   });
   expect(await Promise.all(states)).toEqual(["equivalent", "regressed"]);
-  // Judged again, as merge and explain do, it stays what it was, and decides how the run ends.
+  // Judging again, as merge and explain do, keeps the verdict. It decides the exit code.
   expect(withVerdicts([over], { looks: [8], seed: 1 })).toEqual([over]);
   const record = { header: { status: "complete", rows: 1, canaries: [] }, rows: [over] };
   expect(endingOf(record as unknown as TimingRecord)).toBe("regressed");
@@ -97,7 +100,7 @@ it("counts a component as plain bytes, and ignores broken links", async () => {
   await expect(whole).rejects.toThrow("--size must be a path below each side's folder");
 });
 
-it("reports which side has a file alone, and refuses a name that neither has", async () => {
+it("reports a file that only one side has, and refuses a name that neither has", async () => {
   const [base, head] = [built({ "a.js": "1" }), built({ "b.js": "1" })];
   const rows = await sizeRows(base, head, { ...plan, files: ["a.js", "b.js"], part: "b.js" });
   expect(rows.map(({ id, status }) => `${id} ${status}`)).toEqual([
@@ -106,6 +109,6 @@ it("reports which side has a file alone, and refuses a name that neither has", a
     "size/b.js missing-base",
   ]);
   await expect(sizeRows(base, head, { ...plan, files: ["c.js"] })).rejects.toThrow(
-    '--size "c.js" names no file that is built',
+    '--size "c.js" matches no built file',
   );
 });

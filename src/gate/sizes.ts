@@ -28,7 +28,7 @@ const FLOOR = 0.005;
 const FUNCTIONS_MAX = 20;
 
 export interface SizePlan {
-  /** Patterns of files below either root; those of one pattern count together. */
+  /** Patterns of files below either root. The files of one pattern are summed. */
   readonly files: readonly string[];
   /** Growth above this ratio is a regression: 0.05 is 5 %; null: growth is only reported. */
   readonly limit: number | null;
@@ -37,11 +37,14 @@ export interface SizePlan {
 }
 
 type Sizes = Pick<ModuleSize, "rawBytes" | "gzipBytes" | "brotliBytes"> & {
-  /** Of a single module. */
+  /** Set only when the pattern matches a single module. */
   readonly module?: ModuleSize;
 };
 
-/** @throws InputError where neither side has a file of a pattern, or it is no pattern below a folder */
+/**
+ * @throws InputError where neither side has a file of a pattern, or the pattern leads outside the
+ * folder
+ */
 export async function sizeRows(
   base: string,
   head: string,
@@ -58,7 +61,7 @@ export async function sizeRows(
     const sides = [base, head].map((root) => readSizes(root, pattern, compressed));
     const [before = null, after = null] = await Promise.all(sides);
     if (before === null && after === null) {
-      throw new InputError(`--size ${shown(pattern)} names no file that is built`);
+      throw new InputError(`--size ${shown(pattern)} matches no built file`);
     }
     for (const [metric, key] of METRICS) {
       rows.push(sizeRow(id, metric, before?.[key] ?? null, after?.[key] ?? null, limit));
@@ -114,7 +117,10 @@ async function readSizes(
   };
 }
 
-/** null: a component, or what else is no core module: its bytes count, but nothing is known of its parts. */
+/**
+ * null for anything but a core module, such as a component. Its bytes count, but its parts are
+ * unknown.
+ */
 function moduleOf(pattern: string, file: string): ModuleSize | null {
   const named = file.replace(/\.wasm$/, ".named.wasm");
   const twin = existsSync(named) ? readFileSync(named) : undefined;
@@ -126,7 +132,7 @@ function moduleOf(pattern: string, file: string): ModuleSize | null {
   }
 }
 
-/** false too for a link that leads nowhere. */
+/** Also false for a broken link. */
 function isFile(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
@@ -146,7 +152,9 @@ function withImports(files: readonly string[]): ReadonlySet<string> {
   return all;
 }
 
-/** Sections and functions whose size changed; no limit is set for them alone. */
+/**
+ * Rows for the sections and functions whose size changed. The size limit does not apply to them.
+ */
 function movedRows(id: string, before: ModuleSize, after: ModuleSize): readonly TimingRow[] {
   const sections = (module: ModuleSize): ReadonlyMap<string, number> =>
     new Map(module.sections.map(({ name, bytes }) => [name, bytes]));

@@ -1,12 +1,12 @@
-/** Fills the submodules of a commit's folder. `git worktree add` leaves them empty. */
+/** Checks out the submodules of a commit's folder. `git worktree add` leaves them empty. */
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { git, gitList } from "./git.js";
 
 /**
- * A submodule comes from the checkout where this has the commit, and else from its address.
- * @returns the paths of submodules that could not be filled. The benches may not need them.
+ * A submodule is cloned from the user's checkout if that has the commit, else from its URL.
+ * @returns the paths of submodules that could not be checked out. The benches may not need them.
  */
 export async function fillSubmodules(repository: string, root: string): Promise<string[]> {
   if (!existsSync(join(root, ".gitmodules"))) return [];

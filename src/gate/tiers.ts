@@ -132,7 +132,7 @@ export async function probeTiers(
   const exports = seen
     .flatMap((instance) => Object.values(instance.exports))
     .filter((value) => typeof value === "function");
-  // Natives need the function itself. It is never called without its variant.
+  // Natives need the function itself. It is never called unbound.
   const variantFunction: unknown = variant.run;
   const countOf = (test: Test | null): number => exports.filter((f) => test?.(f)).length;
   let [call, frame] = [0, 0];

@@ -16,7 +16,7 @@ export interface VarianceSplit {
   readonly bestQuads: number | null;
 }
 
-/** Variance of a median over that of a mean, for a normal distribution: pi / 2. */
+/** Variance of a median divided by that of a mean, for a normal distribution: pi / 2. */
 const MEDIAN_COST = 1.57;
 const QUADS = { min: 8, max: 400 };
 const RESAMPLES = 2000;

@@ -59,7 +59,7 @@ export class VariantProcess extends AskedProcess<Request & SuiteLoader, Reply> {
 /** Files whose listing reported `neverEnds`. */
 const endless = new Set<string>();
 
-/** What a child needs, besides the source itself, to load a user's suite. */
+/** The data that a child needs, besides the source, to load a user's suite. */
 export async function suiteLoader({
   root,
   suite,

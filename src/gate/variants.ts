@@ -1,4 +1,7 @@
-/** Opens a variant in a child process: of a kernel's bench, a canary, a program, or a task of a user's suite. */
+/**
+ * Opens a variant in a child process. It belongs to a kernel's bench, a canary, a program, or a
+ * user's suite.
+ */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { TaskFacts } from "../records/timing/task-facts.js";
@@ -26,20 +29,20 @@ interface DeclaredBench {
 }
 
 export interface OpenVariant extends Pick<DeclaredBench, "sizes" | "headlineSize"> {
-  /** It has run once. */
+  /** The variant, which has run once. */
   readonly variant: DeclaredVariant;
   readonly size: number;
   /** The same variant at another size. */
   at(size: number): Promise<DeclaredVariant>;
-  /** Of a task of a user's suite. */
+  /** Set only for a task of a user's suite. */
   readonly task?: { readonly facts: TaskFacts; readonly results: SideResults };
-  /** Runs what the bench does after its calls. */
+  /** Runs the bench's cleanup. */
   close(): Promise<void>;
 }
 
 /**
  * A process can open only one task of a suite, because the file runs once; `walkSuite` reaches all.
- * @param compares a task is called many times, and keeps the digest of each result
+ * @param compares true: call the task many times, and keep the digest of each result
  * @returns null when the source has no such variant
  */
 export async function openVariant(

@@ -92,7 +92,10 @@ function isBeyond({ state, interval }: Judgement, floor: number, { size }: Insta
   return nearest > Math.log1p(floor) + DISTURBANCE_FACTOR * size;
 }
 
-/** true when a canary has moved by more than its floor (1 %, or as its past values require), and surely. */
+/**
+ * true when a canary has moved by more than its floor (1 %, or as its past values require), beyond
+ * doubt.
+ */
 export function canariesOf(
   rows: readonly TimingRow[],
 ): { id: string; delta: number; stable: boolean }[] {
@@ -140,8 +143,9 @@ function earlyEstimate(rounds: readonly number[]): MeanEstimate | null {
 }
 
 /**
- * Verdict of a row that is not judged by time. Exact metrics are equal or not. When an exact row has rounds, each is
- * another seed, and together they give the mean change. Rows of sizes keep their verdict. Counts decide others.
+ * Verdict of a row that is not judged by time. Exact metrics are equal or not. When an exact row
+ * has rounds, each is another seed, and together they give the mean change. Rows of sizes keep
+ * their verdict. Counts decide the other rows.
  */
 export function plainVerdict(row: TimingRow): Verdict {
   if (row.kind === "size") return row.verdict;

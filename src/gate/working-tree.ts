@@ -8,7 +8,7 @@ import { cloneAt } from "./submodules.js";
 export interface Edit {
   /** Below the top folder of the repository. */
   readonly path: string;
-  /** false: git does not know the file yet. */
+  /** false: the file is untracked. */
   readonly isTracked: boolean;
 }
 

@@ -11,12 +11,15 @@ import { dotsOf, type Dots } from "./dots.js";
 import { byOrder } from "./rumor-film.js";
 
 const DOTS_MAX = 2000;
-/** Reading a node takes up to 10 µs, so these are about half a second. */
+/** Reading a node takes up to 10 µs, so this many reads take about half a second. */
 const READS = 60_000;
 const MOMENTS = { min: 48, max: 300 } as const;
 /** The picture continues for this share of its time after the last change. */
 const AFTER = 0.15;
-/** Beliefs rest for long and then change quickly. So a few dots are read this many times as often as all. */
+/**
+ * Beliefs are stable for a long time, and then change quickly. So a few dots are read this many
+ * times as often as the others.
+ */
 const PROBES = { dots: 16, perStride: 8 } as const;
 
 type Value = Known[string] | undefined;
@@ -68,12 +71,15 @@ export class Camera {
     this.#next = lead < this.#lastTick ? Math.max(0, lead) : 0;
     this.#nextEvent = nextChange(trial.plan.environment, 0);
     this.#from = this.#next * clock.tickMs;
-    // Half of the moments are left for times of change.
+    // Half of the moments are reserved for times of change.
     const ticks = protocol.endless === true ? 2 * this.#lastTick : clock.periodTicks;
     this.#stride = Math.ceil(ticks / (this.#momentsMax - 1));
   }
 
-  /** Called when all nodes have acted in a tick. The end is not known, so moments are thinned as they come. */
+  /**
+   * Called when all nodes have acted in a tick. The end is not known, so moments are thinned out
+   * along the way.
+   */
   look(context: number, tick: number, isLast = false): void {
     if (tick > this.#lastTick && this.#moments.length > 0) return;
     const { environment } = this.#trial.plan;

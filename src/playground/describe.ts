@@ -1,4 +1,4 @@
-/** What the page needs for its controls: all that can run, and the values of one run. */
+/** The data for the page's controls: all runnable models, and the values of one run. */
 import type { Description, Model } from "../browser/playground/jobs.js";
 import { scenarioNotes, settingNotes } from "../cli/run/scenario-notes.js";
 import type { Protocol } from "../protocols/protocol.js";

@@ -6,7 +6,10 @@ import type { Scenario } from "../simulator/scenario/scenario.js";
 
 export type Dots = Pick<Film, "ids" | "layout" | "nodes">;
 
-/** At most about `most` nodes, evenly spread over the ids. Nodes that crash alone are always among them. */
+/**
+ * At most about `most` nodes, evenly spread over the ids. Nodes with their own crash event are
+ * always included.
+ */
 export function dotsOf({ nodes, network }: Scenario, most: number): Dots {
   const { description, cityPlaces, zones, environment } = network;
   if (description["topology"] === "grid" && cityPlaces === undefined && nodes > 100) {

@@ -13,7 +13,7 @@ import { readCommand } from "./read.js";
 import { messagesOf, Trials, type OnProgress } from "./trials.js";
 import { CAN_WATCH } from "./twins/ts.js";
 
-/** A run that needs more waits for a click. */
+/** A run that needs more memory waits for a click. */
 const BYTES_MAX = 256 * 2 ** 20;
 const FORECAST_MS = 5000;
 /** The network of more nodes may itself be too large, so it is not built. */
@@ -36,7 +36,7 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
   const { nodes, preparing } = read.resolved;
   wait(nodes > NODES_MAX || preparing !== undefined, `This run has ${formatCount(nodes)} nodes.`);
   const built = await read.resolved.build();
-  // TypeScript runs only where the address asks for it: it gives the same results.
+  // TypeScript runs only if the URL asks for it, because it gives the same results.
   const backends = valuesOf(command, "backend").length > 0 ? built.backends : (["wasm"] as const);
   const scenario: Scenario = { ...built, backends, workers: 1, observe: wants !== "record" };
   send({ kind: "described", description: describe(read, scenario) });
@@ -50,7 +50,7 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
   let done = 0;
   if (wants !== "record") {
     const { result, film } = await trials.trace(watchProgress(send, wait));
-    // Times of kernels take the place of the picture, whose replay would disturb them.
+    // Times of kernels replace the picture, whose replay would disturb them.
     if (backends.length < 2 || result.kernelMs === undefined) send({ kind: "film", film });
     if (!isTimed) {
       session.add("wasm", result);

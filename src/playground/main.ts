@@ -9,7 +9,7 @@ import { modelsOf } from "./describe.js";
 import { runJob, Waiting } from "./job.js";
 import { useModules } from "./twins/wasm.js";
 
-/** Declarations of users' protocols are before this script. */
+/** The page puts the declarations of users' protocols before this script. */
 const own = (globalThis as { hearsayProtocols?: readonly Protocol[] }).hearsayProtocols ?? [];
 for (const protocol of own) addProtocol({ ...protocol, built: protocol.id });
 

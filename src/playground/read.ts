@@ -1,4 +1,4 @@
-/** Reads the command of an address with the flags, the parsers and the messages of `hearsay run`. */
+/** Parses the command in a URL with the flags, parsers and messages of `hearsay run`. */
 import { addScenarioFlags, flagLayer, type ScenarioFlags } from "../cli/run/options.js";
 import { findProtocol } from "../protocols/registry.js";
 import { PART, valuesOf, type Command } from "../report/playground/address.js";

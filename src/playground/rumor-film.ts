@@ -5,7 +5,7 @@ import type { Prepared } from "../simulator/engine/prepare.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
 import { dotsOf } from "./dots.js";
 
-/** More dots than these are smaller than a pixel. */
+/** With more dots, each would be smaller than a pixel. */
 const DOTS_MAX = 62_500;
 const MOMENTS_MAX = 160;
 
@@ -50,7 +50,10 @@ export function rumorFilm(scenario: Scenario, { plan, memory }: Prepared, end: n
   };
 }
 
-/** Places on the ramp by the order of the values: most nodes share few rounds, and would share few colours. */
+/**
+ * Positions on the ramp follow the rank of the values, because most nodes share a few rounds and
+ * would share a few colours.
+ */
 export function byOrder(values: Uint32Array): Uint8Array {
   const sorted = values.filter((value) => value !== 0).sort();
   const colours = new Map<number, number>();

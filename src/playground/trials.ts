@@ -18,7 +18,10 @@ const now = (): number => performance.now();
 /** Reading the clock in every tick would slow small trials. */
 const NODE_TICKS_PER_LOOK = 20_000;
 
-/** @param share of the trial that is done; `isLinear` where time is in proportion to it */
+/**
+ * @param share the finished share of the trial
+ * @param isLinear true if time is proportional to it
+ */
 export type OnProgress = (share: number, isLinear: boolean) => void;
 
 export class Trials {
@@ -31,12 +34,12 @@ export class Trials {
     this.#scenario = scenario;
   }
 
-  /** Of the last trial. */
+  /** The plan of the last trial. */
   get plan(): TrialPlan {
     return this.#prepared!.plan;
   }
 
-  /** On the fastest path, as the command line times it. */
+  /** Runs a trial on the fastest path, as the command line does. */
   run(name: BackendName, seed: number): Promise<TrialResult> {
     const settings = this.#scenario;
     return withCapacity(async (capacity) => {
@@ -46,7 +49,7 @@ export class Trials {
     }, this.#capacity);
   }
 
-  /** The first seed, message by message. */
+  /** Runs the first seed on the general path, message by message. */
   trace(onProgress: OnProgress): Promise<{ result: TrialResult; film: Film }> {
     const settings = this.#scenario;
     const { protocol, nodes, stop, clock, seed } = settings;

@@ -1,6 +1,9 @@
 /** Heights of charts with rows. The policy of a page allows no style attribute, so each height is a class in its style sheet. */
 
-/** In rem, up to a number of rows. The names are above the rows; on a wide page they are beside them. */
+/**
+ * Heights in rem, each up to a number of rows. The names are above the rows; on a wide page they
+ * are beside them.
+ */
 const HEIGHTS = [
   { rows: 2, height: 12.75, wide: 8, thin: 12.5 },
   { rows: 3, height: 13.5, wide: 9.25, thin: 12.75 },

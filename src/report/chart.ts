@@ -1,6 +1,7 @@
 /**
- * A chart as plain data: what report/charts/ makes of records, what the page embeds as JSON and what
- * the client draws. And the markup around it: heading, sentence, canvas, key, table of the same data.
+ * A chart as plain data: documents make it from records, the page embeds it as JSON, and the client
+ * draws it. This file also has the markup around a chart: heading, summary, canvas, key, and a
+ * table of the same data.
  */
 import { heightClass } from "./chart-heights.js";
 import { escape, escapeJson } from "./escape.js";
@@ -8,7 +9,7 @@ import { asSentence, type Format } from "./format.js";
 import { htmlTable, type Table } from "./table.js";
 
 export interface Axis {
-  /** With its unit: "copies per node". */
+  /** The label, with its unit: "copies per node". */
   readonly label: string;
   readonly format: Format;
   readonly scale: "linear" | "log";
@@ -16,7 +17,7 @@ export interface Axis {
   readonly max?: number;
   /** Labels that replace the numbers 1, 2, 3 ... */
   readonly names?: readonly string[];
-  /** A place beyond the scale for what has no value on it; `max` reaches past it. */
+  /** An extra position beyond the scale, for points without a value. `max` extends past it. */
   readonly gutter?: { readonly at: number; readonly label: string };
 }
 
@@ -92,13 +93,13 @@ export interface ScatterModel extends ChartText {
     readonly label: string;
     readonly style: number;
     readonly points: readonly ScatterPoint[];
-    /** In a fine chart: full marks, for what sums up the others. */
+    /** In a fine chart: use full-size marks, for a series that summarises the others. */
     readonly isLarge?: boolean;
   }[];
   readonly lines: readonly ScatterLine[];
   /** Marks of a few pixels, for hundreds of points. */
   readonly isFine?: boolean;
-  /** Stretches of the x axis on a tinted background. */
+  /** Shaded ranges of the x axis. */
   readonly shades?: readonly Shade[];
 }
 
@@ -117,22 +118,22 @@ export interface ScatterPoint {
   readonly high?: number;
   /** Shown beside the point. If not all names fit, points get numbers, and the key explains them. */
   readonly name?: string;
-  /** From 0 to 1: a ring instead of a full mark, the wider the more. */
+  /** From 0 to 1: draws a ring instead of a filled mark. A larger value gives a wider ring. */
   readonly ring?: number;
   /** The description of the point: its title, then one line each. */
   readonly words: readonly string[];
 }
 
 export interface ScatterLine {
-  /** Beside the line where there is room; none where empty. */
+  /** Shown beside the line if there is room. An empty label is not drawn. */
   readonly label: string;
   readonly style: number;
   readonly points: readonly (readonly [x: number, y: number])[];
-  /** Faint and dashed: not what was measured. */
+  /** Faint and dashed, for a line that was not measured. */
   readonly isReference?: boolean;
 }
 
-/** One thin row per bench: its change with its interval, before the band of changes that do not count. */
+/** One thin row per bench: its change with its interval, in front of the floor's band. */
 export interface ForestModel extends ChartText {
   readonly kind: "forest";
   /** Symmetric about zero; marks beyond it are at its edge. */
@@ -170,15 +171,15 @@ export interface ChartWithTable {
   readonly table: Table;
 }
 
-/** The marks of a row stand so far below its middle, in rows. */
+/** The marks of a row are this far below its middle, in rows. */
 export const ROW_SHIFT = 0.08;
 
-/** Axes grow to show the goals. A log axis has no place for a goal of 0. */
+/** Extends the axes to show the goals. A log axis cannot show a goal of 0. */
 export function withGoals<T extends ChartModel>(model: T, given: readonly GoalLine[]): T {
   return given.reduce((marked, goal) => {
     const axis = (marked as unknown as Record<GoalLine["axis"], Axis>)[goal.axis];
     if (axis.scale === "log" && goal.at <= 0) return marked;
-    // Beyond a gutter no value has a place.
+    // A value beyond the gutter cannot be shown.
     if (axis.gutter !== undefined && goal.at >= axis.gutter.at) return marked;
     const grown = {
       ...axis,
@@ -279,7 +280,7 @@ function scatterKey({ series, lines }: ScatterModel): string {
   return swatches.join("");
 }
 
-/** Names by number, shown where the names found no room in the plot. */
+/** The numbered list of names, shown when the names do not fit in the plot. */
 function nameList(model: ChartModel): string {
   if (model.kind !== "scatter") return "";
   const names = model.series.flatMap(({ points }) => points.flatMap(({ name }) => name ?? []));
@@ -292,7 +293,10 @@ function item(mark: string, label: string): string {
   return `<li>${mark} ${escape(label)}</li>`;
 }
 
-/** Looks of a series by its number: seven colours, four dashes and five markers never repeat in step. */
+/**
+ * The style of a series follows from its number. The cycles of seven colours, four dashes and five
+ * markers rarely coincide.
+ */
 export const COLOURS = 7;
 export const DASHES: readonly (readonly number[])[] = [[], [7, 3], [2, 3], [9, 3, 2, 3]];
 export const MARKERS = ["circle", "rect", "triangle", "rectRot", "crossRot"] as const;

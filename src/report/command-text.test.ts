@@ -1,10 +1,10 @@
-/** Command lines as records keep them, and what is read of them again. */
+/** Tests how records store command lines, and how these are parsed again. */
 import { fc, test } from "@fast-check/vitest";
 import { expect, it } from "vitest";
 import { argumentsOf, commandText, flagsOf } from "./command-text.js";
 
 test.prop([fc.array(fc.string().filter((text) => !text.includes("://")))])(
-  "returns the arguments that made it",
+  "parses a command line back into its arguments",
   (args) => {
     expect(argumentsOf(commandText(args))).toEqual(args);
   },

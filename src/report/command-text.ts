@@ -1,11 +1,14 @@
-/** Command lines to repeat: a run's own, as its record keeps it, and those that a page proposes. */
+/**
+ * Command lines that repeat a run: the one that its record stores, and those that a page proposes.
+ */
 
 import { mayHavePassword } from "../shared/postgres/address.js";
 import { shellWord, shellWords } from "../shared/shell.js";
 
 /**
- * Quoted for the shell of this system where needed. A queue is left out: one machine gives the same results. So is the text of any
- * value that may contain a password, such as a line for --build.
+ * Joins arguments, quoted for this system's shell where needed. A queue is left out: one machine
+ * gives the same results. So is the text of any value that may contain a password, such as a line
+ * for --build.
  */
 export function commandText(args: readonly string[]): string {
   const quoted = args
@@ -20,7 +23,7 @@ export function argumentsOf(text: string): string[] {
   return shellWords(text).slice(1);
 }
 
-/** Those of the named flags with their values, as they were given. */
+/** The named flags with their values, as they were given. */
 export function flagsOf(args: readonly string[], names: readonly string[]): string[] {
   return args.flatMap((arg, index) => {
     if (names.includes(arg)) return args.slice(index, index + 2);

@@ -13,20 +13,23 @@ import type { Table } from "./table.js";
 
 /** What a page shows. */
 export interface PageContent {
-  /** "run", "sweep": where the report is in an index. */
+  /** The kind of report in the index, such as "run" or "sweep". */
   readonly kind: string;
   readonly question: string;
-  /** One sentence, and what qualifies it. */
+  /** The answer in one sentence. */
   readonly answer: string;
   readonly notes: readonly string[];
   /** Explanations beside the first chart. Only the page shows them. */
   readonly aside?: readonly string[];
   readonly goals: readonly Goal[];
-  /** Apart from goals. wrong: a result that must not be used; missed: slower than allowed; partial: trials are missing. */
+  /**
+   * The state apart from goals. wrong: a result that must not be used; missed: slower than allowed;
+   * partial: trials are missing.
+   */
   readonly state: Exclude<PageAbout["state"], "met">;
   readonly status: string;
   readonly origins: readonly Origin[];
-  /** Shows why the answer is what it is. */
+  /** The chart that supports the answer. */
   readonly chart?: ChartWithTable | undefined;
   readonly sections: readonly Section[];
   /**
@@ -40,11 +43,11 @@ export interface PageContent {
   readonly client: "client" | "panel" | "measure";
 }
 
-/** What every format can be made of. */
+/** The content from which every format is rendered. */
 export interface ReportContent extends PageContent {
   /** What formats without charts show, in this order, each under its heading. */
   readonly tables: readonly (readonly [heading: string, table: Table])[];
-  /** The same records for machines. */
+  /** The records, for JSON output. */
   readonly records: readonly object[];
   readonly csv: () => Csv;
   readonly cases: () => readonly JunitCase[];
@@ -54,7 +57,7 @@ export interface ReportContent extends PageContent {
 export interface Section {
   /** Unique within a page. */
   readonly id: string;
-  /** In the menu. */
+  /** The section's name in the menu. */
   readonly name: string;
   readonly title: string;
   readonly blocks: readonly Block[];
@@ -76,21 +79,21 @@ export type Block =
     }
   /** Buttons that save the records as JSON, and every trial as CSV. */
   | { readonly kind: "downloads"; readonly hasCsv?: true }
-  /** Markup of its own, for what the page's scripts fill. */
+  /** Raw markup, for parts that the page's scripts fill. */
   | { readonly kind: "html"; readonly html: string };
 
 export function text(content: string, look?: "lead" | "note" | "wrong" | "command"): Block {
   return { kind: "text", text: content, ...(look === undefined ? {} : { look }) };
 }
 
-/** No block for a table without rows. */
+/** Returns no block for a table without rows. */
 export function table(content: Table | undefined): Block[] {
   return content === undefined || content.rows.length === 0
     ? []
     : [{ kind: "table", table: content }];
 }
 
-/** Closed until a reader opens it. */
+/** A block that is collapsed until a reader opens it. */
 export function folded(title: string, blocks: readonly Block[]): Block {
   return { kind: "folded", title, isOpen: false, blocks };
 }
@@ -101,7 +104,7 @@ export function charts(layout: string, given: readonly (ChartWithTable | undefin
   return plotted.length === 0 ? [] : [{ kind: "charts", layout, charts: plotted }];
 }
 
-/** Undefined where there is nothing to show. */
+/** Returns undefined if there is nothing to show. */
 export function section(
   id: string,
   [name, title]: readonly [name: string, title: string],

@@ -1,6 +1,6 @@
 /**
- * The shell of a page: one file, no network, a policy that admits this script and this style by their
- * hashes and nothing else.
+ * The shell of a page: one file that needs no network. Its security policy allows only this script
+ * and this style, by their hashes.
  */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -14,7 +14,7 @@ export interface PageParts {
   readonly body: string;
   /** Without it the page has no script, and its policy allows none. */
   readonly script?: string;
-  /** A style sheet of its own, behind the one of all pages. */
+  /** An extra style sheet, after the common one. */
   readonly look?: "microscope" | "playground" | undefined;
   /** true: the script may compile WebAssembly that is in the page, and start workers. */
   readonly runsWasm?: boolean;
@@ -74,7 +74,9 @@ ${script === undefined ? "" : `<script>${script}</script>\n`}</body>
 `;
 }
 
-/** A parser turns CR into LF, and ends a block at its end tag: the hash must be of what it sees. */
+/**
+ * A parser turns CR into LF, and ends a block at its end tag: the hash must match the parsed text.
+ */
 function inlinable(text: string): string {
   const normal = text.replaceAll("\r\n", "\n");
   invariant(!/<\/(?:script|style)|<!--|\r|\0/i.test(normal), "a built file cannot be inlined");

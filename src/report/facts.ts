@@ -1,4 +1,4 @@
-/** The machine of a record, by name; for tables and for what differs. */
+/** The facts about a record's machine, by name. Tables and comparisons use them. */
 import type { Environment } from "../records/head.js";
 import { formatValue } from "./format.js";
 

@@ -1,4 +1,4 @@
-/** How a value reads, by the name of its format; shared by tables and by the charts in the page. */
+/** Formats a value by the name of its format. Tables and the page's charts share it. */
 import {
   formatBytes,
   formatCount,
@@ -70,7 +70,7 @@ export function formatMean(mean: number, half: number, format: Format): string {
   return `${text} ± ${digits}`;
 }
 
-/** Half of an interval that is a smaller share of its mean is not printed: three digits are enough. */
+/** A half-interval below this share of its mean is not printed, because three digits are enough. */
 const SPREAD_SHOWN_MIN = 1e-4;
 /** Factors from a value to the number that formatValue writes. */
 const FACTORS = [1, 100, 1000, 1e-3, 1e-6, ...[1, 2, 3, 4, 5].map((power) => 1024 ** -power)];
@@ -88,7 +88,7 @@ export function formatRounded(
   const text = formatValue(mean, format);
   const found = /^(-?[\d.,]+)(\D*)$/.exec(text);
   if (half === null || half <= 0 || mean === 0 || found === null) return [text, ""];
-  // Of a share close to all the last digits count.
+  // For a share close to 100 %, the last digits matter.
   if (format !== "percent" && half < SPREAD_SHOWN_MIN * Math.abs(mean)) return [text, ""];
   const ratio = Number(found[1]!.replaceAll(",", "")) / mean;
   const factor = FACTORS.find((each) => Math.abs(each / ratio - 1) < 0.02);
@@ -99,14 +99,17 @@ export function formatRounded(
   const round = (value: number): string =>
     digits === 0 ? formatCount(value) : value.toFixed(Math.min(digits, 12));
   const rounded = round(mean * factor);
-  // Only a whole share reads as 100 %, and only nothing as 0.
+  // Only exactly 1 is shown as 100 %, and only exactly 0 as 0.
   const isFalse = (format === "percent" && mean < 1 && Number(rounded) >= 100) || +rounded === 0;
   return [isFalse ? text : `${rounded}${found[2]}`, round(reach)];
 }
 
 const UNITS = /(\d) (%|×|[µmn]?s|min|[KMGTP]?i?B(?:\/s)?)(?![\w])/g;
 
-/** With a capital at its start, except for a name such as probeInterval, and with no line break before a unit. */
+/**
+ * Capitalises the first letter, except in a name such as probeInterval. Prevents a line break
+ * before a unit.
+ */
 export function asSentence(text: string): string {
   const first = /^[a-z]+[A-Z]/.test(text) ? text.charAt(0) : text.charAt(0).toUpperCase();
   return (first + text.slice(1)).replace(UNITS, "$1\u00a0$2");

@@ -4,13 +4,13 @@ import type { GoalResult } from "../simulator/metrics/goals.js";
 import { escape } from "./escape.js";
 import { meanWords, unitText } from "./measure-words.js";
 
-/** As a record stores it. */
+/** A goal in the form that a record stores. */
 export interface Goal extends Omit<GoalResult, "of" | "comparison" | "limit"> {
-  /** Of several runs the one that is judged: "fanout 11". */
+  /** With several runs, the one that is judged: "fanout 11". */
   readonly at?: string;
 }
 
-/** Of a record that has some. */
+/** The goals of a record, if it has any. */
 export function goalsOf(record: object): readonly Goal[] {
   return (record as { readonly goals?: readonly Goal[] }).goals ?? [];
 }

@@ -9,10 +9,10 @@ export interface Origin {
   readonly command: string;
 }
 
-/** undecided: what was measured proves nothing. */
+/** undecided: the measurements prove nothing. */
 export const MARKS = { wrong: "✗", missed: "✕", partial: "△", undecided: "?", fine: "✓" } as const;
 
-/** More are folded: what they made comes first. */
+/** Further commands are collapsed, so that the results come first. */
 const COMMANDS_SHOWN = 3;
 
 /** "Node 26.10.0 (V8 14.6) · Linux x64 · AMD EPYC, 2 cores, 8 GiB memory · commit 1a2b3c". */
@@ -40,13 +40,13 @@ export function machineLines(records: readonly Origin[]): string[] {
   return [...new Set(records.map(({ environment }) => machineLine(environment)))];
 }
 
-/** A line of a browser would end after any hyphen, so each word is a box of its own. */
+/** A browser would break the line after any hyphen, so each word gets its own box. */
 export function commandMarkup(command: string): string {
   const words = escape(command).replace(/\S*-\S*/g, "<span>$&</span>");
   return `<pre class="command" tabindex="0"><code>${words}</code></pre>`;
 }
 
-/** Each command once; of many the first ones, and the others folded. */
+/** Lists each command once. If there are many, all but the first ones are collapsed. */
 export function renderCommands(records: readonly Origin[]): string {
   const commands = [...new Set(records.map(({ command }) => printable(command)))];
   const shown = commands.map(commandMarkup);

@@ -1,4 +1,4 @@
-/** Words for columns and signs of tables that do not explain themselves: a table shows those that it has. */
+/** Explanations of table columns and symbols. Each table shows those that it uses. */
 
 const COLUMNS: Readonly<Record<string, string>> = {
   // Runs
@@ -28,7 +28,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
   Head: "the build that is judged",
   Detectable: "the smallest change that these rounds would find 4 times out of 5",
   Floor: "smaller changes do not count",
-  "p slower": "how likely such rounds are if the head is not slower than the floor allows",
+  "p slower": "probability of such results if the head is not slower than the floor allows",
   "p faster": "the same if it is not faster",
   "p equal": "the same if it differs by the floor or more",
   "Moved by": "change between two runs of equal code; 0 on a quiet machine",
@@ -45,12 +45,12 @@ const COLUMNS: Readonly<Record<string, string>> = {
 const SIGNS: readonly (readonly [RegExp, sign: string, meaning: string])[] = [
   [/ ± /, "±", "half of the 95 % interval"],
   [/^\d.* \(\d[^()]* to \d[^()]*\)/, "(… to …)", "the 95 % interval"],
-  [/ \(\d+ of \d+\)$/, "(2 of 3)", "in 2 of 3 trials; the others never got there"],
+  [/ \(\d+ of \d+\)$/, "(2 of 3)", "in 2 of 3 trials; the others have no value"],
   [/^undecided$/, "undecided", "more trials are needed"],
   [/^\? open/, "? open", "more trials decide"],
-  [/^△ off/, "△ off", "beyond the tolerance, within three times of it"],
+  [/^△ off/, "△ off", "beyond the tolerance, but within three times the tolerance"],
   [/^\? inconclusive/, "? inconclusive", "more or quieter rounds are needed"],
-  [/^◇/, "◇ advisory", "shown, and never a failure"],
+  [/^◇/, "◇ advisory", "for information; never a failure"],
 ];
 
 /** "Floor: smaller changes do not count", for the titles and cells of a table. */

@@ -1,4 +1,7 @@
-/** Markup that generated reports seldom have: limits of tables and pages, old pages, scripts of users, the index. */
+/**
+ * Tests markup that generated reports seldom have: limits of tables and pages, old pages, users'
+ * scripts, the index.
+ */
 import { expect, it } from "vitest";
 import { argumentsOf, flagsOf } from "./command-text.js";
 import type { PageContent } from "./content.js";
@@ -27,7 +30,7 @@ it("moves equal columns into the caption from 8 columns and 2 rows on", () => {
   expect([captionOf(7, 2), captionOf(8, 1), captionOf(8, 2)]).toEqual(["T", "T", "T. b: 1"]);
 });
 
-it("breaks names of more than 24 characters, and folds legends of more than 3 words", () => {
+it("breaks names of more than 24 characters, and collapses legends of more than 3 entries", () => {
   const htmlOf = (name: string, ...titles: string[]): string =>
     htmlTable({ caption: "T", columns: figureColumns("Run", ...titles), rows: [[name]] });
   expect([24, 25].map((length) => htmlOf("n".repeat(length)).includes(" long"))).toEqual([
@@ -40,7 +43,7 @@ it("breaks names of more than 24 characters, and folds legends of more than 3 wo
   );
 });
 
-it("sets an answer of more than 110 characters smaller", () => {
+it("uses a smaller font for an answer of more than 110 characters", () => {
   const texts = { kind: "run", question: "", state: "fine", status: "", client: "client" } as const;
   const content: Omit<PageContent, "answer"> = {
     ...texts,
@@ -72,7 +75,7 @@ it("reads the heading of a page of an older release", () => {
   expect(readHeading('<meta name="hearsay" content="{">')).toBeUndefined();
 });
 
-it("has an index with a finder from two reports on", () => {
+it("has a search field in an index of two or more reports", () => {
   const states = ["missed", "wrong", "missed", "met"] as const;
   const entries = states.map((state, at) => {
     return {

@@ -16,7 +16,7 @@ export function isSure({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): boolean
   return low !== null && high !== null && (low > 1 || high < 1);
 }
 
-/** @param nouns of what is named: "benches" */
+/** @param nouns the plural name of the items, such as "benches" */
 export function ratioFinding(all: readonly NamedRatio[], nouns: string): string {
   const sorted = all.toSorted((a, b) => a.ratio - b.ratio);
   const [least, most] = [sorted[0], sorted.at(-1)];

@@ -1,4 +1,4 @@
-/** The metadata of a written page: its data, or the heading of pages from before they had it. */
+/** Reads the metadata of a written page. For older pages without it, reads the heading. */
 import type { PageAbout } from "./document.js";
 import { unescape } from "./escape.js";
 
@@ -9,7 +9,7 @@ export function readHeading(html: string): PageAbout | undefined {
     try {
       return JSON.parse(unescape(data)) as PageAbout;
     } catch {
-      // Somebody else's page: it is not listed.
+      // hearsay did not write this page, so it is not listed.
       return undefined;
     }
   }

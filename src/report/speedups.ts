@@ -10,7 +10,7 @@ export const BACKEND_LOOKS = {
   ts: { label: "TypeScript", style: 1 },
 } as const;
 
-/** The three kernels, as they stand within a sentence. */
+/** The names of the three kernels, for use in a sentence. */
 export const KERNEL_NAMES = {
   sampling: "peer sampling",
   dedup: "Bloom dedup",

@@ -8,7 +8,7 @@ import { escape } from "./escape.js";
 type Matrix = readonly [number, number, number, number, number, number];
 
 const IDENTITY: Matrix = [1, 0, 0, 1, 0, 0];
-/** What save() keeps beside the inner state. */
+/** The properties that save() stores, besides the inner state. */
 interface Kept {
   fillStyle: unknown;
   strokeStyle: unknown;
@@ -22,7 +22,7 @@ interface Kept {
 }
 
 export class SvgContext implements Kept {
-  /** What is not text or a colour is a pattern: hatching. */
+  /** A fill style that is not a string is a pattern: hatching. */
   fillStyle: unknown = "#000";
   strokeStyle: unknown = "#000";
   lineWidth = 1;
@@ -40,7 +40,7 @@ export class SvgContext implements Kept {
   readonly #stack: { kept: Kept; matrix: Matrix; dash: readonly number[]; clip: number }[] = [];
   #matrix: Matrix = IDENTITY;
   #dash: readonly number[] = [];
-  /** Id of the clipping path that holds now, 0 = none. */
+  /** The id of the current clipping path; 0 = none. */
   #clip = 0;
   #path = "";
 
@@ -145,7 +145,7 @@ export class SvgContext implements Kept {
       y + radius * Math.sin(angle),
     ];
     this.lineTo(...at(from));
-    // In halves: an arc that ends where it begins would be none.
+    // Draw two halves, because an SVG arc that ends where it begins is empty.
     for (const share of [0.5, 1]) {
       const end = this.#at(...at(from + sign * turn * share));
       this.#path += `A${short(radius)} ${short(radius)} 0 0 ${isBack ? 0 : 1} ${end}`;
@@ -182,7 +182,7 @@ export class SvgContext implements Kept {
     this.stroke();
   }
 
-  /** Chart.js clears what is empty here. */
+  /** Does nothing: Chart.js calls it on a drawing that is still empty. */
   clearRect(): void {
     this.beginPath();
   }

@@ -1,4 +1,4 @@
-/** A table as data, and as the markup that is in the page whether scripts run or not. */
+/** A table as data, and as static markup that works without scripts. */
 import { invariant } from "../shared/errors.js";
 import { escape } from "./escape.js";
 import { legendOf } from "./legend.js";
@@ -6,7 +6,7 @@ import { legendOf } from "./legend.js";
 export interface Column {
   readonly title: string;
   readonly align: "left" | "right";
-  /** The terminal shows only the columns that have it, or all where none has. */
+  /** The terminal shows only the columns that have this field, or all if none has it. */
   readonly short?: ShortColumn;
 }
 
@@ -57,7 +57,10 @@ export function tableOf<Row>(
   };
 }
 
-/** Marks the short columns. @param short by the title on the page: the title in the terminal, or more */
+/**
+ * Marks the short columns.
+ * @param short by the title on the page: the title in the terminal, or a ShortColumn
+ */
 export function withShort(
   table: Table,
   short: Readonly<Record<string, string | ShortColumn>>,
@@ -72,7 +75,7 @@ export function withShort(
   return { ...table, columns };
 }
 
-/** Without the columns of figures in which no row has one; a column of text, as of one run's settings, stays. */
+/** Removes numeric columns that have no value in any row. Text columns stay. */
 export function withoutEmpty({ caption, columns, rows }: Table): Table {
   const isFull = (index: number): boolean =>
     columns[index]!.align === "left" || rows.length === 0 || rows.some((row) => row[index] !== "–");
@@ -86,7 +89,10 @@ export function withoutEmpty({ caption, columns, rows }: Table): Table {
 /** Tables of more columns do not fit on a page. */
 const COLUMNS_MAX = 7;
 
-/** A wide table without the columns that have the same value in all rows, and these as words: "Trials: 3". */
+/**
+ * Removes from a wide table the columns that have the same value in all rows, and returns them as
+ * text: "Trials: 3".
+ */
 function withoutShared(table: Table): readonly [table: Table, shared: readonly string[]] {
   const { caption, columns, rows } = table;
   if (columns.length <= COLUMNS_MAX || rows.length < 2) return [table, []];
@@ -102,7 +108,7 @@ function withoutShared(table: Table): readonly [table: Table, shared: readonly s
   ];
 }
 
-/** Longer legends are folded. */
+/** Longer legends are collapsed. */
 const LEGEND_MAX = 3;
 
 function renderLegend({ caption, columns, rows }: Table): string {

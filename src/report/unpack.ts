@@ -1,4 +1,4 @@
-/** Packed bytes of a record, with a refusal that names the field. */
+/** Unpacks the bytes of a record's field. An error names the field. */
 import { inflateRawSync } from "node:zlib";
 import { InputError } from "../shared/errors.js";
 

@@ -58,14 +58,14 @@ const SMALLER: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   "kad-dht": { lookups: 100 },
 };
 
-/** Periods in which a fault lasts, where the usual ones would miss the model's work. */
+/** The periods of a fault, for models whose work the usual periods would miss. */
 const SPANS: Readonly<Record<string, { readonly from: number; readonly until: number }>> = {
   "alertmanager-ha": { from: 100, until: 400 },
   gossipsub: { from: 12, until: 32 },
   "bt-pex": { from: 2, until: 5 },
 };
 
-/** Periods of a trial, where the default is an hour. */
+/** The periods of a trial, for models whose default is an hour. */
 const LENGTHS: Readonly<Record<string, number>> = { "bt-pex": 15 };
 
 function situationsOf(protocol: Protocol): Readonly<Record<string, Settings>> {

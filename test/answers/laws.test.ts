@@ -1,4 +1,7 @@
-/** What holds for all answers: a declared measure answers, values keep their unit, and only like runs compete. */
+/**
+ * Rules for all answers: they use a declared measure, values keep their unit, and only comparable
+ * runs are ranked.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -95,7 +98,7 @@ it("refuses a declared answer with a name that does not exist", () => {
   for (const protocol of protocols) checkAnswer(protocol, protocol.id);
 });
 
-/** As an earlier release wrote it. */
+/** Converts a record to the form that an earlier release wrote. */
 function asOld<T extends RunRecord | SweepRecord>(record: T): T {
   const { answer: _, omitted: __, workload: ___, stop: ____, ...scenario } = record.scenario;
   if (record.kind === "run") return { ...record, scenario };
@@ -137,7 +140,7 @@ describe("a measure that means nothing for a run", () => {
     );
   });
 
-  it("does not answer an old record", async () => {
+  it("is not used as the answer of an old record", async () => {
     const record = await recordOf(raft);
     expect(runContent([asOld(record)]).answer).toBe(runContent([record]).answer);
     const stored = JSON.parse(
@@ -252,7 +255,7 @@ describe("a comparison", () => {
     );
   });
 
-  it("calls no run the best that loses on a measure of faults", async () => {
+  it("never ranks a run first that is worse in a measure of faults", async () => {
     const dying = {
       ...push,
       name: "dying",
@@ -270,7 +273,7 @@ describe("a comparison", () => {
     );
   });
 
-  it("lets no runs with different workloads compete", async () => {
+  it("does not rank runs with different workloads", async () => {
     const sized = [10, 1000, 100_000].map((payloadBytes) => ({
       ...push,
       name: `b${payloadBytes}`,
@@ -302,11 +305,11 @@ describe("Raft without a new leader", () => {
   const after = async (...crash: string[]): Promise<string> =>
     output(await runOf({ protocol: "raft-gossip", nodes: 3, crash, trials: 1 }));
 
-  it("goes on after a follower's crash", async () => {
+  it("continues after a follower's crash", async () => {
     expect(await after("1@0.5s")).toContain("no new leader is needed");
   });
 
-  it("needs none while entries wait for a slow leader that has its majority", async () => {
+  it("needs no new leader while entries wait for a slow leader that has its majority", async () => {
     const parameters = { entryInterval: 5000 };
     const slow = { protocol: "raft-gossip", nodes: 3, crash: ["1@0.5s"], trials: 1, parameters };
     expect(output(await runOf({ ...slow, stop: { maxRounds: 3 } }))).toContain(

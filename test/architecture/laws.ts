@@ -13,7 +13,9 @@ function matches(pattern: string, path: string): boolean {
   return new RegExp(`^${source}$`).test(path);
 }
 
-/** Packages that enter outside their place, and packages that have none. Tests may import any. */
+/**
+ * Packages that are imported outside their allowed files, or have no entry. Tests may import any.
+ */
 export function packageViolations(modules: readonly Module[], places: PackagePlaces): string[] {
   return modules.filter(isProduct).flatMap((module) =>
     module.imports.flatMap(({ specifier, target, line }) => {
@@ -58,7 +60,7 @@ export function shapeViolations(modules: readonly Module[], indexes: readonly st
   });
 }
 
-/** Functions beyond the budget: a place to look, not an error. */
+/** Notes on functions that exceed the budget. They are not errors. */
 export function longFunctionNotes(modules: readonly Module[]): string[] {
   return modules
     .filter(isProduct)

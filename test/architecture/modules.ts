@@ -1,6 +1,6 @@
 /**
- * Reads what each module imports, exports and weighs, from its syntax tree (TypeScript 6 API).
- * Works on texts, so the laws can be tried on modules that exist only in a test.
+ * Reads the imports, exports and size of each module from its syntax tree (TypeScript 6 API). It
+ * works on texts, so a test can check the rules on invented modules.
  */
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path/posix";
@@ -11,7 +11,7 @@ export type Sources = ReadonlyMap<string, string>;
 
 interface Import {
   readonly specifier: string;
-  /** The module that is meant, when it is one of hearsay; undefined for packages and node: modules. */
+  /** The imported module if it belongs to hearsay; undefined for packages and node: modules. */
   readonly target: string | undefined;
   /** true: gone after compilation (import type, export type, import("…").Type). */
   readonly typeOnly: boolean;
@@ -40,7 +40,7 @@ export interface Module {
   readonly longFunctions: readonly LongFunction[];
 }
 
-/** STYLE: budget of a function, first line to last. */
+/** The budget of a function, from its first line to its last. */
 const FUNCTION_LINES_MAX = 70;
 
 /** The project's own modules, tests included; `root` is the repository. */

@@ -1,6 +1,6 @@
 /**
- * Every bench of a kernel at its smallest size: all variants run, results agree between WASM, TypeScript,
- * C (where a compiler stands) and peers. No time is asserted.
+ * Every bench of a kernel at its smallest size: all variants run, results agree between WASM,
+ * TypeScript, C (if a compiler is installed) and peers. No time is asserted.
  */
 import { afterAll, describe, expect, it } from "vitest";
 import { benchRowSchema } from "../../src/records/bench/record.js";
@@ -9,7 +9,7 @@ import { measure } from "../../bench/kernels/measure.js";
 import { NativeTwins } from "../../bench/kernels/native.js";
 import { kernelBenches } from "../../bench/kernels/suite.js";
 
-/** Distinct inputs that a call works through, at least; an id, a key or a leaf has 16 bytes at most. */
+/** The minimum number of distinct inputs in a call. An id, a key or a leaf has at most 16 bytes. */
 const INPUTS_MIN = 64;
 const BYTES_PER_INPUT = 16;
 
@@ -17,7 +17,7 @@ const natives = new NativeTwins();
 afterAll(() => natives.dispose());
 
 describe("benches of kernels", () => {
-  it("have ids of their own, and a headline among their sizes", () => {
+  it("have unique ids, and a headline among their sizes", () => {
     const ids = kernelBenches.map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);
     for (const { sizes, headlineSize } of kernelBenches) expect(sizes).toContain(headlineSize);
@@ -32,7 +32,7 @@ describe("benches of kernels", () => {
       signal: new AbortController().signal,
     });
     expect(benchRowSchema.parse(row)).toEqual(row);
-    // One input again and again would be learnt by the branch predictor. A batch is one operation over many inputs.
+    // The branch predictor would learn a repeated input. A batch is one operation over many inputs.
     expect(Math.max(row.operations, row.workingSetBytes / BYTES_PER_INPUT)).toBeGreaterThanOrEqual(
       INPUTS_MIN,
     );

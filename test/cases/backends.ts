@@ -18,7 +18,7 @@ export async function runWatched(
   return { outcome, messages: messages.toString() };
 }
 
-/** @param isUsed true: another trial uses the memory before, which must change nothing */
+/** @param isUsed true: another trial uses the memory first, which must not change the result */
 export function runOnWasm(settings: Scenario, isUsed: boolean): string {
   const { plan, memory } = prepareTrial(settings);
   const stage = { settings, plan, memory, backend: wasmBackend(release, memory) };

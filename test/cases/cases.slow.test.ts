@@ -1,6 +1,7 @@
 /**
- * The steps of every protocol in its stored cases, which reach rare branches and limits. Both backends must agree with each
- * other and with the snapshot. After a change on purpose: `npx vitest run test/cases -u`.
+ * The steps of every protocol in its stored cases, which reach rare branches and limits. Both
+ * backends must agree with each other and with the snapshot. After an intended change: `npx vitest
+ * run test/cases -u`.
  */
 import { expect, it } from "vitest";
 import { protocols } from "../../src/protocols/registry.js";

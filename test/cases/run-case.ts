@@ -60,7 +60,7 @@ export function outcomeOf(stage: Stage, seed: number): string {
     const hash = createHash("sha1");
     hash.update(JSON.stringify([result.digest, result.digests, result.spread]));
     for (const values of [[result.lastInformedTick], inFlight, ...Object.values(measures)]) {
-      // A NaN has many forms; the literal is one.
+      // NaN has many bit patterns, so use that of the literal.
       hash.update(new Float64Array(values.map((value) => (Number.isNaN(value) ? NaN : value))));
     }
     const rounds = Number(result.rounds.toFixed(2));

@@ -5,12 +5,15 @@ import { sample } from "../sample.js";
 import { runOnWasm, runWatched } from "./backends.js";
 import { readCases, scenarioOf } from "./run-case.js";
 
-it.each(protocols.map(({ id }) => id))("%s ends the same on both backends", async (protocol) => {
-  const cases = sample([...readCases(protocol).entries()], 2);
-  expect(cases, `no cases: npm run cases -- ${protocol}`).not.toEqual([]);
-  for (const [index, each] of cases) {
-    const scenario = await scenarioOf(protocol, each);
-    const { outcome } = await runWatched(scenario);
-    expect(runOnWasm(scenario, false), `WASM, line ${index + 1}`).toBe(outcome);
-  }
-});
+it.each(protocols.map(({ id }) => id))(
+  "%s gives the same result on both backends",
+  async (protocol) => {
+    const cases = sample([...readCases(protocol).entries()], 2);
+    expect(cases, `no cases: npm run cases -- ${protocol}`).not.toEqual([]);
+    for (const [index, each] of cases) {
+      const scenario = await scenarioOf(protocol, each);
+      const { outcome } = await runWatched(scenario);
+      expect(runOnWasm(scenario, false), `WASM, line ${index + 1}`).toBe(outcome);
+    }
+  },
+);

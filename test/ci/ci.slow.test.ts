@@ -33,7 +33,10 @@ const workflow = readYaml("docs/ci/github-workflow.yml") as Workflow;
 const gitlab = readYaml("docs/ci/gitlab-ci.yml") as Record<string, unknown>;
 const CHEAP = { rounds: "2", quads: "1", floor: "10", budget: "5m" };
 
-/** The workflow with other inputs of our action; only the jobs of those names, which then need none. */
+/**
+ * The workflow with other inputs for our action. With `only`, it keeps only these jobs, and removes
+ * their dependencies.
+ */
 function withInputs(inputs: Readonly<Record<string, string>>, only?: string): Workflow {
   const jobs = Object.entries(workflow.jobs)
     .filter(([id]) => only === undefined || id === only)
@@ -63,11 +66,11 @@ describe("the files", () => {
     const text = readFileSync(join(packageRoot, "action.yml"), "utf8");
     expect(text).toContain(`'${COMMENT_MARKER}'`);
     expect(JSON.stringify(gitlab)).toContain(`'${COMMENT_MARKER}'`);
-    // A token that may write, and code of strangers: never together.
+    // A job must never have both a write token and untrusted code.
     expect(Object.keys(workflow.on)).toEqual(["pull_request", "push"]);
   });
 
-  it("would be found faulty", () => {
+  it("are reported when they have a fault", () => {
     const steps = (...list: Step[]): Action => ({
       ...action,
       runs: { using: "composite", steps: [...action.runs.steps, ...list] },
@@ -116,7 +119,7 @@ describe("expressions", () => {
     expect(evaluate(text, scope)).toEqual(value);
   });
 
-  it("ask for success unless they name a status, and refuse what is none", () => {
+  it("require success unless they name a status, and refuse invalid text", () => {
     const failed = { contexts, status: "failure" } as const;
     expect(holds("inputs.a == 'x'", failed)).toBe(false);
     expect(holds("${{ always() && inputs.a == 'x' }}", failed)).toBe(true);
@@ -140,7 +143,7 @@ describe("a pull request on GitHub", () => {
       judge: "success",
       history: "skipped",
     });
-    // What it is merged into now, not what it once left.
+    // The base is the current target branch, not the commit where the branch started.
     expect(log).toContain(`base: ${commits.base}\n`);
     expect(readdirSync(join(world.folder, "artifacts")).sort()).toEqual([
       "hearsay",
@@ -233,7 +236,7 @@ describe("the action", () => {
       const lenient = await runAction(world, { fail: "false" });
       expect(lenient.result).toBe(stubCode === 1 ? "success" : "failure");
     }
-    // What it printed is between the marks that make the runner deaf.
+    // Its output is between the marks that turn off the runner's workflow commands.
     expect(run.log).toMatch(/::stop-commands::(\S+)\n(?:.*\n)*::error::name of a bench\n::\1::\n/);
     expect(service.comments).toHaveLength(1);
   });
@@ -274,7 +277,7 @@ describe("the action", () => {
     expect(wrong.outputs).toMatchObject({ verdict: "error", "exit-code": "2" });
   });
 
-  it("takes a named base, and reports what to do where it is not in the clone", async () => {
+  it("takes a named base, and reports what to do if it is not in the clone", async () => {
     const service = await startService();
     const { world, commits, argsFile } = makeWorld(service, { stubCode: 0 });
     expect((await runAction(world, { base: "main" })).log).toContain(`base: ${commits.base}\n`);
@@ -362,16 +365,19 @@ describe("the comment", () => {
       /^::warning::hearsay: no comment, POST \S+ answered 403: .*permissions: pull-requests: write\n$/,
     ],
     [500, /^::warning::hearsay: no comment, POST \S+ answered 500\n$/],
-  ])("that is refused is a warning of one line and decides nothing: %i", async (status, line) => {
-    const service = await startService();
-    service.writeStatus = status;
-    const { code, text } = await comment(service, `${COMMENT_MARKER}\nnew`);
-    expect(code).toBe(0);
-    expect(text).toMatch(line);
-    expect(text).not.toContain(TOKEN);
-  });
+  ])(
+    "that is refused gives a warning of one line, and does not fail the job: %i",
+    async (status, line) => {
+      const service = await startService();
+      service.writeStatus = status;
+      const { code, text } = await comment(service, `${COMMENT_MARKER}\nnew`);
+      expect(code).toBe(0);
+      expect(text).toMatch(line);
+      expect(text).not.toContain(TOKEN);
+    },
+  );
 
-  it("is refused where it is none, or where its owner is unknown", async () => {
+  it("is refused if the file is not a comment, or if its owner is unknown", async () => {
     const service = await startService();
     expect(await comment(service, "no marker")).toMatchObject({ code: 2 });
     const without = await comment(service, COMMENT_MARKER, { PULL_REQUEST: "" });
@@ -395,7 +401,7 @@ describe("a merge request on GitLab", () => {
     CI_JOB_URL: "https://gitlab.example/job/1",
     HEARSAY_GITLAB_TOKEN: TOKEN,
   });
-  /** Its packages are in place: the fixture has none that could be installed. */
+  /** Skip the install: the packages are in place, and the fixture has none to install. */
   const installed: GitlabJob = { ...job, before_script: [] };
 
   it("has its reports, one note that is updated, and the gate's exit code", async () => {
@@ -423,7 +429,7 @@ describe("a merge request on GitLab", () => {
     expect(service.comments[1]!.body).toContain("### ✗ Nothing was measured");
   });
 
-  it("reports what to do where the base is not in the clone, and needs no token", async () => {
+  it("reports what to do if the base is not in the clone, and needs no token", async () => {
     const service = await startService();
     const { world, commits } = makeWorld(service, { stubCode: 0 });
     const all = variables(service, commits.base);

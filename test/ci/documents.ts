@@ -1,4 +1,6 @@
-/** action.yml, the workflow and the GitLab job as data, and what is wrong with them before anything runs. */
+/**
+ * Loads action.yml, the workflow and the GitLab job as data, and checks them without running them.
+ */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -53,7 +55,7 @@ export function readYaml(path: string): unknown {
   return parse(readFileSync(join(packageRoot, path), "utf8"), { strict: true });
 }
 
-/** Of GitHub's documentation of actions and workflows; what stands elsewhere is a slip of the pen. */
+/** The keys in GitHub's documentation of actions and workflows. Any other key is a typo. */
 const KEYS = {
   action: ["name", "author", "description", "branding", "inputs", "outputs", "runs"],
   input: ["description", "required", "default", "deprecationMessage"],
@@ -123,7 +125,7 @@ const KEYS = {
   gitlabReports: ["junit", "metrics", "dotenv", "coverage_report"],
 } as const;
 
-/** Whose code runs with the job's token: these alone, each at a version. */
+/** The only actions that may run with the job's token, each with a version. */
 const ACTIONS = /^actions\/(?:checkout|setup-node|upload-artifact|download-artifact)@v\d+$/;
 
 export function isOurAction({ uses }: Step): boolean {
@@ -211,7 +213,7 @@ function stepFaults(
   }
   const { run, ...rest } = step;
   if (run !== undefined) faults.push(...shellFaults(name, run));
-  // The value of `if` is an expression without marks.
+  // The value of `if` is an expression even without ${{ }}.
   const marked = { ...rest, ...(rest.if === undefined ? {} : { if: `\${{ ${rest.if} }}` }) };
   faults.push(...referenceFaults(JSON.stringify(marked), name, before, action));
   return faults;
@@ -219,14 +221,14 @@ function stepFaults(
 
 function shellFaults(name: string, run: string): string[] {
   const faults: string[] = [];
-  // A value in the text of a script is code of whoever chose the value.
+  // An expression inside a script allows code injection.
   if (run.includes("${{")) faults.push(`${name}: an expression is in the text of a script`);
   const { status, stderr } = spawnSync("bash", ["-n"], { input: run, encoding: "utf8" });
   if (status !== 0) faults.push(`${name}: bash does not read it: ${stderr.trim()}`);
   return faults;
 }
 
-/** Steps and inputs that an expression names have to be there, and before it. */
+/** Checks that the steps and inputs in an expression exist, and come before it. */
 function referenceFaults(
   text: string,
   where: string,

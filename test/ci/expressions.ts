@@ -1,6 +1,6 @@
 /**
- * Expressions of GitHub Actions, as far as our files use them: literals, contexts, == != && || ! ( ), status
- * functions. Comparison is loose as the runner's: texts without case, null is "".
+ * Expressions of GitHub Actions, as far as our files use them: literals, contexts, == != && || ! (
+ * ), status functions. Comparison is loose, as in the runner: it ignores case, and null is "".
  */
 
 export type Value = string | number | boolean | null | { readonly [key: string]: Value };
@@ -14,7 +14,7 @@ export interface Scope {
 const TOKEN =
   /\s*(?:('(?:[^']|'')*')|(\d+(?:\.\d+)?)|([A-Za-z_][\w-]*(?:\.[\w-]+)*)|(==|!=|&&|\|\||!|\(|\)))/y;
 
-/** @throws where the text is not such an expression, or names a context that is not there */
+/** @throws if the text is not such an expression, or names an unknown context */
 export function evaluate(text: string, scope: Scope): Value {
   const tokens = tokensOf(text);
   let next = 0;
@@ -89,7 +89,7 @@ function called(name: string, { status }: Scope): boolean {
   }
 }
 
-/** What is missing below a known context is null, as the runner has it. */
+/** A missing property of a known context is null, as in the runner. */
 function contextValue(path: string, { contexts }: Scope): Value {
   const [name = "", ...keys] = path.split(".");
   if (!(name in contexts)) throw new Error(`${path}: there is no context ${name}`);
@@ -117,7 +117,10 @@ export function interpolate(text: string, scope: Scope): string {
   return text.replace(/\$\{\{(.*?)\}\}/g, (_, inner: string) => textOf(evaluate(inner, scope)));
 }
 
-/** `if:` of a step or job, with or without ${{ }}; without a status function it also asks for success. */
+/**
+ * `if:` of a step or job, with or without ${{ }}; without a status function it also requires
+ * success.
+ */
 export function holds(condition: string | undefined, scope: Scope): boolean {
   const text = (condition ?? "success()").replace(/^\s*\$\{\{(.*)\}\}\s*$/, "$1");
   const asksStatus = /\b(?:always|success|failure|cancelled)\(\)/.test(text);

@@ -1,4 +1,6 @@
-/** What a runner of GitLab does with our job: a clone, variables, its scripts in one shell, its reports. */
+/**
+ * Simulates a GitLab runner for our job: a clone, variables, its scripts in one shell, its reports.
+ */
 import { existsSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import type { GitlabJob } from "./documents.js";
@@ -8,11 +10,11 @@ export interface GitlabRun {
   readonly code: number | null;
   readonly log: string;
   readonly workspace: string;
-  /** Files that `artifacts: reports` names and that are there. */
+  /** The existing files that `artifacts: reports` names. */
   readonly reports: readonly string[];
 }
 
-/** @param variables of the pipeline: CI_... and what a project sets */
+/** @param variables the pipeline's variables: CI_... and those of the project */
 export async function runGitlab(
   world: World,
   job: GitlabJob,

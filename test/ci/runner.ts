@@ -1,7 +1,8 @@
 /**
- * What a runner of GitHub Actions does with our files, as far as they use it: jobs in the order of their needs,
- * matrices, conditions, expressions, files for outputs, environment and summaries, composite actions,
- * artifacts. Each job has a fresh clone. Steps run in bash as the runner calls it. `setup-node` is what runs the tests.
+ * Simulates the features of a GitHub Actions runner that our files use: jobs in the order of their
+ * needs, matrices, conditions, expressions, files for outputs, environment and summaries, composite
+ * actions, artifacts. Each job has a fresh clone. Steps run in bash as the runner calls it.
+ * `setup-node` provides the Node that runs the tests.
  */
 import { spawn } from "node:child_process";
 import {
@@ -27,17 +28,17 @@ import { holds, interpolate, type Scope, type Value } from "./expressions.js";
 export interface Event {
   readonly name: string;
   readonly payload: { readonly [key: string]: Value };
-  /** What checkout takes: "refs/pull/1/merge". */
+  /** The ref to check out: "refs/pull/1/merge". */
   readonly ref: string;
 }
 
 export interface World {
-  /** Everything of a run is below it. */
+  /** The folder that contains all files of a run. */
   readonly folder: string;
   /** Repository that is cloned. */
   readonly origin: string;
   readonly event: Event;
-  /** Of the comments; also every other variable that a runner sets for itself. */
+  /** The variables for the comment service, and all others that a runner sets itself. */
   readonly env: Readonly<Record<string, string>>;
   readonly token: string;
   /** After a checkout: puts packages in place. */
@@ -61,13 +62,13 @@ interface Machine {
   readonly workspace: string;
   readonly temp: string;
   readonly summaryFile: string;
-  /** GITHUB_ENV of steps before. */
+  /** The GITHUB_ENV of earlier steps. */
   readonly env: Record<string, string>;
   log: string;
   count: number;
 }
 
-/** What expressions of a list of steps see; the list of an action has its own. */
+/** The contexts for the expressions of a list of steps. An action's list has its own. */
 interface Frame {
   readonly contexts: Record<string, Value>;
   readonly env: Readonly<Record<string, string>>;
@@ -101,7 +102,7 @@ interface JobPlan {
   readonly id: string;
   readonly job: Job;
   readonly workflow: Workflow;
-  /** A job it needs did not succeed. */
+  /** true: a job that it needs did not succeed. */
   readonly failed: boolean;
 }
 
@@ -113,7 +114,7 @@ async function runJob(world: World, { id, job, workflow, failed }: JobPlan): Pro
   if (!holds(job.if, scope)) {
     return [{ name: id, result: "skipped", log: "", summary: "", outputs: {} }];
   }
-  // As on GitHub, each on a machine of its own, all at once.
+  // As on GitHub, all combinations run at once, each on its own machine.
   const plans = combinations(job.strategy?.matrix ?? {});
   return Promise.all(plans.map((matrix) => runMachine(world, { id, job, workflow, matrix })));
 }
@@ -138,7 +139,7 @@ async function runMachine(
   };
 }
 
-/** An action alone, on a machine that has checked out already. */
+/** Runs only an action, on a machine that already has a checkout. */
 export async function runAction(
   world: World,
   inputs: Readonly<Record<string, string>>,
@@ -267,7 +268,7 @@ async function runShell(
   return code === 0;
 }
 
-/** NAME=VALUE lines; the form with a delimiter is not used by us and would be refused. */
+/** Parses NAME=VALUE lines. We do not use the form with a delimiter, so it is refused. */
 function assignments(file: string): Record<string, string> {
   const lines = readFileSync(file, "utf8")
     .split("\n")
@@ -317,7 +318,7 @@ async function runUses(machine: Machine, frame: Frame, run: StepRun): Promise<bo
   }
 }
 
-/** Of the pushed commits alone, as deep as was asked. */
+/** Checks out only the pushed commits, to the requested depth. */
 async function checkout(machine: Machine, depth: string): Promise<boolean> {
   const { world, workspace } = machine;
   const limit = depth === "0" ? "" : `--depth ${Number(depth)}`;
@@ -341,7 +342,7 @@ function artifactFolder({ world }: Machine, name: string): string {
 function upload(machine: Machine, given: Outputs): boolean {
   const { name = "artifact" } = given;
   const path = resolve(machine.workspace, given["path"] ?? "");
-  // What the service refuses, also on other systems than ours.
+  // Characters that the service refuses on all systems.
   if (/["/\\:<>|*?\r\n]/.test(name)) return false;
   if (!existsSync(path)) return given["if-no-files-found"] === "ignore";
   cpSync(path, artifactFolder(machine, name), { recursive: true });
@@ -349,7 +350,7 @@ function upload(machine: Machine, given: Outputs): boolean {
   return true;
 }
 
-/** One artifact by its name, or each that matches in a folder of its name. */
+/** Downloads one artifact by its name, or each matching artifact into its own folder. */
 function download(machine: Machine, { name: only, pattern = "*", path = "" }: Outputs): boolean {
   if (only !== undefined) {
     if (!existsSync(artifactFolder(machine, only))) return false;

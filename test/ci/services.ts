@@ -1,4 +1,4 @@
-/** Comments of GitHub and notes of GitLab behind HTTP on this machine, with every request that was made. */
+/** A local HTTP mock of GitHub's comments and GitLab's notes. It records every request. */
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
@@ -17,7 +17,7 @@ export interface Service {
   readonly comments: Comment[];
   /** "POST /repos/o/r/issues/1/comments" */
   readonly requests: string[];
-  /** Answers to writing; 201 unless a test sets another. */
+  /** The status of replies to writes; 201 unless a test sets another. */
   writeStatus: number;
   /** Ends every connection without an answer. */
   isDown: boolean;

@@ -10,8 +10,8 @@ import { TOKEN, type Service } from "./services.js";
 const REAL = `exec "${process.execPath}" "${artifact("cli", "main.js")}" "$@"`;
 
 /**
- * Leaves its arguments in $STUB_ARGS, each followed by a zero byte, and the files that it was asked for unless it
- * exits with 2; exits with $STUB_CODE.
+ * Writes its arguments to $STUB_ARGS, each followed by a zero byte. Writes the requested files,
+ * unless it exits with 2. Exits with $STUB_CODE.
  */
 const STUB = `
 printf '%s\\0' "$@" > "$STUB_ARGS"
@@ -33,12 +33,12 @@ printf '::error::name of a bench\\n'
 exit "$STUB_CODE"`;
 
 /**
- * What `npx --no-install` comes to where the package is there. npm's own takes a second each time: it is run
- * where hearsay itself is.
+ * A stub of `npx --no-install` for an installed package. The real npx takes a second per call, so
+ * it runs only with the real hearsay.
  */
 const NPX = `shift; name="$1"; shift; exec "$(git rev-parse --show-toplevel)/node_modules/.bin/$name" "$@"`;
 
-/** history is built beside this test; this stand-in keeps what it is given where the workflow looks. */
+/** A stub of `history` that stores its input where the workflow expects it. */
 const HISTORY = `
 store=reports/history
 case "$3" in --store=*) store="\${3#--store=}" ;; esac
@@ -55,18 +55,20 @@ export interface PullRequest {
   readonly world: World;
   /** Base branch's tip, the branch's tip, their merge. */
   readonly commits: { readonly base: string; readonly head: string; readonly merge: string };
-  /** Of the stub. */
+  /** The file in which the stub writes its arguments. */
   readonly argsFile: string;
 }
 
 export interface WorldSettings {
   readonly head?: Partial<BenchText>;
-  /** A stub that exits so; left out: hearsay itself. */
+  /** Use a stub with this exit code. Default: the real hearsay. */
   readonly stubCode?: number;
   readonly event?: "pull_request" | "push";
 }
 
-/** Main went on after the branch left it, and GitHub has merged both for the pull request. */
+/**
+ * Main has new commits since the branch started, and GitHub has merged both for the pull request.
+ */
 export function makeWorld(service: Service, settings: WorldSettings = {}): PullRequest {
   const origin = emptyFolder();
   const folder = emptyFolder();
@@ -105,13 +107,16 @@ export function makeWorld(service: Service, settings: WorldSettings = {}): PullR
       STUB_CODE: String(settings.stubCode ?? 0),
       PATH: `${ownPrograms}:${process.env["PATH"] ?? ""}`,
     },
-    // Where npx finds it.
+    // Installs the command where npx finds it.
     prepare: (workspace) => installStub(workspace, isReal ? REAL : STUB),
   };
   return { world, commits: { base, head, merge }, argsFile };
 }
 
-/** The package hearsay below `folder`, with the script of comments, and `script` as its command. */
+/**
+ * Installs a package hearsay below `folder`, with the comment script, and with `script` as its
+ * command.
+ */
 export function installStub(folder: string, script = STUB): void {
   const installed = join(folder, "node_modules", "hearsay");
   writeProgram(join(folder, "node_modules", ".bin"), "hearsay", `${HISTORY}\n${script}`);

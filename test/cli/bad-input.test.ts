@@ -117,7 +117,10 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
   ["completion tcsh", /completion must be one of bash, zsh, fish/],
 ];
 
-/** In a process of their own: one for the way out of any command, and what Node itself refuses. */
+/**
+ * These run in a real process: one to test the exit path of all commands, and one that Node itself
+ * refuses.
+ */
 const OWN_PROCESS = new Set(["run psuh", "run enum.ts"]);
 
 describe("bad input", () => {

@@ -28,7 +28,10 @@ const folder = mkdtempSync(join(tmpdir(), "hearsay-cli-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const runs = new Map<string, Outcome & { readonly cwd: string }>();
 
-/** The first test to ask runs the command; all others read what it printed and left in `cwd`. */
+/**
+ * Runs the command for the first test that calls this. Later tests reuse its output and the files
+ * in `cwd`.
+ */
 function ran(...args: string[]): Outcome & { readonly cwd: string } {
   const line = args.join(" ");
   const cwd = join(folder, String(runs.size));
@@ -51,7 +54,7 @@ describe.each(Object.entries(COMMANDS))("hearsay %s", (kind, args) => {
     );
   });
 
-  it("prints its record alone with --json, from which every format can be made", async () => {
+  it("prints only its record with --json, and every format can be made from it", async () => {
     const { code, stdout, cwd } = ran(...args, ...JSON_ALONE);
     expect(code).toBe(0);
     const record: unknown = JSON.parse(stdout);

@@ -1,4 +1,4 @@
-/** A folder as `compare` takes it: built, with one small bench. */
+/** A built folder with one small bench, as input for `compare`. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 

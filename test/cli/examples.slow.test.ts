@@ -1,6 +1,7 @@
 /**
- * Runs the examples of the simulator's commands, from help texts, README and docs, with few nodes and rounds. Those of the
- * help texts and the README always run, of the others a sample. help.test.ts parses the examples of all commands.
+ * Runs the examples of the simulator's commands, from help texts, README and docs, with few nodes
+ * and rounds. Those of the help texts and the README always run. The others are sampled.
+ * help.test.ts parses the examples of all commands.
  */
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -78,7 +79,7 @@ it.each([...first, ...sample(others, 5)])(
   "hearsay %s",
   async (line) => {
     const { code, stdout, stderr } = await hearsayHere(scaledDown(line), readerFolder());
-    // So short a trial may miss a goal, or leave it open.
+    // Such a short trial may miss a goal, or leave it undecided.
     expect(line.includes("--goal") ? [0, 1, 3] : [0], stderr).toContain(code);
     expect(stdout).not.toMatch(/\bNaN\b|\bundefined\b|\[object /);
     if (!line.includes("--quiet")) expect(stdout).not.toBe("");

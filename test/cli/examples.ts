@@ -15,18 +15,24 @@ export function helpOf(name: string): string {
   return text;
 }
 
-/** Every command line of the examples: of a pipe, both sides; of `source <(...)`, what is in it. */
+/**
+ * Every command line of the examples, including both sides of a pipe and the content of `source
+ * <(...)`.
+ */
 export function examplesOf(help: string): string[] {
   const after = help.slice(help.indexOf("\nExamples:\n")).replaceAll("\\\n", "");
   return [...after.matchAll(/\bhearsay ((?:"[^"]*"|[^|)>\n])+)/g)].map((found) => found[1]!.trim());
 }
 
-/** As a shell parts words, but for globs. */
+/** Splits words as a shell does, without globs. */
 export function words(line: string): string[] {
   return [...line.matchAll(/(["'])(.*?)\1|(\S+)/g)].map(([, , quoted, plain]) => quoted ?? plain!);
 }
 
-/** Command lines of a page: in blocks of code, without their comments. A file of the reader's own stands for any. */
+/**
+ * The command lines in a page's code blocks, without their comments. The reader's own files become
+ * a placeholder.
+ */
 export function commandsOf(page: string): string[] {
   const text = readFileSync(join(packageRoot, page), "utf8");
   const blocks = [...text.matchAll(/^ *```(\w*)\n(.*?)^ *```$|^ {4}((?:npx|hearsay) [^\n]*)/gms)];
@@ -45,7 +51,10 @@ export const PAGES = globSync(["README.md", "docs/**/*.md", "src/protocols/*/REA
   exclude: ["docs/reference/**"],
 }).sort();
 
-/** Commands of `run` within the sentences of a page. One with a placeholder in capitals, or only flags, is no example. */
+/**
+ * Commands of `run` within the sentences of a page. One with a placeholder in capitals, or only
+ * flags, is not an example.
+ */
 export function inlineCommandsOf(page: string): string[] {
   const text = readFileSync(join(packageRoot, page), "utf8");
   const found = [...text.matchAll(/`(?:npx )?hearsay (run [^`-][^`]*)`/g)].map(([, line]) =>

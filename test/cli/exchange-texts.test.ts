@@ -108,7 +108,7 @@ it("times of the head are exported, and compared with other records", async () =
   ).toMatchSnapshot();
 });
 
-it("Bencher takes names of 1024 and measures of 64 characters", () => {
+it("Bencher accepts names of 1024 and measures of 64 characters", () => {
   const exported = (id: number, metric: number) => () =>
     renderBencher(measured([{ ...rowOf("a", 1), id: "i".repeat(id), metric: "m".repeat(metric) }]));
   expect(exported(1024, 64)().text).toMatch(/^{\n {2}"i/);

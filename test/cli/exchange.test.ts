@@ -1,8 +1,8 @@
 /**
- * Results of other tools, in test/foreign: each written by the tool itself (google benchmark 1.7.1, hyperfine,
- * pytest-benchmark 5.2.3, vitest 3.2.4 and 5.1.1, tinybench 6.2.3), but for Criterion.rs, whose files are made by hand
- * after its book and the files of version 0.5, and the smallest files of forms that other versions write. Known figures are
- * read off the files.
+ * Results of other tools, in test/foreign: each written by the tool itself (google benchmark 1.7.1,
+ * hyperfine, pytest-benchmark 5.2.3, vitest 3.2.4 and 5.1.1, tinybench 6.2.3), except for
+ * Criterion.rs, whose files follow its book and the files of version 0.5, and for the minimal files
+ * in the forms of other versions. Known figures are read off the files.
  */
 import { Console } from "node:console";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -31,7 +31,10 @@ interface Known {
   readonly file: string;
   readonly tool: string;
   readonly ids: readonly string[];
-  /** Samples of the first, 0 where the file has figures only; how many there were; their mean, according to the file. */
+  /**
+   * For the first bench: the stored samples (0 if the file has only figures), their original
+   * number, and the file's mean.
+   */
   readonly samples: number;
   readonly count: number;
   readonly meanNs: number;
@@ -132,7 +135,8 @@ describe("reading", () => {
     expect(run.benches.map(({ id }) => id)).toEqual(ids);
     const [first] = run.benches;
     expect({ samples: first!.samplesNs.length, count: first!.count }).toEqual({ samples, count });
-    // Criterion's own estimate is a regression through all samples: near the mean of ratios, not it.
+    // Criterion's own estimate is a regression through all samples. It is near the mean of ratios,
+    // but not equal.
     expect(first!.meanNs / meanNs).toBeCloseTo(1, tool === "Criterion.rs" ? 2 : 9);
     // Imported, and read again from our own record of it.
     expect(readForeign(run.source, JSON.stringify(run))).toEqual(run);
@@ -173,7 +177,7 @@ describe("reading", () => {
       10_000,
     ],
     ["github-action-benchmark", "github-action.json", ["parse"], 1, 100.5],
-  ])("takes %s", (_, file, ids, count, meanNs) => {
+  ])("reads %s", (_, file, ids, count, meanNs) => {
     const reported: string[] = [];
     const text = readFileSync(sample(file), "utf8");
     const run = readForeign(file, text, (line) => reported.push(line));
@@ -207,7 +211,7 @@ describe("reading", () => {
     expect(reported.join()).toMatch(new RegExp(`^f of ${tool} has no result of .*bad`));
   });
 
-  it("takes the table that tinybench prints, saved as text or as JSON", async () => {
+  it("reads the table that tinybench prints, saved as text or as JSON", async () => {
     const bench = new Bench({ time: 5, warmupTime: 1 });
     bench.add("it's | 1,000", () => [3, 1, 2].toSorted());
     bench.add("broken", () => {
@@ -320,7 +324,7 @@ describe("comparing", () => {
     expect(reading(base.map((each) => each * 1.1)).note).toBe("low quality: order lost");
   });
 
-  it("takes heads of paired records, of one class of machine unless it is asked for others", async () => {
+  it("compares the heads of paired records, from one class of machine unless --cross-class is given", async () => {
     const cwd = emptyFolder();
     const record = randomRecord([{ id: "a/ts", percent: 5 }]);
     const { environment } = record.header;
@@ -335,7 +339,9 @@ describe("comparing", () => {
     expect(refused.stderr).toMatch(/^hearsay: .*two classes of machine .*--cross-class.*\n$/);
     const asked = await hearsayHere(["compare", "here.jsonl", "there.jsonl", "--cross-class"], cwd);
     expect(asked.code).toBe(0);
-    expect(asked.stdout).toContain("Two classes of machine: the machines may cause a change.");
+    expect(asked.stdout).toContain(
+      "Two classes of machine: a change may come from the machines, not from the code.",
+    );
   });
 
   it("never fails a gate, and exits as documented", async () => {
@@ -369,7 +375,7 @@ describe("comparing", () => {
     );
   });
 
-  it("reads the folder of Criterion.rs, not what it keeps of the run before", () => {
+  it("reads the folder of Criterion.rs, without its files of the previous run", () => {
     const cwd = emptyFolder();
     const folder = join(cwd, "criterion");
     cpSync(sample("criterion"), folder, { recursive: true });
@@ -414,7 +420,7 @@ describe("exporting", () => {
     expect(first!["extra"]).toContain("regressed against a");
   });
 
-  it("leaves out what was not measured, and refuses what has nothing or is partial", async () => {
+  it("leaves out rows that were not measured, and refuses an empty or partial record", async () => {
     const rows = record.rows.map((row) =>
       row.id === "a/ts" ? { ...row, status: "failed" as const } : row,
     );

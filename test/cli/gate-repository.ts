@@ -10,8 +10,8 @@ export interface GateRepository {
 }
 
 /**
- * With BUILD_HANGS=FILE in its environment the build makes FILE, starts a process that writes beside itself
- * without end, and never returns.
+ * With BUILD_HANGS=FILE in its environment the build makes FILE, starts a process that writes into
+ * its folder forever, and never returns.
  */
 const BUILD = `
 import { spawn } from "node:child_process";
@@ -45,7 +45,10 @@ export const kernelBenches = ["b/one", "b/two"].map((id) => ({ id, scope: "call"
 `;
 }
 
-/** @param folder exists and is empty @param files more of them, in the first commit */
+/**
+ * @param folder an existing empty folder
+ * @param files more files for the first commit
+ */
 export function gateRepository(
   folder: string,
   head: Partial<BenchText> = {},

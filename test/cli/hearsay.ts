@@ -15,7 +15,7 @@ export interface Outcome {
 
 const MAIN = artifact("cli", "main.js");
 
-/** Of a folder with the packages of several clones in it, on a busy disk. */
+/** The time to remove a folder with the packages of several clones, on a busy disk. */
 const REMOVE_MS_MAX = 120_000;
 
 /** An empty folder that is removed when the test is over. */
@@ -48,7 +48,7 @@ export function hearsay(
   return { code: status, stdout, stderr };
 }
 
-/** Starts without waiting, for what is interrupted on its way. */
+/** Starts the command without waiting, so that a test can interrupt it. */
 export function startHearsay(
   args: readonly string[],
   cwd: string,
@@ -69,7 +69,7 @@ export function startHearsay(
 /** All processes that a file of tests starts inherit it; vitest runs each file in a process of its own. */
 const MARK = { HEARSAY_TEST_MARK: randomUUID() };
 
-/** What still runs of the commands of this file; none is found where there is no /proc. */
+/** The processes of this file's commands that still run. It finds none without /proc. */
 export function leftProcesses(): number[] {
   const text = `HEARSAY_TEST_MARK=${MARK.HEARSAY_TEST_MARK}`;
   try {
@@ -91,8 +91,8 @@ function environmentOf(pid: string): string {
 }
 
 /**
- * Builds and measured sides have process groups of their own, and outlive a command that is killed. Again until none is
- * left: one may start another while it is looked for.
+ * Builds and measured sides have process groups of their own, and outlive a command that is killed.
+ * Repeat until none is left, because one may start another meanwhile.
  */
 function endProcesses(): void {
   for (let pids = leftProcesses(); pids.length > 0; pids = leftProcesses()) {
@@ -111,7 +111,9 @@ export function pressCtrlC(child: ChildProcess): void {
   process.kill(-child.pid!, "SIGINT");
 }
 
-/** What the test runner sets for itself would change colours and warnings. */
+/**
+ * The environment without the test runner's own variables, which would change colours and warnings.
+ */
 function plainEnvironment(): NodeJS.ProcessEnv {
   const { PATH, HOME, NODE_COMPILE_CACHE } = process.env;
   return { PATH, HOME, NODE_COMPILE_CACHE };

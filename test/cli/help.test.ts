@@ -1,4 +1,7 @@
-/** Help of every command: 80 columns, examples that the program itself takes; completion in real shells. */
+/**
+ * Tests the help of every command: it fits 80 columns, and the program accepts its examples. Also
+ * tests completion in real shells.
+ */
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +14,10 @@ import { resolveVariants } from "../../src/simulator/scenario/resolve.js";
 import { commandsOf, examplesOf, helpOf, NAMES, nothing, PAGES, words } from "./examples.js";
 import { emptyFolder, hearsay } from "./hearsay.js";
 
-/** Hands a line to the program as a shell would; of `run`, its scenario and settings must hold too. */
+/**
+ * Passes a line to the program as a shell would. For `run`, the scenario and settings must be valid
+ * too.
+ */
 async function takes(line: string): Promise<void> {
   const args = words(line);
   let ran: [name: string, ...given: unknown[]] = [""];
@@ -54,7 +60,7 @@ describe("a page's commands", () => {
 
   it("are found", () => expect(withCommands.length).toBeGreaterThan(20));
 
-  it.each(withCommands)("are what the program takes: %s", async (page) => {
+  it.each(withCommands)("are accepted by the program: %s", async (page) => {
     for (const line of commandsOf(page)) await takes(line);
   });
 });
@@ -88,20 +94,17 @@ describe("completion", () => {
     expect(completed(script, ["hearsay", "nothing", "--he"])).toEqual(["--help"]);
   });
 
-  it.each(["zsh", "fish"])(
-    "in %s is a script that the shell takes, where it is installed",
-    (shell) => {
-      const cwd = emptyFolder();
-      const { stdout } = hearsay(["completion", shell], { cwd });
-      for (const word of [...NAMES, "openmetrics", "no-report"]) expect(stdout).toContain(word);
-      const file = join(cwd, "script");
-      writeFileSync(file, stdout);
-      const { error, status, stderr } = spawnSync(shell, ["-n", file], { encoding: "utf8" });
-      if ((error as NodeJS.ErrnoException | undefined)?.code === "ENOENT") {
-        console.warn(`the syntax of completion for ${shell} was not checked: no ${shell} here`);
-        return;
-      }
-      expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
-    },
-  );
+  it.each(["zsh", "fish"])("in %s is a valid script, if that shell is installed", (shell) => {
+    const cwd = emptyFolder();
+    const { stdout } = hearsay(["completion", shell], { cwd });
+    for (const word of [...NAMES, "openmetrics", "no-report"]) expect(stdout).toContain(word);
+    const file = join(cwd, "script");
+    writeFileSync(file, stdout);
+    const { error, status, stderr } = spawnSync(shell, ["-n", file], { encoding: "utf8" });
+    if ((error as NodeJS.ErrnoException | undefined)?.code === "ENOENT") {
+      console.warn(`the syntax of completion for ${shell} was not checked: no ${shell} here`);
+      return;
+    }
+    expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
+  });
 });

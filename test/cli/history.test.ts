@@ -10,7 +10,7 @@ import { emptyFolder } from "./hearsay.js";
 import { hearsayHere } from "./in-process.js";
 import { randomRecord, randomText, withMessages } from "./measured.js";
 
-/** The record of a commit, whose row is so much slower than the reference. */
+/** The record of a commit whose row is `percent` slower than the reference. */
 function commitText(index: number, percent: number, header: Partial<TimingHeader> = {}): string {
   return randomText(
     [{ id: "a/ts", percent }],
@@ -83,12 +83,12 @@ describe("history", () => {
       row: "a/ts",
       breaks: [{ index: 12, lastGood: "c11", firstBad: "c12" }],
     });
-    // A report takes what export gives.
+    // report accepts the output of export.
     writeFileSync(join(cwd, "all.jsonl"), (await history(cwd, "export")).stdout);
     expect((await hearsayHere(["report", "all.jsonl", "-o", "all.html"], cwd)).code).toBe(0);
   });
 
-  it("reports which commit changed what is exact, and its value where it is asked for", async () => {
+  it("reports which commit changed an exact figure, and its value on request", async () => {
     const cwd = emptyFolder();
     const files = Array.from({ length: 4 }, (_, index) => {
       const record = randomRecord([{ id: "a/ts", percent: 0 }], {
@@ -154,7 +154,7 @@ describe("history", () => {
   it("refuses a row that no record has, and a record of a shard", async () => {
     const cwd = await filled();
     expect((await history(cwd, "trend", "zz")).stderr).toBe(
-      'hearsay: "zz" names no row of "reports/history"\n',
+      'hearsay: "zz" matches no row of "reports/history"\n',
     );
     writeFileSync(
       join(cwd, "s.jsonl"),
@@ -183,7 +183,7 @@ describe("help of history's commands", () => {
 });
 
 describe("bisect", () => {
-  it("finds the commit that takes a size past half of its small growth, past one that does not build", async () => {
+  it("finds the commit at which a size passes half of its small growth, and skips one that does not build", async () => {
     const cwd = emptyFolder();
     const { git } = gateRepository(cwd);
     const commit = (name: string, bytes: number | null): void => {

@@ -1,4 +1,7 @@
-/** Records of strangers: refused in one line, or shown so that nothing in them acts on page, sheet or terminal. */
+/**
+ * Tests untrusted records. They are refused in one line, or shown so that nothing in them acts on a
+ * page, a spreadsheet or a terminal.
+ */
 import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -79,7 +82,7 @@ const KINDS: readonly (readonly [kind: string, text: string, args: readonly stri
   ["measure, merged", renderTimingRecord(timingRecord("x")), ["merge", "FILE", "-o", "FILE.out"]],
 ];
 
-/** A field of its first object. */
+/** Adds a field to the text's first object. */
 const withField = (field: string) => (text: string) => text.replace("{", `{${field},`);
 const DAMAGE: readonly (readonly [what: string, damage: (text: string) => string])[] = [
   ["nothing", () => ""],
@@ -107,7 +110,7 @@ const DAMAGE: readonly (readonly [what: string, damage: (text: string) => string
 ];
 
 describe.each(KINDS)("a record of kind %s", (_, text, args) => {
-  it("is read when it is whole", async () => {
+  it("is read when it is complete", async () => {
     const file = join(emptyFolder(), "record");
     writeFileSync(file, text);
     const { code, stderr } = await hearsayHere(args.map((arg) => arg.replace("FILE", file)));
@@ -128,7 +131,7 @@ describe.each(KINDS)("a record of kind %s", (_, text, args) => {
   });
 });
 
-// One of each reader: the others share them.
+// One kind for each reader. The other kinds share these readers.
 describe.each(KINDS.filter(([kind]) => kind === "run" || kind === "measure"))(
   "a %s record",
   (_, __, args) => {
@@ -157,12 +160,12 @@ const TEXTS = [
   "\u009b31m [x](javascript:alert(1)) ![i](http://x/i.png) | # `",
 ];
 
-/** What acts on a terminal or turns text around; line ends and tabs are left to the formats. */
+/** Characters that control a terminal or reverse text. Line ends and tabs are up to each format. */
 const ACTING = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/;
 
 const MARKUP = /<img src=x|<svg\/onload|<script>window\.pwned/;
 const LINK = /(?<!\\)\]\(javascript/;
-/** What a sheet computes; a number is none. */
+/** Cells that a spreadsheet runs as a formula. A number is not a formula. */
 const FORMULA = /^\s*([=@]|[+-](?!\d+(\.|e|$)))/;
 
 describe.each(TEXTS)("names like %j", (text) => {
@@ -205,7 +208,7 @@ describe.each(TEXTS)("names like %j", (text) => {
   });
 });
 
-/** Cells of RFC 4180, quotes taken away. */
+/** Parses the cells of RFC 4180, without their quotes. */
 function cells(csv: string): string[] {
   return [...csv.matchAll(/(?:^|,|\r\n)(?:"((?:[^"]|"")*)"|([^,"\r\n]*))/g)].map(
     ([, quoted, plain]) => quoted?.replaceAll('""', '"') ?? plain ?? "",

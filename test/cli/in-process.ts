@@ -1,6 +1,7 @@
 /**
- * The command line within the process of the tests: a hundred commands take a second, each started on its own
- * they take a minute. What Node itself prints and how it loads a user's file is seen with hearsay.ts only.
+ * Runs the command line within the test's process. A hundred commands take a second this way, and a
+ * minute as separate processes. Only hearsay.ts shows what Node itself prints, and how it loads a
+ * user's file.
  */
 import { vi } from "vitest";
 import { main } from "../../src/cli/program.js";
@@ -9,8 +10,8 @@ import type { Host } from "../../src/cli/frame/host.js";
 
 /**
  * Runs one command in `cwd`; nothing else may run or print meanwhile.
- * @param env beside that of the tests
- * @param columns width of the terminal that stdout is; without it stdout is a pipe
+ * @param env extra environment variables
+ * @param columns the terminal's width; without it stdout is a pipe
  * @param host replaces the clock, git, Ctrl-C and the like
  */
 export async function hearsayHere(

@@ -38,7 +38,7 @@ function startGate(cwd: string, env: Readonly<Record<string, string>>): Running 
   return { child, tmp, exited: once(child, "close"), text: () => text };
 }
 
-/** Waits for something another process does; the test's own limit ends it when it never comes. */
+/** Waits for something that another process does. If it never happens, the test times out. */
 async function until(isSo: () => boolean): Promise<void> {
   while (!isSo()) await sleep(20);
 }
@@ -46,7 +46,7 @@ async function until(isSo: () => boolean): Promise<void> {
 function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);
-    // A killed process stays in the table until its parent, or init, has asked for it.
+    // A killed process stays in the table until its parent, or init, has reaped it.
     return !/^State:\s*Z/m.test(readFileSync(`/proc/${pid}/status`, "utf8"));
   } catch {
     return false;
@@ -97,7 +97,7 @@ describe("Ctrl-C", () => {
     expect(readFileSync(join(cwd, "out", record!), "utf8")).toContain('"status":"partial"');
   });
 
-  it("is not needed: a gate that ends, and one that cannot build, leave nothing either", () => {
+  it("is not needed for cleanup: a finished gate and a failed build leave nothing behind", () => {
     const cwd = emptyFolder();
     const tmp = emptyFolder();
     const { git } = gateRepository(cwd, { digest: "other" });

@@ -1,6 +1,6 @@
 /**
- * Ctrl-C in every long command but run (run.slow.test.ts): it prints a note, leaves a valid record of what is done that report
- * reads, ends with 130.
+ * Tests Ctrl-C in every long command except run (see run.slow.test.ts). It prints a note, leaves a
+ * valid partial record, and exits with 130.
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { describe, expect, it } from "vitest";
 import { builtFolder } from "./built-folder.js";
 import { emptyFolder, hearsay, pressCtrlC, startHearsay } from "./hearsay.js";
 
-/** Each would go on for long after its first step. */
+/** Each would continue long after its first step. */
 const COMMANDS = {
   bench: ["bench", "xxhash", "--quick", "--rounds", "1000"],
   validate: ["validate", "--quick"],

@@ -1,4 +1,4 @@
-/** Records of measuring without measuring: rows of random quads, judged by the real rule. */
+/** Invented timing records: rows of random quads, judged by the real rule. */
 import {
   renderTimingRecord,
   type TimingHeader,

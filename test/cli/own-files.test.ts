@@ -1,4 +1,7 @@
-/** A command replaces only files that hearsay made, and a folder with links or files of others does not stop it. */
+/**
+ * A command replaces only files that hearsay made, and works in a folder that has links or other
+ * files.
+ */
 import {
   copyFileSync,
   mkdirSync,
@@ -31,7 +34,7 @@ it.each([
   [`run push ${SMALL}`, "index.html", "push.html"],
   [`run push ${SMALL} --microscope`, "push-messages.jsonl", "push-messages-2.jsonl"],
   ["report run.json", "report.html", "report-2.html"],
-])("%s leaves a %s of somebody else", async (line, name, written) => {
+])("%s does not change a %s that hearsay did not write", async (line, name, written) => {
   copyFileSync(RECORD, join(cwd, "run.json"));
   writeFileSync(at(name), "mine");
   for (const outcome of [await run(line), await run(line)]) {
@@ -40,7 +43,7 @@ it.each([
   expect(readFileSync(at(name), "utf8")).toBe("mine");
 });
 
-it("leaves links that lead nowhere, and takes over the lock of a killed process", async () => {
+it("does not change broken links, and takes over the lock of a killed process", async () => {
   const links = ["latest.html", "push.html", "index.html"];
   for (const name of links) symlinkSync("gone", at(name));
   writeFileSync(at(".hearsay.lock"), `999999999 ${hostname()}`);
@@ -53,7 +56,7 @@ it("leaves links that lead nowhere, and takes over the lock of a killed process"
   ).toEqual([...links, "push-2.html"].sort());
 });
 
-it("refuses a folder behind a link that leads nowhere before it runs", async () => {
+it("refuses a folder behind a broken link before it runs", async () => {
   symlinkSync("gone", at("usb"));
   expect(await run(`run push ${SMALL} -o reports/usb/new`)).toEqual({
     code: 2,

@@ -61,7 +61,7 @@ describe("a tidy CSV", () => {
     expect(rows.map((row) => row.indexOf(""))).toEqual([1, 1, 1, 0, 0, 0]);
   });
 
-  it("refuses a sweep that has only summaries, of which a figure can still be made", async () => {
+  it("refuses a sweep that has only summaries, but still makes a figure from it", async () => {
     const old = stored<SweepRecord>("sweep.json");
     for (const run of old.runs) delete run.trialValues;
     writeFileSync(join(folder, "old.json"), JSON.stringify(old));

@@ -61,4 +61,4 @@ async function expectSound({ line, scenario }: RandomLine): Promise<void> {
   }
 }
 
-it.each(sample(LINES, 12))("#$index ends well", expectSound);
+it.each(sample(LINES, 12))("#$index gives a valid result or a refusal", expectSound);

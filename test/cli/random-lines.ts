@@ -1,4 +1,7 @@
-/** Random command lines of `hearsay run`: every protocol, in all surroundings, with tiny sizes and extreme values. */
+/**
+ * Random command lines of `hearsay run`: every protocol, in all environments, with tiny sizes and
+ * extreme values.
+ */
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { protocols } from "../../src/protocols/registry.js";
 import { PRESET_NAMES, PRESETS, SYSTEM_PRESETS } from "../../src/simulator/scenario/presets.js";
@@ -7,7 +10,7 @@ import { Random } from "../random.js";
 import { isLinked, usualPeriodMs } from "../small-trial.js";
 
 export interface RandomLine {
-  /** After `hearsay`. No argument has a blank. */
+  /** The arguments after `hearsay`. None contains a space. */
   readonly line: string;
   /** The content of scenario.json, for settings that have no flag. */
   readonly scenario?: object;
@@ -59,7 +62,7 @@ export function randomLine(index: number): RandomLine {
   return { line: `run scenario.json ${flags.join(" ")}`, scenario };
 }
 
-/** Network, clock and parameters. Most of them are such that the protocol accepts them. */
+/** Network, clock and parameters. The protocol accepts most of them. */
 function modelFlags(protocol: Protocol, random: Random): string[] {
   const flags: string[] = [];
   if (isLinked(protocol) && random.chance(0.7)) flags.push("--network k-out --degree 1");

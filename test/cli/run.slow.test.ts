@@ -13,7 +13,7 @@ describe("run", () => {
     const examples = [...stdout.matchAll(/^ {2}hearsay (run .*)$/gm)].map(([, line]) => line!);
     expect(examples.length).toBeGreaterThan(4);
     for (const example of examples) {
-      // The last of a repeated flag counts: the same commands at a size for a test.
+      // The last value of a repeated flag wins. So the same commands run at a small size.
       const nodes = example.includes("--microscope") ? "9" : "500";
       const small = ["--nodes", nodes, "--trials", "1", "--backend", "wasm", "--quiet"];
       const { code, stderr } = await hearsayHere([...example.split(" "), ...small], cwd);

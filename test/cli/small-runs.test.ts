@@ -58,7 +58,7 @@ it("views runs all overlays on one backend, and refuses what the service refuses
   expect([refused.code, refused.files]).toEqual([2, []]);
 });
 
-it("the microscope prints its lines for a machine, and works alone", async () => {
+it("the microscope prints JSON lines, and refuses flags that it cannot use", async () => {
   const start = "run push --nodes 3 --microscope --no-report";
   const { code, stdout, stderr, files } = await run(`${start} --json`);
   expect([code, files]).toEqual([0, ["push-messages.jsonl"]]);

@@ -1,4 +1,6 @@
-/** Commands whose surroundings are stand-ins: a queue without a database, a broken law, a bad machine, kept steps. */
+/**
+ * Tests commands with stubs: a queue without a database, a broken law, a bad machine, cached steps.
+ */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -85,7 +87,7 @@ async function output(command: string, env = {}): Promise<string> {
   return `$ ${command}: exit ${code} ${printed.join()}\n${stderr}${stdout}`;
 }
 
-it("queue and runner", async () => {
+it("queue and runner print their state and their errors", async () => {
   const texts: string[] = [];
   for (const command of [
     "queue --queue empty",
@@ -102,7 +104,7 @@ it("queue and runner", async () => {
   expect(texts.join("")).toMatchSnapshot();
 });
 
-it("check", async () => {
+it("check reports its result", async () => {
   const checked = await output("check push --cases 1");
   expect(checked).toMatch(/exit 0 \npush kept all laws in 1 case, 1 with faults \(--seed 5\)\n$/);
   expect(await output("check push --seed 1")).toMatch(
@@ -128,7 +130,7 @@ it("doctor fails on a bad line only with --strict", async () => {
   expect(await output("doctor --strict --json")).toContain('exit 3 \n{\n "findings": [');
 });
 
-it("a page has the kept steps of users' protocols, and names those that are gone", () => {
+it("a page has the cached steps of users' protocols, and names those that are missing", () => {
   vi.stubEnv("XDG_CACHE_HOME", folder);
   const [kept, gone] = ["a".repeat(32), "b".repeat(32)];
   mkdirSync(keptFolder(kept), { recursive: true });
@@ -147,10 +149,10 @@ it("a page has the kept steps of users' protocols, and names those that are gone
     "declared",
     "\0asm",
   ]);
-  expect(html).toContain("Not here: old. ");
+  expect(html).toContain("Not included: old. ");
 });
 
-it("keeps an earlier page with other content, and an index of somebody else", () => {
+it("keeps an earlier page with other content, and an index that hearsay did not write", () => {
   const pages = join(folder, "pages");
   const page = (question: string, answer: string, second: number): void => {
     const about = {

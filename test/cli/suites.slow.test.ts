@@ -39,7 +39,7 @@ bench.add("sum", () => { let x = 1; for (let i = 0; i < steps; i++) x = (Math.im
 `;
 
 describe("gate --suite", () => {
-  it("builds two commits of a repository that is not ours, finds the one that does less, and writes files", () => {
+  it("builds two commits of a user's repository, finds the one that does less work, and writes files", () => {
     const cwd = project({
       ".gitignore": "node_modules\nout\ndist\n",
       "steps.js": "export const steps = 30000;\n",
@@ -56,7 +56,7 @@ describe("gate --suite", () => {
     };
     git("init", "--quiet");
     commit("first");
-    // A slower one would be measured eight times more, to be sure.
+    // A slower head would need eight more rounds for its confirmation.
     write(cwd, { "steps.js": "export const steps = 1000;\n" });
     commit("a thirtieth of the work");
     const suite = ["--suite", "bench/*.bench.js", "--build", "mkdir dist && cp steps.js dist"];
@@ -74,7 +74,7 @@ describe("gate --suite", () => {
     const comment = readFileSync(join(cwd, "out", "comment.md"), "utf8");
     expect(comment).toContain("| bench/sum/sum |");
     expect(readFileSync(env.GITHUB_STEP_SUMMARY, "utf8")).toBe(`${comment}\n`);
-    // What repeats the measurement, without the places of these files.
+    // The command that repeats the measurement, without the paths of these files.
     expect(comment).toMatch(/\nhearsay gate --base 'HEAD~1' --suite .* --rounds 2 --quads 2 .*\n/);
     expect(comment).not.toContain("--markdown");
     const junit = readFileSync(join(cwd, "out", "junit.xml"), "utf8");
@@ -139,7 +139,7 @@ describe("suites", () => {
       "lib/more.ts": "export const more = 4;",
       "lib/own.ts": "export const own = 5;",
       "lib/data.json": '{ "six": 6 }',
-      // A part of a workspace, found by its name, whose package gives its source.
+      // A package of a workspace, imported by its name, which exports its source.
       "part/package.json": '{ "name": "part", "exports": { "./deep": "./src/index.ts" } }',
       "part/src/index.ts": "export const enum Deep { Eight = 8 }\nexport const eight = Deep.Eight;",
       "bench/forms.bench.ts": `import { createRequire } from "node:module";
@@ -152,7 +152,7 @@ describe("suites", () => {
         const all = [Same.Small, Size.Large, __LEVEL__, more, own, data.six, made(), eight, +process.env.DEPTH!];
         const name = all.join("") + __dirname.slice(-6) + typeof read + import.meta.env.MODE;
         describe("forms", () => { bench(name, () => 1); });`,
-      // It makes what it also finds.
+      // It declares `require` itself, although hearsay also provides it.
       "bench/require.bench.ts": `import { createRequire } from "node:module";
         import { bench } from "vitest";
         const require = createRequire(import.meta.url);
@@ -190,21 +190,27 @@ describe("suites", () => {
     expect(row).toMatchObject({ id: "x/b-over-a", status: "incorrect", rounds: [] });
   });
 
-  it.each([[[]], [["--quick"]]])("whose task throws end with 4, the others timed: %j", (flags) => {
-    const suite = `import { Bench } from "tinybench";
+  it.each([[[]], [["--quick"]]])(
+    "whose task throws exit with 4, and the other tasks are timed: %j",
+    (flags) => {
+      const suite = `import { Bench } from "tinybench";
       const fails = () => { throw new Error("no luck"); };
       new Bench({ name: "one" }).add("a", fails);
       ${flags.length === 0 ? "" : `new Bench({ name: "two" }).add("a", () => 1).add("b", fails).add("c", () => 2);`}`;
-    const cwd = project({ "x.bench.js": suite });
-    const args = ["bench", "x.bench.js", ...flags, "--no-report", "--out", "out"];
-    const { code, stdout } = hearsay(args, { cwd });
-    expect({ code, stdout }).toMatchObject({ code: 4, stdout: expect.stringContaining("no luck") });
-    const rows = recordIn(join(cwd, "out")).rows.filter(({ scope }) => scope !== "canary");
-    expect(rows.map(({ id, status }) => `${id} ${status}`)).toEqual([
-      "x/one/a failed",
-      ...(flags.length === 0 ? [] : ["x/two/b-over-a failed", "x/two/c-over-a dead-code"]),
-    ]);
-  });
+      const cwd = project({ "x.bench.js": suite });
+      const args = ["bench", "x.bench.js", ...flags, "--no-report", "--out", "out"];
+      const { code, stdout } = hearsay(args, { cwd });
+      expect({ code, stdout }).toMatchObject({
+        code: 4,
+        stdout: expect.stringContaining("no luck"),
+      });
+      const rows = recordIn(join(cwd, "out")).rows.filter(({ scope }) => scope !== "canary");
+      expect(rows.map(({ id, status }) => `${id} ${status}`)).toEqual([
+        "x/one/a failed",
+        ...(flags.length === 0 ? [] : ["x/two/b-over-a failed", "x/two/c-over-a dead-code"]),
+      ]);
+    },
+  );
 
   it("are timed quickly in one process", () => {
     const suite = `import { Bench } from "tinybench";
@@ -248,7 +254,9 @@ describe("hearsay/vitest", () => {
     );
     expect(status, stdout + stderr).toBe(0);
     expect(stdout).toMatch(/small +[\d,.]+ .* fastest/);
-    expect(stderr).toMatch(/within\.bench\.js has no processes of its own: .*only in vitest's own/);
+    expect(stderr).toMatch(
+      /within\.bench\.js is not timed in separate processes: .*only in vitest's own/,
+    );
     const records = readdirSync(join(cwd, "out"));
     expect(records).toHaveLength(2);
     const page = hearsay(["report", join("out", records[0]!), "-o", "page.html"], { cwd });
@@ -258,7 +266,7 @@ describe("hearsay/vitest", () => {
 
 describe("bad input", () => {
   it.each([
-    ["bench gone.bench.js", /"gone.bench.js" names no file/],
+    ["bench gone.bench.js", /"gone.bench.js" matches no file/],
     ["compare . . --suite /x.bench.js", /--suite must be a path below each side's folder/],
     ["compare . . --suite throws.js", /"throws.js" cannot be loaded: no luck/],
     ["compare . b --suite x.bench.js", /two folders or two tasks; "." is a folder, "b" is not/],

@@ -1,6 +1,7 @@
 /**
- * Records survive: kill -9 at random moments of a run and of a merge, a full disk, a folder that cannot be written.
- * HEARSAY_TEST_SEED replays the moments. What a run has confirmed stays; the next command works.
+ * Records survive: kill -9 at random moments of a run and of a merge, a full disk, a folder that
+ * cannot be written. HEARSAY_TEST_SEED replays the moments. Rounds that a run has confirmed stay,
+ * and the next command works.
  */
 import { spawn, spawnSync } from "node:child_process";
 import {
@@ -118,7 +119,8 @@ describe("kill -9", () => {
     const states = new Set<string>();
     for (let moment = 0; moment < MOMENTS; moment++) {
       const file = join(cwd, `${moment}.jsonl`);
-      // By rounds, not by the clock alone: a start may take ten times as long as the one before.
+      // Choose the moment by rounds, not only by time: one start may take ten times as long as
+      // another.
       const rounds = moment % 4 === 0 ? 0 : Math.floor(random() * (ROUNDS + 1));
       const ms = random() * (rounds === 0 ? full : 2 * ROUND_MS);
       const printed = await killed(command.with(1, file), cwd, ms, rounds);
@@ -162,7 +164,7 @@ describe("kill -9", () => {
     );
     const whole = renderTimingRecord(record);
     for (const text of results) expect([old, whole], `seed ${seed}`).toContain(text);
-    // The next one works beside what the killed ones left.
+    // The next command works despite the files that the killed ones left.
     expect(
       (await hearsayHere(["merge", ...parts, "-o", "whole-0.jsonl", "--quiet"], cwd)).code,
     ).toBe(1);
@@ -194,7 +196,7 @@ describe("kill -9", () => {
   });
 });
 
-/** Waits until the one file of the folder has a header and this many rows; its text. */
+/** Waits until the folder's only file has a header and this many rows. Returns its text. */
 async function rowsOnDisk(folder: string, rows: number): Promise<string> {
   for (;;) {
     const [name] = existsSync(folder) ? readdirSync(folder) : [];
@@ -238,7 +240,7 @@ describe("a disk that cannot be written", () => {
     expect(run.stderr).toMatch(/^hearsay: .*ENOSPC.*\n$/);
     expect(readdirSync(disk)).toEqual(["run.jsonl"]);
 
-    // What took long to measure is printed anyway.
+    // The result is printed anyway, because it took long to measure.
     const asked = ["validate", "merkle-diff", "--quick", "--json", "--quiet", "--no-report"];
     const printed = await hearsayHere([...asked, "--out", disk], cwd);
     expect(printed).toMatchObject({ code: 2, stderr: expect.stringContaining("ENOSPC") as string });
@@ -267,7 +269,7 @@ describe("a disk that cannot be written", () => {
       break;
     }
     expect(added).toBeGreaterThan(2);
-    // With room again the next command works, and nothing is lost.
+    // With free space again, the next command works and nothing is lost.
     cpSync(join(disk, "store"), join(cwd, "store"), { recursive: true });
     const list = await hearsayHere(["history", "list", "--json", "--store", "store"], cwd);
     expect(list.stderr).toBe("");
@@ -275,7 +277,7 @@ describe("a disk that cannot be written", () => {
     for (let index = 0; index < added; index++) expect(ids).toContain(`r${index}`);
   });
 
-  it("read-only: one line, exit 2, nothing begun", async (context) => {
+  it("read-only: one line, exit 2, nothing is started", async (context) => {
     const cwd = emptyFolder();
     const isRoot = process.getuid?.() === 0;
     const disk = isRoot ? mounted(cwd, "ro") : join(cwd, "closed");
@@ -300,7 +302,7 @@ describe("a disk that cannot be written", () => {
 
 const NO_MOUNT = "a small tmpfs cannot be mounted here: needs root and mount";
 
-/** A tmpfs of its own, removed when the test is over; null where that is not allowed. */
+/** Mounts a tmpfs that is removed when the test is over; null if that is not allowed. */
 function mounted(cwd: string, options: string): string | null {
   const folder = join(cwd, "disk");
   mkdirSync(folder);

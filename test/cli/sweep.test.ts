@@ -16,7 +16,7 @@ function sweepIn(cwd: string): { readonly file: string; readonly record: SweepRe
 }
 
 describe("run with ranges", () => {
-  it("names the values first, keeps a summary of each combination, and goes on where it was stopped", async () => {
+  it("names the values first, keeps a summary of each combination, and continues where it was stopped", async () => {
     const cwd = emptyFolder();
     const first = await hearsayHere(SWEEP, cwd);
     expect(first.code, first.stderr).toBe(0);
@@ -35,7 +35,7 @@ describe("run with ranges", () => {
     const part = file.replace(/json$/, "part.jsonl");
     writeFileSync(part, `${lines.join("\n")}\n{"key":"ab`);
     const second = await hearsayHere(SWEEP, cwd);
-    expect(second.stderr).toContain("continuing: 7 of 12 combinations ran before");
+    expect(second.stderr).toContain("continuing: 7 of 12 combinations are already done");
     expect(existsSync(part)).toBe(false);
     const { record: again } = sweepIn(cwd);
     expect(again.runs[0]?.elapsedMs).toBe(12_345);
@@ -74,7 +74,10 @@ describe("run with ranges", () => {
 
   it.each([
     ["run push --seed 1,2", /--seed takes one value, got "1,2"/],
-    ["run push --nodes 100.000", /--nodes must be a whole number without a point, got "100.000"/],
+    [
+      "run push --nodes 100.000",
+      /--nodes must be a whole number without a decimal point, got "100.000"/,
+    ],
     ["run push --nodes 5..3", /A\.\.B must be two whole numbers, the smaller first/],
     ["run push --nodes 2..1e9", /at most 10,000 combinations/],
     ["run push --set fanout=1..64 --nodes 100..500", /at most 10,000 combinations, got 25,664/],
@@ -105,7 +108,7 @@ describe("goals", () => {
     return { code, states: goals.map(({ state }) => state) };
   };
 
-  it("end with 0 when met, 1 when missed, 3 when undecided and --strict", async () => {
+  it("exit with 0 when met, 1 when missed, 3 when undecided and --strict", async () => {
     const met = ["--goal", "coverage >= 99.9%"];
     expect(await run(...met, "--strict")).toEqual({ code: 0, states: ["met"] });
     expect(await run(...met, "--goal", "timeTo100 <= 2 rounds")).toEqual({
@@ -119,7 +122,7 @@ describe("goals", () => {
 });
 
 describe("--crash", () => {
-  it("is seen by a failure detector, whoever crashes", async () => {
+  it("is seen by a failure detector, whichever node crashes", async () => {
     const cwd = emptyFolder();
     const line =
       "run swim-basic --nodes 60 --trials 2 --backend wasm --max-rounds 30 --no-report --json --quiet";

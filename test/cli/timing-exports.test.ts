@@ -46,7 +46,7 @@ describe("merge", () => {
     }
   });
 
-  it("appends the comment to the summary of a step, and lets no summary decide", async () => {
+  it("appends the comment to the summary of a step, and does not fail when that write fails", async () => {
     const cwd = emptyFolder();
     writeFileSync(join(cwd, "run.jsonl"), randomText(SAMPLED));
     writeFileSync(join(cwd, "summary.md"), "before\n");
@@ -78,7 +78,7 @@ describe("merge", () => {
     await refused(/--csv: its folder must be a folder that can/, ...good, "--csv", "file/rows.csv");
     await refused(/--junit must be a file, got the folder/, ...good, "--junit", "folder");
     await refused(/--junit and --markdown must be two files/, ...good, "--junit", "./good.md");
-    await refused(/--markdown needs a record, --split makes none/, ...good, "--split", "2");
+    await refused(/--markdown needs a record, but --split writes none/, ...good, "--split", "2");
   });
 });
 
@@ -104,7 +104,9 @@ describe("compare of other tools' results", () => {
       ["compare", "a.json", "a.json", "--csv", "c.csv"],
       cwd,
     );
-    expect(stderr).toMatch(/--csv needs a record, comparing results of other tools makes none\n$/);
+    expect(stderr).toMatch(
+      /--csv needs a record, but comparing results of other tools writes none\n$/,
+    );
     expect(code).toBe(2);
     expect(readdirSync(cwd)).toEqual(["a.json"]);
   });

@@ -14,7 +14,7 @@ describe("compare", () => {
     builtFolder(cwd, "a", "same");
     const run = ["compare", "a", "a", ...FAST, "--floor", "5", "--also", "usage"];
     const { code, stdout, stderr } = await hearsayHere(run, cwd);
-    // Times decide between no finding and, on a very noisy machine, a wrong one.
+    // The times give no finding, or on a very noisy machine a false one.
     expect([0, 1], stderr).toContain(code);
     expect(Math.max(...stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
     expect(readdirSync(join(cwd, "out")).sort()).toEqual([
@@ -38,12 +38,12 @@ describe("compare", () => {
     expect(printed.stdout).toMatch(/^b\/one\/ts: (equivalent|inconclusive|improved|regressed)/);
     expect(printed.stdout).toMatch(/the mean of the middle \d+; SE = \d/);
     const cpu = await hearsayHere(["explain", "b/one/ts cpu", join("out", file!)], cwd);
-    expect(cpu.stdout).toContain("ns/call, one value a side and round");
+    expect(cpu.stdout).toContain("ns/call, one value per side and round");
     const none = await hearsayHere(["explain", "gone", join("out", file!)], cwd);
     expect(none).toMatchObject({ code: 2, stdout: "" });
   });
 
-  it("exits 4 on other results, 5 on a missing bench, and compares nothing by time", async () => {
+  it("exits 4 on different results and 5 on a missing bench, without timing them", async () => {
     const cwd = emptyFolder();
     builtFolder(cwd, "a", "one");
     builtFolder(cwd, "b", "other");
@@ -78,7 +78,7 @@ describe("bad input", () => {
   it.each([
     ["compare a-folder ts", /"a-folder" is not a variant \(wasm, ts\) and has no built/],
     ["compare wasm ts --budget soon", /--budget must be a time from 1s to 24h/],
-    ["compare wasm ts --only nothing-so-called", /names no bench/],
+    ["compare wasm ts --only nothing-so-called", /matches no bench/],
     ["gate", /it is no git repository/],
     ["gate --base HEAD", /git knows no commit "HEAD"/],
     ["explain x gone.jsonl", /there is no record "gone.jsonl"/],

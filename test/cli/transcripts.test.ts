@@ -180,7 +180,7 @@ it("run", async () => {
     "run one.json --network cyclon:frozen --json --no-report -o i",
   ];
   const { text } = await transcript(commands, suites);
-  // The room of a trial follows from the layout of the engine.
+  // A trial's memory size follows from the layout of the engine.
   expect(text.replace(/(! hearsay: differs: ).*/, "$1…")).toMatchSnapshot();
 });
 

@@ -12,7 +12,7 @@ const withoutCode = (file: string): string => read(file).replace(/^ *```.*?^ *``
 
 const MANUAL = find("*.md", "docs/**/*.md");
 
-/** As GitHub makes them from headings. */
+/** The anchors that GitHub makes from headings. */
 function anchorsOf(page: string): string[] {
   return [...withoutCode(page).matchAll(/^#+ (.*)$/gm)].map(([, heading]) =>
     heading!

@@ -15,7 +15,7 @@ import { rangeTitle } from "../../src/simulator/scenario/ranges.js";
 
 export interface DocTable {
   readonly isSlow: boolean;
-  /** Without the word "hearsay". */
+  /** The command without the word "hearsay". */
   readonly command: string;
   readonly measures: readonly string[];
   readonly scenarios: RegExp;

@@ -32,7 +32,7 @@ const stored = async <T>(name: string): Promise<T> => {
   return found!.record as T;
 };
 
-/** Two rounds and one: no result is certain. */
+/** With two rounds and with one, no result is certain. */
 const noisy = await stored<TimingRecord>("measure-1.jsonl");
 const bench = await stored<BenchRecord>("bench-1.json");
 const wasm = await stored<WasmRecord>("wasm-2.json");

@@ -53,13 +53,18 @@ async function terminalOf(found: readonly Found[], columns?: number): Promise<st
   return terminalText(await contentOf(found, AT), columns);
 }
 
-/** Numbers that are no part of a name. The 95 of an interval and the 99 of "to 99 %" name a column. */
+/**
+ * Numbers that are not part of a name. The 95 of an interval and the 99 of "to 99 %" name a column.
+ */
 function figuresOf(text: string): string[] {
   const plain = text.replace(/\b(?:95|99|100)\s%\s(?:interval|of)|\bto (?:99|100)\s%/g, "");
   return [...(plain.match(/(?<![\w.,/-])\d+(?:[.,]\d+)*(?:e[-+]?\d+)?(?![\w/-]|[.,]\d)/g) ?? [])];
 }
 
-/** The figures of each row of a table, with those of its caption and titles, and of each other part of a page. */
+/**
+ * The sets of figures in a page: one for each table row, with its caption and titles, and one for
+ * each other part.
+ */
 function placesOf(html: string): Set<string>[] {
   const body = html.replace(/<(script|style)\b.*?<\/\1>|<wbr>/gs, "");
   const rows = (body.match(/<table\b.*?<\/table>/gs) ?? []).flatMap((table) => {

@@ -42,7 +42,7 @@ it.each([
   expect(texts.map((text) => text.replace("\u202f", " "))).toEqual([long, short]);
 });
 
-it("finds the first event from a time on, or after it", () => {
+it("finds the first event at or after a time", () => {
   const list = [1, 2, 2, 2, 5];
   const places = (isAfter: boolean): number[] =>
     [0, 1, 2, 3, 5, 6].map((time) => firstFrom(list, time, (at) => at, isAfter));
@@ -76,7 +76,7 @@ it("traces, steps and pages", () => {
   expect(outputs.text()).toMatchSnapshot();
 });
 
-it("knows the same at a step, whether it comes from the start or from the end", () => {
+it("has the same state at a step, whether it moves there from the start or from the end", () => {
   for (let seed = 0; seed < 30; seed++) {
     const trace = traceOf(randomRecording(seed));
     const back = new Knowing(trace);

@@ -1,6 +1,7 @@
 /**
- * The outputs for hundreds of generated inputs, as a snapshot that a reviewer can read. It has one example of each
- * wording, and one checksum of the numbers of each part: points of charts, strokes, pixels.
+ * Collects the outputs for hundreds of generated inputs, as a snapshot that a reviewer can read. It
+ * has one example of each wording, and one checksum of the numbers of each part: points of charts,
+ * strokes, pixels.
  */
 import { hashOf } from "../outcomes.js";
 

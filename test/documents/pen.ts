@@ -1,4 +1,7 @@
-/** A stand-in for the context of a canvas. It records each call and each setting, and its texts have fixed widths. */
+/**
+ * A stub of a canvas context. It records each call and each setting, and its texts have fixed
+ * widths.
+ */
 
 export interface RecordingPen {
   readonly pen: CanvasRenderingContext2D;

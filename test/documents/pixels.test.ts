@@ -132,7 +132,7 @@ describe("fates", () => {
     lostMax: 128,
   };
 
-  it("are those of a step, and the heaviest counts", async () => {
+  it("are shown for a step, and the highest priority wins", async () => {
     const fates = await loadFates(raster, losses);
     const texts = [1, 2, 3, 4].map((step) => fatesAt(fates, step).join(""));
     expect(texts).toEqual(["012010", "002430", "002404", "002004"]);
@@ -162,7 +162,7 @@ describe("fates", () => {
 });
 
 describe("places", () => {
-  it("are joined within 75 hundredths of a degree of the first, at the largest", () => {
+  it("are merged within 0.75 degrees of the first, at the location of the largest", () => {
     const near = placesOf([1, 100, 0], [3, 175, 0], [3, 101, 0], [2, 176, 0]);
     expect(joined(near)).toEqual(placesOf([7, 175, 0], [2, 176, 0]));
     // At 60 degrees a degree of longitude is half as long.

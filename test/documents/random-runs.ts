@@ -20,7 +20,7 @@ interface Page {
   readonly family: Family;
   readonly clock: "round" | "event" | "both";
   readonly varies: "nodes" | "loss" | "fanout" | "protocol" | "all" | "nothing";
-  /** This many runs in a row have one protocol. */
+  /** This many consecutive runs have the same protocol. */
   readonly group: number;
   readonly against: "none" | "first" | "before" | "one";
   readonly answer: string[] | undefined;

@@ -1,6 +1,6 @@
 /**
- * The terminal text and every format of fixed records, in one file for each kind: texts/KIND.txt. After a change on
- * purpose run this test with -u, and read the difference.
+ * The terminal text and every format of fixed records, in one file for each kind: texts/KIND.txt.
+ * After an intended change run this test with -u, and read the difference.
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -28,7 +28,9 @@ import { viewsContent } from "../../src/report/documents/views/document.js";
 import { wasmContent } from "../../src/report/documents/wasm/document.js";
 
 const AT = { generatedAt: "2026-03-14T09:20:00.000Z" };
-/** Of a table in a page, and of CSV. The terminal and Markdown have whole tables. */
+/**
+ * The rows that are kept of a page's table and of CSV. The terminal and Markdown have whole tables.
+ */
 const ROWS_MAX = 3;
 const stored = join(import.meta.dirname, "../promises/stored");
 

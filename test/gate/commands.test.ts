@@ -20,7 +20,10 @@ import * as checkout from "../../src/gate/checkout.js";
 const root = mkdtempSync(join(tmpdir(), "hearsay-commands-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
-/** Commit N is called by its number; from commit 5 on the bench "slow" takes a fifth longer, and a file is larger. */
+/**
+ * Commits are named by their number; from commit 5 on the bench "slow" takes a fifth longer, and a
+ * file is larger.
+ */
 const START = {
   ms: 1e6,
   ids: 0,
@@ -168,7 +171,10 @@ beforeEach(() => {
   });
 });
 
-/** The command, its exit code, its sessions and its texts. Builds, removals and records count in a hash. */
+/**
+ * The command, its exit code, its sessions and its texts. Builds, removals and records are included
+ * as a hash.
+ */
 async function ran(
   line: string,
   changes: Partial<typeof START> = {},
@@ -299,7 +305,7 @@ it("compare takes tasks or folders, and explain finds a row by a part of its nam
   ).toMatchSnapshot();
 });
 
-it("calibrate adds the changes of whole runs to the floors, which later plans use", async () => {
+it("calibrate adds the changes of complete runs to the floors, which later plans use", async () => {
   markAsOurs();
   const past = (width: number) => Array.from({ length: 9 }, (_, at) => (at - 4) * width);
   const rows = {
@@ -340,7 +346,7 @@ it("bisect narrows times, sizes and behaviour to one commit, or reports what is 
   expect(text.replace(noise, "")).toMatchSnapshot();
 });
 
-it("history measures beside its reference, and moves it", async () => {
+it("history measures against its reference, and pins a new one", async () => {
   markAsOurs();
   const lines = [
     "history measure --reference 1",
@@ -361,7 +367,7 @@ it("history measures beside its reference, and moves it", async () => {
   expect([...texts, await ran("history trend")].join("\n\n")).toMatchSnapshot();
 });
 
-it("--json prints the record alone, and commands report what they lack", async () => {
+it("--json prints only the record, and commands report what they lack", async () => {
   markAsOurs();
   const refused = [
     "history measure --store .",

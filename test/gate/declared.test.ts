@@ -42,15 +42,15 @@ it("benches of both sides are listed, and a broken file of the base is a note", 
   ]);
 });
 
-it("the name of a file is that file, and a pattern without a match is refused", async () => {
+it("an existing file name is taken literally, and a pattern without a match is refused", async () => {
   expect(suiteFiles(head, ["./a.js", "app/[id]/b.js", "a.*"])).toEqual(["a.js", "app/[id]/b.js"]);
   expect(suiteFiles(head, ["app/[hi]/b.js"])).toEqual(["app/i/b.js"]);
   await expect(
     declaredSuites(base, head, ["a.js", "b*.ts"], () => undefined, read),
-  ).rejects.toThrow('"b*.ts" names no file');
+  ).rejects.toThrow('"b*.ts" matches no file');
 });
 
-it("a name that comes again gets a number", () => {
+it("a repeated name gets a number", () => {
   const named = uniqueNames();
   const batches = ["g:a b", "g:c", "g:a a", ":x", ":x"].map((text) => {
     const [group, names] = text.split(":") as [string, string];

@@ -124,7 +124,7 @@ describe("a probe of tiers", () => {
     const statuses = new Map<unknown, number>();
     let [clock, blocks, steps, runs, isInCall] = [500, 0, 0, 0, false];
     const natives: Record<string, (of: { name: string }) => unknown> = {
-      // A function that V8 is asked about twice runs at the first time.
+      // A function that V8 is asked about twice is running at the first query.
       GetOptimizationStatus: (of) => {
         const status = statuses.get(of) ?? ANY;
         if (of.name === "f" && status > ANY) isInCall = !isInCall;

@@ -1,4 +1,7 @@
-/** `hearsay wasm FOLDER` in real processes: the template, plain modules, glue, and each way to fail. No time is asserted. */
+/**
+ * Tests `hearsay wasm FOLDER` in real processes: the template, plain modules, glue, and each kind
+ * of failure. No time is asserted.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -115,7 +118,7 @@ it.each<[string, Parameters<typeof compared>, number, RegExp]>([
     4,
     /changedArguments\[0\]\[5\]: ts gives 0, wasm gives \d/,
   ],
-])("%s is one line", (_, args, exit, message) => {
+])("%s gives an error of one line", (_, args, exit, message) => {
   const { code, stderr } = compared(...args);
   expect(stderr).toMatch(/^hearsay: [^\n]+\n$/);
   expect([code, stderr]).toEqual([exit, expect.stringMatching(message)]);

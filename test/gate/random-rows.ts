@@ -1,4 +1,4 @@
-/** Rows of measuring whose every number differs from the others, so that a value in the wrong place shows. */
+/** Timing rows in which all numbers differ, so that a value in the wrong place is noticed. */
 import { uniform } from "../../src/gate/random.js";
 import { emptyRow } from "../../src/gate/session.js";
 import type { MeasuredRound, TimingRow, Quad } from "../../src/records/timing/record.js";

@@ -19,7 +19,7 @@ const world = {
   after: (_name: string): void => undefined,
 };
 
-/** Each row is called by one letter: equal, slower, faster, noisy, near the floor, and missing. */
+/** Each row is named by one letter: equal, slower, faster, noisy, near the floor, and missing. */
 const ROWS: Readonly<Record<string, Distribution & { readonly ms: number }>> = {
   e: { ms: 100 },
   q: { ms: 35 },
@@ -149,7 +149,7 @@ it("a later round adds its times and its fault, but keeps the figures of the fir
   expect(withRound(row, { ...later, ...dead })).toEqual({ ...row, ...dead, rounds });
 });
 
-it("rows that stay open go on by their uncertainty, as far as the budget allows", async () => {
+it("open rows continue in order of their uncertainty, as far as the budget allows", async () => {
   const lines = [];
   for (const budgetMs of [1700, 3200, 3500, 3800, 4200]) {
     lines.push(`${budgetMs}: ${await session("uvw", { budgetMs, looks: [8, 20] })}`);
@@ -171,7 +171,8 @@ it("after a count, more work is confirmed first, the same work is not timed, and
   expect(order.slice(0, order.lastIndexOf("q")).split(".")).toHaveLength(4 + 1);
   expect(states).toContain("equ equ imp reg");
   expect(await session("eqfs", { budgetMs: 2800 }, counts)).toMatch(/equ \w+ \w+ reg/);
-  // Too little for a verdict: the changed row still comes before a second round of any canary.
+  // The budget is too small for a verdict, but the changed row still comes before a second round of
+  // any canary.
   const [short = ""] = (await session("s", { budgetMs: 700 }, counts)).split("\n");
   expect(short.split("s").length - 1).toBeGreaterThan(1);
   expect(short.slice(0, short.lastIndexOf("s")).split(".").length - 1).toBeLessThanOrEqual(4);

@@ -70,7 +70,7 @@ describe("tasks of one process", () => {
     expect(once!.rare).toBeNull();
   });
 
-  it("with a preparation have turns, there and back, and are cleaned up after an error", async () => {
+  it("with a preparation run one after another, forward and in reverse, and are cleaned up after an error", async () => {
     const world = new Simulation();
     let order = "";
     const hooks = (name: string) => ({
@@ -190,8 +190,8 @@ describe("the provider", () => {
 
   it.each([
     ["a bb ccc", 7, [2, 2], /2 rounds/],
-    ["a bb ccc", 1, [1, 1], /no processes of its own: a round takes too long/],
-    ["a bb", Infinity, [1, 1], /no processes of its own: it finds no such task/],
+    ["a bb ccc", 1, [1, 1], /not timed in separate processes: a round takes too long/],
+    ["a bb", Infinity, [1, 1], /not timed in separate processes: it finds no such task/],
   ])(
     "with the tasks %s and time for %d processes has %j rounds",
     async (names, expiresAt, rounds, line) => {

@@ -60,7 +60,7 @@ const nsOf = (variant: string, bytes: number): number =>
   variant === "wasm" ? 900 + bytes / 4 : 200 + bytes;
 
 interface World {
-  /** Requests after which Ctrl-C comes, and after which TypeScript has other results. */
+  /** The number of requests before Ctrl-C, and before TypeScript gives different results. */
   readonly stopsAt?: number;
   readonly wrongAt?: number;
 }
@@ -212,7 +212,7 @@ it.each([
   ["scopes", 80, [0, 3, 0, 0]],
   ["boundary", 40, [0, 0, 0, 0]],
   ["memory", 3, [0, 0, 0, 3]],
-])("keeps the rows of %s that were whole after %i requests", async (only, stopsAt, counts) => {
+])("keeps the rows of %s that were complete after %i requests", async (only, stopsAt, counts) => {
   const { status, starts, scopes, boundary, memory } = await measured(
     { quick: true, only },
     { stopsAt },
@@ -223,7 +223,7 @@ it.each([
   ]);
 });
 
-it.each(["phases", "scopes", "boundary"])("fails on other results in %s", async (only) => {
+it.each(["phases", "scopes", "boundary"])("fails on different results in %s", async (only) => {
   await expect(measured({ quick: true, only }, { wrongAt: 9 })).rejects.toThrow(TrialFailure);
 });
 

@@ -1,6 +1,6 @@
 /**
- * The history in a folder: the laws of every store, its index lost or damaged, kill -9 at random moments of an append.
- * HEARSAY_TEST_SEED replays the moments.
+ * Tests the history in a folder: the rules of every store, a lost or damaged index, and kill -9 at
+ * random moments of an append. HEARSAY_TEST_SEED replays the moments.
  */
 import { spawn } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -38,7 +38,7 @@ const snapshot = () => [readdirSync(folder), readFileSync(join(folder, "index.sq
 describe("the store in a folder", () => {
   storeLaws(() => openStore(folder, "write"));
 
-  it("takes in records that its index lacks: of a lost index, or another machine's files", async () => {
+  it("indexes records that it lacks: after a lost index, or from another machine", async () => {
     const store = await openStore(folder, "write");
     const { entry } = await store.add(record);
     await store.close();
@@ -49,7 +49,7 @@ describe("the store in a folder", () => {
     await again.close();
   });
 
-  it("is not made by a reader", async () => {
+  it("is not created by a read", async () => {
     await expect(openStore(folder, "read")).rejects.toThrow(/there is no history in/);
     await expect(openStore("mysql://x/y", "write")).rejects.toThrow(/--store must be a folder or/);
     writeFileSync(folder, "a file");
@@ -128,7 +128,7 @@ describe("the store in a folder", () => {
     "CREATE TABLE versions (version INTEGER PRIMARY KEY); CREATE TABLE points (x); INSERT INTO points VALUES (1)",
     "CREATE TABLE notes (text)",
     undefined,
-  ])("leaves an index.sqlite of somebody else as it is: %s", async (sql) => {
+  ])("does not change an index.sqlite that hearsay did not write: %s", async (sql) => {
     mkdirSync(folder);
     if (sql === undefined)
       writeFileSync(join(folder, "index.sqlite"), "an encrypted database ".repeat(99));
@@ -142,7 +142,7 @@ describe("the store in a folder", () => {
     expect(snapshot()).toEqual(before);
   });
 
-  it("where no folder can be made fails with one line", async () => {
+  it("fails with one line if its folder cannot be created", async () => {
     await expect(openStore("/proc/hearsay/history", "write")).rejects.toThrow(
       /^"\/proc\/hearsay\/history" cannot be written \(E[A-Z]+\)$/,
     );
@@ -170,7 +170,10 @@ function appendScript(cwd: string): string {
   return script;
 }
 
-/** Runs until it ends, or so long after the store was opened. @returns how many records it printed */
+/**
+ * Runs until it ends, or kills it `afterMs` after the store was opened.
+ * @returns how many records it printed
+ */
 function killedAppend(script: string, afterMs: number): Promise<number> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, [script, folder], {
@@ -200,7 +203,7 @@ describe("kill -9", () => {
       const store = await openStore(folder, "write");
       const entries = await store.entries();
       expect(entries.length, where).toBeGreaterThanOrEqual(printed);
-      // What is listed can be read, and has its points; the next append works.
+      // Every listed record can be read and has its points. The next append works.
       for (const { key, id } of entries) {
         expect((await store.read(key)).header.id, where).toBe(id);
       }

@@ -1,4 +1,7 @@
-/** The history in PostgreSQL: the laws of every store, tables of others, and the stores of earlier versions. */
+/**
+ * Tests the history in PostgreSQL: the rules of every store, tables of other programs, and stores
+ * of earlier versions.
+ */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
@@ -64,7 +67,7 @@ describe.skipIf(!hasPostgres("tests of the history in PostgreSQL"))("in PostgreS
   describe("the store", () => {
     storeLaws(() => openStore(url, "write"));
 
-    it("is what the command line keeps records in", async () => {
+    it("keeps the records of the command line", async () => {
       const cwd = emptyFolder();
       const input = randomText([{ id: "a/ts", percent: 5 }]);
       writeFileSync(join(cwd, "r.jsonl"), input);
@@ -79,7 +82,7 @@ describe.skipIf(!hasPostgres("tests of the history in PostgreSQL"))("in PostgreS
       });
     });
 
-    it("is one for each search path", async () => {
+    it("is separate for each search path", async () => {
       await query(url, `CREATE SCHEMA "Team?"; SET search_path = "Team?"; ${oldStore(2)}`);
       const team = `${url}?options=${encodeURIComponent('-c search_path="Team?"')}`;
       await add(team);

@@ -1,4 +1,4 @@
-/** What every store of records must do, whatever keeps it: run for the folder and for PostgreSQL. */
+/** The tests that every store of records must pass. They run for the folder and for PostgreSQL. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -26,7 +26,7 @@ const record = (id: string, day: number) =>
     day,
   );
 
-/** @param open the same store each time within a test, an empty one at its start */
+/** @param open opens the same store each time within a test; it is empty when the test starts */
 export function storeLaws(open: () => Promise<HistoryStore>): void {
   it("keeps records whole, oldest first, and each once", async () => {
     let store = await open();
@@ -90,7 +90,7 @@ export function storeLaws(open: () => Promise<HistoryStore>): void {
     await store.close();
   });
 
-  it("refuses what is partial and shards", async () => {
+  it("refuses partial records and shards", async () => {
     const store = await open();
     const whole = record("x", 1);
     const part = { ...whole, header: { ...whole.header, status: "partial" as const } };

@@ -31,7 +31,7 @@ afterAll(() => {
 describe("a program that spreads a rumor", () => {
   const settings = { nodes: 300, seed: 5, network: { lossRatio: 0.1 } };
 
-  it("leaves the digest of its seed whatever runs beside it, and another for another seed", async () => {
+  it("has a digest that depends on its seed, and not on other runs", async () => {
     const [three, last] = [
       await runProtocol(file("node"), { ...settings, trials: 3 }),
       await runProtocol(file("node"), { ...settings, seed: 7, trials: 1 }),
@@ -39,11 +39,11 @@ describe("a program that spreads a rumor", () => {
     expect(new Set(digests(three)).size).toBe(3);
     expect(digests(three)[2]).toBe(digests(last)[0]);
     expect(mean(three, "coverage")).toBe(1);
-    // Every node calls another one in each second; the others answer where they know.
+    // Every node calls another one each second. The other answers if it knows the rumor.
     expect(mean(three, "messagesPerNode")).toBeGreaterThan(4);
   });
 
-  it("does the same with an instance for each node as with one for all", async () => {
+  it("gives the same result with one instance per node as with one for all", async () => {
     const protocol = await loadProgram(file("node"));
     const settingsOf = { settings: { ...settings, protocol: protocol.id, trials: 1 } };
     const scenario = await resolveScenario([{ ...settingsOf, label: (field) => field }]).build();
@@ -65,7 +65,7 @@ it("measures a failure detector as it measures the models", async () => {
   expect(record.scenario.network["outages"]).toContain("state lost");
 });
 
-it("keeps streams in order and whole, whatever the network loses, and ends them with the node that they lead to", async () => {
+it("keeps streams ordered and complete despite loss, and closes them when their peer goes down", async () => {
   const network = {
     lossRatio: 0.2,
     latency: "uniform",
@@ -80,11 +80,11 @@ it("keeps streams in order and whole, whatever the network loses, and ends them 
     environment: { outages: down },
   });
   expect(record.status).toBe("complete");
-  // 50 in a second from each.
+  // Each node sends 50 per second.
   expect(mean(record, "messages")).toBeGreaterThan(6500);
 });
 
-it("runs the calls of a node again without the trial, for the time of a message", async () => {
+it("replays the calls of a node without the trial, to time a message", async () => {
   for (const name of ["watch", "node", "rust"]) {
     const { replay, messages } = await taped(file(name));
     expect(messages).toBeGreaterThan(500);
@@ -93,7 +93,7 @@ it("runs the calls of a node again without the trial, for the time of a message"
   }
 });
 
-it("leaves the same digest in C, Rust, Go and TypeScript", async () => {
+it("gives the same digest in C, Rust, Go and TypeScript", async () => {
   const written = await hearsayHere(["new", "program", "ts", "--from", "typescript"], folder);
   expect(written.stdout).toContain("asc node.ts -O --runtime incremental -o node.wasm");
   const compiler = createRequire(import.meta.url).resolve("assemblyscript/package.json");
@@ -140,7 +140,7 @@ it("has the defaults of its number of nodes", async () => {
 describe("faults", () => {
   const run = (name: string, ...flags: string[]): ReturnType<typeof hearsayHere> =>
     hearsayHere(["run", name, "--no-report", "--nodes", "5", "--trials", "1", ...flags], folder);
-  /** A copy of the module with other names in it, as long as those before. */
+  /** A copy of the module in which a name is replaced by another of the same length. */
   function renamed(from: string, to: string): string {
     const text = readFileSync(file("node"), "latin1").replace(from, to);
     writeFileSync(join(folder, "other.wasm"), text, "latin1");
@@ -200,7 +200,7 @@ describe("faults", () => {
     expect(stderr).toBe('hearsay: --set periodMs must be a number, got "soon"\n');
   });
 
-  it("refuses more nodes than fit before any starts, and a start that does not return", async () => {
+  it("refuses more nodes than fit before any node starts, and a start that does not return", async () => {
     const many = await run(file("rust"), "--nodes", "20000");
     expect(many).toMatchObject({ code: 2, stdout: "" });
     expect(many.stderr).toMatch(/20000 nodes of .*rust\.wasm do not fit: .*; try --nodes \d+\n$/);

@@ -25,7 +25,7 @@ export async function valueLines(): Promise<string[]> {
   return lines;
 }
 
-/** One line for each export and member; those with "needs" name what no call can leave out. */
+/** One line for each export and member. Lines with "needs" name required arguments. */
 export function libraryLines(): string[] {
   const files = entries("types");
   const program = ts.createProgram({
@@ -73,7 +73,8 @@ function memberLines(checker: ts.TypeChecker, name: string, type: ts.Type): stri
     return declaredHere(part).flatMap((member) => {
       const path = `${name}.${member.getName()}`;
       if (name === "Protocol" && !PROTOCOL.includes(member.getName())) return [];
-      // Functions of other types are given by a program, not called by it: more arguments do no harm.
+      // A program passes functions of other types, and does not call them. So more arguments do no
+      // harm.
       const called = part.isClass()
         ? callLines(checker, path, checker.getTypeOfSymbol(member))
         : [];
@@ -83,7 +84,7 @@ function memberLines(checker: ts.TypeChecker, name: string, type: ts.Type): stri
   return [...new Set(lines)];
 }
 
-/** Arguments without which no call is valid, and the fields that an object given there must have. */
+/** The required arguments of a call, and the required fields of an object argument. */
 function callLines(checker: ts.TypeChecker, name: string, type: ts.Type): string[] {
   const signature = [...type.getCallSignatures(), ...type.getConstructSignatures()][0];
   return (signature?.parameters ?? []).flatMap((parameter, index) => {
@@ -110,12 +111,12 @@ function partsOf(type: ts.Type): readonly ts.Type[] {
   return type.isUnion() ? type.types : [type];
 }
 
-/** Of a protocol, programs read what describes it; all else is between it and the engine. */
+/** Programs read only the fields that describe a protocol. The others are internal. */
 const PROTOCOL = ["id", "title", "summary", "source", "parameters", "clocks", "measures"];
 
 const isNeeded = (field: ts.Symbol): boolean => (field.flags & ts.SymbolFlags.Optional) === 0;
 
-/** Public members but for those that the language brings, as an array's. */
+/** Public members, except built-in ones such as those of an array. */
 function declaredHere(type: ts.Type): ts.Symbol[] {
   const folder = artifact("types").replaceAll("\\", "/");
   const hidden = ts.ModifierFlags.Private | ts.ModifierFlags.Protected;

@@ -4,13 +4,15 @@ import { hearsayHere } from "../cli/in-process.js";
 import { promisedLines, recordRelease } from "./releases.js";
 
 export interface Output {
-  /** Begins its lines in releases/: "history list". */
+  /** The prefix of the command's lines in releases/: "history list". */
   readonly name: string;
-  /** Without --json. An argument with a blank is in double quotes. */
+  /** The command without --json. An argument with a space is in double quotes. */
   readonly command: string;
   /** JSON Lines: a header, then entries. */
   readonly isLines?: true;
-  /** Levels of fields that are compared, where another command prints the same kind of record. */
+  /**
+   * The depth of the fields that are compared, if another command prints the same kind of record.
+   */
   readonly depth?: number;
   /** Exit codes that depend on measured times. */
   readonly codes?: readonly number[];

@@ -21,14 +21,14 @@ const jsonLines = (text: string): unknown[] =>
     .split("\n")
     .map((line): unknown => JSON.parse(line));
 
-/** What a command prints when all is well. */
+/** What a command prints on success. */
 async function output(args: readonly string[], cwd: string): Promise<string> {
   const { code, stdout, stderr } = await hearsayHere(args, cwd);
   expect({ args, code, stderr }).toEqual({ args, code: 0, stderr: "" });
   return stdout;
 }
 
-it("there is one of each", () => {
+it("there is a stored record of each kind", () => {
   expect(records).toEqual([
     "bench-1.json",
     "import-1.json",
@@ -75,7 +75,7 @@ describe("a measured record", () => {
     expect(await output(["compare", file, file], cwd)).toMatch(/17,317 +17,317 +0 %/);
   });
 
-  it("enters a history, and is found in the histories of earlier versions", async () => {
+  it("is added to a history, and is found in the histories of earlier versions", async () => {
     const cwd = emptyFolder();
     const text = readFileSync(stored(MEASURE), "utf8");
     const added = await output(["history", "add", stored(MEASURE), "--store", "new"], cwd);

@@ -14,7 +14,7 @@ it("offers all that the releases offered, and requires no more arguments or fiel
   );
   expect.soft(gone, "taken away").toEqual([]);
   const added = [...offered].filter((line) => isDemand(line) && !promised.has(line));
-  // What is new may ask for anything.
+  // New exports and commands may have any requirements.
   const asked = added.filter((line) => promised.has(line.slice(0, line.indexOf(" needs "))));
   expect.soft(asked, "asked for beside what was enough").toEqual([]);
   recordRelease(offered);

@@ -1,6 +1,7 @@
 /**
- * What the package offers, a line each: exports, commands, fields of files, names of settings. A line with "needs" is
- * no offer but a demand: "$ hearsay run needs 1" is the argument that every call must have.
+ * What the package offers, one line each: exports, commands, fields of files, names of settings. A
+ * line with "needs" is a requirement: "$ hearsay run needs 1" means that every call must have one
+ * argument.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -64,10 +65,13 @@ export async function surface(): Promise<string[]> {
   ];
 }
 
-/** What the docs for users' protocols name of `hearsay/steps` and of the entries of a declaration. */
+/**
+ * The names from `hearsay/steps`, and the entries of a declaration, that the docs for users'
+ * protocols mention.
+ */
 function contractLines(): string[] {
   const textOf = (...path: string[]): string => readFileSync(join(packageRoot, ...path), "utf8");
-  // Only in code is "later" a name.
+  // "later" counts as a name only inside code.
   const page = ["your-protocols.md", "portable-steps.md"]
     .map((file) => textOf("docs", file))
     .join("\n")
@@ -94,7 +98,7 @@ function commandLines(command: Command, above = ""): string[] {
     `$ ${name}`,
     ...command.registeredArguments.map((_, index) => `$ ${name} (${index + 1})`),
     ...command.options.flatMap(({ short, long, flags }) => {
-      // The name of a value is for reading; whether there is one, or several, is for calling.
+      // The name of a flag's value is not a promise. Whether it takes none, one or several is.
       const value = /[<[].*?(\.\.\.)?[>\]]$/.exec(flags);
       const shape = value === null ? "" : ` <value${value[1] ?? ""}>`;
       return [short, long].flatMap((flag) => (flag ? [`$ ${name} ${flag}${shape}`] : []));
@@ -104,7 +108,7 @@ function commandLines(command: Command, above = ""): string[] {
   ];
 }
 
-/** As much of JSON Schema as zod writes. */
+/** The part of JSON Schema that zod writes. */
 interface Field {
   readonly properties?: Readonly<Record<string, Field>>;
   readonly required?: readonly string[];

@@ -11,14 +11,17 @@ import { hearsayHere } from "../cli/in-process.js";
 
 const FOLDER = join(import.meta.dirname, "written");
 
-/** What the release computed. When a result changes on purpose, announce it in CHANGELOG.md and update results.json. */
+/**
+ * What the release computed. When a result is changed intentionally, announce it in CHANGELOG.md
+ * and update results.json.
+ */
 interface Result {
   readonly flags: string;
   readonly digests: readonly string[];
   readonly means: Readonly<Record<string, number | null>>;
 }
 
-/** @param name of a folder or a module in written/ */
+/** @param name a folder or a module in written/ */
 export async function expectReleasedResult(name: string): Promise<void> {
   const results = readFileSync(join(FOLDER, "results.json"), "utf8");
   const { flags, digests, means } = (JSON.parse(results) as Record<string, Result>)[name]!;

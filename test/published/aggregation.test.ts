@@ -1,5 +1,6 @@
 import { reproduces } from "./reproduces.js";
 
-// Noise of the quick effort is a third of what these cases let pass; of more runs they would learn nothing.
+// The noise of the quick effort is a third of these cases' tolerance, so more runs would add
+// nothing.
 reproduces("kempe-2003-pushsum", "quick");
 reproduces("jelasity-2005-aggregation", "quick");

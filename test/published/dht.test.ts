@@ -1,6 +1,6 @@
 import { reproduces } from "./reproduces.js";
 
-// Noise of the quick effort is a third of what these cases let pass.
+// The noise of the quick effort is a third of these cases' tolerance.
 reproduces("kademlia-static-tables", "quick");
 reproduces("bittorrent-dht-loopback", "quick");
 reproduces("dht-measurements", "quick");

@@ -1,4 +1,6 @@
-/** The rule by which figures are judged: what fits proves something only where half of the value would not. */
+/**
+ * Tests the rule that judges figures: a match counts only if half of the value would not match too.
+ */
 import { expect, it } from "vitest";
 import { judge, shareOf, type Estimate, type Law } from "../../bench/published/source.js";
 
@@ -32,14 +34,14 @@ it("is open while few runs would also accept half of the value, or 0", () => {
   expect(verdict(0.066, { abs: 0.02 }, share(0, 5000))).toBe("fail");
 });
 
-it("lets a figure be smaller by a factor as it may be larger", () => {
+it("allows a figure to be smaller or larger by the same factor", () => {
   const exactly = (value: number) => ({ figure: { value, standardError: 0, runs: 1 } });
   expect(verdict(0.01, { factor: 1.5 }, exactly(0.015))).toBe("pass");
   expect(verdict(0.01, { factor: 1.5 }, exactly(0.0067))).toBe("pass");
   expect(verdict(0.01, { factor: 1.5 }, exactly(0.0066))).toBe("fail");
 });
 
-it("has no half of a value that should be 0, but of the largest distance there is", () => {
+it("uses half of the largest possible distance for a value that should be 0", () => {
   const estimate = { value: 0.2, standardError: 0, runs: 9 };
   const distance = (reach: number): Law => ({
     name: "distance",

@@ -1,5 +1,6 @@
 import { reproduces } from "./reproduces.js";
 
 reproduces("hayashibara-2004-phi-accrual");
-// Noise of the quick effort is a third of what these cases let pass; of more runs they would learn nothing.
+// The noise of the quick effort is a third of these cases' tolerance, so more runs would add
+// nothing.
 reproduces("cassandra-failure-detection", "quick");

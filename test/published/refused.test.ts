@@ -1,4 +1,4 @@
-/** A case whose setting a source does not know is refused by name; the cases after it go on. */
+/** A case whose setting a source does not know is refused by name; later cases still run. */
 import { describe, expect, it } from "vitest";
 import { unknownSetting } from "../../bench/published/settings.js";
 import { judge, readPublished, type Parameters } from "../../bench/published/source.js";
@@ -73,7 +73,7 @@ describe("a published case", () => {
     );
   });
 
-  it("fails with a word that its source only tested for being there", async () => {
+  it("fails with a word whose presence its source tested, but not its value", async () => {
     const rule = { entries: 1, message: "inv", prefilled: "all" };
     expect(await noteOf("bitcoin-closed-forms", rule, true)).toMatch(/did not read prefilled/);
     const { parameters } = readPublished("simblock-2019").cases.find(
@@ -96,7 +96,7 @@ describe("a published case", () => {
     );
   });
 
-  it("fails with its reason where measuring it ends in an error", async () => {
+  it("fails with its reason when measuring it throws an error", async () => {
     expect(
       await noteOf("bloom-family", { filter: "classic", keys: 100, bits_per_key: -1 }),
     ).toMatch(/must be/);

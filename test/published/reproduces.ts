@@ -36,7 +36,7 @@ export function reproduces(
         if (verdict === "off") console.log(`${id} ${index}: beyond its tolerance`, measures);
         expect(verdict, note ?? JSON.stringify(measures)).not.toBe("fail");
         for (const { name, measured } of measures) expect(measured, name).not.toBeNaN();
-        // Open: it fits, but `validate --full` has the trials that prove it.
+        // "open": the figure matches, but only `validate --full` has enough trials to prove it.
         if (acceptance === "hard") expect(["pass", "open"]).toContain(verdict);
       });
     });

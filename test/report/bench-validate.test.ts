@@ -36,7 +36,7 @@ describe.each(Object.entries(COMMANDS))("the page of %s", (kind, args) => {
   });
 
   it.skipIf(chromium === undefined)(
-    `draws its charts, asks for nothing, fits a phone${hint}`,
+    `draws its charts, makes no request, fits a phone${hint}`,
     async () => {
       const browser = await launch(chromium!);
       try {

@@ -1,11 +1,13 @@
-/** A Chromium to look at pages with, where the machine has one, and what such a page may not do. */
+/**
+ * Opens pages in Chromium, if the machine has it, and watches for things that a page must not do.
+ */
 import { accessSync, constants, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { delimiter, join } from "node:path";
 import type axeCore from "axe-core";
 import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
 
-// The shell first: without the windows of a whole browser a page takes a quarter of the processor's time.
+// Prefer the headless shell: a page takes a quarter of the processor time of a full browser.
 const NAMES = [
   "chromium-headless-shell",
   "chromium",
@@ -43,7 +45,10 @@ export function findChromium(): string | undefined {
 
 let launched: Promise<Browser> | undefined;
 
-/** One browser for all files of tests that share a process: it ends with that, and closing it does nothing. */
+/**
+ * One browser for all test files of a process. It ends with the process, and closing it does
+ * nothing.
+ */
 export function launch(executablePath: string): Promise<Browser> {
   launched ??= chromium.launch({ executablePath, args: SWITCHES }).then((browser) => {
     browser.close = () => Promise.resolve();
@@ -54,7 +59,7 @@ export function launch(executablePath: string): Promise<Browser> {
 
 export interface Watched {
   readonly page: Page;
-  /** Requests for anything but the page's own file and what is in it. */
+  /** Requests for anything except the page's own file and its embedded data. */
   readonly requests: string[];
   /** Console errors and warnings, uncaught errors, violations of the page's policy. */
   readonly complaints: string[];
@@ -64,8 +69,8 @@ export interface Watched {
 const idle = new WeakMap<Browser, Map<string, Page[]>>();
 
 /**
- * A page of these options. Closing its context releases it: a process of its own, and compiling the same scripts
- * again, take half of the processor's time of an opened page.
+ * A page with these options. Closing its context returns it to a pool, because a new process and
+ * compiling the scripts take half of a page's processor time.
  */
 async function freshPage(browser: Browser, options: BrowserContextOptions): Promise<Page> {
   const pages = idle.get(browser) ?? new Map<string, Page[]>();
@@ -92,7 +97,7 @@ async function freshPage(browser: Browser, options: BrowserContextOptions): Prom
 async function newPage(browser: Browser, options: BrowserContextOptions): Promise<Page> {
   const context = await browser.newContext({ offline: true, ...options });
   const page = await context.newPage();
-  // Many tests at once take a machine's time; the test's own limit ends what never comes.
+  // Parallel tests can slow the machine. The test's own timeout ends a wait that never finishes.
   page.setDefaultTimeout(120_000);
   await page.addInitScript(() => {
     addEventListener("securitypolicyviolation", (event) => {
@@ -128,8 +133,8 @@ const kept = new Map<string, Promise<Watched>>();
 const LAPTOP = { width: 1440, height: 900 };
 
 /**
- * The page of a file, opened once for all tests that look at it: as the test before left it, but at its top, in light and
- * of this size. `closeKept` releases it.
+ * The page of a file, opened once for all tests that use it. It keeps the state of the previous
+ * test, but is scrolled to the top, in the light theme, at this size. `closeKept` releases it.
  */
 export async function keepOpen(
   browser: Browser,
@@ -150,7 +155,7 @@ export async function closeKept(): Promise<void> {
   kept.clear();
 }
 
-/** Pixels by which the page can be moved sideways: none, at any width. */
+/** The pixels by which the page can scroll sideways. It must be 0 at any width. */
 export function sidewaysPixels(page: Page): Promise<number> {
   return page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
 }

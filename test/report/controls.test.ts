@@ -129,7 +129,10 @@ async function pictureStates(): Promise<string[]> {
   return lines;
 }
 
-/** Runs in the page: the step and the button after each press of Run, or after a frame at a time. */
+/**
+ * Runs in the page. Returns the step and the button's label after each press of Play, or after a
+ * frame at a given time.
+ */
 async function finished(actions: readonly (string | number)[]): Promise<string> {
   const { byId, choose, frame, until } = tools;
   const states: string[] = [];
@@ -212,7 +215,7 @@ describe.skipIf(chromium === undefined)("controls", () => {
     expect((await page.evaluate(pictureStates)).join("\n")).toMatchSnapshot();
   });
 
-  it("of a picture play it by the clock", async () => {
+  it("of a picture animate it by the clock", async () => {
     const page = await drive(pageOf("picture"), {}, "#picture-run=1");
     // 35 steps in 7 s: 200 ms each.
     expect(await page.evaluate(finished, ["play", 1000, 1199, 1200, 1800, "play", 2000])).toBe(

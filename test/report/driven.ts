@@ -1,4 +1,7 @@
-/** Small pages whose controls a test drives in one call. The test gives the frames, and saved files stay in the page. */
+/**
+ * Small pages whose controls a test drives in one call. The test triggers the animation frames, and
+ * saved files stay in the page.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -24,7 +27,7 @@ function toolsOf() {
   const byId = <E = HTMLElement>(id: string): E => document.getElementById(id) as E;
   return {
     byId,
-    /** Runs the frames that wait, and returns their number. */
+    /** Runs the pending frames, and returns their number. */
     frame: (now: number): number => {
       const waiting = [...frames.values()];
       frames.clear();
@@ -35,7 +38,7 @@ function toolsOf() {
       byId<HTMLInputElement>(id).value = value;
       byId(id).dispatchEvent(new Event(type, { bubbles: true }));
     },
-    /** @returns whether the page took the key */
+    /** @returns whether the page handled the key */
     press: (target: Element, key: string, held: KeyboardEventInit = {}): boolean => {
       const event = new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true, ...held });
       return !target.dispatchEvent(event);
@@ -71,7 +74,7 @@ declare global {
   var tools: ReturnType<typeof toolsOf> & { readonly recordingPen: typeof recordingPen };
 }
 
-/** Opens the page until the end of the test. It must not complain meanwhile. */
+/** Opens the page until the end of the test. It must log no error meanwhile. */
 export async function drive(
   html: string,
   options: BrowserContextOptions = {},

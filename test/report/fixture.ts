@@ -23,13 +23,13 @@ export interface RunSettings {
   readonly trials: number;
   /** Probability that a copy is lost. */
   readonly lossRatio?: number;
-  /** Milliseconds of simulated time, with delays that depend on places along the id line. */
+  /** Milliseconds of simulated time, with delays that depend on the distance between ids. */
   readonly clock?: "round" | "event";
   readonly seed?: number;
   readonly observe?: boolean;
   /** Rounds after which the run is cut. */
   readonly maxRounds?: number;
-  /** Stored in the record beside fanout; they change nothing. */
+  /** Stored in the record beside fanout. They have no effect. */
   readonly parameters?: Readonly<Record<string, number>>;
 }
 
@@ -347,7 +347,7 @@ export function withLargePicture(record: RunRecord, nodes: number): RunRecord {
   };
 }
 
-/** Texts that must stay text wherever a record may carry them. */
+/** Texts that must be escaped wherever a record may contain them. */
 export const HOSTILE_TEXTS: readonly string[] = [
   "</script><img src=x onerror=window.pwned=1>",
   "<!--<script>window.pwned=1</script>",
@@ -388,7 +388,7 @@ export function hostileRecord(text: string): RunRecord {
   };
 }
 
-/** One trial, nothing observed, nothing compared; cut short before half was reached. */
+/** One trial, nothing observed, nothing compared; interrupted before half was reached. */
 export function partialRecord(): RunRecord {
   const settings = { name: "cut-short", mode: "push", nodes: 4096, trials: 1 } as const;
   const record = makeRecord({ ...settings, observe: false, maxRounds: 9 });
@@ -401,7 +401,7 @@ export function partialRecord(): RunRecord {
   };
 }
 
-/** Sizes, rates of loss and a parameter, each with values enough for the charts of questions. */
+/** Sizes, rates of loss and a parameter, each with enough values for their charts. */
 export function suiteRecords(): RunRecord[] {
   const sizes = [64, 128, 256, 512];
   const shared = { trials: 3, observe: false } as const;
@@ -465,7 +465,7 @@ export function networkRecord(): RunRecord {
   return { ...record, observed: { ...record.observed!, graph } };
 }
 
-/** As many runs as a sweep leaves, with long names, loss and unknown metrics. */
+/** As many runs as a sweep makes, with long names, loss and unknown metrics. */
 export function manyRecords(count: number): RunRecord[] {
   const modes: readonly Mode[] = ["push", "pull", "push-pull"];
   return Array.from({ length: count }, (_, index) => {

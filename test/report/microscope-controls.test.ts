@@ -121,7 +121,7 @@ describe.skipIf(chromium === undefined)("the microscope", () => {
     expect(texts.join("\n").replaceAll(' class=""', "")).toMatchSnapshot();
   });
 
-  it("starts with few of many messages, and keeps the row of new knowledge in sight", async () => {
+  it("starts with few of many messages, and keeps the row of new knowledge visible", async () => {
     const sent = times(2100, (at) => ({
       at,
       message: at + 1,
@@ -134,7 +134,8 @@ describe.skipIf(chromium === undefined)("the microscope", () => {
     const page = await drive(pageOf([...sent, ...known], 41));
     const { lines } = await page.evaluate(acted, "Home - - - - - -");
     const widths = lines.map((line) => Math.round(Number(/([\d.]+)px/.exec(line)![1]) - 56));
-    // A message is 6 px long at first, or less where too few would be in sight. At most 2000 are in sight.
+    // A message is 6 px long at first, or less where too few would be visible. At most 2000 are
+    // visible.
     expect(widths).toEqual([3381, 2113, 1321, 825, 516, 322, 315]);
     const tops = await page.evaluate(() => {
       const table = tools.byId<HTMLTableElement>("known");
@@ -160,7 +161,7 @@ describe.skipIf(chromium === undefined)("the microscope", () => {
   it.each([
     [{ at: 1, node: 0, is: "down" }, EVENTS[8]!, 1],
     [EVENTS[1]!, EVENTS[2]!, 2],
-  ] as const)("starts at the weightiest step, case %#", async (first, second, step) => {
+  ] as const)("starts at the most important step, case %#", async (first, second, step) => {
     const page = await drive(pageOf([first, second]));
     expect(page.url()).toMatch(new RegExp(`#step-${step}$`));
   });

@@ -45,7 +45,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** The same this many times, one after the other. */
+/** A recording that repeats the same events this many times. */
 function repeated({ heading, events }: Recording, times: number): Recording {
   const count = events.filter((event) => "message" in event).length;
   const later =
@@ -122,7 +122,7 @@ describe.skipIf(chromium === undefined)("in a browser", () => {
     await page.context().close();
   });
 
-  it("is sharp, keeps its step in sight as it grows, and goes to the time of a click", async () => {
+  it("is sharp, keeps its step visible as it grows, and goes to the time of a click", async () => {
     const { page } = await openFile(browser, written("crash.html", crash), {
       viewport: { width: 1440, height: 844 },
     });
@@ -139,7 +139,7 @@ describe.skipIf(chromium === undefined)("in a browser", () => {
     await page.context().close();
   });
 
-  it("draws what is in sight, however many messages there are", async () => {
+  it("draws only the visible part, however many messages there are", async () => {
     const many = repeated(crash, Math.ceil(10_000 / crash.events.length));
     const { page } = await openFile(browser, written("many.html", many));
     await page.keyboard.press("End");

@@ -1,4 +1,4 @@
-/** A traced trial of the engine, small, as the record has it: for tests of pictures. */
+/** A small traced trial of the engine, in the form of a record, for tests of pictures. */
 import { inlineExecutor, type InlineOptions } from "../../bench/inline-trial.js";
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
 import type { Observed } from "../../src/records/run/record.js";

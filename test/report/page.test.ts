@@ -80,7 +80,7 @@ describe("the markup", () => {
   it.each(Object.entries(files))("of the %s page is valid", async (_, file) => {
     const validator = new HtmlValidate({
       extends: ["html-validate:recommended"],
-      // Style of writing, not validity.
+      // These rules concern style, not validity.
       rules: { "no-trailing-whitespace": "off", "long-title": "off" },
     });
     const { results } = await validator.validateString(readFileSync(file, "utf8"));
@@ -90,8 +90,9 @@ describe("the markup", () => {
     expect([...new Set(messages)].slice(0, 10)).toEqual([]);
   });
 
-  it("asks for nothing outside the file, and has no inline style or handler", () => {
-    // Hostile texts name such attributes themselves; the browser looks through that page below.
+  it("requests nothing outside the file, and has no inline style or handler", () => {
+    // The hostile page is left out, because its texts contain such attributes. A browser test below
+    // checks it.
     for (const file of [files.demo, files.many, files.partial, files.empty]) {
       const html = readFileSync(file, "utf8").replace(/<(script|style)[^]*?<\/\1>/g, "");
       expect(html).not.toMatch(/<[^>]+\s(?:src|style|on\w+)=/);
@@ -124,7 +125,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     keepOpen(browser, files[name], viewport);
 
   it.each(Object.keys(files) as (keyof typeof files)[])(
-    "the %s page draws every chart at every width, quietly",
+    "the %s page draws every chart at every width, without console errors",
     async (name) => {
       const { page, requests, complaints } = await shown(name, NARROW);
       for (const viewport of name === "demo" ? [NARROW, TABLET, LAPTOP] : [NARROW, LAPTOP]) {
@@ -199,7 +200,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     }
   });
 
-  it("keeps what was chosen in the address", async () => {
+  it("keeps the reader's choices in the URL", async () => {
     const { page } = await shown("demo");
     await page.selectOption("#picture-run", "1");
     await page.fill("#picture-step", "4");
@@ -213,7 +214,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await page.selectOption("#picture-run", "0");
   });
 
-  it("runs by itself, and step by step where motion is to be reduced", async () => {
+  it("animates by itself, and step by step with prefers-reduced-motion", async () => {
     const { page } = await shown("demo");
     await page.focus("#picture-step");
     await page.keyboard.press("End");
@@ -236,7 +237,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   it("is reached by keyboard: charts read their points, the slider moves the picture", async () => {
     const { page } = await shown("demo");
     const reached = new Set<string>();
-    // From the top of the page on, wherever the test before was.
+    // Start at the top of the page, wherever the previous test was.
     await page.mouse.click(1, 1);
     for (let press = 0; press < 60; press++) {
       await page.keyboard.press("Tab");
@@ -368,7 +369,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await page.context().close();
   });
 
-  it("the sample that the README links is small, quiet, and runs trials", async () => {
+  it("the sample that the README links is small, logs no error, and runs trials", async () => {
     const root = join(import.meta.dirname, "../..");
     expect(readFileSync(join(root, "README.md"), "utf8")).toContain("](reports/sample.html)");
     const sample = join(root, "reports", "sample.html");
@@ -464,7 +465,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   });
 });
 
-/** Charts that are squeezed, or reach out of their place. */
+/** Charts that are squeezed, or overflow their container. */
 function misfits(page: Page): Promise<string[]> {
   return page.evaluate(() =>
     [...document.querySelectorAll<HTMLCanvasElement>("canvas[data-chart]")]

@@ -64,7 +64,7 @@ it("knows every flag that changes a scenario", () => {
 it.each([
   ["push,pull", "needs one built-in scenario"],
   ["push --set fanout=1..2", "needs one value for each setting"],
-  ["push --network playground.html", "cannot carry the file"],
+  ["push --network playground.html", "cannot include the file"],
   ["push --nodes 5 --microscope", "does not work with --link"],
 ])("refuses a link to %s", async (args, message) => {
   expect((await hearsay(`run ${args} --link p.html`)).stderr).toContain(message);
@@ -108,7 +108,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await sentence()).toMatch(/^WASM is .* peer sampling.* Bloom dedup.* Merkle diffing/);
   });
 
-  it("ends every built-in model in the digest of the engine in Node", async () => {
+  it("gives the same digest as the engine in Node for every built-in model", async () => {
     const [nodes, maxRounds] = [12, 6];
     const found: Record<string, string> = {};
     const expected: Record<string, string> = {};

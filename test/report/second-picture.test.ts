@@ -1,4 +1,7 @@
-/** What was lost, from the engine to the pixels: who was down, cut off, never reached, and the world map. */
+/**
+ * Tests losses from the engine to the pixels: nodes that were down, cut off or never reached, and
+ * the world map.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -54,7 +57,7 @@ describe("a traced trial", () => {
       const { observed, result } = await observedTrial(backend, options, 7);
       const counts = countLosses("it", observed.losses!, observed.picture!);
       const { down, cutNodes } = counts;
-      // Sessions of a round or two: a few nodes change more often than is kept.
+      // With sessions of a round or two, a few nodes change more often than the record stores.
       expect(cutNodes).toBeLessThan(spec === CHURN ? NODES / 20 : 1);
       // A step later than its time: step 1 is the start. Steps of several ticks see their last window.
       const { steps } = observed.picture!;
@@ -85,7 +88,8 @@ describe("a traced trial", () => {
     const lostAt = wasm.field("lostAt");
     const lost = wasm.result.series.lost.reduce((sum, count) => sum + count, 0);
     expect(lost).toBeGreaterThan(NODES);
-    // Nothing but down nodes and the cut loses a message here. The last round's are still under way.
+    // Here only down nodes and the partition lose messages. Those of the last round are still in
+    // flight.
     const counted = lostAt.reduce((sum, count) => sum + count, 0);
     expect(counted).toBeGreaterThanOrEqual(lost);
     expect(counted - lost).toBeLessThan(NODES / 3);
@@ -169,7 +173,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await page.context().close();
   });
 
-  it.each([360, 1440])("the map gives each node a pixel of its own at %i px", async (width) => {
+  it.each([360, 1440])("the map gives each node its own pixel at %i px", async (width) => {
     const { page, complaints } = await openFile(browser, file, {
       viewport: { width, height: 900 },
       colorScheme: width === 360 ? "dark" : "light",

@@ -42,7 +42,7 @@ describe.skipIf(executable === undefined)("charts as SVG", () => {
     await page.click(`#${first}-data button:text("SVG")`);
     const styles: Record<string, string> = {};
     for (const id of ids) {
-      // A press of the mouse moves the page and draws it again: once is enough.
+      // A mouse click scrolls and redraws the page, so only the first chart gets one.
       if (id !== first) await page.evaluate(pressSave, id);
       const text = await page.evaluate(savedText, `${id}.svg`);
       const [seen, drawn] = await page.evaluate(inspect, { text, id });
@@ -50,7 +50,7 @@ describe.skipIf(executable === undefined)("charts as SVG", () => {
       expect(seen!.error, id).toBe("");
       expect(seen!.texts, id).toContain(title);
       expect(seen!.texts.filter((each) => /\d/.test(each)).length, id).toBeGreaterThan(2);
-      // The canvas without its paper, title and key draws as many pixels, give or take edges.
+      // Without background, title and key, the SVG has about as many pixels as the canvas.
       expect(seen!.ink / drawn!.ink, id).toBeGreaterThan(0.6);
       expect(seen!.ink / drawn!.ink, id).toBeLessThan(1.7);
       expect(text, id).not.toMatch(/NaN|undefined|style=/);
@@ -62,13 +62,15 @@ describe.skipIf(executable === undefined)("charts as SVG", () => {
   });
 });
 
-/** Colours, widths and dashes of lines: places depend on the fonts of a machine, these do not. */
+/**
+ * Colours, widths and dashes of lines. Unlike positions, they do not depend on the machine's fonts.
+ */
 function stylesIn(svg: string): string {
   const found = svg.matchAll(/ (?:fill|stroke)(?:-\w+)?="([^"]*)"/g);
   return [...new Set([...found].map(([attribute]) => attribute.trim()))].sort().join(" ");
 }
 
-/** Files that the page saves are kept in it: dozens of downloads take a browser's time. */
+/** Keeps saved files in the page, because dozens of downloads are slow. */
 function keepSaved(): void {
   const saved = ((globalThis as { saved?: Map<string, Blob> }).saved = new Map<string, Blob>());
   let last: Blob | undefined;
@@ -96,7 +98,9 @@ interface Seen {
   readonly ink: number;
 }
 
-/** What is in an SVG, and how many pixels differ from the paper; of the canvas the same. */
+/**
+ * The content of an SVG, and how many pixels of it and of the canvas differ from the background.
+ */
 async function inspect({ text, id }: { text: string; id: string }): Promise<Seen[]> {
   const parsed = new DOMParser().parseFromString(text, "image/svg+xml");
   const error = parsed.querySelector("parsererror")?.textContent ?? "";
@@ -117,7 +121,7 @@ async function inspect({ text, id }: { text: string; id: string }): Promise<Seen
   image.src = `data:image/svg+xml,${encodeURIComponent(text)}`;
   await image.decode();
   const canvas = document.querySelector<HTMLCanvasElement>(`canvas[data-chart="${id}"]`)!;
-  // Below the title, and as high as the canvas: the key is not on that.
+  // Count below the title, and only as high as the canvas, to leave out the key.
   const svgInk = inkOf(image, image.width, canvas.height, 46);
   return [
     { error, texts, ink: svgInk },

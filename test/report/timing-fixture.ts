@@ -54,7 +54,7 @@ export function timingRecord(settings: TimingSettings): TimingRecord {
     },
     rows: judged,
   };
-  // Through the file, whose order of fields is that of its schema.
+  // A round trip through the file puts the fields into the schema's order.
   return parseTimingRecord("fixture", renderTimingRecord(record));
 }
 

@@ -58,14 +58,14 @@ const files = {
 };
 
 describe("times in a page", () => {
-  it("come back as they were, or to the nanosecond of a block", () => {
+  it("are restored exactly, or to the nanosecond of a block", () => {
     const ns = [1234.56789, 0.25, 1e6 / 3];
     expect(decodeTimes(encodeTimes(ns, 0), 0)).toEqual(ns);
     const decoded = decodeTimes(encodeTimes(ns, 1000), 1000);
     decoded.forEach((time, index) => expect(time).toBeCloseTo(ns[index]!, 3));
   });
 
-  it("are left out from the least important row on where they do not fit", () => {
+  it("are left out if they do not fit, the least important rows first", () => {
     const all = packRaw([small]);
     expect(all).toMatchObject({ quads: 3, warmUps: 3, packed: { isExact: true } });
     const length = (text: string | null): number => text?.length ?? 0;
@@ -98,8 +98,8 @@ describe("the markup", () => {
       /^Row family-1\/bench-1\/ts is slower: \+[78]\S*\u00a0% time \(95\u00a0% interval .*\); row family-3\/bench-3\/ts is faster: −[56]/,
     );
     expect(html).toContain("200 rows: 1 regressed, 1 improved, 198 equivalent.");
-    expect(readFileSync(files.partial, "utf8")).toContain("cut short: what is shown is true");
-    expect(readFileSync(files.small, "utf8")).not.toContain("cut short");
+    expect(readFileSync(files.partial, "utf8")).toContain("interrupted: the results are valid");
+    expect(readFileSync(files.small, "utf8")).not.toContain("interrupted");
   });
 });
 
@@ -118,7 +118,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   const CHARTS = { large: 9, small: 4, pair: 4, hostile: 4, empty: 0 } as const;
 
   it.each(Object.keys(CHARTS) as (keyof typeof CHARTS)[])(
-    "the %s page draws every chart, quietly",
+    "the %s page draws every chart, without console errors",
     async (name) => {
       const from = performance.now();
       const { page, requests, complaints } = await keepOpen(browser, files[name]);
@@ -166,7 +166,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await expect
       .poll(() => page.textContent("#row-distribution-summary"), { timeout: 15_000 })
       .toContain("family-3/bench-3/ts");
-    // No line bears the names of its marks.
+    // The key is visible, because no line has the names of the marks.
     expect(await page.isVisible("#row-blocks-key")).toBe(true);
     await page.focus('canvas[data-chart="row-blocks"]');
     await page.keyboard.press("ArrowRight");
@@ -177,7 +177,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await page.textContent("#row-blocks-reading")).toMatch(/^round 1, warm-up block 2: /);
   });
 
-  it("moves nothing by itself where motion is to be reduced", async () => {
+  it("has no automatic motion with prefers-reduced-motion", async () => {
     const { page } = await keepOpen(browser, files.small);
     await page.emulateMedia({ reducedMotion: "reduce" });
     const scrolling = (): Promise<string> =>

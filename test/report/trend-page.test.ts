@@ -1,4 +1,7 @@
-/** The page of a history in a browser: a chart a row, changes with their commits, nothing that complains. */
+/**
+ * Tests the page of a history in a browser: one chart per row, changes with their commits, and no
+ * errors.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -23,7 +26,7 @@ import {
 } from "./browser.js";
 import { HOSTILE_TEXTS, lcg } from "./fixture.js";
 
-/** @param rows names; the first becomes slower in the middle, by `step` */
+/** @param rows the rows' names; the first becomes slower by `step` in the middle */
 function pageOf(
   rows: readonly string[],
   commits: number,
@@ -82,7 +85,7 @@ describe("trendContent", () => {
 
   it("claims no level of a row that has too few points to show a change", () => {
     for (const points of [1, 5]) {
-      expect(pageOf(["x/y"], points)).toMatch(/x\/y has \d points?: a change can be seen from/);
+      expect(pageOf(["x/y"], points)).toMatch(/x\/y has \d points?: at least \d points are needed/);
       expect(pageOf(["x/y", "z"], points)).not.toMatch(/not changed/);
     }
     expect(pageOf(["x/y"], 12, {}, 0)).toContain("The time of x/y has not changed in 12 points.");
@@ -123,7 +126,7 @@ describe.skipIf(executable === undefined)("the page", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it.each([360, 1440])("draws a chart a row with its table at %i px", async (width) => {
+  it.each([360, 1440])("draws one chart per row with its table at %i px", async (width) => {
     const file = join(folder, "trend.html");
     writeFileSync(file, pageOf(["bloom/insert/wasm", "merkle/build/wasm", "random/words/ts"], 40));
     const { page, requests, complaints } = await openFile(browser, file, {

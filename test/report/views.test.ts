@@ -35,7 +35,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("the record", () => {
-  it("has every overlay, trial, round and backend, agreed", () => {
+  it("has every overlay, trial, round and backend, with equal digests", () => {
     expect(record.overlays.map(({ name }) => name)).toEqual([
       "cyclon",
       "newscast",
@@ -54,7 +54,7 @@ describe("the record", () => {
     }
   });
 
-  it("becomes Markdown, and CSV with a row for each look", () => {
+  it("becomes Markdown, and CSV with a row for each measured round", () => {
     expect(renderMarkdown(viewsContent([record]))).toMatch(/\| cyclon \| +2 \|/);
     const rows = csvText(viewsContent([record]).csv())
       .trim()
@@ -99,13 +99,13 @@ describe("a report of runs and overlays", () => {
     expect(html).toContain('href="#views">Views<');
     expect(html).toContain("hearsay run demo");
     expect(html).toContain("hearsay views cyclon");
-    expect(html).toContain("both backends ended in the same views");
+    expect(html).toContain("both backends gave the same final views");
   });
 
-  it("reports when the backends did not end in the same views", () => {
+  it("reports when the backends gave different final views", () => {
     const overlays = record.overlays.map((overlay) => ({ ...overlay, digestsEqual: false }));
     const html = renderReport(demoRecords(300, 2), { ...at, views: [{ ...record, overlays }] });
-    expect(html).toContain("did NOT end in the same views");
+    expect(html).toContain("gave DIFFERENT final views");
   });
 });
 

@@ -50,7 +50,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("the work", () => {
-  it.each(KERNELS)("of %s ends in one result, in every scope, on both backends", (kernel) => {
+  it.each(KERNELS)("of %s gives the same result in every scope, on both backends", (kernel) => {
     for (const bytes of [64, 1024, 2 ** 14]) {
       const digests = WASM_SCOPES.flatMap((scope) =>
         (["wasm", "ts"] as const).map((name) => {
@@ -74,7 +74,7 @@ describe("the work", () => {
     await expect(child.ask({ ask: "memory", source })).rejects.toThrow("its process ended");
   });
 
-  it("of a child that ends with a Ctrl-C is no failure", async () => {
+  it("of a child that ends with a Ctrl-C is not a failure", async () => {
     const stop = new AbortController();
     const work = async (): Promise<void> => {
       const child = new WasmChild("just starting");
@@ -129,7 +129,7 @@ describe("the record", () => {
     for (const { arms: variants } of rows) expect(variants[0].digest).toBe(variants[1].digest);
   });
 
-  it("has three scopes a kernel, and lines over all sizes", () => {
+  it("has three scopes per kernel, and lines over all sizes", () => {
     expect(record.scopes.map(({ kernel, scope }) => `${kernel} ${scope}`)).toEqual(
       KERNELS.flatMap((kernel) => WASM_SCOPES.map((scope) => `${kernel} ${scope}`)),
     );
@@ -142,7 +142,7 @@ describe("the record", () => {
     }
   });
 
-  it("has memory that grew for the work and was given back", () => {
+  it("has memory that grew for the work and was freed", () => {
     expect(record.memory).toHaveLength(6);
     for (const row of record.memory) {
       expect(row.grows).toBeGreaterThan(0);
@@ -153,7 +153,7 @@ describe("the record", () => {
     }
   });
 
-  it("becomes Markdown, CSV with a row a sample, and OpenMetrics", () => {
+  it("becomes Markdown, CSV with one row per sample, and OpenMetrics", () => {
     const markdown = renderMarkdown(wasmContent([record]));
     expect(markdown).toContain("not comparable");
     expect(markdown).toContain("| section code |");
@@ -183,7 +183,7 @@ describe("the record", () => {
 });
 
 describe("sizes", () => {
-  it("against another module and against a record name the functions that moved", async () => {
+  it("against another module and against a record name the functions that changed", async () => {
     const place = join(folder, "sizes");
     const old = join(folder, "old.wasm");
     copyFileSync(artifact("hearsay.named.wasm"), old);
@@ -252,7 +252,7 @@ describe("the page", () => {
     expect(results.flatMap(({ messages }) => messages.map(({ message }) => message))).toEqual([]);
   });
 
-  it("of each part alone has a finding and that part only", () => {
+  it("of a single part has a finding, and shows only that part", () => {
     for (const part of ["starts", "scopes", "boundary", "memory"] as const) {
       const bare = { starts: [], scopes: [], boundary: [], memory: [], size: null };
       const html = renderPage(

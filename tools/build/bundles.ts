@@ -33,15 +33,15 @@ export const ENTRIES = {
 const EXTERNAL = [
   "piscina",
   "tinybench",
-  // Who writes protocols installs them.
+  // Users who write protocols install these.
   "assemblyscript",
   "esbuild",
   "yaml",
   "yauzl",
   "sax",
-  // Who keeps a history in PostgreSQL installs it.
+  // Users who keep a history in PostgreSQL install it.
   "pg",
-  // Peers of the kernels' benches, which stand in the repository only.
+  // Packages that the kernels' benches compare with. They are installed only in the repository.
   "bloomfilter",
   "bloom-filters",
   "pure-rand",
@@ -137,7 +137,10 @@ const FOR_PAGES: BuildOptions = {
   target: "es2022",
 };
 
-/** Portable code imports `../memory` and `../kernels/X`. Where such a file has a twin in TypeScript, the twin is taken. */
+/**
+ * Portable code imports `../memory` and `../kernels/X`. If such a file has a twin in TypeScript,
+ * the twin is used.
+ */
 const twins: Plugin = {
   name: "twins",
   setup(bundler) {
@@ -151,7 +154,7 @@ const twins: Plugin = {
   },
 };
 
-/** One bundle reports every message. The others have functions that do nothing in its place. */
+/** One bundle reports every message. The others get empty functions instead. */
 const witness: Plugin = {
   name: "witness",
   setup(bundler) {
@@ -175,7 +178,7 @@ function backendOf(isWatched: boolean): BuildOptions {
 
 async function bundleBackends(): Promise<void> {
   await Promise.all([
-    // Twice the same: a module is bound to one memory, and library objects have one of their own.
+    // The same bundle twice: a module is bound to one memory, and library objects have their own.
     build({ ...FOR_NODE, ...backendOf(false), outfile: "dist/backend-ts.js" }),
     build({ ...FOR_NODE, ...backendOf(false), outfile: "dist/library-ts.js" }),
     build({

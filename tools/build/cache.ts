@@ -33,7 +33,7 @@ export function restore(key: string, cache = CACHE, target = "dist"): boolean {
   }
 }
 
-/** Adds an entry, whole or not at all, and removes the entries that were unused for longest. */
+/** Adds an entry, atomically, and removes the entries that were unused for longest. */
 export function store(key: string, files: Files, cache = CACHE): void {
   let draft: string | undefined;
   try {

@@ -6,7 +6,10 @@ const FOLDERS = ["src", "assembly", "bench", "test"];
 const TEST = "^test/|\\.test\\.ts$";
 const SOURCE = "^(src|assembly|bench)/";
 
-/** The start of a path as a regular expression. @param name what stands for NAME */
+/**
+ * The start of a path as a regular expression.
+ * @param name the pattern for NAME
+ */
 function pattern(path: string, name: string): string {
   return `^${path.replaceAll(".", "\\.").replace("*", "[^/]+").replace("NAME", name)}`;
 }
@@ -41,8 +44,8 @@ const RULES: readonly IForbiddenRuleType[] = [
 
 /**
  * @param root the folder that has src
- * @returns a line for each violation. A layer of which no file was read is one: the cruiser skips TypeScript without
- * an error when it does not find a compiler that it supports.
+ * @returns a line for each violation. A layer of which no file was read is a violation too, because
+ * the cruiser skips TypeScript without an error when it does not find a compiler that it supports.
  */
 export async function layerViolations(
   root: string,

@@ -12,7 +12,7 @@ type Check = readonly [name: string, tool: string, command: string];
 const typesOf = (project: string, name: string): string =>
   `bin/tsc -p ${project} --noEmit --incremental --tsBuildInfoFile ${CACHE}/${name}.tsbuildinfo`;
 
-/** The slowest are first. */
+/** The slowest checks come first. */
 const CHECKS: readonly Check[] = [
   ["lint", "oxlint", `bin/oxlint ${FOLDERS} --deny-warnings`],
   ["types of TypeScript", "typescript-7", typesOf(".", "tsc")],

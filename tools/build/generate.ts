@@ -1,6 +1,7 @@
 /**
- * Writes the sources that follow from others: the list of all protocols, the names of their parameters, fields and
- * measures, their lowered steps, and the types of the module's functions. Files that would not change are left alone.
+ * Writes the generated sources: the list of all protocols, the names of their parameters, fields
+ * and measures, their lowered steps, and the types of the module's functions. Files that would not
+ * change are left alone.
  */
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import type { KnipConfig } from "knip";
 import { ENTRIES, PAGE_ENTRIES } from "./bundles.ts";
 
-/** The build puts these files in the place of their namesakes in assembly/. */
+/** The build uses these files instead of those with the same names in assembly/. */
 const kernelTwins = readdirSync("assembly/kernels")
   .concat("memory.ts", "witness.ts")
   .map((name) => `src/shared/kernels/${name}`)
@@ -57,6 +57,6 @@ export default {
     // test/gate starts this vitest by its path.
     "tools/vitest-4": { ignoreDependencies: ["vitest"] },
   },
-  // One stub stands for several functions of Node.
+  // One stub replaces several functions of Node.
   ignoreIssues: { "src/playground/twins/files.ts": ["duplicates"] },
 } satisfies KnipConfig;

@@ -1,17 +1,20 @@
 /** The layers of the source: for each folder, what it may import. docs/architecture.md explains them. */
 
-/** Paths are prefixes. NAME stands for the folder of one protocol, the same one on both sides; * for that of any. */
+/**
+ * Paths are prefixes. NAME is the folder of one protocol, the same on both sides. * is the folder
+ * of any protocol.
+ */
 export interface Layer {
   /** A file belongs to the layer with the longest path that fits it. */
   readonly folder: string;
-  /** Besides its own files. All of it is further down in the list. */
+  /** What the layer may import besides its own files. All of it is further down in the list. */
   readonly may: readonly string[];
 }
 
 const SHARED = "src/shared/";
 const RECORDS = "src/records/";
 const LIBRARY = "src/library/";
-/** What a protocol is, and what several protocols use; no protocol itself. */
+/** The definition of a protocol, and code that several protocols use, but no protocol itself. */
 const CONTRACT = [
   "src/protocols/protocol.ts",
   "src/protocols/system.ts",
@@ -19,7 +22,7 @@ const CONTRACT = [
   "src/protocols/model-",
   "src/protocols/shared/",
 ];
-/** Also the list of all protocols, and the loader of a user's. */
+/** The same, with the list of all protocols and the loader of users' protocols. */
 const PROTOCOLS = [...CONTRACT, "src/protocols/registry.ts", "src/protocols/built.ts"];
 /** Constants that both TypeScript and WebAssembly read. */
 const CONTEXTS = ["assembly/runtime/context.ts", "assembly/views/context.ts"];
@@ -27,7 +30,7 @@ const CONTEXTS = ["assembly/runtime/context.ts", "assembly/views/context.ts"];
 const ROUND_CONSTANTS = ["assembly/runtime/peer-words.ts", "assembly/runtime/round-counts.ts"];
 /** The type of a scenario, without the readers of its files. */
 const SCENARIO = "src/simulator/scenario/scenario.ts";
-/** All that the portable subset has: no Node, no src/shared. */
+/** All that the portable subset may import: no Node, no src/shared. */
 const PORTABLE = [
   "assembly/steps.ts",
   "assembly/runtime/",
@@ -38,7 +41,7 @@ const PORTABLE = [
 const simulator = (...folders: readonly string[]): string[] =>
   folders.map((folder) => `src/simulator/${folder}/`);
 
-/** Top first. */
+/** The top layer comes first. */
 export const LAYERS: readonly Layer[] = [
   { folder: "bench/", may: ["src/"] },
   // `hearsay run` in a worker of a browser.
@@ -72,7 +75,7 @@ export const LAYERS: readonly Layer[] = [
       SHARED,
     ],
   },
-  // The frame and the terminal know no command.
+  // The frame and the terminal import no command.
   {
     folder: "src/cli/frame/",
     may: [
@@ -100,7 +103,8 @@ export const LAYERS: readonly Layer[] = [
     folder: "src/browser/",
     may: ["src/report/", ...simulator("metrics"), ...CONTRACT, RECORDS, SHARED],
   },
-  // A report is made from records alone. Of the simulator it uses only the descriptions of measures.
+  // A report is made only from records. From the simulator it uses only the descriptions of
+  // measures.
   { folder: "src/report/", may: [...simulator("metrics"), RECORDS, SHARED] },
   { folder: "src/gate/", may: [RECORDS, SHARED] },
   {
@@ -151,7 +155,7 @@ export const LAYERS: readonly Layer[] = [
     may: [...simulator("metrics", "network", "settings"), ...PROTOCOLS, SHARED],
   },
   { folder: "src/simulator/compile/", may: [...PROTOCOLS, SHARED] },
-  // Old records do not carry what their model declares.
+  // Old records do not contain their model's declarations.
   {
     folder: "src/simulator/metrics/old-records.ts",
     may: [...simulator("metrics"), ...PROTOCOLS, RECORDS],
@@ -201,7 +205,7 @@ export const LAYERS: readonly Layer[] = [
   { folder: LIBRARY, may: [SHARED, ...CONTEXTS] },
   { folder: RECORDS, may: [SHARED] },
   { folder: SHARED, may: ROUND_CONSTANTS },
-  // What users' programs start from; their compiler sees nothing else.
+  // The templates of users' programs. Their compiler sees nothing else.
   { folder: "assembly/programs/", may: [] },
   { folder: "assembly/steps.ts", may: PORTABLE },
   // The bit path calls the peers that are in the views.

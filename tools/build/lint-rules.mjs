@@ -1,4 +1,4 @@
-/** Lint rules of this project that oxlint does not have. .oxlintrc.json says where they apply. */
+/** Lint rules of this project that oxlint does not have. .oxlintrc.json sets where they apply. */
 
 /**
  * A rule that reports each node that matches a selector.

@@ -67,7 +67,7 @@ function updateFromCache(name: string, part: Part, isQuick: boolean): void {
   markStale(name);
   if (restore(key)) markBuilt(name, key);
   else if (part === RELEASE) console.error("build: dist/hearsay.wasm is older than its sources");
-  // Tests must not pass with a module of other sources.
+  // Tests must not pass with a module that was built from other sources.
   else if (!isQuick) for (const file of part.outputs) rmSync(join("dist", file), { force: true });
 }
 

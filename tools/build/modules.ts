@@ -7,7 +7,7 @@ import { store, type Files } from "./cache.ts";
 import type { Target } from "./compile.ts";
 import { BuildError, keyOf, packageFolder, type Part } from "./part.ts";
 
-/** What decides the bytes of a module, beside its sources and the compiler. */
+/** The settings that affect a module's bytes, besides its sources and the compiler. */
 const SETTINGS = [
   "asconfig.json",
   "tools/build/compile.ts",

@@ -19,7 +19,7 @@ export interface Part {
 /** A failure that one line explains. */
 export class BuildError extends Error {}
 
-/** Leaves a file alone that would not change. */
+/** Writes a file only if its content would change. */
 export function write(path: string, text: string): void {
   if (existsSync(path) && readFileSync(path, "utf8") === text) return;
   mkdirSync(dirname(path), { recursive: true });

@@ -1,4 +1,7 @@
-/** The script of the playground's workers: the simulator, with twins in the place of the modules that need Node. */
+/**
+ * The script of the playground's workers: the simulator, with twins instead of the modules that
+ * need Node.
+ */
 import { readFileSync, rmSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -12,7 +15,7 @@ const TWINS: Readonly<Record<string, string>> = {
   "src/shared/kernels/ts.js": "ts",
 };
 
-/** Of these modules twins/files.ts has what a run uses. So it has of Node's own. */
+/** For these modules, and for Node's own, twins/files.ts provides what a run uses. */
 const WITH_FILES = [
   "src/shared/artifacts.js",
   "src/records/environment.js",
@@ -22,7 +25,10 @@ const WITH_FILES = [
   "src/simulator/run/suite.js",
 ];
 
-/** Modules that are made here. esbuild reads imports of CommonJS from the prototype too, so one proxy has all names. */
+/**
+ * Modules that are generated here. esbuild also reads CommonJS imports from the prototype, so one
+ * proxy provides all names.
+ */
 const MADE: Readonly<Record<string, string>> = {
   files: `const files = require("./src/playground/twins/files.ts");
 module.exports = Object.create(new Proxy({}, { get: (_, name) => files[name] ?? files.readEdgeList }));`,
@@ -47,7 +53,7 @@ const withoutNode: Plugin = {
   },
 };
 
-/** @param forPages options of all scripts of pages */
+/** @param forPages the options that all page scripts share */
 export async function bundleWorker(forPages: BuildOptions, forNode: BuildOptions): Promise<void> {
   // A run needs neither the ids nor the names of cities, which are half of the table.
   const cities = readFileSync("src/simulator/network/data/cities.csv", "utf8").replace(

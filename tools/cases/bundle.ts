@@ -12,7 +12,7 @@ export interface Script extends Source {
   readonly declarations: readonly (Declaration & { readonly file: string })[];
 }
 
-/** A trial made more turns of loops than it was allowed. */
+/** A trial exceeded its limit of loop iterations. */
 export class TooLong extends Error {}
 
 const ASSEMBLY = join(packageRoot, "assembly");
@@ -20,7 +20,7 @@ const STEPS = /^(lowered\/protocols\/[^/]+\/steps|assembly\/runtime\/(?!ahead|co
 const ENTRY = `export * from "./engine"; export * from "./protocols"; export * from "./views/order";
   export { bindMemory } from "./memory"; export { listen } from "./runtime/witness";`;
 
-/** Kernels and the witness mean their twins, as in the watched bundle of the build. */
+/** Resolves kernels and the witness to their twins, as in the build's watched bundle. */
 const twins: Plugin = {
   name: "twins",
   setup(builder) {
@@ -51,7 +51,7 @@ export async function buildScript(): Promise<Script> {
   return { ...source, declarations };
 }
 
-/** Each turn of a loop calls `$turn`, which ends a trial that takes too long. */
+/** Each loop iteration calls `$turn`, which ends a trial that takes too long. */
 function withTurns(code: string): string {
   return code
     .replace(/\bwhile \(/g, "while ($turn(), ")
@@ -68,7 +68,7 @@ interface Inside {
 /** A loaded script with one memory, which all its trials share. */
 export class Machine {
   readonly memory: WebAssembly.Memory;
-  /** Turns of loops that are left. */
+  /** The remaining loop iterations. */
   readonly fuel = new Int32Array(1);
   bundle: WatchedBundle;
   readonly #inside: Inside;

@@ -24,7 +24,7 @@ const { values: flags, positionals: names } = parseArgs({
   },
 });
 
-/** Estimated ms of stored cases, and of other cases, that each error meets at most. */
+/** The budgets for each error, in estimated ms: for stored cases, and for other cases. */
 const STORED_MS = 150;
 const OTHERS_MS = 100;
 /** Stored cases may be longer than random cases. */

@@ -21,7 +21,7 @@ export interface Found {
 }
 
 const TURNS_MAX = 1_500_000;
-/** A trial that may be longer may have a larger state. */
+/** A trial with a higher limit on iterations may have a larger state. */
 const BYTES_PER_TURN = 5;
 /** A probe is a goal for each of these numbers of hits: an error in its code seldom shows at the first hit. */
 const LEVELS = [1, 4, 32];
@@ -80,7 +80,7 @@ export class Search {
   /**
    * @param known cases of the protocol to begin with
    * @param budget the search ends when its cases had this cost
-   * @returns each new case that was for a while the cheapest for some goal
+   * @returns each new case that was at some time the cheapest for a goal
    */
   async run(
     protocol: Protocol,
@@ -128,7 +128,7 @@ class Goals {
     return isBest;
   }
 
-  /** A case of a goal that few cases reached. Cheap cases are preferred. */
+  /** Picks a case of a goal that few cases reached. Cheap cases are preferred. */
   parent(stream: SeededStream): Found {
     const weightOf = (reached: number, { cost }: Found): number => 1 / (reached * Math.sqrt(cost));
     let sum = 0;

@@ -13,7 +13,7 @@ export interface Place {
   readonly probes: readonly number[];
 }
 
-/** Each case is a line that people read. The line counts like this time, in ms. */
+/** People read each case as a line. So a line has this extra cost, in ms. */
 const LINE_COST = 12;
 
 /** Adds cases to `kept` while they reach more of the probes: always the case with the most new probes for its cost. */
@@ -23,7 +23,7 @@ export function cover(all: readonly Found[], kept: Set<Found>, probes: ReadonlyS
   const worthOf = ({ hits, cost }: Found): number =>
     [...hits.keys()].filter((probe) => open.has(probe)).length / (cost + LINE_COST);
   const queue = all.map((found) => ({ found, worth: worthOf(found) }));
-  // A worth only falls, so only the best case needs its new worth.
+  // A case's worth only falls, so only the best case needs to be evaluated again.
   while (queue.sort((a, b) => b.worth - a.worth)[0]?.worth) {
     const best = queue[0]!;
     best.worth = worthOf(best.found);
@@ -101,11 +101,14 @@ export class Judge {
   }
 }
 
-/** The cases that reach a place, the most hits for the cost first, as many as the budget pays for. */
+/**
+ * The cases that reach a place, as many as fit the budget. Those with the most hits per cost come
+ * first.
+ */
 export function likeliest({ probes }: Place, cases: Iterable<Found>, budget: number): Found[] {
   const ranked: { found: Found; rank: number }[] = [];
   for (const found of cases) {
-    // Of a constant with many uses, more uses count more than more hits.
+    // For a constant with many uses, reaching more uses counts more than more hits.
     const hits = probes.reduce((sum, probe) => sum + (found.hits.get(probe) ?? 0) ** 0.4, 0);
     if (hits > 0) ranked.push({ found, rank: hits / found.cost });
   }

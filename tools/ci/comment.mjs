@@ -1,17 +1,22 @@
 /**
- * Keeps one comment on a pull request (GitHub) or merge request (GitLab): `node tools/ci/comment.mjs FILE`.
- * FILE is what `hearsay gate --markdown FILE` wrote; its first line is the marker by which the comment of the
- * run before is found. Only a comment of the same author is taken: anybody can write a marker. A comment
- * decides nothing, so a service that refuses ends in a warning and exit 0; only wrong use exits 2.
+ * Keeps one comment on a pull request (GitHub) or merge request (GitLab): `node
+ * tools/ci/comment.mjs FILE`.
+ * FILE is what `hearsay gate --markdown FILE` wrote; its first line is the marker by which the
+ * comment of the
+ * run before is found. Only a comment of the same author is taken: anybody can write a marker. The
+ * comment is optional. So a refusal by the service gives a warning and exit 0; only wrong usage
+ * exits 2.
  *
- * GitHub: GITHUB_TOKEN, GITHUB_REPOSITORY, PULL_REQUEST (its number); COMMENT_AUTHOR, GITHUB_API_URL,
+ * GitHub: GITHUB_TOKEN, GITHUB_REPOSITORY, PULL_REQUEST (its number); COMMENT_AUTHOR,
+ * GITHUB_API_URL,
  * GITHUB_SERVER_URL, GITHUB_RUN_ID where they differ or are known.
- * GitLab: HEARSAY_GITLAB_TOKEN (scope api), CI_API_V4_URL, CI_PROJECT_ID, CI_MERGE_REQUEST_IID, CI_JOB_URL.
+ * GitLab: HEARSAY_GITLAB_TOKEN (scope api), CI_API_V4_URL, CI_PROJECT_ID, CI_MERGE_REQUEST_IID,
+ * CI_JOB_URL.
  */
 import { readFileSync } from "node:fs";
 
 const PAGE_SIZE = 100;
-/** Beyond these no comment is looked for: a new one is written. */
+/** The most pages that are searched for the comment. After them a new one is written. */
 const PAGES_MAX = 50;
 const REQUEST_MS_MAX = 30_000;
 
@@ -37,7 +42,10 @@ function usage(text) {
   process.exit(2);
 }
 
-/** One line that a runner shows as a warning; what it holds cannot be another command. @param {string} text */
+/**
+ * One line that a runner shows as a warning; its text cannot inject another command.
+ * @param {string} text
+ */
 function warn(text) {
   const line = text.replace(/[\p{Cc}\p{Cs}]+/gu, " ").slice(0, 500);
   console.log(env.GITHUB_ACTIONS === "true" ? `::warning::${line.replaceAll("%", "%25")}` : line);
@@ -127,8 +135,8 @@ async function request(method, url, { headers, body }) {
 }
 
 /**
- * Of the service's own comments the first with the marker; null where there is none.
- * @type {(service: Service, marker: string) => Promise<Comment | null>}
+ * Our first comment with the marker; null if there is none. @type {(service: Service, marker:
+ * string) => Promise<Comment | null>}
  */
 async function find({ list, headers, isOwn }, marker) {
   for (let page = 1; page <= PAGES_MAX; page++) {

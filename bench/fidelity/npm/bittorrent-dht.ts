@@ -13,15 +13,15 @@ import { LOOPBACK, onLoopbackOnly } from "./loopback.ts";
 
 export interface DhtRun {
   readonly nodes: number;
-  /** Contacts of a bucket. */
+  /** The size of a bucket. */
   readonly k: number;
-  /** Questions of a node that are open at once. */
+  /** The number of concurrent queries of a node. */
   readonly alpha: number;
   readonly lookups: number;
 }
 interface Lookup {
   readonly queries: number;
-  /** Nodes on the way to the nearest of all; 0: it was not found. */
+  /** The hops to the globally nearest node; 0: it was not found. */
   readonly hops: number;
 }
 

@@ -14,14 +14,14 @@ import { LOOPBACK } from "./loopback.ts";
 
 export interface GossipsubRun {
   readonly nodes: number;
-  /** Random others that each node dials. */
+  /** The number of random peers that each node dials. */
   readonly dials: number;
   readonly messages: number;
   readonly messageBytes: number;
   readonly intervalMs: number;
   /** Time to check a message. */
   readonly checkMs: number;
-  /** Smallest message that IDONTWANT is sent for. */
+  /** The smallest message size that triggers IDONTWANT. */
   readonly dontWantFrom: number;
   /** Heartbeats of all nodes before the first message. */
   readonly settleBeats: number;
@@ -34,10 +34,10 @@ const PATIENCE_MS = 60_000;
 const QUIET_MS = 1500;
 
 const run = JSON.parse(process.argv[2]!) as GossipsubRun;
-/** Messages that came in, copies included. */
+/** The number of received messages, including duplicates. */
 let received = 0;
 
-/** The library counts by itself and asks for counters; of these one is kept. */
+/** The library asks for metric counters. Only one of them is stored. */
 const counters = {
   gauge({ name }) {
     const isKept = name === "gossipsub_msg_received_prevalidation_total";
@@ -82,7 +82,7 @@ function startNode(): Promise<Libp2p> {
   });
 }
 
-/** Each dials some others; a pair has one link. */
+/** Each node dials some others. A pair has at most one link. */
 async function connect(nodes: readonly Libp2p[]): Promise<void> {
   const linked = new Set<string>();
   for (const [from, node] of nodes.entries()) {
@@ -102,7 +102,7 @@ function isHeard(nodes: readonly Libp2p[]): boolean {
   const known = nodes.map(({ services }) => services.pubsub.getSubscribers(TOPIC).length);
   return known.reduce((sum, count) => sum + count, 0) === 2 * run.dials * nodes.length;
 }
-/** On a busy machine heartbeats come late: they are counted, not waited for. */
+/** On a busy machine heartbeats come late, so this counts them instead of waiting a fixed time. */
 function settle({ services }: Libp2p): Promise<void> {
   return new Promise((resolve) => {
     let beats = 0;
@@ -158,7 +158,7 @@ const shareOf = (wanted: number): number => {
   return hops.filter((count) => count === wanted).length / hops.length;
 };
 const degrees = nodes.map(({ services }) => services.pubsub.getMeshPeers(TOPIC).length);
-// Nodes of one mesh depend on each other: it is one sample.
+// The nodes of one mesh depend on each other, so a mesh is one sample.
 const result = {
   mesh_degree_mean: [degrees.reduce((sum, degree) => sum + degree, 0) / nodes.length],
   copies_per_delivery: [received / hops.length],

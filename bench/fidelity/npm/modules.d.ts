@@ -1,4 +1,7 @@
-/** Of the packages in this folder what its programs use: types are checked where nobody has installed them. */
+/**
+ * Types for the parts of this folder's packages that its programs use, so that type checks work
+ * without installing them.
+ */
 declare module "libp2p" {
   import type { GossipSub } from "@libp2p/gossipsub";
   interface Named {

@@ -23,7 +23,7 @@ export interface Source extends Filled {
 }
 
 export interface Setting {
-  /** The whole name of the key. */
+  /** The full name of the key. */
   readonly key: string;
   readonly spec: SystemKey;
   readonly value: number;
@@ -40,7 +40,7 @@ export interface Configuration extends Size {
   readonly settings: readonly Setting[];
   /** Keys that are set, and that the model does not have. */
   readonly unmodelled: readonly { readonly key: string; readonly at: Text }[];
-  /** The entries that the system takes, the weakest first. */
+  /** The entries that the system uses, lowest priority first. */
   readonly entries: readonly Entry[];
 }
 
@@ -125,7 +125,7 @@ function entriesOf(key: string, system: System, entries: readonly Entry[]): Entr
 
 function sourceOf(key: string, spec: SystemKey, entry: Entry, variables: Variables): Source {
   const { form = "whole" } = spec;
-  // A switch of Go takes its value only after "=".
+  // A boolean flag in Go takes its value only after "=".
   const isBare = entry.origin === "flag" && (entry.holds === "next" || entry.value.text === "");
   if (form === "switch" && isBare) return { entry, text: "", at: entry.key, value: 1 };
   const found = needed(key, entry, variables);
@@ -150,7 +150,7 @@ export function parametersOf({ settings, facts }: Configuration, values: Values)
   return settings.reduce((all, { spec }) => ({ ...all, ...spec.implies?.(all) }), given);
 }
 
-/** Why the system would not start with these values, or the model not run; undefined when both do. */
+/** Why the system or the model would refuse these values; undefined when both accept them. */
 export function refusal(
   configuration: Configuration,
   values: Values,
@@ -173,7 +173,7 @@ export function refusal(
     const value = parameters[spec.sets]!;
     if (value >= min && value <= max && (!integer || Number.isInteger(value))) continue;
     const range = `${min} to ${max}${unit === "ms" ? " whole ms" : ""}`;
-    return { key, text: `the model runs ${key} only from ${range}, not ${values[key]}` };
+    return { key, text: `the model supports ${key} only from ${range}, not ${values[key]}` };
   }
   return undefined;
 }
@@ -192,7 +192,7 @@ function settingNotes({ key, spec, value, sources }: Setting): Note[] {
   const texts = [
     by === "default" && `${key} is the default of its placeholder; --env gives another value.`,
     other !== undefined &&
-      `${key} differs between containers. The answers take ${value} for all nodes, not ${other.value}.`,
+      `${key} differs between containers. hearsay uses ${value} for all nodes, not ${other.value}.`,
     divisor !== undefined &&
       divisor * value !== 100 &&
       `${key} is rounded: the model gossips about 1 in ${divisor} nodes.`,
@@ -207,6 +207,6 @@ function fileNotes({ files, missing, entries }: Reading, family: Family): Note[]
     .filter(({ file }) => !hasFile || !/^\s*"?apiVersion/m.test(file.text))
     .map((at) => ({ text: "This file was not found, so its keys are not read.", at }));
   const isTemplate = files.some(({ text }) => text.search(TEMPLATE_LINE) >= 0);
-  const template = "Lines of a template are not run: keys in all of its branches are read.";
+  const template = "hearsay does not evaluate templates: it reads the keys in all branches.";
   return [...unread, ...(isTemplate ? [{ text: template }] : [])];
 }

@@ -1,4 +1,4 @@
-/** From files and folders to entries: finds the syntax of each text, and follows includes. */
+/** Reads files and folders into entries: finds the syntax of each text, and follows includes. */
 import { globSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
@@ -15,7 +15,7 @@ export const CONFIG_BYTES_MAX = 2 ** 22;
 const INCLUDES_MAX = 8;
 const FILES_MAX = 1000;
 
-/** Of a folder the files of the first kind that it has are read. */
+/** In a folder, only the files of the first kind that it contains are read. */
 const FOLDER_FILES = [
   /\.(?:hcl|json)$/,
   /^(?:redis|valkey|nodes)\.conf$|^cassandra\.yaml$/,
@@ -28,7 +28,7 @@ const MENTION =
 
 type Reader = (source: Text, sink: Sink) => void;
 
-/** By the first line that is no comment. */
+/** The first line that is not a comment selects the syntax. */
 const SYNTAXES: readonly (readonly [first: RegExp, reader: Reader])[] = [
   [/^\[(?:Unit|Service|Install)\]|^(?:ExecStart|Environment)\w*=/, readUnit],
   // Packages of etcd have such headings in their env file.
@@ -52,14 +52,14 @@ function readerOf(source: Text): Reader {
 export class Reading {
   readonly files: SourceFile[] = [];
   entries: Entry[] = [];
-  /** Names of files that a command or a unit refers to, and that are not there. */
+  /** Names of missing files that a command or a unit refers to. */
   readonly missing: Text[] = [];
   /** Real paths of the files that are being read, the outermost first. */
   readonly #open: string[] = [];
   readonly #seen = new Set<string>();
   #scopes = 0;
 
-  /** A file or a folder. A file that an earlier one included is not read again. */
+  /** Reads a file or a folder. Skips a file that an earlier one included. */
   readPath(path: string): void {
     const files = filesOf(path);
     if (files.length === 0) {
@@ -125,7 +125,7 @@ export class Reading {
       .map((place) => (isPattern ? globSync(place).sort() : kindOf(place) ? filesOf(place) : []))
       .find((files) => path !== "" && files.length > 0);
     if (found === undefined && isNeeded && !isPattern) {
-      throw name.failure("the included file is not there; put it beside this one");
+      throw name.failure("the included file was not found; put it beside this one");
     }
     if (found === undefined) this.missing.push(name);
     for (const file of found ?? []) {
@@ -149,7 +149,7 @@ function kindOf(path: string): "folder" | "file" | undefined {
   }
 }
 
-/** In the order of letters, as Consul reads a folder. */
+/** The files in alphabetical order, as Consul reads a folder. */
 function filesOf(path: string): string[] {
   if (kindOf(path) !== "folder") return [path];
   const names = readdirSync(path)

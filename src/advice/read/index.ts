@@ -1,4 +1,7 @@
-/** Reads an operator's configuration as its system reads it. Only numbers and places leave this folder. */
+/**
+ * Reads an operator's configuration as its system reads it. It returns only numbers and positions,
+ * never text.
+ */
 import { InputError } from "../../shared/errors.js";
 import { configurationOf, type Configuration } from "./configuration.js";
 import type { ReadOptions } from "./rules.js";
@@ -20,7 +23,7 @@ export function readConfiguration(
       else reading.readText(input.name, input.text);
     }
   } catch (error) {
-    // Systems without advice have syntaxes that no reader here knows.
+    // The readers do not know the syntax of unsupported systems.
     const other = options.system === undefined ? otherSystem(reading.files) : undefined;
     if (other !== undefined) throw other.failure;
     if (!(error instanceof RangeError)) throw error;

@@ -30,7 +30,9 @@ const MARKS: Readonly<Record<Family, readonly [keys: RegExp, programs: RegExp]>>
   ],
 };
 
-/** Systems without advice: a pattern for the start of a line, and the scenario that runs their model. */
+/**
+ * Unsupported systems: a pattern for the start of a line, and the scenario that runs their model.
+ */
 const OTHERS: readonly (readonly [name: string, line: string, scenario: string])[] = [
   ["Scylla", "(?:api_port|developer_mode|failure_detector_timeout_in_ms|api_ui_dir):", ""],
   ["Nomad", String.raw`(?:server|client)\s*\{[^}]*\benabled\s*=`, "serf-lan"],
@@ -72,7 +74,10 @@ interface Other {
   readonly failure: InputError;
 }
 
-/** Looks at the lines alone, so that it needs no parser for TOML, and knows a damaged file too. */
+/**
+ * Detects an unsupported system by its lines. So it needs no TOML parser, and works on a damaged
+ * file.
+ */
 export function otherSystem(files: readonly SourceFile[]): Other | undefined {
   for (const [name, line, scenario] of OTHERS) {
     for (const file of files) {
@@ -89,7 +94,7 @@ export function otherSystem(files: readonly SourceFile[]): Other | undefined {
   return undefined;
 }
 
-/** @throws InputError for no known system, for one without advice, and for two */
+/** @throws InputError for an unknown system, an unsupported one, or two systems */
 export function familyOf(files: readonly SourceFile[], entries: readonly Entry[]): Family {
   const firsts = (fits: typeof isMark): (readonly [Family, Text])[] =>
     FAMILIES.flatMap((family) => {

@@ -45,7 +45,7 @@ export function readPaste(source: Text, sink: Sink): void {
   }
 }
 
-/** One directive a line. "#" begins a comment only at the start of a line. */
+/** One directive per line. "#" begins a comment only at the start of a line. */
 export function readDirectives(source: Text, sink: Sink): void {
   for (const found of source.text.matchAll(/^[^\S\n]*([^#\s].*)/dgm)) {
     const line = source.group(found, 1);
@@ -58,7 +58,7 @@ export function readDirectives(source: Text, sink: Sink): void {
     }) as [Text, ...Text[]];
     // Otherwise HCL or YAML below a title would be read as directives, and its keys would be lost.
     if (/^[\w-]+(?::\s|\s+=\s|\s*\{\s*$)/.test(line.text)) {
-      throw line.failure("this line has another syntax than the first line of the text");
+      throw line.failure("this line has a different syntax from the first line of the text");
     }
     const name = key.text.toLowerCase();
     // Several arguments are one value, which no key with a number accepts.

@@ -1,4 +1,7 @@
-/** What each system reads apart from its table of keys: which entries it takes, and the size of the cluster. */
+/**
+ * The rules of each system besides its table of keys: which entries it uses, and the cluster's
+ * size.
+ */
 import { consul } from "../../protocols/shared/consul.js";
 import { memberlistParameters } from "../../protocols/shared/memberlist.js";
 import { InputError } from "../../shared/errors.js";
@@ -18,16 +21,16 @@ export interface ReadOptions {
   readonly replicas?: number | undefined;
 }
 
-/** A sentence about a place. It contains no text of the file. */
+/** A note about a position in a file. It contains no text of the file. */
 export interface Note {
   readonly text: string;
   readonly at?: Text | undefined;
 }
 
-/** A parameter that follows from a configuration, and is no value of one key. */
+/** A parameter that is derived from a configuration, and is not the value of one key. */
 interface Fact {
   readonly key: string;
-  /** Without any text of the file. */
+  /** The text to show. It contains no text of the file. */
   readonly shown: string;
   readonly sets: string;
   readonly value: number;
@@ -49,14 +52,14 @@ export interface Size {
 
 interface Found {
   readonly entries: readonly Entry[];
-  /** Also those that the system does not take. */
+  /** All entries, also those that the system ignores. */
   readonly all: readonly Entry[];
   readonly variables: Variables;
   readonly options: ReadOptions;
 }
 
 const RANKS = { program: 0, file: 1, env: 2, flag: 3 };
-/** memberlist refuses a longer exchange of full state when it is encrypted, in MiB. */
+/** The limit of memberlist for an encrypted exchange of full state, in MiB. */
 const ENCRYPTED_STATE_MAX = 20;
 const SEEDS_MAX = 64;
 const REPLICAS_MAX = 15;
@@ -64,7 +67,10 @@ const REPLICAS_MAX = 15;
 const named = (entries: readonly Entry[], ...names: readonly string[]): Entry[] =>
   entries.filter(({ origin, path }) => origin !== "program" && names.includes(path.at(-1)!));
 
-/** The entries that a system takes, the weakest first, and the defaults that depend on its version. */
+/**
+ * The entries that a system uses, lowest priority first, and the defaults that depend on its
+ * version.
+ */
 export function effective(
   family: Family,
   { entries: all, files }: Reading,
@@ -81,7 +87,7 @@ export function effective(
   if (file === undefined) return { entries, defaults };
   const own = entries.filter(({ origin }) => origin === "file");
   if (own.some((entry) => isMark(family, entry))) return { entries: own, defaults };
-  throw file.value.failure("etcd takes all settings from this file: name it after this one");
+  throw file.value.failure("etcd takes all settings from this file: pass it as a later argument");
 }
 
 function checkGossipBlocks(entries: readonly Entry[]): void {
@@ -100,7 +106,7 @@ function checkClustered(entries: readonly Entry[]): void {
   const isSilent = server !== undefined && !entries.some((entry) => isMark("redis", entry));
   const at = enabled?.value.text.toLowerCase() === "no" ? enabled.value : isSilent && server.key;
   if (at !== false)
-    throw at.failure("this server is in no cluster: advice needs cluster-enabled yes");
+    throw at.failure("this server is not in a cluster: advice needs cluster-enabled yes");
 }
 
 export function clusterOf(family: Family, found: Found): Size {
@@ -114,7 +120,7 @@ export function clusterOf(family: Family, found: Found): Size {
   if (family === "etcd") return { size: sizeOf(() => etcdMembers(found)), facts: [], notes: [] };
   const facts = family === "consul" ? encryption(found) : seeds(found);
   const size = sizeOf(() => undefined);
-  const text = "The pool has all agents, also clients. If this number lacks some, give --nodes.";
+  const text = "The pool includes servers and clients. If this number is too low, use --nodes.";
   return { size, facts, notes: family === "consul" && size?.at ? [{ text, at: size.at }] : [] };
 }
 
@@ -133,7 +139,7 @@ function seeds({ entries, variables }: Found): Fact[] {
   const hosts = needed("seeds", entry, variables).text.split(",");
   const { size } = new Set(hosts.map((host) => host.trim()).filter((host) => host !== ""));
   if (size === 0) throw entry.value.failure("Cassandra needs at least one seed, in one string");
-  if (size > SEEDS_MAX) throw entry.value.failure(`the model runs at most ${SEEDS_MAX} seeds`);
+  if (size > SEEDS_MAX) throw entry.value.failure(`the model supports at most ${SEEDS_MAX} seeds`);
   return [{ key: "seeds", shown: String(size), sets: "seeds", value: size, at: entry.value }];
 }
 

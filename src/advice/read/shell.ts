@@ -16,7 +16,7 @@ export function readShell(source: Text, sink: Sink): void {
   for (const words of commandsOf(source, sink)) readCommand(words, sink);
 }
 
-/** Of a unit only the commands and the variables count. */
+/** Reads a systemd unit: only its commands and variables. */
 export function readUnit(source: Text, sink: Sink): void {
   const settings = /^[ \t]*(\w+)[ \t]*=((?:.*\\[ \t]*\n(?:[ \t]*[#;].*\n)*)*.*)/dgm;
   const found = [...source.text.matchAll(settings)];
@@ -64,7 +64,7 @@ function unquoted(word: Text): Text {
   return word.pick(indexes.map((index) => word.text[index]).join(""), indexes, 0);
 }
 
-/** One command, or the items of `command`, `args` or `environment` of a container. */
+/** Reads one command, or the items of `command`, `args` or `environment` of a container. */
 export function readCommand(words: readonly Text[], sink: Sink): void {
   for (const [index, word] of words.entries()) {
     const variable = /^([A-Za-z_]\w*)=([^]*)$/d.exec(word.text);

@@ -1,10 +1,10 @@
-/** Text of a configuration that knows its place in its file, and the entries that readers find in it. */
+/** Configuration text with its position in the file, and the entries that readers find in it. */
 import { InputError } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
 
 export interface SourceFile {
   readonly path: string;
-  /** From 1, in the order of reading. Records have it instead of the path. */
+  /** The file's number, from 1, in the order of reading. Records store it instead of the path. */
   readonly number: number;
   readonly text: string;
 }
@@ -13,13 +13,13 @@ export interface SourceFile {
 const MASK = "\ue000";
 const TEMPLATE = String.raw`\{\{.*?\}\}|\{%.*?%\}|<%.*?%>`;
 export const PLACEHOLDER = new RegExp(String.raw`\$\{[^{}\n]*\}|\$\(\w+\)|${TEMPLATE}`, "g");
-/** A line of a template that only controls it, such as {{- if .Values.tls }}. */
+/** A template line that has only a control statement, such as {{- if .Values.tls }}. */
 export const TEMPLATE_LINE = /^[ \t]*(?:\{\{.*\}\}|\{%.*%\}|<%.*%>|%\{.*\})[ \t]*$/gm;
 
 /** A part of a file, possibly without its quotes, escapes and indentation. */
 export class Text {
   readonly file: SourceFile;
-  /** With masked placeholders. */
+  /** The text, with its placeholders masked. */
   readonly text: string;
   readonly #offsetOf: (index: number) => number;
 
@@ -36,7 +36,7 @@ export class Text {
     return new Text(file, masked, (index) => index);
   }
 
-  /** Offsets in the file. */
+  /** `start` and `end` are offsets in the file. */
   get start(): number {
     return this.#offsetOf(0);
   }
@@ -45,7 +45,7 @@ export class Text {
     return this.text === "" ? this.start : this.#offsetOf(this.text.length - 1) + 1;
   }
 
-  /** With its placeholders. */
+  /** The text with its placeholders unmasked. */
   get plain(): string {
     return this.text.replaceAll(MASK, (_, index: number) => this.file.text[this.#offsetOf(index)]!);
   }
@@ -54,18 +54,18 @@ export class Text {
     return this.file.text.slice(0, this.start).split("\n").length;
   }
 
-  /** What is before it on its line of the file. */
+  /** The text before this part, on the same line of the file. */
   get lineHead(): string {
     const before = this.file.text.slice(0, this.start);
     return before.slice(before.lastIndexOf("\n") + 1);
   }
 
-  /** What is after it on its line of the file. */
+  /** The text after this part, on the same line of the file. */
   get lineTail(): string {
     return this.file.text.slice(this.end).split("\n", 1)[0]!;
   }
 
-  /** "redis.conf:12:1". */
+  /** The position, such as "redis.conf:12:1". */
   get place(): string {
     return `${pathLabel(this.file.path)}:${this.line}:${this.lineHead.length + 1}`;
   }
@@ -78,7 +78,10 @@ export class Text {
     return new Text(this.file, this.text.slice(from, to), (index) => this.#offsetOf(from + index));
   }
 
-  /** Another text, whose characters come from these indexes. @param from the place of an empty text */
+  /**
+   * Makes a text whose characters come from these indexes.
+   * @param from the position of an empty text
+   */
   pick(text: string, indexes: readonly number[], from: number): Text {
     return new Text(this.file, text, (at) => this.#offsetOf(indexes[at] ?? indexes.at(-1) ?? from));
   }
@@ -106,7 +109,7 @@ type Syntax =
   | "paste";
 
 export interface Entry {
-  /** Names of the blocks around it, then its own. A flag has no dashes. */
+  /** The names of the enclosing blocks, then the entry's name. A flag's name has no dashes. */
   readonly path: readonly string[];
   /** program: the name of a command or an image. */
   readonly origin: "file" | "flag" | "env" | "program";
@@ -118,7 +121,7 @@ export interface Entry {
   readonly holds?: "block" | "next" | "reference";
   /** Entries of one container have the same number; 0 is for all containers. */
   readonly member: number;
-  /** Number of its YAML document. */
+  /** The number of the entry's YAML document. */
   readonly document: number;
 }
 

@@ -1,4 +1,4 @@
-/** The number that an entry stands for: placeholders, Go's durations, numbers and switches. */
+/** Parses the value of an entry: placeholders, Go's durations, numbers and switches. */
 import type { SystemKey } from "../../protocols/system.js";
 import { PLACEHOLDER, type Entry, type Text } from "./text.js";
 
@@ -16,7 +16,7 @@ export interface Filled {
 }
 
 const ANY_PLACEHOLDER = new RegExp(`${PLACEHOLDER.source}|\\$[A-Za-z_]\\w*`, "g");
-/** A variable may be made of others. */
+/** The limit on nesting: a variable may refer to other variables. */
 const VARIABLES_DEEP = 4;
 
 /** The name of a placeholder, and its default: ${NAME:-x}, ${NAME:x}, {{ name | default(x) }}. */
@@ -108,7 +108,10 @@ export const FORMS: Readonly<
   },
 };
 
-/** A value as the system's file has it. @param like an earlier value, whose unit is kept */
+/**
+ * Formats a value for the system's file.
+ * @param like an earlier value, whose unit is kept
+ */
 export function valueText(form: Form, value: number, like = ""): string {
   if (form === "switch") return String(value === 1);
   if (form !== "duration") return String(value);

@@ -117,7 +117,7 @@ class YamlReader {
     );
   }
 
-  /** An item with a name and a value, or with a reference to the entry of a ConfigMap. */
+  /** Reads an item with a name and a value, or with a reference to the entry of a ConfigMap. */
   #readNamed(fields: ReadonlyMap<string, unknown>, sink: Sink): void {
     const [name, own, from] = ["name", "value", "valueFrom"].map((field) => fields.get(field));
     const reference = isMap(from)

@@ -33,7 +33,10 @@ class Microscope {
     this.#show();
   }
 
-  /** The step that the address names; or else what one wants to see: a broken law, a crash, the first news. */
+  /**
+   * The step in the URL, or else the most interesting one: a broken law, a crash, or the first
+   * news.
+   */
   #firstStep(): number {
     const { steps } = this.#trace;
     const named = Number(/^#step-(\d+)$/.exec(location.hash)?.[1]) - 1;
@@ -113,7 +116,10 @@ class Microscope {
     };
   }
 
-  /** To the next step that is shown. @param isChange past all messages */
+  /**
+   * Moves to the next visible step.
+   * @param isChange true: skip all messages
+   */
   #move(by: 1 | -1, isChange = false): void {
     const { steps, kinds } = this.#trace;
     let next = this.#step + by;

@@ -1,4 +1,4 @@
-/** What each node knows at a step, a row for each; and all messages, made when somebody opens them. */
+/** The tables of the microscope: each node's state at a step, and the list of all messages. */
 import type { SeenEvent } from "../../records/microscope/record.js";
 import {
   isNode,
@@ -8,7 +8,7 @@ import {
 } from "../../report/documents/microscope/trace.js";
 import { timeText, valueText } from "../../report/documents/microscope/words.js";
 
-/** What nodes think of each other, by sign: a table of many nodes has no room for words. */
+/** Symbols for a node's view of another node. A table of many nodes has no room for words. */
 const SIGNS: Readonly<Record<string, string>> = {
   alive: "·",
   up: "·",
@@ -62,7 +62,7 @@ export class KnownTable {
     if (fresh !== undefined) this.#scrollTo(this.#rows[fresh.node]!);
   }
 
-  /** Within the table's own frame: the page stays where it is. */
+  /** Scrolls only the table's frame, not the page. */
   #scrollTo({ offsetTop, offsetHeight }: HTMLElement): void {
     const frame = this.#table.parentElement!;
     const { scrollTop, clientHeight } = frame;

@@ -1,6 +1,7 @@
 /**
- * The canvas of the timeline. It has the size of its window; an empty element behind it gives the length to scroll. Only what
- * is in sight is rendered, so a step costs as much with ten thousand messages as with a hundred.
+ * The canvas of the timeline. It has the size of its window; an empty element behind it gives the
+ * length to scroll. Only the visible part is rendered, so a step costs as much with ten thousand
+ * messages as with a hundred.
  */
 import type { Trace } from "../../report/documents/microscope/trace.js";
 import {
@@ -14,7 +15,7 @@ import {
 import { saveBlob } from "../download.js";
 import { SvgContext } from "../../report/svg-context.js";
 
-/** More in sight take longer than a frame. */
+/** Rendering more messages than this takes longer than a frame. */
 const IN_SIGHT_MAX = 2000;
 /** Messages that a phone shows at first. */
 const IN_SIGHT_TALL = 40;
@@ -24,7 +25,7 @@ const SLANT_PIXELS = 6;
 const ZOOM_MAX = 400;
 /** Share of the view that lies before the present step. */
 const BEFORE = 0.35;
-/** From this many nodes on the window is higher. */
+/** With this many nodes or more, the window is taller. */
 const CROWDED_NODES = 40;
 
 export class Timeline {
@@ -76,14 +77,16 @@ export class Timeline {
       scale: this.#scale * this.#zoom,
     };
   }
-  /** Pixels of a unit of time when all of it is in sight. */
+  /** Pixels per unit of time when the whole trial is visible. */
   get #scale(): number {
     const { clientWidth, clientHeight } = this.#window;
     const isTall = this.#phone.matches;
     const room = isTall ? clientHeight - START.tall : clientWidth - START.wide;
     return Math.max(1, room - END) / (this.#trace.heading.until || 1);
   }
-  /** Messages in sight are few enough; on a phone fewer have room. */
+  /**
+   * The minimum zoom, which limits the number of visible messages. The limit is lower on a phone.
+   */
   #least(): number {
     const { length } = this.#trace.lines;
     return Math.max(1, length / (this.#phone.matches ? IN_SIGHT_TALL : IN_SIGHT_MAX / 5));
@@ -120,7 +123,7 @@ export class Timeline {
     this.draw(this.#shown);
   }
 
-  /** @param time that stays in sight */
+  /** @param time the time that stays visible */
   zoom(factor: number, time: number): void {
     const least = Math.max(1, this.#trace.lines.length / IN_SIGHT_MAX);
     this.#zoom = Math.min(Math.max(ZOOM_MAX, least), Math.max(least, this.#zoom * factor));
@@ -137,7 +140,7 @@ export class Timeline {
     this.#space.style.height = isTall ? `${Math.max(height, length)}px` : "";
   }
 
-  /** Draws, after it has moved there when the time is out of sight. */
+  /** Scrolls to `time` if it is not visible, and draws. */
   follow(time: number, shown: Shown): void {
     const { isTall, width, height, scale, offset } = this.#view;
     const place = (isTall ? START.tall : START.wide) + time * scale - offset;
@@ -165,7 +168,7 @@ export class Timeline {
     );
   }
 
-  /** On the page's background: a canvas is transparent. */
+  /** Adds the page's background, because a canvas is transparent. */
   #savePng(): void {
     const copy = document.createElement("canvas");
     [copy.width, copy.height] = [this.#canvas.width, this.#canvas.height];

@@ -1,4 +1,4 @@
-/** The sentence and the curve of a run, from the code that makes those of a report. */
+/** The summary sentence and the curve of a run. Reports use the same code. */
 import type { RunRecord } from "../../records/run/record.js";
 import { answerOf } from "../../report/documents/run/answer.js";
 import {
@@ -16,7 +16,7 @@ import { speedupSentence } from "../../report/speedups.js";
 export interface Answer {
   readonly sentence: string;
   readonly notes: readonly string[];
-  /** Of a run on both backends that times its kernels. */
+  /** Only for a run on both backends that times its kernels. */
   readonly ratios?: readonly NamedRatio[];
 }
 
@@ -27,7 +27,7 @@ export function answerFor(record: RunRecord, pinned: RunRecord | undefined): Ans
     return { sentence: speedupSentence(ratios), notes: [kernelNote(run!)], ratios };
   }
   if (pinned === undefined) return answerOf([run!]);
-  // In a built-in scenario a run names the one that it is compared with. Here that is the pinned one.
+  // In a built-in scenario a run names its baseline. Here the baseline is the pinned run.
   const alone = (each: RunRecord): RunRecord => {
     const { against: _, ...scenario } = each.scenario;
     return { ...each, scenario };
@@ -45,7 +45,7 @@ export interface Curves {
   readonly pinned: Curve | undefined;
 }
 
-/** Who knows of a crash, or else who has the news, or else the traffic. */
+/** The curves to show: nodes that know of a crash, or else informed nodes, or else the traffic. */
 export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Curves {
   const { clock } = record.scenario;
   const isComparable = pinned?.scenario.clock.kind === clock.kind;

@@ -1,4 +1,7 @@
-/** The six runs that an empty address offers. The picture of each is a small trial that runs when the page opens. */
+/**
+ * The six example runs of the start page. Each picture is a small trial that runs when the page
+ * opens.
+ */
 import { parseAddress } from "../../report/playground/address.js";
 import { make, prefersStillness } from "./dom.js";
 import type { Reply } from "./jobs.js";
@@ -10,7 +13,10 @@ interface Card {
   readonly title: string;
   readonly text: string;
   readonly address: string;
-  /** Flags that make the trial of its picture small. A trial that short would give wrong times, so the race has none. */
+  /**
+   * Flags that make the picture's trial small. The race has none, because a short trial gives wrong
+   * times.
+   */
   readonly small?: string;
 }
 
@@ -34,8 +40,8 @@ export const CARDS: readonly Card[] = [
     small: "",
   },
   {
-    title: "A region goes dark",
-    text: "One of five data centres fails while news spreads. Do the others still hear?",
+    title: "A region fails",
+    text: "One of five data centres fails while news spreads. Do the others still receive it?",
     address: "push-pull&nodes=5000&dcs=5&latency=zones:1:40&crash=dc:1@1s",
     small: "nodes=1000",
   },
@@ -95,7 +101,7 @@ export class Cards {
   }
 }
 
-/** Replays the film up to its liveliest moment: now, and whenever the reader comes to the card. */
+/** Replays the film up to its busiest moment: now, and whenever the reader points at the card. */
 function animate(link: HTMLElement, painter: Painter): void {
   const [{ from }, end] = [painter.film, painter.liveliest];
   let [frame, time] = [0, end];

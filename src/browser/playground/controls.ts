@@ -1,9 +1,12 @@
-/** The sliders of a run, and its other settings in a fold. They report changes; the address holds the state. */
+/**
+ * The sliders of a run, and its other settings in a collapsed panel. They report changes; the URL
+ * holds the state.
+ */
 import { make } from "./dom.js";
 import type { Description, Parameter } from "./jobs.js";
 import { slidersOf, type Slider } from "./sliders.js";
 
-/** @param key as address.ts names it; `text` is "" for the default */
+/** @param key the name that address.ts uses; `text` is "" for the default */
 export type OnChange = (key: string, text: string) => void;
 
 interface Control {
@@ -30,7 +33,7 @@ export class Controls {
     this.#onChange = onChange;
   }
 
-  /** Controls stay where they can, so that a slider keeps its focus and its pointer. */
+  /** Reuses existing controls, so that a slider keeps its focus and its pointer. */
   show(description: Description): void {
     const { protocol, parts, parameters } = description;
     const shown = [protocol, ...parts].join();

@@ -1,4 +1,4 @@
-/** Makes elements. Text becomes text nodes, never markup: much of it comes from an address. */
+/** Makes elements. Text becomes text nodes, never markup: much of it comes from a URL. */
 
 type Child = Node | string | undefined;
 

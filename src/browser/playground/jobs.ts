@@ -11,7 +11,9 @@ export interface Modules {
 
 export interface Job {
   readonly command: Command;
-  /** "picture": the first trial alone. "record": no picture. "models": only the list of what can run. */
+  /**
+   * "picture": only the first trial. "record": no picture. "models": only the list of what can run.
+   */
   readonly wants: "all" | "picture" | "record" | "models";
   /** true: the reader asked for this run, so it starts however large it is. */
   readonly isAllowed: boolean;
@@ -23,7 +25,7 @@ export type Reply =
   | { readonly kind: "progress"; readonly share: number }
   | { readonly kind: "film"; readonly film: Film }
   | { readonly kind: "messages"; readonly messages: Messages }
-  /** After each trial, with all trials until then. */
+  /** Sent after each trial, with all trials so far. */
   | { readonly kind: "record"; readonly record: RunRecord }
   | End;
 
@@ -35,7 +37,7 @@ export type End =
 export interface Model {
   readonly group: string;
   readonly name: string;
-  /** A size that runs within a moment; undefined where the name has its own. */
+  /** A size that runs quickly; undefined if the scenario sets its own size. */
   readonly nodes: number | undefined;
 }
 
@@ -57,13 +59,13 @@ export interface Description {
 export interface Parameter extends ParameterSpec {
   readonly name: string;
   readonly value: number;
-  /** true: it describes the work, not the protocol. */
+  /** true: the parameter describes the workload, not the protocol. */
   readonly isWorkload: boolean;
-  /** The value in the preset of the run, where that sets one. */
+  /** The value in the run's preset, if the preset sets one. */
   readonly ofPreset: number | undefined;
 }
 
-/** States of a dot. From RAMP_FIRST on they are places on a ramp of colours. */
+/** States of a dot. From RAMP_FIRST on they are positions on a colour ramp. */
 export const STATE = {
   waiting: 0,
   down: 1,
@@ -76,10 +78,10 @@ export const STATE = {
 export const RAMP_FIRST = 16;
 export const RAMP_STEPS = 64;
 
-/** The nodes of the first trial, at a number of moments. */
+/** The states of the nodes in the first trial, at several moments. */
 export interface Film {
   readonly unit: "ms" | "rounds";
-  /** Ascending. */
+  /** The moments, in ascending order. */
   readonly times: readonly number[];
   /** When the picture begins and ends. A model may set itself up before its first news. */
   readonly from: number;
@@ -106,9 +108,9 @@ export type Layout =
 
 export interface Messages {
   readonly kinds: readonly string[];
-  /** In the order in which they were sent. */
+  /** The messages, in the order in which they were sent. */
   readonly sent: readonly Message[];
-  /** Where there were too many to keep: the time of the last one. */
+  /** The time of the last stored message, if there were too many to store. */
   readonly cutAt: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** The page of `hearsay playground`: the cards for an empty address, else the run that the address names. */
+/** The page of `hearsay playground`: the cards if the URL names no run, else that run. */
 import { addressText, parseAddress, type Address } from "../../report/playground/address.js";
 import { CARDS, Cards } from "./cards.js";
 import { button } from "./dom.js";

@@ -4,7 +4,7 @@ import { BACKGROUND, pixel, rampColour, type Rgb } from "../raster.js";
 import { RAMP_FIRST, RAMP_STEPS, STATE, type Film, type Messages } from "./jobs.js";
 import { mapPoint, positionsOf, type Positions } from "./positions.js";
 
-/** By state. The picture is dark in both themes, like that of a report. */
+/** Colours by state. The picture is dark in both themes, like that of a report. */
 // prettier-ignore
 const PLAIN: readonly Rgb[] = [
   [62, 71, 90], [255, 107, 92], [63, 195, 155], [255, 204, 77], [255, 128, 112],
@@ -22,10 +22,12 @@ const KINDS = ["#8ec5ff", "#ffd98a", "#e3a6e0", "#7fe3c4", "#ffab7a", "#c3b5ff",
 /** More dots are written as pixels: circles would take longer than a frame. */
 const CIRCLES_MAX = 6000;
 const MESSAGES_IN_SIGHT_MAX = 1500;
-/** Share of a film's time in which a change still glows, and that the shortest message takes. */
+/**
+ * The share of a film's time for which a change glows. It is also the shortest time of a message.
+ */
 const GLOW = 0.035;
 const FLIGHT = 0.02;
-/** The line of a message fades in this many times that. */
+/** The line of a message fades in this multiple of GLOW. */
 const FADE = 1.5;
 /** Up to this many nodes, each pair has a faint line. */
 const CHORDS_DOTS_MAX = 12;
@@ -66,7 +68,9 @@ export class Painter {
     return this.film.until - this.film.from;
   }
 
-  /** A moment with much to see: the last new kind of message is under way, or most nodes have just changed. */
+  /**
+   * The busiest moment: the last new kind of message is in flight, or most nodes have just changed.
+   */
   get liveliest(): number {
     const { states, times, layout, until } = this.film;
     const { sent = [], kinds = [] } = this.messages ?? {};
@@ -160,7 +164,7 @@ export class Painter {
     const palette = Uint32Array.from(COLOURS.with(STATE.down, DOWN_AREA), pixel);
     const scale = width / this.#canvas.clientWidth;
     const side = Math.max(1, Math.round(1.8 * radius * scale));
-    // Where dots overlap, those that wait lie below.
+    // Where dots overlap, uninformed nodes are painted first.
     for (const isWaiting of [true, false]) {
       for (let dot = 0; dot < states.length; dot++) {
         if ((states[dot] === STATE.waiting) !== isWaiting) continue;

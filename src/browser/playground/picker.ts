@@ -1,4 +1,6 @@
-/** The list of all that can run. A worker knows it, because the page itself has no models. */
+/**
+ * The list of all runnable models. It comes from a worker, because the page itself has no models.
+ */
 import type { Command } from "../../report/playground/address.js";
 import { make } from "./dom.js";
 import type { Model } from "./jobs.js";

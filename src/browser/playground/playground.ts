@@ -1,6 +1,6 @@
 /**
- * One run on one screen: sentence, picture, curve and controls. The address is the whole state. Every control makes a
- * new address, and a trial is a pure function, so it simply runs again.
+ * One run on one screen: sentence, picture, curve and controls. The URL is the whole state. Each
+ * control changes the URL, and the trial runs again.
  */
 import type { RunRecord } from "../../records/run/record.js";
 import { plural } from "../../report/format.js";
@@ -23,9 +23,9 @@ import { Stage } from "./stage.js";
 import { Timeline } from "./timeline.js";
 
 export interface Host {
-  /** Tag of the sentence. */
+  /** The HTML tag of the summary sentence. */
   readonly heading: "h1" | "h3";
-  /** Of hearsay; undefined in a report, which has no links. */
+  /** The version of hearsay; undefined in a report, which has no links. */
   readonly version: string | undefined;
   readonly onAddress: (address: Address) => void;
 }
@@ -40,7 +40,7 @@ interface Side {
 
 /** A slider that is being dragged starts a run when it has rested this long. */
 const REST_MS = 120;
-/** A longer sentence is set smaller, so that the picture stays in its place. */
+/** A longer sentence gets a smaller font, so that the picture stays in its place. */
 const LONG_SENTENCE = 115;
 
 const keyOf = (command: Command | undefined): string =>
@@ -67,7 +67,7 @@ export class Playground {
   #address: Address = { name: "", flags: [] };
   #description: Description | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** Where the next film begins. */
+  /** The time at which the next film starts. */
   #resumeAt = 0;
 
   constructor(host: Host) {
@@ -80,7 +80,9 @@ export class Playground {
     this.element.append(top, view, make("div.pg-side", {}, ...side), this.#notes);
   }
 
-  /** The address of what is shown, with all that lets another reader check the result. */
+  /**
+   * The address of the current view, with the data that another reader needs to check the result.
+   */
   get link(): Address {
     const { record } = this.#own;
     return { ...this.#address, version: this.#host.version, digest: record && digestOf(record) };
@@ -110,7 +112,7 @@ export class Playground {
     }
   }
 
-  /** Runs another command beside the same pinned one. */
+  /** Runs another command, and keeps the pinned run. */
   change(command: Command, pinned = this.#address.pinned): void {
     const address = { name: command.name, flags: command.flags, pinned };
     this.#host.onAddress(address);
@@ -153,7 +155,7 @@ export class Playground {
     this.#host.onAddress((this.#address = { ...this.#address, at }));
   }
 
-  /** Shows what follows from the address alone. */
+  /** Renders the parts that depend only on the address. */
   #show(address: Address): void {
     this.#address = address;
     if (keyOf(address) !== this.#own.key) {

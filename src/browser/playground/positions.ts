@@ -14,7 +14,7 @@ export interface Positions {
   readonly labels: readonly { readonly text: string; readonly x: number; readonly y: number }[];
 }
 
-/** This many nodes are on a circle, which leaves its inside to their messages. */
+/** Up to this many nodes are placed on a circle, with their messages inside. */
 const RING_DOTS_MAX = 100;
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 const MARGIN = 12;

@@ -32,7 +32,7 @@ export function raceOf(ratios: readonly NamedRatio[]): HTMLElement {
   return make("ul.pg-race", {}, ...rows);
 }
 
-/** The kernels before they are timed. */
+/** The list of kernels, before they have times. */
 export function openRace(): HTMLElement {
   const rows = Object.values(KERNEL_NAMES).map((name) => {
     const bars = make("div", {}, make("i.pg-wasm", {}, "WASM"), make("i.pg-ts", {}, "TypeScript"));

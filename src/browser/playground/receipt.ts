@@ -31,7 +31,7 @@ export function verdictOf(digest: string, address: Address, version: string | un
   return { state: "wrong", text: `✕ ${text}` };
 }
 
-/** Of the first seed. */
+/** The digest of the first seed. */
 export function digestOf({ arms: variants }: RunRecord): string {
   return variants[0]!.trials[0]!.digest;
 }
@@ -48,7 +48,7 @@ export class Receipt {
   readonly element = make(
     "div.pg-receipt",
     {},
-    make("small", {}, "The same in a terminal. Edit it, and press Enter."),
+    make("small", {}, "The same run as a command. Edit it, and press Enter."),
     this.#line,
     this.#digest,
   );

@@ -33,7 +33,7 @@ export class Runner {
   #isBusy = false;
   #jobs = 0;
 
-  /** Ends the running job, whose remaining replies never come. */
+  /** Starts a job. Cancels the running job, and drops its remaining replies. */
   start(job: Job, onReply: (reply: Reply) => void): void {
     this.stop();
     const id = this.#jobs;

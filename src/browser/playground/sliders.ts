@@ -3,7 +3,7 @@ import { formatBytes, formatCount, formatDuration, formatShare } from "../../sha
 import type { Description, Parameter } from "./jobs.js";
 
 export interface Slider {
-  /** As address.ts names it: "nodes", "set=fanout". */
+  /** The name that address.ts uses: "nodes", "set=fanout". */
   readonly key: string;
   readonly label: string;
   readonly help: string;

@@ -19,7 +19,7 @@ const MOVES: Readonly<Record<string, number>> = {
   ArrowDown: 10,
   ArrowUp: -10,
 };
-/** The last colour of messages stands for all further kinds. */
+/** All further kinds of messages share the last colour. */
 const KINDS_NAMED = 6;
 
 export class Stage {
@@ -108,7 +108,7 @@ export class Stage {
     this.paint(this.#time);
   }
 
-  /** Puts something else in the place of the picture. */
+  /** Shows other content instead of the picture. */
   cover(caption: string, ...content: readonly Node[]): void {
     this.#painter = undefined;
     this.#canvas.width = 0;

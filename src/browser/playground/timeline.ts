@@ -5,7 +5,7 @@ import type { Curves } from "./answer.js";
 import { button, make, svg } from "./dom.js";
 import type { Film } from "./jobs.js";
 
-/** Real time that a whole film takes; one with messages is slower. */
+/** The real time of a whole replay. A film with messages is slower. */
 const REPLAY_MS = { many: 7000, few: 14_000 } as const;
 const FEW_NODES = 100;
 const STEPS = 500;
@@ -61,7 +61,7 @@ export class Timeline {
     return this.#film.unit === "ms" ? formatDuration(time) : `round ${Math.floor(time)}`;
   }
 
-  /** The shown moment as a flag has it: "2.4s", or whole rounds. */
+  /** The current moment in the syntax of a flag: "2.4s", or whole rounds. */
   momentText(): string {
     if (this.#film.unit === "rounds") return String(Math.floor(this.time));
     const ms = Number(this.time.toPrecision(3));
@@ -140,7 +140,7 @@ export class Timeline {
     this.#setToggle("Play");
   }
 
-  /** From 0 to 1 along the axis. */
+  /** The position of a time on the axis, from 0 to 1. */
   #placeOf(time: number): number {
     return (time - this.#film.from) / (this.#end - this.#film.from);
   }
@@ -156,7 +156,7 @@ export class Timeline {
     this.#toggle.replaceChildren(svg("svg", { viewBox: "0 0 16 16" }, svg("path", { d })));
   }
 
-  /** At 1, 2 or 5 times a power of ten; of minutes where the film is long. */
+  /** Ticks at 1, 2 or 5 times a power of ten. A long film uses minutes. */
   #tickLabels(end: number): HTMLElement[] {
     const isMs = this.#film.unit === "ms";
     const span = end - this.#film.from;

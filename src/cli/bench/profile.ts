@@ -11,7 +11,10 @@ import type { Result } from "../frame/result.js";
 import { EXIT } from "../terminal/exit.js";
 import { chosenIds, type BenchFlags } from "./benches.js";
 
-/** @param wanted a user's file, or a filter of kernels @returns the result of the timing, with the profiles */
+/**
+ * @param wanted a user's file, or a filter of kernels
+ * @returns the result of the timing, with the profiles
+ */
 export async function withProfiles(
   timed: Result,
   wanted: { readonly file: string } | { readonly filter: string },

@@ -1,4 +1,6 @@
-/** The search of bisect alone, with random culprits, commits that cannot be measured, and Ctrl-C. */
+/**
+ * Tests the search of bisect, with random culprits, commits that cannot be measured, and Ctrl-C.
+ */
 import { fc, test } from "@fast-check/vitest";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { execFileSync } from "node:child_process";
@@ -63,7 +65,7 @@ describe("bisect", () => {
     },
   );
 
-  it("measures the last commit first, and stops where it is not slower or nothing is known", async () => {
+  it("measures the last commit first, and stops if it is not slower or is undecided", async () => {
     expect(await bisect("good", names(9), measurer(99).measure)).toMatchObject({
       status: "not-slower",
       steps: [{ commit: "c8", against: "good" }],
@@ -73,7 +75,7 @@ describe("bisect", () => {
     expect(lost.suspects).toHaveLength(9);
   });
 
-  it("keeps what it knows when it is interrupted", async () => {
+  it("keeps its results when it is interrupted", async () => {
     const { measure } = measurer(3);
     let count = 0;
     const found = await bisect("good", names(16), (against, commit) =>
@@ -89,7 +91,7 @@ describe("a commit of a bisection", () => {
   const here = process.cwd();
   afterEach(() => process.chdir(here));
 
-  /** One after another: [source, what the suite is]. */
+  /** Makes a repository with these commits, in order. Each maps file names to their text. */
   function repository(commits: readonly Readonly<Record<string, string>>[]): string[] {
     const cwd = mkdtempSync(join(tmpdir(), "hearsay-bisect-"));
     onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));

@@ -39,9 +39,9 @@ export interface Step {
   /** The last good commit, with which it was compared. */
   readonly against: string;
   readonly finding: Finding;
-  /** "regressed, +5.10 %", or why nothing is known. */
+  /** The text to print: "regressed, +5.10 %", or why there is no verdict. */
   readonly told: string;
-  /** ln of its time over the last good one's; null where it was not measured. */
+  /** ln(time of this commit / time of the last good one); null if it was not measured. */
   readonly delta: number | null;
   /** The file of the step's record. */
   readonly file: string | null;
@@ -50,7 +50,9 @@ export interface Step {
 export interface Bisection {
   readonly status: "found" | "open" | "not-slower" | "interrupted";
   readonly lastGood: string;
-  /** Oldest first: the first slow commit is one of them; a single one where it was found. */
+  /**
+   * The commits that may be the first slow one, oldest first. Only one is left when it is found.
+   */
   readonly suspects: readonly string[];
   readonly steps: readonly Step[];
 }
@@ -75,7 +77,7 @@ export async function runBisect(
   const chosen = EXACT_ROW.test(row) ? flags : await withBenches(flags, bad, context);
   const measured = { ...chosen, ...targetOf(row, chosen) };
   let floor = flags.floor;
-  // Bytes have no noise: at first any growth counts.
+  // Sizes have no noise, so at first any growth counts.
   let sizeLimit = 0;
   const isQuiet = flags.quiet === true || flags.json === true;
   const found = await bisect(good, commits, async (against, commit, stepsLeft) => {
@@ -123,7 +125,9 @@ function isSize(row: string): boolean {
   return row.startsWith(SIZE_PREFIX) && EXACT_ROW.test(row);
 }
 
-/** Figures besides time are reported with the row that they belong to; tasks of a suite have times alone. */
+/**
+ * Other figures are measured with the row that they belong to. Tasks of a suite have only times.
+ */
 function targetOf(row: string, { suite, also = [], count }: TimingFlags): Partial<TimingFlags> {
   if (count === true) return { row: row.replace(/ work$/, "") };
   const id = EXACT_ROW.exec(row)?.[1];
@@ -186,7 +190,7 @@ export async function bisect(
   }
 }
 
-/** The one nearest to the middle that was not tried yet; the last is known to be slow. */
+/** The untried commit nearest to the middle. The last commit is known to be slow. */
 function middleOf(suspects: readonly string[], tried: ReadonlySet<string>): string | undefined {
   const middle = (suspects.length - 2) / 2;
   return suspects
@@ -210,8 +214,8 @@ export async function measuredStep(
   } catch (error) {
     const isOfCommit = error instanceof BuildFailure && error.commit === commit;
     if (!isOfCommit && !(error instanceof LoadFailure)) throw error;
-    const told = error.message;
-    return { commit, against, finding: "skipped", told, delta: null, file: null };
+
+    return { commit, against, finding: "skipped", told: error.message, delta: null, file: null };
   }
 }
 
@@ -224,7 +228,7 @@ function findingOf(row: string, { rows }: TimingRecord): Pick<Step, "finding" | 
   if (status !== "measured") {
     return { finding: "skipped", told: MISSING[status] ?? note ?? status, delta: null };
   }
-  // A real change, but smaller than the one that is searched.
+  // A real change, but smaller than the one that we search for.
   const isSmall = found.kind === "size" && verdict.state === "advisory";
   const finding = isSmall ? "good" : (FINDINGS[verdict.state] ?? "unknown");
   return { finding, told: findingText(found), delta: verdict.delta };
@@ -252,7 +256,7 @@ function findingText({ note, verdict }: TimingRow): string {
   return `${state}${change}${why === null ? "" : ` (${why})`}`;
 }
 
-/** Lines of at most 80 columns, broken between words: a reason may quote a compiler's message. */
+/** Wraps text at 80 columns, because a reason may quote a compiler's message. */
 function indented(text: string): string {
   const lines = text.match(/\S(?:.{0,74}\S)?(?=\s|$)|\S+/g) ?? [];
   return lines.map((line) => `    ${line}\n`).join("");
@@ -268,17 +272,17 @@ async function endingText(row: string, found: Bisection, context: Context): Prom
   const name = printable(row);
   const word = isSize(row) ? "larger" : EXACT_ROW.test(row) ? "changed" : "slower";
   if (status === "not-slower") return `${name} is not ${word} at --bad`;
-  if (status === "interrupted") return "stopped: what was measured is in the records";
+  if (status === "interrupted") return "stopped: the records contain the results so far";
   if (status === "found") {
     return `first commit where it is ${word}:\n${await subjectLine(suspects[0]!, context)}`;
   }
   if (found.steps.length === 1) {
-    return `${name}: not decided whether it is ${word} at --bad: nothing was searched`;
+    return `${name}: it is undecided whether it is ${word} at --bad, so the search did not start`;
   }
   const lines = await Promise.all(suspects.slice(0, 20).map((each) => subjectLine(each, context)));
   return [
-    `${name}: only commits that were skipped or not decided are left;`,
-    `where it is ${word} first is one of these ${suspects.length} after ${lastGood.slice(0, 12)}:`,
+    `${name}: only skipped or undecided commits are left;`,
+    `the first commit where it is ${word} is one of these ${suspects.length} after ${lastGood.slice(0, 12)}:`,
     ...lines,
     ...(suspects.length > lines.length ? [`and ${suspects.length - lines.length} more`] : []),
   ].join("\n");

@@ -1,4 +1,7 @@
-/** Times of one program as a file has them: another tool's result, a bench, or the head of a paired record. */
+/**
+ * Reads the times of one program from a file: another tool's result, a bench record, or the head of
+ * a paired record.
+ */
 import { statSync } from "node:fs";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -11,7 +14,7 @@ import { loadForeign } from "../import/files.js";
 import { loadWholeTiming, readRecordText } from "../gate/files.js";
 
 export interface StoredTimes extends ForeignRun {
-  /** Of the environment; left out where the tool does not report it. */
+  /** The class of the environment, if the tool reports it. */
   readonly class?: string;
 }
 
@@ -31,7 +34,7 @@ export function loadTimes(path: string): StoredTimes {
 
 /** The kind that a hearsay record declares; undefined for anything else. */
 function kindOf(text: string): unknown {
-  // A measured record is one line of JSON for each row, the others are one value.
+  // A timing record has one line of JSON per row. Other records are one JSON value.
   const end = text.startsWith('{"') ? text.indexOf("\n") : -1;
   try {
     const value = JSON.parse(end < 0 ? text : text.slice(0, end)) as { kind?: unknown } | null;
@@ -48,7 +51,7 @@ function parsedBench(path: string): BenchRecord {
   throw new InputError(`${shown(path)}: ${field.join(".")}: ${message}`);
 }
 
-/** One sample a round; a bench at several sizes has a row of each. */
+/** One sample per round. A bench has one row for each size. */
 function ofBench(path: string, { createdAt, environment, rows }: BenchRecord): StoredTimes {
   const isLone = (id: string): boolean => rows.filter((row) => row.id === id).length === 1;
   const benches = rows.flatMap(({ id, size, arms: variants }) =>
@@ -61,7 +64,7 @@ function ofBench(path: string, { createdAt, environment, rows }: BenchRecord): S
   return timesOf(path, "hearsay bench", { createdAt, environment, benches });
 }
 
-/** Canaries too: they show how the machines differ. */
+/** Includes the canaries, because they show how the machines differ. */
 function ofMeasure(path: string, { header, rows }: TimingRecord): StoredTimes {
   const benches = rows
     .filter(({ unit, rounds }) => unit.startsWith("ns") && rounds.length > 0)

@@ -31,7 +31,7 @@ export function runForeignCompare(
   const [base, head] = [loadTimes(a), loadTimes(b)];
   if (base.tool !== head.tool) {
     throw new InputError(
-      `${shown(a)} is of ${base.tool}, ${shown(b)} of ${head.tool}: compare needs two results of one tool`,
+      `${shown(a)} is from ${base.tool}, ${shown(b)} from ${head.tool}: compare needs two results of one tool`,
     );
   }
   checkClasses(base, head, flags.crossClass === true);
@@ -65,9 +65,9 @@ function comparisonBlocks(
     ...table(changes),
     ...(isSameClass(base, head)
       ? []
-      : [text("Two classes of machine: the machines may cause a change.")]),
+      : [text("Two classes of machine: a change may come from the machines, not from the code.")]),
     text(
-      `Low quality: order lost. One result of ${base.tool} came after the other, so a change includes any drift of the machine. No row can fail a gate.`,
+      `Low quality: order lost. ${base.tool} measured one side after the other, so a change includes any drift of the machine. No row can fail a gate.`,
     ),
   ];
 }

@@ -27,7 +27,7 @@ export function runExplain(id: string, file: string, context: Context): Result {
   return { summary: () => printableLines(lines.join("\n")) };
 }
 
-/** By the whole name, else by a part of it. Times are preferred to other figures of the row. */
+/** Finds rows by the full name, else by a part of it. Prefers times to other figures of the row. */
 function rowsMeant(rows: readonly TimingRow[], id: string): readonly TimingRow[] {
   const found = rows.filter((row) => rowName(row) === id);
   if (found.length > 0) return found;

@@ -27,6 +27,6 @@ export function runExport(file: string, flags: ExportFlags, context: Context): R
   const { record, partial } = loadTiming(file);
   if (partial !== null) throw new InputError(`${partial}: export needs a complete record`);
   const { text, omitted } = FORMATS[chosen[0]!](record);
-  if (omitted > 0) context.note(`${omitted} rows have no time of the head and are left out`);
+  if (omitted > 0) context.note(`${omitted} rows have no time for the head and are left out`);
   return flags.output === undefined ? { output: text } : { files: [{ file: flags.output, text }] };
 }

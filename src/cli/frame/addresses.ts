@@ -1,6 +1,6 @@
 /**
- * Takes the addresses of databases out of a command line before anything reads it. Messages, stacks and records are made
- * from the rest, so they cannot contain a password, whatever is wrong with the line.
+ * Removes database URLs from a command line before anything reads it. Messages, stacks and records
+ * are made from the rest, so they cannot contain a password, whatever is wrong with the line.
  */
 import type { Command } from "commander";
 import {
@@ -11,7 +11,7 @@ import {
 } from "../../shared/postgres/address.js";
 
 export interface HiddenAddresses {
-  /** With a placeholder for each address. */
+  /** The arguments, with a placeholder for each URL. */
   readonly args: readonly string[];
   /** Gives a command the real values of its --queue and --store, after its line is parsed. */
   readonly restore: (command: Command) => void;
@@ -39,8 +39,9 @@ export function hideAddresses(given: readonly string[]): HiddenAddresses {
 function isHidden(flag: string, value: string): boolean {
   if (flag === "--queue") return true;
   if (flag === "--store") return isServer(value);
-  // These have the user's own words, such as a variable for the build. commandText() keeps them out of records.
+  // These contain free text, such as a variable for the build. commandText() keeps them out of
+  // records.
   if (flag === "--build" || flag === "--set") return false;
-  // A mistyped flag, or none.
+  // The URL follows a mistyped flag, or no flag.
   return isAddress(value) && mayHavePassword(value);
 }

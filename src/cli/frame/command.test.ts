@@ -1,4 +1,4 @@
-/** The frame, tried with a small command of its own. */
+/** Tests the frame with a small test command. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -61,7 +61,7 @@ it.each([
   );
 });
 
-it("prints the data that was asked for also with --quiet", async () => {
+it("prints the requested data also with --quiet", async () => {
   const outcome = await run(["--quiet"], () => ({ output: "data\n", exit: 3 }));
   expect(outcome).toMatchObject({ stdout: "data\n", exit: 3 });
 });

@@ -9,7 +9,9 @@ export const QUEUE_FLAG = "--queue <url>";
 export function parseNumber(flag: string, text: string, range: NumberRange): number {
   // "100.000" is ambiguous: 100 or 100,000, depending on the country.
   if (range.integer === true && /^\d{1,3}(\.\d{3})+$/.test(text)) {
-    throw new InputError(`${flag} must be a whole number without a point, got ${shown(text)}`);
+    throw new InputError(
+      `${flag} must be a whole number without a decimal point, got ${shown(text)}`,
+    );
   }
   return checkNumber(flag, withoutGroups(text), range);
 }

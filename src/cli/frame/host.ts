@@ -1,4 +1,6 @@
-/** What commands use of the system. A test replaces parts of it: `main(args, { now, git })`. */
+/**
+ * The system services that commands use. A test replaces parts of it: `main(args, { now, git })`.
+ */
 import { randomUUID } from "node:crypto";
 import type { Environment } from "../../records/head.js";
 import { openFile } from "../terminal/open.js";
@@ -16,7 +18,7 @@ export interface Host {
   readonly stderr: NodeJS.WriteStream;
   /** The date for records and pages. */
   readonly now: () => Date;
-  /** Milliseconds that never go back, for budgets and progress. */
+  /** A monotonic clock in milliseconds, for budgets and progress. */
   readonly clock: () => number;
   /** Eight hex digits for a new record. */
   readonly newId: () => string;
@@ -33,11 +35,11 @@ export interface Host {
   readonly queue: () => Promise<QueueOperations>;
   /** Tests the laws of a protocol in random cases. */
   readonly checker: () => Promise<Pick<typeof checking, "checkProtocol">>;
-  /** What on this machine can spoil a measurement. */
+  /** Finds conditions on this machine that can spoil a measurement. */
   readonly examineMachine: () => Promise<{ observed: object; findings: readonly Finding[] }>;
 }
 
-/** This process on this machine. Large modules are loaded at their first use. */
+/** The real host. Large modules are loaded at their first use. */
 export const SYSTEM: Host = {
   stdout: process.stdout,
   stderr: process.stderr,

@@ -1,4 +1,7 @@
-/** Ctrl-C or SIGTERM: the first asks for an end with a valid partial record, the second ends at once. */
+/**
+ * Handles Ctrl-C and SIGTERM. The first stops the work and leaves a valid partial record. The
+ * second exits at once.
+ */
 import { EXIT } from "../terminal/exit.js";
 
 export interface Interrupt {
@@ -15,7 +18,7 @@ export function catchInterrupt(onFirst: () => void): Interrupt {
     controller.abort();
     onFirst();
   };
-  // SIGTERM is how `timeout` and runners of CI end a command: what was measured is kept then too.
+  // `timeout` and CI runners stop a command with SIGTERM. The results so far are kept then too.
   const signals = ["SIGINT", "SIGTERM"] as const;
   for (const name of signals) process.on(name, handler);
   const release = (): void => {

@@ -5,7 +5,7 @@ import { artifact } from "../../shared/artifacts.js";
 
 export interface SuiteOptions {
   readonly ids: readonly string[];
-  /** Of each bench: the smallest, the one that is judged, or all. */
+  /** Which sizes of each bench run: the smallest, the headline size, or all. */
   readonly sizes: "smallest" | "headline" | "all";
   readonly rounds: number;
   readonly blockMs: number;
@@ -26,7 +26,6 @@ export interface KernelSuite {
   reconciliation(seed: number): readonly ReconcileRow[];
 }
 
-/** The effort: rounds per bench, least time of a block, sizes. */
 export async function loadKernelSuite(): Promise<KernelSuite> {
   return (await import(pathToFileURL(artifact("bench", "kernels.js")).href)) as KernelSuite;
 }

@@ -39,7 +39,7 @@ export async function recordHead<Kind extends string>(
 }
 
 export interface RecordTargets {
-  /** Without the record's id, which is not known yet. */
+  /** The path without the record's id, which is not known yet. */
   readonly stem: string;
   readonly page: string;
 }

@@ -4,7 +4,7 @@ import { EXIT } from "../terminal/exit.js";
 import { writeWhole, wroteText } from "../terminal/files.js";
 import type { Host } from "./host.js";
 
-/** Text, or its pieces where it may be longer than a string can be. */
+/** A text, or its pieces if it may exceed the maximum length of a string. */
 export type Text = string | Iterable<string>;
 
 export interface OutputFlags {
@@ -29,13 +29,13 @@ export interface Result {
   readonly pages?: readonly Page[];
   /** Writes more files, after record and pages. @returns their names */
   readonly exports?: () => Promise<readonly string[]>;
-  /** Printed as it is, also with --quiet: the data that was asked for. */
+  /** Printed as it is, also with --quiet: the requested data. */
   readonly output?: Text;
   /** Printed with --json, instead of the summary. It ends with a line break. */
   readonly json?: () => Text;
   /** Printed unless --quiet or --json is given. It has no line break at its end. */
   readonly summary?: () => string | Promise<string>;
-  /** The exit code, 0 by default. An error is thrown when all is written and printed. */
+  /** The exit code, 0 by default. An error is thrown after everything is written and printed. */
   readonly exit?: number | Error;
 }
 

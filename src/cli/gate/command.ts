@@ -27,7 +27,7 @@ export const gateCommand = defineCommand({
       .option("--base <ref>", "commit to compare HEAD with, e.g. main")
       .option("--edits", "with --base: include edits that are not committed");
     countFlag(command)
-      .option("--no-count", "time every row, also those with the same work")
+      .option("--no-count", "time every row, even if its counted work is equal")
       .option("--profile", "show time by function; write .cpuprofile files");
     return ownBenchesFlag(buildFlag(judgeFlags(command)));
   },

@@ -10,16 +10,19 @@ import { checkTimingFlags, measureSides, type Kept, type TimingFlags } from "./t
 type Purpose = Exclude<TimingHeader["purpose"], "compare">;
 
 export interface Builds {
-  /** All at once. @throws BuildFailure */
+  /**
+   * Builds all commits at the same time.
+   * @throws BuildFailure
+   */
   readonly build: (commits: readonly string[]) => Promise<readonly Checkout[]>;
-  /** @param start reading of the clock from which the budget counts */
+  /** @param start the clock's value when the budget starts */
   readonly measure: (
     purpose: Purpose,
     sides: readonly [base: Checkout, head: Checkout],
     flags: TimingFlags,
     start: number,
   ) => Promise<Kept>;
-  /** Removes a folder before the others. */
+  /** Removes one folder early. */
   readonly remove: (checkout: Checkout) => Promise<void>;
 }
 
@@ -48,7 +51,7 @@ export async function withBuilds<T>(
     throw new InputError("--build can only be used with --suite");
   }
   const built = new Set<Checkout>();
-  // Until the folders are gone again: while rows are measured, the run itself listens as well.
+  // Catch Ctrl-C until the folders are removed. During the measurement, the run listens for it too.
   const { signal, release } = context.catchInterrupt(() => undefined);
   const remove = async (checkout: Checkout): Promise<void> => {
     built.delete(checkout);

@@ -9,7 +9,7 @@ import { plainVerdict } from "../../gate/verdicts.js";
 import type { Context } from "../frame/context.js";
 
 export interface CountingPlan {
-  /** true: nothing will be timed. */
+  /** true: only count, and time nothing. */
   readonly isOnly: boolean;
   readonly budgetMs: number | null;
 }

@@ -1,4 +1,7 @@
-/** Which exact rows the flags ask for: a size that the user named or limited is never ignored silently. */
+/**
+ * Tests which exact rows the flags select. A size that the user named or limited is never ignored
+ * silently.
+ */
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -23,14 +26,14 @@ function asked(flags: ExactFlags, bytes = 100): Promise<readonly TimingRow[]> {
   });
 }
 
-it("compares files that are named beside any bench, but not beside other exact rows", async () => {
+it("compares named files together with any bench, but not with other exact rows", async () => {
   const size = ["a.js"];
   expect(await asked({ only: "random", size })).toHaveLength(3);
   expect(await asked({ only: "size/a", size })).toHaveLength(3);
-  await expect(asked({ only: "size/b", size })).rejects.toThrow('--only "size/b" names no row');
+  await expect(asked({ only: "size/b", size })).rejects.toThrow('--only "size/b" matches no row');
 });
 
-it("takes a limit in percent: growth by as much is within it", async () => {
+it("takes a limit in percent, and accepts growth by exactly that much", async () => {
   const flags = { only: "", size: ["a.js"], sizeLimit: 5 };
   const states = [105, 106].map(async (bytes) => (await asked(flags, bytes))[0]!.verdict.state);
   expect(await Promise.all(states)).toEqual(["advisory", "regressed"]);

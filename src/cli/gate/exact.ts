@@ -1,4 +1,4 @@
-/** What is compared apart from speed: what protocols do on each side, and the sizes of what was built. */
+/** Compares everything but speed: the behaviour of protocols, and the sizes of built files. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { shown } from "../../shared/check.js";
@@ -13,17 +13,23 @@ import type { Context } from "../frame/context.js";
 export interface ExactFlags {
   /** Part of a name. */
   readonly only: string;
-  /** Files of users' benches: the measured code is not hearsay. */
+  /** The user's bench files. If they are set, the measured code is not hearsay. */
   readonly suite?: readonly string[];
-  /** Built files whose sizes are compared, or patterns of them; left out: ours, where it is our build. */
+  /**
+   * Built files whose sizes are compared, or patterns. Default: hearsay's own files, in its
+   * repository.
+   */
   readonly size?: readonly string[];
   /** In %: a file that grew by more is a regression. */
   readonly sizeLimit?: number;
-  /** false: all is measured, also what cannot have changed. */
+  /** false: measure everything, also rows that cannot have changed. */
   readonly count?: boolean;
 }
 
-/** Of two commits or folders that are compared, not of variants, nor of equal code; a bisection asks for them by name. */
+/**
+ * The exact rows of two commits or folders. Variants and equal code have none. A bisection selects
+ * them by name.
+ */
 export async function exactRows(
   purpose: TimingHeader["purpose"],
   { base, head }: Sides,
@@ -60,7 +66,7 @@ export async function exactRows(
     if (interrupt.signal.aborted) throw new Interrupted("stopped before anything was measured");
     const rows = [...behaviours, ...sizes];
     if (rows.length === 0 && isOurs && isExactName(only)) {
-      throw new InputError(`--only ${shown(only)} names no row`);
+      throw new InputError(`--only ${shown(only)} matches no row`);
     }
     return rows;
   } finally {

@@ -28,7 +28,10 @@ export function exportFlags(command: Command): Command {
     .option("--csv <file>", "comma-separated values, one line per row");
 }
 
-/** A command line without its exports, which do not affect what is measured: their folders may be a job's own. */
+/**
+ * Removes the export flags from a command line. They do not affect the measurement, and their paths
+ * may exist only in a CI job.
+ */
 export function withoutExports(args: readonly string[]): string[] {
   const flags = KEYS.map((key) => `--${key}`);
   return args.filter((arg, index) => {
@@ -37,7 +40,10 @@ export function withoutExports(args: readonly string[]): string[] {
   });
 }
 
-/** Before anything is measured: all of the files can be written, or none is. @throws InputError */
+/**
+ * Checks that all export files can be written, before anything is measured.
+ * @throws InputError
+ */
 export function checkExports(flags: ExportFlags): void {
   const places = new Map<string, string>();
   for (const key of KEYS) {
@@ -56,13 +62,13 @@ export function checkExports(flags: ExportFlags): void {
 /** @param what a command that makes no record @throws InputError */
 export function refuseExports(flags: ExportFlags, what: string): void {
   const key = KEYS.find((each) => flags[each] !== undefined);
-  if (key !== undefined) throw new InputError(`--${key} needs a record, ${what} makes none`);
+  if (key !== undefined) throw new InputError(`--${key} needs a record, but ${what} writes none`);
 }
 
 export interface ExportPlan {
   readonly accepted: readonly Accepted[];
   readonly flags: ExportFlags & EndingFlags;
-  /** true: the comment goes to the page of a GitHub step as well, where there is one. */
+  /** true: also append the comment to the summary of the GitHub step, if there is one. */
   readonly toSummary: boolean;
 }
 
@@ -75,7 +81,7 @@ export async function writeExports(
   const textOf = async (key: keyof ExportFlags): Promise<string> =>
     (await rendererOf("measure", FORMATS[key])!([{ kind: "measure", record }], options)) as string;
   const keys = KEYS.filter((key) => flags[key] !== undefined);
-  // All are made before one is written.
+  // Render all files before writing any.
   const texts = await Promise.all(keys.map(textOf));
   const files = keys.map((key) => flags[key]!);
   for (const [index, file] of files.entries()) writeWhole(file, texts[index]!);
@@ -83,7 +89,7 @@ export async function writeExports(
   return files;
 }
 
-/** A summary decides nothing: a failure only prints a message. */
+/** The summary is optional, so a failure only prints a message. */
 async function appendStepSummary(comment: () => Promise<string>): Promise<void> {
   const file = process.env["GITHUB_STEP_SUMMARY"];
   if (file === undefined || file === "") return;

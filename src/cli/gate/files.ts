@@ -1,4 +1,4 @@
-/** Records of measuring as commands read them: whole, or what a partial file holds, judged as far as it goes. */
+/** Reads timing records for commands. A partial record is judged by the rounds that it has. */
 import { existsSync } from "node:fs";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -11,18 +11,21 @@ import {
 } from "../../records/timing/record.js";
 import { judgedAgain } from "../../gate/merged.js";
 
-/** Whole or partial: verdicts of a partial one use the rounds that it has. */
+/** Reads a complete or partial record. */
 export function loadTiming(file: string): ReadTiming {
   const read = readTimingRecord(shown(file), measuredText(file));
   return read.partial === null ? read : { ...read, record: judgedAgain(read.record) };
 }
 
-/** @throws InputError when it is not whole */
+/** @throws InputError when the record is partial */
 export function loadWholeTiming(file: string): TimingRecord {
   return parseTimingRecord(shown(file), measuredText(file));
 }
 
-/** Other records of hearsay are one value over many lines: their first line alone would mean nothing to a reader. */
+/**
+ * Refuses other kinds of record. They are one JSON value over many lines, so an error about line 1
+ * would be confusing.
+ */
 function measuredText(file: string): string {
   const text = readRecordText(file);
   if (!/^[{[]\s*\n/.test(text)) return text;

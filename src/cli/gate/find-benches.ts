@@ -1,4 +1,4 @@
-/** What the commands that build commits measure when `--suite` names nothing. */
+/** Chooses the benches when a command builds commits and `--suite` is not given. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../shared/errors.js";
@@ -8,7 +8,9 @@ import { printable } from "../../report/escape.js";
 import type { Context } from "../frame/context.js";
 import type { TimingFlags } from "./timing.js";
 
-/** Adds to the flags what another repository than that of hearsay has: its protocols, or its bench files. */
+/**
+ * Outside hearsay's own repository, adds the repository's protocols or bench files to the flags.
+ */
 export async function withBenches<Flags extends TimingFlags>(
   flags: Flags,
   head: string,

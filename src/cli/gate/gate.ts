@@ -12,7 +12,7 @@ import type { Result } from "../frame/result.js";
 import { type TimingFlags, reportOutcome } from "./timing.js";
 
 export interface GateFlags extends TimingFlags {
-  /** Left out: the working tree is compared with HEAD. */
+  /** Default: the working tree is compared with HEAD. */
   readonly base?: string;
   /** true: the head is the working tree, also with a base. */
   readonly edits?: true;

@@ -1,4 +1,7 @@
-/** How a measured record ends a command: accepted slowdowns, the exit code, and the messages about both. */
+/**
+ * Turns a timing record into the command's outcome: accepted slowdowns, the exit code, and their
+ * messages.
+ */
 import { existsSync } from "node:fs";
 import { readTextFile } from "../../shared/text/file.js";
 import { shown } from "../../shared/check.js";
@@ -16,8 +19,8 @@ import { isAncestor } from "../../gate/checkout.js";
 import { EXIT } from "../terminal/exit.js";
 
 /**
- * Read before anything is measured: an expired entry must not cost a run.
- * @param file of --accept; without it the default file is read if it exists
+ * Loads the accepted slowdowns before measuring, so that an expired entry does not waste a run.
+ * @param file the value of --accept; without it the default file is read if it exists
  * @throws InputError
  */
 export function loadAccept(file: string | undefined): readonly AcceptEntry[] {

@@ -6,7 +6,7 @@ import type { Target } from "../../gate/session.js";
 import { printable } from "../../report/escape.js";
 import type { Context, Watched } from "../frame/context.js";
 
-/** Each takes about two seconds. */
+/** Each profile takes about two seconds. */
 const ROWS_MAX = 8;
 
 /** @param folder for the .cpuprofile files @returns the rows, some of them with a profile */

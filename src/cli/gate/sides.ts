@@ -1,4 +1,7 @@
-/** What compare, gate and calibrate measure: sides, targets, the part of them that a shard has, their floors. */
+/**
+ * Selects what compare, gate and calibrate measure: the sides, the targets, a shard's targets, and
+ * their floors.
+ */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -18,7 +21,7 @@ import { loadTiming } from "./files.js";
 
 export interface Side {
   readonly root: string;
-  /** Only this variant; null: each variant against its own. */
+  /** Measure only this variant; null: compare each variant with itself on the other side. */
   readonly variant: string | null;
   readonly commit: string;
 }
@@ -32,7 +35,7 @@ interface Declared {
   readonly id: string;
   readonly scope: "compute" | "call" | "end-to-end";
   readonly variants: readonly string[];
-  /** Of users' suites: the file that declares it, on each side. */
+  /** For a user's suite: the file that declares the target on each side. */
   readonly suites?: Readonly<Record<keyof Sides, string | null>>;
 }
 
@@ -40,18 +43,20 @@ interface Declared {
 export interface TargetFlags {
   /** Part of a name. */
   readonly only: string;
-  /** One row, by its whole name. */
+  /** Selects one row by its full name. */
   readonly row?: string;
   readonly floor: number;
   readonly smallest?: true;
-  /** Files of users' benches below each side, or patterns of them; left out: ours. */
+  /** The user's bench files or patterns, relative to each side. Default: hearsay's own benches. */
   readonly suite?: readonly string[];
-  /** Tasks beside the first of their bench, not beside themselves on the other side. */
+  /**
+   * Compare each task with the first task of its bench, instead of with itself on the other side.
+   */
   readonly beside?: true;
 }
 
 export interface BenchTarget extends Target {
-  /** Without the variant. */
+  /** The bench's id, without the variant. */
   readonly bench: string;
 }
 
@@ -71,7 +76,7 @@ export function sideOf(text: string): Side {
   return { root, variant: null, commit: text };
 }
 
-/** Two folders, or two tasks of the suites in this one. */
+/** The sides for --suite: two folders, or two tasks of the suites in the current folder. */
 export function suiteSides(a: string, b: string): Sides {
   const isFolder = (text: string): boolean =>
     statSync(text, { throwIfNoEntry: false })?.isDirectory() === true;
@@ -132,19 +137,22 @@ export async function listTargets(
   const chosen = targets.filter(({ id }) =>
     row === undefined ? id.includes(flags.only) : id === row,
   );
-  if (chosen.length === 0 && row !== undefined) throw new InputError(`${shown(row)} names no row`);
+  if (chosen.length === 0 && row !== undefined)
+    throw new InputError(`${shown(row)} matches no row`);
   if (chosen.length === 0 && !isExactName(flags.only)) {
-    throw new InputError(`--only ${shown(flags.only)} names no bench`);
+    throw new InputError(`--only ${shown(flags.only)} matches no bench`);
   }
   return chosen;
 }
 
-/** Of rows that are compared apart from speed: they are chosen by the same words. */
+/** true for the name of an exact row. --only selects such rows too. */
 export function isExactName(name: string): boolean {
   return name.startsWith(BEHAVIOUR_PREFIX) || name.startsWith(SIZE_PREFIX);
 }
 
-/** Programs that are nodes: the time of a message, where the commit changed the module. */
+/**
+ * The benches of node programs whose module the commit changed. Each measures the time per message.
+ */
 function declaredPrograms(base: Side, head: Side): readonly Declared[] {
   if (base.variant !== null) return [];
   const [old, young] = [base, head].map(({ root }) => ownProtocols(root).filter(isProgram));
@@ -152,7 +160,7 @@ function declaredPrograms(base: Side, head: Side): readonly Declared[] {
     const [before, after] = [old!, young!].map((files) => (files.includes(file) ? file : null));
     const bytes = (root: string): Buffer => readFileSync(join(root, file));
     const isSame = !!before && !!after && bytes(base.root).equals(bytes(head.root));
-    // One commit beside itself shows the noise.
+    // A commit that is compared with itself shows the noise.
     if (isSame && base.commit !== head.commit) return [];
     const suites = { base: before!, head: after! };
     return [
@@ -189,7 +197,10 @@ async function listKernels(
   }
 }
 
-/** What is measured side by side: each variant and itself, the two that are named, or the first and each other. */
+/**
+ * The pairs to measure: each variant with itself, the two named variants, or the first with each
+ * other one.
+ */
 function pairsOf(
   variants: readonly string[],
   [base, head]: readonly [string | null, string | null],
@@ -201,7 +212,10 @@ function pairsOf(
   return isBeside ? pairsOfTasks(variants) : variants.map((variant) => [variant, variant]);
 }
 
-/** Those of a shard: whole benchmarks. @param past records that show how long each takes */
+/**
+ * The targets of a shard. A benchmark is never split.
+ * @param past earlier records, which show how long each takes
+ */
 export function targetsOfShard(
   targets: readonly BenchTarget[],
   shard: ShardChoice,
@@ -224,7 +238,7 @@ export function floorsFile(folder: string, environmentClass: string): string {
 
 /** Past A/A values of this class of machine; null where there are none. */
 export function readFloors(folder: string, environmentClass: string): Floors | null {
-  // floors.json held the one class that was measured last.
+  // Older versions wrote one floors.json, for the class that was measured last.
   for (const file of [floorsFile(folder, environmentClass), join(folder, "floors.json")]) {
     if (!existsSync(file)) continue;
     const floors = parseFloors(shown(file), readTextFile(file));

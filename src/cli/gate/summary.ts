@@ -1,11 +1,11 @@
-/** What compare, gate, calibrate, merge and history print of a record: its document, and how to learn more. */
+/** The terminal summary of a timing record, with a hint for more details. */
 import type { Accepted } from "../../records/timing/accept.js";
 import type { TimingRecord } from "../../records/timing/record.js";
 import { pairedContent } from "../../report/documents/timing/document.js";
 import { renderTerminal, type Screen } from "../../report/formats/terminal.js";
 import { shownPath } from "../terminal/files.js";
 
-/** @param file of the record, where it has one */
+/** @param file the record's file, if it has one */
 export function renderTimingSummary(
   record: TimingRecord,
   file: string | undefined,

@@ -1,4 +1,7 @@
-/** What compare, gate, calibrate, history and bisect share: two sides are measured, and the record is stored. */
+/**
+ * Measures two sides and stores the record. compare, gate, calibrate, history and bisect share
+ * this.
+ */
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { InputError } from "../../shared/errors.js";
@@ -47,12 +50,12 @@ export interface TimingFlags extends ExportFlags, ExactFlags, TargetFlags, Recor
   readonly shard?: ShardChoice;
   readonly past?: readonly string[];
   readonly accept?: string;
-  /** Line of the shell that builds a commit of a user's repository. */
+  /** The shell command that builds a commit of a user's repository. */
   readonly build?: string;
-  /** true: only counts, false: only times. Left out: `gate` and `bisect` count first. */
+  /** true: only count. false: only time. Default: `gate` and `bisect` count first, then time. */
   readonly count?: boolean;
   readonly profile?: true;
-  /** true: each side runs its own form of a bench file that changed. */
+  /** true: each side runs its own version of a bench file that changed. */
   readonly ownBenches?: true;
 }
 
@@ -63,7 +66,10 @@ const LOOKS_OF: Readonly<Partial<Record<TimingHeader["purpose"], readonly number
   gate: [4, ...LOOKS],
   bisect: [4, ...LOOKS],
 };
-/** These need verdicts. Floors and trends are made of times, also of rows that do the same work. */
+/**
+ * Only commands that need verdicts count first. Floors and trends need times, even for rows with
+ * equal work.
+ */
 const COUNTING: readonly TimingHeader["purpose"][] = ["gate", "bisect"];
 const idOf = ({ id }: { readonly id: string }): string => id;
 const CANARY_IDS = canaryTargets().map(idOf);
@@ -96,14 +102,14 @@ export interface Kept {
   readonly file: string;
 }
 
-/** Of sides that hearsay has built from commits, in folders of its own. */
+/** Data about sides that hearsay built from commits, in temporary folders. */
 export interface Built {
   readonly signal: AbortSignal;
-  /** Reading of the clock before the builds. The budget counts from there. */
+  /** The clock's value before the builds. The budget starts there. */
   readonly start: number;
 }
 
-/** Measures, judges and keeps the record; prints no result. */
+/** Measures, judges and stores the record. Prints no result. */
 export async function measureSides(
   purpose: TimingHeader["purpose"],
   sides: Sides,
@@ -138,7 +144,7 @@ interface Run {
   readonly sides: Sides;
   readonly environment: TimingHeader["environment"];
   readonly floors: Floors | null;
-  /** Of all shards. */
+  /** The targets of all shards. */
   readonly all: readonly BenchTarget[];
   readonly start: number;
   readonly signal: AbortSignal | undefined;

@@ -1,4 +1,7 @@
-/** The work of history: a store of records, measuring beside the pinned reference, trends. */
+/**
+ * The work of `hearsay history`: stores records, measures against the pinned reference, and shows
+ * trends.
+ */
 import { join } from "node:path";
 import { InputError } from "../../shared/errors.js";
 import { shown } from "../../shared/check.js";
@@ -124,7 +127,7 @@ async function trendResult(
   const points = (await history.points()).filter(({ row }) => row.includes(part));
   const figures = (await history.figures()).filter((row) => rowName(row).includes(part));
   if (part !== "" && points.length + figures.length === 0) {
-    throw new InputError(`${shown(part)} names no row of ${shown(history.name)}`);
+    throw new InputError(`${shown(part)} matches no row of ${shown(history.name)}`);
   }
   const trend = trendOf({ entries, points, figures }, await placesOfCommits(context));
   const byKey = output === undefined ? undefined : await readSuiteFlags(history, trend);
@@ -144,7 +147,10 @@ async function trendResult(
   };
 }
 
-/** Of the records at which a level changes: how their command named a user's benches, by key. */
+/**
+ * For each record at which a level changes: the flags that named the user's benches, by the
+ * record's key.
+ */
 async function readSuiteFlags(
   history: HistoryStore,
   { series }: Trend,
@@ -160,7 +166,10 @@ async function readSuiteFlags(
   return flags;
 }
 
-/** HEAD, or each commit of a range, beside the pinned reference: a point of every row's trend. */
+/**
+ * Measures HEAD, or each commit of a range, against the pinned reference. Each adds a point to
+ * every row's trend.
+ */
 export async function runHistoryMeasure(
   range: string | undefined,
   flags: HistoryTimingFlags,
@@ -227,7 +236,7 @@ async function measured(
   };
 }
 
-/** With the benches of a commit, and the rounds of a history. */
+/** Adds the benches of a commit, and the default rounds of a history, to the flags. */
 function completed(flags: TimingFlags, commit: string, context: Context): Promise<TimingFlags> {
   const rounds = flags.count === true ? {} : { rounds: flags.rounds ?? ROUNDS };
   return withBenches({ ...flags, ...rounds }, commit, context);
@@ -263,7 +272,7 @@ async function measuredPast(
   };
 }
 
-/** It replaces an earlier trend, and no other file. */
+/** The path of the trend page. It may replace an earlier trend page, but no other file. */
 function trendPage(folder: string): string {
   return ownName(
     join(folder, "trend.html"),
@@ -275,7 +284,7 @@ function isSound({ rows }: TimingRecord): boolean {
   return rows.every(({ status }) => status !== "incorrect" && status !== "failed");
 }
 
-/** The position of each commit in the history of HEAD; outside a repository nothing is known. */
+/** The position of each commit in the history of HEAD. It is unknown outside a repository. */
 async function placesOfCommits({ git }: Context): Promise<(commit: string) => number | undefined> {
   const { commitsTo } = await git();
   const commits = await commitsTo(process.cwd(), "HEAD").catch(() => []);

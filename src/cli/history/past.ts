@@ -16,13 +16,13 @@ import type { Kept, TimingFlags } from "../gate/timing.js";
 export interface PastPlan {
   /** Oldest first. */
   readonly commits: readonly string[];
-  /** Left out: the first of the commits that can be measured becomes the reference. */
+  /** Default: the first commit that can be measured becomes the reference. */
   readonly reference: string | undefined;
 }
 
 export interface Past {
   readonly added: readonly Kept[];
-  /** Commits that had a record. */
+  /** The number of commits that already had a record. */
   readonly known: number;
   readonly skipped: number;
   readonly isInterrupted: boolean;
@@ -131,7 +131,10 @@ interface Step {
   readonly start: number;
 }
 
-/** @param reference undefined: the commit is measured against itself @returns a text: why it has no record */
+/**
+ * @param reference undefined: the commit is measured against itself
+ * @returns the record, or the reason why there is none
+ */
 async function measureCommit(
   reference: Checkout | undefined,
   commit: string,
@@ -154,7 +157,7 @@ async function measureCommit(
   }
 }
 
-/** A commit on which the current benches cannot be loaded runs its own, where it has some. */
+/** A commit on which the current benches cannot be loaded runs its own, if it has any. */
 async function withTodaysBenches(
   sides: readonly [Checkout, Checkout],
   { builds, benches, flags, start }: Step,

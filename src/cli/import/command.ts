@@ -14,7 +14,7 @@ Examples:
 export const importCommand = defineCommand({
   name: "import",
   summary: "make a record of another tool's results",
-  description: "Convert results of another tool. They do not contain the order of the samples.",
+  description: "Convert results of another tool. They lack the order of the samples.",
   flags: (command) =>
     command
       .argument("<file...>", "results, or a folder of Criterion.rs")

@@ -1,4 +1,4 @@
-/** Results of other tools as commands read them: a file, or Criterion's folder. */
+/** Reads the results of other tools: a file, or Criterion's folder. */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { shown } from "../../shared/check.js";
@@ -10,10 +10,12 @@ import { parseJson } from "../../records/json-text.js";
 import { printable } from "../../report/escape.js";
 import { readRecordText } from "../gate/files.js";
 
-/** Folders below target/criterion: with more, the user probably gave a wrong folder. */
+/**
+ * The limit on folders below target/criterion. With more, the user probably gave a wrong folder.
+ */
 const FOLDERS_MAX = 10_000;
 
-/** What compare accepts as a result: a file, or a folder with Criterion's files in it. */
+/** true for a stored result that compare accepts: a file, or a folder with Criterion's files. */
 export function isForeign(path: string): boolean {
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return false;
@@ -36,7 +38,7 @@ export function loadForeign(path: string): ForeignRun {
   return { ...readForeignFolder(shown(path), files), source: path };
 }
 
-/** Those called "new": "base" and "change" beside them are of the run before. */
+/** The folders called "new". Their siblings "base" and "change" belong to the previous run. */
 function criterionFolders(path: string): string[] {
   const found: string[] = [];
   const left = [path];

@@ -1,4 +1,4 @@
-/** The work of merge: shards of a run become its record, or a record becomes parts. */
+/** The work of `hearsay merge`: joins the shards of a run into one record, or splits a record. */
 import { shown } from "../../shared/check.js";
 import type { EndingFlags } from "../../records/timing/ending.js";
 import { mergeParts, splitRecord } from "../../records/timing/merge.js";

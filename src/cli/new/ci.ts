@@ -20,9 +20,10 @@ export interface CiFlags {
 }
 
 /**
- * A file that exists stays as it is, so --forks and --history can be added later.
+ * Existing files are not changed, so --forks and --history can be added later.
  * @param cwd folder of the package
- * @returns what to do next. @throws InputError when all files exist
+ * @returns what to do next.
+ * @throws InputError when all files exist
  */
 export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): string {
   const githubOnly = (["action", "forks", "history"] as const).find(

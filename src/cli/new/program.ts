@@ -1,6 +1,6 @@
 /**
- * The folder that `hearsay new program` writes: a node that spreads a rumor, or the adapter of a library, and the calls that
- * it may make. A library itself is fetched by the compiler.
+ * Writes the folder of `hearsay new program`: a node that spreads a rumor, or a library's adapter,
+ * and the host calls. The compiler fetches the library itself.
  */
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
@@ -10,9 +10,11 @@ import { InputError } from "../../shared/errors.js";
 import { shellWord } from "../../shared/shell.js";
 
 interface Start {
-  /** The language whose calls an adapter of a library needs beside it, in the folder `hearsay`. */
+  /**
+   * For a library's adapter: the language whose host calls are copied into the folder `hearsay`.
+   */
   readonly calls?: string;
-  /** Builds the module, within the folder. */
+  /** The command that builds the module, run within the folder. */
   readonly build: string;
   readonly module: string;
 }
@@ -56,7 +58,7 @@ const STARTS: Readonly<Record<string, Start>> = {
 export function writeProgram(folder: string, from: string | undefined): string {
   const names = Object.keys(STARTS);
   if (from === undefined) {
-    throw new InputError(`--from must name what the program starts from: ${names.join(", ")}`);
+    throw new InputError(`--from must be a language or a library: ${names.join(", ")}`);
   }
   const name = checkChoice("--from", from, names);
   const { calls, build, module } = STARTS[name]!;

@@ -1,13 +1,13 @@
 /** The protocols that `hearsay new protocol --from` writes. Each has a value in a message, a timer and a measure. */
 
 export interface Template {
-  /** For the README. */
+  /** The protocol's rule, for the README. */
   readonly rule: string;
   readonly declaration: string;
   readonly steps: string;
   /** The scenario file. `own` is the path of the protocol's folder, from that file. */
   readonly comparison: (own: string) => string;
-  /** Of its test: what it checks, the settings, the measure and its bounds. */
+  /** The protocol's test: its name, the settings, the measure and its bounds. */
   readonly test: readonly [
     title: string,
     settings: string,

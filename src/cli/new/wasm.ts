@@ -65,7 +65,7 @@ export function writeWasm(folder: string): string {
   const path = isAbsolute(folder) || /^\.\.?\//.test(folder) ? folder : `./${folder}`;
   return [
     `wrote ${folder}: ${Object.keys(FILES).join(", ")}\n`,
-    ...(hasCompiler ? [] : [`The compiler, once for a project: ${installAssemblyScript()}`]),
+    ...(hasCompiler ? [] : [`Install the compiler, once per project: ${installAssemblyScript()}`]),
     `Then: ${commandText(["wasm", path])}\n`,
   ].join("\n");
 }

@@ -7,7 +7,7 @@ import { InputError } from "../../shared/errors.js";
 import type { Result } from "../frame/result.js";
 import { checkFileWritable } from "../terminal/files.js";
 
-/** It replaces an earlier playground, and no other file. */
+/** Writes the page. It may replace an earlier playground, but no other file. */
 export function writePlayground(file: string): Result {
   checkFileWritable("--output", file);
   const found = statSync(file, { throwIfNoEntry: false });

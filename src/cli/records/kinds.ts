@@ -17,13 +17,13 @@ export const FORMATS = ["html", "md", "csv", "json", "junit", "openmetrics"] as 
 
 export type Format = (typeof FORMATS)[number];
 
-/** A title, and what records of measuring do not contain: accepted slowdowns and how strict a run is. */
+/** The title, and options that timing records do not store: accepted slowdowns and strictness. */
 export interface RenderOptions extends TimingOptions {
-  /** ISO 8601. */
+  /** The page's date, in ISO 8601. */
   readonly generatedAt: string;
 }
 
-/** Text, or its pieces where it may be longer than a string can be. */
+/** Returns a text, or its pieces if it may exceed the maximum length of a string. */
 type Renderer<R> = (
   records: readonly R[],
   options: RenderOptions,
@@ -44,7 +44,7 @@ interface Records {
 
 export type Kind = keyof Records;
 
-/** A record with the row of the table that it belongs to. */
+/** A record with its kind. */
 export type Found = { [K in Kind]: { readonly kind: K; readonly record: Records[K] } }[Kind];
 
 type Renderers = { readonly [K in Kind]: Readonly<Partial<Record<Format, Renderer<Records[K]>>>> };
@@ -52,7 +52,7 @@ type Renderers = { readonly [K in Kind]: Readonly<Partial<Record<Format, Rendere
 const json: Renderer<object> = async (records) =>
   (await import("../../records/record-text.js")).recordText(records);
 
-/** A kind that makes its content once has every format. */
+/** Derives all formats of a kind from its document. */
 function byContent<R extends object>(
   make: (records: readonly R[], options: RenderOptions) => Promise<ReportContent>,
 ): Record<Format, Renderer<R>> {
@@ -130,7 +130,7 @@ const RENDERERS: Renderers = {
   wasm: byContent(DOCUMENTS.wasm),
   import: byContent(DOCUMENTS.import),
   messages: {
-    // A page goes through one recording at a time.
+    // A page shows only one recording.
     html: async ([recording], { generatedAt }) =>
       (await import("../../report/documents/microscope/page.js")).renderMicroscope(
         recording!,
@@ -143,14 +143,14 @@ const RENDERERS: Renderers = {
   },
   measure: {
     ...byContent(DOCUMENTS.measure),
-    // A comment for a pull request, which has to fit.
+    // A comment for a pull request, whose length is limited.
     md: async (records, options) => {
       const { isOfTasks } = await import("../../report/documents/tasks/document.js");
       if (isOfTasks(records)) return byContent(DOCUMENTS.measure).md(records, options);
       const { renderTimingComment } = await import("../../report/documents/timing/comment.js");
       return renderTimingComment(records, options);
     },
-    // JSON Lines, as the commands write them: what report and explain read again.
+    // JSON Lines, as the commands write them, so that report and explain can read them.
     json: async (records) => {
       const { renderTimingRecord } = await import("../../records/timing/record.js");
       return records.map(renderTimingRecord).join("");

@@ -1,7 +1,7 @@
 /** One report from records of different kinds. */
 import { contentOf, type Found, type RenderOptions } from "./kinds.js";
 
-/** Records that make one document: those of a kind together, but each sweep alone. */
+/** Groups records into documents: one for each kind, but one for each sweep. */
 export function partsOf(found: readonly Found[]): Found[][] {
   return [...Map.groupBy(found, ({ kind }, index) => (kind === "sweep" ? index : kind)).values()];
 }

@@ -1,4 +1,4 @@
-/** Records as a figure, a LaTeX table or a tidy CSV. Runs and sweeps make one of these together. */
+/** Records as a figure, a LaTeX table or a tidy CSV. Runs and sweeps can be combined. */
 import { findProtocol } from "../../protocols/registry.js";
 import { chartFigure } from "../../report/documents/paper/chart-figure.js";
 import { figureOf, type Choice } from "../../report/documents/paper/figure.js";

@@ -7,7 +7,7 @@ import { parseToolJson } from "../../records/json-text.js";
 import { readRecordText } from "../gate/files.js";
 import type { Found } from "./kinds.js";
 
-/** @throws InputError, one line, for what is not a record */
+/** @throws InputError, one line, for input that is not a record */
 export async function readRecords(file: string): Promise<Found[]> {
   const name = file === "-" ? "stdin" : file;
   const { loadForeign } = await import("../import/files.js");
@@ -45,7 +45,7 @@ export async function readRecords(file: string): Promise<Found[]> {
   });
 }
 
-/** What a record of each kind must be, and the kind that commands treat it as. */
+/** The schema of each kind of record, and the kind that commands treat it as. */
 export async function schemasByKind() {
   const { recordSchema } = await import("../../records/run/record.js");
   const { sweepRecordSchema } = await import("../../records/sweep/record.js");
@@ -68,7 +68,7 @@ export async function schemasByKind() {
   } as const;
 }
 
-/** Of JSON Lines, whose first line declares what follows. */
+/** The kind in the first line of JSON Lines. */
 function firstKind(text: string): unknown {
   try {
     return headerKind(text.slice(0, Math.max(0, text.indexOf("\n"))));

@@ -22,12 +22,12 @@ it("begins with replica-sync at a million nodes on all cores, then on one", asyn
   expect(note).toBeUndefined();
 });
 
-it("takes fewer nodes where memory is short, and reports it unless the user set the number", async () => {
+it("uses fewer nodes if memory is short, and reports it unless the user set the number", async () => {
   const machine = { cores: 2, freeBytes: 2 ** 30 };
   const { runs, note } = await fitted(machine);
   expect(runs.map(([, nodes]) => nodes)).toEqual([2e5, 2e5, 2e5, 2e5, 2e5, 2e5]);
   expect(note).toMatch(
-    /^the demo takes 200,000 nodes: 1,000,000 need 2\.2\d? GiB of memory, and 1 GiB are free$/,
+    /^the demo uses 200,000 nodes: 1,000,000 need 2\.2\d? GiB of memory, and 1 GiB are free$/,
   );
   expect((await fitted(machine, { nodes: 500 })).note).toBeUndefined();
 });
@@ -36,7 +36,7 @@ it.each([
   [1, {}],
   [4, { workers: 3 }],
   [4, { backend: "ts" }],
-])("compares no threads with %i cores and %o", async (cores, typed) => {
+])("has no comparison of threads with %i cores and %o", async (cores, typed) => {
   const { runs } = await fitted({ cores, freeBytes: 8e9 }, typed);
   expect(runs.map(([name]) => name)).not.toContain("replica-sync-one-worker");
   expect(runs[0]).toEqual(["replica-sync", 1e6, cores]);

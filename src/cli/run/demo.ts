@@ -1,4 +1,4 @@
-/** The demo adapts to its machine: it uses all cores, and takes fewer nodes where memory is short. */
+/** The demo adapts to its machine: it uses all cores, and fewer nodes if memory is short. */
 import { formatBytes, formatCount } from "../../shared/units.js";
 import type { LoadedSuite } from "../../simulator/scenario/load.js";
 import type { SettingsLayer } from "../../simulator/scenario/layer.js";
@@ -10,7 +10,10 @@ export interface Machine {
 
 /** A round of a million nodes has 16 shards, so more threads have no work. */
 const WORKERS_MAX = 16;
-/** Peak of the process: Node and the page, and the memories of two runs, as the first may not be freed yet. */
+/**
+ * The process's peak memory: Node, the page, and the memories of two runs, because the first may
+ * not be freed yet.
+ */
 const FIXED_BYTES = 400e6;
 const BYTES_PER_NODE = 2000;
 const SIZES = [1e6, 5e5, 2e5, 1e5, 5e4, 2e4, 1e4];
@@ -27,7 +30,7 @@ export function fitDemo(
   const workers = Math.min(cores, WORKERS_MAX);
   const bytesOf = (nodes: number): number => FIXED_BYTES + nodes * BYTES_PER_NODE;
   const most = SIZES.find((nodes) => bytesOf(nodes) <= freeBytes) ?? SIZES.at(-1)!;
-  // The run on one worker only shows what threads gain.
+  // The run with one worker only serves to show the speed-up from threads.
   const comparesThreads = workers > 1 && typed.workers === undefined && typed.backend === undefined;
   const scenarios = suite.scenarios
     .filter(({ settings }) => comparesThreads || settings.workers !== 1)
@@ -42,6 +45,6 @@ export function fitDemo(
   const fitted = { ...suite, scenarios };
   if (most === SIZES[0] || typed.nodes !== undefined) return { suite: fitted };
   const [needed, free] = [bytesOf(SIZES[0]!), freeBytes].map(formatBytes);
-  const note = `the demo takes ${formatCount(most)} nodes: ${formatCount(SIZES[0]!)} need ${needed} of memory, and ${free} are free`;
+  const note = `the demo uses ${formatCount(most)} nodes: ${formatCount(SIZES[0]!)} need ${needed} of memory, and ${free} are free`;
   return { suite: fitted, note };
 }

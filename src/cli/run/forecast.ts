@@ -10,7 +10,10 @@ import { mean, sum } from "../../shared/statistics/sum.js";
 /** Trials that are run for the forecast, spread over the sizes. */
 const SAMPLES = 5;
 const BUDGET_MS = 20_000;
-/** A trial of known length is run in part, until a part takes this long. Each part has this many times the rounds. */
+/**
+ * A trial of known length is sampled with GROWTH times more rounds each time, until a sample takes
+ * PART_MS.
+ */
 const PART_MS = 1000;
 const GROWTH = 3;
 
@@ -69,7 +72,7 @@ interface Sample {
   readonly simulatedMs: number;
 }
 
-/** The smallest first, until the time is over. */
+/** Times the samples, smallest first, until the budget is used up. */
 async function timed(sized: readonly Sized[]): Promise<readonly Sample[]> {
   const signal = AbortSignal.timeout(BUDGET_MS);
   const samples: Sample[] = [];
@@ -109,7 +112,7 @@ async function timedParts(scenario: Scenario, signal: AbortSignal): Promise<Part
   };
   try {
     await runSideBySide(workers, {
-      // One after the other.
+      // Runs the trials one after the other.
       nodesMax: Infinity,
       next,
       keep: (finished) => {
@@ -124,7 +127,10 @@ async function timedParts(scenario: Scenario, signal: AbortSignal): Promise<Part
   return parts;
 }
 
-/** Between two samples by memory, which grows with the nodes; beyond the last in proportion. */
+/**
+ * Interpolates between two samples by memory, which grows with the nodes. Beyond the last sample it
+ * scales linearly.
+ */
 function timeOf({ bytes }: Sized, samples: readonly Sample[]): number {
   // Settings such as the fan-out change the time, but not the memory.
   const alike = samples.filter((sample) => sample.bytes === bytes);

@@ -19,8 +19,11 @@ export function checkLinkable(name: string, flags: RunFlags, isSweep: boolean): 
   const file = flagLayer(flags).settings.network?.file;
   const reasons = [
     [!isShipped(name), `needs one built-in scenario, protocol or preset, got ${shown(name)}`],
-    [name === "demo", "cannot name demo, whose sizes follow the machine: name a protocol"],
-    [file !== undefined, `cannot carry the file ${shown(file)}: name a topology`],
+    [
+      name === "demo",
+      "does not work with demo, whose sizes depend on the machine: name a protocol",
+    ],
+    [file !== undefined, `cannot include the file ${shown(file)}: name a topology`],
     [isSweep, "needs one value for each setting, got a list"],
     [dryRun === true, "does not work with --dry-run: leave it out"],
   ] as const;
@@ -29,8 +32,9 @@ export function checkLinkable(name: string, flags: RunFlags, isSweep: boolean): 
 }
 
 /**
- * One line for each record, on stdout. With --json, which allows nothing else there, the lines go to stderr.
- * @param isSuite true: the name stands for several runs, so each address names its own
+ * One line for each record, on stdout. With --json, which allows nothing else there, the lines go
+ * to stderr.
+ * @param isSuite true: the name stands for several runs, so each URL also names its run
  */
 export function linkOutput(
   { link, json }: RunFlags,

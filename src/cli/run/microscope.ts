@@ -26,7 +26,10 @@ import type { Context } from "../frame/context.js";
 import { wrapped } from "../../report/formats/text-table.js";
 import type { Result, Page } from "../frame/result.js";
 
-/** A broken law fails the command when all is written. @throws InputError for too many nodes */
+/**
+ * A broken law fails the command, after all files are written.
+ * @throws InputError for too many nodes
+ */
 export async function runMicroscope(
   name: string,
   flags: RunFlags,
@@ -65,7 +68,7 @@ export async function runMicroscope(
   };
 }
 
-/** One trial runs in this process; it gives no verdict. */
+/** Refuses flags that do not work here: one trial runs in this process, and gives no verdict. */
 function checkAlone({ queue, dryRun, goal, strict, link }: RunFlags): void {
   const others = {
     "--queue": queue,
@@ -96,7 +99,7 @@ export async function caseResult(
   return { written: [file], pages: [page] };
 }
 
-/** An ordinary run of the trial must end in the same state: what is shown is what happens. */
+/** Records a trial, and checks that an ordinary run ends in the same state. */
 async function recordOnce(scenario: Scenario, command: string): Promise<Recording> {
   const digest = await runForDigest(scenario);
   const { recording, digest: seen } = await recordTrial(scenario, scenario.seed);
@@ -127,7 +130,10 @@ interface Stored {
   readonly page: Page;
 }
 
-/** Writes the messages at once, so that a later scenario that fails does not lose them. @param stem of both files' names */
+/**
+ * Writes the messages at once, so that a later scenario that fails does not lose them.
+ * @param stem the common start of both file names
+ */
 function storeRecording(recording: Recording, stem: string, { now }: Context): Stored {
   const file = ownName(`${stem}-messages.jsonl`, isRecordFile);
   writeWhole(file, recordingLines(recording));
@@ -135,7 +141,10 @@ function storeRecording(recording: Recording, stem: string, { now }: Context): S
   return { recording, file, page: { file: `${stem}-microscope.html`, html } };
 }
 
-/** A calm detector runs for up to an hour, to find false alarms. A page of messages shows only what it needs. */
+/**
+ * A detector without faults runs for up to an hour, to find false alarms. The microscope needs a
+ * much shorter run.
+ */
 async function shortScenario(layers: readonly SettingsLayer[]): Promise<Scenario> {
   const scenario = await resolveScenario(layers).build();
   const { stop } = scenario;

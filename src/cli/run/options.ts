@@ -1,6 +1,6 @@
 /**
- * Flags of `run`, made from the table of settings: parsed and range-checked here, handed on as the top layer
- * of a scenario. Several values, 1..8 or 0,0.05,0.2, make a list.
+ * The flags of `run`, generated from the table of settings. They are parsed and range-checked here,
+ * and become the top layer of a scenario. Several values, 1..8 or 0,0.05,0.2, make a list.
  */
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
@@ -28,7 +28,7 @@ export interface ScenarioFlags extends ShortFaults {
   readonly set?: Readonly<Record<string, OrList<number | string>>>;
   readonly preset?: OrList<string>;
   readonly goal?: string[];
-  /** Always there: commander's default of a --no- flag is true. */
+  /** Always set: commander's default for a --no- flag is true. */
   readonly observe: boolean;
 }
 
@@ -38,13 +38,13 @@ export interface RunFlags extends ScenarioFlags, RecordFlags {
   readonly microscope?: true;
   /** Programs that some nodes run: "old.wasm:30%", "new.wasm@60s". */
   readonly mix?: readonly string[];
-  /** Address of a published playground. */
+  /** The URL of a published playground. */
   readonly link?: string;
   /** Programs log to stderr. */
   readonly log?: true;
   /** An undecided goal is a failure. */
   readonly strict?: true;
-  /** Address of the database whose runners run the trials. */
+  /** URL of the database whose runners run the trials. */
   readonly queue?: string;
   /** Print runs, memory and time, and run nothing. */
   readonly dryRun?: true;
@@ -118,7 +118,7 @@ export function flagLayer(flags: ScenarioFlags): SettingsLayer {
   return { settings, label: flagOf };
 }
 
-/** How messages name a field that a flag sets. */
+/** The name of the flag that sets a field, for messages. */
 export function flagOf(field: string): string {
   const parameter = /^parameters\.(.*)$/.exec(field)?.[1];
   if (parameter !== undefined) return `--set ${parameter}`;

@@ -1,7 +1,7 @@
-/** Output of program nodes in a trial, for the user: which node died and why, and their logs. */
+/** Reports on program nodes in a trial: which node died and why, and their logs. */
 import type { ProgramOutput } from "../../simulator/programs/host.js";
 
-/** More deaths of one trial have the same few causes. */
+/** Further deaths in one trial usually have the same causes. */
 const DEATHS_MAX = 3;
 
 export function programOutputLines(

@@ -12,7 +12,7 @@ const settings = { protocol: "push", nodes: 100 };
 const PUSH = await resolveScenario([{ settings, label: (field) => field }]).build();
 const resolved = (...notes: string[]) => ({ notes }) as unknown as ResolvedScenario;
 
-it("of a built-in scenario are only those on flags", () => {
+it("a built-in scenario gets notes only on flags", () => {
   const given = [resolved("--a is b", "c is d"), resolved("c is d")];
   expect([...settingNotes({ ...own, isBuiltin: true }, given)]).toEqual(["--a is b"]);
   expect([...settingNotes(own, given)]).toEqual(["--a is b", "c is d"]);
@@ -28,7 +28,7 @@ it.each([
     700,
   ],
   [[{ from: { ms: 100 }, until: null }], Infinity],
-])("give the protocol the longest partition, case %#", (partitions, ms) => {
+])("passes the longest partition to the protocol, case %#", (partitions, ms) => {
   const scenario = {
     ...PUSH,
     clock: { ...PUSH.clock, tickMs: 50, periodTicks: 7 },
@@ -43,19 +43,19 @@ it.each([
   ]);
 });
 
-it("name the parts of a network", () => {
+it("reports the parts of a disconnected network", () => {
   const description = { meanNeighbours: 2.5, parts: 2, largestComponent: 60 };
   const network = { ...PUSH.network, description, notes: ["read from a file"] };
   expect(scenarioNotes({ ...PUSH, network })).toEqual([
     "read from a file",
-    "network: 2.5 neighbours a node on average; in 2 parts, the largest with 60 % of the nodes",
+    "network: 2.5 neighbours per node on average; in 2 parts, the largest with 60 % of the nodes",
   ]);
 });
 
 it.each([
   [10, "0 1 2 3 4 5 6 7 8 9"],
   [12, "0 1 2 3 4 5 6 7 8 9 2 more notes like these"],
-])("of a sweep are ten of %d", (count, text) => {
+])("a sweep prints ten of %d notes", (count, text) => {
   const lines: string[] = [];
   const scenario = resolved(...Array.from({ length: count }, (_, at) => String(at)));
   noteAll(own, [{ scenario, values: [], settings }], [], { note: (line) => lines.push(line) });

@@ -8,7 +8,7 @@ import { tickCaution } from "../../simulator/scenario/tick.js";
 import { trimmed } from "../../shared/units.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
-/** A built-in scenario is intended as written: the user gets only notes about the typed flags. */
+/** A built-in scenario is correct as written, so the user gets notes only about the typed flags. */
 export function settingNotes(
   suite: LoadedSuite,
   scenarios: readonly ResolvedScenario[],
@@ -31,7 +31,7 @@ export function scenarioNotes(scenario: Scenario): string[] {
   ];
 }
 
-/** In ms; 0 without a partition. */
+/** The duration of the longest partition in ms; 0 without one. */
 function longestCut({ network, clock }: Scenario): number {
   const ms = (time: Duration): number =>
     "ms" in time ? time.ms : time.rounds * clock.tickMs * clock.periodTicks;
@@ -41,11 +41,14 @@ function longestCut({ network, clock }: Scenario): number {
   return Math.max(0, ...cuts);
 }
 
-/** What was assumed of a file, how many neighbours nodes have, and whether all can be reached. */
+/**
+ * Notes on the network: assumptions about its file, the number of neighbours, and whether it is
+ * connected.
+ */
 function networkLines({ nodes, network: { description, notes = [] } }: Scenario): string[] {
   const { meanNeighbours, parts, largestComponent } = description;
   if (typeof meanNeighbours !== "number") return [...notes];
   const split = partsText({ nodes, network: { parts, largestComponent } });
-  const neighbours = `network: ${trimmed(meanNeighbours)} neighbours a node on average`;
+  const neighbours = `network: ${trimmed(meanNeighbours)} neighbours per node on average`;
   return [...notes, split === undefined ? neighbours : `${neighbours}; ${split}`];
 }

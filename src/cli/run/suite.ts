@@ -144,8 +144,9 @@ function checkFits(scenario: Scenario, isOneOfMany: boolean): void {
 }
 
 /**
- * One scenario after the other; a failure does not stop the others. Where a record cannot be written, the next ones
- * cannot either, and are not run. @returns the failures
+ * Runs the scenarios in order. A failure does not stop the others, unless a record cannot be
+ * written.
+ * @returns the failures
  */
 async function runAll(
   scenarios: readonly Scenario[],
@@ -184,7 +185,7 @@ async function runAll(
   return failures;
 }
 
-/** Exit code of what was run, or the failure when the backends differ. */
+/** The exit code of the runs, or an error when the backends differ. */
 function outcome(
   records: readonly RunRecord[],
   interrupted: boolean,

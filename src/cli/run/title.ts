@@ -3,7 +3,10 @@ import type { LoadedSuite } from "../../simulator/scenario/load.js";
 import { PRESETS } from "../../simulator/scenario/presets.js";
 import type { SettingsLayer } from "../../simulator/scenario/layer.js";
 
-/** A title may state values that --set replaces. So the values of a preset are left out then, and the given ones are named. */
+/**
+ * With --set, the title leaves out the preset's values, which may be replaced, and names the given
+ * ones.
+ */
 export function titleOf({ title, scenarios }: LoadedSuite, flags: SettingsLayer): string {
   const given = Object.entries(flags.settings.parameters ?? {});
   const preset = PRESETS[String(scenarios[0]?.settings.preset)];

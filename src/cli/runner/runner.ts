@@ -12,14 +12,14 @@ import type { Result } from "../frame/result.js";
 
 export interface RunnerFlags {
   readonly queue: string;
-  /** Bytes. */
+  /** The memory limit in bytes. */
   readonly memory?: number;
   readonly threads?: number;
   readonly untilEmpty?: true;
 }
 
 const MIB = 2 ** 20;
-/** The rest is for the program itself, and for others. */
+/** The share of free memory for trials. The rest is for the runner itself and other programs. */
 const MEMORY_SHARE = 0.8;
 
 export async function runRunner(flags: RunnerFlags, context: Context): Promise<Result> {
@@ -65,7 +65,7 @@ function largestOf(memoryMib: number): number {
   return SIZES_MIB.findLast((size) => size <= memoryMib)!;
 }
 
-/** @throws InputError when only runs of other versions wait: they would wait forever */
+/** @throws InputError when all waiting runs are for other versions */
 function checkVersion(engine: string, states: readonly VersionState[]): void {
   const waiting = states.filter(({ counts }) => counts.waiting > 0).map(({ version }) => version);
   if (waiting.length === 0 || waiting.includes(engine)) return;

@@ -14,7 +14,7 @@ export const EXIT = {
   input: 2,
   /** With --strict: canaries moved, or a row could not be decided. */
   undecided: 3,
-  /** Wrong output or none: digests differ, a worker died, a task of a user's threw. */
+  /** Wrong output or none: digests differ, a worker died, a user's task threw. */
   wrong: 4,
   /** With --require-all: the head does not declare a benchmark of the base. */
   missing: 5,
@@ -44,7 +44,10 @@ export function errorLine(error: unknown): string {
   return `hearsay: unexpected: ${oneLine(text)} (HEARSAY_DEBUG=1 shows where)`;
 }
 
-/** What the operating system refused, such as a write to a full disk. That is no bug. Undefined for other errors. */
+/**
+ * The message for an error of the operating system, such as a full disk. That is not a bug.
+ * Undefined for other errors.
+ */
 function systemText(error: unknown): string | undefined {
   const { code, errno, syscall, path } = (error ?? {}) as NodeJS.ErrnoException;
   if (syscall === undefined || errno === undefined) return undefined;

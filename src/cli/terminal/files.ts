@@ -13,7 +13,7 @@ import { TERMINAL_COLUMNS } from "../../report/formats/text-table.js";
  * @param flag how a message names the folder
  */
 export function checkFolderWritable(flag: string, folder: string): void {
-  // An unset variable of a shell: it would mean the current folder.
+  // Probably an unset shell variable. It would mean the current folder.
   if (folder === "") throw new InputError(`${flag} must be a folder, got ""`);
   let there = resolve(folder);
   while (!existsSync(there) && !isLink(there)) there = dirname(there);
@@ -29,7 +29,7 @@ export function checkFolderWritable(flag: string, folder: string): void {
   }
 }
 
-/** Also for a link that leads nowhere, such as to a disk that is not mounted. */
+/** Also true for a broken link, such as one to a disk that is not mounted. */
 function isLink(path: string): boolean {
   try {
     return readlinkSync(path) !== "";
@@ -38,7 +38,10 @@ function isLink(path: string): boolean {
   }
 }
 
-/** For a report or an export. It never replaces a record: `report -o reports/*.json` would lose the first one. */
+/**
+ * Checks the target of a report or an export. It must not be a record: `report -o reports/*.json`
+ * would lose the first one.
+ */
 export function checkFileWritable(flag: string, file: string): void {
   checkRecordWritable(flag, file);
   if (isRecordFile(file)) {
@@ -55,7 +58,10 @@ export function checkRecordWritable(flag: string, file: string): void {
   }
 }
 
-/** A reader sees the old file or the whole new one. @throws InputError when it cannot be written */
+/**
+ * Writes atomically: a reader sees the old file or the whole new one.
+ * @throws InputError when it cannot be written
+ */
 export function writeWhole(file: string, text: string | Iterable<string>): void {
   replaceWhole(file, text);
 }
@@ -66,7 +72,10 @@ export function shownPath(file: string): string {
   return path === "" ? "." : path.startsWith("..") ? file : path;
 }
 
-/** A terminal gets one line, so that the results above it stay in sight. A pipe gets a line for each file. */
+/**
+ * A terminal gets one line, so that the results above it stay visible. A pipe gets a line for each
+ * file.
+ */
 export function wroteText(files: readonly string[], isTerminal = process.stdout.isTTY): string {
   const lines = files.map((file) => `wrote ${shownPath(file)}`);
   if (!isTerminal || files.length < 2) return lines.join("\n");

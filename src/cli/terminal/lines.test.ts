@@ -1,4 +1,6 @@
-/** Whole lines of the terminal: progress by a given clock, errors, written files, goals, times. */
+/**
+ * Tests the exact terminal output: progress by a given clock, errors, written files, goals, times.
+ */
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it } from "vitest";
@@ -21,7 +23,7 @@ function watched(look: { isTTY?: boolean; columns?: number }) {
   return { seen, stream: Object.assign(new PassThrough(), look, { write }), now: () => seen.ms };
 }
 
-/** A terminal that is called dumb gets plain lines. */
+/** With TERM=dumb the output has plain lines. */
 function onTerminal<T>(name: string, work: () => T): T {
   const before = process.env["TERM"];
   process.env["TERM"] = name;
@@ -135,7 +137,7 @@ it.each([
   [true, "xterm", "^  3/9 a^  4/9 b^  5/9 c^  6/9 NAME^note\n^  ended after 9 s\n"],
   [true, "dumb", "  3/9 a\n  5/9 c\nnote\n  ended after 9 s\n"],
   [false, "xterm", "  3/9 a\n  5/9 c\nnote\n  ended after 9 s\n"],
-])("shows steps that go on from the third, terminal %s %s", (isTTY, name, text) => {
+])("shows steps that continue from the third, terminal %s %s", (isTTY, name, text) => {
   const { seen, stream, now } = watched({ isTTY });
   const progress = onTerminal(name, () => createProgress(stream, false, now));
   for (const [index, ms] of [0, 4999, 5000, 9000].entries()) {
@@ -199,7 +201,7 @@ it("has an exit code for the worst goal", () => {
   ]);
 });
 
-it("takes times from a second to a day", () => {
+it("accepts times from a second to a day", () => {
   expect(["1s", "24h"].map(timeFlag("--budget"))).toEqual([1000, 86_400_000]);
   for (const text of ["999ms", "86400001ms", "soon"]) {
     expect(() => timeFlag("--budget")(text)).toThrow(`from 1s to 24h, e.g. 5m, got "${text}"`);
@@ -239,7 +241,7 @@ describe("a table", () => {
     [19, "abc…Xuvwxyz", "abc…tuvwxyz"],
     [16, "…Xrstuvwxyz", "…qrstuvwxyz"],
     [13, "abcdefghij…", "abcdefghij…"],
-  ])("keeps names apart that differ at %d", (at, first, second) => {
+  ])("keeps names distinct that differ at %d", (at, first, second) => {
     const name = "abcdefghijklmnopqrstuvwxyz";
     expect(linesOf([[`${name.slice(0, at)}X${name.slice(at + 1)}`], [name]], 11)).toEqual([
       first,

@@ -7,7 +7,7 @@ const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
   win32: ["explorer"],
 };
 
-/** @returns false where the desktop has no such program */
+/** @returns false if the desktop has no such program */
 export function openFile(file: string): Promise<boolean> {
   const [command = "xdg-open", ...args] = OPENERS[process.platform] ?? [];
   const child = spawn(command, [...args, resolve(file)], { detached: true, stdio: "ignore" });

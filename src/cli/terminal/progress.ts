@@ -12,7 +12,7 @@ import type { Scenario } from "../../simulator/scenario/scenario.js";
 export interface Progress {
   /** A step begins. @param index of `count`, from zero */
   step(name: string, index: number, count: number): void;
-  /** A scenario of the suite begins. */
+  /** A scenario of the suite starts. */
   begin(scenario: Scenario, index: number, count: number): void;
   update(progress: TrialProgress): void;
   /** The steps or the scenario are over. Prints how long they took, if any of them began. */
@@ -83,7 +83,9 @@ export function createProgress(
   };
 }
 
-/** Some terminals report 0 columns. One stays free: a full line would wrap on others. */
+/**
+ * Some terminals report 0 columns. One column stays free, because some terminals wrap a full line.
+ */
 function lineWidth({ columns = 0 }: ProgressStream): number {
   return Math.min(columns > 0 ? columns : TERMINAL_COLUMNS, GAUGE_LINE_MAX) - 1;
 }
@@ -102,11 +104,11 @@ function headline(scenario: Scenario, index: number, count: number): string {
 
 interface GaugeParts {
   readonly backend: string;
-  /** "3/10" of the trials that were announced; "traced" for the one beside them. */
+  /** The trial's position, such as "3/10"; "traced" for the extra traced trial. */
   readonly place: string;
-  /** Share of the nodes that know; of a model without an end, of its rounds. */
+  /** The share of informed nodes. For a model without an end, the share of its rounds. */
   readonly coverage: number;
-  /** The same in words. */
+  /** The coverage as text. */
   readonly state: readonly string[];
   /** Share of the scenario that is done, 0..1. */
   readonly done: number;
@@ -142,7 +144,7 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
       const key = `${progress.backend} ${progress.trial}`;
       if (key !== current || progress.round < round) {
         roundsBefore += round;
-        // One curve is of one trial.
+        // Each trial starts a new curve.
         curve.length = 0;
       }
       current = key;
@@ -178,7 +180,7 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
   };
 }
 
-/** Parts in the order of their weight; the last are left out when the line is too long. */
+/** Joins the parts, most important first. The last ones are dropped when the line is too long. */
 function gaugeLine(parts: GaugeParts, width: number): string {
   const { backend, place, coverage, done, spark, rate, left } = parts;
   const filled = Math.round(done * GAUGE_WIDTH);

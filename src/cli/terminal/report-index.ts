@@ -11,9 +11,10 @@ import { writeWhole } from "./files.js";
 const INDEX = "index.html";
 
 /**
- * Writes a page and lists it. An earlier page of that name with another answer, as after another number of nodes,
- * is kept under the time at which it was made.
- * @returns the file; it has a number when `wanted` is taken by something that is not a page of hearsay
+ * Writes a page and lists it. If an earlier page of that name has a different answer, it is kept,
+ * with its time added to its name.
+ * @returns the file; it has a number when `wanted` is taken by something that is not a page of
+ * hearsay
  */
 export function writePage(wanted: string, html: string): string {
   const folder = dirname(wanted);
@@ -37,7 +38,9 @@ export function pageName(wanted: string): string {
   return ownName(name, (file) => headingOf(file) !== undefined);
 }
 
-/** Lists every report of the folder. An index.html that is somebody else's stays as it is. */
+/**
+ * Lists every report of the folder. It does not change an index.html that hearsay did not write.
+ */
 export function writeIndex(folder: string): void {
   withFolderLock(folder, () => listPages(folder));
 }

@@ -1,4 +1,7 @@
-/** A command's work in a thread of its own, so that the command shows progress and handles Ctrl-C meanwhile. */
+/**
+ * Runs a command's work in a separate thread, so that the main thread can show progress and handle
+ * Ctrl-C.
+ */
 import { Worker } from "node:worker_threads";
 
 export interface ThreadWork<Message> {

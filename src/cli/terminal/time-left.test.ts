@@ -1,8 +1,8 @@
-/** A forecast is near the truth, or there is none. */
+/** Tests that a forecast is either near the truth or absent. */
 import { expect, it } from "vitest";
 import { timeLeft } from "./time-left.js";
 
-/** The forecast as each trial begins, over the true time left. */
+/** The forecast at the start of each trial, divided by the true time left. */
 function ratios(durations: readonly number[], backends = 1): (number | undefined)[] {
   const at = [0];
   for (const ms of durations) at.push(at.at(-1)! + ms);

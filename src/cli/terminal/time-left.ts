@@ -1,6 +1,6 @@
 /**
- * The time that a scenario's timed trials still take, from those that have finished. A running trial's progress shows
- * nothing: it may end at any coverage, and its rounds differ in cost.
+ * Estimates the remaining time of a scenario from its finished trials. The progress of a running
+ * trial does not help: it may end at any coverage, and its rounds differ in cost.
  */
 
 /** Two periods with the same number of trials agree when the longer one is at most this many times the shorter one. */
@@ -9,9 +9,9 @@ const AGREE = 1.5;
 export interface Begun {
   /** When each trial so far has begun, in ms. */
   readonly at: readonly number[];
-  /** Timed trials of all backends. */
+  /** The number of timed trials on all backends. */
   readonly total: number;
-  /** They take turns, and differ in speed. */
+  /** The number of backends. They alternate, and differ in speed. */
   readonly backends: number;
 }
 

@@ -104,7 +104,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   };
 }
 
-/** A rate that the search made from a total is explained in its record. */
+/** Adds a description to the record for a rate that the search derived from a total. */
 function withText(
   texts: SweepRecord["measures"] = {},
   { name, rateOf, ...text }: Measure,
@@ -115,7 +115,7 @@ function withText(
   );
 }
 
-/** Only values with which the real system starts are worth a search. */
+/** Keeps only the values that the real system accepts. */
 function accepted({ ranges, variants }: Sweep, context: Context): Sweep {
   const kept = variants.filter(({ scenario }) => scenario.refusal === undefined);
   const refusal = variants.find((variant) => !kept.includes(variant))?.scenario.refusal;
@@ -135,7 +135,10 @@ function exitOf(hasChoice: boolean, undecided: number, { strict }: TuneFlags): n
   return undecided > 0 && strict === true ? EXIT.undecided : EXIT.fine;
 }
 
-/** @throws InputError when a combination cannot have the measure, or neither direction of it is good */
+/**
+ * @throws InputError when a combination cannot have the measure, or the measure has no better
+ * direction
+ */
 function leastOf(name: string, tasks: readonly SweepTask[]): Measure {
   const { scenario } = tasks[0]!;
   const measures = measuresOf(scenario).filter(({ better }) => better !== undefined);

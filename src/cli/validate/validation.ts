@@ -41,8 +41,9 @@ type Message =
 const THREADS_MAX = 4;
 
 /**
- * Each thread takes whole sources, as the cases of one source share trials.
- * @returns results in the order of `ids`; those so far, when the signal ends the threads in the middle of a case
+ * Each thread takes whole sources, because the cases of one source share trials.
+ * @returns results in the order of `ids`; those so far, when the signal ends the threads in the
+ * middle of a case
  */
 async function runCases(
   ids: readonly string[],

@@ -1,4 +1,7 @@
-/** The thread that runs the trials of `hearsay views`; meanwhile the command shows progress and handles Ctrl-C. */
+/**
+ * The thread that runs the trials of `hearsay views`; the main thread shows progress and handles
+ * Ctrl-C.
+ */
 import { parentPort, workerData } from "node:worker_threads";
 import { InputError } from "../../shared/errors.js";
 import { OVERLAYS, type OverlayName } from "../../library/views/presets.js";

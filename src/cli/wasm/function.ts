@@ -17,7 +17,10 @@ import { recordHead, recordResult, recordTargets } from "../frame/record.js";
 import type { Result } from "../frame/result.js";
 import { chosenParts, readAgainst, SAMPLER, type WasmFlags } from "./wasm.js";
 
-/** A normal run has the rounds of a gate, with a longer warm-up. A quick one does not look for rare long calls. */
+/**
+ * A normal run has the rounds of a gate, with a longer warm-up. A quick run does not look for rare
+ * long calls.
+ */
 const EFFORTS = {
   normal: { samples: 7, rounds: 6, quads: QUADS, cold: { warmUpMs: 400, inspects: true } },
   quick: {

@@ -41,16 +41,19 @@ export interface WasmFlags extends RecordFlags {
   readonly seed: number;
 }
 
-/** All that starts processes or reads the module. Tests pass their own. */
+/** The functions that start processes or read the module. Tests replace them. */
 export const SAMPLER = { machine: THIS_MACHINE, ask: askOnce, readVariants, moduleSize };
 export type Sampler = typeof SAMPLER;
 
-/** With shorter warm-ups the TypeScript of Merkle diff stays unoptimised on a busy machine, and reads ten times as slow. */
+/**
+ * With shorter warm-ups the TypeScript of Merkle diff stays unoptimised on a busy machine, and
+ * seems ten times as slow.
+ */
 const EFFORTS = {
   quick: { samples: 3, rounds: 2, startMs: 200, coldMs: 250, warmMs: 5, quads: 2, blockMs: 0.3 },
   normal: { samples: 20, rounds: 8, startMs: 300, coldMs: 400, warmMs: 15, quads: 5, blockMs: 0.7 },
 } as const;
-/** A process of its own for each: more would add nothing for counts that do not change. */
+/** Each round needs a new process, and the counts do not vary, so few rounds are enough. */
 const MEMORY_ROUNDS_MAX = 5;
 
 /** @throws InputError for flags that do not fit together */
@@ -150,7 +153,8 @@ async function sizes(
   const file = artifact("hearsay.wasm");
   const named = `${packageRoot}/dist/hearsay.named.wasm`;
   return {
-    // Made by the same build; a package that leaves it out still gives the names of exports.
+    // The module with names comes from the same build. A package without it still has the names of
+    // exports.
     module: sampler.moduleSize(
       "dist/hearsay.wasm",
       readFileSync(file),
@@ -160,7 +164,9 @@ async function sizes(
   };
 }
 
-/** A module by its first bytes, else a record of this command with sizes in it. */
+/**
+ * Reads the file as a module if its first bytes match, else as a record of this command with sizes.
+ */
 export async function readAgainst(file: string, { moduleSize }: Sampler): Promise<ModuleSize> {
   let bytes: Buffer;
   try {

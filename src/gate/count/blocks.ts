@@ -12,7 +12,7 @@ export interface Span {
 
 interface Token {
   readonly at: number;
-  /** "" for the name of a variable. */
+  /** The token's text; "" for the name of a variable. */
   readonly text: string;
 }
 
@@ -87,7 +87,7 @@ function tokensOf(source: string, { startOffset, endOffset }: Span): Token[] {
       read = end;
     }
   } catch {
-    // Syntax that is newer than the tokenizer. Words and signs are near enough to tokens.
+    // The syntax is newer than the tokenizer. Words and symbols are a good approximation of tokens.
     for (const { 0: text, index } of code.slice(read).matchAll(/[\w$]+|\S/g)) {
       tokens.push({ at: startOffset + read + index, text });
     }

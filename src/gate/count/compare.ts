@@ -27,7 +27,10 @@ const KEYS: readonly ((one: FunctionCount) => string)[] = [
   ({ code }) => code,
 ];
 
-/** @param again the counts of a second process of each side; null: the first two are equal, which shows enough */
+/**
+ * @param again the counts of a second process of each side; null: the first two are equal, so no
+ * second count is needed
+ */
 export function workOf(first: Sides<RowCounts>, again: Sides<Counts | null> | null): RowWork {
   const { base, head } = first;
   const unsteady = new Set(

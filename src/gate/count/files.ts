@@ -1,6 +1,7 @@
 /**
- * Notes each file that this thread loads or reads, with a digest of its bytes. A changed constant or data file can slow
- * a built-in function without changing a count, so equal counts alone do not prove equal work.
+ * Records each file that this thread loads or reads, with a digest of its bytes. A changed constant
+ * or data file can slow a built-in function without changing a count, so equal counts alone do not
+ * prove equal work.
  */
 import childProcess from "node:child_process";
 import fs from "node:fs";
@@ -65,7 +66,7 @@ export class FileLog {
     });
   }
 
-  /** @param path what a program gave to node:fs; descriptors were noted when they were opened */
+  /** @param path what a program gave to node:fs; descriptors were recorded when they were opened */
   note(path: unknown, what: keyof typeof READERS = "content"): void {
     if (this.#isPaused) return;
     const isText = typeof path === "string" || Buffer.isBuffer(path);
@@ -91,13 +92,13 @@ export class FileLog {
     return this.#paths.get(shortDigest(bytes));
   }
 
-  /** Notes work that cannot be counted. It may also read files. */
+  /** Records work that cannot be counted. Such work may also read files. */
   miss(reason: string): void {
     this.#hide(reason);
     this.#uncounted ??= reason;
   }
 
-  /** For the files that the counter itself reads. */
+  /** Runs `work` without recording its files. The counter uses it for its own reads. */
   unnoted<T>(work: () => T): T {
     const wasPaused = this.#isPaused;
     this.#isPaused = true;
@@ -125,7 +126,7 @@ export class FileLog {
   }
 }
 
-/** @returns null: the file cannot be read, or not twice */
+/** @returns null: the file cannot be read, or can be read only once */
 function digestOf(file: string, what: keyof typeof READERS): string | null {
   try {
     const stats = fs.statSync(file);
@@ -138,7 +139,7 @@ function digestOf(file: string, what: keyof typeof READERS): string | null {
   }
 }
 
-/** With those of inner folders, because a listing may be recursive. */
+/** The names in a folder and its subfolders, because a listing may be recursive. */
 function namesIn(folder: string): string[] {
   return fs
     .readdirSync(folder, { withFileTypes: true })

@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 export class SideFolder {
   /** The top folder of the repository. */
   readonly top: string;
-  /** The same with and without symbolic links. */
+  /** The root's path, with and without resolved symbolic links. */
   readonly #tops: readonly string[];
 
   /** @param root a side's folder, which may be one part of a workspace */
@@ -24,14 +24,14 @@ export class SideFolder {
     return /(?<=\/)node_modules\/.*/.exec(resolve(file).replaceAll(sep, "/"))?.[0] ?? null;
   }
 
-  /** A text without the path of this side. */
+  /** Removes this side's path from a text. */
   neutral(text: string): string {
     const paths = this.#tops.flatMap((top) => [pathToFileURL(top).pathname, top]);
     return paths.reduce((rest, path) => rest.replaceAll(path, ""), text);
   }
 }
 
-/** @returns null: the address is no file */
+/** @returns null: the URL is not a file */
 export function fileOf(url: string): string | null {
   if (url.startsWith("file:")) return fileURLToPath(url);
   return isAbsolute(url) ? url : null;

@@ -1,4 +1,4 @@
-/** What a counting process is asked, and what it answers. */
+/** The requests to a counting process, and its replies. */
 import type { VariantSource, SuiteLoader } from "../messages.js";
 import { sum } from "../../shared/statistics/sum.js";
 
@@ -6,11 +6,13 @@ import { sum } from "../../shared/statistics/sum.js";
 export const COUNT_FLAGS: readonly string[] = ["--no-opt", "--no-maglev", "--no-flush-bytecode"];
 
 export interface Place {
-  /** "" for a function without a name. */
+  /** The function's name; "" if it has none. */
   readonly name: string;
-  /** Below the top folder of the repository; the source file where a source map names one. */
+  /**
+   * The path relative to the repository's root. It is the source file if a source map names one.
+   */
   readonly file: string;
-  /** From 1; null: unknown. */
+  /** The line, from 1; null: unknown. */
   readonly line: number | null;
 }
 
@@ -21,7 +23,7 @@ export interface FunctionCount extends Place {
   /** Digest of its code, without comments, layout and names of variables. */
   readonly code: string;
   readonly steps: number;
-  /** Size of its blocks that did not run. */
+  /** The size of the function's blocks that did not run. */
   readonly skipped: number;
 }
 

@@ -30,7 +30,10 @@ export interface CountPlan {
 
 /** Steps of a row's calls, and a limit of processor time for calls that spend it in built-in functions. */
 const USUAL = { steps: 4e6, ms: 300 } as const;
-/** For all rows together whose new code has not run: it may be a flush that only every 10,000th call does. */
+/**
+ * The limits for all rows whose new code has not run yet, together. That code may be a flush in
+ * every 10,000th call.
+ */
 const LONG = { steps: 2e8, ms: 2000 } as const;
 
 /** @returns by the id of the row */
@@ -53,7 +56,7 @@ function mayHideWork(row: Counted | undefined, floor: number): boolean {
   return !isSlower && row.work.functions.some(({ hasIdleCode }) => hasIdleCode);
 }
 
-/** Bench files are counted side by side where each of their two processes has a core. */
+/** Bench files are counted in parallel if each of their two processes gets a core. */
 async function countAll(
   plan: CountPlan,
   extent: CountRequest["extent"],

@@ -30,7 +30,8 @@ export function inOneProcess<Value>(
     const outcome = last.then(async () => {
       const request = await pending;
       const shared = requests.length === 1 ? null : await child.ask(request, false);
-      // A task may come before the last one in its file, or suffer from it. So it gets a process of its own.
+      // A task may come before the last one in its file, or be disturbed by it. So it gets a new
+      // process.
       const isDone = shared?.status === "done";
       if (!isDone) await child.close();
       const found = isDone ? shared : await child.ask(request, true);
@@ -42,7 +43,7 @@ export function inOneProcess<Value>(
   });
 }
 
-/** Starts a process whenever it is asked and has none. */
+/** Starts a process at the next request if none is running. */
 class Child<Value> {
   readonly #signal: AbortSignal;
   #process: AskedProcess<ChildRequest, VariantReply> | undefined;

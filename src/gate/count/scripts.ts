@@ -1,4 +1,7 @@
-/** The scripts that V8 has compiled in this thread: their text, and the source file and line of a place in them. */
+/**
+ * The scripts that V8 has compiled in this thread: their text, and the source file and line of a
+ * position in them.
+ */
 import { readFileSync } from "node:fs";
 import type { Debugger, Session } from "node:inspector";
 import { SourceMap, type SourceMapPayload, type SourceMapping } from "node:module";
@@ -66,7 +69,7 @@ export class Script {
   placeAt(offset: number, inferred: string): Place {
     // For a function without a name, V8 may join the words before it: "bench.add.digest".
     const name = /\..*\./.test(inferred) && !inferred.includes(".prototype.") ? "" : inferred;
-    // A bundler may have changed the name. The source map has the original where the name stands.
+    // A bundler may have changed the name. The source map has the original at the name's position.
     const keyword = /^(async\s+)?function[\s*]*/.exec(this.source.slice(offset, offset + 40));
     const isDeclared =
       name !== "" && this.source.startsWith(name, offset + (keyword?.[0].length ?? 0));
@@ -79,7 +82,7 @@ export class Script {
     return { ...found, name: (isDeclared && found.name) || name };
   }
 
-  /** Both from 0. */
+  /** Line and column count from 0. */
   offsetOf(line: number, column: number): number {
     return (this.#starts()[line] ?? 0) + column;
   }
@@ -133,7 +136,10 @@ export class Scripts {
   #fresh: string[] = [];
   #isPaused: boolean;
 
-  /** @param hasEarlier true: also scripts that were compiled before @param skips by the address of a script */
+  /**
+   * @param hasEarlier true: also scripts that were compiled before
+   * @param skips selects scripts to ignore, by their URL
+   */
   constructor(session: Session, folder: SideFolder, hasEarlier = false, skips = isHarness) {
     this.#isPaused = !hasEarlier;
     this.#session = session;

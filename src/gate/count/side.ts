@@ -20,14 +20,19 @@ type Loop = (run: () => unknown, calls: number) => unknown;
 export interface ReadyVariant {
   readonly size: number;
   readonly digest: string | null;
-  /** A function without work. The loop's hooks around it do not count; null: there are none. */
+  /**
+   * A function without work, to subtract the cost of the loop's hooks; null: there are no hooks.
+   */
   readonly empty: (() => unknown) | null;
   readonly run: () => unknown;
   newLoop(): Loop;
   dispose(): unknown;
 }
 
-/** Benches often take 64 inputs in turn. They get this many calls, when these take at most STRETCH times the steps. */
+/**
+ * Benches often cycle through 64 inputs. They get this many calls, if these take at most STRETCH
+ * times the steps.
+ */
 const CALLS_WANTED = 64;
 const STRETCH = 4;
 /** A call counts as at least this many steps, because it may spend its time in built-in functions. */
@@ -68,7 +73,7 @@ export async function countRow(
 }
 
 function started(root: string): NonNullable<typeof counters> {
-  // Processes and threads that a bench starts must not inherit these.
+  // Processes and threads that a bench starts must not inherit these flags.
   process.execArgv = process.execArgv.filter((flag) => !COUNT_FLAGS.includes(flag));
   const thread = new ThreadCounter(root);
   inspection.unnoted = (work) => thread.files.unnoted(work);
@@ -76,14 +81,19 @@ function started(root: string): NonNullable<typeof counters> {
   return { thread, workers: new WorkerCounts(thread, root, entry) };
 }
 
-/** The number of calls that take about `steps`: a power of two, so that inputs in turn count equally. */
+/**
+ * The number of calls that take about `steps`: a power of two, so that cycled inputs count equally.
+ */
 function callsFor(steps: number, stepsOfCall: number): number {
   const fitting = steps / Math.max(stepsOfCall, CALL_STEPS_MIN);
   const calls = Math.max(1, fitting, Math.min(CALLS_WANTED, STRETCH * fitting));
   return 2 ** Math.floor(Math.log2(calls));
 }
 
-/** Doubles the calls so far, from one. @returns their number */
+/**
+ * Starts at one call and keeps doubling.
+ * @returns the number of calls
+ */
 async function furtherCalls(
   call: (count: number) => unknown,
   extent: CountRequest["extent"],

@@ -38,7 +38,7 @@ export class ThreadCounter {
     Object.assign(Math, { random: () => this.#random() });
   }
 
-  /** Starts the numbers of Math.random again, so that a row does not depend on how many the rows before it took. */
+  /** Resets Math.random, so that a row does not depend on how many numbers earlier rows used. */
   reseed(): void {
     this.#random = uniform(2);
   }
@@ -51,7 +51,7 @@ export class ThreadCounter {
     );
     for (const script of this.scripts.takeFresh()) {
       this.files.note(fileOf(script.url));
-      // What runs may differ from the file: vite inserts constants, and text of other files.
+      // The running code may differ from the file: vite inserts constants, and text of other files.
       this.files.add(script.file, shortDigest(script.neutralSource));
     }
     const blocks = result.flatMap(({ scriptId, functions }) => {

@@ -31,7 +31,7 @@ export class Cursor {
     for (let left = count; left > 0; left--) this.number();
   }
 
-  /** Bytes after their length. */
+  /** Reads a length, and then that many bytes. */
   sized(): Uint8Array {
     const length = this.number();
     return this.bytes.subarray(this.at, (this.at += length));

@@ -6,7 +6,10 @@ import type { FunctionCount } from "./messages.js";
 import { COUNTER_PREFIX, WasmModule } from "./wasm-meter.js";
 import { wasmPlaces } from "./wasm-places.js";
 
-/** A custom section describes the functions. So it goes with a module that is sent to another thread. */
+/**
+ * A custom section describes the functions. So the description stays with a module that is sent to
+ * another thread.
+ */
 const SECTION = "hearsay.functions";
 
 type Described = Omit<FunctionCount, "steps">;
@@ -75,7 +78,7 @@ export class WasmCounts {
     return counts;
   }
 
-  /** @returns what is not a valid module as it is, so that the program gets the usual error */
+  /** @returns an invalid module unchanged, so that the program gets the usual error */
   #meter(source: unknown): unknown {
     const isView = ArrayBuffer.isView(source);
     if ((!isView && !(source instanceof ArrayBuffer)) || isCalledByNode()) return source;

@@ -4,7 +4,7 @@
  */
 import { Cursor, runsOf, type Run } from "./wasm-code.js";
 
-/** The export of function N is called by this and N, where imported functions do not count. */
+/** The counter of function N is exported as this prefix plus N. Imported functions do not count. */
 export const COUNTER_PREFIX = "hearsay.steps.";
 
 const [CUSTOM, IMPORT, GLOBAL, EXPORT, CODE] = [0, 2, 6, 7, 10];
@@ -20,9 +20,9 @@ interface Section {
 }
 
 export interface WasmFunction {
-  /** Among all functions, as stack traces have it. */
+  /** The index among all functions, as in stack traces. */
   readonly index: number;
-  /** From the name section, else that of an export; "": it has none. */
+  /** The name from the name section, else from an export; "" if it has none. */
   readonly name: string;
   /** Locals and instructions: a view of the module's bytes. */
   readonly body: Uint8Array;
@@ -33,7 +33,7 @@ export class WasmModule {
   readonly #imported = [0, 0, 0, 0, 0];
   readonly functions: readonly WasmFunction[];
 
-  /** @throws Error for bytes that are no module */
+  /** @throws Error for bytes that are not a module */
   constructor(bytes: Uint8Array) {
     for (const cursor = new Cursor(bytes, 8); cursor.at < bytes.length;) {
       this.#sections.push({ id: cursor.byte(), content: cursor.sized() });
@@ -127,7 +127,7 @@ function skipImport(cursor: Cursor): number {
   return kind;
 }
 
-/** Before each run: global.get, i64.const, i64.add, global.set. */
+/** Inserts before each run: global.get, i64.const, i64.add, global.set. */
 function withCounter(body: Uint8Array, runs: readonly Run[], global: number): Uint8Array {
   const index = unsigned(global);
   const out: number[] = [];
@@ -143,7 +143,11 @@ function withCounter(body: Uint8Array, runs: readonly Run[], global: number): Ui
   return Uint8Array.from(out);
 }
 
-/** LEB128. @param limit of the last byte; 64 leaves its sign bit clear, for a number that is read as signed */
+/**
+ * Encodes LEB128.
+ * @param limit the limit of the last byte; 64 leaves its sign bit clear, for a number that is read
+ * as signed
+ */
 function unsigned(value: number, limit = 128): number[] {
   return value < limit ? [value] : [(value & 127) | 128, ...unsigned(value >>> 7, limit)];
 }

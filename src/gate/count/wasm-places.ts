@@ -13,8 +13,9 @@ interface Source {
 }
 
 /**
- * A function without a name in the module takes that of the same code in NAME.named.wasm, where this file exists.
- * @param path of the module's file; undefined: its bytes came from elsewhere
+ * A function without a name in the module gets the name of the same code in NAME.named.wasm, where
+ * this file exists.
+ * @param path the module's file; undefined: its bytes came from elsewhere
  */
 export function wasmPlaces(
   folder: SideFolder,
@@ -52,7 +53,10 @@ export function wasmPlaces(
   });
 }
 
-/** AssemblyScript calls a function by its file and its name: "assembly/hash/mix", "assembly/list/List#add". */
+/**
+ * AssemblyScript names a function by its file and its name: "assembly/hash/mix",
+ * "assembly/list/List#add".
+ */
 function declaration(name: string, find: (path: string) => Source | undefined): Place | null {
   const [, path, short, word] = /^([^<]+)\/((?:[^/<]*[#.:])?([\w$]+))/.exec(name) ?? [];
   const source = path === undefined ? undefined : find(`${path}.ts`);

@@ -37,7 +37,7 @@ export async function profileVariants(
       found.push(outcome.status === "failed" ? outcome.reason : "it is not declared");
       continue;
     }
-    // Some file systems take capitals and small letters for the same.
+    // Some file systems are case-insensitive.
     const plain = name
       .replace(/[^\p{L}\p{N}.]+/gu, "-")
       .replace(/^[.-]+/, "")

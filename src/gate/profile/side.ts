@@ -15,7 +15,7 @@ import { sum } from "../../shared/statistics/sum.js";
 export interface VariantProfile {
   /** The content of a .cpuprofile file. */
   readonly profile: Profiler.Profile;
-  /** Nanoseconds of one call of the variant that each function took itself. */
+  /** For each function: its self time in nanoseconds, per call of the variant. */
   readonly functions: readonly (Place & { readonly ns: number })[];
 }
 
@@ -113,7 +113,7 @@ function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) 
   const modules = new Map<string, ReturnType<typeof read>>();
   return ({ functionName, scriptId, columnNumber }) => {
     const unknown = { name: functionName.replace(/^\$/, ""), file: "(WebAssembly)", line: null };
-    // The code that calls into a module has a frame too, and is no function of it.
+    // The code that calls into a module has a frame too, but is not one of its functions.
     if (/^(js|wasm)-to-/.test(functionName)) return unknown;
     try {
       if (!modules.has(scriptId)) modules.set(scriptId, read(scriptId));

@@ -1,15 +1,18 @@
-/** What the readers of tinybench, mitata and vitest report to, while a suite file runs. */
+/**
+ * The interface to which the adapters of tinybench, mitata and vitest report while a suite file
+ * runs.
+ */
 import type { SuiteTask } from "./task.js";
 
 /** Tasks that the file would time now: all that they need is prepared, and nothing is cleaned up yet. */
 export interface Batch {
-  /** Names of the group, from the outside in; none where it has no name. */
+  /** The names of the enclosing groups, outermost first. Empty for a group without a name. */
   readonly path: readonly string[];
   readonly tasks: readonly SuiteTask[];
 }
 
 export interface Collector {
-  /** @returns a promise when these tasks are timed; the file must not go on before it is fulfilled */
+  /** @returns a promise when these tasks are timed; the file must wait for it */
   visit(batch: Batch): Promise<void> | undefined;
   /** Whether a task of this group is to be timed. While the file is only listed, none is. */
   wants(path: readonly string[]): boolean;
@@ -29,7 +32,7 @@ const OTHERS: Readonly<Record<string, string>> = {
   subtractTimerOverhead: "the clock is read once for a block of calls",
 };
 
-/** Notes the options of a Bench that are not honoured. */
+/** Adds a note for each option of a Bench that hearsay ignores. */
 export function noteIgnored(options: object, collector: Collector): void {
   const valueOf = (name: string): unknown => Reflect.get(options, name);
   const effort = EFFORT.filter((name) => valueOf(name) !== undefined);

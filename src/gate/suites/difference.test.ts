@@ -1,4 +1,7 @@
-/** Results are equal by their structure, and a difference names the call, the place and both values. */
+/**
+ * Tests that results are compared by structure, and that a difference names the call, the place and
+ * both values.
+ */
 import { expect, it } from "vitest";
 import { findDifference, KeptResults } from "./difference.js";
 
@@ -54,7 +57,7 @@ it.each<[unknown, unknown, string]>([
   expect(await noteOf([a], [b])).toBe(`results differ${text}`);
 });
 
-it("counts the inputs of calls that repeat, as far as both sides got", async () => {
+it("counts the distinct inputs of repeating calls that both sides made", async () => {
   expect(await noteOf([1, 2, 3, 1, 2, 3, 1], [1, 5, 6, 1, 5, 6])).toBe(
     "results differ for 2 of 3 inputs, first in call 2: a gives 2, b gives 5",
   );

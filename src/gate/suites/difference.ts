@@ -4,7 +4,7 @@ import { digestOf, firstDifference, preview, shapeOf, weightOf, type Shape } fro
 
 /** One result, in a form that passes between processes. */
 export interface ShownResult {
-  /** Serialized; null: it was too large to keep. */
+  /** The serialized result; null: it was too large to keep. */
   readonly shape: string | null;
   /** Describes the call and its input; null: only its number is known. */
   readonly input: string | null;
@@ -12,7 +12,7 @@ export interface ShownResult {
 
 export interface SideResults {
   readonly name: string;
-  /** One for each call, in their order. None: results are not compared. */
+  /** One digest per call, in order. Empty: results are not compared. */
   readonly digests: readonly string[];
   show(call: number): Promise<ShownResult>;
 }
@@ -23,7 +23,7 @@ const KEPT_BYTES_MAX = 2 ** 25;
 export class KeptResults implements SideResults {
   readonly name: string;
   readonly digests: string[] = [];
-  /** Gives the words for a call, such as "count([1, 2]) with seed 3". */
+  /** Describes a call, such as "count([1, 2]) with seed 3". */
   describeCall: ((call: number) => Promise<string>) | undefined;
   readonly #shapes: Shape[] = [];
   #bytes = 0;
@@ -40,7 +40,7 @@ export class KeptResults implements SideResults {
 
   /** @throws Error for a result that cannot be compared */
   add(result: unknown): void {
-    if (result === undefined) throw new Error("digest has to return data, got undefined");
+    if (result === undefined) throw new Error("digest must return data, got undefined");
     const shape = shapeOf(result);
     this.digests.push(digestOf(shape));
     if (this.isFull) return;
@@ -69,7 +69,7 @@ export function previewOf(value: unknown): string {
 export interface ResultDifference {
   /** One line with the call, the place and both values. */
   readonly note: string;
-  /** Of the first results that differ. */
+  /** The digests of the first results that differ. */
   readonly digests: { readonly base: string; readonly head: string };
 }
 
@@ -101,7 +101,10 @@ export async function findDifference(
   return { digests, note: `results differ${many}${place}: ${values}` };
 }
 
-/** Calls often take their inputs in turn. @returns the length after which the texts repeat, or the length of all */
+/**
+ * Calls often cycle through their inputs.
+ * @returns the length after which the texts repeat, or the length of all
+ */
 function periodOf(texts: readonly string[]): number {
   for (let period = 1; period <= texts.length / 2; period++) {
     if (texts.every((text, at) => text === texts[at % period])) return period;

@@ -18,16 +18,16 @@ import type { TestSettings } from "./vite/messages.js";
 import { isForVitest } from "./vite/project.js";
 
 export interface SuiteFile {
-  /** Folder that the process moves to, so that each side reads its own files. */
+  /** The working directory of the process, so that each side reads its own files. */
   readonly root: string;
-  /** Path of the file below it. */
+  /** The file's path relative to `root`. */
   readonly suite: string;
 }
 
 export interface OpenBatch extends Batch {
-  /** Lines about the file so far. */
+  /** The notes about the file so far. */
   notes(): string[];
-  /** Lets the file go on, and waits for its end. */
+  /** Lets the file continue, and waits for its end. */
   close(): Promise<void>;
 }
 
@@ -61,7 +61,10 @@ export async function listSuite(source: SuiteFile, loader: SuiteLoader): Promise
   };
 }
 
-/** Runs the file up to the tasks among which is this one. @returns null when the file does not declare it */
+/**
+ * Runs the file up to the batch that contains this task.
+ * @returns null when the file does not declare it
+ */
 export function openBatch(
   source: SuiteFile & { readonly bench: string; readonly variant: string },
   loader: SuiteLoader,
@@ -90,15 +93,15 @@ export function openBatch(
     note: (line) => void notes.add(line),
   }).then(
     () => opened.resolve(null),
-    // An error that nobody catches ends a process of Node, too.
+    // An uncaught error ends the process, as it does in plain Node.
     (error: unknown) => (state === "open" ? exit(1) : opened.reject(error)),
   );
   return opened.promise;
 }
 
 /**
- * Runs the whole file, and lets `work` use each batch when its time has come. A file that calls tinybench's `runSync`
- * cannot wait, so it ends at that batch.
+ * Runs the whole file, and lets `work` use each batch when the file reaches it. A file that calls
+ * tinybench's `runSync` cannot wait, so it ends at that batch.
  */
 export async function walkSuite(
   source: SuiteFile,
@@ -143,7 +146,9 @@ async function runFile(
   const isIdle = await idle();
   const neverEnds = !isIdle && script.touches === touches;
   if (!isIdle && loader.neverEnds !== true) {
-    listener.note(`it keeps Node running: tasks that come ${QUIET_MS / 1000} s later are left out`);
+    listener.note(
+      `it keeps Node running: tasks that it declares more than ${QUIET_MS / 1000} s later are left out`,
+    );
   }
   for (let awaited: typeof timing; awaited !== timing; await idle()) {
     await Promise.race([script.failed, (awaited = timing)]);

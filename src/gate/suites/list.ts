@@ -1,6 +1,6 @@
 /**
- * Lists the benches that users' suite files declare in two folders. Processes of their own run the files, because these
- * may do anything.
+ * Lists the benches that users' suite files declare in two folders. The files run in separate
+ * processes, because they may do anything.
  */
 import { existsSync, globSync, statSync } from "node:fs";
 import { isAbsolute, join, normalize } from "node:path";
@@ -24,7 +24,7 @@ export interface DeclaredSuite {
 
 export type ListedBench = Listing["benches"][number] & {
   readonly suite: string;
-  /** Of its file. */
+  /** The notes about the bench's file. */
   readonly notes: readonly string[];
 };
 
@@ -35,9 +35,11 @@ interface TaskList {
 }
 
 /**
- * @param patterns of files, below either folder
- * @param note is called for a file that the base has and cannot load: it may test what only the head has
- * @throws InputError where nothing is found, LoadFailure where a file of the head cannot be loaded, TrialFailure where a
+ * @param patterns file patterns, relative to either folder
+ * @param note is called for a file that the base has and cannot load: it may test what only the
+ * head has
+ * @throws InputError where nothing is found, LoadFailure where a file of the head cannot be loaded,
+ * TrialFailure where a
  *   process was killed
  */
 export async function declaredSuites(
@@ -93,7 +95,7 @@ function checkPatterns(roots: readonly string[], patterns: readonly string[]): v
       );
     }
     if (roots.every((root) => suiteFiles(root, [pattern]).length === 0)) {
-      throw new InputError(`${shown(pattern)} names no file`);
+      throw new InputError(`${shown(pattern)} matches no file`);
     }
   }
 }
@@ -110,7 +112,10 @@ function noBench(patterns: readonly string[]): InputError {
   );
 }
 
-/** Paths below `root`, sorted. The name of a file is that file, even if it looks like a pattern: app/[id]/a.bench.js. A folder means its wasm-inputs.ts. */
+/**
+ * Paths below `root`, sorted. An existing file name is taken literally, even if it looks like a
+ * pattern: app/[id]/a.bench.js. A folder means its wasm-inputs.ts.
+ */
 export function suiteFiles(root: string, patterns: readonly string[]): string[] {
   const isFile = (path: string): boolean =>
     existsSync(join(root, path)) && statSync(join(root, path)).isFile();

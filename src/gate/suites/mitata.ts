@@ -21,7 +21,10 @@ interface Declared {
   readonly trial: Trial;
 }
 
-/** What a generator yields, when it is no function. Numbered properties make the arguments of each call. */
+/**
+ * What a generator yields, if it is not a function. Numbered properties make the arguments of each
+ * call.
+ */
 interface Yielded extends Readonly<Record<number, () => unknown>> {
   readonly bench?: Work;
   readonly manual?: Work;
@@ -30,7 +33,7 @@ interface Yielded extends Readonly<Record<number, () => unknown>> {
 
 const GROUPS = ["group", "summary", "boxplot", "barplot", "lineplot"];
 
-/** @returns gives the tasks that the file has declared and not run */
+/** @returns a function that returns the tasks that the file has declared and not run */
 export function collectMitata(collector: Collector): () => Batch[] {
   const declared: Declared[] = [];
   let path: readonly string[] = [];

@@ -1,4 +1,7 @@
-/** Hooks for the modules of a user's suite: what Node needs to load ordinary TypeScript, and stand-ins. */
+/**
+ * Module hooks for a user's suite. They let Node load ordinary TypeScript, and replace exports of
+ * packages.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { registerHooks, type LoadFnOutput } from "node:module";
 import { fileURLToPath } from "node:url";
@@ -78,7 +81,7 @@ type Replace = (real: never) => object;
 const replacements: Record<string, Replace> = {};
 
 /**
- * From now on a package is the user's own version, but with other values for some of its exports.
+ * Replaces some exports of a package. The rest comes from the user's own version.
  * @param replace gets the exports of the package, and returns those in `names`
  * @param url of the package; left out: it is resolved as usual
  */
@@ -90,7 +93,7 @@ export function standIn(
 ): void {
   replacements[name] = replace;
   Reflect.set(globalThis, Symbol.for(KEY), replacements);
-  // This is no file path. Otherwise require() would load the package instead.
+  // This must not be a file path, or require() would load the package instead.
   const prefix = `hearsay:${name}#`;
   registerHooks({
     resolve(specifier, context, next) {

@@ -1,8 +1,9 @@
 /**
- * Times tasks together in one process, as a test runner requires. It is quick. Blocks of all tasks run in random order
- * and then in the reverse order, so linear drift cancels for every pair. Tasks with a preparation have turns instead:
- * all blocks of one, then of the next, and back. One process is a single sample of V8's decisions and of the position of
- * code, so it counts as one round, and gives no verdict.
+ * Times tasks together in one process, as a test runner requires. It is quick. Blocks of all tasks
+ * run in random order and then in the reverse order, so linear drift cancels for every pair. Tasks
+ * with a preparation run one after another instead: all blocks of one, then of the next, and then
+ * in reverse. One process is a single sample of V8's decisions and of the position of code, so it
+ * counts as one round, and gives no verdict.
  */
 import type { Quad } from "../../records/timing/record.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";
@@ -46,7 +47,7 @@ type Plan = OneProcessPlan & { readonly clock: Clock };
 
 /**
  * @param tasks one or more
- * @returns for each its times, or what it threw
+ * @returns for each task its times, or its error
  */
 export async function timeInOneProcess(
   tasks: readonly SuiteTask[],
@@ -104,7 +105,7 @@ export async function timeInOneProcess(
   );
 }
 
-/** Of the first turn, or the ones that belong to them on the way back. */
+/** Times the blocks of a task's first turn, or their counterparts in the reverse pass. */
 async function blocksOfTurn(
   timer: Timer,
   place: number,
@@ -154,8 +155,8 @@ function ownLogs({ blocks }: Pick<TimedTask, "blocks">): number[] {
 }
 
 /**
- * Only the blocks of these two tasks in a pass. The first task of a pass is the last on the way back. Turns may differ
- * in length.
+ * Makes quads from the blocks of these two tasks in each pass. The first task of a pass is the last
+ * in the reverse pass. Turns may differ in length.
  */
 export function quadsOf(
   base: Pick<TimedTask, "blocks">,

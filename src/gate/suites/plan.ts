@@ -18,13 +18,13 @@ export interface QuickSource {
 
 export interface OneProcessPlan {
   readonly seed: number;
-  /** Passes over all tasks, at most. */
+  /** The maximum number of passes over all tasks. */
   readonly quads: number;
   /** Time limit of the passes. The minimum number always runs. */
   readonly msMax: number;
 }
 
-/** @param head a task that is measured beside `base`, or that one itself */
+/** @param head the task that is compared with `base`, or `base` itself */
 export function pairId(bench: string, base: string, head: string): string {
   return base === head ? `${bench}/${base}` : `${bench}/${head}-over-${base}`;
 }
@@ -46,8 +46,8 @@ export function isWasmInputs(suite: string): boolean {
 }
 
 /**
- * "bench/parse/long lines" of bench/parse.bench.js.
- * @param path names of tests or of the Bench, from the outside in
+ * The id of a bench, such as "bench/parse/long lines" for bench/parse.bench.js.
+ * @param path names of tests or of the Bench, outermost first
  */
 export function benchId(suite: string, path: readonly string[]): string {
   const stem = isWasmInputs(suite) && suite.includes("/") ? posix.dirname(suite) : suite;

@@ -35,10 +35,10 @@ export interface ProviderOptions {
 
 /** The time of a task relative to the first task of the comparison. */
 export interface PairedResult extends BenchResult {
-  /** null: it is the first, or alone. */
+  /** null for the first task, and for a single task. */
   readonly paired: {
     readonly over: string;
-    /** Its time over the other's. */
+    /** This task's time divided by the first task's. */
     readonly ratio: number;
     readonly ci95: readonly [number, number] | null;
     /** Number of rounds with new processes; also 1 when everything ran in vitest's own process. */
@@ -61,7 +61,7 @@ export interface Group {
   readonly options?: SetupOptions | undefined;
 }
 
-/** What the provider uses of the system. */
+/** The system services that the provider uses. */
 export interface ProviderHost {
   readonly machine: Machine;
   readonly clock: Clock;
@@ -69,7 +69,7 @@ export interface ProviderHost {
   deadline(ms: number): AbortSignal;
 }
 
-/** vitest gives a test of benches 60 s at least, of which these rounds take half. */
+/** vitest allows a bench test at least 60 s. These rounds take at most half of that. */
 const ROUNDS_MS_MAX = 30_000;
 const TOO_LONG = "a round takes too long; its tasks may differ much in speed";
 
@@ -164,7 +164,7 @@ async function inProcesses(
 }
 
 function warnNotIsolated(suite: string, reason: string): null {
-  console.warn(`hearsay: ${suite} has no processes of its own: ${reason.split("\n")[0]}`);
+  console.warn(`hearsay: ${suite} is not timed in separate processes: ${reason.split("\n")[0]}`);
   return null;
 }
 

@@ -37,7 +37,7 @@ export function failedRow(id: string, note: string): TimingRow {
   return { ...rowOf(id), status: "failed", note };
 }
 
-/** The pair as a row of a record: one round. A task alone is its own base. */
+/** Makes a row with one round from a pair of tasks. A single task is its own base. */
 export function rowOfPair(
   id: string,
   base: TimedTask,

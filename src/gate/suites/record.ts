@@ -7,10 +7,10 @@ import { withVerdicts } from "../verdicts.js";
 
 export interface RecordOptions {
   readonly id?: string;
-  /** Left out: complete. */
+  /** Default: complete. */
   readonly status?: TimingRecord["header"]["status"];
   readonly command: string;
-  /** Whose tasks they are. */
+  /** The name of the suite that the tasks belong to. */
   readonly name: string;
   readonly seed: number;
   readonly quads: number;

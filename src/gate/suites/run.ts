@@ -1,4 +1,6 @@
-/** Times the benches of one folder: each task in turns with the first of its group that works. */
+/**
+ * Times the benches of one folder. Each task alternates with the first working task of its group.
+ */
 import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";
 import { callsOfRow } from "../block-size.js";
@@ -15,7 +17,7 @@ import { sum } from "../../shared/statistics/sum.js";
 
 export interface BenchesPlan {
   readonly root: string;
-  /** Of new processes; null: the tasks that the file runs together share one process. */
+  /** The number of rounds with new processes; null: the tasks of a batch share one process. */
   readonly rounds: number | null;
   readonly seed: number;
   readonly machine: Machine;
@@ -131,7 +133,7 @@ async function nextRound(
   }
 }
 
-const GONE = "the file declares other tasks each time that it runs";
+const GONE = "the file declares different tasks each time that it runs";
 
 async function inOneProcess(bench: ListedBench, plan: Plan): Promise<TimingRow[]> {
   const start = plan.machine.now();

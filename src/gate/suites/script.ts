@@ -4,7 +4,7 @@ import { format } from "node:util";
 /** Thrown to end the file at this line. */
 export class Stop extends Error {}
 
-/** The real one: a suite gets another. */
+/** The real process.exit. A suite gets a replacement. */
 export const exit = process.exit.bind(process);
 
 /** A file that keeps Node running counts as finished when it has declared nothing for this time. */

@@ -1,6 +1,7 @@
 /**
- * The structure of a result, which can be compared between processes. Equal are: NaN and NaN, 0 and -0, 1 and 1n, arrays
- * and typed arrays with the same numbers, and maps, sets or objects with the same entries in any order.
+ * The structure of a result, which can be compared between processes. These count as equal: NaN and
+ * NaN, 0 and -0, 1 and 1n, arrays and typed arrays with the same numbers, and maps, sets or objects
+ * with the same entries in any order.
  */
 import { createHash, type Hash } from "node:crypto";
 import { types } from "node:util";
@@ -10,7 +11,7 @@ export type Shape = number | string | Container;
 
 interface Container {
   readonly kind: "list" | "object" | "Map" | "Set";
-  /** Sorted; one for each item. A list has none. */
+  /** The sorted keys, one for each item. A list has none. */
   readonly keys: readonly string[];
   readonly items: readonly Shape[] | Float64Array;
 }
@@ -76,7 +77,7 @@ function shapeOfObject(value: object, inner: (value: unknown) => Shape): Shape {
 }
 
 function hidden(what: string): Error {
-  return new Error(`${what} cannot be compared: digest has to return data`);
+  return new Error(`${what} cannot be compared: digest must return data`);
 }
 
 function keyed(kind: Container["kind"], entries: [string, Shape][]): Container {
@@ -99,7 +100,7 @@ function feed(hash: Hash, shape: Shape): void {
   else for (const item of items) feed(hash, item);
 }
 
-/** About the bytes that it takes. */
+/** The approximate size of a shape in bytes. */
 export function weightOf(shape: Shape): number {
   if (typeof shape !== "object") return typeof shape === "string" ? 16 + shape.length : 8;
   const { items } = shape;
@@ -128,7 +129,7 @@ function cut(text: string): string {
 }
 
 export interface Difference {
-  /** As in code: `.rows[3]`; empty for the whole value. */
+  /** The path to the difference, such as `.rows[3]`; empty for the whole value. */
   readonly path: string;
   readonly values: readonly [string, string];
 }

@@ -19,7 +19,7 @@ it("calls a task between its hooks, as often as asked", async () => {
   expect(variant.ownMs!()).toBeGreaterThan(0);
 });
 
-it("awaits what returns a promise, one call after the other, and nothing else", async () => {
+it("awaits only calls that return a promise, one after the other", async () => {
   let [running, most] = [0, 0];
   const run = async (): Promise<void> => {
     most = Math.max(most, ++running);
@@ -42,7 +42,7 @@ it("takes digests of the result, and refuses what cannot be compared", async () 
   };
   expect(await digest([1, 2n])).toBe(await digest([1, 2n]));
   expect(await digest(Uint8Array.of(1))).not.toBe(await digest(Uint8Array.of(2)));
-  await expect(digest(() => 1)).rejects.toThrow("digest has to return");
+  await expect(digest(() => 1)).rejects.toThrow("digest must return");
 });
 
 it("gives the same statistics as tinybench for the same samples", async () => {
@@ -58,7 +58,7 @@ it("gives the same statistics as tinybench for the same samples", async () => {
   }
 });
 
-it("times tasks in one process by turns: one round, and no verdict", async () => {
+it("times tasks alternately in one process: one round, and no verdict", async () => {
   const task = (name: string, steps: number) => {
     const run = (): number => {
       let x = 1;
@@ -71,7 +71,8 @@ it("times tasks in one process by turns: one round, and no verdict", async () =>
   const timed = await timeInOneProcess(tasks, { seed: 2, quads: 8, msMax: 1 });
   const [a, b, c] = timed as readonly TimedTask[];
   for (const pass of [0, 7]) {
-    // There and back again: places of a task add up to the same, so that linear drift cancels.
+    // Forward and then in reverse: each task's positions have the same sum, so linear drift
+    // cancels.
     for (const { blocks } of [a!, b!, c!]) {
       expect(blocks[pass]![0].place + blocks[pass]![1].place).toBe(5);
     }

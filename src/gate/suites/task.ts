@@ -12,9 +12,12 @@ export interface TaskOptions {
   readonly beforeEach?: (mode?: string) => unknown;
   readonly afterEach?: (mode?: string) => unknown;
   readonly afterAll?: (mode?: string) => unknown;
-  /** Gives the part of a result that must be the same on both sides. tinybench ignores it, and the next. */
+  /**
+   * Returns the part of a result that must be the same on both sides. tinybench ignores this option
+   * and `input`.
+   */
   readonly digest?: (result: unknown) => unknown;
-  /** Gives the input of a call, counted from 0, for the message about different results. */
+  /** Returns the input of a call, counted from 0, for the message about different results. */
   readonly input?: (call: number) => unknown;
 }
 
@@ -28,7 +31,7 @@ export interface SuiteTask {
   readonly name: string;
   readonly run: () => unknown;
   readonly options: TaskOptions;
-  /** `this` of its functions: tinybench's task. */
+  /** The `this` of the task's functions: tinybench's task. */
   readonly self?: unknown;
   /** Makes the task when its turn begins. The result replaces these fields. */
   readonly start?: () => Promise<
@@ -36,11 +39,13 @@ export interface SuiteTask {
   >;
   /** Makes this number of calls in place of `run`, and returns their milliseconds. */
   readonly ownLoop?: (calls: number) => Promise<number>;
-  /** Adds the results to compare, in place of the first calls: of one input, or of many. */
+  /**
+   * Adds the results to compare, instead of those of the first calls: for one input, or for many.
+   */
   readonly compare?: (results: KeptResults, isMany: boolean) => Promise<void>;
   /** Adds to an error of a timed call what only the task knows, such as the input. */
   readonly explain?: (error: unknown) => Error;
-  /** It passes its result to a function that V8 cannot remove. */
+  /** true: the task passes its result to a function that V8 cannot remove. */
   readonly keepsResult?: boolean;
 }
 
@@ -56,11 +61,11 @@ export interface TaskVariant {
   readonly results: SideResults;
   /** A new loop with a call site of its own. */
   loop(): Loop;
-  /** Milliseconds that the calls themselves have taken, when not all of a block counts. */
+  /** Milliseconds that the calls themselves have taken, if only a part of a block counts. */
   ownMs?(): number;
-  /** Of the first result. Left out when results are not compared. */
+  /** The digest of the first result. Absent when results are not compared. */
   digest?(): string;
-  /** Runs the preparation before its calls again: after `dispose`, when the task has another turn. */
+  /** Repeats the task's preparation after `dispose`, when the task gets another turn. */
   begin(): Promise<void>;
   dispose(): Promise<void>;
 }
@@ -68,7 +73,10 @@ export interface TaskVariant {
 /** Functions without work, by the kind of their result. */
 export const NOTHING = { number: (): number => 0, other: (): undefined => undefined };
 
-/** Results are compared for this number of calls. Slow tasks make fewer: the least within the longer time. */
+/**
+ * Results are compared for `most` calls, within `mostMs`. A slow task makes `least` calls, within
+ * `leastMs`.
+ */
 const COMPARED = { most: 1024, mostMs: 200, least: 64, leastMs: 3000 };
 
 /** Whether tasks of one process must be timed one after another, because one may change what another has prepared. */
@@ -220,7 +228,10 @@ function loopOfOwn(
   };
 }
 
-/** Results that are no numbers are stored in turn, so that V8 cannot remove the code that creates them. */
+/**
+ * Results other than numbers are stored in a ring, so that V8 cannot remove the code that creates
+ * them.
+ */
 const KEPT = 8;
 let loops = 0;
 

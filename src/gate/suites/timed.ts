@@ -1,4 +1,4 @@
-/** What timing a task in one process gives. It passes from the child to its parent. */
+/** The result of timing a task in one process. The child sends it to its parent. */
 import type { WarmUp } from "../../records/timing/record.js";
 import type { RareCalls, TaskFacts } from "../../records/timing/task-facts.js";
 
@@ -10,15 +10,15 @@ export interface Inspected {
   readonly allocated: number;
 }
 
-/** A task's part: nanoseconds of one call. */
+/** The times of one task, in nanoseconds per call. */
 export interface TimedTask extends Pick<TaskFacts, "name" | "returnsNothing"> {
-  /** Of its first results; none: they are not compared. */
+  /** The digests of the first results. Empty: results are not compared. */
   readonly digests: readonly string[];
   readonly calls: number;
   readonly rare: RareCalls | null;
   readonly inspected: Inspected;
   readonly warmUp: WarmUp;
-  /** Two blocks a pass, with their places in it. */
+  /** Two blocks per pass, with their positions in it. */
   readonly blocks: readonly (readonly [Placed, Placed])[];
 }
 

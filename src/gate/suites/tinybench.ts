@@ -11,7 +11,7 @@ import {
   type TaskOptions,
 } from "./task.js";
 
-/** Bench of any version of tinybench, as far as it is used here. */
+/** The part of tinybench's Bench that is used here, for any version. */
 interface AnyBench {
   add(name: string, run: () => unknown, options?: TaskOptions): unknown;
   getTask(name: string): unknown;
@@ -26,7 +26,7 @@ export type BenchClass = new (options?: object) => AnyBench;
 /** Where the file runs a Bench itself, each task is called once, so that the lines after it have results. */
 const ONCE = { time: 0, iterations: 1, warmup: false, warmupTime: 0, warmupIterations: 0 };
 
-/** @returns gives the tasks that the file has added and not run */
+/** @returns a function that returns the tasks that the file has added and not run */
 export function collectTinybench(collector: Collector): () => Batch[] {
   const takers: (() => Batch)[] = [];
   standIn("tinybench", ["Bench"], (real: { Bench: BenchClass }) => {
@@ -89,7 +89,7 @@ export function reportingBench(
 
     #take(): Batch {
       const { name } = this.#options;
-      // Others were removed or replaced.
+      // Skip tasks that were removed or replaced.
       const tasks = this.#added.splice(0).filter((task) => this.getTask(task.name) === task.self);
       return { path: name === undefined ? [] : [name], tasks };
     }

@@ -13,7 +13,10 @@ import {
 type Run = () => unknown;
 type Options = TaskOptions & SetupOptions;
 
-/** bench(name, run), bench(name, options, run) of version 5, bench(name, run, options) of those before. */
+/**
+ * bench(name, run), bench(name, options, run) of version 5, bench(name, run, options) of earlier
+ * versions.
+ */
 export type BenchArguments = readonly [
   name: string | Run,
   first?: Run | Options,
@@ -37,7 +40,7 @@ export const holds: unknown = new Proxy(() => undefined, {
 });
 
 interface Registration {
-  /** null: a stored result. */
+  /** null for a stored result. */
   readonly task: SuiteTask | null;
   run(options?: SetupOptions): Promise<unknown>;
 }
@@ -76,7 +79,7 @@ export function benchFixture(
   return Object.assign(bench, { from, compare });
 }
 
-/** The lines after a bench may need its result, or what it has done. */
+/** Calls the task once, because the lines after a bench may need its result or its effects. */
 async function msOfOneCall(task: SuiteTask): Promise<number> {
   const start = performance.now();
   try {

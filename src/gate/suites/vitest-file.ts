@@ -61,7 +61,7 @@ class BenchRunner {
   readonly #collector: Collector;
   /** Tests that stand for a call of the function `bench`. */
   readonly #benches = new Map<VitestTask, SuiteTask>();
-  /** The first of them in a describe has the tasks of all. */
+  /** The first bench in a describe holds the tasks of all its benches. */
   readonly #batches = new Map<VitestTask, readonly SuiteTask[]>();
   readonly #paths = new Map<VitestTask, readonly string[]>();
   readonly #visited = new Set<VitestTask>();
@@ -123,7 +123,7 @@ class BenchRunner {
     const [error] = task.result?.errors ?? [];
     const message = [...path, error?.message?.split("\n")[0] ?? "it failed"].join(": ");
     if (error !== undefined && !this.#visited.has(task)) throw new Error(message);
-    if (error !== undefined) this.#collector.note(`${message} (later benches of it are left out)`);
+    if (error !== undefined) this.#collector.note(`${message} (its later benches are left out)`);
     for (const inner of task.tasks ?? []) this.check(inner, [...path, inner.name]);
   }
 

@@ -10,7 +10,7 @@ import { folderOf, majorOf } from "./vite/project.js";
 export interface VitestTask {
   readonly name: string;
   mode: string;
-  /** Left out by a test. */
+  /** Absent for a test. */
   readonly tasks?: readonly VitestTask[];
   readonly result?: { readonly errors?: readonly { readonly message?: string }[] };
 }
@@ -41,11 +41,11 @@ function vitestFolder(file: string): string {
   return folder;
 }
 
-/** @param config as a runner has it */
+/** @param config the configuration in the form that a runner has */
 export async function loadVitest(file: string, config: object): Promise<VitestRuntime> {
   const folder = vitestFolder(file);
   const major = majorOf(folder);
-  // What vitest's functions read of the worker that they expect to run in.
+  // The worker state that vitest's functions expect to find.
   const state = {
     config,
     ctx: {},

@@ -89,12 +89,15 @@ function withoutNames(bytes: Uint8Array): Uint8Array {
   return Buffer.concat(kept);
 }
 
-/** The folder appears when it is complete, because several processes may compile the same file. */
+/**
+ * The folder is renamed into place when it is complete, because several processes may compile the
+ * same file.
+ */
 function compile(compiler: string, file: string, flags: readonly string[], folder: string): void {
   mkdirSync(dirname(folder), { recursive: true });
   const work = mkdtempSync(`${folder}-`);
   try {
-    // An asconfig.json of the user would name outputs of its own, which must not be overwritten.
+    // A user's asconfig.json may name output files, which must not be overwritten.
     writeFileSync(join(work, "asconfig.json"), "{}");
     const paths = ["--config", join(work, "asconfig.json"), "--outFile", join(work, "module.wasm")];
     const args = [

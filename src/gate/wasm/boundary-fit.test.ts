@@ -1,4 +1,4 @@
-/** Fits and crossings against numbers that are known; flags against those that V8 lists. */
+/** Tests fits and crossings against known numbers, and flags against those that V8 lists. */
 import { describe, expect, it } from "vitest";
 import type { ScopeRow } from "../../records/wasm/record.js";
 import { checkAgreed } from "./agreement.js";
@@ -32,7 +32,7 @@ function points(wasm: Time, ts: Time): Omit<ScopeRow, "kernel" | "scope">[] {
 }
 
 describe("the fit of a boundary", () => {
-  it("finds the lines that times were made of, and where they cross", () => {
+  it("recovers the lines that generated the times, and where they cross", () => {
     const fit = fitBoundary(
       points(
         (bytes) => 400 + 0.25 * bytes,
@@ -45,7 +45,8 @@ describe("the fit of a boundary", () => {
     expect(fit.ts!.c1).toBeCloseTo(2, 9);
     expect(fit.wasm!.chiSquare).toBeCloseTo(0, 9);
     expect(fit.breakEven).toEqual({ wasmFaster: "above", bytes: expect.closeTo(200, 6) });
-    // At 256 bytes 562 against 464: the interval leaves out 1; at 128 it is the other way round.
+    // At 256 bytes it is 562 against 464, so the interval excludes 1. At 128 bytes it is the other
+    // way round.
     expect(fit.surelyFasterFrom).toBe(256);
   });
 
@@ -69,7 +70,7 @@ describe("the fit of a boundary", () => {
     ).toBeNull();
   });
 
-  it("has no line through one size", () => {
+  it("fits no line through one size", () => {
     const [only] = points(
       () => 1,
       () => 1,
@@ -90,7 +91,7 @@ describe("the fit of a boundary", () => {
 });
 
 describe("samples", () => {
-  it("have the median and an interval around it; one has none", () => {
+  it("have a median and an interval, but a single sample has no interval", () => {
     const { median, ci95, ns } = sampled([5, 1, 3, 2, 4], 1, "x");
     expect([median, ns]).toEqual([3, [5, 1, 3, 2, 4]]);
     expect(ci95[0]!).toBeLessThanOrEqual(3);
@@ -104,7 +105,7 @@ describe("samples", () => {
     expect(ratioOf([0], [0])).toBeNull();
   });
 
-  it("of other results are no samples", () => {
+  it("with different results are refused", () => {
     expect(() => checkAgreed("x", ["aa", "aa"])).not.toThrow();
     expect(() => checkAgreed("x", ["aa", "bb"])).toThrow(
       "x: results must be equal, got digests aa and bb",
@@ -124,7 +125,7 @@ describe("ways to start V8", () => {
     expect(variants.every(({ available }) => available)).toBe(true);
   });
 
-  it("take another flag, or report that there is none", () => {
+  it("fall back to another flag, or report that there is none", () => {
     const options = "  --wasm-tier-up (x)\n        type: bool\n  --wasm-dynamic-tiering (x)\n";
     const variants = new Map(variantsOf(options).map((each) => [each.name, each]));
     expect(variants.get("baseline-only")).toMatchObject({

@@ -14,7 +14,7 @@ type Point = Boundary["points"][number];
  * the weight.
  */
 const ERROR_SHARE_MIN = 0.005;
-/** From here on the exponent is fitted, over at least this many sizes. */
+/** The exponent is fitted from this size on, over at least GROWTH_SIZES_MIN sizes. */
 const GROWTH_BYTES_MIN = 1024;
 const GROWTH_SIZES_MIN = 5;
 

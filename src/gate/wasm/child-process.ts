@@ -6,13 +6,16 @@ import type { Reply, Request } from "./messages.js";
 export class WasmChild extends AskedProcess<Request, Reply> {
   readonly #name: string;
 
-  /** @param name how a message names it @param flags of V8 */
+  /**
+   * @param name the child's name in messages
+   * @param flags V8's flags
+   */
   constructor(name: string, flags: readonly string[] = []) {
     super(forkChild({ file: ["bench", "wasm-child.js"], flags }));
     this.#name = name;
   }
 
-  /** @throws TrialFailure when the child fails, ends or hangs: it is of no more use then */
+  /** @throws TrialFailure when the child fails, ends or hangs: it cannot be used again */
   override async ask(request: Request): Promise<Reply> {
     try {
       return await super.ask(request);

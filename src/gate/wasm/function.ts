@@ -1,4 +1,7 @@
-/** Measures a function that a file of inputs names: equal results first, then times by size, shares, start and memory. */
+/**
+ * Measures the function in a wasm-inputs.ts: first it compares results, then times by size, shares,
+ * start and memory.
+ */
 import { basename, dirname, join } from "node:path";
 import type { TimingRow } from "../../records/timing/record.js";
 import type { Boundary, WasmFunction, WasmPart } from "../../records/wasm/record.js";
@@ -13,7 +16,7 @@ import { sampled } from "./sampled.js";
 
 export interface FunctionPlan extends Omit<RowsPlan, "onStep"> {
   readonly parts: readonly WasmPart[];
-  /** Processes of each start. */
+  /** The number of processes for each start. */
   readonly samples: number;
   onStep(name: string, done: number, planned: number): void;
 }

@@ -14,7 +14,7 @@ import { findSide } from "./side.js";
 import { nameOf, type WasmInputs, type Work } from "./declaration.js";
 
 const SIZES_MAX = 32;
-/** Inputs of one size. */
+/** The number of inputs for each size. */
 const INPUTS = 64;
 /** Slow functions are compared for fewer inputs. */
 const COMPARED = { least: 4, msMax: 10_000 };
@@ -70,12 +70,15 @@ function seedOf(count: number): number {
   return Math.imul(count, 0x9e3779b1) >>> 1;
 }
 
-/** The same arguments twice. @throws Error when `input` does not repeat itself */
+/**
+ * Makes the same arguments twice.
+ * @throws Error when `input` is not deterministic
+ */
 export function twice(inputs: WasmInputs, size: number, count: number): [unknown[], unknown[]] {
   const [args, again] = [argumentsOf(inputs, size, count), argumentsOf(inputs, size, count)];
   if (isDeepStrictEqual(args, again)) return [args, again];
   throw new Error(
-    `input(${size}, ${seedOf(count)}) gives other values each time: make them from the seed`,
+    `input(${size}, ${seedOf(count)}) returns different values each time: make them from the seed`,
   );
 }
 
@@ -149,8 +152,9 @@ export function taskOf(inputs: WasmInputs, backend: TimedBackend, size: number):
     const begin = performance.now();
     while (cycle.length < CYCLE.least || (cycle.length < INPUTS && bytes < CYCLE.bytesMax)) {
       const count = cycle.length + 1;
-      // Calls show whether it writes to its arguments. A slow function makes only the first.
-      // Calls also change the module's heap, so counts are repeatable only after a fixed number of them.
+      // These calls show whether the function writes to its arguments. A slow function gets only
+      // the first call. Calls also change the module's heap, so counts are repeatable only after a
+      // fixed number of them.
       const hasTime = inspection.isOn ? count <= CYCLE.least : performance.now() - begin < 100;
       const called = hasTime || count === 1 ? await callWith(subject, count) : null;
       changes ||= called?.changes ?? false;
@@ -202,7 +206,10 @@ function inTurn(
   return { run, explain, options: changes ? { beforeEach } : {}, keepsResult: changes };
 }
 
-/** Gives a copy of arguments. Typed arrays are used again, so that copying makes no garbage. */
+/**
+ * Returns a function that copies arguments. Typed arrays are reused, so that copying makes no
+ * garbage.
+ */
 function restorer(): (args: readonly unknown[]) => unknown[] {
   const copies = new Map<readonly unknown[], unknown[]>();
   return (args) => {

@@ -35,7 +35,7 @@ export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
   return jobs.flatMap(({ id, backend, replies }) => {
     const [first] = replies;
     if (first === undefined) return [];
-    // All but times is the same in every process.
+    // Everything but the times is the same in every process.
     const { growNs: _, ...counts } = first;
     const grow = sampled(
       replies.map(({ growNs }) => growNs),

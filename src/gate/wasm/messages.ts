@@ -8,7 +8,7 @@ export interface KernelCase {
   readonly id: string;
   readonly title: string;
   readonly scopes: readonly WasmScope[];
-  /** Fewest bytes of a batch. */
+  /** The minimum size of a batch in bytes. */
   readonly bytesMin: number;
 }
 
@@ -58,9 +58,9 @@ export function inputsOfKernel(id: string): string {
   return `dist/bench/wasm/${id}/wasm-inputs.js`;
 }
 
-/** Of a batch in the table of scopes, and of the phases. */
+/** The size of a batch in the tables of scopes and phases. */
 export const HEADLINE_BYTES = 2 ** 14;
-/** Of the batch whose memory is watched. */
+/** The size of the batch whose memory is measured. */
 export const MEMORY_BYTES = 2 ** 23;
 
 export interface RowSource {
@@ -77,7 +77,10 @@ export type Request =
 export interface StartReply {
   readonly digest: string;
   readonly tier: "baseline" | "top" | "unknown" | null;
-  /** Nanoseconds; TypeScript has its bundle loaded and run as `compile`, a memory bound as `instantiate`. */
+  /**
+   * Nanoseconds of each phase. For TypeScript, `compile` is loading and running the bundle, and
+   * `instantiate` is binding a memory.
+   */
   readonly phases: Readonly<Record<WasmPhase, number>>;
 }
 
@@ -99,7 +102,10 @@ export interface Reply {
   readonly memory?: MemoryReply;
 }
 
-/** Asks the child of the gate about a file of inputs. A variant stands for the time that it takes to start. */
+/**
+ * Asks the gate's child process about a file of inputs. With a variant, it asks for that variant's
+ * start time.
+ */
 export interface SurveyRequest {
   readonly ask: "survey";
   readonly source: { readonly root: string; readonly suite: string };
@@ -113,9 +119,9 @@ export interface SurveyReply {
   /** `loadNs` is null where the file of inputs exports the function itself. */
   readonly start?: { readonly loadNs: number | null; readonly firstCallNs: number };
   readonly crossed?: {
-    /** For each size. */
+    /** The shares at each size. */
     readonly shares: readonly (Shares | null)[];
-    /** In base64. */
+    /** The module's bytes in base64. */
     readonly module: string | null;
     readonly memory: WasmFunction["memory"];
   };

@@ -1,4 +1,6 @@
-/** Sizes of real modules add up; damaged ones are refused in one line. */
+/**
+ * Tests that the sizes of real modules add up, and that damaged modules are refused in one line.
+ */
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -54,7 +56,7 @@ const NAMES = section(0, [...text("name"), 1, 8, 1, 2, ...text("inner")]);
 
 describe("the size of a module", () => {
   it.each(["hearsay.wasm", "hearsay.debug.wasm", "hearsay.browser.wasm", "hearsay.named.wasm"])(
-    "of %s is the sum of its sections, and of its code the sum of its functions",
+    "%s: the size is the sum of its sections, and the code is the sum of its functions",
     (name) => {
       const bytes = built(name);
       const size = moduleSize(name, bytes);
@@ -63,7 +65,7 @@ describe("the size of a module", () => {
       expect(size.brotliBytes).toBeLessThan(size.gzipBytes);
       expect(size.gzipBytes).toBeLessThan(bytes.length);
       const code = size.sections.find((each) => each.name === "code")!.bytes;
-      // Id, length and number of functions are all that is beside the bodies.
+      // Besides the bodies, the section has only its id, its length and the number of functions.
       expect(code - sum(size.functions)).toBeGreaterThan(2);
       expect(code - sum(size.functions)).toBeLessThanOrEqual(11);
       expect(size.functions.map(({ bytes: each }) => each)).toEqual(
@@ -75,7 +77,7 @@ describe("the size of a module", () => {
       expect(exported.length).toBeGreaterThan(100);
       if (name !== "hearsay.wasm" && name !== "hearsay.browser.wasm") return;
       const names = new Set(size.functions.map((each) => each.name));
-      // Functions of equal code are one, under the first of their names.
+      // Functions with equal code are merged, under the first of their names.
       expect(exported.filter((each) => names.has(each)).length).toBeGreaterThan(100);
     },
   );
@@ -84,7 +86,7 @@ describe("the size of a module", () => {
     const size = moduleSize("hearsay.wasm", module, built("hearsay.named.wasm"));
     expect(size.functions.filter(({ name }) => name === null)).toEqual([]);
     expect(size.functions.map(({ name }) => name)).toContain("assembly/kernels/bloom/splitInsert");
-    // Of other code only the functions that are the same.
+    // With a different module, only identical functions get names.
     const other = moduleSize("hearsay.wasm", module, built("hearsay.debug.wasm"));
     expect(other.functions.some(({ name }) => name === null)).toBe(true);
   });
@@ -123,7 +125,7 @@ describe("the size of a module", () => {
     expect(() => moduleSize("x", bytes)).not.toThrow("\n");
   });
 
-  it("cut anywhere or with a byte changed, it is refused or adds up", () => {
+  it("is refused or adds up when the module is truncated or has a changed byte", () => {
     const holds = (bytes: Uint8Array): void => {
       try {
         expect(sum(moduleSize("x", bytes).sections)).toBe(bytes.length);

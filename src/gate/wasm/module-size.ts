@@ -35,11 +35,13 @@ const FUNCTION_NAMES = 1;
 const FUNCTIONS_MAX = 1_000_000;
 
 /**
- * Sections in the order of the file, each with its header; together with the 8 bytes of preamble they are the
- * whole file. Functions have the length field of their body with them; the largest come first.
- * @param file how a message names the bytes
- * @param named the same code built with names: a function whose body is the same takes its name from there
- * @throws InputError, one line, for what is not a whole module
+ * Sections in the order of the file, each with its header; together with the 8 bytes of preamble
+ * they are the whole file. A function's size includes the length field of its body; the largest
+ * come first.
+ * @param file the name for messages
+ * @param named the same code built with names: a function whose body is the same takes its name
+ * from there
+ * @throws InputError, one line, for bytes that are not a complete module
  */
 export function moduleSize(file: string, bytes: Uint8Array, named?: Uint8Array): ModuleSize {
   const { sections, functions: own } = new ModuleReader(file, bytes).read();
@@ -134,7 +136,7 @@ class ModuleReader {
       this.#name();
       const kind = this.#byte();
       if (kind === FUNCTION_KIND) functions++;
-      // Tables have a type before their limits, memories limits alone.
+      // A table has a type before its limits. A memory has only limits.
       if (kind === 1) this.#byte();
       if (kind === 1 || kind === 2) this.#skipLimits();
       else if (kind === FUNCTION_KIND) this.#u32();
@@ -161,7 +163,7 @@ class ModuleReader {
       const name = this.#name();
       const kind = this.#byte();
       const index = this.#u32();
-      // One function may have several names: the first stands for it.
+      // One function may have several names. The first is used.
       if (kind === FUNCTION_KIND && !exported.has(index)) exported.set(index, name);
     }
   }

@@ -1,6 +1,7 @@
 /**
- * Glue for a function that takes only numbers. A typed array or a string is copied into linear memory, and passed as its
- * address and its length, or as its address alone where the function has no parameter for the length.
+ * Glue for a function that takes only numbers. A typed array or a string is copied into linear
+ * memory, and passed as its address and its length, or as only its address if the function has no
+ * parameter for the length.
  */
 import { types } from "node:util";
 import type { Work } from "./declaration.js";
@@ -25,7 +26,7 @@ export function withPointers(work: Work, name: string, memoryOf: () => LinearMem
 
 const glued = new WeakMap<Work, Work>();
 
-/** After a first call: the glue itself, or the same function where it has none. */
+/** After a first call, returns the generated glue, or the function itself if it has none. */
 export function direct(work: Work): Work {
   return glued.get(work) ?? work;
 }

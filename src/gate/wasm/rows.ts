@@ -30,9 +30,12 @@ export interface RowsPlan {
   readonly quads: number;
   readonly seed: number;
   readonly machine: Machine;
-  /** Of a round in new processes; left out: as in a gate. */
+  /** The effort of a round in new processes. Default: as in a gate. */
   readonly cold?: Effort;
-  /** Of a round in processes whose code is warm. Left out: each size has its own processes. */
+  /**
+   * The effort of a round in processes whose code is warm. Default: each size has its own
+   * processes.
+   */
   readonly warm?: Effort;
   readonly signal: AbortSignal;
   /** Called before new processes start. */
@@ -71,7 +74,7 @@ export function boundarySteps({ rounds }: Pick<RowsPlan, "rounds">): number {
 export async function measureScopes({ warm: _, ...plan }: RowsPlan): Promise<ScopeRow[]> {
   const found: ScopeRow[] = [];
   for (const { id, scopes } of KERNEL_CASES) {
-    // Scopes have code of their own, so each is warmed up alone.
+    // Each scope has its own code, so each is warmed up separately.
     const pairs = scopes.map((scope) =>
       pairOf({ root: packageRoot, bench: `scopes/${id}/${scope}` }),
     );

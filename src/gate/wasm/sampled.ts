@@ -17,7 +17,7 @@ export function sampled(ns: readonly number[], seed: number, name: string): Samp
   return { ns: [...ns], median: median(ns), ci95 };
 }
 
-/** Times over times of the same rounds; null where no pair is above zero. */
+/** The ratio of `times` to `base`, paired by round; null if no pair is above zero. */
 export function ratioOf(times: readonly number[], base: readonly number[]): Ratio | null {
   const count = Math.min(times.length, base.length);
   const found = pairedRatio(times.slice(0, count), base.slice(0, count));

@@ -71,7 +71,7 @@ function newSide(
   return { kind: "JavaScript", load };
 }
 
-/** A path from the file of inputs, or a package. */
+/** Resolves a path relative to the file of inputs, or a package name. */
 function fileOf(given: string, from: string): string {
   const path = resolve(dirname(from), given);
   if (/\.\w+$/.test(given) && existsSync(path)) return path;
@@ -96,7 +96,10 @@ function functionOf(exports: Exports, name: string, file: string): Work {
   );
 }
 
-/** Starts a module with glue, as its compiler wants it. @returns the object that has the function */
+/**
+ * Starts a module with glue, in the way that its compiler requires.
+ * @returns the object that has the function
+ */
 async function started(module: Exports, name: string, variant: TimedBackend): Promise<Exports> {
   const main = module["default"] as Exports | Work | undefined;
   // wasm-pack --target web
@@ -160,7 +163,8 @@ async function instantiate(
   let memory: unknown;
   for (const { module: from, name, kind } of WebAssembly.Module.imports(module)) {
     const missing = (): never => {
-      const advice = name === "abort" ? "" : ": name its glue as wasm, or export imports";
+      const advice =
+        name === "abort" ? "" : ": set the export wasm to its glue code, or add the export imports";
       throw new Error(`it called the import ${from}.${name}${advice}`);
     };
     const own =
@@ -169,7 +173,7 @@ async function instantiate(
     if (kind === "memory") memory = own;
   }
   const { exports } = await WebAssembly.instantiate(module, imports).catch((error: Error) => {
-    throw new Error(`${label} needs its glue, or an export imports: ${error.message}`);
+    throw new Error(`${label} needs its glue code, or the export imports: ${error.message}`);
   });
   ((exports["_initialize"] ?? exports["__wasm_call_ctors"]) as Work | undefined)?.();
   return { memory, ...exports };

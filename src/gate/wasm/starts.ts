@@ -18,7 +18,7 @@ import { ratioOf, sampled } from "./sampled.js";
 
 export interface StartsPlan extends Omit<MemoryPlan, "rounds"> {
   readonly variants: readonly WasmVariant[];
-  /** Processes of each start. */
+  /** The number of processes for each start. */
   readonly samples: number;
   readonly warmUpMs: number;
 }

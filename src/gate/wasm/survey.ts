@@ -1,4 +1,7 @@
-/** A child's answers about a user's function besides its times: what it is, how long it takes to start, where its time goes. */
+/**
+ * Surveys a user's function in the child: what it is, how long it takes to start, and where its
+ * time goes.
+ */
 import { join } from "node:path";
 import type { Shares } from "../../records/wasm/record.js";
 import { median } from "../../shared/statistics/quantile.js";
@@ -57,7 +60,7 @@ interface Sample {
   readonly timedCalls: number;
 }
 
-/** @returns times one more block, after a warm-up */
+/** @returns a function that times one more block, after a warm-up */
 async function sampler(task: SuiteTask): Promise<() => Promise<Sample>> {
   const timer = new BlockTimer(await prepareTask(task));
   const { calls } = await timer.calibrate(LENGTH);
@@ -104,7 +107,7 @@ async function crossed(inputs: WasmInputs): Promise<NonNullable<SurveyReply["cro
   };
 }
 
-/** From before `watchCrossings`. */
+/** The constructor before `watchCrossings` replaces it. */
 const RealInstance = WebAssembly.Instance;
 
 /**

@@ -18,7 +18,7 @@ export function basename(path: string, ending = ""): string {
   return path.slice(path.lastIndexOf("/") + 1, path.length - ending.length);
 }
 
-/** No text of an address names a file. */
+/** A text in a URL never names a file. */
 export const existsSync = (): boolean => false;
 export const isPath = existsSync;
 export const isScript = existsSync;

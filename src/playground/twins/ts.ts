@@ -1,4 +1,7 @@
-/** Replaces src/shared/kernels/ts.ts: the bundles are before the worker's own script, where the page has them. */
+/**
+ * Replaces src/shared/kernels/ts.ts: the page puts the bundles before the worker's script, if it
+ * has them.
+ */
 import { InputError } from "../../shared/errors.js";
 import { findSteps, type Backend } from "../../shared/kernels/backend.js";
 import type { Bundle, WatchedBundle } from "../../shared/kernels/ts.js";

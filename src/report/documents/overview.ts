@@ -9,7 +9,7 @@ import {
 } from "../content.js";
 import { plural } from "../format.js";
 
-/** The gravest state comes first. */
+/** The most serious state comes first. */
 const STATES = ["wrong", "partial", "missed", "undecided"] as const;
 
 export function overviewContent(

@@ -1,4 +1,4 @@
-/** JUnit and OpenMetrics of records: what counts as a failure, what a parser of each format would refuse. */
+/** Tests JUnit and OpenMetrics output: what counts as a failure, and that parsers accept it. */
 import { describe, expect, it } from "vitest";
 import {
   demoRecords,
@@ -101,13 +101,13 @@ const validate: ValidateRecord = {
 };
 
 describe("JUnit", () => {
-  it("fails where digests differ, and marks what was cut short", () => {
+  it("fails where digests differ, and marks what was interrupted", () => {
     expect(runJunit([demo!])).toMatch(/tests="1" failures="0" errors="0" skipped="0"/);
     expect(runJunit([wrong])).toContain('<failure message="the digests of the backends differ"/>');
-    expect(runJunit([partialRecord()])).toContain('<error message="cut short');
+    expect(runJunit([partialRecord()])).toContain('<error message="interrupted');
   });
 
-  it("fails wrong variants and failed cases, and skips what was not there", () => {
+  it("fails wrong variants and failed cases, and skips missing ones", () => {
     const benches = renderJunit("hearsay bench", benchContent([bench]).cases());
     expect(benches).toMatch(
       /<testsuites .*tests="3" failures="1" errors="0" skipped="1" time="0.000000003">/,

@@ -67,7 +67,7 @@ describe("other formats", () => {
     expect(JSON.parse(renderJson(demo))).toEqual(demo);
   });
 
-  it("Markdown has a row per run in every table and keeps hostile names in theirs", () => {
+  it("Markdown has a row per run in every table and keeps hostile names inside their cells", () => {
     const markdown = renderMarkdown(runContent(demo));
     expect(markdown.match(/^\| push-pull-cities \|/gm)).toHaveLength(4);
     expect(markdown).toContain("hearsay run demo");

@@ -13,8 +13,9 @@ export interface Scale {
 const TICKS_MAX = 6;
 
 /**
- * @param values decide between a linear and a log scale
- * @param ends of intervals, which the axis shows too; a log scale ignores those that are not positive
+ * @param values the values, which decide between a linear and a log scale
+ * @param ends the ends of intervals, which the axis shows too; a log scale ignores those that are
+ * not positive
  */
 export function scaleOf(
   values: readonly number[],

@@ -16,7 +16,7 @@ export interface Figure {
 
 export interface FigureAxis {
   readonly label: string;
-  /** Of a tick. Default: the number. */
+  /** Formats a tick. Default: the number. */
   readonly text?: (value: number) => string;
 }
 
@@ -158,7 +158,7 @@ const AXIS = 'stroke="#000" stroke-width="0.5"';
 const GRID = 'stroke="#ddd" stroke-width="0.4"';
 const MIDDLE = ' text-anchor="middle"';
 
-/** @returns also the place of a value */
+/** @returns the axis, and a function that maps a value to its position */
 function bottomAxis(axis: FigureAxis, scale: Scale, left: number, y: number) {
   const xOf = (value: number): number => left + 5 + scale.share(value) * (RIGHT - left - 10);
   const [label, bottom] = paragraph(axis.label, (left + RIGHT) / 2, y + 13, RIGHT - left, MIDDLE);

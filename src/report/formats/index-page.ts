@@ -15,7 +15,7 @@ const SIGNS: Readonly<Record<PageAbout["state"], readonly [sign: string, words: 
   missed: ["✕", "goal missed"],
   undecided: ["?", "undecided"],
   wrong: ["✗", "wrong result"],
-  partial: ["△", "cut short"],
+  partial: ["△", "interrupted"],
   fine: ["·", "no goal"],
 };
 
@@ -54,7 +54,7 @@ ${items.length === 0 ? "<p>Nothing was run yet: <code>hearsay run demo</code> ma
   return renderDocument({ title: INDEX_TITLE, body, ...script });
 }
 
-/** Appears where scripts run. */
+/** The search field. It appears only if scripts run. */
 function renderFinder(entries: readonly IndexEntry[]): string {
   const option = (value: string, text: string): string =>
     `<option value="${escape(value)}">${escape(text)}</option>`;

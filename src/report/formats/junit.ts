@@ -7,7 +7,7 @@ export interface JunitCase {
   readonly name: string;
   readonly seconds: number;
   readonly outcome: "passed" | "failure" | "error" | "skipped";
-  /** Why, in one line; empty for what passed. */
+  /** The reason in one line; empty for a case that passed. */
   readonly message: string;
 }
 
@@ -37,7 +37,7 @@ function caseOf({ suite, name, seconds, outcome, message }: JunitCase): string {
   return `${open}>\n      <${outcome} message="${escape(message)}"/>\n    </testcase>\n`;
 }
 
-/** Never with an exponent: readers of JUnit do not agree about those. */
+/** Formats without an exponent, because not all JUnit readers accept one. */
 function decimal(seconds: number): string {
   return seconds.toFixed(9).replace(/\.?0+$/, "");
 }

@@ -38,7 +38,10 @@ function labelText(labels: Readonly<Record<string, string>>): string {
   return pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
 }
 
-/** Backslash, quote and line feed, as section 3.1 of the format requires; lone halves of pairs are no UTF-8. */
+/**
+ * Escapes backslash, quote and line feed, as section 3.1 of the format requires. Lone surrogates
+ * are not valid UTF-8.
+ */
 function escapeLabel(text: string): string {
   return text
     .toWellFormed()

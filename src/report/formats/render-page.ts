@@ -7,10 +7,10 @@ import { goalItems } from "../goals.js";
 import { commandMarkup, machineLines, MARKS, renderCommands } from "../heading.js";
 import { htmlTable } from "../table.js";
 
-/** Of several notes the first is under the answer, the others beside the chart. */
+/** The first note is under the answer. The others are beside the chart. */
 const NOTES_ABOVE = 1;
 
-/** A longer answer is set smaller, so that the chart stays on the first screen. */
+/** A longer answer gets a smaller font, so that the chart stays on the first screen. */
 const LONG_ANSWER = 110;
 
 export function renderPage(content: PageContent, generatedAt: string): string {
@@ -39,7 +39,7 @@ ${scripts.join("\n")}`;
   });
 }
 
-/** What went wrong comes before goals, a missed goal before an open one. */
+/** An error takes priority over goals, and a missed goal over an undecided one. */
 function stateOf({ state, goals }: PageContent): PageAbout["state"] {
   if (state !== "fine" || goals.length === 0) return state;
   const worst = (["missed", "undecided"] as const).find((each) =>
@@ -65,7 +65,7 @@ ${warning}
 </header>`;
 }
 
-/** Goals, and the chart that shows why; command and further notes beside it. */
+/** The goals and the answer's chart, with the command and further notes beside it. */
 function renderFirst({ notes, aside = [], chart, goals, origins }: PageContent): string {
   const beside = [...notes.slice(NOTES_ABOVE), ...aside].map((note) => `<li>${escape(note)}</li>`);
   return `<div class="first${chart === undefined ? " alone" : ""}">
@@ -118,7 +118,7 @@ function renderText(
   return `<p class="status wrong"><span aria-hidden="true">${MARKS.wrong}</span> ${escape(words)}</p>`;
 }
 
-/** How the page was made: nobody needs it first. */
+/** The section on how the page was made. It comes last. */
 function renderOrigin({ origins, status }: PageContent): string {
   return `<section id="made">
 <details><summary>How this page was made</summary>

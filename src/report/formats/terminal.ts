@@ -21,7 +21,7 @@ export type TerminalContent = Pick<
   "answer" | "notes" | "goals" | "status" | "sections" | "terminal"
 >;
 
-/** Without a line break at its end. */
+/** The text has no line break at its end. */
 export function renderTerminal(content: TerminalContent, screen: Screen): string {
   const { answer, notes, goals, status } = content;
   const blocks = content.terminal?.() ?? shortTables(content);
@@ -73,7 +73,7 @@ function lineOf(text: string, look: string | undefined): string {
 
 /** The short columns of a table, with their short titles and cells. */
 interface ShortTable extends Pick<Table, "columns" | "rows"> {
-  /** Of each row; "" where the table has no such column. */
+  /** The heading of each row; "" if the table has no heading column. */
   readonly headings: readonly string[];
 }
 
@@ -99,7 +99,7 @@ function shortTable(table: Table): ShortTable {
   };
 }
 
-/** Names may be shortened to this, before columns go to a second table. */
+/** Names may be shortened to this length before columns move to a second table. */
 const NAME_MIN = 16;
 const INDENT = "  ";
 const COLOURS = { "▲ regressed": "red", "▼ improved": "green", "✗": "red" } as const;
@@ -149,10 +149,10 @@ function terminalTable(table: Table, screen: Screen): string {
     );
 }
 
-/** A title of figures is folded to the width of its figures, but not to less than this. */
+/** A title of figures is wrapped to the width of its figures, but not to less than this. */
 const TITLE_MIN = 13;
 
-/** The titles as one line where the table fits, or else folded into several. */
+/** The titles as one line where the table fits, or else wrapped into several. */
 function foldedHeads(columns: readonly Column[], rows: Table["rows"], width: number): string[][] {
   const titles = columns.map(({ title }) => title);
   const widths = columns.map((_, index) => widest(rows.map((row) => row[index]!)));

@@ -31,7 +31,7 @@ describe("renderTable", () => {
     expect(text).toContain("a…");
   });
 
-  it("keeps names apart that begin or end alike", () => {
+  it("keeps names distinct that begin or end alike", () => {
     const names = ["before", "after"].flatMap((end) => [`production-cluster-${end}`, `p-${end}`]);
     const text = renderTable(
       columns,
@@ -44,7 +44,7 @@ describe("renderTable", () => {
 });
 
 describe("texts for a terminal", () => {
-  it("are broken at blanks, and lose no word", () => {
+  it("are wrapped at spaces, and lose no word", () => {
     const text = `${"gossip ".repeat(14)}ends${" here".repeat(3)}`;
     const lines = wrapped(text).split("\n");
     expect(lines.map((line) => line.length)).toEqual([76, 40]);

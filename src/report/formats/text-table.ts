@@ -5,7 +5,9 @@ import type { Column } from "../table.js";
 /** The narrowest terminal that every text fits into. */
 export const TERMINAL_COLUMNS = 80;
 
-/** Width that a table may take: that of the terminal. A pipe has none, so that no name is cut. */
+/**
+ * Width that a table may take: that of the terminal. A pipe has no limit, so that no name is cut.
+ */
 function tableWidth({ isTTY, columns }: NodeJS.WriteStream = process.stdout): number {
   return isTTY ? Math.max(TERMINAL_COLUMNS, columns) : Infinity;
 }
@@ -85,7 +87,7 @@ function padded(text: string, width: number, align: Column["align"]): string {
   return align === "right" ? padding + text : text + padding;
 }
 
-/** Broken at blanks, so that a terminal cuts no word. */
+/** Wraps at spaces, so that a terminal does not break a word. */
 export function wrapped(text: string): string {
   return wrapLines(printable(text), TERMINAL_COLUMNS).join("\n").replaceAll("\u00a0", " ");
 }

@@ -24,13 +24,13 @@ it.each([
   ["push&crash=1@2", "push&crash=1@2&crash=10%25@4", "&vs=crash=1@2&vs=crash=10%25@4"],
   ["push&set=fanout=2", "pull", "&vs=pull&vs=set=fanout="],
   ["push&nodes=9", "push&nodes=9", "&vs=push"],
-])("writes of a pinned run only what differs: %s beside %s", (own, other, added) => {
+])("writes only the differences of a pinned run: %s beside %s", (own, other, added) => {
   const { name, flags } = parseAddress(other);
   expect(addressText({ ...parseAddress(own), pinned: { name, flags } })).toBe(own + added);
   expect(parseAddress(own + added).pinned).toEqual({ name, flags });
 });
 
-it("takes from a command line what changes the result", () => {
+it("takes from a command line only the flags that change the result", () => {
   const args =
     "--json push -o out --nodes=1e3 --quiet --set fanout=2 --link x --workers 2 --no-report";
   expect(addressText(commandOf(args.split(" ")))).toBe("push&nodes=1e3&set=fanout=2");

@@ -61,7 +61,7 @@ export function addressText(address: Address): string {
     .join("&");
 }
 
-/** @param args of `hearsay run`, after these two words */
+/** @param args the arguments after `hearsay run` */
 export function commandOf(args: readonly string[]): Command {
   const flags: Flag[] = [];
   let name = "";
@@ -77,7 +77,7 @@ export function commandOf(args: readonly string[]): Command {
   return { name, flags };
 }
 
-/** The command line that ends in the same digest. */
+/** The command line that gives the same digest. */
 export function commandLine({ name, flags }: Command): string {
   const words = flags
     .filter(([key]) => key !== PART)
@@ -137,7 +137,7 @@ function joined([name, value]: Flag): string {
   return value === "" ? name : `${name}=${value}`;
 }
 
-/** Signs that a fragment may contain stay readable. */
+/** Characters that are allowed in a URL fragment are not escaped. */
 function encoded(text: string): string {
   return encodeURIComponent(text).replace(/%(40|3A|3D|2C|2F)/g, decodeURIComponent);
 }

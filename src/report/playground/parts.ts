@@ -4,7 +4,7 @@ import { deflateRawSync } from "node:zlib";
 import { artifact } from "../../shared/artifacts.js";
 import { escape } from "../escape.js";
 
-/** A protocol that is not the package's own. */
+/** A user's protocol. */
 export interface OwnModule {
   readonly id: string;
   /** Script that puts the declaration where a worker finds it. */
@@ -22,7 +22,7 @@ function packedScript(name: string): string {
   return packed("data-worker", readFileSync(artifact("report", `${name}.js`)));
 }
 
-/** Packed once: it takes longer than the rest of a page. */
+/** Packed only once, because that takes longer than the rest of a page. */
 let engine: string | undefined;
 
 /** The simulator with all built-in models on WASM, and these protocols of users. */

@@ -5,11 +5,14 @@ import type { CiFile, Project } from "./project.js";
 import { commentScript, gateCommand, indented, measureCommand } from "./script.js";
 
 const FOLDER = ".github/workflows";
-/** What the change would be merged into: the end of the merge queue, or the first parent of GitHub's merge. */
+/**
+ * The commit that the change would be merged into: the end of the merge queue, or the first parent
+ * of GitHub's merge.
+ */
 const BASE = "${{ github.event.merge_group.base_sha || 'HEAD^1' }}";
 const BOT_ADDRESS = "41898282+github-actions[bot]@users.noreply.github.com";
 const REFERENCE = "hearsay-reference";
-/** It ends with its inputs, so a workflow can add more. */
+/** The step ends with its inputs, so that a workflow can append more. */
 const DOWNLOAD_STEP = `- uses: actions/download-artifact@v7
   # There is no artifact when nothing was measured.
   continue-on-error: true

@@ -1,4 +1,7 @@
-/** What a CI job must know of the project in a folder: its repository, package manager, build script and benches. */
+/**
+ * The facts about a project that a CI job needs: its repository, package manager, build script and
+ * benches.
+ */
 import { spawnSync } from "node:child_process";
 import { existsSync, globSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
@@ -9,21 +12,23 @@ import { InputError } from "../../../shared/errors.js";
 import { readTextFile } from "../../../shared/text/file.js";
 
 export interface Project {
-  /** Top of the repository. Both services read their files only there. */
+  /** The repository's root. Both services read their files only there. */
   readonly top: string;
-  /** Folder of the package below the top, with "/"; "" for the top itself. */
+  /** The package's folder relative to the root, with "/"; "" for the root itself. */
   readonly folder: string;
-  /** Of the job, its file and its check: "hearsay", or "hearsay-packages-a" for a package of a workspace. */
+  /**
+   * The name of the job, its file and its check: "hearsay", or "hearsay-packages-a" in a workspace.
+   */
   readonly name: string;
   /** Folder of the lockfile, like `folder`. */
   readonly installFolder: string;
   readonly install: readonly string[];
-  /** Command of the script "build", where there is one. */
+  /** The command that runs the script "build", if there is one. */
   readonly build: string | undefined;
   readonly suites: readonly string[];
   /** true: the jobs count work and time nothing. */
   readonly counts: boolean;
-  /** The default branch. */
+  /** The name of the default branch. */
   readonly branch: string;
   /** Reasons why the job would fail in a fresh clone, each with its remedy. */
   readonly warnings: readonly string[];
@@ -109,7 +114,7 @@ export function readProject(cwd: string, suites: readonly string[], counts = fal
         .filter(
           (suite) => !existsSync(join(here, suite)) && globSync(suite, { cwd: here }).length === 0,
         )
-        .map((suite) => `--suite ${shown(suite)} names no file yet.`),
+        .map((suite) => `--suite ${shown(suite)} matches no file yet.`),
     ],
   };
 }

@@ -2,12 +2,12 @@
 import { shellWord } from "../../../shared/shell.js";
 import type { Project } from "./project.js";
 
-/** Jobs run on Linux, whatever system writes them. */
+/** Quotes a word for a POSIX shell: jobs run on Linux, whatever system writes them. */
 export function word(text: string): string {
   return shellWord(text, "linux");
 }
 
-/** The lines of `text`, each but the first after so many blanks. */
+/** Indents all lines of `text` but the first. */
 export function indented(blanks: number, text: string): string {
   return text.replaceAll("\n", `\n${" ".repeat(blanks)}`);
 }

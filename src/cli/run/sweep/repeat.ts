@@ -7,7 +7,10 @@ import { NETWORK } from "../../../simulator/settings/table.js";
 import { FAULTS } from "../../../simulator/settings/faults.js";
 import { flagOf } from "../options.js";
 
-/** Flags of the search, and their values: the number of trials is that of the choice, which one machine runs. */
+/**
+ * Flags to drop, with their values. The repeat runs on one machine, with the trials of the chosen
+ * setting.
+ */
 const DROPPED = ["--least", "--budget", "--trials", "--queue"];
 
 /**
@@ -29,7 +32,7 @@ export function repeatCommand(
 ): string | undefined {
   const flags = ranges.map(({ field }, index) => flagWith(field, values[index]!, settings));
   if (flags.some((flag) => flag === undefined)) return undefined;
-  // A fault of a flag is added to those of a file, so it cannot replace one.
+  // A fault from a flag is added to those of a file, so it cannot replace one.
   const isOfFile = ({ field }: Range): boolean =>
     field in FAULTS && !args.some((arg) => /@.*,.*@/.test(arg));
   if (ranges.some(isOfFile)) return undefined;

@@ -8,7 +8,7 @@ import type { ReportContent } from "../../../report/content.js";
 
 /**
  * Stores the record. When that fails, the result is still printed, and ends with the error.
- * @param wanted file of the record; see storeSweep()
+ * @param wanted the file of the record; see storeSweep()
  */
 export function sweepResult(record: SweepRecord, wanted: string, context: Context): Result {
   const content = async (): Promise<ReportContent> =>

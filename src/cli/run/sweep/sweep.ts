@@ -1,6 +1,6 @@
 /**
- * `hearsay run` with ranges: every combination of the values is run, side by side, and one record keeps the
- * summaries of all. An interrupted sweep continues when the same command is given again.
+ * `hearsay run` with ranges: every combination of the values runs, in parallel, and one record
+ * keeps the summaries of all. An interrupted sweep continues when the same command is given again.
  */
 import { join } from "node:path";
 import { Interrupted } from "../../../shared/errors.js";
@@ -48,7 +48,7 @@ export async function runSweep(
     if (run !== undefined) runs.set(key, run);
   }
   if (runs.size > 0) {
-    context.note(`continuing: ${runs.size} of ${tasks.length} combinations ran before`);
+    context.note(`continuing: ${runs.size} of ${tasks.length} combinations are already done`);
   }
   const stopped = await context.watch(
     (watched) =>
@@ -73,7 +73,7 @@ export async function runSweep(
 
 interface Running extends Watched {
   readonly keep: (run: SweptRun) => void;
-  /** Address of a queue; undefined: the cores of this machine run. */
+  /** The URL of a queue; undefined: use the cores of this machine. */
   readonly queue: string | undefined;
   readonly wasmHash: string;
 }

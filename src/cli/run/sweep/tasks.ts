@@ -1,4 +1,4 @@
-/** From settings with ranges to the scenarios of all combinations, for `run` and `tune`. */
+/** Expands settings with ranges into the scenarios of all combinations, for `run` and `tune`. */
 import { packageVersion } from "../../../shared/artifacts.js";
 import { planTrial } from "../../../simulator/engine/plan.js";
 import { InputError } from "../../../shared/errors.js";
@@ -23,7 +23,7 @@ import type { Scenario } from "../../../simulator/scenario/scenario.js";
 import type { Context } from "../../frame/context.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
-/** Summaries need one backend; both are run where they are asked for. */
+/** Summaries need only one backend. Both run only on request. */
 const BELOW: SettingsLayer = {
   settings: { backend: "wasm", observe: false },
   label: (field) => field,
@@ -76,7 +76,10 @@ export function combinationText({ ranges }: Sweep, values: SweptRun["values"]): 
     .join(", ");
 }
 
-/** Parameters for which the protocol knows good values, where no setting has a range. */
+/**
+ * A sweep over the parameters for which the protocol suggests values. Used when no setting has a
+ * range.
+ */
 export function tunableSweep(suite: LoadedSuite, flags: SettingsLayer): Sweep | undefined {
   const [layer] = suite.scenarios;
   const { settings } = resolveVariants([BELOW, layer!, flags]).variants[0]!;
@@ -109,13 +112,16 @@ export async function buildTasks(
   return tasks;
 }
 
-/** All that another version may change: the modules, defaults, and what is made of the trials. */
+/**
+ * Identifies everything that another version may change: the modules, the defaults, and the
+ * summaries of trials.
+ */
 function engineOf({ protocol, parameters, clock, stop }: Scenario, wasmHash: string): string {
   const stepsKey = protocol.built ?? protocol.program?.key;
   return JSON.stringify([packageVersion(), wasmHash, stepsKey, parameters, clock, stop]);
 }
 
-/** Notes on many scenarios: beyond these the notes only repeat. */
+/** The limit on notes for many scenarios. Further notes only repeat. */
 const NOTES_MAX = 10;
 
 /** Notes for the user about the combinations, each line once. */

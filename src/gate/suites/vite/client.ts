@@ -21,7 +21,7 @@ import {
 
 export interface ViteClient {
   readonly settings: TestSettings;
-  /** The address under which a file is imported. */
+  /** The URL under which a file is imported. */
   urlOf(file: string): string;
 }
 
@@ -115,7 +115,10 @@ port.on("message", async (line) => {
   Atomics.notify(flag, 0);
 });`;
 
-/** Hooks of modules cannot wait for a socket, so a thread does. Only the first process of a suite needs it. */
+/**
+ * Module hooks cannot wait for a socket, so a thread waits for them. Only the first process of a
+ * suite needs it.
+ */
 function blockingAsk(socket: string): (request: ViteRequest) => unknown {
   const { port1, port2: port } = new MessageChannel();
   const flag = new Int32Array(new SharedArrayBuffer(4));

@@ -9,12 +9,12 @@ export interface ViteRequest {
 /** The importer is the id of a module, or null for a file that hearsay itself imports. */
 export type Link = readonly [specifier: string, importer: string | null];
 
-/** What an import leads to. */
+/** The result of resolving an import. */
 export interface Linked {
   readonly url: string;
   /** A package in CommonJS, which Node loads. */
   readonly isCommonJs?: boolean;
-  /** Left out: Node loads the file itself. */
+  /** Absent: Node loads the file itself. */
   readonly module?: ViteModule;
 }
 
@@ -37,7 +37,10 @@ export interface TestSettings {
 }
 
 export interface LoadedSettings extends TestSettings {
-  /** What earlier processes of the suite asked for, so that a later one asks once. A link is in JSON. */
+  /**
+   * The imports that earlier processes of the suite resolved, so that a later one needs one
+   * request. A link is JSON text.
+   */
   readonly links: readonly (readonly [link: string, linked: Omit<Linked, "module">])[];
   readonly modules: readonly (readonly [url: string, module: ViteModule])[];
 }
@@ -47,5 +50,8 @@ export interface ViteReply {
   readonly error?: string;
 }
 
-/** Start of the address of a module with `require`, `__filename` and `__dirname` for the file whose URL follows. */
+/**
+ * The URL prefix of a module that exports `require`, `__filename` and `__dirname` for the file
+ * whose URL follows.
+ */
 export const COMMON_NAMES = "hearsay:common-names#";

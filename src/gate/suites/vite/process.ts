@@ -14,7 +14,7 @@ class ViteProcess extends AskedProcess<Listen, { readonly failure?: string }> {}
 const servers = new Map<string, { readonly socket: Promise<string>; stop(): void }>();
 let count = 0;
 
-/** Where modules of the suite are to be asked for; null: Node loads it. */
+/** The socket that serves the suite's modules; null: Node loads them. */
 export async function viteSocket(root: string, suite: string): Promise<string | null> {
   if (viteProjectOf(root, suite) === null) return null;
   if (!servers.has(root)) start(root, count++);
@@ -32,7 +32,7 @@ function start(root: string, index: number): void {
   const listen =
     process.platform === "win32" ? `\\\\.\\pipe\\${name}` : join(tmpdir(), `${name}.sock`);
   const child = forkChild({ file: ["measure", "vite-server.js"], flags: [], cwd: root });
-  // It ends with this process, and must not keep it.
+  // The child ends with this process, and must not keep it alive.
   child.unref();
   child.channel?.unref();
   const socket = new ViteProcess(child).ask({ listen }).then(() => listen);

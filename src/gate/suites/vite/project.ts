@@ -18,7 +18,7 @@ export interface ViteProject {
 
 const NAMES = ["vitest.config", "vite.config"];
 const ENDINGS = ["ts", "mts", "cts", "js", "mjs", "cjs"];
-/** This file is there since vite 6, the first version with environments. */
+/** This file exists since vite 6, the first version with environments. */
 const RUNNER = join("dist", "node", "module-runner.js");
 
 /** @returns null where Node loads the file */

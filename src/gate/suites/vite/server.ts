@@ -8,7 +8,7 @@ import { ModuleGraph } from "./graph.js";
 import type { Linked, LoadedSettings, ViteReply, ViteRequest } from "./messages.js";
 import { viteProjectOf } from "./project.js";
 
-// As vitest sets them before it reads a configuration.
+// vitest sets these variables before it reads a configuration.
 process.env["VITEST"] = "true";
 process.env["NODE_ENV"] ??= "test";
 
@@ -49,7 +49,7 @@ async function replyTo(line: string): Promise<ViteReply> {
   }
 }
 
-/** A line asks, and all that comes back is the reply. */
+/** A request is one line. The reply is everything until the socket closes. */
 const listener = createServer((socket) => {
   let line = "";
   // The process that asked may have been killed.

@@ -76,7 +76,7 @@ export function adviceContent(
   };
 }
 
-/** With a change, those of the change: the answer is about it. */
+/** The goals of the changed settings if there is a change, because the answer is about these. */
 function goalsOf({ answers, change }: AdviceRecord): Goal[] {
   return change === null
     ? answers.goals
@@ -134,7 +134,7 @@ function sectionsOf(record: AdviceRecord, nameOf: FileName): Section[] {
       ...table(readTable(record, nameOf)),
       ...unmodelledBlocks(record, nameOf),
       text(
-        "Files are numbered in the order in which they were read. This page has none of their names.",
+        "Files are numbered in the order in which they were read. This page does not show their names.",
         "note",
       ),
     ]),
@@ -214,7 +214,7 @@ function exportsOf(record: AdviceRecord): Pick<ReportContent, "csv" | "cases" | 
       {
         name: "hearsay_advise_sent_bytes",
         unit: "bytes",
-        help: "Sent by a node in a second.",
+        help: "Bytes that a node sends per second.",
         samples: samples("B/s", 1),
       },
     ],

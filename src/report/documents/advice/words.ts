@@ -43,7 +43,7 @@ export function nowText(record: AdviceRecord): string {
   return `${system} with ${formatCount(nodes)} nodes${pool}: ${resultText(record, record.answers)}.`;
 }
 
-/** What the goals led to; undefined without goals. */
+/** The outcome of the goals in words; undefined without goals. */
 export function outcomeText(record: AdviceRecord): string | undefined {
   const { outcome, change, answers, searched, read, status } = record;
   if (answers.goals.length === 0) return undefined;
@@ -71,7 +71,7 @@ export function limitText({ growth }: AdviceRecord): string {
   const first = growth.find(({ crosses }) => crosses.length > 0);
   if (first === undefined)
     return `No known limit is crossed up to ${formatCount(growth.at(-1)?.nodes ?? 0)} nodes.`;
-  const when = first === growth[0] ? "A limit is crossed already" : "What breaks first,";
+  const when = first === growth[0] ? "A limit is crossed already" : "The first limit is crossed";
   return `${when} at ${formatCount(first.nodes)} nodes: ${listInWords(first.crosses)}.`;
 }
 

@@ -1,4 +1,4 @@
-/** Benches of kernels -> their report: ratios first, times against size, method. */
+/** The report of kernel benches: ratios first, then times by size, and the method. */
 import {
   charts,
   folded,
@@ -48,7 +48,7 @@ export function benchContent(
     status:
       wrong.length > 0
         ? `WRONG OUTPUT in ${[...new Set(wrong.map(({ id }) => id))].join(", ")}: those variants were not timed.`
-        : `${plural(rows.length, "row")}${isPartial ? ", cut short" : ""}; ${comparedWords(rows)}.`,
+        : `${plural(rows.length, "row")}${isPartial ? ", interrupted" : ""}; ${comparedWords(rows)}.`,
     origins: records,
     chart: hasMain
       ? speedupsChart(main, "The data is already in the memory of each backend.")
@@ -75,7 +75,7 @@ function terminalBlocks(rows: readonly BenchRow[]): Block[] {
       .map(({ name, note }) => `${name}: ${note}`),
   );
   const lines = [
-    "ns: of one operation. ts, c, package: times as long as WASM, paired over rounds.",
+    "ns: time of one operation. ts, c, package: time ÷ time of WASM, paired by round.",
     ...(mayBeChance ? [`${CHANCE}: there are too few rounds, this may be chance.`] : []),
     ...new Set(missing),
   ];
@@ -88,7 +88,7 @@ function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
   return [...latest.values()];
 }
 
-/** One sentence from the numbers. */
+/** The answer in one sentence. */
 function answerOf(rows: readonly BenchRow[]): string {
   const ratios = headlineRows(rows).flatMap(({ id, arms: variants }) => {
     const over = variants.find(({ name }) => name === "ts")?.overWasm;
@@ -99,7 +99,7 @@ function answerOf(rows: readonly BenchRow[]): string {
     : ratioFinding(ratios, "benches");
 }
 
-/** A result alone has nothing to be compared with. */
+/** States which results were compared. A single variant has nothing to be compared with. */
 function comparedWords(rows: readonly BenchRow[]): string {
   const compared = rows.filter(isCompared);
   if (compared.length === rows.length) return "all results were compared before times were taken";
@@ -223,7 +223,7 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
     {
       name: "hearsay_bench_over_wasm_ratio",
       unit: "ratio",
-      help: "Time over the time of WASM, paired by round.",
+      help: "Time divided by the time of WASM, paired by round.",
       samples: variants.map(({ labels, variant }) => ({
         labels,
         value: variant.overWasm?.ratio ?? null,

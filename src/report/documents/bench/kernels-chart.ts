@@ -16,7 +16,7 @@ const MAIN_BENCHES = {
   "rounds/replica-sync": "whole gossip rounds",
 };
 
-/** TypeScript over WASM in the main benches that were measured. */
+/** The ratio of TypeScript to WASM in the main benches that were measured. */
 export function mainRatios(rows: readonly BenchRow[]): NamedRatio[] {
   const measured = headlineRows(rows);
   return Object.entries(MAIN_BENCHES).flatMap(([id, name]) => {
@@ -42,7 +42,7 @@ export function kernelRatioChart(
     style: styleOf(name, 2),
     values: shown.map((row) => ratioOf(row, name)),
   }));
-  // A uselessly wide interval would leave the others no room; it reaches out of the plot.
+  // A very wide interval would squeeze the others, so it extends beyond the plot.
   const values = series.flatMap(({ values: all }) =>
     all.flatMap((value) =>
       value === null ? [] : value[2] > INTERVAL_SPAN_MAX * value[1] ? value[0] : value,
@@ -68,7 +68,7 @@ export function kernelRatioChart(
       reference: { at: 1, label: "equal" },
     },
     table: {
-      caption: "Time over time of WASM at the headline size, with 95 % intervals",
+      caption: "Time divided by time of WASM at the headline size, with 95 % intervals",
       columns: figureColumns("Bench", ...series.map(({ label }) => label)),
       rows: shown.map((row, index) => [
         row.id,

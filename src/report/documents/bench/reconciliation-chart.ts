@@ -1,4 +1,4 @@
-/** Bytes that finding the difference of two sets costs, against the number of differences. */
+/** The bytes needed to find the difference of two sets, by the number of differences. */
 import type { ReconcileRow } from "../../../records/bench/record.js";
 import { reconcileTable } from "./tables.js";
 import type { ChartWithTable, LineSeries } from "../../chart.js";
@@ -6,7 +6,7 @@ import { formatValue, plural } from "../../format.js";
 import { logBounds } from "../../log-bounds.js";
 
 export function reconciliationChart(rows: readonly ReconcileRow[]): ChartWithTable | undefined {
-  // A log axis has no place for zero differences; the table has them.
+  // A log axis cannot show zero differences; the table has them.
   const plotted = rows.filter(({ differences, bytes }) => differences > 0 && bytes > 0);
   if (plotted.length === 0) return undefined;
   const methods = [...new Set(plotted.map(({ method }) => method))];
@@ -53,5 +53,5 @@ function reconcileSummary(rows: readonly ReconcileRow[]): string {
   const many = cheapest(Math.max(...counts));
   const text = ({ method, bytes, differences }: ReconcileRow): string =>
     `${method} is cheapest for ${plural(differences, "difference")} (${formatValue(bytes, "bytes")})`;
-  return `Of ${formatValue(few.items, "count")} items a side, ${text(few)}; ${text(many)}`;
+  return `With ${formatValue(few.items, "count")} items per side, ${text(few)}; ${text(many)}`;
 }

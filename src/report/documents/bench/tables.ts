@@ -8,7 +8,7 @@ import { isSure } from "../../ratio-words.js";
 /** An interval whose ends lie further apart shows only that there were too few rounds. */
 export const INTERVAL_SPAN_MAX = 100;
 
-/** Names of variants for people; a peer keeps its own. */
+/** Display names of variants. A package keeps its own name. */
 export function variantLabel(name: string): string {
   return { wasm: "WASM", ts: "TypeScript", c: "C, gcc -O3 -march=native" }[name] ?? name;
 }
@@ -18,7 +18,7 @@ export function isCompared({ arms: variants }: BenchRow): boolean {
   return variants.filter(({ status }) => status !== "missing").length > 1;
 }
 
-/** After a ratio whose interval includes 1. */
+/** The mark after a ratio whose interval includes 1. */
 export const CHANCE = "?";
 
 const OWN_VARIANTS = ["wasm", "ts", "c"];

@@ -1,4 +1,4 @@
-/** Results of other tools -> their report: the tool's figures, and what they cannot show. */
+/** The report of another tool's results: the tool's figures, and their limits. */
 import type { ForeignRun } from "../../../records/foreign/record.js";
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../chart.js";
 import { logBounds } from "../../log-bounds.js";
@@ -39,7 +39,8 @@ export function importContent(
     data: { records: runs, labels: runs.map((_, index) => `import-${index + 1}`) },
     client: "client",
     records: runs,
-    // A row a sample; of benches with figures alone the mean, without a number.
+    // One row per sample. A bench with only summary figures has one row with its mean, and no
+    // sample number.
     csv: () => ({
       columns: COLUMNS,
       rows: all.flatMap(({ run: { source, tool, createdAt }, bench }) => {

@@ -1,7 +1,8 @@
 /**
- * A measured record for benchmark tracking services: times of the head, one number a row. Bencher Metric
- * Format: bencher.dev/docs/reference/bencher-metric-format. github-action-benchmark's customSmallerIsBetter: a list of
- * name, unit, value and, where there is one, range and extra (benchmark-action/github-action-benchmark README).
+ * Exports a timing record for benchmark tracking services: the head's times, one number per row.
+ * Bencher Metric Format: bencher.dev/docs/reference/bencher-metric-format.
+ * github-action-benchmark's customSmallerIsBetter: a list of name, unit, value and, where there is
+ * one, range and extra (benchmark-action/github-action-benchmark README).
  */
 import { InputError } from "../../../shared/errors.js";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
@@ -16,14 +17,14 @@ const RESAMPLES = 10_000;
 
 export interface Exported {
   readonly text: string;
-  /** Rows that could not be listed: not measured, or canaries. */
+  /** The number of rows that are left out: canaries, and rows that were not measured. */
   readonly omitted: number;
 }
 
 interface Figure {
   readonly row: TimingRow;
   readonly value: number;
-  /** 95 % of the centre over rounds; null where there are fewer than two. */
+  /** The 95 % interval of the centre over the rounds; null with fewer than two rounds. */
   readonly ci95: readonly [number, number] | null;
 }
 
@@ -60,11 +61,14 @@ export function renderGithubAction(record: TimingRecord): Exported {
 function figuresOf({ rows }: TimingRecord): { figures: Figure[]; omitted: number } {
   const listed = rows.filter((row) => row.scope !== "canary" && !isPartOfFile(row));
   const figures = listed.flatMap((row) => figureOf(row) ?? []);
-  if (figures.length === 0) throw new InputError("the record has no row with a time of the head");
+  if (figures.length === 0) throw new InputError("the record has no row with a time for the head");
   return { figures, omitted: listed.length - figures.length };
 }
 
-/** Median of the medians of rounds, the confirmation left out: it was made because something was slow. */
+/**
+ * The median of the rounds' medians. Confirmation rounds are left out, because they ran only after
+ * a slow result.
+ */
 function figureOf(row: TimingRow): Figure | null {
   if (row.kind !== "wall") {
     return row.exact === null ? null : { row, value: row.exact.head, ci95: null };

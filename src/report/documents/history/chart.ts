@@ -1,4 +1,7 @@
-/** One row's trend: points with whiskers in the order of commits, the level of each stretch, breaks by their range. */
+/**
+ * The chart of one row's trend: points with whiskers in commit order, the level of each segment,
+ * and the breaks.
+ */
 import { SERIES_POINTS_MAX } from "../../../shared/statistics/change-points.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
 import type { ChartWithTable, ScatterLine } from "../../chart.js";
@@ -53,7 +56,7 @@ export function trendChart(series: TrendSeries, id: string, name: string): Chart
 
 /** Levels between breaks, each named by its change from the level before. */
 function levels({ points, breaks }: TrendSeries): ScatterLine[] {
-  // What is older than the points that are fitted has no level: there may be breaks in it.
+  // Points before the fitted ones get no level, because they may contain breaks.
   const first = Math.max(0, points.length - SERIES_POINTS_MAX);
   const starts = [first, ...breaks.map(({ index }) => index)];
   return starts.map((start, at) => {
@@ -70,7 +73,7 @@ function levels({ points, breaks }: TrendSeries): ScatterLine[] {
   });
 }
 
-/** Where a row is now: since its last break, and never further back than breaks are looked for. */
+/** A row's current level: since its last break, within the points that are searched for breaks. */
 export function presentLevel({ points, breaks }: Pick<TrendSeries, "points" | "breaks">): number {
   const first = Math.max(breaks.at(-1)?.index ?? 0, points.length - SERIES_POINTS_MAX);
   return levelOf(points.slice(first));

@@ -1,10 +1,13 @@
 /** Points of a trend in the order of their commits. */
 
-/** Place of a commit in the history of its repository; undefined: not known, time decides. */
+/**
+ * The position of a commit in its repository's history; undefined: unknown, so the time decides.
+ */
 export type OrderOf = (commit: string) => number | undefined;
 
 /**
- * By commit where the repository knows them all, else by time; points of one commit by time.
+ * Sorts by commit if the repository knows all commits, else by time. Points of one commit are
+ * sorted by time.
  * @param points oldest first
  */
 export function inOrder<Point extends { readonly commit: string; readonly createdAt: string }>(

@@ -1,4 +1,4 @@
-/** A history -> its report: which rows changed, after which commit, and the trend of each row. */
+/** The report of a history: which rows changed, after which commit, and the trend of each row. */
 import type { HistoryEntry } from "../../../records/history/findings.js";
 import { CHART_ROWS_MAX } from "../../chart.js";
 import { commandText } from "../../command-text.js";
@@ -25,13 +25,16 @@ import { sum } from "../../../shared/statistics/sum.js";
 
 export interface TrendOptions {
   readonly title?: string;
-  /** Rows were asked for by name: the terminal then shows also exact figures that never changed. */
+  /**
+   * true: the user selected rows by name, so the terminal also shows exact figures that never
+   * changed.
+   */
   readonly isChosen?: boolean;
-  /** Flags without which a bisection would not find the rows of a record: of users' suites. */
+  /** The flags for users' suites that a bisection needs to find the rows of a record. */
   readonly suiteFlags?: (key: string) => readonly string[];
 }
 
-/** @param entries of the history, oldest first */
+/** @param entries the history's entries, oldest first */
 export function trendContent(
   trend: Trend,
   entries: readonly HistoryEntry[],
@@ -105,7 +108,9 @@ function terminalBlocks({ series, others, ...trend }: Trend, options: TrendOptio
     ...table(workTable(trend.figures.filter(isWork))),
     ...table(figuresTable(options.isChosen === true ? figures : changed)),
     ...(steady === 0 ? [] : [text(`${plural(steady, "exact figure")} never changed.`)]),
-    ...(others === 0 ? [] : [text(`${plural(others, "record")} measured against something else.`)]),
+    ...(others === 0
+      ? []
+      : [text(`${plural(others, "record")} not measured against a reference.`)]),
   ];
 }
 
@@ -113,7 +118,7 @@ interface Change extends NamedSeries {
   readonly change: TrendBreak;
 }
 
-/** Largest first, slower before faster. */
+/** The changes, largest first, slower before faster. */
 function changesOf(named: readonly NamedSeries[]): readonly Change[] {
   return named
     .flatMap((each) => each.series.breaks.map((change) => ({ ...each, change })))
@@ -135,11 +140,11 @@ function answerOf(named: readonly NamedSeries[]): string {
   return `${first.name} is ${amount} ${word} ${rangeText(lastGood, firstBad)}${rest}.`;
 }
 
-/** Rows without a change. A row with too few points could not show one. */
+/** Describes the rows without a change. A row with too few points could not show one. */
 function levelText(named: readonly NamedSeries[]): string {
   const counts = named.map(({ series }) => series.points.length);
   const judged = counts.filter((count) => count >= POINTS_MIN).length;
-  const needed = `a change can be seen from ${POINTS_MIN} points on`;
+  const needed = `at least ${POINTS_MIN} points are needed to detect a change`;
   if (judged === 0) {
     return named.length === 1
       ? `${named[0]!.name} has ${plural(counts[0]!, "point")}: ${needed}.`
@@ -183,8 +188,8 @@ function changeBlocks(
 }
 
 /**
- * What made a row faster is not searched for, and within one commit there is nothing to search.
- * Names of rows come from records, and of users' own benches: a shell must take each as one word.
+ * The command that bisects a slowdown. There is none for a speed-up, or within one commit. Row
+ * names come from records and users' benches, so they are quoted for the shell.
  */
 function bisectCommand(
   row: string,
@@ -219,7 +224,7 @@ function figureSection(trend: Trend): readonly Section[] {
 
 function referenceBlocks({ references }: Trend): readonly Block[] {
   return table(
-    tableOf("Pinned reference builds, the last one in use", references, [
+    tableOf("Pinned reference builds; the last one is in use", references, [
       ["Commit", ({ commit }) => shortCommit(commit)],
       ["Since", ({ since }) => timeText(since)],
     ]),
@@ -250,7 +255,7 @@ function methodBlocks({ others }: Trend): readonly Block[] {
       ? []
       : [
           text(
-            `${plural(others, "record")} measured against something else than a reference: listed above, in no trend.`,
+            `${plural(others, "record")} not measured against a reference: listed above, but not part of a trend.`,
           ),
         ]),
   ];

@@ -1,4 +1,7 @@
-/** One exact figure over commits: a line, as nothing about it is uncertain. */
+/**
+ * The chart of one exact figure over commits. It is a plain line, because the figure has no
+ * uncertainty.
+ */
 import type { ChartWithTable } from "../../chart.js";
 import type { FigurePoint, FigureSeries } from "./figures.js";
 import { formatValue, plural } from "../../format.js";

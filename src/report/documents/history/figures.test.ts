@@ -1,4 +1,6 @@
-/** Exact figures over commits: every difference is a change, whatever was measured beside what. */
+/**
+ * Tests exact figures over commits: every difference is a change, whichever commits were compared.
+ */
 import { expect, it } from "vitest";
 import type { HistoryEntry, HistoryFigure } from "../../../records/history/findings.js";
 import { figureTrends } from "./figures.js";
@@ -23,7 +25,7 @@ function figure(key: string, metric: string, base: number, head: number): Histor
 }
 
 it("reports each change of a figure by its commit, from the reference on", () => {
-  // c3 was measured before c1: the repository knows better than the clock.
+  // c3 was measured before c1. The repository's order wins over the clock.
   const entries = [
     entry("a", "ref", "c3", 1),
     entry("b", "ref", "c1", 2),
@@ -45,13 +47,13 @@ it("reports each change of a figure by its commit, from the reference on", () =>
   ]);
 });
 
-it("leaves out parts of a module, which have rows only where they moved", () => {
+it("leaves out parts of a module, which have rows only if they changed", () => {
   const figures = ["raw", "section code", "function a"].map((metric) => figure("a", metric, 1, 2));
   const found = figureTrends([entry("a", "ref", "c1", 1)], figures, () => undefined);
   expect(found.map(({ row }) => row)).toEqual(["size/a.wasm raw"]);
 });
 
-it("keeps values of two units apart, as digests of two kinds have them", () => {
+it("keeps values with different units apart, such as two kinds of digest", () => {
   const entries = [entry("a", "ref", "c1", 1), entry("b", "c2", "c3", 2)];
   const digests = (key: string, unit: string, value: number): HistoryFigure => {
     return { key, id: "protocol/push", metric: "digest", unit, base: value, head: value };

@@ -1,4 +1,7 @@
-/** What a protocol did and how large a built file was, commit by commit: exact, so that every difference counts. */
+/**
+ * The behaviour of protocols and the sizes of built files, commit by commit. They are exact, so
+ * every difference counts.
+ */
 import { rowName } from "../../../records/timing/record.js";
 import { WORK_UNIT } from "../../../records/timing/work.js";
 import type { HistoryEntry, HistoryFigure } from "../../../records/history/findings.js";
@@ -9,7 +12,7 @@ export interface FigureSeries {
   /** "size/dist/hearsay.wasm raw". */
   readonly row: string;
   readonly unit: string;
-  /** One a commit. */
+  /** One point per commit. */
   readonly points: readonly FigurePoint[];
   /** Indices of points that differ from the one before. */
   readonly changes: readonly number[];
@@ -17,7 +20,7 @@ export interface FigureSeries {
 
 export interface FigurePoint {
   readonly commit: string;
-  /** ISO 8601: of the first record that has it. */
+  /** The date of the first record that has this point, in ISO 8601. */
   readonly createdAt: string;
   readonly value: number;
 }
@@ -34,7 +37,7 @@ export function figureTrends(
   figures: readonly HistoryFigure[],
   orderOf: OrderOf,
 ): readonly FigureSeries[] {
-  // A module's sections and functions are in a record only where they moved: they make no series.
+  // A record has a module's sections and functions only if they changed, so they form no series.
   const whole = figures.filter((figure) => !isPartOfFile(figure));
   const byKey = Map.groupBy(whole, ({ key }) => key);
   const found = new Map<string, Growing>();
@@ -42,7 +45,7 @@ export function figureTrends(
     for (const figure of byKey.get(entry.key) ?? []) {
       const { unit } = figure;
       const row = rowName(figure);
-      // Values of two units, as digests of two kinds have, are two series.
+      // Values with different units, such as two kinds of digest, form different series.
       const series = JSON.stringify([row, unit]);
       const growing: Growing = found.get(series) ?? { row, unit, points: new Map() };
       found.set(series, growing);
@@ -59,7 +62,9 @@ export function figureTrends(
     .sort((a, b) => a.row.localeCompare(b.row));
 }
 
-/** Two values of one commit differ only where its packages or its Node did: the last counts. */
+/**
+ * Two values of one commit differ only if its packages or its Node changed. The last value counts.
+ */
 function keep(
   points: Map<string, FigurePoint>,
   commit: string,

@@ -8,7 +8,7 @@ import { figureText } from "./figure-chart.js";
 import type { FigureSeries } from "./figures.js";
 import type { NamedSeries } from "./trend.js";
 
-/** To the minute. */
+/** Formats a time to the minute. */
 export function timeText(iso: string): string {
   return iso.slice(0, 16).replace("T", " ");
 }
@@ -36,7 +36,9 @@ export function rowsTable(named: readonly NamedSeries[]): Table {
   ]);
 }
 
-/** Sizes and what protocols do: the value before the last change, and the one now. */
+/**
+ * The table of sizes and protocol behaviour: the value before the last change, and the current one.
+ */
 export function figuresTable(figures: readonly FigureSeries[]): Table {
   const pointAt = ({ points, changes }: FigureSeries, before: number) =>
     changes.length === 0 ? undefined : points[changes.at(-1)! - before];

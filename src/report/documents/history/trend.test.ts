@@ -1,4 +1,7 @@
-/** Trends: what a reference, a new one, a change of machine and a slow commit do to a row's points. */
+/**
+ * Tests how a reference, a new reference, a change of machine and a slow commit affect a row's
+ * points.
+ */
 import { describe, expect, it } from "vitest";
 import type { HistoryEntry, HistoryPoint } from "../../../records/history/findings.js";
 import { presentLevel } from "./chart.js";
@@ -74,8 +77,9 @@ describe("trendOf", () => {
     expect(trendOf(printed, unknown).series[0]!.breaks).toEqual([]);
   });
 
-  it("goes on from one reference to the next by the session that measured both", () => {
-    // The new reference is a slow commit: beside it, what follows looks as fast as what was before.
+  it("links one reference to the next by the session that measured both", () => {
+    // The new reference is a slow commit. Relative to it, later commits look as fast as the earlier
+    // ones did.
     const steps = [
       ...measured(0, 30, "ref"),
       { purpose: "anchor", base: "ref", head: "c29" },
@@ -93,9 +97,9 @@ describe("trendOf", () => {
     const steps = [
       ...measured(0, 10, "ref"),
       { purpose: "anchor", base: "ref", head: "c9" },
-      // Another machine begins with the new reference: its own zero.
+      // Another machine starts with the new reference, which becomes its zero.
       ...measured(10, 20, "c9", "two"),
-      // And once with the old one, whose step to the new it never measured.
+      // It also measures once against the old reference, but never measured the step between both.
       ...measured(20, 21, "ref", "two"),
     ];
     const printed = historyOf(steps, () => 0);
@@ -121,7 +125,7 @@ describe("trendOf", () => {
     expect(byTime.series[0]!.points.map(({ commit }) => commit)).toEqual(["c2", "c1", "c0"]);
   });
 
-  it("asks for more than chance does in a noisy row", () => {
+  it("requires a larger change in a noisy row", () => {
     const printed = historyOf(measured(0, 40, "ref"), () => 0);
     const loud = printed.points.map((point, index) => ({
       ...point,
@@ -134,7 +138,7 @@ describe("trendOf", () => {
 });
 
 describe("referencesOf", () => {
-  it("is empty before anything was measured against one, and follows anchors of the last alone", () => {
+  it("is empty before the first measurement, and follows only anchors of the last reference", () => {
     expect(referencesOf([])).toEqual([]);
     const steps = [
       { purpose: "gate", base: "x", head: "y" },

@@ -1,7 +1,7 @@
 /**
- * The trend of each row: its time relative to a pinned reference build, commit by commit. What was measured in one
- * session against the same build survives a change of runner; a new reference is linked to the old one by the session
- * that measured both.
+ * The trend of each row: its time relative to a pinned reference build, commit by commit. A ratio
+ * to the same build within one session stays valid when the CI runner changes; a new reference is
+ * linked to the old one by the session that measured both.
  */
 import type {
   HistoryEntry,
@@ -24,7 +24,7 @@ export interface TrendPoint {
   /** Commit that was measured. */
   readonly commit: string;
   readonly createdAt: string;
-  /** Of the record. */
+  /** The key of the record. */
   readonly key: string;
   /** ln(time / time of the first reference) and its 95 % interval. */
   readonly value: number;
@@ -35,9 +35,9 @@ export interface TrendPoint {
 export interface TrendBreak {
   /** First point of the new level. */
   readonly index: number;
-  /** ln of new level over old. */
+  /** ln(new level / old level). */
   readonly size: number;
-  /** Of Welch's test. */
+  /** The p-value of Welch's test. */
   readonly p: number;
   readonly lastGood: string;
   readonly firstBad: string;
@@ -45,7 +45,7 @@ export interface TrendBreak {
 
 export interface TrendSeries {
   readonly row: string;
-  /** Of the environment. */
+  /** The class of the environment. */
   readonly class: string;
   readonly points: readonly TrendPoint[];
   /** Smallest break that counts, as ln: the rows' own floor, or more where the series is noisier. */
@@ -55,7 +55,7 @@ export interface TrendSeries {
 
 export interface Reference {
   readonly commit: string;
-  /** ISO 8601: of the first record that measured against it. */
+  /** The date of the first record that was measured against it, in ISO 8601. */
   readonly since: string;
 }
 
@@ -64,7 +64,10 @@ export interface Trend {
   readonly references: readonly Reference[];
   readonly series: readonly TrendSeries[];
   readonly figures: readonly FigureSeries[];
-  /** Records that measured against something else than a reference: they are listed and in no trend. */
+  /**
+   * The number of records that were not measured against a reference. They are listed, but not part
+   * of a trend.
+   */
   readonly others: number;
 }
 
@@ -124,7 +127,7 @@ export function trendOf({ entries, points, figures }: Findings, orderOf: OrderOf
   };
 }
 
-/** A series while its points come in, oldest first. */
+/** A series under construction, oldest point first. */
 interface Growing {
   readonly row: string;
   readonly class: string;
@@ -142,7 +145,7 @@ function grow(found: Map<string, Growing>, entry: HistoryEntry, point: HistoryPo
     row: point.row,
     class: environmentClass,
     points: [],
-    // Where a class of machine begins, its first reference is its zero.
+    // The first reference of a class of machine is its zero.
     offsets: new Map([[base, 0]]),
     floor: 0,
   };
@@ -180,7 +183,10 @@ function finished(
   return { row, class: environmentClass, points: ordered, floor: least, breaks };
 }
 
-/** Standard deviation of a point, from the median step between neighbours: a change of level moves one step. */
+/**
+ * Standard deviation of a point, from the median step between neighbours: a change of level affects
+ * only one step.
+ */
 function noiseOf(values: readonly number[]): number {
   if (values.length < 3) return 0;
   const steps = values

@@ -135,7 +135,7 @@ it("long series lose their whiskers, and have a level for their last 400 points"
   expect(briefLines(contents)).toMatchSnapshot();
 });
 
-it("points of one commit go by time, and only an anchor to another commit is a new reference", () => {
+it("points of one commit are ordered by time, and only an anchor to another commit is a new reference", () => {
   const points = [
     { commit: "b", createdAt: "1" },
     { commit: "a", createdAt: "3" },

@@ -11,9 +11,9 @@ import type { FigureSeries } from "./figures.js";
 interface Step {
   readonly name: string;
   readonly series: FigureSeries;
-  /** Of the point after the change. */
+  /** The index of the point after the change. */
   readonly index: number;
-  /** ln of the steps after it over those before it. */
+  /** ln(steps after the change / steps before it). */
   readonly size: number;
 }
 

@@ -6,7 +6,7 @@ import type { SeenEvent } from "../../../records/microscope/record.js";
 import { isNode, toneOfNews, type Trace, type Line, type Tone } from "./trace.js";
 import { shortTime } from "./words.js";
 
-/** What is used of a canvas's context. */
+/** The part of a canvas context that is used here. */
 export type Pen = Pick<
   CanvasRenderingContext2D,
   | "arc"
@@ -29,7 +29,7 @@ export interface Colours extends Readonly<Record<Tone, string>> {
   readonly rule: string;
   readonly paper: string;
   readonly panel: string;
-  /** Of the step that is shown. */
+  /** The colour of the current step. */
   readonly now: string;
   readonly font: string;
 }
@@ -37,10 +37,10 @@ export interface Colours extends Readonly<Record<Tone, string>> {
 export interface View {
   /** true: time runs down. */
   readonly isTall: boolean;
-  /** Pixels of the picture. */
+  /** The picture's size in pixels. */
   readonly width: number;
   readonly height: number;
-  /** Pixels by which it is moved along time, and of a unit of time. */
+  /** The scroll offset along time, and the length of a unit of time, in pixels. */
   readonly offset: number;
   readonly scale: number;
 }
@@ -50,16 +50,16 @@ export interface Shown {
   readonly kinds: readonly boolean[];
   /** Only messages from or to this node. */
   readonly node?: number;
-  /** Index of the step that is looked at. */
+  /** The index of the current step. */
   readonly step?: number;
   /** Numbers of the messages that led to it. */
   readonly causes?: ReadonlySet<number>;
 }
 
-/** Room before the start of time, and behind its end. */
+/** Padding before the start of time, and after its end. */
 export const START = { wide: 40, tall: 32 } as const;
 export const END = 16;
-/** From this many messages in sight on, heads of arrows and crosses would cover the lines. */
+/** With this many visible messages or more, arrowheads and crosses would cover the lines. */
 const DETAILED = 600;
 const TONES: readonly Tone[] = ["plain", "good", "doubt", "bad"];
 
@@ -85,7 +85,7 @@ export class Drawing {
     this.#until = Math.min(trace.heading.until, (offset + (isTall ? height : width)) / scale);
   }
 
-  /** @returns messages in sight */
+  /** @returns the number of visible messages */
   draw(shown: Shown): number {
     const lines = this.#inSight(shown);
     this.#isDetailed = lines.length < DETAILED;
@@ -110,7 +110,7 @@ export class Drawing {
     });
   }
 
-  // --- Places
+  // --- Positions
 
   #along(time: number): number {
     const { isTall, scale, offset } = this.#view;
@@ -129,7 +129,7 @@ export class Drawing {
   }
   /** Pixels between the lines of two nodes. */
   get #gap(): number {
-    // A window may have no room for a moment, while the page is laid out.
+    // The window may have no size while the page is laid out.
     return Math.max(1, this.#across(1) - this.#across(0));
   }
 
@@ -283,7 +283,7 @@ export class Drawing {
     pen.fillText(text, x, y);
   }
 
-  /** Nodes that go down, and a broken law. */
+  /** Draws crashes and broken laws. */
   #fates(): void {
     const colour = this.#colours.bad;
     for (const step of this.#trace.marks) {
@@ -301,7 +301,7 @@ export class Drawing {
     }
   }
 
-  /** The step that is looked at, and what led to it. */
+  /** Draws the current step and its causes. */
   #current({ step: index, causes }: Shown): void {
     const { steps, lines, heading } = this.#trace;
     const step = index === undefined ? undefined : steps[index];
@@ -323,7 +323,7 @@ export class Drawing {
     this.#pen.stroke();
   }
 
-  /** Numbers of the nodes stay in place. */
+  /** Draws the nodes' numbers, which do not scroll. */
   #names(): void {
     const { width, height, isTall } = this.#view;
     const { nodes } = this.#trace.heading;
@@ -338,7 +338,10 @@ export class Drawing {
   }
 }
 
-/** Index of the first that is not before a time. @param isAfter the first that is after it */
+/**
+ * The index of the first item that is not before a time.
+ * @param isAfter true: the first item after it
+ */
 export function firstFrom<T>(
   list: readonly T[],
   time: number,

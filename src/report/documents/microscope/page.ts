@@ -1,4 +1,7 @@
-/** A recording -> one offline page: the timeline, what each node knows at a step, all messages. */
+/**
+ * Renders a recording as one offline page: the timeline, each node's state at a step, and all
+ * messages.
+ */
 import type { Recording } from "../../../records/microscope/record.js";
 import { formatCount } from "../../../shared/units.js";
 import { clientScript, renderDocument } from "../../document.js";
@@ -68,7 +71,7 @@ function kindsOf({ kinds, lines, heading }: Trace): string {
   return `<div class="kinds live-only" role="group" aria-label="Kinds of messages">${buttons.join("")}</div>`;
 }
 
-/** Only colours that the picture has. */
+/** The key lists only colours that the picture uses. */
 function keyOf({ lines, changes, marks, spans }: Trace): string {
   const tones = new Set(lines.map(({ news }) => news));
   const texts = [

@@ -1,4 +1,7 @@
-/** A recording as the microscope goes through it: steps in order of time, messages to draw, what nodes know at any step. */
+/**
+ * A recording prepared for the microscope: steps in order of time, messages to draw, and the nodes'
+ * state at any step.
+ */
 import type {
   Known,
   Recording,
@@ -8,7 +11,7 @@ import type {
   SeenMessage,
 } from "../../../records/microscope/record.js";
 
-/** What a value means for the node that it is about, or of the node that has it: colour and sign follow from it. */
+/** Whether a value is good or bad news. It decides colour and symbol. */
 export type Tone = "plain" | "good" | "doubt" | "bad";
 
 const WORDS: Readonly<Record<string, Tone>> = {
@@ -20,14 +23,14 @@ const WORDS: Readonly<Record<string, Tone>> = {
   dead: "bad",
   down: "bad",
 };
-/** How it was before anything happened: only worth a colour as news. */
+/** The values before anything happens. They get a colour only when they arrive as news. */
 const USUAL = new Set(["alive", "up"]);
 const ORDER: readonly Tone[] = ["plain", "good", "doubt", "bad"];
 
 export function toneOf(value: Known[string] | undefined): Tone {
   return WORDS[String(value)] ?? "plain";
 }
-/** The most important thing that a node has learned. */
+/** The tone of the most important thing that a node has learned. */
 export function toneOfNews(knows: Known): Tone {
   const tones = Object.values(knows).map((value) =>
     USUAL.has(String(value)) ? "good" : toneOf(value),
@@ -37,7 +40,7 @@ export function toneOfNews(knows: Known): Tone {
     "good",
   );
 }
-/** The same for all that it knows at a time. */
+/** The tone of everything that a node knows at a time. */
 function toneOfState(knows: Known): Tone {
   const tones = Object.values(knows).map(toneOf);
   return tones.reduce(
@@ -51,9 +54,12 @@ export interface Line {
   readonly seen: SeenMessage;
   readonly kind: number;
   readonly end: number;
-  /** Where it ends, in nodes: between two of them when it is lost on its way. */
+  /**
+   * The position of the line's end, in nodes. It is between two nodes when the message is lost on
+   * its way.
+   */
   readonly target: number;
-  /** Of what it brought its receiver; undefined where that is nothing new. */
+  /** The tone of the news that the message brought; undefined if it brought nothing new. */
   readonly news?: Tone;
 }
 
@@ -70,7 +76,7 @@ type Mark = Exclude<SeenEvent, SeenMessage | SeenChange>;
 
 export interface Trace {
   readonly heading: RecordingHeading;
-  /** In the order in which they first appear. */
+  /** The kinds of messages, in the order in which they first appear. */
   readonly kinds: readonly string[];
   /** In order of sending. */
   readonly lines: readonly Line[];
@@ -79,10 +85,10 @@ export interface Trace {
   readonly first: readonly Known[];
   readonly steps: readonly SeenEvent[];
   readonly changes: readonly SeenChange[];
-  /** Steps of the whole cluster or of a node's fate: crashes, pauses, cuts, a broken law. */
+  /** Events of the cluster or of one node: crashes, pauses, partitions, a broken law. */
   readonly marks: readonly Mark[];
   readonly spans: readonly Span[];
-  /** Names of what nodes know, those of nodes last and in their order. */
+  /** The names of the values that nodes know. Names of nodes come last, in order. */
   readonly names: readonly string[];
 }
 
@@ -202,14 +208,14 @@ function learnedFrom(
   return undefined;
 }
 
-/** What all nodes know, at one step after the other in either direction. */
+/** The state of all nodes, which can move step by step in either direction. */
 export class Knowing {
-  /** The step up to which it counts. */
+  /** The last step that is applied. */
   at = -1;
   readonly now: Known[];
   readonly fates: Fate[];
   readonly #steps: readonly SeenEvent[];
-  /** What a step replaced, to go back. */
+  /** The values that each step replaced, for undoing it. */
   readonly #before: (Known | Fate | undefined)[] = [];
 
   constructor({ first, steps }: Trace) {

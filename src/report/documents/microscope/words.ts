@@ -27,7 +27,8 @@ export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
     const { from, to, kind, arrives, lost, at } = step;
     const sent = `Node ${from} sends ${kind} to node ${to}.`;
     if (lost === "on its way") return `${sent} It is lost on its way.`;
-    if (lost !== undefined) return `${sent} It is lost there: node ${to} is down or full.`;
+    if (lost !== undefined)
+      return `${sent} It is lost at the receiver: node ${to} is down or full.`;
     const news = lines[step.message - 1]?.news === undefined ? "" : " and brings news";
     return `${sent} It arrives after ${timeText(arrives! - at, heading.unit)}${news}.`;
   }
@@ -147,7 +148,7 @@ function successorText(fell: string, after: readonly SeenEvent[], unit: Unit): s
   return `${fell} Node ${next.node} leads from ${shortTime(next.at, unit)} on.`;
 }
 
-/** A rumor, or entries that are decided. */
+/** Describes the spread of a rumor, or of decided entries. */
 function spreadText(trace: Trace): string | undefined {
   const { steps, heading } = trace;
   const { nodes, unit } = heading;

@@ -77,7 +77,8 @@ function measureOf(results: Results, asked: readonly string[] = []): string {
   const isCommon = (name: string): boolean =>
     results.all.every((each) => valueOf(each, name) !== undefined);
   const name = names.find(isCommon) ?? names[0];
-  if (name === undefined) throw new InputError("--measure is needed: these runs name no answer");
+  if (name === undefined)
+    throw new InputError("--measure is needed: these runs have no default measure");
   return name;
 }
 

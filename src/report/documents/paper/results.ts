@@ -23,7 +23,7 @@ export interface Result extends Measured {
 }
 
 export interface Results {
-  /** Those that a sweep varies come first. Names are unique. */
+  /** The settings, with those that a sweep varies first. Names are unique. */
   readonly settings: readonly Setting[];
   readonly all: readonly Result[];
 }
@@ -84,7 +84,7 @@ function sweepResults(sweep: SweepRecord): Result[] {
   });
 }
 
-/** The last two distinguish results that are equal in all else. */
+/** The last two settings distinguish results that are otherwise equal. */
 function scenarioSettings(scenario: ScenarioRecord, id: string): (readonly [string, Value])[] {
   const { name, protocol, nodes, parameters, clock, seed } = scenario;
   const period = clock.tickMs * clock.periodTicks;

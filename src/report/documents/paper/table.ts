@@ -62,7 +62,10 @@ export function paperTable(results: Results, choice: Choice): GroupedTable {
   return { ...table(columns), group: { title: first.title, first: settings.length } };
 }
 
-/** Results that agree in the settings, in the order of the settings. Numbers rise, and words keep their order. */
+/**
+ * Groups results with equal settings into rows, sorted by the settings. Numbers ascend, and words
+ * keep their order.
+ */
 function rowsOf(all: readonly Result[], settings: readonly Setting[]): Result[][] {
   const [first, ...others] = settings;
   if (first === undefined) return [[...all]];
@@ -99,7 +102,7 @@ function cellOf(result: Result, name: string, size: number, ofColumn: number): s
   if (summary.mean === null) return missingText(result, name);
   const isShare = textOf(result.record, name).unit === "share";
   const mean = summary.mean / size;
-  // Of a share close to all, the distance from 100 % counts.
+  // For a share close to 100 %, the distance from 100 % decides the digits.
   const decimals = Math.max(ofColumn, decimalsFor(isShare && mean > 99 ? 100 - mean : mean, 2));
   const written = (value: number): string => (value / size).toFixed(decimals);
   const [low, high] = summary.ci95;

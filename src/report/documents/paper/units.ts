@@ -4,7 +4,7 @@ import { headOf } from "../../measure-words.js";
 import type { Setting } from "./results.js";
 
 export interface Shown {
-  /** With the unit in brackets. */
+  /** The title, with the unit in brackets. */
   readonly title: string;
   /** A stored value is divided by it. */
   readonly size: number;

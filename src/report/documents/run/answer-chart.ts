@@ -1,4 +1,4 @@
-/** The chart that shows why the answer is what it is: one for each way in which runs can be compared. */
+/** The chart that supports the answer. There is one for each way in which runs can be compared. */
 import {
   CHART_ROWS_MAX,
   type Axis,
@@ -40,7 +40,7 @@ export function answerChart(all: readonly Run[], best?: Run): ChartWithTable | u
 }
 
 function usualChart(runs: readonly Run[]): ChartWithTable | undefined {
-  // Where most runs are compared with none, a chart of the pairs would leave them out.
+  // If most runs have no baseline, a chart of the pairs would leave them out.
   const isCompared = isAgainst(runs) && pairsOf(runs).length > runs.length / 3;
   return (
     (isCompared ? pairsChart(runs) : undefined) ??
@@ -76,11 +76,11 @@ function scaleOf(values: readonly number[]): Pick<Axis, "scale" | "min" | "max">
     : { scale: "linear", min: 0, max: Math.max(1e-9, ...values) * 1.08 };
 }
 
-/** The answer's value of each run, with its interval; beside it that of the run that it is compared with. */
+/** The answer's measure for each run, with its interval, beside the value of its baseline. */
 function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const pairs = pairsOf(runs);
   const name = answerNames(pairs[0]?.[1] ?? runs[0]!)[0]!;
-  // A pair that is judged by something else is described in words, and shown in the table.
+  // A pair that is judged by another measure appears only in the text and the table.
   const own = pairs.filter(
     (pair) =>
       answerNames(pair[1])[0] === name &&
@@ -121,7 +121,7 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   });
 }
 
-/** Of two runs with a rumor the curves show more than one value each, and what happened on the way. */
+/** For two runs with a rumor, curves show more than single values do. */
 function curvesOfPair(pair: readonly Run[]): ChartWithTable | undefined {
   const [clock, ...others] = new Set(pair.map(({ record }) => record.scenario.clock.kind));
   const isSpread = others.length === 0 && !pair.some(spreadsNothing);
@@ -197,7 +197,7 @@ function dotsChart(
   };
 }
 
-/** What the answer asks for against what it costs; a ring for a run with faults. */
+/** Plots the answer's measure against the cost. A run with faults gets a ring. */
 function planeChart(all: readonly Run[]): ChartWithTable | undefined {
   // A scatter plot invites a comparison of all its points, so they must do the same work.
   const [[first] = []] = alternativesOf(all);
@@ -252,7 +252,7 @@ function planeChart(all: readonly Run[]): ChartWithTable | undefined {
       y: { ...axisOf(textOf(record, cost)), ...scaleOf(costs) },
       series: [
         {
-          label: fault === undefined ? "a run" : `dot: ${none}; ring: the larger, the more`,
+          label: fault === undefined ? "a run" : `dot: ${none}; ring: a larger ring means more`,
           style: 0,
           points,
         },

@@ -1,4 +1,7 @@
-/** The sentence at the top of a page: right for each kind of question, and no claim that the trials do not support. */
+/**
+ * Tests the sentence at the top of a page. It must fit each kind of question, and claim only what
+ * the trials support.
+ */
 import { describe, expect, it } from "vitest";
 import {
   demoRecords,
@@ -50,13 +53,13 @@ describe("failure detectors", () => {
     detector("Redis 2 s", [3100, 0, 170_000]),
   ]);
 
-  it("are ranked among those without a false alarm, not by speed alone", () => {
+  it("are ranked among those without a false alarm, not only by speed", () => {
     expect(sentence).toBe(
       "Redis 2 s is the fastest of 2 runs without a false alarm: all nodes know of a crash after 3.1 s, for 166 KiB/s per node.",
     );
   });
 
-  it("come with the cheapest, the next faster one, and how little a short time proves", () => {
+  it("have notes on the cheapest, the next faster one, and the limits of a short run", () => {
     expect(notes[0]).toBe(
       "Phi 8 is the cheapest: all nodes know of a crash after 5.9 s, for 4.2 KiB/s per node.",
     );
@@ -70,7 +73,7 @@ describe("failure detectors", () => {
 });
 
 describe("runs compared two by two", () => {
-  it("report what each change did, and leave out a pair in which nothing crashed", () => {
+  it("report the effect of each change, and leave out a pair in which nothing crashed", () => {
     const asked = { answer: ["allKnow", "bytesPerNodeSecond"] };
     const { sentence, notes } = answer(
       [
@@ -102,7 +105,7 @@ describe("runs compared two by two", () => {
     );
   });
 
-  it("answer with what crosses between data centres where that is asked", () => {
+  it("answer with the traffic between data centres when the scenario asks for it", () => {
     const asked = { answer: ["crossDcBytes", "timeTo99"] };
     const { sentence } = answer([
       run("Anywhere", { crossDcBytes: 254 * 2 ** 20, timeTo99: 1400 }, asked),
@@ -133,7 +136,7 @@ describe("runs compared two by two", () => {
     );
   });
 
-  it("claim no difference that the trials do not show, and report what would", () => {
+  it("claim no difference that the trials do not show, and report how many trials would", () => {
     const record = makeRecord({ name: "push", mode: "push", nodes: 600, trials: 3 });
     const values = [
       [10, 11, 12],
@@ -166,7 +169,7 @@ describe("runs under several conditions", () => {
     );
   });
 
-  it("have a value each where nothing else differs", () => {
+  it("list a value for each run when nothing else differs", () => {
     const { sentence } = answer([
       run("Push, no loss", { timeTo99: 1000 }, lossy(0)),
       run("Push, 5 % loss", { timeTo99: 1100 }, { ...lossy(0.05), against: "Push, no loss" }),
@@ -177,7 +180,7 @@ describe("runs under several conditions", () => {
     );
   });
 
-  it("report how far apart values can be that the trials do not distinguish", () => {
+  it("report the largest possible difference of values that the trials do not distinguish", () => {
     const { sentence } = answer([
       run("Before", { timeTo99: [1000, 1010, 1020] }, asked),
       run("After", { timeTo99: [1005, 1012, 1030] }, { ...asked, against: "Before" }),
@@ -210,14 +213,14 @@ describe("runs under several conditions", () => {
     expect(runContent(records).goals).toEqual([{ ...goal("met"), at: "B" }]);
   });
 
-  it("have intervals that end where a share ends", () => {
+  it("have intervals of shares that stay between 0 and 100 %", () => {
     const [record] = prepareRuns([run("A", { coverage: [1, 0.99, 1] })]);
     expect(plain(cellText(record!, "coverage"))).toMatch(/^99.7 % \(98.8 % to 100 %\)$/);
   });
 });
 
 describe("one model's own measure", () => {
-  it("is the answer: when there is a new master", () => {
+  it("is the answer: the time until there is a new master", () => {
     const { sentence } = answer([
       {
         ...run(
@@ -259,9 +262,9 @@ describe("what is not certain", () => {
     expect(statusText(prepareRuns([alone]))).toContain("one backend ran");
   });
 
-  it("is reported for a run that was cut short, and for no run", () => {
+  it("is reported for a run that was interrupted, and for no run", () => {
     expect(answer([partialRecord()]).sentence).toBe(
-      "The run was cut short before there was an answer.",
+      "The run was interrupted before there was an answer.",
     );
     expect(answer([]).sentence).toMatch(/^No trial was finished/);
   });

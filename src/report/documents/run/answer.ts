@@ -1,6 +1,6 @@
 /**
- * The answer of a page, made from the measures that the scenario names: one sentence, and what qualifies it. Nothing
- * is claimed that the intervals do not support.
+ * The answer of a page, made from the measures that the scenario names: one sentence, and notes on
+ * its limits. Nothing is claimed that the intervals do not support.
  */
 import { formatCount } from "../../../shared/units.js";
 import { lateEvents } from "../../../records/run/trial-end.js";
@@ -53,7 +53,7 @@ function oneAnswer(run: Run): Answer {
   const [main] = names;
   const isMissing = main === undefined || valueOf(run, main)?.mean === null;
   if (run.record.status === "partial" && isMissing) {
-    const sentence = "the run was cut short before there was an answer";
+    const sentence = "the run was interrupted before there was an answer";
     return { sentence, notes: ["The same command gives the answer when it is not interrupted"] };
   }
   const lone =
@@ -63,14 +63,14 @@ function oneAnswer(run: Run): Answer {
   return { sentence: resultOf(run, names), notes: [...unseenNote(run, names), ...lone] };
 }
 
-/** The result of one run, after what happened to its nodes and before the goals that it misses. */
+/** The result of one run, preceded by its faults and followed by the goals that it misses. */
 function resultOf(run: Run, names: readonly string[]): string {
   const late = lateEvents(run.record);
   const happened = (run.record.scenario.events ?? []).filter(
     (event) => event.name !== "" && !late.includes(event),
   );
   if (late.length > 0 && happened.length === 0) {
-    // A trial that ends by itself before the event has its result, but not that of the event.
+    // A trial that ends before the event has a result, but not one for the event.
     return run.limit === undefined ? `${clauseOf(run, names)}; ${lateText(run)}` : lateText(run);
   }
   const events = [
@@ -121,7 +121,10 @@ function sweptAnswer(all: readonly Run[]): Answer | undefined {
   return { sentence: reliability.model.summary.replace(/\.$/, ""), notes: [] };
 }
 
-/** What a doubling of the nodes costs each protocol; the first gives the unit and how far it was tried. */
+/**
+ * The cost of doubling the nodes, for each protocol. The first one also names the unit and the
+ * range of sizes.
+ */
 function growthClause(growths: readonly Growth[]): string {
   const [first, ...others] = growths;
   const sizes = growths.flatMap(({ points }) => points.map(({ nodes }) => nodes));

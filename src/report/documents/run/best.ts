@@ -1,4 +1,7 @@
-/** The answer of several runs: the best of those that compete; with goals the cheapest that meets them. */
+/**
+ * The answer for several runs: the best of the comparable runs. With goals, it is the cheapest that
+ * meets them.
+ */
 import { plural } from "../../format.js";
 import { goalsOf } from "../../goals.js";
 import { allOf, firstInWords, type Answer } from "./certainty.js";
@@ -66,7 +69,10 @@ export function missersText(
 
 export const goalWord = (goals: number): string => (goals === 1 ? "the goal" : "the goals");
 
-/** Where goals are given: the cheapest run that meets them all, or how many do where the runs do not compete. */
+/**
+ * The answer when there are goals: the cheapest run that meets them all. If the runs are not
+ * comparable, the number of runs that meet them.
+ */
 export function judgedAnswer(runs: readonly Run[]): Answer {
   const [group = [], ...others] = alternativesOf(runs);
   const names = comparedNames(group, answerNames(group[0]!));

@@ -20,7 +20,7 @@ export function runCases(runs: readonly Run[]): JunitCase[] {
       failure !== ""
         ? (["failure", failure] as const)
         : isPartial
-          ? (["error", "cut short: trials are missing"] as const)
+          ? (["error", "interrupted: trials are missing"] as const)
           : open.length > 0
             ? (["skipped", `undecided: ${open.map(({ text }) => text).join("; ")}`] as const)
             : (["passed", ""] as const);

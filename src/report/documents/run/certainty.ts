@@ -1,4 +1,4 @@
-/** What an answer is, and what two means with their intervals allow it to claim. */
+/** The type of an answer, and tests of whether two means differ. */
 import type { Summary } from "../../../records/run/record.js";
 import { ratioOfMeans } from "../../../shared/statistics/interval.js";
 import { formatCount } from "../../../shared/units.js";
@@ -8,11 +8,14 @@ import type { Run } from "./runs.js";
 export interface Answer {
   /** One sentence. */
   readonly sentence: string;
-  /** The doubt, the next best choice, what would make it certain: a sentence each, the most important first. */
+  /**
+   * Doubts, the next best choice, and how to become certain. One sentence each, the most important
+   * first.
+   */
   readonly notes: readonly string[];
   /** What the answer does not cover: the last of all notes. */
   readonly left?: string;
-  /** Of several runs the one whose goals the answer is about. */
+  /** With several runs: the one whose goals the answer is about. */
   readonly judged?: Run;
   /** The run that the sentence names as the best. */
   readonly best?: Run | undefined;
@@ -40,7 +43,10 @@ export function firstInWords(names: readonly string[], most = NAMES_MAX): string
 
 const TRIALS_MAX = 1000;
 
-/** What would separate two means: their intervals shrink with the root of the trials. */
+/**
+ * Advice on how many trials would separate two means. Intervals shrink with the square root of the
+ * trials.
+ */
 export function moreTrials(a: Summary & { mean: number }, b: Summary & { mean: number }): string {
   const half = ({ ci95: [low, high] }: Summary): number =>
     low === null || high === null ? NaN : (high - low) / 2;

@@ -1,4 +1,7 @@
-/** The best of runs that compete, for suites and sweeps alike. A run that loses on a measure of faults is never the best. */
+/**
+ * Chooses the best of comparable runs, for suites and sweeps. A run that is worse in a measure of
+ * faults is never the best.
+ */
 import type { Summary } from "../../../records/run/record.js";
 import { plural } from "../../format.js";
 import { labelOf } from "../../measure-words.js";
@@ -21,7 +24,10 @@ type Known = Summary & { readonly mean: number };
 
 const known = (run: Measured, name: string): Known => valueOf(run, name) as Known;
 
-/** The lower the better; Infinity where a trial has no value, because the mean of the others would look too good. */
+/**
+ * A run's score: lower is better. It is Infinity if a trial has no value, because the mean of the
+ * others would look too good.
+ */
 export function placeOf(run: Measured, name: string): number {
   const value = valueOf(run, name);
   const { better } = textOf(run.record, name);
@@ -31,7 +37,7 @@ export function placeOf(run: Measured, name: string): number {
   return (better === "higher" ? -1 : 1) * (value.mean ?? 0);
 }
 
-/** Runs that have a place by one measure, the best first. */
+/** The runs that have a score for one measure, the best first. */
 export function placed<T extends Measured>(runs: readonly T[], name: string): T[] {
   return runs
     .map((run) => ({ run, place: placeOf(run, name) }))
@@ -40,7 +46,10 @@ export function placed<T extends Measured>(runs: readonly T[], name: string): T[
     .map(({ run }) => run);
 }
 
-/** Whether a run has more faults of one kind than another. Only a difference that may be chance is forgiven. */
+/**
+ * Whether a run has more faults of one kind than another. A difference that may be chance does not
+ * count.
+ */
 function loses(run: Measured, other: Measured, fault: string): boolean {
   if (placeOf(run, fault) <= placeOf(other, fault)) return false;
   if (isFlawless(other, fault) || placeOf(run, fault) === Infinity || run.trials.length < 2)
@@ -142,7 +151,7 @@ function isClearlyApart(a: Measured, b: Measured, name: string): boolean {
   return isApart(known(a, name), known(b, name));
 }
 
-/** Each run loses on some measure of faults, or has no value in some trial. */
+/** The choice when each run is worse in some measure of faults, or lacks a value in some trial. */
 function noBest<T extends Measured>(
   runs: readonly T[],
   names: readonly string[],
@@ -182,7 +191,7 @@ function rivalNote(best: Measured, rivals: readonly Measured[], name: string): s
   ];
 }
 
-/** The cheapest of the others, where it costs half or less. */
+/** A note on the cheapest other run, if it costs half or less. */
 function cheaperNote(order: readonly Measured[], names: readonly string[]): string[] {
   const best = order[0]!;
   const cost = names.find((name) => isCost(textOf(best.record, name)));
@@ -200,7 +209,10 @@ function cheaperNote(order: readonly Measured[], names: readonly string[]): stri
   return [`${cheapest.label} is ${word}: ${clauseOf(cheapest, names)}`];
 }
 
-/** Of the runs that are better by the first measure, but have more faults: the one with the fewest. */
+/**
+ * A note on runs that are better in the first measure but have more faults. It names the one with
+ * the fewest.
+ */
 function faultyNote(
   runs: readonly Measured[],
   pool: readonly Measured[],
@@ -230,7 +242,7 @@ function faultyNote(
   ];
 }
 
-/** What a run costs: the first such measure, or else the first measure. */
+/** The name of a run's first measure of cost, or else of its first measure. */
 export function costName(run: Measured, names: readonly string[]): string {
   return names.find((name) => isCost(textOf(run.record, name))) ?? names[0]!;
 }

@@ -28,7 +28,7 @@ export function clauseOf(run: Measured, names: readonly string[]): string {
     return `${phraseOf(run, name, undefined, name === main)}${some && ` (${some})`}`;
   };
   const isOpen = (name: string): boolean => meanOf(run, name) === null;
-  // The figures of a trial that was too short to answer would be taken for results.
+  // The figures of a trial that was too short to answer would be mistaken for results.
   if (part(main).includes("--max-rounds")) return part(main);
   const left = others.includes("residue") ? (meanOf(run, "residue") ?? 0) : 0;
   const besides = names.filter((name) => name !== "residue");

@@ -1,4 +1,4 @@
-/** Columns of runs in which a committee decides: its size, and what lies between its members. */
+/** Columns for runs in which a committee decides: its size, and the network between its members. */
 import type { Run } from "./runs.js";
 import { formatShare, trimmed } from "../../../shared/units.js";
 

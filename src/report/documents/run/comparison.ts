@@ -18,7 +18,7 @@ export interface Difference {
   readonly values: readonly [string, string];
 }
 
-/** What names or counts a run, and does not describe how it was made. */
+/** Fields that only identify a run, and do not describe how it was made. */
 const IDENTITY = new Set(["record", "created", "title"]);
 
 export function differencesOf([base, other]: Pair): Difference[] {
@@ -42,16 +42,21 @@ export interface Change {
   readonly label: string;
   /** Mean and half of its interval. */
   readonly values: readonly [string, string];
-  /** Other over base; undefined where a mean is missing or not above zero. */
+  /**
+   * The other run's mean divided by the base's; undefined if a mean is missing or not above zero.
+   */
   readonly ratio?: { readonly ratio: number; readonly ci95: Interval };
   /** false: wall times of two kinds of machine. */
   readonly isComparable: boolean;
-  /** Which direction is good, where one is. */
+  /** Which direction is better, if any. */
   readonly better?: "lower" | "higher";
   readonly verdict: "higher" | "lower" | "same" | "open" | "not compared";
 }
 
-/** Measures that both have, as the first backend of each has them; wall times once for every backend. */
+/**
+ * Compares the measures that both runs have, from the first backend of each. Wall times are
+ * compared for every backend.
+ */
 export function changesOf([base, other]: Pair): Change[] {
   const isComparable = isSameClass(base.record.environment, other.record.environment);
   const known = new Set(shownNames(other));

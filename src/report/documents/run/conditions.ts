@@ -1,10 +1,13 @@
-/** Which runs may compete: they meet the same conditions, do the same work, and are measured in the same unit. */
+/**
+ * Decides which runs are comparable: they have the same conditions, do the same work, and use the
+ * same unit.
+ */
 import { answerNames, meanOf, textOf, valueOf, type Measured } from "./values.js";
 
-/** Settings of the network that nobody chooses. */
+/** Settings of the network that are conditions, not design choices. */
 const GIVEN = ["lossRatio", "duplicateRatio", "partitions", "outages", "churn"] as const;
 
-/** Why two runs do not compete, as a noun; undefined where they do. */
+/** Why two runs are not comparable, as a noun; undefined if they are. */
 export function obstacleOf(a: Measured, b: Measured): string | undefined {
   const [one, other] = [a.record.scenario, b.record.scenario];
   if (one.clock.kind !== other.clock.kind) return "clock";
@@ -42,7 +45,7 @@ function groupsOf<T>(items: readonly T[], isAlike: (a: T, b: T) => boolean): T[]
   return groups;
 }
 
-/** Runs that compete with each other, the largest group first. */
+/** Groups of comparable runs, the largest first. */
 export function alternativesOf<T extends Measured>(runs: readonly T[]): T[][] {
   return groupsOf(runs, (a, b) => obstacleOf(a, b) === undefined).sort(
     (a, b) => b.length - a.length,
@@ -69,7 +72,10 @@ function differInLength(runs: readonly Measured[]): boolean {
   return new Set(lengths).size > 1;
 }
 
-/** The measures by which these runs can be compared: a rate stands in for a total of runs that differ in length. */
+/**
+ * The measures by which these runs can be compared: if the runs differ in length, a rate replaces
+ * each total.
+ */
 export function comparedNames(runs: readonly Measured[], names: readonly string[]): string[] {
   if (!differInLength(runs)) return [...names];
   const compared = names.flatMap((name) => {

@@ -43,7 +43,7 @@ export function runCsv(records: readonly RunRecord[]): Csv {
   return { columns: COLUMNS, rows };
 }
 
-/** What was measured besides the metrics comes first. */
+/** The values that are not metrics come first. */
 function measures({
   rounds,
   elapsedMs,

@@ -1,20 +1,22 @@
-/** Trials -> one curve: the median over trials with the band from the 10th to the 90th percentile. */
+/** Combines trials into one curve: the median, with a band from the 10th to the 90th percentile. */
 import type { TrialRecord } from "../../../records/run/record.js";
 
 export interface Curve {
   readonly points: [x: number, y: number][];
-  /** From two trials on. */
+  /** Only with two or more trials. */
   readonly band?: [x: number, low: number, high: number][];
 }
 
-/** More points than a chart of a page's width can show are not plotted, so they are not embedded. */
+/** A chart as wide as a page cannot show more points, so no more are embedded. */
 const POINTS_MAX = 240;
 const BAND = [0.1, 0.9] as const;
 
 interface Sample {
   readonly time: readonly number[];
   readonly values: readonly number[];
-  /** The last value stands after the end: the trial stopped because nothing would change. */
+  /**
+   * true: the last value holds after the end, because the trial stopped when nothing could change.
+   */
   readonly holds: boolean;
 }
 
@@ -29,7 +31,7 @@ export function coverageCurve(trials: readonly TrialRecord[]): Curve {
   );
 }
 
-/** A figure of the state itself over time; none where the trials do not have it. */
+/** The curve of a gauge over time; empty if the trials do not have it. */
 export function measureCurve(trials: readonly TrialRecord[], name: string): Curve {
   return curve(
     trials.flatMap(({ series: { time, measures } }) => {
@@ -53,8 +55,8 @@ export function remainingCurve(trials: readonly TrialRecord[]): Curve {
 }
 
 /**
- * Copies sent per node and unit of time (round, or second where `perSecond`). A trial counts as long as
- * it runs: what it would have sent later is not known.
+ * Copies sent per node and unit of time (round, or second where `perSecond`). A trial counts only
+ * until its end.
  */
 export function trafficCurve(
   trials: readonly TrialRecord[],
@@ -110,14 +112,14 @@ function valueAt({ time, values, holds }: Sample, x: number): number | undefined
   return values[after - 1]! + share * (values[after]! - values[after - 1]!);
 }
 
-/** Of an ascending sample, by linear interpolation between ranks. */
+/** The percentile of an ascending sample, by linear interpolation between ranks. */
 export function percentile(sorted: readonly number[], probability: number): number {
   const position = (sorted.length - 1) * probability;
   const low = sorted[Math.floor(position)]!;
   return low + (position - Math.floor(position)) * (sorted[Math.ceil(position)]! - low);
 }
 
-/** Six significant digits: finer than a pixel, and a third of the bytes. */
+/** Rounds to six significant digits: finer than a pixel, and a third of the bytes. */
 function short(value: number): number {
   return Number(value.toPrecision(6));
 }

@@ -5,12 +5,18 @@ import { missingText, valueOf } from "./values.js";
 
 export interface Detection {
   readonly label: string;
-  /** In files and flags. */
+  /** The run's name in files and flags. */
   readonly name: string;
-  /** Ms from a crash until one node knows, until all do; null where that did not come in any trial. */
+  /**
+   * The ms from a crash until one node knows, and until all know; null if that happened in no
+   * trial.
+   */
   readonly firstMs: number | null;
   readonly allMs: number | null;
-  /** Whether crashed nodes stayed down; if not, there are no times: none crashed, or all came back. */
+  /**
+   * Whether crashed nodes stayed down. Only "lasting" has times: otherwise all came back, or none
+   * crashed.
+   */
   readonly outage: "lasting" | "returned" | "none";
   /** Why a time is missing: "no crash", "not within 260 s". */
   readonly missing: string;
@@ -18,12 +24,12 @@ export interface Detection {
   readonly alarmRate: number;
   readonly slowAlarmRate: number;
   readonly alarms: number;
-  /** Verdicts taken back while the node was up all along: flaps, per node and hour. */
+  /** Flaps per node and hour: verdicts that were taken back although the node was always up. */
   readonly flapRate: number;
   readonly bytesPerNodeSecond: number | null;
 }
 
-/** Of the runs of detectors on an event clock, in their order. */
+/** The results of the runs of detectors on an event clock, in their order. */
 export function detectionsOf(runs: readonly Run[]): Detection[] {
   return runs.flatMap((run) => detectionOf(run) ?? []);
 }

@@ -1,4 +1,6 @@
-/** The chart of detectors: times and rates as the measures have them, and what never came. */
+/**
+ * Tests the chart of detectors: times and rates from the measures, and events that never happened.
+ */
 import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../../records/run/record.js";
 import { makeRecord, withMeasures } from "../../../../test/report/fixture.js";
@@ -49,7 +51,7 @@ describe("detectors", () => {
     ]);
   });
 
-  it("had a crash to find when one trial had, even if another tracked none of those that crashed", () => {
+  it("count a crash if any trial had one, even if another tracked no crashed node", () => {
     const record = detecting("some", quick);
     const down = (values: readonly number[][]) => {
       const variants = record.arms.map((variant) => ({
@@ -66,7 +68,7 @@ describe("detectors", () => {
     expect(detectionTime(down([[0], [2, 0]]), "allMs")).toBe("returned");
   });
 
-  it("and stores spread nothing: all nodes are covered at once, where a rumor begins with one", () => {
+  it("and stores spread no rumor: all their nodes are covered from the start", () => {
     const [run] = prepareRuns([detecting("some", quick)]);
     const starting = (coverage: number[]): boolean => {
       const trials = run!.trials.map((trial) => ({
@@ -81,7 +83,7 @@ describe("detectors", () => {
     expect(starting([0, 0, 1])).toBe(false);
   });
 
-  it("are no chart of rumors, nor of models on a round clock", () => {
+  it("have no chart for rumors, or for models on a round clock", () => {
     expect(detectorsChart(prepareRuns([detecting("rumor", {})]))).toBeUndefined();
     const round = detecting("round", quick);
     const clock = { ...round.scenario.clock, kind: "round" } as const;

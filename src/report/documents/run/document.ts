@@ -1,4 +1,4 @@
-/** Records of runs -> their report, in every format. */
+/** The report of runs, for every format. */
 import type { RunRecord } from "../../../records/run/record.js";
 import type { ViewsRecord } from "../../../records/views/record.js";
 import { withDeclarations } from "../../../simulator/metrics/old-records.js";
@@ -33,17 +33,17 @@ import { runCases } from "./cases.js";
 import { runFamilies } from "./families.js";
 
 export interface RunContentOptions {
-  /** The question; without it the title of the run. */
+  /** The question. Default: the title of the run. */
   readonly title?: string;
   /** Overlays to be shown on the same page, in a section of their own. */
   readonly views?: readonly ViewsRecord[];
-  /** Protocols of users that the page can run. */
+  /** Users' protocols that the page can run. */
   readonly own?: readonly OwnModule[];
 }
 
 /**
  * @param records every kind of run, in the order in which they are to be shown
- * @throws InputError for a picture that is not what its record declares
+ * @throws InputError for a picture that does not match its record
  */
 export function runContent(
   records: readonly RunRecord[],
@@ -88,7 +88,7 @@ export function runContent(
   };
 }
 
-/** Of several runs those of the one that the answer is about. */
+/** The goals to show. With several runs, they are those of the run that the answer is about. */
 function judgedGoals(runs: readonly Run[], judged: Run | undefined): Goal[] {
   if (runs.length === 1) return [...goalsOf(runs[0]!.record)];
   return judged === undefined
@@ -133,7 +133,7 @@ function terminalBlocks(runs: readonly Run[]): Block[] {
   ];
 }
 
-/** For formats without charts. */
+/** The tables for formats without charts. */
 function textTables(runs: readonly Run[]): ReportContent["tables"] {
   const rumors = runs.filter((run) => !spreadsNothing(run));
   const sweeps = sweepsOf(rumors);

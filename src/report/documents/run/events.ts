@@ -1,17 +1,17 @@
-/** Outages and partitions behind the curves of a chart, and in words for readers who do not see it. */
+/** Outages and partitions as shaded ranges of a chart, and as text for screen readers. */
 import type { Shade } from "../../chart.js";
 import { quoted, type Run } from "./runs.js";
 
-/** Runs with other events would cover each other's shades. */
+/** The shaded ranges of runs with different events would cover each other. */
 const KINDS_MAX = 1;
 
 export interface Events {
   readonly shades?: readonly Shade[];
-  /** "", or a sentence with a blank before it. */
+  /** "", or a sentence that starts with a space. */
   readonly text: string;
 }
 
-/** The events that the runs have. None where two runs have different ones. */
+/** The events that the runs share. Empty if two runs have different ones. */
 export function eventsIn(runs: readonly Run[]): Events {
   const having = runs.filter(({ record }) => (record.scenario.events ?? []).length > 0);
   const kinds = new Set(having.map(({ record }) => JSON.stringify(record.scenario.events)));

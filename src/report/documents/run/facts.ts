@@ -1,4 +1,4 @@
-/** What a run was: its settings and its machine, by name; for tables and for what differs. */
+/** The settings and the machine of a run, by name. Tables and comparisons use them. */
 import { environmentFacts, type Facts } from "../../facts.js";
 import { formatValue } from "../../format.js";
 import type { Run } from "./runs.js";

@@ -20,7 +20,7 @@ export function runFamilies(records: readonly RunRecord[]): Family[] {
   return [
     {
       name: "hearsay_run_complete",
-      help: "1 for a run with all its trials, 0 for one that was cut short.",
+      help: "1 for a run with all its trials, 0 for one that was interrupted.",
       samples: records.map(({ id, scenario, status }) => ({
         labels: { record: id, scenario: scenario.name },
         value: status === "complete" ? 1 : 0,
@@ -36,7 +36,7 @@ export function runFamilies(records: readonly RunRecord[]): Family[] {
     },
     {
       name: "hearsay_run_trials",
-      help: "Trials that were finished.",
+      help: "The number of finished trials.",
       samples: variants.map(({ labels, trials }) => ({ labels, value: trials.length })),
     },
     {

@@ -1,4 +1,7 @@
-/** Charts and sentences give the figure that their words name: worked by hand from small records. */
+/**
+ * Tests that charts and sentences show the figure that they name, with small records computed by
+ * hand.
+ */
 import { expect, it } from "vitest";
 import { makeRecord, summarizeValues } from "../../../../test/report/fixture.js";
 import type { ValidatedCase } from "../../../records/validate/record.js";

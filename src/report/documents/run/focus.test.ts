@@ -32,7 +32,7 @@ describe("a crowded chart", () => {
     expect((model as LinesModel).series).toHaveLength(own.length);
   });
 
-  it("is as it was with few runs", () => {
+  it("is unchanged with few runs", () => {
     const few = runs.slice(0, 8);
     expect(focusOf(few)).toBeUndefined();
     const series = few.map(({ label, index }) => ({ label, style: index, points: [] }));
@@ -40,7 +40,7 @@ describe("a crowded chart", () => {
   });
 });
 
-it("names nobody first where all are as fast", () => {
+it("names no run as the first when all are equally fast", () => {
   const same = prepareRuns([manyRecords(1)[0]!, { ...manyRecords(1)[0]!, id: "again" }]);
   expect(coverageChart(same, "round")!.model.summary).toMatch(
     /^Both reach 99 % at round [\d.]+\. /,
@@ -65,7 +65,7 @@ describe("the order of runs", () => {
     ]);
   });
 
-  it("of two stays as before and after", () => {
+  it("is kept for two runs, as before and after", () => {
     expect(prepareRuns(sizes.slice(0, 2)).map(({ record: { id } }) => id)).toEqual(["0", "1"]);
   });
 });

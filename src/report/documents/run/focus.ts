@@ -1,11 +1,11 @@
-/** Which lines of a crowded chart are rendered in colour: few enough that each has its name beside it. */
+/** Chooses the lines of a crowded chart that get a colour. They are few enough to have labels. */
 import type { LineSeries } from "../../chart.js";
 import { timeToName } from "../../../simulator/metrics/coverage.js";
 import { meanOf, type Run } from "./runs.js";
 
 /** With more lines than this a reader cannot distinguish them. */
 const CROWD = 8;
-/** As many names as find room beside their lines. */
+/** The number of labels that fit beside their lines. */
 const FOCUS = 6;
 
 /** The fastest run, the slowest, and some evenly between them; undefined where all lines can be distinguished. */
@@ -23,7 +23,7 @@ export function focusOf(runs: readonly Run[]): ReadonlySet<string> | undefined {
   );
 }
 
-/** The lines in focus first, each with a look of its own; the others are faint. */
+/** Puts the highlighted lines first, each with its own style. The others are faint. */
 export function focused(
   series: readonly LineSeries[],
   focus: ReadonlySet<string> | undefined,

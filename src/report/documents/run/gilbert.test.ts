@@ -32,7 +32,7 @@ describe("gilbertCells", () => {
     expect(diagonal).toBeLessThanOrEqual(longSideIsOddAndShortEven ? 1 : 0);
   });
 
-  test("is Hilbert's own curve on a 4 x 4 square, up to its turn", () => {
+  test("is Hilbert's own curve on a 4 x 4 square, up to a rotation", () => {
     const first = [...gilbertCells(4, 4)].slice(0, 4).sort((a, b) => a - b);
     expect(first).toEqual([0, 1, 4, 5]); // one quadrant is finished before the next
     expect(jumps(4, 4)).toEqual({ straight: 15, diagonal: 0, far: 0 });

@@ -9,7 +9,10 @@ import { SWEEP_VALUES_MIN, type Sweep } from "./sweeps.js";
 export interface GrowthPoint {
   readonly nodes: number;
   readonly mean: number;
-  /** 95 % interval of the mean by the spread of all trials around the line: large sizes have few of their own. */
+  /**
+   * The 95 % interval of the mean. It uses the spread of all trials around the line, because large
+   * sizes have few trials.
+   */
   readonly low: number;
   readonly high: number;
   readonly trials: number;
@@ -23,13 +26,13 @@ export interface Growth {
   /** Share of the nodes, in percent, whose time is reported. */
   readonly percent: number;
   readonly points: readonly GrowthPoint[];
-  /** Through all trials, over log2 of the nodes. */
+  /** The line fitted to all trials, over log2 of the nodes. */
   readonly line: Line;
-  /** Published result for these settings, and the line through its values at the same places. */
+  /** Published result for these settings, and the line through its values at the same sizes. */
   readonly known?: KnownRounds & { readonly line: Line };
 }
 
-/** Tried in this order: one share for all protocols of a chart. */
+/** The shares to try, in this order. All protocols of a chart use the same one. */
 const PERCENTS = [100, 99.9, 99] as const;
 
 /** Sweeps over nodes, all compared by the largest share that each reached in every trial of enough sizes. */
@@ -55,7 +58,7 @@ function growth(
   for (const { value: nodes, run } of sweep.runs) {
     const summary = summaryOf(run, name);
     const values = run.trials.flatMap(({ metrics }) => metrics[name] ?? []);
-    // Trials that never got there would be missing among the slow ones.
+    // Skip a share that some trials never reached: the mean would lack the slow trials.
     if (summary?.mean === undefined || summary.mean === null) continue;
     if (values.length < run.trials.length) continue;
     means.push({ nodes, mean: summary.mean, trials: values.length });
@@ -87,7 +90,10 @@ function intervalOf(
   return { low: mean - reach, high: mean + reach };
 }
 
-/** "1.69 rounds per doubling (95 % interval 1.67 to 1.71)"; three decimals, as slopes lie close. */
+/**
+ * "1.69 rounds per doubling (95 % interval 1.67 to 1.71)"; three decimals, because slopes are
+ * close.
+ */
 export function slopeText({ line, clock }: Growth): string {
   const unit = clock === "round" ? "rounds" : "ms";
   const [low, high] = line.ci95;

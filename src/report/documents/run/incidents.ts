@@ -1,4 +1,7 @@
-/** What the figures of a run hide: messages that full queues dropped, and faults or settings without effect. */
+/**
+ * Notes on what the figures of a run hide: messages that full queues dropped, and faults or
+ * settings without effect.
+ */
 import { formatCount } from "../../../shared/units.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import type { Run } from "./runs.js";
@@ -32,7 +35,9 @@ function dropsText({ trials }: Run): string {
   return `full queues dropped ${formatCount(each)} ${each === 1 ? "message" : "messages"} in a trial; environment.queueMs sets how long a message may wait for a link`;
 }
 
-/** A setting that acted in one trial has an effect. */
+/**
+ * The note on settings without effect. A setting that acted in at least one trial is not listed.
+ */
 function idleText({ trials }: Run): string {
   const isIdle = trials.every(({ idleSettings }) => idleSettings !== undefined);
   return isIdle ? (trials[0]?.idleSettings?.join("; ") ?? "") : "";

@@ -1,4 +1,6 @@
-/** Times by kernel become the right ratios, and only where both backends did the same work. */
+/**
+ * Tests that times by kernel give the right ratios, and only if both backends did the same work.
+ */
 import { expect, it } from "vitest";
 import { demoRecords } from "../../../../test/report/fixture.js";
 import { terminalText } from "../../../../test/terminal.js";
@@ -49,7 +51,7 @@ it("answers with each kernel and the whole round, also where TypeScript is faste
   expect(terminal.split("\n").slice(-4).join(" ")).toContain(content.answer);
 });
 
-it("compares no threads with a run of other trials", () => {
+it("does not compare threads with a run of different trials", () => {
   const trials = alone.arms[0]!.trials.map((trial) => ({ ...trial, digest: "0".repeat(16) }));
   const other = { ...alone, arms: [{ ...alone.arms[0]!, trials }] };
   expect(runContent([lead, other]).sections.map(({ id }) => id)).not.toContain("threads");

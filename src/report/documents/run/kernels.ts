@@ -1,4 +1,7 @@
-/** Time by kernel, of a run whose trials record it: WASM beside TypeScript in each kernel, and what threads gain. */
+/**
+ * The time by kernel, for a run whose trials record it: WASM against TypeScript, and the speed-up
+ * from threads.
+ */
 import type { RunVariant, TrialRecord } from "../../../records/run/record.js";
 import { pairedRatio } from "../../../shared/statistics/interval.js";
 import { mean, sum } from "../../../shared/statistics/sum.js";
@@ -40,7 +43,10 @@ export function timesKernels({ trials }: Run): boolean {
   return trials.length > 0 && trials.every(({ kernelMs }) => kernelMs !== undefined);
 }
 
-/** The run whose kernels are the question of a page: it asks for its time first, and both backends gave equal digests. */
+/**
+ * The run that makes kernel speed the page's question: its first measure is its time, and both
+ * backends gave equal digests.
+ */
 export function kernelRun(runs: readonly Run[]): Run | undefined {
   return runs.find(
     (run) =>
@@ -54,7 +60,7 @@ function trialsOf({ record }: Run, backend: RunVariant["backend"]): readonly Tri
   return record.arms.find((variant) => variant.backend === backend)?.trials ?? [];
 }
 
-/** Over the trials of equal seeds. Undefined for a kernel that did not run. */
+/** A kernel's ratio, paired by seed. Undefined for a kernel that did not run. */
 function ratioOf(
   [name, ms]: Part,
   slower: readonly TrialRecord[],
@@ -139,7 +145,7 @@ export function oneWorkerRun(run: Run, runs: readonly Run[]): Run | undefined {
   );
 }
 
-/** The runs of a page that are about something else than the kernels. */
+/** The runs of a page that are not about the kernels. */
 export function otherRuns(lead: Run, runs: readonly Run[]): Run[] {
   const alone = oneWorkerRun(lead, runs);
   return runs.filter((run) => run !== lead && run !== alone);
@@ -185,5 +191,5 @@ export function threadsSection(run: Run, alone: Run | undefined): Section[] {
       ]),
     },
   };
-  return section("threads", ["Threads", "What threads gain"], charts("wide", [chart]));
+  return section("threads", ["Threads", "Speed-up from threads"], charts("wide", [chart]));
 }

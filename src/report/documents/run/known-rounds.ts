@@ -1,6 +1,7 @@
 /**
- * Published rounds to inform all nodes, one call a round, complete graph, no loss: a measured line
- * is compared with them. Leading terms with the constants found in test/published.
+ * Published formulas for the rounds to inform all nodes (one call per round, complete graph, no
+ * loss). Measured lines are compared with them. They have the leading terms, with the constants
+ * found in test/published.
  */
 import type { ScenarioRecord } from "../../../records/run/record.js";
 
@@ -22,7 +23,8 @@ const KNOWN: Readonly<Record<string, KnownRounds>> = {
     formula: "log₂ n + ln n + 1.18",
     rounds: (nodes) => Math.log2(nodes) + Math.log(nodes) + 1.18,
   },
-  // Doerr and Kostrygin 2017, Randomized Rumor Spreading Revisited, as the next.
+  // Doerr and Kostrygin 2017, Randomized Rumor Spreading Revisited. The next entry has the same
+  // source.
   pull: {
     slope: 1,
     slopeText: "1",
@@ -37,7 +39,7 @@ const KNOWN: Readonly<Record<string, KnownRounds>> = {
   },
 };
 
-/** undefined where the settings are not those of the published result. */
+/** undefined if the settings differ from those of the published result. */
 export function knownRounds(scenario: ScenarioRecord): KnownRounds | undefined {
   const { protocol, parameters, network, clock } = scenario;
   const { fanout, activeRounds = 0, fanoutMean = 0 } = parameters;

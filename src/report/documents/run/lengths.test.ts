@@ -4,7 +4,7 @@ import { makeRecord } from "../../../../test/report/fixture.js";
 import { byLength } from "./lengths.js";
 import { prepareRuns } from "./runs.js";
 
-it("keeps on one axis what is at most ten times as long", () => {
+it("keeps runs on one axis that are at most ten times as long", () => {
   const lengths = { hour: 3000, short: 10, middle: 100, longer: 101 };
   const records = Object.entries(lengths).map(([name, end]) => {
     const settings = { name, mode: "push", nodes: 100, trials: 1, clock: "event" } as const;

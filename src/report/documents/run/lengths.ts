@@ -1,4 +1,7 @@
-/** Runs whose curves fit on one axis of time: the line of a transaction is squeezed beside blocks that take an hour. */
+/**
+ * Groups runs whose curves fit on one time axis. A transaction's curve would be squeezed beside
+ * blocks that take an hour.
+ */
 import type { ChartWithTable } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import { finishedRuns, type Clock } from "./charts/over-time.js";

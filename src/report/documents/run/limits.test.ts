@@ -1,4 +1,7 @@
-/** Limits of pages of runs that generated records do not reach: the last value that is taken, and the first that is not. */
+/**
+ * Tests limits of run pages that generated records do not reach: the last accepted value, and the
+ * first refused one.
+ */
 import { describe, expect, it } from "vitest";
 import { runContent } from "./document.js";
 import { moreTrials } from "./certainty.js";
@@ -168,7 +171,7 @@ describe("curves", () => {
     });
   });
 
-  it("have all rows in their table up to 60, and 24 of more", () => {
+  it("have a table with all rows up to 60, and with 24 rows beyond that", () => {
     const rowsOf = (...lines: (readonly number[])[]): string => {
       const series = lines.map((xs) => ({
         label: "",
@@ -203,7 +206,7 @@ it("reports how many trials would distinguish two means", () => {
   ]);
 });
 
-it("words the effect of a change by its size", () => {
+it("describes the effect of a change by its size", () => {
   const effect = (before: number[], after: number[]): string => {
     const [base, run] = prepareRuns([before, after].map((size) => withMeasures(RECORD, { size })));
     const { text, short = "", state, size } = effectOf([base!, run!], "size")!;

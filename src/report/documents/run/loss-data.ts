@@ -1,13 +1,16 @@
-/** What of a record's losses the page writes in figures: nodes down and cut off by step, messages lost. */
+/**
+ * The loss figures that a page shows: nodes that are down or cut off at each step, and lost
+ * messages.
+ */
 import { InputError } from "../../../shared/errors.js";
 import type { Losses, Picture } from "../../../records/run/record.js";
 import { unpack } from "../../unpack.js";
 
-/** Changes of a node that a record keeps, and their end. */
+/** The bytes for a node's stored changes, including their terminator. */
 const CHANGE_BYTES_MAX = 9;
 
 export interface LossCounts {
-  /** Nodes down at each step, from step 0, which is none. */
+  /** The nodes that are down at each step. Step 0 is unused. */
   readonly down: readonly number[];
   /** Nodes in ranges that a partition cuts off at each step. */
   readonly cut: readonly number[];
@@ -15,12 +18,12 @@ export interface LossCounts {
   readonly everDown: number;
   /** Nodes whose later changes were not kept. */
   readonly cutNodes: number;
-  /** Nodes at which a message was lost, and the most at one. */
+  /** The number of nodes at which a message was lost, and the maximum at one node. */
   readonly losing: number;
   readonly lostMax: number;
 }
 
-/** @throws InputError where the data are not what the record declares */
+/** @throws InputError if the data do not match the record */
 export function countLosses(label: string, losses: Losses, { nodes, steps }: Picture): LossCounts {
   const field = `observed.losses of ${label}`;
   const lost = unpack(`${field}.lost`, losses.lost, nodes);

@@ -3,7 +3,7 @@ import { section, type Section } from "../../content.js";
 import { escape } from "../../escape.js";
 import type { Run } from "./runs.js";
 
-/** Drawings on a page; further ones are in reports of their own. */
+/** The limit on drawings per page. Further runs need their own reports. */
 const DRAWINGS_MAX = 4;
 const SIZE = 600;
 const RADIUS = 270;

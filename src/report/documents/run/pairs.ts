@@ -1,4 +1,4 @@
-/** Runs compared two by two: what was changed, and what that did to the measures that count. */
+/** Compares runs in pairs: what was changed, and its effect on the main measures. */
 import { ratioOfMeans } from "../../../shared/statistics/interval.js";
 import type { Summary } from "../../../records/run/record.js";
 import { trimmed } from "../../../shared/units.js";
@@ -19,7 +19,7 @@ import {
   valueText,
 } from "./values.js";
 
-/** Each run that names another one to be compared with; of two runs alone the second with the first. */
+/** Each run with the baseline that it names. With only two runs, the first is the baseline. */
 export function pairsOf(runs: readonly Run[]): Pair[] {
   const named = runs.flatMap((run): Pair[] => {
     const { against } = run.record.scenario;
@@ -34,20 +34,20 @@ export function pairsOf(runs: readonly Run[]): Pair[] {
   return isOneClock ? [[first, second]] : [];
 }
 
-/** Values that differ by less, and not for certain, are about the same. */
+/** Values count as about the same if they differ by less than this, and not significantly. */
 const SMALL = 0.05;
 
 export interface Effect {
   readonly name: string;
   readonly text: string;
-  /** Behind another effect, where the trials do not separate the values. */
+  /** The short text that follows another effect, if the trials do not separate the values. */
   readonly short?: string;
   readonly state: "better" | "worse" | "changed" | "same" | "open";
-  /** Factor between the means, for the choice among effects; 0 where there is none. */
+  /** The factor between the means, to choose among effects; 0 if there is none. */
   readonly size: number;
 }
 
-/** What a change did to one measure; undefined where neither run has it. */
+/** The effect of a change on one measure; undefined if neither run has the measure. */
 export function effectOf([base, run]: Pair, name: string): Effect | undefined {
   const [before, after] = [valueOf(base, name), valueOf(run, name)];
   if (before === undefined || after === undefined) return undefined;
@@ -82,7 +82,7 @@ export function effectOf([base, run]: Pair, name: string): Effect | undefined {
     return { name, text: `${phraseOf(run, name)} in both`, state: "same", size: 0 };
   if (!isApart(a, b)) return openEffect([base, run], name, [a, b]);
   const ratio = a.mean > 0 && b.mean > 0 ? ratioOfMeans(b, a).ratio : null;
-  // Percent of a share would be misread.
+  // A percent change of a share would be misread.
   const times = ratio === null || measure.unit === "share" ? "" : ` (${factorText(ratio)})`;
   // A mean without the trials that never reached the value is marked as such.
   const [less, more] = [run, base].map((side) => {
@@ -97,7 +97,10 @@ export function effectOf([base, run]: Pair, name: string): Effect | undefined {
   };
 }
 
-/** Values that the trials do not separate: how far apart they can be, where that is little; else what would decide. */
+/**
+ * The text for values that the trials do not separate: their largest possible difference if it is
+ * small, else advice on more trials.
+ */
 function openEffect([base, run]: Pair, name: string, [a, b]: readonly [Known, Known]): Effect {
   const [was, is] = [valueText(base, name), valueText(run, name)];
   const shared = { name, state: "open", size: 0 } as const;
@@ -161,7 +164,7 @@ export function pairsAnswer(runs: readonly Run[]): Answer | undefined {
     return `${runs.indexOf(base)} ${main!.name}`;
   });
   const isNamed = pairs.some(([, run]) => run.record.scenario.against !== undefined);
-  // A change that did something answers more than a change that did nothing.
+  // A change with an effect is more informative than one without.
   const hasEffect = (group: readonly Compared[]): boolean =>
     group.some(({ effects: [main] }) => main!.size > 0);
   const groups = [...alike.values()].sort((a, b) => Number(hasEffect(b)) - Number(hasEffect(a)));
@@ -176,14 +179,17 @@ export function pairsAnswer(runs: readonly Run[]): Answer | undefined {
   };
 }
 
-/** Of changes to one run the one that did most is reported in full, of the others the value. */
+/**
+ * Of several changes to one run, the one with the largest effect is reported in full. The others
+ * show only their value.
+ */
 function changeOf(
   group: readonly Compared[],
   { isNamed, isFirst }: { readonly isNamed: boolean; readonly isFirst: boolean },
 ): Answer {
   // Users can choose a setting, but not a failure.
   const chosen = group.filter(({ pair }) => !isOtherCondition(pair));
-  // What helps is reported before what harms.
+  // Improvements come before deteriorations.
   const gain = ({ effects: [main] }: Compared): number => Number(main!.state === "better");
   const weight = ({ effects: [main] }: Compared): number => main!.size;
   const most = (chosen.length > 0 ? chosen : group).reduce((best, each) =>
@@ -202,10 +208,13 @@ function changeOf(
     : { sentence: [sentence, ...rest].join("; "), notes: [] };
 }
 
-/** More values than this belong into the chart. */
+/** More values than this belong in the chart. */
 const SERIES_MAX = 4;
 
-/** Where only conditions differ, such as the loss, each of them has its value. Undefined elsewhere. */
+/**
+ * Lists the value for each condition, if only conditions such as the loss differ. Otherwise
+ * undefined.
+ */
 function seriesText(base: Run, group: readonly Compared[]): Answer | undefined {
   const isSeries = group.length > 1 && group.length <= SERIES_MAX;
   if (!isSeries || !group.every(({ pair }) => isOtherCondition(pair))) return undefined;
@@ -224,7 +233,10 @@ function seriesText(base: Run, group: readonly Compared[]): Answer | undefined {
   return { sentence: `${lead}${[first, ...others].join(", ")}`, notes: [] };
 }
 
-/** "Push: " and "0 % loss", "5 % loss" of "Push, 0 % loss" and "Push, 5 % loss". */
+/**
+ * Splits off a common prefix: "Push, 0 % loss" and "Push, 5 % loss" give "Push: ", "0 % loss" and
+ * "5 % loss".
+ */
 function withoutShared(labels: readonly string[]): [lead: string, rests: string[]] {
   const parts = labels.map((label) => label.split(", "));
   const [first, ...others] = parts;
@@ -239,14 +251,14 @@ function withCost(run: Run, { name, text, short = text }: Effect, at: number): s
   return isCost(textOf(run.record, name)) ? `for ${short}` : short;
 }
 
-/** What counts trials or names a run, and changes no outcome. */
-const UNTOLD = new Set(["status", "first seed", "trials asked for", "tick"]);
+/** Facts that only count trials or name a run, and change no outcome. */
+const IGNORED_FACTS = new Set(["status", "first seed", "trials asked for", "tick"]);
 const CHANGES_MAX = 2;
 
 /** "with 20 % loss instead of 0 %", "with fanout 3 instead of 1"; with more changes the names of both. */
 function changedText([base, other]: Pair): string {
   const changes = differencesOf([base, other]).filter(
-    ({ where, name }) => where === "scenario" && !UNTOLD.has(name),
+    ({ where, name }) => where === "scenario" && !IGNORED_FACTS.has(name),
   );
   const protocol = changes.find(({ name }) => name === "protocol");
   if (protocol !== undefined) return `${protocol.values[1]} instead of ${protocol.values[0]}`;

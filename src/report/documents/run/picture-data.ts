@@ -6,12 +6,12 @@ import type { Run } from "./runs.js";
 import { unpack } from "../../unpack.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
-/** Of a place: its nodes, latitude and longitude. */
+/** The bytes of one place: its node count, latitude and longitude. */
 const PLACE_BYTES = 8;
 
 /** All pictures of a page together, in base64 characters: a page stays under 4 MB. */
 const PICTURES_CHARACTERS_MAX = 3_400_000;
-/** A raster larger than this is no picture for a page, and would not be painted in time. */
+/** A larger raster is too big for a page, and would take too long to paint. */
 const PIXELS_MAX = 16_777_216;
 
 export interface RunPicture {
@@ -29,7 +29,7 @@ export interface Pictures {
   readonly leftOut: readonly Run[];
 }
 
-/** Throws InputError naming the record where the data are not what the record declares. */
+/** Throws an InputError that names the record if its picture data do not match it. */
 export function readPictures(runs: readonly Run[]): Pictures {
   const shown: RunPicture[] = [];
   const leftOut: Run[] = [];
@@ -70,7 +70,7 @@ function lengthOf(...texts: readonly (string | undefined)[]): number {
   return sum(texts, (text) => text?.length ?? 0);
 }
 
-/** Places must be whole, and hold exactly the picture's nodes. */
+/** Places must be complete, and contain exactly the picture's nodes. */
 function checkPlaces(run: Run, { places, nodes }: Picture): void {
   if (places === undefined) return;
   const field = `observed.picture of ${run.label}.places`;

@@ -7,7 +7,7 @@ import type { Pictures, RunPicture } from "./picture-data.js";
 import { stepLength, stepText } from "./picture-steps.js";
 import { figureColumns, htmlTable, type Table } from "../../table.js";
 
-/** Steps in a table; more are joined evenly. */
+/** The limit on rows of the table. With more steps, neighbours are merged evenly. */
 const TABLE_ROWS = 60;
 
 export function pictureSection({ shown, leftOut }: Pictures): Section[] {
@@ -143,7 +143,7 @@ function pictureTable({
   rows.push(["never", formatCount(stepCounts[0]!), "–", "–", ...lossColumns.map(() => "–")]);
   const time = stepLength(stepUnit).unit === "round" ? "Round" : "Time";
   return {
-    caption: `${run.label}: nodes by the time that informed them, in the traced trial`,
+    caption: `${run.label}: nodes by the time when they were informed, in the traced trial`,
     columns: figureColumns(time, "Newly informed", "Informed so far", "Share", ...lossColumns),
     rows,
   };

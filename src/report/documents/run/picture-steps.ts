@@ -1,4 +1,4 @@
-/** How a step of a picture reads, in the page's tables and beside its scrubber. */
+/** Formats a step of a picture, for the page's tables and its slider. */
 
 /** Length of one step and its unit: "40 ms" -> 40, "ms"; "round" -> 1, "round". */
 export function stepLength(stepUnit: string): { length: number; unit: string } {

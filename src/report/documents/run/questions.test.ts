@@ -1,4 +1,7 @@
-/** What is made of many runs: sweeps, growth with its line, the Pareto front, reliability, loss. */
+/**
+ * Tests results that need many runs: sweeps, growth with its line, the Pareto front, reliability,
+ * loss.
+ */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { makeRecord, suiteRecords, type RunSettings } from "../../../../test/report/fixture.js";
@@ -54,7 +57,7 @@ function grown(
 }
 
 describe("sweeps", () => {
-  it("finds each setting that takes four values while all others stay, and names what is common", () => {
+  it("finds each setting that takes four values while all others stay, and names what the runs share", () => {
     const found = sweepsOf(prepareRuns(suite)).map(({ setting, label, runs }) => [
       setting,
       label,
@@ -106,7 +109,7 @@ describe("growth", () => {
     );
   });
 
-  it("knows push-pull's smaller slope, and nothing of lossy or unknown runs", () => {
+  it("knows push-pull's smaller slope, and has no formula for lossy or unknown runs", () => {
     const known = (records: RunRecord[]): string | undefined =>
       growthOf(sweepsOf(prepareRuns(records)), "round")[0]?.known?.slopeText;
     expect(known(grown("a", "push-pull", Math.log2))).toBe("1 / log₂ 3");
@@ -159,7 +162,7 @@ describe("a network in several parts", () => {
 });
 
 describe("speed against cost", () => {
-  it("finds the front of a hand-made set; what never got there is not on it", () => {
+  it("finds the front of a known set, without runs that never reached the share", () => {
     const records = priced([
       [5, 900],
       [9, 100],
@@ -181,7 +184,7 @@ describe("speed against cost", () => {
     expect(table.rows.at(-1)!.slice(0, 2)).toEqual(["run-6", "never"]);
   });
 
-  it("leaves nothing on the front that another beats, and everything else beaten", () => {
+  it("has exactly the runs on the front that no other run beats", () => {
     const cost = fc.tuple(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 9 }));
     const check = fc.property(fc.array(cost, { minLength: 4, maxLength: 12 }), (costs) => {
       const [tradeOff] = shownTradeOffs(prepareRuns(priced(costs)));
@@ -194,7 +197,7 @@ describe("speed against cost", () => {
     fc.assert(check, { numRuns: 40 });
   });
 
-  it("compares four runs or more on the same nodes, clock and loss only", () => {
+  it("compares only four or more runs with the same nodes, clock and loss", () => {
     expect(
       shownTradeOffs(
         prepareRuns(
@@ -236,7 +239,7 @@ describe("speed against cost", () => {
 });
 
 describe("reliability and loss", () => {
-  it("reads the copies per 9 off runs whose residue falls tenfold for two copies", () => {
+  it("computes the messages per 9 from runs whose residue falls tenfold for two messages", () => {
     const records = [1, 2, 3, 4].map((k) => {
       const record = makeRecord({ ...small, name: `rm-k${k}`, parameters: { k } });
       return withMetrics(record, { messagesPerNode: 1 + 2 * k, residue: 10 ** -k });
@@ -253,7 +256,7 @@ describe("reliability and loss", () => {
       return withMetrics(record, { roundsTo100, messagesPerNode: 4 + lossRatio, residue: 0 });
     });
     const [time, copies, ...missed] = lossCharts(sweepsOf(prepareRuns(records)), "round");
-    expect(time!.model.summary).toMatch(/at 30.% loss over that at 0.%: push misses nodes$/);
+    expect(time!.model.summary).toMatch(/at 30.% loss, relative to 0.%: push misses nodes$/);
     expect(missed, "nobody was missed").toEqual([]);
     expect(copies!.model.summary).toMatch(/: push 1\.07×$/);
     expect(time!.table.rows.map((row) => row.slice(2, 6))).toEqual([

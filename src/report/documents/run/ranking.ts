@@ -1,4 +1,4 @@
-/** The first table: what the question asks for in the first columns, the best run first. */
+/** The first table: the question's measures in the first columns, and the best run first. */
 import { goalsOf } from "../../goals.js";
 import type { Run } from "./runs.js";
 import { headOf } from "../../measure-words.js";
@@ -19,7 +19,7 @@ export function firstNames(runs: readonly Run[]): string[] {
   );
 }
 
-/** @param trials undefined where the runs differ in their number */
+/** @param trials undefined if the runs have different numbers of trials */
 export function meansCaption(trials: number | undefined): string {
   return trials === 1
     ? "Values of one trial"
@@ -48,7 +48,7 @@ export function rankingTable(all: readonly Run[]): Table | undefined {
     columns: [
       { title: "Run", align: "left" },
       ...names.map((name) => ({
-        // A model's own measure has its words only in records of that model.
+        // A model's own measure has its label only in records of that model.
         title: headOf(textOf(runs.find((run) => valueOf(run, name) !== undefined)!.record, name)),
         align: "right" as const,
       })),
@@ -80,7 +80,10 @@ export function isOrdered(runs: readonly Run[]): boolean {
   return runs.length > 1 && pairsOf(runs).length === 0 && alternativesOf(runs).length === 1;
 }
 
-/** Runs that compete are together: the run of the answer, then by goals, faults and the first measure. Pairs stay neighbours. */
+/**
+ * Orders the runs, with comparable runs together: first the answer's run, then by goals, faults and
+ * the first measure. Pairs stay neighbours.
+ */
 function ordered(runs: readonly Run[]): readonly Run[] {
   if (pairsOf(runs).length > 0) return runs;
   const { best } = answerOf(runs);

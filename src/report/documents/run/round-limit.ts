@@ -1,4 +1,7 @@
-/** What the end of the trials means for the answer: trials that the round limit stopped, and events that came after it. */
+/**
+ * Notes on the end of the trials: trials that the round limit stopped, and events that came after
+ * it.
+ */
 import { lateEvents } from "../../../records/run/trial-end.js";
 import { formatCount } from "../../../shared/units.js";
 import { firstInWords } from "./certainty.js";

@@ -14,11 +14,14 @@ import { limitOf, type Measured } from "./values.js";
 
 export interface Run extends Measured {
   readonly record: RunRecord;
-  /** Place in the report; decides colour, dash and marker in every chart. */
+  /** The position in the report. It decides colour, dash and marker in every chart. */
   readonly index: number;
   /** Unique within the report, printable, at most LABEL_MAX characters. */
   readonly label: string;
-  /** The variant that supplies the spread: both backends leave the same bytes, so the first with trials. */
+  /**
+   * The backend whose trials supply the measures. Both give the same bytes, so it is the first that
+   * has trials.
+   */
   readonly variant: RunVariant | undefined;
   readonly trials: readonly TrialRecord[];
 }
@@ -54,8 +57,9 @@ function outageOf(trials: readonly TrialRecord[]): Run["outage"] {
 }
 
 /**
- * Runs of one name by their number of nodes, where the first of them stands: names of files end in random ids, so a
- * shell's order of sizes means nothing. Two records stay as before and after.
+ * Sorts runs of one name by their number of nodes, at the position of the first of them. File names
+ * end in random ids, so the shell's order means nothing. Two records keep their order, as before
+ * and after.
  */
 function inOrderOfSize(records: readonly RunRecord[]): readonly RunRecord[] {
   if (records.length <= 2) return records;
@@ -87,7 +91,10 @@ export function speedupOf({ record }: Run): RunRecord["comparison"]["speedup"] {
 /** A rumor that reached few nodes must not count as cheap. */
 const WHOLE_COVERAGE = 0.99;
 
-/** Runs whose costs may be ranked: those that informed 99 % of the nodes, or all where none did; and what to call them. */
+/**
+ * The runs whose costs may be ranked, and their description. They are those that informed 99 % of
+ * the nodes, or all if none did.
+ */
 export function comparableCosts<T extends { readonly run: Run }>(
   rows: readonly T[],
 ): { readonly ranked: readonly T[]; readonly lead: string } {
@@ -109,10 +116,14 @@ export function isProgram(run: Run): boolean {
   return summaryOf(run, "diedNodes") !== undefined;
 }
 
-/** true for a model that watches or serves and spreads no rumor: all nodes are "covered" at once, which has no meaning. */
+/**
+ * true for a model that spreads no rumor. All its nodes are "covered" at once, so coverage means
+ * nothing.
+ */
 export function spreadsNothing({ trials, record }: Run): boolean {
   if (record.scenario.omitted?.includes("timeTo50") === true) return true;
-  // A rumor has one informed node at its start; here there are all, or none until the first step has been counted.
+  // A rumor starts with one informed node. Such a model has all, or none until its first step is
+  // counted.
   return (
     trials.length > 0 &&
     trials.every(({ series: { coverage } }) =>
@@ -121,12 +132,12 @@ export function spreadsNothing({ trials, record }: Run): boolean {
   );
 }
 
-/** What people call a run; the name is for files and flags. */
+/** The display title of a run. Its name is for files and flags. */
 function titleOf({ title, name }: ScenarioRecord): string {
   return title === "" ? name : title;
 }
 
-/** Title; where it repeats, with the settings that differ; where that repeats too, with a number. */
+/** Each run's title. Equal titles get the settings that differ, and then a number if needed. */
 function uniqueLabels(scenarios: readonly ScenarioRecord[]): string[] {
   const detailed = scenarios.map((scenario) => {
     const namesakes = scenarios.filter((other) => titleOf(other) === titleOf(scenario));
@@ -157,7 +168,7 @@ function settingText(key: string, value: string): string {
 /** Properties of the built network, which are not settings. */
 const OUTCOMES = ["edges", "largestComponent", "parts", "meanNeighbours", "read"];
 
-/** What was set of a network, by name: runs of many sizes agree in it. */
+/** The settings of a network, by name. They are equal for runs that differ only in size. */
 export function networkSettings({
   network,
 }: ScenarioRecord): [string, string | number | boolean][] {
@@ -193,7 +204,7 @@ export function partsText(scenario: {
   const { parts, largestComponent } = scenario.network;
   if (typeof parts !== "number" || parts < 2) return undefined;
   const share = (100 * Number(largestComponent)) / scenario.nodes;
-  // Rounded up it would claim all.
+  // Round down, because 100 % would claim all nodes.
   const shown = share > 99 ? Math.floor(share * 100) / 100 : trimmed(share);
   return `in ${formatCount(parts)} parts, the largest with ${shown} % of the nodes`;
 }
@@ -203,7 +214,10 @@ export function quoted(label: string): string {
   return label.includes(" ") ? `“${label}”` : label;
 }
 
-/** true where many items spread: times until nodes know then count from the creation of each (protocols/shared/items.ts). */
+/**
+ * true if many items spread. Times then count from the creation of each item
+ * (protocols/shared/items.ts).
+ */
 export function hasStream(run: Run): boolean {
   const delivered = meanOf(run, "deliveredMsTo99");
   return delivered !== null && delivered === meanOf(run, "latencyMsTo99");

@@ -1,4 +1,7 @@
-/** The sections of a page of runs behind its answer; a new one is one more function and one line in SECTIONS. */
+/**
+ * The sections of a page of runs, after its answer. To add one, write a function and list it in
+ * SECTIONS.
+ */
 import type { ViewsRecord } from "../../../records/views/record.js";
 import { backendTimeCharts } from "./charts/backend-time.js";
 import { bytesChart } from "./charts/bytes.js";
@@ -42,7 +45,7 @@ import { environmentOf, settingsOf } from "./facts.js";
 import { TRUST_LINES } from "./trust-lines.js";
 
 const CLOCKS = ["round", "event"] as const;
-/** Charts of more runs than this take the page's width each. */
+/** With more runs than this, each chart takes the page's full width. */
 const CROWD = 7;
 /** The fewest sizes for a line of times. */
 const SIZES_MIN = 2;
@@ -227,7 +230,7 @@ function backendsSection(runs: readonly Run[]): Section[] {
         ? []
         : [
             text(
-              `The backends did not end in the same state in ${names}: do not use these times.`,
+              `The backends reached different final states in ${names}: do not use these times.`,
               "wrong",
             ),
           ]),
@@ -290,7 +293,7 @@ function trustLines(runs: readonly Run[]): string[] {
   return [...new Set(ids)].flatMap((id) => TRUST_LINES.get(id) ?? []);
 }
 
-/** Raw data to take away, the settings of each run, the machine, and how it was measured. */
+/** Downloads, the settings of each run, the machine, and how it was measured. */
 function dataSection(runs: readonly Run[]): Section[] {
   return section(
     "data",
@@ -315,10 +318,10 @@ function dataSection(runs: readonly Run[]): Section[] {
   );
 }
 
-/** Runs that stand side by side on a page; more have a row each. */
+/** Up to this many runs get a column each. More get a row each. */
 const COLUMNS_MAX = 3;
 
-/** What differs is at each run; what all runs share is once. */
+/** Facts that differ are shown for each run. Shared facts are shown once. */
 function factTables(name: string, runs: readonly Run[], values: readonly Facts[]): Table[] {
   const keys = [...new Set(values.flatMap((map) => [...map.keys()]))];
   const isShared = (key: string): boolean => new Set(values.map((map) => map.get(key))).size === 1;
@@ -354,7 +357,7 @@ function factTable(
   };
 }
 
-/** What names a run is in its row already, or does not describe it. */
+/** Facts that only identify a run. They are in its row already, or do not describe it. */
 const NAMES = new Set(["record", "created", "title"]);
 
 /** "threshold 8, fanout 1": protocols have different parameters, and each run lists its own. */

@@ -1,9 +1,14 @@
-/** The series of trials in the records that a page carries for its downloads: left out when they are too large for a browser. */
+/**
+ * Leaves the series of trials out of a page's embedded records when they are too large for a
+ * browser.
+ */
 import type { RunRecord } from "../../../records/run/record.js";
 import { numbersIn } from "../../../records/record-text.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
-/** Numbers on a page, some 3 MB. Its charts are plotted from the whole records. */
+/**
+ * The limit on numbers in a page, about 3 MB. Charts are still plotted from the complete records.
+ */
 const NUMBERS_MAX = 500_000;
 
 /** Whether the page's records come without their series. */

@@ -17,7 +17,7 @@ export function statusText(runs: readonly Run[]): string {
       ? runs.length === 1
         ? "complete"
         : "all complete"
-      : `${partial.length} cut short (${names(partial)}): what is shown is true, but trials are missing`,
+      : `${partial.length} interrupted (${names(partial)}): the results are valid, but trials are missing`,
   );
   const missed = runs.filter(({ record }) => record.goals?.some(({ state }) => state === "missed"));
   if (runs.length > 1 && missed.length > 0) parts.push(`${missed.length} with a missed goal`);
@@ -32,7 +32,7 @@ export function statusText(runs: readonly Run[]): string {
   return `${parts.join(", ")}${state}.`;
 }
 
-/** Records from before it was checked have "equal" for one backend, too. */
+/** Older records have "equal" even when only one backend ran. */
 export function hasBothBackends({ arms: variants }: Pick<RunRecord, "arms">): boolean {
   return variants.filter(({ trials }) => trials.length > 0).length > 1;
 }

@@ -1,4 +1,7 @@
-/** Runs that differ in one number alone: sizes, rates of loss, a parameter. What lines are plotted along. */
+/**
+ * Finds runs that differ in only one number: size, loss rate, or a parameter. Charts plot lines
+ * along it.
+ */
 import type { ScenarioRecord } from "../../../records/run/record.js";
 import { printable } from "../../escape.js";
 import { networkSettings, type Run } from "./runs.js";
@@ -37,7 +40,7 @@ export function sweepsOf(runs: readonly Run[], valuesMin = SWEEP_VALUES_MIN): Sw
   return labelled(sweeps);
 }
 
-/** All that decides the outcome of a trial but the seed. */
+/** Everything that decides the outcome of a trial, except the seed. */
 function settingsOf(scenario: ScenarioRecord): Map<string, number | string | boolean> {
   const { protocol, parameters, nodes, clock } = scenario;
   return new Map<string, number | string | boolean>([
@@ -68,10 +71,16 @@ function labelled(sweeps: readonly Omit<Sweep, "label">[]): Sweep[] {
   });
 }
 
-/** What is left of titles without their numbers ends in such a word: "Push to", "Rumor mongering by push until". */
+/**
+ * Matches a dangling word at the end of a title whose number was removed: "Push to", "Rumor
+ * mongering by push until".
+ */
 const LOOSE = /(?:,| (?:at|for|in|of|to|until|with))+$/;
 
-/** "Rumor mongering by push" of titles that go on differently, else "rm-push" of rm-push-k1, rm-push-k2, …. */
+/**
+ * The common start of the titles ("Rumor mongering by push"), or else of the names ("rm-push" for
+ * rm-push-k1, rm-push-k2, …).
+ */
 function commonName(scenarios: readonly ScenarioRecord[]): string {
   const title = sharedStart(scenarios.map((each) => each.title.split(" "))).join(" ");
   const name = sharedStart(scenarios.map((each) => each.name.split("-"))).join("-");

@@ -40,13 +40,13 @@ export function spreadTable(runs: readonly Run[], clock: "round" | "event"): Tab
   };
 }
 
-/** A share that a short trial did not reach, a longer one might have. */
+/** A longer trial might have reached a share that a short trial did not. */
 function spreadText(run: Run, summary: Summary | undefined, format: Format): string {
   const text = meanText(summary, format, run.trials.length);
   return text === "never" ? missingText(run, "timeTo100") : text;
 }
 
-/** "17.2 ± 0.3", and in how many trials where some never got there. */
+/** "17.2 ± 0.3", with the number of trials if some have no value. */
 function meanText(summary: Summary | undefined, format: Format, trials: number): string {
   if (summary === undefined || summary.mean === null) return trials === 0 ? "–" : "never";
   const [low, high] = summary.ci95;
@@ -202,7 +202,10 @@ export function detailTable(run: Run): Table {
   };
 }
 
-/** Every measure that means something for a run; what both backends share is once, times per backend. */
+/**
+ * Every measure that applies to a run. Values that both backends share appear once, and times once
+ * per backend.
+ */
 export function metricsTable(run: Run): Table {
   const rowOf = (of: Run, name: string, suffix = ""): string[] => {
     const measure = textOf(run.record, name);

@@ -5,7 +5,10 @@ import { alternativesOf } from "./conditions.js";
 
 export interface TradeOffPoint {
   readonly run: Run;
-  /** null where a trial never got there: a mean of the other trials would look too good. */
+  /**
+   * null if a trial never reached the share, because the mean of the other trials would look too
+   * good.
+   */
   readonly time: number | null;
   readonly bytesPerNode: number;
   /** Mean share of nodes never informed. */
@@ -25,10 +28,10 @@ export interface TradeOff {
 const RUNS_MIN = 4;
 export const TRADE_OFF_PERCENT = 99.9;
 
-/** Runs on more sizes than this are a matter of growth. */
+/** Runs with more sizes than this belong in the growth chart. */
 const SHOWN_MAX = 2;
 
-/** One for each group of enough runs that compete; the largest first. */
+/** One trade-off for each large enough group of comparable runs, the largest first. */
 export function shownTradeOffs(runs: readonly Run[]): TradeOff[] {
   return alternativesOf(runs.filter(({ trials }) => trials.length > 0))
     .flatMap((group) => tradeOff(group) ?? [])

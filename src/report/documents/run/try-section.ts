@@ -18,11 +18,11 @@ export function trySection(
   const [start = OTHERWISE] = runs
     .filter(({ record }) => !gone.includes(record.scenario.protocol))
     .flatMap(({ record }) => addressOf(record) ?? []);
-  const html = `<p class="lead">This page contains the simulator that the command line runs. Move sliders and crash nodes in this browser: nothing is fetched and nothing is sent. The same settings end in the same state everywhere; the digest of that state shows it.</p>
+  const html = `<p class="lead">This page contains the simulator that the command line runs. Move sliders and crash nodes in this browser: nothing is fetched and nothing is sent. The same settings give the same final state on every machine, as its digest shows.</p>
 ${
   gone.length === 0
     ? ""
-    : `<p class="note">Not here: ${gone.map(escape).join(", ")}. Compiled steps are kept on the machine that ran them; run the protocol again for a page that has them.</p>
+    : `<p class="note">Not included: ${gone.map(escape).join(", ")}. Compiled steps are kept on the machine that ran them; run the protocol again for a page that has them.</p>
 `
 }<p class="note scripts-only">This page was opened with scripts off: trials cannot be run in it.</p>
 <p class="try-run live-only"><button type="button" class="primary" id="try-run" data-address="${escape(addressText(start))}">Run in this browser</button></p>
@@ -40,7 +40,8 @@ function addressOf(record: RunRecord): Address | undefined {
   const digest = digestKind === "course" ? first?.digest : undefined;
   const [verb, ...args] = argumentsOf(record.command);
   const typed = commandOf(args);
-  // A name without a folder, an ending or a list is one of the package. The sizes of demo follow the machine.
+  // A name without a folder, an extension or a list is built in. The sizes of demo depend on the
+  // machine.
   const isShipped = /^[\w-]+(\.\d+)?$/.test(typed.name) && typed.name !== "demo";
   const isTyped = steps === undefined ? isShipped : basename(typed.name) === protocol;
   const hasFile = network["topology"] === "file" || typed.flags.some(([flag]) => flag === "mix");
@@ -50,7 +51,8 @@ function addressOf(record: RunRecord): Address | undefined {
     const part: Flag[] = typed.name === scenario.name ? [] : [[PART, scenario.name]];
     return { name: typed.name, flags: [...flags, ...part], digest };
   }
-  // Of a scenario file only the simplest runs can be written as flags. The file may end its trials in another way.
+  // Only the simplest runs of a scenario file can be written as flags. The file may end its trials
+  // in another way.
   const { topology, latency, lossRatio, ...rest } = network;
   const isPlain = topology === "complete" && latency === "round" && Object.keys(rest).length === 0;
   if (!isPlain || clock.kind !== "round") return undefined;

@@ -1,4 +1,7 @@
-/** The measures of a run as a report shows them: which ones answer, their values with intervals, and their words. */
+/**
+ * The measures of a run as a report shows them: the main ones, their values with intervals, and
+ * their phrases.
+ */
 import type {
   RunVariant,
   RunRecord,
@@ -14,20 +17,20 @@ import { possibleInterval, summarize } from "../../../simulator/metrics/summary.
 import { formatRounded, formatValue } from "../../format.js";
 import { formatOf, labelOf, meanWords, unitText } from "../../measure-words.js";
 
-/** What has summaries of measures: a run, or one combination of a sweep. */
+/** Anything with summaries of measures: a run, or one combination of a sweep. */
 export interface Measured {
   readonly label: string;
   readonly record: Pick<RunRecord, "scenario" | "status" | "measures" | "arms">;
   readonly variant: Pick<RunVariant, "summary"> | undefined;
   readonly trials: { readonly length: number };
-  /** Where the round limit stopped a trial. */
+  /** Set if the round limit stopped a trial. */
   readonly limit?: Limit | undefined;
-  /** Of a detector: "none" where no tracked node went down, "returned" where all came back. */
+  /** For a detector: "none" if no tracked node went down, "returned" if all came back. */
   readonly outage?: "lasting" | "returned" | "none" | undefined;
 }
 
 export interface Limit {
-  /** "260 s", "20 rounds". */
+  /** The end of the trial as text: "260 s", "20 rounds". */
   readonly end: string;
   /** A limit that is long enough; undefined where the trial had that length already. */
   readonly tryMaxRounds: number | undefined;
@@ -54,18 +57,18 @@ export function limitOf(scenario: ScenarioRecord, end: number): Limit {
 /** Measures of the simulator's own speed. */
 export const OF_MACHINE: readonly string[] = ["elapsedMs", "nsPerNodeRound"];
 
-/** Measures that the run is judged by, the most important first; only those that mean something for it. */
+/** Measures that the run is judged by, the most important first; only those that apply to it. */
 export function answerNames(run: Measured): string[] {
   const { answer = oldAnswer(run), omitted = [] } = run.record.scenario;
   return answer.filter((name, at) => {
-    // Behind other measures these ask for the table of the simulator's speed.
+    // After the first position, these only request the table of the simulator's speed.
     if (at > 0 && OF_MACHINE.includes(name)) return false;
     const value = valueOf(run, name);
     return value !== undefined && (value.mean !== null || !omitted.includes(name));
   });
 }
 
-/** Of an old record whose protocol is not built in. */
+/** The answer's measures for an old record whose protocol is not built in. */
 function oldAnswer(run: Measured): readonly string[] {
   const { scenario, measures = {} } = run.record;
   const isDetector = valueOf(run, "falseAlarmsPerNodeHour") !== undefined;
@@ -97,12 +100,18 @@ export function shownNames(run: Measured): string[] {
   );
 }
 
-/** What a measure means, in the unit of the run's clock. A name that the record does not explain stands for itself. */
+/**
+ * What a measure means, in the unit of the run's clock. For a measure that the record does not
+ * describe, the name is the label.
+ */
 export function textOf(record: Pick<RunRecord, "scenario" | "measures">, name: string): Measure {
   return measureIn(record, name) ?? { name, unit: "number", meaning: name };
 }
 
-/** Over the trials; undefined where the run does not have the measure. Old records have what it is made from. */
+/**
+ * A measure's summary over the trials; undefined if the run lacks it. For old records it is derived
+ * from other figures.
+ */
 export function valueOf(run: Measured, name: string): Summary | undefined {
   const summary = run.variant?.summary ?? {};
   const stored = [name, storedTime(name, run.record.scenario.clock.kind)].find(
@@ -119,7 +128,10 @@ export function meanOf(run: Measured, name: string): number | null {
   return valueOf(run, name)?.mean ?? null;
 }
 
-/** Whether trials without a value are no failure: Raft needs no new leader, as long as the old one has a majority. */
+/**
+ * Whether trials without a value are normal: Raft needs no new leader, as long as the old one has a
+ * majority.
+ */
 export function mayBeMissing(run: Measured, name: string): boolean {
   const { otherwise, unless = "residue" } = textOf(run.record, name);
   return otherwise !== undefined && valueOf(run, unless)?.max !== 1;
@@ -184,7 +196,7 @@ const SINGULARS: readonly (readonly [RegExp, string])[] = [
   [/# nodes die of their own faults/, "# node dies of its own fault"],
 ];
 
-/** "all nodes know of a crash after 7.9 s"; with `value` in place of the run's own. */
+/** "all nodes know of a crash after 7.9 s"; `value` replaces the run's own value. */
 export function phraseOf(run: Measured, name: string, value?: string, isFirst = false): string {
   const measure = textOf(run.record, name);
   if (value === undefined && meanOf(run, name) === null) return missingPhrase(run, measure);
@@ -197,7 +209,7 @@ export function phraseOf(run: Measured, name: string, value?: string, isFirst = 
   return words.replace("#", () => text);
 }
 
-/** A trial that was too short never supports the word "never". */
+/** The phrase for a missing value. It avoids "never" when the trial was too short. */
 function missingPhrase(run: Measured, measure: Measure): string {
   const why = missingText(run, measure.name);
   const { end, tryMaxRounds } = run.limit ?? {};

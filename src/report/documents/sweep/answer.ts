@@ -1,4 +1,7 @@
-/** The answer of a sweep without goals: what its settings do. Only settings without an order are ranked. */
+/**
+ * The answer of a sweep without goals: the effects of its settings. Only settings without an order
+ * are ranked.
+ */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { firstInWords } from "../run/certainty.js";
 import { bestOf } from "../run/choice.js";
@@ -68,7 +71,7 @@ function rankings(
   };
 }
 
-/** Combinations that neither compete nor lie on a line each have their own result. */
+/** Lists the results separately for combinations that are neither comparable nor on one line. */
 function cases(all: readonly Combination[], names: readonly string[]): SweepAnswer {
   const [first, second, ...others] = all
     .slice(0, NOTES_MAX + 2)
@@ -76,7 +79,7 @@ function cases(all: readonly Combination[], names: readonly string[]): SweepAnsw
   return { answer: [first, second].filter((part) => part !== undefined).join("; "), notes: others };
 }
 
-/** What a setting does at each value of the others. */
+/** The effect of a setting at each value of the others. */
 function trends(
   along: Ranged,
   ranged: readonly Ranged[],

@@ -1,4 +1,4 @@
-/** The combinations of a sweep: their names, their measures, and the groups in which they compete. */
+/** The combinations of a sweep: their names, their measures, and the groups of comparable ones. */
 import type { RunRecord, ScenarioRecord } from "../../../records/run/record.js";
 import type { SweepRecord, SweptRun, SweptSetting } from "../../../records/sweep/record.js";
 import { formatDuration, formatNodes } from "../../../shared/units.js";
@@ -16,7 +16,7 @@ import {
   type Measured,
 } from "../run/values.js";
 
-/** One combination of values, as the functions of runs read it. */
+/** One combination of values, in the form that the functions for runs accept. */
 export interface Combination extends Measured {
   readonly run: SweptRun;
   /** Whether all goals are met, one is missed, or none is missed but one is open. */
@@ -26,7 +26,10 @@ export interface Combination extends Measured {
 /** A setting with more than one value, and its place in the values of a run. */
 export interface Ranged extends SweptSetting {
   readonly index: number;
-  /** true: the user of a protocol chooses it. The others are given: the number of nodes, the loss, the workload. */
+  /**
+   * true: a design choice of the protocol's user. false: a condition, such as the number of nodes,
+   * the loss or the workload.
+   */
   readonly isChoice: boolean;
   readonly isNumeric: boolean;
 }
@@ -154,7 +157,7 @@ export function groupedBy(
   return Map.groupBy(all, (each) => wordsOf(settings, each));
 }
 
-/** Combinations that compete, and the words for what sets them apart from the other groups. */
+/** A group of comparable combinations, and the text that distinguishes it from other groups. */
 export interface Contest {
   readonly condition: string;
   /** Each is labelled by what sets it apart within the group. */
@@ -178,7 +181,7 @@ export function contestsOf(ranged: readonly Ranged[], all: readonly Combination[
   });
 }
 
-/** The numeric setting with the most values; one that a user chooses comes before one that is given. */
+/** The numeric setting with the most values. A design choice wins over a condition. */
 export function mainSetting(ranged: readonly Ranged[]): Ranged | undefined {
   return ranged
     .filter(({ isNumeric }) => isNumeric)
@@ -187,7 +190,10 @@ export function mainSetting(ranged: readonly Ranged[]): Ranged | undefined {
     )[0];
 }
 
-/** Measures that count: the model's answer; with goals their measures and the faults. A cost comes last. */
+/**
+ * The main measures: the model's answer, or with goals their measures and the faults. A cost comes
+ * last.
+ */
 export function namesOf({ tune }: SweepRecord, all: readonly Combination[]): string[] {
   const first = all[0];
   if (first === undefined) return [];

@@ -1,4 +1,7 @@
-/** The answer of a sweep: the cheapest combination that meets the goal in each condition, or that none is known to. */
+/**
+ * Tests the answer of a sweep: the cheapest combination that meets the goal in each condition, or
+ * that none is known to.
+ */
 import { expect, it } from "vitest";
 import { makeRecord, summarizeValues } from "../../../../test/report/fixture.js";
 import type { SweepRecord, SweptRun } from "../../../records/sweep/record.js";
@@ -8,7 +11,10 @@ import { sweepContent } from "./document.js";
 
 const { scenario, environment } = makeRecord({ name: "push", mode: "push", nodes: 64, trials: 2 });
 
-/** Each further peer leaves out a tenth of the nodes and costs 100 bytes more; loss takes a peer's worth. */
+/**
+ * Each extra peer cuts the missed nodes to a tenth, and costs 100 bytes more. Loss cancels one
+ * peer.
+ */
 function swept(fanouts: readonly number[], losses: readonly number[]): SweepRecord {
   const runs = fanouts.flatMap((fanout) =>
     losses.map((loss): SweptRun => {
@@ -73,7 +79,7 @@ it("names the cheapest combination for each condition", () => {
   expect(plain(notes[0]!)).toMatch(/^Fanout 3 with 0 % loss .* are undecided after 2 trials/);
 });
 
-it("reports what a choice does under one condition at a time, and what a condition does", () => {
+it("reports the effect of a choice under each condition, and the effect of a condition", () => {
   const withoutGoals = (record: SweepRecord): SweepRecord => ({
     ...record,
     runs: record.runs.map(({ goals: _, ...run }) => run),

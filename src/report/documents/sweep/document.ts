@@ -1,4 +1,6 @@
-/** The record of a sweep -> its report: parameters as columns, the cheapest combination that does it. */
+/**
+ * The report of a sweep: parameters as columns, and the cheapest combination that meets the goals.
+ */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { formatCount } from "../../../shared/units.js";
 import {

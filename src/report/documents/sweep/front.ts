@@ -1,4 +1,7 @@
-/** The front of a sweep: what the first measure is worth against what it costs, a point for each combination. */
+/**
+ * The Pareto front of a sweep: the first measure against the cost, with a point for each
+ * combination.
+ */
 import type { Axis, ChartWithTable } from "../../chart.js";
 import { isCost, phraseOf, textOf, valueOf } from "../run/values.js";
 import { figureColumns } from "../../table.js";
@@ -14,7 +17,7 @@ interface Priced {
 /** More points need small marks without names. */
 const NAMED_MAX = 24;
 
-/** Only combinations that compete share a front. */
+/** Only comparable combinations share a front. */
 export function frontChart(
   contest: Contest | undefined,
   names: readonly string[],

@@ -86,7 +86,7 @@ export function goalAnswer(
   };
 }
 
-/** Faults that no goal limits still count: a setting that has more of them is passed over. */
+/** Faults that no goal limits still count: a setting that has more of them is skipped. */
 function cheapestOf({ condition, group }: Contest, names: readonly string[]) {
   const cost = names.at(-1)!;
   const limited = (group[0]!.run.goals ?? []).map(({ measure }) => measure);
@@ -142,7 +142,7 @@ export function tuneAnswer(
     rivals === 0
       ? []
       : [
-          `${plural(rivals, best === undefined ? "setting" : "other setting")} may ${best === undefined ? "still do it" : "be better"}: more --trials or a longer --budget may decide`,
+          `${plural(rivals, best === undefined ? "setting" : "other setting")} may ${best === undefined ? "still succeed" : "be better"}: more --trials or a longer --budget may decide`,
           ...unseen,
         ];
   if (best === undefined) {
@@ -224,7 +224,10 @@ function namesOfSome(
   );
 }
 
-/** Where no combination meets the goals: one that is undecided, else the one that misses the fewest, by the least. */
+/**
+ * If no combination meets the goals: an undecided one, or else the one that misses the fewest goals
+ * by the smallest margin.
+ */
 function closestOf(group: readonly Combination[], names: readonly string[]): Combination {
   const missed = ({ run }: Combination) =>
     (run.goals ?? []).filter(({ state }) => state === "missed");

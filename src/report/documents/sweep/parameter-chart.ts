@@ -12,7 +12,7 @@ import { LINEAR_FACTOR_MAX } from "../../log-bounds.js";
 import { textOf, valueOf } from "../run/values.js";
 import { groupedBy, mainSetting, rangedOf, type Combination, type Ranged } from "./combinations.js";
 
-/** Lines of a chart that can be distinguished. */
+/** The most lines that a reader can distinguish in a chart. */
 const LINES_MAX = 7;
 
 /** A measure over the main setting, with a line for each combination of the others. Each unit has its own chart. */
@@ -40,7 +40,7 @@ export function parameterCharts(
   });
 }
 
-/** Near 100 % only those left out can be seen. */
+/** Near 100 % coverage, only the share of missed nodes is visible. */
 const shownFor = (name: string): string => (name === "coverage" ? "residue" : name);
 
 function parameterChart(
@@ -72,7 +72,9 @@ function parameterChart(
       kind: "lines",
       title: `${headOf(measure)}, by ${axis}`,
       summary:
-        isLog && positive.length < values.length ? "Values of 0 have no place on this scale." : "",
+        isLog && positive.length < values.length
+          ? "Values of 0 cannot be shown on this scale."
+          : "",
       x: {
         label: unit === "" || unit === axis ? axis : `${axis}, ${unit}`,
         format: along.field === "network.lossRatio" ? "percent" : "number",
@@ -120,7 +122,10 @@ function linesOf(
   return new Map(lines.filter(([, points]) => points.length > 0));
 }
 
-/** What goals allow the measure that is shown; those left out are what coverage lacks. */
+/**
+ * The limits that goals set on the shown measure. A goal on coverage becomes a limit on the
+ * residue.
+ */
 function goalLines({ run, record }: Combination, name: string): GoalLine[] {
   const shown = shownFor(name);
   return (run.goals ?? [])

@@ -1,4 +1,7 @@
-/** What a numeric setting does: "from fanout 1 to 8 the time until 99 % know falls from 22 rounds to 7 rounds". */
+/**
+ * Describes the effect of a numeric setting: "from fanout 1 to 8 the time until 99 % know falls
+ * from 22 rounds to 7 rounds".
+ */
 import type { Summary } from "../../../records/run/record.js";
 import { labelOf } from "../../measure-words.js";
 import { isApart, firstInWords } from "../run/certainty.js";
@@ -8,7 +11,7 @@ import { valueWords, type Combination, type Ranged } from "./combinations.js";
 
 /** A sentence has room for this many measures. */
 const EFFECTS_MAX = 3;
-/** Means that differ by less, and not for certain, are about the same. */
+/** Means count as about the same if they differ by less than this, and not significantly. */
 const SMALL = 0.1;
 
 interface Effect {

@@ -1,4 +1,7 @@
-/** A record of `hearsay bench FILE` as a document: the time of each task, which is the fastest, and what to distrust. */
+/**
+ * A record of `hearsay bench FILE` as a document: the time of each task, which is the fastest, and
+ * warnings.
+ */
 import type { TimingOptions } from "../../../records/timing/ending.js";
 import { FIRST_TASK } from "../../../records/timing/estimate.js";
 import type { TimingRecord } from "../../../records/timing/record.js";
@@ -17,7 +20,7 @@ import { sizeCharts, sizedTasks } from "./sizes.js";
 import { isTimed, tasksOf, timeText, type Task, type TimedTask } from "./times.js";
 import { taskWarnings } from "./warnings.js";
 
-/** The document of any records of timings. */
+/** The document for timing records of any purpose. */
 export function timingContent(
   records: readonly TimingRecord[],
   options: TimingOptions = {},
@@ -25,7 +28,7 @@ export function timingContent(
   return (isOfTasks(records) ? tasksContent : pairedContent)(records, options);
 }
 
-/** One record of `hearsay bench FILE`. Older ones lack the names of their tasks. */
+/** true for a single record of `hearsay bench FILE`. Older ones lack the names of their tasks. */
 export function isOfTasks(records: readonly TimingRecord[]): boolean {
   const [first, ...others] = records;
   const isOwn = first?.header.commits.base === FIRST_TASK && others.length === 0;
@@ -103,8 +106,8 @@ function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): s
   if (comparisons.length === 1 && timed.length === 2) return `${comparisons[0]!.sentence}.`;
   const times = timed.map(({ time }) => time.ns).sort((a, b) => a - b);
   const [least, most] = [times[0], times.at(-1)].map((ns) => timeText(ns));
-  if (timed.length === 1) return `${timed[0]!.name} takes ${least} a call.`;
-  return `${timed.length} tasks take ${least} to ${most} a call.`;
+  if (timed.length === 1) return `${timed[0]!.name} takes ${least} per call.`;
+  return `${timed.length} tasks take ${least} to ${most} per call.`;
 }
 
 function statusOf({ header, rows }: TimingRecord): string {

@@ -8,12 +8,12 @@ import { timeText, type TimedTask } from "./times.js";
 export interface SizedTask {
   readonly task: TimedTask;
   readonly size: number;
-  /** The names of its group and of itself, with "n" in place of the size. */
+  /** The names of the group and the task, with "n" in place of the size. */
   readonly title: string;
   readonly name: string;
 }
 
-/** A number that is no part of a word like "sha256", with its multiple: 1e3, 1,000, 10k, 4 KiB. */
+/** A number that is not part of a word like "sha256", with its multiple: 1e3, 1,000, 10k, 4 KiB. */
 const NUMBER = /(?<![a-z\d.])(\d+(?:[,_]\d{3})*(?:\.\d+)?(?:e\d+)?)(?: ?([kmg])(i?b)?\b| ?b\b)?/gi;
 const SIZES_MIN = 3;
 
@@ -42,7 +42,7 @@ export function sizedTasks(tasks: readonly TimedTask[]): SizedTask[] {
 }
 
 export function sizeCharts(sized: readonly SizedTask[]): ChartWithTable[] {
-  // A log axis has no place for 0.
+  // A log axis cannot show 0.
   const groups = Map.groupBy(
     sized.filter(({ size }) => size > 0),
     ({ title }) => title,

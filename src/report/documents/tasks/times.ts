@@ -5,16 +5,19 @@ import type { TaskFacts } from "../../../records/timing/task-facts.js";
 import { formatValue } from "../../format.js";
 
 export interface Task extends TaskFacts {
-  /** Its group as a heading. */
+  /** The task's group, as a heading. */
   readonly title: string;
   /** null: it was not timed. */
   readonly time: TaskTime | null;
-  /** Why it was not timed, unless that lies with another task. */
+  /** Why the task was not timed, unless another task is the cause. */
   readonly problem: string | null;
 }
 
 interface TaskTime {
-  /** Of one call. Apart from the first of a group, it is the first's time multiplied by their paired ratio. */
+  /**
+   * The time of one call. For all but the first task of a group, it is the first's time multiplied
+   * by their paired ratio.
+   */
   readonly ns: number;
   /** Half the width of the 95 % interval, as a logarithm: of the time, and of its ratio to the first. */
   readonly reach: number;

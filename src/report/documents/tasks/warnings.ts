@@ -1,4 +1,4 @@
-/** Lines about timings of users' tasks that mean less than they seem to. For the gate's documents too. */
+/** Warnings about misleading timings of users' tasks. The gate's documents use them too. */
 import { blocksOfSide } from "../../../records/timing/estimate.js";
 import type { TimingRow } from "../../../records/timing/record.js";
 import type { RareCalls, TaskFacts } from "../../../records/timing/task-facts.js";
@@ -7,9 +7,9 @@ import { mean } from "../../../shared/statistics/sum.js";
 import { formatValue } from "../../format.js";
 import { timeText } from "./times.js";
 
-/** Names in one line; more are counted. */
+/** The most names in one line. The rest are only counted. */
 const NAMES_MAX = 4;
-/** The mean of a task's blocks is reported from this multiple of their median on. */
+/** The mean of a task's blocks is reported when it is at least this multiple of their median. */
 const MEAN_OVER_MEDIAN = 1.3;
 
 const nameOf = ({ group, name }: TaskFacts): string => [...group, name].join(" > ");

@@ -1,4 +1,4 @@
-/** Records of paired measuring in sentences: what was asked, the answer, and how far it can be trusted. */
+/** The sentences about timing records: the question, the answer, and how far it can be trusted. */
 import type { TimingHeader, TimingRecord } from "../../../records/timing/record.js";
 import { asSentence, plural } from "../../format.js";
 import { decidingWords } from "./deciding.js";
@@ -15,7 +15,7 @@ import {
 } from "./rows.js";
 import { causeWords, COUNT_LIMITS } from "./work.js";
 
-/** The first statement of every format. */
+/** The opening sentences of every format. */
 export function wordsOf(
   records: readonly TimingRecord[],
   all: readonly Measured[],
@@ -54,7 +54,7 @@ function shortName(name: string | null): string {
   return /^[0-9a-f]{40}$/.test(name) ? name.slice(0, 12) : name;
 }
 
-/** One sentence from the verdicts. */
+/** The answer in one sentence. */
 function answerOf(records: readonly TimingRecord[], all: readonly Measured[]): string {
   const rows = judgedRows(all);
   const inState = (state: RowState): readonly Measured[] =>
@@ -134,13 +134,14 @@ export function statusOf(all: readonly Measured[], isPartial: boolean): string {
   return `${[
     `${plural(rows.length, "row")}${counts.length === 0 ? "" : `: ${counts.join(", ")}`}`,
     ...listingsOf(all.map(({ row }) => row)).map(({ summary }) => summary),
-    ...(isPartial ? ["cut short: what is shown is true, but rounds are missing"] : []),
+    ...(isPartial ? ["interrupted: the results are valid, but rounds are missing"] : []),
   ].join("; ")}.`;
 }
 
-/** Whether the machine was steady: equal code, measured against itself. */
+/** States whether the machine was steady, from the canaries. */
 export function canaryWords(canaries: TimingHeader["canaries"]): string {
-  if (canaries.length === 0) return "No canary has two rounds: nothing is known of the machine.";
+  if (canaries.length === 0)
+    return "No canary has two rounds: the noise of the machine is unknown.";
   const moved = canaries.filter(({ stable }) => !stable);
   if (moved.length > 0) {
     const changes = moved.map(({ id, delta }) => `${id} ${changeText(delta)}`);

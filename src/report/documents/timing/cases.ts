@@ -1,6 +1,7 @@
 /**
- * Measured rows as test cases. A confirmed slowdown that nobody accepts is a failure, other results and crashes are
- * errors, what was not decided is skipped with its reason: a case fails exactly when the exit code is not 0.
+ * Measured rows as JUnit test cases. A confirmed slowdown that is not accepted is a failure.
+ * Different results and crashes are errors. An undecided row is skipped, with its reason. A case
+ * fails exactly when the exit code is not 0.
  */
 import type { JunitCase } from "../../formats/junit.js";
 import { formatValue } from "../../format.js";
@@ -80,7 +81,7 @@ function judged(
 
 /** Outcomes that no case of a row shows. */
 const WHOLE: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], string]>>> = {
-  interrupted: ["error", "cut short: rows or rounds are missing"],
+  interrupted: ["error", "interrupted: rows or rounds are missing"],
   wrong: ["error", "rows are missing, or nothing could be timed"],
   undecided: ["failure", "a row stayed inconclusive or a canary moved (--strict)"],
   missing: ["failure", "the head lacks a benchmark (--require-all)"],

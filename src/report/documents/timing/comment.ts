@@ -17,22 +17,28 @@ import { isNotable, isUndecided, judgedRows, measuredRows, rank, type Measured }
 import { cellsOf, countTable, isCounted } from "./tables.js";
 import { workFindings, workRemarks } from "./work.js";
 
-/** First line of a comment: a bot finds its own by it. No text of a record can contain it: `<` is escaped. */
+/**
+ * The first line of a comment, by which a bot finds its own. No text of a record can contain it,
+ * because `<` is escaped.
+ */
 export const COMMENT_MARKER = "<!-- hearsay: paired measuring -->";
 
 /** Below GitHub's 65 536, so that a bot may add a line. */
 export const COMMENT_CHARS_MAX = 60_000;
 
-/** Rows of the table that is always seen, and entries of each list. */
+/** The limit on rows of the table that is always visible, and on entries of each list. */
 const ROWS_MAX = 20;
 const ENTRIES_MAX = 10;
 const COMMANDS_MAX = 3;
-/** Characters of a cell, a sentence and a command before they are escaped, which makes them 5 times as long at most. */
+/**
+ * Limits on the characters of a cell, a sentence and a command, before escaping. Escaping makes
+ * them up to 5 times as long.
+ */
 const CELL_CHARS_MAX = 80;
 const LINE_CHARS_MAX = 220;
 const COMMAND_CHARS_MAX = 1500;
 
-/** The worst first, as exit codes go. */
+/** The worst outcome comes first, in the order of the exit codes. */
 const ENDINGS: Readonly<Record<Ending, string>> = {
   wrong: "✗ Wrong results, or nothing measured",
   interrupted: "△ Cut short",
@@ -95,7 +101,7 @@ function endingText(
   return ENDINGS[worst ?? "wrong"];
 }
 
-/** Those furthest from no change, in the order of the table. */
+/** The rows that changed most, in the order of the table. */
 function mostMoved(rows: readonly Measured[]): readonly Measured[] {
   const distance = ({ row }: Measured): number => {
     const place = rank(row);
@@ -117,7 +123,7 @@ function verdictTable(rows: readonly Measured[]): Table {
   return { ...table, rows: short };
 }
 
-/** Every row where they fit, else as many as do. */
+/** A collapsed table with as many rows as fit. */
 function foldedTable(rows: readonly Measured[], room: number): string[] {
   const table = verdictTable(rows);
   const render = (count: number): string => {
@@ -129,7 +135,7 @@ function foldedTable(rows: readonly Measured[], room: number): string[] {
     const shown = renderMarkdownTable({ ...table, rows: table.rows.slice(0, count) });
     return `<details><summary>All ${rows.length} rows</summary>\n\n${shown}${rest}\n\n</details>`;
   };
-  // Halving finds the most rows that fit.
+  // A binary search finds the most rows that fit.
   let [fits, tooMany] = [0, rows.length + 1];
   while (tooMany - fits > 1) {
     const count = (fits + tooMany) >> 1;
@@ -147,7 +153,7 @@ function list(heading: string, entries: readonly string[]): string {
 function commandBlocks(all: readonly string[]): string[] {
   const commands = [...new Set(all)];
   if (commands.length === 0) return [];
-  // A command that was cut would repeat something else.
+  // Never shorten a command, because it would run something else.
   const blocks = commands
     .slice(0, COMMANDS_MAX)
     .map((command) =>
@@ -159,7 +165,7 @@ function commandBlocks(all: readonly string[]): string[] {
   return ["Repeat it:", ...blocks, ...(others === 0 ? [] : [`and ${others} more commands`])];
 }
 
-/** The first ones, and how many follow. */
+/** The first texts, and the number of the others. */
 function limited(texts: readonly string[], nouns = "", max = ENTRIES_MAX): readonly string[] {
   const others = texts.length - max;
   return others <= 0 ? texts : [...texts.slice(0, max), `and ${others} more ${nouns}`.trimEnd()];

@@ -1,4 +1,4 @@
-/** What would decide the rows that stayed open: a budget, more rounds, or a quieter machine. */
+/** Advice for undecided rows: a larger budget, more rounds, or a quieter machine. */
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { trimmedEstimate } from "../../../shared/statistics/margin.js";
 import { roundLogRatio } from "../../../shared/statistics/quads.js";
@@ -7,11 +7,11 @@ import type { Measured } from "./rows.js";
 
 /** A change needs this many rounds, and a slowdown as many again for its confirmation. */
 const ROUNDS_MIN = 8;
-/** Rounds beyond which a quieter machine is the better way. */
+/** Beyond this many rounds, a quieter machine is the better advice. */
 const ROUNDS_WORTH = 60;
 /** Four rounds of each of the four canaries. */
 const CANARY_ROUNDS = 16;
-/** For what a session keeps in reserve, and for a machine that is busier next time. */
+/** A margin for the session's reserve, and for a machine that is busier next time. */
 const MARGIN = 1.3;
 const USUAL_ROUND_MS = 1500;
 

@@ -1,4 +1,4 @@
-/** Records of paired measuring -> their report: the rows that changed, and how sure that is. */
+/** The report of timing records: the rows that changed, and how certain that is. */
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import type { TimingOptions } from "../../../records/timing/ending.js";
 import {
@@ -129,7 +129,7 @@ function stateOfRun(all: readonly Measured[], isPartial: boolean): ReportContent
   return isUndecided(judgedRows(all)) ? "undecided" : "fine";
 }
 
-/** Rows whose rounds have a table, which is read without scripts too. */
+/** This many rows get a table of their rounds, which works without scripts. */
 const ROUND_TABLES = 8;
 
 /** The client fills the charts of the chosen row. */
@@ -171,7 +171,9 @@ function rowSection(
   );
 }
 
-/** What protocols do and how large files are: changes first, all else folded. */
+/**
+ * Sections for protocol behaviour and file sizes. Changes come first, and the rest is collapsed.
+ */
 function exactSections(all: readonly Measured[]): readonly Section[] {
   return listingsOf(all.map(({ row }) => row)).flatMap(({ name, summary }) => {
     const rows = all.filter(({ row }) => row.kind === (name === "Sizes" ? "size" : "exact"));
@@ -203,7 +205,7 @@ function dataBlocks({ packed, quads, warmUps }: PackedRaw, isCount: boolean): re
       ? `The raw quads and warm-ups of all ${count} rows are in this page`
       : `Of ${count} rows the page has the raw quads of ${quads} and the warm-ups of ${warmUps}, the most important first; the rest is in the record`;
   const precision = packed.isExact
-    ? "as the record has them"
+    ? "exactly as in the record"
     : "times of a block rounded to the nanosecond";
   const blocks: readonly Block[] = [
     {

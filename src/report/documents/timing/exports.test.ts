@@ -1,4 +1,7 @@
-/** Comment, CSV, JUnit and OpenMetrics of paired measuring: their content, what fits, what names cannot do. */
+/**
+ * Tests the comment, CSV, JUnit and OpenMetrics of timing records: their content, their size
+ * limits, and the escaping of names.
+ */
 import { describe, expect, it } from "vitest";
 import { randomRecord } from "../../../../test/cli/measured.js";
 import { HOSTILE_TEXTS } from "../../../../test/report/fixture.js";
@@ -57,7 +60,7 @@ function accepting(outcome: Accepted["outcome"]): readonly Accepted[] {
   return [{ entry, outcome, row: record.rows[1]! }];
 }
 
-/** Lines of the table that is always seen. */
+/** Lines of the table that is always visible. */
 function shownRows(comment: string): string[] {
   return comment
     .split("<details>")[0]!
@@ -87,7 +90,7 @@ describe("the comment", () => {
     const canaries = [{ id: "canary/x", delta: 0.05, stable: false }];
     const moved = { ...record, header: { ...record.header, canaries } };
     expect(renderTimingComment([moved])).toContain("Canaries: 1 of 1 moved (canary/x +5.13");
-    // Off by a fifth, in rounds that scatter as widely: that is no steady machine.
+    // The canary is off by a fifth, in rounds that scatter as widely. That is not a steady machine.
     const noisy = { ...record.header, canaries: [{ id: "canary/x", delta: -0.2, stable: true }] };
     const unsure = renderTimingComment([{ ...record, header: noisy }]);
     expect(unsure).not.toContain("held");
@@ -140,7 +143,7 @@ describe("the comment", () => {
     expect(folded).not.toContain("left out");
   });
 
-  it("stays below its limit, and reports what it left out, whatever 200 rows are called", () => {
+  it("stays below its limit, and reports what it left out, with any names of 200 rows", () => {
     for (const character of ["&", "|", "@", "x", "\u0007", "😀", "\ud800"]) {
       const long = character.repeat(5000);
       const plotted = Array.from({ length: 200 }, (_, index) => ({
@@ -254,14 +257,14 @@ describe("JUnit", () => {
     expect(junit([changed])).toContain('<skipped message="behaviour changed: 41 → 43 messages"/>');
   });
 
-  it("is green where a slowdown is accepted, and red where only the whole run is", () => {
+  it("passes when a slowdown is accepted, and fails when only the whole run fails", () => {
     const accepted = accepting("accepted");
     const excused = junit([record], { accepted });
     expect(excused).toMatch(/failures="0" errors="0" skipped="1"/);
     expect(excused).toContain("accepted up to +8 %: checks its input (ana, until 2999-12-31)");
     const header = { ...record.header, status: "partial" as const };
     const cut = { header, rows: record.rows.filter(({ id }) => id !== "a/slow/ts") };
-    expect(junit([cut])).toContain('<error message="cut short');
+    expect(junit([cut])).toContain('<error message="interrupted');
     const missing = { ...record, rows: cut.rows };
     expect(junit([missing])).toContain('<error message="rows are missing');
     const rows = [...record.rows, open.rows.at(-1)!];
@@ -293,7 +296,7 @@ describe("CSV and OpenMetrics", () => {
     const sent = 'row="a/new/ts",metric="sent",scope="call"';
     expect(metrics).toContain(`hearsay_measure_exact{record="a",${sent},side="head"} 43\n`);
     expect(metrics).not.toContain(`hearsay_measure_operation_seconds{record="a",${sent}`);
-    // One run has no id in its series: the next run continues them.
+    // A single run has no id in its series, so the next run continues them.
     expect(openMetrics([record])).toContain('hearsay_measure_rows{state="regressed"} 1');
     expect(openMetrics([])).toBe("# EOF\n");
   });

@@ -102,12 +102,15 @@ interface Labelled {
   readonly rows: readonly TimingRow[];
 }
 
-/** Samples of a lone record do not carry its id, so that runs are one series; several records are distinguished by it. */
+/**
+ * The samples of a single record have no id, so that successive runs form one series. With several
+ * records, the id distinguishes them.
+ */
 export function familiesOf(records: readonly TimingRecord[]): readonly Family[] {
   const labelled = records.map(({ header, rows }) => ({
     header,
     labels: records.length === 1 ? {} : { record: header.id },
-    // Parts of a module come and go: no series can follow them.
+    // Parts of a module appear and disappear, so they cannot form a series.
     rows: rows.filter((row) => row.scope !== "canary" && !isPartOfFile(row)),
   }));
   return [...runFamilies(labelled), ...rowFamilies(labelled)];
@@ -117,7 +120,7 @@ function runFamilies(records: readonly Labelled[]): Family[] {
   return [
     {
       name: "hearsay_measure_run",
-      help: "1 for a whole run, 0 for one that was cut short; its labels name what was measured.",
+      help: "1 for a complete run, 0 for an interrupted one; its labels name what was measured.",
       samples: records.map(({ header: { id, purpose, environment, commits, status } }) => ({
         labels: {
           record: id,

@@ -1,4 +1,7 @@
-/** Forest plots of measured changes: a row a bench, those that changed most in the first one. */
+/**
+ * Forest plots of measured changes, with one row per bench. The first plot has the rows that
+ * changed most.
+ */
 import type { ChartWithTable, ForestRow } from "../../chart.js";
 import { formatValue, plural } from "../../format.js";
 import { tableOf } from "../../table.js";
@@ -7,10 +10,16 @@ import { countsOf } from "./answer.js";
 import { byWeight, changeOf, intervalText, rank, stateOf, type Measured } from "./rows.js";
 import { cellsOf } from "./tables.js";
 
-/** Rows of the first chart, which is on the first screen, and of each other one, which fits a page of paper. */
+/**
+ * The rows of the first chart, which fits the first screen, and of each later one, which fits a
+ * sheet of paper.
+ */
 const FIRST_ROWS = 16;
 const NEXT_ROWS = 40;
-/** Beyond this quantile of all ends, and beyond tenfold, the axis stops, and marks are at its edge. */
+/**
+ * The axis ends at this quantile of all interval ends, and at most at tenfold. Marks beyond it are
+ * drawn at the edge.
+ */
 const AXIS_QUANTILE = 0.95;
 const REACH_MAX = 9;
 
@@ -52,7 +61,7 @@ function forestChart(
           .filter((count) => !count.startsWith("0 "))
           .join(", "),
         "the band is the smallest change that counts",
-        ...(beyond === 0 ? [] : [`${plural(beyond, "mark")} at the edge lie beyond it`]),
+        ...(beyond === 0 ? [] : [`${plural(beyond, "mark")} at the edge, outside the scale`]),
       ].join("; "),
       kind: "forest",
       x: {
@@ -96,7 +105,7 @@ function forestRow(measured: Measured): ForestRow {
   };
 }
 
-/** Wide enough for most ends and every usual floor, the same to both sides. */
+/** The axis limit, the same on both sides. It covers most interval ends and every usual floor. */
 function axisReach(rows: readonly Measured[]): number {
   const endsOf = ({ row: { kind, verdict } }: Measured): readonly number[] =>
     verdict.ci95 ?? (kind === "count" && verdict.delta !== 0 ? [verdict.delta!] : []);

@@ -1,4 +1,6 @@
-/** What a record compares apart from speed, in words: the behaviour of protocols and the sizes of built files. */
+/**
+ * Describes the exact rows of a record: the behaviour of protocols and the sizes of built files.
+ */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { formatCount } from "../../../shared/units.js";
 import { plural } from "../../format.js";
@@ -12,10 +14,13 @@ export interface Listing {
   readonly changes: readonly string[];
 }
 
-/** Functions that are named beside their file. */
+/** The number of functions that are named beside their file. */
 const FUNCTIONS = 3;
 
-/** Sections and functions of a module: rows for the reader, not for services that follow files. */
+/**
+ * true for a section or function of a module. These rows are for readers, not for tracking
+ * services.
+ */
 export function isPartOfFile({ metric }: Pick<TimingRow, "metric">): boolean {
   return /^(section|function) /.test(metric);
 }
@@ -87,7 +92,7 @@ function fileText(file: TimingRow, all: readonly TimingRow[]): string {
   ].join("; ");
 }
 
-/** "; dist/hearsay.wasm grew by 20 %", for the one sentence above all; "" where no file grew. */
+/** "; dist/hearsay.wasm grew by 20 %", for the headline; "" where no file grew. */
 export function growthWords(rows: readonly TimingRow[]): string {
   const [first, ...others] = wholeFiles(rows)
     .filter(({ verdict }) => verdict.state === "regressed" || verdict.state === "advisory")

@@ -1,4 +1,7 @@
-/** Packs raw quads into a page: all of them as they are where they fit, else to the nanosecond, else the first. */
+/**
+ * Packs raw quads into a page: exactly if they fit, else rounded to the nanosecond, else only the
+ * first rows.
+ */
 import { deflateRawSync } from "node:zlib";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { byWeight, measuredRows } from "./rows.js";
@@ -23,7 +26,7 @@ interface Place {
 
 export interface PackedRaw {
   readonly packed: PackedRecords;
-  /** Rows, canaries too, whose quads and whose warm-ups are in the page. */
+  /** The numbers of rows, including canaries, whose quads and whose warm-ups are in the page. */
   readonly quads: number;
   readonly warmUps: number;
 }
@@ -51,7 +54,7 @@ function packRows(records: readonly TimingRecord[], limit: number, isExact: bool
     if (quads.get(index) === null || warmUps.has(index)) return;
     warmUps.set(index, fit(pack(warmUpsOf(row, calls(row)))));
   };
-  // Rows that are looked at first come with all they have.
+  // The most important rows get all their data.
   places.slice(0, WHOLE_ROWS).forEach((place, index) => {
     addQuads(place, index);
     addWarmUps(place, index);
@@ -72,7 +75,7 @@ function packRows(records: readonly TimingRecord[], limit: number, isExact: bool
   };
 }
 
-/** Every row with where it stood; canaries last. */
+/** Every row with its position in its record. Canaries come last. */
 function placesOf(records: readonly TimingRecord[]): Place[] {
   const judged = byWeight(measuredRows(records)).map(({ row, record, name }) => ({
     record: records.indexOf(record),

@@ -110,7 +110,7 @@ export function profileSection(
     ["Profiles", "Time by function"],
     [
       text(
-        "V8 sampled the main thread for half a second, in a process of its own. The time of a built-in function belongs to its caller. Samples show where time goes; they decide no verdict.",
+        "V8 sampled the main thread for half a second, in a separate process. The time of a built-in function belongs to its caller. Samples show where time goes; they decide no verdict.",
         "lead",
       ),
       ...charts("wide", profiles.slice(0, CHART_ROWS_MAX).map(profileChart).slice(firstChart)),

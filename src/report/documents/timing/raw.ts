@@ -1,16 +1,20 @@
 /**
- * Raw quads and warm-ups of measured rows as they are in a page: one row without its times as JSON, the times
- * packed apart, so that opening a page unpacks one row and not all. Read by the page and by its client.
+ * The format of raw quads and warm-ups in a page. Each row is JSON with its times packed
+ * separately, so the page can unpack one row at a time. The renderer and the client both use this
+ * file.
  */
 import type { TimingHeader, TimingRow } from "../../../records/timing/record.js";
 
 /** What a page holds of one row; both texts are base64 of raw deflate of JSON. */
 export interface PackedRow {
-  /** Index into `headers`, and place among the record's rows. */
+  /** The index into `headers`, and the position among the record's rows. */
   readonly record: number;
   readonly place: number;
   readonly name: string;
-  /** A TimingRow whose warm-ups are empty and whose quads are times as `encodeTimes` has them; null: left out. */
+  /**
+   * A TimingRow whose warm-ups are empty and whose quads are times in the format of `encodeTimes`;
+   * null: left out.
+   */
   readonly quads: string | null;
   /** WarmUpTimes, round by round; null: left out. */
   readonly warmUps: string | null;
@@ -40,7 +44,7 @@ export interface SlimRow {
   readonly orders: readonly string[];
 }
 
-/** @param calls of one block; 0 keeps the times as they are */
+/** @param calls the calls per block; 0 keeps the times unchanged */
 export function encodeTimes(ns: readonly number[], calls: number): EncodedTimes {
   if (calls === 0) return { least: 0, times: ns };
   const whole = ns.map((time) => Math.round(time * calls));
@@ -60,7 +64,7 @@ export function slimRow(row: TimingRow, calls: number): SlimRow {
       quads.flatMap(({ ns }) => ns),
       calls,
     ),
-    // One letter a quad: that of its first block.
+    // One letter per quad: the side of its first block.
     orders: row.rounds.map((round) => round.quads.map(({ order }) => order[0]!).join("")),
   };
 }
@@ -74,7 +78,7 @@ function withoutTimes(round: TimingRow["rounds"][number]): TimingRow["rounds"][n
   };
 }
 
-/** The row as it was; without `warmUps` its warm-ups are empty lists. */
+/** Restores the row. Without `warmUps`, its warm-ups are empty lists. */
 export function wholeRow(
   { row, times, orders }: SlimRow,
   warmUps: WarmUpTimes | null,

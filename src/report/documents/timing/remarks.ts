@@ -46,7 +46,7 @@ export function terminalBlocks(
   ];
 }
 
-/** What the table of verdicts does not show. */
+/** Remarks that the table of verdicts does not show. */
 export function remarkBlocks(rows: readonly Measured[], accepted: readonly Accepted[]): Block[] {
   const overhead = Math.max(0, ...rows.map(({ row }) => row.overhead ?? 0));
   return [
@@ -60,7 +60,7 @@ export function remarkBlocks(rows: readonly Measured[], accepted: readonly Accep
   ].map((line) => text(line));
 }
 
-/** Each reason once, with the row that has it, or how many do. */
+/** Lists each reason once, with its row, or with the number of its rows. */
 function reasonLines(rows: readonly Measured[]): string[] {
   // What is wrong with the row matters more than that it has too few rounds.
   const reasonOf = ({ row }: Measured): string | null =>
@@ -78,7 +78,7 @@ function growthOf({ row, name }: Measured): string[] {
   return growthLines(row).map((line) => `${name}: ${line}`);
 }
 
-/** A suite of a user's may give no digest: a faster wrong answer would not be seen. */
+/** A user's suite may have no digest. Then a faster but wrong result goes unnoticed. */
 export function digestLines(rows: readonly TimingRow[]): string[] {
   const bare = rows.filter(({ rounds, digests }) => rounds.length > 0 && digests.head === null);
   if (bare.length === 0) return [];

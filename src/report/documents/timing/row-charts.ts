@@ -18,7 +18,7 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
   const medians = ascending(rounds.map(roundLogRatio));
   const slower = quads.filter((change) => change > 0).length / quads.length;
   const [low, high] = middleOf(quads);
-  // Where a floor is far away, it does not help to show the shape.
+  // A distant floor is left out, so that the shape stays visible.
   const floors = floorsOf(verdict).filter((at) => at > low && at < high);
   return {
     model: {
@@ -68,7 +68,7 @@ function vertical(x: number): [number, number][] {
   ];
 }
 
-/** Ends of the changes that do not count. */
+/** The two limits of the floor's band. */
 function floorsOf({ floor }: TimingRow["verdict"]): readonly number[] {
   return [1 / (1 + floor) - 1, floor];
 }
@@ -125,7 +125,7 @@ export function differencesChart(row: TimingRow): ChartWithTable {
   };
 }
 
-/** One line a round; is in the page whether scripts run or not. */
+/** One line per round. The table is in the page even without scripts. */
 export function roundsTable({ rounds }: TimingRow, name = "this row"): Table {
   return tableOf(`Rounds of ${name}`, rounds, [
     ["Round", (_, index) => String(index + 1)],
@@ -159,7 +159,7 @@ function middleOf(logs: readonly number[]): [number, number] {
   return roundEnds(ends[0] - air, ends[1] + air);
 }
 
-/** The middle 96 % and the floor, with a margin; a lone wild quad is at the edge. */
+/** The middle 96 % and the floor, with a margin; a single outlier is at the edge. */
 function centre(logs: readonly number[], floor: number): [number, number] {
   const low = Math.min(changeOf(quantile(logs, 0.02)), -floor);
   const high = Math.max(changeOf(quantile(logs, 0.98)), floor);

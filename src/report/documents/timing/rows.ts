@@ -23,7 +23,7 @@ export interface Measured {
 
 export type RowState = VerdictState | "wrong";
 
-/** Each with a shape of its own, so that no state rests on colour alone. */
+/** Each state has its own shape, so that none depends on colour alone. */
 export const STATE_WORDS: Readonly<Record<RowState, string>> = {
   wrong: "✗ other results",
   regressed: "▲ regressed",
@@ -65,8 +65,8 @@ export function measuredRows(
 }
 
 /**
- * Change in units of the floor: what rows are sorted by. Wrong results are above all, rows without a
- * finding below all.
+ * The sort key of a row: its change in units of the floor. Wrong results come first, and rows
+ * without a finding last.
  */
 export function rank(row: TimingRow): number {
   if (stateOf(row) === "wrong") return Infinity;
@@ -75,12 +75,12 @@ export function rank(row: TimingRow): number {
   return delta === null ? -Infinity : delta / Math.log1p(Math.max(floor, 1e-4));
 }
 
-/** Those that were timed; the others are exact metrics, which are reported separately from speed. */
+/** The timed rows. The others are exact metrics, which are reported separately from speed. */
 export function timedRows(rows: readonly Measured[]): readonly Measured[] {
   return rows.filter(({ row }) => row.kind === "wall");
 }
 
-/** Those with a verdict on speed: by time, or by counts alone. */
+/** The rows with a verdict on speed, from times or from counts. */
 export function judgedRows(rows: readonly Measured[]): readonly Measured[] {
   return rows.filter(({ row }) => row.kind === "wall" || row.kind === "count");
 }
@@ -107,7 +107,9 @@ export function isUndecided(timed: readonly Measured[]): boolean {
   return timed.length > 0 && timed.every(({ row }) => !decided.has(stateOf(row)));
 }
 
-/** Rows that a reader should look at, the most important first: changes, then what is far from zero. */
+/**
+ * Rows that a reader should look at, the most important first: changes, then other large estimates.
+ */
 export function byWeight(rows: readonly Measured[]): readonly Measured[] {
   const weight = ({ row }: Measured): number => {
     const moved = Math.abs(rank(row));
@@ -129,7 +131,7 @@ export function sideTime(
   return times.length === 0 ? null : median(times);
 }
 
-/** Blocks hold times, but for the rows that `--also` adds. */
+/** Blocks hold times, except in the rows that `--also` adds. */
 export function formatOf({ unit }: TimingRow): Format {
   if (unit.startsWith("bytes")) return "bytes";
   return unit.startsWith("ns") ? "nanoseconds" : "number";
@@ -152,10 +154,13 @@ export function intervalText(ci95: readonly [number, number] | null): string {
   return ci95.map(changeText).join(" to ");
 }
 
-/** Two builds that are equal differ by less on a machine that is quiet enough for a verdict. */
+/** On a machine that is quiet enough for a verdict, equal builds differ by less than this. */
 const CANARY_DELTA_MAX = 0.05;
 
-/** Whether canaries that did not surely move held: rounds that scatter widely prove neither. */
+/**
+ * Whether the canaries show a steady machine. Widely scattered rounds prove neither a move nor
+ * steadiness.
+ */
 export function isSteady(canaries: readonly { readonly delta: number }[]): boolean {
   return canaries.every(({ delta }) => Math.abs(delta) <= CANARY_DELTA_MAX);
 }

@@ -44,7 +44,7 @@ export function cellsOf(...titles: readonly string[]): readonly Cell<Measured>[]
   return titles.map((title) => CELLS.find(([name]) => name === title)!);
 }
 
-/** Larger changes that would have been found show only that there were too few rounds. */
+/** The detectable change as text. A very large one shows only that there were too few rounds. */
 function findsText({ detectable }: Verdict): string {
   return detectable !== null && detectable >= 10 ? "> 999 %" : formatValue(detectable, "percent");
 }
@@ -81,7 +81,7 @@ export function isCounted(rows: readonly Measured[]): boolean {
   return rows.some(({ row }) => row.work !== undefined);
 }
 
-/** Rows of `--count`. */
+/** The table for `--count`. */
 export function countTable(rows: readonly Measured[]): Table {
   const table = tableOf(
     "Counted work of every row, the largest growth first: steps of one call",
@@ -107,7 +107,7 @@ function probability(p: number | null): string {
   return p < 1e-4 ? "< 0.0001" : String(Number(p.toFixed(4)));
 }
 
-/** Exact metrics, of protocols or of files: one value a side. */
+/** Exact metrics, of protocols or of files: one value per side. */
 export function exactTable(caption: string, rows: readonly Measured[]): Table {
   return tableOf(caption, rows, [
     ["Of", ({ row }) => (row.kind === "size" ? fileName(row) : row.id)],
@@ -120,7 +120,7 @@ export function exactTable(caption: string, rows: readonly Measured[]): Table {
   ]);
 }
 
-/** The states of a size: a verdict on speed has other words. */
+/** The words for the states of a size. They differ from those for speed. */
 const SIZE_WORDS: Readonly<Partial<Record<RowState, string>>> = {
   regressed: "▲ larger",
   advisory: "◇ larger",
@@ -152,7 +152,7 @@ export function canaryTable(records: readonly TimingRecord[]): Table {
   ]);
 }
 
-/** Base, head and machine of each record: a row a fact, a column a record. */
+/** Base, head and machine of each record: one row per fact, one column per record. */
 export function factsTable(records: readonly TimingRecord[]): Table {
   const facts = records.map(({ header }) => factsOf(header));
   return tableOf(
@@ -179,7 +179,7 @@ function factsOf(header: TimingRecord["header"]): ReadonlyMap<string, string> {
     ["base", commits.base ?? "–"],
     ["head", commits.head ?? "–"],
     ["looks after rounds", looks.join(", ")],
-    ["quads a round", String(quads)],
+    ["quads per round", String(quads)],
     ["seed", String(seed)],
     ["shard", `${shard.index} of ${shard.count}`],
     ["settings", header.configHash],
@@ -193,7 +193,7 @@ function factsOf(header: TimingRecord["header"]): ReadonlyMap<string, string> {
 /** Facts that always differ between records. */
 const ALWAYS_DIFFERENT = new Set(["record", "created", "class"]);
 
-/** What the records do not share; no rows for one record. */
+/** The facts that differ between the records. Empty for one record. */
 export function differencesTable(records: readonly TimingRecord[]): Table {
   const { columns, rows } = factsTable(records);
   return {

@@ -12,7 +12,7 @@ function seriesOf(row: TimingRow): ScatterModel["series"] {
 }
 
 describe("the time line of blocks", () => {
-  it("has no marks where nothing is known of V8", () => {
+  it("has no marks without data from V8", () => {
     expect(seriesOf(plain!).map(({ label }) => label)).toEqual(["base", "head"]);
   });
 

@@ -1,4 +1,7 @@
-/** Blocks of one measured row in time order, round after round, with each round's warm-up shaded, and what V8 did. */
+/**
+ * Blocks of one measured row in time order, round after round, with each round's warm-up shaded,
+ * and V8's events marked.
+ */
 import type { MeasuredRound, TimingRow, WarmUp } from "../../../records/timing/record.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
 import type { ChartWithTable, ScatterPoint, Shade } from "../../chart.js";
@@ -7,7 +10,7 @@ import { formatOf, sideTime } from "./rows.js";
 import { tableOf, type Table } from "../../table.js";
 import { roundEnds } from "../../round-ends.js";
 
-/** Blocks of a warm-up that are plotted: of more, evenly spaced ones. */
+/** The most warm-up blocks that are plotted. A longer warm-up is sampled evenly. */
 const WARM_UP_BLOCKS = 24;
 /** Space between rounds, in blocks. */
 const GAP = 6;

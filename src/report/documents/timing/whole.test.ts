@@ -309,7 +309,7 @@ describe("raw times in a page", () => {
     Array.from({ length: 14 }, (_, at) => timed(`r${at}`, "equivalent", at / 1000)),
   );
 
-  it("are whole nanoseconds of a block above the least", () => {
+  it("are stored as whole nanoseconds of a block above the minimum", () => {
     expect([encodeTimes([2.26, 1.04], 10), encodeTimes([], 10)]).toEqual([
       { least: 10, times: [13, 0] },
       { least: 0, times: [] },

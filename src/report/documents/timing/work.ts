@@ -1,4 +1,7 @@
-/** What counting found, in words and tables: the functions that do more, what counts cannot see, and changed benches. */
+/**
+ * Describes the results of counting: the functions that do more work, what counts cannot see, and
+ * changed benches.
+ */
 import { isSameWork, workDelta, type FunctionWork } from "../../../records/timing/work.js";
 import { section, table, text, type Section } from "../../content.js";
 import { formatValue, plural } from "../../format.js";
@@ -18,7 +21,9 @@ export const COUNT_LIMITS =
 
 const UNSTEADY = "not repeatable, because two counts of one commit differ";
 
-/** Rows whose functions the terminal and a comment name, and functions of each. The page has all. */
+/**
+ * The limits on rows, and on functions per row, in the terminal and in a comment. The page has all.
+ */
 const ROWS_MAX = 5;
 const FUNCTIONS_MAX = 3;
 const NAMES_MAX = 3;
@@ -71,7 +76,7 @@ export function causeWords(measured: OfRow): string {
   return `, with ${direction > 0 ? "more" : "less"} work in ${placeText(first)}`;
 }
 
-/** Figures besides time repeat the counts of their row. */
+/** Leaves out the rows of other figures, because they repeat the counts of their time row. */
 function ownRows(all: readonly Measured[]): readonly Measured[] {
   return all.filter(({ row }) => row.metric === "wall" || row.kind === "count");
 }
@@ -124,7 +129,7 @@ function namesText(names: readonly string[], count = names.length): string {
   return `${names.slice(0, NAMES_MAX).join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
 }
 
-/** What a reader must know beside the verdicts. Rows with the same remark share a line. */
+/** Caveats on the verdicts. Rows with the same remark share a line. */
 export function workRemarks(all: readonly Measured[]): readonly string[] {
   const remarks = ownRows(all).flatMap((measured) =>
     [...benchRemarks(measured), ...countRemarks(measured)].map((remark) => ({ measured, remark })),
@@ -140,7 +145,7 @@ function benchRemarks({ row: { bench } }: Measured): string[] {
   const { shared, differs, renamedFrom } = bench ?? {};
   return [
     renamedFrom && `seems renamed from ${renamedFrom}`,
-    shared && `${shared} changed, and ran in the head's form on both sides`,
+    shared && `${shared} changed, so both sides ran the head's version`,
     differs &&
       `the bench differs between the sides (${namesText(differs)}), so their inputs may differ too`,
   ].filter((line) => typeof line === "string");
@@ -149,7 +154,7 @@ function benchRemarks({ row: { bench } }: Measured): string[] {
 function countRemarks({ row: { work, kind, verdict } }: Measured): string[] {
   if (work === undefined || isSameWork(work)) return [];
   if (!work.isRepeatable) return [UNSTEADY];
-  if (work.uncounted !== null) return [`not all is counted: it ${work.uncounted}`];
+  if (work.uncounted !== null) return [`some work is not counted: it ${work.uncounted}`];
   if (kind !== "count" || verdict.state !== "equivalent") return [];
   const idle = work.functions.filter(({ hasIdleCode }) => hasIdleCode).map(placeText);
   if (idle.length > 0) {

@@ -8,7 +8,7 @@ import { logBounds } from "../../log-bounds.js";
 
 /** A chart is plotted over a parameter that takes at least this many values. */
 const POINTS_MIN = 3;
-/** Measures of a source that are plotted; all are in the table. */
+/** The most measures of a source that are plotted. The table has all. */
 const CHARTS_MAX = 4;
 
 /**
@@ -150,7 +150,10 @@ function numberOf(value: unknown): number | undefined {
   return typeof value === "number" && Number.isFinite(value) ? value : undefined;
 }
 
-/** One dot per judged measure: the difference in parts of what is allowed; beyond 1 it does not pass. */
+/**
+ * One dot per judged measure: its difference as a share of the tolerance. Beyond 1 it does not
+ * pass.
+ */
 export function deviationChart(
   id: string,
   cases: readonly ValidatedCase[],

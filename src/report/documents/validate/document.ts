@@ -1,4 +1,4 @@
-/** Validations -> their report: verdicts, how far each figure is off, the curves. */
+/** The report of validations: verdicts, how far each figure is off, and the curves. */
 import {
   charts,
   section,
@@ -23,7 +23,7 @@ import { deviationChart, publishedCharts } from "./charts.js";
 import { caseTable, sourceTable } from "./tables.js";
 import { CASE_KINDS, inWords, sourceTitle, wordsOf, type Words } from "./words.js";
 
-/** With more sources than this the tables of those that passed are folded. */
+/** With more sources than this the tables of those that passed are collapsed. */
 const SOURCES_OPEN = 3;
 
 export function validateContent(
@@ -46,7 +46,7 @@ export function validateContent(
     status:
       failed.length > 0
         ? `${plural(failed.length, "case")} failed: ${failed.map(({ source, label }) => `${source} (${label})`).join("; ")}.`
-        : `No case failed${isPartial ? "; cut short" : ""}.`,
+        : `No case failed${isPartial ? "; interrupted" : ""}.`,
     origins: records,
     chart: deviationChart("all", shown, words),
     sections,
@@ -115,7 +115,9 @@ function differences(cases: readonly ValidatedCase[]): Block[] {
     : [text(`These settings were not measured as stated. ${parts.join("; ")}.`, "note")];
 }
 
-/** Every case of a few sources. Of many sources the counts, and the cases that missed. */
+/**
+ * With few sources it shows every case. With many it shows the counts, and the cases that missed.
+ */
 function terminalBlocks(
   records: readonly ValidateRecord[],
   cases: readonly ValidatedCase[],

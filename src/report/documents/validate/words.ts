@@ -1,4 +1,7 @@
-/** What the two kinds of validation call their sides: figures from papers, or from systems that ran here. */
+/**
+ * The terms for the two kinds of validation: against figures from papers, or against systems that
+ * ran here.
+ */
 import type { ValidatedCase, ValidateRecord } from "../../../records/validate/record.js";
 
 /** The kinds of cases in records, and their names for readers. */
@@ -12,7 +15,7 @@ interface Words {
   readonly title: string;
   readonly expected: string;
   readonly measured: string;
-  /** Where a case is expected to lie. */
+  /** The description of the tolerance. */
   readonly within: string;
   readonly method: string;
 }
@@ -36,7 +39,7 @@ const WORDS: Readonly<Record<ValidateRecord["kind"], Words>> = {
   },
 };
 
-/** Words of the records of one page, which are of one kind or are called published. */
+/** The terms for the records of one page. Mixed records use the terms for published figures. */
 export function wordsOf(records: readonly Pick<ValidateRecord, "kind">[]): Words {
   return WORDS[records.every(({ kind }) => kind === "fidelity") ? "fidelity" : "validate"];
 }

@@ -7,7 +7,7 @@ import { logBounds } from "../../log-bounds.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { listInWords } from "../../../shared/words.js";
 
-/** An overlay with the label that no other has, and its style. */
+/** An overlay with a unique label, and its style. */
 export interface LabelledOverlay {
   readonly label: string;
   readonly style: number;
@@ -140,7 +140,7 @@ function lineOf(
   for (const trial of overlay.trials) {
     for (const [x, y] of points(trial)) values.set(x, [...(values.get(x) ?? []), y]);
   }
-  // A log scale has no place for zero.
+  // A log scale cannot show zero.
   const shown = [...values].filter(([, all]) => scale !== "log" || all.some((value) => value > 0));
   if (shown.length === 0) return undefined;
   const sorted = shown.sort(([a], [b]) => a - b);

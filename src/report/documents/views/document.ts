@@ -1,4 +1,4 @@
-/** Overlays of peer sampling -> their report: degrees, clustering, paths, healing, times. */
+/** The report of peer sampling overlays: degrees, clustering, paths, healing, times. */
 import {
   charts,
   section,
@@ -103,11 +103,11 @@ function terminalBlocks(
       ? [text(`Path lengths are measured from ${sourcesText(records)} random nodes to all others.`)]
       : []),
     ...table(overlayTimesTable(overlays)),
-    text("Times are of one node and round."),
+    text("Times are per node and round."),
   ];
 }
 
-/** Whether all is there, and whether the backends agree. */
+/** Whether the record is complete, and whether the backends agree. */
 function stateOf(
   records: readonly ViewsRecord[],
   overlays: readonly LabelledOverlay[],
@@ -116,13 +116,13 @@ function stateOf(
   const compared = overlays.filter(({ overlay: { digestsEqual } }) => digestsEqual !== null);
   const isPartial = records.some(({ status }) => status === "partial");
   const agreement = isWrong
-    ? "the backends did NOT end in the same views"
+    ? "the backends gave DIFFERENT final views"
     : compared.length === 0
       ? "one backend ran"
-      : `both backends ended in the same views${compared.length < overlays.length ? " where both ran" : ""}`;
+      : `both backends gave the same final views${compared.length < overlays.length ? " where both ran" : ""}`;
   return {
     state: isWrong ? "wrong" : isPartial ? "partial" : "fine",
-    status: `${plural(overlays.length, "overlay")}${isPartial ? ", cut short" : ""}; ${agreement}.`,
+    status: `${plural(overlays.length, "overlay")}${isPartial ? ", interrupted" : ""}; ${agreement}.`,
   };
 }
 

@@ -6,7 +6,7 @@ import { figureColumns, type Table, withShort, type ShortColumn } from "../../ta
 import { meanInterval } from "../../../shared/statistics/interval.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
-/** Name, numbered where records repeat it. */
+/** Labels each overlay with its name, and a number if several records have that name. */
 export function labelledOverlays(records: readonly ViewsRecord[]): LabelledOverlay[] {
   const all = records.flatMap(({ overlays, nodes }) =>
     overlays.map((overlay) => ({ overlay, nodes })),

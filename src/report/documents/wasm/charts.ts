@@ -24,7 +24,7 @@ const START_PARTS: readonly { label: string; phases: readonly WasmPhase[] }[] = 
   { label: "first call", phases: ["first-call"] },
 ];
 
-/** One chart a kernel: from bytes on the disk to the first result, by how V8 was started. */
+/** One chart per kernel: the time from bytes on disk to the first result, by V8's flags. */
 export function startCharts(starts: readonly WasmStart[]): ChartWithTable[] {
   const kernels = [...new Set(starts.map(({ kernel }) => kernel))];
   return kernels.map((kernel) => {
@@ -102,7 +102,7 @@ export function scopesChart(scopes: readonly ScopeRow[]): ChartWithTable | undef
       reference: { at: 1, label: "equal" },
     },
     table: {
-      caption: "Time of TypeScript over time of WASM, with 95 % intervals",
+      caption: "Time of TypeScript divided by time of WASM, with 95 % intervals",
       columns: figureColumns("Kernel", ...series.map(({ label }) => label)),
       rows: kernels.map((kernel, row) => [
         kernel,
@@ -124,7 +124,7 @@ export function kernelsChart(boundary: readonly Boundary[]): ChartWithTable | un
   return ratioChart("kernels-by-size", lines, "bytes");
 }
 
-/** How many times as fast WASM is, by size. A log axis has no place for size 0. */
+/** How many times as fast WASM is, by size. A log axis cannot show size 0. */
 export function ratioChart(
   id: string,
   given: readonly { readonly label: string; readonly points: Boundary["points"] }[],
@@ -169,7 +169,7 @@ export function ratioChart(
       series: [...series, equal],
     },
     table: {
-      caption: `Time of TypeScript over time of WASM: ${lines.map(({ label }) => label).join(", ")}`,
+      caption: `Time of TypeScript divided by time of WASM: ${lines.map(({ label }) => label).join(", ")}`,
       columns: figureColumns(`Size in ${unit}`, ...lines.map(({ label }) => label)),
       rows: sizes.map((size) => [
         formatValue(size, "count"),
@@ -179,17 +179,17 @@ export function ratioChart(
   };
 }
 
-/** Places at which a fitted line is plotted: on log axes it bends. */
+/** The number of points at which a fitted line is plotted. On log axes it is a curve. */
 const CURVE_POINTS = 41;
 
-/** One chart a kernel: medians, both fitted lines, and where they cross. */
+/** One chart per kernel: medians, both fitted lines, and where they cross. */
 export function boundaryCharts(boundary: readonly Boundary[]): ChartWithTable[] {
   return boundary.flatMap((each) => boundaryChart(each) ?? []);
 }
 
 function boundaryChart(each: Boundary): ChartWithTable | undefined {
   const { kernel, points, breakEven } = each;
-  // A log axis has no place for 0 bytes; the table has it.
+  // A log axis cannot show 0 bytes; the table has it.
   const plotted = points.filter(
     ({ bytes, arms: variants }) => bytes > 0 && variants.every(({ median }) => median > 0),
   );

@@ -1,4 +1,4 @@
-/** WASM beside TypeScript -> the report: scopes, phases, tiers, boundary, memory, size. */
+/** The report of WASM against TypeScript: scopes, phases, tiers, boundary, memory, size. */
 import {
   charts,
   section,
@@ -29,7 +29,10 @@ import {
 } from "./tables.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
-/** @param records of one or more runs; of each part the latest is shown, sizes are compared */
+/**
+ * @param records one or more records; the latest version of each part is shown, and sizes are
+ * compared
+ */
 export function wasmContent(
   records: readonly WasmRecord[],
   { title }: { readonly title?: string } = {},
@@ -56,7 +59,7 @@ function kernelsContent(records: readonly WasmRecord[], title: string | undefine
     notes: quickNotes(records),
     goals: [],
     state: isPartial ? "partial" : "fine",
-    status: `${plural(records.length, "record")}${isPartial ? ", cut short: what is shown is true, but rows are missing" : ""}; ${compared}.`,
+    status: `${plural(records.length, "record")}${isPartial ? ", interrupted: the results are valid, but rows are missing" : ""}; ${compared}.`,
     origins: records,
     chart:
       scopesChart(parts.scopes) ??
@@ -115,7 +118,7 @@ function terminalBlocks(parts: WasmParts): Block[] {
   ];
 }
 
-/** One sentence from the figures: end to end first. */
+/** The answer in one sentence. It prefers the end-to-end figures. */
 function answerOf({ scopes, size, starts, boundary }: WasmParts): string {
   const ends = headlineScopes(scopes);
   if (ends.length > 0) return kernelsSentence("End to end", ends);
@@ -168,7 +171,7 @@ function batchParts({ scopes, boundary }: WasmParts): Part[] {
       "Scopes",
       [
         text(
-          "The same batch three times: the kernel over data that is in linear memory already; with its data copied in and out; and as the class that a user calls, with its checks. The last is the headline.",
+          "The same batch is timed in three ways: with its data already in linear memory; with its data copied in and out; and through the class that a user calls, with its checks. The headline uses the last one.",
           "lead",
         ),
         ...charts("wide", [scopesChart(scopes)]),
@@ -180,7 +183,7 @@ function batchParts({ scopes, boundary }: WasmParts): Part[] {
       "The boundary",
       [
         text(
-          "What a call costs before its first byte, what each byte adds, and from which batch size WASM is faster.",
+          "The fixed cost of a call, the cost per byte, and the batch size from which WASM is faster.",
           "lead",
         ),
         ...charts("", boundaryCharts(boundary)),
@@ -215,7 +218,7 @@ function startParts({ starts, variants, samples }: WasmParts): Part[] {
         ...table(tiersTable(starts, variants)),
         ...variants.map(({ name, note }) => text(`${name}: ${note}.`)),
         text(
-          "Flags that change the tiers of WASM do not change those of JavaScript: a ratio of such a start to TypeScript would compare a V8 that nobody runs, so there is none. The tier was read in a separate process, with V8's natives on.",
+          "Flags that change the tiers of WASM do not affect JavaScript, and nobody uses them in production. So starts with such flags have no ratio to TypeScript. The tier was read in a separate process, with V8's natives on.",
         ),
       ],
     ],
@@ -255,7 +258,7 @@ function methodOf(samples: number, rounds: number): Block[] {
       ? []
       : [
           text(
-            `A start is a process of its own; in each of ${plural(samples, "round")} all starts of a kernel ran once, in random order. Intervals of medians are BCa bootstraps at 95 %, ratios are paired by round.`,
+            `Each start is a new process; in each of ${plural(samples, "round")} all starts of a kernel ran once, in random order. Intervals of medians are BCa bootstraps at 95 %, ratios are paired by round.`,
           ),
         ]),
     ...(rounds === 0

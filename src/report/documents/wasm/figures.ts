@@ -146,7 +146,7 @@ export function familiesOf(records: readonly WasmRecord[]): Family[] {
     {
       name: "hearsay_wasm_ts_over_wasm_ratio",
       unit: "ratio",
-      help: "Time of TypeScript over time of WASM, paired block by block.",
+      help: "Time of TypeScript divided by time of WASM, paired block by block.",
       samples: records.flatMap(({ id, scopes }) =>
         scopes.map(({ kernel, scope, tsOverWasm }) => ({
           labels: { record: id, kernel, scope },

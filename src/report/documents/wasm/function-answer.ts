@@ -12,7 +12,10 @@ function fasterSide({ tsOverWasm }: Point): "WASM" | "TypeScript" | null {
   return tsOverWasm.ratio > 1 ? "WASM" : "TypeScript";
 }
 
-/** It rests on measured ratios, not on a fitted line, because the time of a function need not be linear in its size. */
+/**
+ * The answer uses measured ratios, not on a fitted line, because the time of a function need not be
+ * linear in its size.
+ */
 export function functionAnswer(points: readonly Point[], unit: string): string {
   const sizeText = (size: number): string => `${formatCount(size)} ${unit}`;
   const decided = points.findLast((point) => fasterSide(point) !== null);

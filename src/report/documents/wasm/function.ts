@@ -52,7 +52,7 @@ export function functionsContent(records: readonly WasmRecord[], title: string |
   };
 }
 
-/** @param number of the record, where a page has several; else 0 */
+/** @param number the record's number if a page has several, else 0 */
 function sectionsOf(record: WasmRecord, number: number): Section[] {
   const own = record.function!;
   const { size } = record;
@@ -82,7 +82,7 @@ function sectionsOf(record: WasmRecord, number: number): Section[] {
 }
 
 const SHARES =
-  "Computing is the time within the module. Calling is the cost of entering it. Copying is all that the glue does: it converts and copies arguments and results, and allocates memory for them. The shares come from a process of their own, and are estimates below 100 ns.";
+  "Computing is the time within the module. Calling is the cost of entering it. Copying is all that the glue does: it converts and copies arguments and results, and allocates memory for them. The shares are measured in a separate process, and are estimates below 100 ns.";
 const START =
   "Each sample is a new process. Loading imports the side, and reads, compiles and instantiates its module. For a TypeScript file it includes removing the types.";
 const PARTS = ["computing", "copying", "calling"] as const;

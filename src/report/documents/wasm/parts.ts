@@ -1,4 +1,7 @@
-/** What the page of WASM beside TypeScript shows of its records: the latest of each part, and what moved. */
+/**
+ * Selects what the page of WASM against TypeScript shows: the latest version of each part, and what
+ * changed in size.
+ */
 import type { ModuleSize, ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
 
 export const NO_WORK = "boundary";
@@ -8,9 +11,9 @@ export type WasmParts = Pick<
   "variants" | "starts" | "scopes" | "boundary" | "memory"
 > & {
   readonly size: ModuleSize | null;
-  /** What `size` is compared with. */
+  /** The module that `size` is compared with. */
   readonly against: ModuleSize | null;
-  /** Rounds and processes behind the parts, as text needs them. */
+  /** The numbers of processes and rounds, for the text about the method. */
   readonly samples: number;
   readonly rounds: number;
 };
@@ -39,7 +42,7 @@ export function partsOf(records: readonly WasmRecord[]): WasmParts {
   };
 }
 
-/** The rows that the headline is made of: what a user calls. */
+/** The rows for the headline: the scope that a user calls. */
 export function headlineScopes(scopes: readonly ScopeRow[]): ScopeRow[] {
   return scopes.filter(({ scope }) => scope === "end-to-end");
 }
@@ -50,7 +53,7 @@ const NAMES: Readonly<Record<string, string>> = {
   "merkle-diff": "Merkle diff",
 };
 
-/** As a sentence names it. */
+/** A kernel's name for use in a sentence. */
 export function kernelName(id: string): string {
   return NAMES[id] ?? id;
 }

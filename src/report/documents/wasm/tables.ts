@@ -19,7 +19,7 @@ import { formatValue } from "../../format.js";
 import { figureColumns, type Table, withShort, type ShortColumn } from "../../table.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
-/** Functions and movers that a table lists. */
+/** The most functions that a table lists. */
 const TOP = 20;
 
 export const SCOPE_LABELS: Readonly<Record<WasmScope, string>> = {
@@ -271,7 +271,10 @@ function signed(bytes: number): string {
   return `${bytes > 0 ? "+" : bytes < 0 ? "−" : ""}${formatCount(Math.abs(bytes))}`;
 }
 
-/** Raw and compressed, then every section; with what it was and what changed, where that is known. */
+/**
+ * Raw and compressed size, then every section. It adds the earlier size and the change, if they are
+ * known.
+ */
 export function sizeTable(size: ModuleSize, against: ModuleSize | null): Table {
   const rowsOf = ({
     rawBytes,

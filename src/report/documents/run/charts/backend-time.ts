@@ -92,7 +92,7 @@ function backendTimeChart(runs: readonly Run[], measure: Measure): ChartWithTabl
   };
 }
 
-/** Mean and interval; where one trial leaves no interval, the mean three times. */
+/** The mean and its interval. One trial has no interval, so the mean is repeated three times. */
 function timeOf(
   variant: RunVariant | undefined,
   { metric }: Measure,

@@ -4,7 +4,7 @@ import { formatValue } from "../../../format.js";
 import { comparableCosts, meanOf, type Run } from "../runs.js";
 import { figureColumns } from "../../../table.js";
 
-/** Such runs end when their time is over, not when all know: only rates compare them. */
+/** true for runs with a fixed duration. Only their rates are comparable. */
 function lastsSetTime({ record: { scenario }, trials }: Run): boolean {
   if (scenario.clock.kind !== "event" || trials.length === 0) return false;
   return scenario.endless === true || trials.every(({ stopped }) => stopped === "round-limit");

@@ -1,4 +1,7 @@
-/** Forest plot of two runs: every measure of the second over the first, with its interval. */
+/**
+ * A forest plot of two runs: for every measure, the ratio of the second to the first, with its
+ * interval.
+ */
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../../chart.js";
 import type { Change } from "../comparison.js";
 import { formatValue, plural } from "../../../format.js";
@@ -12,7 +15,7 @@ const WORDS = {
   "not compared": "not compared: other machine",
 } as const;
 
-/** @param labels of the two runs */
+/** @param labels the labels of the two runs */
 export function changesChart(
   changes: readonly Change[],
   labels: readonly [string, string],

@@ -14,7 +14,8 @@ export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
     if (total === null || redundant === null || isOwn || isProgram(run)) return [];
     const lostPerNode = (lost ?? 0) / run.record.scenario.nodes;
     const rest = Math.max(0, total - redundant - lostPerNode);
-    // One copy informs a node: what is left was on its way at the end of the trial, or informed a node that had forgotten.
+    // One message informs a node. The rest were in flight at the end of the trial, or informed a
+    // node that had forgotten.
     const useful = Math.min(rest, meanOf(run, "coverage") ?? 1);
     return [
       { run, label: run.label, useful, redundant, lost: lostPerNode, open: rest - useful, total },
@@ -36,7 +37,7 @@ export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
   return {
     model: {
       id: "copies",
-      title: "Where the copies went",
+      title: "Where the rumor messages went",
       summary: `${lead}${lead === "" ? "A" : "a"} node sends ${copies} rumor messages; one would be enough.`,
       kind: "bars",
       x: { label: "rumor messages per node", format: "number", scale: "linear", min: 0 },

@@ -6,10 +6,10 @@ import type { Run } from "../runs.js";
 import { figureColumns } from "../../../table.js";
 import { LINEAR_FACTOR_MAX, logBounds } from "../../../log-bounds.js";
 
-/** Of runs of detectors on an event clock; undefined where there is none. */
+/** The chart for runs of detectors on an event clock; undefined if there are none. */
 export function detectorsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const detections = detectionsOf(runs);
-  // Without a crash that lasts there is no time to draw.
+  // Without a permanent crash there is no detection time to plot.
   if (detections.every(({ outage }) => outage !== "lasting")) return undefined;
   const shown = detections.slice(0, CHART_ROWS_MAX);
   const x = timeAxis(shown);
@@ -65,7 +65,9 @@ export function detectorsChart(runs: readonly Run[]): ChartWithTable | undefined
   };
 }
 
-/** Rates lie powers of ten apart. A detector without a false alarm has its place below them. */
+/**
+ * Rates differ by powers of ten. A detector without a false alarm gets a position below the scale.
+ */
 function alarmAxis(detections: readonly Detection[]): Axis {
   const rates = detections.map(({ alarmRate }) => alarmRate).filter((rate) => rate > 0);
   const shared = { label: "false alarms per node and hour", format: "number" } as const;

@@ -4,7 +4,7 @@ import { formatValue, plural } from "../../../format.js";
 import { decimals, slopeText, type Growth, type GrowthPoint } from "../growth.js";
 import { figureColumns, type Table } from "../../../table.js";
 
-/** Places at which a formula's curve is plotted. */
+/** The number of points at which a formula's curve is plotted. */
 const CURVE_POINTS = 33;
 
 export function growthChart(growths: readonly Growth[]): ChartWithTable | undefined {

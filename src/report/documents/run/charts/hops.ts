@@ -1,4 +1,4 @@
-/** Over how many hops the rumor came, or a lookup went: shares by path length. */
+/** The distribution of hops, for a rumor or for lookups. */
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { focused, focusOf, focusText } from "../focus.js";
 import { formatValue } from "../../../format.js";
@@ -36,7 +36,7 @@ export function hopsChart(runs: readonly Run[]): ChartWithTable | undefined {
   });
 }
 
-/** Of models that look nodes up: the share of each number of hops is one of their measures. */
+/** For models with lookups. Their measures include the share of each number of hops. */
 export function lookupHopsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const ways = runs.map((run) => {
     const measures = run.trials[0]?.series.measures ?? {};
@@ -59,7 +59,7 @@ export function lookupHopsChart(runs: readonly Run[]): ChartWithTable | undefine
   });
 }
 
-/** How many others send to a node, where not all know each other. */
+/** The distribution of in-degrees, for a network that is not complete. */
 export function degreesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const ways = runs.map((run) => ({
     run,

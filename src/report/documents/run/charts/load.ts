@@ -6,7 +6,7 @@ import type { Run } from "../runs.js";
 import { figureColumns } from "../../../table.js";
 import { sum } from "../../../../shared/statistics/sum.js";
 
-/** Maximum over median beyond which the x axis is logarithmic. */
+/** The x axis is logarithmic when the maximum is more than this multiple of the median. */
 const SKEW = 50;
 
 /**

@@ -1,4 +1,4 @@
-/** What lost messages cost: time to all and copies sent, against the rate of loss. */
+/** The cost of message loss: the time to inform all, and the messages sent, by loss rate. */
 import type { ChartWithTable } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
 import { timeToName } from "../../../../simulator/metrics/coverage.js";
@@ -14,7 +14,7 @@ interface Losses {
 
 interface Measured {
   readonly lossRatio: number;
-  /** Mean time to all, null unless every trial got there. */
+  /** The mean time to inform all nodes; null unless every trial informed all. */
   readonly time: number | null;
   readonly copies: number | null;
   readonly residue: number | null;
@@ -90,13 +90,13 @@ function chart(
         const value = point[measure];
         return value === null ? [] : [[point.lossRatio, value]];
       });
-      // Nobody missed at any rate, or somebody at every rate: nothing to draw.
+      // There is nothing to plot if the value is 0 at every rate.
       return own.every(([, value]) => value === 0) ? [] : [{ label: name, style, points: own }];
     }),
   };
 }
 
-/** The largest rate against the smallest, which is none where the suite has such a run. */
+/** Compares the largest loss rate with the smallest, which is 0 if the suite has such a run. */
 function extraSummary(found: readonly Losses[], measure: "time" | "copies" | "residue"): string {
   const rates = found.flatMap(({ points }) => points.map(({ lossRatio }) => lossRatio));
   const [least, most] = [Math.min(...rates), Math.max(...rates)].map((rate) =>
@@ -115,7 +115,7 @@ function extraSummary(found: readonly Losses[], measure: "time" | "copies" | "re
   }
   const what = measure === "time" ? "Time to inform all" : "Rumor messages";
   const rest = texts.length === 0 ? "no run informed all" : texts.join(", ");
-  return `${what} at ${most} loss over that at ${least}: ${rest}`;
+  return `${what} at ${most} loss, relative to ${least}: ${rest}`;
 }
 
 function lossTable(found: readonly Losses[], clock: "round" | "event", title: string): Table {

@@ -1,4 +1,7 @@
-/** What charts over rounds or simulated time share: the axis of time, the lines in focus, outages, and the table. */
+/**
+ * Shared parts of charts over rounds or simulated time: the time axis, the highlighted lines,
+ * outages, and the table.
+ */
 import type { Axis, ChartWithTable, LineSeries } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
 import { figureColumns } from "../../../table.js";
@@ -17,7 +20,7 @@ interface TimeChart {
   readonly title: string;
   readonly summary: string;
   readonly y: Axis;
-  /** Of the table. */
+  /** The caption of the table. */
   readonly caption: string;
 }
 

@@ -1,4 +1,7 @@
-/** What every 9 of reliability costs: share missed against copies sent, along a parameter. */
+/**
+ * The cost of each 9 of reliability: the share of missed nodes against the messages sent, along a
+ * parameter.
+ */
 import { leastSquares } from "../../../../shared/statistics/regression.js";
 import type { ChartWithTable, ScatterModel } from "../../../chart.js";
 import { formatValue, plural } from "../../../format.js";
@@ -13,10 +16,10 @@ const POINTS_MIN = 3;
 interface Reliability {
   readonly label: string;
   readonly style: number;
-  /** "fanout". */
+  /** The parameter's name, such as "fanout". */
   readonly parameter: string;
   readonly points: readonly Measured[];
-  /** Copies per node for each 9, with its interval; null where too few missed anybody. */
+  /** Messages per node for each 9, with the interval; null if too few runs missed any node. */
   readonly nine: {
     readonly cost: number;
     readonly low: number | null;
@@ -29,7 +32,7 @@ interface Measured {
   readonly run: Run;
   readonly copies: number;
   readonly residue: number;
-  /** Trials in which nobody was missed. */
+  /** The number of trials that informed all nodes. */
   readonly whole: number;
 }
 

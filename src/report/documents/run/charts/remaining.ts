@@ -11,7 +11,7 @@ export function remainingChart(runs: readonly Run[], clock: Clock): ChartWithTab
   const own = finishedRuns(runs, clock);
   const series = own.map((run): LineSeries => {
     const { points, band } = remainingCurve(run.trials);
-    // A log axis cannot show 0: the line ends with the last node that waits.
+    // A log axis cannot show 0: the line ends with the last uninformed node.
     return {
       label: run.label,
       style: run.index,

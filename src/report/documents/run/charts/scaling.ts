@@ -1,4 +1,7 @@
-/** Time of a node's round against the number of nodes, on both backends: where a cache ends it rises. */
+/**
+ * The time per node and round by number of nodes, on both backends. It rises when the state
+ * outgrows a cache.
+ */
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
 import type { Run } from "../runs.js";
@@ -30,7 +33,10 @@ interface Curve {
   readonly points: readonly Point[];
 }
 
-/** @param sweeps those over nodes; undefined where none has two sizes that were timed */
+/**
+ * @param sweeps the sweeps over nodes
+ * @returns undefined if none has two timed sizes
+ */
 export function scalingChart(sweeps: readonly Sweep[]): ChartWithTable | undefined {
   const own = sweeps.filter(({ setting }) => setting === "nodes");
   const curves = own.flatMap((sweep) =>

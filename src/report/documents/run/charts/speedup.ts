@@ -1,4 +1,4 @@
-/** Forest plot: time of TypeScript over time of WASM, with intervals, on a log axis around 1. */
+/** A forest plot of TypeScript's time divided by WASM's, with intervals, on a log axis around 1. */
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../../chart.js";
 import { asSentence, formatValue } from "../../../format.js";
 import { DECIDED_BY } from "../../../ratio-words.js";

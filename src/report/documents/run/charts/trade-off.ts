@@ -1,4 +1,4 @@
-/** Time against bytes, one mark per run, with the front of those that nothing beats in both. */
+/** Time against bytes, with one mark per run, and the Pareto front. */
 import {
   CHART_ROWS_MAX,
   type Axis,
@@ -33,7 +33,7 @@ export function tradeOffChart(tradeOff: TradeOff): ChartWithTable {
       y: bytesAxis(shown.points.map(({ bytesPerNode }) => bytesPerNode)),
       series: [
         {
-          label: "dot: every node informed; ring: some missed, the larger the more",
+          label: "dot: every node informed; ring: some missed, a larger ring means more",
           style: 0,
           points: shown.points.map((point) => markOf(point, clock, x.gutter?.at ?? 0)),
         },
@@ -59,7 +59,7 @@ function placeOf({ nodes, lossRatio }: TradeOff): string {
   return `${formatValue(nodes, "count")} nodes${loss}`;
 }
 
-/** Between two runs of the front there is nothing: the line goes along their steps. */
+/** The front is a staircase, because there are no results between two of its runs. */
 function stairs(points: readonly (readonly [number, number])[]): (readonly [number, number])[] {
   return points.flatMap(([x, y], index) => {
     const before = points[index - 1];
@@ -138,7 +138,7 @@ function tradeOffSummary(tradeOff: TradeOff): string {
   return `${lead} ${listInWords(names)}${rest}.${never}`;
 }
 
-/** Fastest first, those that never got there last. */
+/** The fastest run comes first. Runs that never reached the share come last. */
 export function tradeOffTable(tradeOff: TradeOff): Table {
   const { clock, points } = tradeOff;
   const time = clock === "round" ? "Rounds" : "Time";
