@@ -171,7 +171,7 @@ static void ones(void) {
 
 static int is(const char *kernel, const char *name) { return strcmp(kernel, name) == 0; }
 
-/* Half of the keys are in when all are asked for. */
+/* Half of the keys are inserted, then all are queried. */
 static void insert_half(void (*insert)(void)) {
   size /= 2;
   insert();

@@ -149,7 +149,7 @@ int main(int argc, char **argv) {
   hashes = malloc(8 * (size_t)size);
   results = malloc(size);
   for (uint32_t i = 0; i < size; i++) hashes[i] = xxh64_of8(input_word(i, 1), 0);
-  /* None twice: equal keys hold each other for ever. */
+  /* The keys must be distinct, because equal keys can never be peeled. */
   if (is(kernel, "fuse-build"))
     for (uint32_t i = 0; i < size; i++) hashes[i] = xxh64_of8(i, 0);
   buckets = (uint32_t)ceil(size / (4 * 0.95));

@@ -72,7 +72,7 @@ static void neighbours(void) {
 
 static inline u32 alias_item(const u64 *cells, u32 column, u32 word) {
   u64 cell = cells[column];
-  /* Which side is a toss: a mask is cheaper than a branch that is often mispredicted. */
+  /* The side is random, so a mask is cheaper than a branch that is often mispredicted. */
   u32 alias = cell >> 32;
   return column ^ ((column ^ alias) & -(word >= (u32)cell));
 }

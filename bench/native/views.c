@@ -15,7 +15,7 @@ enum { PASSIVE = 0x100000 };
 typedef uint8_t u8;
 typedef uint16_t u16;
 
-/* Known to the compiler wherever a row is worked on: passed by value to what is always inlined. */
+/* Passed by value to inlined functions, so the compiler sees constants. */
 typedef struct {
   u32 view, slots, row_bytes;
 } shape;

@@ -1,6 +1,7 @@
-# How long until a newcomer to a swarm is connected, and what does the loss of the tracker change? 300 peers, half of them behind
-# routers that let nobody in, come for an hour and go for 20 minutes, on average. Connected means ten connections.
-# Only those that come after the first 10 minutes are measured.
+# How long until a newcomer to a swarm is connected, and what does the loss of the tracker change?
+# 300 peers, half of them behind routers that block incoming connections, are up for an hour and
+# away for 20 minutes, on average. Connected means ten connections. Only those that come after the
+# first 10 minutes are measured.
 title: How long until a newcomer to a BitTorrent swarm is connected, and what if the tracker is lost?
 answer: [connectedShare, connectedMsTo90]
 scenarios:

@@ -1,5 +1,7 @@
-# Whom does a broadcast reach after most nodes crashed at once? 2000 nodes get one each second, for half a minute. After ten seconds a
-# tenth to 95 % of them crash. A tree over HyParView, which repairs itself, beside plain gossip, whose nodes do not know who is gone.
+# Which nodes does a broadcast reach after most nodes crashed at once? 2000 nodes get one broadcast
+# each second, for half a minute. After ten seconds a tenth to 95 % of them crash. A tree over
+# HyParView, which repairs itself, is compared with plain gossip, whose nodes do not know which
+# nodes crashed.
 title: Whom does a broadcast reach after many nodes crashed at once, along a tree and by gossip?
 answer: [deliveryLast, deliveryLeast, redundancy]
 scenarios:

@@ -1,7 +1,8 @@
-# How fast does Cassandra notice what fails, and at what price? 1000 nodes in 2 data centres of 10 racks, a
-# gossip round each second: one node, 10 % and a rack crash at second 60; phi thresholds 5, 8 and 12; a restart;
-# nodes that stop for 6 s now and then (garbage collection), which low thresholds declare dead; a schema change
-# is as old as a heartbeat of node 0 (agreementSteps). Steps are tenths of a second.
+# How fast does Cassandra detect a failure, and at what cost? 1000 nodes in 2 data centres of 10
+# racks, a gossip round each second: one node, 10 % and a rack crash at second 60; phi thresholds 5,
+# 8 and 12; a restart; nodes that stop for 6 s now and then (garbage collection), which low
+# thresholds declare dead; a schema change is as old as a heartbeat of node 0 (agreementSteps).
+# Steps are tenths of a second.
 title: How fast does Cassandra notice what fails, and at what price?
 answer: [allKnow, falseAlarmsPerNodeHour, bytesPerNodeSecond]
 scenarios:

@@ -1,7 +1,8 @@
-# What does it cost to keep traffic local? Push-pull over 10 data centres of 20 racks: uniform peers
-# beside a share of calls that leaves the data centre (30 %, 10 %, 3 %, 1 %). The bytes between data
-# centres follow the share; the rounds hardly do. Then the same question where links have lengths: between
-# the world's cities, uniform peers beside the nearest of 2, 4 and 16.
+# What does it cost to keep traffic local? Push-pull over 10 data centres of 20 racks: uniform
+# peers, compared with a share of calls that leaves the data centre (30 %, 10 %, 3 %, 1 %). The
+# bytes between data centres follow the share; the rounds hardly change. Then the same question
+# where links have lengths: between the world's cities, uniform peers, compared with the nearest of
+# 2, 4 and 16.
 title: What does it cost to keep gossip within data centres?
 answer: [crossDcBytes, timeTo99]
 scenarios:

@@ -1,5 +1,5 @@
-# What `npm start` runs. First gossip rounds with all three kernels, WASM beside TypeScript. Then three ways to spread
-# one rumor, and the best of them between the world's cities, on WASM alone.
+# What `npm start` runs. First gossip rounds with all three kernels, WASM against TypeScript. Then
+# three ways to spread one rumor, and the best of them between the world's cities, only on WASM.
 # Runs with several workers get all cores of the machine.
 title: "Peer sampling, Bloom dedup and Merkle diffing: how much faster is WebAssembly?"
 answer: [timeTo99, messagesPerNode]

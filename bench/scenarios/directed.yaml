@@ -1,7 +1,7 @@
-# Does it help to call the hubs first? Push-pull and push on a Barabasi-Albert graph (m = 4), uniform
-# neighbours beside neighbours by degree, by coreness, hubs for four rounds only, and away from hubs.
-# Read the time to 50 % beside the load of the busiest node: what the first gains the second pays. Then
-# the hubs fail: low ids are the hubs of such a graph, so data centre 0 of 100 is the busiest 1 %.
+# Does it help to call the hubs first? Push-pull and push on a Barabasi-Albert graph (m = 4),
+# uniform neighbours, compared with neighbours by degree, by coreness, hubs for four rounds only,
+# and away from hubs. A shorter time to 50 % costs a higher load on the busiest node. Then the hubs
+# fail: low ids are the hubs of such a graph, so data centre 0 of 100 is the busiest 1 %.
 title: Does it help to call the hubs first?
 answer: [timeTo50, messagesPerNode]
 scenarios:

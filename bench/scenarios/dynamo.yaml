@@ -1,6 +1,7 @@
-# What do quorums, hints and repair gain for a replicated store? 300 nodes after the Dynamo paper, three homes a key: quorums
-# that overlap and that do not; a tenth of the nodes, then a rack, down for 40 s with and without hints; a partition;
-# trees against whole lists; nodes that leave the ring and join it. A node coordinates an operation a second.
+# What do quorums, hints and repair gain for a replicated store? 300 nodes after the Dynamo paper,
+# three replicas per key: quorums that overlap and that do not; a tenth of the nodes, then a rack,
+# down for 40 s with and without hints; a partition; trees against whole lists; nodes that leave the
+# ring and join it. A node coordinates one operation per second.
 title: What do quorums, hints and repair gain in a replicated store?
 answer: [staleShare, failedWriteShare]
 scenarios:

@@ -1,5 +1,6 @@
-# What does IDONTWANT save when blocks go through a mesh, at which size of block? What does Ethereum's rule for transactions gain,
-# beside sending hashes alone? 50 peers a node for blocks, 25 for transactions, latencies as between cities.
+# What does IDONTWANT save when blocks go through a mesh, at which size of block? What does
+# Ethereum's rule for transactions gain, compared with sending only hashes? 50 peers per node for
+# blocks, 25 for transactions, latencies as between cities.
 title: What do IDONTWANT and hashes save in Ethereum?
 answer: [bytesPerNode, deliveredMsTo99]
 scenarios:

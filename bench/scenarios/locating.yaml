@@ -1,6 +1,6 @@
-# What does it take to find a node, in a DHT and by gossip? 1000 nodes are up for an hour and away for 20 minutes, on average. After ten
-# minutes 1000 lookups are measured: over the tables of BEP 5, over contacts that gossip brings ever nearer, and over groups whose
-# members know each other.
+# What does it take to find a node, in a DHT and by gossip? 1000 nodes are up for an hour and away
+# for 20 minutes, on average. After ten minutes 1000 lookups are measured: over the tables of BEP 5,
+# over contacts that gossip improves step by step, and over groups whose members know each other.
 title: What does it take to find a node, in a DHT and by gossip?
 answer: [success, foundMsTo90, upkeep]
 scenarios:

@@ -1,6 +1,6 @@
-# What does 1, 5, 20 % loss do? Modes that go on until all know pay in rounds and copies. A mode that
-# sends a fixed number of copies pays in nodes it misses; one that listens sends more by itself.
-# See docs/guide/faults.md.
+# What does 1, 5, 20 % loss do? Modes that continue until all know need more rounds and messages. A
+# mode that sends a fixed number of messages misses more nodes. A mode with feedback sends more
+# automatically. See docs/guide/faults.md.
 title: "What does 1, 5, 20 % loss do?"
 answer: [timeTo100, messagesPerNode]
 scenarios:

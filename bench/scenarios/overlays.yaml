@@ -1,6 +1,7 @@
-# Which overlay survives the loss of 90 % of its nodes? Nodes know only the peers in their views. Nine in ten crash at once, and one of
-# the others has news. Each node sends it on for 100 rounds, so it reaches all to whom a path is left or is found again. The last run keeps
-# the views of Cyclon as they were.
+# Which overlay survives the loss of 90 % of its nodes? Nodes know only the peers in their views.
+# Nine in ten crash at once, and one of the others has news. Each node sends it on for 100 rounds,
+# so it reaches every node to which a path remains or is repaired. The last run keeps the views of
+# Cyclon as they were.
 title: Which overlay survives the loss of 90 % of its {nodes} nodes?
 answer: [coverage, timeTo99, viewBytesPerNode]
 scenarios:

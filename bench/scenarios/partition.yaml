@@ -1,6 +1,6 @@
-# What does a partition cost after it heals? A third of the nodes is cut off from round 0 until round 60,
-# long after the others know; then: how many rounds, and how many copies, until all know? Push-pull goes on
-# for ever and heals at once; rumor mongering has lost interest by then and needs a back-up.
+# What does a partition cost after it heals? A third of the nodes is cut off from round 0 until
+# round 60, long after the others know; then: how many rounds, and how many copies, until all know?
+# Push-pull never stops and heals at once; rumor mongering has stopped by then and needs a back-up.
 title: What does a partition cost after it heals?
 answer: [timeTo100, messagesPerNode]
 scenarios:

@@ -1,6 +1,6 @@
-# How much redundancy does each 9 of reliability cost? Infect-and-die with more and more peers, rumor
-# mongering with more and more patience: copies sent against nodes missed, and how often nobody is.
-# See docs/guide/rumors.md.
+# How much redundancy does each 9 of reliability cost? Infect-and-die with more and more peers,
+# rumor mongering that stops later and later: messages sent against nodes missed, and how often no
+# node is missed. See docs/guide/rumors.md.
 title: "How much redundancy does each 9 of reliability cost?"
 answer: [residue, messagesPerNode]
 scenarios:

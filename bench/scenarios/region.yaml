@@ -1,5 +1,5 @@
-# Will my network survive the loss of a region? 100,000 nodes in five regions, 40 ms apart; one region fails while news
-# spreads. Who is left must still hear of it, and soon.
+# Will my network survive the loss of a region? 100,000 nodes in five regions, 40 ms apart; one
+# region fails while news spreads. The remaining nodes must still receive it, and soon.
 title: Will my network survive the loss of a region?
 answer: [coverage, timeTo99]
 scenarios:

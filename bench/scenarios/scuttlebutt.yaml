@@ -1,6 +1,8 @@
-# Who waits when a packet is full? 300 nodes, 16 of which set 4 keys a round for 30 rounds: packets that hold all, and
-# packets of 14 entries that are filled with the furthest behind or with a little of each; loss. Then who is called dead, and
-# how soon, by phi over the heartbeats in digests: a crash, a tenth, a rack, a rolling restart, a cut, nodes that stop.
+# Which updates wait when a packet is full? 300 nodes, 16 of which set 4 keys a round for 30 rounds:
+# packets that hold all, and packets of 14 entries that are filled from the nodes that are furthest
+# behind, or with a little of each; loss. Then which nodes are declared dead, and how soon, by phi
+# over the heartbeats in digests: a crash, a tenth, a rack, a rolling restart, a cut, nodes that
+# stop.
 title: How far behind are nodes when packets of Scuttlebutt are full?
 answer: [versionsBehindMean, bytesPerNode]
 scenarios:

@@ -1,7 +1,7 @@
-# How fast does news travel when most calls are short? Push-pull on a ring and a torus of ids, a peer at
-# distance d in proportion to d^-rho, uniform beside it. Ten zones of 10,000 neighbouring ids stand for
-# links that cost: their share of the bytes falls with rho while the rounds rise, slowly up to about
-# 1.5 per dimension and steeply from 2 per dimension on.
+# How fast does news travel when most calls are short? Push-pull on a ring and a torus of ids, a
+# peer at distance d in proportion to d^-rho, compared with uniform peers. Ten zones of 10,000
+# neighbouring ids represent expensive links: their share of the bytes falls with rho while the
+# rounds rise, slowly up to about 1.5 per dimension and steeply from 2 per dimension on.
 title: How fast does news travel when most calls are short?
 answer: [crossDcShare, timeTo99]
 scenarios:

@@ -1,6 +1,7 @@
-# What does Lifeguard gain? SWIM as in its paper, compared with memberlist, which adds local health, confirmed
-# suspicions and gossip: one crash, one that leaves on purpose, a tenth of all nodes, a rack; 1, 5 and 20 % loss; nodes
-# that are slow; a rolling restart; a partition. One period is a second; 1000 nodes, 32 of them tracked by all.
+# What does Lifeguard gain? SWIM as in its paper, compared with memberlist, which adds local health,
+# confirmed suspicions and gossip: one crash, one graceful leave, a tenth of all nodes, a rack; 1, 5
+# and 20 % loss; nodes that are slow; a rolling restart; a partition. One period is a second; 1000
+# nodes, 32 of them tracked by all.
 title: What does Lifeguard gain over SWIM?
 answer: [allKnow, bytesPerNodeSecond]
 scenarios:
