@@ -22,7 +22,7 @@ const POPULATION_LEAVES = 64;
 const POPULATION_FANOUT = 16;
 
 /** Trees, items and lists of one variant, all in its workspace. */
-class Bed {
+class Fixture {
   readonly space: Workspace;
   readonly formAt: number;
   readonly treeBytes: number;
@@ -110,8 +110,8 @@ interface TreeBench extends Pick<KernelBench, "title" | "operation"> {
   readonly kernel?: string;
   readonly fanout: MerkleFanout;
   readonly sizes?: readonly number[];
-  bed(backend: BackendName, size: number): Bed;
-  work(bed: Bed, size: number): Work;
+  fixture(backend: BackendName, size: number): Fixture;
+  work(fixture: Fixture, size: number): Work;
 }
 
 /** A bench of both backends over trees in their memory. */
@@ -127,8 +127,8 @@ function treeBench({ name, title, operation, ...bench }: TreeBench): KernelBench
     native: { source: "merkle.c", kernel },
     prepare: (size) => {
       const variants = BACKENDS.map((backend) => {
-        const bed = bench.bed(backend, size);
-        return { name: backend, ...bench.work(bed, size), dispose: () => bed.dispose() };
+        const fixture = bench.fixture(backend, size);
+        return { name: backend, ...bench.work(fixture, size), dispose: () => fixture.dispose() };
       });
       return Promise.resolve({ arms: variants, ...(variants[0] as Work) });
     },
@@ -136,7 +136,7 @@ function treeBench({ name, title, operation, ...bench }: TreeBench): KernelBench
 }
 
 const oneTree = (fanout: MerkleFanout) => (backend: BackendName, size: number) =>
-  new Bed(backend, size, fanout, 1, size);
+  new Fixture(backend, size, fanout, 1, size);
 
 function buildBench(fanout: MerkleFanout): KernelBench {
   return treeBench({
@@ -144,16 +144,16 @@ function buildBench(fanout: MerkleFanout): KernelBench {
     title: `Merkle tree from as many items as leaves, fanout ${fanout}`,
     operation: "item",
     fanout,
-    bed: oneTree(fanout),
-    work: (bed, size) => ({
+    fixture: oneTree(fanout),
+    work: (fixture, size) => ({
       run: () => {
-        bed.clearLeaves();
-        bed.addItems(size);
-        bed.hashLevels();
+        fixture.clearLeaves();
+        fixture.addItems(size);
+        fixture.hashLevels();
       },
-      digest: () => digestOf(bed.space, bed.trees, bed.treeBytes),
+      digest: () => digestOf(fixture.space, fixture.trees, fixture.treeBytes),
       operations: size,
-      workingSetBytes: bed.treeBytes + size * 16,
+      workingSetBytes: fixture.treeBytes + size * 16,
     }),
   });
 }
@@ -164,14 +164,14 @@ function levelsBench(fanout: MerkleFanout): KernelBench {
     title: `Inner nodes of a Merkle tree from its leaves, fanout ${fanout}`,
     operation: "leaf",
     fanout,
-    bed: oneTree(fanout),
-    work: (bed, size) => {
-      bed.addItems(size);
+    fixture: oneTree(fanout),
+    work: (fixture, size) => {
+      fixture.addItems(size);
       return {
-        run: () => bed.hashLevels(),
-        digest: () => digestOf(bed.space, bed.trees, bed.treeBytes),
+        run: () => fixture.hashLevels(),
+        digest: () => digestOf(fixture.space, fixture.trees, fixture.treeBytes),
         operations: size,
-        workingSetBytes: bed.treeBytes,
+        workingSetBytes: fixture.treeBytes,
       };
     },
   });
@@ -183,19 +183,19 @@ function updateBench(fanout: MerkleFanout): KernelBench {
     title: `Point updates of a Merkle tree up to its root, there and back, fanout ${fanout}`,
     operation: "update",
     fanout,
-    bed: oneTree(fanout),
-    work: (bed, size) => {
-      bed.addItems(size);
-      bed.hashLevels();
+    fixture: oneTree(fanout),
+    work: (fixture, size) => {
+      fixture.addItems(size);
+      fixture.hashLevels();
       const count = Math.min(size, UPDATES);
-      const { keysAt, versionsAt, laterAt, scratchAt, trees, treeBytes, formAt } = bed;
-      const { merkleUpdate } = bed.space.kernels;
+      const { keysAt, versionsAt, laterAt, scratchAt, trees, treeBytes, formAt } = fixture;
+      const { merkleUpdate } = fixture.space.kernels;
       return {
         run: () => {
           merkleUpdate(trees, formAt, 0, keysAt, versionsAt, laterAt, count, scratchAt);
           merkleUpdate(trees, formAt, 0, keysAt, laterAt, versionsAt, count, scratchAt);
         },
-        digest: () => digestOf(bed.space, trees, treeBytes),
+        digest: () => digestOf(fixture.space, trees, treeBytes),
         operations: 2 * count,
         workingSetBytes: Math.min(treeBytes, count * 24 * Math.log2(size)) + count * 24,
       };
@@ -213,16 +213,16 @@ function diffBench(fanout: MerkleFanout, amount: "few" | "many"): KernelBench {
         : `Comparison of Merkle trees with one item in ${MANY_SHARE} changed, fanout ${fanout}`,
     operation: amount === "few" ? "comparison" : "differing leaf",
     fanout,
-    bed: (backend, size) => new Bed(backend, size, fanout, 2, size),
-    work: (bed, size) => {
-      const { space, treeBytes, formAt } = bed;
-      const [a, b] = [bed.trees, bed.trees + treeBytes];
-      const listAt = space.allocate(bed, size * 4);
-      const countsAt = space.allocate(bed, 100);
-      bed.addItems(size);
-      bed.hashLevels();
+    fixture: (backend, size) => new Fixture(backend, size, fanout, 2, size),
+    work: (fixture, size) => {
+      const { space, treeBytes, formAt } = fixture;
+      const [a, b] = [fixture.trees, fixture.trees + treeBytes];
+      const listAt = space.allocate(fixture, size * 4);
+      const countsAt = space.allocate(fixture, 100);
+      fixture.addItems(size);
+      fixture.hashLevels();
       space.u8.copyWithin(b, a, b);
-      bed.update(1, amount === "few" ? FEW : size / MANY_SHARE);
+      fixture.update(1, amount === "few" ? FEW : size / MANY_SHARE);
       const { merkleDiff } = space.kernels;
       const found = merkleDiff(a, b, formAt, listAt, countsAt);
       const repeats = amount === "few" ? FEW_REPEATS : 1;
@@ -252,16 +252,18 @@ function populationBench(what: "update" | "diff"): KernelBench {
     operation: what === "update" ? "update" : "pair",
     fanout,
     sizes: [2 ** 6, 2 ** 12, 2 ** 18],
-    bed: (backend, nodes) => new Bed(backend, leaves, fanout, nodes, nodes),
-    work: (bed, nodes) => {
-      const { space, formAt, trees, treeBytes, keysAt, versionsAt, laterAt, scratchAt } = bed;
-      const [firstAt, secondAt, comparedAt] = [1, 2, 3].map(() => space.allocate(bed, nodes * 4));
-      const masksAt = space.allocate(bed, nodes * 8);
+    fixture: (backend, nodes) => new Fixture(backend, leaves, fanout, nodes, nodes),
+    work: (fixture, nodes) => {
+      const { space, formAt, trees, treeBytes, keysAt, versionsAt, laterAt, scratchAt } = fixture;
+      const [firstAt, secondAt, comparedAt] = [1, 2, 3].map(() =>
+        space.allocate(fixture, nodes * 4),
+      );
+      const masksAt = space.allocate(fixture, nodes * 8);
       const randomNodes = (seed: number) => inputWords(nodes, seed).map((word) => word % nodes);
       space.u32.set(randomNodes(2), firstAt! >>> 2);
       space.u32.set(randomNodes(3), secondAt! >>> 2);
       space.u8.fill(0xff, versionsAt, versionsAt + nodes * 8);
-      bed.hashLevels();
+      fixture.hashLevels();
       for (let i = 1; i < nodes; i++) {
         space.u8.copyWithin(trees + i * treeBytes, trees, trees + treeBytes);
       }
@@ -315,10 +317,12 @@ const endToEnd: KernelBench = {
       "merkletreejs",
       () => import("merkletreejs"),
     );
-    const bed = new Bed("wasm", 2, 2, 1, size);
+    const fixture = new Fixture("wasm", 2, 2, 1, size);
     const keys = new BigUint64Array(size);
-    new Uint8Array(keys.buffer).set(bed.space.u8.subarray(bed.keysAt, bed.keysAt + size * 8));
-    bed.dispose();
+    new Uint8Array(keys.buffer).set(
+      fixture.space.u8.subarray(fixture.keysAt, fixture.keysAt + size * 8),
+    );
+    fixture.dispose();
     const versions = Uint32Array.from(keys, (_, i) => i);
     const ours = (name: string, tree: MerkleTree, expected?: string): KernelVariant => ({
       name,

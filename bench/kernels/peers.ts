@@ -35,7 +35,7 @@ const SAMPLED_MAX = 2 ** 18;
 const BACKENDS = ["wasm", "ts"] as const;
 
 /** Memory of one variant: results, scratch, and the tables of its distribution. */
-interface Bed {
+interface Fixture {
   readonly space: Workspace;
   readonly owner: object;
   readonly outAt: number;
@@ -50,7 +50,7 @@ function ours(
   name: BackendName,
   nodes: number,
   resultBytes: number,
-  prepare: (bed: Bed) => () => void,
+  prepare: (fixture: Fixture) => () => void,
 ): KernelVariant {
   const space = workspace(name);
   const owner = {};
@@ -64,13 +64,13 @@ function ours(
   };
 }
 
-function store({ space, owner }: Bed, words: Uint32Array): number {
+function store({ space, owner }: Fixture, words: Uint32Array): number {
   const at = space.allocate(owner, words.length * 4);
   space.u32.set(words, at / 4);
   return at;
 }
 
-function storeWeights({ space, owner }: Bed, weights: Float64Array): number {
+function storeWeights({ space, owner }: Fixture, weights: Float64Array): number {
   const at = space.allocate(owner, weights.length * 8);
   space.f64.set(weights, at / 8);
   return at;
@@ -180,7 +180,7 @@ function tableBench(
   id: string,
   bench: Pick<KernelBench, "title" | "operation">,
   shape: Shape,
-  prepare: (bed: Bed) => () => void,
+  prepare: (fixture: Fixture) => () => void,
   others: (nodes: number) => Promise<readonly KernelVariant[]>,
 ): KernelBench {
   return {
@@ -205,14 +205,14 @@ function tableBench(
   };
 }
 
-function neighbours({ space, ...bed }: Bed): () => void {
+function neighbours({ space, ...fixture }: Fixture): () => void {
   const { kernels } = space;
-  const { nodes, outAt, scratchAt } = bed;
+  const { nodes, outAt, scratchAt } = fixture;
   const offsetsAt = store(
-    { space, ...bed },
+    { space, ...fixture },
     Uint32Array.from({ length: nodes + 1 }, (_, i) => i * DEGREE),
   );
-  const targetsAt = store({ space, ...bed }, randomTargets(nodes));
+  const targetsAt = store({ space, ...fixture }, randomTargets(nodes));
   const strips = nodes / STRIP_NODES;
   return () =>
     kernels.neighbourPeers(
@@ -234,10 +234,10 @@ function randomTargets(nodes: number): Uint32Array {
   return inputWords(nodes * DEGREE, 5).map((word) => Math.floor(word * (nodes / 2 ** 32)));
 }
 
-function weighted(bed: Bed): () => void {
-  const { space, owner, nodes, senders, outAt, scratchAt } = bed;
+function weighted(fixture: Fixture): () => void {
+  const { space, owner, nodes, senders, outAt, scratchAt } = fixture;
   const { kernels } = space;
-  const weightsAt = storeWeights(bed, heavyWeights(nodes));
+  const weightsAt = storeWeights(fixture, heavyWeights(nodes));
   const tableAt = space.allocate(owner, nodes * 8);
   kernels.aliasBuild(weightsAt, tableAt, nodes, space.allocate(owner, nodes * 4));
   const strips = senders / STRIP_NODES;
@@ -246,17 +246,17 @@ function weighted(bed: Bed): () => void {
   };
 }
 
-function aliasBuild(bed: Bed): () => void {
-  const { space, owner, nodes, outAt } = bed;
+function aliasBuild(fixture: Fixture): () => void {
+  const { space, owner, nodes, outAt } = fixture;
   const listAt = space.allocate(owner, nodes * 4);
-  const weightsAt = storeWeights(bed, heavyWeights(nodes));
+  const weightsAt = storeWeights(fixture, heavyWeights(nodes));
   return () => {
     space.kernels.aliasBuild(weightsAt, outAt, nodes, listAt);
   };
 }
 
-function byGroup(bed: Bed): () => void {
-  const { space, owner, nodes, senders, outAt, scratchAt } = bed;
+function byGroup(fixture: Fixture): () => void {
+  const { space, owner, nodes, senders, outAt, scratchAt } = fixture;
   const { kernels } = space;
   const groups = inputWords(nodes, 9).map((word) => word % GROUPS);
   const starts = new Uint32Array(GROUPS + 1);
@@ -266,7 +266,7 @@ function byGroup(bed: Bed): () => void {
   const next = starts.slice();
   groups.forEach((group, node) => (members[next[group]!++] = node));
   const [groupsAt, startsAt, membersAt] = [groups, starts, members].map((words) =>
-    store(bed, words),
+    store(fixture, words),
   ) as [number, number, number];
   const tablesAt = space.allocate(owner, GROUPS * GROUPS * 8);
   for (let own = 0; own < GROUPS; own++) {
@@ -275,7 +275,7 @@ function byGroup(bed: Bed): () => void {
       const count = starts[group + 1]! - starts[group]! - (isOwn ? 1 : 0);
       return count * (isOwn ? OWN_WEIGHT : 1);
     });
-    kernels.aliasBuild(storeWeights(bed, row), tablesAt + own * GROUPS * 8, GROUPS, scratchAt);
+    kernels.aliasBuild(storeWeights(fixture, row), tablesAt + own * GROUPS * 8, GROUPS, scratchAt);
   }
   const strips = senders / STRIP_NODES;
   return () => {

@@ -39,7 +39,7 @@ function idsOf(count: number): BigUint64Array {
 }
 
 /** Memory of one variant: parts by their sizes in bytes, ids at the first. */
-class Bed {
+class Fixture {
   readonly space: Workspace;
   readonly parts: readonly number[];
 
@@ -79,16 +79,16 @@ const insertBench: KernelBench = {
     const bytes = partCells * HASHES * CELL_BYTES;
     const ids = idsOf(size);
     const variants = BACKENDS.map((name): KernelVariant => {
-      const bed = new Bed(name, ids, [bytes]);
-      const { kernels } = bed.space;
+      const fixture = new Fixture(name, ids, [bytes]);
+      const { kernels } = fixture.space;
       return {
         name,
         run: () => {
-          bed.clear(bed.part(1), bytes);
-          kernels.ibltAdd(bed.part(1), partCells, HASHES, 0, bed.part(0), size, 1);
+          fixture.clear(fixture.part(1), bytes);
+          kernels.ibltAdd(fixture.part(1), partCells, HASHES, 0, fixture.part(0), size, 1);
         },
-        digest: () => digestOf(bed.space, bed.part(1), bytes),
-        dispose: () => bed.dispose(),
+        digest: () => digestOf(fixture.space, fixture.part(1), bytes),
+        dispose: () => fixture.dispose(),
       };
     });
     if (size <= PEER_SIZE_MAX && wants(only)) {
@@ -160,11 +160,11 @@ const decodeBench: KernelBench = {
     const half = Math.floor(size / 2);
     const ids = idsOf(shared + size);
     const variants = BACKENDS.map((name): KernelVariant => {
-      const bed = new Bed(name, ids, [bytes, bytes, bytes, bytes, cells * HASHES * 4]);
-      const [idsAt, ownAt, theirsAt, workAt, outAt, stackAt] = bed.parts as [
+      const fixture = new Fixture(name, ids, [bytes, bytes, bytes, bytes, cells * HASHES * 4]);
+      const [idsAt, ownAt, theirsAt, workAt, outAt, stackAt] = fixture.parts as [
         ...[number, number, number, number, number, number],
       ];
-      const { ibltAdd, ibltSubtract, ibltPeel } = bed.space.kernels;
+      const { ibltAdd, ibltSubtract, ibltPeel } = fixture.space.kernels;
       ibltAdd(ownAt, partCells, HASHES, 0, idsAt, shared + half, 1);
       ibltAdd(theirsAt, partCells, HASHES, 0, idsAt, shared, 1);
       ibltAdd(theirsAt, partCells, HASHES, 0, idsAt + (shared + half) * 8, size - half, 1);
@@ -172,13 +172,13 @@ const decodeBench: KernelBench = {
       return {
         name,
         run: () => {
-          bed.copy(workAt, ownAt, bytes);
+          fixture.copy(workAt, ownAt, bytes);
           ibltSubtract(workAt, theirsAt, cells);
           found = ibltPeel(workAt, partCells, HASHES, 0, outAt, stackAt);
         },
-        digest: () => digestOf(bed.space, outAt, size * CELL_BYTES),
+        digest: () => digestOf(fixture.space, outAt, size * CELL_BYTES),
         check: () => (found === size ? undefined : `it found ${found} of ${size}`),
-        dispose: () => bed.dispose(),
+        dispose: () => fixture.dispose(),
       };
     });
     return prepared(variants, size, 3 * bytes);
@@ -265,18 +265,18 @@ const encodeBench: KernelBench = {
     const { symbols, bytes, sizes } = ratelessSizes(size);
     const ids = idsOf(size);
     const variants = BACKENDS.map((name): KernelVariant => {
-      const bed = new Bed(name, ids, sizes.slice(0, 2));
-      const [idsAt, sourcesAt, cellsAt] = bed.parts as [number, number, number];
-      const { ratelessPrepare, ratelessEncode } = bed.space.kernels;
+      const fixture = new Fixture(name, ids, sizes.slice(0, 2));
+      const [idsAt, sourcesAt, cellsAt] = fixture.parts as [number, number, number];
+      const { ratelessPrepare, ratelessEncode } = fixture.space.kernels;
       return {
         name,
         run: () => {
-          bed.clear(cellsAt, bytes);
+          fixture.clear(cellsAt, bytes);
           ratelessPrepare(sourcesAt, idsAt, size, 0);
           ratelessEncode(cellsAt, 0, symbols, sourcesAt, size, 1);
         },
-        digest: () => digestOf(bed.space, cellsAt, bytes),
-        dispose: () => bed.dispose(),
+        digest: () => digestOf(fixture.space, cellsAt, bytes),
+        dispose: () => fixture.dispose(),
       };
     });
     return prepared(variants, size, bytes + size * SOURCE_BYTES);
@@ -295,25 +295,24 @@ const ratelessDecodeBench: KernelBench = {
     const { symbols, bytes, sizes } = ratelessSizes(size);
     const ids = idsOf(size);
     const variants = BACKENDS.map((name): KernelVariant => {
-      const bed = new Bed(name, ids, sizes);
-      const [idsAt, sourcesAt, cellsAt, workAt, plusAt, minusAt, stackAt, foundAt] = bed.parts as [
-        ...[number, number, number, number, number, number, number, number],
-      ];
-      const { ratelessPrepare, ratelessEncode, ratelessDecode } = bed.space.kernels;
+      const fixture = new Fixture(name, ids, sizes);
+      const [idsAt, sourcesAt, cellsAt, workAt, plusAt, minusAt, stackAt, foundAt] =
+        fixture.parts as [...[number, number, number, number, number, number, number, number]];
+      const { ratelessPrepare, ratelessEncode, ratelessDecode } = fixture.space.kernels;
       ratelessPrepare(sourcesAt, idsAt, size, 0);
       ratelessEncode(cellsAt, 0, symbols, sourcesAt, size, 1);
       let needed = 0;
       return {
         name,
         run: () => {
-          bed.copy(workAt, cellsAt, bytes);
-          bed.clear(foundAt, 8);
+          fixture.copy(workAt, cellsAt, bytes);
+          fixture.clear(foundAt, 8);
           const lists = [plusAt, minusAt, foundAt, stackAt] as const;
           needed = ratelessDecode(workAt, 0, symbols, ...lists, 0);
         },
-        digest: () => digestOf(bed.space, plusAt, size * SOURCE_BYTES),
+        digest: () => digestOf(fixture.space, plusAt, size * SOURCE_BYTES),
         check: () => (needed > 0 ? undefined : "it did not decode"),
-        dispose: () => bed.dispose(),
+        dispose: () => fixture.dispose(),
       };
     });
     return prepared(variants, size, 2 * bytes + size * SOURCE_BYTES);

@@ -209,7 +209,7 @@ async function loadLimit(given: Parameters, effort: Effort): Promise<Outcome> {
   };
 }
 
-/** Some invs name all entries between them: of all that each begins with, one is left. */
+/** The size of one inv with all entries. The trial sends several, so extra headers are removed. */
 async function invBytes(entries: number): Promise<Outcome> {
   if (entries > 250) return { skipped: "measured for invs of up to 250 entries" };
   const parameters = {

@@ -10,7 +10,7 @@ import { valueText } from "./read/values.js";
 import type { Question, Study } from "./study.js";
 
 /** This many trials are enough to drop values that clearly miss a goal. */
-const GLANCE = 6;
+const QUICK_TRIALS = 6;
 /** Bytes that differ by less are equal. */
 const BYTES_NOISE = 0.03;
 
@@ -123,11 +123,11 @@ export class Search {
     const study = this.#studyOf(values);
     const own = async (count?: number): Promise<GoalRecord[]> =>
       (await study.goals(count)).filter((goal) => directionOf(goal) === direction);
-    const glance = await own(GLANCE);
+    const quick = await own(QUICK_TRIALS);
     // A quantile of few trials is not reliable.
-    if (glance.some(({ state, of }) => state === "missed" && (of === "mean" || of === "max")))
+    if (quick.some(({ state, of }) => state === "missed" && (of === "mean" || of === "max")))
       return true;
-    if (glance.length > 0 && (await own()).some(({ state }) => state !== "met")) return true;
+    if (quick.length > 0 && (await own()).some(({ state }) => state !== "met")) return true;
     const { pauseMs } = this.#question;
     return direction === "slower" && pauseMs !== undefined && !(await study.survives(pauseMs));
   }

@@ -144,10 +144,10 @@ export async function behaviourRows(
     runBehaviours({ root, whose, ask }, 1, async (main) =>
       (whose === "ours" ? await listProtocols(main, ask) : ownProtocols(root)).filter(isMeant),
     );
-  const [old, young] = await Promise.all([ofPart(base), ofPart(head)]);
-  const names = new Set([...old.found.keys(), ...young.found.keys()]);
+  const [old, newer] = await Promise.all([ofPart(base), ofPart(head)]);
+  const names = new Set([...old.found.keys(), ...newer.found.keys()]);
   const changed = [...names].filter((name) => {
-    const [before, after] = [old, young].map(({ found }) => found.get(name)?.[0]);
+    const [before, after] = [old, newer].map(({ found }) => found.get(name)?.[0]);
     return before && after && hasChanged(before, after);
   });
   const ofChanged = (root: string): Promise<Side> =>
@@ -156,10 +156,10 @@ export async function behaviourRows(
     );
   const [oldSeeds, youngSeeds] = await Promise.all([ofChanged(base), ofChanged(head)]);
   // A head whose command line fails must not look like an unchanged head.
-  if (young.failure !== null && names.size === 0) names.add("none");
+  if (newer.failure !== null && names.size === 0) names.add("none");
   return [...names].flatMap((name) => {
     const seeds = [oldSeeds, youngSeeds].map(({ found }) => found.get(name) ?? []);
-    return rowsOf(name, old, young, seeds[0]!, seeds[1]!);
+    return rowsOf(name, old, newer, seeds[0]!, seeds[1]!);
   });
 }
 
@@ -253,25 +253,25 @@ function behavioursIn(
 
 function hasChanged(before: Behaviour, after: Behaviour): boolean {
   if (before.digestKind === after.digestKind) return !isDeepStrictEqual(before, after);
-  const [old, young] = [before, after].map(({ values }) => ({ ...values, digest: 0 }));
-  return !isDeepStrictEqual(old, young);
+  const [old, newer] = [before, after].map(({ values }) => ({ ...values, digest: 0 }));
+  return !isDeepStrictEqual(old, newer);
 }
 
 function rowsOf(
   name: string,
   { found: old }: Side,
-  young: Side,
+  newer: Side,
   oldSeeds: readonly Behaviour[],
   youngSeeds: readonly Behaviour[],
 ): readonly TimingRow[] {
-  const [before, head] = [old.get(name)?.[0], young.found.get(name)?.[0]];
+  const [before, head] = [old.get(name)?.[0], newer.found.get(name)?.[0]];
   const isOneKind = !before || !head || before.digestKind === head.digestKind;
   const metrics = Object.keys(before?.values ?? head?.values ?? UNITS);
   return metrics.map((metric): TimingRow => {
     const isDigest = metric === "digest";
     // When the digests of base and head cover different data, they are not compared.
     const base = isDigest && !isOneKind ? undefined : before;
-    const status = statusOf(base, head, young.failure);
+    const status = statusOf(base, head, newer.failure);
     const [was = null, is = null] = [base?.values[metric], head?.values[metric]];
     const bare = {
       id: `${BEHAVIOUR_PREFIX}${name}`,
@@ -279,7 +279,7 @@ function rowsOf(
       size: NODES,
       status,
       unit: isDigest ? digestUnit(head ?? base) : ALL_UNITS[metric]!,
-      note: status === "failed" ? young.failure : status === "measured" ? lackOf(was, is) : null,
+      note: status === "failed" ? newer.failure : status === "measured" ? lackOf(was, is) : null,
       scope: "end-to-end" as const,
       kind: "exact" as const,
       digests: { base: (isOneKind && before?.digest) || null, head: head?.digest ?? null },
@@ -321,11 +321,11 @@ function digestUnit(behaviour: Behaviour | undefined): string {
 /** One round for each seed. There is none where a side has no such trials, or where a value has no logarithm. */
 function pairsOf(
   old: readonly Behaviour[],
-  young: readonly Behaviour[],
+  newer: readonly Behaviour[],
   metric: string,
 ): MeasuredRound[] {
   const pairs = old.flatMap(({ values }, place) => {
-    const [base, head] = [values[metric] ?? 0, young[place]?.values[metric] ?? 0];
+    const [base, head] = [values[metric] ?? 0, newer[place]?.values[metric] ?? 0];
     return base > 0 && head > 0 ? [{ base, head }] : [];
   });
   return pairs.length < SEEDS

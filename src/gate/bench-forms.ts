@@ -64,7 +64,7 @@ export async function alignBenches<T extends Target>(
     if (file === "" || isProgram(file)) continue;
     const [before, after] = [bytesOf(base, file), bytesOf(head, file)];
     if (before !== null && after?.equals(before) === true) continue;
-    const [own, young] = await Promise.all([
+    const [own, newer] = await Promise.all([
       tryAll(rows, (row) => row.base, plan),
       tryAll(rows, (row) => row.head, plan),
     ]);
@@ -73,7 +73,7 @@ export async function alignBenches<T extends Target>(
       const putBack = putFiles(base, new Map([[file, after]]));
       shared = await tryAll(rows, (row) => ({ ...row.base, suite: file }), plan);
       const losesRow = shared.some(
-        (now, at) => now !== "done" && own[at] === "done" && young[at] === "done",
+        (now, at) => now !== "done" && own[at] === "done" && newer[at] === "done",
       );
       if (losesRow || !shared.includes("done")) {
         putBack();
@@ -81,7 +81,7 @@ export async function alignBenches<T extends Target>(
       } else undo.push(putBack);
     }
     for (const [at, target] of rows.entries()) {
-      tried.push({ target, file, own: own[at]!, head: young[at]!, shared: shared?.[at] ?? null });
+      tried.push({ target, file, own: own[at]!, head: newer[at]!, shared: shared?.[at] ?? null });
     }
   }
   const renamed = renamesOf(tried);
@@ -144,9 +144,9 @@ export async function isShareable(root: string, file: string, bytes: Buffer): Pr
 export function changedBenchParts({ base, head }: Target, files: Iterable<string>): string[] {
   const parts = [...files].filter((file) => BENCH_PART.test(file) && !BUILT.test(file));
   if (parts.length === 0) return [];
-  const [old, young] = [base, head].map(({ root }) => new SideFolder(root!).top);
+  const [old, newer] = [base, head].map(({ root }) => new SideFolder(root!).top);
   return parts.filter((file) => {
-    const [before, after] = [bytesOf(old!, file), bytesOf(young!, file)];
+    const [before, after] = [bytesOf(old!, file), bytesOf(newer!, file)];
     return before !== null && after !== null && !before.equals(after);
   });
 }

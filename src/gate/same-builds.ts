@@ -16,12 +16,12 @@ const PATTERNS = [
 
 export function areSameBuilds(base: string, head: string): boolean {
   if (!existsSync(join(head, "dist", "cli", "main.js"))) return false;
-  const [old, young] = [base, head].map((root) =>
+  const [old, newer] = [base, head].map((root) =>
     globSync(PATTERNS, { cwd: root })
       .filter((file) => statSync(join(root, file)).isFile())
       .sort(),
   );
   const isSame = (file: string, at: number): boolean =>
     file === old![at] && readFileSync(join(base, file)).equals(readFileSync(join(head, file)));
-  return old!.length === young!.length && young!.every(isSame);
+  return old!.length === newer!.length && newer!.every(isSame);
 }

@@ -294,8 +294,8 @@ function item(mark: string, label: string): string {
 }
 
 /**
- * The style of a series follows from its number. The cycles of seven colours, four dashes and five
- * markers rarely coincide.
+ * The style of a series follows from its number. Seven colours, four dashes and five markers cycle
+ * at different lengths, so the combinations differ.
  */
 export const COLOURS = 7;
 export const DASHES: readonly (readonly number[])[] = [[], [7, 3], [2, 3], [9, 3, 2, 3]];

@@ -30,8 +30,8 @@ export function words(line: string): string[] {
 }
 
 /**
- * The command lines in a page's code blocks, without their comments. The reader's own files become
- * a placeholder.
+ * The command lines in a page's code blocks, without their comments. An existing file replaces the
+ * reader's own edge list.
  */
 export function commandsOf(page: string): string[] {
   const text = readFileSync(join(packageRoot, page), "utf8");

@@ -155,9 +155,9 @@ export function isExactName(name: string): boolean {
  */
 function declaredPrograms(base: Side, head: Side): readonly Declared[] {
   if (base.variant !== null) return [];
-  const [old, young] = [base, head].map(({ root }) => ownProtocols(root).filter(isProgram));
-  return [...new Set([...old!, ...young!])].flatMap((file) => {
-    const [before, after] = [old!, young!].map((files) => (files.includes(file) ? file : null));
+  const [old, newer] = [base, head].map(({ root }) => ownProtocols(root).filter(isProgram));
+  return [...new Set([...old!, ...newer!])].flatMap((file) => {
+    const [before, after] = [old!, newer!].map((files) => (files.includes(file) ? file : null));
     const bytes = (root: string): Buffer => readFileSync(join(root, file));
     const isSame = !!before && !!after && bytes(base.root).equals(bytes(head.root));
     // A commit that is compared with itself shows the noise.

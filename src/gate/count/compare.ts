@@ -77,18 +77,18 @@ function matches(sides: Sides<Counts>): Match[] {
   const inOrder = ({ functions }: Counts): FunctionCount[] =>
     functions.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0) || a.offset - b.offset);
   const found: Match[] = [];
-  let [old, young] = [inOrder(sides.base), inOrder(sides.head)];
+  let [old, newer] = [inOrder(sides.base), inOrder(sides.head)];
   for (const keyOf of KEYS) {
     const waiting = Map.groupBy(old, keyOf);
-    const pairs = young.map((head) => ({ base: waiting.get(keyOf(head))?.shift(), head }));
+    const pairs = newer.map((head) => ({ base: waiting.get(keyOf(head))?.shift(), head }));
     found.push(...pairs.filter(({ base }) => base !== undefined));
-    young = pairs.flatMap(({ base, head }) => (base === undefined ? [head] : []));
+    newer = pairs.flatMap(({ base, head }) => (base === undefined ? [head] : []));
     old = [...waiting.values()].flat();
   }
   return [
     ...found,
     ...old.map((base) => ({ base, head: undefined })),
-    ...young.map((head) => ({ base: undefined, head })),
+    ...newer.map((head) => ({ base: undefined, head })),
   ];
 }
 

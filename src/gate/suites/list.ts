@@ -51,20 +51,20 @@ export async function declaredSuites(
 ): Promise<readonly DeclaredSuite[]> {
   if (patterns.length === 0) return [];
   checkPatterns([head, base], patterns);
-  const young = await list(head, patterns, read);
-  const old = base === head ? young : await list(base, patterns, read);
-  checkLoaded(young);
+  const newer = await list(head, patterns, read);
+  const old = base === head ? newer : await list(base, patterns, read);
+  checkLoaded(newer);
   for (const [suite, reason] of old.failures) {
     note(`${shown(suite)} of the base cannot be loaded: ${reason}`);
   }
-  const lines = [...young.benches.values()].flatMap(({ suite, notes }) =>
+  const lines = [...newer.benches.values()].flatMap(({ suite, notes }) =>
     notes.map((line) => `${shown(suite)}: ${line}`),
   );
   for (const line of new Set(lines)) note(line);
-  const ids = new Set([...young.benches.keys(), ...old.benches.keys()]);
+  const ids = new Set([...newer.benches.keys(), ...old.benches.keys()]);
   if (ids.size === 0) throw noBench(patterns);
   return [...ids].map((id): DeclaredSuite => {
-    const [before, after] = [old.benches.get(id), young.benches.get(id)];
+    const [before, after] = [old.benches.get(id), newer.benches.get(id)];
     return {
       id,
       scope: "end-to-end",
