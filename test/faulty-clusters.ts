@@ -36,7 +36,7 @@ export function faultyCluster(
   const spec = pick<EnvironmentSpec>([
     { partitions: spans },
     { outages: crashes },
-    { partitions: spans, outages: crashes, duplicateRatio: 0.1 },
+    { partitions: spans, outages: crashes, duplicateRatio: 0.1, duplicated: "all" },
     { partitions: spans, outages: pauses },
     { churn: { law: "exponential", session: "2 s", downtime: "300 ms", state } },
   ]);

@@ -18,6 +18,7 @@ const ROUGH = {
   network: { ...ZONES, racks: 2, lossRatio: 0.05 },
   environment: {
     duplicateRatio: 0.02,
+    duplicated: "all",
     outages: [{ from: 2, until: 6, share: 0.1 }],
     partitions: [{ from: 3, until: 9, share: 0.3 }],
   },

@@ -148,6 +148,7 @@ function withEnvironment(network: Network, event: boolean): Network {
   const state = pick(["kept", "lost"] as const);
   const spec: EnvironmentSpec = {
     duplicateRatio: pick([0, 0.2]),
+    duplicated: "all",
     ...pick([{}, { partitions: [{ from, until: from + 1 + stream.below(9), share: 0.4 }] }]),
     ...pick([
       {},

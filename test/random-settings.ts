@@ -17,7 +17,11 @@ const LINKS = { topology: "k-out", degree: 4 } as const;
 const BY_ROUNDS: readonly Surroundings[] = [
   {
     network: { ...ZONES, lossRatio: 0.05, selection: "zones", outsideDc: 0.2 },
-    environment: { duplicateRatio: 0.05, partitions: [{ from: 3, until: 9, share: 0.3 }] },
+    environment: {
+      duplicateRatio: 0.05,
+      duplicated: "all",
+      partitions: [{ from: 3, until: 9, share: 0.3 }],
+    },
   },
   {
     network: { topology: "k-out", degree: 5, selection: "degree", directedRounds: 4 },
@@ -38,7 +42,11 @@ const BY_ROUNDS: readonly Surroundings[] = [
 const BY_EVENTS: readonly Surroundings[] = [
   {
     network: { ...ZONES, lossRatio: 0.05, latency: "zones", latencyMs: 1, latencyMsAcross: 40 },
-    environment: { duplicateRatio: 0.05, partitions: [{ from: 3, until: 9, share: 0.3 }] },
+    environment: {
+      duplicateRatio: 0.05,
+      duplicated: "all",
+      partitions: [{ from: 3, until: 9, share: 0.3 }],
+    },
     clock: { timer: "poisson" },
   },
   {

@@ -308,3 +308,30 @@ describe("the templates of hearsay new protocol", () => {
     expect(stdout).toMatch(/^my-election\/wrong\.ts\(2,\d+\): .* is possibly 'null'\.\n$/);
   });
 });
+
+it("keeps the order of a user's connection under random latency, and delivers each message once", async () => {
+  const path = write("ordered", {
+    "protocol.ts":
+      declaration(`node: { sent: "u32", last: "u32" }, messages: { next: { number: "u32" } },
+      connections: ["next"], counts: { right: "in order", wrong: "others" }`),
+    "steps.ts": `import { type Next, type Node, count, nodes } from "./model.js";
+      export function onTurn(node: Node): void {
+        node.sent++;
+        node.send.next(nodes[(node + 1) % nodes.length], { number: node.sent });
+      }
+      export function onNext(node: Node, m: Next): void {
+        if (m.number == node.last + 1) count.right++;
+        else count.wrong++;
+        node.last = m.number;
+      }`,
+  });
+  const { arms: variants } = await runProtocol(path, {
+    nodes: 10,
+    trials: 1,
+    network: { latency: "uniform", latencyMsMin: 1, latencyMsMax: 900, lossRatio: 0.05 },
+    environment: { duplicateRatio: 0.3 },
+  });
+  const { right, wrong } = variants[0]!.summary;
+  expect(wrong!.mean).toBe(0);
+  expect(right!.mean).toBeGreaterThan(400);
+});

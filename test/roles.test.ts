@@ -1,10 +1,15 @@
 /** Faults that name a role, and rolling restarts with more batches than there are bits for outages. */
 import { describe, expect, it } from "vitest";
+import type { Picture } from "../src/records/run/record.js";
+import { countLosses } from "../src/report/documents/run/loss-data.js";
 import { tsBackend } from "../src/shared/kernels/ts.js";
 import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
+import type { EnvironmentPlan } from "../src/simulator/engine/environment.js";
 import { runInline } from "../src/simulator/engine/inline.js";
 import { prepareTrial } from "../src/simulator/engine/prepare.js";
 import { eventsOf } from "../src/simulator/run/events.js";
+import { packLosses } from "../src/simulator/run/losses.js";
+import type { PictureTime } from "../src/simulator/run/raster.js";
 import { TrialExecutor } from "../src/simulator/run/trials.js";
 import { resolveScenario, resolveVariants } from "../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../src/simulator/scenario/schema.js";
@@ -138,6 +143,21 @@ describe("a partition by role", () => {
     expect(lost).not.toEqual(await byId((leader + 1) % 5));
   });
 
+  it("is in the picture", () => {
+    const hits = Uint32Array.of(2, 3, 1, 0, 2);
+    const partitions = [{ first: 0, end: 0, from: 2, until: 4, outage: 1 }];
+    const time = { isEvent: true, steps: 9, stepOf: (stamp: number) => stamp } as PictureTime;
+    const kept = { lostAt: new Uint32Array(5), hits };
+    const losses = packLosses(kept, { partitions } as unknown as EnvironmentPlan, time, 1);
+    expect(losses.cuts).toEqual([
+      { first: 0, end: 2, from: 3, until: 5 },
+      { first: 4, end: 5, from: 3, until: 5 },
+    ]);
+    const cuts = [...losses.cuts, { first: 1, end: 4, from: 4, until: 6 }];
+    const { cut } = countLosses("", { ...losses, cuts }, { nodes: 5, steps: 6 } as Picture);
+    expect(cut).toEqual([0, 0, 0, 3, 5, 3, 0]);
+  });
+
   it("has a name", async () => {
     const [event] = eventsOf(await scenarioOf({ ...raft, partition: ["followers:2:out@1s..2s"] }));
     expect(event).toEqual({ name: "2 of the followers unable to send", from: 1000, until: 2000 });
@@ -166,6 +186,36 @@ describe("a rolling restart", () => {
     ]);
   });
 
+  it.each([
+    ["masters", [1, 1, 1, 1, 1, 0]],
+    ["masters:2", [2, 2, 1, 0, 0, 0]],
+    ["masters:60%:2", [2, 1, 0, 0, 0, 0]],
+    ["dc:1:3", [3, 2, 0, 0, 0, 0]],
+    ["7", [1, 0, 0, 0, 0, 0]],
+  ])("takes the nodes of %s in turn", async (who, down) => {
+    const { series } = await trial({
+      protocol: "redis-cluster",
+      nodes: 10,
+      network: { ...network, dcs: 2 },
+      restart: [`${who}@1s..2s`],
+      stop: { maxRounds: 8 },
+    });
+    expect(down.map((_, batch) => 10 - series.live[15 + 10 * batch]!)).toEqual(down);
+  });
+
+  it("of a role takes those who had it at the start, in the order of their ids", async () => {
+    const raft = { protocol: "raft-gossip", nodes: 5, stop: { maxRounds: 80 } };
+    const leader = (await trial({ ...raft, crash: ["leader@1s"] })).hit[0]![0]!;
+    const crash = [0, 1, 2, 3, 4]
+      .filter((node) => node !== leader)
+      .map((node, turn) => `${node}@${1 + turn}s..${2 + turn}s`);
+    const rolling = { ...raft, restart: ["followers@1s..2s"] };
+    expect((await trial(rolling)).digest).toBe((await trial({ ...raft, crash })).digest);
+    expect(eventsOf(await scenarioOf(rolling))).toEqual([
+      { name: "the followers down in turn", from: 1000, until: 5000 },
+    ]);
+  });
+
   it("gives the result that one outage for each batch gives", async () => {
     const batches = {
       from: "100 ms",
@@ -189,6 +239,16 @@ describe("a rolling restart", () => {
   });
 });
 
+it("hits one data centre when the share is less than one", async () => {
+  const { hit } = await trial({
+    protocol: "push",
+    nodes: 12,
+    network: { ...network, dcs: 3 },
+    environment: { outages: [{ from: 1, share: 0.1, of: "dcs" }] },
+  });
+  expect(hit[0]).toHaveLength(4);
+});
+
 it("gives the same digest on both backends and with two workers", async () => {
   const scenario = await scenarioOf({
     protocol: "raft-gossip",
@@ -197,7 +257,7 @@ it("gives the same digest on both backends and with two workers", async () => {
     parameters: { entries: 10, entryBytes: 9000 },
     environment: { uplinkKbps: 9000, downlinkKbps: 4000, connections: "new" },
     crash: ["leader@2500ms"],
-    restart: ["1000..1099@1s..1015ms"],
+    restart: ["1000..1099@1s..1015ms", "learners:10%:50@1500ms..1600ms"],
     slow: ["5%:80ms@1s..3s"],
     partition: ["30%:in@2s..2200ms", "followers:1@2100ms..2400ms", "2000..2050@2s..3s"],
     stop: { maxRounds: 50 },
@@ -244,6 +304,11 @@ it.each([
   [{ partition: ["leader:up@5s"] }, "partition must be WHO[:in|:out][:datagrams]@FROM..UNTIL"],
   [{ partition: ["leder:in@5s"] }, "partition leder:in@5s: role must be one of leader"],
   [{ restart: ["all@5s"] }, "restart must be WHO[:BATCH]@FROM..UNTIL"],
+  [{ restart: ["leder@5s..6s"] }, "restart leder@5s..6s: role must be one of leader"],
+  [{ restart: ["all@0ms..1.4ms"] }, "until must be a whole number of ticks of 1 ms after from"],
+  [{ pause: ["3@5ms..5.2ms"] }, "pause 3@5ms..5.2ms: until must be a tick of 1 ms later than from"],
+  [{ environment: { outages: [{ from: 1, share: 0.5, count: 2 }] } }, "count has no effect"],
+  [{ environment: { duplicated: "all" } }, "duplicated has no effect without duplicateRatio"],
   [{ restart: ["3..9@5s..6s"] }, "restart 3..9@5s..6s: count must be a whole number from 1 to 2"],
   [
     { environment: { handshakeRtts: 2 } },
@@ -255,6 +320,6 @@ it.each([
   ],
 ])("refuses %o", async (settings, message) => {
   await expect(
-    scenarioOf({ protocol: "raft-gossip", nodes: 5, network, ...settings }),
+    scenarioOf({ protocol: "raft-gossip", nodes: 5, network, ...(settings as Settings) }),
   ).rejects.toThrow(message);
 });

@@ -74,7 +74,7 @@ async function bundled(): Promise<Runtime> {
 
 const runtime = await bundled();
 
-/** @returns for each message the time of its delivery, or undefined; their indices in that order; drops of full queues */
+/** @returns for each message the time of its delivery, or undefined; their indices in that order; drops of full queues and tables */
 export function deliver({
   messages,
   environment: spec = {},
@@ -138,6 +138,6 @@ export function deliver({
     nextWork: (): number => messages[next]?.at ?? 2 ** 31 - 1,
   };
   const backend = { name: "ts" as const, kernels: runtime, steps: () => steps };
-  const { queueDrops = 0 } = runInline({ settings, plan, backend, memory }, seed);
-  return { times, order, queueDrops };
+  const { queueDrops = 0, busyClosed = 0 } = runInline({ settings, plan, backend, memory }, seed);
+  return { times, order, queueDrops, busyClosed };
 }

@@ -77,8 +77,25 @@ it.each([
   expect(broken?.law).toMatch(law);
 });
 
+it("finds a wrong loss of steps that count more messages than they send", async () => {
+  const lawWith = async (factor: number) => {
+    const wrong = (scenario: Scenario) => ({ ...scenario, network: withLoss(factor)(scenario) });
+    const counting: RunFirst = async (scenario) => {
+      const result = await run(wrong(scenario));
+      const requests = result.series.requests.map((count) => count + 1);
+      return { ...result, series: { ...result.series, requests } };
+    };
+    const watch: typeof watchDeliveries = (scenario, ms) => watchDeliveries(wrong(scenario), ms);
+    return (await brokenSurrounding(findProtocol("swim-basic")!, 1, counting, watch))?.law;
+  };
+  expect(await lawWith(1)).toBeUndefined();
+  expect(await lawWith(2)).toMatch(/^\d+ % of the datagrams are lost, not 30 %/);
+});
+
 const NARROW = `{ name: narrow, protocol: push, nodes: 20, parameters: { fanout: 9 }, network: { latency: constant, latencyMs: 5 },
   environment: { uplinkKbps: 10, queueMs: 500, connections: idle } }`;
+const CONNECTED = `{ name: connected, protocol: raft-gossip, nodes: 5, network: { lossRatio: 0.2 }, stop: { maxRounds: 20 },
+  environment: { duplicateRatio: 0.1, keptConnections: 1 } }`;
 
 it.each([
   [
@@ -87,12 +104,23 @@ it.each([
   ],
   [["raft-gossip", "--nodes", "3", "--crash", "leader@0s"], "no node had the role leader"],
   [["push", "--nodes", "9", "--crash", "100%@1"], "with 100 % down:"],
+  [["push", "--nodes", "9", "--partition", "100%@1"], "a partition of all nodes has no effect"],
+  [["push", "--nodes", "90", "--restart", "all@1..2"], "ends before the rolling restart has"],
+  [["connected.yaml"], "environment.duplicateratio has no effect"],
+  [["connected.yaml"], "raise environment.keptconnections"],
+  [
+    "redis-cluster --nodes 40 --set subjects=1 --crash 0@0s --crash masters:1@1s --max-rounds 2".split(
+      " ",
+    ),
+    "hit only nodes that the model does not track",
+  ],
   [["narrow.yaml"], "full queues dropped"],
   [["narrow.yaml"], "environment.connections has no effect"],
 ])("run %j prints a note", async (args, note) => {
   const folder = mkdtempSync(join(tmpdir(), "hearsay-notes-"));
   try {
     writeFileSync(join(folder, "narrow.yaml"), NARROW);
+    writeFileSync(join(folder, "connected.yaml"), CONNECTED);
     const { stdout } = await hearsayHere(
       ["run", ...args, "--trials", "1", "--backend", "wasm", "--no-report"],
       folder,

@@ -97,6 +97,33 @@ describe("a lost small message", () => {
   ])("is sent again %s", (_, gap, delays) => {
     expect(delaysOfSecond(gap)).toEqual(delays);
   });
+
+  /** RACK, packet by packet: a segment is resent when a later one that was not lost is acknowledged (RFC 8985, 6.2). */
+  function meanDelayOfRack(gap: number, lossRatio: number): number {
+    const random = new Random(1);
+    const isLost = (): boolean => random.chance(lossRatio);
+    const lost = Array.from({ length: 20_100 }, isLost);
+    let delivered = 0;
+    const delays = lost.slice(0, -100).map((isFirstLost, index) => {
+      let sent = index * gap;
+      for (let again = isFirstLost; again; again = isLost()) {
+        const later = lost.indexOf(false, Math.floor(sent / gap) + 1) * gap;
+        sent = Math.max(later + 2 * LATENCY_MS, sent + 2.5 * LATENCY_MS);
+      }
+      delivered = Math.max(delivered, sent + LATENCY_MS);
+      return delivered - index * gap;
+    });
+    return mean(delays);
+  }
+
+  it.each([25, 75])("delays messages that are %i ms apart as RACK does, at 20 %% loss", (gap) => {
+    const messages = Array.from({ length: 350 }, (_, index) => ({ at: index * gap, bytes: 100 }));
+    const delays = [1, 2, 3, 4, 5, 6].flatMap((seed) =>
+      deliver({ messages, lossRatio: 0.2, seed }).times.map((time, index) => time! - index * gap),
+    );
+    // The standard error is about 4 %.
+    expect(Math.abs(mean(delays) / meanDelayOfRack(gap, 0.2) - 1)).toBeLessThan(0.15);
+  });
 });
 
 describe("an uplink", () => {
@@ -306,9 +333,38 @@ it("delivers what waited for a paused node before what arrives as the pause ends
   ]);
 });
 
-it("delivers a duplicate as it was sent, although the steps have changed the first copy", () => {
-  const messages = [1, 2].map((to) => ({ to, bytes: 100 }));
-  expect(deliver({ messages, environment: { duplicateRatio: 0.99 } }).order).toEqual([0, 0, 1, 1]);
+it("loses the messages of a paused node that crashes, also those that waited", () => {
+  const outages = [
+    { from: "10 ms", until: "400 ms", first: 1, effect: "paused" } as const,
+    { from: "200 ms", until: "300 ms", first: 1 },
+    { from: "10 ms", until: "400 ms", first: 2, effect: "paused" } as const,
+  ];
+  const messages = [1, 2].flatMap((to) => [0, 150, 250].map((at) => ({ at, to, bytes: 100 })));
+  const times = timesOf({ outages }, ...messages.sort((a, b) => a.at - b.at));
+  expect(times).toEqual([undefined, 400, undefined, 400, 400, 400]);
+});
+
+it.each([
+  [{}, [0, 0, 1]],
+  [{ duplicated: "all" }, [0, 0, 1, 1]],
+] as const)("delivers unchanged second copies with %o", (which, order) => {
+  const messages = [true, false].map((isDatagram) => ({ bytes: 100, isDatagram }));
+  const environment = { duplicateRatio: 0.99, ...which };
+  expect(deliver({ messages, environment }).order).toEqual(order);
+});
+
+it("counts the busy connections that a full table closes", () => {
+  const large = [2, 3, 4].map((from) => ({ from, bytes: 95_000 }));
+  const messages = [...large, ...large.map(({ from }) => ({ at: 5, from, bytes: 95 }))];
+  const run = (keptConnections: number) => {
+    const environment = { downlinkKbps: KBPS, keptConnections };
+    const { times, busyClosed } = deliver({ messages, environment });
+    return { early: times.filter((time) => time! < 360).length, busyClosed };
+  };
+  expect([run(2), run(3)]).toEqual([
+    { early: 1, busyClosed: 1 },
+    { early: 0, busyClosed: 0 },
+  ]);
 });
 
 describe("a fault of one node's links", () => {

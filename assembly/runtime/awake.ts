@@ -26,7 +26,7 @@ export function markAwake(c: u32, until: u32): void {
     const steady = lives == 0 ? all : steadyBits(lives + (first << 2), count, until);
     const up = lives == 0 ? all : hitBits(lives + (first << 2), count, 1);
     setU32(getU32(c, AWAKE_AT), first >>> 5, steady & up & ~out & ~paused);
-    setU32(getU32(c, GONE_AT), first >>> 5, (out | (steady & ~up)) & ~paused);
+    setU32(getU32(c, GONE_AT), first >>> 5, out | (steady & ~up));
   }
 }
 /** A bit for each of `count` words that has a bit of `mask`. */

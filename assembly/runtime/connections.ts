@@ -4,7 +4,7 @@
  */
 import { getF64, getU32, mul32, mulHigh, setF64, setU32, toF64, toU32 } from "../memory";
 import {
-  CONNECTIONS_AT, CONNECTION_BYTES, CONNECTION_SLOTS, CONNECTION_STATE, LOG_KEPT, LOSS_BELOW, LOSS_WINDOW,
+  BUSY_CLOSED, CONNECTIONS_AT, CONNECTION_BYTES, CONNECTION_SLOTS, CONNECTION_STATE, LOG_KEPT, LOSS_BELOW, LOSS_WINDOW,
   NEW_CONNECTIONS, NODES, SHARES_DOWNLINK, TICK, TICKS_PER_MS, WINDOW_BYTES,
 } from "./context";
 import { naturalLog } from "./math";
@@ -48,6 +48,7 @@ export function openConnection(c: u32, node: u32, peer: u32): u32 {
   const found = slotFor(c, node, peer);
   const slot = found != 0 ? found : oldestSlot(c, node, peer);
   if (getU32(slot, PEER) != peer + 1) {
+    if (found == 0 && lastUse(c, slot) > getU32(c, TICK)) setU32(c, BUSY_CLOSED, getU32(c, BUSY_CLOSED) + 1);
     for (let word = WINDOW; word < getU32(c, CONNECTION_BYTES) >>> 2; word++) setU32(slot, word, 0);
     setU32(slot, PEER, peer + 1);
     setU32(slot, USED, getU32(c, TICK));

@@ -21,13 +21,14 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
     letters.filter((letter) => letter.isTimer === isTimer).map(({ name }) => name);
   const connections = lineage(model).flatMap((each) => each.connections ?? []);
   const overTcp = letters.filter(({ name }) => connections.includes(name)).map(({ kind }) => kind);
+  const hasDatagrams = overTcp.length < names(false).length;
   const entries: Entries = {
     fields: (settings) => withColumns(given(settings), layout().columns, settings),
     sizes: (settings) => layout().table.map(({ value }) => value(settings)),
     scratchBytes: (settings) =>
       model.measuredAs === undefined ? scratchBytes(layout(), settings) : 0,
     payloadWords: (parameters, nodes) => payloadWords(layout(), { parameters, nodes }),
-    ...(overTcp.length === 0 ? {} : { overTcp }),
+    ...(overTcp.length === 0 ? {} : { overTcp: !hasDatagrams || overTcp }),
   };
   if (lineage(model).every(({ link }) => link === undefined)) {
     const messages = Object.fromEntries(letters.map(({ kind, name }) => [kind, name]));

@@ -235,6 +235,9 @@ export class CaseMaker {
   #losses(): void {
     this.#draft.network["lossRatio"] = this.#pick([undefined, 0.02, 0.1, 0.2, 0.4, 0.7]);
     this.#draft.environment["duplicateRatio"] = this.#pick([undefined, undefined, 0.1, 0.4]);
+    // Second copies reach more branches of steps that use connections.
+    const hasDuplicates = this.#draft.environment["duplicateRatio"] !== undefined;
+    this.#draft.environment["duplicated"] = hasDuplicates ? "all" : undefined;
   }
 
   #outages(): void {

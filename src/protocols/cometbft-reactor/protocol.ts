@@ -229,6 +229,7 @@ export const cometbftReactor = defineProtocol({
   measures,
   wireBytes: () => ({ rumor: SHORT_BYTES, control: SHORT_BYTES }),
   roles,
+  roleSizes: ({ validators }) => ({ leader: 1, proposer: 1, validators }),
   knows: ({ row }) => {
     const [height = 0, round = 0, step = 0, , , locked = 0] = Array.from(row("rows"));
     return { height, round, step: STEPS[step]!, locked: locked !== 0 };

@@ -298,6 +298,7 @@ export const dposBlocks = defineProtocol({
   measures,
   wireBytes: () => ({ rumor: HEADER_BYTES, control: CONTROL_BYTES }),
   roles,
+  roleSizes: ({ producers }) => ({ leader: 1, producer: 1, producers }),
   knows: ({ row, value }) => {
     const head = row("rows")[0]! * BLOCK_WORDS;
     // Shows the height of the node's newest block, and the height up to which the chain is final.

@@ -240,6 +240,7 @@ export const multiRaftMetaGossip = defineProtocol({
   measures,
   wireBytes: () => ({ rumor: INFO_BYTES, control: CONTROL_BYTES }),
   roles,
+  roleSizes: ({ ranges, stores }) => ({ leaders: Math.min(ranges, stores), followers: stores }),
   knows: ({ row, parameters: { ranges } }) => {
     const infos = row("infos");
     const leaders = Array.from({ length: ranges }, (_, range) =>

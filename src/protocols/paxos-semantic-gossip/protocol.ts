@@ -144,6 +144,7 @@ export const paxosSemanticGossip = defineProtocol({
     ...decisionMessages,
   },
   roles,
+  roleSizes: ({ acceptors }, nodes) => ({ leader: 1, acceptors: Math.min(nodes, acceptors) - 1 }),
   knows: ({ node, nodes, parameters: given, row, value }) => {
     const known = { ballot: row("rows")[0]!, decided: row("decided")[0]! };
     if (node >= Math.min(nodes, given.acceptors)) return known;

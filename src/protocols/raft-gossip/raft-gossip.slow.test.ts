@@ -131,8 +131,10 @@ describe("gossip", () => {
 
 describe("laws under crashes, restarts, partitions, pauses and losses", () => {
   /**
-   * TCP holds back what follows a lost heartbeat. With a round trip of 60 ms a follower then hears nothing for 210 ms.
-   * At 20 % loss a voter with a timeout of 150 to 300 ms and no pre-vote ends each term after a few heartbeats.
+   * TCP holds back what follows a lost heartbeat. At 20 % loss and a round trip of 60 ms, each follower hears nothing for
+   * over 225 ms about once in 1.5 s. With timeouts of 150 to 300 ms and no pre-vote, one of them soon ends each term. A new
+   * leader needs several round trips to repair the logs of a majority, so it rarely decides an entry. The delays are those of
+   * RACK without lost acknowledgements (test/transport.test.ts). Lost acknowledgements and a small window only add to them.
    */
   function withPatience(options: InlineOptions): InlineOptions {
     const { network, parameters } = options;

@@ -233,6 +233,10 @@ export const redisCluster = defineProtocol({
   wireBytes: () => ({ rumor: HEADER_BYTES, control: HEADER_BYTES }),
   messages: { 1: "ping", 2: "pong", 3: "fail", 4: "update", 5: "request for votes", 6: "vote" },
   roles,
+  roleSizes: ({ replicas }, nodes) => {
+    const masters = Math.ceil(nodes / (replicas + 1));
+    return { masters, replicas: nodes - masters };
+  },
   // By bit of a column: suspected (PFAIL), then dead (FAIL).
   knows: ({ node, nodes, row }) => {
     const words = Array.from(row("rows"));

@@ -176,19 +176,18 @@ export const ringKv = defineProtocol({
         flags: "u8 @0.24",
       },
       Beats: "u16[subjects]",
+      // A partition as a node sees it: its ids, and the turns that it has lasted.
+      Split: { first: "u32", end: "u32", turns: "u32:31", isForgotten: "bool:1" },
     },
     node: {
       rows: {
         // Messages in the queue, and the tick at which they were counted.
         waiting: "u32 scratch",
         countedAt: "u32",
-        // The turns that the current partition has lasted. Then the range of nodes that the other nodes have forgotten,
-        // and that have forgotten them.
-        turnsApart: "u32",
-        splitFirst: "u32",
-        splitEnd: "u32",
+        splitCount: "u32",
       },
       entries: "Entry[subjects]",
+      splits: "Split[8]",
     },
     tallies: { tallies: Object.fromEntries(TALLIES.map((name) => [name, "f64"])) },
     scratch: { ageless: "bits[64]", unknowing: "u32[subjects]", beats: "Beats" },

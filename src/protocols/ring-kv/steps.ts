@@ -12,7 +12,7 @@ import { wireSize } from "../shared/steps/wire-bytes";
 import { Entries, Entry, Node, c, count, nodes, now, scratch, settings, shard, sizes } from "./model";
 import { beatTick, beatTicks, beatsByNow, leaver, leaverHasLeft, ticksOf, waitingNow } from "./steps/times";
 import { measureRing } from "./steps/measure";
-import { hasForgotten, meet, memberToRejoin, watchPartition } from "./steps/partitions";
+import { hasForgotten, meet, memberToRejoin, watchPartitions } from "./steps/partitions";
 
 /** Purposes of random numbers: whether an entry fits into a packet, and whether it fits into the queue. */
 const PACKET_PLACE = 0xfc100000;
@@ -31,7 +31,7 @@ export function onTurn(node: Node): void {
   const own = subjectOf(c, settings.subjects, node);
   if (own < settings.subjects) heartbeat(node, own);
   let queued = review(node, own);
-  watchPartition(node);
+  watchPartitions(node);
   const lost = memberToRejoin(node);
   if (lost != null) exchange(node, lost);
   const exchanges = hasTurn(c, node, sizes.exchangeMs / settings.gossipInterval);

@@ -45,6 +45,23 @@ describe("after a long partition", () => {
     expect(await ring(420, 60_000)).toBe(0);
   });
 
+  it.each([
+    // Nodes 0 and 5 are each alone: 5 beliefs of each, and 2 of each other node.
+    ["each of two long partitions", "0 s", "420 s", "0 s", "420 s", 18],
+    ["a long partition beside a short one", "0 s", "300 s", "10 s", "430 s", 10],
+    ["neither of two short partitions in a row", "0 s", "220 s", "220 s", "440 s", 0],
+  ])("a ring is split by %s", async (_, from, until, otherFrom, otherUntil, wrong) => {
+    const partitions = [
+      { from, until, first: 0 },
+      { from: otherFrom, until: otherUntil, first: 5 },
+    ];
+    const setting = { protocol: "ring-kv", nodes: 6, periodMs: 200, seconds: 530 };
+    const parameters = { subjects: 6 };
+    expect(
+      await atEnd("falseBeliefs", { ...setting, parameters, environment: { partitions } }),
+    ).toBe(wrong);
+  });
+
   it("a ring splits when memberlist with the probes of dskit splits", async () => {
     const probes = { subjects: 6, probeInterval: 5000, probeTimeout: 2000, tcpPings: 0 };
     for (const [seconds, wrong] of [

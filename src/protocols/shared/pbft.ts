@@ -197,6 +197,7 @@ export const pbftShared = {
     ...decisionMessages,
   },
   roles,
+  roleSizes: (given, nodes) => ({ leader: 1, primary: 1, backups: validatorsOf(nodes, given) - 1 }),
   knows: (state) => {
     const { node, nodes, parameters, row, value } = state;
     const decided = row("decided")[0]!;

@@ -58,6 +58,8 @@ export const trialSchema = z.strictObject({
     .optional(),
   /** Messages that full queues of links dropped; absent when there were none. */
   queueDrops: z.number().optional(),
+  /** Connections that were closed while they had messages under way. Absent when there were none. */
+  busyClosed: z.number().optional(),
   /** A sentence for each setting of the network or of faults that had no effect. Absent when there was none. */
   idleSettings: z.array(z.string()).optional(),
   /** Roles that no node had when their fault began; absent when there were none. */

@@ -24,6 +24,8 @@ export class ChangingHits {
   readonly #outages: readonly PlannedOutage[];
   /** Next beginning of each outage; Infinity for one whose nodes stay. */
   readonly #begins: number[];
+  /** The nodes of each rolling restart by role, by the index of the outage that serves its first batch. */
+  readonly #rolling = new Map<number, readonly number[]>();
 
   constructor(run: TrialRun, protocol: RoleReader) {
     this.#run = run;
@@ -36,8 +38,12 @@ export class ChangingHits {
   /** Marks the nodes that have a role at the start, so that a failure detector tracks them. */
   foresee(): void {
     if (this.#run.task.plan.environment.tracked === 0) return;
-    this.#outages.forEach(({ nodes }, index) => {
-      if (nodes.kind === "role") this.#markRole(nodes, index, 0, () => true, new Set());
+    this.#outages.forEach(({ nodes, turns }, index) => {
+      if (nodes.kind !== "role" || turns !== undefined) return;
+      this.#set(
+        index,
+        this.#choose(nodes, index, 0, () => true, new Set()),
+      );
     });
   }
 
@@ -61,22 +67,45 @@ export class ChangingHits {
     return this.#run.words.subarray(first, first + this.#run.task.plan.nodes);
   }
 
-  #mark(
-    { nodes, turns, from, every }: PlannedOutage,
-    index: number,
-    tick: number,
-    context: number,
-  ): void {
+  #mark(outage: PlannedOutage, index: number, tick: number, context: number): void {
+    const { nodes, turns, from, every } = outage;
+    if (turns === undefined) {
+      if (nodes.kind === "role") this.#set(index, this.#hitNow(nodes, index, tick, context));
+      return;
+    }
+    const batch = turns.first + (turns.step * (tick - from)) / every;
+    if (nodes.kind === "role" && batch === 0) {
+      const holders = this.#hitNow(nodes, turns.whole!, tick, context);
+      this.#rolling.set(
+        index,
+        holders.sort((a, b) => a - b),
+      );
+    }
+    const hits = this.#hits;
+    // The bit leaves the batch that had it before.
+    for (const each of batch < turns.step ? [batch] : [batch - turns.step, batch]) {
+      if (nodes.kind === "range") {
+        const { first, end } = batchOf(nodes, turns.batches, each);
+        for (let node = first; node < end; node++) hits[node]! ^= 1 << index;
+        continue;
+      }
+      const holders = this.#rolling.get(index - turns.first)!;
+      const size = Math.max(turns.size!, Math.ceil(holders.length / turns.batches));
+      for (const node of holders.slice(each * size, (each + 1) * size)) hits[node]! ^= 1 << index;
+    }
+  }
+
+  /** The outage hits these nodes and no others. */
+  #set(index: number, nodes: readonly number[]): void {
+    const hits = this.#hits;
+    for (let node = 0; node < hits.length; node++) hits[node]! &= ~(1 << index);
+    for (const node of nodes) hits[node]! |= 1 << index;
+  }
+
+  /** The nodes of a fault by role that begins now. The context records a fault that will show no effect. */
+  #hitNow(role: Role, index: number, tick: number, context: number): number[] {
     const hits = this.#hits;
     const bit = 1 << index;
-    if (nodes.kind === "range" && turns !== undefined) {
-      const batch = turns.first + (turns.step * (tick - from)) / every;
-      for (const each of batch < turns.step ? [batch] : [batch - turns.step, batch]) {
-        const { first, end } = batchOf(nodes, turns.batches, each);
-        for (let node = first; node < end; node++) hits[node]! ^= bit;
-      }
-    }
-    if (nodes.kind !== "role") return;
     const { task, backend, words } = this.#run;
     // Outages that begin in the same tick do not hide nodes from each other.
     const down =
@@ -85,10 +114,11 @@ export class ChangingHits {
     const isUp = (node: number): boolean =>
       (hits[node]! & down) === 0 && (backend.kernels.lifeAt(context, node, tick) & 1) === 1;
     const tracked = this.#tracked();
-    const chosen = this.#markRole(nodes, index, tick, isUp, tracked);
+    const chosen = this.#choose(role, index, tick, isUp, tracked);
     if (chosen.length === 0) words[(context >>> 2) + CONTEXT.VACANT_ROLES]! |= bit;
     else if (tracked.size > 0 && !chosen.some((node) => tracked.has(node)))
       words[(context >>> 2) + CONTEXT.UNTRACKED_ROLES]! |= bit;
+    return chosen;
   }
 
   /** The nodes that a failure detector tracks; none for other models. */
@@ -102,7 +132,7 @@ export class ChangingHits {
    * Each node has a random rank for the whole trial, and the first ones with the role are hit. A detector sees only
    * tracked nodes fail. So when a node has lost the role since it was marked, a tracked one takes its place.
    */
-  #markRole(
+  #choose(
     { role, share, count }: Role,
     index: number,
     tick: number,
@@ -118,14 +148,11 @@ export class ChangingHits {
         : Math.max(Math.ceil(share), Math.round(share * holders.length));
     const classOf = (node: number): number =>
       tracked.size === 0 || (hits[node]! & (1 << index)) !== 0 ? 0 : tracked.has(node) ? 1 : 2;
-    const chosen = holders
+    return holders
       .map((node) => ({ node, rank: threefry(seed, OUTAGE_STREAM | index, 1, node) >>> 0 }))
       .sort((a, b) => classOf(a.node) - classOf(b.node) || a.rank - b.rank)
       .slice(0, wanted)
       .map(({ node }) => node);
-    for (let node = 0; node < hits.length; node++) hits[node]! &= ~(1 << index);
-    for (const node of chosen) hits[node]! |= 1 << index;
-    return chosen;
   }
 
   #holders(role: string, tick: number): number[] {

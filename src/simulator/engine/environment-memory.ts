@@ -81,6 +81,7 @@ export function environmentWords(
     [CONTEXT.FIELD_WIDTHS_AT, address("fieldWidths")],
     [CONTEXT.FIELD_COUNT, plan.protocolFields.length],
     [CONTEXT.DUPLICATE_BELOW, duplicateBelow],
+    [CONTEXT.DUPLICATES_ALL, Number(rest.duplicatesAll ?? false)],
     [CONTEXT.PARKED_AT, address("parked")],
     [CONTEXT.SLOW_TICKS_AT, address("slowTicks")],
     ...transportContext(plan.environment, address),

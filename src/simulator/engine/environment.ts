@@ -7,6 +7,7 @@ import { InputError } from "../../shared/errors.js";
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import type { Duration, Environment, Network, Outage, Partition } from "../network/network.js";
 import { OUTAGES_MAX } from "../network/batches.js";
+import { inTicks } from "../network/duration.js";
 import { SESSION_ENTRIES } from "../network/sessions.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 import { planTransport, transportFields, type TransportPlan } from "./transport.js";
@@ -34,7 +35,14 @@ export interface PlannedOutage extends Span, Pick<Outage, "stateLost" | "nodes" 
   /** With `every`: from this tick on it does not begin again. */
   readonly ends?: number;
   /** It serves a rolling restart of `nodes` in `batches`: first batch `first`, then every `step`-th one. */
-  readonly turns?: { readonly batches: number; readonly first: number; readonly step: number };
+  readonly turns?: {
+    readonly batches: number;
+    readonly first: number;
+    readonly step: number;
+    /** With a role: the nodes of a batch, and the index of the outage that represents all batches. */
+    readonly size?: number;
+    readonly whole?: number;
+  };
 }
 
 /** Plain numbers: a plan crosses threads. */
@@ -42,6 +50,8 @@ export interface EnvironmentPlan extends TransportPlan {
   /** true: nodes can be down. */
   readonly mortal: boolean;
   readonly duplicateBelow: number;
+  /** Messages over connections can arrive twice too. The host of programs drops the second copy of a stream. */
+  readonly duplicatesAll?: true;
   readonly partitions: readonly PlannedPartition[];
   readonly outages: readonly PlannedOutage[];
   /** Tracked nodes that a table names and weighs; 0 = no event hits a node, so they are spread over the ids. */
@@ -69,7 +79,11 @@ type Clock = TrialSettings["clock"];
 /** @throws InputError when a rumor does not fit through a link in the time it may wait */
 export function planEnvironment(settings: TrialSettings): EnvironmentPlan {
   const { network, clock, protocol, parameters } = settings;
-  const environment = network.environment ?? { duplicateRatio: 0, partitions: [], outages: [] };
+  const environment: Environment = network.environment ?? {
+    duplicateRatio: 0,
+    partitions: [],
+    outages: [],
+  };
   const { churn } = environment;
   const { outages, partitions } = planFaults(environment, settings);
   checkOverlaps(partitions, network);
@@ -77,6 +91,9 @@ export function planEnvironment(settings: TrialSettings): EnvironmentPlan {
   return {
     mortal: outages.length > 0 || churn !== undefined,
     duplicateBelow: Math.round(environment.duplicateRatio * 2 ** 32),
+    ...((environment.duplicatesAll === true || protocol.program !== undefined) && {
+      duplicatesAll: true,
+    }),
     partitions,
     outages,
     tracked: isHit ? (parameters[protocol.tracks ?? "subjects"] ?? 0) : 0,
@@ -122,8 +139,8 @@ function planFaults(
   const never = { from: NEVER, until: NEVER, notice: 0 };
   const all: PlannedOutage[] = [
     ...outages.map((each) => ({ ...planned(each), ...(each.batches === undefined ? {} : never) })),
-    ...outages.flatMap((each) =>
-      each.batches === undefined ? [] : turnsOf(planned(each), each.batches),
+    ...outages.flatMap((each, index) =>
+      each.batches === undefined ? [] : turnsOf(planned(each), each, index, clock),
     ),
   ];
   const partitions = cuts.map((cut): PlannedPartition => {
@@ -165,8 +182,14 @@ function checkOverlaps(partitions: readonly PlannedPartition[], { topology }: Ne
 }
 
 /** One batch is down, some have their notice, and one outage is free to take the next batch. */
-function turnsOf(outage: PlannedOutage, batches: number): PlannedOutage[] {
-  const length = Math.max(1, outage.until - outage.from);
+function turnsOf(
+  outage: PlannedOutage,
+  described: Outage,
+  whole: number,
+  clock: Clock,
+): PlannedOutage[] {
+  const { batches = 1, batchSize: size, from, until } = described;
+  const length = Math.max(1, Math.round(inTicks(until!, clock) - inTicks(from, clock)));
   const step = 2 + Math.ceil(outage.notice / length);
   return Array.from({ length: Math.min(step, batches, OUTAGES_MAX) }, (_, first) => ({
     ...outage,
@@ -175,7 +198,7 @@ function turnsOf(outage: PlannedOutage, batches: number): PlannedOutage[] {
     every: step * length,
     ends: outage.from + batches * length,
     tracked: false,
-    turns: { batches, first, step },
+    turns: { batches, first, step, ...(size !== undefined && { size, whole }) },
   }));
 }
 
@@ -337,13 +360,18 @@ export function pausingOutages({ outages }: EnvironmentPlan): number {
   );
 }
 
-/** First tick at which a pause of those that last now is over; 0 when none lasts. */
+/**
+ * First tick at which a current pause ends; 0 when there is none. An earlier crash counts too, because a node that crashes
+ * loses the messages that wait for it.
+ */
 export function pausedUntil({ outages }: EnvironmentPlan, tick: number): number {
   const left = outages
     .filter(({ effect }) => effect === "paused")
     .map((outage) => ticksLeft(outage, tick))
     .filter((ticks) => ticks > 0);
-  return left.length === 0 ? 0 : tick + Math.min(...left);
+  if (left.length === 0) return 0;
+  const crashes = outages.filter(({ effect }) => effect === "down");
+  return Math.min(tick + Math.min(...left), ...crashes.map((each) => nextBeginning(each, tick)));
 }
 
 /** Ticks that an outage will last; 0 while it does not. */
@@ -390,9 +418,7 @@ export function cutAt(plan: EnvironmentPlan, tick: number): readonly [number, nu
 
 /** A span in ticks, at most 2^31 - 1. */
 export function ticksOf(duration: Duration, clock: Clock): number {
-  const ticks =
-    "rounds" in duration ? duration.rounds * clock.periodTicks : duration.ms / clock.tickMs;
-  return Math.min(NEVER, Math.round(ticks));
+  return Math.min(NEVER, Math.round(inTicks(duration, clock)));
 }
 
 /** A time of a trace in ticks. */

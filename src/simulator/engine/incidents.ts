@@ -1,5 +1,6 @@
 /** What happened in a trial that its result would hide: drops of full queues, faults that hit nobody, and what links carried. */
 import {
+  BUSY_CLOSED,
   BYTES_LEFT,
   CONNECTED_LEFT,
   DATAGRAMS_LEFT,
@@ -14,15 +15,20 @@ import type { TrialResult, TrialRun } from "./trial-run.js";
 /** Each worker has noted its own in its context. */
 export function incidentsOf(
   run: TrialRun,
-): Pick<TrialResult, "queueDrops" | "vacantRoles" | "untrackedRoles" | "departures"> {
+): Pick<
+  TrialResult,
+  "queueDrops" | "busyClosed" | "vacantRoles" | "untrackedRoles" | "departures"
+> {
   const { workers, environment } = run.task.plan;
   let queueDrops = 0;
+  let busyClosed = 0;
   let vacant = 0;
   let untracked = 0;
   const departures = { datagrams: 0, connected: 0, bytes: 0 };
   for (let worker = 0; worker < workers; worker++) {
     const context = run.at("contexts") / 4 + worker * CONTEXT_WORDS;
     queueDrops += run.words[context + QUEUE_DROPS]!;
+    busyClosed += run.words[context + BUSY_CLOSED]!;
     vacant |= run.words[context + VACANT_ROLES]!;
     untracked |= run.words[context + UNTRACKED_ROLES]!;
     departures.datagrams += run.doubles[context / 2 + DATAGRAMS_LEFT]!;
@@ -37,6 +43,7 @@ export function incidentsOf(
   return {
     ...(isCounted && { departures }),
     ...(queueDrops > 0 && { queueDrops }),
+    ...(busyClosed > 0 && { busyClosed }),
     ...(vacant !== 0 && { vacantRoles: rolesOf(vacant) }),
     ...(untracked !== 0 && { untrackedRoles: rolesOf(untracked) }),
   };

@@ -14,7 +14,7 @@ export interface Place {
 
 /**
  * Calls `hit` for each node that outage `index` hits, in ascending order: of a share, exactly so many
- * units (at least one node), every set of them as likely (Knuth, The Art of Computer Programming 2, algorithm 3.4.2 S).
+ * units (at least one), every set of them as likely (Knuth, The Art of Computer Programming 2, algorithm 3.4.2 S).
  */
 export function eachHit(
   place: Place,
@@ -32,7 +32,7 @@ export function eachHit(
   }
   const starts = unitStarts(place, who.of);
   const units = starts?.length ?? nodes;
-  let wanted = Math.max(who.share > 0 && who.of === "nodes" ? 1 : 0, Math.round(who.share * units));
+  let wanted = Math.max(Math.ceil(who.share), Math.round(who.share * units));
   for (let unit = 0; unit < units && wanted > 0; unit++) {
     if (mulHigh(threefry(seed, OUTAGE_STREAM | index, 0, unit), units - unit) >= wanted) continue;
     wanted--;

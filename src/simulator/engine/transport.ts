@@ -113,9 +113,11 @@ function planConnections(
 }
 
 function slotsOf(
-  { nodes, protocol, network: { topology } }: TrialSettings,
+  { nodes, protocol, network: { topology, environment } }: TrialSettings,
   isWarm: boolean,
 ): number {
+  const kept = environment?.connections?.kept;
+  if (kept !== undefined) return Math.min(nodes, kept);
   const hasLinks = protocol.linkWords !== undefined && topology.kind === "graph";
   const degree = hasLinks ? Math.ceil(topology.csr.targets.length / nodes) : 0;
   const warm = Math.max(SLOTS.warm, Math.min(degree, SLOTS.warmLinks));

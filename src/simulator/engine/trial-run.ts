@@ -41,6 +41,8 @@ export interface TrialResult {
   readonly kernelMs?: KernelTimes;
   /** Messages that full queues of links dropped, if any. */
   readonly queueDrops?: number;
+  /** Connections that full tables closed while they had messages under way, if any. */
+  readonly busyClosed?: number;
   /** What came to the senders' links after the loss of datagrams. Counted only in a trial with cuts, rates or rules of connections. */
   readonly departures?: Readonly<Record<"datagrams" | "connected" | "bytes", number>>;
   /** Roles that no node had when their fault began, if any. */

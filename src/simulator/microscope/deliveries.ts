@@ -1,4 +1,4 @@
-/** Watches each message of a trial, counts duplicates, and finds a message that arrives sooner than its size and a link allow. */
+/** Watches each message of a trial, counts duplicates and losses, and finds a message that arrives sooner than its size and a link allow. */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import { watchedBackend } from "../../shared/kernels/ts.js";
 import type { Witness } from "../../shared/kernels/witness.js";
@@ -11,6 +11,7 @@ import type { Scenario } from "../scenario/scenario.js";
 const COPY = 0x80;
 const CONTROL = 0x40;
 const SIZE_BITS = 0x3fffffff;
+const CONNECTED = 0x40000000;
 /** The watch stops after this many deliveries. */
 const DELIVERIES_MAX = 2000;
 
@@ -18,6 +19,9 @@ export interface Deliveries {
   /** Messages that the steps received, and the second copies that they received too. */
   count: number;
   duplicates: number;
+  /** Datagrams that left their senders, and those that were lost as they left. Only right for a trial with cuts or rates. */
+  datagrams: number;
+  lost: number;
   early?: EarlyMessage;
 }
 
@@ -61,7 +65,7 @@ export function watchDeliveries(
 }
 
 class DeliveryWatch implements Witness {
-  readonly deliveries: Deliveries = { count: 0, duplicates: 0 };
+  readonly deliveries: Deliveries = { count: 0, duplicates: 0, datagrams: 0, lost: 0 };
   readonly #words: Uint32Array;
   readonly #tickMs: number;
   readonly #neededMs: (bytes: number) => number;
@@ -78,7 +82,8 @@ class DeliveryWatch implements Witness {
     const context = this.#words.subarray(c >>> 2);
     const word = this.#words[(m >>> 2) + 2]!;
     if ((word & (COPY | CONTROL)) === 0) return;
-    // A message that has passed no link has no size field, but still has the fixed size of its kind.
+    if ((context[CONTEXT.LEAVING_SIZE]! & CONNECTED) === 0) this.deliveries.datagrams++;
+    // A message that has passed no link has no size there, but still the fixed size of its kind.
     const fixed =
       (word & COPY ? context[CONTEXT.COPY_BYTES]! : 0) +
       (word & CONTROL ? context[CONTEXT.CONTROL_BYTES]! : 0);
@@ -106,8 +111,13 @@ class DeliveryWatch implements Witness {
       throw new WatchOver();
   }
 
-  readonly lost = ignore;
-  readonly pushLost = ignore;
+  lost(): void {
+    this.deliveries.lost++;
+  }
+  pushLost(): void {
+    this.deliveries.lost++;
+  }
+
   readonly gone = ignore;
   readonly waiting = ignore;
 

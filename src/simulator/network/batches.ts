@@ -6,6 +6,8 @@ export type Span = Pick<Outage, "from" | "until">;
 
 /** Each outage takes one bit in the state of a node. */
 export const OUTAGES_MAX = 31;
+/** Bits of a rolling restart that reuses them, without a notice. */
+const ROLLING_BITS = 3;
 
 /** The number of a duration, in its own unit. */
 export function amount(duration: Duration): number {
@@ -14,10 +16,12 @@ export function amount(duration: Duration): number {
 
 /**
  * All outages of a trial. Each batch of a rolling restart is an outage of its own while there are bits for all of them.
- * Otherwise the engine reuses a few bits; see src/simulator/engine/changing-hits.ts.
+ * Otherwise, and with a role, the engine reuses a few bits; see src/simulator/engine/changing-hits.ts.
  */
 export function withBatches(described: readonly Outage[], sleep: readonly Outage[]): Outage[] {
-  const count = described.reduce((sum, { batches = 1 }) => sum + batches, sleep.length);
+  const bitsOf = ({ batches = 1, nodes }: Outage): number =>
+    nodes.kind === "role" && batches > 1 ? ROLLING_BITS : batches;
+  const count = described.reduce((sum, outage) => sum + bitsOf(outage), sleep.length);
   const outages = [...(count > OUTAGES_MAX ? described : described.flatMap(inBatches)), ...sleep];
   if (outages.length <= OUTAGES_MAX) return outages;
   throw new InputError(
@@ -29,7 +33,7 @@ export function withBatches(described: readonly Outage[], sleep: readonly Outage
 function inBatches(whole: Outage): Outage[] {
   const { batches, ...outage } = whole;
   const { from, until, nodes } = outage;
-  if (batches === undefined || nodes.kind !== "range" || until === null) return [outage];
+  if (batches === undefined || nodes.kind !== "range" || until === null) return [whole];
   return Array.from({ length: batches }, (_, batch) => ({
     ...outage,
     from: later(from, from, until, batch),

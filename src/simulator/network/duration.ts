@@ -50,3 +50,14 @@ export function isLater(a: Duration, b: Duration): boolean {
   if ("rounds" in a && "rounds" in b) return a.rounds > b.rounds;
   return "ms" in a && "ms" in b && a.ms > b.ms;
 }
+
+/** What a clock needs to convert a duration. */
+export interface Ticks {
+  readonly tickMs: number;
+  readonly periodTicks: number;
+}
+
+/** Not rounded. */
+export function inTicks(duration: Duration, { tickMs, periodTicks }: Ticks): number {
+  return "rounds" in duration ? duration.rounds * periodTicks : duration.ms / tickMs;
+}

@@ -39,9 +39,12 @@ export interface DescribedEnvironment {
 
 /** @throws InputError "environment.FIELD must be …, got …" */
 export function buildEnvironment(spec: EnvironmentSpec, place: Surroundings): DescribedEnvironment {
-  const duplicateRatio = new SettingsReader(ENVIRONMENT, spec, "environment").number(
-    "duplicateRatio",
-  );
+  const reader = new SettingsReader(ENVIRONMENT, spec, "environment");
+  const duplicateRatio = reader.number("duplicateRatio");
+  const duplicatesAll = reader.choice("duplicated") === "all";
+  if (spec.duplicated !== undefined && spec.duplicateRatio === undefined) {
+    throw new InputError("environment.duplicated has no effect without duplicateRatio");
+  }
   const partitions = (spec.partitions ?? []).map((partition, index) =>
     partitionOf(partition, `environment.partitions[${index}]`, place),
   );
@@ -55,6 +58,7 @@ export function buildEnvironment(spec: EnvironmentSpec, place: Surroundings): De
   return {
     environment: {
       duplicateRatio,
+      ...(duplicatesAll && { duplicatesAll }),
       partitions,
       outages,
       ...(churn === undefined ? {} : { churn }),
@@ -63,6 +67,7 @@ export function buildEnvironment(spec: EnvironmentSpec, place: Surroundings): De
     },
     description: {
       ...(duplicateRatio > 0 ? { duplicateRatio } : {}),
+      ...(duplicateRatio > 0 && duplicatesAll ? { duplicated: "all" } : {}),
       ...(partitions.length > 0 ? { partitions: partitions.map(partitionText).join("; ") } : {}),
       ...(described.length > 0
         ? { outages: described.map((each) => outageText(each, place)).join("; ") }

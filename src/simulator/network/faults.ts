@@ -6,8 +6,16 @@ import { SettingsReader } from "../settings/read.js";
 import type { ValuesOf } from "../settings/setting.js";
 import { OUTAGE, PARTITION } from "../settings/environment.js";
 import { amount, type Span } from "./batches.js";
-import { durationText, isLater, parseDuration, type DurationText } from "./duration.js";
+import {
+  durationText,
+  inTicks,
+  isLater,
+  parseDuration,
+  type DurationText,
+  type Ticks,
+} from "./duration.js";
 import type { Duration, Outage, Partition, Zones } from "./network.js";
+import { batchesOf } from "./rolling.js";
 import { dcRange } from "./zones.js";
 
 export interface PartitionSpec extends ValuesOf<typeof PARTITION> {
@@ -29,6 +37,10 @@ export interface Surroundings {
   readonly hasCallers?: boolean;
   /** Names of the protocol's roles. */
   readonly roles?: readonly string[];
+  /** The most nodes that have a role; by default all. */
+  readonly roleSizes?: Readonly<Record<string, number>> | undefined;
+  /** With it, a span must last a tick. */
+  readonly ticks?: Ticks;
 }
 
 export function partitionOf(spec: PartitionSpec, field: string, place: Surroundings): Partition {
@@ -71,12 +83,21 @@ function checkOneOf(
   throw new InputError(`${field} must have one of share, dc and first, got ${got}`);
 }
 
-function spanOf(spec: PartitionSpec | OutageSpec, field: string, { clock }: Surroundings): Span {
+function spanOf(
+  spec: PartitionSpec | OutageSpec,
+  field: string,
+  { clock, ticks }: Surroundings,
+): Span {
   const from = parseDuration(`${field}.from`, spec.from, clock);
   const until =
     spec.until === undefined ? null : parseDuration(`${field}.until`, spec.until, clock);
   if (until !== null && !isLater(until, from)) {
     const range = `must be later than from, in the same unit (${durationText(from)})`;
+    throw new InputError(`${field}.until ${range}, got ${shown(spec.until)}`);
+  }
+  const tickOf = (time: Duration): number => Math.round(inTicks(time, ticks!));
+  if (until !== null && ticks !== undefined && tickOf(until) === tickOf(from)) {
+    const range = `must be a tick of ${ticks.tickMs} ms later than from (clock.tickMs sets the tick)`;
     throw new InputError(`${field}.until ${range}, got ${shown(spec.until)}`);
   }
   return { from, until };
@@ -123,7 +144,7 @@ export function outageOf(spec: OutageSpec, field: string, place: Surroundings): 
   const every = everyOf(spec, span, field, place);
   const notice = noticeOf(spec, effect, field, place);
   const nodes = failing(spec, field, place);
-  const batches = batchesOf(spec, { ...span, every, nodes }, field);
+  const batches = batchesOf(spec, { ...span, every, nodes }, field, place);
   const tracked = spec.tracked ?? OUTAGE.tracked.default;
   return {
     ...span,
@@ -133,7 +154,7 @@ export function outageOf(spec: OutageSpec, field: string, place: Surroundings): 
     stateLost,
     nodes,
     tracked,
-    ...(batches === 1 ? {} : { batches }),
+    ...batches,
     ...(effect === "slow" ? { delay: delayOf(spec, field) } : {}),
   };
 }
@@ -148,20 +169,6 @@ function delayOf({ delay }: OutageSpec, field: string): Duration {
   throw new InputError(
     `${field}.delay must be a time above 0 and up to 1 min, such as 500ms, got ${shown(delay)}`,
   );
-}
-
-function batchesOf(
-  { batches }: OutageSpec,
-  { until, every, nodes }: Pick<Outage, "until" | "every" | "nodes">,
-  field: string,
-): number {
-  if (batches === undefined) return 1;
-  if (nodes.kind !== "range" || until === null || every !== null) {
-    const range = "needs consecutive ids (first, count or dc), until, and no every";
-    throw new InputError(`${field}.batches ${range}, got ${shown(batches)}`);
-  }
-  const range = { min: 2, max: nodes.end - nodes.first, integer: true };
-  return checkNumber(`${field}.batches`, batches, range);
 }
 
 function noticeOf(
@@ -208,6 +215,9 @@ function failing(spec: OutageSpec, field: string, place: Surroundings): Outage["
   checkOneOf({ share, dc, first }, field);
   if (spec.of !== undefined && share === undefined) {
     throw new InputError(`${field}.of has no effect without share: leave it out`);
+  }
+  if (spec.count !== undefined && first === undefined) {
+    throw new InputError(`${field}.count has no effect without first: leave it out`);
   }
   if (dc !== undefined) return { kind: "range", ...rangeOf({ from: spec.from, dc }, field, place) };
   if (first !== undefined) return idsInARow(spec, field, place);
@@ -329,6 +339,7 @@ export function outageText(outage: Outage, { names }: Surroundings): string {
   const again = outage.every === null ? "" : `, again every ${durationText(outage.every)}`;
   const state = outage.effect !== "down" ? "" : `, state ${stateLost ? "lost" : "kept"}`;
   const notice = outage.notice === null ? "" : `, announced ${durationText(outage.notice)} before`;
-  const rolling = batches === 1 ? "" : ` in ${batches} batches, the first`;
+  const size = outage.batchSize === undefined ? "" : ` of ${outage.batchSize}`;
+  const rolling = batches === 1 ? "" : ` in ${batches} batches${size}, the first`;
   return `${who} ${effectText(outage)}${rolling} ${spanText(outage)}${again}${state}${notice}`;
 }

@@ -93,6 +93,8 @@ export interface Outage {
   readonly delay?: Duration;
   /** A rolling restart: this many groups of the ids fail in turn. `from` and `until` are those of the first group. */
   readonly batches?: number;
+  /** With a role: the nodes of a group. The last groups are empty when few nodes have the role. */
+  readonly batchSize?: number;
   /** The rolling restart of which this outage is one batch. */
   readonly partOf?: Outage;
   /** How long before the outage the nodes know that they will leave. */
@@ -154,6 +156,8 @@ export interface Connections {
   readonly handshakeRtts: number;
   /** 0 = no limit. */
   readonly windowBytes: number;
+  /** Connections that a node keeps. Without it the engine chooses the number. */
+  readonly kept?: number;
 }
 
 /** A node's access link, on an event clock; see assembly/runtime/rates.ts. */
@@ -170,8 +174,10 @@ export interface Bandwidth extends Rates {
 
 /** Events at nodes and links during a trial, for any protocol. */
 export interface Environment {
-  /** Probability that a message arrives twice. */
+  /** Probability that a datagram arrives twice. */
   readonly duplicateRatio: number;
+  /** It applies to messages over connections too. */
+  readonly duplicatesAll?: true;
   readonly partitions: readonly Partition[];
   readonly outages: readonly Outage[];
   readonly churn?: Churn;

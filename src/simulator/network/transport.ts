@@ -21,7 +21,7 @@ const NODE_RATES_MAX = 255;
 const OF_RATES = ["uplinkKbps", "downlinkKbps", "nodeRates", "reachableKbps"] as const;
 const OF_QUEUES = ["queueMs", "sharing"] as const;
 /** Settings that act only on messages over connections. */
-const OF_CONNECTIONS = ["connections", "handshakeRtts", "windowBytes"] as const;
+const OF_CONNECTIONS = ["connections", "handshakeRtts", "windowBytes", "keptConnections"] as const;
 
 /** @throws InputError */
 export function transportOf(spec: TransportSpec, { clock, hasCallers }: Surroundings): Transport {
@@ -85,11 +85,13 @@ function connectionsOf(spec: TransportSpec): Connections | undefined {
   const reader = new SettingsReader(ENVIRONMENT, spec, "environment");
   const state = reader.choice("connections");
   reader.refuseUnused();
-  if (state === "warm" && spec.windowBytes === undefined) return undefined;
+  if (state === "warm" && (spec.windowBytes ?? spec.keptConnections) === undefined)
+    return undefined;
   return {
     state,
     handshakeRtts: state === "new" ? reader.number("handshakeRtts") : 0,
     windowBytes: spec.windowBytes === undefined ? 0 : reader.number("windowBytes"),
+    ...(spec.keptConnections !== undefined && { kept: reader.number("keptConnections") }),
   };
 }
 
@@ -104,10 +106,12 @@ function connectionsText({
   state,
   handshakeRtts,
   windowBytes,
+  kept,
 }: Connections): Transport["description"] {
   return {
     connections: state,
     ...(state === "new" ? { handshakeRtts } : {}),
     ...(windowBytes === 0 ? {} : { windowBytes }),
+    ...(kept === undefined ? {} : { keptConnections: kept }),
   };
 }

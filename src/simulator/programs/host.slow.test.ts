@@ -172,6 +172,14 @@ describe("nodes get", () => {
     expect(calls.slice(4)).toEqual([0, 0, 1].map((how) => `230 ms, node 1: message 0 ab ${how}`));
   });
 
+  it("the rumor after an early restart, and the origin counts as informed", () => {
+    const outages = [{ from: "20 ms", until: "50 ms", share: 1, state: "lost" } as const];
+    const world = { environment: { outages }, program: { spreads: true } };
+    const { calls, words } = scripted(world, () => undefined);
+    expect(calls.filter((call) => call.endsWith("inform"))).toHaveLength(1);
+    expect(words("informed")[0]).not.toBe(0);
+  });
+
   it("their start at the end of a pause, before the messages that waited", () => {
     const outages = [{ from: "0 ms", until: "250 ms", first: 1, effect: "paused" } as const];
     const { calls } = scripted({ nodes: 2, environment: { outages } }, (event, node, api) => {

@@ -231,6 +231,8 @@ export class ProgramHost {
     const isHere = origin >= this.#stage.at(CONTEXT.FIRST) && origin < this.#stage.at(CONTEXT.END);
     if (!isHere || this.#states[origin] !== STATE.running || this.#isPaused(origin)) return;
     this.#hasRumorBegun = true;
+    // A restart in the first period has cleared the engine's mark.
+    this.#stage.kernels.informOrigin(this.#stage.context);
     this.#calls.setInformed(origin, true);
     this.#call(origin, CALL.inform, origin, 0, 0, 0);
   }

@@ -7,7 +7,7 @@ import type { Protocol } from "../../protocols/protocol.js";
 import { InputError } from "../../shared/errors.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { TrialResult } from "../engine/trial-run.js";
-import { watchDeliveries } from "../microscope/deliveries.js";
+import { watchDeliveries, type Deliveries } from "../microscope/deliveries.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
@@ -86,7 +86,7 @@ export async function brokenSurrounding(
     if (calm === undefined || messagesOf(calm.result) === 0) continue;
     const broken =
       (await idleSurrounding(trials)) ??
-      (await wrongLoss(trials, calm)) ??
+      (await wrongLoss(trials, calm, watch)) ??
       (await missingDuplicates(trials, watch)) ??
       (await fastMessage(trials, calm, watch));
     if (broken !== undefined) return broken;
@@ -157,18 +157,21 @@ async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | unde
   return undefined;
 }
 
-async function wrongLoss(trials: Trials, calm: Trial): Promise<BrokenSurrounding | undefined> {
-  const { datagrams, connected } = calm.result.departures!;
-  // If steps count messages that they do not send, the lost messages cannot be counted.
-  if (datagrams + connected !== messagesOf(calm.result)) return undefined;
-  const trial = await trials.with({
-    environment: calm.settings.environment,
-    network: { lossRatio: LOSS },
-  });
+async function wrongLoss(
+  trials: Trials,
+  calm: Trial,
+  watch: Watch,
+): Promise<BrokenSurrounding | undefined> {
+  const lossy = { environment: calm.settings.environment, network: { lossRatio: LOSS } };
+  const trial = await trials.scenarioWith(lossy);
   if (trial === undefined) return undefined;
-  const { departures } = trial.result;
-  const sent = messagesOf(trial.result) - departures!.connected;
-  const share = 1 - departures!.datagrams / sent;
+  const { datagrams, connected } = calm.result.departures!;
+  // Counts also find steps that drop messages unseen. But some steps count messages that they do not send, or the reverse.
+  const { sent, left } =
+    datagrams + connected === messagesOf(calm.result)
+      ? countedDatagrams((await trials.with(lossy))?.result)
+      : watchedDatagrams(await watch(trial.scenario, () => 0));
+  const share = 1 - left / sent;
   // A message with a copy and a request counts twice, which may double the variance.
   if (
     sent === 0 ||
@@ -181,12 +184,27 @@ async function wrongLoss(trials: Trials, calm: Trial): Promise<BrokenSurrounding
   };
 }
 
+/** Datagrams that the steps sent, and those that were not lost. */
+type Datagrams = Readonly<Record<"sent" | "left", number>>;
+
+function countedDatagrams(result: TrialResult | undefined): Datagrams {
+  if (result === undefined) return { sent: 0, left: 0 };
+  const { datagrams, connected } = result.departures!;
+  return { sent: messagesOf(result) - connected, left: datagrams };
+}
+
+function watchedDatagrams({ datagrams, lost }: Deliveries): Datagrams {
+  return { sent: datagrams + lost, left: datagrams };
+}
+
 /** A protocol may ignore a second copy, so its result need not change. But its steps must receive the copy. */
 async function missingDuplicates(
   trials: Trials,
   watch: Watch,
 ): Promise<BrokenSurrounding | undefined> {
-  const trial = await trials.scenarioWith({ environment: { duplicateRatio: DUPLICATES } });
+  const trial = await trials.scenarioWith({
+    environment: { duplicateRatio: DUPLICATES, duplicated: "all" },
+  });
   if (trial === undefined) return undefined;
   const { count, duplicates } = await watch(trial.scenario, () => 0);
   if (duplicates > 0 || count < DUPLICATED_MIN) return undefined;

@@ -78,7 +78,8 @@ function outageName(outage: Outage, nodes: number): string {
     const of = { nodes: "", racks: " of the racks", dcs: " of the data centres" }[who.of];
     return `${formatShare(who.share)}${of} ${effect}`;
   }
-  if (who.kind === "role") return `${roleName(who)} ${effect}`;
+  if (who.kind === "role")
+    return `${roleName(who)} ${effect}${outage.batches === undefined ? "" : " in turn"}`;
   return outage.batches === undefined
     ? `${idsName(who, nodes)} ${effect}`
     : `${formatCount(who.end - who.first)} nodes ${effect} in turn`;

@@ -2,21 +2,57 @@
 import { connectedKinds } from "../../protocols/protocol.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { TrialResult } from "../engine/trial-run.js";
+import { lastSpan, type Span } from "../network/batches.js";
+import { inTicks } from "../network/duration.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 
 /** The run gets a note when rates apply to less than this share of the counted bytes. */
 const CARRIED_MIN = 0.8;
 
 /** One sentence for each such setting. */
-export function idleSettings(
-  settings: TrialSettings,
-  { departures, series }: TrialResult,
-): string[] {
+export function idleSettings(settings: TrialSettings, result: TrialResult): string[] {
+  return [
+    ...idleFaults(settings),
+    ...unfinishedRestarts(settings, result),
+    ...idleLinks(settings, result),
+  ];
+}
+
+function idleFaults({ protocol, network, parameters, nodes }: TrialSettings): string[] {
+  const { partitions = [], duplicateRatio = 0, duplicatesAll = false } = network.environment ?? {};
+  const notes: string[] = [];
+  if (partitions.some(({ first, end }) => end - first === nodes)) {
+    notes.push("a partition of all nodes has no effect: no node is on the other side");
+  }
+  const sparesAll = connectedKinds(protocol, parameters) === true && protocol.program === undefined;
+  if (duplicateRatio > 0 && !duplicatesAll && sparesAll) {
+    notes.push(
+      "environment.duplicateRatio has no effect: connections deliver each message once; environment.duplicated: all changes that",
+    );
+  }
+  return notes;
+}
+
+/** A rolling restart that has begun, but whose last batch has not. The answer itself reports events that never begin. */
+function unfinishedRestarts({ network, clock }: TrialSettings, { rounds }: TrialResult): string[] {
+  const { outages = [] } = network.environment ?? {};
+  const hasBegun = ({ from }: Span): boolean => inTicks(from, clock) < rounds * clock.periodTicks;
+  const isUnfinished = outages.some(({ partOf, ...outage }) => {
+    const whole = partOf ?? outage;
+    return whole.nodes.kind === "range" && hasBegun(whole) && !hasBegun(lastSpan(whole));
+  });
+  return isUnfinished
+    ? ["the trial ends before the rolling restart has reached all its nodes"]
+    : [];
+}
+
+function idleLinks(settings: TrialSettings, { departures, series }: TrialResult): string[] {
   const { protocol, network, clock, parameters } = settings;
   const { connections, bandwidth, partitions = [] } = network.environment ?? {};
   const ofConnections = [
     ...(connections === undefined || connections.state === "warm" ? [] : ["connections"]),
     ...((connections?.windowBytes ?? 0) === 0 ? [] : ["windowBytes"]),
+    ...(connections?.kept === undefined ? [] : ["keptConnections"]),
     ...(bandwidth?.sharing === undefined ? [] : ["sharing"]),
   ];
   const notes = ((departures?.connected ?? 0) > 0 ? [] : ofConnections).map(

@@ -6,6 +6,8 @@ import type { PictureTime } from "./raster.js";
 
 /** Largest number of lost messages that a byte can represent. */
 const LOST_MAX = 255;
+/** Ranges of ids of one partition by role. Each takes about 50 bytes in a record. */
+const RANGES_MAX = 10_000;
 
 /** The traced trial's own fields; `changes` only where nodes can be down. */
 export interface KeptLosses {
@@ -13,19 +15,24 @@ export interface KeptLosses {
   readonly changes?: Uint32Array;
   /** u32[nodes]: messages that the node could not send or receive. */
   readonly lostAt: Uint32Array;
+  /** u32[nodes]: a bit for each outage. A partition by role marks its nodes there. */
+  readonly hits?: Uint32Array;
 }
 
 /** @param roundTicks ticks of a round; 1 on an event clock */
 export function packLosses(
-  { changes, lostAt }: KeptLosses,
+  { changes, lostAt, hits }: KeptLosses,
   { partitions }: EnvironmentPlan,
   time: PictureTime,
   roundTicks: number,
 ): Losses {
   // Messages of a round are stamped with the round plus two, those of a tick with the tick plus one.
   const stampOf = (tick: number): number => Math.floor(tick / roundTicks) + (time.isEvent ? 1 : 2);
-  // The picture can show only ranges of ids.
-  const ranges = partitions.filter(({ holders }) => holders === undefined);
+  const ranges = partitions.flatMap((cut) =>
+    cut.outage === undefined
+      ? [cut]
+      : rangesOf(hits!, cut.outage).map((ids) => ({ ...cut, ...ids })),
+  );
   const cuts = ranges.map(({ first, end, from, until }) => ({
     first,
     end,
@@ -39,6 +46,18 @@ export function packLosses(
     lost: pack(Uint8Array.from(lostAt, (count) => Math.min(count, LOST_MAX))),
     lostMax: most,
   };
+}
+
+/** The nodes that an outage has marked, as ranges of ids. None when they would make the record too large. */
+function rangesOf(hits: Uint32Array, outage: number): { first: number; end: number }[] {
+  const ranges: { first: number; end: number }[] = [];
+  for (let node = 0; node < hits.length && ranges.length <= RANGES_MAX; node++) {
+    if ((hits[node]! & (1 << outage)) === 0) continue;
+    const last = ranges.at(-1);
+    if (last?.end === node) last.end++;
+    else ranges.push({ first: node, end: node + 1 });
+  }
+  return ranges.length <= RANGES_MAX ? ranges : [];
 }
 
 /** For each node, the steps of its changes and a zero. Two changes within one step cancel out. */

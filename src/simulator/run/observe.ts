@@ -83,9 +83,12 @@ function isEvent({ clock }: Observable): boolean {
 function keptLosses(executor: Traced): KeptLosses | undefined {
   const { fields } = executor.plan;
   if (fields["lostAt"] === undefined) return undefined;
-  const lostAt = executor.field("lostAt") as Uint32Array;
-  if (fields["changes"] === undefined) return { lostAt };
-  return { lostAt, changes: executor.field("changes") as Uint32Array };
+  const words = (name: string): Uint32Array => executor.field(name) as Uint32Array;
+  return {
+    lostAt: words("lostAt"),
+    ...(fields["changes"] && { changes: words("changes") }),
+    ...(fields["outageHits"] && { hits: words("outageHits") }),
+  };
 }
 
 function hopHistogram(since: Uint32Array, hops: Uint16Array): number[] {

@@ -88,11 +88,15 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
 function incidentFields(
   scenario: Scenario,
   result: FinishedTrial,
-): Pick<TrialRecord, "idleSettings" | "queueDrops" | "untrackedRoles" | "vacantRoles"> {
+): Pick<
+  TrialRecord,
+  "idleSettings" | "queueDrops" | "busyClosed" | "untrackedRoles" | "vacantRoles"
+> {
   const idle = idleSettings(scenario, result);
   return {
     ...(idle.length === 0 ? {} : { idleSettings: idle }),
     ...(result.queueDrops === undefined ? {} : { queueDrops: result.queueDrops }),
+    ...(result.busyClosed === undefined ? {} : { busyClosed: result.busyClosed }),
     ...(result.untrackedRoles === undefined ? {} : { untrackedRoles: [...result.untrackedRoles] }),
     ...(result.vacantRoles === undefined ? {} : { vacantRoles: [...result.vacantRoles] }),
   };

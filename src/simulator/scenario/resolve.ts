@@ -246,7 +246,7 @@ async function buildScenario(choice: Choice, buildOne: BuildNetwork): Promise<Sc
   const bare = await labelled(() => buildOne(spec, choice.nodes, seed), label);
   const isSet = settings.clock?.tickMs !== undefined;
   const clock = isSet ? usual : withFineTick(usual, protocol, bare, label);
-  const network = withEnvironment(bare, settings, { protocol, clock }, label);
+  const network = withEnvironment(bare, settings, { protocol, clock, parameters }, label);
   const { nodes } = network.topology;
   if (settings.nodes !== undefined && settings.nodes !== nodes) {
     const got = `got ${settings.nodes}`;
@@ -399,13 +399,24 @@ async function labelled(build: () => Promise<Network>, label: Label): Promise<Ne
 function withEnvironment(
   network: Network,
   settings: PlainSettings,
-  { protocol, clock }: Pick<Scenario, "protocol" | "clock">,
+  { protocol, clock, parameters }: Pick<Scenario, "protocol" | "clock" | "parameters">,
   label: Label,
 ): Network {
   const { zones, topology, description, names } = network;
   const roles = Object.keys(protocol.roles ?? {});
   const hasCallers = topology.kind === "graph" && topology.csr.callers !== undefined;
-  const place = { nodes: topology.nodes, zones, clock: clock.kind, names, roles, hasCallers };
+  const { nodes } = topology;
+  const roleSizes = protocol.roleSizes?.(parameters, nodes);
+  const place = {
+    nodes,
+    zones,
+    clock: clock.kind,
+    ticks: clock,
+    names,
+    roles,
+    roleSizes,
+    hasCallers,
+  };
   const { spec, sources } = withShortFaults(settings, place, label);
   if (Object.keys(spec).length === 0) return network;
   try {
@@ -416,7 +427,7 @@ function withEnvironment(
     return {
       ...network,
       environment: built.environment,
-      notes: [...(network.notes ?? []), ...smallShares(built.environment, topology.nodes)],
+      notes: [...(network.notes ?? []), ...smallShares(built.environment, place)],
       description: { ...description, ...built.description },
     };
   } catch (error) {

@@ -123,28 +123,28 @@ function cutOf(text: string, place: Place): Omit<PartitionSpec, "from"> | undefi
   };
 }
 
-/** A share of all ids, an id or a range of ids, then the nodes of a batch. */
-function rollingOf(text: string, { nodes }: Place): Omit<OutageSpec, "from"> | undefined {
-  const [, percent, first, last = first, size = "1"] =
-    /^(?:all|([\d.]+)%|(\d+)(?:\.\.(\d+))?)(?::([1-9]\d*))?$/.exec(text) ?? [null, "none"];
-  const share = Number(percent ?? 100) / 100;
-  if (!(share > 0 && share <= 1)) return undefined;
-  const count =
-    last === undefined ? Math.max(1, Math.round(share * nodes)) : Number(last) - Number(first) + 1;
-  const batches = Math.ceil(count / Number(size));
-  return { first: Number(first ?? 0), count, ...(batches > 1 && { batches }) };
+/** WHO or all, then the nodes of a batch. A share means the first ids. */
+function rollingOf(text: string, place: Place): Omit<OutageSpec, "from"> | undefined {
+  const [, name = "", size = "1"] = /^(dc:\d+|.+?)(?::([1-9]\d*))?$/.exec(text) ?? [];
+  const isRange = /^\d+\.\.\d+$/.test(name);
+  const who = name === "all" ? { share: 1 } : whoOf(name, isRange ? { nodes: place.nodes } : place);
+  if (who === undefined || who.role === "all") return undefined;
+  const batchSize = Number(size);
+  if (who.role !== undefined || who.share === undefined) return { ...who, batchSize };
+  if (!(who.share > 0 && who.share <= 1)) return undefined;
+  return { first: 0, count: Math.max(1, Math.round(who.share * place.nodes)), batchSize };
 }
 
-/** Notes on outages whose share is less than half a node. They hit one node, so that something happens. */
-export function smallShares({ outages }: Environment, nodes: number): string[] {
+const UNIT_NAMES = { nodes: "nodes", racks: "racks", dcs: "data centres" } as const;
+
+/** Notes on outages whose share is less than half a node, rack or data centre. They hit one, so that something happens. */
+export function smallShares({ outages }: Environment, { nodes, zones }: Surroundings): string[] {
+  const { dcs = 1, racks = 1 } = zones ?? {};
   return outages.flatMap(({ nodes: who }) => {
-    const isSmall =
-      who.kind === "share" &&
-      who.of === "nodes" &&
-      who.share > 0 &&
-      Math.round(who.share * nodes) === 0;
-    return isSmall
-      ? [`${formatShare(who.share)} of ${nodes} nodes is less than one: one is hit`]
+    if (who.kind !== "share" || who.share === 0) return [];
+    const units = { nodes, dcs, racks: dcs * racks }[who.of];
+    return Math.round(who.share * units) === 0
+      ? [`${formatShare(who.share)} of ${units} ${UNIT_NAMES[who.of]} is less than one: one is hit`]
       : [];
   });
 }

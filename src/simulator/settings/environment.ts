@@ -10,7 +10,16 @@ export const ENVIRONMENT = {
     kind: "number",
     range: { min: 0, max: 0.99 },
     default: 0,
-    sentence: "probability that a message arrives twice",
+    sentence: "probability that a datagram arrives twice",
+  },
+  duplicated: {
+    kind: "choice",
+    default: "datagrams",
+    sentence: "which messages can arrive twice",
+    choices: {
+      datagrams: "only datagrams",
+      all: "also messages over connections, as when a sender retries",
+    },
   },
   uplinkKbps: { ...kbps, sentence: "upload rate of a node; without it, unlimited" },
   downlinkKbps: { ...kbps, sentence: "download rate of a node; without it, unlimited" },
@@ -48,6 +57,11 @@ export const ENVIRONMENT = {
     kind: "number",
     range: { min: 1460, max: 1e9, integer: true, unit: "bytes" },
     sentence: "most bytes under way on a connection; without it, unlimited",
+  },
+  keptConnections: {
+    kind: "number",
+    range: { min: 1, max: 65_536, integer: true },
+    sentence: "connections that a node keeps; by default this depends on the network",
   },
   awakeShare: {
     kind: "number",
@@ -145,6 +159,10 @@ export const OUTAGE = {
     kind: "number",
     range: { min: 2, max: NODES_MAX, integer: true },
     sentence: "a rolling restart: number of groups of ids that fail one after another",
+  },
+  batchSize: {
+    ...count,
+    sentence: "in place of batches, also with a role: the most nodes that fail at a time",
   },
   effect: {
     kind: "choice",

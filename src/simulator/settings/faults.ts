@@ -26,8 +26,8 @@ export const FAULTS = {
   },
   restart: {
     flag: "--restart <who@span>",
-    sentence: "all@60s..65s: one node after the other, for 5 s each; all:10@… ten at a time",
-    form: "WHO[:BATCH]@FROM..UNTIL, where WHO is all, a node's id, ids such as 3..5 or a share such as 10%",
+    sentence: "all@60s..65s: each node in turn, for 5 s; all:10@… ten at a time; followers@…",
+    form: `WHO[:BATCH]@FROM..UNTIL, where ${WHO}, or all, or a role such as followers`,
   },
 } as const;
 

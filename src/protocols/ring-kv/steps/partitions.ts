@@ -2,25 +2,49 @@
  * The sides of a long partition forget each other, because memberlist declares the other side dead. A node knows that
  * side again when a message comes from there. It sends one itself only to rejoin (dskit's rejoin_interval).
  */
-import { CUT_END, CUT_FIRST, SEED, drawBelow, getU32, isDue } from "../../../../assembly/steps";
-import { Node, c, nodes, now, settings, sizes } from "../model";
+import { SEED, cutRanges, drawBelow, getU32, isDue, rangeEnd, rangeFirst } from "../../../../assembly/steps";
+import { Node, Split, c, nodes, now, settings, sizes } from "../model";
 
 const REJOIN_PHASE = 2;
 /** Purpose of the random choice of a member. */
 const REJOIN = 0xfc110000;
+const REJOIN_SPLIT = 0xfc120000;
 /** dskit's memberlist: a probe at the worst local health, the shortest suspicion of up to 10 members, gossip to the dead. */
 const PROBE_MS = 40000.0;
 const SUSPICION_MS = 20000.0;
 const GOSSIP_TO_DEAD_MS = 30000.0;
 const LN_10 = 2.302585092994046;
 
-export function watchPartition(node: Node): void {
-  const first = getU32(c, CUT_FIRST);
-  const end = getU32(c, CUT_END);
-  node.turnsApart = first == end ? 0 : node.turnsApart + 1;
-  if (first == end || 1.0 * node.turnsApart * settings.gossipInterval <= forgetMs(end - first)) return;
-  node.splitFirst = first;
-  node.splitEnd = end;
+/** Each partition has its own time. A node follows at most 8 that last or have left forgotten members. */
+export function watchPartitions(node: Node): void {
+  for (let range = 0; range < cutRanges(c); range++) addSplit(node, rangeFirst(c, range), rangeEnd(c, range));
+  for (let index = node.splitCount; index > 0; index--) {
+    const split = node.splits[index - 1];
+    split.turns = lasts(split) ? split.turns + 1 : 0;
+    if (1.0 * split.turns * settings.gossipInterval > forgetMs(split.end - split.first)) split.isForgotten = true;
+    if (split.turns == 0 && !split.isForgotten) removeSplit(node, split);
+  }
+}
+function addSplit(node: Node, first: u32, end: u32): void {
+  if (first == end || end - first == nodes.length || node.splitCount == node.splits.length) return;
+  for (let index = 0; index < node.splitCount; index++) {
+    if (node.splits[index].first == first && node.splits[index].end == end) return;
+  }
+  const split = node.splits[node.splitCount];
+  split.first = first;
+  split.end = end;
+  node.splitCount++;
+}
+function removeSplit(node: Node, split: Split): void {
+  node.splitCount--;
+  split.copy(node.splits[node.splitCount]);
+  node.splits[node.splitCount].clear();
+}
+function lasts(split: Split): bool {
+  for (let range = 0; range < cutRanges(c); range++) {
+    if (rangeFirst(c, range) == split.first && rangeEnd(c, range) == split.end) return true;
+  }
+  return false;
 }
 /**
  * The time until the smaller side has declared all others dead, and sends them no more gossip. Fitted to swim-lifeguard; see
@@ -36,20 +60,35 @@ function forgetMs(cutOff: u32): f64 {
 }
 
 export function hasForgotten(node: Node, peer: Node): bool {
-  return node.splitEnd != 0 && isInside(node, node) != isInside(node, peer);
+  for (let index = 0; index < node.splitCount; index++) {
+    if (hides(node.splits[index], node, peer)) return true;
+  }
+  return false;
 }
-function isInside(node: Node, member: Node): bool {
-  return member >= node.splitFirst && member < node.splitEnd;
+function hides(split: Split, node: Node, peer: Node): bool {
+  return split.isForgotten && isInside(split, node) != isInside(split, peer);
+}
+function isInside(split: Split, member: Node): bool {
+  return member >= split.first && member < split.end;
 }
 export function meet(node: Node, sender: Node): void {
-  if (hasForgotten(node, sender)) node.splitEnd = 0;
+  for (let index = 0; index < node.splitCount; index++) {
+    const split = node.splits[index];
+    if (hides(split, node, sender)) split.isForgotten = false;
+  }
 }
 
-/** A random member of the forgotten side, once in a rejoin interval. */
+/** A random member of a forgotten side, once in a rejoin interval. */
 export function memberToRejoin(node: Node): Node | null {
-  if (node.splitEnd == 0 || !isDue(c, node, sizes.rejoinPeriods, REJOIN_PHASE)) return null;
-  const inside = node.splitEnd - node.splitFirst;
-  const first = isInside(node, node) ? node.splitEnd : node.splitFirst;
-  const others = isInside(node, node) ? nodes.length - inside : inside;
-  return nodes[(first + drawBelow(getU32(c, SEED), REJOIN, now, node, others)) % nodes.length];
+  if (node.splitCount == 0 || !isDue(c, node, sizes.rejoinPeriods, REJOIN_PHASE)) return null;
+  const start = drawBelow(getU32(c, SEED), REJOIN_SPLIT, now, node, node.splitCount);
+  for (let step = 0; step < node.splitCount; step++) {
+    const split = node.splits[(start + step) % node.splitCount];
+    if (!split.isForgotten) continue;
+    const inside = split.end - split.first;
+    const first = isInside(split, node) ? split.end : split.first;
+    const others = isInside(split, node) ? nodes.length - inside : inside;
+    return nodes[(first + drawBelow(getU32(c, SEED), REJOIN, now, node, others)) % nodes.length];
+  }
+  return null;
 }

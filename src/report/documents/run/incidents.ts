@@ -35,9 +35,13 @@ function dropsText({ trials }: Run): string {
   return `full queues dropped ${formatCount(each)} ${each === 1 ? "message" : "messages"} in a trial; environment.queueMs sets how long a message may wait for a link`;
 }
 
-/**
- * The note on settings without effect. A setting that acted in at least one trial is not listed.
- */
+function closedText({ trials }: Run): string {
+  const closed = Math.ceil(sum(trials.map(({ busyClosed = 0 }) => busyClosed)) / trials.length);
+  if (closed === 0) return "";
+  return `nodes closed ${formatCount(closed)} busy ${closed === 1 ? "connection" : "connections"} in a trial, so some messages may arrive too early or out of order; raise environment.keptConnections`;
+}
+
+/** The note on settings without effect. A setting that acted in at least one trial is not listed. */
 function idleText({ trials }: Run): string {
   const isIdle = trials.every(({ idleSettings }) => idleSettings !== undefined);
   return isIdle ? (trials[0]?.idleSettings?.join("; ") ?? "") : "";
@@ -45,7 +49,7 @@ function idleText({ trials }: Run): string {
 
 /** @param sentence the answer, which may contain a note already */
 export function incidentNotes(runs: readonly Run[], sentence: string): string[] {
-  return [vacancyText, untrackedText, dropsText, idleText].flatMap((textOf) => {
+  return [vacancyText, untrackedText, dropsText, closedText, idleText].flatMap((textOf) => {
     const having = runs.filter((run) => !sentence.includes(textOf(run)));
     const notes = having.map((run) => `${runs.length === 1 ? "" : `${run.label}: `}${textOf(run)}`);
     if (notes.length <= NOTES_MAX) return notes;

@@ -31,11 +31,16 @@ export function countLosses(label: string, losses: Losses, { nodes, steps }: Pic
     throw new InputError(`${field}.lost must contain ${nodes} bytes, got ${lost.length}`);
   }
   const cut = new Array<number>(steps + 1).fill(0);
-  for (const { first, end, from, until } of losses.cuts) {
+  // Partitions may overlap, and a node counts once.
+  const countedEnd = new Array<number>(steps + 1).fill(0);
+  for (const { first, end, from, until } of losses.cuts.toSorted((a, b) => a.first - b.first)) {
     if (first > end || end > nodes || until > steps + 1) {
       throw new InputError(`${field}.cuts must lie within ${nodes} nodes and ${steps} steps`);
     }
-    for (let step = from; step < until; step++) cut[step]! += end - first;
+    for (let step = from; step < until; step++) {
+      cut[step]! += Math.max(0, end - Math.max(first, countedEnd[step]!));
+      countedEnd[step] = Math.max(end, countedEnd[step]!);
+    }
   }
   return {
     ...countDown(`${field}.changes`, losses.changes, nodes, steps),
