@@ -33,18 +33,14 @@ function keysFrom(from: number, count: number): Uint32Array {
 }
 
 /** Queries keys that were never added, until enough false positives are found. */
-function falsePositives(
-  hasMany: (keys: Uint32Array) => Uint8Array,
-  effort: Effort,
-  chunk = CHUNK,
-): Estimate {
+function falsePositives(hasMany: (keys: Uint32Array) => Uint8Array, effort: Effort): Estimate {
   const { wanted, asked } = EFFORTS[effort];
   let found = 0;
   let count = 0;
   while (found < wanted && count < asked) {
-    const answers = hasMany(keysFrom(2 ** 31 + count, chunk));
+    const answers = hasMany(keysFrom(2 ** 31 + count, CHUNK));
     found += sum(answers);
-    count += chunk;
+    count += CHUNK;
   }
   return shareOf(found, count);
 }

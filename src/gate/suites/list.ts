@@ -78,10 +78,9 @@ export async function declaredSuites(
 export async function listedBenches(
   root: string,
   patterns: readonly string[],
-  read: ReadSuite = readSuite,
 ): Promise<readonly ListedBench[]> {
   checkPatterns([root], patterns);
-  const listed = await list(root, patterns, read);
+  const listed = await list(root, patterns, readSuite);
   checkLoaded(listed);
   if (listed.benches.size === 0) throw noBench(patterns);
   return [...listed.benches.values()];

@@ -8,7 +8,8 @@ export const TERMINAL_COLUMNS = 80;
 /**
  * Width that a table may take: that of the terminal. A pipe has no limit, so that no name is cut.
  */
-function tableWidth({ isTTY, columns }: NodeJS.WriteStream = process.stdout): number {
+function tableWidth(): number {
+  const { isTTY, columns } = process.stdout;
   return isTTY ? Math.max(TERMINAL_COLUMNS, columns) : Infinity;
 }
 

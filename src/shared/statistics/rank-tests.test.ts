@@ -12,14 +12,7 @@ import {
   pBelow,
   pWithin,
 } from "./margin.js";
-import {
-  hodgesLehmann,
-  ksDistance,
-  ksDistanceMax,
-  mannKendall,
-  mannWhitney,
-  signFlipP,
-} from "./rank-tests.js";
+import { hodgesLehmann, ksDistance, ksDistanceMax, mannKendall, signFlipP } from "./rank-tests.js";
 
 /** Darwin's corn, crossed minus self-fertilised, eighths of an inch (Fisher 1935, section 17). */
 const CORN = [49, -67, 8, 16, 6, 23, 28, 41, 14, 29, 56, 24, 75, 60, -48];
@@ -70,29 +63,6 @@ describe("ranks", () => {
   it("Hodges-Lehmann of a hand-worked sample, and shift moves it by the shift", () => {
     expect(hodgesLehmann([1, 2, 10])).toBe(3.75); // 1 1.5 2 5.5 6 10
     expect(hodgesLehmann(CORN.map((v) => v + 100))).toBeCloseTo(hodgesLehmann(CORN) + 100, 10);
-  });
-
-  it("Mann-Whitney's U is the rank sum of simple-statistics minus n (n + 1) / 2", () => {
-    const values = fc.array(whole, { minLength: 2, maxLength: 15 });
-    fc.assert(
-      fc.property(values, values, (a, b) => {
-        const { u, p } = mannWhitney(a, b);
-        expect(u).toBeCloseTo(oracle.wilcoxonRankSum(a, b) - (a.length * (a.length + 1)) / 2, 8);
-        expect(mannWhitney(b, a).p).toBeCloseTo(p, 12);
-      }),
-    );
-  });
-
-  it("Mann-Whitney is near the published exact p, and ties shrink its variance", () => {
-    // n = 10 and 5 (Hollander, Wolfe 1973, p. 69): W = 35, exact p = 0.2544; z = 9.5 / sqrt(200 / 3).
-    const first = [0.8, 0.83, 1.89, 1.04, 1.45, 1.38, 1.91, 1.64, 0.73, 1.46];
-    const second = [1.15, 0.88, 0.9, 0.74, 1.21];
-    expect(mannWhitney(first, second).u).toBe(35);
-    expect(mannWhitney(first, second).p).toBeCloseTo(0.24462, 4);
-    expect(Math.abs(mannWhitney(first, second).p - 0.2544)).toBeLessThan(0.01);
-    // Two and two, three tied: variance 4/12 (5 - 24 / 12) = 1, z = 0.5.
-    expect(mannWhitney([1, 2], [1, 1]).p).toBeCloseTo(0.6171, 4);
-    expect(mannWhitney([1, 1], [1, 1]).p).toBe(1);
   });
 
   it("Mann-Kendall: S and p of hand-worked series", () => {

@@ -1,6 +1,6 @@
 /**
- * Tests and estimates that assume no normal distribution: Hodges-Lehmann, sign flips, Mann-Whitney, Kolmogorov-Smirnov,
- * Mann-Kendall. Pure functions of their samples; p-values lie in 0 .. 1.
+ * Tests and estimates that assume no normal distribution: Hodges-Lehmann, sign flips,
+ * Kolmogorov-Smirnov, Mann-Kendall. Pure functions of their samples; p-values lie in 0 .. 1.
  */
 import { normalCdf } from "./distributions.js";
 import { median } from "./quantile.js";
@@ -51,27 +51,6 @@ export function signedRanks(values: readonly number[]): number[] {
     const size = Math.abs(value);
     return (Math.sign(value) * (far.indexOf(size) + far.lastIndexOf(size) + 2)) / 2;
   });
-}
-
-export interface MannWhitney {
-  /** Pairs in which the first sample is larger, ties half. */
-  readonly u: number;
-  readonly p: number;
-}
-
-/** Two-sided Mann-Whitney by the normal approximation, corrected for ties and continuity. */
-export function mannWhitney(first: readonly number[], second: readonly number[]): MannWhitney {
-  const pooled = [...first, ...second].sort((a, b) => a - b);
-  const n = pooled.length;
-  let u = 0;
-  for (const a of first) {
-    for (const b of second) u += a > b ? 1 : a === b ? 0.5 : 0;
-  }
-  const pairs = first.length * second.length;
-  const variance = (pairs / 12) * (n + 1 - tieSum(pooled, (t) => t ** 3 - t) / (n * (n - 1)));
-  if (!(variance > 0)) return { u, p: 1 };
-  const z = Math.max(0, Math.abs(u - pairs / 2) - 0.5) / Math.sqrt(variance);
-  return { u, p: Math.min(1, 2 * normalCdf(-z)) };
 }
 
 /** Kolmogorov-Smirnov: largest distance of the two samples' distributions, 0 .. 1; Infinity may occur. */

@@ -76,8 +76,7 @@ describe("distributions", () => {
 
 describe("tests of samples", () => {
   it("give the p-values of SciPy", () => {
-    const [whitney, kendall] = [ranks.mannWhitney(A, B), ranks.mannKendall(A)];
-    expectDigits([whitney.u, whitney.p], [29, 0.0684894245115706]);
+    const kendall = ranks.mannKendall(A);
     expectDigits([kendall.s, kendall.p], [6, 0.43300340262828]);
     const welch = [welchP(A, B), welchP(A.slice(0, 2), B.slice(0, 2))];
     expectDigits(welch, [0.0473044369519566, 0.157969970692306]);
@@ -86,10 +85,8 @@ describe("tests of samples", () => {
   });
 
   it("give 1 where nothing differs", () => {
-    const tests = [ranks.mannWhitney([2, 2], [2]), ranks.mannWhitney([1, 4], [2, 3])];
     const trends = [ranks.mannKendall([2, 2, 2]), ranks.mannKendall([1, 2, 1])];
-    expect([...tests, ...trends].map(({ p }) => p)).toEqual([1, 1, 1, 1]);
-    expect(ranks.mannWhitney([1], [2, 3]).p).toBeCloseTo(0.5403, 4);
+    expect(trends.map(({ p }) => p)).toEqual([1, 1]);
     expect(welchP([2, 3], [1])).toBe(1);
   });
 

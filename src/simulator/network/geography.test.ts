@@ -10,7 +10,6 @@ import {
   FIBRE_KM_PER_MS,
   INFLATION_LENGTH,
   PLACE_SCALE,
-  checkPreset,
   delayMsAt,
   distanceLatency,
   dotIndex,
@@ -108,13 +107,6 @@ describe("presets", () => {
     expect(delayMsAt("published", 1000)).toBeCloseTo(5 + 2100 / 199.86, 9);
     expect(delayMsAt("cloud", 1000)).toBeCloseTo(6.2 + 1580 / 199.86, 9);
     expect(delayMsAt("public", 1000)).toBeCloseTo(23.9 + 1700 / 199.86, 9);
-  });
-
-  it("have names", () => {
-    expect(checkPreset("network.citiesPreset", "cloud")).toBe("cloud");
-    expect(() => checkPreset("network.citiesPreset", "clout")).toThrow(
-      'network.citiesPreset must be one of published, cloud, public, got "clout"; did you mean cloud?',
-    );
   });
 });
 

@@ -3,7 +3,6 @@
  * delay in a table. RTT = intercept + k * 2 d / (speed of light in fibre), and one way takes half of it. Each pair of
  * nodes has its own factor of route inflation. No delay is shorter than that of light in a straight fibre.
  */
-import { checkChoice } from "../../shared/check.js";
 import type { Latency } from "./network.js";
 import { normalQuantile } from "./latency.js";
 
@@ -124,11 +123,6 @@ export function distanceLatency(
 /** One-way delay of a preset at a distance, before route inflation. */
 export function delayMsAt(preset: CitiesPreset, km: number): number {
   return oneWayMs(MODELS[preset], km);
-}
-
-/** @throws InputError naming `field` when `name` is not a preset. */
-export function checkPreset(field: string, name: string): CitiesPreset {
-  return checkChoice(field, name, CITIES_PRESETS);
 }
 
 function oneWayMs({ interceptMs, routeFactor }: DistanceModel, km: number): number {

@@ -12,7 +12,6 @@ import { completeNetwork } from "./complete.js";
 import { buildCsr, withoutIsolated } from "./csr.js";
 import { placeVector } from "./geography.js";
 import { halfLinks } from "./half-links.js";
-import { measuredLatency } from "./latency.js";
 import type { Network } from "./network.js";
 import { SeededStream, seededStream } from "../../shared/seeded.js";
 import { weibullTables } from "./sessions.js";
@@ -127,7 +126,6 @@ it("tables and samples stay the same", () => {
     wideDraws: Array.from({ length: 40 }, () => stream.below(3 * 2 ** 30)),
     heavyTail: weibullTables(0.5),
     lightTail: weibullTables(3),
-    measured: measuredLatency([9, 1, 4]),
     pagerank: pagerank(scaleFree(30, 2, 3)),
     slowPagerank: pagerank(graph(5, [0, 1, 2, 3], [1, 0, 0, 2], false)),
     pagerankWithDeadEnd: pagerank(graph(3, [0, 1], [1, 2], false)),

@@ -5,7 +5,6 @@ import {
   QUANTILES_LENGTH,
   constantLatency,
   logNormalLatency,
-  measuredLatency,
   normalQuantile,
   uniformLatency,
 } from "./latency.js";
@@ -74,16 +73,5 @@ describe("tables", () => {
     expect(Math.sqrt(quantilesMs[middle - 1]! * quantilesMs[middle]!)).toBeCloseTo(80, 9);
     expect(mean(quantilesMs) / (80 * Math.exp(0.125))).toBeCloseTo(1, 3);
     expect(quantilesMs.every((ms, i) => i === 0 || ms > quantilesMs[i - 1]!)).toBe(true);
-  });
-
-  it("measured delays keep their order and distribution", () => {
-    const samples = Array.from({ length: 5001 }, (_, i) => ((i * 7919) % 5001) ** 2 / 1000);
-    const { quantilesMs } = measuredLatency(samples);
-    quantilesMs.forEach((ms, i) => {
-      const exact = (((i + 0.5) / QUANTILES_LENGTH) * 5000) ** 2 / 1000;
-      expect(Math.abs(ms - exact)).toBeLessThan(0.01);
-    });
-    expect(measuredLatency([7]).quantilesMs.every((ms) => ms === 7)).toBe(true);
-    expect(() => measuredLatency([])).toThrow("without samples");
   });
 });

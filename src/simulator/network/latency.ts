@@ -2,7 +2,6 @@
  * Delays that do not depend on the two nodes: constant, or sampled for each message from a table of quantiles. Callers
  * have checked the arguments (build.ts).
  */
-import { invariant } from "../../shared/errors.js";
 import type { Latency } from "./network.js";
 
 type Quantiles = Extract<Latency, { kind: "quantiles" }>;
@@ -39,22 +38,6 @@ export function paretoLatency(meanMs: number): Quantiles {
     return (meanMs - 5) * QUANTILES_LENGTH * part;
   });
   return { kind: "quantiles", quantilesMs };
-}
-
-/**
- * The distribution of measured delays, linear between neighbouring samples (Hyndman, Fan 1996,
- * Sample Quantiles in Statistical Packages, type 7).
- * @param samplesMs at least one, in any order, not changed
- */
-export function measuredLatency(samplesMs: ArrayLike<number>): Quantiles {
-  invariant(samplesMs.length > 0, "measuredLatency without samples");
-  const sorted = Float64Array.from(samplesMs).sort();
-  return fromQuantile((probability) => {
-    const place = probability * (sorted.length - 1);
-    const below = sorted[Math.floor(place)]!;
-    const above = sorted[Math.ceil(place)]!;
-    return below + (above - below) * (place - Math.floor(place));
-  });
 }
 
 /**

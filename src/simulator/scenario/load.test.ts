@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { InputError } from "../../shared/errors.js";
 import { loadSuite } from "./load.js";
-import { parseSettings, pathText, scenarioJsonSchema } from "./schema.js";
+import { parseSettings, pathText } from "./schema.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-load-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -158,13 +158,6 @@ describe("loadSuite", () => {
 });
 
 describe("the schema", () => {
-  it("exports a JSON Schema with ranges and no unknown fields", () => {
-    const text = JSON.stringify(scenarioJsonSchema());
-    expect(text).toContain('"minimum":2,"maximum":4294967294');
-    expect(text).toContain('"additionalProperties":false');
-    expect(text).toContain('"small-world"');
-  });
-
   it("reads text with a unit as a number", () => {
     const given = { latency: "constant", latencyMs: ["2 ms", "0.5 s"], lossRatio: "5%" };
     const settings = { name: "a", protocol: "push", network: given };

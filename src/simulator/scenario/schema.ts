@@ -1,5 +1,5 @@
 /**
- * The schema of scenario files: strict zod schemas, their JSON Schema, and a plain line for the first error. Ranges of
+ * The schema of scenario files: strict zod schemas, and a plain line for the first error. Ranges of
  * network fields are checked when the network is built.
  */
 import { z } from "zod";
@@ -108,11 +108,6 @@ export type SuiteSettings = z.infer<typeof suiteSettingsSchema>;
 
 /** Position of a value in a file: keys and list indices from the top. */
 export type FieldPath = readonly (string | number)[];
-
-/** JSON Schema (draft 2020-12) of a scenario file, for editors and other tools. */
-export function scenarioJsonSchema(): object {
-  return z.toJSONSchema(z.union([scenarioSettingsSchema, suiteSettingsSchema]), { io: "input" });
-}
 
 /**
  * Checks a file's content against the schema; a top-level `scenarios` makes it a suite.
