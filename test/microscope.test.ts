@@ -16,6 +16,7 @@ import type { ScenarioSettings } from "../src/simulator/scenario/schema.js";
 import { traceOf, Knowing } from "../src/report/documents/microscope/trace.js";
 import { recordingLines } from "../src/report/documents/microscope/lines.js";
 import { inlineExecutor } from "../bench/inline-trial.js";
+import { sum } from "../src/shared/statistics/sum.js";
 import { emptyFolder } from "./cli/hearsay.js";
 import { hearsayHere } from "./cli/in-process.js";
 
@@ -57,7 +58,6 @@ it.each(Object.keys(CASES))("counts what the trial counts: %s", async (name) => 
   });
   const { series, digest: unseen } = executor.runTrial(scenario.seed);
   expect(digest).toBe(unseen);
-  const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
   const messages = messagesOf(recording);
   expect(messages.length).toBe(sum(series.sent) + sum(series.requests));
   const lost = messages.filter((message) => message.lost !== undefined);

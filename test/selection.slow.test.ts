@@ -14,6 +14,7 @@ import type { Csr, Environment, Network } from "../src/simulator/network/network
 import { selectionOf } from "../src/simulator/network/selection.js";
 import { binomialZ } from "./chi-square.js";
 import type { NetworkValues } from "../src/simulator/settings/table.js";
+import { sum } from "../src/shared/statistics/sum.js";
 import { sample, testSeed } from "./sample.js";
 
 /**
@@ -22,7 +23,6 @@ import { sample, testSeed } from "./sample.js";
 const LIMIT = 6.5;
 const ROUNDS: NetworkSpec = { topology: "complete", latency: "round", lossRatio: 0 };
 
-const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 const mean = (values: readonly number[]): number => sum(values) / values.length;
 
 /**

@@ -4,6 +4,7 @@ import type { BarsModel } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
 import type { Theme } from "./theme.js";
 import { sum } from "../shared/statistics/sum.js";
+import { capitalised } from "../shared/capital.js";
 
 export interface Box {
   readonly left: number;
@@ -315,7 +316,7 @@ function withoutSharedStart(names: readonly string[]): readonly string[] {
   const isSentence = first[length - 1] === " ";
   return names.map((name) => {
     const end = name.slice(length);
-    return isSentence ? `${end.charAt(0).toUpperCase()}${end.slice(1)}` : end;
+    return isSentence ? capitalised(end) : end;
   });
 }
 

@@ -9,6 +9,7 @@ import { arrivalLegend, drawKey, momentLabels } from "./picture-key.js";
 import { loadRaster, paint, plainLayout, type CellLayout, type Raster } from "./raster.js";
 import { mountSecondPicture } from "./second-picture.js";
 import { sum } from "../shared/statistics/sum.js";
+import { capitalised } from "../shared/capital.js";
 
 /** The duration of a playback. It is shorter when there are few steps. */
 const PLAY_MS = 7000;
@@ -242,7 +243,7 @@ function showStep(panel: Panel, raster: Raster, step: number, layout: CellLayout
   const share = formatValue(informed / picture.nodes, "percent");
   panel.slider.setAttribute("aria-valuetext", `${moment}: ${share} informed`);
   const strong = document.createElement("strong");
-  strong.textContent = moment.charAt(0).toUpperCase() + moment.slice(1);
+  strong.textContent = capitalised(moment);
   panel.now.replaceChildren(
     strong,
     ` ${share} informed: ${formatCount(informed)} nodes, ${formatCount(counts[step]!)} of them new`,

@@ -12,6 +12,7 @@ import { InputError } from "../shared/errors.js";
 import type { TimingRow } from "../records/timing/record.js";
 import { moversOf } from "../records/wasm/movers.js";
 import type { ModuleSize } from "../records/wasm/record.js";
+import { sum } from "../shared/statistics/sum.js";
 import { moduleSize } from "./wasm/module-size.js";
 
 export const SIZE_PREFIX = "size/";
@@ -108,7 +109,6 @@ async function readSizes(
     compressed.set(key, known);
     return known;
   });
-  const sum = (values: readonly number[]): number => values.reduce((total, one) => total + one, 0);
   const packed = await Promise.all(sizes);
   return {
     rawBytes: sum(contents.map(({ length }) => length)),

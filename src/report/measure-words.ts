@@ -2,6 +2,7 @@
 import type { Summary } from "../records/run/record.js";
 import type { Measure } from "../simulator/metrics/common.js";
 import { measurePhrase } from "../simulator/metrics/measures.js";
+import { capitalised } from "../shared/capital.js";
 import type { Axis } from "./chart.js";
 import { formatRounded, formatValue, type Format } from "./format.js";
 
@@ -78,10 +79,6 @@ export function meanWords(
 /** "time until all know of a crash". */
 export function labelOf(measure: Measure): string {
   return measure.label ?? (measurePhrase(measure).trim() || measure.name);
-}
-
-export function capitalised(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** The head of a column. */

@@ -1,4 +1,5 @@
 /** How much faster WASM is in each kernel and in a whole round: the sentence and the chart that open a page. */
+import { capitalised } from "../shared/capital.js";
 import type { ChartWithTable } from "./chart.js";
 import { logBounds } from "./log-bounds.js";
 import { DECIDED_BY, isSure, type NamedRatio } from "./ratio-words.js";
@@ -29,10 +30,6 @@ export function intervalText({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): s
 
 export function speedupText({ ratio }: Pick<NamedRatio, "ratio">): string {
   return `${short(ratio)}×`;
-}
-
-export function capitalised(name: string): string {
-  return name.charAt(0).toUpperCase() + name.slice(1);
 }
 
 /** "WASM is 5.9 times as fast as TypeScript in peer sampling, 3.5 in Bloom dedup and 2.4 in Merkle diffing." */

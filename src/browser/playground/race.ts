@@ -1,6 +1,7 @@
 /** WASM beside TypeScript: two bars of speed for each kernel. */
 import { isSure, type NamedRatio } from "../../report/ratio-words.js";
-import { capitalised, intervalText, KERNEL_NAMES, speedupText } from "../../report/speedups.js";
+import { intervalText, KERNEL_NAMES, speedupText } from "../../report/speedups.js";
+import { capitalised } from "../../shared/capital.js";
 import { make } from "./dom.js";
 
 export function raceOf(ratios: readonly NamedRatio[]): HTMLElement {

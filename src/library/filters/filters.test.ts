@@ -3,6 +3,7 @@ import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { InputError } from "../../shared/errors.js";
 import { workspace } from "../../shared/kernels/workspace.js";
+import { sum } from "../../shared/statistics/sum.js";
 import { BloomFilter, type BloomFilterOptions } from "./bloom-filter.js";
 import { BloomPopulation } from "./bloom-population.js";
 import { CountingBloomFilter } from "./counting-bloom-filter.js";
@@ -186,7 +187,6 @@ describe.each(BACKENDS)("on %s", (backend) => {
     const batch = (from: number): Uint32Array =>
       Uint32Array.from({ length: 1000 }, (_, index) => from + index);
     for (let from = 0; from < 200_000; from += 1000) filter.addMany(batch(from));
-    const sum = (answers: Uint8Array): number => answers.reduce((total, each) => total + each, 0);
     expect(sum(filter.hasMany(batch(199_000)))).toBeGreaterThan(950);
     expect(sum(filter.hasMany(batch(0)))).toBeLessThan(150);
     expect(Math.abs(filter.zeroShare() - filter.expectedZeroShare())).toBeLessThan(0.01);

@@ -2,6 +2,7 @@
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { InputError } from "../../shared/errors.js";
+import { sum } from "../../shared/statistics/sum.js";
 import { CuckooFilter } from "./cuckoo-filter.js";
 import { FixedFilter } from "./fixed-filter.js";
 import type { FilterKey } from "./keys.js";
@@ -19,10 +20,6 @@ const keys = fc.array(key, { minLength: 1, maxLength: 300 });
 /** Keys from .. from + count - 1. */
 function numbers(from: number, count: number): Uint32Array {
   return Uint32Array.from({ length: count }, (_, index) => from + index);
-}
-
-function sum(answers: Uint8Array): number {
-  return answers.reduce((total, answer) => total + answer, 0);
 }
 
 /** Expects the rate of false positives among `asked` keys to be within four standard errors of `expected`. */

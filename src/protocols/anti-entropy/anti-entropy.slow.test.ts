@@ -12,6 +12,7 @@ import { seededStream } from "../../shared/seeded.js";
 import { binDelay, delayQuantile } from "../shared/delays.js";
 import { METHODS } from "./protocol.js";
 import { testSeed } from "../../../test/sample.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const [PUSH, PULL, BOTH] = [0, 1, 2];
 const [SHARE, SIDES] = [1, 2];
@@ -31,7 +32,6 @@ async function runTrial(
 const measure = ({ series }: TrialResult, name: string): readonly number[] =>
   series.measures[name]!;
 const last = (result: TrialResult, name: string): number => measure(result, name).at(-1)!;
-const total = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
 const eventClock = (nodes: number, lossRatio = 0): Pick<InlineOptions, "clock" | "network"> => ({
   clock: { kind: "event", tickMs: 1, periodTicks: 40, timer: "periodic" },
@@ -109,7 +109,7 @@ describe("methods", () => {
       METHODS.map((_, method) => runTrial({ ...rule, method }, { ...options, maxRounds: 60 })),
     );
     for (const result of results) expect(facts(result)).toEqual(facts(results[0]!));
-    const bytes = results.map((result) => total(result.series.bytes));
+    const bytes = results.map((result) => sum(result.series.bytes));
     expect(new Set(bytes).size).toBe(METHODS.length);
   });
 
@@ -123,9 +123,9 @@ describe("methods", () => {
         every: 2,
       });
       const names = ["comparingBytesPerNode", "updateBytesPerNode", "rumorBytesPerNode"];
-      const reported = total(names.map((name) => Math.round(2000 * last(result, name))));
+      const reported = sum(names.map((name) => Math.round(2000 * last(result, name))));
       const { sent, requests, bytes } = result.series;
-      expect(total(bytes) + 28 * (total(sent) + total(requests))).toBe(reported);
+      expect(sum(bytes) + 28 * (sum(sent) + sum(requests))).toBe(reported);
     }
   });
 
@@ -177,7 +177,7 @@ describe("the share of missing updates", () => {
       const finished = await Promise.all(
         Array.from({ length: 12 }, (_, seed) => runTrial({ direction }, { nodes: 1000, seed })),
       );
-      return total(finished.map((result) => result.rounds)) / finished.length;
+      return sum(finished.map((result) => result.rounds)) / finished.length;
     };
     expect(Math.abs((await rounds(PUSH)) - 16.9)).toBeLessThan(2);
     expect(await rounds(BOTH)).toBeLessThan(11);
@@ -233,8 +233,8 @@ describe("rumor mongering", () => {
     const executor = await inlineExecutor("wasm", { ...base, parameters: { every: 0, ...rule } });
     const finished = seeds.map((seed) => executor.runTrial(seed));
     return {
-      residue: total(finished.map((result) => last(result, "missingPerNode"))) / seeds.length,
-      copies: total(finished.map(({ series }) => total(series.sent) / NODES)) / seeds.length,
+      residue: sum(finished.map((result) => last(result, "missingPerNode"))) / seeds.length,
+      copies: sum(finished.map(({ series }) => sum(series.sent) / NODES)) / seeds.length,
     };
   }
 

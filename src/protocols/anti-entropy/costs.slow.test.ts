@@ -6,6 +6,7 @@ import { differingSets } from "../../library/reconcile/curve.js";
 import { reconcile, type ReconcileOptions } from "../../library/reconcile/reconcile.js";
 import { METHODS } from "./protocol.js";
 import { sample } from "../../../test/sample.js";
+import { mean } from "../../shared/statistics/sum.js";
 
 interface Cost {
   readonly bytes: number;
@@ -19,9 +20,6 @@ interface Sets {
   readonly difference: number;
   readonly runs: number;
 }
-
-const mean = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0) / values.length;
 
 function costOf(runs: readonly { readonly bytes: number; readonly trips: number }[]): Cost {
   const bytes = mean(runs.map((run) => run.bytes));

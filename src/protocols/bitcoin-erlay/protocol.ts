@@ -4,7 +4,6 @@ import type { Model } from "../model.js";
 import type { ParameterSpec } from "../protocol.js";
 import { withItems } from "../shared/items.js";
 import {
-  share,
   transactionFields,
   transactionKinds,
   transactionMeasures,
@@ -12,7 +11,7 @@ import {
   transactionRelay,
   transactionModel,
 } from "../shared/transactions.js";
-import { choice, onOff, whole } from "../shared/parameters.js";
+import { choice, onOff, whole, share } from "../shared/parameters.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
 
 const variant: ParameterSpec = choice(

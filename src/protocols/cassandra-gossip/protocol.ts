@@ -1,4 +1,5 @@
 /** Cassandra's gossip and failure detection; its steps are in steps.ts. */
+import { sum } from "../../shared/statistics/sum.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { MeasureSettings, Measures } from "../protocol.js";
@@ -7,7 +8,6 @@ import {
   arrivalModel,
   arrivalTallies,
   SPREAD_PERIODS,
-  sum,
   threshold,
   windowSize,
 } from "../shared/arrivals.js";

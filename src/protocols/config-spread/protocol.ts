@@ -2,7 +2,7 @@
 import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec } from "../protocol.js";
 import { fanout } from "../shared/rumor.js";
-import { choice, whole } from "../shared/parameters.js";
+import { choice, whole, share } from "../shared/parameters.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 
 const TALLIES = ["chunks", "wasted"] as const;
@@ -20,9 +20,6 @@ const CELLS = [
 /** IPv4, UDP, kind, sender, revision, chunks held. */
 const HEADER_BYTES = 28 + 20;
 
-function share(description: string, byDefault: number): ParameterSpec {
-  return { description, default: byDefault, min: 0, max: 1, integer: false, unit: "" };
-}
 const rounds = (description: string, byDefault: number): ParameterSpec => ({
   description,
   default: byDefault,

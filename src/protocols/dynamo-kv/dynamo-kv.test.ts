@@ -4,6 +4,7 @@ import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildEnvironment, type EnvironmentSpec } from "../../simulator/network/environment.js";
 import type { Zones } from "../../simulator/network/network.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const PERIOD_MS = 1000;
 const TICK_MS = 5;
@@ -283,7 +284,6 @@ describe("a node that joins", () => {
 
   it("gets its ranges over the links between data centres, and these bytes are counted", async () => {
     const { series } = await trialOf({ seconds: 30, parameters, zones: { dcs: 2, racks: 1 } });
-    const sum = (counts: readonly number[]): number => counts.reduce((all, n) => all + n, 0);
     // Messages have a fixed size besides.
     expect(sum(series.carriedBytes)).toBeGreaterThan(sum(series.bytes));
     expect(sum(series.crossDcBytes)).toBeGreaterThan(4 * 65_536 * 1032 - 1);

@@ -4,12 +4,11 @@ import { completeGraph, inlineExecutor, type InlineOptions } from "../../../benc
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
 import { sample } from "../../../test/sample.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const NODES = 4000;
 type Rule = Readonly<Record<string, number>>;
 
-const sum = (values: readonly number[]): number =>
-  values.reduce((total, value) => total + value, 0);
 const mean = (values: readonly number[]): number => sum(values) / values.length;
 const reached = ({ series }: TrialResult): number => series.informed.at(-1)!;
 

@@ -1,7 +1,7 @@
 /** One topic of libp2p's gossipsub; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
-import type { Measures, ParameterSpec, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type { Measures, ProtocolSettings, TrafficBounds } from "../protocol.js";
 import {
   deliveryTimes,
   itemCells,
@@ -15,15 +15,11 @@ import {
   withSource,
 } from "../shared/items.js";
 import { hasItems } from "../shared/knows.js";
-import { choice, onOff, whole } from "../shared/parameters.js";
+import { choice, onOff, whole, share } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
 import { evenWork } from "../shared/work.js";
 import { isScored, scoreCaution, scoreParameters } from "./scores.js";
-
-const share = (description: string, byDefault: number): ParameterSpec => {
-  return { description, default: byDefault, min: 0, max: 1, integer: false, unit: "" };
-};
 
 const parameters = {
   ...itemParameters,

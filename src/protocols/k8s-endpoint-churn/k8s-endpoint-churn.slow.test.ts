@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { eventExecutor } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import type { EnvironmentSpec } from "../../simulator/network/environment.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const TICK_MS = 5;
 const [WATCH, GOSSIP, CONSUL] = [0, 1, 2];
@@ -32,7 +33,6 @@ async function runTrial(setting: Setting, seed = 1): Promise<TrialResult> {
   return trial(seed);
 }
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
-const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 /** The ms from the first step at which `before` reaches `count` until the other series reaches it. */
 function delayMs(
   before: readonly number[] | undefined,

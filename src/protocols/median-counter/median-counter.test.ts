@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import type { TrialSeries } from "../../simulator/engine/series.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 async function runTrial(options: Partial<InlineOptions>, runs: number): Promise<TrialSeries[]> {
   const executor = await inlineExecutor("wasm", {
@@ -14,16 +15,14 @@ async function runTrial(options: Partial<InlineOptions>, runs: number): Promise<
   return Array.from({ length: runs }, (_, index) => executor.runTrial(index + 1).series);
 }
 
-const total = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
-
 describe("median-counter", () => {
   it.each([0, 0.1])("informs all nodes and then stops, loss %d", async (lossRatio) => {
     const network = completeGraph(2000, lossRatio);
     for (const { informed, sent, lost, redundant } of await runTrial({ network }, 40)) {
       expect(informed.at(-1)).toBe(2000);
       expect(sent.at(-1)).toBe(0);
-      expect(1999 + total(redundant) + total(lost)).toBe(total(sent));
-      expect(total(sent) / 2000).toBeLessThan(20);
+      expect(1999 + sum(redundant) + sum(lost)).toBe(sum(sent));
+      expect(sum(sent) / 2000).toBeLessThan(20);
     }
   });
 
@@ -31,7 +30,7 @@ describe("median-counter", () => {
     const copies = async (counterMax: number): Promise<number> => {
       const parameters = { counterMax, lastRounds: 1 };
       const series = await runTrial({ parameters }, 30);
-      return total(series.map(({ sent }) => total(sent))) / 30;
+      return sum(series.map(({ sent }) => sum(sent))) / 30;
     };
     expect(await copies(2)).toBeLessThan(await copies(4));
     const none = await runTrial({ parameters: { counterMax: 1, lastRounds: 1 } }, 30);

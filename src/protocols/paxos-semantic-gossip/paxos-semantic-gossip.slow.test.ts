@@ -5,11 +5,11 @@ import { withBrokenRule, type BrokenRule } from "../../../test/broken-rules.js";
 import { faultyCluster } from "../../../test/faulty-clusters.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildNetwork } from "../../simulator/network/build.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const NODES = 60;
 const PROTOCOL = "paxos-semantic-gossip";
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
-const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0);
 
 async function runTrial(
   protocol: string,

@@ -1,4 +1,5 @@
 /** The phi accrual detector alone; its steps are in steps.ts. */
+import { sum } from "../../shared/statistics/sum.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Measures, ProtocolSettings, TrafficBounds } from "../protocol.js";
@@ -8,7 +9,6 @@ import {
   arrivalTallies,
   PERIOD_UNITS,
   SPREAD_PERIODS,
-  sum,
   threshold,
   windowSize,
 } from "../shared/arrivals.js";

@@ -9,6 +9,7 @@ import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 import { ksDistance, ksDistanceMax } from "../../shared/statistics/rank-tests.js";
 import { redisCluster } from "./protocol.js";
 import { sample } from "../../../test/sample.js";
+import { mean } from "../../shared/statistics/sum.js";
 
 /** Steps of the series in a second, and of the default node_timeout. */
 const STEPS = 10;
@@ -44,8 +45,6 @@ async function executor(
 function summaryOf({ series }: TrialResult): Readonly<Record<string, number | null>> {
   return redisCluster.measures!.summary(series.measures);
 }
-const mean = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0) / values.length;
 /** Pings of a node in a second, from `from` seconds on. */
 function pingRate({ series }: TrialResult, nodes: number, from: number): number {
   return (mean(series.requests.slice(from * STEPS)) * STEPS) / nodes;

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import type { TrialSeries } from "../../simulator/engine/series.js";
 import type { Network } from "../../simulator/network/network.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const [PULL, BOTH] = [1, 2];
 const BLIND = { interest: 1 };
@@ -28,8 +29,6 @@ async function runTrial(
   return Array.from({ length: runs }, (_, index) => executor.runTrial(index + 1).series);
 }
 
-const sum = (values: readonly number[]): number =>
-  values.reduce((total, value) => total + value, 0);
 const mean = (values: readonly number[]): number => sum(values) / values.length;
 const reached = ({ informed }: TrialSeries): number => informed.at(-1)!;
 const residue = (series: readonly TrialSeries[], nodes = NODES): number =>

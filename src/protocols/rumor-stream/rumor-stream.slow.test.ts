@@ -15,6 +15,7 @@ import { compileWasm } from "../../shared/kernels/wasm.js";
 import { createMemory } from "../../shared/memory/memory.js";
 import { WorkerPool } from "../../simulator/workers/pool.js";
 import { sample } from "../../../test/sample.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const [EXACT, SPLIT_BLOCK, CLASSIC, ROTATING] = [0, 1, 2, 3];
 const NODES = 2000;
@@ -32,8 +33,6 @@ async function runTrial(
   return Array.from({ length: runs }, (_, index) => executor.runTrial(index + 1).series);
 }
 
-const sum = (values: readonly number[]): number =>
-  values.reduce((total, value) => total + value, 0);
 const last = (series: TrialSeries, name: string): number => series.measures[name]!.at(-1)!;
 
 function estimate(samples: readonly number[]): { mean: number; error: number } {

@@ -2,6 +2,7 @@
  * Shared declarations of the detectors that measure the arrivals of heartbeats: state, tallies and measures of phi.
  * Steps: steps/arrivals.ts.
  */
+import { sum } from "../../shared/statistics/sum.js";
 import type { Members, Model } from "../model.js";
 import type { Measures, MeasureSettings, ParameterSpec, ProtocolSettings } from "../protocol.js";
 import { detectorMeasures } from "./detector.js";
@@ -182,8 +183,4 @@ function phiQuantile(bins: readonly number[], share: number): number {
   if (left === 0) return 0;
   const bin = bins.findIndex((count) => (left -= count) <= 0);
   return (bin + 1) / BINS_PER_PHI;
-}
-
-export function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }

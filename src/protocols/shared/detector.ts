@@ -3,6 +3,7 @@
  * noticed a crash. Field and cell order: assembly/runtime/subjects.ts.
  */
 import type { FieldSpec } from "../../shared/memory/layout.js";
+import { sum } from "../../shared/statistics/sum.js";
 import type {
   Measures,
   MeasureSettings,
@@ -204,6 +205,5 @@ function rejoinDelay(down: readonly number[], doubted: readonly number[]): numbe
   const returns = down.map((count, step) => Math.max(0, (down[step - 1] ?? 0) - count));
   const first = returns.findIndex((count) => count > 0);
   if (first < 0 || doubted.at(-1) !== 0) return null;
-  const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
   return sum(doubted.slice(first)) / sum(returns);
 }

@@ -13,8 +13,7 @@ import {
   withItems,
   withSource,
 } from "./items.js";
-import { onOff, whole } from "./parameters.js";
-import { share } from "./transactions.js";
+import { onOff, share, whole } from "./parameters.js";
 
 /** RLPx: header 16, its code 16, code of the frame 16, id of the message 1. */
 const FRAME_BYTES = 49;

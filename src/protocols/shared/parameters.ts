@@ -17,6 +17,11 @@ export function real(description: string, limits: Limits, unit = ""): ParameterS
   return { ...whole(description, limits, unit), integer: false };
 }
 
+/** A number from 0 to 1. */
+export function share(description: string, byDefault = 0): ParameterSpec {
+  return real(description, [byDefault, 0, 1]);
+}
+
 /** One of these names; the first is 0. */
 export function choice(
   description: string,

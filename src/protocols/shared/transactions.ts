@@ -2,7 +2,7 @@
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { Model } from "../model.js";
-import type { Measures, ParameterSpec, Protocol, ProtocolSettings } from "../protocol.js";
+import type { Measures, Protocol, ProtocolSettings } from "../protocol.js";
 import {
   deliveryTimes,
   itemCells,
@@ -16,15 +16,11 @@ import {
   itemRelay,
   lastValues,
 } from "./items.js";
-import { whole } from "./parameters.js";
+import { whole, share } from "./parameters.js";
 import { measure, sums } from "./measure.js";
 
 /** BIP 324: length 3, header 1, type 1, tag 16. */
 const FRAME_BYTES = 21;
-
-export const share = (description: string, byDefault = 0): ParameterSpec => {
-  return { description, default: byDefault, min: 0, max: 1, integer: false, unit: "" };
-};
 
 /** The first parameters of such a protocol. */
 export const transactionParameters = {

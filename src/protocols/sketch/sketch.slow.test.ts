@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor, type InlineOptions } from "../../../bench/inline-trial.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 import { buildEnvironment } from "../../simulator/network/environment.js";
+import { mean } from "../../shared/statistics/sum.js";
 
 const NODES = 1000;
 type Rule = Readonly<Record<string, number>>;
@@ -23,8 +24,6 @@ async function runTrial(
 }
 
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
-const mean = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0) / values.length;
 
 describe("the estimate", () => {
   it.each([

@@ -7,6 +7,7 @@ import { completeGraph, inlineExecutor, type InlineExecutor } from "../../../ben
 import { buildEnvironment } from "../../simulator/network/environment.js";
 import type { Csr, Network } from "../../simulator/network/network.js";
 import { kOut } from "../../simulator/network/topology.js";
+import { sum } from "../../shared/statistics/sum.js";
 
 const LATENCY_MS = 4;
 const NEVER = 3_600_000;
@@ -52,8 +53,6 @@ function distances({ offsets, targets }: Csr, from: number, [a, b]: readonly num
   return found;
 }
 
-const sum = (values: readonly number[]): number =>
-  values.reduce((total, value) => total + value, 0);
 const last = (values: readonly number[] | undefined): number => values!.at(-1)!;
 
 describe("a link that goes down", () => {

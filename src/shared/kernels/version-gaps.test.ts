@@ -1,6 +1,7 @@
 /** Gaps between versions on both backends, against plain arrays. */
 import { fc, test } from "@fast-check/vitest";
 import { afterAll, describe, expect, it } from "vitest";
+import { sum } from "../statistics/sum.js";
 import { workspace } from "./workspace.js";
 
 const UNTOUCHED = 0x7777;
@@ -15,7 +16,6 @@ describe.each(["wasm", "ts"] as const)("gaps of versions on %s", (backend) => {
   const version = fc.oneof(fc.nat(3), fc.nat(0xffff), fc.constant(0xffff));
   const pairs = fc.array(fc.tuple(version, version), { minLength: 1, maxLength: 32, size: "max" });
   const halves = (count: number): number[] => [...new Uint16Array(space.u8.buffer, digest, count)];
-  const sum = (values: readonly number[]): number => values.reduce((all, each) => all + each, 0);
 
   const results = (): number[] => [...space.u32.subarray(gaps / 4, gaps / 4 + 3)];
 

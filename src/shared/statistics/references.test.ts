@@ -9,6 +9,7 @@ import * as margin from "./margin.js";
 import { median, medianError, quantile } from "./quantile.js";
 import * as ranks from "./rank-tests.js";
 import { leastSquares, weightedLeastSquares } from "./regression.js";
+import { sum } from "./sum.js";
 
 function expectDigits(found: readonly (number | null)[], wanted: readonly number[]): void {
   const ratios = found.map((value, index) => Number((value! / wanted[index]!).toFixed(11)));
@@ -23,7 +24,6 @@ function lehmer(): () => number {
 
 const A = [3.1, 4.7, 4.7, 2.2, 9.5, 6, 4.7];
 const B = [2.2, 1, 3.3, 4.7, 0.4];
-const sum = (values: readonly number[]): number => values.reduce((total, one) => total + one, 0);
 
 describe("distributions", () => {
   it.each([

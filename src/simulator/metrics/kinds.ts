@@ -1,11 +1,11 @@
 /** Messages and bytes that a node sends of each kind, for protocols that declare kinds. */
 import type { MeasureText } from "../../protocols/protocol.js";
+import { capitalised } from "../../shared/capital.js";
 import type { Metrics } from "./counts.js";
 
 type Kinds = Readonly<Record<string, string>>;
 
-const named = (what: "messages" | "bytes", kind: string): string =>
-  what + kind.charAt(0).toUpperCase() + kind.slice(1);
+const named = (what: "messages" | "bytes", kind: string): string => what + capitalised(kind);
 
 /** The measures of these kinds: `messagesInv`, `bytesInv`. */
 export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {

@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { summarySchema } from "../../records/run/record.js";
+import { sum } from "../../shared/statistics/sum.js";
 import { coverageMetrics, timeTo } from "./coverage.js";
 import type { TrialCounts } from "./counts.js";
 import { loadDistribution } from "./load.js";
@@ -188,7 +189,6 @@ describe("load", () => {
       expect(load.max).toBe(expected.max);
       expect(load.mean).toBeCloseTo(Number(expected.mean), 5);
       const falling = [...counts].sort((a, b) => b - a);
-      const sum = (values: number[]): number => values.reduce((all, each) => all + each, 0);
       const top = sum(falling.slice(0, Math.ceil(counts.length / 100)));
       expect(load.topShare).toBeCloseTo(top === 0 ? 0 : top / sum(falling), 10);
       expect(load.bins.length).toBe(load.edges.length - 1);

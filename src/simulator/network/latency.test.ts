@@ -1,6 +1,7 @@
 /** Quantile tables against closed forms, and the normal quantile against printed values. */
 import { probit } from "simple-statistics";
 import { describe, expect, it } from "vitest";
+import { mean } from "../../shared/statistics/sum.js";
 import {
   QUANTILES_LENGTH,
   constantLatency,
@@ -8,10 +9,6 @@ import {
   normalQuantile,
   uniformLatency,
 } from "./latency.js";
-
-function mean(values: Float64Array): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
-}
 
 describe("normalQuantile", () => {
   it.each([

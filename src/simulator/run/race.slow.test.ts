@@ -13,6 +13,7 @@ import { trialRecord } from "./trial-record.js";
 import { raceTrial } from "./tune.js";
 import type { Scenario } from "../scenario/scenario.js";
 import { sample } from "../../../test/sample.js";
+import { mean } from "../../shared/statistics/sum.js";
 
 const TRIALS = 40;
 
@@ -73,9 +74,6 @@ async function gridOf({ settings, least }: Question) {
   }
   return { trials, goals: goals ?? [] };
 }
-
-const mean = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0) / values.length;
 
 describe("the race finds the choice of the full grid", () => {
   it.each(sample(Object.keys(QUESTIONS), 1))("%s", async (name) => {

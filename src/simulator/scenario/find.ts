@@ -9,6 +9,7 @@ import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { protocols } from "../../protocols/registry.js";
+import { capitalised } from "../../shared/capital.js";
 import { OVERLAY_TOPOLOGIES } from "../settings/table.js";
 import { PRESETS, SYSTEM_PRESETS } from "./presets.js";
 import { isPath, isScript, loadSuite, SCENARIO_EXTENSIONS, type LoadedSuite } from "./load.js";
@@ -46,10 +47,6 @@ export function suiteOf({ id, title }: Protocol): LoadedSuite {
   return { name: id, title, scenarios: [{ settings, label: (field) => field }] };
 }
 
-function sentence(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
-}
-
 /**
  * @param name a built-in scenario, a protocol id, a preset of a system, or the path of a scenario file, tried in this order
  * @throws InputError with the nearest name
@@ -66,7 +63,7 @@ export async function findSuite(name: string): Promise<LoadedSuite> {
     const settings = { name, preset: name, title: name, ...(nodes === undefined ? {} : { nodes }) };
     return {
       name,
-      title: sentence(system.summary),
+      title: capitalised(system.summary),
       scenarios: [{ settings, label: (field) => field }],
     };
   }

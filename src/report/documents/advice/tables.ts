@@ -1,6 +1,7 @@
 /** The tables and charts of an advice. */
 import type { AdviceRecord, Answers } from "../../../records/advice/record.js";
 import { formatCount, formatShare } from "../../../shared/units.js";
+import { capitalised } from "../../../shared/capital.js";
 import type { ChartWithTable } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import { tableOf, type Cell, type Table } from "../../table.js";
@@ -43,10 +44,7 @@ export function answersTable(record: AdviceRecord): Table {
     ],
   ]);
   const alarms = answers.alarms.map(({ loss }, index): Row => {
-    const label =
-      index === 0
-        ? words.alarms.replace(/^./, (letter) => letter.toUpperCase())
-        : `… with ${formatShare(loss)} loss`;
+    const label = index === 0 ? capitalised(words.alarms) : `… with ${formatShare(loss)} loss`;
     return [label, (each) => alarmText(each.alarms[index]!)];
   });
   const rows: Row[] = [
@@ -68,7 +66,7 @@ function alarmText({ perHour, hours }: Answers["alarms"][number]): string {
 }
 
 export function growthTable({ growth, answers }: AdviceRecord): Table {
-  const title = answers.times[0]!.label.replace(/^./, (letter) => letter.toUpperCase());
+  const title = capitalised(answers.times[0]!.label);
   return tableOf("Your settings in larger clusters", growth, [
     ["Nodes", ({ nodes }) => formatCount(nodes)],
     [title, ({ ms }) => timeText(ms)],

@@ -6,13 +6,13 @@ import type { RunVariant, TrialRecord } from "../../../records/run/record.js";
 import { pairedRatio } from "../../../shared/statistics/interval.js";
 import { mean, sum } from "../../../shared/statistics/sum.js";
 import { formatCount, formatDuration } from "../../../shared/units.js";
+import { capitalised } from "../../../shared/capital.js";
 import type { ChartWithTable } from "../../chart.js";
 import { charts, section, table, text, type Section } from "../../content.js";
 import { plural } from "../../format.js";
 import { isSure, type NamedRatio } from "../../ratio-words.js";
 import {
   BACKEND_LOOKS,
-  capitalised,
   intervalText,
   KERNEL_NAMES,
   speedupsChart,

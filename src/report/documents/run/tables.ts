@@ -4,8 +4,9 @@ import { COVERAGE_PERCENTS, timeToName } from "../../../simulator/metrics/covera
 import { COMMON_MEASURES, measurePhrase } from "../../../simulator/metrics/measures.js";
 import { possibleInterval } from "../../../simulator/metrics/summary.js";
 import { formatCount } from "../../../shared/units.js";
+import { capitalised } from "../../../shared/capital.js";
 import { formatMean, formatValue, type Format } from "../../format.js";
-import { capitalised, formatOf, headOf, unitText } from "../../measure-words.js";
+import { formatOf, headOf, unitText } from "../../measure-words.js";
 import { isProgram, meanOf, speedupOf, summaryOf, type Run } from "./runs.js";
 import { cellText, missingText, OF_MACHINE, shownNames, textOf, valueOf } from "./values.js";
 import { figureColumns, type Table } from "../../table.js";

@@ -1,5 +1,6 @@
 /** Charts of a validation: our points beside the published ones, and how far each figure is off. */
 import type { ValidatedCase } from "../../../records/validate/record.js";
+import { capitalised } from "../../../shared/capital.js";
 import { CHART_ROWS_MAX, type ChartWithTable, type LineSeries } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import { figureColumns } from "../../table.js";
@@ -75,7 +76,7 @@ function publishedChart(
   return {
     model: {
       id: `published-${id}-${name}`.replaceAll(/[^a-zA-Z0-9-]+/g, "-"),
-      title: `${name.charAt(0).toUpperCase()}${name.slice(1)}, by ${axis}`,
+      title: `${capitalised(name)}, by ${axis}`,
       summary: missSummary(name, axis, shown),
       kind: "lines",
       x: {
