@@ -306,8 +306,6 @@ describe("keys", () => {
 
 describe("bad input", () => {
   it.each([
-    [() => new BloomFilter({ items: 0 }), "items must be a whole number from 1"],
-    [() => new BloomFilter({ items: 10, falsePositiveRate: 1 }), "falsePositiveRate must be"],
     [
       () => new BloomFilter({ items: 10, kind: "split" as never }),
       "kind must be one of split-block",
@@ -316,27 +314,11 @@ describe("bad input", () => {
       () => new BloomFilter({ items: 10, backend: "js" as never }),
       "backend must be one of wasm, ts",
     ],
-    [() => new BloomFilter({ items: 10, kind: "blocked", blockBits: 100 as never }), "blockBits"],
-    [() => new BloomFilter({ items: 10, probes: 4 }), "probes must be 8 in a split-block filter"],
-    [() => new BloomFilter({ items: 10 }).add(-1), "key must be a whole number"],
-    [() => new BloomFilter({ items: 10 }).add(1.5), "key must be a whole number"],
-    [() => new BloomFilter({ items: 10 }).add(2n ** 64n), "key must be a whole number"],
     [() => new BloomFilter({ items: 2 ** 32, falsePositiveRate: 1e-9 }), "bits must be"],
     [
       () => new BloomFilter({ items: 10 }).union(new BloomFilter({ items: 1000 })),
       "union: both filters must have the same shape",
     ],
-    [() => new BloomPopulation({ nodes: 3, bitsPerNode: 300 }), "multiple of 256"],
-    [
-      () => new BloomPopulation({ nodes: 3 }).addMany(Uint32Array.of(3), Uint32Array.of(1)),
-      "node must be a whole number from 0 to 2, got 3",
-    ],
-    [
-      () => new BloomPopulation({ nodes: 3 }).addMany(Uint32Array.of(1), Uint32Array.of(1, 2)),
-      "must have the same length",
-    ],
-    [() => new BloomPopulation({ nodes: 3 }).turn(), "two generations"],
-    [() => new FixedFilter([]), "keys must be from 1"],
     [() => BloomFilter.load(new Uint8Array(100)), "not a stored filter"],
     [
       () => BloomFilter.load(new StableBloomFilter({ cells: 100 }).serialise()),

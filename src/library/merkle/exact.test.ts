@@ -172,6 +172,8 @@ describe("limits", () => {
         (name) => () => trees.update({ ...update, [name]: [] }),
       ),
       ...[-1, 0.5, 3].map((node) => () => trees.diff([0, node], [0, 0])),
+      () => trees.diff([0, 1], [0, 1.5]),
+      () => trees.update({ ...update, nodes: [3] }),
       () => trees.diff([0], []),
       () => trees.root(3),
     );

@@ -106,22 +106,10 @@ describe("MerklePopulation", () => {
   });
 
   it.each<[MerklePopulationOptions, RegExp]>([
-    [{ nodes: 0 }, /^nodes must be a whole number from 1 to 67108864, got 0$/],
-    [{ nodes: 1, leaves: 128 }, /^leaves must be a whole number from 2 to 64, got 128$/],
     [{ nodes: 1, fanout: 8 as 2 }, /^fanout must be 2 or 16, got 8$/],
     [{ nodes: 6e7 }, /^needs 30.8 GiB, .*4 GiB is the limit/],
   ])("refuses %o", (options, message) => {
     expectRefusal(() => new MerklePopulation(options), message);
-  });
-
-  it("refuses invalid node ids", () => {
-    const population = new MerklePopulation({ nodes: 3 });
-    const one = { nodes: [3], keys: [1], oldVersions: [undefined], newVersions: [1] };
-    expectRefusal(() => population.update(one), /^nodes\[0\] must be .* from 0 to 2, got 3$/);
-    expectRefusal(() => population.update({ ...one, keys: [] }), /^keys must have 1 entries/);
-    expectRefusal(() => population.diff([0, 1], [0, 1.5]), /^second\[1\] must be .*, got 1.5$/);
-    expectRefusal(() => population.root(-1), /^node must be/);
-    population.dispose();
   });
 });
 

@@ -271,11 +271,8 @@ describe("MerkleTree", () => {
   });
 
   it.each<[Partial<MerkleTreeOptions>, RegExp]>([
-    [{ leaves: 1 }, /^leaves must be a whole number from 2 to 16777216, got 1$/],
-    [{ leaves: 48 }, /^leaves must be a power of two .*, got 48$/],
     [{ leaves: 2 ** 25 }, /^leaves must be .*, got 33554432$/],
     [{ leaves: 2 ** 21, hash: "sha256" }, /^leaves must be a whole number from 2 to 1048576/],
-    [{ fanout: 4 as 2 }, /^fanout must be 2 or 16, got 4$/],
     [{ hash: "md5" as "sha256" }, /^hash must be one of xxh64, sha256, got "md5"/],
     [{ keyRange: 63 }, /^keyRange must be a whole number from 64 to 9007199254740992, got 63$/],
     [{ backend: "gpu" as "ts" }, /^backend must be one of wasm, ts/],

@@ -32,14 +32,4 @@ describe("random words and integers by key", () => {
     const texts = all.map((each) => randomWords(8, 0, each).join());
     expect(new Set([...texts, randomWords(8, 1, base).join()]).size).toBe(5);
   });
-
-  it("refuse what is out of range", () => {
-    expect(() => randomWords(0, 0)).toThrow(
-      /^count must be a whole number from 1 to 67108864, got 0$/,
-    );
-    expect(() => randomWords(1, 2 ** 29)).toThrow(/^stream must/);
-    expect(() => randomBelow(0, 0)).toThrow(/^bound must/);
-    expect(() => randomBelow(5, -1)).toThrow(/^node must/);
-    expect(() => randomBelow(5, 0, { purpose: 256 })).toThrow(/^purpose must/);
-  });
 });

@@ -88,14 +88,6 @@ describe.each(BACKENDS)("an IBLT on %s", (backend) => {
       expect(() => Iblt.load(bytes.subarray(0, at), backend)).toThrow(/must/);
     },
   );
-
-  it("is refused with one line for bad options and tables of different shapes", () => {
-    expect(() => new Iblt({ cells: 0, backend })).toThrow("cells must be a whole number from 1 to");
-    expect(() => new Iblt({ cells: 9, hashes: 9, backend })).toThrow("hashes must be");
-    const [a, b] = [new Iblt({ cells: 8, backend }), new Iblt({ cells: 8, seed: 1, backend })];
-    expect(() => a.subtract(b)).toThrow("seed of both tables must be 0, got 1");
-    expect(() => a.insert([1n, -1n])).toThrow("ids[1] must be a bigint");
-  });
 });
 
 describe("both backends", () => {

@@ -243,10 +243,11 @@ it("limits", () => {
       .fill(7, at, at + 1);
   const text = refusals(
     ...["cells", "hashes", "seed"].map((name) => () => table({ [name]: -1 })),
-    ...[{ backend: "ts" }, { cells: 13 }, { hashes: 3 }].map(
+    ...[{ backend: "ts" }, { cells: 13 }, { hashes: 3 }, { seed: 1 }].map(
       (more) => () => table().subtract(table(more)),
     ),
     () => table().decodeDifference(table({ seed: 1 })),
+    () => table().insert([1n, -1n]),
     ...[0, 4, 5].map((at) => () => Iblt.load(changed(at))),
     () => Iblt.load(new Uint8Array(7)),
     ...["capacity", "bits"].map((name) => () => sketch({ [name]: 0 })),

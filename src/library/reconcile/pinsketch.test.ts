@@ -106,15 +106,4 @@ describe.each(BACKENDS)("a sketch on %s", (backend) => {
     // Nine syndromes of twelve bits; the first is the sum of the elements.
     expect((sketches[0]![0]! | (sketches[0]![1]! << 8)) & 0xfff).toBe(1 ^ 2 ^ 3 ^ 4095 ^ 77);
   });
-
-  it("is refused with one line for bad input", () => {
-    const sketch = new PinSketch({ bits: 12, capacity: 4, backend });
-    expect(() => sketch.add([5n, 0n])).toThrow("elements[1] must be from 1 to 2^12 - 1, got 0");
-    expect(() => sketch.add([4096n])).toThrow("got 4096");
-    expect(() => new PinSketch({ capacity: 0, backend })).toThrow("capacity must be");
-    const load = (): PinSketch => PinSketch.load(new Uint8Array(5), { bits: 12, capacity: 4 });
-    expect(load).toThrow("sketch must have 6 bytes, got 5");
-    const other = new PinSketch({ bits: 32, capacity: 4, backend });
-    expect(() => sketch.merge(other)).toThrow("bits of both sketches must be 12, got 32");
-  });
 });

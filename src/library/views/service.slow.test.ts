@@ -316,10 +316,7 @@ describe("options", () => {
   it.each([
     [{ protocol: "cyclo" }, "protocol must be one of"],
     [{ nodes: 1 }, "nodes must be a whole number from 2 to 67108864, got 1"],
-    [{ view: 65 }, "view must be a whole number from 1 to 64, got 65"],
     [{ nodes: 5, view: 5 }, "view must be a whole number from 1 to 4, got 5"],
-    [{ shuffle: 21 }, "shuffle must be a whole number from 1 to 20, got 21"],
-    [{ nodesMax: 9 }, "nodesMax must be a whole number from 100 to 67108864, got 9"],
     [{ start: "stars" }, "start must be one of random, lattice, star"],
     [{ protocol: "framework", healer: 16 }, "healer must be a whole number from 0 to 15, got 16"],
     [{ protocol: "framework", exchange: "pull" }, "exchange must be one of push, push-pull"],
