@@ -10,7 +10,7 @@ import { childSeed, shuffled, uniform } from "./random.js";
 import { simulateRuns, simulate } from "./simulation.js";
 import { pairEstimate } from "../records/timing/estimate.js";
 import { variantTime, varianceSplit } from "./variance.js";
-import { canariesOf, percent, plainVerdict, unstableReason, withVerdicts } from "./verdicts.js";
+import { canariesOf, percent, plainVerdict, withVerdicts } from "./verdicts.js";
 
 it("a seed gives the same random values", () => {
   const random = uniform(-5);
@@ -100,7 +100,7 @@ describe("a machine is unstable", () => {
       ...rowOf("a", 0),
       rounds: [
         { ...round, costMs: 100, evidence },
-        { ...round, costMs: 300 },
+        ...Array.from({ length: 3 }, () => ({ ...round, costMs: 100 })),
       ],
     };
   };
@@ -110,13 +110,14 @@ describe("a machine is unstable", () => {
       disturbed(0.04, 0.04),
       disturbed(0.044, null),
       disturbed(null, 0.5),
-      rowOf("a", 0),
+      rowOf("a", 4),
     ];
-    expect(rows.map((row) => unstableReason([row]))).toEqual([
-      null,
-      "unstable: other machines took 1.1 % of the time",
-      "unstable: a quota throttled it 12.5 % of the time",
-      null,
+    const verdicts = rows.map((row) => withVerdicts([row], { looks: [4], seed: 1 })[0]!.verdict);
+    expect(verdicts).toMatchObject([
+      { state: "unchanged", note: "" },
+      { state: "inconclusive", note: "unstable: other machines took 1.1 % of the time" },
+      { state: "inconclusive", note: "unstable: a quota throttled it 12.5 % of the time" },
+      { state: "unchanged", note: "" },
     ]);
   });
 

@@ -265,22 +265,6 @@ describe("verdicts of rows", () => {
     );
   });
 
-  it("steal makes every row inconclusive", () => {
-    const stolen = row("slow", 5);
-    const none = { ms: 0, majorBlocks: [] };
-    const evidence = {
-      order: { blocks: 4, overlaps: 0 },
-      collections: { base: none, head: none },
-      steal: 0.03,
-      throttled: null,
-    };
-    stolen.rounds = stolen.rounds.map((round) => ({ ...round, evidence }));
-    expect(withVerdicts([stolen], rule)[0]!.verdict).toMatchObject({
-      state: "inconclusive",
-      note: "unstable: other machines took 3.0 % of the time",
-    });
-  });
-
   it("a canary that moved makes every row inconclusive", () => {
     const rows = withVerdicts([row("slow", 5), row("canary/x", 3, "canary")], rule);
     expect(rows[0]!.verdict).toMatchObject({

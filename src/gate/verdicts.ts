@@ -62,11 +62,6 @@ export function withVerdicts(rows: readonly TimingRow[], rule: JudgeRule): Timin
   return rows.map((row) => ({ ...row, verdict: judged.get(row) ?? plainVerdict(row) }));
 }
 
-/** null: the times of the run are usable. */
-export function unstableReason(rows: readonly TimingRow[]): string | null {
-  return instabilityOf(rows)?.reason ?? null;
-}
-
 function instabilityOf(rows: readonly TimingRow[]): Instability | null {
   const moves = canariesOf(rows).flatMap(({ stable, delta }) => (stable ? [] : [Math.abs(delta)]));
   const rounds = rows.flatMap((row) => row.rounds);

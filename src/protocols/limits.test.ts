@@ -31,7 +31,13 @@ const digest = (nodes: number): Given => ({ nodes, parameters: { digestBytes: 13
 it.each<[string, string, Given, Given, string]>([
   ["ring-kv", "a cut", { cutMs: 60_000 }, { cutMs: 60_001 }, "stay apart without rejoin_interval"],
   ["raft-gossip", "learners of etcd", etcd(5), etcd(6), "1 of the nodes only learn"],
-  ["redis-cluster", "nodes", { nodes: 1000 }, { nodes: 1001 }, "1001 nodes are outside"],
+  [
+    "redis-cluster",
+    "nodes",
+    { nodes: 1000 },
+    { nodes: 1001 },
+    "1001 nodes are outside its design domain",
+  ],
   ["weave-mesh-topology", "nodes", { nodes: 4096 }, { nodes: 4097 }, "more than 4096 collide"],
   // 5039 x 13 = 65,507.
   [
@@ -91,5 +97,7 @@ it.each(["flood", "gossip-p"])("%s sends to all nodes of a complete graph of up 
     );
   };
   expect(trafficAt(4096)).toHaveProperty("perTick");
-  expect(trafficAt(4097)).toContain("needs nodes up to 4096, got 4097");
+  expect(trafficAt(4097)).toMatch(
+    new RegExp(`^${id} .*on the complete graph needs nodes up to 4096, got 4097`),
+  );
 });

@@ -91,13 +91,15 @@ describe("completion", () => {
     }
     expect(completed(script, ["hearsay", "report", "--ju"])).toEqual(["--junit"]);
     expect(completed(script, ["hearsay", "run", "push-pu"])).toContain("push-pull");
+    expect(completed(script, ["hearsay", "run", "dem"])).toContain("demo");
     expect(completed(script, ["hearsay", "nothing", "--he"])).toEqual(["--help"]);
   });
 
   it.each(["zsh", "fish"])("in %s is a valid script, if that shell is installed", (shell) => {
     const cwd = emptyFolder();
     const { stdout } = hearsay(["completion", shell], { cwd });
-    for (const word of [...NAMES, "openmetrics", "no-report"]) expect(stdout).toContain(word);
+    for (const word of [...NAMES, "openmetrics", "no-report", "max-rounds", "demo", "push-pull"])
+        expect(stdout).toContain(word);
     const file = join(cwd, "script");
     writeFileSync(file, stdout);
     const { error, status, stderr } = spawnSync(shell, ["-n", file], { encoding: "utf8" });

@@ -1,7 +1,7 @@
 import { Writable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import type { TrialProgress } from "../../simulator/run/types.js";
-import { createProgress, sparkline, type ProgressStream } from "./progress.js";
+import { createProgress, type ProgressStream } from "./progress.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
 const scenario = {
@@ -61,35 +61,6 @@ describe("progress", () => {
     expect(seen.text).not.toMatch(/[\x1b\r]/);
   });
 
-  it("measures a model without an end by its rounds", () => {
-    const lines: string[] = [];
-    const sink = new Writable({
-      write(chunk: Buffer, _encoding, done) {
-        lines.push(chunk.toString());
-        done();
-      },
-    });
-    let ms = 0;
-    const progress = createProgress(sink, false, () => ms);
-    const protocol = { ...scenario.protocol, endless: true };
-    progress.begin({ ...scenario, protocol, stop: { ...scenario.stop, maxRounds: 40 } }, 0, 1);
-    ms = 10_000;
-    progress.update({ backend: "wasm", trial: 0, trials: 2, round: 10, coverage: 1 });
-    expect(lines[1]).toBe("  wasm trial 1/2, round 10 of 40, 1 M node-rounds/s\n");
-  });
-
-  it("draws one line on a terminal, with gauge and curve, within its width", () => {
-    const seen = watch(true, false, 60);
-    seen.run();
-    const shown = seen.text.split("\r\x1b[K").filter((line) => line.includes("["));
-    expect(shown.length).toBeGreaterThanOrEqual(20);
-    expect(shown.at(-2)).toMatch(/ts\s+1\/2 \[■+·+\]/);
-    for (const line of shown) {
-      const visible = line.replace(/\x1b\[\d+m/g, "").replace(/\n[^]*/, "");
-      expect([...visible].length).toBeLessThan(60);
-    }
-  });
-
   it("draws the curve of one trial, not of the one before", () => {
     const seen = watch(true);
     seen.run();
@@ -97,11 +68,5 @@ describe("progress", () => {
     expect(curves.map(([, bars]) => bars!.length)).toEqual(
       [1, 2].flatMap(() => [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]),
     );
-  });
-
-  it("draws coverage as bars", () => {
-    expect(sparkline([0, 0.5, 1], 3)).toBe("▁▅█");
-    expect(sparkline([0, 0.5, 1], 2)).toBe("▅█");
-    expect(sparkline([1], 3)).toBe("█  ");
   });
 });

@@ -201,12 +201,12 @@ function colored(line: string, stream: ProgressStream): string {
 }
 
 /** Coverage 0..1 by round of the trial that runs, as bars: the last SPARK_WIDTH rounds. */
-export function sparkline(values: readonly number[], width: number = SPARK_WIDTH): string {
+function sparkline(values: readonly number[]): string {
   return values
-    .slice(-width)
+    .slice(-SPARK_WIDTH)
     .map((value) => SPARKS[Math.min(SPARKS.length - 1, Math.floor(value * SPARKS.length))]!)
     .join("")
-    .padEnd(width, " ");
+    .padEnd(SPARK_WIDTH, " ");
 }
 
 /** 312_400_000 -> "312 M". */

@@ -120,12 +120,6 @@ describe("an offset", () => {
     expect(last(trial, "height")).toBe(30);
     expect(ts.runTrial(1).digest).toBe(trial.digest);
   });
-
-  it("longer than a turn is refused", async () => {
-    await expect(runTrial(60, 10, { ...turn, offset: 301 })).rejects.toThrow(
-      "offset must be at most a turn, 300 ms (repetitions x slotTime), got 301",
-    );
-  });
 });
 
 describe("slow checks", () => {

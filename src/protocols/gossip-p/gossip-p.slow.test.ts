@@ -265,10 +265,4 @@ describe("to all neighbours", () => {
     expect(sum(lost)).toBeGreaterThan(0.15 * sum(sent));
     expect(informed.at(-1)).toBe(600);
   });
-
-  it("needs a topology above 4096 nodes", async () => {
-    await expect(inlineExecutor("ts", optionsOf({ fanout: 0 }, { nodes: 5000 }))).rejects.toThrow(
-      "gossip-p with fanout 0 on the complete graph needs nodes up to 4096, got 5000",
-    );
-  });
 });

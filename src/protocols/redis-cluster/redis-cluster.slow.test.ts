@@ -186,14 +186,6 @@ describe("traffic", () => {
   });
 });
 
-describe("size", () => {
-  it("gets a warning above the thousand nodes that Redis is designed for", () => {
-    const caution = (nodes: number) => redisCluster.outsideDomain!({ nodes, parameters: {} });
-    expect(caution(1000)).toBeUndefined();
-    expect(caution(1001)).toContain("outside its design domain");
-  });
-});
-
 describe("shards without a master", () => {
   const count = async (outages: NonNullable<EnvironmentSpec["outages"]>, parameters = {}) => {
     const settings = { nodeTimeout: 2000, subjects: 4, ...parameters };

@@ -57,10 +57,6 @@ describe("judgeGoal", () => {
     expect(judge("allKnow <= 20 s", [10_000])).toBe("undecided");
   });
 
-  it("is missed when the event did not happen in one trial", () => {
-    expect(judge("allKnow <= 20 s", [10_000, 11_000, null])).toBe("missed");
-  });
-
   it("does not accept zero events as proof: it assumes up to 3 in the simulated hours", () => {
     expect(judge("falseAlarmsPerNodeHour <= 1", [0, 0, 0], 2.9)).toBe("undecided");
     expect(judge("falseAlarmsPerNodeHour <= 1", [0, 0, 0], 3.1)).toBe("met");

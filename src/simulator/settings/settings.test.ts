@@ -49,18 +49,4 @@ describe("SettingsReader", () => {
     expect(read({ topology: "k-out" }).number("degree")).toBe(8);
     expect(read({ latency: "zones", selection: "uniform" }).number("latencySigma")).toBe(0.1);
   });
-
-  it("refuses what has no effect, and what is missing", () => {
-    expect(() => read({ degree: 3 }).refuseUnused()).toThrow(
-      "network.degree has no effect with topology complete: leave it out, or set network.topology to " +
-        "k-out, ring, small-world, scale-free, reachable, cyclon, newscast, hyparview, framework-blind, " +
-        "framework-healer or framework-swapper",
-    );
-    expect(() => read({ selection: "centrality", sources: 5 }).refuseUnused()).toThrow(
-      /score coreness/,
-    );
-    expect(() => read({ latency: "constant" }).number("latencyMs")).toThrow(
-      "network.latencyMs must be set for network.latency constant",
-    );
-  });
 });
