@@ -93,7 +93,8 @@ function alter(node: ts.Node, replace: Replace): void {
     if (other !== undefined && !joinsText && !isExtreme) replace(node.operatorToken, other);
   }
   if (ts.isNumericLiteral(node)) replace(node, `(${node.getText()} + 1)`);
-  if (ts.isExpressionStatement(node)) replace(node, ";");
+  // Not ";": the build refuses an empty statement in steps, so no test would run.
+  if (ts.isExpressionStatement(node)) replace(node, "{}");
   const condition = ts.isIfStatement(node)
     ? node.expression
     : ts.isConditionalExpression(node)
