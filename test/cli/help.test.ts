@@ -99,7 +99,7 @@ describe("completion", () => {
     const cwd = emptyFolder();
     const { stdout } = hearsay(["completion", shell], { cwd });
     for (const word of [...NAMES, "openmetrics", "no-report", "max-rounds", "demo", "push-pull"])
-        expect(stdout).toContain(word);
+      expect(stdout).toContain(word);
     const file = join(cwd, "script");
     writeFileSync(file, stdout);
     const { error, status, stderr } = spawnSync(shell, ["-n", file], { encoding: "utf8" });
