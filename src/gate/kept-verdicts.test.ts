@@ -114,10 +114,10 @@ describe("a machine is unstable", () => {
     ];
     const verdicts = rows.map((row) => withVerdicts([row], { looks: [4], seed: 1 })[0]!.verdict);
     expect(verdicts).toMatchObject([
-      { state: "unchanged", note: "" },
+      { state: "equivalent", note: null },
       { state: "inconclusive", note: "unstable: other machines took 1.1 % of the time" },
       { state: "inconclusive", note: "unstable: a quota throttled it 12.5 % of the time" },
-      { state: "unchanged", note: "" },
+      { state: "equivalent", note: null },
     ]);
   });
 
