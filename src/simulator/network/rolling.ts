@@ -29,7 +29,7 @@ export function batchesOf(
   }
   const isKnown = nodes.kind === "range" || (nodes.kind === "role" && name === "batchSize");
   if (!isKnown || until === null || every !== null) {
-    const who = `ids in a row (first, count or dc)${name === "batches" ? "" : " or a role"}`;
+    const who = `consecutive ids (first, count or dc)${name === "batches" ? "" : " or a role"}`;
     throw new InputError(
       `${field}.${name} needs ${who}, until, and no every, got ${shown(given[name])}`,
     );
