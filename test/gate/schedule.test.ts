@@ -31,6 +31,7 @@ const ROWS: Readonly<Record<string, Distribution & { readonly ms: number }>> = {
   m: { ms: 10 },
   u: { ms: 60, change: 0.02, drift: 0.02 },
   v: { ms: 40, change: 0.02, drift: 0.08 },
+  x: { ms: 5000 },
   w: { ms: 45, change: -0.02, drift: 0.04 },
 };
 
@@ -110,6 +111,13 @@ it("without a budget all rows go to their last look", async () => {
     await session("s", { probes: false, looks: [2] }),
   ];
   expect(lines.join("\n")).toMatchSnapshot();
+});
+
+it("canaries get more rounds beside a row that takes much more time", async () => {
+  const canaryRounds = async (row: string): Promise<number> =>
+    (await session(row)).split("\n")[0]!.split(".").length - 1;
+  // Four canaries have the minimum of four rounds each, or all eleven.
+  expect([await canaryRounds("e"), await canaryRounds("x")]).toEqual([4 * 4, 4 * 11]);
 });
 
 it("with a budget the rows that seem changed come first", async () => {

@@ -188,6 +188,14 @@ describe("the provider", () => {
     expect(rows.map(({ id }) => id)).toEqual(["a/s/t/bb-over-a", "a/s/t/ccc-over-a"]);
   });
 
+  it("judges after two rounds when only two are set", async () => {
+    const out = join(root, "two");
+    await provided({ out, rounds: 2 }, "a bb ccc");
+    const [name] = readdirSync(out);
+    const { rows } = parseTimingRecord(name!, readFileSync(join(out, name!), "utf8"));
+    expect(rows[0]!.verdict).toMatchObject({ rounds: 2, look: 2 });
+  });
+
   it.each([
     ["a bb ccc", 7, [2, 2], /2 rounds/],
     ["a bb ccc", 1, [1, 1], /not timed in separate processes: a round takes too long/],

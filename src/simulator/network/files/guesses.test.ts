@@ -328,6 +328,8 @@ it("files above a megabyte are judged by their first lines", async () => {
   const names = Object.keys(files) as (keyof typeof files)[];
   expect(await outcomesOf(names, (name) => read(files[name]))).toMatchSnapshot();
   expect(await read(`from to delay_ms\n${many}`, true)).toMatchSnapshot();
+  // One row is enough to recognise a matrix.
+  expect(await read(rows.replace("\n", `\n${filler}`))).toBe(await read(files.matrix));
 });
 
 it("the largest id is a number at either end and in documents, and a larger one is a name", async () => {
