@@ -72,7 +72,9 @@ describe("outages", () => {
 
   it("of racks take whole racks", async () => {
     const zones = { dcs: 4, racks: 25 };
-    const world = network({ outages: [{ from: 0, share: 0.1, of: "racks" }] }, { zones });
+    const outages = [{ from: 0, share: 0.1, of: "racks" } as const];
+    // Duplicates select the message path, which keeps a table of the nodes that are hit.
+    const world = network({ outages, duplicateRatio: 0.01 }, { zones });
     const executor = await inlineExecutor("wasm", {
       protocol: "push",
       nodes: NODES,
