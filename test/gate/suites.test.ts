@@ -188,12 +188,12 @@ describe("the provider", () => {
     expect(rows.map(({ id }) => id)).toEqual(["a/s/t/bb-over-a", "a/s/t/ccc-over-a"]);
   });
 
-  it("judges after two rounds when only two are set", async () => {
+  it("takes its first look after two rounds when only two are set", async () => {
     const out = join(root, "two");
     await provided({ out, rounds: 2 }, "a bb ccc");
     const [name] = readdirSync(out);
     const { rows } = parseTimingRecord(name!, readFileSync(join(out, name!), "utf8"));
-    expect(rows[0]!.verdict).toMatchObject({ rounds: 2, look: 2 });
+    expect(rows[0]!.verdict).toMatchObject({ rounds: 2, look: 1 });
   });
 
   it.each([
