@@ -3,6 +3,7 @@
  * threshold states how likely a good generator was to be rejected once, not how often a test is
  * flaky.
  */
+import { regularizedBeta } from "../src/shared/statistics/distributions.js";
 
 /** A good generator exceeds it with a two-sided probability of 1e-6: 4.89 standard deviations. */
 export const Z_MAX = 4.89;
@@ -29,4 +30,11 @@ export function uniformZ(counts: ArrayLike<number>): number {
 /** Deviate of a count of successes in `samples` attempts with the probability `share`. */
 export function binomialZ(count: number, samples: number, share: number): number {
   return (count - samples * share) / Math.sqrt(samples * share * (1 - share));
+}
+
+/** The probability of at most `count` successes, or of at least `count`, whichever is smaller (DLMF 8.17.5). */
+export function binomialTail(count: number, samples: number, share: number): number {
+  const atLeast = (least: number, chance: number): number =>
+    least === 0 ? 1 : regularizedBeta(chance, least, samples - least + 1);
+  return Math.min(atLeast(count, share), atLeast(samples - count, 1 - share));
 }

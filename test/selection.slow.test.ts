@@ -12,18 +12,17 @@ import { buildNetwork, type NetworkSpec } from "../src/simulator/network/build.j
 import { buildEnvironment } from "../src/simulator/network/environment.js";
 import type { Csr, Environment, Network } from "../src/simulator/network/network.js";
 import { selectionOf } from "../src/simulator/network/selection.js";
-import { binomialZ } from "./chi-square.js";
+import { binomialTail } from "./chi-square.js";
 import type { NetworkValues } from "../src/simulator/settings/table.js";
-import { sum } from "../src/shared/statistics/sum.js";
+import { mean, sum } from "../src/shared/statistics/sum.js";
 import { sample, testSeed } from "./sample.js";
 
 /**
- * Deviates of rare peers have long tails. A correct sampler exceeds this limit in 1 of 1e6 runs.
+ * The smallest probability of a count that passes. Tails are exact, because some peers are expected less than once. With
+ * fewer than 500 counts and two tails each, a correct sampler fails in at most 1 of 1e6 runs.
  */
-const LIMIT = 6.5;
+const TAIL_MIN = 1e-9;
 const ROUNDS: NetworkSpec = { topology: "complete", latency: "round", lossRatio: 0 };
-
-const mean = (values: readonly number[]): number => sum(values) / values.length;
 
 /**
  * The nodes that `origin` sent to in its first action (their hops are 1), for seeds from testSeed
@@ -77,7 +76,7 @@ async function expectLaw(
     const label = `node ${node} from ${origin}`;
     if (chance === 0 || chance > 1 - 1e-9) {
       expect(counts[node], label).toBe(chance === 0 ? 0 : trials);
-    } else expect(Math.abs(binomialZ(counts[node]!, trials, chance)), label).toBeLessThan(LIMIT);
+    } else expect(binomialTail(counts[node]!, trials, chance), label).toBeGreaterThan(TAIL_MIN);
   });
   expect(sum(counts)).toBe(trials * fanout);
 }
