@@ -21,7 +21,7 @@ const trustSchema = z.strictObject({
   /** The release or the publication. */
   follows: z.string().min(1).optional(),
   leavesOut: z.string().min(1),
-  /** The running system and its size, as docs/fidelity.md or docs/advise.md has them. */
+  /** The running system and its size, as docs/fidelity.md has them. */
   comparedWith: z.string().min(1).optional(),
 });
 
@@ -81,7 +81,7 @@ it("docs/trust.md has a row for each model", async () => {
 
 The table begins with the models that were checked most. The page of a run shows its model's line under "Data and method".
 
-- **Running system**: \`npm run fidelity\` measures the real program on one machine ([figures](fidelity.md), [more](advise.md#predicted-and-measured)).
+- **Running system**: \`npm run fidelity\` measures the real program on one machine ([figures](fidelity.md)).
   Its release is often older than the one that the model follows. Larger clusters were not measured.
 - **Published figures or formulas**: \`npx hearsay validate SOURCE\` prints each figure beside ours, also those that are off.
   Some sources are formulas that were derived from the rules ([the list](../bench/oracle/README.md)).

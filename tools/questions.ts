@@ -13,7 +13,7 @@ const QUESTIONS = [
   {
     question: "Which failure detector finds a crash within 10 s for the least traffic?",
     command: 'failure-detectors --goal "allKnow <= 10 s"',
-    more: "Without the goal the page names the fastest. [More](failure-detectors.md)",
+    more: "Without the goal, the answer names the fastest detector. [More](failure-detectors.md)",
   },
   {
     question: "To how many peers should a node send, at 5 % loss, to reach 99.99 %?",
@@ -24,7 +24,7 @@ const QUESTIONS = [
     question:
       "My Consul cluster has 5,000 nodes: when is a dead one gone, and what would halve that time?",
     command: "consul-crash",
-    more: "A shorter suspicion leaves slow nodes less time to answer. [More](../systems/serf.md)",
+    more: "A shorter suspicion leaves slow nodes less time to answer. [More](../systems/memberlist.md)",
   },
   {
     question:
@@ -40,17 +40,21 @@ const QUESTIONS = [
   {
     question: "What does aggregation save, beside spreading every value?",
     command: "aggregation",
-    more: "Each protocol is described in its folder, src/protocols.",
+    more: "Nodes exchange only a sum and a weight. [More](../../src/protocols/push-sum/README.md)",
   },
 ];
 
-/** The first sentence of the command's page. */
-function answerOf(command: string): string {
+const MISSED =
+  "The command exits with 1, because some of its runs miss the [goal](../running.md#goals).";
+
+/** The first sentence of its page, and whether a run missed a goal. */
+function answerOf(command: string): { answer: string; hasMissed: boolean } {
   const folder = temporaryFolder("questions");
   const words = [...command.matchAll(/"([^"]*)"|(\S+)/g)].map(
     ([, quoted, word]) => quoted ?? word!,
   );
-  runHearsay(["run", ...words, "-o", folder]);
+  const { code, stderr } = runHearsay(["run", ...words, "-o", folder]);
+  if (code > 1) throw new Error(`${command}: exit code ${code}: ${stderr.trim()}`);
   const page = readdirSync(folder).find((file) => file.endsWith(".html") && file !== "index.html");
   const html = readFileSync(join(folder, page ?? ""), "utf8");
   const data = /<meta name="hearsay" content="([^"]*)">/.exec(html)?.[1] ?? "";
@@ -60,13 +64,14 @@ function answerOf(command: string): string {
     .replaceAll("&lt;", "<")
     .replaceAll("&gt;", ">")
     .replaceAll("&amp;", "&");
-  return (JSON.parse(text) as PageAbout).answer.replaceAll("\u00a0", " ");
+  const answer = (JSON.parse(text) as PageAbout).answer.replaceAll("\u00a0", " ");
+  return { answer, hasMissed: code === 1 };
 }
 
-const answered = ({ command }: { command: string }): string => `    npx hearsay run ${command}
-
-> ${answerOf(command)}
-`;
+function answered({ command }: { command: string }): string {
+  const { answer, hasMissed } = answerOf(command);
+  return `    npx hearsay run ${command}\n\n> ${answer}\n${hasMissed ? `\n${MISSED}\n` : ""}`;
+}
 
 const flag = process.argv.indexOf("--check");
 if (flag >= 0) {
@@ -85,9 +90,9 @@ if (flag >= 0) {
     (question) => `## ${question.question}\n\n${answered(question)}\n${question.more}\n`,
   );
   const lead =
-    "Run the command, and the first sentence of its page is the answer. `node tools/questions.ts` writes this file from the pages.";
+    "Each command prints its answer, and writes a page with charts. Some take a minute or more.";
   writeFileSync(
     target,
-    `# Questions, each answered by one command\n\n${lead}\n\n${parts.join("\n")}`,
+    `<!-- Written by tools/questions.ts: do not edit. -->\n\n# Questions, each answered by one command\n\n${lead}\n\n${parts.join("\n")}`,
   );
 }

@@ -42,7 +42,7 @@ interface File {
 const MODEL_TRIALS = 100;
 const SEARCH_MS = 120_000;
 
-const PROOFS: readonly Proof[] = [
+export const PROOFS: readonly Proof[] = [
   {
     name: "consul",
     programs: ["consul", ["consul"]],

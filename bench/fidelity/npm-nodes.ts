@@ -103,7 +103,7 @@ const NETWORKS = 3;
 const NEVER_BYTES = 10_485_760;
 
 /** A mesh of 48 nodes, each of which dials 8, with the given message size and validation time. */
-function meshCase(label: string, messageBytes: number, checkMs: number): Comparing {
+export function meshCase(label: string, messageBytes: number, checkMs: number): Comparing {
   const run: GossipsubRun = {
     nodes: 48,
     dials: 8,

@@ -49,7 +49,7 @@ jobs:
           fail: "false"
 
   judge:
-    # Also when a shard failed: then the comment has to say so.
+    # Also when a shard failed: then the comment must report it.
     if: ${{ !cancelled() && github.event_name == 'pull_request' }}
     needs: measure
     runs-on: ubuntu-latest

@@ -61,3 +61,14 @@ it("has every page that the source names", () => {
   expect(named.length).toBeGreaterThan(10);
   expect(named.filter(({ page }) => !exists(page))).toEqual([]);
 });
+
+it("gives hearsay validate one source, which exists", () => {
+  const sources = find("bench/oracle/*.json").join(" ");
+  const given = [...MANUAL, ...find("src/**/README.md")].flatMap((page) =>
+    [...read(page).matchAll(/hearsay validate ([a-z][a-z\d -]*?)(?:`| +--| +#|$)/gm)].map(
+      ([, source]) => ({ page, source: source! }),
+    ),
+  );
+  expect(given.length).toBeGreaterThan(15);
+  expect(given.filter(({ source }) => !sources.includes(source))).toEqual([]);
+});
