@@ -4,6 +4,7 @@
  */
 export { nextSlowly } from "./runtime/mailbox";
 export { postSlowly, postToSlots, replySlowly } from "./runtime/post-slowly";
+export { departure } from "./runtime/transport";
 export { isReceived, listActors, takeMessages } from "./runtime/loops";
 export { findActor } from "./runtime/timers";
 export { gainRumor } from "./runtime/infection";

@@ -13,7 +13,7 @@ import { CONTROL, COPY, DROPPED, bytesOf, countSentLost, noteLost } from "./link
 import { mirrorOf } from "./overlay";
 import { NOWHERE_TO, endWith } from "./redial";
 import { postWord } from "./short-random";
-import { departed, departure } from "./transport";
+import { departed, departure, departureWithLoss } from "./transport";
 import { sawLost } from "./witness";
 import { delayBits, writeMessage, writeTimer } from "./write";
 import { countCarried } from "./zones";
@@ -61,8 +61,9 @@ export function carry(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes
 
 /** The first half of `carry`. @returns ticks until the message is due, or DROPPED @inline */
 export function leave(c: u32, from: u32, to: u32, kind: u32, bytes: u32, link: u32, latency: u32): u32 {
-  if (getU32(c, OBSTRUCTED) == 0 && ((kind & OVER_TCP) == 0 || getU32(c, RESEND_TICKS) == 0)) return latency;
-  return departure(c, from, to, kind & 0x3ff, bytes, link, latency);
+  if (getU32(c, OBSTRUCTED) != 0) return departure(c, from, to, kind & 0x3ff, bytes, link, latency);
+  if ((kind & OVER_TCP) == 0 || getU32(c, RESEND_TICKS) == 0) return latency;
+  return departureWithLoss(c, from, to, kind & 0x3ff, bytes, link, latency);
 }
 
 /** The second half of `carry`. @param ticks the result of `leave`, or more @inline */

@@ -3,12 +3,14 @@
  * small table of its peers. With warm connections and no loss it contains only peers to which a message was delayed.
  */
 import { getF64, getU32, mul32, mulHigh, setF64, setU32, toF64, toU32 } from "../memory";
+import { slotOf } from "../kernels/view-rows";
 import {
   BUSY_CLOSED, CONNECTIONS_AT, CONNECTION_BYTES, CONNECTION_SLOTS, CONNECTION_STATE, LOG_KEPT, LOSS_BELOW, LOSS_WINDOW,
   NEW_CONNECTIONS, NODES, SHARES_DOWNLINK, TICK, TICKS_PER_MS, WINDOW_BYTES,
 } from "./context";
 import { naturalLog } from "./math";
 import { wholeTicks } from "./rates";
+import { clearShort } from "./short-copies";
 import { backoffTicks, resentAfter } from "./tcp";
 
 export const SEGMENT_BYTES: f64 = 1460.0;
@@ -18,42 +20,41 @@ const WINDOW_MAX: u32 = 0x40000000;
 /** A timeout is a round trip and this time (TCP_RTO_MIN of Linux). */
 const TIMEOUT_MS: f64 = 200.0;
 
-/** Words of a connection. The peer plus 1; the window in bytes, 0 until data is sent; the last tick with data. */
-const PEER: u32 = 0;
-const WINDOW: u32 = 1;
-const USED: u32 = 2;
+/** Words of a connection. The window in bytes, 0 until data is sent; the last tick with data. */
+const WINDOW: u32 = 0;
+const USED: u32 = 1;
 /** Of its delayed messages: the latest tick at which one reaches the peer, and at which one is complete. */
-export const REACH: u32 = 3;
-export const DUE: u32 = 4;
+export const REACH: u32 = 2;
+export const DUE: u32 = 3;
 /**
  * With shared downlinks, of the messages that come from the peer: the next number in their order, the number whose turn
  * it is, and the tick at which that message is looked at next.
  */
-export const NEXT_NUMBER: u32 = 5;
-export const TURN: u32 = 6;
-export const NEXT_LOOK: u32 = 7;
-/** A peer is in one of so many neighbouring slots. */
+export const NEXT_NUMBER: u32 = 4;
+export const TURN: u32 = 5;
+export const NEXT_LOOK: u32 = 6;
+/** A peer is in one of so many neighbouring slots. After the last slot comes the first. */
 const PROBES: u32 = 32;
 /** 2^32 over the golden ratio: it spreads the peers over the slots. */
 const GOLDEN: u32 = 0x9e3779b1;
+/** 2^32, less a margin for rounding. */
+const WORDS_SURE: f64 = 4294967000.0;
+const NO_SLOT: u32 = 0xffffffff;
+/** The last use of a connection whose messages wait for their turn. */
+const IN_USE: u32 = 0xffffffff;
 
 /** Address of the connection of a node of this shard; 0 when it has none. */
 export function findConnection(c: u32, node: u32, peer: u32): u32 {
-  const slot = slotFor(c, node, peer);
-  return slot != 0 && getU32(slot, PEER) == peer + 1 ? slot : 0;
+  const table = tableOf(c, node);
+  const slot = slotOfPeer(c, table, peer);
+  return slot == NO_SLOT ? 0 : connectionAt(c, table, slot);
 }
 
-/** The same, but a missing one is opened. In a full table it replaces the one that was used least recently. */
+/** The same, but a missing one is opened. In a full table it replaces the one that was used least recently. @inline */
 export function openConnection(c: u32, node: u32, peer: u32): u32 {
-  const found = slotFor(c, node, peer);
-  const slot = found != 0 ? found : oldestSlot(c, node, peer);
-  if (getU32(slot, PEER) != peer + 1) {
-    if (found == 0 && lastUse(c, slot) > getU32(c, TICK)) setU32(c, BUSY_CLOSED, getU32(c, BUSY_CLOSED) + 1);
-    for (let word = WINDOW; word < getU32(c, CONNECTION_BYTES) >>> 2; word++) setU32(slot, word, 0);
-    setU32(slot, PEER, peer + 1);
-    setU32(slot, USED, getU32(c, TICK));
-  }
-  return slot;
+  const table = tableOf(c, node);
+  const slot = slotOfPeer(c, table, peer);
+  return slot == NO_SLOT ? addConnection(c, table, peer) : connectionAt(c, table, slot);
 }
 
 /** A node of this shard has a connection to a peer, so its messages to that peer need no handshake. */
@@ -61,45 +62,71 @@ export function connect(c: u32, node: u32, peer: u32): void {
   if (getU32(c, CONNECTION_STATE) == NEW_CONNECTIONS) openConnection(c, node, peer);
 }
 
-/** The slot of the peer, or else a free one; 0 when all its slots belong to other peers. */
-function slotFor(c: u32, node: u32, peer: u32): u32 {
-  const slots = getU32(c, CONNECTION_SLOTS);
-  if (slots == getU32(c, NODES)) return slotAt(c, node, peer);
-  let index = mulHigh(mul32(peer, GOLDEN), slots);
-  const table = slotAt(c, node, 0);
-  const bytes = getU32(c, CONNECTION_BYTES);
-  for (let probe: u32 = 0; probe < PROBES && probe < slots; probe++) {
-    const slot = table + mul32(index, bytes);
-    if (getU32(slot, PEER) == peer + 1 || getU32(slot, PEER) == 0) return slot;
-    index = index + 1 == slots ? 0 : index + 1;
-  }
-  return 0;
+/** A node's table has a word for each slot: its peer plus 1, or 0. The connections of the slots follow. */
+function tableOf(c: u32, node: u32): u32 {
+  return getU32(c, CONNECTIONS_AT) + mul32(mul32(node, getU32(c, CONNECTION_SLOTS)), getU32(c, CONNECTION_BYTES) + 4);
 }
-function slotAt(c: u32, node: u32, index: u32): u32 {
-  return getU32(c, CONNECTIONS_AT) + mul32(mul32(node, getU32(c, CONNECTION_SLOTS)) + index, getU32(c, CONNECTION_BYTES));
+function connectionAt(c: u32, table: u32, slot: u32): u32 {
+  return table + (getU32(c, CONNECTION_SLOTS) << 2) + mul32(slot, getU32(c, CONNECTION_BYTES));
+}
+/** The first slot that a peer may have. In a table with a slot for each node, it is the only one. */
+function homeOf(c: u32, peer: u32): u32 {
+  const slots = getU32(c, CONNECTION_SLOTS);
+  return slots == getU32(c, NODES) ? peer : mulHigh(mul32(peer, GOLDEN), slots);
 }
 
-/** Of the slots that a peer may have, the one that was used least recently. */
-function oldestSlot(c: u32, node: u32, peer: u32): u32 {
+/** Compares all slots that the peer may have at once: a loop that ends at the peer is mostly mispredicted. @inline */
+function slotOfPeer(c: u32, table: u32, peer: u32): u32 {
   const slots = getU32(c, CONNECTION_SLOTS);
-  let index = mulHigh(mul32(peer, GOLDEN), slots);
-  let oldest: u32 = 0;
-  let oldestUse: u32 = 0;
-  for (let probe: u32 = 0; probe < PROBES && probe < slots; probe++) {
-    const slot = slotAt(c, node, index);
-    const use = lastUse(c, slot);
-    if (oldest == 0 || use < oldestUse) {
-      oldest = slot;
-      oldestUse = use;
-    }
-    index = index + 1 == slots ? 0 : index + 1;
+  const home = homeOf(c, peer);
+  // A large table is mostly empty or full, so this branch is predicted.
+  if (slots > PROBES || slots == getU32(c, NODES)) {
+    if (getU32(table, home) == peer + 1) return home;
+    if (getU32(table, home) == 0) return NO_SLOT;
+  }
+  const probes = slots < PROBES ? slots : PROBES;
+  const first = home < slots - probes ? home : slots - probes;
+  const probe = slotOf(table + (first << 2), probes, peer + 1);
+  if (probe < probes) return first + probe;
+  if (first == 0 || first == home) return NO_SLOT;
+  const wrapped = slotOf(table, PROBES, peer + 1);
+  return wrapped < PROBES ? wrapped : NO_SLOT;
+}
+
+function addConnection(c: u32, table: u32, peer: u32): u32 {
+  const slot = oldestSlot(c, table, homeOf(c, peer));
+  const connection = connectionAt(c, table, slot);
+  if (lastUse(connection, getU32(c, SHARES_DOWNLINK) != 0) > getU32(c, TICK)) setU32(c, BUSY_CLOSED, getU32(c, BUSY_CLOSED) + 1);
+  setU32(table, slot, peer + 1);
+  clearShort(connection, getU32(c, CONNECTION_BYTES));
+  setU32(connection, USED, getU32(c, TICK));
+  return connection;
+}
+
+/** Of the slots that a peer may have, the first free one, or else the first that was used least recently. */
+function oldestSlot(c: u32, table: u32, home: u32): u32 {
+  const slots = getU32(c, CONNECTION_SLOTS);
+  const first = connectionAt(c, table, 0);
+  const bytes = getU32(c, CONNECTION_BYTES);
+  const isNumbered = getU32(c, SHARES_DOWNLINK) != 0;
+  let slot = home;
+  let oldest = home;
+  let oldestUse: u32 = IN_USE;
+  for (let left = slots < PROBES ? slots : PROBES; left != 0; left--) {
+    if (getU32(table, slot) == 0) return slot;
+    const use = lastUse(first + mul32(slot, bytes), isNumbered);
+    oldest = use < oldestUse ? slot : oldest;
+    oldestUse = use < oldestUse ? use : oldestUse;
+    slot = slot + 1 == slots ? 0 : slot + 1;
   }
   return oldest;
 }
-function lastUse(c: u32, slot: u32): u32 {
-  if (getU32(c, SHARES_DOWNLINK) != 0 && getU32(slot, NEXT_NUMBER) != getU32(slot, TURN)) return 0xffffffff;
-  const tick = getU32(slot, REACH) > getU32(slot, DUE) ? getU32(slot, REACH) : getU32(slot, DUE);
-  return tick > getU32(slot, USED) ? tick : getU32(slot, USED);
+function lastUse(connection: u32, isNumbered: bool): u32 {
+  if (isNumbered && getU32(connection, NEXT_NUMBER) != getU32(connection, TURN)) return IN_USE;
+  return later(later(getU32(connection, REACH), getU32(connection, DUE)), getU32(connection, USED));
+}
+function later(one: u32, other: u32): u32 {
+  return one > other ? one : other;
 }
 
 export function timeoutTicks(c: u32, roundTrip: u32): u32 {
@@ -120,8 +147,18 @@ export function recoveryTicks(c: u32, connection: u32, roundTrip: u32, word: u32
   return resentAfter(c, timeout, roundTrip + (gap > roundTrip >>> 2 ? gap : roundTrip >>> 2), word);
 }
 
-/** Segments of a message that arrive before the first one is lost: a geometric law. @param word random */
-export function segmentsBeforeLoss(c: u32, word: u32): f64 {
+/**
+ * Bytes of a message that arrive before its first lost segment: a geometric law.
+ * @param word random
+ * @returns `size` or more when no segment is lost
+ */
+export function bytesBeforeLoss(c: u32, size: f64, word: u32): f64 {
+  // n segments arrive with a chance of at least 1 - n * loss. Then no logarithm is needed.
+  const segments = size * (1.0 / SEGMENT_BYTES) + 1.0;
+  if (toF64(word) + segments * toF64(getU32(c, LOSS_BELOW)) < WORDS_SURE) return size;
+  return SEGMENT_BYTES * segmentsBeforeLoss(c, word);
+}
+function segmentsBeforeLoss(c: u32, word: u32): f64 {
   if (getF64(c, LOG_KEPT) == 0.0) setF64(c, LOG_KEPT, naturalLog(1.0 - toF64(getU32(c, LOSS_BELOW)) / 4294967296.0));
   const segments = naturalLog((toF64(word) + 0.5) / 4294967296.0) / getF64(c, LOG_KEPT);
   return segments < 4294967295.0 ? toF64(toU32(segments)) : segments;

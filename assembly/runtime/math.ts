@@ -19,8 +19,11 @@ export function naturalLog(x: f64): f64 {
   // ln m = 2 artanh(t), t = (m - 1) / (m + 1), |t| <= 0.172: the series gains 1.5 digits a term.
   const t = (mantissa - 1.0) / (mantissa + 1.0);
   const square = t * t;
-  let sum: f64 = 0;
-  for (let k: f64 = 25; k > 0; k = k - 2.0) sum = sum * square + 1.0 / k;
+  // Written out, so that the compiler divides.
+  let sum = (((1.0 / 25.0) * square + 1.0 / 23.0) * square + 1.0 / 21.0) * square + 1.0 / 19.0;
+  sum = ((sum * square + 1.0 / 17.0) * square + 1.0 / 15.0) * square + 1.0 / 13.0;
+  sum = ((sum * square + 1.0 / 11.0) * square + 1.0 / 9.0) * square + 1.0 / 7.0;
+  sum = ((sum * square + 1.0 / 5.0) * square + 1.0 / 3.0) * square + 1.0;
   return exponent * 0.6931471805599453 + 2.0 * t * sum;
 }
 

@@ -8,13 +8,13 @@
  */
 import { addF64, getF64, getU32, lowestBit, mul32, popcount, setF64, setU32, toF64, toU32 } from "../memory";
 import {
-  DUE, NEXT_LOOK, NEXT_NUMBER, REACH, TURN, SEGMENT_BYTES, connect, findConnection, noteUse, openConnection, recoveryTicks, restartIdle, roundsOf,
-  roundsWithLoss, segmentsBeforeLoss, timeoutTicks,
+  DUE, NEXT_LOOK, NEXT_NUMBER, REACH, TURN, SEGMENT_BYTES, bytesBeforeLoss, connect, findConnection, noteUse, openConnection,
+  recoveryTicks, restartIdle, roundsOf, roundsWithLoss, timeoutTicks,
 } from "./connections";
 import {
   BLOCK_END, BLOCK_FIRST, BLOCK_PASSES, BURSTS, BYTES_LEFT, CONNECTED_LEFT, CONNECTION_STATE, DATAGRAMS_LEFT, DOOMED,
   DOWNLINK_AT, FURTHER_CUTS, HANDSHAKE_RTTS, INSPECTED, IN_ORDER, LEAVING_DUE, LEAVING_SIZE, LOSS_BELOW, LOST_AT, NODE_TRAFFIC_AT,
-  OUTAGE_HITS_AT, OVER_TCP, OWN_WORDS_END, PASSES_CONNECTIONS, PASSES_IN, PASSES_OUT, POST_BYTES, POST_FROM, POST_KIND,
+  OBSTRUCTED, OUTAGE_HITS_AT, OVER_TCP, OWN_WORDS_END, PASSES_CONNECTIONS, PASSES_IN, PASSES_OUT, POST_BYTES, POST_FROM, POST_KIND,
   POST_TO, QUEUED, RESEND_TICKS, RESENT_TO, SHARES_DOWNLINK, SHARES_UPLINK, SIZED, SLOW_NOW, SLOW_TICKS_AT, TICK,
   UPLINK_AT, WARM_CONNECTIONS,
 } from "./context";
@@ -60,7 +60,7 @@ export function protocolWords(c: u32): u32 {
 }
 
 /**
- * A message leaves. Called while OBSTRUCTED is set, and for messages over a connection while RESEND_TICKS is.
+ * A message leaves. Called while OBSTRUCTED is set, and by departureWithLoss.
  * @param kind with COPY or CONTROL, and with OVER_TCP and IN_ORDER where they apply
  * @param bytes beyond the fixed size of its kind
  * @param link the sender's end, or NO_LINK
@@ -71,8 +71,7 @@ export function departure(c: u32, from: u32, to: u32, kind: u32, bytes: u32, lin
   setU32(c, RESENT_TO, 0);
   const isConnected = isResent || (kind & OVER_TCP) != 0;
   const size = toF64(bytesOf(c, kind, 0)) + toF64(bytes);
-  addF64(c, isConnected ? CONNECTED_LEFT : DATAGRAMS_LEFT, toF64(popcount(kind & (COPY | CONTROL))));
-  addF64(c, BYTES_LEFT, size);
+  countDeparture(c, isConnected ? CONNECTED_LEFT : DATAGRAMS_LEFT, kind, size);
   if (isBlocked(c, from, to, isConnected)) return DROPPED;
   setU32(c, LEAVING_SIZE, (size < toF64(SIZE_MAX) ? toU32(size) : SIZE_MAX) | (isConnected ? CONNECTED : 0));
   setU32(c, LEAVING_DUE, 0);
@@ -90,6 +89,27 @@ export function departure(c: u32, from: u32, to: u32, kind: u32, bytes: u32, lin
   if (size < toF64(LARGE_BYTES) || getU32(c, DOWNLINK_AT) == 0) return due;
   setU32(c, LEAVING_DUE, getU32(c, TICK) + due);
   return latency + slow + wholeTicks(wait);
+}
+
+/**
+ * The departure of a message over a connection while loss is the only rule. Most messages are one segment that gets
+ * through. Such a message only marks its connection as used, and stays behind the delayed ones.
+ */
+export function departureWithLoss(c: u32, from: u32, to: u32, kind: u32, bytes: u32, link: u32, latency: u32): u32 {
+  const size = toF64(bytesOf(c, kind, 0)) + toF64(bytes);
+  if (size >= toF64(LARGE_BYTES) || getU32(c, RESENT_TO) != 0 || postWord(c, from, FIRST_LOST) < getU32(c, LOSS_BELOW)) {
+    return departure(c, from, to, kind, bytes, link, latency);
+  }
+  countDeparture(c, CONNECTED_LEFT, kind, size);
+  const connection = openConnection(c, from, to);
+  const now = getU32(c, TICK);
+  noteUse(connection, now);
+  const reach = getU32(connection, REACH);
+  return reach > now + latency ? reach - now : latency;
+}
+function countDeparture(c: u32, counter: u32, kind: u32, size: f64): void {
+  addF64(c, counter, toF64(popcount(kind & (COPY | CONTROL))));
+  addF64(c, BYTES_LEFT, size);
 }
 
 /** true when a departure can do no more to a message than count it and cut it off. */
@@ -154,28 +174,28 @@ function overConnection(c: u32, from: u32, to: u32, size: f64, latency: u32, slo
   const losesSegments = getU32(c, RESEND_TICKS) != 0;
   // Bytes before the first lost segment. A small message is one segment.
   let before = size;
-  if (losesSegments && isLarge) before = SEGMENT_BYTES * segmentsBeforeLoss(c, postWord(c, from, FIRST_LOST));
+  if (losesSegments && isLarge) before = bytesBeforeLoss(c, size, postWord(c, from, FIRST_LOST));
   else if (losesSegments && !isResent && postWord(c, from, FIRST_LOST) < getU32(c, LOSS_BELOW)) before = 0.0;
   let reach = now + latency + slow;
   let sending = left;
+  const needsHandshake = getU32(c, HANDSHAKE_RTTS) != 0 && findConnection(c, from, to) == 0;
+  const opened = isWarm && !losesSegments ? 0 : openConnection(c, from, to);
   if (isLarge || !isWarm || before < size) {
     const roundTrip = (latencyOf(c, from, to, IN_ORDER, link) + slow) << 1;
-    if (getU32(c, HANDSHAKE_RTTS) != 0 && findConnection(c, from, to) == 0) {
-      reach += wholeTicks(toF64(getU32(c, HANDSHAKE_RTTS)) * toF64(roundTrip));
-    }
-    const connection = isWarm ? 0 : openConnection(c, from, to);
+    if (needsHandshake) reach += wholeTicks(toF64(getU32(c, HANDSHAKE_RTTS)) * toF64(roundTrip));
+    const connection = isWarm ? 0 : opened;
     const isInMiddle = before + TAIL_SEGMENTS * SEGMENT_BYTES < size;
-    if (!isInMiddle && before < size) reach += recoveryTicks(c, openConnection(c, from, to), roundTrip, postWord(c, from, LOST_AGAIN));
+    if (!isInMiddle && before < size) reach += recoveryTicks(c, opened, roundTrip, postWord(c, from, LOST_AGAIN));
     if (connection != 0) restartIdle(c, connection, timeoutTicks(c, roundTrip));
     const rounds = isInMiddle ? roundsWithLoss(c, connection, size, before) : roundsOf(c, connection, size);
     if ((rounds - 1.0) * toF64(roundTrip) > sending) sending = (rounds - 1.0) * toF64(roundTrip);
     if (connection != 0) noteUse(connection, reach - latency - slow + wholeTicks(sending));
   }
-  if (isWarm && losesSegments) noteUse(openConnection(c, from, to), now);
+  if (isWarm && losesSegments) noteUse(opened, now);
   // Without the two words a message has only one time.
   const hasTail = getU32(c, INSPECTED) != 0;
   const due = reach + wholeTicks(sending);
-  reach = keepOrder(c, from, to, REACH, hasTail ? reach : due, now + latency);
+  reach = keepOrder(c, from, to, opened, REACH, hasTail ? reach : due, now + latency);
   if (hasTail) setU32(c, LEAVING_DUE, getU32(traffic, BURST_FIRST) == 0 && !opensBurst(c) ? dueInOrder(c, from, to, due, reach) : due);
   return reach - now;
 }
@@ -199,25 +219,32 @@ function opensBurst(c: u32): bool {
 
 /**
  * No message passes a delayed one of the same connection.
+ * @param opened the connection, or 0 when the caller has not opened it
  * @param word REACH or DUE
  * @param usual the tick of a message that is not delayed
  * @returns `tick`, or the later one of a message before it
  */
-function keepOrder(c: u32, from: u32, to: u32, word: u32, tick: u32, usual: u32): u32 {
-  const traffic = trafficOf(c, from);
-  if (tick == usual && getU32(traffic, LATE_UNTIL) < tick) return tick;
-  const connection = tick == usual ? findConnection(c, from, to) : openConnection(c, from, to);
+function keepOrder(c: u32, from: u32, to: u32, opened: u32, word: u32, tick: u32, usual: u32): u32 {
+  const connection = opened != 0 ? opened : connectionForOrder(c, from, to, tick, usual);
   if (connection == 0) return tick;
   const latest = getU32(connection, word);
   // A message that waits at its receiver comes after those that arrive in the same tick.
   const inOrder = latest > tick ? latest : word == DUE && latest == usual && tick == usual ? tick + 1 : tick;
   if (inOrder == usual) return usual;
   setU32(connection, word, inOrder);
+  // With loss as the only rule, each message opens its connection.
+  if (getU32(c, OBSTRUCTED) == 0) return inOrder;
+  const traffic = trafficOf(c, from);
   if (inOrder > getU32(traffic, LATE_UNTIL)) setU32(traffic, LATE_UNTIL, inOrder);
   return inOrder;
 }
+/** @returns 0 when neither this message nor one before it is delayed */
+function connectionForOrder(c: u32, from: u32, to: u32, tick: u32, usual: u32): u32 {
+  if (tick != usual) return openConnection(c, from, to);
+  return getU32(trafficOf(c, from), LATE_UNTIL) < tick ? 0 : findConnection(c, from, to);
+}
 function dueInOrder(c: u32, from: u32, to: u32, due: u32, reach: u32): u32 {
-  return keepOrder(c, from, to, DUE, due > reach ? due : reach, reach);
+  return keepOrder(c, from, to, 0, DUE, due > reach ? due : reach, reach);
 }
 
 /** The message of the last departure is in the wheel at `m`. Called while OBSTRUCTED is set. */

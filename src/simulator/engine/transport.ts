@@ -40,7 +40,7 @@ const WINDOW_MAX = 2 ** 30;
 const MATHIS = 1.22;
 /** Words of a node's traffic and of a connection; the first double of the classes' rates. */
 const TRAFFIC_WORDS = 16;
-const CONNECTION_WORDS = { usual: 5, sharedDownlink: 8 };
+const CONNECTION_WORDS = { usual: 4, sharedDownlink: 7 };
 const CLASS_RATES = 4;
 /** Warm connections are kept only while a message is delayed. Others are kept as by a connection manager. */
 const SLOTS = { warm: 4, warmLinks: 32, kept: 128 };
@@ -163,7 +163,7 @@ export function transportFields(plan: TransportPlan, nodes: number): FieldSpec[]
   add(
     "connectionTables",
     "u32",
-    connectionWords(plan) * connections.slots * nodes,
+    (1 + connectionWords(plan)) * connections.slots * nodes,
     "peers, windows, order",
   );
   return fields;
