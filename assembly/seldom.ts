@@ -3,7 +3,7 @@
  * each into its only caller. That caller is then too large to be copied into the loop over messages.
  */
 export { nextSlowly } from "./runtime/mailbox";
-export { postSlowly, postToSlots, replySlowly } from "./runtime/post-slowly";
+export { postGenerally, postSlowly, postToSlots, replySlowly } from "./runtime/post-slowly";
 export { departure } from "./runtime/transport";
 export { isReceived, listActors, takeMessages } from "./runtime/loops";
 export { findActor } from "./runtime/timers";

@@ -1,19 +1,36 @@
 /** The ways of post.ts for a message that is more than one further entry of the outbox. */
-import { getU32, setU32 } from "../memory";
+import { getU32, popcount, setU32, toF64 } from "../memory";
 import { writeColumns } from "../kernels/batch";
+import { addSent } from "./access";
 import {
-  ANSWER_DOOMED, ANSWER_SPARED, ANY_PEER, BY_EDGE, DOOMED, EVENT_PEER, LATENCY, LOSS_BY_SLOT, NO_EDGE, NO_LINK,
-  OUTBOX_AT, OUTBOX_COUNT, POST_BYTES, POST_EDGE, POST_KIND, SAME_WORDS, SLOT_SHIFT, SPARED, STAGED_SLOTS, STAGING, WITH_EDGE,
+  ANSWER_DOOMED, ANSWER_SPARED, ANY_PEER, BY_EDGE, BY_QUANTILES, DOOMED, EVENT_PEER, HEADER_FLAGS, LATENCY,
+  LOSS_BY_SLOT, NO_EDGE, NO_LINK, OUTBOX_AT, OUTBOX_COUNT, POST_BYTES, POST_EDGE, POST_KIND, SAME_WORDS, SLOT_SHIFT,
+  SPARED, STAGED_SLOTS, STAGING, UNDER_WAY, WATCHED, WITH_EDGE,
 } from "./context";
 import { carry, countPosted, isPostLost, lose, wholeKind } from "./carry";
-import { latencyOf, replyDelay } from "./delay";
+import { latencyOf, placelessLatency, replyDelay } from "./delay";
 import { addPost, wordsOfPost } from "./entries";
+import { CONTROL, COPY } from "./links";
 import { messageFrom, messageTo } from "./message";
 import { makeRoom, sendPostedFirst } from "./outbox";
 import { choosePeers, chosenEdge, chosenPeer, isReplyLost, isSlotCallLost } from "./peers";
+import { delayBits, writeMessage } from "./write";
 
-/** The batch is full, or there are no batches. */
+/**
+ * The batch is full, or there are no batches. A message that the network only delays needs no further call. Calls save
+ * registers, and those stores wait behind the stores of the last message, whose memory another core may have read.
+ */
 export function postSlowly(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32): u32 {
+  const hasMore = (getU32(c, STAGING) | getU32(c, OUTBOX_COUNT) | getU32(c, WATCHED)) != 0;
+  if (hasMore || getU32(c, LATENCY) > BY_QUANTILES) return postGenerally(c, from, to, kind, payload, bytes);
+  const whole = wholeKind(c, kind);
+  countPosted(c, from, whole, bytes);
+  addSent(c, UNDER_WAY, toF64(popcount(whole & (COPY | CONTROL))));
+  const ticks = placelessLatency(c, from, to, whole);
+  const m = writeMessage(c, to, from, (whole & HEADER_FLAGS) | delayBits(ticks), ticks, payload);
+  return m != 0 ? m : wordsOfPost(c, 0);
+}
+export function postGenerally(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32): u32 {
   if (getU32(c, STAGING) == 0) {
     const whole = wholeKind(c, kind);
     const m = postOne(c, from, to, whole, payload, bytes, NO_LINK, latencyOf(c, from, to, whole, NO_EDGE));

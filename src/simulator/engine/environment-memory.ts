@@ -63,7 +63,10 @@ export function environmentWords(
     [CONTEXT.MORTAL, Number(mortal)],
     [CONTEXT.DISTURBED, Number(disturbed)],
     [CONTEXT.OBSTRUCTED, Number(isObstructed)],
-    [CONTEXT.WATCHED, Number(isObstructed || plan.zones.dc > 0)],
+    [
+      CONTEXT.WATCHED,
+      Number(isObstructed || plan.zones.dc > 0 || plan.lossBelow > 0 || plan.resendTicks > 0),
+    ],
     [CONTEXT.OUTAGE_HITS_AT, address("outageHits")],
     [CONTEXT.TRACKED_WEIGHTS_AT, address("trackedWeights")],
     [CONTEXT.PAUSING_OUTAGES, pausingOutages(plan.environment)],

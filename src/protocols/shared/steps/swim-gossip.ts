@@ -9,7 +9,7 @@ import {
 } from "../../../../assembly/steps";
 import { coin } from "./coin";
 import { beliefOf, hasLeft, hear } from "./swim-news";
-import { attach, hearPacket, pack } from "./swim-packets";
+import { attach, hearPacket, packQueue } from "./swim-packets";
 import { memberWeight, nodeOfSubject, subjectOfNode } from "./swim-tracked";
 import {
   Exchange, Gossip, GossipBeat, Node, States, Status, c, count, nodes, now, scratch, settings, sizes,
@@ -40,7 +40,7 @@ export function onGossipBeat(node: Node, m: GossipBeat): void {
   if (!node.isUp) return;
   const partners = choosePartners(node);
   for (let i = 0; i < partners; i++) {
-    const bytes = pack(node, 0, FIRST_GOSSIP_PACKET + i);
+    const bytes = packQueue(node, 0, FIRST_GOSSIP_PACKET + i);
     if (scratch.packet.count == 0) return;
     attach(node.send.gossip(scratch.peers[i], {}, { bytes }));
   }

@@ -19,10 +19,14 @@ const PLACES = 0xeb000000;
  * @returns bytes of the message with its news
  */
 export function pack(node: Node, ownBytes: u32, number: u32): u32 {
+  if (node.busy) return ownBytes + packQueue(node, ownBytes, number);
   scratch.packet.count = 0;
-  return node.busy && !node.queued.isEmpty() ? ownBytes + packQueue(node, ownBytes, number) : ownBytes;
+  return ownBytes;
 }
-function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
+/** The same for a node that probably has news. @returns bytes of the news alone */
+export function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
+  scratch.packet.count = 0;
+  if (node.queued.isEmpty()) return 0;
   const queued = sortQueue(node);
   let capacity: f64 = sizes.packetBytes - ownBytes;
   let packed = 0;

@@ -50,7 +50,7 @@ function startProbe(node: Node, target: Node): void {
   probe.nacksDue = null;
   probe.nacks = 0;
   node.isProbing = true;
-  const isSuspect = sizes.hasBuddy == 1 && beliefOf(node, target) == Status.suspect;
+  const isSuspect = node.busy && sizes.hasBuddy == 1 && beliefOf(node, target) == Status.suspect;
   const bytes = isSuspect ? packSuspicion(node, sizes.pingBytes, subjectOfNode(target)!) : pack(node, sizes.pingBytes, PING_PACKET);
   attach(node.send.ping(target, { asker: null, sequence, isKept: false }, { bytes }));
   if (!timesOutByPhase()) node.inTicks.noAck(sizes.timeout, { sequence });
@@ -172,7 +172,7 @@ function nextTarget(node: Node, first: Node): Node | null {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const peer = attempt == 0 ? first : targetOf(node, attempt);
     node.probe.count++;
-    if (beliefOf(node, peer) != Status.dead) return peer;
+    if (!node.busy || beliefOf(node, peer) != Status.dead) return peer;
   }
   return null;
 }

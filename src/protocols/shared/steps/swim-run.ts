@@ -33,7 +33,7 @@ function onPeriod(node: Node, target: Node): void {
   if (hasRestarted || isDue(c, node, sizes.exchangePeriods, EXCHANGE_PHASE)) exchangeWithLiveMember(node);
   if (node.busy && isDue(c, node, sizes.reconnectPeriods, RECONNECT_PHASE)) reconnect(node);
   probeNext(node, target);
-  setGossipTimer(node);
+  if (node.busy) setGossipTimer(node);
 }
 /** A timer that was due while the node was down is gone. A healthy node with an empty row is not busy any more. */
 function resumeTimers(node: Node): void {
@@ -61,7 +61,7 @@ function onMessage(node: Node, m: Message): void {
     case Kind.relayEnds: if (node.isUp) onRelayEnds(node, m as RelayEnds); break;
     case Kind.suspicionEnds: if (node.isUp) onSuspicionEnds(node, m as SuspicionEnds); break;
   }
-  setGossipTimer(node);
+  if (node.busy) setGossipTimer(node);
 }
 
 // --- Loops
