@@ -4,11 +4,22 @@
  */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import type { Measures, MeasureSettings } from "../../protocols/protocol.js";
+import { perPlan } from "./per-plan.js";
 import type { Column } from "./series.js";
 import type { TrialRun } from "./trial-run.js";
 
 /** The value with which a cell begins. */
 const NEUTRAL = { sum: 0, min: Infinity, max: -Infinity } as const;
+
+const listsOf = perPlan((_, { cells, kept = [], isUsed }: Measures, settings: MeasureSettings) => {
+  const all = Int32Array.from(cells.keys());
+  return {
+    neutral: Float64Array.from(cells, ({ combine }) => NEUTRAL[combine]),
+    all,
+    used: all.filter((cell) => isUsed?.(cell, settings) ?? true),
+    kept: kept.map((name) => ({ name, index: cells.findIndex((cell) => cell.name === name) })),
+  };
+});
 
 export class Cells {
   readonly #run: TrialRun;
@@ -38,13 +49,11 @@ export class Cells {
     this.#measures = measures;
     this.#settings = settings;
     this.#count = measures.cells.length;
-    this.#neutral = Float64Array.from(measures.cells, ({ combine }) => NEUTRAL[combine]);
-    this.#all = Int32Array.from(measures.cells.keys());
-    this.#used = this.#all.filter((cell) => measures.isUsed?.(cell, settings) ?? true);
-    this.#kept = (measures.kept ?? []).map((name) => ({
-      index: measures.cells.findIndex((cell) => cell.name === name),
-      column: run.writer.measure(name),
-    }));
+    const { neutral, all, used, kept } = listsOf(run.task.plan, measures, settings);
+    this.#neutral = neutral;
+    this.#all = all;
+    this.#used = used;
+    this.#kept = kept.map(({ name, index }) => ({ index, column: run.writer.measure(name) }));
     this.#last = measures.cells.map(() => NaN);
     this.#shards = run.at("cells") / 8;
     this.#own = run.at("allCells") / 8;

@@ -42,12 +42,9 @@ export interface PackedSeries {
   readonly measures: Readonly<Record<string, Runs>>;
 }
 
-const FIRST_CAPACITY = 8;
-
 /** The values of one series. */
 export class Column {
-  #runs = new Float64Array(FIRST_CAPACITY);
-  #end = 0;
+  readonly #runs: number[] = [];
   /** The run that is still open. */
   #value = NaN;
   #steps = 0;
@@ -65,20 +62,15 @@ export class Column {
     this.#steps++;
   }
 
-  get runs(): Runs {
+  /** Pairs of a value and its steps. */
+  get runs(): readonly number[] {
     this.#close();
-    return this.#runs.slice(0, this.#end);
+    return this.#runs;
   }
 
   #close(): void {
     if (this.#steps === 0) return;
-    if (this.#end === this.#runs.length) {
-      const runs = new Float64Array(2 * this.#end);
-      runs.set(this.#runs);
-      this.#runs = runs;
-    }
-    this.#runs[this.#end++] = this.#value;
-    this.#runs[this.#end++] = this.#steps;
+    this.#runs.push(this.#value, this.#steps);
     this.#steps = 0;
   }
 }
@@ -106,8 +98,17 @@ export class SeriesWriter {
     return (this.#measures[name] ??= new Column());
   }
 
+  /** All series share one buffer. A buffer for each would take a large part of a small trial. */
   get packed(): PackedSeries {
-    const runsOf = ({ runs }: Column): Runs => runs;
+    const columns = [...Object.values(this.counts), ...Object.values(this.#measures)];
+    const all = new Float64Array(columns.reduce((sum, { runs }) => sum + runs.length, 0));
+    const { buffer } = all;
+    let end = 0;
+    const runsOf = ({ runs }: Column): Runs => {
+      const first = end;
+      for (const value of runs) all[end++] = value;
+      return new Float64Array(buffer, first * Float64Array.BYTES_PER_ELEMENT, runs.length);
+    };
     return { counts: mapped(this.counts, runsOf), measures: mapped(this.#measures, runsOf) };
   }
 }
@@ -138,6 +139,7 @@ function mapped<Name extends string, From, To>(
   values: Readonly<Record<Name, From>>,
   map: (value: From) => To,
 ): Record<Name, To> {
-  const entries = Object.entries<From>(values).map(([name, value]) => [name, map(value)]);
-  return Object.fromEntries(entries) as Record<Name, To>;
+  const result = {} as Record<Name, To>;
+  for (const name in values) result[name] = map(values[name]);
+  return result;
 }

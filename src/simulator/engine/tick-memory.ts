@@ -6,6 +6,7 @@ import type { ChangingHits } from "./changing-hits.js";
 import { environmentWords, fieldWidths } from "./environment-memory.js";
 import { CURSOR_BYTES, FAR_LISTS, LIST_BYTES } from "./message-memory.js";
 import { eachHit } from "./outage-hits.js";
+import { perPlan } from "./per-plan.js";
 import { CONTEXT_WORDS, stepTicksOf, type TrialPlan } from "./plan.js";
 import { reserveOf } from "./reserve.js";
 import { ownRange } from "./shards.js";
@@ -40,7 +41,8 @@ export function prepareState(run: TrialRun, changing: ChangingHits): void {
   // Uint32Array takes a number modulo 2^32 and rounds towards zero, as the steps do.
   run.words.set(plan.parameters, run.at("parameters") / 4 + 2 * CONTEXT.PARAMETERS_MAX);
   run.words.set(rowsAhead(plan), run.at("rowTable") / 4);
-  run.words.set([...plan.posts.kindFlags, 0], run.at("kindFlags") / 4);
+  run.words.set(plan.posts.kindFlags, run.at("kindFlags") / 4);
+  run.words[run.at("kindFlags") / 4 + CONTEXT.IRREGULAR] = 0;
   run.words.set(plan.fanoutTable, run.at("fanoutTable") / 4);
   if (plan.environment.mortal) run.words.set(fieldWidths(plan), run.at("fieldWidths") / 4);
   writeHits(run);
@@ -63,12 +65,12 @@ function fieldAddresses({ fields, protocolFields }: TrialPlan): number[] {
 }
 
 /** Address and bytes of a row of each field that is read ahead; see assembly/runtime/ahead.ts. */
-function rowsAhead({ fields, protocolFields, nodes }: TrialPlan): number[] {
-  return protocolFields
+const rowsAhead = perPlan(({ fields, protocolFields, nodes }) =>
+  protocolFields
     .map((name) => fields[name]!)
     .filter(({ ahead }) => ahead === true)
-    .flatMap((field) => [field.at, fieldBytes(field) / nodes]);
-}
+    .flatMap((field) => [field.at, fieldBytes(field) / nodes]),
+);
 
 /** Marks whom each outage of this trial hits. */
 function writeHits(run: TrialRun): void {
@@ -111,16 +113,39 @@ export function contextOf(run: TrialRun, worker: number): number {
 
 export function prepareContext(run: TrialRun, worker: number): void {
   const { plan, seed, origin } = run.task;
+  const { words } = run;
+  const c = contextOf(run, worker) >>> 2;
+  const pairs = plannedPairs(plan, run)[worker]!;
+  for (let at = 0; at < pairs.length; at += 2) words[c + pairs[at]!] = pairs[at + 1]!;
+  words[c + CONTEXT.SEED] = seed;
+  words[c + CONTEXT.ORIGIN] = origin;
+  words[c + CONTEXT.FIRST_KEY] = threefry(seed, KEYS_STREAM, 0, 0);
+  words[c + CONTEXT.SECOND_KEY] = threefry(seed, KEYS_STREAM, 0, 1);
+  words[c + CONTEXT.TRACKED_AT] = trackedTable(run);
+  const [reserveAt, reserveEnd] = reserveOf(plan, words.byteLength, worker);
+  words[c + CONTEXT.RESERVE_AT] = reserveAt;
+  words[c + CONTEXT.RESERVE_END] = reserveEnd;
+  const { kind, tickMs } = plan.clock;
+  run.doubles[c / 2 + CONTEXT.TICKS_PER_MS] = kind === "event" ? 1 / tickMs : 1;
+}
+
+/** For each worker: index and value of each word of its context that all trials of the plan have in common. */
+const plannedPairs = perPlan((plan, run: TrialRun) =>
+  Array.from({ length: plan.workers }, (_, worker) =>
+    Uint32Array.from(plannedWords(run, worker).flat()),
+  ),
+);
+
+function plannedWords(run: TrialRun, worker: number): readonly (readonly [number, number])[] {
+  const { plan } = run.task;
   const address = (name: string): number => plan.fields[name]?.at ?? 0;
-  const context = contextOf(run, worker);
   const ownPart = (name: string): number => {
     const { at = 0, count = 0 } = plan.fields[name] ?? {};
     return at + (worker * count) / plan.workers;
   };
   const lists = run.at("lists") + worker * 512;
-  const values: readonly (readonly [number, number])[] = [
+  return [
     [CONTEXT.NODES, plan.nodes],
-    [CONTEXT.SEED, seed],
     [CONTEXT.SHARDS, plan.shards],
     [CONTEXT.SHARD_SHIFT, plan.shardShift],
     [CONTEXT.SHARD_SCALE, plan.shardScale],
@@ -131,7 +156,6 @@ export function prepareContext(run: TrialRun, worker: number): void {
     [CONTEXT.SCRATCH_AT, ownPart("scratch")],
     [CONTEXT.MODEL_SCRATCH_AT, ownPart("modelScratch")],
     [CONTEXT.SECOND_COPY_AT, ownPart("secondCopies")],
-    [CONTEXT.ORIGIN, origin],
     [CONTEXT.LOSS_BELOW, plan.lossBelow],
     [CONTEXT.GRAPH, Number(plan.graph)],
     [CONTEXT.OFFSETS_AT, address("offsets")],
@@ -160,7 +184,6 @@ export function prepareContext(run: TrialRun, worker: number): void {
     [CONTEXT.PEERS_AT, lists],
     [CONTEXT.EDGES_AT, lists + 256],
     [CONTEXT.SLOTS, plan.fanout],
-    [CONTEXT.TRACKED_AT, trackedTable(run)],
     [CONTEXT.ROWS_AT, run.at("rowTable")],
     [CONTEXT.ROWS, rowsAhead(plan).length / 2],
     [CONTEXT.FIRST_CELLS_AT, run.at("allCells")],
@@ -169,12 +192,9 @@ export function prepareContext(run: TrialRun, worker: number): void {
     ...postWords(run, worker),
     ...linkWords(plan, address),
     ...environmentWords(plan, address),
+    ...fieldAddresses(plan).map((at, index) => [CONTEXT.FIELDS + index, at] as const),
+    ...plan.sizes.map((size, index) => [CONTEXT.SIZES + index, size] as const),
   ];
-  for (const [word, value] of values) run.words[(context >>> 2) + word] = value;
-  run.words.set(fieldAddresses(plan), (context >>> 2) + CONTEXT.FIELDS);
-  run.words.set(plan.sizes, (context >>> 2) + CONTEXT.SIZES);
-  const { kind, tickMs } = plan.clock;
-  run.doubles[context / 8 + CONTEXT.TICKS_PER_MS] = kind === "event" ? 1 / tickMs : 1;
 }
 
 /** Links with state; see assembly/runtime/overlay.ts. */
@@ -213,14 +233,13 @@ function postWords(run: TrialRun, worker: number): readonly (readonly [number, n
   ];
 }
 
-/** The timing wheel of a worker, and the keys of short-random.ts. */
+/** The timing wheel of a worker. */
 function wheelWords(run: TrialRun, worker: number): readonly (readonly [number, number])[] {
-  const { plan, seed } = run.task;
+  const { plan } = run.task;
   const before = plan.poolBytes.slice(0, worker);
   const pool = before.reduce((at, bytes) => at + bytes, run.at("messagePool"));
   const listsBytes = plan.shards * plan.nearLists * LIST_BYTES;
   const far = plan.fields.farLists;
-  const [reserveAt, reserveEnd] = reserveOf(plan, run.memory.buffer.byteLength, worker);
   // Shards of contacts belong to no worker.
   const [ownFirst, ownEnd] =
     plan.path === "contacts" ? [0, 0] : ownRange(plan.shards, worker, plan.workers);
@@ -239,12 +258,8 @@ function wheelWords(run: TrialRun, worker: number): readonly (readonly [number, 
     [CONTEXT.CURSORS_AT, run.at("cursors") + worker * plan.workers * CURSOR_BYTES],
     [CONTEXT.POOL_NEXT, pool],
     [CONTEXT.POOL_END, pool + plan.poolBytes[worker]!],
-    [CONTEXT.RESERVE_AT, reserveAt],
-    [CONTEXT.RESERVE_END, reserveEnd],
     [CONTEXT.STRETCH_TICKS, plan.stretchTicks],
     [CONTEXT.STEP_TICKS, stepTicksOf(plan)],
     [CONTEXT.STRETCH_PLACES_AT, plan.fields.stretchPlaces?.at ?? 0],
-    [CONTEXT.FIRST_KEY, threefry(seed, KEYS_STREAM, 0, 0)],
-    [CONTEXT.SECOND_KEY, threefry(seed, KEYS_STREAM, 0, 1)],
   ];
 }

@@ -294,10 +294,7 @@ function runShard(stage: Stage, { from, until, closing }: Stretch, shard: number
     words[c + CONTEXT.DRAWN_BLOCK] = 0xffffffff;
     words[c + CONTEXT.POSTED] = 0;
     if (changing !== undefined && tick >= changing.due) changing.pass(tick + 1, context);
-    words[c + CONTEXT.STAGING] = posts.isStaged ? CONTEXT.BATCH : 0;
-    words[c + CONTEXT.REPLY_STAGING] = posts.stagesReplies ? CONTEXT.BATCH : 0;
-    words[c + CONTEXT.STAGED_SLOTS] = posts.stagedSlots;
-    words[c + CONTEXT.PEER_STAGING] = posts.stagedSlots === 1 ? CONTEXT.BATCH : 0;
+    if (posts.isStaged) openBatches(words, c, posts);
     const forgetting = surroundings.write(tick);
     stage.marks.update(shard, tick, surroundings.until);
     if (forgetting !== 0) run.backend.kernels.forgetHit(context, forgetting);
@@ -323,6 +320,14 @@ function runShard(stage: Stage, { from, until, closing }: Stretch, shard: number
     }
     if (stage.jumps) stage.wake = nextWork(stage, tick);
   }
+}
+
+/** Steps that set timers may have ended the batches in the last tick. @param c index of the context */
+function openBatches(words: Uint32Array, c: number, posts: TrialPlan["posts"]): void {
+  words[c + CONTEXT.STAGING] = CONTEXT.BATCH;
+  words[c + CONTEXT.REPLY_STAGING] = posts.stagesReplies ? CONTEXT.BATCH : 0;
+  words[c + CONTEXT.STAGED_SLOTS] = posts.stagedSlots;
+  words[c + CONTEXT.PEER_STAGING] = posts.stagedSlots === 1 ? CONTEXT.BATCH : 0;
 }
 
 function sendPosted({ run, context }: Stage): void {

@@ -1,7 +1,8 @@
 /** What the counters of all workers come to, step by step, and when that ends a trial. */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
-import { kindValues } from "../metrics/kinds.js";
+import { kindMeasures } from "../metrics/kinds.js";
 import { COUNT_RING } from "./plan.js";
+import type { Column } from "./series.js";
 import type { StepCounts, TrialResult, TrialRun } from "./trial-run.js";
 import { COUNTERS } from "./bit-plan.js";
 
@@ -25,6 +26,7 @@ export class Totals {
   /** With links: what waits in the timing wheel, timers among it. */
   #waiting = 0;
   readonly #kinds: number[];
+  readonly #kindColumns: readonly Column[];
   /** The counters of a step, of all workers; as many as the protocol uses. */
   readonly #total: Float64Array;
   readonly #countsAt: number;
@@ -35,6 +37,7 @@ export class Totals {
     const { clock, environment } = run.task.plan;
     this.#isExact = clock.kind === "event" && !environment.mortal;
     this.#kinds = new Array<number>(2 * run.task.plan.kinds.length).fill(0);
+    this.#kindColumns = kindMeasures(run.task.plan.kinds).map((name) => run.writer.measure(name));
     this.#total = new Float64Array(CONTEXT.KIND_COUNTS + 2 + this.#kinds.length);
     this.#countsAt = run.at("counts") / 8;
     this.#noteKinds();
@@ -96,7 +99,7 @@ export class Totals {
     const { plan } = this.#run.task;
     if (plan.kinds.length === 0) return;
     this.#run.addToDigest(this.#kinds);
-    this.#run.noteMeasures(kindValues(plan.kinds, this.#kinds, plan.nodes));
+    this.#kindColumns.forEach((column, index) => column.add(this.#kinds[index]! / plan.nodes));
   }
 
   /** Adds the ticks of a step in which nodes were informed. */

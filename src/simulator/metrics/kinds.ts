@@ -32,17 +32,9 @@ export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
   return Object.fromEntries(entries);
 }
 
-/** @param counts messages and bytes of each kind in turn, summed over all nodes */
-export function kindValues(
-  kinds: readonly string[],
-  counts: readonly number[],
-  nodes: number,
-): Readonly<Record<string, number>> {
-  const entries = kinds.flatMap((kind, index): [string, number][] => [
-    [named("messages", kind), counts[2 * index]! / nodes],
-    [named("bytes", kind), counts[2 * index + 1]! / nodes],
-  ]);
-  return Object.fromEntries(entries);
+/** Names of the measures of these kinds: messages and bytes of each kind in turn. */
+export function kindMeasures(kinds: readonly string[]): string[] {
+  return kinds.flatMap((kind) => [named("messages", kind), named("bytes", kind)]);
 }
 
 /** Totals of a trial, from its series. */
