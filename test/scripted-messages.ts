@@ -28,6 +28,7 @@ export interface Script {
   readonly environment?: EnvironmentSpec;
   readonly lossRatio?: number;
   readonly seed?: number;
+  readonly nodes?: number;
   /** This many nodes, spread over the ids, can be dialled. Without it the network is complete. */
   readonly reachable?: number;
 }
@@ -80,22 +81,23 @@ export function deliver({
   environment: spec = {},
   lossRatio = 0,
   seed = 1,
+  nodes = NODES,
   reachable,
 }: Script) {
   const { environment } = buildEnvironment(spec, {
-    nodes: NODES,
+    nodes,
     zones: undefined,
     clock: "event",
   });
   const usual = settingsOf({
     protocol: "flood",
-    nodes: NODES,
+    nodes,
     network: {
-      ...completeNetwork(NODES, lossRatio),
+      ...completeNetwork(nodes, lossRatio),
       latency: { kind: "constant", ms: LATENCY_MS },
       environment,
       ...(reachable !== undefined && {
-        topology: { kind: "graph", nodes: NODES, csr: reachableOverlay(NODES, 2, reachable, 1) },
+        topology: { kind: "graph", nodes, csr: reachableOverlay(nodes, 2, reachable, 1) },
       }),
     },
     clock: { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" },

@@ -353,6 +353,51 @@ it.each([
   expect(deliver({ messages, environment }).order).toEqual(order);
 });
 
+it.each([3, 8, 33, 37])(
+  "finds its peers in %i slots, and closes the oldest connection",
+  (slots) => {
+    const random = new Random(slots);
+    const environment = { connections: "new", keptConnections: slots } as const;
+    for (let repeat = 0; repeat < 8; repeat++) {
+      const peers = new Set<number>();
+      // Each peer has 32 slots to choose from, so that so many peers always find one.
+      while (peers.size <= Math.min(slots, 32)) peers.add(random.int(1, 199));
+      const [other, oldest, ...rest] = peers;
+      const last = slots <= 32 ? [other, ...rest, oldest] : [];
+      const messages = [oldest, ...rest, oldest, ...rest, ...last].map((to, index) => ({
+        at: 200 * index,
+        to: to!,
+        bytes: 100,
+      }));
+      const { times } = deliver({ messages, environment, nodes: 200 });
+      const all = (ms: number, count: number): number[] => new Array<number>(count).fill(ms);
+      expect(times.map((time, index) => time! - 200 * index)).toEqual([
+        ...all(180, rest.length + 1),
+        ...all(60, rest.length + 1),
+        ...(slots <= 32 ? [180, ...all(60, rest.length), 180] : []),
+      ]);
+    }
+  },
+);
+
+it.each([3, 12])("gives loss the same times with and without other rules, in %i slots", (slots) => {
+  const random = new Random(slots);
+  const messages = Array.from({ length: 1500 }, (_, index) => ({
+    at: 3 * index,
+    from: random.oneOf([0, 1]),
+    to: random.oneOf([2, 3, 4, 5, 6]),
+    bytes: random.oneOf([100, 100, 100, 2919, 2920, 9000]),
+  }));
+  const run = (environment: EnvironmentSpec) =>
+    deliver({ messages, lossRatio: 0.1, environment: { keptConnections: slots, ...environment } });
+  const { times } = run({});
+  const outages = [
+    { from: "1 ms", until: "2 ms", first: 9, effect: "slow", delay: "9 ms" } as const,
+  ];
+  expect(times).toEqual(run({ outages }).times);
+  expect(times.some((time, index) => time! > 3 * index + LATENCY_MS)).toBe(true);
+});
+
 it("counts the busy connections that a full table closes", () => {
   const large = [2, 3, 4].map((from) => ({ from, bytes: 95_000 }));
   const messages = [...large, ...large.map(({ from }) => ({ at: 5, from, bytes: 95 }))];

@@ -7,7 +7,7 @@ import { permute, permuteRun } from "../kernels/permutation";
 import { threefry, threefrySecond } from "../kernels/random";
 import { NODES, ORDER, ORDER_KEY, ROUND, SEED } from "./context";
 
-/** Draws the keys of this round's order. */
+/** Computes the random keys of this round's order. */
 export function shuffleOrder(c: u32): void {
   setU32(c, ORDER, threefry(getU32(c, SEED), ORDER_KEY, getU32(c, ROUND), 0));
   setU32(c, ORDER + 1, threefrySecond());

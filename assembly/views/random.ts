@@ -1,5 +1,5 @@
 /**
- * Draws of events that need an unknown number of them (joins, walks): an event is keyed by what it
+ * Random numbers of events that need an unknown number of them (joins, walks): an event is keyed by what it
  * is, the round and the node, and counts its own random numbers.
  */
 import { getU32, setU32 } from "../memory";
