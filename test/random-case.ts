@@ -76,6 +76,8 @@ export async function randomCase(index: number): Promise<RandomCase> {
   Object.assign(parameters, randomParameters(protocol, nodes));
   // A timeout shorter than the random delays makes every node ping every other in every run of the cron.
   if (protocol === "redis-cluster") delete parameters.nodeTimeout;
+  // With a small divisor each message names most nodes, and one case takes longer than a minute.
+  if (isCrowded) delete parameters.gossipDivisor;
   // Perfect matchings are for the complete graph.
   if (spec.topology !== "complete") delete parameters.pairing;
   const period = pick(
