@@ -4,10 +4,10 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type axeCore from "axe-core";
-import { HtmlValidate } from "html-validate";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hearsay } from "../cli/hearsay.js";
 import { findChromium, launch, openFile } from "./browser.js";
+import { htmlFaults } from "./valid-html.js";
 
 const COMMANDS = {
   bench: ["bench", "xxhash", "--quick", "--rounds", "2"],
@@ -23,16 +23,8 @@ describe.each(Object.entries(COMMANDS))("the page of %s", (kind, args) => {
   afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
   it("is valid HTML", async () => {
-    const validator = new HtmlValidate({
-      extends: ["html-validate:recommended"],
-      rules: { "no-trailing-whitespace": "off", "long-title": "off" },
-    });
     const html = readFileSync(join(cwd, "reports", `${kind}-${args[1]}.html`), "utf8");
-    const { results } = await validator.validateString(html);
-    const messages = results.flatMap(({ messages: all }) =>
-      all.map(({ ruleId, line, message }) => `${line}: ${ruleId} ${message}`),
-    );
-    expect(messages).toEqual([]);
+    expect(await htmlFaults(html)).toEqual([]);
   });
 
   it.skipIf(chromium === undefined)(

@@ -2,7 +2,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { HtmlValidate } from "html-validate";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Recording, SeenEvent } from "../../src/records/microscope/record.js";
@@ -20,6 +19,7 @@ import {
   openFile,
   sidewaysPixels,
 } from "./browser.js";
+import { htmlFaults } from "./valid-html.js";
 
 const AT = "2026-03-14T09:20:00.000Z";
 const folder = mkdtempSync(join(tmpdir(), "hearsay-microscope-"));
@@ -67,12 +67,7 @@ it("reports what happened, for the index too", async () => {
   expect(readHeading(html)?.answer).toMatch(
     /^Node 5 goes down at 2\.4\u202fs\. The last node knows it at \d/,
   );
-  const validator = new HtmlValidate({
-    extends: ["html-validate:recommended"],
-    rules: { "no-trailing-whitespace": "off", "long-title": "off" },
-  });
-  const { results } = await validator.validateString(html);
-  expect(results.flatMap(({ messages }) => messages.map(({ message }) => message))).toEqual([]);
+  expect(await htmlFaults(html)).toEqual([]);
   const broken = { at: crash.heading.until, node: 3, broken: "<b>two</b> leaders" };
   const page = renderMicroscope({ ...crash, events: [...crash.events, broken] }, AT);
   expect(readHeading(page)).toMatchObject({ state: "wrong" });

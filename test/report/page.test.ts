@@ -3,7 +3,6 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
-import { HtmlValidate } from "html-validate";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Picture, RunRecord } from "../../src/records/run/record.js";
@@ -34,6 +33,7 @@ import {
 } from "./fixture.js";
 import { csvText } from "../../src/report/formats/csv.js";
 import { runCsv } from "../../src/report/documents/run/csv.js";
+import { htmlFaults } from "./valid-html.js";
 
 const GENERATED_AT = "2026-03-14T09:20:00.000Z";
 const NARROW = { width: 360, height: 800 };
@@ -78,16 +78,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("the markup", () => {
   it.each(Object.entries(files))("of the %s page is valid", async (_, file) => {
-    const validator = new HtmlValidate({
-      extends: ["html-validate:recommended"],
-      // These rules concern style, not validity.
-      rules: { "no-trailing-whitespace": "off", "long-title": "off" },
-    });
-    const { results } = await validator.validateString(readFileSync(file, "utf8"));
-    const messages = results.flatMap(({ messages: all }) =>
-      all.map(({ ruleId, line, message }) => `${line}: ${ruleId} ${message}`),
-    );
-    expect([...new Set(messages)].slice(0, 10)).toEqual([]);
+    expect(await htmlFaults(readFileSync(file, "utf8"))).toEqual([]);
   });
 
   it("requests nothing outside the file, and has no inline style or handler", () => {

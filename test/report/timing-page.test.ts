@@ -2,7 +2,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { HtmlValidate } from "html-validate";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
@@ -27,6 +26,7 @@ import {
 } from "./browser.js";
 import { HOSTILE_TEXTS } from "./fixture.js";
 import { timingRecord } from "./timing-fixture.js";
+import { htmlFaults } from "./valid-html.js";
 
 const GENERATED_AT = "2026-03-14T09:20:00.000Z";
 const PAGE_BYTES_MAX = 2_000_000;
@@ -80,15 +80,7 @@ describe("times in a page", () => {
 
 describe("the markup", () => {
   it.each(Object.entries(files))("of the %s page is valid", async (_, file) => {
-    const validator = new HtmlValidate({
-      extends: ["html-validate:recommended"],
-      rules: { "no-trailing-whitespace": "off", "long-title": "off" },
-    });
-    const { results } = await validator.validateString(readFileSync(file, "utf8"));
-    const messages = results.flatMap(({ messages: all }) =>
-      all.map(({ ruleId, line, message }) => `${line}: ${ruleId} ${message}`),
-    );
-    expect([...new Set(messages)].slice(0, 10)).toEqual([]);
+    expect(await htmlFaults(readFileSync(file, "utf8"))).toEqual([]);
   });
 
   it("reports in one sentence what was found, and that a record is partial", () => {

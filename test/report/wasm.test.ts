@@ -9,7 +9,6 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { HtmlValidate } from "html-validate";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { scopeVariant } from "../../bench/kernels/scopes.js";
@@ -31,6 +30,7 @@ import { renderMarkdown } from "../../src/report/formats/markdown.js";
 import { renderOpenMetrics } from "../../src/report/formats/openmetrics.js";
 import { renderPage } from "../../src/report/formats/render-page.js";
 import { partsOf } from "../../src/report/documents/wasm/parts.js";
+import { htmlFaults } from "./valid-html.js";
 import { axeViolations, drawnCanvases, findChromium, launch, openFile, sidewaysPixels } from "./browser.js"; // prettier-ignore
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-wasm-"));
@@ -244,12 +244,7 @@ describe("the page", () => {
   it("is rebuilt from the record alone, and valid HTML", async () => {
     const html = readFileSync(join(folder, "wasm-all.html"), "utf8");
     expect(html).toBe(renderPage(wasmContent([record]), record.createdAt));
-    const validator = new HtmlValidate({
-      extends: ["html-validate:recommended"],
-      rules: { "no-trailing-whitespace": "off", "long-title": "off" },
-    });
-    const { results } = await validator.validateString(html);
-    expect(results.flatMap(({ messages }) => messages.map(({ message }) => message))).toEqual([]);
+    expect(await htmlFaults(html)).toEqual([]);
   });
 
   it("of a single part has a finding, and shows only that part", () => {
