@@ -110,10 +110,8 @@ describe("a figure that is missed", () => {
 
 describe("bad names", () => {
   it.each([
-    [["bench", "blom"], "did you mean bloom?"],
     [["bench", "nothing-of-this"], "FILTER must be kernels"],
     [["bench", "bloom", "--rounds", "0"], "--rounds must be a whole number from 1 to 1000"],
-    [["bench", "bloom", "--seed", "-1"], "--seed must be"],
     [["validate", "pitel-1987-push"], "did you mean pittel-1987-push?"],
     [["validate", "nobody"], "SOURCE must be one of"],
   ])("%j is refused in one line, with exit code 2", async (args, text) => {

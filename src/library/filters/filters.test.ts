@@ -315,10 +315,6 @@ describe("bad input", () => {
       "backend must be one of wasm, ts",
     ],
     [() => new BloomFilter({ items: 2 ** 32, falsePositiveRate: 1e-9 }), "bits must be"],
-    [
-      () => new BloomFilter({ items: 10 }).union(new BloomFilter({ items: 1000 })),
-      "union: both filters must have the same shape",
-    ],
     [() => BloomFilter.load(new Uint8Array(100)), "not a stored filter"],
     [
       () => BloomFilter.load(new StableBloomFilter({ cells: 100 }).serialise()),

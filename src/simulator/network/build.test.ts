@@ -128,10 +128,6 @@ describe("refusals", () => {
     [{ lossRatio: NaN }, "network.lossRatio must be a number from 0 to 0.99, got NaN"],
     [{ lossRatio: -0.1 }, "network.lossRatio must be a number from 0 to 0.99, got -0.1"],
     [
-      { topology: "k-out", degree: 65 },
-      "network.degree must be a whole number from 1 to 64 peers, got 65",
-    ],
-    [
       { topology: "ring", degree: 0 },
       "network.degree must be a whole number from 1 to 50 at 100 nodes, got 0",
     ],

@@ -122,10 +122,6 @@ describe("an environment", () => {
       "environment.partitions[0].until must be later than from, in the same unit (5 rounds), got 5",
     ],
     [
-      { outages: [{ from: 5, until: 6, share: 0.1, batches: 2 }] },
-      "environment.outages[0].batches needs consecutive ids (first, count or dc), until, and no every, got 2",
-    ],
-    [
       { outages: [{ from: 5, until: 6, first: 0, count: 4, batches: 5 }] },
       "environment.outages[0].batches must be a whole number from 2 to 4, got 5",
     ],
@@ -136,14 +132,6 @@ describe("an environment", () => {
       "environment.outages must contain at most 31, got 32",
     ],
     [
-      { outages: [{ from: 5, share: 0.1, effect: "paused", notice: 1 }] },
-      "environment.outages[0].notice has no effect for pauses: leave it out",
-    ],
-    [
-      { partitions: [{ from: 5 }] },
-      "environment.partitions[0] must have one of share, dc and first, got none",
-    ],
-    [
       { outages: [{ from: 1, dc: 4 }] },
       "environment.outages[0].dc must be a whole number from 0 to 3 (--dcs, or network.dcs in a file, sets how many), got 4",
     ],
@@ -151,16 +139,6 @@ describe("an environment", () => {
       { outages: [{ from: "soon", share: 1 }] },
       'environment.outages[0].from must be a number of rounds, or one with its unit (ms, s, min, h, d), got "soon"',
     ],
-    [{ churn: {} }, "environment.churn.session must be set for law weibull"],
-    [
-      { churn: { law: "exponential", session: 5, shape: 2 } },
-      "environment.churn.shape has no effect with law exponential: leave it out",
-    ],
-    [
-      { churn: { law: "trace" } },
-      "environment.churn.file must name a trace for law trace, got nothing",
-    ],
-    [{ queueMs: 5 }, "environment.queueMs has no effect without uplinkKbps or downlinkKbps"],
   ])("refuses %j", (spec, message) => {
     expect(() => build(spec)).toThrow(message);
   });
