@@ -1,5 +1,5 @@
 # Which failure detector finds a crash soonest for the same bytes, and how often is it wrong? 50
-# nodes, each with 4 to 8 kB per node and second; 5 % of all datagrams are lost, and 4 % of the
+# nodes, each sending 4 to 8 kB per second; 5 % of all datagrams are lost, and 4 % of the
 # nodes pause for one second in every five. One node crashes. Each period is as short as these bytes
 # allow: 20 ms for SWIM, 100 ms for Lifeguard and phi, and a second, its minimum, for Redis Cluster,
 # which runs over TCP. Two shorter timeouts show what it can do with more bytes.

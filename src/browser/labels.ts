@@ -159,8 +159,8 @@ function boxesBeside({ x, y }: Point, width: number): Box[] {
 }
 
 /**
- * The cost of a label's position. Covering another line costs most, its own line less, and being
- * near another line least.
+ * The cost of a label's position. Each covered point of a line adds to it, and so does being near a
+ * line other than the label's own.
  */
 function costOf(box: Box, own: number, lines: readonly (readonly Point[])[]): number {
   let cost = 0;

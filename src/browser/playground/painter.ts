@@ -22,12 +22,11 @@ const KINDS = ["#8ec5ff", "#ffd98a", "#e3a6e0", "#7fe3c4", "#ffab7a", "#c3b5ff",
 /** More dots are written as pixels: circles would take longer than a frame. */
 const CIRCLES_MAX = 6000;
 const MESSAGES_IN_SIGHT_MAX = 1500;
-/**
- * The share of a film's time for which a change glows. It is also the shortest time of a message.
- */
+/** The share of a film's time for which a change glows. */
 const GLOW = 0.035;
+/** The share of a film's time that the shortest message takes. */
 const FLIGHT = 0.02;
-/** The line of a message fades in this multiple of GLOW. */
+/** The line of a message fades in this multiple of FLIGHT. */
 const FADE = 1.5;
 /** Up to this many nodes, each pair has a faint line. */
 const CHORDS_DOTS_MAX = 12;

@@ -13,7 +13,7 @@ const FIRST_MAX = 100;
 /** IPv4 and TCP. */
 const HEADER_BYTES = 40;
 const HOUR_PERIODS = 60;
-/** Steps until merged parts count as one. All peers know a new leader after some minutes. */
+/** `parts` is the minimum over this many last steps, because all peers know a new leader only after some minutes. */
 const STEPS_TO_AGREE = 100;
 
 const parameters = {

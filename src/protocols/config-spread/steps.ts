@@ -26,8 +26,8 @@ function publish(revision: u32): void {
 }
 
 /**
- * A node calls its peers. With push it sends the payload while that is new. Otherwise it always sends a list of its
- * chunks.
+ * A node calls its peers. With the method push it sends the payload, but only while that is new. With the method
+ * exchange it sends a list of its chunks in every turn.
  */
 export function onTurn(node: Node): void {
   const revision = node.newest;

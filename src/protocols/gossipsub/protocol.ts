@@ -280,8 +280,8 @@ export const gossipsub = defineProtocol({
   fields: itemFields,
   traffic,
   measures,
-  // The overhead of an RPC: lengths, topic and signature for a message, and lengths for a control message. Both include
-  // TCP and Noise.
+  // The overhead of an RPC: lengths, topic and signature for a message, and lengths for a control message. Neither
+  // includes TCP or Noise.
   wireBytes: () => ({ rumor: 150, control: 30 }),
   knows: hasItems,
   outsideDomain: ({ parameters: given }) =>

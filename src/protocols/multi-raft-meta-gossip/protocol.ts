@@ -144,7 +144,7 @@ const model: Model<Name> = {
       leader: "u32?",
       last: "u32",
       lastTerm: "u32",
-      // For a leader: the last entry whose client has been answered, and the entries that each store has.
+      // For a leader: the entry up to which no client needs its answer, and the entries that each store has.
       finished: "u32",
       match: "u32[7]",
       range: "u32",

@@ -121,8 +121,8 @@ export const DETECTOR_MEASURES: Readonly<Record<string, MeasureText>> = {
 };
 
 /**
- * Measures of a detector: per step how many subjects are down, how many of these one node noticed and all nodes
- * noticed, and how many pairs (observer, subject) are wrong about a subject that is up.
+ * Measures of a detector: per step how many subjects are down, how many of these at least one node noticed and all
+ * nodes noticed, and how many pairs (observer, subject) are wrong about a subject that is up.
  * @param more measures and cells of the model itself, with cells numbered from OWN_CELLS on, and what to derive from
  * them
  */

@@ -28,7 +28,7 @@ const INSERTED_MAX = 48;
 const FITTED_SHARE = 15 / 16;
 
 /**
- * Rows of `edges`, without self-loops and repeats. With `symmetrise`, every edge also goes back. A listed direction
+ * Rows of `edges`, without self-loops and repeats. With `symmetric`, every edge also goes back. A listed direction
  * keeps its own latency, and an added one takes that of its mirror. Of repeated edges the first counts. The source of
  * an edge dialled its target. If both directions are listed, the lower id dialled in half of the pairs.
  * @param edges read only; ends below `nodes`

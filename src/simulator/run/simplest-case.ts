@@ -49,7 +49,7 @@ function onlyRefused(error: unknown): undefined {
 /** The law without the node and the time. */
 const nameOf = ({ law }: BrokenCase): string => law.replace(/\d+/g, "");
 
-/** Variants that each lack one setting. Those that simplify the case most come first. */
+/** Variants with fewer settings or fewer nodes. Those that make the case easier to understand come first. */
 function* simplerSettings(settings: Settings): Generator<Settings> {
   const { environment, network, parameters } = settings;
   const nodes = Number(settings.nodes);

@@ -147,7 +147,10 @@ function oddShare(cells: readonly string[]): number {
   return cells.filter((cell) => !isValue(cell)).length / cells.length;
 }
 
-/** A matrix without names. It is square, and has an empty diagonal or is symmetric. */
+/**
+ * A matrix that is recognised by its values, with or without names. It is square. If it is as narrow as an edge list,
+ * it must also have an empty diagonal or be symmetric.
+ */
 function plainShape(
   sample: Sample,
   [from, to]: readonly [number, number],
