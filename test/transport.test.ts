@@ -116,14 +116,17 @@ describe("a lost small message", () => {
     return mean(delays);
   }
 
-  it.each([25, 75])("delays messages that are %i ms apart as RACK does, at 20 %% loss", (gap) => {
-    const messages = Array.from({ length: 350 }, (_, index) => ({ at: index * gap, bytes: 100 }));
-    const delays = [1, 2, 3, 4, 5, 6].flatMap((seed) =>
-      deliver({ messages, lossRatio: 0.2, seed }).times.map((time, index) => time! - index * gap),
-    );
-    // The standard error is about 4 %.
-    expect(Math.abs(mean(delays) / meanDelayOfRack(gap, 0.2) - 1)).toBeLessThan(0.15);
-  });
+  it.each([25, 75])(
+    "delays messages that are %i ms apart as RACK does, at a loss of 0.2",
+    (gap) => {
+      const messages = Array.from({ length: 350 }, (_, index) => ({ at: index * gap, bytes: 100 }));
+      const delays = [1, 2, 3, 4, 5, 6].flatMap((seed) =>
+        deliver({ messages, lossRatio: 0.2, seed }).times.map((time, index) => time! - index * gap),
+      );
+      // The standard error is about 4 %.
+      expect(Math.abs(mean(delays) / meanDelayOfRack(gap, 0.2) - 1)).toBeLessThan(0.15);
+    },
+  );
 });
 
 describe("an uplink", () => {

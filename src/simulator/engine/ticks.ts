@@ -261,12 +261,23 @@ function runShards(stage: Stage, from: number, until: number): void {
   const { words } = run;
   const c = context >>> 2;
   const stretch = { from, until, closing: isClosing(stage, from, until) };
-  eachShard(stage, (shard) => runShard(stage, stretch, shard));
+  if (run.task.plan.path === "contacts") runSharedShards(stage, stretch);
+  else {
+    // A stretch may be a single tick with few messages. The closures of eachShard would cost as much as these.
+    for (let shard = stage.own[0]; shard < stage.own[1]; shard++) {
+      openShard(stage, shard);
+      runShard(stage, stretch, shard);
+    }
+  }
   if (stretch.closing && run.task.plan.linkWords > 0) {
     // Signed: what this worker read may be more than what it wrote.
     run.doubles[words[c + CONTEXT.SENT_COUNTS_AT]! / 8 + CONTEXT.WAITING] =
       words[c + CONTEXT.WAITING_BYTES]! | 0;
   }
+}
+
+function runSharedShards(stage: Stage, stretch: Stretch): void {
+  eachShard(stage, (shard) => runShard(stage, stretch, shard));
 }
 
 /** `fill` is a call into the runtime, which costs more than a short loop. */
