@@ -94,7 +94,7 @@ it("refuses names that cannot be opened", async () => {
   ];
   for (const [open, message] of refusals) await expect(open()).rejects.toThrow(message);
   expect((await openProtocol("pull")).id).toBe("pull");
-  expect((await openSuite("mimir")).title).toMatch(/^A ring of ingesters/);
+  expect((await openSuite("mimir")).title).toMatch(/^Mimir's ring of ingesters/);
 });
 
 it("reads a scenario file of up to 16 MiB, and finds a trace beside it", async () => {
