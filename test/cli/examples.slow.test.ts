@@ -35,9 +35,7 @@ const SMALL: Readonly<Record<string, readonly string[]>> = {
 const NEEDS_READER = /\.\/my-|\.\/tell-once|foca_node|sweep\.yaml/;
 
 function scaledDown(line: string): string[] {
-  const args = words(line.replace(/\s*\|.*/, "")).map((word) =>
-    word.startsWith("tools/") ? join(packageRoot, word) : word,
-  );
+  const args = words(line.replace(/\s*\|.*/, ""));
   const at = args.indexOf("--nodes");
   const isSmall = at >= 0 && Number(args[at + 1]) <= NODES;
   const hasOwnSize = args[0] === "list" || isSmall || args.includes("overlay.csv");

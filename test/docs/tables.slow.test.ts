@@ -32,9 +32,7 @@ it.each(isFull || isRenewing ? cases : sample(fast, 1))(
   "hearsay %s gives the table of %s",
   async (command, page) => {
     const folder = emptyFolder();
-    const args = words(command).map((word) =>
-      word.startsWith("tools/") ? join(packageRoot, word) : word,
-    );
+    const args = words(command);
     const flags = ["--backend", "wasm", "--no-observe", "--no-report", "--json", "--quiet"];
     const { code, stdout, stderr } = await hearsayHere([...args, ...flags], folder);
     expect(code, stderr).toBe(0);

@@ -258,6 +258,14 @@ describe("gate", () => {
     expect(`${first}\n\n${second}`).toMatchSnapshot();
   });
 
+  it("measures the benches of a repository that also has a protocol", async () => {
+    for (const name of ["protocol", "steps"]) write(join(world.cwd, `own/${name}.ts`), "");
+    const printed = await ranAll([["gate --base 1", { benchFiles: ["a"] }]], " --no-report");
+    expect(printed).toContain("benches: a");
+    expect(printed).toContain("a/slow");
+    expect(world.log).toContain(`behaviour of a user's with ""`);
+  });
+
   it("refuses flags beyond their limits", async () => {
     const flags = [
       "--rounds 1",

@@ -9,7 +9,8 @@ import type { Context } from "../frame/context.js";
 import type { TimingFlags } from "./timing.js";
 
 /**
- * Outside hearsay's own repository, adds the repository's protocols or bench files to the flags.
+ * Outside hearsay's own repository, adds the repository's bench files to the flags. Its protocols are compared
+ * beside them.
  */
 export async function withBenches<Flags extends TimingFlags>(
   flags: Flags,
@@ -18,13 +19,12 @@ export async function withBenches<Flags extends TimingFlags>(
 ): Promise<Flags> {
   const { suite, only, build } = flags;
   if (suite !== undefined || existsSync(join("tools", "build", "build.mjs"))) return flags;
-  const protocols = { ...flags, suite: [], only: only || BEHAVIOUR_PREFIX };
-  if (ownProtocols(process.cwd()).length > 0) return protocols;
   const { benchFiles } = await context.git();
   const found = await benchFiles(process.cwd(), head);
-  // Built files exist only after the build.
-  if (found.length === 0 && build !== undefined) return protocols;
   if (found.length === 0) {
+    // Built programs exist only after the build.
+    const mayHaveProtocols = build !== undefined || ownProtocols(process.cwd()).length > 0;
+    if (mayHaveProtocols) return { ...flags, suite: [], only: only || BEHAVIOUR_PREFIX };
     const where = head === WORKING_TREE ? "the working tree" : `commit ${head.slice(0, 12)}`;
     throw new InputError(
       `${where} has no file like *.bench.ts: name your benches with --suite FILE, and how they are built with --build "npm run build"`,

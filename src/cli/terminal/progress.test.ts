@@ -50,6 +50,25 @@ describe("progress", () => {
     expect(seen.text).toBe("");
   });
 
+  it("counts each round once when two trials run side by side", () => {
+    let [text, ms] = ["", 0];
+    const sink = new Writable({
+      write(chunk, _encoding, done) {
+        text += String(chunk);
+        done();
+      },
+    });
+    const progress = createProgress(Object.assign(sink, { isTTY: false }), false, () => ms);
+    progress.begin(scenario, 0, 1);
+    for (let step = 0; step < 20; step++) {
+      ms += 1000;
+      const round = Math.floor(step / 2) + 1;
+      progress.update({ backend: "wasm", trial: step % 2, trials: 2, round, coverage: 0 });
+    }
+    progress.end();
+    expect(new Set(text.match(/[\d.]+ M node-rounds/g))).toEqual(new Set(["1 M node-rounds"]));
+  });
+
   it("writes few plain lines, and no escape codes, where there is no terminal", () => {
     const seen = watch(false);
     seen.run();

@@ -135,18 +135,20 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
   const begun = new Set<string>();
   const begunAt: number[] = [];
   let current = "";
-  let roundsBefore = 0;
+  // Trials may run side by side, so each has its own count.
+  const roundOf = new Map<string, number>();
+  let roundsDone = 0;
   let round = 0;
   const curve: number[] = [];
   return {
     update(progress, at) {
       const isFirst = begun.size === 0;
       const key = `${progress.backend} ${progress.trial}`;
-      if (key !== current || progress.round < round) {
-        roundsBefore += round;
-        // Each trial starts a new curve.
-        curve.length = 0;
-      }
+      const last = roundOf.get(key) ?? 0;
+      roundsDone += progress.round < last ? progress.round : progress.round - last;
+      roundOf.set(key, progress.round);
+      // Each trial starts a new curve.
+      if (key !== current || progress.round < round) curve.length = 0;
       current = key;
       if (!begun.has(key)) begunAt.push(at);
       begun.add(key);
@@ -160,7 +162,7 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
       const rounds = `round ${trimmed(round)}`;
       const elapsedMs = at - startedAt;
       const done = Math.min(1, (begun.size - 1 + coverage) / total);
-      const perSecond = ((roundsBefore + round) * nodes) / (elapsedMs / 1000);
+      const perSecond = (roundsDone * nodes) / (elapsedMs / 1000);
       const leftMs = timeLeft({ at: begunAt, total: timed, backends: backends.length }, at) ?? 0;
       return {
         place:
