@@ -1,5 +1,6 @@
 /** Faults that name a role, and rolling restarts with more batches than there are bits for outages. */
 import { describe, expect, it } from "vitest";
+import { END, FIRST } from "../assembly/runtime/context.js";
 import type { Picture } from "../src/records/run/record.js";
 import { countLosses } from "../src/report/documents/run/loss-data.js";
 import { tsBackend } from "../src/shared/kernels/ts.js";
@@ -237,6 +238,64 @@ describe("a rolling restart", () => {
     const [each, reused] = [await run([batches]), await run([batches, ...never])];
     expect([each.hit.length, reused.hit.length, reused.digest]).toEqual([20, 15, each.digest]);
   });
+
+  it("marks and resets only the nodes near each batch", async () => {
+    const nodes = 3000;
+    const restart = ["all@10ms..11ms"];
+    const scenario = await scenarioOf({
+      protocol: "push",
+      nodes,
+      network,
+      restart,
+      stop: { maxRounds: 31 },
+      clock: { periodMs: 100 },
+    });
+    const { plan, memory } = prepareTrial(scenario);
+    const backend = wasmBackend(module, memory);
+    const words = new Uint32Array(memory.buffer);
+    const visited = { markLives: 0, forgetHit: 0 };
+    const counted = (name: keyof typeof visited) => (c: number, value: number) => {
+      visited[name] += words[c / 4 + END]! - words[c / 4 + FIRST]!;
+      backend.kernels[name](c, value);
+    };
+    const kernels = {
+      ...backend.kernels,
+      markLives: counted("markLives"),
+      forgetHit: counted("forgetHit"),
+    };
+    runInline({ settings: scenario, plan, backend: { ...backend, kernels }, memory }, 1);
+    // A change has two batches, and each lies in one word of 32 nodes.
+    for (const count of Object.values(visited)) {
+      expect(count / nodes).toBeGreaterThan(32);
+      expect(count / nodes).toBeLessThan(66);
+    }
+  });
+});
+
+it.each<[Settings, string | undefined]>([
+  [
+    { pause: ["3@5ms..5.2ms"] },
+    "pause 3@5ms..5.2ms is rounded to 0 ticks of 1 ms, so it has no effect",
+  ],
+  [
+    { crash: ["3@5ms..5.2ms"] },
+    "crash 3@5ms..5.2ms is rounded to 0 ticks of 1 ms, so its nodes only lose",
+  ],
+  [{ partition: ["3@5ms..5.2ms"] }, "partition 3@5ms..5.2ms is rounded to 0 ticks"],
+  [{ restart: ["0..9@0ms..0.6ms"] }, "a batch of restart 0..9@0ms..0.6ms is rounded to 0 ticks"],
+  [
+    { restart: ["all@0.4ms..1.6ms"] },
+    "each batch of restart all@0.4ms..1.6ms lasts 2 ms, not 1.2 ms",
+  ],
+  [{ restart: ["0..9@0ms..1.4ms"], crash: ["3@5ms..5.6ms"] }, undefined],
+  [{ restart: ["all@1s..2s"] }, undefined],
+  [
+    { environment: { outages: [{ from: 1, share: 0.5, count: 2 }] } },
+    "environment.outages[0].count has no effect",
+  ],
+])("accepts %j, with the note %s", async (settings, note) => {
+  const scenario = await scenarioOf({ protocol: "push", nodes: 40, network, ...settings });
+  expect(scenario.network.notes).toEqual(note === undefined ? [] : [expect.stringContaining(note)]);
 });
 
 it("hits one data centre when the share is less than one", async () => {
@@ -305,9 +364,6 @@ it.each([
   [{ partition: ["leder:in@5s"] }, "partition leder:in@5s: role must be one of leader"],
   [{ restart: ["all@5s"] }, "restart must be WHO[:BATCH]@FROM..UNTIL"],
   [{ restart: ["leder@5s..6s"] }, "restart leder@5s..6s: role must be one of leader"],
-  [{ restart: ["all@0ms..1.4ms"] }, "until must be a whole number of ticks of 1 ms after from"],
-  [{ pause: ["3@5ms..5.2ms"] }, "pause 3@5ms..5.2ms: until must be a tick of 1 ms later than from"],
-  [{ environment: { outages: [{ from: 1, share: 0.5, count: 2 }] } }, "count has no effect"],
   [{ environment: { duplicated: "all" } }, "duplicated has no effect without duplicateRatio"],
   [{ restart: ["3..9@5s..6s"] }, "restart 3..9@5s..6s: count must be a whole number from 1 to 2"],
   [

@@ -140,7 +140,7 @@ function planFaults(
   const all: PlannedOutage[] = [
     ...outages.map((each) => ({ ...planned(each), ...(each.batches === undefined ? {} : never) })),
     ...outages.flatMap((each, index) =>
-      each.batches === undefined ? [] : turnsOf(planned(each), each, index, clock),
+      each.batches === undefined ? [] : turnsOf(planned(each), each, index),
     ),
   ];
   const partitions = cuts.map((cut): PlannedPartition => {
@@ -182,14 +182,9 @@ function checkOverlaps(partitions: readonly PlannedPartition[], { topology }: Ne
 }
 
 /** One batch is down, some have their notice, and one outage is free to take the next batch. */
-function turnsOf(
-  outage: PlannedOutage,
-  described: Outage,
-  whole: number,
-  clock: Clock,
-): PlannedOutage[] {
-  const { batches = 1, batchSize: size, from, until } = described;
-  const length = Math.max(1, Math.round(inTicks(until!, clock) - inTicks(from, clock)));
+function turnsOf(outage: PlannedOutage, described: Outage, whole: number): PlannedOutage[] {
+  const { batches = 1, batchSize: size } = described;
+  const length = Math.max(1, outage.until - outage.from);
   const step = 2 + Math.ceil(outage.notice / length);
   return Array.from({ length: Math.min(step, batches, OUTAGES_MAX) }, (_, first) => ({
     ...outage,
@@ -375,7 +370,10 @@ export function pausedUntil({ outages }: EnvironmentPlan, tick: number): number 
 }
 
 /** Ticks that an outage will last; 0 while it does not. */
-function ticksLeft({ from, until, every, ends = NEVER }: PlannedOutage, tick: number): number {
+export function ticksLeft(
+  { from, until, every, ends = NEVER }: PlannedOutage,
+  tick: number,
+): number {
   if (tick < from || tick >= ends) return 0;
   const since = every > 0 ? (tick - from) % every : tick - from;
   return Math.max(0, until - from - since);
@@ -392,13 +390,24 @@ export function forgettingAt({ outages }: EnvironmentPlan, tick: number): number
 
 /** The first tick after this one at which an outage, its notice or a partition begins or ends. */
 export function nextChange({ outages, partitions }: EnvironmentPlan, tick: number): number {
-  const ofOutages = outages.flatMap(({ from, until, every, notice }) => {
+  let next = Infinity;
+  const add = (change: number): void => {
+    if (change > tick && change < next) next = change;
+  };
+  for (const { from, until, every, notice, ends = Infinity } of outages) {
+    if (tick >= ends) continue;
     const last = every > 0 && tick > from ? tick - ((tick - from) % every) : from;
-    const repeated = every > 0 ? [last + every - notice, last + every] : [];
-    return [last - notice, last, last + until - from, ...repeated];
-  });
-  const ofCuts = partitions.flatMap(({ from, until }) => [from, until]);
-  return Math.min(...[...ofOutages, ...ofCuts].filter((change) => change > tick));
+    add(last - notice);
+    add(last);
+    add(last + until - from);
+    add(last + every - notice);
+    add(last + every);
+  }
+  for (const { from, until } of partitions) {
+    add(from);
+    add(until);
+  }
+  return next;
 }
 
 export function partitionsAt(

@@ -14,9 +14,9 @@ import {
 import type { TrialRun } from "./trial-run.js";
 
 export class Surroundings {
-  /** The words hold for the ticks from #from until this one. */
+  /** The words hold for the ticks [from, until). */
+  from = 0;
   until = 0;
-  #from = 0;
   #forgetting = 0;
   readonly #environment: EnvironmentPlan;
   readonly #words: Uint32Array;
@@ -29,8 +29,8 @@ export class Surroundings {
 
   /** @returns outages that begin at this tick and take the state of those they hit, by bit */
   write(tick: number): number {
-    if (tick < this.#from || tick >= this.until) this.#change(tick);
-    return tick === this.#from ? this.#forgetting : 0;
+    if (tick < this.from || tick >= this.until) this.#change(tick);
+    return tick === this.from ? this.#forgetting : 0;
   }
 
   #change(tick: number): void {
@@ -44,7 +44,7 @@ export class Surroundings {
     words[CONTEXT.SLOW_NOW] = outagesAt(environment, "slow", tick);
     this.#writeCuts(partitionsAt(environment, tick));
     this.#forgetting = forgettingAt(environment, tick);
-    this.#from = tick;
+    this.from = tick;
     this.until = nextChange(environment, tick);
   }
 

@@ -307,8 +307,8 @@ function runShard(stage: Stage, { from, until, closing }: Stretch, shard: number
     if (changing !== undefined && tick >= changing.due) changing.pass(tick + 1, context);
     if (posts.isStaged) openBatches(words, c, posts);
     const forgetting = surroundings.write(tick);
-    stage.marks.update(shard, tick, surroundings.until);
-    if (forgetting !== 0) run.backend.kernels.forgetHit(context, forgetting);
+    stage.marks.update(shard, tick, tick === surroundings.from);
+    if (forgetting !== 0) stage.marks.forget(tick, forgetting);
     if (mendsLinks && tick % clock.periodTicks === 0) run.backend.kernels.mendLinks(context);
     const before = doubles[informed]!;
     steps.receive(context);

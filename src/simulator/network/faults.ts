@@ -6,14 +6,7 @@ import { SettingsReader } from "../settings/read.js";
 import type { ValuesOf } from "../settings/setting.js";
 import { OUTAGE, PARTITION } from "../settings/environment.js";
 import { amount, type Span } from "./batches.js";
-import {
-  durationText,
-  inTicks,
-  isLater,
-  parseDuration,
-  type DurationText,
-  type Ticks,
-} from "./duration.js";
+import { durationText, isLater, parseDuration, type DurationText } from "./duration.js";
 import type { Duration, Outage, Partition, Zones } from "./network.js";
 import { batchesOf } from "./rolling.js";
 import { dcRange } from "./zones.js";
@@ -39,8 +32,6 @@ export interface Surroundings {
   readonly roles?: readonly string[];
   /** The most nodes that have a role; by default all. */
   readonly roleSizes?: Readonly<Record<string, number>> | undefined;
-  /** With it, a span must last a tick. */
-  readonly ticks?: Ticks;
 }
 
 export function partitionOf(spec: PartitionSpec, field: string, place: Surroundings): Partition {
@@ -83,21 +74,12 @@ function checkOneOf(
   throw new InputError(`${field} must have one of share, dc and first, got ${got}`);
 }
 
-function spanOf(
-  spec: PartitionSpec | OutageSpec,
-  field: string,
-  { clock, ticks }: Surroundings,
-): Span {
+function spanOf(spec: PartitionSpec | OutageSpec, field: string, { clock }: Surroundings): Span {
   const from = parseDuration(`${field}.from`, spec.from, clock);
   const until =
     spec.until === undefined ? null : parseDuration(`${field}.until`, spec.until, clock);
   if (until !== null && !isLater(until, from)) {
     const range = `must be later than from, in the same unit (${durationText(from)})`;
-    throw new InputError(`${field}.until ${range}, got ${shown(spec.until)}`);
-  }
-  const tickOf = (time: Duration): number => Math.round(inTicks(time, ticks!));
-  if (until !== null && ticks !== undefined && tickOf(until) === tickOf(from)) {
-    const range = `must be a tick of ${ticks.tickMs} ms later than from (clock.tickMs sets the tick)`;
     throw new InputError(`${field}.until ${range}, got ${shown(spec.until)}`);
   }
   return { from, until };
@@ -215,9 +197,6 @@ function failing(spec: OutageSpec, field: string, place: Surroundings): Outage["
   checkOneOf({ share, dc, first }, field);
   if (spec.of !== undefined && share === undefined) {
     throw new InputError(`${field}.of has no effect without share: leave it out`);
-  }
-  if (spec.count !== undefined && first === undefined) {
-    throw new InputError(`${field}.count has no effect without first: leave it out`);
   }
   if (dc !== undefined) return { kind: "range", ...rangeOf({ from: spec.from, dc }, field, place) };
   if (first !== undefined) return idsInARow(spec, field, place);

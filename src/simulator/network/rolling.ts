@@ -2,7 +2,6 @@
 import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { OUTAGE } from "../settings/environment.js";
-import { inTicks, type Ticks } from "./duration.js";
 import type { Outage } from "./network.js";
 
 type Rolling = Pick<Outage, "batches" | "batchSize">;
@@ -11,17 +10,16 @@ type Given = { readonly [Name in keyof Rolling]?: number | undefined };
 interface Place {
   readonly nodes: number;
   readonly roleSizes?: Readonly<Record<string, number>> | undefined;
-  readonly ticks?: Ticks;
 }
 
 /** @returns nothing when all nodes of the outage fail together */
 export function batchesOf(
   given: Given,
-  outage: Pick<Outage, "from" | "until" | "every" | "nodes">,
+  outage: Pick<Outage, "until" | "every" | "nodes">,
   field: string,
   place: Place,
 ): Rolling {
-  const { from, until, every, nodes } = outage;
+  const { until, every, nodes } = outage;
   const name = given.batches === undefined ? "batchSize" : "batches";
   if (given[name] === undefined) return {};
   if (name === "batches" && given.batchSize !== undefined) {
@@ -39,10 +37,6 @@ export function batchesOf(
   const value = checkNumber(`${field}.${name}`, given[name], range);
   const batches = name === "batches" ? value : Math.ceil(most / value);
   if (batches <= 1) return {};
-  const { ticks } = place;
-  if (ticks !== undefined) {
-    checkLength(inTicks(until, ticks) - inTicks(from, ticks), batches, field, ticks);
-  }
   return nodes.kind === "role" ? { batches, batchSize: value } : { batches };
 }
 
@@ -51,13 +45,4 @@ function mostHolders(
   { nodes, roleSizes }: Place,
 ): number {
   return Math.min(count, Math.round(share * Math.min(nodes, roleSizes?.[role] ?? nodes)));
-}
-
-/** Batches may begin at multiples of the rounded length. The error must not add up to a whole batch. */
-function checkLength(length: number, batches: number, field: string, { tickMs }: Ticks): void {
-  if (length >= 1 && batches * Math.abs(length - Math.round(length)) < length) return;
-  throw new InputError(
-    `${field}.until must be a whole number of ticks of ${tickMs} ms after from, for ${batches} batches; ` +
-      `got ${Number(length.toFixed(3))} ticks`,
-  );
 }

@@ -17,7 +17,8 @@ import { dependentsOf } from "../settings/setting.js";
 import { NETWORK, RUN, type NetworkValues } from "../settings/table.js";
 import { formatCount } from "../../shared/units.js";
 import { resolveClock } from "./clock.js";
-import { smallShares, withShortFaults } from "./short-faults.js";
+import { notesOnFaults } from "./fault-notes.js";
+import { withShortFaults } from "./short-faults.js";
 import { byFault } from "../settings/faults.js";
 import { stopRuleOf, withEnoughWork } from "./length.js";
 import {
@@ -411,13 +412,13 @@ function withEnvironment(
     nodes,
     zones,
     clock: clock.kind,
-    ticks: clock,
     names,
     roles,
     roleSizes,
     hasCallers,
   };
-  const { spec, sources } = withShortFaults(settings, place, label);
+  const faults = withShortFaults(settings, place, label);
+  const { spec, sources } = faults;
   if (Object.keys(spec).length === 0) return network;
   try {
     const built = buildEnvironment(
@@ -427,7 +428,7 @@ function withEnvironment(
     return {
       ...network,
       environment: built.environment,
-      notes: [...(network.notes ?? []), ...smallShares(built.environment, place)],
+      notes: [...(network.notes ?? []), ...notesOnFaults(faults, built.environment, place, clock)],
       description: { ...description, ...built.description },
     };
   } catch (error) {

@@ -1,11 +1,10 @@
 /** Parses the short faults of flags: "17@60s", "masters:50%@30s", "7:out@10s..40s". */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { formatShare, quantityIn } from "../../shared/units.js";
+import { quantityIn } from "../../shared/units.js";
 import type { DurationText } from "../network/duration.js";
 import type { EnvironmentSpec } from "../network/environment.js";
 import type { OutageSpec, PartitionSpec, Surroundings } from "../network/faults.js";
-import type { Environment } from "../network/network.js";
 import { FAULT_NAMES, FAULTS, type FaultName, type ShortFaults } from "../settings/faults.js";
 
 type Who = Pick<OutageSpec, "first" | "count" | "share" | "dc" | "role">;
@@ -126,25 +125,12 @@ function cutOf(text: string, place: Place): Omit<PartitionSpec, "from"> | undefi
 /** WHO or all, then the nodes of a batch. A share means the first ids. */
 function rollingOf(text: string, place: Place): Omit<OutageSpec, "from"> | undefined {
   const [, name = "", size = "1"] = /^(dc:\d+|.+?)(?::([1-9]\d*))?$/.exec(text) ?? [];
-  const isRange = /^\d+\.\.\d+$/.test(name);
-  const who = name === "all" ? { share: 1 } : whoOf(name, isRange ? { nodes: place.nodes } : place);
+  // A number is an id here, unless a node has it as its name.
+  const isId = /^\d+(\.\.\d+)?$/.test(name) && !place.names?.some((each) => String(each) === name);
+  const who = name === "all" ? { share: 1 } : whoOf(name, isId ? { nodes: place.nodes } : place);
   if (who === undefined || who.role === "all") return undefined;
-  const batchSize = Number(size);
+  const batchSize = Math.min(Number(size), place.nodes);
   if (who.role !== undefined || who.share === undefined) return { ...who, batchSize };
   if (!(who.share > 0 && who.share <= 1)) return undefined;
   return { first: 0, count: Math.max(1, Math.round(who.share * place.nodes)), batchSize };
-}
-
-const UNIT_NAMES = { nodes: "nodes", racks: "racks", dcs: "data centres" } as const;
-
-/** Notes on outages whose share is less than half a node, rack or data centre. They hit one, so that something happens. */
-export function smallShares({ outages }: Environment, { nodes, zones }: Surroundings): string[] {
-  const { dcs = 1, racks = 1 } = zones ?? {};
-  return outages.flatMap(({ nodes: who }) => {
-    if (who.kind !== "share" || who.share === 0) return [];
-    const units = { nodes, dcs, racks: dcs * racks }[who.of];
-    return Math.round(who.share * units) === 0
-      ? [`${formatShare(who.share)} of ${units} ${UNIT_NAMES[who.of]} is less than one: one is hit`]
-      : [];
-  });
 }
