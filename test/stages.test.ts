@@ -30,9 +30,34 @@ async function run(settings: Scenario, way: "wasm" | "ts" | "plain"): Promise<Tr
   return runInline({ settings, plan: way === "plain" ? plainly(plan) : plan, memory, backend }, 7);
 }
 
-const outcome = ({ digest, series }: TrialResult) => [digest, series.inFlight];
+const outcome = ({ digest, series, departures, queueDrops }: TrialResult) => [
+  digest,
+  series.inFlight,
+  departures,
+  queueDrops,
+];
 const UNIFORM = { latency: "uniform", latencyMsMin: 10, latencyMsMax: 100 } as const;
 const CRASH = { outages: [{ from: 2, until: 5, share: 0.3 }] };
+const RATES = { uplinkKbps: 2000, downlinkKbps: 1500 };
+const SLOW = { from: 2, until: 9, share: 0.3, effect: "slow", delay: "70 ms" };
+const CUTS = [
+  { from: 1, until: 6, share: 0.4 },
+  { from: 3, until: 9, first: 600, count: 900, direction: "in" },
+];
+const LINKS: [name: string, environment: object, parameters: object][] = [
+  ["with both rates and an outage", { ...RATES, ...CRASH }, { payloadBytes: 700, fanout: 2 }],
+  [
+    "with large datagrams and full queues",
+    { ...RATES, ...CRASH, queueMs: 30 },
+    { payloadBytes: 4000, fanout: 4 },
+  ],
+  [
+    "with slow nodes, a downlink and duplicates",
+    { outages: [SLOW], downlinkKbps: 900, duplicateRatio: 0.1 },
+    {},
+  ],
+  ["with partitions that overlap", { partitions: CUTS }, {}],
+];
 
 describe("batches of hundreds of messages give what single messages give", () => {
   it.each<[string, string, object]>([
@@ -88,6 +113,11 @@ describe("batches of hundreds of messages give what single messages give", () =>
       "push-pull",
       { network: UNIFORM, environment: { uplinkKbps: 40 }, parameters: { fanout: 3 } },
     ],
+    ...LINKS.map(([name, environment, parameters]): [string, string, object] => [
+      name,
+      "push-pull",
+      { network: { ...UNIFORM, dcs: 2, lossRatio: 0.1 }, environment, parameters },
+    ]),
     ["in rounds", "push-pull-3msg", { clock: { kind: "round" }, network: { lossRatio: 0.2 } }],
     [
       "in rounds with an outage",

@@ -5,7 +5,10 @@
  */
 import { readRows } from "../kernels/read-ahead";
 import { div32, getU32, mul32, setU32 } from "../memory";
-import { ENDS_AT, KIND_WITHOUT_ROW, LINKS_AT, LINK_WORDS, MESSAGE_BYTES, PEERS_AT, ROWS, ROWS_AT, TOUCHED } from "./context";
+import {
+  ENDS_AT, KIND_WITHOUT_ROW, LINKS_AT, LINK_WORDS, MESSAGE_BYTES, OFFSETS_AT, PEERS_AT, ROWS, ROWS_AT, SELECTION_AT, TARGETS_AT,
+  TOUCHED,
+} from "./context";
 
 const LINE_BYTES: u32 = 64;
 /**
@@ -31,6 +34,22 @@ export function readAhead(c: u32, nodes: u32, step: u32, count: u32): void {
 /** The same for one table of the engine, with `bytes` for each node. Nothing is read where its address is 0. */
 export function readTableAhead(c: u32, table: u32, bytes: u32, nodes: u32, step: u32, count: u32): void {
   if (table != 0) setU32(c, TOUCHED, getU32(c, TOUCHED) ^ readRows(table, bytes, nodes, step, count));
+}
+
+/** Reads both ends of the neighbours of `count` nodes, and of their table of weights. @param nodes address of their numbers */
+export function readNeighboursAhead(c: u32, nodes: u32, count: u32): void {
+  const offsets = getU32(c, OFFSETS_AT);
+  const targets = getU32(c, TARGETS_AT);
+  const weights = getU32(c, SELECTION_AT);
+  let all = readRows(offsets, 4, nodes, 4, count);
+  for (let index: u32 = 0; index < count; index++) {
+    const first = getU32(offsets, getU32(nodes, index));
+    const end = getU32(offsets, getU32(nodes, index) + 1);
+    if (first == end) continue;
+    all = all ^ getU32(targets, first) ^ getU32(targets, end - 1);
+    if (weights != 0) all = all ^ getU32(weights, first << 1) ^ getU32(weights, first + end - 1) ^ getU32(weights, (end << 1) - 1);
+  }
+  setU32(c, TOUCHED, getU32(c, TOUCHED) ^ all);
 }
 
 /** Reads the messages in [first, end), and the rows of their receivers. */

@@ -121,10 +121,8 @@ export function countDuplicate(c: u32, kind: u32): void {
 
 /** Bytes of a message on the wire, by what it carries. */
 export function bytesOf(c: u32, kind: u32, more: u32): u32 {
-  let bytes = more;
-  if ((kind & COPY) != 0) bytes = bytes + getU32(c, COPY_BYTES);
-  if ((kind & CONTROL) != 0) bytes = bytes + getU32(c, CONTROL_BYTES);
-  return bytes;
+  // Without a branch, because kinds come in random order.
+  return more + mul32((kind >>> 7) & 1, getU32(c, COPY_BYTES)) + mul32((kind >>> 6) & 1, getU32(c, CONTROL_BYTES));
 }
 
 /**

@@ -4,9 +4,9 @@
  */
 import { getBit, getU32, setU32 } from "../memory";
 import { keepMarked } from "../kernels/batch";
-import { NODES_AHEAD, readAhead } from "./ahead";
+import { NODES_AHEAD, readAhead, readNeighboursAhead } from "./ahead";
 import {
-  ACTOR, ACTORS_END, AWAKE_AT, CHURN, COUNTS_LOAD, DISTURBED, END, EVENT_CLOCK, FIRST, GONE_AT, INBOX_NEXT, INBOX_STOP,
+  ACTOR, ACTORS_END, AWAKE_AT, CHOOSERS, CHURN, COUNTS_LOAD, DISTURBED, END, EVENT_CLOCK, FIRST, GONE_AT, INBOX_NEXT, INBOX_STOP,
   LISTED_ACTORS, LOST_AT, MESSAGE_BYTES, MORTAL, OUTBOX_AT, PAUSES_NOW, PHASE_NODES_AT, POST_ACTORS, RETURN_KIND,
   ROUND_TICKS, ROWS, TAKEN_END, TICK,
 } from "./context";
@@ -17,6 +17,9 @@ import { getsThrough, isOnlyMortal, nextRun, nextSlowly, runEnd } from "./mailbo
 import { isOwnMessage, messageKind, messageTo } from "./message";
 import { TIMER, openLateList } from "./timers";
 import { sawGone } from "./witness";
+
+/** When so many nodes of a list chose neighbours, those of the next list will probably do so too. */
+const FEW_CHOOSERS: u32 = 4;
 
 /**
  * The bits of the nodes that are awake, when messages to these nodes need no look; otherwise 0. The loop then asks
@@ -78,13 +81,16 @@ export function listActors(c: u32): u32 {
   const list = getU32(c, OUTBOX_AT) + POST_ACTORS;
   const isEvent = getU32(c, EVENT_CLOCK) == 1;
   const isMortal = (getU32(c, MORTAL) | getU32(c, PAUSES_NOW)) != 0;
-  const readsAhead = isEvent && getU32(c, ROWS) != 0;
+  const readsGraph = getU32(c, CHOOSERS) >= FEW_CHOOSERS;
+  const readsAhead = isEvent && (getU32(c, ROWS) != 0 || readsGraph);
   const most = readsAhead ? NODES_AHEAD : isEvent && !isMortal ? left : LISTED_ACTORS;
   const count = left < most ? left : most;
   const nodes = isEvent ? getU32(c, PHASE_NODES_AT) + (index << 2) : list;
   // On a round clock nodes act in order, which the processor foresees.
   if (!isEvent) for (let place: u32 = 0; place < count; place++) setU32(list, place, index + place);
   else if (readsAhead) readAhead(c, nodes, 4, count);
+  if (isEvent && readsGraph) readNeighboursAhead(c, nodes, count);
+  setU32(c, CHOOSERS, 0);
   setU32(c, ACTOR, index + count);
   setU32(c, TAKEN_END, isMortal ? keepAwake(c, nodes, nodes + (count << 2), list) : nodes + (count << 2));
   return isMortal ? list : nodes;

@@ -89,12 +89,24 @@ export function queueDown(c: u32, node: u32, bytes: f64): u32 {
   const ticks = bytes / rateOf(c, node, DOWN);
   const wait = enqueue(c, getU32(c, DOWNLINK_AT), node, ticks);
   if (wait == FULL) return DROPPED;
-  if (getU32(c, NODE_TRAFFIC_AT) != 0) {
-    const traffic = trafficOf(c, node);
-    extend(c, traffic, DRAINED, ticks);
-    if (getU32(traffic, OPEN) > 0) addServed(traffic, 0.0 - bytes);
-  }
+  if (getU32(c, NODE_TRAFFIC_AT) != 0) shareDown(c, node, bytes, ticks);
   return wholeTicks(wait + ticks);
+}
+function shareDown(c: u32, node: u32, bytes: f64, ticks: f64): void {
+  const traffic = trafficOf(c, node);
+  extend(c, traffic, DRAINED, ticks);
+  if (getU32(traffic, OPEN) > 0) addServed(traffic, 0.0 - bytes);
+}
+
+/** Does the work of queueDown for an idle link and a result of 0. @returns false, and changes nothing, otherwise @inline */
+export function passesDownAtOnce(c: u32, node: u32, bytes: f64): bool {
+  const now = toF64(getU32(c, TICK));
+  const busy = getF64(getU32(c, DOWNLINK_AT), node);
+  const ticks = bytes / rateOf(c, node, DOWN);
+  if (busy > now || ticks + 0.5 >= 1.0) return false;
+  setF64(getU32(c, DOWNLINK_AT), node, now + ticks);
+  if (getU32(c, NODE_TRAFFIC_AT) != 0) shareDown(c, node, bytes, ticks);
+  return true;
 }
 
 /** A large message begins to use a downlink. @returns its goal, or DROPPED */

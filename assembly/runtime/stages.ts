@@ -20,11 +20,11 @@ import { countLoadSent } from "./infection";
 import { CONTROL, COPY, bytesOf } from "./links";
 import { firstKey, secondKey } from "./short-random";
 import { stageDelays } from "./stage-delays";
+import { completeDepartures, departBatch, departsInStages, mayWait } from "./stage-links";
 import { stagePeers } from "./stage-peers";
-import { departBatch, onlyCuts } from "./transport";
 import { noteIrregular, place } from "./wheel";
 import { isWatched, sawLost, sawSent } from "./witness";
-import { countCarried } from "./zones";
+import { stageZones } from "./zones";
 
 export function sendInStages(c: u32, count: u32): void {
   const first = getU32(c, OUTBOX_AT);
@@ -39,7 +39,7 @@ export function sendInStages(c: u32, count: u32): void {
   if (below != 0) markLost(first, end, (POST_NUMBERS | (posted + 1)) >>> 0, firstKey(c), secondKey(c), below);
   const isResent = (flags & OVER_TCP) != 0 && getU32(c, RESEND_TICKS) != 0;
   const isObstructed = getU32(c, OBSTRUCTED) != 0;
-  if (isResent || getU32(c, RETURN_KIND) != 0 || (isObstructed && !onlyCuts(c))) {
+  if (isResent || getU32(c, RETURN_KIND) != 0 || (isObstructed && !departsInStages(c, flags))) {
     carryEach(c, first, end, posted);
     return;
   }
@@ -47,14 +47,7 @@ export function sendInStages(c: u32, count: u32): void {
   if (getU32(c, DC_SIZE) != 0) stageZones(c, first, end);
   if (below != 0 || isObstructed) countLost(c, countDoomed(first, end));
   placeAll(c, first, end);
-}
-
-function stageZones(c: u32, first: u32, end: u32): void {
-  for (let entry = first; entry < end; entry += 4) {
-    const kind = getU32(entry + POST_KIND, 0);
-    const bytes = bytesOf(c, kind, bytesOfPost(entry));
-    if ((kind & DOOMED) == 0) countCarried(c, getU32(entry + POST_TO, 0), getU32(entry + POST_FROM, 0), bytes);
-  }
+  if (isObstructed && mayWait(c)) completeDepartures(c, first, end);
 }
 
 /** @param doomed the result of countDoomed */

@@ -6,24 +6,22 @@
  * when the sender's side has brought its last byte. The downlink works from the first time on, and the message is
  * delivered when both sides are done. For this it has two words at its end: its size with flags, and the due tick.
  */
-import { addF64, getF64, getU32, lowestBit, mul32, popcount, setF64, setU32, toF64, toU32 } from "../memory";
+import { addF64, getF64, getU32, lowestBit, popcount, setF64, setU32, toF64, toU32 } from "../memory";
 import {
   DUE, NEXT_LOOK, NEXT_NUMBER, REACH, TURN, SEGMENT_BYTES, bytesBeforeLoss, connect, findConnection, noteUse, openConnection,
   recoveryTicks, restartIdle, roundsOf, roundsWithLoss, timeoutTicks,
 } from "./connections";
 import {
-  BLOCK_END, BLOCK_FIRST, BLOCK_PASSES, BURSTS, BYTES_LEFT, CONNECTED_LEFT, CONNECTION_STATE, DATAGRAMS_LEFT, DOOMED,
-  DOWNLINK_AT, FURTHER_CUTS, HANDSHAKE_RTTS, INSPECTED, IN_ORDER, LEAVING_DUE, LEAVING_SIZE, LOSS_BELOW, LOST_AT, NODE_TRAFFIC_AT,
-  OBSTRUCTED, OUTAGE_HITS_AT, OVER_TCP, OWN_WORDS_END, PASSES_CONNECTIONS, PASSES_IN, PASSES_OUT, POST_BYTES, POST_FROM, POST_KIND,
-  POST_TO, QUEUED, RESEND_TICKS, RESENT_TO, SHARES_DOWNLINK, SHARES_UPLINK, SIZED, SLOW_NOW, SLOW_TICKS_AT, TICK,
-  UPLINK_AT, WARM_CONNECTIONS,
+  BURSTS, BYTES_LEFT, CONNECTED_LEFT, CONNECTION_STATE, DATAGRAMS_LEFT, DOWNLINK_AT, HANDSHAKE_RTTS, INSPECTED, IN_ORDER,
+  LEAVING_DUE, LEAVING_SIZE, LOSS_BELOW, NODE_TRAFFIC_AT, OBSTRUCTED, OUTAGE_HITS_AT, OVER_TCP, OWN_WORDS_END, QUEUED,
+  RESEND_TICKS, RESENT_TO, SHARES_DOWNLINK, SHARES_UPLINK, SLOW_NOW, SLOW_TICKS_AT, TICK, UPLINK_AT, WARM_CONNECTIONS,
 } from "./context";
 import { latencyOf } from "./delay";
 import { CONTROL, COPY, DROPPED, bytesOf, isBlocked } from "./links";
 import { messageDelay } from "./message";
 import {
-  BURST_FIRST, BURST_LAST, BURST_NEXT, BURST_START, FULL, HELD_UNTIL, LATE_UNTIL, NUMBERED, noteDatagramUp, openTransfer, queueDown, queueSmallUp,
-  queueUp, trafficOf, transferTicks, uplinkTicks, wholeTicks,
+  BURST_FIRST, BURST_LAST, BURST_NEXT, BURST_START, FULL, HELD_UNTIL, LATE_UNTIL, NUMBERED, noteDatagramUp, openTransfer,
+  passesDownAtOnce, queueDown, queueSmallUp, queueUp, trafficOf, transferTicks, uplinkTicks, wholeTicks,
 } from "./rates";
 import { postWord } from "./short-random";
 
@@ -54,6 +52,11 @@ function tailOf(c: u32, m: u32): u32 {
   return m + (getU32(c, OWN_WORDS_END) << 2);
 }
 
+export function writeTail(c: u32, m: u32, size: u32, due: u32): void {
+  setU32(tailOf(c, m), SIZE, size);
+  setU32(tailOf(c, m), DUE_TICK, due);
+}
+
 /** Words of a message that belong to the protocol, after the four of the header. */
 export function protocolWords(c: u32): u32 {
   return getU32(c, OWN_WORDS_END) - 4;
@@ -73,22 +76,30 @@ export function departure(c: u32, from: u32, to: u32, kind: u32, bytes: u32, lin
   const size = toF64(bytesOf(c, kind, 0)) + toF64(bytes);
   countDeparture(c, isConnected ? CONNECTED_LEFT : DATAGRAMS_LEFT, kind, size);
   if (isBlocked(c, from, to, isConnected)) return DROPPED;
-  setU32(c, LEAVING_SIZE, (size < toF64(SIZE_MAX) ? toU32(size) : SIZE_MAX) | (isConnected ? CONNECTED : 0));
+  setU32(c, LEAVING_SIZE, sizeWord(size, isConnected));
   setU32(c, LEAVING_DUE, 0);
   const slow = getU32(c, SLOW_NOW) == 0 ? 0 : slowTicks(c, from, to);
   if (isConnected && getU32(c, NODE_TRAFFIC_AT) != 0) {
     return overConnection(c, from, to, size, latency, slow, link, isResent);
   }
-  if (getU32(c, UPLINK_AT) == 0) return latency + slow;
+  return getU32(c, UPLINK_AT) == 0 ? latency + slow : throughUplink(c, from, size, latency + slow);
+}
+/** The word SIZE of a message that leaves. */
+export function sizeWord(size: f64, isConnected: bool): u32 {
+  return (size < toF64(SIZE_MAX) ? toU32(size) : SIZE_MAX) | (isConnected ? CONNECTED : 0);
+}
+
+/** Queues a datagram. It sets LEAVING_DUE for a large one. @returns as `departure` @inline */
+export function throughUplink(c: u32, from: u32, size: f64, delay: u32): u32 {
   const ticks = uplinkTicks(c, from, size);
   const wait = queueUp(c, from, ticks);
   if (wait == FULL) return DROPPED;
   if (getU32(c, SHARES_UPLINK) != 0) noteDatagramUp(c, from, ticks);
-  const due = latency + slow + wholeTicks(wait + ticks);
+  const due = wait + ticks + 0.5 < 1.0 ? delay : delay + wholeTicks(wait + ticks);
   // A small datagram is one packet: it passes one link after the other. A large one uses both at once.
   if (size < toF64(LARGE_BYTES) || getU32(c, DOWNLINK_AT) == 0) return due;
   setU32(c, LEAVING_DUE, getU32(c, TICK) + due);
-  return latency + slow + wholeTicks(wait);
+  return delay + wholeTicks(wait);
 }
 
 /**
@@ -112,46 +123,8 @@ function countDeparture(c: u32, counter: u32, kind: u32, size: f64): void {
   addF64(c, BYTES_LEFT, size);
 }
 
-/** true when a departure can do no more to a message than count it and cut it off. */
-export function onlyCuts(c: u32): bool {
-  const rates = getU32(c, UPLINK_AT) | getU32(c, INSPECTED) | getU32(c, NODE_TRAFFIC_AT);
-  return (rates | getU32(c, SLOW_NOW) | getU32(c, LOST_AT) | getU32(c, FURTHER_CUTS)) == 0;
-}
-
-/** With onlyCuts, the departures of the entries of an outbox (stages.ts). Those that are cut off get DOOMED. */
-export function departBatch(c: u32, first: u32, end: u32): void {
-  const cutFirst = getU32(c, BLOCK_FIRST);
-  const cutEnd = getU32(c, BLOCK_END);
-  const passes = getU32(c, BLOCK_PASSES);
-  // A bit for each of the four ways between inside and outside that the cut closes, as isBlocked has them.
-  const closed: u32 = ((passes & PASSES_IN) == 0 ? 2 : 0) | ((passes & PASSES_OUT) == 0 ? 4 : 0);
-  const closedToConnections: u32 = (passes & PASSES_CONNECTIONS) == 0 ? closed : 0;
-  let copies: u32 = 0;
-  let controls: u32 = 0;
-  for (let entry = first; entry < end; entry += 4) {
-    const kind = getU32(entry + POST_KIND, 0);
-    const left = kind & (((kind & DOOMED) >>> 11) - 1);
-    copies += (left >>> 7) & 1;
-    controls += (left >>> 6) & 1;
-    if ((left & SIZED) != 0) addF64(c, BYTES_LEFT, toF64(getU32(entry + POST_BYTES, 0)));
-    if ((left & OVER_TCP) != 0) {
-      addF64(c, CONNECTED_LEFT, toF64(popcount(kind & (COPY | CONTROL))));
-      addF64(c, DATAGRAMS_LEFT, -toF64(popcount(kind & (COPY | CONTROL))));
-    }
-    if (cutFirst == cutEnd) continue;
-    const way = (within(getU32(entry + POST_FROM, 0), cutFirst, cutEnd) << 1) | within(getU32(entry + POST_TO, 0), cutFirst, cutEnd);
-    setU32(entry + POST_KIND, 0, kind | mul32((((kind & OVER_TCP) == 0 ? closed : closedToConnections) >>> way) & 1, DOOMED));
-  }
-  addF64(c, DATAGRAMS_LEFT, toF64(copies + controls));
-  addF64(c, BYTES_LEFT, toF64(copies) * toF64(bytesOf(c, COPY, 0)) + toF64(controls) * toF64(bytesOf(c, CONTROL, 0)));
-}
-/** 1 for a node in [first, end), without a branch. */
-function within(node: u32, first: u32, end: u32): u32 {
-  return ((first - 1 - node) & (node - end)) >>> 31;
-}
-
 /** What slow nodes add: for each of the two ends the longest delay of the outages that hit it. */
-function slowTicks(c: u32, from: u32, to: u32): u32 {
+export function slowTicks(c: u32, from: u32, to: u32): u32 {
   return slowTicksOf(c, from) + slowTicksOf(c, to);
 }
 function slowTicksOf(c: u32, node: u32): u32 {
@@ -250,8 +223,7 @@ function dueInOrder(c: u32, from: u32, to: u32, due: u32, reach: u32): u32 {
 /** The message of the last departure is in the wheel at `m`. Called while OBSTRUCTED is set. */
 export function departed(c: u32, m: u32, kind: u32, bytes: u32, link: u32): void {
   if (getU32(c, INSPECTED) == 0) return;
-  setU32(tailOf(c, m), SIZE, getU32(c, LEAVING_SIZE));
-  setU32(tailOf(c, m), DUE_TICK, getU32(c, LEAVING_DUE));
+  writeTail(c, m, getU32(c, LEAVING_SIZE), getU32(c, LEAVING_DUE));
   if ((getU32(c, LEAVING_SIZE) & CONNECTED) == 0 || getU32(c, SHARES_UPLINK) == 0) return;
   const from = getU32(m, 1);
   const traffic = trafficOf(c, from);
@@ -331,6 +303,14 @@ export function arrival(c: u32, m: u32): u32 {
   if (isTransferring(c, m)) return ticksInOrder(c, m);
   setU32(m, 2, getU32(m, 2) | QUEUED);
   return getU32(tail, DUE_TICK) - now;
+}
+
+/** Does the work of `arrival` for a datagram that need not wait. @returns false, and changes nothing, for any other @inline */
+export function arrivesAtOnce(c: u32, m: u32): bool {
+  if ((getU32(m, 2) & QUEUED) != 0) return true;
+  const size = getU32(tailOf(c, m), SIZE);
+  if (size > SIZE_MAX || getU32(tailOf(c, m), DUE_TICK) > getU32(c, TICK)) return false;
+  return getU32(c, DOWNLINK_AT) == 0 || passesDownAtOnce(c, getU32(m, 0), toF64(size));
 }
 
 /** @returns ticks that the message spends in the downlink's queue, or DROPPED */
