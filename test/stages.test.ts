@@ -38,6 +38,7 @@ const outcome = ({ digest, series, departures, queueDrops }: TrialResult) => [
 ];
 const UNIFORM = { latency: "uniform", latencyMsMin: 10, latencyMsMax: 100 } as const;
 const CRASH = { outages: [{ from: 2, until: 5, share: 0.3 }] };
+const POISSON = { kind: "event", periodMs: 40, tickMs: 10, timer: "poisson" };
 const RATES = { uplinkKbps: 2000, downlinkKbps: 1500 };
 const SLOW = { from: 2, until: 9, share: 0.3, effect: "slow", delay: "70 ms" };
 const CUTS = [
@@ -118,6 +119,17 @@ describe("batches of hundreds of messages give what single messages give", () =>
       "push-pull",
       { network: { ...UNIFORM, dcs: 2, lossRatio: 0.1 }, environment, parameters },
     ]),
+    ["with Poisson timers", "push-pull", { network: UNIFORM, clock: POISSON }],
+    [
+      "with Poisson timers, few neighbours and a slow downlink",
+      "push-pull",
+      {
+        network: { ...UNIFORM, topology: "scale-free", degree: 2 },
+        clock: POISSON,
+        environment: { downlinkKbps: 500 },
+        parameters: { fanout: 3, payloadBytes: 700 },
+      },
+    ],
     ["in rounds", "push-pull-3msg", { clock: { kind: "round" }, network: { lossRatio: 0.2 } }],
     [
       "in rounds with an outage",

@@ -4,7 +4,7 @@
  */
 import { getU32, setU32 } from "../memory";
 import {
-  BATCH, NO_LINK, OUTBOX_AT, OUTBOX_COUNT, PEER_STAGING, POST_FROM, POST_KIND, POST_TO, REPLY_STAGING, SAME_WORDS,
+  BATCH, DEFERRED_COUNT, NO_LINK, OUTBOX_AT, OUTBOX_COUNT, PEER_STAGING, POST_FROM, POST_KIND, POST_TO, REPLY_STAGING, SAME_WORDS,
   STAGED_SLOTS, STAGING,
 } from "./context";
 import { carry, countPosted, isPostLost, lose, wholeKind } from "./carry";
@@ -44,6 +44,7 @@ export function sendPosted(c: u32): void {
   setU32(c, OUTBOX_COUNT, 0);
   if (getU32(c, STAGING) != 0) sendInStages(c, count);
   else sendSingly(c, count);
+  setU32(c, DEFERRED_COUNT, 0);
 }
 
 function sendSingly(c: u32, count: u32): void {

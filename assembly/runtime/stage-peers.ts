@@ -6,6 +6,7 @@ import {
   ANY_PEER, EVENT_PEER, GRAPH, NODES, OFFSETS_AT, POST_DELAY, POST_EDGE, POST_FROM, POST_KIND, POST_RANDOM, POST_ROW,
   POST_TO, SLOTS, SLOT_SHIFT, TARGETS_AT,
 } from "./context";
+import { firstDeferred, moveDeferred } from "./deferred";
 import { copyOwnWords, wordsOfPost } from "./entries";
 import { isListed } from "./selection";
 import { firstKey, mixedBelow, secondKey } from "./short-random";
@@ -100,12 +101,15 @@ function chooseEdgeSlowly(c: u32, entry: u32, slot: u32, degree: u32): u32 {
 /** Removes the entries without a kind. @returns the new end */
 function dropSurplus(c: u32, first: u32, end: u32): u32 {
   let kept = first;
+  let item = firstDeferred(c);
   for (let entry = first; entry < end; entry += 4) {
+    item = moveDeferred(c, item, entry, kept);
     if (getU32(entry + POST_KIND, 0) == 0) continue;
     for (let column = POST_TO; column <= POST_EDGE; column += POST_FROM) setU32(kept + column, 0, getU32(entry + column, 0));
     copyOwnWords(c, wordsOfPost(c, (kept - first) >>> 2), wordsOfPost(c, (entry - first) >>> 2));
     kept += 4;
   }
+  moveDeferred(c, item, end, kept);
   return kept;
 }
 

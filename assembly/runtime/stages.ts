@@ -9,12 +9,13 @@ import { addSent } from "./access";
 import { readTableAhead } from "./ahead";
 import { carry, lose, wholeKind } from "./carry";
 import {
-  ANY_PEER, BYTES, COUNTED_KINDS, COUNTS_LOAD, DC_SIZE, DOOMED, KIND_COUNTS, KIND_FLAGS_AT, LISTS_AT, LOSS_BELOW, LOST,
+  ANY_PEER, BYTES, COUNTED_KINDS, COUNTS_LOAD, DC_SIZE, DEFERRED_BYTES, DOOMED, KIND_COUNTS, KIND_FLAGS_AT, LISTS_AT, LOSS_BELOW, LOST,
   MESSAGE_BYTES, NEAR_END, NEAR_MASK, NODE_TRAFFIC_AT, NO_LINK, OBSTRUCTED, OUTAGE_HITS_AT, OUTBOX_AT, OVER_TCP,
   OWN_WORDS_END, POSTED, POST_DELAY, POST_FROM, POST_KIND, POST_NUMBERS, POST_PAYLOAD, POST_RANDOM, POST_SINK,
   POST_SINK_LIST, POST_SIZES, POST_TALLIES, POST_TO, REQUESTED, REQUESTS_LOST, RESEND_TICKS, RETURN_KIND, SAME_WORDS,
   SENT, SHARDS, SHARD_SCALE, SIZED, SLOW_NOW, TICK, UNDER_WAY, UPLINK_AT, WAITING_BYTES,
 } from "./context";
+import { endOfDeferred, entryAfter, firstDeferred, placeDeferred } from "./deferred";
 import { bytesOfPost, copyOwnWords, gatherPayloads, wordsOfPost } from "./entries";
 import { countLoadSent } from "./infection";
 import { CONTROL, COPY, bytesOf } from "./links";
@@ -126,9 +127,10 @@ function carryEach(c: u32, first: u32, end: u32, posted: u32): void {
   readTableAhead(c, hits, 4, first + POST_FROM, 4, count);
   readTableAhead(c, hits, 4, first + POST_TO, 4, count);
   setU32(c, POSTED, posted);
-  for (let entry = first; entry < end; entry += 4) {
-    setU32(c, POSTED, getU32(c, POSTED) + 1);
-    carryEntry(c, entry);
+  let item = firstDeferred(c);
+  for (let entry = first; entry <= end; entry += 4) {
+    for (; item != endOfDeferred(c) && entryAfter(c, item) == entry; item += DEFERRED_BYTES) placeDeferred(c, item);
+    if (entry != end) carryEntry(c, entry);
   }
 }
 function carryEntry(c: u32, entry: u32): void {
@@ -136,6 +138,7 @@ function carryEntry(c: u32, entry: u32): void {
   const to = getU32(entry + POST_TO, 0);
   const kind = getU32(entry + POST_KIND, 0);
   const payload = getU32(entry + POST_PAYLOAD, 0);
+  setU32(c, POSTED, getU32(c, POSTED) + 1);
   // stageCounts took every message to be under way. `carry` counts those that are.
   addSent(c, UNDER_WAY, -toF64(popcount(kind & (COPY | CONTROL))));
   const m = (kind & DOOMED) != 0
@@ -157,8 +160,14 @@ function placeAll(c: u32, first: u32, end: u32): void {
   const size = getU32(c, MESSAGE_BYTES);
   const sink = first + POST_SINK;
   setU32(first + POST_SINK_LIST, 1, sink);
-  for (let entry = takePlaces(first, end, size); entry < end; entry = takePlaces(entry + 4, end, size)) {
-    setU32(entry + POST_RANDOM, 0, place(c, getU32(entry + POST_TO, 0), getU32(entry + POST_DELAY, 0)));
+  const last = endOfDeferred(c);
+  for (let item = firstDeferred(c), from = first; item <= last; item += DEFERRED_BYTES) {
+    const until = item == last ? end : entryAfter(c, item);
+    for (let entry = takePlaces(from, until, size); entry < until; entry = takePlaces(entry + 4, until, size)) {
+      setU32(entry + POST_RANDOM, 0, place(c, getU32(entry + POST_TO, 0), getU32(entry + POST_DELAY, 0)));
+    }
+    if (item != last) placeDeferred(c, item);
+    from = until;
   }
   writeHeaders(first, end, sink);
   const written = mul32((end - first) >>> 2, size) - (getU32(first + POST_SINK_LIST, 1) - sink);

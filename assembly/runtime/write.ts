@@ -37,15 +37,18 @@ export function writeMessage(c: u32, to: u32, from: u32, word: u32, ticks: u32, 
   // Most messages need no call of place.
   if (due < getU32(c, NEAR_END) && m != getU32(list, 2)) setU32(list, 1, m + bytes);
   else m = place(c, to, ticks);
-  if (m == 0) return 0;
-  setU32(c, WAITING_BYTES, getU32(c, WAITING_BYTES) + bytes);
+  if (m != 0) writeHeader(c, m, to, from, word, ticks, payload);
+  return m;
+}
+/** Fills the memory of a message. @inline */
+export function writeHeader(c: u32, m: u32, to: u32, from: u32, word: u32, ticks: u32, payload: u32): void {
+  setU32(c, WAITING_BYTES, getU32(c, WAITING_BYTES) + getU32(c, MESSAGE_BYTES));
   setU32(m, 0, to);
   setU32(m, 1, from);
   setU32(m, 2, word);
   setU32(m, 3, payload);
   if ((((word >>> 6) ^ (word >>> 7)) & 1) == 0) noteIrregular(c);
   sawSent(c, m, ticks);
-  return m;
 }
 
 function isOwn(c: u32, node: u32): bool {
