@@ -6,10 +6,15 @@
  * DIR` before the names runs each only on WebAssembly, alternating with another built copy.
  */
 import type { RunRecord } from "../src/records/run/record.js";
-import { loadBuilt, root, runHearsay, temporaryFolder, type Library } from "./built.ts";
+import {
+  loadBuilt,
+  root,
+  runHearsay,
+  THREAD_CLOCK,
+  temporaryFolder,
+  type Library,
+} from "./built.ts";
 
-/** Times trials by their thread's processor time. */
-const THREAD_CLOCK = new URL("thread-clock.ts", import.meta.url).href;
 const TURNS = 2;
 const NODES = 1e6;
 /** The size for the table that `npm run bench` always prints. */
@@ -130,7 +135,7 @@ export async function printModelsAgainst(
   const out = temporaryFolder("models");
   // Two trials run side by side, each in fresh memory; the third finds memory that was used before.
   const flags = ["--backend", "wasm", "--trials", "3"];
-  const how = { nodes, nodeFlags: ["--import", THREAD_CLOCK], flags };
+  const how = { nodes, nodeFlags: THREAD_CLOCK, flags };
   console.log(`${"protocol".padEnd(WIDTHS[0]!)}  this ms  other ms  other / this`);
   for (const name of await chosen(names)) {
     const least = [Infinity, Infinity];
