@@ -12,6 +12,7 @@ const CASES = { min: 1, max: 100_000, integer: true };
 const HELP = `
 A law is a rule that must hold in every case:
   - Both backends give the same final state, with one worker and with two.
+  - With bitRounds, the fast path gives the same result as the steps.
   - Every message arrives or is lost.
   - No node forgets, unless it restarts.
   - Nothing happens that the protocol lists under "never".
@@ -68,9 +69,17 @@ async function runCheck(name: string, flags: CheckFlags, context: Context): Prom
   const { checkProtocol } = await context.checker();
   const protocol = await openProtocol(name);
   try {
-    const { faulty } = await checkProtocol(protocol, { seed, cases });
+    const { faulty, twin } = await checkProtocol(protocol, { seed, cases });
     const counted = `${cases} ${cases === 1 ? "case" : "cases"}, ${faulty} with faults`;
-    return { summary: () => `${protocol.id} kept all laws in ${counted} (--seed ${seed})` };
+    const kept = `${protocol.id} kept all laws in ${counted} (--seed ${seed})`;
+    if (twin === undefined) return { summary: () => kept };
+    const { push, pull } = twin.bitRounds!;
+    const hint = [
+      `In one trial it sent the same messages as ${twin.id}. If it always does,`,
+      "this line in protocol.ts makes it up to 15 times as fast:",
+      `  bitRounds: { push: ${push}, pull: ${pull} },`,
+    ];
+    return { summary: () => [kept, ...hint].join("\n") };
   } catch (error) {
     if (!(error instanceof FailedCase)) throw error;
     const again = ["check", name, "--seed", String(error.seed), "--cases", "1"];

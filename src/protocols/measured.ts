@@ -17,7 +17,7 @@ export interface Defaults extends Partial<Protocol> {
 }
 
 /** The parts of a declaration that the defaults read. */
-interface Declared extends Pick<Partial<Protocol>, "periodMs"> {
+interface Declared extends Pick<Partial<Protocol>, "periodMs" | "bitRounds"> {
   readonly parameters: Readonly<Record<string, { readonly unit?: string }>>;
 }
 
@@ -78,7 +78,9 @@ export function measuredDefaults(model: Model, declared: Declared): Defaults {
   const kinds = Object.keys(messages).map(
     (name) => [name, `messages of the kind ${name}`] as const,
   );
-  const isCounted = kinds.length <= COUNTED_KINDS && model.numbers === undefined;
+  // The fast paths of bitRounds know no kinds.
+  const isCounted =
+    kinds.length <= COUNTED_KINDS && (model.numbers ?? declared.bitRounds) === undefined;
   const tallies = Object.fromEntries(Object.keys(counts).map((name) => [name, "f64"]));
   return {
     parameters: {},

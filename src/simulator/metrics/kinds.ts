@@ -5,6 +5,9 @@ import type { Metrics } from "./counts.js";
 
 type Kinds = Readonly<Record<string, string>>;
 
+/** Every rumor has the measures "rumor messages per node" and "redundant messages per node" already. */
+const COMMON = ["rumor", "redundant"];
+
 const named = (what: "messages" | "bytes", kind: string): string => what + capitalised(kind);
 
 /** The measures of these kinds: `messagesInv`, `bytesInv`. */
@@ -15,7 +18,9 @@ export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
       {
         unit: "number",
         total: true,
-        label: `${kind} messages per node`,
+        label: COMMON.includes(kind)
+          ? `messages of the kind ${kind} per node`
+          : `${kind} messages per node`,
         meaning: `${kind} that a node sends: ${meaning}`,
       },
     ],

@@ -13,6 +13,7 @@ import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 import { WorkerPool } from "../workers/pool.js";
+import { FALSE_BIT_ROUNDS, fasterTwin } from "./check-fast-path.js";
 import { brokenSurrounding } from "./check-surroundings.js";
 import { runUntried } from "./endless.js";
 import { simplestCase } from "./simplest-case.js";
@@ -34,6 +35,8 @@ export interface ChecksDone {
   readonly cases: number;
   /** Share of the cases with losses, outages, churn or duplicates. */
   readonly faulty: number;
+  /** The built-in rumor whose `bitRounds` the protocol could declare. */
+  readonly twin?: Protocol;
 }
 
 /** @throws TrialFailure with the law, the settings and the seed of the first case that breaks one */
@@ -56,15 +59,17 @@ export async function checkProtocol(
       const failed = await runTrial(settings);
       if (failed !== undefined) throw await simplestCase(failed, runTrial);
     }
-    const broken = await brokenSurrounding(protocol, seed, (scenario) => {
+    const runFirst = (scenario: Scenario): Promise<FinishedTrial> => {
       const executor = new TrialExecutor(scenario, pool, module, { workers: 1, observe: false });
       return runUntried(executor, "wasm", scenario.seed);
-    });
+    };
+    const broken = await brokenSurrounding(protocol, seed, runFirst);
     if (broken !== undefined) throw new FailedCase(broken.law, seed, broken.settings);
+    const twin = await fasterTwin(protocol, runFirst);
+    return { cases, faulty, ...(twin && { twin }) };
   } finally {
     await pool.close();
   }
-  return { cases, faulty };
 }
 
 /** A broken law, and the settings that repeat it. */
@@ -109,11 +114,15 @@ async function checkCase(
   const fail = (law: string): never => {
     throw new FailedCase(law, seed, settings);
   };
-  const runTrial = async (backend: "wasm" | "ts", workers: number): Promise<FinishedTrial> => {
+  const runTrial = async (
+    backend: "wasm" | "ts",
+    workers: number,
+    observe = true,
+  ): Promise<FinishedTrial> => {
     const protocol = backend === "ts" ? withIndexChecks(scenario.protocol) : scenario.protocol;
     const executor = new TrialExecutor({ ...scenario, protocol }, pool, module, {
       workers,
-      observe: true,
+      observe,
     });
     try {
       return await runUntried(executor, backend, scenario.seed);
@@ -131,6 +140,9 @@ async function checkCase(
   } else {
     if (other.digest !== alone.digest) fail("WebAssembly and TypeScript differ");
     if ((await runTrial("wasm", 2)).digest !== alone.digest) fail("one worker and two differ");
+    const hasFastPath = scenario.protocol.bitRounds !== undefined;
+    if (hasFastPath && (await runTrial("wasm", 2, false)).digest !== alone.digest)
+      fail(FALSE_BIT_ROUNDS);
   }
   checkCounts(scenario, alone, fail);
 }

@@ -235,7 +235,7 @@ async function fastMessage(
 }
 
 /** Returns undefined when the settings are refused. */
-async function unlessRefused<T>(work: () => Promise<T>): Promise<T | undefined> {
+export async function unlessRefused<T>(work: () => Promise<T>): Promise<T | undefined> {
   try {
     return await work();
   } catch (error) {

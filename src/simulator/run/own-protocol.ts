@@ -8,6 +8,7 @@ import type { Protocol } from "../../protocols/protocol.js";
 import { checkAnswer } from "../metrics/answer.js";
 import { addProtocol, protocols } from "../../protocols/registry.js";
 import { WorkerPool } from "../workers/pool.js";
+import { FALSE_BIT_ROUNDS } from "./check-fast-path.js";
 import { runUntried } from "./endless.js";
 import { TrialExecutor } from "./trials.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -33,13 +34,17 @@ export async function loadProtocol(folder: string): Promise<Protocol> {
 
 async function tryOut(protocol: Protocol, folder: string): Promise<void> {
   const digests: string[] = [];
+  // With bitRounds only a traced trial runs the steps. A third trial then takes the fast path.
+  const hasFastPath = protocol.bitRounds !== undefined;
   // TypeScript runs first, because it reports an index outside a list. WebAssembly could fail in any way.
-  for (const backend of ["ts", "wasm"] as const) {
+  for (const backend of hasFastPath
+    ? (["ts", "wasm", "wasm"] as const)
+    : (["ts", "wasm"] as const)) {
     const scenario = smallScenario(backend === "ts" ? withIndexChecks(protocol) : protocol);
     const pool = new WorkerPool(1);
     const executor = new TrialExecutor(scenario, pool, compileWasm(), {
       workers: 1,
-      observe: false,
+      observe: hasFastPath && digests.length < 2,
     });
     try {
       digests.push((await runUntried(executor, backend, 1)).digest);
@@ -52,7 +57,8 @@ async function tryOut(protocol: Protocol, folder: string): Promise<void> {
       await pool.close();
     }
   }
-  if (digests[0] === digests[1]) return;
+  if (digests.every((digest) => digest === digests[0])) return;
+  if (digests[0] === digests[1]) throw new InputError(`${folder}/protocol.ts: ${FALSE_BIT_ROUNDS}`);
   throw new InputError(
     `${folder}/steps.ts gives other results in TypeScript than in WebAssembly; products of whole numbers ` +
       "need mul32(a, b), quotients div32(a, b), and what a bit operation gives needs >>> 0",

@@ -50,11 +50,10 @@ function addSending(draft: Draft, letter: Layout["letters"][number], shape: stri
   const members = slots.map(({ name, type, isView }) => {
     return { name, type: nameOf(draft, type), isOptional: isView || type.sort !== "number" };
   });
-  // The built-in models declare the sizes of real systems' messages.
   const sizes = slots
     .filter(({ isView }) => !isView)
     .map(({ type }) => extentCode(draft, type.bytes));
-  const bytes = draft.model.measuredAs === undefined ? "0" : `(${sizes.join(" + ") || "0"})`;
+  const bytes = draft.sizesMembers ? `(${sizes.join(" + ") || "0"})` : "0";
   const writes = (given: readonly string[]) => writesOf(draft, letter.type, given);
   const add = (owner: string, route: Sending["route"], ...takes: Argument[]): void => {
     const member = {

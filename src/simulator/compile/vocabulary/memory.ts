@@ -8,6 +8,8 @@ import type { Member, Shape, Vocabulary } from "./shapes.js";
 /** A vocabulary that is being made, and its model. */
 export interface Draft extends Vocabulary {
   readonly layout: Layout;
+  /** true: the members of a message add to its size on the wire. */
+  readonly sizesMembers: boolean;
 }
 
 export function extentCode({ numbered }: Draft, extent: Extent): string {

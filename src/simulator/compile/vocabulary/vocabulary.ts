@@ -13,7 +13,7 @@ import { addState, addSubjects } from "./state.js";
 
 export type Declaration = Pick<
   Protocol,
-  "id" | "parameters" | "fields" | "measures" | "model" | "never" | "notesLaws"
+  "id" | "parameters" | "fields" | "measures" | "model" | "never" | "notesLaws" | "bitRounds"
 >;
 
 /** Words of the table of sizes in the context; see SIZES in assembly/runtime/context.ts. */
@@ -44,6 +44,8 @@ function draftOf(declaration: Declaration): Draft {
   const draft: Draft = {
     model,
     layout,
+    // The built-in models declare the sizes of real systems' messages. With bitRounds they are those of push and pull.
+    sizesMembers: model.measuredAs !== undefined && declaration.bitRounds === undefined,
     shapes: builtInShapes(),
     globals: builtInGlobals(),
     laws: declaration.notesLaws === true ? [] : Object.keys(declaration.never ?? {}),

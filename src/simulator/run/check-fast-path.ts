@@ -1,0 +1,33 @@
+/** `bitRounds` replaces the steps of a protocol by the fast paths of push and pull. This file finds protocols that could declare it. */
+import type { Protocol } from "../../protocols/protocol.js";
+import { findProtocol } from "../../protocols/registry.js";
+import type { TrialResult } from "../engine/trial-run.js";
+import { resolveScenario } from "../scenario/resolve.js";
+import type { Scenario } from "../scenario/scenario.js";
+import { unlessRefused } from "./check-surroundings.js";
+
+export const FALSE_BIT_ROUNDS =
+  "the steps give another result than the fast path that bitRounds declares";
+
+const RUMORS = ["push", "pull", "push-pull"];
+const NODES = 500;
+
+/** @returns the built-in rumor that sends the same messages as this protocol, when the protocol lacks its fast path */
+export async function fasterTwin(
+  protocol: Protocol,
+  run: (scenario: Scenario) => Promise<TrialResult>,
+): Promise<Protocol | undefined> {
+  const { bitRounds, measures, program, clocks } = protocol;
+  if ((bitRounds ?? measures ?? program) !== undefined || !clocks.includes("round"))
+    return undefined;
+  const countsOf = async (id: string): Promise<string> => {
+    const settings = { protocol: id, nodes: NODES, seed: 1, stop: { maxRounds: 40 } };
+    const { series } = await run(
+      await resolveScenario([{ settings, label: (field) => field }]).build(),
+    );
+    return JSON.stringify([series.informed, series.sent, series.requests].map((each) => [...each]));
+  };
+  const own = await unlessRefused(() => countsOf(protocol.id));
+  for (const id of RUMORS) if ((await countsOf(id)) === own) return findProtocol(id);
+  return undefined;
+}
