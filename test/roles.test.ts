@@ -63,6 +63,20 @@ describe("a crash by role", () => {
     expect([hit, vacantRoles]).toEqual([[[]], ["leader"]]);
   });
 
+  it.each([
+    [2, undefined],
+    [3, ["followers"]],
+  ])("reports a count of %i only when fewer nodes have the role", async (count, roles) => {
+    const crash = [`followers:${count}@1s`];
+    const { hit, scarceRoles } = await trial({
+      protocol: "raft-gossip",
+      nodes: 3,
+      crash,
+      stop: { maxRounds: 30 },
+    });
+    expect([hit[0]!.length, scarceRoles]).toEqual([2, roles]);
+  });
+
   it("hits a share of the masters of Redis, and later the replica that took over", async () => {
     const parameters = { replicas: 1, nodeTimeout: 1000 };
     const { hit } = await trial({

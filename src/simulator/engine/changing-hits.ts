@@ -115,6 +115,8 @@ export class ChangingHits {
       (hits[node]! & down) === 0 && (backend.kernels.lifeAt(context, node, tick) & 1) === 1;
     const tracked = this.#tracked();
     const chosen = this.#choose(role, index, tick, isUp, tracked);
+    if (chosen.length > 0 && chosen.length < (role.count ?? 0))
+      words[(context >>> 2) + CONTEXT.SCARCE_ROLES]! |= bit;
     if (chosen.length === 0) words[(context >>> 2) + CONTEXT.VACANT_ROLES]! |= bit;
     else if (tracked.size > 0 && !chosen.some((node) => tracked.has(node)))
       words[(context >>> 2) + CONTEXT.UNTRACKED_ROLES]! |= bit;

@@ -6,6 +6,7 @@ import {
   DATAGRAMS_LEFT,
   OBSTRUCTED,
   QUEUE_DROPS,
+  SCARCE_ROLES,
   UNTRACKED_ROLES,
   VACANT_ROLES,
 } from "../../../assembly/runtime/context.js";
@@ -17,12 +18,13 @@ export function incidentsOf(
   run: TrialRun,
 ): Pick<
   TrialResult,
-  "queueDrops" | "busyClosed" | "vacantRoles" | "untrackedRoles" | "departures"
+  "queueDrops" | "busyClosed" | "vacantRoles" | "scarceRoles" | "untrackedRoles" | "departures"
 > {
   const { workers, environment } = run.task.plan;
   let queueDrops = 0;
   let busyClosed = 0;
   let vacant = 0;
+  let scarce = 0;
   let untracked = 0;
   const departures = { datagrams: 0, connected: 0, bytes: 0 };
   for (let worker = 0; worker < workers; worker++) {
@@ -30,6 +32,7 @@ export function incidentsOf(
     queueDrops += run.words[context + QUEUE_DROPS]!;
     busyClosed += run.words[context + BUSY_CLOSED]!;
     vacant |= run.words[context + VACANT_ROLES]!;
+    scarce |= run.words[context + SCARCE_ROLES]!;
     untracked |= run.words[context + UNTRACKED_ROLES]!;
     departures.datagrams += run.doubles[context / 2 + DATAGRAMS_LEFT]!;
     departures.connected += run.doubles[context / 2 + CONNECTED_LEFT]!;
@@ -45,6 +48,7 @@ export function incidentsOf(
     ...(queueDrops > 0 && { queueDrops }),
     ...(busyClosed > 0 && { busyClosed }),
     ...(vacant !== 0 && { vacantRoles: rolesOf(vacant) }),
+    ...(scarce !== 0 && { scarceRoles: rolesOf(scarce) }),
     ...(untracked !== 0 && { untrackedRoles: rolesOf(untracked) }),
   };
 }

@@ -47,6 +47,8 @@ export interface TrialResult {
   readonly departures?: Readonly<Record<"datagrams" | "connected" | "bytes", number>>;
   /** Roles that no node had when their fault began, if any. */
   readonly vacantRoles?: readonly string[];
+  /** Roles that fewer nodes had than their fault names, if any. */
+  readonly scarceRoles?: readonly string[];
   /** Roles whose fault hit only nodes that the detector does not track. */
   readonly untrackedRoles?: readonly string[];
   readonly series: TrialSeries;

@@ -13,6 +13,10 @@ const CARRIED_MIN = 0.8;
 export function idleSettings(settings: TrialSettings, result: TrialResult): string[] {
   return [
     ...idleFaults(settings),
+    ...[...new Set(result.scarceRoles)].map(
+      (role) =>
+        `the fault of the role ${role} hit fewer nodes than its count: no more nodes had the role and were up`,
+    ),
     ...unfinishedRestarts(settings, result),
     ...idleLinks(settings, result),
   ];
