@@ -93,6 +93,25 @@ it("has the same state at a step, whether it moves there from the start or from 
   }
 });
 
+it("names and shades only the nodes that are cut off", () => {
+  const recording = randomRecording(0, { nodes: 7 });
+  const cutOff = (apart: number[]) => traceOf({ ...recording, events: [{ at: 0, apart }] });
+  const view = { isTall: false, width: 900, height: 300, offset: 0, scale: 1 };
+  const bandsOf = (apart: number[]): unknown[] =>
+    (strokesOf(cutOff(apart), view, { kinds: [] })[1] as unknown[][]).filter(
+      ([name], index, calls) =>
+        name === "fillRect" &&
+        calls
+          .slice(index - 5, index)
+          .flat()
+          .includes(0.13),
+    );
+  const trace = cutOff([0, 1, 2, 5]);
+  expect(stepText(trace, trace.steps[0]!)).toContain("nodes 0 to 2, 5 and all others");
+  expect(bandsOf([0, 1, 2, 5])).toEqual([...bandsOf([0, 1, 2]), ...bandsOf([5])]);
+  expect(bandsOf([0, 1, 2, 5])).toHaveLength(2);
+});
+
 it("strokes", () => {
   const outputs = new Outputs();
   for (let seed = 0; seed < 400; seed++) {

@@ -3,7 +3,7 @@
  * runs to the right, or down where there is no room. It draws on a canvas, and for a page without scripts into SVG.
  */
 import type { SeenEvent } from "../../../records/microscope/record.js";
-import { isNode, toneOfNews, type Trace, type Line, type Tone } from "./trace.js";
+import { rangesOf, isNode, toneOfNews, type Trace, type Line, type Tone } from "./trace.js";
 import { shortTime } from "./words.js";
 
 /** The part of a canvas context that is used here. */
@@ -174,11 +174,13 @@ export class Drawing {
     const { marks, heading } = this.#trace;
     const cuts = marks.filter((mark) => "apart" in mark);
     for (const [index, { at, apart }] of cuts.entries()) {
-      if (apart.length === 0) continue;
-      const [x, y] = this.#at(at, apart[0]! - 0.45);
-      const [right, bottom] = this.#at(cuts[index + 1]?.at ?? heading.until, apart.at(-1)! + 0.45);
-      this.#begin(this.#colours.doubt, 1, 0.13);
-      this.#pen.fillRect(x, y, right - x, bottom - y);
+      const until = cuts[index + 1]?.at ?? heading.until;
+      for (const [first, last] of rangesOf(apart)) {
+        const [x, y] = this.#at(at, first - 0.45);
+        const [right, bottom] = this.#at(until, last + 0.45);
+        this.#begin(this.#colours.doubt, 1, 0.13);
+        this.#pen.fillRect(x, y, right - x, bottom - y);
+      }
     }
   }
 

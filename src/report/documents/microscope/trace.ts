@@ -245,3 +245,10 @@ export class Knowing {
     else if ("is" in step) this.fates[step.node] = before as Fate;
   }
 }
+
+/** The first and last id of each range in a sorted list. A role, or several partitions, may cut off several ranges. */
+export function rangesOf(nodes: readonly number[]): [number, number][] {
+  const firsts = nodes.filter((node, place) => nodes[place - 1] !== node - 1);
+  const lasts = nodes.filter((node, place) => nodes[place + 1] !== node + 1);
+  return firsts.map((first, range) => [first, lasts[range]!]);
+}

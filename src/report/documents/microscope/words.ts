@@ -2,7 +2,7 @@
 import type { Known, SeenEvent } from "../../../records/microscope/record.js";
 import { formatCount } from "../../../shared/units.js";
 import { plural } from "../../format.js";
-import { isNode, Knowing, type Trace } from "./trace.js";
+import { rangesOf, isNode, Knowing, type Trace } from "./trace.js";
 
 type Unit = "ms" | "rounds";
 
@@ -66,7 +66,10 @@ export function valueText(value: Known[string] | undefined): string {
 
 function nodesText(nodes: readonly number[]): string {
   if (nodes.length === 1) return `node ${nodes[0]}`;
-  return `nodes ${nodes[0]} to ${nodes.at(-1)}`;
+  const ranges = rangesOf(nodes).map(([first, last]) =>
+    first === last ? `${first}` : `${first} to ${last}`,
+  );
+  return `nodes ${ranges.join(", ")}`;
 }
 
 export interface Story {
