@@ -31,7 +31,9 @@ export function readAhead(c: u32, nodes: u32, step: u32, count: u32): void {
   setU32(c, TOUCHED, all);
 }
 
-/** The same for one table of the engine, with `bytes` for each node. Nothing is read where its address is 0. */
+/**
+ * Reads ahead the nodes' rows in one table of the engine, with `bytes` for each node. Does nothing when `table` is 0.
+ */
 export function readTableAhead(c: u32, table: u32, bytes: u32, nodes: u32, step: u32, count: u32): void {
   if (table != 0) setU32(c, TOUCHED, getU32(c, TOUCHED) ^ readRows(table, bytes, nodes, step, count));
 }
@@ -55,7 +57,7 @@ export function readNeighboursAhead(c: u32, nodes: u32, count: u32): void {
 /** Reads the messages in [first, end), and the rows of their receivers. */
 export function readReceiversAhead(c: u32, first: u32, end: u32): void {
   const bytes = getU32(c, MESSAGE_BYTES);
-  // A processor foresees the reading of small messages.
+  // The processor prefetches small messages by itself.
   if (bytes > LINE_BYTES) readLinesAhead(c, first, end);
   const without = getU32(c, KIND_WITHOUT_ROW);
   if (without == 0) {

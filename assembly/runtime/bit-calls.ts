@@ -116,7 +116,7 @@ function informPeers(nextAt: u32, upAt: u32, calls: u32, callers: u32): u32 {
   return down;
 }
 
-/** In the words [from, to) of the nodes that are up, clears the bits of those that churn has down now. */
+/** Clears the "up" bit of each node that is down because of churn, in the words [from, to) of the bit set. */
 export function applyChurn(c: u32, from: u32, to: u32): void {
   const upAt = getU32(c, AWAKE_AT);
   const livesAt = getU32(c, LIVES_AT);

@@ -18,7 +18,7 @@ import { sawLost } from "./witness";
 import { delayBits, writeMessage, writeTimer } from "./write";
 import { countCarried } from "./zones";
 
-/** A kind with the flags that the declaration gives it. What is no copy is control. */
+/** Adds the declared flags to a kind. A kind without COPY gets CONTROL. */
 export function wholeKind(c: u32, kind: u32): u32 {
   return kind | ((~kind & COPY) >>> 1) | getU32(getU32(c, KIND_FLAGS_AT), kind & 63);
 }

@@ -23,17 +23,17 @@ const TIMEOUT_MS: f64 = 200.0;
 /** Words of a connection. The window in bytes, 0 until data is sent; the last tick with data. */
 const WINDOW: u32 = 0;
 const USED: u32 = 1;
-/** Of its delayed messages: the latest tick at which one reaches the peer, and at which one is complete. */
+/** For its delayed messages: the latest tick at which one reaches the peer, and at which one is complete. */
 export const REACH: u32 = 2;
 export const DUE: u32 = 3;
 /**
- * With shared downlinks, of the messages that come from the peer: the next number in their order, the number whose turn
- * it is, and the tick at which that message is looked at next.
+ * With shared downlinks, for the messages from the peer: the next sequence number, the number to deliver next, and the
+ * tick at which the engine checks that message again.
  */
 export const NEXT_NUMBER: u32 = 4;
 export const TURN: u32 = 5;
 export const NEXT_LOOK: u32 = 6;
-/** A peer is in one of so many neighbouring slots. After the last slot comes the first. */
+/** A peer is in one of this many neighbouring slots. After the last slot comes the first. */
 const PROBES: u32 = 32;
 /** 2^32 over the golden ratio: it spreads the peers over the slots. */
 const GOLDEN: u32 = 0x9e3779b1;
@@ -57,7 +57,7 @@ export function openConnection(c: u32, node: u32, peer: u32): u32 {
   return slot == NO_SLOT ? addConnection(c, table, peer) : connectionAt(c, table, slot);
 }
 
-/** A node of this shard has a connection to a peer, so its messages to that peer need no handshake. */
+/** Opens a connection from a node of this shard to a peer, so that its messages to that peer need no handshake. */
 export function connect(c: u32, node: u32, peer: u32): void {
   if (getU32(c, CONNECTION_STATE) == NEW_CONNECTIONS) openConnection(c, node, peer);
 }
@@ -103,7 +103,7 @@ function addConnection(c: u32, table: u32, peer: u32): u32 {
   return connection;
 }
 
-/** Of the slots that a peer may have, the first free one, or else the first that was used least recently. */
+/** Returns the first free slot that a peer may have, or else the least recently used one. */
 function oldestSlot(c: u32, table: u32, home: u32): u32 {
   const slots = getU32(c, CONNECTION_SLOTS);
   const first = connectionAt(c, table, 0);

@@ -34,7 +34,7 @@ export function endOfChunk(c: u32, list: u32, chunk: u32): u32 {
   return getU32(chunk, 0) == 0 ? getU32(list, 1) : chunk + getU32(c, CHUNK_BYTES);
 }
 
-/** Deals out the contacts of a stretch, from the lists of all workers, to the lists of its ticks. */
+/** Moves the contacts of a stretch from the lists of all workers into one list for each tick. */
 function sortStretch(c: u32): void {
   clear(getU32(c, SCRATCH_AT) + SORTED, getU32(c, STRETCH_TICKS) << 4);
   const row = getU32(c, WHEELS_AT) + listOffset(c, getU32(c, TICK), getU32(c, SHARD));
@@ -97,7 +97,7 @@ function sortUntilFull(lists: u32, placeBits: u32, start: u32, end: u32): u32 {
 }
 
 /**
- * Puts the drafts into the wheel, each with a delay of its own. The loops are apart and call nothing, so that their
+ * Puts the drafts into the wheel, each with a delay of its own. The loops are separate and call nothing, so that their
  * variables stay in registers.
  */
 export function post(c: u32, count: u32): void {
@@ -129,7 +129,7 @@ function addDelays(c: u32, drafts: u32, end: u32): void {
   }
 }
 
-/** Does the work of `place` while it is easy. @returns the first draft that needs a new chunk or a later block */
+/** The fast path of `place`. @returns the first draft that needs a new chunk or a later block */
 function appendNear(c: u32, first: u32, end: u32): u32 {
   const tick = getU32(c, TICK);
   const near = getU32(c, NEAR_END);

@@ -10,13 +10,13 @@ export const BYTES: u32 = 8;
 export const ASKS: u32 = 1;
 export const CARRIES: u32 = 2;
 
-/** Drafts of a block, and four lists of so many words in the worker's scratch. */
+/** Drafts in a block. Then the offsets of four lists in the worker's scratch, each with a word for each draft. */
 export const BLOCK: u32 = 512;
 export const TO: u32 = 0;
 export const FROM: u32 = 2048;
 export const KIND: u32 = 4096;
 export const WORDS: u32 = 6144;
-/** Behind them a list for each tick of the stretch. */
+/** After them comes a list for each tick of the stretch. */
 export const SORTED: u32 = 8192;
 /** Word of a list: number of answers to callers that know the rumor. Such a draft has no kind, and is only counted. */
 export const NEEDLESS: u32 = 3;

@@ -21,7 +21,9 @@ import { lateRow } from "./timers";
 import { CHUNK_HEADER_BYTES, giveBack } from "./wheel";
 
 const INFORMED_FIELD: u32 = 0;
-/** Word in the header of a chunk: end of the nodes that get the rumor. They replace the chunk's contacts. */
+/**
+ * Word in the header of a chunk: the end of the list of nodes that get the rumor. This list overwrites the contacts.
+ */
 const NEWS_END: u32 = 1;
 
 /** Receives all that is due in this shard. */
@@ -133,7 +135,7 @@ function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, cold: u3
   }
   return known;
 }
-/** Makes peers of random words, as mixedBelow does. @returns the first draft whose word may have to be replaced */
+/** Converts random words to peers, as mixedBelow does. @returns the first draft whose word may have to be replaced */
 function takePeers(first: u32, end: u32, others: u32): u32 {
   for (let draft = first; draft < end; draft += 4) {
     const word = getU32(draft + WORDS, 0);
@@ -142,7 +144,10 @@ function takePeers(first: u32, end: u32, others: u32): u32 {
   }
   return end;
 }
-/** Numbers from the caller's own on mean the next node. The sign bit decides this: V8 compiles a comparison to a branch. */
+/**
+ * Adds 1 to a number >= the caller's id, to skip the caller. It uses the sign bit: V8 compiles a comparison to a
+ * branch.
+ */
 function setPeer(draft: u32, sampled: u32): void {
   setU32(draft + TO, 0, sampled + ((getU32(draft + FROM, 0) - 1 - sampled) >>> 31));
 }

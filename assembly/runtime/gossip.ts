@@ -1,6 +1,6 @@
 /**
- * What a node does in a protocol that spreads one rumor, in single calls: it sends copies, it calls peers (a call and its
- * answer carry the rumor when their sender knows it), it takes a message.
+ * The actions of a node in a protocol that spreads one rumor: it sends copies, calls peers and receives messages. A
+ * call and its answer carry the rumor when their sender knows it.
  */
 import { getU32 } from "../memory";
 import { countSent } from "./access";
@@ -11,7 +11,7 @@ import { messageKind, messagePayload } from "./message";
 import { postReply, postToPeers } from "./post";
 import { startTimers } from "./timers";
 
-/** What a message brought: nothing, the rumor to a node that did not know it, another copy of it. */
+/** Results of `receive`: no rumor, the rumor for a node that did not know it, a redundant copy. */
 export const NOTHING: u32 = 0;
 export const NEWS: u32 = 1;
 export const KNOWN: u32 = 2;
@@ -19,7 +19,7 @@ export const KNOWN: u32 = 2;
 /** Kinds of messages: a copy of the rumor; a call, which asks for an answer and may carry it. */
 export const RUMOR: u32 = 1;
 export const CALL: u32 = 2;
-/** Payload of a call: the caller's hops, and above them what the call carries. */
+/** Flag in the payload of a call that carries the rumor. The low 16 bits are the caller's hops. */
 const WITH_RUMOR: u32 = 0x10000;
 
 /** Informs the origin, and starts the random timers; call once, at the first tick. */
@@ -56,7 +56,7 @@ export function ask(c: u32, node: u32): void {
   postToPeers(c, node, CALL | CONTROL, 0, 0);
 }
 
-/** The same, but the request is never lost. In theory only the rumor itself can be lost. */
+/** Like `ask`, but the request is never lost. The theory assumes that only the rumor can be lost. */
 export function askSurely(c: u32, node: u32): void {
   postToPeers(c, node, CALL | CONTROL | SPARED, 0, 0);
 }

@@ -23,12 +23,12 @@ import { firstCaller, firstLink, linkState } from "./overlay";
 import { bornBy, bornTick } from "./stream";
 import { addCell } from "./values";
 
-/** Words of a message: items that were over as it was sent, then its set. */
+/** Words of a message: the number of retired items when it was sent, then its set. */
 const OVER_WORD: u32 = 4;
 export const SET_WORD: u32 = 5;
 const HOSTILE: u32 = 0x686f7374;
 const BIRTHPLACE: u32 = 0x82000000;
-/** Where one node in five is up, one birth in a million finds none. */
+/** Attempts to find a node that is up. When one node in five is up, one birth in a million finds none. */
 const BIRTH_TRIES: u32 = 64;
 export const NOWHERE: u32 = 0xffffffff;
 /** Cells of the family; a shard keeps a tally of each. */
@@ -40,7 +40,7 @@ const LAST_BIN: u32 = ItemCell.end - ItemCell.delay0 - 1;
 export function setWords(c: u32): u32 {
   return getU32(c, ITEM_SLOTS) >>> 5;
 }
-/** Address of a set for a message that is being made; what is called in between may use it, too. */
+/** Address of a scratch set for building a message. Other functions may overwrite it. */
 export function newSet(c: u32): u32 {
   return getU32(c, SCRATCH_AT);
 }
@@ -65,7 +65,7 @@ export function askedOf(row: u32, w: u32): u32 {
 export function waitingOf(row: u32, w: u32): u32 {
   return row + 4 + (w << 3);
 }
-/** true when a node has what the peer of a link does not know. */
+/** true when the node has an item that the peer of the link does not know. */
 export function isQueued(c: u32, row: u32, link: u32, w: u32): bool {
   const known = linkState(c, link);
   for (let i: u32 = 0; i < w; i++) {
@@ -74,8 +74,8 @@ export function isQueued(c: u32, row: u32, link: u32, w: u32): bool {
   return false;
 }
 /**
- * Links from `first` to `end` that have a queue. Their records are neighbours in memory, because this is the most
- * frequent loop of a relay.
+ * Counts the links in [first, end) that have queued items. Their records are adjacent in memory, because this is the
+ * most frequent loop of a relay.
  */
 export function countQueued(c: u32, row: u32, first: u32, end: u32, w: u32): u32 {
   const bytes = getU32(c, LINK_WORDS) << 2;
@@ -90,7 +90,7 @@ export function countQueued(c: u32, row: u32, first: u32, end: u32, w: u32): u32
   }
   return count;
 }
-/** Dialled links of a node that have a queue. */
+/** Counts the links that a node dialled and that have queued items. */
 export function countQueuedDialled(c: u32, node: u32): u32 {
   const w = setWords(c);
   return countQueued(c, rowOf(c, node, w), firstLink(c, node), firstCaller(c, node), w);
@@ -147,7 +147,7 @@ export function unask(c: u32, row: u32, failed: u32, set: u32, w: u32): void {
     if (failed != NOWHERE) setU32(linkState(c, failed), i, getU32(linkState(c, failed), i) & ~missed);
   }
 }
-/** Adds a set to what a node has; leaves in it what is new. @returns how many items are */
+/** Adds a set to the items that a node has. Only the new items stay in `set`. @returns their number */
 export function take(c: u32, row: u32, set: u32, w: u32): u32 {
   let news: u32 = 0;
   for (let i: u32 = 0; i < w; i++) {
@@ -162,7 +162,7 @@ export function take(c: u32, row: u32, set: u32, w: u32): u32 {
   if (setting(c, ItemParameter.items) == 1 && news == 1) countArrived(c, INFORMED);
   return news;
 }
-/** As take, for a node by its number. */
+/** Like `take`, but with the id of the node instead of its row. */
 export function takeItems(c: u32, node: u32, set: u32): u32 {
   const w = setWords(c);
   return take(c, rowOf(c, node, w), set, w);
@@ -179,7 +179,7 @@ export function tellSet(c: u32, node: u32, link: u32, kind: u32, bytes: u32, set
   writeSet(c, m, set, w);
   return m;
 }
-/** A timer of a node, with a link and a set. */
+/** Sets a timer of a node. The timer carries a link and a set. */
 export function laterSet(c: u32, node: u32, kind: u32, ticks: u32, link: u32, set: u32, w: u32): u32 {
   const m = later(c, node, kind, ticks, link);
   writeSet(c, m, set, w);
@@ -191,7 +191,7 @@ function writeSet(c: u32, m: u32, set: u32, w: u32): void {
   for (let i: u32 = 0; i < w; i++) setU32(m, SET_WORD + i, getU32(set, i));
 }
 /**
- * The set of a message that has arrived, without what is over by now. That of a timer at a node that is down is empty: it
+ * The set of a message that has arrived, without the items that are retired by now. That of a timer at a node that is down is empty: it
  * asks for nothing and checks nothing, and a peer may offer it the items again.
  * @param flags see messageFlags
  */
@@ -214,14 +214,14 @@ export function openSet(c: u32, m: u32, flags: u32): u32 {
 export function openItems(c: u32, m: u32): void {
   openSet(c, m, messageFlags(m));
 }
-/** Items that have lost their slot. A message carries this number before its set, for openItems. */
+/** Number of items that have lost their slot. A message carries this number before its set, for openItems. */
 export function retiredItems(c: u32): u32 {
   return getU32(c, ITEMS_OVER);
 }
 
 // --- Births and ends
 
-/** The trial goes on after this step, also when nothing is under way. */
+/** Keeps the trial running after this step, even when no message is in flight. */
 export function keepRunning(c: u32): void {
   countSent(c, ACTIVE);
 }
@@ -246,12 +246,12 @@ function intervalTicks(c: u32): f64 {
 export function bornBefore(c: u32): u32 {
   return bornUntil(c, getU32(c, TICK));
 }
-/** Items born before a tick. */
+/** Number of items born before a tick. */
 export function bornUntil(c: u32, tick: u32): u32 {
   const from = getU32(c, ITEMS_FROM);
   return tick <= from ? 0 : bornBy(tick - from - 1, intervalTicks(c), setting(c, ItemParameter.items));
 }
-/** Items born until now, this tick included. */
+/** Number of items born up to and including this tick. */
 export function bornNow(c: u32): u32 {
   return bornUntil(c, getU32(c, TICK) + 1);
 }
@@ -321,7 +321,7 @@ function retire(c: u32, slot: u32, linkSets: u32): void {
 function tallies(c: u32): u32 {
   return shardTallies(c, ItemField.tallies, TALLIES);
 }
-/** Counts pairs of item and node. Where nodes can be down, those that are up count as a step ends. */
+/** Counts pairs of item and node. When nodes can be down, coveredNow counts the pairs of live nodes instead. */
 function cover(c: u32, pairs: u32): void {
   if (getU32(c, MORTAL) == 0) addF64(tallies(c), ItemCell.covered, toF64(pairs));
 }
@@ -334,7 +334,7 @@ function coveredNow(c: u32): f64 {
   }
   return pairs;
 }
-/** Counts how long the item of a slot took to come here, by bins of ms; see delayBin. */
+/** Adds the time that the item in a slot took to reach this node to a histogram; see delayBin. */
 function noteDelay(c: u32, slot: u32): void {
   addF64(tallies(c), DELAYS + delayBin(toU32(itemAgeMs(c, slot))), 1.0);
 }
@@ -343,7 +343,9 @@ export function itemAgeMs(c: u32, slot: u32): f64 {
   const ticks = getU32(c, TICK) - getU32(c, ITEMS_FROM) - bornTick(itemAt(c, slot), intervalTicks(c));
   return toF64(ticks) / getF64(c, TICKS_PER_MS);
 }
-/** The bin of a delay (src/protocols/shared/items.ts): of one ms up to 16 ms, then eight to a doubling. */
+/**
+ * The histogram bin of a delay (src/protocols/shared/items.ts): 1 ms wide up to 16 ms, then eight bins per doubling.
+ */
 export function delayBin(ms: u32): u32 {
   if (ms < 16) return ms;
   const shift: u32 = 28 - leadingZeros(ms);

@@ -21,22 +21,22 @@ const WAITS: u32 = 0x81000000;
 export function tell(c: u32, node: u32, link: u32, kind: u32, bytes: u32): u32 {
   return tellAfter(c, node, link, kind, bytes, 0);
 }
-/** The same after some ticks at the sender: those of a queue. */
+/** Like `tell`, but the message first waits `ticks` at the sender, for example in a queue. */
 export function tellAfter(c: u32, node: u32, link: u32, kind: u32, bytes: u32, ticks: u32): u32 {
   return postOverLink(c, node, link, kind, bytes, ticks);
 }
-/** Counts a message of one of the protocol's kinds, for those that go over no link. */
+/** Counts a message and its bytes under its kind. Use it for messages that are not sent over a link. */
 export function countKind(c: u32, kind: u32, bytes: f64): void {
   const at = getU32(c, SENT_COUNTS_AT);
   addF64(at, KIND_COUNTS + (kind << 1), 1.0);
   addF64(at, KIND_COUNTS + (kind << 1) + 1, bytes);
 }
 
-/** Milliseconds of so many ticks. */
+/** Converts ticks to milliseconds. */
 export function toMs(c: u32, ticks: u32): f64 {
   return toF64(ticks) / getF64(c, TICKS_PER_MS);
 }
-/** Whole ticks of a time. */
+/** Converts milliseconds to ticks, rounded to the nearest. */
 export function toTicks(c: u32, ms: f64): u32 {
   return toU32(ms * getF64(c, TICKS_PER_MS) + 0.5);
 }

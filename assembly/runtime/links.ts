@@ -1,7 +1,4 @@
-/**
- * What the network does to messages beside delaying and losing them: partitions and second copies.
- * Each is off while its word in the context is 0.
- */
+/** Partitions and duplicate messages. Each is off while its word in the context is 0. */
 import { getF64, getU32, mul32, setF64, setU32, toF64, toU32 } from "../memory";
 import { threefry } from "../kernels/random";
 import { addArrived, countArrived, countSent } from "./access";
@@ -12,9 +9,9 @@ import {
 } from "./context";
 
 /**
- * What the network counts a message as when it loses it, added to the kind: a copy of what is spread
- * (SENT, LOST), a message without one (REQUESTED, REQUESTS_LOST), or with both flags one of each. Timers
- * have neither and are never lost.
+ * Flags of a kind that choose the counters of a message. COPY: it carries what is spread (SENT, LOST). CONTROL: it
+ * does not (REQUESTED, REQUESTS_LOST). With both flags it counts as one of each. Timers have neither and are never
+ * lost.
  */
 export const COPY: u32 = 0x80;
 export const CONTROL: u32 = 0x40;
@@ -79,7 +76,7 @@ export function isCutOff(c: u32, node: u32): bool {
   return false;
 }
 
-/** Ranges of ids that are cut off now, for rangeFirst and rangeEnd. Some may be empty or equal. */
+/** Number of ranges of ids that are cut off now, for rangeFirst and rangeEnd. Some may be empty or equal. */
 export function cutRanges(c: u32): u32 {
   return 1 + getU32(c, FURTHER_CUTS);
 }
@@ -97,13 +94,13 @@ export function countSentLost(c: u32, kind: u32): void {
   if ((kind & COPY) != 0) countSent(c, LOST);
   if ((kind & CONTROL) != 0) countSent(c, REQUESTS_LOST);
 }
-/** Counts a message that is lost on its way or at its end. */
+/** Counts a message that is lost on its way or at its receiver. */
 export function countArrivedLost(c: u32, kind: u32): void {
   if ((kind & COPY) != 0) countArrived(c, LOST);
   if ((kind & CONTROL) != 0) countArrived(c, REQUESTS_LOST);
 }
 
-/** Keeps that a node of this shard could not send or receive a message; see context.ts. */
+/** Records that a node of this shard could not send or receive a message; see context.ts. */
 export function noteLost(c: u32, node: u32): void {
   const lost = getU32(c, LOST_AT);
   if (lost != 0) setU32(lost, node, getU32(lost, node) + 1);
@@ -119,7 +116,7 @@ export function countDuplicate(c: u32, kind: u32): void {
   addArrived(c, DUPLICATED, both ? 2.0 : 1.0);
 }
 
-/** Bytes of a message on the wire, by what it carries. */
+/** Bytes of a message on the wire: the fixed size for its flags, plus `more`. */
 export function bytesOf(c: u32, kind: u32, more: u32): u32 {
   // Without a branch, because kinds come in random order.
   return more + mul32((kind >>> 7) & 1, getU32(c, COPY_BYTES)) + mul32((kind >>> 6) & 1, getU32(c, CONTROL_BYTES));

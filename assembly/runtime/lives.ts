@@ -111,12 +111,12 @@ export function noteAwake(c: u32, bits: u32): void {
   }
 }
 
-/** Ticks of a node that are kept, down and up in turn. */
+/** Number of recorded changes of a node, alternately down and up. */
 const CHANGES_MAX: u32 = 8;
 
 /**
- * Keeps when this shard's nodes went down and came back, as seen at the ends of steps, in the
- * stamps of infection.ts. Only a traced trial asks, so that timed ones pay nothing.
+ * Records when this shard's nodes went down and came back, as seen at the ends of steps, in the time stamps of
+ * infection.ts. Only traced trials call it, so it costs timed trials nothing.
  */
 function noteChanges(c: u32): void {
   const event = getU32(c, EVENT_CLOCK) == 1;
@@ -130,7 +130,7 @@ function noteChanges(c: u32): void {
   }
 }
 
-/** An outage begins that takes the state of those it hits. @param mask the outage's bit */
+/** Erases the state of the nodes that an outage hits. @param mask the outage's bit */
 export function forgetHit(c: u32, mask: u32): void {
   const hits = getU32(c, OUTAGE_HITS_AT);
   for (let node = getU32(c, FIRST); node < getU32(c, END); node++) {
@@ -138,7 +138,7 @@ export function forgetHit(c: u32, mask: u32): void {
   }
 }
 
-/** Sets the protocol's fields of a node to zero: it has never heard of anything. */
+/** Sets all of the protocol's fields of a node to zero. */
 export function forgetNode(c: u32, node: u32): void {
   const widths = getU32(c, FIELD_WIDTHS_AT);
   for (let index: u32 = 0; index < getU32(c, FIELD_COUNT); index++) {
@@ -153,7 +153,7 @@ export function forgetNode(c: u32, node: u32): void {
   }
 }
 
-/** Brings the churn of a node up to now. @returns 1 while churn has it up */
+/** Advances the churn of a node to this tick. @returns 1 when it is up, ignoring outages */
 export function churnUp(c: u32, node: u32): u32 {
   const lives = getU32(c, LIVES_AT);
   const tick = getU32(c, TICK);
@@ -170,8 +170,8 @@ export function churnUp(c: u32, node: u32): u32 {
 }
 
 /**
- * How churn has a node of any shard at a tick: the tick of its next change times 2, plus 1 while it is up. It
- * computes the churn from the start and stores nothing, so use it for a few nodes only.
+ * Returns the churn state of a node of any shard at a tick: the tick of its next change times 2, plus 1 while it is
+ * up. It computes the churn from the start and stores nothing, so use it for a few nodes only.
  */
 export function lifeAt(c: u32, node: u32, tick: u32): u32 {
   if (getU32(c, CHURN) == 0) return 0xffffffff;
@@ -180,7 +180,7 @@ export function lifeAt(c: u32, node: u32, tick: u32): u32 {
   return life;
 }
 
-/** State at the start. The origin is up, or there would be nothing to see. */
+/** State at the start. The origin is always up, so that the rumor can spread. */
 function birth(c: u32, node: u32): u32 {
   if (getU32(c, CHURN) == TRACE) return traceLife(c, node, 0);
   const word = threefry(getU32(c, SEED), BIRTH, 0, node);

@@ -18,12 +18,12 @@ import { isOwnMessage, messageKind, messageTo } from "./message";
 import { TIMER, openLateList } from "./timers";
 import { sawGone } from "./witness";
 
-/** When so many nodes of a list chose neighbours, those of the next list will probably do so too. */
+/** When this many nodes of a list chose neighbours, those of the next list will probably do so too. */
 const FEW_CHOOSERS: u32 = 4;
 
 /**
- * The bits of the nodes that are awake, when messages to these nodes need no look; otherwise 0. The loop then asks
- * isReceived about each message to another node.
+ * Returns the address of the "awake" bits when messages to awake nodes need no further check; otherwise 0. The loop
+ * then calls isReceived for each message to a node that is not marked.
  */
 export function marksToCheck(c: u32): u32 {
   return getU32(c, DISTURBED) != 0 && getU32(c, COUNTS_LOAD) == 0 && isOnlyMortal(c) ? getU32(c, AWAKE_AT) : 0;
@@ -86,7 +86,7 @@ export function listActors(c: u32): u32 {
   const most = readsAhead ? NODES_AHEAD : isEvent && !isMortal ? left : LISTED_ACTORS;
   const count = left < most ? left : most;
   const nodes = isEvent ? getU32(c, PHASE_NODES_AT) + (index << 2) : list;
-  // On a round clock nodes act in order, which the processor foresees.
+  // On a round clock nodes act in order, so the processor prefetches their rows.
   if (!isEvent) for (let place: u32 = 0; place < count; place++) setU32(list, place, index + place);
   else if (readsAhead) readAhead(c, nodes, 4, count);
   if (isEvent && readsGraph) readNeighboursAhead(c, nodes, count);

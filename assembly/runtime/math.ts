@@ -19,7 +19,7 @@ export function naturalLog(x: f64): f64 {
   // ln m = 2 artanh(t), t = (m - 1) / (m + 1), |t| <= 0.172: the series gains 1.5 digits a term.
   const t = (mantissa - 1.0) / (mantissa + 1.0);
   const square = t * t;
-  // Written out, so that the compiler divides.
+  // Written out, so that the compiler computes the quotients.
   let sum = (((1.0 / 25.0) * square + 1.0 / 23.0) * square + 1.0 / 21.0) * square + 1.0 / 19.0;
   sum = ((sum * square + 1.0 / 17.0) * square + 1.0 / 15.0) * square + 1.0 / 13.0;
   sum = ((sum * square + 1.0 / 11.0) * square + 1.0 / 9.0) * square + 1.0 / 7.0;

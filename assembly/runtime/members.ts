@@ -7,29 +7,31 @@ import { drawBelow } from "../kernels/random";
 import { FIRST_KEY, NODES, PERIOD, SECOND_KEY, SEED, TICK, TURNS } from "./context";
 import { mixed } from "./short-random";
 
-/** Random streams: partners of gossip and exchanges, and the phases of what is rarer than a period. */
+/**
+ * Random streams: partners of gossip and exchanges, and the phases of events that are less frequent than a period.
+ */
 export const PARTNERS: u32 = 0xea000000;
 const PHASES: u32 = 0xec000000;
 /** Separates the phases of hasTurn from others. */
 const TURN_PHASE: u32 = 255;
 /** Slot of the partner of an exchange. */
 export const EXCHANGE: u32 = 200;
-/** Attempts to find one suitable peer. */
+/** Most attempts to find a suitable peer. */
 export const ATTEMPTS: u32 = 24;
 
-/** Attempt number `attempt` of a random choice in this tick. */
+/** Returns a random other node. Each `attempt` in a tick is an independent choice. */
 export function drawnMember(c: u32, purpose: u32, node: u32, attempt: u32): u32 {
   const key = purpose | (attempt << 18);
   const peer = drawBelow(getU32(c, SEED), key, getU32(c, TICK), node, getU32(c, NODES) - 1);
   return peer >= node ? peer + 1 : peer;
 }
 
-/** true in one of `periods` periods, at the node's own phase. @param what separates such phases */
+/** true once in `periods` periods, at the node's own phase. @param what gives each kind of event its own phase */
 export function isDue(c: u32, node: u32, periods: u32, what: u32): bool {
   if (periods <= 1) return periods == 1;
   return mulHigh(phaseWord(c, what, node), periods) == duePhase(c, periods, what);
 }
-/** The nodes of a list for which isDue holds, by bit. @param count 1 .. 32 */
+/** Returns a bit for each node of a list: 1 when isDue is true. @param count 1 .. 32 */
 export function dueBits(c: u32, list: u32, count: u32, periods: u32, what: u32): u32 {
   if (periods <= 1) return periods == 0 ? 0 : 0xffffffff >>> (32 - count);
   const phase = duePhase(c, periods, what);
@@ -42,7 +44,7 @@ export function dueBits(c: u32, list: u32, count: u32, periods: u32, what: u32):
   }
   return bits >>> 0;
 }
-/** The phase whose turn it is. All nodes that act in a tick ask, so it is worked out once. */
+/** The phase that is due now. All nodes that act in a tick need it, so it is cached. */
 function duePhase(c: u32, periods: u32, what: u32): u32 {
   const turn = TURNS + mul32(what & 3, 3);
   const now = getU32(c, TICK) + 1;
@@ -54,7 +56,7 @@ function duePhase(c: u32, periods: u32, what: u32): u32 {
   }
   return getU32(c, turn + 2);
 }
-/** A node's own word for what is rarer than a period; it is asked for in every one. */
+/** The random word that sets a node's phase for the event `what`. It is the same in every period. */
 export function phaseWord(c: u32, what: u32, node: u32): u32 {
   return mixed(getU32(c, FIRST_KEY) ^ PHASES, getU32(c, SECOND_KEY), node, what) >>> 0;
 }
@@ -68,7 +70,7 @@ export function ticksPerMs(c: u32, periodMs: f64): f64 {
   return toF64(getU32(c, PERIOD)) / periodMs;
 }
 
-/** memberlist's util.go, pushPullScale: up to 32 nodes once, and the interval once more for each doubling begun. */
+/** pushPullScale of memberlist's util.go: 1 up to 32 nodes, plus 1 for each doubling above that, rounded up. */
 export function pushPullFactor(nodes: u32): u32 {
   let factor: u32 = 1;
   for (let reach: f64 = 32.0; reach < toF64(nodes); reach = reach * 2.0) factor++;

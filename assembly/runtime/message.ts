@@ -37,7 +37,7 @@ export function isOwnMessage(m: u32): bool {
 export function messagePayload(m: u32): u32 {
   return getU32(m, 3);
 }
-/** For the receiver, between two passes over its inbox. */
+/** Changes the payload. A receiver uses it between two passes over its inbox. */
 export function setMessagePayload(m: u32, payload: u32): void {
   setU32(m, 3, payload);
 }

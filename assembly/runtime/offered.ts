@@ -12,7 +12,7 @@ const LEADERS: u32 = 2;
 const LEAST_LEADER: u32 = 3;
 const MOST_LEADER: u32 = 4;
 
-/** An estimate that is no finite number counts as none. */
+/** Counts the estimate of a node and its error. An estimate that is not a finite number is ignored. */
 export function noteEstimate(c: u32, estimate: f64, truth: f64, tolerance: f64): void {
   if (!(estimate > -Infinity && estimate < Infinity)) return;
   const error = (estimate - truth) / truth;
@@ -43,7 +43,7 @@ export function noteVerdict(c: u32, subjects: u32, node: u32, s: u32, verdicts: 
   }
 }
 
-/** The subject that a node is, or NOBODY. */
+/** Returns the index of a node among the subjects, or NOBODY. */
 export function subjectOrNobody(c: u32, subjects: u32, node: u32): u32 {
   const s = subjectOf(c, subjects, node);
   return s < subjects ? s : NOBODY;

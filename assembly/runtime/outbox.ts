@@ -12,10 +12,10 @@ import { latencyOf } from "./delay";
 import { bytesOfPost, copyOwnWords, edgeOfPost, wordsOfPost } from "./entries";
 import { sendInStages } from "./stages";
 
-/** Stages do not pay for fewer messages than these. */
+/** With fewer messages than this, stages are not faster. */
 const FEW: u32 = 8;
 
-/** Sends what waits when the messages of one more call may not fit. @returns the index of the next entry */
+/** Sends the outbox when it has a full batch. @returns the index of the next entry */
 export function makeRoom(c: u32): u32 {
   const count = getU32(c, OUTBOX_COUNT);
   if (count < BATCH) return count;
@@ -24,8 +24,8 @@ export function makeRoom(c: u32): u32 {
 }
 
 /**
- * Empties the outbox before something that is written at once, such as a timer. Steps that do so after few messages
- * send the others of this tick one by one.
+ * Empties the outbox before a write that bypasses it, such as a timer. If the outbox had only a few messages, the other
+ * messages of this tick are sent one by one.
  */
 export function sendPostedFirst(c: u32): void {
   const isFew = getU32(c, OUTBOX_COUNT) < FEW;

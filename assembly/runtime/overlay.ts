@@ -16,7 +16,7 @@ const OWN: u32 = 2;
 export function firstLink(c: u32, node: u32): u32 {
   return getU32(getU32(c, ENDS_AT), node << 1);
 }
-/** First link of those by which others dialled the node, and end of those that it dialled itself. */
+/** First link that another node dialled to this node. The links that the node dialled itself end here. */
 export function firstCaller(c: u32, node: u32): u32 {
   return getU32(getU32(c, ENDS_AT), (node << 1) + 1);
 }
@@ -30,7 +30,7 @@ function linkAt(c: u32, link: u32): u32 {
 export function peerOf(c: u32, link: u32): u32 {
   return getU32(linkAt(c, link), PEER);
 }
-/** The same link as the peer has it. */
+/** The peer's half of the same link. */
 export function mirrorOf(c: u32, link: u32): u32 {
   return getU32(linkAt(c, link), MIRROR);
 }
@@ -39,18 +39,20 @@ export function linkState(c: u32, link: u32): u32 {
   return linkAt(c, link) + (OWN << 2);
 }
 
-/** Makes a half-link one to another peer, of which the protocol has noted nothing yet. */
+/** Points a half-link to another peer, and clears the protocol's words. */
 export function setLink(c: u32, link: u32, peer: u32, mirror: u32): void {
   const at = linkAt(c, link);
   clearShort(at, getU32(c, LINK_WORDS) << 2);
   setU32(at, PEER, peer);
   setU32(at, MIRROR, mirror);
 }
-/** A closed end names itself as the other one. The protocol's words stay until the node dials another peer. */
+/**
+ * Closes a half-link: its mirror then points to itself. The protocol's words stay until the node dials another peer.
+ */
 export function closeLink(c: u32, link: u32): void {
   setU32(linkAt(c, link), MIRROR, link);
 }
-/** Links of the shard's nodes as they are at first; the engine does it before a trial. */
+/** Resets the links of the shard's nodes. The engine calls it before a trial. */
 export function clearLinks(c: u32): void {
   const end = firstLink(c, getU32(c, END));
   const first = getU32(c, FIRST_LINKS_AT);

@@ -1,4 +1,4 @@
-/** The ways of post.ts for a message that is more than one further entry of the outbox. */
+/** The slow paths of post.ts, for messages that cannot simply be appended to the outbox. */
 import { getU32, popcount, setU32, toF64 } from "../memory";
 import { writeColumns } from "../kernels/batch";
 import { addSent } from "./access";
@@ -34,7 +34,7 @@ export function postGenerally(c: u32, from: u32, to: u32, kind: u32, payload: u3
   if (getU32(c, STAGING) == 0) {
     const whole = wholeKind(c, kind);
     const m = postOne(c, from, to, whole, payload, bytes, NO_LINK, latencyOf(c, from, to, whole, NO_EDGE));
-    // In a batch the steps cannot see a loss, so here they must not either.
+    // In a batch the steps cannot see a loss, so this path hides it too.
     return m != 0 ? m : wordsOfPost(c, 0);
   }
   const index = makeRoom(c);
@@ -49,7 +49,7 @@ export function replySlowly(c: u32, m: u32, kind: u32, payload: u32, bytes: u32)
   }
   return postSlowly(c, from, to, getU32(c, LOSS_BY_SLOT) == 0 ? kind : kind | takeAnswerFate(m), payload, bytes);
 }
-/** SPARED or DOOMED for the first answer to a call that carries the fate of its answer, otherwise 0. */
+/** Returns SPARED or DOOMED for the first answer to a call that has already decided its loss, otherwise 0. */
 function takeAnswerFate(m: u32): u32 {
   const word = getU32(m, 2);
   if ((word & (ANSWER_SPARED | ANSWER_DOOMED)) == 0) return 0;

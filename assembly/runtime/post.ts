@@ -29,13 +29,13 @@ export function post(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes:
   return addPost(c, index, from, to, kind, payload, bytes);
 }
 
-/** The same for steps that keep account of what is lost. @returns 0 when the message is lost as it leaves */
+/** Like `post`, for steps that track losses. @returns 0 when the message is lost as it leaves */
 export function postNow(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32): u32 {
   const whole = wholeKind(c, kind);
   return postOne(c, from, to, whole, payload, bytes, NO_LINK, latencyOf(c, from, to, whole, NO_EDGE));
 }
 
-/** Sends a message that spends `ticks` at its sender first. */
+/** Sends a message that first waits `ticks` at its sender. */
 export function postAfter(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32, ticks: u32): u32 {
   if (ticks == 0) return post(c, from, to, kind, payload, bytes);
   const whole = wholeKind(c, kind) | WAITED;

@@ -43,12 +43,12 @@ function writePacket(m: u32, handle: u32, bytes: u32): void {
   setU32(m, PACKET_BYTES, bytes);
 }
 
-/** Counts a packet that a node took. */
+/** Counts a packet that a node received. */
 export function countTaken(c: u32): void {
   countArrived(c, ARRIVED);
 }
 
-/** A timer of any length; a longer one than the wheel has is set again for what is left. */
+/** Sets a timer of any length. A timer longer than WAIT_MAX is set again for the remaining ticks. */
 export function setAlarm(c: u32, node: u32, kind: u32, id: u32, ticks: u32, life: u32): void {
   const delay = ticks < WAIT_MAX ? ticks : WAIT_MAX;
   const m = later(c, node, kind, delay, id);

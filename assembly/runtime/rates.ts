@@ -57,7 +57,7 @@ function enqueue(c: u32, table: u32, index: u32, ticks: f64): f64 {
   setU32(c, QUEUE_DROPS, getU32(c, QUEUE_DROPS) + 1);
   return FULL;
 }
-/** The same without a limit. */
+/** Like enqueue, without a limit on the wait. */
 function extend(c: u32, table: u32, index: u32, ticks: f64): f64 {
   const now = toF64(getU32(c, TICK));
   const busy = getF64(table, index);
@@ -66,7 +66,7 @@ function extend(c: u32, table: u32, index: u32, ticks: f64): f64 {
   return start - now;
 }
 
-/** A message that takes the uplink for `ticks` waits for all before it. @returns its wait, or FULL */
+/** Queues a message that uses the uplink for `ticks`, behind all earlier ones. @returns its wait, or FULL */
 export function queueUp(c: u32, node: u32, ticks: f64): f64 {
   return enqueue(c, getU32(c, UPLINK_AT), node, ticks);
 }
@@ -84,7 +84,10 @@ export function uplinkTicks(c: u32, node: u32, bytes: f64): f64 {
   return bytes / rateOf(c, node, UP);
 }
 
-/** Puts a message into the queue of a downlink. Open transfers lose its bytes. @returns whole ticks, or DROPPED */
+/**
+ * Puts a message into the queue of a downlink. It takes its bytes from the open transfers. @returns whole ticks, or
+ * DROPPED
+ */
 export function queueDown(c: u32, node: u32, bytes: f64): u32 {
   const ticks = bytes / rateOf(c, node, DOWN);
   const wait = enqueue(c, getU32(c, DOWNLINK_AT), node, ticks);
@@ -109,7 +112,7 @@ export function passesDownAtOnce(c: u32, node: u32, bytes: f64): bool {
   return true;
 }
 
-/** A large message begins to use a downlink. @returns its goal, or DROPPED */
+/** Starts the transfer of a large message over a downlink. @returns its goal (SERVED at its end), or DROPPED */
 export function openTransfer(c: u32, node: u32, bytes: f64): u32 {
   const traffic = trafficOf(c, node);
   const rate = rateOf(c, node, DOWN);
@@ -118,15 +121,15 @@ export function openTransfer(c: u32, node: u32, bytes: f64): u32 {
   serve(c, traffic, rate);
   const open = getU32(traffic, OPEN);
   setU32(traffic, OPEN, open + 1);
-  // What the link still has to receive belongs to no transfer, so the first one waits for it.
+  // The bytes that the link must still receive belong to no transfer, so the first transfer waits for them.
   const goal = getF64(traffic, SERVED) + bytes + (open == 0 ? wait * rate : 0.0);
   return toU32(wrapped(goal) / GOAL_UNIT);
 }
 
 /**
- * Looks at an open transfer, and closes it when it is complete. Other transfers may end or begin meanwhile. So it waits
- * for half of the time that it would need with today's share, but as long as it would need alone.
- * @returns ticks until the next look; 0 when it is complete
+ * Checks an open transfer, and closes it when it is complete. Other transfers may end or begin meanwhile. So the next
+ * check is after half of the time left at the current share, but at least the time left at full rate. @returns ticks
+ * until the next check; 0 when it is complete
  */
 export function transferTicks(c: u32, node: u32, goal: u32): u32 {
   const traffic = trafficOf(c, node);
@@ -145,7 +148,7 @@ export function transferTicks(c: u32, node: u32, goal: u32): u32 {
   return 0;
 }
 
-/** Brings SERVED up to now. */
+/** Advances SERVED to this tick. */
 function serve(c: u32, traffic: u32, rate: f64): void {
   const now = getU32(c, TICK);
   if (getU32(traffic, OPEN) == 0) setF64(traffic, SERVED, 0.0);
@@ -161,7 +164,7 @@ function wrapped(bytes: f64): f64 {
   return bytes < 0.0 ? bytes + SERVED_WRAP : bytes - SERVED_WRAP * toF64(toU32(bytes / SERVED_WRAP));
 }
 
-/** Rounded. No trial has more ticks than the largest result. */
+/** Rounds to whole ticks, at most 2^30. No trial is longer. */
 export function wholeTicks(ticks: f64): u32 {
   return ticks < 1073741824.0 ? toU32(ticks + 0.5) : 0x40000000;
 }

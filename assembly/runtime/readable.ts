@@ -18,7 +18,10 @@ export function chosenAmong(c: u32, count: u32, index: u32): u32 {
   return chosenPeer(c, index);
 }
 
-/** The neighbours of a node are numbered from this number to the next function's. On the complete graph they are all other nodes. */
+/**
+ * Start of the places of a node's neighbours; endNeighbourPlace returns their end. On the complete graph all other
+ * nodes are neighbours.
+ */
 export function firstNeighbourPlace(c: u32, node: u32): u32 {
   return getU32(c, GRAPH) == 0 ? 0 : getU32(getU32(c, OFFSETS_AT), node);
 }
@@ -48,7 +51,7 @@ export function min_f64(a: f64, b: f64): f64 {
 export function max_f64(a: f64, b: f64): f64 {
   return b > a ? b : a;
 }
-/** By squaring, so that both backends round alike. */
+/** Computes the power by squaring, so that both backends round alike. */
 export function power_f64(base: f64, exponent: u32): f64 {
   let result: f64 = 1.0;
   let square = base;

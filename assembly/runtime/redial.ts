@@ -22,16 +22,19 @@ const REDIALS: u32 = 0x83000000;
 /** One node in eleven can be dialled in the network of Bitcoin. */
 const TRIES: u32 = 64;
 
-/** A closed end names itself as the other one. */
+/** The mirror of a closed end points to itself. */
 function isClosed(c: u32, link: u32): bool {
   return mirrorOf(c, link) == link;
 }
-/** The end at `node` of its link with `peer`; NOWHERE_TO when there is none. @param named by the message, if it is right */
+/**
+ * The end at `node` of its link with `peer`; NOWHERE_TO when there is none. @param named the end that the message
+ * names; it is tried first
+ */
 export function endWith(c: u32, node: u32, peer: u32, named: u32): u32 {
   const link = lastEndWith(c, node, peer, named);
   return link != NOWHERE_TO && isClosed(c, link) ? NOWHERE_TO : link;
 }
-/** As endWith, closed ends too: what was sent before a link closed still arrives. */
+/** Like endWith, but it also finds closed ends: a message sent before a link closed still arrives. */
 export function lastEndWith(c: u32, node: u32, peer: u32, named: u32): u32 {
   const first = firstLink(c, node);
   const end = endLink(c, node);
@@ -50,7 +53,7 @@ export function closeEnd(c: u32, node: u32, peer: u32): void {
   if (link != NOWHERE_TO) closeLink(c, link);
 }
 
-/** From `link` on, the next that a node dialled and that leads nowhere now; NOWHERE_TO when there is none. */
+/** The next dialled link, from `link` on, that is closed or whose peer is down; NOWHERE_TO when there is none. */
 export function nextBroken(c: u32, node: u32, link: u32): u32 {
   const end = firstCaller(c, node);
   for (let next = link; next < end; next++) {

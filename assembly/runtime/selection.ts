@@ -25,7 +25,7 @@ const REST: u32 = 0xf2000000;
 const NOBODY: u32 = 0xffffffff;
 /** Attempts for one slot, as many as ten bits can count: then the slot stays empty. */
 const ATTEMPTS: u32 = 1024;
-/** Attempts with the table of a row; after that one with the rest of the row, which takes a pass. */
+/** Attempts with the alias table of a row. After them, remainingEdge scans the row. */
 const ROW_SAMPLES: u32 = 64;
 const WORD_SPAN: f64 = 4294967296.0;
 
@@ -135,13 +135,13 @@ function openPart(table: u32, edges: u32, count: u32, row: u32, edge: u32, side:
   const threshold = toF64(getU32(table, edge << 1));
   if (side == 0) return isListed(edges, count, edge) ? 0.0 : threshold;
   const other = row + getU32(table, (edge << 1) + 1);
-  // A column that is full names itself.
+  // The alias of a full column is the column itself.
   return other == edge || isListed(edges, count, other) ? 0.0 : WORD_SPAN - threshold;
 }
 
 /**
- * The one with the shortest delay among CANDIDATES uniform samples that are not listed; of equals the
- * first. On a graph samples and result are edges, else peers.
+ * Returns the nearest of CANDIDATES uniform samples that are not listed, or the first one on a tie. On a graph the
+ * samples and the result are edges, otherwise peers.
  */
 function nearest(c: u32, node: u32, slot: u32, list: u32, row: u32, count: u32): u32 {
   const candidates = getU32(c, CANDIDATES);
@@ -186,7 +186,7 @@ function wrapped(a: u32, b: u32, size: u32): u32 {
   return a >= size - b ? a - (size - b) : a + b;
 }
 
-/** A uniform peer of a random zone: another data centre, another rack, the own rack; empty ones give way. */
+/** A uniform peer of a random zone: another data centre, another rack, the own rack; empty zones are skipped. */
 function zonePeer(c: u32, node: u32, purpose: u32): u32 {
   const seed = getU32(c, SEED);
   const tick = drawTick(c);

@@ -1,6 +1,6 @@
 /**
- * Random words of an event clock, of which each message needs some: a mix of the trial's keys, the tick and two words, a
- * third of the work of a Threefry word. Like that word, it depends on what it is for alone.
+ * Random words for the messages of an event clock. Each is a hash of the trial's keys, the tick and two words, and
+ * costs a third of a Threefry word. It depends only on these inputs, not on earlier calls.
  */
 import { getU32, mul32, mulHigh } from "../memory";
 import { rejectBelow } from "../kernels/random";
@@ -39,7 +39,7 @@ export function mixedBelow(first: u32, second: u32, a: u32, b: u32, bound: u32):
   while (true) {
     const word = mixed(first, second, a, b | (attempt << 8));
     const low = mul32(word, bound);
-    // The limit is below `bound`, so it is worked out for few words only.
+    // The limit is below `bound`, so few words need to compute it.
     if (low >= bound || low >= rejectBelow(bound)) return mulHigh(word, bound);
     attempt++;
   }

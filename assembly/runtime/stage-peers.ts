@@ -39,7 +39,7 @@ function slotOf(entry: u32): u32 {
   return (getU32(entry + POST_KIND, 0) >>> SLOT_SHIFT) & 63;
 }
 
-/** Makes peers of random words. @returns the first entry whose word may have to be replaced */
+/** Converts random words to peers. @returns the first entry whose word may have to be replaced */
 function takePeers(first: u32, end: u32, others: u32): u32 {
   for (let entry = first; entry < end; entry += 4) {
     if ((getU32(entry + POST_KIND, 0) & ANY_PEER) == 0) continue;
@@ -54,7 +54,9 @@ function takePeers(first: u32, end: u32, others: u32): u32 {
   }
   return end;
 }
-/** Numbers from the node's own on mean the next node. The sign bit decides this: V8 compiles a comparison to a branch. */
+/**
+ * Adds 1 to a number >= `node`, to skip the node itself. It uses the sign bit: V8 compiles a comparison to a branch.
+ */
 function otherThan(node: u32, number: u32): u32 {
   return number + ((node - 1 - number) >>> 31);
 }

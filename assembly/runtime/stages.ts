@@ -118,7 +118,7 @@ function completeEntries(c: u32, first: u32, end: u32): void {
   }
 }
 
-/** The last stage where links or returning requests have to see each message. */
+/** The last stage when links or returning requests must handle each message separately. */
 function carryEach(c: u32, first: u32, end: u32, posted: u32): void {
   const count = (end - first) >>> 2;
   const hits = getU32(c, SLOW_NOW) == 0 ? 0 : getU32(c, OUTAGE_HITS_AT);
@@ -139,7 +139,7 @@ function carryEntry(c: u32, entry: u32): void {
   const kind = getU32(entry + POST_KIND, 0);
   const payload = getU32(entry + POST_PAYLOAD, 0);
   setU32(c, POSTED, getU32(c, POSTED) + 1);
-  // stageCounts took every message to be under way. `carry` counts those that are.
+  // stageCounts counted every message as under way. Undo that: `carry` counts those that really are.
   addSent(c, UNDER_WAY, -toF64(popcount(kind & (COPY | CONTROL))));
   const m = (kind & DOOMED) != 0
     ? lose(c, from, to, kind, payload)
@@ -152,7 +152,7 @@ function copyWordsOf(c: u32, entry: u32, m: u32): void {
   copyOwnWords(c, m, wordsOfPost(c, (owner - getU32(c, OUTBOX_AT)) >>> 2));
 }
 
-/** The last stage where nothing but the wheel is left. */
+/** The last stage when the messages only have to enter the wheel. */
 function placeAll(c: u32, first: u32, end: u32): void {
   const tick = getU32(c, TICK);
   const near = getU32(c, NEAR_END) - tick;

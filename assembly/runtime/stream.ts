@@ -17,7 +17,7 @@ export function bornTick(rumor: u32, interval: f64): u32 {
 export function bornBy(tick: u32, interval: f64, rumors: u32): u32 {
   const guess = (toF64(tick) + 1.0) / interval;
   let count: u32 = guess < toF64(rumors) ? toU32(guess) : rumors;
-  // The quotient may be off by its last digit: the product is what counts.
+  // The quotient may have a rounding error, so bornTick decides.
   while (count > 0 && bornTick(count - 1, interval) > tick) count--;
   while (count < rumors && bornTick(count, interval) <= tick) count++;
   return count;

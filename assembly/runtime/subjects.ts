@@ -13,15 +13,15 @@ import { nextUp } from "./lives";
 import { DetectorCell, DetectorField } from "./names";
 
 /**
- * The first field of such a model: a row of u32 for each shard, how many believe each subject down, and
- * behind that how often its nodes came to a false belief, slow nodes did, and a belief was taken back.
+ * The first field of such a model has a row of u32 for each shard. The row counts the nodes that believe each subject
+ * is down. Then it counts false alarms, false alarms of slow nodes, and retractions.
  */
 const BELIEVERS_FIELD: u32 = DetectorField.believers;
 const FALSE_ALARMS: u32 = DetectorCell.falseAlarms - DetectorCell.falseAlarms;
 const FALSE_ALARMS_OF_SLOW: u32 = DetectorCell.falseAlarmsOfSlow - DetectorCell.falseAlarms;
 const RETRACTIONS: u32 = DetectorCell.retractions - DetectorCell.falseAlarms;
 const TALLIES: u32 = DetectorCell.down0 - DetectorCell.falseAlarms;
-/** Subjects at most: the cells of measures are numbered by subject. */
+/** Largest number of subjects. The cells of measures are numbered by subject. */
 export const SUBJECTS_MAX: u32 = DetectorCell.believers0 - DetectorCell.down0;
 /** Cells: live nodes, false beliefs, tallies; for each subject whether it is down, and how many nodes believe this. */
 const OBSERVERS: u32 = DetectorCell.observers;
@@ -38,7 +38,7 @@ export function subjectNode(c: u32, subjects: u32, s: u32): u32 {
   if (table != 0) return getU32(table, s);
   return mul32(s, subjectStride(c, subjects));
 }
-/** Subject that a node is; `subjects` when it is none. */
+/** Returns the index of a node among the subjects; `subjects` when the node is not a subject. */
 export function subjectOf(c: u32, subjects: u32, node: u32): u32 {
   const table = getU32(c, TRACKED_AT);
   if (table != 0) return placeIn(table, subjects, node);
@@ -57,7 +57,7 @@ export function placeIn(table: u32, subjects: u32, node: u32): u32 {
   }
   return first < subjects && getU32(table, first) == node ? first : subjects;
 }
-/** Nodes from one subject to the next. Most messages ask: no division is done twice. */
+/** Nodes from one subject to the next. Most messages need it, so the quotient is cached. */
 function subjectStride(c: u32, subjects: u32): u32 {
   if (getU32(c, SPREAD_SUBJECTS) != subjects) {
     setU32(c, SPREAD_SUBJECTS, subjects);
@@ -72,7 +72,7 @@ export function isDownNow(c: u32, node: u32): u32 {
   if (hits == 0) return 0;
   return (getU32(hits, node) & getU32(c, OUTAGES_NOW)) != 0 ? 1 : 0;
 }
-/** 1 while a node knows that an outage will take it. */
+/** 1 while a node knows that it is about to go down in an outage. */
 export function isLeaving(c: u32, node: u32): u32 {
   const leaving = getU32(c, LEAVING_NOW);
   if (leaving == 0) return 0;
@@ -89,14 +89,14 @@ export function isSlow(c: u32, node: u32): u32 {
   return (getU32(hits, node) & getU32(c, PAUSING_OUTAGES)) != 0 ? 1 : 0;
 }
 
-/** `observer` comes to believe that a subject is down. */
+/** Records that `observer` now believes that subject `s` is down. */
 export function convict(c: u32, subjects: u32, observer: u32, s: u32): void {
   addTo(c, subjects, s, 1);
   if (isGone(c, subjectNode(c, subjects, s)) == 1) return;
   tally(c, subjects, s, FALSE_ALARMS);
   if (isSlow(c, observer) == 1) tally(c, subjects, s, FALSE_ALARMS_OF_SLOW);
 }
-/** A node that believed a subject down believes so no more. */
+/** Records that a node no longer believes that subject `s` is down. */
 export function acquit(c: u32, subjects: u32, s: u32): void {
   addTo(c, subjects, s, 0xffffffff);
   tally(c, subjects, s, RETRACTIONS);
@@ -106,11 +106,11 @@ export function forgetBelievers(c: u32, subjects: u32): void {
   const row = shardRow(c, subjects);
   for (let s: u32 = 0; s < subjects; s++) setU32(row, s, 0);
 }
-/** Nodes of the shard that believe a subject down. */
+/** Number of nodes in the shard that believe that a subject is down. */
 export function believersOf(c: u32, subjects: u32, s: u32): u32 {
   return getU32(shardRow(c, subjects), s);
 }
-/** Counts one who believes a subject down, but no alarm. */
+/** Counts a node that believes that a subject is down, without counting an alarm. */
 export function countBeliever(c: u32, subjects: u32, s: u32): void {
   addTo(c, subjects, s, 1);
 }

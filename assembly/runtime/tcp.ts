@@ -5,7 +5,7 @@ import { LOSS_BELOW, RESENDS_MAX, RESEND_TICKS, RESENT_TO, SEED, TICK } from "./
 
 const RESEND: u32 = 0x33800000;
 const WORDS: f64 = 4294967296.0;
-/** In place of the ticks after which a later message reveals a loss. */
+/** Value of `revealed` when no later message reveals a loss. */
 const NO_LATER_MESSAGE: u32 = 0xffffffff;
 
 /**
