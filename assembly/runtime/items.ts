@@ -191,8 +191,8 @@ function writeSet(c: u32, m: u32, set: u32, w: u32): void {
   for (let i: u32 = 0; i < w; i++) setU32(m, SET_WORD + i, getU32(set, i));
 }
 /**
- * The set of a message that has arrived, without the items that are retired by now. That of a timer at a node that is down is empty: it
- * asks for nothing and checks nothing, and a peer may offer it the items again.
+ * Returns the set of a message that has arrived, without the items that are retired by now. For a timer at a node
+ * that is down the set is empty: the node asks for nothing, and a peer may offer it the items again.
  * @param flags see messageFlags
  */
 export function openSet(c: u32, m: u32, flags: u32): u32 {

@@ -85,8 +85,8 @@ export function uplinkTicks(c: u32, node: u32, bytes: f64): f64 {
 }
 
 /**
- * Puts a message into the queue of a downlink. It takes its bytes from the open transfers. @returns whole ticks, or
- * DROPPED
+ * Puts a message into the queue of a downlink. It takes its bytes from the open transfers.
+ * @returns whole ticks, or DROPPED
  */
 export function queueDown(c: u32, node: u32, bytes: f64): u32 {
   const ticks = bytes / rateOf(c, node, DOWN);
@@ -128,8 +128,8 @@ export function openTransfer(c: u32, node: u32, bytes: f64): u32 {
 
 /**
  * Checks an open transfer, and closes it when it is complete. Other transfers may end or begin meanwhile. So the next
- * check is after half of the time left at the current share, but at least the time left at full rate. @returns ticks
- * until the next check; 0 when it is complete
+ * check is after half of the time left at the current share, but at least the time left at full rate.
+ * @returns ticks until the next check; 0 when it is complete
  */
 export function transferTicks(c: u32, node: u32, goal: u32): u32 {
   const traffic = trafficOf(c, node);

@@ -29,7 +29,9 @@ import { postWord } from "./short-random";
 const LARGE_BYTES: u32 = 2920;
 /** Headers and acknowledgements take the rest of a rate. */
 const PAYLOAD_SHARE: f64 = 0.95;
-/** A loss among so many last segments causes too few duplicate acknowledgements, so a later message or a timeout finds it. */
+/**
+ * A loss in this many last segments causes too few duplicate acknowledgements. A later message or a timeout reveals it.
+ */
 const TAIL_SEGMENTS: f64 = 3.0;
 /** Purposes of postWord: the first lost segment, and how often it is lost again. */
 const FIRST_LOST: u32 = 1;
@@ -123,7 +125,7 @@ function countDeparture(c: u32, counter: u32, kind: u32, size: f64): void {
   addF64(c, BYTES_LEFT, size);
 }
 
-/** What slow nodes add: for each of the two ends the longest delay of the outages that hit it. */
+/** Ticks that slow nodes add: for each of the two ends, the longest delay of the outages that hit it. */
 export function slowTicks(c: u32, from: u32, to: u32): u32 {
   return slowTicksOf(c, from) + slowTicksOf(c, to);
 }
@@ -191,7 +193,7 @@ function opensBurst(c: u32): bool {
 }
 
 /**
- * No message passes a delayed one of the same connection.
+ * Keeps a message behind the delayed ones of its connection.
  * @param opened the connection, or 0 when the caller has not opened it
  * @param word REACH or DUE
  * @param usual the tick of a message that is not delayed
@@ -269,7 +271,7 @@ function closeBurst(c: u32, node: u32): void {
   }
   setU32(traffic, BURST_FIRST, 0);
 }
-/** Bytes of a burst that have left when a message of this size has. */
+/** Bytes of a burst that have left by the time that a message of this size is complete. */
 function bytesBeside(c: u32, first: u32, size: u32): f64 {
   let bytes: f64 = 0;
   for (let m = first; m != 0; m = getU32(m, NEXT_OF_BURST)) {

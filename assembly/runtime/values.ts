@@ -29,11 +29,11 @@ export function raiseCell(c: u32, cell: u32, value: f64): void {
   const cells = getU32(c, CELLS_AT);
   if (value > getF64(cells, cell)) setF64(cells, cell, value);
 }
-/** A cell of all nodes before anything was sent; not a number while that is being measured. */
+/** Value of a cell over all nodes before anything was sent; NaN during that first measurement. */
 export function firstCell(c: u32, cell: u32): f64 {
   return getF64(getU32(c, FIRST_CELLS_AT), cell);
 }
-/** A cell of all nodes at the end of the last round. */
+/** Value of a cell over all nodes at the end of the last round. */
 export function lastCell(c: u32, cell: u32): f64 {
   return getF64(getU32(c, LAST_CELLS_AT), cell);
 }

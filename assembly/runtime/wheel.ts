@@ -1,10 +1,10 @@
 /**
  * The timing wheel, in which messages wait until they are due. Each is written once, by its sender's worker, which has
  * a list for each tick and shard of receivers in this block of 256 ticks and the next one, and a list for each later
- * block: its messages are dealt out as the block before it begins. So long waits need no list a tick. Lists are chains
- * of chunks from the worker's own pool.
- * List: first chunk, next free place, end of the last chunk, a count (contact-lists.ts).
- * Chunk: next u32, three spare words, then messages; in lists of blocks each after the tick at which it is due.
+ * block: its messages are sorted by tick as the block before it begins. So long waits need no list a tick. Lists are
+ * chains of chunks from the worker's own pool. List: first chunk, next free place, end of the last chunk, a count
+ * (contact-lists.ts). Chunk: next u32, three spare words, then messages; in lists of blocks each after the tick at
+ * which it is due.
  */
 import { getU32, mul32, setU32 } from "../memory";
 import { shardOf } from "./access";
@@ -19,7 +19,7 @@ export const CHUNK_HEADER_BYTES: u32 = 16;
 export const CURSOR_BYTES: u32 = 32;
 /** Ticks of a block, as a power of two. */
 const BLOCK_SHIFT: u32 = 8;
-/** Lists of later blocks; what waits for more ticks than they have passes them again. */
+/** Number of lists for later blocks. A message that waits longer than they cover is put back into its list. */
 const FAR_LISTS: u32 = 16384;
 /** Longest delay that a message can store. */
 export const WAIT_MAX: u32 = 0x3fffff;
@@ -125,7 +125,7 @@ export function skipToMessages(c: u32, from: u32, limit: u32): u32 {
   }
 }
 
-/** Puts the messages of a block into the lists of their ticks. */
+/** Moves the messages of a block into the lists of their ticks. */
 function dealOut(c: u32, block: u32): void {
   const list = farList(c, block);
   const last = getU32(list, 1);

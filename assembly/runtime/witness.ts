@@ -3,13 +3,13 @@
  * trial pays nothing for them. One bundle of the TypeScript backend has src/simulator/microscope/witness.ts instead.
  */
 
-/** true when a witness listens. Then loops run that do nothing but report. */
+/** true when the microscope is recording. Loops that only report to it run only then. */
 export function isWatched(): bool {
   return false;
 }
 /** A message, or a timer, is in the wheel, and due in `ticks`. */
 export function sawSent(c: u32, m: u32, ticks: u32): void {}
-/** The network loses a message that its sender never got on its way. @param kind the protocol's own, without flags */
+/** The network loses a message as it is sent. @param kind the protocol's own, without flags */
 export function sawLost(c: u32, from: u32, to: u32, kind: u32): void {}
 /** The same for the push in `slot` of the peers that a node chose; only its sender knows its kind. */
 export function sawPushLost(c: u32, node: u32, slot: u32): void {}
@@ -17,5 +17,5 @@ export function sawPushLost(c: u32, node: u32, slot: u32): void {}
 export function sawGone(c: u32, m: u32): void {}
 /** A message that is due waits for its receiver. */
 export function sawWaiting(c: u32, m: u32, ticks: u32): void {}
-/** A shard takes its next message; 0 when there is none left. What it did with the one before is done. */
+/** A shard takes its next message; 0 when none is left. It has finished with the previous one. */
 export function sawTaken(c: u32, m: u32): void {}

@@ -8,7 +8,7 @@ import { isUp } from "./lives";
 import { SENT_TOO_LATE, WAIT_MAX, listOffset, noteIrregular, place } from "./wheel";
 import { sawSent } from "./witness";
 
-/** A delay as messages have it. */
+/** Encodes a delay for the header of a message. */
 export function delayBits(ticks: u32): u32 {
   return (ticks < WAIT_MAX ? ticks : WAIT_MAX) << 8;
 }

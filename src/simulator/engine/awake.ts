@@ -18,7 +18,7 @@ export class AwakeMarks {
   readonly #context: number;
   /** For each shard the first tick at which all its nodes need new marks. */
   readonly #until: Float64Array;
-  /** The ids that hold all nodes whose outages begin or end at the tick #changedAt. */
+  /** Ranges of ids that contain all nodes whose outages begin or end at the tick #changedAt. */
   #changed: readonly Ids[] = [];
   #changedAt = -1;
 

@@ -20,7 +20,10 @@ export class BitLives {
   /** Words of a bit field. */
   readonly #length: number;
   readonly #surroundings: readonly Surroundings[];
-  /** For each moment: the first tick for which its bits do not hold, and the outages that take the state of their nodes. */
+  /**
+   * For each moment: the first tick for which its bits do not hold, and the outages that erase the state of their
+   * nodes.
+   */
   readonly #until = new Array<number>(UP_MOMENTS).fill(0);
   readonly #forgetting = new Array<number>(UP_MOMENTS).fill(0);
   /** The batch that each outage of a long rolling restart has marked. */
@@ -80,7 +83,7 @@ export class BitLives {
     if (this.#forgetting[2] !== 0) this.#forgetAll(this.#forgetting[2]);
   }
 
-  /** Copies who is up as the calls of this round leave. @param at bits[nodes] */
+  /** Copies the bits of the nodes that are up as the calls of this round leave. @param at bits[nodes] */
   noteAwake(at: number): void {
     const first = this.#run.at("upBits") / 4;
     this.#run.words.copyWithin(at / 4, first, first + Math.ceil(this.#run.task.plan.nodes / 32));

@@ -7,10 +7,12 @@ import type { EnvironmentPlan } from "./environment.js";
 export const COUNTERS = 56;
 /** A block of random words. */
 export const BLOCK_BYTES = 4096;
-/** From here on both bit fields outgrow the cache and contacts are sorted first (measured). */
+/** From this many nodes on, the two bit fields exceed the cache, so contacts are sorted first (measured). */
 const BUCKETED_NODES = 2 ** 26;
 const BUCKET_SHIFT = 20;
-/** From here on marks pay in rounds in which nearly all nodes are alike (measured); they stay in the cache, too. */
+/**
+ * From this many nodes on, marks speed up rounds in which nearly all nodes are alike (measured). They fit in the cache.
+ */
 const MARKED_NODES = 2 ** 22;
 const MARK_SHIFT_MIN = 6;
 const MARKS_MAX = 2 ** 21;
@@ -42,7 +44,7 @@ export function bitFields(nodes: number, workers: number): FieldSpec[] {
   return [informed, { name: "next", type: "bits", count: padded * workers, meaning }];
 }
 
-/** Of one worker; see callRound in assembly/runtime/bit-calls.ts. */
+/** Scratch bytes of one worker; see callRound in assembly/runtime/bit-calls.ts. */
 export function scratchBytes(fanout: number): number {
   return (fanout + 3) * BLOCK_BYTES;
 }

@@ -23,7 +23,7 @@ const BLOCK_NODES = 1024;
 const PART_BLOCKS = 32;
 /** The contacts of such a part of the nodes nearly fill the buckets once. */
 const BUCKETED_PARTS = 34;
-/** Marks are worth it while they are set for less than about this share of the groups (measured). */
+/** Marks save time while they are set for less than about this share of the groups (measured). */
 const MARKED_SHARE = 0.5;
 
 interface Directions {
@@ -109,7 +109,7 @@ function runRounds(parts: Rounds): PackedResult {
   };
 }
 
-/** Notes the counts of a round. @returns why the trial ends with it */
+/** Records the counts of a round. @returns why the trial ends, or undefined */
 function closeRound(
   run: TrialRun,
   { push, pull }: Directions,
@@ -181,8 +181,8 @@ function call(
 }
 
 /**
- * Marks the groups of nodes that are not alike, where most are: few nodes are informed, or few are not.
- * @returns address of the marks; 0 when this round is run without
+ * Marks the groups whose nodes differ from the majority, when few nodes are informed or few are not.
+ * @returns address of the marks; 0 when this round runs without marks
  */
 function mark({ run, markGroups }: Rounds): number {
   const { nodes, markShift } = run.task.plan;

@@ -30,7 +30,7 @@ export class Cells {
   /** Indexes of all cells, and of those that steps may write. */
   readonly #all: Int32Array;
   readonly #used: Int32Array;
-  /** Cells that are series as they are. */
+  /** Cells that are recorded as series without change. */
   readonly #kept: readonly { readonly index: number; readonly column: Column }[];
   /** Index of the cells of all shards in `doubles`, and these cells by parity and shard. */
   readonly #shards: number;
@@ -75,7 +75,7 @@ export class Cells {
   }
 
   /**
-   * Reads what all shards left and keeps it for the next round.
+   * Combines the cells of all shards and keeps them for the next round.
    * @param isStart true for the state before the first tick
    * @returns nodes that count as covered
    */
@@ -100,7 +100,10 @@ export class Cells {
     return cells[this.#measures.covered ?? 0] ?? 0;
   }
 
-  /** The truth is not known before the first figures: whatever depends on it must not count. */
+  /**
+   * Sets the combined cells to NaN. The true value is unknown before the first measurement, so
+   * nothing may count as exact.
+   */
   clear(): void {
     this.#run.doubles.fill(NaN, this.#own, this.#own + 2 * this.#count);
   }
@@ -129,7 +132,7 @@ export class Cells {
       const index = indexes[place]!;
       const value = cells[index]!;
       if (value === table[index]) continue;
-      // A NaN has many forms; the literal is one.
+      // NaN has many bit patterns. The literal always has the same one.
       if (Number.isNaN(value)) table[index] = NaN;
       else table[index] = value;
       this.#last[index] = value;

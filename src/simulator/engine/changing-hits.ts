@@ -82,7 +82,7 @@ export class ChangingHits {
       );
     }
     const hits = this.#hits;
-    // The bit leaves the batch that had it before.
+    // Clears the bit of the previous batch, and sets that of this batch.
     for (const each of batch < turns.step ? [batch] : [batch - turns.step, batch]) {
       if (nodes.kind === "range") {
         const { first, end } = batchOf(nodes, turns.batches, each);
@@ -95,7 +95,7 @@ export class ChangingHits {
     }
   }
 
-  /** The outage hits these nodes and no others. */
+  /** Makes the outage hit these nodes and no others. */
   #set(index: number, nodes: readonly number[]): void {
     const hits = this.#hits;
     for (let node = 0; node < hits.length; node++) hits[node]! &= ~(1 << index);

@@ -46,7 +46,7 @@ export function abortTrial(buffer: ArrayBufferLike, controlAt: number): void {
   const control = new Int32Array(buffer, controlAt, CONTROL_BYTES / 4);
   Atomics.store(control, CONTROL_WORDS.abort, 1);
   for (const word of [CONTROL_WORDS.offers, CONTROL_WORDS.pending, CONTROL_WORDS.arrived]) {
-    // More than all workers together can take away again.
+    // Adds more than all workers together can subtract.
     Atomics.add(control, word, PARTS_MAX);
     Atomics.notify(control, word);
   }

@@ -1,4 +1,4 @@
-/** Latencies in ms -> tables of whole ticks, as assembly/runtime/delay.ts reads them. */
+/** Converts latencies in ms to the tables of whole ticks that assembly/runtime/delay.ts reads. */
 import { InputError } from "../../shared/errors.js";
 import { DELAY_TICKS_MAX } from "../network/latency.js";
 import type { Latency, Network } from "../network/network.js";

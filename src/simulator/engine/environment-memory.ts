@@ -34,7 +34,7 @@ export function writeEnvironment(
     write(0, down === null ? never : tables.whole, down ?? 1);
     write(1, tables.whole, up);
     write(2, down === null ? never : tables.rest, down ?? 1);
-    // Where nobody returns there is no past: all sessions begin with the trial.
+    // When nodes never return, all sessions begin with the trial.
     write(3, down === null ? tables.whole : tables.rest, up);
   }
   if (churn?.kind === "trace") {
@@ -55,7 +55,7 @@ export function environmentWords(
   const { mortal, duplicateBelow, downlink, churn, ...rest } = plan.environment;
   const disturbed = mortal || duplicateBelow > 0 || isInspected(plan.environment);
   const { state = 0, windowBytes = 0 } = rest.connections ?? {};
-  // Loss alone needs no look at datagrams.
+  // With loss alone, datagrams need no check as they leave.
   const isObstructed =
     rest.partitions.length + rest.uplink + downlink + state + windowBytes > 0 ||
     rest.outages.some(({ effect }) => effect === "slow");

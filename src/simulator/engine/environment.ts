@@ -66,7 +66,7 @@ export interface EnvironmentPlan extends TransportPlan {
 
 /** Ticks from here on are never reached. */
 export const NEVER = 2 ** 31 - 1;
-/** The pool of messages is first sized for a pause of at most so many ticks. */
+/** The pool of messages is first sized for a pause of at most this many ticks. */
 const PLANNED_PAUSE_MAX = 8192;
 /** Tables of lengths, in the order of lives.ts: down, up, rest of down, rest of up. */
 export const SESSION_TABLES = 4;
@@ -181,7 +181,7 @@ function checkOverlaps(partitions: readonly PlannedPartition[], { topology }: Ne
   }
 }
 
-/** One batch is down, some have their notice, and one outage is free to take the next batch. */
+/** The outages of a rolling restart: one for the batch that is down, some for batches with notice, and a spare one. */
 function turnsOf(outage: PlannedOutage, described: Outage, whole: number): PlannedOutage[] {
   const { batches = 1, batchSize: size } = described;
   const length = Math.max(1, outage.until - outage.from);
@@ -203,7 +203,7 @@ export function waitTicksMax(plan: EnvironmentPlan): number {
   const slow = 2 * Math.max(0, ...plan.outages.map(({ delay = 0 }) => delay));
   return waitTicks * (Number(uplink > 0) + Number(downlink > 0)) + slow + pauseTicksMax(plan);
 }
-/** The part of it that only messages to paused nodes wait for. */
+/** The part of waitTicksMax that applies only to messages to paused nodes. */
 export function pauseTicksMax({ outages }: EnvironmentPlan): number {
   const pauses = outages.filter(({ effect }) => effect === "paused");
   const longest = pauses.reduce((most, { from, until }) => Math.max(most, until - from), 0);
@@ -328,7 +328,7 @@ export function outagesAt(
   );
 }
 
-/** Outages that do not last yet, but whose nodes know of them; bit i for outage i. */
+/** Outages that have not begun, but whose nodes have been given notice; bit i for outage i. */
 export function noticedAt({ outages }: EnvironmentPlan, tick: number): number {
   return outages.reduce((mask, outage, index) => {
     if (outage.notice === 0 || ticksLeft(outage, tick) > 0) return mask;
@@ -369,7 +369,7 @@ export function pausedUntil({ outages }: EnvironmentPlan, tick: number): number 
   return Math.min(tick + Math.min(...left), ...crashes.map((each) => nextBeginning(each, tick)));
 }
 
-/** Ticks that an outage will last; 0 while it does not. */
+/** Ticks until an outage ends; 0 while it is not active. */
 export function ticksLeft(
   { from, until, every, ends = NEVER }: PlannedOutage,
   tick: number,
@@ -379,7 +379,7 @@ export function ticksLeft(
   return Math.max(0, until - from - since);
 }
 
-/** Outages that begin at a tick and take the state of those they hit. */
+/** Outages that begin at a tick and erase the state of their nodes. */
 export function forgettingAt({ outages }: EnvironmentPlan, tick: number): number {
   return outages.reduce((mask, outage, index) => {
     return outage.stateLost && nextBeginning(outage, tick - 1) === tick
@@ -445,7 +445,7 @@ function upBelow({ churn }: Environment): number {
   return Math.min(2 ** 32 - 1, Math.round((2 ** 32 * up) / (up + down)));
 }
 
-/** The bits of assembly/runtime/awake.ts. Programs may end in any call, so no bit would hold for them. */
+/** The bits of assembly/runtime/awake.ts. Programs may crash in any call, so they have no such bits. */
 export function awakeFields(
   { nodes, protocol }: TrialSettings,
   { mortal }: EnvironmentPlan,

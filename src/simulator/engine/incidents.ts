@@ -13,7 +13,7 @@ import {
 import { CONTEXT_WORDS } from "./plan.js";
 import type { TrialResult, TrialRun } from "./trial-run.js";
 
-/** Each worker has noted its own in its context. */
+/** Combines the incidents that each worker recorded in its context. */
 export function incidentsOf(
   run: TrialRun,
 ): Pick<

@@ -29,9 +29,9 @@ const LONG_LIST_BYTES = 16_384;
 const SMALL_MESSAGE_BYTES = 128;
 /** A chunk of contacts is run as one block of up to 512. It is written again while it is still in the cache. */
 const SORTED_LIST_BYTES = 4080;
-/** From here on the messages of shards differ little by chance. */
+/** From this many nodes on, the number of messages varies little between shards. */
 const LARGE_SHARD_NODES = 2 ** 15;
-/** Messages one may follow from another in a tick's worth of traffic: call, answer, last word. */
+/** Length of a chain of messages that cause each other: call, answer, last message. */
 const DUPLICATED_STEPS = 3;
 
 export interface MessagePlan {
@@ -47,7 +47,7 @@ interface Wheel extends ShardCut {
   readonly edges: number;
   /** Longest delay in ticks, queues and pauses included; ticks of a stretch. */
   readonly longest: number;
-  /** Of that what pauses add. */
+  /** The part of `longest` that pauses add. */
   readonly paused: number;
   readonly stretch: number;
   readonly windowTicks: number;
@@ -55,7 +55,7 @@ interface Wheel extends ShardCut {
   readonly isByStretch: boolean;
 }
 
-/** @param asked what the protocol may look at */
+/** @param asked the settings that the protocol may read */
 export function planMessages(
   settings: TrialSettings,
   asked: ProtocolSettings,
@@ -139,8 +139,8 @@ function messagesMax(settings: TrialSettings, asked: ProtocolSettings, wheel: Wh
   const { stretch, shards } = wheel;
   const { perTick, inFlight } = trafficBounds(settings, asked, wheel.paused);
   const timers = clock.timer === "periodic" ? 0 : nodes;
-  // Under way, sent now, and read now: what other workers read is taken back when all have run the stretch. As that
-  // began, all of it was under way.
+  // Counts the messages under way, those sent now, and those read now. Chunks that other workers read are freed only
+  // after all workers have run the stretch. All their messages were under way when it began.
   const others = Math.min(perTick * stretch, inFlight) * (1 - 1 / Math.min(workers, shards));
   const read = clock.kind === "round" ? perTick : others;
   return (inFlight + perTick + read + 2 * timers) * capacity;
@@ -173,7 +173,8 @@ function trafficBounds(
   const longest = protocol.traffic({ ...asked, delayTicksMax });
   const usual = protocol.traffic({ ...asked, delayTicksMax: delayTicksMax - paused });
   const copies = (1 + (network.environment?.duplicateRatio ?? 0)) ** DUPLICATED_STEPS;
-  // Only what goes to paused nodes waits for them: twice their share, since who does not answer is called more often.
+  // Only messages to paused nodes wait. Their share counts twice, because a node that does not answer is called more
+  // often.
   const share = pausedShare(network.environment?.outages ?? [], nodes);
   const inFlight = Math.min(longest.inFlight, usual.inFlight + 2 * share * longest.inFlight);
   const perTick = Math.max(longest.perTick, usual.perTick);
@@ -184,7 +185,7 @@ function trafficBounds(
   return { perTick: Math.ceil((perTick + burst) * copies), inFlight: Math.ceil(inFlight * copies) };
 }
 
-/** Share of the nodes that pauses may hold at once. */
+/** Largest share of the nodes that may be paused at once. */
 function pausedShare(outages: readonly Outage[], count: number): number {
   const shares = outages
     .filter(({ effect }) => effect === "paused")

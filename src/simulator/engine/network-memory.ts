@@ -51,7 +51,7 @@ export function writeNetwork(plan: TrialPlan, network: Network, memory: WebAssem
     if (network.latency.kind === "edge") delays = inOrder(delays, links);
   } else if (network.topology.kind === "graph") {
     const { csr, views } = network.topology;
-    // Views that change are written down as each trial begins; see overlay.ts.
+    // Changing views are copied from here when each trial begins; see overlay.ts.
     if (views !== undefined) write("overlayStart", views.rows);
     else {
       write("offsets", csr.offsets);

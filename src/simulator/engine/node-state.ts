@@ -27,7 +27,7 @@ export function readersOf(
   return { row, value: (name, index) => values(name)[index] ?? 0 };
 }
 
-/** Of bits their words. */
+/** Returns all values of a field. For a bit field it returns the words. */
 export function valuesOf(
   { type, at, count }: PlacedField,
   buffer: ArrayBufferLike,

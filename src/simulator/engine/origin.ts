@@ -44,7 +44,7 @@ export function pickOrigin(network: Network, seed: number): Origin {
   );
 }
 
-/** Whom an outage of the first tick hits, and whose host a trace shows down as it begins. */
+/** Tests whether a node is down at the start, because of an outage or a trace. */
 function downAtStart(network: Network, seed: number): (node: number) => boolean {
   const { topology, environment, zones } = network;
   const { nodes } = topology;

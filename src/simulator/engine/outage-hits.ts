@@ -13,8 +13,8 @@ export interface Place {
 }
 
 /**
- * Calls `hit` for each node that outage `index` hits, in ascending order: of a share, exactly so many
- * units (at least one), every set of them as likely (Knuth, The Art of Computer Programming 2, algorithm 3.4.2 S).
+ * Calls `hit` for each node that outage `index` hits, in ascending order: for a share, exactly that many units (at
+ * least one), and each set is equally likely (Knuth, The Art of Computer Programming 2, algorithm 3.4.2 S).
  */
 export function eachHit(
   place: Place,

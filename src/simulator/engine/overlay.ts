@@ -1,6 +1,6 @@
 /**
- * An overlay whose views go on changing while a trial runs. Between two rounds of the protocol thread 0 runs a round of the
- * overlay and writes down whom each node knows from then on.
+ * An overlay whose views change during a trial. Between two rounds of the protocol, thread 0 runs a round of the
+ * overlay and stores the new neighbours of each node.
  */
 import * as VIEWS from "../../../assembly/views/context.js";
 import { cutAt } from "./environment.js";
@@ -43,7 +43,7 @@ export class Overlay {
     this.#writeNeighbours();
   }
 
-  /** Adds what views cost until now to the series. */
+  /** Adds the total cost of the views so far to the series. */
   note(): void {
     const { nodes } = this.#run.task.plan;
     const { message, entry } = this.#plan.wire;

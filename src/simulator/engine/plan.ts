@@ -70,17 +70,17 @@ export interface TrialPlan extends ShardCut {
   readonly roundTicks: number;
   /** Ticks between two points of the series on an event clock. */
   readonly windowTicks: number;
-  /** Ticks that workers run before they meet; see ticks.ts. */
+  /** Ticks that workers run before they synchronise; see ticks.ts. */
   readonly stretchTicks: number;
   readonly stop: TrialSettings["stop"];
   readonly latencyKind: number;
   readonly delayTicks: number;
   /** No message is under way for longer. */
   readonly delayTicksMax: number;
-  /** First timeout of what goes over TCP and is lost; 0 = loss takes messages away. */
+  /** First timeout of a lost message over TCP; 0 = lost messages are not sent again. */
   readonly resendTicks: number;
   readonly graph: boolean;
-  /** Whom nodes know changes from round to round; undefined: it does not. */
+  /** The plan of views that change from round to round; undefined when neighbours are fixed. */
   readonly overlay: OverlayPlan | undefined;
   readonly zones: ZoneSizes;
   readonly environment: EnvironmentPlan;
@@ -126,7 +126,7 @@ export interface TrialPlan extends ShardCut {
 export const CONTEXT_WORDS = 448;
 /** Counter tables of one worker: a ring of rounds, so that a table is read long before its reuse. */
 export const COUNT_RING = 4;
-/** Random fanouts are cut here; the chance of more is below 1e-7 for the largest mean allowed. */
+/** Largest random fanout. With the largest allowed mean, the chance of more is below 1e-7. */
 const FANOUT_SAMPLED_MAX = 64;
 /** Contacts have a receiver, and a word of sender, place in the stretch and kind; see assembly/runtime/contact-words.ts. */
 const CONTACT_BYTES = 8;
@@ -232,7 +232,7 @@ function planAnySize(settings: TrialSettings): TrialPlan {
   };
 }
 
-/** Where everything is in memory, and the sizes that this follows from. */
+/** Computes the memory layout, and the sizes that it depends on. */
 function placeTrial(settings: TrialSettings, environment: EnvironmentPlan) {
   const { protocol, nodes, network, clock, workers, parameters } = settings;
   const delays = delayTables(network, clock);
@@ -336,19 +336,19 @@ function liveViews(topology: Topology): LiveViews | undefined {
   return topology.kind === "graph" ? topology.views : undefined;
 }
 
-/** Entries of all rows, as many as there may be. */
+/** Largest possible number of entries in all rows. */
 function edgesOf(topology: Topology): number {
   if (topology.kind === "complete") return 0;
   const { csr, nodes, views } = topology;
   return views === undefined ? csr.targets.length : nodes * views.view;
 }
 
-/** Peer and mirror, then the protocol's own; see assembly/runtime/overlay.ts. */
+/** Words of a half-link: peer, mirror, then the protocol's own; see assembly/runtime/overlay.ts. */
 function wordsOfLink({ protocol: { linkWords }, parameters, nodes }: TrialSettings): number {
   return linkWords === undefined ? 0 : 2 + linkWords(parameters, nodes);
 }
 
-/** No sooner than a message may arrive. */
+/** Kind and timeout of requests that return. The timeout is at least two stretches. */
 function returnsOf({ protocol, clock }: TrialSettings, stretch: number): TrialPlan["returns"] {
   const { returns } = protocol;
   if (returns === undefined) return { kind: 0, ticks: 0 };
@@ -356,7 +356,7 @@ function returnsOf({ protocol, clock }: TrialSettings, stretch: number): TrialPl
   return { kind: kindNumber(protocol, returns.kind), ticks };
 }
 
-/** What the protocol may look at. @param tables whose longest delay includes queues and pauses */
+/** The settings that the protocol may read. @param tables whose longest delay includes queues and pauses */
 function protocolSettings(
   { nodes, parameters, clock, observe }: TrialSettings,
   { longest }: DelayTables,
@@ -378,8 +378,8 @@ function modelFields(fields: readonly FieldSpec[], path: TrialPlan["path"]): rea
 }
 
 /**
- * No message to another node arrives sooner than the shortest delay, so workers need not meet before. Where shards read
- * what others write, they do in each tick.
+ * No message to another node arrives sooner than the shortest delay, so workers need not synchronise more often. When
+ * shards read what other shards write, workers synchronise in each tick.
  */
 function stretchTicks(
   clock: TrialSettings["clock"],

@@ -10,7 +10,7 @@ import { transportWords } from "./transport.js";
 const HEADER_WORDS = 4;
 const KINDS = 64;
 const STAGED_WORDS_MAX = 8;
-/** Nodes that have their turn in a tick. */
+/** Stages are used when at least this many nodes act in a tick. */
 const STAGED_TURNS_MIN = 64;
 
 export interface PostPlan {

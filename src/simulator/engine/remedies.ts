@@ -9,9 +9,9 @@ import type { ParameterSpec } from "../../protocols/protocol.js";
 import { formatNodes } from "../../shared/units.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 
-/** So many are enough to choose from, besides fewer nodes. */
+/** Most remedies that are listed, besides fewer nodes. */
 const NAMED_MAX = 3;
-/** A value is halved or doubled as often as this at most. */
+/** A value is halved or doubled at most this many times. */
 const STEPS_MAX = 32;
 
 type Fits = (changed: Partial<TrialSettings>) => boolean;
@@ -60,7 +60,10 @@ function withOneDelay(network: Network): { network: Network; tableBytes: number 
   };
 }
 
-/** The largest number of one digit and zeros; memory grows faster or slower than nodes do, so each is planned. */
+/**
+ * The largest number of nodes that fits and is one digit followed by zeros. Memory is not linear in nodes, so each
+ * is planned.
+ */
 function nodesThatFit(settings: TrialSettings, fits: Fits): number | undefined {
   const { nodes, network, protocol } = settings;
   // Models that have no path of bits are traced by default where nodes are few.
@@ -76,7 +79,7 @@ function nodesThatFit(settings: TrialSettings, fits: Fits): number | undefined {
   return undefined;
 }
 
-/** A graph of fewer nodes with as many edges each: only its sizes are asked for. */
+/** A graph of fewer nodes with the same mean degree. Only its sizes are valid. */
 function firstNodes(topology: Topology, nodes: number): Topology {
   if (topology.kind === "complete") return { kind: "complete", nodes };
   const { csr, views } = topology;
@@ -104,7 +107,7 @@ function* otherRemedies(settings: TrialSettings, fits: Fits): Generator<string> 
     const given = parameters[name]!;
     const value = nearestFitting(spec, given, (tried) => {
       const changed = { ...parameters, [name]: tried };
-      // Another period would have another clock: what that needs is not known here.
+      // Another period needs another clock, whose memory is not known here.
       const hasSamePeriod = protocol.periodMs?.(changed) === protocol.periodMs?.(parameters);
       return hasSamePeriod && fits({ parameters: changed });
     });
@@ -125,7 +128,7 @@ function withoutDelay(latency: Latency): Latency {
   return { ...latency, delayMsByDot: new Float64Array(latency.delayMsByDot.length) };
 }
 
-/** Rounds know neither links nor pauses, nor times in ms, nor who is near. */
+/** The round clock supports no environment and no selection of peers. */
 function mayRunRounds({ protocol, clock, network }: TrialSettings): boolean {
   const isPlain = network.environment === undefined && network.selection === undefined;
   return protocol.clocks.includes("round") && clock.kind === "event" && isPlain;
@@ -144,7 +147,7 @@ function nearestFitting(
   value: number,
   fits: (value: number) => boolean,
 ): number | undefined {
-  // The ends first: most parameters have nothing to do with memory.
+  // Try the ends of the range first: most parameters do not affect memory.
   const end = (distinctPeers === true ? [min] : [min, max]).find(fits);
   if (end === undefined || choices !== undefined || value === 0) return undefined;
   const factor = end < value ? 0.5 : 2;

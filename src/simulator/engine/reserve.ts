@@ -3,7 +3,10 @@ import { MEMORY_LIMIT_BYTES, PAGE_BYTES } from "../../shared/memory/layout.js";
 import type { TrialPlan } from "./plan.js";
 import { ownRange } from "./shards.js";
 
-/** The reserve holds so many pools, or these messages for each pair of nodes up to a limit, or at least these chunks. */
+/**
+ * The reserve is the largest of: this many pools; this many messages per pair of nodes, up to a limit; this many
+ * chunks.
+ */
 const RESERVE_POOLS = 7;
 const RESERVE_PAIR_MESSAGES = 16;
 const RESERVE_PAIR_BYTES_MAX = 2 ** 26;

@@ -1,4 +1,7 @@
-/** Selection of peers -> the words of the context that assembly/runtime/selection.ts reads. */
+/**
+ * Converts the selection of peers to the words of the context that assembly/runtime/selection.ts
+ * reads.
+ */
 import type { Selection } from "../network/network.js";
 
 export interface SelectionPlan {

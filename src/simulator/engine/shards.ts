@@ -6,7 +6,7 @@ const SHARD_SHIFT_MAX = 16;
 const SHARDS_MAX = 256;
 /** Shards a small population is cut into, so that workers have something to share. */
 const SHARDS_WANTED = 16;
-/** The same on an event clock, up to shards of so many nodes: see shardCut. */
+/** The same on an event clock, and log2 of the most nodes of such a shard: see shardCut. */
 const EVENT_SHARDS = 4;
 const EVENT_SHARD_SHIFT_MAX = 20;
 /** Shards of contacts for each two workers, and their fewest nodes. */

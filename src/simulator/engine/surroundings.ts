@@ -1,4 +1,4 @@
-/** What lasts at a tick (outages, pauses, a cut) in the words of a worker's context. */
+/** Writes the outages, pauses and partitions that are active at a tick into a worker's context. */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import {
   cutAt,
@@ -27,7 +27,7 @@ export class Surroundings {
     this.#words = run.words.subarray(context >>> 2);
   }
 
-  /** @returns outages that begin at this tick and take the state of those they hit, by bit */
+  /** @returns outages that begin at this tick and erase the state of their nodes, by bit */
   write(tick: number): number {
     if (tick < this.from || tick >= this.until) this.#change(tick);
     return tick === this.from ? this.#forgetting : 0;

@@ -1,4 +1,6 @@
-/** What loss costs messages over TCP, as assembly/runtime/tcp.ts runs it: first timeout, longest and mean wait. */
+/**
+ * The delay that loss adds to messages over TCP (assembly/runtime/tcp.ts): first timeout, longest and mean wait.
+ */
 import { RESENDS_MAX } from "../../../assembly/runtime/context.js";
 import { connectedKinds } from "../../protocols/protocol.js";
 import type { TrialSettings } from "../scenario/scenario.js";

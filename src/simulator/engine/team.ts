@@ -12,7 +12,7 @@ import { CONTROL_BYTES, CONTROL_WORDS as WORDS, TrialAborted } from "./control.j
  */
 const SPINS_MAX = 100_000;
 const SPINS_MIN = 4000;
-/** Cost of an offer that no clock shows: the data of a job moves between the caches of the cores. */
+/** Cost of an offer that cannot be timed: the data of a job moves between the caches of the cores. */
 const OFFER_MS = 0.002;
 /** Time that helpers may cost at first and after a pause, and the most that they can save up for later losses. */
 const FIRST_CREDIT_MS = 2;

@@ -72,7 +72,7 @@ const rowsAhead = perPlan(({ fields, protocolFields, nodes }) =>
     .flatMap((field) => [field.at, fieldBytes(field) / nodes]),
 );
 
-/** Marks whom each outage of this trial hits. */
+/** Marks the nodes that each outage of this trial hits. */
 function writeHits(run: TrialRun): void {
   const { plan, seed } = run.task;
   if (plan.environment.outages.length === 0) return;
@@ -98,7 +98,7 @@ function writeTracked(run: TrialRun): void {
   run.doubles.set(trackedWeights(hits, ids), run.at("trackedWeights") / 8);
 }
 
-/** Address of the table of tracked nodes; 0 where they are spread evenly, which steps work out faster. */
+/** Address of the table of tracked nodes; 0 where they are spread evenly, which steps compute faster. */
 function trackedTable(run: TrialRun): number {
   const { nodes, environment } = run.task.plan;
   if (environment.tracked === 0) return 0;

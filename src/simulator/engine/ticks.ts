@@ -44,14 +44,14 @@ interface Stage {
   /** Addresses of this worker's counters, and of its tables of nodes informed in each tick of a step. */
   readonly counts: number;
   readonly gains: number;
-  /** Which of these tables may have anything. Only known where one thread runs all stretches. */
+  /** Which of these tables may be non-zero. It is known only when one thread runs all stretches. */
   readonly hasGains: boolean[];
   readonly mendsLinks: boolean;
   /** true: ticks without work are left out. */
   readonly jumps: boolean;
   /** A shard that jumps is the only one and waits for no other, so its stretch is a whole step. */
   readonly stretchTicks: number;
-  /** Then the next tick at which the shard has work beside its messages. */
+  /** With `jumps`: the next tick at which the shard has work other than messages. */
   wake: number;
 }
 
@@ -62,7 +62,7 @@ interface Stretch {
   readonly closing: boolean;
 }
 
-/** What the loop of a trial has its workers do. */
+/** The jobs that the loop of a trial gives to its workers. */
 interface Jobs {
   readonly clear: Job;
   readonly prepare: Job;
@@ -168,7 +168,7 @@ function runTicks(ticks: Ticks): PackedResult {
   };
 }
 
-/** Small trials have few messages in a tick, so all that can be is worked out once. */
+/** Small trials have few messages in a tick, so everything possible is computed once, here. */
 function stageOf(
   run: TrialRun,
   steps: Steps,
@@ -220,7 +220,7 @@ function runStretch(ticks: Ticks, from: number, until: number, last: number): vo
   const { run, stages, jobs, changing, laws } = ticks;
   const { shards, stretchTicks } = run.task.plan;
   const marksHits = shards > 1 && changing.due < until;
-  // A long stretch may reach into the block of ticks that is dealt out now: others must not read it before.
+  // A long stretch may reach into the block whose messages are now sorted by tick. Other workers must wait for that.
   if (marksHits || stretchTicks > BLOCK_TICKS / 2) {
     jobs.open(from, until, last);
     if (marksHits) changing.pass(until, stages[0]!.context);

@@ -1,4 +1,4 @@
-/** What the counters of all workers come to, step by step, and when that ends a trial. */
+/** Sums the counters of all workers in each step, and decides when a trial ends. */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import { kindMeasures } from "../metrics/kinds.js";
 import { COUNT_RING } from "./plan.js";
@@ -15,7 +15,7 @@ export class Totals {
   lastInformedTick = 0;
   /** Event clock: ticks at which nodes were informed, and how many were by then. */
   spread: { readonly ticks: number[]; readonly informed: number[] } = { ticks: [], informed: [] };
-  /** false once more or fewer nodes are covered than were counted as informed. */
+  /** false once the number of covered nodes differs from the number counted as informed. */
   #isExact: boolean;
   readonly #run: TrialRun;
   readonly #stepTicks: number;
@@ -127,14 +127,17 @@ export class Totals {
     }
   }
 
-  /** No copy is under way, and whoever still spreads the rumor would have acted since. */
+  /**
+   * true when no copy is under way, and enough time has passed for each active node to have sent one.
+   */
   #isDead(): boolean {
     const { clock, linkWords, delayTicksMax } = this.#run.task.plan;
-    // All that such a node will still do waits in the wheel.
+    // With links, all future work of the nodes waits in the wheel.
     if (linkWords > 0) return this.#deadTicks > 0 && this.#waiting === 0;
     if (clock.kind === "round") return this.#deadTicks > 0;
     const periods = clock.timer === "poisson" ? POISSON_PERIODS : 2;
-    // Where nodes ping for ever something is always under way; what was sent before has arrived by then.
+    // When nodes ping forever, some message is always under way. But older copies have arrived after the
+    // longest delay.
     const hasArrived = this.#inFlight <= 0 || this.#deadTicks > delayTicksMax;
     return hasArrived && this.#deadTicks >= periods * clock.periodTicks;
   }

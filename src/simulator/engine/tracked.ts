@@ -16,14 +16,14 @@ export interface Hits {
 
 interface Group {
   readonly has: (node: number) => boolean;
-  /** true: it gets its part of the tracked nodes, however large it is. */
+  /** true: the group gets its part of the tracked nodes, however large it is. */
   readonly isAsked: boolean;
 }
 
 /** Partitions that separate groups: their bits and those of outages fit into a double. */
 const PARTITIONS_MAX = 20;
 
-/** As assembly/runtime/subjects.ts has them without a table. */
+/** The nodes that assembly/runtime/subjects.ts tracks when it has no table. */
 export function spreadNodes(nodes: number, subjects: number): number[] {
   const stride = Math.floor(nodes / subjects);
   return Array.from({ length: subjects }, (_, subject) => subject * stride);
@@ -92,7 +92,7 @@ export function trackedWeights({ byNode, partitions }: Hits, ids: readonly numbe
   });
 }
 
-/** So many of a list, evenly spaced; all where it has no more. */
+/** Returns `count` evenly spaced entries of a list, or all entries of a shorter list. */
 function evenly(list: readonly number[], count: number): number[] {
   if (list.length <= count) return [...list];
   return Array.from(

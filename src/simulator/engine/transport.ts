@@ -44,7 +44,7 @@ const CONNECTION_WORDS = { usual: 4, sharedDownlink: 7 };
 const CLASS_RATES = 4;
 /** Warm connections are kept only while a message is delayed. Others are kept as by a connection manager. */
 const SLOTS = { warm: 4, warmLinks: 32, kept: 128 };
-/** In a small network nodes keep more connections: so many in all. */
+/** In a small network nodes keep more connections: this many in total. */
 const SLOTS_IN_ALL = 2 ** 17;
 
 /** @throws InputError when a rumor does not fit through a link in the time it may wait */
@@ -107,7 +107,7 @@ function planConnections(
     windowBytes,
     lossWindow: Math.min(lossWindow, windowBytes || WINDOW_MAX),
     sharesUplink: isFair && links.uplink > 0,
-    // A shared downlink keeps the order of only so many connections as a table holds. A program's streams need all.
+    // A shared downlink keeps the order of only as many connections as a table holds. A program's streams need all.
     sharesDownlink: isFair && links.downlink > 0 && protocol.program === undefined,
   };
 }

@@ -97,7 +97,7 @@ export class TrialRun {
   /** Counts on their way into the digest, and the address of its state. */
   readonly #block: Float64Array;
   readonly #historyAt: number;
-  /** true: trials before this one left something in memory. */
+  /** true: earlier trials left data in this memory. */
   readonly #isUsed: boolean;
 
   constructor(task: TrialTask, backend: Backend, memory: WebAssembly.Memory) {
@@ -196,13 +196,13 @@ export class TrialRun {
     return this.task.plan.protocolFields[0] === "informed";
   }
 
-  /** Takes counts of a step into the digest of the trial. */
+  /** Adds the counts of a step to the digest of the trial. */
   addToDigest(counts: readonly number[]): void {
     const block = this.#block;
     for (let first = 0; first < counts.length; first += COUNTS_LENGTH) {
       for (let index = 0; index < COUNTS_LENGTH; index++) {
         const count = first + index < counts.length ? counts[first + index]! : 0;
-        // A NaN has many forms; the literal is one.
+        // NaN has many bit patterns. The literal always has the same one.
         if (Number.isNaN(count)) block[index] = NaN;
         else block[index] = count;
       }

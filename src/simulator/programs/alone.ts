@@ -1,4 +1,4 @@
-/** One node without a trial: whatever it sends goes nowhere. */
+/** Runs one node without a trial. Its messages are dropped. */
 import { instantiate } from "./instantiate.js";
 import { HOST_MODULE, type NodeExports } from "./interface.js";
 

@@ -1,4 +1,6 @@
-/** Whom the nodes believe down, as they report it, in the engine's count of tracked subjects. */
+/**
+ * Records which tracked subjects each node reports as down, and passes this to the engine's counts.
+ */
 import type { Stage } from "./stage.js";
 
 const WORD_BITS = 32;
@@ -31,7 +33,7 @@ export class Beliefs {
     else kernels.acquit(context, this.#subjects, s);
   }
 
-  /** A node that stopped believes nothing. */
+  /** Clears the beliefs of a node that stopped. */
   forget(node: number): void {
     this.#verdicts.fill(0, WORDS * node, WORDS * (node + 1));
   }

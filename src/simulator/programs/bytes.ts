@@ -1,13 +1,13 @@
-/** Memory of programs, and copies of parts of it, in words where both ends begin at one: most copies are small. */
+/** Copies parts of the memory of programs. Most copies are small, so aligned ones use a loop over words. */
 
-/** One range of memory in both sizes. */
+/** One range of memory, as bytes and as words. */
 export interface Bytes {
   readonly bytes: Uint8Array;
   readonly words: Uint32Array;
 }
 
 export const WORD_BYTES = 4;
-/** A call to copy takes as long as so many bytes in words (measured). */
+/** A call to copy takes as long as a loop over this many bytes (measured). */
 const COPIED_SINGLY = 128;
 
 /** @param buffer of whole words */
@@ -22,7 +22,7 @@ export function copy(to: Bytes, at: number, from: Bytes, start: number, length: 
     return;
   }
   let done = 0;
-  // Shifts, where a division would be one of doubles.
+  // Shifts, because a division would use doubles.
   if (((at | start) & 3) === 0) {
     const [into, out] = [to.words, from.words];
     const whole = length >>> 2;

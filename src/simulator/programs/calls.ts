@@ -28,12 +28,12 @@ export interface Parts {
   readonly payloads: Payloads;
   /** undefined where a rumor is spread. */
   readonly beliefs: Beliefs | undefined;
-  /** Counts starts and ends of each node: timers of an earlier life are void, and so is what came on a stream. */
+  /** Counts the starts and stops of each node. Timers and stream data of an earlier life are dropped. */
   readonly lives: Uint32Array;
 }
 
 export class Calls {
-  /** Names that were asked for, with the values they have where nobody sets them. */
+  /** The settings that the program asked for, with their defaults. */
   readonly settings: Record<string, number> = {};
   readonly log: string[] = [];
   /** Set once: instances import from here. */
@@ -87,7 +87,7 @@ export class Calls {
     },
   };
 
-  /** A call to a node begins. @param from who sent the message that it is for */
+  /** A call to a node begins. @param from the sender of the message that the call delivers */
   open(node: number, from: number): void {
     this.#stage.self = node;
     this.#stage.from = from;

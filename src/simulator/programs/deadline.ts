@@ -1,4 +1,4 @@
-/** A call that does not return: the host notes each in shared memory, where another thread sees that it lasts. */
+/** Detects a call that does not return. The host records each call in shared memory, and another thread watches it. */
 import { runInNewContext } from "node:vm";
 
 /** The calls to a node, by the number in shared memory. */

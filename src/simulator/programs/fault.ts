@@ -1,4 +1,6 @@
-/** Faults of a program: what ends one node as a crash would, in words that name the place. */
+/**
+ * Errors of a program that end one node like a crash. Their messages name the place in the code.
+ */
 
 /** A call that no node may make. */
 export class NodeFault extends Error {

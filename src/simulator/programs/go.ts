@@ -30,7 +30,7 @@ interface GoExports {
 }
 
 type Call = (...values: unknown[]) => unknown;
-/** What the program makes known by `host.Set`. */
+/** The handlers that the program registers with `host.Set`. */
 type Handlers = Partial<Record<"buffer" | "start" | "message" | "inform", Call>>;
 
 /** A class that Go may make objects of. */
@@ -100,7 +100,7 @@ class GoRuntime {
   /** Timeouts that Go waits for: when each is due. */
   readonly #timeouts = new Map<number, number>();
   #timeout = 0;
-  /** When the host rings next. */
+  /** Time of the next alarm of the host. */
   #rings = Infinity;
 
   constructor(host: Host, seed: number, node: number) {
@@ -270,7 +270,7 @@ class GoRuntime {
     }
   }
 
-  /** Has the host ring when the first timeout is due; one alarm serves many that Go takes back. */
+  /** Sets the host's alarm for the earliest timeout. One alarm serves many timeouts, which Go may cancel. */
   #variant(): void {
     const due = Math.min(...this.#timeouts.values());
     if (due >= this.#rings) return;
@@ -281,12 +281,12 @@ class GoRuntime {
   #ring(): void {
     const now = this.#now();
     if (now >= this.#rings) this.#rings = Infinity;
-    // Go takes back a timeout that it has seen.
+    // Go clears each timeout that it has handled.
     while ([...this.#timeouts.values()].some((due) => due <= now)) this.#exports.resume();
     this.#variant();
   }
 
-  /** A function of Go's as one of JavaScript's; it returns when all goroutines wait. */
+  /** Wraps a Go function as a JavaScript function. It returns when all goroutines wait. */
   #callback(id: unknown): Call {
     return (...args) => {
       const event: Record<string, unknown> = { id, this: undefined, args };
@@ -304,7 +304,7 @@ class GoRuntime {
     return (...args: unknown[]) => (args.at(-1) as Call)(absent(name));
   }
 
-  /** Calls a function, and writes what it returns, and that it did, at `result` behind the stack pointer. */
+  /** Calls a function, and writes its value and a success flag at offset `result` from the stack pointer. */
   #apply(
     call: unknown,
     name: string,

@@ -42,14 +42,14 @@ export interface Crash {
 /** The output of the nodes in a trial beside its counts. */
 export interface ProgramOutput {
   readonly crashes: readonly Crash[];
-  /** What nodes asked for by `setting`, with the values they have where nobody sets them. */
+  /** The settings that nodes asked for with `setting`, with their defaults. */
   readonly settings: Readonly<Record<string, number>>;
   readonly log: readonly string[];
   /** The place that the module declares for all its state. */
   readonly state?: readonly [number, number];
-  /** The nodes spread a rumor, which their module does not show. */
+  /** true when the nodes reported at run time that they spread a rumor. */
   readonly spreads?: boolean;
-  /** What an instance takes; 0 where one serves all nodes. */
+  /** Bytes of an instance; 0 when one instance serves all nodes. */
   readonly instanceBytes: number;
 }
 
@@ -128,7 +128,7 @@ export class ProgramHost {
     this.#isObserved = stage.fieldAt("load") !== undefined;
   }
 
-  /** Takes what is due at the nodes of the shard that runs. */
+  /** Delivers the messages and timers that are due in the current shard. */
   #receive(context: number): void {
     const { kernels, words } = this.#stage;
     this.#stage.context = context;
@@ -247,11 +247,11 @@ export class ProgramHost {
     else if (state === STATE.down) this.#start(node);
   }
 
-  /** The same, and again at the node's next change. */
+  /** Like #follow, and it sets a timer for the node's next change. */
   #followChurn(node: number): void {
     const { kernels, context, words, tick } = this.#stage;
     this.#follow(node);
-    // Who is down by an outage was not asked about churn.
+    // The churn of a node is not updated while an outage has it down.
     const life = words[this.#stage.at(CONTEXT.LIVES_AT) / 4 + node]! >>> 1;
     const ticks = life > tick ? life - tick : 1;
     if (ticks < TICKS_MAX) kernels.setAlarm(context, node, CONTEXT.CHANGE, 0, ticks, 0);
@@ -312,7 +312,7 @@ export class ProgramHost {
         Math.imul(this.#packetHash ^ tick, 0x9e3779b1) ^ (from + Math.imul(node, 0x85ebca6b));
       this.#packetHash = this.#payloads.hash(packetHash, place, length);
       words[this.#packetHashAt] = this.#packetHash;
-      // A stream ends with the life that it was opened to.
+      // A stream ends when its receiver stops or restarts.
       const isHeard =
         how === DATAGRAM || this.#payloads.markOf(place, length) === this.#lives[node];
       // The network delivers it a second time. A stream passes its bytes on only once.
@@ -376,7 +376,7 @@ export class ProgramHost {
     this.#end(node, STATE.dead);
     const { outages } = this.#stage.plan.environment;
     const hits = this.#stage.fieldAt("outageHits");
-    // The last outage is that of nodes that die so; see planEnvironment.
+    // The last outage marks the nodes that crash by themselves; see planEnvironment.
     if (this.#beliefs !== undefined && hits !== undefined) {
       this.#stage.words[hits + node]! |= 1 << (outages.length - 1);
     }

@@ -11,11 +11,11 @@ import type { NodeExports } from "./interface.js";
 
 /** Each memory reserves address space, and a process can hold 16,000 of them (measured with Node 26 on x86-64). */
 export const INSTANCES_MAX = 15_000;
-/** What an instance takes beside its memory (measured). */
+/** Bytes that an instance needs beside its memory (measured). */
 const INSTANCE_BYTES = 8192;
 const PAGE_BYTES = 4096;
 
-/** What an instance takes: pages of its memory that were never written take none. */
+/** Bytes that an instance needs. Pages of its memory that were never written do not count. */
 export function touchedBytes(memory: ArrayBufferLike): number {
   const words = new Uint32Array(memory);
   const pageWords = PAGE_BYTES / WORD_BYTES;
@@ -39,9 +39,9 @@ export interface Instances {
   /** Makes the instance in which a node starts. */
   create(node: number): NodeExports;
   end(node: number): void;
-  /** Of a node that runs, about to be called. */
+  /** The exports of a running node, ready for a call. */
   exportsOf(node: number): NodeExports;
-  /** The memory of the node that is being called; growing it makes the old ones empty. */
+  /** The memory of the node that is being called. When it grows, older views become empty. */
   memoryOf(node: number): Bytes;
   /** Memory of an instance, once a node has started. */
   readonly instanceBytes: number;
@@ -68,7 +68,7 @@ export function checkMemory(
   );
 }
 
-/** Makes the instance of a node; one that serves all is that of node 0. */
+/** Creates the instance of a node. A shared instance is created as that of node 0. */
 type Make = (node: number) => { readonly exports: object };
 
 function exportsOf(instance: { readonly exports: object }): NodeExports {
@@ -124,7 +124,7 @@ export class SeparateInstances implements Instances {
 export class SharedInstance implements Instances {
   readonly state: readonly [number, number];
   readonly #make: Make;
-  /** Of the state, from the whole word in which it begins to that in which it ends. */
+  /** Start and length of the state, extended to whole words. */
   readonly #low: number;
   readonly #bytes: number;
   readonly #images: Bytes;

@@ -5,7 +5,7 @@
 import { InputError } from "../../shared/errors.js";
 import { WASI_CALLS, WASI_MODULE } from "./wasi.js";
 
-/** Raised when a call is taken away or changes its meaning. The module that imports come from carries it. */
+/** Increase it when a call is removed or changes its meaning. It is part of the name of the import module. */
 const INTERFACE_VERSION = 1;
 export const HOST_MODULE = `hearsay_${INTERFACE_VERSION}`;
 /** What Go's runtime imports from, until Go 1.20 and since. */
@@ -27,16 +27,16 @@ const GO_EXPORTS = ["mem", "run", "resume", "getsp"];
 /** The exports of an instance that is a node. */
 export interface NodeExports {
   readonly memory: WebAssembly.Memory;
-  /** Where the host may write a message of so many bytes; 0 where the node takes none as long. */
+  /** Returns the address for a message of `length` bytes; 0 when the node accepts no message of this length. */
   buffer(length: number): number;
   start(self: number, nodes: number): void;
   message(from: number, at: number, length: number, how: number): void;
   timer(id: number): void;
   /** The rumor begins at this node. */
   inform?(): void;
-  /** What some compilers have run before anything else. */
+  /** Some compilers export this function. The host calls it first. */
   _initialize?(): void;
-  /** true where the node spreads a rumor, of a program that shows it only as it runs. */
+  /** true when the node spreads a rumor. For programs whose exports do not show this. */
   spreads?(): boolean;
 }
 
@@ -51,7 +51,7 @@ export function checkInterface(file: string, module: WebAssembly.Module): void {
       );
     }
     const isKnown = from === HOST_MODULE && IMPORTS.includes(name);
-    // AssemblyScript's word for a trap.
+    // AssemblyScript calls this for a trap.
     const isAbort = from === "env" && name === "abort";
     if (isKnown || isAbort || GO_MODULES.includes(from) || from === WASI_MODULE) continue;
     throw new InputError(

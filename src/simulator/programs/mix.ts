@@ -6,7 +6,9 @@ import type { MixedProgram, Program } from "../../protocols/protocol.js";
 const VERSION_STREAM = 0x80000001;
 const WORDS = 2 ** 32;
 
-/** Simulated time from which on nodes start a program; until the second one each restarts once. */
+/**
+ * From `fromMs` on, nodes that start run this program. With `untilMs`, each node restarts once between the two times.
+ */
 interface Coming {
   readonly fromMs: number;
   readonly untilMs?: number;

@@ -19,7 +19,7 @@ export class Payloads {
     return place;
   }
 
-  /** Notes a number behind the bytes. */
+  /** Stores a number after the bytes. */
   mark(place: number, length: number, value: number): void {
     this.#kept.words[(place + length + 3) >>> 2] = value;
   }
@@ -28,7 +28,7 @@ export class Payloads {
     return this.#kept.words[(place + length + 3) >>> 2]!;
   }
 
-  /** Writes them into a node's memory. */
+  /** Copies a payload into a node's memory. */
   copyTo(to: Bytes, at: number, place: number, length: number): void {
     copy(to, at, this.#kept, place, length);
   }
@@ -37,7 +37,7 @@ export class Payloads {
     this.#free[shiftOf(length)]!.push(place);
   }
 
-  /** Takes them into a running hash. */
+  /** Adds a payload to a running hash. */
   hash(state: number, place: number, length: number): number {
     let hash = state;
     const { words } = this.#kept;

@@ -1,4 +1,4 @@
-/** A program as a protocol, so that all that runs, measures and compares protocols takes it. */
+/** Wraps a program as a protocol, so that the code that runs, measures and compares protocols accepts it. */
 import { PACKET, PARAMETERS_MAX } from "../../../assembly/runtime/context.js";
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import type {
@@ -20,7 +20,7 @@ import { defaultsAt } from "./defaults.js";
 import { CALL_WORDS } from "./deadline.js";
 import { isRolling } from "./mix.js";
 
-/** UDP over IPv4: 20 + 8 bytes. What TCP has more is left out. */
+/** UDP over IPv4: 20 + 8 bytes. The larger header of TCP is ignored. */
 const HEADER_BYTES = 28;
 /** Of the engine's table of parameters one entry is that of tracked subjects. */
 export const SETTINGS_MAX = PARAMETERS_MAX - 1;
@@ -28,7 +28,7 @@ export const SETTINGS_MAX = PARAMETERS_MAX - 1;
 const PAYLOAD_WORDS = 2;
 /** Capacity for messages and timers under way: address space, of which only what is used costs memory. */
 const UNDER_WAY = { least: 2 ** 21, perNode: 32 } as const;
-/** Nodes start within one, and lengths of trials count them. */
+/** All nodes start within the first period. The length of a trial is counted in periods. */
 const PERIOD_MS = 1000;
 /** A packet that no node receives returns, so that its bytes can be freed. */
 const RETURN_MS = 1000;

@@ -15,7 +15,10 @@ export class Stage {
   readonly words: Uint32Array;
   /** Address of the context, which names the tick and the shard that runs. */
   context = 0;
-  /** The node whose program runs, and who sent the message that it has; itself where it has none. */
+  /**
+   * The node whose program runs, and the sender of its message. Without a message, `from` is the
+   * node itself.
+   */
   self = 0;
   from = 0;
 

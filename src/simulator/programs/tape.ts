@@ -1,6 +1,6 @@
 /**
- * The calls that one node got in a trial, and the same calls again without the trial: what remains is the time of the node's
- * own code. It does the same again, as its clock, random numbers and settings are the same.
+ * Records the calls to one node in a trial, and replays them without the trial to time the node's own code. The node
+ * repeats its work exactly, because its clock, random numbers and settings are the same.
  */
 import { threefry } from "../../shared/kernels/random.js";
 import { nodeAlone } from "./alone.js";
@@ -40,7 +40,7 @@ export class Tape {
     return this.calls.filter(({ kind }) => kind === CALL.message).length;
   }
 
-  /** Stands between the host and the node of the tape, and leaves others alone. */
+  /** Creates an instance, and records its calls when it is the node of the tape. */
   make(node: number, imports: WebAssembly.Imports, open: Open): { readonly exports: object } {
     if (node !== this.node) return open(imports);
     const host = imports[HOST_MODULE] as Record<"now" | "send", (...args: unknown[]) => unknown>;
@@ -50,7 +50,7 @@ export class Tape {
       host.send(...args);
     };
     const exports = open({ ...imports, [HOST_MODULE]: { ...host, send } }).exports as NodeExports;
-    // After the call: one that ends the node is not to be repeated.
+    // Runs after each call, so a call that crashes the node is not replayed.
     const note = (
       kind: number,
       values: TapedCall["values"],
@@ -97,7 +97,7 @@ export interface ReplayOptions {
 
 /** The node of a tape, by itself. */
 export class Replay {
-  /** Milliseconds that starts took so far: they are no part of a message. */
+  /** Milliseconds spent in starts so far. They do not count as time of messages. */
   startMs = 0;
   sent = 0;
   readonly #tape: Tape;

@@ -18,10 +18,10 @@ export type SharedSetup = Pick<TrialJob, "memory" | "module" | "built">;
 
 /**
  * A job as it is sent. Each time that a thread receives a memory, it counts it as new and soon collects garbage. That
- * takes a core from the workers. So a thread keeps the ground of its last job.
+ * takes a core from the workers. So a thread keeps the setup of its last job.
  */
 export interface SentJob extends Omit<TrialJob, keyof SharedSetup> {
-  /** Number of the ground in its pool. */
+  /** Number of the setup in its pool. */
   readonly setupId: number;
   readonly setup?: SharedSetup;
 }

@@ -72,7 +72,7 @@ export class WorkerPool {
     return this.#setupCount;
   }
 
-  /** The pool chooses the thread. So a job is sent again, with its ground, when that thread has another. */
+  /** The pool chooses the thread. So a job is sent again, with its setup, when that thread has another. */
   async #run(job: SentJob, setup: SharedSetup): Promise<FinishedTrial | undefined> {
     const outcome = (await this.#pool.run(job, { name: "work" })) as TrialOutcome;
     if ("needsSetup" in outcome) return this.#run({ ...job, setup }, setup);
