@@ -31,7 +31,7 @@ export function writeColumns(entry: u32, from: u32, to: u32, kind: u32): void {
   store<u32>(entry, kind, POST_KIND);
 }
 
-/** @returns the entries whose kind has `kind` as its low byte */
+/** @returns the number of entries whose kind has `kind` as its low byte */
 export function countKind(first: u32, end: u32, kind: u32): u32 {
   v128.store(end, i32x4.splat(~kind), POST_KIND);
   const low = heldWords(0xff, first);
@@ -69,7 +69,7 @@ export function surveyKinds(first: u32, end: u32): u32 {
 }
 
 /**
- * Makes a peer other than the sender of each random word, as mixedBelow does.
+ * Converts each random word to a peer other than the sender, as mixedBelow does.
  * @returns the first entry of the group of four in which a word may have to be sampled again, or `end`
  */
 export function takeAnyPeers(first: u32, end: u32, others: u32): u32 {
@@ -97,8 +97,8 @@ export function hasRepeats(first: u32, end: u32, slots: u32): bool {
 }
 
 /**
- * Gives DOOMED to the datagrams whose word lies below `below`, and takes it from messages that cannot be lost.
- * @param number of the first message; the others count on
+ * Sets DOOMED for the datagrams whose word lies below `below`, and clears it for messages that cannot be lost.
+ * @param number of the first message; the others follow in order
  */
 export function markLost(first: u32, end: u32, number: u32, firstKey: u32, secondKey: u32, below: u32): void {
   let numbers = i32x4.add(i32x4.splat(number), i32x4(0, 1, 2, 3));
@@ -193,7 +193,7 @@ export function writeHeaders(first: u32, end: u32, spare: u32): void {
   }
 }
 
-/** Messages in [first, end) as the counters have them: a timer is none, and one with COPY and CONTROL is two. */
+/** Counts the messages in [first, end) as the counters do: a timer is 0, and a message with COPY and CONTROL is 2. */
 export function countMessages(first: u32, end: u32, size: u32): u32 {
   let controls: u32 = 0, copies: u32 = 0;
   for (let m = first; m < end; m += size) {
@@ -225,8 +225,9 @@ export function readEdgeRows(first: u32, end: u32, offsets: u32): void {
 }
 
 /**
- * Makes an edge of its row of each random word, as mixedBelow does.
- * @returns the first entry of the group of four in which a row is empty or a word may have to be sampled again, or `end`
+ * Converts each random word to an edge of its sender's row, as mixedBelow does.
+ * @returns the first entry of the group of four in which a row is empty or a word may have to be sampled again, or
+ * `end`
  */
 export function takeAnyEdges(first: u32, end: u32): u32 {
   for (let entry = first; entry < end; entry += 16) {

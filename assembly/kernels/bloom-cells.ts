@@ -151,7 +151,7 @@ function lower(filterAt: u32, cells: u32, start: u32, fade: u32, rest: v128): vo
   }
 }
 
-/** Cells that are zero. */
+/** Number of cells that are zero. */
 export function zeroCells(filterAt: u32, cells: u32): u32 {
   let zeros: u32 = 0;
   for (let cell: u32 = 0; cell < cells; cell++) zeros += u32(load<u8>(filterAt + cell) == 0);

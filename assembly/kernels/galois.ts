@@ -156,7 +156,7 @@ function mapped(element: u64, tableAt: u32): u64 {
   return high == 0 ? low : low ^ mappedHalf(high, tableAt + 8 * WINDOW_BYTES);
 }
 
-/** Each power of an element waits for the last one. Sums of pairs need three steps in a row instead of seven. */
+/** Each power of an element depends on the previous one. Sums of pairs need three steps in a row instead of seven. */
 function mappedHalf(half: u32, tableAt: u32): u64 {
   const a =
     load<u64>(tableAt + ((half << 3) & 0x78)) ^ load<u64>(tableAt + ((half >>> 1) & 0x78), 128);

@@ -30,7 +30,7 @@ export function openBuckets(at: u32, nodes: u32, shift: u32, capacity: u32): voi
   for (let bucket: u32 = 0; bucket < buckets; bucket++) store<u32>(at + (bucket << 2), bucket * capacity, CURSORS);
 }
 
-/** Contacts that still fit into the fullest bucket. */
+/** Number of contacts that still fit into the fullest bucket. */
 export function roomOfBuckets(at: u32): u32 {
   const capacity = load<u32>(at, CAPACITY);
   const buckets = load<u32>(at, BUCKETS);

@@ -124,7 +124,7 @@ export function swapListed(
   return 1;
 }
 
-/** The id in the slot that stands at `slotAt`, in all lanes. */
+/** The id in the slot whose number is at `slotAt`, in all lanes. */
 function listed(row: u32, slotAt: u32): v128 {
   return v128.load32_splat(row + (<u32>load<u8>(slotAt) << 2));
 }

@@ -1,7 +1,7 @@
 /**
- * The samples of a strip of nodes from alias tables: hot loops, which each language has in a form of its own. Each node takes
- * its words from two streams (column, side of the threshold), by group from three (and member).
- * Twin: src/shared/kernels/weighted-strips.ts.
+ * The samples of a strip of nodes from alias tables: hot loops, written separately for each language. Each node takes
+ * its words from two streams (column, side of the threshold), by group from three (and member). Twin:
+ * src/shared/kernels/weighted-strips.ts.
  */
 import { aliasItem } from "./alias";
 import { NO_PEER, STRIP_NODES } from "./peer-sampling";
@@ -104,7 +104,7 @@ export function sampleMembers(
     const peers23 = pairsOf(membersAt, i32x4.extract_lane(place, 2), i32x4.extract_lane(place, 3));
     const peer = v128.shuffle<i32>(peers01, peers23, 0, 2, 4, 6);
     const next = v128.shuffle<i32>(peers01, peers23, 1, 3, 5, 7);
-    // Members ascend, so those from self on stand one place further.
+    // Members are in ascending order. To skip the node itself, those from its id on move one place.
     const self = i32x4.add(i32x4.splat(node), i32x4(0, 1, 2, 3));
     const sampled = v128.bitselect(next, peer, v128.and(isOwn, i32x4.ge_u(peer, self)));
     v128.store(at, v128.or(sampled, rejected));
@@ -144,6 +144,6 @@ export function sampledMember(
   if (<u32>place < size && <u32>place < rejectBelow(size)) return NO_PEER;
   const at = membersAt + (start + <u32>(place >>> 32) << 2);
   const peer = load<u32>(at);
-  // Members ascend, so those from self on stand one place further.
+  // Members are in ascending order. To skip the node itself, those from its id on move one place.
   return load<u32>(at + (u32(group == own) & u32(peer >= node)) * 4);
 }

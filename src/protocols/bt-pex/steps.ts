@@ -13,7 +13,7 @@ import { enter, onDialDue, onPex, takeTurn } from "./steps/exchange";
 import { isConnected } from "./steps/peers";
 import { comingTick, nameOf } from "./steps/swarm";
 
-/** Each step looks for dead connections at one node of so many. */
+/** Each step counts the dead connections of one node in this many. */
 const SAMPLED: u32 = 32;
 
 export function start(): void {

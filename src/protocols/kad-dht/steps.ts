@@ -61,7 +61,7 @@ export function act(): void {
   if (!isLazy()) for (const node of actors) tend(node);
 }
 
-/** A random node that is up, if it belongs to this shard. Every shard picks the same one. */
+/** Returns a random node that is up, or null when it belongs to another shard. Every shard picks the same one. */
 function ownMember(purpose: u32, number: u32): Node | null {
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const node = seededNode(purpose, attempt, number) as Node;
@@ -77,7 +77,7 @@ function beginLookups(since: u32): void {
     if (node != null) begin(node, lookup);
   }
 }
-/** Without a free slot a lookup waits, and the wait counts. */
+/** Without a free slot a lookup waits. The wait counts as part of its time. */
 function begin(node: Node, lookup: u32): void {
   const record = settings.records == 0 ? null : lookup % settings.records;
   const target = record == null ? seededWord(TARGET, 0, lookup) : keyOf(record);

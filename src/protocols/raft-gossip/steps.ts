@@ -24,14 +24,14 @@ export { onAskPreVote, onAskVote, onPreVote, onVote } from "./steps/elections";
 export { onAppend } from "./steps/follower";
 export { onAppended } from "./steps/leader";
 
-/** Number of a random choice: whom a learner asks. */
+/** Number of the random stream that chooses the voter that a learner asks. */
 const ASKED = 4;
 
 // --- Learners
 
 export function onNews(node: Node, m: News): void {
   const known = node.decided;
-  // Voters have it from the log.
+  // Voters get decisions from the log.
   if (voters.has(node)) countArrived(c, REDUNDANT);
   else if (takeNews(node, m) && settings.relay) spreadNews(node, known, m.decided);
 }

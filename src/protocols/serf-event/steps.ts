@@ -99,7 +99,10 @@ export function onExchangeAnswer(node: Node, m: Exchange): void {
   witness(node, m.latestTime);
   takeCopies(node, m.over, m.events, true);
 }
-/** Puts the event buffer into `scratch.packet`. @returns its bytes and those of all members, or the limit of who refuses them */
+/**
+ * Puts the event buffer into `scratch.packet`.
+ * @returns its bytes and those of all members, or the limit at which the receiver refuses them
+ */
 function packState(node: Node): u32 {
   bufferedEvents(node, scratch.packet);
   const members = sizes.refusedMiB > 0 ? sizes.refusedMiB * MIB : 1.0 * nodes.length * sizes.memberBytes;

@@ -1,7 +1,7 @@
 /**
  * SWIM (Das, Gupta, Motivala 2002). In each period a node pings one other member. After a timeout helpers ping it too.
- * Silence until the end of the period is a failure, or a suspicion that lasts a fixed time. News rides on pings and
- * acks only. The rules are in shared/steps/swim-*.ts.
+ * Silence until the end of the period is a failure, or a suspicion that lasts a fixed time. Only pings and acks carry
+ * news. The rules are in shared/steps/swim-*.ts.
  */
 import { swimAct, swimMeasure, swimNextWork, swimReceive } from "../shared/steps/swim-run";
 import { weighSubjects } from "../shared/steps/swim-tracked";

@@ -1,4 +1,4 @@
-/** A new leader must propose again what may have been decided: for each entry the content that was voted for last. */
+/** A new leader must propose again each entry that may have been decided, with the content of the latest vote. */
 import { Carried, Node } from "./decision.model";
 
 /** @param informed of the nodes that answered the leader, the one that knows most decisions */
@@ -14,7 +14,7 @@ export function carry(carried: Carried, entry: u32, term: u32, content: u32): vo
   choice.term = term;
   choice.content = content;
 }
-/** 0 where the leader of the term is free. */
+/** The content that the leader of a term must propose for an entry; 0 when it may propose any. */
 export function contentCarried(carried: Carried, term: u32, entry: u32): u32 {
   if (carried.term != term || entry < carried.first || entry >= carried.first + carried.choices.length) return 0;
   return carried.choices[entry - carried.first].content;

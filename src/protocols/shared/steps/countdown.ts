@@ -1,6 +1,6 @@
 /**
- * Small numbers that only count down, 32 to a cell: word k holds digit k of all of them, so that one pass
- * over the words lowers all at once. All zero words are numbers at rest.
+ * Up to 32 small counters that only count down. Word k holds bit k of all of them, so one pass over the
+ * words lowers all at once. When all words are zero, all counters are zero.
  */
 import { getU32, setU32 } from "../../../../assembly/steps";
 

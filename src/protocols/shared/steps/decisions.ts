@@ -34,7 +34,7 @@ export function nextRequestTick(): u32 {
 
 // --- What nodes know
 
-/** @returns false when the node knew of so many decisions already */
+/** @returns false when the node already knew this many decisions */
 export function learn(node: Node, decided: u32): bool {
   if (decided <= node.decided) return false;
   addLatencies(count.learned, node.decided, decided);
@@ -68,7 +68,7 @@ export function onPull(node: Node, m: Pull): void {
   if (node.decided > m.known) sendNews(node, m.from, m.known, node.decided);
 }
 
-// --- Measures and laws. No node decides by them.
+// --- Measures and laws. They do not affect what nodes do.
 
 /** The entries from `from` to before `until` are decided now, for the first time. */
 export function noteDecided(from: u32, until: u32): void {
@@ -93,7 +93,7 @@ export function hasNewRequests(ledger: Ledger): bool {
   return ledger.born != before;
 }
 
-/** A mark in the engine's count of bytes, for the two functions below. */
+/** The engine's current count of bytes. The two functions below count from this mark. */
 export function bytesMark(): f64 {
   return postedBytes(c);
 }

@@ -72,7 +72,7 @@ export function spread(node: Node, items: Items, direct: u32, withHashes: bool):
     let place = 0;
     for (const link of node.links) {
       if (remaining == 0 && !withHashes) break;
-      // Each set of so many peers is as likely.
+      // Each set of `direct` peers is equally likely.
       const isDirect = remaining > 0 && mulHigh(mixed(firstKey(c), secondKey(c), node, (item << 20) | place), node.links.length - place) < remaining;
       place++;
       if (isDirect) remaining--;

@@ -1,4 +1,6 @@
-/** Random numbers that follow from the seed and their arguments. Every shard computes the same ones. */
+/**
+ * Random numbers that depend only on the seed and their arguments. Every shard computes the same ones.
+ */
 import {
   FIRST_KEY, SECOND_KEY, SEED, drawBelow, firstKey, getU32, mixed, mixedBelow, secondKey, threefry,
 } from "../../../../assembly/steps";

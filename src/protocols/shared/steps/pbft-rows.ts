@@ -3,10 +3,10 @@ import { NO_ALARM, setAlarm } from "./alarms";
 import { requestTick, ticksOf } from "./decisions";
 import { Phase, Slot, Validator, Votes, now, settings, validators } from "./pbft.model";
 
-/** A wait doubles at most so often. */
+/** A wait doubles at most this many times. */
 const DOUBLINGS_MAX = 6;
 
-/** The most liars that the validators can bear: fewer than a third. */
+/** Largest number of liars that the validators tolerate: fewer than a third. */
 export function faults(): u32 {
   return Math.floor((validators.length - 1) / 3);
 }
@@ -41,7 +41,7 @@ export function placeOf(phase: Phase, content: u32): u32 {
 export function votesOf(slot: Slot, phase: Phase, content: u32): Votes {
   return slot.votes[placeOf(phase, content)];
 }
-/** Votes of an earlier view count no more. @returns false for a view that is too old itself */
+/** Discards the votes of an earlier view. @returns false when `view` itself is too old */
 export function openVotes(slot: Slot, view: u32): bool {
   if (view <= slot.votesView) return view == slot.votesView;
   slot.votesView = view;

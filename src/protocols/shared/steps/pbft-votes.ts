@@ -15,7 +15,7 @@ import { Phase, PrePrepare, Prepare, Slot, Validator, Votes, c, count, nodes, va
 function freshContent(view: u32, variant: u32): u32 {
   return 2 * (view + 1) + variant;
 }
-/** What the primary of a view must propose for an entry; 0 where it is free. */
+/** What the primary of a view must propose for an entry; 0 when it may propose any content. */
 export function boundContent(view: u32, entry: u32): u32 {
   return contentCarried(primaryOf(view).carried, view, entry);
 }
@@ -59,7 +59,7 @@ export function takeProposal(replica: Validator, m: PrePrepare): void {
 
 // --- Votes
 
-/** The proposal is the primary's own vote. */
+/** Casts the validator's prepare vote. The proposal counts as the primary's vote. */
 export function prepare(replica: Validator, slot: Slot): void {
   const primary = primaryOf(replica.view);
   votesOf(slot, Phase.prepare, slot.proposed).add(primary);
@@ -106,7 +106,7 @@ function addVotes(votes: Votes, m: Prepare): bool {
   return true;
 }
 
-/** The paper's two predicates: prepared, and committed-local. */
+/** Checks the paper's two predicates: prepared, and committed-local. */
 function weigh(replica: Validator, slot: Slot): void {
   const content = slot.proposed;
   if (content == 0 || replica.isChanging || slot.isDecided) return;

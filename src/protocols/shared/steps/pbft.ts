@@ -19,7 +19,7 @@ import {
 export { onPull } from "./decisions";
 export { onNewView, onViewChange, onWhichView } from "./pbft-views";
 
-/** Number of a random choice: whom a node asks for decisions that it missed. */
+/** Number of the random stream that chooses the validator that a node asks for missed decisions. */
 const ASKED = 1;
 
 export function onPrePrepare(replica: Validator, m: PrePrepare): void {

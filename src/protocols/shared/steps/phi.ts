@@ -8,9 +8,9 @@ export const LN_10: f64 = 2.302585092994046;
 /** ln sqrt(2 pi), 1 / sqrt(2 pi). */
 const LN_SQRT_2_PI: f64 = 0.9189385332046727;
 const DENSITY_AT_0: f64 = 0.3989422804014327;
-/** From here on the tail is taken from a continued fraction, below from a series. */
+/** From this many deviations on, a continued fraction computes the tail. Below, a series does. */
 const FAR: f64 = 3.0;
-/** So far below the mean nothing is unusual: phi is less than 1e-6. */
+/** This many deviations below the mean, phi is less than 1e-6 and counts as 0. */
 const EARLY: f64 = -5.0;
 
 /** Intervals are exponential (Cassandra): phi = silence / (mean ln 10). @param mean in the unit of silence, > 0 */

@@ -1,4 +1,4 @@
-/** Reads the engine's count of bytes, for measures that split it by who sent them. */
+/** Reads the engine's count of bytes, for measures that split it by sender. */
 import {
   BYTES, CONTROL, COPY, OUTBOX_COUNT, REQUESTED, SENT, SENT_COUNTS_AT, bytesOf, getF64, getU32, toF64,
 } from "../../../../assembly/steps";

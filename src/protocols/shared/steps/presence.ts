@@ -1,15 +1,15 @@
-/** Whether a node of any shard is there, and when it returns. */
+/** Whether a node of any shard is up, and when it returns. */
 import { CHURN, WAIT_MAX, getU32, isUpAnywhere, lifeAt } from "../../../../assembly/steps";
 import { Node, c, now } from "./plain.model";
 
-/** true for a node that is down now. Under churn this walks through its sessions, so few should be asked for. */
+/** true for a node that is down now. Under churn this computes all its sessions, so call it for few nodes. */
 export function isAway(node: Node): bool {
   return isUpAnywhere(c, node) == 0;
 }
 export function hasChurn(): bool {
   return getU32(c, CHURN) != 0;
 }
-/** true while churn has a node up. Outages do not count. */
+/** true while the node is up, ignoring outages. */
 export function isInSession(node: Node, tick: u32): bool {
   return (lifeAt(c, node, tick) & 1) == 1;
 }

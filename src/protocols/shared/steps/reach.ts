@@ -25,7 +25,7 @@ export function isWhole(c: u32): bool {
 }
 
 /**
- * How many nodes are gone for `node`; of those that are both down and cut off the expected number.
+ * Number of nodes that `node` cannot reach. For nodes that are both down and cut off it uses the expected number.
  * @param memo two words of the running shard
  */
 export function goneNodes(c: u32, memo: u32, node: u32): f64 {

@@ -130,7 +130,10 @@ function writeStates(node: Node, m: Exchange | null): void {
     m.states[Math.floor(s / 3)] |= (status | (member.incarnation << 2)) << ((s % 3) * STATE_BITS);
   }
 }
-/** Suspected and dead members become suspects, so that they can refute. A member that has left stays so. */
+/**
+ * Suspected and dead members become suspects, so that they can refute. A member that has left keeps that
+ * status.
+ */
 function mergeStates(node: Node, states: States): bool {
   let isNew = false;
   for (let s = 0; s < settings.subjects; s++) {

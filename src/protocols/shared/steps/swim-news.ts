@@ -55,7 +55,7 @@ export function announceLeaving(node: Node): void {
   if (leaves == (own.status == Status.dead)) return;
   if (leaves) setStatus(node, s, Status.dead, own.incarnation, node);
   else setStatus(node, s, Status.alive, own.incarnation + 1, node);
-  // Only the news is of its death: it goes on as before.
+  // The node only announces its death. It keeps running as before.
   node.dead.delete(s);
 }
 /** true for a member that has announced its own death. */

@@ -1,7 +1,7 @@
 /**
- * News rides on every datagram of the SWIM family while it fits (memberlist's queue.go). The least sent piece
- * goes first, then the longer one, then the newer one. A piece leaves the queue with its last transmit.
- * A sender calls `pack`, sends its message with the size that this returns, and passes the message to `attach`.
+ * News is added to every datagram of the SWIM family while it fits (memberlist's queue.go). The least sent piece goes
+ * first, then the longer one, then the newer one. A piece leaves the queue with its last transmit. A sender calls
+ * `pack`, sends its message with the size that this returns, and passes the message to `attach`.
  */
 import { coin } from "./coin";
 import { ACCUSER_MASK, hear } from "./swim-news";
@@ -35,7 +35,7 @@ export function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
     const member = node.members[s];
     const bytes = member.status == Status.alive ? sizes.aliveBytes : sizes.alarmBytes;
     const allBytes = bytes * newsWeight(s);
-    // An outage is news of all its nodes at once. Other news comes one by one.
+    // An outage creates news about all its nodes at once. Other news comes one by one.
     const needed: f64 = isHit(s) ? allBytes : bytes;
     if (needed <= capacity || (capacity >= bytes && coin(c, PLACES | (number << 8) | s, node) * needed < capacity)) {
       addPiece(s, member.status, member.incarnation, member.accuser);

@@ -159,7 +159,7 @@ function freeRelay(node: Node, asker: Node, sequence: u32): bool {
   if (relay != null) relay.clear();
   return relay != null;
 }
-/** A free relay has zeros. */
+/** Finds the relay of a probe. A free relay has asker and sequence 0. */
 function findRelay(node: Node, asker: u32, sequence: u32): Relay | null {
   for (const relay of node.relays) if (relay.asker == asker && relay.sequence == sequence) return relay;
   return null;

@@ -100,7 +100,7 @@ export function swimNextWork(): u32 {
 
 /** Nodes that are not busy are healthy, know of no dead, and have no news. */
 export function swimMeasure(): void {
-  // A node that crashes does not take its verdicts back, so they are counted again.
+  // A node that crashes does not retract its verdicts, so they are counted again.
   const mayCrash = getU32(c, MORTAL) == 1;
   if (mayCrash) forgetBelievers(c, settings.subjects);
   for (let node = nextWith(SwimField.busy, shard.first); node != null; node = nextWith(SwimField.busy, node + 1)) {

@@ -47,7 +47,7 @@ export function weighSubjects(): void {
     group.weight = group.subjects > 0 && sizes.backgroundLoad == 1 ? group.members / group.subjects : 1.0;
   }
 }
-/** The number of members whose news takes space in a packet when that of subject `s` does. */
+/** The number of members whose news the news about subject `s` represents in a packet. */
 export function newsWeight(s: u32): f64 {
   return shard.groups[groupOf(nodeOfSubject(s))].weight;
 }

@@ -1,6 +1,6 @@
 /**
  * Requests for Bitcoin transactions (Bitcoin Core: net_processing.cpp, txrequest.h).
- * - A node asks for an announced transaction at once when it dialled the peer. It lets a caller wait.
+ * - A node asks for an announced transaction at once when it dialled the peer. Otherwise it waits first.
  * - One request is open for each transaction. Without an answer the node asks the next peer that announced it.
  * - A checked transaction joins the queue of each link whose peer does not know it (inv-clocks.ts).
  */
