@@ -62,7 +62,7 @@ export function onDial(node: Node, caller: Node): void {
   const slot = slotWith(node, caller);
   if (slot != null && slot.isAwaited) confirm(node, slot);
   else {
-    // A connected caller has been away, and has forgotten the connection.
+    // A caller that is already connected has restarted, and has forgotten the connection.
     if (slot != null) freeSlot(node, slot);
     if (freeSlots(node) == 0 && settings.ranking) freeSlotFor(node, caller);
     if (freeSlots(node) == 0) {
@@ -97,7 +97,10 @@ export function onClose(node: Node, peer: Node): void {
   if (slot.isAwaited) count.refused++;
   freeSlot(node, slot);
 }
-/** Notes that a connection is alive. @returns null when the node has none, which the sender then learns */
+/**
+ * Records that a connection is alive.
+ * @returns null when the node has no such connection; it then sends a close
+ */
 export function hear(node: Node, peer: Node): Slot | null {
   const slot = slotWith(node, peer);
   if (slot == null) {

@@ -9,7 +9,7 @@ import { freeSlot, isConnected, learn, slotWith, wakeCandidates } from "./peers"
 import { pexBytes } from "./sizes";
 import { askForPeers, nameOf } from "./swarm";
 
-/** libtorrent names no more in one message. BEP 11 has no limit for the first one. */
+/** Most peers that libtorrent lists in one message. BEP 11 has no limit for the first message. */
 const FIRST_MAX: u32 = 100;
 /** torrent_connect_boost of libtorrent. */
 const BOOSTS: u32 = 30;
@@ -40,7 +40,7 @@ export function enter(node: Node): void {
   dialSoon(node);
 }
 
-/** The timer of a second. */
+/** Handles the timer that fires once a second. */
 export function onDialDue(node: Node): void {
   node.isDialling = false;
   if (!node.isUp) return;
@@ -87,7 +87,7 @@ function listGained(node: Node): u32 {
   }
   return size;
 }
-/** Writes the connections but one to scratch.all. @returns how many */
+/** Writes all connections except one to scratch.all. @returns how many */
 function listAll(node: Node, except: Slot): u32 {
   let size = 0;
   for (const slot of node.slots) {

@@ -34,7 +34,7 @@ export function slotWith(node: Node, peer: Node): Slot | null {
   const index = indexOf(node, peer);
   return index < settings.connections ? node.slots[index] : null;
 }
-/** A slot must be free. */
+/** Gives a slot to a peer. A slot must be free. */
 export function takeSlot(node: Node, peer: Node, isAwaited: bool, failures: u32 = 0): void {
   const index = indexOf(node, null);
   const slot = node.slots[index];
@@ -119,7 +119,10 @@ export function removeCandidate(node: Node, index: u32): void {
   }
 }
 
-/** Adds a peer without a slot. In a full list it replaces a resting one. The tracker's word undoes one failure. */
+/**
+ * Adds a peer without a slot. In a full list it replaces a resting one. A peer from the tracker has one failure
+ * removed.
+ */
 export function learn(node: Node, peer: Node, isFromTracker: bool): void {
   if (peer == node || node.known == settings.candidates) return;
   const index = findCandidate(node, peer);

@@ -9,7 +9,7 @@ import { endRank, firstRank } from "./ids";
 import { goneFrom, isMortal, isThere } from "./presence";
 import { endPlace, firstPlace } from "./shape";
 
-/** A range of up to so many times the capacity is searched. In a larger one each contact is picked by itself. */
+/** A range of up to this many times the capacity is searched. In a larger range each contact is picked separately. */
 const NEAR: u32 = 4;
 /** Attempts to pick a node that is up. */
 const TRIES: u32 = 16;

@@ -49,7 +49,7 @@ function welcome(node: Node, bucket: u32, peer: Node, isAnswer: bool): void {
     oldest = contact;
     oldestAge = contactAge(node, place);
   }
-  // A full bucket of IPFS rejects the newcomer. Only its refresh pings.
+  // A full bucket of IPFS rejects the newcomer. IPFS pings only during a refresh.
   if (oldest != null && settings.upkeep != Upkeep.cycle) ping(node, oldest, peer);
 }
 /** An answer named a peer. It gets a free place, and stays if it answers. */

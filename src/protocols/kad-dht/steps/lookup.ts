@@ -73,7 +73,7 @@ function firstLimit(): u32 {
   return sizes.slowTicks > 0 ? sizes.slowTicks : sizes.lostTicks;
 }
 
-/** Sorts a node in by its distance. A full list drops its farthest entry that awaits no answer. */
+/** Inserts a node in the order of distance. A full list drops its farthest entry that awaits no answer. */
 function learn(lookup: Lookup, peer: Node, hops: u32): void {
   if (peer == lookup.asker) return;
   const entries = lookup.entries;
@@ -135,7 +135,7 @@ function followUp(lookup: Lookup): void {
   lookup.isFollowingUp = true;
   if (lookup.queries > before) lookup.rounds++;
 }
-/** true when so many of the nearest nodes have answered. Silent ones do not count. */
+/** true when the `wanted` nearest nodes have answered. Silent ones do not count. */
 function haveAnswered(lookup: Lookup, wanted: u32): bool {
   let remaining = wanted;
   for (let i = 0; i < lookup.size && remaining > 0; i++) {
@@ -146,7 +146,7 @@ function haveAnswered(lookup: Lookup, wanted: u32): bool {
   }
   return true;
 }
-/** Of the K nearest nodes that are not silent. */
+/** The nearest node that was not asked yet, among the K nearest nodes that are not silent. */
 function nearestUnasked(lookup: Lookup): Entry | null {
   let remaining = settings.k;
   for (let i = 0; i < lookup.size && remaining > 0; i++) {

@@ -35,7 +35,7 @@ export function goneFrom(node: Node, tick: u32): u32 {
   return Math.min(nextChange(node, tick), hitSince(node));
 }
 
-/** Since when an outage that lasts has a node down. Outages that are over are forgotten. */
+/** The start of the earliest active outage that has a node down; NEVER without one. Finished outages are ignored. */
 function hitSince(node: Node): u32 {
   const outages = getU32(c, OUTAGES_NOW);
   if (outages == 0) return NEVER;

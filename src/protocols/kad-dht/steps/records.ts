@@ -13,7 +13,7 @@ export function keyOf(record: u32): u32 {
 export function hasRecord(node: Node, record: u32): bool {
   return node.stored[record] > now;
 }
-/** BEP 5 answers as for a ping. libp2p does not answer. */
+/** Stores a record. BEP 5 answers as for a ping. libp2p does not answer. */
 export function onAnnounce(node: Node, m: Announce): void {
   node.stored[m.record!] = now + ticks(settings.expiryMs);
   if (isLibp2p()) hear(node, m.from, false);

@@ -1,6 +1,7 @@
 /**
  * A stored routing table: contacts by bucket, when each was last heard from, and when each bucket last changed. Times
- * have 16 bits, in units of 4 s, and wrap after three days. Among few nodes half of a time lies in the contact's word.
+ * have 16 bits, in units of 4 s, and wrap after three days. With few nodes, half of a time is stored in the contact's
+ * word.
  */
 import { seededBelow } from "../../shared/steps/keyed-random";
 import { exactTicks } from "../../shared/steps/milliseconds";
@@ -63,7 +64,7 @@ export function placeOf(node: Node, bucket: u32, peer: Node): u32 | null {
   }
   return null;
 }
-/** It replaces the contact in that place. */
+/** Adds a contact. It replaces the contact in that place. */
 export function addContact(node: Node, bucket: u32, place: u32, peer: Node, hasAnswered: bool): void {
   const contact = node.contacts[place];
   if (isFree(contact)) node.contactCount++;
@@ -78,7 +79,7 @@ export function dropContact(node: Node, contact: Contact): void {
   node.contactCount--;
 }
 
-/** A table that has been kept for long: full buckets, and each contact was heard from within refreshMs. */
+/** Fills a table as after long use: buckets are full, and each contact was heard from within refreshMs. */
 export function fillTable(node: Node): void {
   const id = idOf(node);
   const ages = Math.floor(settings.refreshMs / STAMP_MS) + 1;
@@ -124,7 +125,7 @@ export function findNearest(node: Node, target: u32): u32 {
   for (let bucket = own; bucket > 0 && count < settings.k; bucket--) count = takeNearest(node, id, bucket - 1, target, count);
   return count;
 }
-/** Sorts the contacts of a bucket in among the `known` nearest. @returns how many these are now */
+/** Merges the contacts of a bucket into the `known` nearest. @returns their new number */
 function takeNearest(node: Node, id: u32, bucket: u32, target: u32, known: u32): u32 {
   const k = settings.k;
   const nearest = scratch.nearest;

@@ -119,7 +119,7 @@ function pingOld(node: Node, age: f64): void {
 function runCycle(node: Node): void {
   const turns = Math.ceil(sizes.refreshTicks / period);
   if ((Math.floor(now / period) + node) % turns != 0) return;
-  // Old means that the lookups of so many cycles should have asked it (dht.go).
+  // A contact is old after the number of cycles in which lookups should have asked it (dht.go).
   const k = settings.k;
   pingOld(node, settings.alpha < k ? Math.log(1 / k) / Math.log(1.0 - settings.alpha / k) : 1.0);
   lookUp(node, idOf(node), Purpose.refresh, null, null, now);

@@ -12,7 +12,7 @@ import { Role, Voter, c, nodes, settings, voters, world } from "../model";
 import { requestsIn, termAt } from "./log";
 import { noteCommit } from "./truth";
 
-/** With gossip, in place of a round: these entries were asked for. */
+/** With gossip, the round number of entries that a voter asked for. */
 export const HELP = 0;
 
 /** Sends the entries of the voter's own log after `previous` up to `last`. */

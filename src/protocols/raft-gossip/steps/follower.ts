@@ -9,7 +9,7 @@ import { HELP, decide, passOn, sendEntries } from "./appends";
 import { agreeAt, termAt } from "./log";
 import { after, follow, restartTimeout } from "./voters";
 
-/** Number of a random choice: whom a voter asks for what it lacks. */
+/** Number of the random stream that chooses the voter to ask for missing entries. */
 const HELPER = 3;
 
 export function onAppend(voter: Voter, m: Append): void {

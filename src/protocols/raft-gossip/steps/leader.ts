@@ -11,10 +11,10 @@ import { openTerm, requestsIn, termAt } from "./log";
 import { noteLeader } from "./truth";
 import { after, follow, majority } from "./voters";
 
-/** Number of a random choice: the first heartbeat. */
+/** Number of the random stream that chooses the time of the first heartbeat. */
 const BEAT = 5;
 
-/** A new leader adds an empty entry, since only entries of its own term decide those before. */
+/** A new leader adds an empty entry, because earlier entries are decided only with an entry of its own term. */
 export function lead(voter: Voter): void {
   noteLeader(voter);
   openTerm(voter);
@@ -34,7 +34,7 @@ export function lead(voter: Voter): void {
   sendRound(voter);
   advance(voter);
 }
-/** The heartbeats of the first leader have any phase. */
+/** Starts the heartbeats of the first leader at a random phase, or after one interval on a clock with steps. */
 export function startBeats(leader: Voter): void {
   const interval = ticksOf(settings.heartbeatInterval);
   leader.beatAt = after(leader, settings.clockStep > 0 ? interval : 1 + leader.drawBelow(BEAT, interval));
@@ -71,7 +71,7 @@ export function onLeaderAlarm(leader: Voter): void {
   }
   setAlarm(leader, leader.beatAt);
 }
-/** The voters that answered since the last call, and the leader itself. */
+/** Counts the voters that answered since the last call, and the leader itself. */
 function takeAnswers(leader: Voter): u32 {
   let answers = 1;
   for (const other of voters) {
@@ -128,7 +128,7 @@ function onTaken(leader: Voter, other: Voter, shared: u32): void {
     progress.match = shared;
     advance(leader);
   }
-  // Entries follow that were held back, or were too many for one message.
+  // Send the entries that were held back, or were too many for one message.
   const wasPart = isNews && settings.appendMax > 0 && progress.next == shared + 1;
   if ((wasPart || wasHeldBack) && !isHeldBack(progress) && progress.next <= leader.last) sendMissing(leader, other);
 }
@@ -158,7 +158,7 @@ function advance(leader: Voter): void {
   decide(leader, stored);
   if (settings.tellCommits == TellCommits.atOnce) sendRound(leader);
 }
-/** The leader is one. Its own `match` stays 0. */
+/** Number of voters that have the entry at `index`. The leader counts as one; its own `match` stays 0. */
 function holders(leader: Voter, index: u32): u32 {
   let found = 1;
   for (const progress of leader.progress) if (progress.match >= index) found++;

@@ -4,7 +4,7 @@
  */
 import { Voter, world } from "../model";
 
-/** The voter leads its term from the end of its log on. */
+/** Records that the voter leads its term, which begins after the end of its log. */
 export function openTerm(voter: Voter): void {
   const term = world.terms[voter.term];
   term.first = voter.last + 1;

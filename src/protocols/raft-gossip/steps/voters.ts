@@ -4,7 +4,7 @@ import { setAlarm } from "../../shared/steps/alarms";
 import { ticksOf } from "../../shared/steps/decisions";
 import { Role, Voter, c, now, settings, voters } from "../model";
 
-/** Number of a random choice. */
+/** Number of the random stream of election timeouts. */
 const TIMEOUT = 1;
 /** Keeps the phases of the voters' clocks apart from other random words. */
 const CLOCK = 0x80000002;
@@ -13,7 +13,9 @@ export function majority(): u32 {
   return Math.floor(voters.length / 2) + 1;
 }
 
-/** The tick at which the voter's own clock has gone on by `ticks`. A clock with steps counts only whole ones. */
+/**
+ * The tick at which the voter's own clock has advanced by `ticks`. A clock with steps counts only whole steps.
+ */
 export function after(voter: Voter, ticks: u32): u32 {
   if (settings.clockStep == 0) return now + ticks;
   const step = ticksOf(settings.clockStep);
@@ -29,7 +31,7 @@ export function restartTimeout(voter: Voter): void {
   setAlarm(voter, after(voter, least + more));
 }
 
-/** A process that starts has only its disk, and follows. */
+/** A voter that starts has only the state on its disk, and is a follower. */
 export function startIfNew(voter: Voter): void {
   if (voter.started) return;
   voter.started = true;
@@ -37,7 +39,7 @@ export function startIfNew(voter: Voter): void {
   restartTimeout(voter);
 }
 
-/** Follows in a term that may be new. */
+/** Makes the voter a follower in `term`, which may be new. */
 export function follow(voter: Voter, term: u32): void {
   if (voter.role == Role.leader) restartTimeout(voter);
   voter.role = Role.follower;

@@ -46,7 +46,7 @@ export function takeCopies(node: Node, first: u32, events: Events, isExchange: b
     const slots = events.words[word];
     if (slots == 0) continue;
     if (!isExchange) count.copies += popcount(slots);
-    // Known events are left out at once, unless slots have new events since.
+    // Known events are skipped at once, unless slots were reused since the message was sent.
     const unknown = first == shard.over ? slots & ~node.cells[word].held : slots;
     for (let left = unknown; left != 0; left &= left - 1) {
       const event = eventInSlot((word << 5) + lowestBit(left), first);

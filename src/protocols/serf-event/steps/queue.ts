@@ -19,7 +19,7 @@ export function hold(node: Node, slot: u32): void {
 export function isQueued(node: Node, slot: u32): bool {
   return (countingDown(node.cells[slot >>> 5].transmits, sizes.digits) & bitOf(slot)) != 0;
 }
-/** The length of the queue. A bit spares most members the reading of their rows. */
+/** The length of the queue. A bit lets most members skip reading their rows. */
 export function depthOf(node: Node): u32 {
   if (!node.mayHaveQueue) return 0;
   if (node.depth == 0) node.mayHaveQueue = false;
@@ -75,7 +75,7 @@ function pickFirst(node: Node, capacity: u32): void {
     free -= size;
   }
 }
-/** Picks so many events of `scratch.tier`, which has more. */
+/** Picks the `wanted` newest events of `scratch.tier`, which has more. */
 function pickNewest(wanted: u32): void {
   let left = wanted;
   for (let event = shard.born - 1; left > 0; event--) {

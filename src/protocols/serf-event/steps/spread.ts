@@ -5,7 +5,7 @@
 import { MORTAL, bornBy, bornTick, getU32, lowestBit } from "../../../../assembly/steps";
 import { addTallies, c, cells, count, lastCells, now, period, settings, shard, sizes, world } from "../model";
 
-/** With this least interval an event has a slot in the tick of its birth, and in the next. */
+/** With this shortest interval an event has a slot in the tick of its birth, and in the next. */
 const INTERVAL_MIN = 0.0625;
 
 /** Ticks between two births. */
@@ -34,7 +34,10 @@ export function slotOf(event: u32): u32 {
 export function eventInSlot(slot: u32, first: u32): u32 {
   return first + slotOf(slot - first);
 }
-/** The Lamport time of an event; 0 when its sender was down. There are twice as many as slots, so no reader meets a writer. */
+/**
+ * The Lamport time of an event; 0 when its sender was down. There are twice as many times as slots, so no shard reads
+ * one while another writes it.
+ */
 export function timeOf(event: u32): u32 {
   return world.times[event & (world.times.length - 1)];
 }
