@@ -27,8 +27,8 @@ function isClosed(c: u32, link: u32): bool {
   return mirrorOf(c, link) == link;
 }
 /**
- * The end at `node` of its link with `peer`; NOWHERE_TO when there is none. @param named the end that the message
- * names; it is tried first
+ * The end at `node` of its link with `peer`; NOWHERE_TO when there is none.
+ * @param named the end that the message names; it is tried first
  */
 export function endWith(c: u32, node: u32, peer: u32, named: u32): u32 {
   const link = lastEndWith(c, node, peer, named);
