@@ -30,6 +30,15 @@ function write(name: string, files: Readonly<Record<string, string>>): string {
   return join(folder, name);
 }
 
+type Settings = NonNullable<Parameters<typeof runProtocol>[1]>;
+
+/** Measures of one trial in WebAssembly. */
+async function meansOf(path: string, settings: Settings, names: readonly string[]) {
+  const given = { trials: 1, backends: "wasm" as const, observe: false, ...settings };
+  const { summary } = (await runProtocol(path, given)).arms[0]!;
+  return names.map((name) => summary[name]?.mean);
+}
+
 const declaration = (
   model: string,
   more = "",
@@ -122,15 +131,17 @@ const RULES: Readonly<Record<string, readonly [string, number]>> = {
   portable: ["return mulHigh(0x80000000, 6) + fromOtherFile(node);", 7],
   messages: ["return node.received;", 18.5],
   timers: ["return node.rang;", 30],
+  timerLikeMessage: ["return node.echoed;", 4 + 100],
 };
 
 const MODEL = `enums: { Role: ["follower", "leader"] }, sizes: { room: ({ parameters }) => 2 * parameters.keys },
   types: { Entry: { id: "u8", weight: "f64" }, Table: { names: "u16[keys]", entries: "Entry[room]", last: "u8" } },
   node: { offset: "i32", byte: "u8", single: "f32", peer: "Node?", table: "Table", grid: "u8[2][keys]", set: "bits[70]",
-    row: { flag: "bool:1", small: "u32:3", role: "Role:1", whole: "u32 @0" }, received: "f64", rang: "u32", sent: "u16[keys]" },
+    row: { flag: "bool:1", small: "u32:3", role: "Role:1", whole: "u32 @0" }, received: "f64", rang: "u32", echoed: "u32", sent: "u16[keys]" },
   groups: { Voter: { count: "keys", members: { match: "u32[keys]" } } }, shard: { next: "u32" }, world: { decided: "u32" },
-  scratch: { other: "bits[70]" }, timers: { ring: { began: "u32" } }, counts: { asks: "" },
-  messages: { ask: { small: "u32:3", peer: "Node?:8", half: "f64", list: "u16[keys]", last: "u32" }, answer: { sum: "f64" } },
+  scratch: { other: "bits[70]" }, timers: { ring: { began: "u32" }, echo: "listed" }, counts: { asks: "" },
+  messages: { ask: { small: "u32:3", peer: "Node?:8", half: "f64", list: "u16[keys]", last: "u32" }, answer: { sum: "f64" },
+    listed: { list: "u16[keys]" } },
   gauges: { ${Object.keys(RULES)
     .map((name) => `${name}: { meaning: "", of: "min" }`)
     .join()} }`;
@@ -147,7 +158,11 @@ export function onStart(node: Node): void {
   node.sent[2] = 4;
   node.send.ask(nodes[(node + 1) % 4], { last: 8, small: 14, peer: null, half: 0.5, list: node.sent });
   node.later.ring(30, { began: now });
+  node.later.echo(-5, { list: node.sent });
+  node.sent[0] = now;
 }
+export function onListed(node: Node): void {}
+export function onEcho(node: Node, m: Echo): void { node.echoed = m.list[2] + 100 * (now - node.sent[0]); }
 export function onAsk(node: Node, m: Ask): void {
   count.asks++;
   m.reply.answer({ sum: m.small + m.half + m.list[2] + m.last + (m.peer == null ? 0 : 99) });
@@ -198,27 +213,53 @@ it("names the line of an index outside a list in check, and of a null in the fir
   await expect(loadProtocol(none)).rejects.toThrow("none/steps.ts:3: node.peer is null");
 });
 
-it("drops the timers of a node that has restarted, and starts it again", async () => {
-  const model =
-    'node: { starts: "u32 durable" }, timers: { ring: {} }, counts: { rings: "" }, gauges: { starts: "" }';
+describe("a protocol with timers, links, a group and roles", () => {
+  const model = `node: { starts: "u32 durable", boss: "Node?", row: { small: "u8:3", offset: "i32" } }, link: { uses: "u32" },
+    groups: { Voter: { count: "keys", members: { votes: "u32" } } }, timers: { ring: {}, late: {} },
+    counts: { rings: "", lates: "", stale: "", strangers: "" }, gauges: { starts: "", up: { meaning: "", of: "sum" } }`;
+  const roles = `roles: { fans: ({ row }) => row("boss")[0] === 0, low: ({ row }) => row("offset")[0] < 0 },`;
   const steps = `import {} from "./model.js";
-export function onStart(node: Node): void { node.starts++; node.later.ring(2000); }
+export function onStart(node: Node): void {
+  node.starts++; node.later.ring(2000); node.later.late(2e7);
+  if (node == 1) node.boss = nodes[0]; else node.offset = -1;
+  for (const link of node.links) { count.stale += link.uses; link.uses++; }
+  for (const voter of keys) if (voter == node) { count.stale += voter.votes; voter.votes++; }
+  for (let i = 0; i < node.links.length; i++) if (node.neighbours[i] != node.links[i].peer) count.strangers++;
+}
 export function onRing(node: Node): void { count.rings++; }
-export function starts(node: Node): u32 { return node.starts; }`;
-  const own = write("restarts", { "protocol.ts": declaration(model), "steps.ts": steps });
-  const outages = [{ from: "1 s", until: "1.5 s", share: 0.5, state: "lost" as const }];
-  const { arms: variants } = await runProtocol(own, {
-    nodes: 4,
-    trials: 1,
-    environment: { outages },
+export function onLate(node: Node): void { count.lates++; }
+export function starts(node: Node): u32 { return node.starts; }
+export function up(node: Node): u32 { return 1; }`;
+  let own = "";
+  beforeAll(() => {
+    own = write("restarts", { "protocol.ts": declaration(model, roles), "steps.ts": steps });
   });
-  expect([variants[0]!.summary["rings"]!.mean, variants[0]!.summary["starts"]!.mean]).toEqual([
-    4, 1.5,
-  ]);
-  // Under churn a timer may be the first to notice a restart.
-  const churn = { law: "weibull", session: 9, downtime: 1, shape: 1, state: "lost" } as const;
-  const churned = await runProtocol(own, { nodes: 100, trials: 1, environment: { churn } });
-  expect(churned.agreement.digestsEqual).toBe(true);
+  const network = { topology: "k-out", degree: 1 } as const;
+  const measured = async (settings: Settings, ...names: string[]) =>
+    meansOf(own, { nodes: 4, network, ...settings }, names);
+
+  it("drops the timers of a node that has restarted, clears its state, and starts it again", async () => {
+    const outages = [{ from: "1 s", until: "1.5 s", share: 0.5, state: "lost" as const }];
+    // The pause delays the old timers by more than the time of the restart.
+    const settings = { environment: { outages }, pause: ["0..3@1.9s..5s"] };
+    expect(await measured(settings, "rings", "starts", "stale", "strangers")).toEqual([
+      4, 1.5, 0, 0,
+    ]);
+    // Under churn a timer may be the first to notice a restart.
+    const churn = { law: "weibull", session: 9, downtime: 1, shape: 1, state: "lost" } as const;
+    const churned = await runProtocol(own, { nodes: 100, trials: 1, environment: { churn } });
+    expect(churned.agreement.digestsEqual).toBe(true);
+  });
+
+  it("runs a timer of hours", async () => {
+    const clock = { kind: "event", periodMs: 1e5 } as const;
+    expect(await measured({ clock, stop: { maxRounds: 210 } }, "lates")).toEqual([4]);
+  });
+
+  it("gives roles the members of a node as the steps see them", async () => {
+    expect(await measured({ crash: ["fans@1s"] }, "up")).toEqual([3]);
+    expect(await measured({ crash: ["low@1s"] }, "up")).toEqual([1]);
+  });
 });
 
 describe("the templates of hearsay new protocol", () => {
@@ -275,6 +316,15 @@ describe("the templates of hearsay new protocol", () => {
     });
     const { lost, messages } = variants[0]!.summary;
     expect(lost!.mean! / messages!.mean!).toBeCloseTo(0.5, 1);
+  });
+
+  it.each<[string, Settings]>([
+    ["a message takes many periods", { network: { latency: "constant", latencyMs: 2000 } }],
+    ["the informed nodes are paused", { clock: { kind: "event" }, pause: ["0..9@1ms..3s"] }],
+  ])("do not end the second example early when %s", async (_, { network, ...settings }) => {
+    const ring = { ...network, topology: "ring", degree: 2 } as const;
+    const given = { nodes: 10, network: ring, ...settings };
+    expect(await meansOf(join(folder, "send-once"), given, ["residue"])).toEqual([0]);
   });
 
   it("have no error for an editor, which finds a null that the lowering leaves to it", () => {

@@ -36,9 +36,11 @@ export function countKind(c: u32, kind: u32, bytes: f64): void {
 export function toMs(c: u32, ticks: u32): f64 {
   return toF64(ticks) / getF64(c, TICKS_PER_MS);
 }
-/** Converts milliseconds to ticks, rounded to the nearest. */
+/** Converts milliseconds to the nearest tick, from 0 to 2^31 - 1. The backends convert numbers outside u32 differently. */
 export function toTicks(c: u32, ms: f64): u32 {
-  return toU32(ms * getF64(c, TICKS_PER_MS) + 0.5);
+  const ticks = ms * getF64(c, TICKS_PER_MS) + 0.5;
+  if (ticks >= 2147483647.0) return 0x7fffffff;
+  return ticks > 0.0 ? toU32(ticks) : 0;
 }
 /**
  * Exponential time until a Poisson clock fires, in ticks, at least one. Clocks forget nothing, as they are memoryless:

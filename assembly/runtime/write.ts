@@ -16,7 +16,7 @@ export function delayBits(ticks: u32): u32 {
 /** The work of `later` in mailbox.ts. */
 export function writeTimer(c: u32, node: u32, kind: u32, ticks: u32, payload: u32): u32 {
   const wait: u32 = ticks == 0 ? 1 : ticks;
-  const m = writeMessage(c, node, node, kind | (wait << 8), wait, payload);
+  const m = writeMessage(c, node, node, kind | delayBits(wait), wait, payload);
   if (getU32(c, FIRST_LINKS_AT) != 0 && m != 0 && isUp(c, node) == 0) {
     setU32(m, 2, getU32(m, 2) | ASLEEP);
     setU32(c, WAITING_BYTES, getU32(c, WAITING_BYTES) - getU32(c, MESSAGE_BYTES));

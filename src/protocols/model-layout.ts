@@ -34,6 +34,9 @@ export interface Layout {
 /** Words of a message before its members: to, from, kind. Over a link the next word names the link. */
 export const HEADER_WORDS = 3;
 
+/** With `measuredAs` the last member of a timer: the tick at which its node started. A restart changes that tick. */
+export const STARTED_AT = "_startedAt";
+
 /** Merges the entries of one name from a model and from the models that it extends. */
 function merged<T>(models: readonly Model[], of: (model: Model) => Entries<T> | undefined) {
   return Object.assign({}, ...models.map(of)) as Entries<T>;
@@ -132,10 +135,15 @@ function columnsOf(model: Model, names: Names): Column[] {
 }
 
 /** The engine takes the first word after the header as a number. So a list, a set or a record begins after it. */
-function letterType({ like, members, isOverLink, isTimer }: Letter, names: Names): RecordType {
+function letterType(letter: Letter, names: Names, isMeasured: boolean): RecordType {
+  const { like, isOverLink, isTimer } = letter;
+  const members =
+    isTimer && isMeasured ? { ...letter.members, [STARTED_AT]: "u32" } : letter.members;
   const type = recordOf(like, members, names, HEADER_WORDS + (isOverLink ? 1 : 0));
   const isNumber = (type.slots[0]?.type.sort ?? "number") === "number";
-  return isNumber || isTimer ? type : recordOf(like, members, names, HEADER_WORDS + 1);
+  // A timer with the members of a message has its type in steps, so it needs its layout.
+  const isPlain = isNumber || (isTimer && !isMeasured && like === letter.name);
+  return isPlain ? type : recordOf(like, members, names, HEADER_WORDS + 1);
 }
 
 /**
@@ -167,7 +175,7 @@ export function layoutOf(model: Model, parameters?: readonly string[]): Layout {
   }
   const letters = lettersOf(model).map((letter) => ({
     ...letter,
-    type: letterType(letter, names),
+    type: letterType(letter, names, model.measuredAs !== undefined),
   }));
   const all = [...Object.values(types), ...[...columns, ...letters].map(({ type }) => type)];
   const own = [

@@ -328,6 +328,16 @@ export function outagesAt(
   );
 }
 
+/** true while nodes are paused or down that will return. */
+export function hasAbsentNodes({ outages }: EnvironmentPlan, tick: number): boolean {
+  return outages.some(
+    (outage) =>
+      ["down", "paused"].includes(outage.effect) &&
+      outage.until < NEVER &&
+      ticksLeft(outage, tick) > 0,
+  );
+}
+
 /** Outages that have not begun, but whose nodes have been given notice; bit i for outage i. */
 export function noticedAt({ outages }: EnvironmentPlan, tick: number): number {
   return outages.reduce((mask, outage, index) => {

@@ -1,5 +1,7 @@
 /** The memory of a trial as a declaration reads it: for `knows` and for `roles`. */
 import type { NodeState } from "../../protocols/protocol.js";
+import { meantName } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
 import type { PlacedField } from "../../shared/memory/layout.js";
 import type { TrialPlan } from "./plan.js";
 
@@ -13,11 +15,15 @@ const VIEWS = {
 
 /** @param values all values of a field, as `valuesOf` returns them */
 export function readersOf(
-  { fields, nodes }: TrialPlan,
+  { fields, nodes, protocolId, protocolFields }: TrialPlan,
   node: number,
   values: (name: string) => ArrayLike<number>,
 ): Pick<NodeState, "row" | "value"> {
   const row = (name: string): ArrayLike<number> => {
+    if (!protocolFields.includes(name)) {
+      const hint = meantName(name, protocolFields);
+      throw new InputError(`${protocolId}: row("${name}") names no state of a node${hint}`);
+    }
     const { type, count } = fields[name]!;
     const length = count / nodes;
     const all = values(name);

@@ -104,6 +104,8 @@ export interface TrialPlan extends ShardCut {
   readonly dies: boolean;
   /** true: a trial does not end because nothing was sent for a while. */
   readonly rests: boolean;
+  /** true: any arrival may give a node work for its next turn, so a silence counts from the last arrival. */
+  readonly awaitsTurns: boolean;
   /** true: only the round limit ends a trial. */
   readonly endless: boolean;
   /** Cells that the protocol measures per shard; 0 without measures. */
@@ -217,6 +219,7 @@ function planAnySize(settings: TrialSettings): TrialPlan {
     dies:
       typeof protocol.dies === "function" ? protocol.dies(parameters) : (protocol.dies ?? false),
     rests: protocol.rests?.(parameters) ?? false,
+    awaitsTurns: protocol.model?.measuredAs !== undefined && protocol.bitRounds === undefined,
     endless: protocol.endless ?? false,
     cells: place.path === "bits" ? 0 : (protocol.measures?.cells.length ?? 0),
     protocolFields: model.map(({ name }) => name),

@@ -417,7 +417,7 @@ function checkMessages({ task, words }: TrialRun, context: number, worker: numbe
   const where = `worker ${worker}, seed ${seed}`;
   if (reason === 2) {
     throw new TrialFailure(
-      `${plan.protocolId} sent a message that takes more than a tick, on a round clock (${where})`,
+      `${plan.protocolId} sent a message that takes more than a tick, on a round clock (${where}); \`after\` and timers need --clock event`,
     );
   }
   if (reason === 3) {

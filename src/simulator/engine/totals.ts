@@ -1,6 +1,7 @@
 /** Sums the counters of all workers in each step, and decides when a trial ends. */
 import * as CONTEXT from "../../../assembly/runtime/context.js";
 import { kindMeasures } from "../metrics/kinds.js";
+import { hasAbsentNodes } from "./environment.js";
 import { COUNT_RING } from "./plan.js";
 import type { Column } from "./series.js";
 import type { StepCounts, TrialResult, TrialRun } from "./trial-run.js";
@@ -20,6 +21,8 @@ export class Totals {
   readonly #run: TrialRun;
   readonly #stepTicks: number;
   #inFlight = 0;
+  /** Copies that were sent, and neither lost nor passed to `inform`. */
+  #copies = 0;
   #quietTicks = 0;
   /** Ticks since a node last spread the rumor. */
   #deadTicks = 0;
@@ -77,10 +80,16 @@ export class Totals {
     this.rounds = event ? time / plan.clock.periodTicks : time;
     // Contacts are no messages of the wheel: the number under way follows from their counts.
     const arrived = gained + redundant + at(CONTEXT.REQUESTS_ARRIVED);
+    // A node that has just received a message has had no turn since.
+    const mayAct = at(CONTEXT.ACTIVE) > 0 || (event && this.#inFlight > 0);
+    const isAway = plan.awaitsTurns && hasAbsentNodes(plan.environment, step * this.#stepTicks);
+    const isBusy = isAway || sent + requests > 0 || (plan.awaitsTurns && mayAct);
+    const spreads = isAway || sent + at(CONTEXT.ACTIVE) > 0 || (plan.awaitsTurns && gained > 0);
+    this.#copies += sent - lost - gained - redundant;
     this.#inFlight += plan.path === "contacts" ? sent + requests - arrived : at(CONTEXT.UNDER_WAY);
     this.#run.writer.counts.inFlight.add(this.#inFlight);
-    this.#quietTicks = sent + requests > 0 ? 0 : this.#quietTicks + this.#stepTicks;
-    this.#deadTicks = sent + at(CONTEXT.ACTIVE) > 0 ? 0 : this.#deadTicks + this.#stepTicks;
+    this.#quietTicks = isBusy ? 0 : this.#quietTicks + this.#stepTicks;
+    this.#deadTicks = spreads ? 0 : this.#deadTicks + this.#stepTicks;
     this.#waiting = at(CONTEXT.WAITING);
     const first = CONTEXT.KIND_COUNTS + 2;
     for (let index = 0; index < this.#kinds.length; index++)
@@ -131,14 +140,16 @@ export class Totals {
    * true when no copy is under way, and enough time has passed for each active node to have sent one.
    */
   #isDead(): boolean {
-    const { clock, linkWords, delayTicksMax } = this.#run.task.plan;
+    const { clock, linkWords, delayTicksMax, awaitsTurns } = this.#run.task.plan;
     // With links, all future work of the nodes waits in the wheel.
-    if (linkWords > 0) return this.#deadTicks > 0 && this.#waiting === 0;
+    if (linkWords > 0 && !awaitsTurns) return this.#deadTicks > 0 && this.#waiting === 0;
     if (clock.kind === "round") return this.#deadTicks > 0;
     const periods = clock.timer === "poisson" ? POISSON_PERIODS : 2;
     // When nodes ping forever, some message is always under way. But older copies have arrived after the
     // longest delay.
-    const hasArrived = this.#inFlight <= 0 || this.#deadTicks > delayTicksMax;
+    // `after` and the rates of links can delay a copy for longer than the network does.
+    const isOverdue = this.#deadTicks > delayTicksMax && !(awaitsTurns && this.#copies > 0);
+    const hasArrived = this.#inFlight <= 0 || isOverdue;
     return hasArrived && this.#deadTicks >= periods * clock.periodTicks;
   }
 

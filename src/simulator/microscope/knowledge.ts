@@ -5,6 +5,7 @@
 import { bitAt, readersOf, valuesOf } from "../engine/node-state.js";
 import type { TrialPlan } from "../engine/plan.js";
 import type { Known } from "../../records/microscope/record.js";
+import { modelKnows } from "../../protocols/model-values.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { RUMOR_FIELDS } from "../../protocols/shared/rumor.js";
 
@@ -23,7 +24,7 @@ export class Knowledge {
 
   /** @param memory in which the trial is run */
   constructor(
-    { knows }: Protocol,
+    { model, knows = model?.measuredAs && modelKnows(model) }: Protocol,
     plan: TrialPlan,
     parameters: Settings,
     memory: WebAssembly.Memory,

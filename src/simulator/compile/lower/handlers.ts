@@ -81,9 +81,11 @@ export function checkHandlers(frame: Frame): void {
 }
 
 /** The tick at which a node started, as a member. Only a model with `measuredAs` has it, and only some need it. */
-function startedAt({ file, words }: Frame) {
+export function startedAt({ file, words }: Frame) {
   const isNeeded =
-    words.letters.some(({ isTimer }) => isTimer) || file.find("onStart") !== undefined;
+    words.letters.some(({ isTimer }) => isTimer) ||
+    file.find("onStart") !== undefined ||
+    "restart$" in words.functions;
   return isNeeded && words.model.measuredAs !== undefined
     ? words.shapes["Node"]!.members["startedAt"]
     : undefined;
@@ -95,8 +97,9 @@ export function beginning(frame: Frame, node: string): string {
   if (get === undefined) return "";
   const onStart =
     frame.file.find("onStart") && engineCall(frame, "onStart", "void", ["node: Node"]).code;
+  const restart = "restart$" in frame.words.functions ? "restart$(c$, node); " : "";
   // Under churn, a node forgets its state when isUp is asked. So that comes first.
-  const body = `if ($isUp(c$, node) == 1 && ${get} == 0xffffffff) { ${set}; ${onStart ?? ""}; }`;
+  const body = `if ($isUp(c$, node) == 1 && ${get} == 0xffffffff) { ${set}; ${restart}${onStart ?? ""}; }`;
   const filled = body.replaceAll("%0", "node").replace("%v", () => "$getU32(c$, $TICK)");
   frame.functions.set("begin$", `function begin$(c$: u32, node: u32): void { ${filled} }`);
   return ` begin$(c$, ${node});`;
@@ -105,9 +108,8 @@ export function beginning(frame: Frame, node: string): string {
 /** Text of `deliver$`. A timer has no effect at a node that is down, or that has restarted since it set the timer. */
 export function deliverText(frame: Frame): string {
   const started = startedAt(frame)?.get.replace("%0", "node");
-  const isAlive =
-    started === undefined ? "" : ` && ${started} + $messageDelay(m) <= $getU32(c$, $TICK)`;
-  const cases = frame.words.letters.map(({ name, kind, shape, isTimer }) => {
+  const cases = frame.words.letters.map(({ name, kind, shape, isTimer, startedAt: then }) => {
+    const isAlive = then === undefined ? "" : ` && ${started} == ${then}`;
     const { code } = engineCall(frame, `on${capital(name)}`, "void", ["node: Node", `m: ${shape}`]);
     return `if (kind == ${kind}) { ${isTimer ? `if ($isUp(c$, node) == 1${isAlive}) ` : ""}${code}; }`;
   });

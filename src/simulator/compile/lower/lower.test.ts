@@ -82,14 +82,14 @@ it.each([
   ["let a: u32;", "a needs a first value"],
   ["let a = null;", "a needs a type, such as Node | null"],
   ["const a = 1, b = 2;", "give each constant a statement of its own"],
-  ["const a = node.links;", "node.links cannot be stored"],
+  ["const a = node.neighbours;", "node.neighbours cannot be stored"],
   [
     "const a: Nod = node;",
     "types are u32, i32, f64, bool and those of the model, got Nod; did you mean Node?",
   ],
   ["const a: f64 | null = 1;", "f64 cannot be null"],
   ["for (const a of node.term) {}", "a loop cannot go over u32"],
-  ["const n = node.votes.next(0)!.links.length;", "give the result of the call a name first"],
+  ["const n = node.votes.next(0)!.neighbours.length;", "give the result of the call a name first"],
   ['const a = "text";', 'steps cannot have this: "text"'],
   ["const a = [1, 2];", "steps cannot have this: [1, 2]"],
   ["throw 1;", "steps cannot have this: throw 1"],
@@ -134,6 +134,26 @@ it.each([
   ],
 ])("refuses %s", (text, message) => {
   expect(() => lower(`${HANDLER}\n${text}`)).toThrow(message);
+});
+
+const LINKED: Model = { ...MODEL, link: {}, direct: ["vote"] };
+const VOTE = "node.send.vote(node, { term: 1, isGranted: true }";
+
+it.each<[string, Model, string]>([
+  ["node.inform();", MODEL, 'node.inform needs measuredAs: "rumor"'],
+  ["node.term = node.links.length;", MODEL, "node.links needs link in the model"],
+  ["node.term = node.choosePeers().length;", LINKED, "node.choosePeers is not possible with link"],
+  ["node.term = m.link.peer;", LINKED, "m.link does not exist: vote does not go over a link"],
+  [`${VOTE}, { overTcp: true });`, MODEL, "the option overTcp needs overTcp: []"],
+  [
+    `${VOTE}, { overTcp: false });`,
+    { ...MODEL, connections: ["vote"] },
+    "the option overTcp has no effect",
+  ],
+])("refuses %s where it would have no effect, or use other memory", (text, model, message) => {
+  expect(() => lower(HANDLER.replace("{}", `{ ${text} }`), model)).toThrow(
+    `steps.ts:2: ${message}`,
+  );
 });
 
 it("names the function that a message, a gauge or an offered measure lacks", () => {

@@ -1,7 +1,7 @@
 /** Writes `measure` for a model with `measuredAs`. The cells are those of src/protocols/shared/offered.ts and measured.ts. */
 import type { Model } from "../../../protocols/model.js";
 import { convert, type Frame } from "./frame.js";
-import { engineCall } from "./handlers.js";
+import { engineCall, startedAt } from "./handlers.js";
 
 /** Code before the loop over the nodes that are up, within it, and after it. */
 type Parts = readonly [before: string, each: string, after: string];
@@ -28,7 +28,10 @@ function offeredParts(frame: Frame, sort: NonNullable<Model["measuredAs"]>): Par
       return ["", `$noteFollower(c$, node, ${call("leaderOf", "Node?")});`, ""];
     case "detector": {
       const verdicts = shapes["Node"]!.members["lastVerdicts"]!.get.replace("%0", "node");
-      const isDown = call("believesDown", "bool", "subject: Subject");
+      // Until its onStart, a node that has restarted has only zeros. It believes nothing.
+      const started = startedAt(frame)?.get.replace("%0", "node");
+      const hasStarted = started === undefined ? "" : `${started} != 0xffffffff && `;
+      const isDown = hasStarted + call("believesDown", "bool", "subject: Subject");
       return [
         `const subjects$$ = ${setting("subjects")}; $forgetBelievers(c$, subjects$$);`,
         "for (let subject: u32 = 0; subject < subjects$$; subject++) " +

@@ -17,7 +17,11 @@ export function memberOf(frame: Frame, node: Ast, self: Value): Member {
   const name = frame.file.kind(node) === "ElementAccess" ? INDEX : node.property.text;
   const known: string[] = [];
   for (let shape = shapeOf(frame, self.type); shape; shape = shapeOf(frame, shape.base ?? "")) {
-    if (Object.hasOwn(shape.members, name)) return shape.members[name]!;
+    if (Object.hasOwn(shape.members, name)) {
+      const member = shape.members[name]!;
+      if (member.refusal === undefined) return member;
+      return frame.file.fail(node, `${frame.file.source(node)} ${member.refusal}`);
+    }
     known.push(...Object.keys(shape.members));
   }
   const owner = shownType(self.type).replace("typeof ", "");

@@ -1,4 +1,5 @@
 /** Sends and timers. Each becomes a call of a small function, which passes the message to the engine and writes its members. */
+import { STARTED_AT } from "../../../protocols/model-layout.js";
 import {
   contextWord,
   portableType,
@@ -41,7 +42,7 @@ function entriesOf(
 
 /** The one place where steps reach the network. */
 function postCode(
-  { letter, route, bytes: usual }: Sending,
+  { letter, route, bytes: usual, connection }: Sending,
   payload: string,
   options: readonly string[],
 ): string {
@@ -52,7 +53,7 @@ function postCode(
   const kind = [
     letter.kind,
     flag("isCopy", "$COPY", "$CONTROL")[0] ?? (letter.isCopy ? "$COPY" : "$CONTROL"),
-    ...flag("overTcp", "$OVER_TCP", "0"),
+    ...flag("overTcp", options.includes("inOrder") ? "$OVER_TCP" : connection, "0"),
     ...flag("inOrder", "$IN_ORDER", "0"),
   ].join(" | ");
   const bytes = options.includes("bytes") ? "bytes" : usual;
@@ -71,7 +72,7 @@ export function send(
   { type, takes = [], sends }: Member,
   self: Value,
 ): Value {
-  const { letter, route, members, writes } = sends!;
+  const { letter, route, members, refusals, writes } = sends!;
   const first = argumentsOf(frame, call, takes, call.args.slice(0, takes.length));
   const targets = first.map(({ code, type: target }) =>
     target === "Node" ? checkedIndex(frame, call.args[0]!, code, contextWord("NODES")) : code,
@@ -82,6 +83,9 @@ export function send(
   const options = letter.isTimer ? [] : entriesOf(frame, call, rest.shift(), known);
   if (rest.length > 0)
     frame.file.fail(call, `${frame.file.source(call.expression)} has too many arguments`);
+  for (const { name } of options) {
+    if (name in refusals) frame.file.fail(call, `the option ${name} ${refusals[name]}`);
+  }
 
   const parameters = [
     ...takes,
@@ -96,8 +100,11 @@ export function send(
     written.payload,
     options.map((each) => each.name),
   );
+  const started = frame.words.shapes["Node"]!.members["startedAt"]?.get.replace("%0", "from");
+  const isStamped = letter.type.slots.some((slot) => slot.name === STARTED_AT);
+  const stamp = isStamped ? `const ${STARTED_AT}_ = ${started}; ` : "";
   const head = `function ${name}(c$: u32, from: u32${typed}): u32`;
-  frame.functions.set(name, `${head} { const m = ${post}; ${written.rest} return m; }`);
+  frame.functions.set(name, `${head} { ${stamp}const m = ${post}; ${written.rest} return m; }`);
   const codes = [self.code, ...targets, ...[...given, ...options].map(({ code }) => code)];
   return { code: `${name}(c$, ${codes.join(", ")})`, type, acts: true };
 }

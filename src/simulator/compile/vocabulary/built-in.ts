@@ -32,11 +32,14 @@ function nodeMembers(): Shape["members"] {
   };
 }
 
-function neighbours(): Shape {
-  const [from, end] = ["$firstNeighbourPlace(c$, %0)", "$endNeighbourPlace(c$, %0)"];
+/** @param hasLinks true: the trial stores the links of a node in place of its edges */
+function neighbours(hasLinks: boolean): Shape {
+  const [from, end, at] = hasLinks
+    ? ["$firstLink(c$, %0)", "$endLink(c$, %0)", "$peerOf(c$,"]
+    : ["$firstNeighbourPlace(c$, %0)", "$endNeighbourPlace(c$, %0)", "$neighbourInPlace(c$, %0,"];
   const length = value("u32", `(${end} - ${from})`);
-  const entry = { ...value("Node", `$neighbourInPlace(c$, %0, ${from} + %1)`), bound: length.get };
-  const each = { type: "Node", from, end, item: "$neighbourInPlace(c$, %0, %1)" };
+  const entry = { ...value("Node", `${at} ${from} + %1)`), bound: length.get };
+  const each = { type: "Node", from, end, item: `${at} %1)` };
   return { ...scope({ length, [INDEX]: entry }), each };
 }
 
@@ -45,7 +48,7 @@ function stream(type: string, from: string, next: string, end: string): Shape {
   return { ...scope(), each: { type, from, next, end, isOpen: true } };
 }
 
-export function builtInShapes(): Record<string, Shape> {
+export function builtInShapes(hasLinks: boolean): Record<string, Shape> {
   const upNodes = { from: `$nextUp(c$, ${FIRST}, %2)`, next: "$nextUp(c$, %1 + 1, %2)", end: END };
   return {
     Node: { members: nodeMembers() },
@@ -69,7 +72,7 @@ export function builtInShapes(): Record<string, Shape> {
       members: { length: value("u32", "%0"), [INDEX]: value("Node", "$chosenAmong(c$, %0, %1)") },
       each: { type: "Node", from: "0", end: "%0", item: "$chosenPeer(c$, %1)" },
     },
-    "node.neighbours": neighbours(),
+    "node.neighbours": neighbours(hasLinks),
     "node.links": range("Link", "$firstLink(c$, %0)", "$endLink(c$, %0)"),
     "node.dialled": range("Link", "$firstLink(c$, %0)", "$firstCaller(c$, %0)"),
     "node.callers": range("Link", "$firstCaller(c$, %0)", "$endLink(c$, %0)"),
@@ -112,4 +115,14 @@ export function builtInGlobals(): Record<string, Member> {
     deliver: method("void", "deliver$(c$, %1, %2)", "node Node", "m Message"),
     ...Object.fromEntries(scopes.map((name) => [name, value(name, "")])),
   };
+}
+
+/** These members would read or write the memory of something else. */
+export function refuseMissing(node: Shape, isRumor: boolean, hasLinks: boolean): void {
+  const refuse = (names: string, refusal: string): void => {
+    for (const name of names.split(" ")) node.members[name] = { ...node.members[name]!, refusal };
+  };
+  if (!isRumor) refuse("isInformed wasInformed hops inform", 'needs measuredAs: "rumor"');
+  if (hasLinks) refuse("choosePeers gossip", "is not possible with link: choose among node.links");
+  else refuse("links dialled callers", "needs link in the model; node.neighbours does not");
 }

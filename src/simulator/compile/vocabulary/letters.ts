@@ -1,14 +1,19 @@
 /** Messages and timers: their types, and the methods that send them. */
-import { HEADER_WORDS, type Layout } from "../../../protocols/model-layout.js";
+import { HEADER_WORDS, STARTED_AT, type Layout } from "../../../protocols/model-layout.js";
 import type { NumberType, RecordType, Slot } from "../../../protocols/model-types.js";
+import type { Protocol } from "../../../protocols/protocol.js";
 import { extentCode, membersOf, nameOf, namedSlots, packed, slotMember } from "./memory.js";
 import type { Draft } from "./memory.js";
 import { addAll, addEnumeration, capital, type Argument, type Sending } from "./shapes.js";
 
+type Letter = Layout["letters"][number];
+
 /** A kind has six bits, and 0 is the turn of a node. */
 const KIND_MAX = 63;
 
-export function addLetters(draft: Draft): void {
+type Transport = Pick<Protocol, "overTcp" | "inOrder">;
+
+export function addLetters(draft: Draft, transport: Transport): void {
   const { layout, shapes, aliases } = draft;
   const kinds = layout.letters.map(({ name, kind }) => [name, kind] as const);
   addEnumeration(draft, "Kind", [["turn", 0], ...kinds]);
@@ -29,12 +34,39 @@ export function addLetters(draft: Draft): void {
         isAddress: true,
         members: membersOf(draft, letter.type, "%0"),
       };
-    draft.letters.push({ ...letter, shape: like?.shape ?? own });
-    addSending(draft, letter, like?.shape ?? own);
+    if (like === undefined && layout.link !== undefined && !letter.isOverLink) {
+      refuseLink(draft, own, letter);
+    }
+    const stamp = letter.type.slots.find(({ name }) => name === STARTED_AT);
+    const startedAt = stamp && slotMember(draft, stamp, "m").get;
+    draft.letters.push({ ...letter, shape: like?.shape ?? own, startedAt });
+    addSending(draft, letter, like?.shape ?? own, transport);
   }
 }
 
-function checkLetter({ letters }: Draft, { name, kind, members }: Layout["letters"][number]): void {
+/** Here the word of `m.link` holds the first member. Only models with their own loops may store a link in it. */
+function refuseLink({ model, shapes }: Draft, shape: string, { name }: Letter): void {
+  if (model.measuredAs === undefined) return;
+  const refusal = `does not exist: ${name} does not go over a link`;
+  shapes[shape]!.members["link"] ??= { type: "Link", get: "", refusal };
+}
+
+/** An option can add a flag to those of the kind, but cannot remove one. */
+function optionRefusals(letter: Letter, { overTcp = false, inOrder }: Transport) {
+  const isConnected = Array.isArray(overTcp)
+    ? overTcp.includes(letter.kind) || overTcp.includes(letter.name)
+    : overTcp === true;
+  const isOrdered = letter.isOverLink || (isConnected && inOrder === true);
+  return {
+    ...(overTcp === false && {
+      overTcp: `needs overTcp: [] in the declaration; or add ${letter.name} to connections`,
+    }),
+    ...(isConnected && { overTcp: `has no effect: each ${letter.name} goes over a connection` }),
+    ...(isOrdered && { inOrder: `has no effect: each ${letter.name} keeps its order` }),
+  };
+}
+
+function checkLetter({ letters }: Draft, { name, kind, members }: Letter): void {
   const other = letters.find((each) => each.kind === kind || each.name === name);
   if (other !== undefined)
     throw new Error(`${other.name} and ${name} have the same name or number`);
@@ -45,7 +77,7 @@ function checkLetter({ letters }: Draft, { name, kind, members }: Layout["letter
   if (taken !== undefined) throw new Error(`${name}.${taken}: every message has this name already`);
 }
 
-function addSending(draft: Draft, letter: Layout["letters"][number], shape: string): void {
+function addSending(draft: Draft, letter: Letter, shape: string, transport: Transport): void {
   const slots = namedSlots(letter.type);
   const members = slots.map(({ name, type, isView }) => {
     return { name, type: nameOf(draft, type), isOptional: isView || type.sort !== "number" };
@@ -54,13 +86,15 @@ function addSending(draft: Draft, letter: Layout["letters"][number], shape: stri
     .filter(({ isView }) => !isView)
     .map(({ type }) => extentCode(draft, type.bytes));
   const bytes = draft.sizesMembers ? `(${sizes.join(" + ") || "0"})` : "0";
-  const writes = (given: readonly string[]) => writesOf(draft, letter.type, given);
+  const writes = (given: readonly string[]) => writesOf(draft, letter.type, [...given, STARTED_AT]);
+  const refusals = optionRefusals(letter, transport);
+  const connection = transport.inOrder === true ? "($OVER_TCP | $IN_ORDER)" : "$OVER_TCP";
   const add = (owner: string, route: Sending["route"], ...takes: Argument[]): void => {
     const member = {
       type: `${shape}?`,
       get: "",
       takes,
-      sends: { letter, route, members, bytes, writes },
+      sends: { letter, route, members, bytes, refusals, connection, writes },
     };
     addAll(draft.shapes[`${owner}.${route}`]!.members, { [letter.name]: member });
   };

@@ -25,6 +25,8 @@ export interface Member {
   readonly bound?: string;
   /** Makes it a method that sends a message or sets a timer. */
   readonly sends?: Sending;
+  /** Why this model cannot use it. */
+  readonly refusal?: string;
 }
 export interface Sending {
   readonly letter: Layout["letters"][number];
@@ -33,6 +35,10 @@ export interface Sending {
   readonly members: readonly (Argument & { readonly isOptional: boolean })[];
   /** Code for its bytes on the wire, where a send names none. */
   readonly bytes: string;
+  /** Options that would have no effect, each with the reason. */
+  readonly refusals: Readonly<Record<string, string>>;
+  /** Code for the flags that the option `overTcp` adds. */
+  readonly connection: string;
   /** Statements that write members into the message `m`, and the value of its payload. */
   readonly writes: (given: readonly string[]) => { payload: string; rest: string };
 }
@@ -66,8 +72,11 @@ export interface Vocabulary {
   readonly aliases: Record<string, string>;
   /** The values and functions of model.ts. */
   readonly globals: Record<string, Member>;
-  /** Messages and timers, each with the name of its type. */
-  readonly letters: (Layout["letters"][number] & { readonly shape: string })[];
+  /** Messages and timers, each with the name of its type. A timer `m` has code for the start of its node that set it. */
+  readonly letters: (Layout["letters"][number] & {
+    readonly shape: string;
+    readonly startedAt: string | undefined;
+  })[];
   /** Portable functions that members call, by their names, which end in `$`. */
   readonly functions: Record<string, string>;
   /** What the numbers in calls of these functions stand for. */

@@ -24,11 +24,34 @@ export function addState(draft: Draft): void {
   if (layout.link !== undefined) {
     addAll(shapes["Link"]!.members, inRow(draft, layout.link, "state", "$linkState(c$, %0)"));
   }
+  if (draft.model.measuredAs !== undefined) addRestart(draft);
   if (layout.columns.some(({ owner }) => owner === "scratch")) return;
   addAll(
     shapes["scratch"]!.members,
     membersOf(draft, layout.scratch, contextWord("MODEL_SCRATCH_AT")),
   );
+}
+
+/** At a restart the engine clears the members of `node`. `restart$` clears those of the node's links and groups. */
+function addRestart(draft: Draft): void {
+  const { groups, columns, link } = draft.layout;
+  const lost = columns.filter(({ owner, flags }) => owner in groups && !flags.includes("durable"));
+  const clears = lost.map((column) => {
+    const { type } = column;
+    const at = `$field(c$, ${draft.numbered.field.indexOf(column.field)})`;
+    const bytes = extentCode(draft, type.bytes);
+    const clear = isBit(type)
+      ? `$clearBit(${at}, node)`
+      : `$clear(${at} + $mul32(node, ${bytes}), ${bytes})`;
+    return `if (node < ${extentCode(draft, groups[column.owner]!.count)}) ${clear};`;
+  });
+  if (link !== undefined && link.slots.length > 0) {
+    const each = "for (let link = $firstLink(c$, node); link < $endLink(c$, node); link++)";
+    clears.push(`${each} $clear($linkState(c$, link), ${extentCode(draft, link.bytes)});`);
+  }
+  if (clears.length === 0) return;
+  draft.functions["restart$"] =
+    `function restart$(c$: u32, node: u32): void { ${clears.join(" ")} }`;
 }
 
 /** The tracked nodes of a detector. */

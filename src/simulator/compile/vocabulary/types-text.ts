@@ -31,6 +31,7 @@ function signature({ type, takes, sends }: Member): string {
 export function typesText({ shapes, aliases, globals }: Vocabulary, steps: string): string {
   const types = Object.entries(shapes).map(([type, { base, isScope, members, each }]) => {
     const lines = Object.entries(members).map(([name, member]) => {
+      if (member.refusal !== undefined) return "";
       return `  ${member.set || member.takes ? "" : "readonly "}${name}${signature(member)};\n`;
     });
     const head = isScope ? "{\n" : `${base ?? "number"} & {\n  readonly $${shown(type)}: true;\n`;

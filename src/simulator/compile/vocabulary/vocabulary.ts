@@ -4,7 +4,7 @@ import { layoutOf } from "../../../protocols/model-layout.js";
 import type { Protocol } from "../../../protocols/protocol.js";
 import { InputError } from "../../../shared/errors.js";
 import { declaredNames } from "../names.js";
-import { builtInGlobals, builtInShapes } from "./built-in.js";
+import { builtInGlobals, builtInShapes, refuseMissing } from "./built-in.js";
 import { addCells } from "./cells.js";
 import { addLetters } from "./letters.js";
 import { extentCode, nameOf, type Draft } from "./memory.js";
@@ -14,7 +14,8 @@ import { addState, addSubjects } from "./state.js";
 export type Declaration = Pick<
   Protocol,
   "id" | "parameters" | "fields" | "measures" | "model" | "never" | "notesLaws" | "bitRounds"
->;
+> &
+  Pick<Protocol, "linkWords" | "overTcp" | "inOrder">;
 
 /** Words of the table of sizes in the context; see SIZES in assembly/runtime/context.ts. */
 const SIZES_MAX = 128;
@@ -41,12 +42,13 @@ function draftOf(declaration: Declaration): Draft {
     );
   }
   const { Field = [], Parameter = [], Cell = [] } = declaredNames(declaration);
+  const hasLinks = (layout.link ?? declaration.linkWords) !== undefined;
   const draft: Draft = {
     model,
     layout,
     // The built-in models declare the sizes of real systems' messages. With bitRounds they are those of push and pull.
     sizesMembers: model.measuredAs !== undefined && declaration.bitRounds === undefined,
-    shapes: builtInShapes(),
+    shapes: builtInShapes(hasLinks),
     globals: builtInGlobals(),
     laws: declaration.notesLaws === true ? [] : Object.keys(declaration.never ?? {}),
     aliases: {},
@@ -69,9 +71,12 @@ function draftOf(declaration: Declaration): Draft {
   for (const [name, type] of Object.entries(layout.types)) {
     if (nameOf(draft, type) !== name) draft.aliases[name] = nameOf(draft, type);
   }
+  if (model.measuredAs !== undefined) {
+    refuseMissing(draft.shapes["Node"]!, Field[0] === "informed", hasLinks);
+  }
   if (model.measuredAs === "detector") addSubjects(draft);
   addState(draft);
-  addLetters(draft);
+  addLetters(draft, declaration);
   addCells(draft);
   addSettings(draft, declaration.parameters);
   return draft;
