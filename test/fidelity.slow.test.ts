@@ -90,7 +90,7 @@ describe("npm run fidelity", () => {
       });
     try {
       const all = run(["serf", "redis", "gossipsub", "etcd"]);
-      expect(all.stderr).toContain("serf: left out, since serf is not installed");
+      expect(all.stderr).toContain("serf: left out, because serf is not installed");
       expect(all.stderr).toContain("apt-get install redis-server");
       expect(all.stderr).toContain("apt-get install etcd-server");
       expect(all.stderr).toContain("gossipsub: left out, since npm is not installed");

@@ -30,7 +30,7 @@ export function missingFrom(
 ): string | undefined {
   const missing = programs.filter((program) => findProgram(program) === undefined);
   if (missing.length === 0) return undefined;
-  return `${missing.join(" and ")} is not installed (Debian: apt-get install ${debianPackage})`;
+  return `${missing.join(" and ")} ${missing.length === 1 ? "is" : "are"} not installed (Debian: apt-get install ${debianPackage})`;
 }
 
 /** First line of a program's version text. */

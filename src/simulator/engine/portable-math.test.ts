@@ -25,7 +25,9 @@ describe("exponential", () => {
 
 it("exponentialOf is within 1e-12 of the logarithm, with the same bits on both backends", () => {
   const powers = Array.from({ length: 65 }, (_, half) => Math.floor(2 ** (half / 2)));
-  const words = powers.flatMap((word) => [word - 1, word, word + 1]).filter((word) => word < 2 ** 32);
+  const words = powers
+    .flatMap((word) => [word - 1, word, word + 1])
+    .filter((word) => word < 2 ** 32);
   for (const word of words) {
     const error = ts.exponentialOf(word) + Math.log((word + 0.5) / 2 ** 32);
     expect(Math.abs(error)).toBeLessThan(1e-12);

@@ -191,7 +191,7 @@ class GoRuntime {
     "runtime.scheduleTimeoutEvent": (sp) => {
       this.#timeouts.set(++this.#timeout, this.#now() + this.#int(sp + 8) * US_PER_MS);
       this.#view.setInt32(sp + 16, this.#timeout, true);
-      this.#variant();
+      this.#setAlarm();
     },
     "runtime.clearTimeoutEvent": (sp) => {
       this.#timeouts.delete(this.#view.getInt32(sp + 8, true));
@@ -271,7 +271,7 @@ class GoRuntime {
   }
 
   /** Sets the host's alarm for the earliest timeout. One alarm serves many timeouts, which Go may cancel. */
-  #variant(): void {
+  #setAlarm(): void {
     const due = Math.min(...this.#timeouts.values());
     if (due >= this.#rings) return;
     this.#rings = due;
@@ -283,7 +283,7 @@ class GoRuntime {
     if (now >= this.#rings) this.#rings = Infinity;
     // Go clears each timeout that it has handled.
     while ([...this.#timeouts.values()].some((due) => due <= now)) this.#exports.resume();
-    this.#variant();
+    this.#setAlarm();
   }
 
   /** Wraps a Go function as a JavaScript function. It returns when all goroutines wait. */
