@@ -5,6 +5,7 @@
 import * as COUNT from "../../../assembly/runtime/round-counts.js";
 import { PARTS_MAX } from "./control.js";
 import { BitLives } from "./bit-lives.js";
+import { hasAbsentNodes } from "./environment.js";
 import { Overlay } from "./overlay.js";
 import { ownRange } from "./shards.js";
 import type { Job } from "./team.js";
@@ -135,7 +136,10 @@ function closeRound(
     crossRackBytes: at(COUNT.CROSS_RACK),
   });
   run.writer.counts.inFlight.add(0);
-  return run.stopReason(rounds) ?? (sent + requests === 0 && !plan.rests ? "quiescent" : undefined);
+  const isSilent =
+    sent + requests === 0 &&
+    !hasAbsentNodes(plan.environment, (rounds - 1) * plan.roundTicks, false);
+  return run.stopReason(rounds) ?? (isSilent && !plan.rests ? "quiescent" : undefined);
 }
 
 /** Address of a worker's counters. */

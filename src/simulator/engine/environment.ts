@@ -328,12 +328,20 @@ export function outagesAt(
   );
 }
 
-/** true while nodes are paused or down that will return. */
-export function hasAbsentNodes({ outages }: EnvironmentPlan, tick: number): boolean {
+/**
+ * true while nodes are paused or down that will return.
+ * @param withRepeated false: outages that repeat without end, such as sleep, do not count
+ */
+export function hasAbsentNodes(
+  { outages }: EnvironmentPlan,
+  tick: number,
+  withRepeated: boolean,
+): boolean {
   return outages.some(
     (outage) =>
       ["down", "paused"].includes(outage.effect) &&
       outage.until < NEVER &&
+      (withRepeated || outage.every === 0 || outage.ends !== undefined) &&
       ticksLeft(outage, tick) > 0,
   );
 }

@@ -82,9 +82,9 @@ export class Totals {
     const arrived = gained + redundant + at(CONTEXT.REQUESTS_ARRIVED);
     // A node that has just received a message has had no turn since.
     const mayAct = at(CONTEXT.ACTIVE) > 0 || (event && this.#inFlight > 0);
-    const isAway = plan.awaitsTurns && hasAbsentNodes(plan.environment, step * this.#stepTicks);
-    const isBusy = isAway || sent + requests > 0 || (plan.awaitsTurns && mayAct);
-    const spreads = isAway || sent + at(CONTEXT.ACTIVE) > 0 || (plan.awaitsTurns && gained > 0);
+    const isAway = hasAbsentNodes(plan.environment, step * this.#stepTicks, plan.awaitsTurns);
+    const isBusy = isAway || sent + requests + gained > 0 || (plan.awaitsTurns && mayAct);
+    const spreads = isAway || sent + gained + at(CONTEXT.ACTIVE) > 0;
     this.#copies += sent - lost - gained - redundant;
     this.#inFlight += plan.path === "contacts" ? sent + requests - arrived : at(CONTEXT.UNDER_WAY);
     this.#run.writer.counts.inFlight.add(this.#inFlight);

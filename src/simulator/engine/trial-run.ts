@@ -10,6 +10,7 @@ import {
   PROGRESS_INFORMED,
   PROGRESS_ROUND,
 } from "./control.js";
+import { hasAbsentNodes } from "./environment.js";
 import type { TrialPlan } from "./plan.js";
 import { SeriesWriter, unpacked, type PackedSeries, type TrialSeries } from "./series.js";
 import { ownRange } from "./shards.js";
@@ -181,6 +182,8 @@ export class TrialRun {
     const { plan, reachable } = this.task;
     const atLimit = rounds >= plan.stop.maxRounds ? "round-limit" : undefined;
     if (plan.dies || plan.endless || rounds < (plan.stop.minRounds ?? 0)) return atLimit;
+    const tick = rounds * plan.clock.periodTicks;
+    if (this.live === 0 && hasAbsentNodes(plan.environment, tick, false)) return atLimit;
     if (this.isCovered) return "coverage";
     if (this.informed >= reachable && !plan.environment.mortal) return "quiescent";
     return atLimit;
