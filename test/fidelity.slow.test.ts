@@ -93,7 +93,7 @@ describe("npm run fidelity", () => {
       expect(all.stderr).toContain("serf: left out, because serf is not installed");
       expect(all.stderr).toContain("apt-get install redis-server");
       expect(all.stderr).toContain("apt-get install etcd-server");
-      expect(all.stderr).toContain("gossipsub: left out, since npm is not installed");
+      expect(all.stderr).toContain("gossipsub: left out, because npm is not installed");
       expect(all.status).toBe(2);
       for (const [args, text] of [
         [
