@@ -6,6 +6,7 @@
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
+import { warnOfUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { checkBody, pack, unpack } from "./packed.js";
 import {
@@ -49,6 +50,15 @@ export class BloomFilter extends Filter {
   /** @throws InputError naming the option, or when there is not enough memory */
   constructor(options: BloomFilterOptions) {
     super(options.backend ?? "wasm");
+    warnOfUnknown("BloomFilter", options, [
+      "items",
+      "falsePositiveRate",
+      "kind",
+      "blockBits",
+      "bits",
+      "probes",
+      "backend",
+    ]);
     this.items = checkNumber("items", options.items, ITEMS);
     this.shape = checkedShape(options);
     this.#bytes = this.shape.bits / 8;

@@ -7,6 +7,7 @@ import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { falsePositiveRate, shapeFor } from "./sizing.js";
 
 export interface BloomPopulationOptions {
@@ -34,15 +35,24 @@ export class BloomPopulation {
   readonly itemsPerNode: number;
   readonly bytesPerNode: number;
   readonly generations: 1 | 2;
-  readonly #space: Workspace;
+  /** undefined after `dispose`. */
+  #open: Workspace | undefined;
   readonly #blocks: number;
   readonly #pairsAt: number;
   #activeAt: number;
   #otherAt = 0;
 
   constructor(options: BloomPopulationOptions) {
+    warnOfUnknown("BloomPopulation", options, [
+      "nodes",
+      "itemsPerNode",
+      "falsePositiveRate",
+      "bitsPerNode",
+      "generations",
+      "backend",
+    ]);
     const { itemsPerNode = 16, falsePositiveRate: rate = 0.01, generations = 1 } = options;
-    this.#space = workspace(options.backend ?? "wasm");
+    this.#open = workspace(options.backend ?? "wasm");
     this.nodes = checkNumber("nodes", options.nodes, NODES);
     this.itemsPerNode = checkNumber("itemsPerNode", itemsPerNode, ITEMS);
     if (generations !== 1 && generations !== 2) {
@@ -135,8 +145,14 @@ export class BloomPopulation {
     }
   }
 
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#space.release(this);
+    this.#open?.release(this);
+    this.#open = undefined;
+  }
+
+  get #space(): Workspace {
+    return this.#open ?? throwDisposed("population");
   }
 
   #checkedNode(node: number): number {
@@ -162,13 +178,14 @@ export class BloomPopulation {
     for (let index = 0; index < nodes.length; index++) {
       if (nodes[index]! >= this.nodes) this.#checkedNode(nodes[index]!);
     }
+    const { u32 } = this.#space;
     const nodesAt = this.#pairsAt;
     const messagesAt = nodesAt + CHUNK * 4;
     const resultsAt = messagesAt + CHUNK * 4;
     for (let from = 0; from < nodes.length; from += CHUNK) {
       const chunk = nodes.subarray(from, from + CHUNK);
-      this.#space.u32.set(chunk, nodesAt / 4);
-      this.#space.u32.set(messages.subarray(from, from + CHUNK), messagesAt / 4);
+      u32.set(chunk, nodesAt / 4);
+      u32.set(messages.subarray(from, from + CHUNK), messagesAt / 4);
       visit(nodesAt, messagesAt, chunk.length, from, resultsAt);
     }
   }

@@ -1,6 +1,7 @@
 /** A Bloom filter of 4-bit counters, from which keys can be removed (Fan et al. 2000). */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
+import { warnOfUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { checkBody, pack, unpack } from "./packed.js";
@@ -24,6 +25,7 @@ export class CountingBloomFilter extends Filter {
 
   constructor(options: CountingBloomFilterOptions) {
     super(options.backend ?? "wasm");
+    warnOfUnknown("CountingBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
     this.items = checkNumber("items", options.items, ITEMS);
     const rate = checkNumber("falsePositiveRate", options.falsePositiveRate ?? 0.01, RATE);
     this.shape = shapeFor("classic", 64, this.items, rate);

@@ -1,16 +1,24 @@
 /** The base class of filters. It hashes keys and returns one answer for each key. */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import { throwDisposed } from "../misuse.js";
 import { keyBuffer, type FilterKey, type FilterKeys, type KeyBuffer } from "./keys.js";
 
 export abstract class Filter {
-  protected readonly space: Workspace;
+  readonly #backend: BackendName;
   readonly #keys: KeyBuffer;
+  /** undefined after `dispose`. */
+  #open: Workspace | undefined;
 
   /** @throws InputError unless the backend is wasm or ts */
   protected constructor(backend: BackendName) {
-    this.space = workspace(backend);
-    this.#keys = keyBuffer(this.space);
+    this.#open = workspace(backend);
+    this.#backend = backend;
+    this.#keys = keyBuffer(this.#open);
+  }
+
+  protected get space(): Workspace {
+    return this.#open ?? throwDisposed("filter");
   }
 
   /** u8[1024] for answers that nobody reads. */
@@ -19,7 +27,7 @@ export abstract class Filter {
   }
 
   get backend(): BackendName {
-    return this.space.backend;
+    return this.#backend;
   }
 
   /** Inserts `count` hashes. */
@@ -50,38 +58,26 @@ export abstract class Filter {
   }
 
   addMany(keys: FilterKeys): void {
-    this.#keys.each(keys, (count) => this.insertHashes(this.#keys.hashesAt, count));
+    keyBuffer(this.space).each(keys, (count) => this.insertHashes(this.#keys.hashesAt, count));
   }
 
   /** Returns 1 for each key that may be in the filter, in the order of the keys. */
   hasMany(keys: FilterKeys): Uint8Array {
-    return this.#answers(keys, (count) => {
+    return keyBuffer(this.space).answers(keys, (count) => {
       this.queryHashes(this.#keys.hashesAt, count, this.#keys.resultsAt);
     });
   }
 
   /** Adds all keys; returns 1 for each that was not in the filter before. */
   addUnseenMany(keys: FilterKeys): Uint8Array {
-    return this.#answers(keys, (count) => {
+    return keyBuffer(this.space).answers(keys, (count) => {
       this.addUnseenHashes(this.#keys.hashesAt, count, this.#keys.resultsAt);
     });
   }
 
-  /** Frees the memory; the filter must not be used afterwards. */
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.space.release(this);
-  }
-
-  #answers(keys: FilterKeys, answer: (count: number) => void): Uint8Array {
-    const hasLength =
-      keys instanceof Uint32Array || keys instanceof BigUint64Array || Array.isArray(keys);
-    const list = hasLength ? (keys as FilterKeys & ArrayLike<unknown>) : [...keys];
-    const answers = new Uint8Array(list.length);
-    this.#keys.each(list, (count, from) => {
-      answer(count);
-      const { resultsAt } = this.#keys;
-      answers.set(this.space.u8.subarray(resultsAt, resultsAt + count), from);
-    });
-    return answers;
+    this.#open?.release(this);
+    this.#open = undefined;
   }
 }

@@ -7,6 +7,7 @@ import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { checkBody, pack, unpack } from "./packed.js";
 
@@ -37,7 +38,9 @@ export class FixedFilter {
   readonly kind: FixedFilterKind;
   /** The number of distinct keys. */
   readonly items: number;
-  readonly #space: Workspace;
+  /** undefined after `dispose`. */
+  #open: Workspace | undefined;
+  readonly #backend: BackendName;
   readonly #shape: Shape;
   readonly #at: number;
   readonly #seed: number;
@@ -47,7 +50,9 @@ export class FixedFilter {
    * @throws InputError for a key of another type, no keys or more than 2^26, or when there is not enough memory
    */
   constructor(keys: FilterKeys | StoredTable, options: FixedFilterOptions = {}) {
-    this.#space = workspace(options.backend ?? "wasm");
+    warnOfUnknown("FixedFilter", options, ["kind", "backend"]);
+    this.#open = workspace(options.backend ?? "wasm");
+    this.#backend = this.#open.backend;
     this.kind = checkChoice("kind", options.kind ?? "binary-fuse", KINDS);
     const scratch = {};
     const table = keys instanceof StoredTable ? keys : distinctHashes(this.#space, keys, scratch);
@@ -65,7 +70,7 @@ export class FixedFilter {
   }
 
   get backend(): BackendName {
-    return this.#space.backend;
+    return this.#backend;
   }
 
   get bytes(): number {
@@ -88,13 +93,7 @@ export class FixedFilter {
   /** Returns 1 for each key that may be in the set, in the order of the keys. */
   hasMany(keys: FilterKeys): Uint8Array {
     const buffer = keyBuffer(this.#space);
-    const list = keys instanceof Uint32Array || keys instanceof BigUint64Array ? keys : [...keys];
-    const answers = new Uint8Array(list.length);
-    buffer.each(list, (count, from) => {
-      this.#query(buffer.hashesAt, count, buffer.resultsAt);
-      answers.set(this.#space.u8.subarray(buffer.resultsAt, buffer.resultsAt + count), from);
-    });
-    return answers;
+    return buffer.answers(keys, (count) => this.#query(buffer.hashesAt, count, buffer.resultsAt));
   }
 
   /** Bytes for `FixedFilter.load`. */
@@ -111,9 +110,14 @@ export class FixedFilter {
     return new FixedFilter(table, { ...options, kind: kind as FixedFilterKind });
   }
 
-  /** Frees the memory; the filter must not be used afterwards. */
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#space.release(this);
+    this.#open?.release(this);
+    this.#open = undefined;
+  }
+
+  get #space(): Workspace {
+    return this.#open ?? throwDisposed("filter");
   }
 
   #query(hashesAt: number, count: number, resultsAt: number): void {
@@ -180,19 +184,20 @@ function distinctHashes(
   owner: object,
 ): { readonly at: number; readonly count: number } {
   const buffer = keyBuffer(space);
-  const chunks: Uint8Array[] = [];
+  let hashes = new Uint32Array(0);
   let given = 0;
-  buffer.each(keys, (count) => {
-    chunks.push(space.u8.slice(buffer.hashesAt, buffer.hashesAt + count * 8));
-    given += count;
+  buffer.each(keys, (count, from) => {
+    given = from + count;
+    if (2 * given > hashes.length) {
+      const shorter = hashes;
+      hashes = new Uint32Array(4 * given);
+      hashes.set(shorter);
+    }
+    const { u32 } = space;
+    for (let i = 0; i < 2 * count; i++) hashes[2 * from + i] = u32[buffer.hashesAt / 4 + i]!;
   });
   const at = space.allocate(owner, given * 8);
-  // Chunks of long keys have fewer hashes than others.
-  let next = at;
-  for (const chunk of chunks) {
-    space.u8.set(chunk, next);
-    next += chunk.length;
-  }
+  space.u32.set(hashes.subarray(0, 2 * given), at / 4);
   new BigUint64Array(space.u8.buffer, at, given).sort();
   const { u32 } = space;
   const words = u32.subarray(at / 4, at / 4 + 2 * given);

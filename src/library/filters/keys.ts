@@ -1,10 +1,11 @@
 /**
- * Hashes keys for filters, in chunks that fit the L1 cache. All filters of a workspace share one buffer, because no
- * call leaves data in it.
+ * Hashes keys for filters, in chunks that fit the L1 cache. All filters of a workspace share one buffer. That is safe
+ * because it holds no data while a caller's code runs, such as an iterator that asks another filter.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
+import { UTF8_BYTES_MAX, writeUtf8 } from "../utf8.js";
 
 /**
  * A whole number, 0 .. 2^53 - 1, or a bigint, 0 .. 2^64 - 1, is hashed as 8 little-endian bytes. So 7 and 7n are the
@@ -50,25 +51,60 @@ export class KeyBuffer {
   each(keys: FilterKeys, visit: (count: number, from: number) => void): void {
     if (keys instanceof Uint32Array) this.#eachWord(keys, visit);
     else if (keys instanceof BigUint64Array) this.#eachLong(keys, visit);
+    else if (Array.isArray(keys) || keys instanceof Set) this.#eachListed(keys, visit);
     else {
+      // The next key of an iterator may depend on the last one being in the filter, or reuse its bytes.
       let from = 0;
-      const flush = (): void => {
-        this.#hashAppended();
-        const count = this.#count;
-        this.#start();
-        if (count > 0) visit(count, from);
-        from += count;
-      };
-      this.#start();
       for (const key of keys) {
-        if (this.#count === CHUNK) flush();
-        if (this.#append(key)) continue;
-        flush();
-        if (this.#append(key)) continue;
-        this.#hashLong(key as string | Uint8Array);
+        this.one(key);
         visit(1, from++);
       }
-      flush();
+    }
+  }
+
+  /**
+   * The results for all keys, in their order.
+   * @param answer writes `count` results to resultsAt, for the hashes at hashesAt
+   */
+  answers(keys: FilterKeys, answer: (count: number) => void): Uint8Array {
+    let answers = new Uint8Array((keys as Partial<ArrayLike<unknown>>).length ?? 0);
+    let length = 0;
+    this.each(keys, (count, from) => {
+      answer(count);
+      length = from + count;
+      if (length > answers.length) {
+        const shorter = answers;
+        answers = new Uint8Array(2 * length);
+        answers.set(shorter);
+      }
+      const { u8 } = this.#space;
+      if (count === 1) answers[from] = u8[this.resultsAt]!;
+      else answers.set(u8.subarray(this.resultsAt, this.resultsAt + count), from);
+    });
+    return length === answers.length ? answers : answers.slice(0, length);
+  }
+
+  /** Takes each chunk from the collection first: reading a proxy or a subclass runs the caller's code. */
+  #eachListed(keys: Iterable<FilterKey>, visit: (count: number, from: number) => void): void {
+    const list = Array.isArray(keys) ? (keys as FilterKey[]) : [...keys];
+    for (let from = 0; from < list.length; from += CHUNK) {
+      this.#eachOfChunk(list.slice(from, from + CHUNK), from, visit);
+    }
+  }
+
+  #eachOfChunk(
+    keys: readonly FilterKey[],
+    first: number,
+    visit: (count: number, from: number) => void,
+  ): void {
+    for (let done = 0; done < keys.length;) {
+      this.#start();
+      while (done + this.#count < keys.length && this.#append(keys[done + this.#count]!));
+      const count = Math.max(1, this.#count);
+      if (this.#count > 0) this.#hashAppended();
+      else this.#hashLong(keys[done] as string | Uint8Array);
+      visit(count, first + done);
+      done += count;
     }
   }
 
@@ -125,16 +161,10 @@ export class KeyBuffer {
 
   /** Returns the number of bytes written, or -1 when the buffer is full. */
   #writeText(text: string): number {
-    if (text.length > TEXT_BYTES - this.#filled) return -1;
-    const { u8 } = this.#space;
-    const at = this.#keysAt + this.#filled;
-    for (let i = 0; i < text.length; i++) {
-      const code = text.charCodeAt(i);
-      // Beyond ASCII a character takes more than one byte.
-      if (code > 127) return this.#writeBytes(encoder.encode(text));
-      u8[at + i] = code;
-    }
-    return text.length;
+    const room = TEXT_BYTES - this.#filled;
+    if (text.length > room) return -1;
+    if (text.length * UTF8_BYTES_MAX > room) return this.#writeBytes(encoder.encode(text));
+    return writeUtf8(text, this.#space.u8, this.#keysAt + this.#filled);
   }
 
   #writeBytes(bytes: Uint8Array): number {

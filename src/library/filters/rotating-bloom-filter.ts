@@ -5,6 +5,7 @@
  */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
+import { warnOfUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { checkBody, pack, unpack } from "./packed.js";
 import { falsePositiveRate, shapeFor } from "./sizing.js";
@@ -31,6 +32,7 @@ export class RotatingBloomFilter extends Filter {
 
   constructor(options: RotatingBloomFilterOptions) {
     super(options.backend ?? "wasm");
+    warnOfUnknown("RotatingBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
     this.items = checkNumber("items", options.items, ITEMS);
     this.#rate = checkNumber("falsePositiveRate", options.falsePositiveRate ?? 0.01, RATE);
     this.#blocks = shapeFor("split-block", 256, this.items, this.#rate).bits / 256;

@@ -5,6 +5,7 @@
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
+import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { BloomFilter } from "./bloom-filter.js";
 import type { FilterKey, FilterKeys } from "./keys.js";
 
@@ -26,10 +27,12 @@ export class ScalableBloomFilter {
   readonly #items: number;
   readonly #rate: number;
   readonly #backend: BackendName;
-  readonly #slices: BloomFilter[] = [];
+  /** undefined after `dispose`. */
+  #open: BloomFilter[] | undefined = [];
   #held = 0;
 
   constructor(options: ScalableBloomFilterOptions = {}) {
+    warnOfUnknown("ScalableBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
     this.#items = checkNumber("items", options.items ?? 1024, ITEMS);
     this.#rate = checkNumber("falsePositiveRate", options.falsePositiveRate ?? 0.01, RATE);
     this.#backend = options.backend ?? "wasm";
@@ -67,22 +70,29 @@ export class ScalableBloomFilter {
   }
 
   addMany(keys: FilterKeys): void {
+    if (this.#open === undefined) throwDisposed("filter");
     for (const key of keys) this.add(key);
   }
 
   /** Returns 1 for each key that may be in the filter, in the order of the keys. */
   hasMany(keys: FilterKeys): Uint8Array {
-    return Uint8Array.from([...keys], (key) => Number(this.has(key)));
+    if (this.#open === undefined) throwDisposed("filter");
+    return Uint8Array.from(Array.from(keys, (key) => Number(this.has(key))));
   }
 
   clear(): void {
-    this.dispose();
-    this.#slices.length = 0;
+    for (const slice of this.#slices.splice(0)) slice.dispose();
     this.#grow();
   }
 
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    for (const slice of this.#slices) slice.dispose();
+    for (const slice of this.#open ?? []) slice.dispose();
+    this.#open = undefined;
+  }
+
+  get #slices(): BloomFilter[] {
+    return this.#open ?? throwDisposed("filter");
   }
 
   #grow(): void {

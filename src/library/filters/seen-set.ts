@@ -5,12 +5,14 @@
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import { throwDisposed, warnOfUnknown } from "../misuse.js";
 
 const CHUNK = 8192;
 const PLACES_MIN = 16_384;
 
 export class SeenSet {
-  readonly #space: Workspace;
+  /** undefined after `dispose`. */
+  #open: Workspace | undefined;
   readonly #itemsAt: number;
   #table: { readonly owner: object; readonly at: number; readonly places: number };
   #size = 0;
@@ -18,7 +20,8 @@ export class SeenSet {
   #hasZero = false;
 
   constructor(options: { readonly backend?: BackendName } = {}) {
-    this.#space = workspace(options.backend ?? "wasm");
+    warnOfUnknown("SeenSet", options, ["backend"]);
+    this.#open = workspace(options.backend ?? "wasm");
     this.#itemsAt = this.#space.allocate(this, CHUNK * 9);
     this.#table = this.#newTable(PLACES_MIN);
   }
@@ -59,9 +62,15 @@ export class SeenSet {
     );
   }
 
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#space.release(this.#table.owner);
-    this.#space.release(this);
+    this.#open?.release(this.#table.owner);
+    this.#open?.release(this);
+    this.#open = undefined;
+  }
+
+  get #space(): Workspace {
+    return this.#open ?? throwDisposed("set");
   }
 
   #newTable(places: number): { owner: object; at: number; places: number } {
@@ -91,6 +100,7 @@ export class SeenSet {
     visit: (count: number, resultsAt: number) => void,
     adds: boolean,
   ): Uint8Array {
+    if (this.#open === undefined) throwDisposed("set");
     if (nodes.length !== messages.length) {
       throw new InputError(
         `nodes and messages must have the same length, got ${nodes.length} and ${messages.length}`,

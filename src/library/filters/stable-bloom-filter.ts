@@ -5,6 +5,7 @@
  */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
+import { warnOfUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { pack, unpack } from "./packed.js";
 
@@ -35,6 +36,14 @@ export class StableBloomFilter extends Filter {
 
   constructor(options: StableBloomFilterOptions) {
     super(options.backend ?? "wasm");
+    warnOfUnknown("StableBloomFilter", options, [
+      "cells",
+      "probes",
+      "most",
+      "fade",
+      "seed",
+      "backend",
+    ]);
     const { cells, probes = 3, most = 3, fade = 10, seed = 1 } = options;
     this.cells = checkNumber("cells", cells, { min: 8, max: 2 ** 31, integer: true });
     this.probes = checkNumber("probes", probes, { min: 1, max: 32, integer: true });

@@ -1,11 +1,12 @@
 /**
  * Writes keys, versions and node ids into a workspace, as 64-bit and 32-bit words. All trees of a workspace share one
- * buffer, because no call leaves data in it.
+ * buffer. That is safe because it holds no data while a caller's code runs: lists pass `readWhole` first.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { UPDATE_BLOCK } from "../../shared/kernels/merkle.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
+import { UTF8_BYTES_MAX, writeUtf8 } from "../utf8.js";
 import type { KeyPlacement } from "./shape.js";
 
 /** A whole number, 0 .. 2^53 - 1, or a bigint, 0 .. 2^64 - 1. For text (UTF-8) and bytes, the key is their XXH64. */
@@ -115,9 +116,7 @@ export class ItemBuffer {
       words[cell + 1] = Math.floor(key / 2 ** 32);
     } else if (typeof key === "bigint" && key >= 0n && key <= (range === 0 ? WORD_MAX : limit)) {
       setWord(words, cell, key);
-    } else if (range === 0 && typeof key === "string") {
-      this.#setHash(at, encoder.encode(key));
-    } else if (range === 0 && key instanceof Uint8Array) {
+    } else if (range === 0 && (typeof key === "string" || key instanceof Uint8Array)) {
       this.#setHash(at, key);
     } else {
       const allowed =
@@ -128,17 +127,22 @@ export class ItemBuffer {
     }
   }
 
-  /** Writes the XXH64 of the bytes to the word at `at`. */
-  #setHash(at: number, bytes: Uint8Array): void {
-    const { low, high } = this.hashOf(bytes);
+  /** Writes the XXH64 of a key to the word at `at`. */
+  #setHash(at: number, key: string | Uint8Array): void {
+    const { low, high } = this.hashOf(key);
     this.#space.u32[at >>> 2] = low;
     this.#space.u32[(at >>> 2) + 1] = high;
   }
 
-  /** XXH64 of bytes that are outside the workspace, seed 0: by pieces that stay in L1. */
-  hashOf(bytes: Uint8Array): { low: number; high: number } {
+  /** XXH64 of text, or of bytes that are outside the workspace, seed 0: by pieces that stay in L1. */
+  hashOf(data: string | Uint8Array): { low: number; high: number } {
     const { kernels, u8 } = this.#space;
     const at = this.#pieceAt;
+    if (typeof data === "string" && data.length * UTF8_BYTES_MAX <= PIECE_BYTES) {
+      const low = kernels.xxh64(at, writeUtf8(data, u8, at), 0, 0) >>> 0;
+      return { low, high: kernels.xxh64High() >>> 0 };
+    }
+    const bytes = typeof data === "string" ? encoder.encode(data) : data;
     let low: number;
     if (bytes.length <= PIECE_BYTES) {
       u8.set(bytes, at);
@@ -157,6 +161,18 @@ export class ItemBuffer {
     }
     return { low: low >>> 0, high: kernels.xxh64High() >>> 0 };
   }
+}
+
+/**
+ * A list that can be read without running the caller's code. A getter or a proxy may call another tree, or hand out
+ * the same bytes again with another content.
+ */
+export function readWhole<T>(list: ArrayLike<T>): ArrayLike<T> {
+  if (ArrayBuffer.isView(list)) return list;
+  if (Array.isArray(list)) return list.slice() as T[];
+  return Array.from(list, (each) =>
+    each instanceof Uint8Array ? (new Uint8Array(each) as T) : each,
+  );
 }
 
 function setWord(words: Uint32Array, cell: number, value: bigint): void {

@@ -8,7 +8,8 @@ import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { FORM_WORDS } from "../../shared/kernels/merkle.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
-import { itemBuffer, ITEMS_MAX, type MerkleKey, type MerkleVersion } from "./items.js";
+import { throwDisposed, warnOfUnknown } from "../misuse.js";
+import { itemBuffer, ITEMS_MAX, readWhole, type MerkleKey, type MerkleVersion } from "./items.js";
 import {
   keyPlacement,
   merkleShape,
@@ -58,12 +59,20 @@ export class MerklePopulation {
   readonly shape: MerkleShape;
   readonly bytesPerNode: number;
   readonly #placement: KeyPlacement;
-  readonly #space: Workspace;
+  /** undefined after `dispose`. */
+  #open: Workspace | undefined;
   readonly #formAt: number;
   readonly #treesAt: number;
 
   /** Empty trees. @throws InputError naming the option, or when the memory would pass 4 GiB */
   constructor(options: MerklePopulationOptions) {
+    warnOfUnknown("MerklePopulation", options, [
+      "nodes",
+      "leaves",
+      "fanout",
+      "keyRange",
+      "backend",
+    ]);
     const { nodes, leaves = 64, fanout = 16, keyRange, backend = "wasm" } = options;
     const limits = { min: 1, max: POPULATION_NODES_MAX, integer: true };
     this.nodes = checkNumber("nodes", nodes, limits);
@@ -71,7 +80,7 @@ export class MerklePopulation {
     this.#placement = keyPlacement(keyRange, leaves);
     this.backend = backend;
     this.bytesPerNode = this.shape.nodes * 8;
-    this.#space = workspace(backend);
+    this.#open = workspace(backend);
     // The buffer is never freed. It is allocated before the trees, so that their memory is freed in one piece.
     itemBuffer(this.#space);
     this.#formAt = this.#space.allocate(this, FORM_WORDS * 4);
@@ -89,7 +98,10 @@ export class MerklePopulation {
    * Applies updates in order.
    * @throws InputError naming the entry that cannot be used; earlier blocks of 1024 stay applied
    */
-  update({ nodes, keys, oldVersions, newVersions }: PopulationUpdates): void {
+  update(updates: PopulationUpdates): void {
+    const [nodes, keys] = [readWhole(updates.nodes), readWhole(updates.keys)];
+    const oldVersions = readWhole(updates.oldVersions);
+    const newVersions = readWhole(updates.newVersions);
     checkLength("keys", keys.length, nodes.length);
     checkLength("oldVersions", oldVersions.length, nodes.length);
     checkLength("newVersions", newVersions.length, nodes.length);
@@ -121,6 +133,7 @@ export class MerklePopulation {
    */
   diff(first: ArrayLike<number>, second: ArrayLike<number>): PopulationDiff {
     checkLength("second", second.length, first.length);
+    const [firsts, seconds] = [readWhole(first), readWhole(second)];
     const masks = new BigUint64Array(first.length);
     const maskBytes = new Uint8Array(masks.buffer);
     const hashesCompared = new Uint32Array(first.length);
@@ -128,8 +141,8 @@ export class MerklePopulation {
     const { nodesAt, othersAt, keysAt: masksAt, oldAt: comparedAt } = itemBuffer(this.#space);
     for (let from = 0; from < first.length; from += ITEMS_MAX) {
       const count = Math.min(ITEMS_MAX, first.length - from);
-      this.#setNodes("first", nodesAt, first, from, count);
-      this.#setNodes("second", othersAt, second, from, count);
+      this.#setNodes("first", nodesAt, firsts, from, count);
+      this.#setNodes("second", othersAt, seconds, from, count);
       kernels.merkleDiffPairs(
         this.#treesAt,
         this.#formAt,
@@ -151,9 +164,14 @@ export class MerklePopulation {
     return hex64(this.#space.u32, this.#treesAt + node * this.bytesPerNode);
   }
 
-  /** Frees the memory; the population must not be used afterwards. */
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#space.release(this);
+    this.#open?.release(this);
+    this.#open = undefined;
+  }
+
+  get #space(): Workspace {
+    return this.#open ?? throwDisposed("population");
   }
 
   /** Hashes one empty tree and copies it. Each step doubles the number of copies. */

@@ -7,10 +7,12 @@ import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { exchangeCost, mergeLeaves, type ExchangeCost, type LeafRange } from "./exchange.js";
 import {
   itemBuffer,
   ITEMS_MAX,
+  readWhole,
   type ItemBuffer,
   type MerkleKey,
   type MerkleVersion,
@@ -82,17 +84,19 @@ export class MerkleTree {
   readonly shape: MerkleShape;
   readonly #placement: KeyPlacement;
   readonly #space: Workspace;
-  readonly #nodes: MerkleNodes;
+  /** undefined after `dispose`. */
+  #open: MerkleNodes | undefined;
 
   /** An empty tree. @throws InputError naming the option */
   constructor(options: MerkleTreeOptions) {
+    warnOfUnknown("MerkleTree", options, ["leaves", "fanout", "hash", "keyRange", "backend"]);
     const { leaves, fanout = 16, hash = "xxh64", keyRange, backend = "wasm" } = options;
     this.#space = workspace(backend);
     this.backend = backend;
     this.hash = checkChoice("hash", hash, MERKLE_HASHES);
     this.shape = merkleShape(leaves, fanout, hash === "sha256" ? SHA256_LEAVES_MAX : LEAVES_MAX);
     this.#placement = keyPlacement(keyRange, leaves);
-    this.#nodes =
+    this.#open =
       hash === "sha256"
         ? new Sha256Nodes(this.#space, this, this.shape, this.#placement)
         : new Xxh64Nodes(this.#space, this, this.shape, this.#placement);
@@ -110,10 +114,11 @@ export class MerkleTree {
    */
   build(keys: ArrayLike<MerkleKey>, versions: ArrayLike<MerkleVersion>): void {
     checkLength("versions", versions.length, keys.length);
+    const [listed, present] = [readWhole(keys), readWhole(versions)];
     this.#nodes.clear();
     try {
-      this.#inBlocks(keys, (buffer, from, count) => {
-        buffer.setVersions("versions", buffer.newAt, versions, from, count, "present");
+      this.#inBlocks(listed, (buffer, from, count) => {
+        buffer.setVersions("versions", buffer.newAt, present, from, count, "present");
         this.#nodes.addItems(count);
       });
     } catch (error) {
@@ -145,7 +150,7 @@ export class MerkleTree {
     oldVersion: MerkleVersion | undefined,
     newVersion: MerkleVersion | undefined,
   ): void {
-    this.setAll([key], [oldVersion], [newVersion]);
+    this.#update([key], [oldVersion], [newVersion]);
   }
 
   /**
@@ -159,10 +164,19 @@ export class MerkleTree {
   ): void {
     checkLength("oldVersions", oldVersions.length, keys.length);
     checkLength("newVersions", newVersions.length, keys.length);
+    this.#update(readWhole(keys), readWhole(oldVersions), readWhole(newVersions));
+  }
+
+  #update(
+    keys: ArrayLike<MerkleKey>,
+    oldVersions: ArrayLike<MerkleVersion | undefined>,
+    newVersions: ArrayLike<MerkleVersion | undefined>,
+  ): void {
+    const nodes = this.#nodes;
     this.#inBlocks(keys, (buffer, from, count) => {
       buffer.setVersions("oldVersions", buffer.oldAt, oldVersions, from, count, "absent");
       buffer.setVersions("newVersions", buffer.newAt, newVersions, from, count, "absent");
-      this.#nodes.update(count);
+      nodes.update(count);
     });
   }
 
@@ -188,7 +202,9 @@ export class MerkleTree {
    * compares `levelsPerMessage` levels; see exchangeCost.
    * @throws InputError unless both trees have the same form, hash and backend
    */
-  diff(other: MerkleTree, { levelsPerMessage = 1 }: MerkleDiffOptions = {}): MerkleDiff {
+  diff(other: MerkleTree, options: MerkleDiffOptions = {}): MerkleDiff {
+    warnOfUnknown("MerkleTree.diff", options, ["levelsPerMessage"]);
+    const { levelsPerMessage = 1 } = options;
     this.#checkAlike(other);
     checkNumber("levelsPerMessage", levelsPerMessage, { min: 1, max: LEVELS_MAX, integer: true });
     const { leaves, differing } = this.#nodes.diff(other.#nodes);
@@ -214,7 +230,9 @@ export class MerkleTree {
    * Loads a tree from the bytes of `serialise`.
    * @throws InputError when the bytes are too few, too many or altered
    */
-  static load(bytes: Uint8Array, { backend = "wasm" }: MerkleLoadOptions = {}): MerkleTree {
+  static load(bytes: Uint8Array, options: MerkleLoadOptions = {}): MerkleTree {
+    warnOfUnknown("MerkleTree.load", options, ["backend"]);
+    const { backend = "wasm" } = options;
     const { hash, shape, keyRange, leafBytes } = unpackTree(workspace(backend), bytes);
     const { leaves, fanout } = shape;
     const range = keyRange === 0 ? {} : { keyRange };
@@ -224,9 +242,14 @@ export class MerkleTree {
     return tree;
   }
 
-  /** Frees the memory; the tree must not be used afterwards. */
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
     this.#space.release(this);
+    this.#open = undefined;
+  }
+
+  get #nodes(): MerkleNodes {
+    return this.#open ?? throwDisposed("tree");
   }
 
   /** Writes the keys into the buffer in blocks, and calls back for each block. */

@@ -3,14 +3,11 @@ import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
 import { itemBuffer } from "./items.js";
 
-const encoder = new TextEncoder();
-
 /**
  * XXH64 with seed 0 as 16 hex digits. It is fast, but not safe against an attacker.
  * @param data bytes, or text to be taken as UTF-8
  */
 export function xxh64(data: Uint8Array | string, backend: BackendName = "wasm"): string {
-  const bytes = typeof data === "string" ? encoder.encode(data) : data;
-  const { low, high } = itemBuffer(workspace(backend)).hashOf(bytes);
+  const { low, high } = itemBuffer(workspace(backend)).hashOf(data);
   return [high, low].map((word) => word.toString(16).padStart(8, "0")).join("");
 }

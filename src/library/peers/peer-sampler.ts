@@ -8,6 +8,9 @@ import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { NO_PEER, SLOTS_MAX, STRIP_NODES } from "../../shared/kernels/peer-sampling.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import { throwDisposed, warnOfUnknown } from "../misuse.js";
+import { MEMORY_LIMIT_BYTES } from "../../shared/memory/layout.js";
+import { formatBytes } from "../../shared/units.js";
 import {
   graphLaw,
   uniformLaw,
@@ -49,6 +52,8 @@ export interface RoundOptions {
 
 const NODES_MAX = 2 ** 32;
 const WORD_MAX = 2 ** 32 - 1;
+/** A round is computed in pieces of about this many peers, which are still in the L1 cache when they are copied out. */
+const PIECE_PEERS = 4096;
 
 /** A buffer that grows as needed. It loses its content when it grows. */
 class Buffer {
@@ -94,21 +99,25 @@ export class PeerSampler {
   readonly nodes: number;
   readonly seed: number;
   readonly backend: BackendName;
-  readonly #space: Workspace;
+  /** undefined after `dispose`. */
+  #open: Workspace | undefined;
   readonly #law: Law;
   readonly #graph: GraphAddresses | undefined;
   readonly #scratch: Buffer;
-  readonly #round: Buffer;
+  readonly #piece: Buffer;
   readonly #excluded: Buffer;
   readonly #one: Strip;
   readonly #several: Strip;
+  /** The last result for many nodes. It lies outside the workspace, where other objects would reuse its memory. */
+  #round = new Uint32Array(0);
 
   /** @throws InputError for options out of range, weights or a graph that do not fit the nodes */
   constructor(options: PeerSamplerOptions) {
+    warnOfUnknown("PeerSampler", options, ["nodes", "seed", "backend", "weights", "graph"]);
     const { nodes, seed = 1, backend = "wasm", weights, graph } = options;
     this.nodes = checkNumber("nodes", nodes, { min: 2, max: NODES_MAX, integer: true });
     this.seed = checkNumber("seed", seed, { min: 0, max: WORD_MAX, integer: true });
-    this.#space = workspace(backend);
+    this.#open = workspace(backend);
     this.backend = backend;
     if (weights !== undefined && graph !== undefined) {
       throw new InputError("weights and graph must not be given together, got both");
@@ -122,7 +131,7 @@ export class PeerSampler {
         weights === undefined ? uniformLaw(place, nodes) : weightedLaw(place, nodes, weights);
     }
     this.#scratch = new Buffer(this.#space);
-    this.#round = new Buffer(this.#space);
+    this.#piece = new Buffer(this.#space);
     this.#excluded = new Buffer(this.#space);
     this.#one = emptyStrip(this.#space);
     this.#several = emptyStrip(this.#space);
@@ -139,6 +148,7 @@ export class PeerSampler {
       const peer = strip.peers[node - strip.first];
       if (peer !== undefined) return peer;
     }
+    if (this.#open === undefined) throwDisposed("sampler");
     this.#checkNode(node, tick);
     this.#fill(strip, node, tick, 1, 1);
     return strip.peers[node - strip.first]!;
@@ -152,10 +162,12 @@ export class PeerSampler {
    * @throws InputError when the weights do not let k peers be found in 2^20 attempts each
    */
   peers(node: number, tick: number, k: number, options: PeersOptions = {}): Uint32Array {
+    warnOfUnknown("PeerSampler.peers", options, ["exclude", "replace"]);
     this.#checkNode(node, tick);
     const distinct = options.replace === true ? 0 : 1;
     const wanted = checkNumber("k", k, { min: 1, max: SLOTS_MAX, integer: true });
     const exclude = this.#exclude(node, options.exclude ?? []);
+    if (this.#open === undefined) throwDisposed("sampler");
     if (exclude !== undefined) return this.#peersExcept(node, tick, wanted, distinct, exclude);
     const filled = this.#graph === undefined && distinct === 1 ? this.nodes - 1 : wanted;
     const count = Math.min(wanted, filled);
@@ -175,10 +187,11 @@ export class PeerSampler {
   /**
    * Peers of all nodes, or of `from` .. `to` - 1, at `tick`.
    * @returns u32[(to - from) * k], node by node; PeerSampler.NONE where a node has no neighbour left. The next call for
-   * many nodes overwrites this array.
+   * many nodes may overwrite this array. Nothing else does, not even `dispose`.
    * @throws InputError as `peers`, and for a k above nodes - 1
    */
   round(tick: number, options: RoundOptions = {}): Uint32Array {
+    warnOfUnknown("PeerSampler.round", options, ["k", "replace", "from", "to"]);
     checkNumber("tick", tick, { min: 0, max: WORD_MAX, integer: true });
     const { from, to } = this.#range(options);
     const distinct = options.replace === true ? 0 : 1;
@@ -188,12 +201,18 @@ export class PeerSampler {
       max: Math.min(most, SLOTS_MAX),
       integer: true,
     });
-    const strip = Math.floor(from / STRIP_NODES);
-    const strips = Math.ceil(to / STRIP_NODES) - strip;
-    const outAt = this.#round.reserve(strips * STRIP_NODES * k * 4);
-    this.#sampleInto(outAt, strip, strips, tick, k, distinct);
-    const start = outAt / 4 + (from - strip * STRIP_NODES) * k;
-    return this.#space.u32.subarray(start, start + (to - from) * k);
+    const peers = this.#result((to - from) * k);
+    const pieceNodes = Math.ceil(PIECE_PEERS / (STRIP_NODES * k)) * STRIP_NODES;
+
+    for (let first = from - (from % STRIP_NODES); first < to; first += pieceNodes) {
+      const [start, end] = [Math.max(from, first), Math.min(to, first + pieceNodes)];
+      const strips = Math.ceil((end - first) / STRIP_NODES);
+      const outAt = this.#piece.reserve(strips * STRIP_NODES * k * 4);
+      this.#sampleInto(outAt, first / STRIP_NODES, strips, tick, k, distinct);
+      const at = outAt / 4 + (start - first) * k;
+      peers.set(this.#space.u32.subarray(at, at + (end - start) * k), (start - from) * k);
+    }
+    return peers;
   }
 
   /**
@@ -203,23 +222,54 @@ export class PeerSampler {
    */
   roundRobin(node: number, index: number): number {
     this.#checkNode(node, 0);
-    return this.#ordered(node, node + 1, index)[0]!;
+    const at = this.#ordered(node, node + 1, index);
+    return this.#space.u32[at / 4]!;
   }
 
-  /** `roundRobin` for all nodes, or for `from` .. `to` - 1. The result is a view, as that of `round`. */
+  /** `roundRobin` for all nodes, or for `from` .. `to` - 1. The next such call may overwrite the result. */
   roundRobinRound(index: number, options: Pick<RoundOptions, "from" | "to"> = {}): Uint32Array {
+    warnOfUnknown("PeerSampler.roundRobinRound", options, ["from", "to"]);
     const { from, to } = this.#range(options);
-    return this.#ordered(from, to, index);
+    const peers = this.#result(to - from);
+    for (let first = from; first < to; first += PIECE_PEERS) {
+      const end = Math.min(to, first + PIECE_PEERS);
+      const at = this.#ordered(first, end, index) / 4;
+      peers.set(this.#space.u32.subarray(at, at + end - first), first - from);
+    }
+    return peers;
   }
 
-  /** Frees the memory; the sampler must not be used afterwards. */
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#space.release(this);
-    for (const { buffer } of [this.#one, this.#several]) buffer.release();
-    for (const buffer of [this.#scratch, this.#round, this.#excluded]) buffer.release();
+    this.#open?.release(this);
+    this.#open = undefined;
+    this.#round = new Uint32Array(0);
+    for (const buffer of [this.#scratch, this.#piece, this.#excluded]) buffer.release();
+    for (const strip of [this.#one, this.#several]) {
+      strip.buffer.release();
+      strip.peers = new Uint32Array(0);
+    }
   }
 
-  #ordered(from: number, to: number, index: number): Uint32Array {
+  get #space(): Workspace {
+    return this.#open ?? throwDisposed("sampler");
+  }
+
+  /** The array for a result of many nodes. */
+  #result(peers: number): Uint32Array {
+    if (this.#open === undefined) throwDisposed("sampler");
+    if (peers * 4 > MEMORY_LIMIT_BYTES) {
+      throw new InputError(
+        `a round needs ${formatBytes(peers * 4)}, and ${formatBytes(MEMORY_LIMIT_BYTES)} is the limit; ` +
+          "ask for a part of it with from and to",
+      );
+    }
+    if (peers > this.#round.length) this.#round = new Uint32Array(peers);
+    return this.#round.subarray(0, peers);
+  }
+
+  /** @returns the address of u32[to - from] */
+  #ordered(from: number, to: number, index: number): number {
     const bound = this.nodes - 1;
     const max = this.#graph === undefined ? bound * WORD_MAX : WORD_MAX;
     checkNumber("index", index, {
@@ -228,7 +278,7 @@ export class PeerSampler {
       integer: true,
     });
     const { kernels } = this.#space;
-    const outAt = this.#round.reserve((to - from) * 4);
+    const outAt = this.#piece.reserve((to - from) * 4);
     if (this.#graph !== undefined) {
       const { offsetsAt, targetsAt } = this.#graph;
       kernels.orderedNeighbours(
@@ -245,7 +295,7 @@ export class PeerSampler {
       const epoch = Math.floor(index / bound);
       kernels.orderedPeers(outAt, from, to - from, bound, this.seed, epoch, index - epoch * bound);
     }
-    return this.#space.u32.subarray(outAt / 4, outAt / 4 + to - from);
+    return outAt;
   }
 
   /** Samples the strip of `node`. */

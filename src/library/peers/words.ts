@@ -2,6 +2,7 @@
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
+import { warnOfUnknown } from "../misuse.js";
 
 /** The key of a random value. Equal keys give equal values, on both backends. */
 export interface DrawKey {
@@ -27,7 +28,7 @@ const COUNT_MAX = 2 ** 26;
 export function randomWords(count: number, stream: number, key: DrawKey = {}): Uint32Array {
   checkNumber("count", count, { min: 1, max: COUNT_MAX, integer: true });
   checkNumber("stream", stream, { min: 0, max: STREAM_MAX, integer: true });
-  const { seed, purpose, tick, backend } = checkKey(key);
+  const { seed, purpose, tick, backend } = checkKey("randomWords", key);
   const space = workspace(backend);
   const owner = {};
   const filled = Math.ceil(count / 4) * 4;
@@ -46,11 +47,13 @@ export function randomWords(count: number, stream: number, key: DrawKey = {}): U
 export function randomBelow(bound: number, node: number, key: DrawKey = {}): number {
   checkNumber("bound", bound, { min: 1, max: WORD_MAX, integer: true });
   checkNumber("node", node, { min: 0, max: WORD_MAX, integer: true });
-  const { seed, purpose, tick, backend } = checkKey(key);
+  const { seed, purpose, tick, backend } = checkKey("randomBelow", key);
   return workspace(backend).kernels.drawBelow(seed, purpose, tick, node, bound) >>> 0;
 }
 
-function checkKey({ seed = 1, purpose = 0, tick = 0, backend = "wasm" }: DrawKey) {
+function checkKey(callee: string, key: DrawKey) {
+  warnOfUnknown(callee, key, ["seed", "purpose", "tick", "backend"]);
+  const { seed = 1, purpose = 0, tick = 0, backend = "wasm" } = key;
   return {
     seed: checkNumber("seed", seed, { min: 0, max: WORD_MAX, integer: true }),
     purpose: checkNumber("purpose", purpose, { min: 0, max: 255, integer: true }),

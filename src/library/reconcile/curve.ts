@@ -2,6 +2,7 @@
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
+import { warnOfUnknown } from "../misuse.js";
 import { bigintOf } from "./message.js";
 import {
   reconcile,
@@ -38,6 +39,14 @@ export interface ReconcileCurveRow {
 
 /** Reconciles sets of `items` random ids, by every method and number of differences. */
 export function reconcileCurve(options: ReconcileCurveOptions): ReconcileCurveRow[] {
+  warnOfUnknown("reconcileCurve", options, [
+    "items",
+    "differences",
+    "methods",
+    "seed",
+    "settings",
+    "backend",
+  ]);
   const { items, differences, methods = RECONCILE_METHODS, seed = 1, backend = "wasm" } = options;
   checkNumber("items", items, { min: 1, max: 2 ** 24, integer: true });
   checkNumber("seed", seed, { min: 0, max: 2 ** 32 - 1, integer: true });

@@ -6,6 +6,7 @@ import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { cellsOf, CELL_BYTES, readCells, writeCells } from "./cells.js";
 import { hashOfBytes, idArray, type Difference, type Ids } from "./id-set.js";
 import { MessageReader, MessageWriter, unzigzag, zigzag } from "./message.js";
@@ -41,15 +42,17 @@ export class Iblt {
   readonly cells: number;
   readonly hashes: number;
   readonly seed: number;
-  readonly #space: Workspace;
+  /** undefined after `dispose`. */
+  #open: Workspace | undefined;
   /** Cells of one of the `hashes` partitions. */
   readonly #partCells: number;
   readonly #tableAt: number;
 
   /** An empty table. @throws InputError naming the option */
   constructor(options: IbltOptions) {
+    warnOfUnknown("Iblt", options, ["cells", "hashes", "seed", "backend"]);
     const { cells, hashes = 4, seed = 0, backend = "wasm" } = options;
-    this.#space = workspace(backend);
+    this.#open = workspace(backend);
     this.backend = backend;
     this.hashes = checkNumber("hashes", hashes, { min: 2, max: 8, integer: true });
     const max = PART_CELLS_MAX * hashes;
@@ -139,12 +142,18 @@ export class Iblt {
     readCells(this.#space, reader, this.#tableAt, this.cells, () => expected);
   }
 
-  /** Frees its memory; the table must not be used afterwards. */
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#space.release(this);
+    this.#open?.release(this);
+    this.#open = undefined;
+  }
+
+  get #space(): Workspace {
+    return this.#open ?? throwDisposed("table");
   }
 
   #checkAlike(other: Iblt): void {
+    if (other.#open === undefined) throwDisposed("table");
     for (const field of ["backend", "cells", "hashes", "seed"] as const) {
       if (this[field] !== other[field]) {
         throw new InputError(`${field} of both tables must be ${this[field]}, got ${other[field]}`);

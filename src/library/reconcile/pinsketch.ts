@@ -5,6 +5,7 @@
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
+import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { ELEMENT_BYTES, Field, FIELD_BITS, type FieldBits } from "./field.js";
 import { idArray, type Ids } from "./id-set.js";
 import { decodeSyndromes } from "./sketch-decoder.js";
@@ -25,16 +26,19 @@ export class PinSketch {
   readonly backend: BackendName;
   readonly capacity: number;
   readonly bits: FieldBits;
-  readonly #field: Field;
+  /** undefined after `dispose`. */
+  #open: Field | undefined;
   /** u64[capacity]: sums of the powers 1, 3, 5 .. of all elements. */
   readonly #syndromesAt: number;
 
   /** An empty sketch. @throws InputError naming the option */
-  constructor({ capacity, bits = 64, backend = "wasm" }: PinSketchOptions) {
+  constructor(options: PinSketchOptions) {
+    warnOfUnknown("PinSketch", options, ["capacity", "bits", "backend"]);
+    const { capacity, bits = 64, backend = "wasm" } = options;
     this.capacity = checkNumber("capacity", capacity, { min: 1, max: CAPACITY_MAX, integer: true });
     this.bits = checkBits(bits);
     this.backend = backend;
-    this.#field = Field.of(bits, backend);
+    this.#open = Field.of(bits, backend);
     this.#syndromesAt = this.#field.space.allocate(this, capacity * ELEMENT_BYTES);
   }
 
@@ -61,6 +65,7 @@ export class PinSketch {
 
   /** Adds the other sketch. Elements that are in both cancel out. @throws InputError unless both have the same form */
   merge(other: PinSketch): void {
+    if (other.#open === undefined) throwDisposed("sketch");
     for (const option of ["backend", "bits", "capacity"] as const) {
       if (this[option] !== other[option]) {
         throw new InputError(
@@ -118,9 +123,14 @@ export class PinSketch {
     });
   }
 
-  /** Frees its memory; the sketch must not be used afterwards. */
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#field.space.release(this);
+    this.#open?.space.release(this);
+    this.#open = undefined;
+  }
+
+  get #field(): Field {
+    return this.#open ?? throwDisposed("sketch");
   }
 
   /** Calls `visit` with the nibbles of syndromes in their order: byte address and shift of each. */
@@ -129,6 +139,8 @@ export class PinSketch {
     end: number,
     visit: (i: number, at: number, shift: number) => void,
   ): void {
+    checkNumber("end", end, { min: 0, max: this.capacity, integer: true });
+    checkNumber("from", from, { min: 0, max: end, integer: true });
     const perElement = this.bits / 4;
     let i = 0;
     for (let element = from; element < end; element++) {

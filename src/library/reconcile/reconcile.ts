@@ -7,6 +7,7 @@ import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
 import type { MerkleFanout } from "../merkle/shape.js";
+import { warnOfUnknown } from "../misuse.js";
 import { Exchange } from "./exchange.js";
 import { FIELD_BITS, type FieldBits } from "./field.js";
 import { fullExchange } from "./full-exchange.js";
@@ -80,6 +81,22 @@ export interface Reconciliation extends Difference {
  * @throws InputError naming the id or the setting that cannot be used
  */
 export function reconcile(a: Ids, b: Ids, options: ReconcileOptions): Reconciliation {
+  warnOfUnknown("reconcile", options, [
+    "method",
+    "backend",
+    "checksumFirst",
+    "leaves",
+    "fanout",
+    "levelsPerMessage",
+    "estimate",
+    "hashes",
+    "symbolsPerMessage",
+    "buckets",
+    "idListBelow",
+    "bits",
+    "capacity",
+    "seed",
+  ]);
   const method = checkChoice("method", options.method, RECONCILE_METHODS);
   const settings = checkedSettings(options);
   const space = workspace(options.backend ?? "wasm");

@@ -6,6 +6,7 @@
  */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { Iblt } from "./iblt.js";
 import { idArray, wordsOf, type Ids } from "./id-set.js";
 import type { MessageReader, MessageWriter } from "./message.js";
@@ -25,30 +26,35 @@ export interface StrataOptions {
 
 export class StrataEstimator {
   readonly backend: BackendName;
-  readonly #strata: readonly Iblt[];
+  /** undefined after `dispose`. */
+  #open: readonly Iblt[] | undefined;
   readonly #holdsIds = new Uint8Array(STRATA);
 
-  constructor({ seed = 0, backend = "wasm" }: StrataOptions = {}) {
+  constructor(options: StrataOptions = {}) {
+    warnOfUnknown("StrataEstimator", options, ["seed", "backend"]);
+    const { seed = 0, backend = "wasm" } = options;
     this.backend = backend;
-    const options = { cells: STRATUM_CELLS, seed, backend };
-    this.#strata = Array.from({ length: STRATA }, () => new Iblt(options));
+    const table = { cells: STRATUM_CELLS, seed, backend };
+    this.#open = Array.from({ length: STRATA }, () => new Iblt(table));
   }
 
   /** Adds ids that are not yet in the estimator. */
   insert(ids: Ids): void {
+    const strata = this.#strata;
     for (const [i, own] of strataOf(workspace(this.backend), idArray("ids", ids)).entries()) {
       if (own.length === 0) continue;
-      this.#strata[i]!.insert(own);
+      strata[i]!.insert(own);
       this.#holdsIds[i] = 1;
     }
   }
 
   /** Estimated number of ids that are in one of the two sets only; exact when all strata decode. */
   difference(other: StrataEstimator): number {
+    const [own, theirs] = [this.#strata, other.#strata];
     let found = 0;
     for (let i = STRATA - 1; i >= 0; i--) {
       if (this.#holdsIds[i] === 0 && other.#holdsIds[i] === 0) continue;
-      const decoded = this.#strata[i]!.decodeDifference(other.#strata[i]!);
+      const decoded = own[i]!.decodeDifference(theirs[i]!);
       if (!decoded.isComplete) return Math.max(1, found) * 2 ** (i + 1);
       found += decoded.extra.length + decoded.missing.length;
     }
@@ -73,8 +79,14 @@ export class StrataEstimator {
     return estimator;
   }
 
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    for (const stratum of this.#strata) stratum.dispose();
+    for (const stratum of this.#open ?? []) stratum.dispose();
+    this.#open = undefined;
+  }
+
+  get #strata(): readonly Iblt[] {
+    return this.#open ?? throwDisposed("estimator");
   }
 }
 

@@ -1,6 +1,7 @@
 /** The options of the peer sampling service for each protocol: defaults, ranges and checks. */
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
+import { warnOfUnknown } from "../misuse.js";
 
 interface CommonOptions {
   /** Nodes at the start, 2 .. 2^26. */
@@ -90,6 +91,8 @@ export type ViewProtocol = PeerSamplingOptions["protocol"];
 
 export const VIEW_PROTOCOLS = ["cyclon", "framework", "newscast", "scamp", "hyparview"] as const;
 
+const COMMON = ["protocol", "nodes", "nodesMax", "seed", "backend"] as const;
+
 /** Longest view: a buffer of half a view is looked up as the bits of one word. */
 const VIEW_MAX = 64;
 /** Rows of 64 bytes for this many nodes fill WebAssembly memory. */
@@ -121,16 +124,39 @@ export function checkOptions(options: PeerSamplingOptions): ViewSettings {
     seed: whole("seed", options.seed ?? 1, 0, 2 ** 32 - 1),
     backend: checkChoice("backend", options.backend ?? "wasm", ["wasm", "ts"] as const),
   };
+  const callee = `PeerSamplingService (${protocol})`;
   switch (options.protocol) {
     case "cyclon":
+      warnOfUnknown(callee, options, [...COMMON, "view", "shuffle", "joinWalk", "start"]);
       return { ...shared, ...cyclon(options) };
     case "framework":
+      warnOfUnknown(callee, options, [
+        ...COMMON,
+        "view",
+        "peerSelection",
+        "healer",
+        "swapper",
+        "exchange",
+        "timeout",
+        "start",
+      ]);
       return { ...shared, ...framework(options) };
     case "newscast":
+      warnOfUnknown(callee, options, [...COMMON, "view", "start"]);
       return { ...shared, ...filled(options, 20, 1), parameters: [] };
     case "scamp":
+      warnOfUnknown(callee, options, [...COMMON, "copies", "leaseRounds"]);
       return { ...shared, ...scamp(options) };
     case "hyparview":
+      warnOfUnknown(callee, options, [
+        ...COMMON,
+        "active",
+        "passive",
+        "activeWalk",
+        "passiveWalk",
+        "shuffleActive",
+        "shufflePassive",
+      ]);
       return { ...shared, ...hyparview(options) };
   }
 }

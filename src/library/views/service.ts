@@ -8,6 +8,7 @@ import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import type { Kernels } from "../../shared/kernels/functions.js";
 import { workspace } from "../../shared/kernels/workspace.js";
+import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import type { Components } from "./components.js";
 import { liveNodes, outLinks, snapshot, type ViewSource } from "./graph.js";
 import {
@@ -56,7 +57,8 @@ const ROUNDS_MAX = 65_000;
 export class PeerSamplingService {
   readonly backend: BackendName;
   readonly #settings: ViewSettings;
-  readonly #memory: ViewMemory;
+  /** undefined after `dispose`. */
+  #open: ViewMemory | undefined;
   readonly #kernels: Kernels;
   #joined: number;
   #live: number;
@@ -71,7 +73,7 @@ export class PeerSamplingService {
     const space = workspace(settings.backend);
     this.backend = settings.backend;
     this.#settings = settings;
-    this.#memory = new ViewMemory(space, this, settings);
+    this.#open = new ViewMemory(space, this, settings);
     this.#kernels = space.kernels;
     const { nodes, nodesMax, start, view } = settings;
     const context = this.#memory.context;
@@ -200,9 +202,8 @@ export class PeerSamplingService {
 
   /** HyParView's passive view of a node; empty for all others. */
   passiveView(node: number): Uint32Array {
-    const from = this.#checkedId(node);
+    const row = this.#memory.row(this.#checkedId(node)) >>> 2;
     if (this.#settings.protocol !== "hyparview") return new Uint32Array(0);
-    const row = this.#memory.row(from) >>> 2;
     const { u32 } = this.#memory.space;
     const ids = row + 2 + this.#settings.view;
     return u32.slice(ids, ids + u32[row + 1]!);
@@ -210,6 +211,7 @@ export class PeerSamplingService {
 
   /** Measures of the overlay of live nodes. The samples depend on the seed, and are the same in every call. */
   measures(options: MeasureOptions = {}): ViewMeasures {
+    warnOfUnknown("PeerSamplingService.measures", options, ["clusteringSample", "pathSources"]);
     if (this.#live === 0) throw new InputError("measures needs a live node, got none");
     const range = { min: 1, max: 2 ** 26, integer: true };
     const sample = checkNumber("clusteringSample", options.clusteringSample ?? 1000, range);
@@ -278,9 +280,14 @@ export class PeerSamplingService {
     return this.#memory.space.u32.slice(at >>> 2, (at + bytes) >>> 2);
   }
 
-  /** Frees the memory; the service must not be used afterwards. */
+  /** Frees the memory. Later calls throw an InputError. */
   dispose(): void {
-    this.#memory.space.release(this);
+    this.#open?.space.release(this);
+    this.#open = undefined;
+  }
+
+  get #memory(): ViewMemory {
+    return this.#open ?? throwDisposed("service");
   }
 
   #hash({ at, bytes }: Region): string {

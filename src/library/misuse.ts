@@ -1,0 +1,35 @@
+/** What the classes of the library say about a call that cannot mean what its author intended. */
+import { meantName, shown } from "../shared/check.js";
+import { InputError } from "../shared/errors.js";
+
+/** The memory of a disposed object may belong to another object by now. @param what "filter", "tree" */
+export function throwDisposed(what: string): never {
+  throw new InputError(`this ${what} has been disposed of, and cannot be used any more`);
+}
+
+/** Has the type `never` unless the names are all keys of T, so that a new option cannot be left out. */
+type Complete<T, Names extends readonly unknown[]> = [keyof T] extends [Names[number]]
+  ? unknown
+  : never;
+
+const warned = new Set<string>();
+
+/**
+ * Emits a process warning, once, for each option that the callee does not have. It is no error, because earlier
+ * releases accepted such options.
+ * @param callee "BloomFilter", "PeerSampler.round"
+ */
+export function warnOfUnknown<T extends object, const Names extends readonly (keyof T & string)[]>(
+  callee: string,
+  options: T,
+  known: Names & Complete<T, Names>,
+): void {
+  const names: readonly string[] = known;
+  for (const name in options) {
+    if (names.includes(name) || options[name] === undefined) continue;
+    const hint = meantName(name, names) || `; its options are ${names.join(", ")}`;
+    const message = `${callee} ignores the unknown option ${shown(name)}${hint}`;
+    if (!warned.has(message)) process.emitWarning(message, { code: "HEARSAY_UNKNOWN_OPTION" });
+    warned.add(message);
+  }
+}
