@@ -49,8 +49,7 @@ function printHead(cells: readonly string[], note: string): void {
   page.push(`|---|${"--:|".repeat(cells.length - 1)}---|`);
 }
 
-const caseText = ({ repeat }: Failure): string =>
-  repeat.slice(repeat.indexOf("--replay") + 1).join(" ");
+const caseText = ({ repeat }: Failure): string => repeat.slice(2).join(" ");
 
 function printFailure(failure: Failure): void {
   console.log(`  ${failure.kind}: ${failure.law}\n  ${caseText(failure)}`);

@@ -17,6 +17,8 @@ export class InputError extends Error {
 /** A trial gave wrong output, or a worker died: exit code 4. */
 export class TrialFailure extends Error {
   override readonly name: string = "TrialFailure";
+  /** Set when one trial failed: its seed, and the last lines that its nodes printed. */
+  declare trial?: { readonly seed: number; readonly log: readonly string[] };
 }
 
 /** Which law was broken, and when: in ms on an event clock, and in rounds on a round clock. */

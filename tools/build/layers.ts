@@ -139,7 +139,7 @@ export const LAYERS: readonly Layer[] = [
     folder: "src/simulator/hunt/",
     may: [
       ...simulator("run", "workers", "programs", "engine", "scenario", "compile"),
-      ...simulator("watch", "network", "settings"),
+      ...simulator("watch", "nodes", "network", "settings"),
       ...PROTOCOLS,
       RECORDS,
       SHARED,
@@ -157,12 +157,17 @@ export const LAYERS: readonly Layer[] = [
     ],
   },
   {
-    folder: "src/simulator/microscope/",
-    may: [...simulator("programs", "engine"), SCENARIO, ...CONTRACT, RECORDS, SHARED, ...CONTEXTS],
+    folder: "src/simulator/workers/",
+    may: [
+      ...simulator("microscope", "watch", "programs", "engine", "metrics"),
+      ...PROTOCOLS,
+      RECORDS,
+      SHARED,
+    ],
   },
   {
-    folder: "src/simulator/workers/",
-    may: [...simulator("watch", "programs", "engine", "metrics"), ...PROTOCOLS, SHARED],
+    folder: "src/simulator/microscope/",
+    may: [...simulator("programs", "engine"), SCENARIO, ...CONTRACT, RECORDS, SHARED, ...CONTEXTS],
   },
   {
     folder: "src/simulator/watch/",

@@ -1,6 +1,9 @@
-/** `hearsay check`: its help, and the choice between mild cases, a hunt and one given case. */
-import { defineCommand } from "../frame/command.js";
-import { addCheckFlags, modeOf, type CheckFlags } from "./flags.js";
+/** `hearsay hunt`, `replay` and `check`: their help, and the choice between a hunt, one given case and mild cases. */
+import type { Command } from "commander";
+import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
+import type { Context } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+import { addCheckFlags, addHuntFlags, addReplayFlags, modeOf, type CheckFlags } from "./flags.js";
 
 const HELP = `
 A law is a rule that must hold in every case:
@@ -24,36 +27,80 @@ For a program (node.wasm):
   - No node crashes by itself.
   - The program reports no broken law.
 
---hunt searches schedules of faults for one that breaks always or eventually,
-and shrinks it (docs/hunt.md). It takes the flags of run for the network and
-the clock. --replay takes those for faults too, and judges that one case.
-
-A failure prints the command that repeats it, and exits with 4. A hunt that
-shows too little, such as one without a law, exits with 3.
+A failure prints the command that repeats it, and exits with 4. To search
+harsher faults, and to judge eventually, use hearsay hunt.
 
 Examples:
   hearsay check ./my-gossip
   hearsay check ./node.wasm
   hearsay check ./my-gossip --cases 1000
-  hearsay check ./members.node.ts --hunt
-  hearsay check raft-gossip --hunt --budget 10m --faults crash,partition
 `;
+
+const HUNT_HELP = `
+A hunt runs many small clusters with random faults, until a law breaks. It
+shrinks the failure, and prints the hearsay replay command that repeats it.
+It also takes the flags of run for the network and the clock.
+
+It exits with 4 for a failure, and with 3 when a pass shows too little, such
+as one without a law. docs/debugging.md follows a bug from here to a test.
+
+Examples:
+  hearsay hunt ./members.node.ts
+  hearsay hunt ./members.node.ts --fail-fast --keep
+  hearsay hunt raft-gossip --budget 10m --faults crash,partition
+`;
+
+const REPLAY_HELP = `
+Copy the line that a failure prints after "repeat:", or write a case yourself.
+It also takes the flags of run for the network and the clock. It exits with 4
+while the case fails, and with 0 when it passes.
+
+Under a debugger, breakpoints bind in the source files of a TypeScript node,
+and simulated time stands still while it is stopped (docs/debugging.md).
+
+Examples:
+  hearsay replay ./members.node.ts --nodes 3 --crash 1@2s..3s --log
+  hearsay replay raft-gossip --nodes 3 --partition 0@3s..6s --latency 20ms
+`;
+
+const withSubject = (command: Command, name: string): Command =>
+  command.argument(name, "a node, a program, the folder of a protocol, or a built-in protocol");
+
+async function run(context: Context, name: string, flags: CheckFlags): Promise<Result> {
+  const mode = modeOf(flags);
+  if (mode === "mild") return (await import("./mild.js")).runMild(name, flags, context);
+  if (mode === "hunt") return (await import("./hunt.js")).runHunt(name, flags, context);
+  return (await import("./replay.js")).runReplay(name, flags, context);
+}
+
+export const huntCommand = defineCommand({
+  name: "hunt",
+  summary: "search for bugs with random faults, and shrink them",
+  description: "Search for a schedule of faults that breaks a law, and shrink it.",
+  flags: (command) => addHuntFlags(withSubject(command, "<file>")),
+  common: RECORD_FLAGS,
+  help: HUNT_HELP,
+  run: (context, name: string, flags: CheckFlags) => run(context, name, { ...flags, hunt: true }),
+});
+
+export const replayCommand = defineCommand({
+  name: "replay",
+  summary: "repeat one failure, with its log and its messages",
+  description: "Run one case once, and judge it as a hunt does.",
+  flags: (command) => addReplayFlags(withSubject(command, "<file>")),
+  common: RECORD_FLAGS,
+  help: REPLAY_HELP,
+  run: (context, name: string, flags: CheckFlags) => run(context, name, { ...flags, replay: true }),
+});
 
 export const checkCommand = defineCommand({
   name: "check",
   summary: "test your protocol with random settings and faults",
   description: "Run a protocol with random settings and faults, and check the laws below.",
-  flags: (command) =>
-    addCheckFlags(
-      command.argument(
-        "<protocol>",
-        "folder of a protocol, a program, a node, or a built-in protocol",
-      ),
-    ),
-  common: ["out", "report", "json", "quiet"],
+  flags: (command) => addCheckFlags(withSubject(command, "<protocol>")),
+  common: RECORD_FLAGS,
   help: HELP,
-  run: async (context, name: string, flags: CheckFlags) =>
-    modeOf(flags) === "mild"
-      ? (await import("./mild.js")).runMild(name, flags, context)
-      : (await import("./hunt.js")).runHunt(name, flags, context),
+  // The lines that version 1.1 printed repeat a difference of two runs without a further flag.
+  run: (context, name: string, flags: CheckFlags) =>
+    run(context, name, flags.replay === true ? { ...flags, compare: true } : flags),
 });

@@ -1,13 +1,13 @@
-/** The flags of `hearsay check`, and which of its three modes each belongs to. */
+/** The flags of `hearsay hunt`, `replay` and `check`. With --hunt or --replay, `check` takes those of the other two. */
 import { Command } from "commander";
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { FAULT_KINDS, type FaultKind } from "../../shared/fault-kinds.js";
 import { FAULT_NAMES } from "../../simulator/settings/faults.js";
 import type { OrList } from "../../simulator/settings/setting.js";
-import { RUN } from "../../simulator/settings/table.js";
+import { RUN, STOP } from "../../simulator/settings/table.js";
 import type { Context } from "../frame/context.js";
-import { numberFlag, QUEUE_FLAG, timeFlag } from "../frame/flags.js";
+import { appendFlag, numberFlag, QUEUE_FLAG, timeFlag } from "../frame/flags.js";
 import type { OutputFlags } from "../frame/result.js";
 import { addScenarioFlags, type ScenarioFlags } from "../run/options.js";
 
@@ -32,6 +32,11 @@ export interface CheckFlags extends Omit<ScenarioFlags, "observe">, OutputFlags 
   readonly queue?: string;
   /** Settings as JSON. */
   readonly with?: string;
+  readonly log?: true;
+  readonly trace?: true;
+  readonly compare?: true;
+  readonly rounds?: number;
+  readonly mix?: readonly string[];
 }
 
 /** Flags of `run` that mean nothing here, or something else. */
@@ -46,47 +51,76 @@ const NOT_OF_RUN = [
   "goal",
   "observe",
 ];
-/** The flags of `run` that the help lists, with their words here. */
-const LISTED: Readonly<Record<string, string>> = {
-  nodes: "hunt: the sizes to try, such as 5, 3..7 or 3,5",
-  set: "hunt: set a parameter in every case; repeatable",
-};
-const OF_SEARCH = ["budget", "faults", "failFast", "keep", "workers", "queue"];
+const OF_SEARCH = ["budget", "faults", "failFast", "workers", "queue"];
+const OF_REPLAY = ["log", "trace", "compare", "rounds", "mix"];
 
 const flagsOfRun = (): Command["options"] =>
   addScenarioFlags(new Command()).options.filter(
     (each) => !NOT_OF_RUN.includes(each.attributeName()),
   );
 
-export function addCheckFlags(command: Command): Command {
-  command
-    .option("--cases <count>", `random cases to try; ${MILD_CASES} without --hunt`)
-    .option("--seed <number>", "seed of the first case; random by default")
-    .option("--microscope", "write a page with every message of the case that breaks a law")
-    .option("--hunt", "search for faults that break a law, and shrink them")
-    .option(
-      "--budget <time>",
-      "hunt: how long to search; by default up to 1m",
-      timeFlag("--budget"),
-    )
-    .option("--faults <kinds>", `hunt: all, or some of ${FAULT_KINDS.join(", ")}`, kindsFlag);
+/**
+ * The flags that a hunt and a replay share.
+ * @param listed the flags of `run` that the help lists, with their words here; true: with their own words
+ */
+function addCaseFlags(command: Command, listed: Readonly<Record<string, string | true>>): Command {
   for (const option of flagsOfRun()) {
-    const words = LISTED[option.attributeName()];
-    command.addOption(
-      words === undefined ? option.hideHelp() : Object.assign(option, { description: words }),
-    );
+    const words = listed[option.attributeName()];
+    if (typeof words === "string") option.description = words;
+    command.addOption(option.hideHelp(words === undefined));
   }
   return command
-    .option("--with <json>", "hunt: fields of a scenario file that have no flag")
-    .option("--keep", "hunt: store failures, to run them first from then on")
-    .option("--fail-fast", "hunt: end with the first failure")
+    .option("--with <json>", "fields of a scenario file that have no flag")
+    .option("--keep", "store failures, so that each hunt runs them first")
+    .option("--microscope", "also write the events of a failure as JSON lines");
+}
+
+export function addHuntFlags(command: Command): Command {
+  command
+    .option("--budget <time>", "how long to search; by default up to 1m", timeFlag("--budget"))
+    .option("--cases <count>", "how many random cases to try")
+    .option("--fail-fast", "end with the first failure")
+    .option("--seed <number>", "seed of the search; random by default")
+    .option("--faults <kinds>", `all, or some of ${FAULT_KINDS.join(", ")}`, kindsFlag);
+  return addCaseFlags(command, {
+    nodes: "the sizes to try, such as 5, 3..7 or 3,5",
+    set: "set a parameter in every case; repeatable",
+  })
     .option(
       "--workers <count>",
-      "hunt: cases at a time; by default all cores",
+      "cases at a time; by default all cores",
       numberFlag("--workers", RUN.workers.range),
     )
-    .option(QUEUE_FLAG, "hunt: search on the runners of this queue")
-    .option("--replay", "judge one case, given by --nodes, --seed and faults");
+    .option(QUEUE_FLAG, "search on the runners of this queue");
+}
+
+export function addReplayFlags(command: Command): Command {
+  command
+    .option("--log", "print what the nodes have printed")
+    .option("--trace", "print all events: messages, views, faults and log")
+    .option("--seed <number>", `seed of the trial; ${RUN.seed.default} by default`);
+  const faults = Object.fromEntries(FAULT_NAMES.map((name) => [name, true] as const));
+  return addCaseFlags(command, { nodes: "the size of the cluster", set: true, ...faults })
+    .option("--mix <program>", "as for run: some nodes run another program", appendFlag)
+    .option(
+      "--rounds <count>",
+      "run exactly this long, and do not judge eventually",
+      numberFlag("--rounds", STOP.maxRounds.range),
+    )
+    .option("--compare", "run the case again, and compare the final states");
+}
+
+export function addCheckFlags(command: Command): Command {
+  command
+    .option("--cases <count>", `random cases to try; ${MILD_CASES} by default`)
+    .option("--seed <number>", "seed of the first case; random by default")
+    .option("--microscope", "write a page with every message of the case that breaks a law")
+    .option("--hunt", "the same as hearsay hunt")
+    .option("--replay", "the same as hearsay replay --compare");
+  for (const option of [addHuntFlags, addReplayFlags].flatMap((add) => add(new Command()).options))
+    if (!command.options.some(({ long }) => long === option.long))
+      command.addOption(option.hideHelp());
+  return command;
 }
 
 function kindsFlag(text: string): NonNullable<CheckFlags["faults"]> {
@@ -108,10 +142,11 @@ export function modeOf(flags: CheckFlags): "mild" | "hunt" | "replay" {
     refuse(["hunt", "cases", ...OF_SEARCH], "does not work with --replay, which runs one case");
     return "replay";
   }
-  refuse(FAULT_NAMES, "needs --replay; --hunt --faults chooses the kinds of random faults");
+  refuse(FAULT_NAMES, "is a flag of hearsay replay; hunt --faults chooses kinds of random faults");
+  refuse(OF_REPLAY, "is a flag of hearsay replay");
   if (flags.hunt === true) return "hunt";
   refuse(
-    [...OF_SEARCH, "with", ...flagsOfRun().map((each) => each.attributeName())],
+    [...OF_SEARCH, "keep", "with", ...flagsOfRun().map((each) => each.attributeName())],
     "needs --hunt",
   );
   return "mild";

@@ -1,4 +1,4 @@
-/** `hearsay check --hunt` and `--replay`: from flags to the options of a hunt, and from its result to text and exit code. */
+/** `hearsay hunt`: from flags to the options of a hunt, and from its result to text and exit code. */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { HuntResult } from "../../records/hunt/record.js";
 import { readKept } from "../../records/hunt/kept.js";
@@ -6,11 +6,7 @@ import { huntText } from "../../report/documents/hunt/terminal.js";
 import { failureTitle } from "../../report/documents/hunt/words.js";
 import { plural } from "../../report/format.js";
 import { wrapped } from "../../report/formats/text-table.js";
-import { InputError } from "../../shared/errors.js";
 import { formatCount } from "../../shared/units.js";
-import { unitOf } from "../../simulator/hunt/examine.js";
-import { scenarioOf } from "../../simulator/scenario/resolve.js";
-import { caseOf } from "../../simulator/hunt/faults.js";
 import { huntIn } from "../../simulator/hunt/hunt.js";
 import { withKeptFirst } from "../../simulator/hunt/kept-first.js";
 import type { HuntOptions } from "../../simulator/hunt/options.js";
@@ -41,11 +37,9 @@ export async function runHunt(name: string, flags: CheckFlags, context: Context)
     workers: flags.workers,
   };
   const protocol = await openProtocol(name);
-  if (flags.report !== false || flags.microscope === true) checkFolderWritable("--out", flags.out);
-  if (flags.keep === true) checkRecordWritable("--keep", readKept(name).file);
+  checkWritable(name, flags);
   const result = await context.watch(async (watched) => {
     const { signal } = watched;
-    if (flags.replay === true) return replay(name, protocol, { ...options, signal });
     return withKeptFirst(name, flags.keep === true, (first) => {
       const all = { ...options, first, signal, onEvent: progressOf(watched, context) };
       return flags.queue === undefined
@@ -53,25 +47,23 @@ export async function runHunt(name: string, flags: CheckFlags, context: Context)
         : huntOnRunners(flags.queue, name, protocol, all, context);
     });
   });
+  return { ...(await huntPages(result, protocol.id, flags, context)), ...verdictOf(result) };
+}
+
+/** The text, the JSON and the exit code of a hunt or a replay. */
+export function verdictOf(result: HuntResult): Result {
   const isCutShort = result.ended === "interrupt" && result.verdict !== "failed";
   return {
-    ...(await huntPages(result, protocol.id, flags, context)),
     summary: () => huntText(result),
     json: () => jsonText(result),
     exit: isCutShort ? EXIT.interrupted : EXITS[result.verdict],
   };
 }
 
-async function replay(name: string, protocol: Protocol, options: HuntOptions): Promise<HuntResult> {
-  const { seed, nodes: sizes, settings, signal } = options;
-  if (sizes?.length !== 1) throw new InputError("--replay needs --nodes with one number");
-  const given = { ...settings, nodes: sizes[0]!, seed };
-  const one = caseOf(given, unitOf(await scenarioOf({ ...given, protocol: protocol.id }, flagOf)));
-  const only = { seed, nodes: sizes, settings, signal, first: [one], cases: 0, faults: [] };
-  const result = await huntIn(name, protocol, only);
-  const [kept] = result.kept;
-  if (kept?.outcome === "refused") throw new InputError(kept.reason);
-  return result;
+/** @throws InputError before any trial, for a file that could not be written after it */
+export function checkWritable(name: string, flags: CheckFlags): void {
+  if (flags.report !== false || flags.microscope === true) checkFolderWritable("--out", flags.out);
+  if (flags.keep === true) checkRecordWritable("--keep", readKept(name).file);
 }
 
 async function huntOnRunners(

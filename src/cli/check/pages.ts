@@ -17,36 +17,43 @@ import type { Page, Result } from "../frame/result.js";
 import { pageName } from "../terminal/report-index.js";
 import type { CheckFlags } from "./flags.js";
 
-/** @param id of the subject's protocol */
+/**
+ * @param id of the subject's protocol
+ * @param recorded the trial of a replay. One that passes also gets a microscope
+ */
 export async function huntPages(
   result: HuntResult,
   id: string,
   { out, report, microscope, replay }: CheckFlags,
   context: Context,
+  recorded?: Recording,
 ): Promise<Pick<Result, "files" | "pages">> {
   if (report === false && microscope !== true) return {};
   const createdAt = context.now().toISOString();
   const files: { file: string; text: Iterable<string> }[] = [];
   const pages: Page[] = [];
-  const closeups: Closeup[] = [];
-  for (const failure of result.failures) {
-    const recording = await recordingOf(failure);
-    if (typeof recording === "string") {
-      closeups.push({ missing: recording });
-      continue;
-    }
+  const store = (recording: Recording, name: string): string => {
     // The page of an earlier hunt keeps its link: other events get another name.
     const hash = createHash("sha256").update(JSON.stringify(recording)).digest("hex");
-    const stem = join(out, `${id}-failure-${hash.slice(0, 6)}`);
+    const stem = join(out, `${id}-${name}-${hash.slice(0, 6)}`);
     const file = pageName(`${stem}.html`);
     pages.push({ file, html: () => renderMicroscope(recording, createdAt) });
-    closeups.push({
-      page: basename(file),
-      log: recording.events.filter((event) => "log" in event),
-    });
     if (microscope === true)
       files.push({ file: ownName(`${stem}.jsonl`, isRecordFile), text: recordingLines(recording) });
+    return basename(file);
+  };
+  const closeups: Closeup[] = [];
+  for (const failure of result.failures) {
+    const recording = await recordingOf(failure, recorded);
+    if (typeof recording === "string") closeups.push({ missing: recording });
+    else
+      closeups.push({
+        page: store(recording, "failure"),
+        log: recording.events.filter((event) => "log" in event),
+      });
   }
+  if (recorded !== undefined && closeups.length === 0 && microscope === true)
+    store(recorded, "case");
   const origin = { command: commandText(context.args), environment: await context.environment() };
   const file = join(out, `${id}-${replay === true ? "replay" : "hunt"}.html`);
   const content = () => huntContent(result, closeups, origin);
@@ -54,16 +61,22 @@ export async function huntPages(
 }
 
 /** @returns the trial up to the failure, or why there is none */
-async function recordingOf(failure: Failure): Promise<Recording | string> {
+async function recordingOf(failure: Failure, recorded?: Recording): Promise<Recording | string> {
   const { kind, at, settings, repeats } = failure;
   if (kind === "hangs") return "the trial does not end";
   if (!repeats) return "the case does not repeat";
   if (failure.case.nodes > RECORDED_NODES_MAX) return `it shows up to ${RECORDED_NODES_MAX} nodes`;
-  if (kind === "error") return "an error ends the trial";
+  if (kind === "error" && recorded === undefined)
+    return "an error ends the trial; hearsay replay shows it up to there";
   try {
     const scenario = await scenarioOf(settings);
+    // A law that was lost again is due only after the trial of a replay. The last tick of a trial lies before its end.
+    const isEnough =
+      recorded !== undefined && recorded.heading.until + scenario.clock.tickMs >= (at ?? 0);
     // A law of `always` ends the trial itself, at the end of its step.
-    const whole = await recordEnd(scenario, scenario.seed, kind === "always" ? undefined : at);
+    const whole = isEnough
+      ? recorded
+      : await recordEnd(scenario, scenario.seed, kind === "always" ? undefined : at);
     const { heading, events } = withFailure(whole, failure) ?? {};
     if (heading === undefined || events === undefined) return "a recorded trial did not show it";
     const notes = [doneLines(failure).join(" ")];
@@ -85,7 +98,7 @@ function withFailure(recording: Recording, failure: Failure): Recording | undefi
   if (kind === "throws")
     return events.some((event) => "cause" in event && event.node === node) ? recording : undefined;
   if (kind !== "slow" && kind !== "stuck") return recording;
-  const until = Math.max(at, heading.until);
-  const late = { at: until, broken: `${JSON.stringify(law)} is due, but false` };
-  return { heading: { ...heading, until }, events: [...events, late] };
+  const late = { at, broken: `${JSON.stringify(law)} is due, but false` };
+  const before = events.filter((event) => event.at <= at);
+  return { heading: { ...heading, until: at }, events: [...before, late] };
 }

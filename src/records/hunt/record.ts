@@ -1,4 +1,4 @@
-/** The cases, failures and result of a hunt, as `hearsay check --json` prints them. docs/hunt.md explains them. */
+/** The cases, failures and result of a hunt, as `hearsay hunt --json` prints them. docs/hunt.md explains them. */
 import type { FaultKind } from "../../shared/fault-kinds.js";
 
 /** Fields of a scenario file, each with one value. */
@@ -100,8 +100,8 @@ export interface HuntResult {
   readonly doubts: readonly Doubt[];
   /** What became of each case of `options.first`. */
   readonly kept: readonly KeptOutcome[];
-  /** The file of kept failures, also if there is none yet, and the number that this hunt added. A replay has none. */
-  readonly keptIn?: { readonly file: string; readonly added: number };
+  /** The file of kept failures, also if there is none yet, and the number that this hunt added. A replay has it only with --keep. */
+  readonly keptIn?: { readonly file: string; readonly added: number; readonly isReplay?: true };
   readonly laws: {
     readonly always: readonly string[];
     readonly eventually: readonly string[];

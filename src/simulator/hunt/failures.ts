@@ -4,7 +4,7 @@ import { BRIEF, type Depth, type Outcome } from "./examine.js";
 import { settingsOf } from "./faults.js";
 import type { Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";
-import { repeatArguments } from "./repeat.js";
+import { needsComparison, repeatArguments } from "./repeat.js";
 import { unlessAborted, type Examined } from "./search.js";
 import { keyOf, shrink, type Broken } from "./shrink.js";
 import { SCHEDULE_STAGES } from "./simpler.js";
@@ -17,7 +17,7 @@ const HANG_TRIES_MAX = 30;
 const WAITS_MAX = 12;
 /** A failure is shrunk again from a later case that is smaller than its smallest, up to this many times. */
 const RESTARTS_MAX = 3;
-/** The depth of `--replay`. */
+/** The depth of a kept case, and of the last run of a failure. */
 export const FULL: Depth = { laws: "waiting", compares: true };
 
 export interface FailuresSetup {
@@ -201,6 +201,11 @@ export class Failures {
   #described({ case: one, finding }: Broken, { stop }: Outcome) {
     const { subject, protocol } = this.#setup;
     const settings = { ...settingsOf(one), protocol, stop };
-    return { ...finding, case: one, settings, repeat: repeatArguments(subject, one) };
+    return {
+      ...finding,
+      case: one,
+      settings,
+      repeat: repeatArguments(subject, one, needsComparison(finding, protocol)),
+    };
   }
 }

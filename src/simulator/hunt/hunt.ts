@@ -37,7 +37,7 @@ export async function huntIn(
   remote?: Examiner,
 ): Promise<HuntResult> {
   const space = await spaceOf(protocol, options);
-  const lanes = new Lanes(options.workers ?? availableParallelism());
+  const lanes = options.examiner ?? new Lanes(options.workers ?? availableParallelism());
   try {
     return await new Hunt(subject, protocol.id, space, options, lanes).run(remote ?? lanes);
   } finally {
@@ -63,7 +63,7 @@ class Hunt {
   readonly #protocol: string;
   readonly #space: Space;
   readonly #options: HuntOptions;
-  readonly #lanes: Lanes;
+  readonly #lanes: Examiner;
   readonly #tally: Tally;
   readonly #failures: Failures;
   readonly #start = realMs();
@@ -71,7 +71,13 @@ class Hunt {
   readonly #searchEnd = new AbortController();
   readonly #shrinkEnd = new AbortController();
 
-  constructor(subject: string, protocol: string, space: Space, options: HuntOptions, lanes: Lanes) {
+  constructor(
+    subject: string,
+    protocol: string,
+    space: Space,
+    options: HuntOptions,
+    lanes: Examiner,
+  ) {
     this.#subject = subject;
     this.#protocol = protocol;
     this.#space = space;

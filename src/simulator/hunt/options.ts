@@ -1,6 +1,7 @@
 /** What a hunt takes. src/records/hunt/record.ts has what it returns. */
 import type { Case, Failure, Finding } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
+import type { Examiner } from "./lanes.js";
 import type { PlainSettings } from "../scenario/schema.js";
 
 export interface HuntOptions {
@@ -23,6 +24,8 @@ export interface HuntOptions {
   readonly failFast?: boolean | undefined;
   /** Trials at a time. Default: all cores. It changes no case. */
   readonly workers?: number | undefined;
+  /** Only for a replay: runs its one case, in place of the cores of this machine. The hunt closes it. */
+  readonly examiner?: Examiner | undefined;
   /** Ends the hunt early, with the result until then. */
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: HuntEvent) => void) | undefined;

@@ -1,5 +1,6 @@
-/** The command that repeats a case: `hearsay check SUBJECT --replay`, with the flags of `run`. */
-import type { Case } from "../../records/hunt/record.js";
+/** The command that repeats a case: `hearsay replay SUBJECT`, with the flags of `run`. */
+import { findProtocol } from "../../protocols/registry.js";
+import type { Case, Finding } from "../../records/hunt/record.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import { FAULT_NAMES } from "../settings/faults.js";
 import { readersOf, type Settings } from "../settings/setting.js";
@@ -8,19 +9,30 @@ import { settingsOf } from "./faults.js";
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** The arguments of `hearsay`. Settings that have no flag follow `--with`. */
-export function repeatArguments(subject: string, one: Case): string[] {
-  const all = settingsOf(one);
-  const { nodes, seed, preset, parameters = {}, network = {}, clock = {}, ...others } = all;
+/** true for what one trial may not show: a difference, or an error of steps, which may be that of one backend. */
+export function needsComparison({ kind }: Pick<Finding, "kind">, protocol: string): boolean {
+  return kind === "differs" || (kind === "error" && findProtocol(protocol)?.program === undefined);
+}
+
+/** The arguments of `hearsay` for a case. */
+export function repeatArguments(subject: string, one: Case, compares = false): string[] {
+  return replayArguments(subject, settingsOf(one), compares);
+}
+
+/**
+ * The same for the settings of any trial. Those that have no flag follow `--with`, and those that change no trial are
+ * left out. With a `stop`, the replay lasts its `maxRounds`.
+ */
+export function replayArguments(subject: string, all: PlainSettings, compares = false): string[] {
+  const { nodes, seed, preset, parameters = {}, network = {}, clock = {}, environment, stop } = all;
   const [ofNetwork, networkLeft] = networkFlags(network);
   const [ofClock, clockLeft] = tableFlags(CLOCK, clock);
-  const left = Object.entries({ ...others, network: networkLeft, clock: clockLeft }).filter(
-    ([name, value]) => !FAULT_NAMES.some((each) => each === name) && !isEmpty(value),
+  const left = Object.entries({ environment, network: networkLeft, clock: clockLeft }).filter(
+    ([, value]) => !isEmpty(value),
   );
   return [
-    "check",
+    "replay",
     subject.startsWith("-") ? `./${subject}` : subject,
-    "--replay",
     ...Object.entries({ "--nodes": nodes, "--seed": seed }).flat().map(String),
     ...faultFlags(all),
     ...(preset === undefined ? [] : ["--preset", preset]),
@@ -28,6 +40,8 @@ export function repeatArguments(subject: string, one: Case): string[] {
     ...ofNetwork,
     ...ofClock,
     ...(left.length === 0 ? [] : ["--with", JSON.stringify(Object.fromEntries(left))]),
+    ...(stop?.maxRounds === undefined ? [] : ["--rounds", String(stop.maxRounds)]),
+    ...(compares ? ["--compare"] : []),
   ];
 }
 

@@ -1,4 +1,4 @@
-/** Runs a trial on the TypeScript backend, in this thread, and records every message. */
+/** Runs a trial on the TypeScript backend, in the calling thread, and records every message. */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import { BrokenLaw, InputError } from "../../shared/errors.js";
 import { runInline } from "../engine/inline.js";
@@ -12,7 +12,7 @@ import {
 } from "../../records/microscope/record.js";
 import type { Backend, Steps } from "../../shared/kernels/backend.js";
 import { watchedBackend } from "../../shared/kernels/ts.js";
-import { withPrograms, type Crash } from "../programs/host.js";
+import { withPrograms, type Crash, type ProgramHost } from "../programs/host.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { Knowledge } from "../engine/memory/knowledge.js";
 import { Recorder, RecordingFull, type Clock } from "./recorder.js";
@@ -71,22 +71,47 @@ function recordWith(settings: Settings, seed: number, focus: Focus): Promise<Rec
   );
 }
 
-async function record(
-  settings: TrialSettings,
-  seed: number,
-  { onlyMessages = false, endAt }: Focus,
-): Promise<RecordedTrial> {
-  const { protocol, nodes } = settings;
-  checkRecordable(nodes);
+async function record(settings: TrialSettings, seed: number, focus: Focus): Promise<RecordedTrial> {
+  checkRecordable(settings.nodes);
   const prepared = prepareGraph(prepareTrial(settings), seed);
-  const { plan, memory } = prepared;
+  const { recording, ending } = await recordOn(
+    { ...prepared, protocol: settings.protocol, seed },
+    (backend) => runInline({ ...prepared, backend }, seed).digest,
+    focus,
+  );
+  if ("result" in ending) return { recording, digest: ending.result };
+  // The recording is kept when a law was broken or there are too many messages, because its beginning is useful.
+  if ([BrokenLaw, RecordingFull, RecordingOver].some((kind) => ending.error instanceof kind))
+    return { recording };
+  throw ending.error;
+}
+
+interface Recordable {
+  readonly protocol: Protocol;
+  readonly plan: TrialPlan;
+  /** It has the network of the trial. */
+  readonly memory: WebAssembly.Memory;
+  readonly seed: number;
+}
+
+type Ending<T> = { readonly result: T } | { readonly error: unknown };
+
+/** Records the trial that `run` runs on the backend that it gets, up to its end or its error. */
+export async function recordOn<T>(
+  { protocol, plan, memory, seed }: Recordable,
+  run: (backend: Backend, host: ProgramHost | undefined) => T,
+  { onlyMessages = false, endAt }: Focus,
+): Promise<{ recording: Recording; ending: Ending<T>; host: ProgramHost | undefined }> {
+  const { nodes } = plan;
   const { backend: engine, bundle } = await watchedBackend(memory, protocol.built);
   const backend = withPrograms(engine, protocol, { plan, seed, memory });
   const clock = clockOf(protocol, plan);
   const knowledge = new Knowledge(
     onlyMessages ? { ...protocol, knows: () => ({}) } : protocol,
     plan,
-    settings.parameters,
+    Object.fromEntries(
+      Object.keys(protocol.parameters).map((name, at) => [name, plan.parameters[at]!]),
+    ),
     memory,
   );
   const host = onlyMessages ? undefined : backend.host;
@@ -97,20 +122,21 @@ async function record(
     recorder.look(c, tick);
     if (clock.timeOf(tick) >= (endAt ?? Infinity)) throw new RecordingOver();
   };
-  const stage = { ...prepared, backend: lookedAt(backend, look, memory, onlyMessages) };
   bundle.listen(recorder);
-  const ending = backend.run((): Ending => {
+  const running = backend.run((): Ending<T> => {
     try {
-      return { digest: runInline(stage, seed).digest };
+      return { result: run(lookedAt(backend, look, memory, onlyMessages), backend.host) };
     } catch (error) {
-      const end = endingOf(error);
       // The nodes exist only within this call.
       views?.readAllAgain();
-      if (views !== undefined && end.isWhole !== false) recorder.askAll(nodes);
-      return end;
+      if (views && (error instanceof BrokenLaw || error instanceof RecordingOver))
+        recorder.askAll(nodes);
+      return { error };
     }
   });
-  const { digest, isWhole = true, broken } = await ending.finally(() => bundle.listen(undefined));
+  const ending = await running.finally(() => bundle.listen(undefined));
+  const error = "error" in ending ? ending.error : undefined;
+  const broken = breachOf(error);
   // A broken law is noticed only at the end of its step.
   const until = broken?.at ?? clock.timeOf(recorder.lastTick);
   const recording: Recording = {
@@ -122,7 +148,7 @@ async function record(
       nodes,
       unit: plan.clock.kind === "event" ? "ms" : "rounds",
       until,
-      isWhole,
+      isWhole: !(error instanceof RecordingFull),
       ...(recorder.from === undefined ? {} : { from: recorder.from }),
       seed,
       ...(protocol.kinds === undefined ? {} : { kinds: { ...protocol.kinds } }),
@@ -133,13 +159,7 @@ async function record(
       broken,
     ),
   };
-  return { recording, ...(digest === undefined ? {} : { digest }) };
-}
-
-interface Ending {
-  readonly digest?: string;
-  readonly isWhole?: boolean;
-  readonly broken?: SeenEvent;
+  return { recording, ending, host: backend.host };
 }
 
 /** Adds the nodes that died by a fault of their program. Such a node stays down, whatever was planned for it. */
@@ -168,13 +188,11 @@ function eventsUntil(events: readonly SeenEvent[], until: number, broken?: SeenE
   return broken === undefined ? seen : [...seen, broken];
 }
 
-/** The recording is kept when a law was broken or there are too many messages, because its beginning is useful. */
-function endingOf(error: unknown): Ending {
-  if (error instanceof RecordingFull) return { isWhole: false };
-  if (error instanceof RecordingOver) return {};
-  if (!(error instanceof BrokenLaw)) throw error;
+/** The death of a node has an event of its own. */
+function breachOf(error: unknown): SeenEvent | undefined {
+  if (!(error instanceof BrokenLaw) || error.broken.stack !== undefined) return undefined;
   const { at, node, law } = error.broken;
-  return { broken: { at, ...(node === undefined ? {} : { node }), broken: law } };
+  return { at, ...(node === undefined ? {} : { node }), broken: law };
 }
 
 /** The same steps, but they also inspect all nodes at the start and after all nodes have acted. */

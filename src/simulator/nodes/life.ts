@@ -26,8 +26,9 @@ function compile({ key, code }: NodeBundle): Evaluate {
   if (!compiled.has(key)) {
     if (compiled.size === COMPILED_MAX) compiled.clear();
     // The inner function lets the bundle declare one of these names itself.
-    const source = `((${PARAMETERS}) => (async function () {\n${code}\n})())`;
-    const script = new Script(source, { filename: BUNDLE_URL, lineOffset: -1 });
+    // The code keeps its lines, because debuggers disagree on what an offset means for a source map.
+    const source = `((${PARAMETERS}) => (async function () {${code}\n})())`;
+    const script = new Script(source, { filename: BUNDLE_URL });
     compiled.set(key, script.runInThisContext() as Evaluate);
   }
   return compiled.get(key)!;

@@ -1,5 +1,6 @@
 /** Detects a call that does not return. The host records each call in shared memory, and another thread watches it. */
 import { runInNewContext } from "node:vm";
+import { isDebugged } from "../../shared/debugged.js";
 import { freeBytes } from "../../shared/free-memory.js";
 import { fullHeapOf, runawayMemory } from "./memory-limit.js";
 
@@ -43,7 +44,7 @@ export function callSeconds(): number {
  */
 export function returnsInTime(call: () => void): boolean {
   try {
-    runInNewContext("call()", { call }, { timeout: 1000 * callSeconds() });
+    runInNewContext("call()", { call }, isDebugged() ? {} : { timeout: 1000 * callSeconds() });
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
@@ -80,6 +81,7 @@ export class CallWatch {
    * @param now CPU time of all threads, in ms for each of them
    */
   overdue(now: number): string | undefined {
+    if (isDebugged()) return undefined;
     const [node = 0, kind = 0, count = 0, runs] = this.#words;
     const bytes = this.#hasScripts ? process.memoryUsage.rss() : 0;
     if (runs === 0 || count !== this.#count)

@@ -1,4 +1,5 @@
 /** Runs a first trial of new steps, which may contain an endless loop. */
+import { isDebugged } from "../../shared/debugged.js";
 import { Hangs } from "../../shared/errors.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 import { workClock } from "./cpu-time.js";
@@ -26,7 +27,7 @@ export async function runUntried(
   let since = { cpu: 0, clock: 0 };
   const watch = (round: number): void => {
     const now = { cpu: workMs(), clock: performance.now() };
-    if (round !== last) [last, since] = [round, now];
+    if (round !== last || isDebugged()) [last, since] = [round, now];
     else if (now.cpu - since.cpu > endlessMs) {
       const seconds = endlessMs / 1000;
       endless.reject(new Hangs(`a loop does not end: a round took over ${seconds} s`));

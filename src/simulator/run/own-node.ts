@@ -1,5 +1,6 @@
 /** Reads the file of a TypeScript node: bundles it, and loads it once to see what it declares. */
 import { existsSync, statSync } from "node:fs";
+import { isDebugged } from "../../shared/debugged.js";
 import { InputError } from "../../shared/errors.js";
 import { readTextFile } from "../../shared/text/file.js";
 import { isNodeFile, PACKED_NODE_ENDING } from "../../shared/node-files.js";
@@ -9,6 +10,7 @@ import { conditionNames } from "../../shared/condition-names.js";
 import { bundleNode } from "../compile/node-bundle.js";
 import { NODE_TEXTS, PROGRAM_TEXTS, SHARED_MEASURES } from "../metrics/measures.js";
 import { describeBundle } from "../nodes/alone.js";
+import { withBreakpoints } from "../nodes/breakpoints.js";
 import { ExportsScenario } from "../nodes/check-definition.js";
 import type { NodeDefinition } from "../nodes/definition.js";
 import { callSeconds, returnsInTime } from "../programs/deadline.js";
@@ -26,9 +28,10 @@ export function isNodeOrPacked(file: string): boolean {
 
 /** The node as a program whose settings are not known yet. @throws InputError that names the file */
 export async function openNode(file: string): Promise<Program> {
-  const module = isNodeFile(file)
+  const bundle = isNodeFile(file)
     ? await bundleNode(file)
     : (JSON.parse(readTextFile(file)) as NodeBundle);
+  const module = isDebugged() ? withBreakpoints(bundle) : bundle;
   const definition = await describeBundle(module, inTime).catch((error: unknown) => {
     if (!(error instanceof InputError)) throw error;
     const Failure = error instanceof ExportsScenario ? ExportsScenario : InputError;

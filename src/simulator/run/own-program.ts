@@ -5,6 +5,7 @@ import { basename, extname } from "node:path";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
 import { pathLabel, readFailure } from "../../shared/text/file.js";
+import { withoutBreakpoints } from "../nodes/breakpoints.js";
 import { checkInterface, spreadsRumor } from "../programs/interface.js";
 import { programProtocol, SETTINGS_MAX } from "../programs/protocol.js";
 import type { Protocol } from "../../protocols/protocol.js";
@@ -194,7 +195,8 @@ async function runFirst(program: Program, pool: WorkerPool): Promise<FinishedTri
     program.declared?.nodes ?? NODES,
     program.declared === undefined ? NODES : OWN_NODES_MAX,
   );
-  const scenario = smallScenario(programProtocol(withoutLaws(program), "program"), nodes);
+  const plain = withoutBreakpoints(withoutLaws(program));
+  const scenario = smallScenario(programProtocol(plain, "program"), nodes);
   const clock = { ...scenario.clock, periodTicks: PERIOD_TICKS };
   const options = { workers: 1, observe: false };
   const executor = new TrialExecutor({ ...scenario, clock }, pool, compileWasm(), options);

@@ -132,7 +132,9 @@ export class TrialExecutor {
       return await Promise.race([this.#pool.runTrial(job, signal), late.promise]);
     } catch (error) {
       const full = watched?.fullHeap(error);
-      throw full === undefined ? error : new TrialFailure(`${full} (seed ${seed})`);
+      const failure = full === undefined ? error : new TrialFailure(`${full} (seed ${seed})`);
+      if (failure instanceof TrialFailure) failure.trial ??= { seed, log: [] };
+      throw failure;
     } finally {
       clearInterval(timer);
       show();

@@ -2,6 +2,7 @@
 import type { PackedResult, TrialResult, TrialTask } from "../engine/trial-run.js";
 import type { ProgramOutput } from "../programs/host.js";
 import type { Program } from "../../protocols/program.js";
+import type { Recording } from "../../records/microscope/record.js";
 import type { Breach } from "../../shared/errors.js";
 import type { LawLog, Watched } from "../watch/law-watch.js";
 
@@ -15,6 +16,8 @@ export interface TrialJob extends Omit<TrialTask, "now" | "afterStep"> {
   readonly program?: Program | undefined;
   /** With it, the result has `laws`. */
   readonly watches?: Watched | undefined;
+  /** true: the trial runs on the TypeScript backend, and the outcome has its `recording`. */
+  readonly records?: boolean;
 }
 
 /** The part of a job that all trials on one memory have in common. */
@@ -44,10 +47,12 @@ export interface SentFailure {
   readonly name: string;
   readonly message: string;
   readonly broken?: Breach;
+  /** Of nodes that are programs. */
+  readonly log?: readonly string[] | undefined;
 }
 
 /** The class of an error is lost between threads, so failures are passed as data. */
 export type TrialOutcome =
   | { readonly needsSetup: true }
-  | { readonly result: PackedTrial | undefined }
-  | { readonly failure: SentFailure };
+  | { readonly result: PackedTrial | undefined; readonly recording?: Recording | undefined }
+  | { readonly failure: SentFailure; readonly recording?: Recording | undefined };

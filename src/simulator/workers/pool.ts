@@ -116,6 +116,10 @@ export class WorkerPool {
     await piscina.destroy();
   }
 
+  protected send(job: SentJob): Promise<TrialOutcome> {
+    return this.#pool.piscina.run(job, { name: "work" }) as Promise<TrialOutcome>;
+  }
+
   #idOf(setup: SharedSetup): number {
     const known = this.#setups.get(setup.memory);
     if (known?.module === setup.module && known.built === setup.built) return known.id;
@@ -126,10 +130,13 @@ export class WorkerPool {
 
   /** The pool chooses the thread. So a job is sent again, with its setup, when that thread has another. */
   async #run(job: SentJob, setup: SharedSetup): Promise<FinishedTrial | undefined> {
-    const outcome = (await this.#pool.piscina.run(job, { name: "work" })) as TrialOutcome;
+    const outcome = await this.send(job);
     if ("needsSetup" in outcome) return this.#run({ ...job, setup }, setup);
     if ("result" in outcome) return outcome.result && withSeries(outcome.result);
-    throw failureOf(outcome.failure);
+    const error = failureOf(outcome.failure);
+    if (error instanceof TrialFailure)
+      error.trial = { seed: job.seed, log: outcome.failure.log ?? [] };
+    throw error;
   }
 
   /**

@@ -13,6 +13,7 @@ import { programProtocol } from "../programs/protocol.js";
 import { readBuilt } from "../../protocols/built.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { Backend } from "../../shared/kernels/backend.js";
+import type { Recording } from "../../records/microscope/record.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import type { TrialTask } from "../engine/trial-run.js";
 import { LawWatch } from "../watch/law-watch.js";
@@ -25,22 +26,36 @@ interface Kept {
 }
 let kept: Kept | undefined;
 
+/** What a trial leaves behind, also when it fails. */
+interface Evidence {
+  host?: ProgramHost | undefined;
+  recording?: Recording;
+}
+
 /** Runs the job; errors come back as data. */
 export async function work({ setupId, setup, ...job }: SentJob): Promise<TrialOutcome> {
   if (setup !== undefined) kept = { id: setupId, setup };
   if (kept?.id !== setupId) return { needsSetup: true };
+  const evidence: Evidence = {};
   try {
-    return { result: await runTrial({ ...job, ...kept.setup }, kept) };
+    const result = await runTrial({ ...job, ...kept.setup }, kept, evidence);
+    return { result, recording: evidence.recording };
   } catch (error) {
     const { name, message } = error instanceof Error ? error : new Error(String(error));
+    const log = evidence.host?.output().log;
     return {
-      failure: { name, message, ...(error instanceof BrokenLaw && { broken: error.broken }) },
+      failure: { name, message, log, ...(error instanceof BrokenLaw && { broken: error.broken }) },
+      recording: evidence.recording,
     };
   }
 }
 
 /** Only thread 0 has a result. */
-async function runTrial(job: TrialJob, cache: Kept): Promise<PackedTrial | undefined> {
+async function runTrial(
+  job: TrialJob,
+  cache: Kept,
+  evidence: Evidence,
+): Promise<PackedTrial | undefined> {
   const { built, program } = job;
   const protocol =
     program !== undefined
@@ -49,11 +64,12 @@ async function runTrial(job: TrialJob, cache: Kept): Promise<PackedTrial | undef
         ? findProtocol(job.plan.protocolId)
         : await readBuilt(built);
   if (protocol === undefined) throw new TrialFailure(`unknown protocol ${job.plan.protocolId}`);
+  const task = { ...job, now: () => performance.now() };
+  if (job.records === true) return recorded(task, protocol, evidence);
   const backend =
     job.backend === "wasm"
       ? (cache.wasm ??= wasmBackend(job.module, job.memory, built))
       : await tsBackend(job.memory, built);
-  const task = { ...job, now: () => performance.now() };
   injectFault(job.worker);
   if (job.worker !== 0) {
     helpTrial(task, protocol, backend, job.memory);
@@ -62,10 +78,27 @@ async function runTrial(job: TrialJob, cache: Kept): Promise<PackedTrial | undef
   if (program === undefined) return lead(task, protocol, backend);
   // When nodes are programs, their host replaces the steps.
   const host = new ProgramHost(protocol, job, backend, job.memory);
+  evidence.host = host;
   const [result, watched] = await withWatch(program, () =>
     host.run(() => lead(task, protocol, { ...backend, steps: () => host.steps }, host)),
   );
   return { ...result, output: { ...host.output(), ...watched } };
+}
+
+async function recorded(
+  task: TrialJob & TrialTask,
+  protocol: Protocol,
+  evidence: Evidence,
+): Promise<PackedTrial> {
+  const { recordOn } = await import("../microscope/record-trial.js");
+  const { recording, host, ending } = await recordOn(
+    { ...task, protocol },
+    (backend, own) => lead(task, protocol, backend, own),
+    { endAt: Infinity },
+  );
+  Object.assign(evidence, { recording, host });
+  if ("error" in ending) throw ending.error;
+  return { ...ending.result, ...(host && { output: host.output() }) };
 }
 
 /** Runs a trial as its thread 0, and watches its laws if the job asks for that. */

@@ -161,19 +161,23 @@ function triedSection(result: HuntResult): Section {
       ]),
     ),
     ...table(
-      tableOf(`Kept cases of ${result.keptIn?.file}`, result.keptIn === undefined ? [] : kept, [
-        ["Case", (_, index) => String(index + 1)],
+      tableOf(
+        `Kept cases of ${result.keptIn?.file}`,
+        result.keptIn === undefined || result.keptIn.isReplay ? [] : kept,
         [
-          "Result",
-          (each) =>
-            each.outcome === "fails"
-              ? `has failure ${each.failure + 1}`
-              : each.outcome === "passes"
-                ? "passes"
-                : `no longer applies: ${each.reason}`,
-          "text",
+          ["Case", (_, index) => String(index + 1)],
+          [
+            "Result",
+            (each) =>
+              each.outcome === "fails"
+                ? `has failure ${each.failure + 1}`
+                : each.outcome === "passes"
+                  ? "passes"
+                  : `no longer applies: ${each.reason}`,
+            "text",
+          ],
         ],
-      ]),
+      ),
     ),
   ];
   return { id: "tried", name: "What was tried", title: "What was tried", blocks };

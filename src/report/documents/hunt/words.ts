@@ -44,7 +44,9 @@ export function headline(result: HuntResult): string {
     ...(isSearch ? [plural(tried.cases, "case")] : []),
     ...(kept.length === 0
       ? []
-      : [plural(kept.length, keptIn === undefined ? "given case" : "kept case")]),
+      : [
+          plural(kept.length, keptIn === undefined || keptIn.isReplay ? "given case" : "kept case"),
+        ]),
   ].join(" and ");
   const where = `in ${cases}${isSearch ? ` (--seed\u00a0${seed})` : ""}`;
   if (verdict === "passed") return `${subject} kept all laws ${where}`;
@@ -165,7 +167,14 @@ export function triedLines({ tried, laws, elapsedMs, ended, verdict }: HuntResul
 /** What became of the kept cases, and of the new failures. */
 export function keptLines({ keptIn, kept, failures }: HuntResult): string[] {
   if (keptIn === undefined) return [];
-  const { file, added } = keptIn;
+  const { file, added, isReplay } = keptIn;
+  if (isReplay && added > 0) return [`Added the case to ${file}. Commit this file.`];
+  if (isReplay)
+    return [
+      failures.length > 0
+        ? `${file} has this case already.`
+        : "--keep stores only a case that fails.",
+    ];
   const failing = kept.flatMap((each, index) =>
     each.outcome === "fails" ? [`Kept case ${index + 1} has failure ${each.failure + 1}.`] : [],
   );

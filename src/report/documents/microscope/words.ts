@@ -63,6 +63,11 @@ export function logLine({ at, node, log }: SeenLog, unit: Unit): string {
   return `${timeText(at, unit)}  node ${node}  ${log}`;
 }
 
+/** One event on one line, for a terminal. A message has a line when it is sent. */
+export function eventLine(trace: Trace, step: SeenEvent): string {
+  return `${timeText(step.at, trace.heading.unit).replace("\u202f", " ")}  ${stepText(trace, step)}`;
+}
+
 /** "node 5 is suspected", "role leader, term 3". */
 function knownText(knows: Known): string {
   const parts = Object.entries(knows).map(([name, value]) =>

@@ -1,0 +1,106 @@
+/** `hearsay replay`: from flags to one case, and from its trial to the log, the verdict and the pages. */
+import { keepFailures, readKept } from "../../records/hunt/kept.js";
+import type { HuntResult } from "../../records/hunt/record.js";
+import { RECORDED_NODES_MAX } from "../../records/microscope/record.js";
+import { traceOf } from "../../report/documents/microscope/trace.js";
+import { eventLine } from "../../report/documents/microscope/words.js";
+import { printable } from "../../report/escape.js";
+import { InputError } from "../../shared/errors.js";
+import { withNodeNames } from "../../shared/node-names.js";
+import { unitOf } from "../../simulator/hunt/examine.js";
+import { caseOf } from "../../simulator/hunt/faults.js";
+import { replay, type Replay } from "../../simulator/hunt/replay.js";
+import { isProgramFile, loadProgram } from "../../simulator/run/own-program.js";
+import { openProtocol } from "../../simulator/run/suite.js";
+import { scenarioOf } from "../../simulator/scenario/resolve.js";
+import type { Context } from "../frame/context.js";
+import type { Result } from "../frame/result.js";
+import { flagOf } from "../run/options.js";
+import { seedOf, type CheckFlags } from "./flags.js";
+import { checkWritable, verdictOf } from "./hunt.js";
+import { huntPages } from "./pages.js";
+import { givenSettings } from "./settings.js";
+
+export async function runReplay(
+  name: string,
+  flags: CheckFlags,
+  context: Context,
+): Promise<Result> {
+  const { nodes, rounds, mix = [] } = flags;
+  if (typeof nodes !== "number") throw new InputError("replay needs --nodes with one number");
+  checkTogether(name, nodes, flags);
+  const settings = givenSettings(flags);
+  const stop = rounds === undefined ? {} : { stop: { minRounds: rounds, maxRounds: rounds } };
+  const given = { ...settings, ...stop, nodes, seed: seedOf(flags, context) };
+  const protocol = mix.length === 0 ? await openProtocol(name) : await loadProgram(name, mix);
+  checkWritable(name, flags);
+  const one = caseOf(given, unitOf(await scenarioOf({ ...given, protocol: protocol.id }, flagOf)));
+  const replayed = await context.watch(({ signal }) =>
+    replay(name, protocol, one, {
+      settings,
+      signal,
+      compares: flags.compare === true,
+      records: flags.report !== false || (flags.microscope ?? flags.trace) === true,
+    }),
+  );
+  const result = withKept(name, flags, withMix(replayed.result, mix));
+  const output = linesOf(replayed, nodes, flags, context).map((line) => `${printable(line)}\n`);
+  if (flags.json === true) for (const line of output) context.stderr.write(line);
+  return {
+    ...(await huntPages(result, protocol.id, flags, context, replayed.recording)),
+    ...verdictOf(result),
+    ...(flags.json !== true && output.length > 0 && { output: [...output, "\n"] }),
+  };
+}
+
+function checkTogether(
+  name: string,
+  nodes: number,
+  { keep, rounds, mix, trace }: CheckFlags,
+): void {
+  if (keep === true && (rounds ?? mix) !== undefined) {
+    const flag = rounds === undefined ? "--mix" : "--rounds";
+    throw new InputError(`--keep cannot store a case with ${flag}: a hunt has no such flag`);
+  }
+  if (mix !== undefined && !isProgramFile(name))
+    throw new InputError(`--mix needs a program or a node to mix it with, got ${name}`);
+  if (trace === true && nodes > RECORDED_NODES_MAX)
+    throw new InputError(`--trace shows up to ${RECORDED_NODES_MAX} nodes, got ${nodes}`);
+}
+
+/** A mix is part of the subject, so no case has it. */
+function withMix(result: HuntResult, mix: readonly string[]): HuntResult {
+  const flags = mix.flatMap((text) => ["--mix", text]);
+  const failures = result.failures.map((each) => ({ ...each, repeat: [...each.repeat, ...flags] }));
+  return { ...result, failures };
+}
+
+function withKept(name: string, { keep }: CheckFlags, result: HuntResult): HuntResult {
+  if (keep !== true) return result;
+  const { file } = readKept(name);
+  return {
+    ...result,
+    keptIn: { file, added: keepFailures(file, result.failures), isReplay: true },
+  };
+}
+
+/** The lines of --trace, which has the log among them, or of --log. */
+function linesOf(
+  { log, recording, result }: Replay,
+  nodes: number,
+  flags: CheckFlags,
+  { note }: Context,
+): string[] {
+  if ((flags.trace ?? flags.log) !== true) return [];
+  if (result.failures.some(({ kind }) => kind === "hangs")) {
+    note("A trial that does not end leaves no log. A debugger can pause it.");
+    return [];
+  }
+  if (flags.trace === true && recording !== undefined) {
+    const trace = traceOf(recording);
+    if (recording.heading.from !== undefined) note("The trace has only the last events.");
+    return trace.steps.map((step) => eventLine(trace, step));
+  }
+  if (log.length === 0) note("The nodes printed nothing. --trace shows their messages and views.");
+  return log.map((line) => withNodeNames(line, nodes));
+}

@@ -1,0 +1,81 @@
+/**
+ * Runs one given case, and judges it as a hunt does. One trial gives the verdict, the log and the recording. Under a
+ * debugger it runs in this thread. Further trials, which compare backends or tell slow from stuck, have no breakpoints.
+ */
+import type { Protocol } from "../../protocols/protocol.js";
+import type { Case, HuntResult } from "../../records/hunt/record.js";
+import { RECORDED_NODES_MAX, type Recording } from "../../records/microscope/record.js";
+import { isDebugged } from "../../shared/debugged.js";
+import { InputError } from "../../shared/errors.js";
+import { compileWasm } from "../../shared/kernels/wasm.js";
+import { withoutBreakpoints } from "../nodes/breakpoints.js";
+import type { SentJob, TrialOutcome } from "../workers/jobs.js";
+import { WorkerPool } from "../workers/pool.js";
+import { examine } from "./examine.js";
+import { huntIn } from "./hunt.js";
+import type { Examiner } from "./lanes.js";
+import type { HuntOptions } from "./options.js";
+
+export interface ReplayOptions extends Pick<HuntOptions, "settings" | "signal"> {
+  /** true: the case also runs on the other backend and with two workers, and must end in the same state. */
+  readonly compares: boolean;
+  /** true: the result has a recording, unless the cluster is too large for one. */
+  readonly records: boolean;
+}
+
+export interface Replay {
+  readonly result: HuntResult;
+  /** The last lines that the nodes printed. */
+  readonly log: readonly string[];
+  readonly recording: Recording | undefined;
+}
+
+/** A case with a `stop` of its own lasts that long, so no law can be late in it. @throws InputError */
+export async function replay(
+  subject: string,
+  protocol: Protocol,
+  one: Case,
+  { compares, records, ...options }: ReplayOptions,
+): Promise<Replay> {
+  const pool = new ReplayPool(compares ? 2 : 1, records && one.nodes <= RECORDED_NODES_MAX);
+  const station = { pool, module: compileWasm() };
+  const examiner: Examiner = {
+    width: 1,
+    examine: ({ depth, ...others }) => {
+      const laws = "stop" in one.settings ? "given" : depth.laws;
+      return examine({ ...others, depth: { ...depth, laws, compares } }, station);
+    },
+    close: () => pool.close(),
+  };
+  const only = { seed: one.seed, nodes: [one.nodes], first: [one], cases: 0, faults: [] };
+  const result = await huntIn(subject, protocol, { ...options, ...only, examiner });
+  const [kept] = result.kept;
+  if (kept?.outcome === "refused") throw new InputError(kept.reason);
+  return { result, log: pool.seen?.log ?? [], recording: pool.seen?.recording };
+}
+
+class ReplayPool extends WorkerPool {
+  /** Of the case's own trial, which is the first one on the usual backend. */
+  seen: Omit<Replay, "result"> | undefined;
+  readonly #records: boolean;
+
+  constructor(threads: number, records: boolean) {
+    super(threads);
+    this.#records = records;
+  }
+
+  protected override async send(job: SentJob): Promise<TrialOutcome> {
+    if (this.seen !== undefined || job.backend === "ts")
+      return super.send({ ...job, program: job.program && withoutBreakpoints(job.program) });
+    const own = { ...job, records: this.#records };
+    const outcome = isDebugged()
+      ? await (await import("../workers/worker.js")).work(own)
+      : await super.send(own);
+    if ("result" in outcome)
+      this.seen = { log: outcome.result?.output?.log ?? [], recording: outcome.recording };
+    // A trial whose mailboxes are full runs again with larger ones.
+    else if ("failure" in outcome && outcome.failure.name !== "MailboxesFull")
+      this.seen = { log: outcome.failure.log ?? [], recording: outcome.recording };
+    return outcome;
+  }
+}
