@@ -296,10 +296,8 @@ export const UNACKED_BELOW: u32 = 278;
 export const LOSS_UNTIL: u32 = 272;
 export const LATER_LOSS_BELOW: u32 = 273;
 export const LATER_UNACKED_BELOW: u32 = 274;
-/** The results of `recover` in resends.ts. */
-export const RECOVERY_STALL: u32 = 279;
-export const RECOVERY_END: u32 = 280;
-export const RECOVERY_TIMED: u32 = 286;
+/** Memory for the record that `recover` returns (recovery in network.ts). */
+export const RECOVERY: u32 = 268; // length RECOVERY_WORDS
 /** Ticks after which a connection without an acknowledgement breaks; kind of the timer that reports it, or 0. */
 export const BREAK_TICKS: u32 = 281;
 export const BREAK_KIND: u32 = 282;

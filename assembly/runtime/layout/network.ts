@@ -2,7 +2,8 @@
 // @values
 export const CUT_WORDS: u32 = 4;
 export const PLANNED_CUT_WORDS: u32 = 6;
-export const STALL_WORDS: u32 = 7;
+export const STALL_WORDS: u32 = 8;
+export const RECOVERY_WORDS: u32 = 4;
 export const TRAFFIC_WORDS: u32 = 16;
 /** Words of a connection, without and with shared downlinks. */
 export const CONNECTION_WORDS: u32 = 4;
@@ -76,12 +77,25 @@ export const RESUME: u32 = 1;
 /** The tick at which the waiting messages begin to leave, and their bytes. */
 export const FLUSH: u32 = 2;
 export const WAITING_SIZE: u32 = 3;
-/** Ticks by which the round trip that the sender measured at RESUME was too long; or the tick of a break, see stalls.ts. */
-export const OUTCOME: u32 = 4;
+/** Ticks by which the round trip that the sender measured at RESUME was too long. */
+export const ROUND_TRIP_EXCESS: u32 = 4;
 /** Bytes of the window that losses in large messages have left; 0 before the first. See congestion.ts. */
 export const SHRUNK_WINDOW: u32 = 5;
 /** The tick at which a message goes on that a cut interrupts; or NEVER_COMPLETE and the tick of the break. See interruptions.ts. */
 export const INTERRUPTED_UNTIL: u32 = 6;
+/** The tick at which the connection breaks; 0 when its stall ends with an acknowledgement. */
+export const BREAKS_AT: u32 = 7;
+
+// How a lost segment is recovered; see resends.ts. Each word is a tick, or NO_TICK when that never happens.
+// @offsets recovery u32[RECOVERY_WORDS]
+/** The first transmission that arrives leaves. */
+export const GETS_THROUGH: u32 = 0;
+/** The acknowledgement reaches the sender. Without one the connection breaks. */
+export const ACKNOWLEDGED: u32 = 1;
+/** The sender stops sending new segments. */
+export const STOPS_SENDING: u32 = 2;
+/** A later segment leaves whose own acknowledgement is lost. The sender measures its round trip until ACKNOWLEDGED. */
+export const TIMED_SEGMENT: u32 = 3;
 
 // The busy connections that a node's full table has closed.
 // @offsets forgotten u32[2]

@@ -6,13 +6,15 @@
  * The whole recovery is computed when the segment first leaves. The times of later messages are not known then. So they
  * are taken to come at the interval of the last two.
  */
-import { div32, getF64, getU32, setU32 } from "../../memory";
+import { div32, getF64, getU32, setU32, toU32 } from "../../memory";
 import {
-  ALL_CUTS, BREAK_TICKS, LATER_LOSS_BELOW, LATER_UNACKED_BELOW, LOSS_BELOW, LOSS_UNTIL, LOSS_WINDOW, RECOVERY_END,
-  RECOVERY_STALL, RECOVERY_TIMED, TICKS_PER_MS, UNACKED_BELOW,
+  ALL_CUTS, BREAK_TICKS, LATER_LOSS_BELOW, LATER_UNACKED_BELOW, LOSS_BELOW, LOSS_UNTIL, LOSS_WINDOW, RECOVERY, TICKS_PER_MS,
+  UNACKED_BELOW,
 } from "../layout/context";
+import { ACKNOWLEDGED, GETS_THROUGH, STOPS_SENDING, TIMED_SEGMENT } from "../layout/network";
 import { NO_TICK } from "../layout/values";
 import { postWord } from "../numbers/short-random";
+import { SEGMENT_BYTES } from "./connections";
 import { isBlockedAt } from "./partitions";
 import { wholeTicks } from "./rates";
 
@@ -46,78 +48,85 @@ function randomFate(c: u32, tick: u32, word: u32): u32 {
 }
 
 /**
- * Recovers a segment. It sets RECOVERY_STALL to the tick from which the sender sends nothing new, or to NO_TICK when it
- * can go on. It sets RECOVERY_END to the tick of the acknowledgement, or NO_TICK when the connection breaks first.
- * It sets RECOVERY_TIMED to the tick of a later segment that arrived, but whose acknowledgement was lost; or to NO_TICK.
+ * Computes how a segment is recovered. It changes no connection.
  * @param start tick of the first transmission, whose fate was `first`
  * @param gap ticks between the messages of the connection
  * @param timeout ticks of the first timeout
- * @returns the tick of the first transmission that arrives, or NO_TICK
+ * @returns address of the result (recovery in layout/network.ts), which is valid until the next call
  */
 export function recover(c: u32, from: u32, to: u32, start: u32, first: u32, roundTrip: u32, gap: u32, timeout: u32): u32 {
   const oneWay = roundTrip >>> 1;
+  // RACK waits a quarter of a round trip for a segment that is only late (RFC 8985, 6.2).
+  const reorderWait = roundTrip >>> 2;
+  // The probe follows the last segment after two round trips (RFC 8985, 7.2).
+  const probeWait = roundTrip << 1;
   let window = windowOf(c, roundTrip, gap);
-  let arrived: u32 = first == ACK_LOST ? start : NO_TICK;
+  let through: u32 = first == ACK_LOST ? start : NO_TICK;
+  let stops: u32 = NO_TICK;
+  let timed: u32 = NO_TICK;
   let attempt = FIRST_ATTEMPT;
   let sent = start;
-  setU32(c, RECOVERY_STALL, NO_TICK);
-  setU32(c, RECOVERY_TIMED, NO_TICK);
+  let timer = start;
   while (true) {
-    let timer = sent + timeout;
+    timer = sent + timeout;
     let last = sent;
     let inFlight: u32 = 1;
     let isRevealed = false;
     for (; !isRevealed && inFlight < window && gap < timer - last; inFlight++) {
       last += gap;
       const later = fateOf(c, from, to, last, oneWay, postWord(c, from, attempt++));
-      if (later == ACK_LOST) setU32(c, RECOVERY_TIMED, last);
+      if (later == ACK_LOST) timed = last;
       isRevealed = later == ACKED;
     }
     // A window is full only when an acknowledgement is overdue.
-    if (!isRevealed && inFlight >= window) stallFrom(c, last < sent + roundTrip ? sent + roundTrip : last + 1);
+    if (!isRevealed && inFlight >= window) stops = earlier(stops, last < sent + roundTrip ? sent + roundTrip : last + 1);
     if (!isRevealed && sent == start) {
       // The probe for a single segment is that segment. It waits for a delayed acknowledgement too.
-      last = inFlight > 1 && last + (roundTrip << 1) < timer ? last + (roundTrip << 1) : timer;
+      last = inFlight > 1 ? earlier(last + probeWait, timer) : timer;
       const probe = fateOf(c, from, to, last, oneWay, postWord(c, from, attempt++));
-      if (inFlight == 1 && probe != SEGMENT_LOST && arrived == NO_TICK) arrived = last;
+      if (inFlight == 1 && probe != SEGMENT_LOST) through = earlier(through, last);
       isRevealed = probe == ACKED;
       timer = last + timeout;
     }
-    if (!isRevealed) {
-      stallFrom(c, timer);
-      return backOff(c, from, to, start, timer, roundTrip, timeout, arrived, attempt);
-    }
-    if (arrived != NO_TICK) return conclude(c, start, last + roundTrip, arrived);
+    if (!isRevealed) break;
+    if (through != NO_TICK) return recoveryOf(c, start, through, last + roundTrip, stops, timed);
     // From now on a segment leaves only for each one that is acknowledged (RFC 6937). So the lost one shrinks the window.
     window--;
-    // RACK waits a quarter of a round trip for a segment that is only late.
-    sent = roundTrip + (last > sent + (roundTrip >>> 2) ? last : sent + (roundTrip >>> 2));
+    sent = roundTrip + (last > sent + reorderWait ? last : sent + reorderWait);
     const fate = fateOf(c, from, to, sent, oneWay, postWord(c, from, attempt++));
-    if (fate != SEGMENT_LOST) arrived = sent;
-    if (fate == ACKED || sent - start >= getU32(c, BREAK_TICKS)) return conclude(c, start, sent + roundTrip, arrived);
+    if (fate != SEGMENT_LOST) through = sent;
+    if (fate == ACKED || sent - start >= getU32(c, BREAK_TICKS)) return recoveryOf(c, start, through, sent + roundTrip, stops, timed);
   }
+  // Nothing has revealed the loss. From now on only timeouts resend the segment.
+  stops = earlier(stops, timer);
+  for (let wait = timeout; timer - start < getU32(c, BREAK_TICKS); timer += wait) {
+    const resent = fateOf(c, from, to, timer, oneWay, postWord(c, from, attempt++));
+    if (resent != SEGMENT_LOST) through = earlier(through, timer);
+    if (resent == ACKED) break;
+    wait = doubled(c, wait);
+  }
+  return recoveryOf(c, start, through, timer + roundTrip, stops, timed);
 }
 
-function stallFrom(c: u32, tick: u32): void {
-  if (tick < getU32(c, RECOVERY_STALL)) setU32(c, RECOVERY_STALL, tick);
+/** Makes the result of `recover`. Nothing is sent or acknowledged after the connection has broken. */
+function recoveryOf(c: u32, start: u32, through: u32, acknowledged: u32, stops: u32, timed: u32): u32 {
+  const recovery = c + (RECOVERY << 2);
+  const breaks = start + getU32(c, BREAK_TICKS);
+  setU32(recovery, GETS_THROUGH, through < breaks ? through : NO_TICK);
+  setU32(recovery, ACKNOWLEDGED, acknowledged < breaks ? acknowledged : NO_TICK);
+  setU32(recovery, STOPS_SENDING, acknowledged < breaks ? stops : through < breaks ? earlier(stops, breaks) : start);
+  setU32(recovery, TIMED_SEGMENT, timed);
+  return recovery;
 }
 
-/** Resends the segment at each timeout, from `timer` on. @returns as `recover` */
-function backOff(
-  c: u32, from: u32, to: u32, start: u32, timer: u32, roundTrip: u32, first: u32, known: u32, attempts: u32,
-): u32 {
+function earlier(one: u32, other: u32): u32 {
+  return one < other ? one : other;
+}
+
+/** The timeout after one that has expired (RFC 6298, 5.5). */
+function doubled(c: u32, timeout: u32): u32 {
   const longest = wholeTicks(TIMEOUT_MS_MAX * getF64(c, TICKS_PER_MS));
-  let timeout = first;
-  let arrived = known;
-  let attempt = attempts;
-  let tick = timer;
-  for (; tick - start < getU32(c, BREAK_TICKS); tick += timeout) {
-    const fate = fateOf(c, from, to, tick, roundTrip >>> 1, postWord(c, from, attempt++));
-    if (fate != SEGMENT_LOST && arrived == NO_TICK) arrived = tick;
-    if (fate == ACKED) break;
-    if (timeout < longest) timeout = timeout << 1 < longest ? timeout << 1 : longest;
-  }
-  return conclude(c, start, tick + roundTrip, arrived);
+  return timeout < longest ? earlier(timeout << 1, longest) : timeout;
 }
 
 /**
@@ -125,29 +134,21 @@ function backOff(
  * @returns the tick of the first acknowledgement, or NO_TICK when the connection breaks first
  */
 export function acknowledgedAfterCut(c: u32, from: u32, to: u32, start: u32, roundTrip: u32, first: u32): u32 {
-  const longest = wholeTicks(TIMEOUT_MS_MAX * getF64(c, TICKS_PER_MS));
   let timeout = first;
   for (let tick = start + first; tick + roundTrip - start < getU32(c, BREAK_TICKS);) {
     if (fateOf(c, from, to, tick, roundTrip >>> 1, NOT_LOST) == ACKED) return tick + roundTrip;
     // The first resend is the probe, which does not double the timeout.
     tick += timeout;
-    if (timeout < longest) timeout = timeout << 1 < longest ? timeout << 1 : longest;
+    timeout = doubled(c, timeout);
   }
   return NO_TICK;
-}
-
-/** Nothing is sent after the connection has broken. @returns as `recover` */
-function conclude(c: u32, start: u32, acknowledged: u32, arrived: u32): u32 {
-  const limit = getU32(c, BREAK_TICKS);
-  setU32(c, RECOVERY_END, acknowledged - start < limit ? acknowledged : NO_TICK);
-  return arrived != NO_TICK && arrived - start < limit ? arrived : NO_TICK;
 }
 
 /** Losses shrink the window, and it grows only while the sender fills it. So it is about what the sender has in flight. */
 function windowOf(c: u32, roundTrip: u32, gap: u32): u32 {
   if (getU32(c, LOSS_BELOW) == 0) return WINDOW_FIRST;
   const used = WINDOW_LEAST + div32(roundTrip, gap == 0 ? 1 : gap);
-  const allowed = div32(getU32(c, LOSS_WINDOW), 1460);
+  const allowed = div32(getU32(c, LOSS_WINDOW), toU32(SEGMENT_BYTES));
   const window = used < allowed ? used : allowed;
   return window < WINDOW_LEAST ? WINDOW_LEAST : window < WINDOW_FIRST ? window : WINDOW_FIRST;
 }

@@ -3,14 +3,11 @@
  * together when an acknowledgement has come. When none comes in time, the connection breaks, and they are lost.
  */
 import { div32, getU32, setU32, toF64, toU32 } from "../../memory";
-import {
-  BREAK_TICKS, CONNECTION_BYTES, LEAVING_BREAK, LOSS_WINDOW, RECOVERS, RECOVERY_END, RECOVERY_STALL, RECOVERY_TIMED, TICK,
-  UPLINK_AT,
-} from "../layout/context";
+import { BREAK_TICKS, CONNECTION_BYTES, LEAVING_BREAK, LOSS_WINDOW, RECOVERS, TICK, UPLINK_AT } from "../layout/context";
 import { DUE_TICK, NEVER_COMPLETE } from "../layout/message";
 import {
-  DUE, FLUSH, INTERRUPTED_UNTIL, LATE_UNTIL, OUTCOME, REACH, RESUME, SHRUNK_WINDOW, STALL_FROM, STALL_WORDS, USED,
-  WAITING_SIZE, WINDOW,
+  ACKNOWLEDGED, BREAKS_AT, DUE, FLUSH, GETS_THROUGH, INTERRUPTED_UNTIL, LATE_UNTIL, REACH, RESUME, ROUND_TRIP_EXCESS,
+  SHRUNK_WINDOW, STALL_FROM, STALL_WORDS, STOPS_SENDING, TIMED_SEGMENT, USED, WAITING_SIZE, WINDOW,
 } from "../layout/network";
 import { NO_TICK } from "../layout/values";
 import { wasDown } from "../nodes/lives";
@@ -20,9 +17,14 @@ import { isBlockedAt, reachableFrom } from "./partitions";
 import { trafficOf, uplinkTicks, wholeTicks } from "./rates";
 import { ACKED, fateOf, recover } from "./resends";
 
-/** In OUTCOME: the connection breaks, and the rest of the word is the tick. */
-const GIVEN_UP: u32 = 0x80000000;
+/** The largest count that both backends convert to the same u32. */
 const WAITING_SIZE_MAX: f64 = 2147483647.0;
+/** Each measurement has a weight of 1/8 in the smoothed round trip (alpha of RFC 6298, 2.3). */
+const SMOOTHING_SHIFT: u32 = 3;
+/** A timeout leaves a window of one segment, and its acknowledgement doubles that (RFC 5681, 3.1). */
+const SEGMENTS_AFTER_TIMEOUT: f64 = 2.0;
+/** Both ends of an empty stall. It is not 0, so it marks a connection that has recovered a segment. */
+const EMPTY_STALL: u32 = 1;
 
 /** The last words of a connection, when loss or cuts act on connections. */
 export function stallOf(c: u32, connection: u32): u32 {
@@ -77,10 +79,11 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
   const fate = fateOf(c, from, to, tick, roundTrip >>> 1, word);
   if (fate == ACKED) return tick;
   const gap = getU32(connection, WINDOW) == 0 ? NO_TICK : now - used;
-  const arrives = recover(c, from, to, tick, fate, roundTrip, gap, timeoutAt(c, stall, tick, roundTrip, gap));
-  const hasStalled = noteStall(c, from, to, stall, tick, roundTrip, arrives);
-  if (arrives == NO_TICK) return loseWaiting(c, stall, roundTrip);
-  if (!hasStalled || size <= SEGMENT_BYTES || !isBlockedAt(c, from, to, tick)) return arrives;
+  const recovery = recover(c, from, to, tick, fate, roundTrip, gap, timeoutAt(c, stall, tick, roundTrip, gap));
+  const hasStalled = noteStall(c, from, to, stall, tick, roundTrip, recovery);
+  const leaves = getU32(recovery, GETS_THROUGH);
+  if (leaves == NO_TICK) return loseWaiting(c, stall, roundTrip);
+  if (!hasStalled || size <= SEGMENT_BYTES || !isBlockedAt(c, from, to, tick)) return leaves;
   // A cut drops all segments of the message. A timeout resends one, and the others follow when it is acknowledged.
   return isGivenUp(stall) ? loseWaiting(c, stall, roundTrip) : waitFirst(c, from, stall, size - SEGMENT_BYTES, roundTrip);
 }
@@ -94,7 +97,8 @@ function stallBehindInterrupted(c: u32, from: u32, to: u32, stall: u32): void {
   if (!breaks && getU32(stall, RESUME) >= until) return;
   setU32(stall, STALL_FROM, now);
   setU32(stall, RESUME, breaks ? reachableFrom(c, from, to, until) : until);
-  setU32(stall, OUTCOME, breaks ? GIVEN_UP + until : 0);
+  setU32(stall, BREAKS_AT, breaks ? until : 0);
+  setU32(stall, ROUND_TRIP_EXCESS, 0);
   setU32(stall, FLUSH, 0);
 }
 function isInterrupted(c: u32, stall: u32): bool {
@@ -102,7 +106,7 @@ function isInterrupted(c: u32, stall: u32): bool {
 }
 
 function isGivenUp(stall: u32): bool {
-  return getU32(stall, OUTCOME) >= GIVEN_UP;
+  return getU32(stall, BREAKS_AT) != 0;
 }
 
 /**
@@ -112,31 +116,32 @@ function isGivenUp(stall: u32): bool {
  */
 function timeoutAt(c: u32, stall: u32, tick: u32, roundTrip: u32, gap: u32): u32 {
   const usual = timeoutTicks(c, roundTrip);
-  let excess = tick < getU32(stall, RESUME) || isGivenUp(stall) ? 0 : getU32(stall, OUTCOME);
+  let excess = tick < getU32(stall, RESUME) ? 0 : getU32(stall, ROUND_TRIP_EXCESS);
   let measured = excess == 0 ? 0 : div32(tick - getU32(stall, RESUME), gap > roundTrip ? gap : roundTrip);
-  for (; measured != 0 && excess > 7; measured--) excess -= excess >>> 3;
-  return (excess >>> 3) + (roundTrip + excess > usual ? roundTrip + excess : usual);
+  for (; measured != 0 && excess >>> SMOOTHING_SHIFT != 0; measured--) excess -= excess >>> SMOOTHING_SHIFT;
+  return (excess >>> SMOOTHING_SHIFT) + (roundTrip + excess > usual ? roundTrip + excess : usual);
 }
 
-/** Takes the result of a recovery that began at `start`. @returns true when the connection stalls because of it */
-function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip: u32, arrives: u32): bool {
-  const end = getU32(c, RECOVERY_END);
-  const limit = start + getU32(c, BREAK_TICKS);
-  const begins = arrives == NO_TICK ? start : end == NO_TICK && getU32(c, RECOVERY_STALL) > limit ? limit : getU32(c, RECOVERY_STALL);
+/** Applies a recovery that began at `start` to its connection. @returns true when the connection stalls because of it */
+function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip: u32, recovery: u32): bool {
+  const begins = getU32(recovery, STOPS_SENDING);
+  const end = getU32(recovery, ACKNOWLEDGED);
+  const timed = getU32(recovery, TIMED_SEGMENT);
+  const breaksAt: u32 = end == NO_TICK ? start + getU32(c, BREAK_TICKS) : 0;
   if (getU32(stall, RESUME) == 0) {
-    setU32(stall, STALL_FROM, 1);
-    setU32(stall, RESUME, 1);
+    setU32(stall, STALL_FROM, EMPTY_STALL);
+    setU32(stall, RESUME, EMPTY_STALL);
   }
   // A connection has one timer, that of its oldest segment.
   const isPending = start < getU32(stall, RESUME) && getU32(stall, STALL_FROM) < getU32(stall, RESUME);
   if (begins == NO_TICK || (isPending && getU32(stall, STALL_FROM) <= begins)) return false;
   setU32(stall, STALL_FROM, begins);
   // After a break, a new connection is opened as soon as the nodes reach each other.
-  const resume = end == NO_TICK ? reachableFrom(c, from, to, limit) : end;
+  const resume = end == NO_TICK ? reachableFrom(c, from, to, breaksAt) : end;
   if (isPending && (isGivenUp(stall) || (end != NO_TICK && getU32(stall, RESUME) >= end))) return false;
-  const timed = getU32(c, RECOVERY_TIMED);
   setU32(stall, RESUME, resume);
-  setU32(stall, OUTCOME, end == NO_TICK ? GIVEN_UP + limit : timed == NO_TICK ? 0 : end - timed - roundTrip);
+  setU32(stall, BREAKS_AT, breaksAt);
+  setU32(stall, ROUND_TRIP_EXCESS, end == NO_TICK || timed == NO_TICK ? 0 : end - timed - roundTrip);
   if (resume > getU32(trafficOf(c, from), LATE_UNTIL)) setU32(trafficOf(c, from), LATE_UNTIL, resume);
   return true;
 }
@@ -147,7 +152,7 @@ function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip
  */
 function loseWaiting(c: u32, stall: u32, roundTrip: u32): u32 {
   const now = getU32(c, TICK);
-  const breaks = getU32(stall, OUTCOME) - GIVEN_UP;
+  const breaks = getU32(stall, BREAKS_AT);
   if (getU32(stall, STALL_FROM) > now) setU32(stall, STALL_FROM, now);
   setU32(stall, FLUSH, 0);
   setU32(c, LEAVING_BREAK, breaks > now ? breaks - now : timeoutTicks(c, roundTrip));
@@ -162,7 +167,7 @@ function waitFirst(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): u3
 }
 
 /**
- * After a timeout the waiting bytes leave in slow start, from two segments on, and no faster than the uplink allows.
+ * After a timeout the waiting bytes leave in slow start, and no faster than the uplink allows.
  * @returns the tick at which the last byte of the message leaves
  */
 function joinWaiting(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): u32 {
@@ -171,7 +176,7 @@ function joinWaiting(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): 
   let left = before + size < WAITING_SIZE_MAX ? before + size : WAITING_SIZE_MAX;
   setU32(stall, WAITING_SIZE, toU32(left));
   let rounds: f64 = 0;
-  for (let window = 2.0 * SEGMENT_BYTES; left > window && window < most; window = 2.0 * window) {
+  for (let window = SEGMENTS_AFTER_TIMEOUT * SEGMENT_BYTES; left > window && window < most; window = 2.0 * window) {
     left = left - window;
     rounds = rounds + 1.0;
   }
