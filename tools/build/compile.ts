@@ -1,5 +1,5 @@
 /**
- * A thread that compiles one target of asconfig.json, and posts the files. Compiling and inlining share a thread, because
+ * A thread that compiles one target of asconfig.json, and posts the files. Compiling and optimising share a thread, because
  * Binaryen is WebAssembly itself and needs seconds to reach full speed.
  */
 import { existsSync, readFileSync } from "node:fs";
@@ -7,7 +7,7 @@ import { basename, resolve } from "node:path";
 import { parentPort, workerData } from "node:worker_threads";
 import binaryen from "assemblyscript/binaryen";
 import { unshared } from "../../src/shared/unshared.ts";
-import { inline, withInlineDecorators } from "../../src/simulator/compile/inline.ts";
+import { optimise, withInlineDecorators } from "../../src/simulator/compile/optimise.ts";
 import type { Files } from "./cache.ts";
 
 /** The types of asc itself would redeclare Array in the whole project. */
@@ -21,14 +21,15 @@ interface Asc {
 
 const TARGETS = {
   async release(): Promise<Files> {
-    const compiled = (await compile("release", "--debug"))["hearsay.wasm"]!;
-    const named = inline(binaryen, compiled);
+    // `optimise` runs Binaryen at the level of asconfig.json, so asc itself must not.
+    const compiled = (await compile("release", "--debug", "--optimizeLevel", "0"))["hearsay.wasm"]!;
+    const { small, fast } = optimise(binaryen, compiled);
     return {
-      "hearsay.wasm": withoutCustomSections(named),
+      "hearsay.wasm": withoutCustomSections(fast),
       // The same code with the names of functions. `hearsay wasm` reports sizes by them.
-      "hearsay.named.wasm": named,
-      // Every page contains this module, so it is the smaller one from before inlining.
-      "hearsay.browser.wasm": unshared(withoutCustomSections(compiled)),
+      "hearsay.named.wasm": fast,
+      // Every page contains this module, so it is the smaller one.
+      "hearsay.browser.wasm": unshared(withoutCustomSections(small)),
     };
   },
   /** With assertions, for tests. */

@@ -12,7 +12,7 @@ const SETTINGS = [
   "asconfig.json",
   "tools/build/compile.ts",
   "src/shared/unshared.ts",
-  "src/simulator/compile/inline.ts",
+  "src/simulator/compile/optimise.ts",
 ];
 
 export const RELEASE = modulePart("release", [

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { packageRoot } from "../../shared/artifacts.js";
-import { withInlineDecorators } from "./inline.js";
+import { withInlineDecorators } from "./optimise.js";
 
 it("turns the tag into a decorator, and keeps the lines", () => {
   expect(withInlineDecorators("/** Adds. @inline */\nexport function f(): void {}\n")).toBe(
