@@ -21,7 +21,8 @@ const PACKAGES: PackagePlaces = {
   // As in a protocol or a node of a user. tsconfig.json leads it to src/.
   hearsay: ["src/protocols/*/protocol.ts", "bench/hunt/*"],
   commander: ["src/cli/*"],
-  acorn: ["src/gate/count/*", "src/simulator/compile/lower/parser.ts"],
+  "@sveltejs/acorn-typescript": ["src/simulator/compile/lower/syntax.ts"],
+  acorn: ["src/gate/count/*", "src/simulator/compile/lower/syntax.ts"],
   zod: ["src/records/*", "src/simulator/scenario/*", "src/cli/new/ci/*"],
   yaml: ["src/shared/text/yaml.ts"],
   "js-yaml": ["src/advice/read/yaml-tree.ts"],

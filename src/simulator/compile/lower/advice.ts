@@ -2,6 +2,7 @@
 const CONSTANT = "use an enumeration of the model in place of a text";
 const FLAT = "declare the function outside of other functions, and call it by its name";
 const STATE = "declare a list, a set or a record in the model; scratch has them for one step";
+const TYPES = "declare it under types in the model";
 const LOOP = "use a loop with for … of";
 
 /** By the kind of a node. */
@@ -21,7 +22,21 @@ export const FOR_FORMS: Readonly<Record<string, string>> = {
   LabeledStatement: "move the loops into a function, and leave it with return",
   ThrowStatement: "declare a law under never, or count the case",
   EnumDeclaration: "declare it under enums in the model",
-  TSDeclaration: "declare it under types in the model",
+  TSTypeAliasDeclaration: TYPES,
+  TSInterfaceDeclaration: TYPES,
+  OptionalParameter: "give it a default value",
+};
+
+/** Names for the forms that a line of source does not make obvious. */
+export const FORM_NAMES: Readonly<Record<string, string>> = {
+  Ambient: "declare",
+  AsyncFunction: "async functions or generators",
+  Generic: "generics",
+  OptionalParameter: "optional parameters",
+  TSDeclareFunction: "overloads",
+  TSModuleDeclaration: "namespaces",
+  TSSatisfiesExpression: "satisfies",
+  TypeExport: "exports of types",
 };
 
 /** By a name that JavaScript has. */

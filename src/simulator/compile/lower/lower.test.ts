@@ -81,6 +81,13 @@ it.each([
   ["throw 1;", "steps cannot have this: throw 1"],
   ["return 1;", "1 is u32, must be void"],
   ["if (", "unexpected token, at: }"],
+  ["const a: 0 | 1 = 0;", "types are u32, i32, f64, bool and those of the model, got 0 | 1"],
+  ["let a: readonly u32[];", "types are u32, i32, f64, bool and those of the model, got readonly"],
+  ["let a: Array<u32>;", "types are u32, i32, f64, bool and those of the model, got Array<u32>"],
+  ["let a: u32 | undefined;", "types are u32, i32, f64, bool and those of the model, got u32 | un"],
+  ["const a = 1 as const;", "types are u32, i32, f64, bool and those of the model, got const"],
+  ["node.term = 1 satisfies u32;", "steps cannot have satisfies: 1 satisfies u32"],
+  ["node.term = popcount<u32>(1);", "steps cannot have generics: popcount<u32>(1)"],
 ])("refuses %s with its line", (statement, message) => {
   const text = `${HANDLER}\nexport function onTurn(node: Node): void {\n${statement} }`;
   expect(() => lower(text)).toThrow(`steps.ts:4: ${message}`);
@@ -93,6 +100,14 @@ it.each([
     "steps.ts:3: settings and state can be read only in functions",
   ],
   ["class A {}", "steps.ts:3: steps cannot have this: class A {}"],
+  ["function f(a?: u32): void {}", "steps.ts:3: steps cannot have optional parameters: a?: u32"],
+  ["function f<T>(a: T): void {}", "steps.ts:3: steps cannot have generics: function f<T>"],
+  ["async function f() {}", "steps.ts:3: steps cannot have async functions or generators"],
+  ["function f(): void;\nfunction f() {}", "steps.ts:3: steps cannot have overloads"],
+  ["declare const A: u32;", "steps.ts:3: steps cannot have declare: declare const A"],
+  ["namespace A {}", "steps.ts:3: steps cannot have namespaces"],
+  ['export type { A } from "./more.js";', "steps.ts:3: steps cannot have exports of types"],
+  ["interface A { readonly a?: u32 }", "steps.ts:3: steps cannot have this: interface A"],
   ["function f(): u32 { return; }", "steps.ts:3: must return u32"],
   [
     "function f(a: u32 = now): void { f(); }",

@@ -4,7 +4,7 @@ import { packageRoot } from "../../../shared/artifacts.js";
 import { meantName } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { PLAIN, portableType, type Vocabulary } from "../vocabulary/shapes.js";
-import { FOR_FORMS, advised } from "./advice.js";
+import { FORM_NAMES, FOR_FORMS, advised } from "./advice.js";
 import { parse, type Ast } from "./syntax.js";
 
 /** Where the files of steps are. Paths are absolute. */
@@ -28,7 +28,6 @@ export class StepError extends InputError {
 }
 
 const IMPORT = /^[ \t]*import\s(?:(?!\bfrom\s*["'])[^;])*from\s*["'](\.[^"']*)["'];?/gm;
-const OTHER_NAMES: Readonly<Record<string, string>> = { boolean: "bool", number: "f64" };
 
 export function importedPath(file: string, name: string): string {
   if (name === "hearsay/steps") return join(packageRoot, "assembly/steps.ts");
@@ -76,7 +75,7 @@ export class StepFile {
     [this.path, this.words, this.wraps, this.#text, this.#open] = [path, words, wraps, text, open];
     this.#lineEnds = [...text.matchAll(/\n|$/g)].map(({ index }) => index);
     try {
-      this.statements = parse(text, words === undefined);
+      this.statements = parse(text);
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error;
       const { pos: start } = error as SyntaxError & { pos: number };
@@ -109,7 +108,8 @@ export class StepFile {
   }
   refuse(node: Ast): never {
     const [start] = this.source(node).split(/\r?\n/);
-    return this.fail(node, `steps cannot have this: ${start}${advised(FOR_FORMS, node.kind)}`);
+    const form = FORM_NAMES[node.kind] ?? "this";
+    return this.fail(node, `steps cannot have ${form}: ${start}${advised(FOR_FORMS, node.kind)}`);
   }
 
   /** The file that an import or an export names. */
@@ -168,7 +168,7 @@ export class StepFile {
   }
 
   parameterType(node: Ast): string {
-    if (node.kind === "Pattern") this.refuse(node);
+    if (node.kind !== "VariableDeclaration") this.refuse(node);
     if (node.type !== null) return this.typeOf(node.type);
     const { kind, sign } = node.initializer ?? {};
     if (kind === "True" || kind === "False") return "bool";
@@ -177,8 +177,7 @@ export class StepFile {
   }
 
   typeOf(node: Ast): string {
-    const given = node.kind === "NamedType" ? node.text : this.source(node);
-    const name = Object.hasOwn(OTHER_NAMES, given) ? OTHER_NAMES[given]! : given;
+    const name = (node.kind === "NamedType" && node.text) || this.source(node);
     const { shapes = {}, aliases = {} } = this.words ?? {};
     const type = Object.hasOwn(aliases, name) ? aliases[name]! : name;
     if (

@@ -1,5 +1,14 @@
 /** The syntax tree that the lowering reads. Forms that only abbreviate others, such as `const { a } = m`, are written out here. */
-import { parseTree, type Tree } from "./parser.js";
+import { tsPlugin } from "@sveltejs/acorn-typescript";
+import { Parser } from "acorn";
+
+/** A node of ESTree, with the extensions of TypeScript. */
+interface Tree {
+  readonly type: string;
+  readonly start: number;
+  readonly end: number;
+  readonly [key: string]: unknown;
+}
 
 type Child = "left" | "right" | "operand" | "expression" | "property" | "condition" | "body";
 type MoreChildren = "ifThen" | "ifElse" | "ifTrue" | "iterable" | "elementExpression";
@@ -38,16 +47,20 @@ export function contains(node: Ast, test: (each: Ast) => boolean): boolean {
   return test(node) || within.some((each) => isNode(each) && contains(each, test));
 }
 
+let parser: typeof Parser | undefined;
+
 /** @throws SyntaxError with `pos` */
-export function parse(text: string, isPortable: boolean): Ast[] {
-  return parseTree(text, isPortable).flatMap(topLevel);
+export function parse(text: string): Ast[] {
+  parser ??= Parser.extend(tsPlugin());
+  const { body } = parser.parse(text, { ecmaVersion: "latest", sourceType: "module" });
+  return (body as unknown as Tree[]).flatMap(topLevel);
 }
 
 const placeOf = ({ start, end }: Tree) => ({ range: { start, end } });
 
 /** An export begins at its word `export`. A constant that is a function becomes a function. */
 function topLevel(tree: Tree): Ast[] {
-  const isExport = tree.type === "ExportNamedDeclaration" && tree["declaration"] !== null;
+  const isExport = tree.type === "ExportNamedDeclaration" && Boolean(tree["declaration"]);
   const node = convert(isExport ? (tree["declaration"] as Tree) : tree);
   const only = node.text === "const" && node.declarations.length === 1 && node.declarations[0]!;
   const inner = only && only.initializer?.kind === "Function" ? only.initializer : undefined;
@@ -83,8 +96,10 @@ const FORMS: Readonly<Record<string, string>> = {
   SequenceExpression: "Sequence values=expressions",
   SwitchCase: "SwitchCase label=test statements=consequent",
   SwitchStatement: "Switch condition=discriminant cases",
-  TSAs: "Assertion expression toType=annotation",
-  TSEnum: "EnumDeclaration name=id values=members",
+  TSAsExpression: "Assertion expression toType=typeAnnotation",
+  TSEnumDeclaration: "EnumDeclaration name=id values=members",
+  TSNonNullExpression: "Assertion expression toType=typeAnnotation",
+  TSTypeAssertion: "Assertion expression toType=typeAnnotation",
   UnaryExpression: "Unary operand=argument",
   UpdateExpression: "Update operand=argument",
   WhileStatement: "While condition=test body",
@@ -97,14 +112,19 @@ function child(given: unknown): Ast | Ast[] | null {
   return given === null || given === undefined ? null : convert(given as Tree);
 }
 
-function convert(tree: Tree): Ast {
-  const node = unasserted(tree);
-  if (tree["isAsserted"] !== true) return node;
-  return made(node, "Assertion", { expression: node, toType: null });
+/** ESTree gives these forms the type of a supported one, and marks them only by a property. */
+function markedKind(tree: Tree): string | undefined {
+  if (tree["declare"] === true) return "Ambient";
+  if (tree["async"] === true || tree["generator"] === true) return "AsyncFunction";
+  if (tree["exportKind"] === "type") return "TypeExport";
+  const isGeneric = (tree["typeParameters"] ?? tree["typeArguments"]) !== undefined;
+  return isGeneric ? "Generic" : undefined;
 }
 
-function unasserted(tree: Tree): Ast {
+function convert(tree: Tree): Ast {
   const at = placeOf(tree);
+  const marked = markedKind(tree);
+  if (marked !== undefined) return made(at, marked);
   const special = SPECIAL[tree.type];
   if (special !== undefined) return special(tree, (key) => child(tree[key]) as Ast, at);
   const [kind, ...children] = (FORMS[tree.type] ?? tree.type).split(" ");
@@ -150,11 +170,18 @@ const SPECIAL: Readonly<Record<string, Special>> = {
     );
     return made(at, "ObjectLiteral", { names: names!, values: values! });
   },
-  TSType(tree, _, at) {
-    const all = tree["names"] as string[];
-    const names = all.filter((name) => name !== "null");
-    if (names.length !== 1) return made(at, tree.type);
-    return made(at, "NamedType", { text: names[0]!, isNullable: all.length > 1 });
+  TSEnumMember: (_, part) => part("id"),
+  TSTypeAnnotation: (_, part) => part("typeAnnotation"),
+  TSParenthesizedType: (_, part) => part("typeAnnotation"),
+  TSTypeReference: (_, part, at) => ({ ...part("typeName"), ...at, kind: "NamedType" }),
+  TSBooleanKeyword: (_tree, _part, at) => made(at, "NamedType", { text: "bool" }),
+  TSNumberKeyword: (_tree, _part, at) => made(at, "NamedType", { text: "f64" }),
+  TSVoidKeyword: (_tree, _part, at) => made(at, "NamedType", { text: "void" }),
+  TSUnionType(tree, _, at) {
+    const all = child(tree["types"]) as Ast[];
+    const [only, ...more] = all.filter(({ kind }) => kind !== "TSNullKeyword");
+    if (only?.kind !== "NamedType" || more.length > 0) return made(at, tree.type);
+    return { ...only, ...at, isNullable: all.length > 1 };
   },
   VariableDeclaration(tree, _, at) {
     const declarations = (tree["declarations"] as Tree[]).flatMap((each) =>
@@ -187,9 +214,9 @@ function plainEntries(tree: Tree): Tree[] | undefined {
 function declared(id: Tree, initializer: Ast | null): Ast[] {
   const at = placeOf(id);
   const one = (name: Ast): Ast =>
-    made(at, "VariableDeclaration", {
+    made(at, id["optional"] === true ? "OptionalParameter" : "VariableDeclaration", {
       name,
-      type: child(id["annotation"]) as Ast | null,
+      type: child(id["typeAnnotation"]) as Ast | null,
       initializer,
     });
   if (id.type === "Identifier") return [one(convert(id))];
@@ -202,9 +229,9 @@ function declared(id: Tree, initializer: Ast | null): Ast[] {
   const entries = id.type === "ObjectPattern" ? plainEntries(id) : undefined;
   if (entries === undefined) {
     // Its names are declared too, so that their uses report no further errors.
-    const names = [...JSON.stringify(id).matchAll(/"name":"([^"]+)"/g)].map(([, text]) =>
-      made(at, "Identifier", { text: text! }),
-    );
+    const names = [
+      ...JSON.stringify({ ...id, typeAnnotation: null }).matchAll(/"name":"([^"]+)"/g),
+    ].map(([, text]) => made(at, "Identifier", { text: text! }));
     return [
       { ...one(hidden), kind: "Pattern" },
       ...names.map((name) => ({ ...one(name), kind: "Lost" })),
@@ -229,7 +256,6 @@ function withFirst(declarations: Ast[], body: Ast): Ast {
 
 function functionOf(tree: Tree, kind: string): Ast {
   const at = placeOf(tree);
-  if (tree["async"] === true || tree["generator"] === true) return made(at, "AsyncFunction");
   const each = (tree["params"] as Tree[]).map((given) => {
     const hasDefault = given.type === "AssignmentPattern";
     const [first, ...parts] = declared(hasDefault ? (given["left"] as Tree) : given, null);
@@ -238,14 +264,14 @@ function functionOf(tree: Tree, kind: string): Ast {
       ...parts,
     ];
   });
-  const given = (child(tree["body"]) as Ast | null) ?? made(at, "Block", { statements: [] });
+  const given = convert(tree["body"] as Tree);
   const isShort = given.kind !== "Block";
   const body = isShort
     ? made(given, "Block", { statements: [made(given, "Return", { value: given })] })
     : given;
   return made(at, kind, {
     parameters: each.map(([first]) => first!),
-    returnType: child(tree["annotation"]) as Ast | null,
+    returnType: child(tree["returnType"]) as Ast | null,
     body: withFirst(
       each.flatMap((list) => list.slice(1)),
       body,
