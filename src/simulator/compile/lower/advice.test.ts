@@ -97,7 +97,7 @@ node.list.some((x: Node) => x); ⇒ leave its type out ⇒ node.list.some((x) =>
 let n = 0; node.list.some((x) => n++ > x); ⇒ use a loop with for … of ⇒ let n = 0; for (const x of node.list) if (n++ > x) break;
 node.list.map((x) => node.a += x); ⇒ use a loop with for … of ⇒ for (const x of node.list) node.a += x;
 for (const k in node.list) node.a++; ⇒ use a loop with for … of ⇒ for (const k of node.list) node.a++;
-for (const [i, x] of node.list.entries()) node.a += x; ⇒ for (let i = 0; i < list.length; i++) ⇒ for (let i = 0; i < node.list.length; i++) node.a += node.list[i];
+for (const [i, x] of node.list.entries()) node.a += x; ⇒ count the index yourself, as in for (let i = 0; i < list.length; i++) ⇒ for (let i = 0; i < node.list.length; i++) node.a += node.list[i];
 node.list.splice(1, 1); ⇒ a list like "u32[<=8]" has removeAt(i) and insert(i, x) ⇒ node.list.removeAt(1); node.list.insert(0, 1);
 node.fixed.push(1); ⇒ only a list like "u32[<=8]" changes its length ⇒ node.list.push(1);
 node.a = node.set.size; ⇒ a set has count(), and a list has length ⇒ node.a = node.set.count() + node.list.length;

@@ -5,6 +5,9 @@ const STATE = "declare a list, a set or a record in the model; scratch has them 
 const TYPES = "declare it under types in the model";
 const LOOP = "use a loop with for … of";
 
+export const ONLY_CONSTANTS =
+  "a variable outside functions must be a const: state is declared in the model";
+
 /** By the kind of a node. */
 export const FOR_FORMS: Readonly<Record<string, string>> = {
   Text: CONSTANT,
@@ -17,6 +20,7 @@ export const FOR_FORMS: Readonly<Record<string, string>> = {
   ClassDeclaration: STATE,
   ObjectExpression: "name each member, as in { term: m.term }",
   Pattern: "give each variable a statement of its own",
+  LoopPattern: "count the index yourself, as in for (let i = 0; i < list.length; i++)",
   ForInStatement: LOOP,
   SpreadElement: LOOP,
   LabeledStatement: "move the loops into a function, and leave it with return",

@@ -1,7 +1,7 @@
 /** Lowers expressions. Functions declare their types, so the type of each expression follows in one pass. */
 import { meantName } from "../../../shared/check.js";
 import { PLAIN, portableType, withoutNull, type Member } from "../vocabulary/shapes.js";
-import { FOR_NAMES, advised } from "./advice.js";
+import { FOR_NAMES, ONLY_CONSTANTS, advised } from "./advice.js";
 import { compute, numberOf, unary } from "./arithmetic.js";
 import { assignment, effect } from "./assignments.js";
 import { choose, condition, guarded, logical, refuseChain } from "./conditions.js";
@@ -22,7 +22,7 @@ import { math } from "./math.js";
 import { apply, argumentsOf, memberOf } from "./members.js";
 import { after } from "./order.js";
 import { send } from "./sends.js";
-import { StepError, type Declaration } from "./source.js";
+import type { Declaration } from "./source.js";
 import type { Ast } from "./syntax.js";
 import { read, readLocal } from "./variables.js";
 import { SMALL, literal, wordOf } from "./whole.js";
@@ -126,7 +126,7 @@ function named(frame: Frame, node: Ast, call?: Ast): Value {
     const self = ownerOf(frame, node);
     return use(frame, node, memberOf(frame, node, self), self, call);
   }
-  if (local?.type === "") throw new StepError();
+  if (local?.error !== undefined) throw local.error;
   if (local !== undefined) {
     return call === undefined
       ? readLocal(frame, name, local)
@@ -196,7 +196,8 @@ function enumerated({ file }: Frame, node: Ast, found: Declaration): Value {
 
 function constant(frame: Frame, node: Ast, { file, node: found }: Declaration): Value {
   if (found.kind === "FunctionDeclaration") frame.file.fail(node, `${node.text} must be called`);
-  if (found.kind !== "VariableDeclaration" || found.initializer === null) throw new StepError();
+  if (found.kind !== "VariableDeclaration") file.refuse(found);
+  if (found.initializer === null) return file.fail(found, ONLY_CONSTANTS);
   if (frame.result === undefined && file === frame.file && found.range.end > node.range.start)
     file.fail(node, `${node.text} is used before it has a value; declare it first`);
   const declared = found.type === null ? undefined : file.typeOf(found.type);

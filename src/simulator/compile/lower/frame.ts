@@ -20,6 +20,8 @@ export interface Frame {
   readonly returned?: ((frame: Frame, node: Ast) => string) | undefined;
   /** The types of the variables that order.ts has added to this function. */
   readonly held?: string[] | undefined;
+  /** The line that the lowered text has reached. Code that goes to the end of the file has none. */
+  readonly cursor?: { line: number } | undefined;
   /** Within `a?.b`: the conditions under which it has a value. */
   readonly guards?: string[];
   /** true: a constant stands for its value, and not for its name. */
@@ -34,15 +36,21 @@ export const valueOf = (frame: Frame, node: Ast): Value => frame.lower(frame, no
 export const shownType = (type: string): string => type.replace(/\?$/, " | null");
 export const anyActs = (...values: readonly Value[]): boolean => values.some(({ acts }) => acts);
 
-/** Notes an error, so that the lowering can go on and find the others. @returns undefined after an error */
-export function attempt<T>({ errors }: Frame, lower: () => T): T | undefined {
+/** Notes an error and returns it, so that the lowering can go on and find the others. */
+export function outcome<T>({ errors }: Frame, lower: () => T): T | StepError {
   try {
     return lower();
   } catch (error) {
     if (!(error instanceof StepError)) throw error;
     errors.push(error);
-    return undefined;
+    return error;
   }
+}
+
+/** Like `outcome`. @returns undefined after an error */
+export function attempt<T>(frame: Frame, lower: () => T): T | undefined {
+  const result = outcome(frame, lower);
+  return result instanceof StepError ? undefined : result;
 }
 
 /** Lowers all of a list, also after an error in one. */
@@ -51,8 +59,9 @@ export function everyOne<A, B>(
   list: readonly A[],
   lower: (each: A, index: number) => B,
 ): B[] {
-  const results = list.map((each, index) => attempt(frame, () => lower(each, index)));
-  if (results.includes(undefined)) throw new StepError();
+  const results = list.map((each, index) => outcome(frame, () => lower(each, index)));
+  const error = results.find((each) => each instanceof StepError);
+  if (error !== undefined) throw error;
   return results as B[];
 }
 export const valuesOf = (frame: Frame, nodes: readonly Ast[]): Value[] =>
@@ -81,6 +90,7 @@ export function topOf(frame: Frame, file: StepFile): Frame {
     result: undefined,
     returned: undefined,
     held: undefined,
+    cursor: undefined,
   };
 }
 

@@ -1,14 +1,34 @@
 /** Functions: those of a file, and the callbacks of the methods of lists. */
 import { condition } from "./conditions.js";
-import { attempt, convert, demand, fits, shownType, topOf, valueOf, type Frame } from "./frame.js";
-import type { Local } from "./values.js";
+import {
+  attempt,
+  convert,
+  demand,
+  fits,
+  outcome,
+  shownType,
+  topOf,
+  valueOf,
+  type Frame,
+} from "./frame.js";
+import type { Guess, Local } from "./values.js";
 import { heldVariables, zeroOf } from "./order.js";
 import { StepError, type Declaration } from "./source.js";
 import { block, mayEnd } from "./statements.js";
 import { contains, made, type Ast } from "./syntax.js";
-import { guessOf, isAssigned, newLocal, settled, stored, storedType } from "./variables.js";
+import {
+  failedLocal,
+  guessOf,
+  isAssigned,
+  newLocal,
+  settled,
+  stored,
+  storedType,
+} from "./variables.js";
 
 type Result = Pick<Local, "type" | "guess">;
+/** The result of a function whose type has an error. Its body is still searched for other errors. */
+const UNKNOWN: Result = { type: "" };
 
 /** true: the function is readable, and gets the context without naming it. */
 export function hidesContext({ file, node }: Declaration): boolean {
@@ -21,8 +41,7 @@ export function hidesContext({ file, node }: Declaration): boolean {
 }
 
 /** Without a declared type, the result follows from the `return` statements. */
-export function resultOf(frame: Frame, found: Declaration): Result {
-  const { file, node } = found;
+export function resultOf(frame: Frame, { file, node }: Declaration): Result {
   if (node.returnType !== null) return { type: file.typeOf(node.returnType) };
   if (!contains(node.body, (each) => each.kind === "Return" && each.value !== null))
     return { type: "void" };
@@ -32,43 +51,52 @@ export function resultOf(frame: Frame, found: Declaration): Result {
       node,
       `${node.name.text} calls itself, so it needs the type of its result, such as ): u32 {`,
     );
-  if (guess.state === undefined) {
-    Object.assign(guess, { state: "open", isRead: true });
-    // Its errors are reported when its file is lowered, except for the one above.
-    const top = { ...topOf(frame, file), functions: new Map(), errors: [] as StepError[] };
-    attempt(top, () => settled(top, () => textOf(top, node, { type: guess.type ?? "f64", guess })));
-    guess.state = "known";
-    frame.errors.push(...top.errors);
-  }
-  if (guess.type === undefined) throw new StepError();
+  if (guess.state === undefined) inferResult(topOf(frame, file), node, guess);
+  if (guess.type === undefined) throw guess.error!;
   return { type: guess.type, guess };
+}
+
+/** Lowers a function only to learn from its `return` statements, and drops the text. */
+function inferResult(frame: Frame, node: Ast, guess: Guess): void {
+  Object.assign(guess, { state: "open", isRead: true });
+  const draft: Frame = { ...frame, functions: new Map(), errors: [] };
+  attempt(draft, () =>
+    settled(draft, () => textOf(draft, node, { type: guess.type ?? "f64", guess })),
+  );
+  Object.assign(guess, { state: "known", error: draft.errors[0] });
+  frame.errors.push(...draft.errors);
 }
 
 /** @param first gives the code with which the body begins, from the name of the first parameter */
 export function functionText(frame: Frame, node: Ast, first?: (name: string) => string): string {
-  const result = attempt(frame, () => resultOf(frame, { file: frame.file, node })) ?? { type: "" };
-  return settled(frame, () => textOf(frame, node, result, first));
+  const result = attempt(frame, () => resultOf(frame, { file: frame.file, node })) ?? UNKNOWN;
+  const start = { ...frame.cursor! };
+  return settled(frame, () => {
+    // Each pass writes the function anew.
+    Object.assign(frame.cursor!, start);
+    return textOf(frame, node, result, first);
+  });
 }
 
 function textOf(frame: Frame, node: Ast, result: Result, first?: (name: string) => string): string {
   const { file } = frame;
   const given = node.parameters.slice(hidesContext({ file, node }) ? 0 : 1).map((each) => {
-    const type = attempt(frame, () => file.parameterType(each)) ?? "";
-    return [each.name.text, newLocal(type, !isAssigned(node.body, each.name.text))] as const;
+    const name = each.name.text;
+    const type = outcome(frame, () => file.parameterType(each));
+    return [
+      name,
+      type instanceof StepError ? failedLocal(type) : newLocal(type, !isAssigned(node.body, name)),
+    ] as const;
   });
-  const { guess, type } = result;
-  const returned = (inner: Frame, value: Ast): string => {
-    if (guess !== undefined) return stored(inner, value, guess, valueOf(inner, value));
-    valueOf(inner, value);
-    throw new StepError();
-  };
-  const inner = {
-    ...frame,
-    result: type,
-    returned: guess !== undefined || type === "" ? returned : undefined,
-  };
+  const inner = { ...frame, result: result.type, returned: returning(result) };
   const body = bodyText(inner, node, new Map(given), first?.(given[0]?.[0] ?? ""));
   return `function ${node.name.text}(c$: u32${typed(given)}): ${storedType(result)} ${body}`;
+}
+
+function returning(result: Result): Frame["returned"] {
+  const { guess } = result;
+  if (guess !== undefined) return (frame, node) => stored(frame, node, guess, valueOf(frame, node));
+  return result === UNKNOWN ? (frame, node) => valueOf(frame, node).code : undefined;
 }
 
 const typed = (list: readonly (readonly [string, Local])[]): string =>
@@ -78,7 +106,7 @@ function bodyText(frame: Frame, node: Ast, given: Map<string, Local>, first = ""
   const held: string[] = [];
   const inner = { ...frame, held };
   const body = block(inner, node.body, given, first).slice(1, -1);
-  const hasResult = frame.result !== "void" && frame.result !== "";
+  const hasResult = frame.result !== "void" && frame.result !== UNKNOWN.type;
   if (hasResult && mayEnd(node.body)) {
     const text = `the function may end without a result; return ${shownType(frame.result!)} at its end`;
     attempt(frame, () => frame.file.fail({ range: { start: node.range.end - 1, end: 0 } }, text));
@@ -121,7 +149,7 @@ export function callback(frame: Frame, given: Ast, takes: readonly string[], res
     return convert(inner, value, order, result);
   };
   const body = bodyText(
-    { ...frame, scopes: [], result, returned },
+    { ...frame, scopes: [], cursor: undefined, result, returned },
     node,
     new Map([...outer, ...own]),
   );
@@ -129,7 +157,7 @@ export function callback(frame: Frame, given: Ast, takes: readonly string[], res
   demand(frame, body);
   frame.functions.set(
     name,
-    `function ${name}(c$: u32${typed([...outer, ...own])}): ${result} ${body.replace(/\0\d+\0/g, " ")}`,
+    `function ${name}(c$: u32${typed([...outer, ...own])}): ${result} ${body}`,
   );
   const numbered = outer.map(([, local], index) => [`outer$${index}`, local] as const);
   const listed = (list: typeof outer | typeof numbered): string =>

@@ -4,6 +4,7 @@
  */
 import { InputError, inLines } from "../../../shared/errors.js";
 import { hasHook } from "../hooks.js";
+import { ONLY_CONSTANTS } from "./advice.js";
 import { expression } from "./expressions.js";
 import { CHECKS, attempt, type Frame } from "./frame.js";
 import type { Guesses } from "./values.js";
@@ -11,7 +12,7 @@ import { functionText } from "./functions.js";
 import { beginning, checkHandlers, checkHooks, deliverText, startNodeText } from "./handlers.js";
 import { measureText } from "./measuring.js";
 import { StepFile, splitModel, StepError, type Sources } from "./source.js";
-import { mark, variables, withLines } from "./statements.js";
+import { moveTo, variables } from "./statements.js";
 import { contains, type Ast } from "./syntax.js";
 import { NUMBER_FUNCTIONS } from "./whole.js";
 
@@ -73,7 +74,6 @@ export function lowering(sources: Sources): Lower {
 /** Each error once, by file and line. */
 function together(all: readonly StepError[]): InputError {
   const once = new Map(all.map((each) => [each.message, each]));
-  once.delete("");
   const errors = [...Map.groupBy(once.values(), ({ path }) => path).values()].flatMap((each) =>
     each.toSorted((a, b) => a.line - b.line || 0),
   );
@@ -90,11 +90,12 @@ export function errorsIn(thrown: unknown): readonly StepError[] {
 }
 
 function lowerFile(frame: Frame, { steps, isMain }: LowerOptions): string {
-  const marked = frame.file.statements.map(
+  const top = { ...frame, cursor: { line: 1 } };
+  const statements = frame.file.statements.map(
     (node) =>
-      mark(frame, node.range.start) + (attempt(frame, () => topLevel(frame, node, isMain)) ?? ""),
+      moveTo(top, node.range.start) + (attempt(top, () => topLevel(top, node, isMain)) ?? ""),
   );
-  const written = withLines(marked.join(""));
+  const written = `${statements.join("").replace(/^ /, "")}\n`;
   const own =
     written + (isMain === true ? (attempt(frame, () => entries(frame, written)) ?? "") : "");
   if (own.includes("deliver$(")) frame.functions.set("deliver$", deliverText(frame));
@@ -171,9 +172,7 @@ function topLevel(frame: Frame, node: Ast, isMain = false): string {
     );
   }
   if (node.kind !== "Variable") return file.refuse(node);
-  if (node.text !== "const") {
-    file.fail(node, "a variable outside functions must be a const: state is declared in the model");
-  }
+  if (node.text !== "const") file.fail(node, ONLY_CONSTANTS);
   const code = variables({ ...frame, scopes: [], result: undefined }, node);
   if (code.includes("c$"))
     file.fail(node, "settings and state can be read only in functions; make it a function");

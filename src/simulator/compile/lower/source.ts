@@ -17,11 +17,11 @@ export interface Sources {
   readonly wraps?: (path: string) => boolean;
 }
 
-/** An error at a line of a file. One without a message follows from an earlier error. */
+/** An error at a line of a file. Code that depends on a faulty declaration throws its error again; it is reported once. */
 export class StepError extends InputError {
   readonly line: number;
   readonly path: string;
-  constructor(message = "", path = "", line = Infinity) {
+  constructor(message: string, path: string, line: number) {
     super(message);
     [this.path, this.line] = [path, line];
   }

@@ -1,4 +1,4 @@
-/** Lowers statements. Each begins with a mark of its line, so that it can stay on that line. */
+/** Lowers statements. Each stays on its line. */
 import { portableType } from "../vocabulary/shapes.js";
 import { effect, mayAct } from "./assignments.js";
 import { chain, condition } from "./conditions.js";
@@ -9,6 +9,7 @@ import {
   commonType,
   convert,
   isEnumeration,
+  outcome,
   shapeOf,
   shownType,
   valueOf,
@@ -16,24 +17,17 @@ import {
 import type { Frame } from "./frame.js";
 import type { Local } from "./values.js";
 import { fill } from "./members.js";
+import { StepError } from "./source.js";
 import { contains, goesOn, made, type Ast } from "./syntax.js";
-import { declare, isAssigned, newLocal } from "./variables.js";
+import { declare, failedLocal, isAssigned, newLocal } from "./variables.js";
 import { wordOf } from "./whole.js";
 
-export function mark({ file }: Frame, at: number): string {
-  return `\0${file.line(at)}\0`;
-}
-
-/** Turns marks into line breaks. */
-export function withLines(marked: string): string {
-  let line = 1;
-  const parts = marked.split("\0").map((part, index) => {
-    if (index % 2 === 0) return part;
-    const breaks = Math.max(0, Number(part) - line);
-    line += breaks;
-    return "\n".repeat(breaks) || " ";
-  });
-  return `${parts.join("").replace(/^ /, "")}\n`;
+/** The line breaks that take the lowered text to the line of a place in the source. Call it in the order of the text. */
+export function moveTo({ file, cursor }: Frame, at: number): string {
+  if (cursor === undefined) return " ";
+  const breaks = Math.max(0, file.line(at) - cursor.line);
+  cursor.line += breaks;
+  return "\n".repeat(breaks) || " ";
 }
 
 function rowsOf(name: string, { rows }: Local): string {
@@ -64,14 +58,15 @@ export function block(
       : each,
   );
   const codes = single.map(
-    (each) => mark(frame, each.range.start) + (attempt(frame, () => statement(inner, each)) ?? ""),
+    (each) =>
+      moveTo(frame, each.range.start) + (attempt(frame, () => statement(inner, each)) ?? ""),
   );
   const lines = single.map((each, index) => {
     const name = each.kind === "Variable" ? each.declarations[0]!.name.text : "";
     return codes[index] + (scope.has(name) ? rowsOf(name, scope.get(name)!) : "");
   });
   const head = [...given].map(([name, local]) => rowsOf(name, local)).join("");
-  return `{${first}${head}${lines.join("")}${mark(frame, node.range.end)}}`;
+  return `{${first}${head}${lines.join("")}${moveTo(frame, node.range.end)}}`;
 }
 
 export function variables(frame: Frame, node: Ast): string {
@@ -115,8 +110,7 @@ function statement(frame: Frame, node: Ast): string {
     case "Continue":
       return `${node.kind.toLowerCase()};`;
     case "FunctionDeclaration":
-      frame.scopes.at(-1)!.set(node.name.text, newLocal("", true));
-      return frame.file.refuse(node);
+      return declare(frame, node, true);
     default:
       return frame.file.refuse(node);
   }
@@ -224,12 +218,8 @@ function countedLoop(frame: Frame, node: Ast): string {
 /** `for … of` becomes a counted loop. */
 function walk(frame: Frame, node: Ast): string {
   const name = node.declarations[0]!.name.text;
-  const head = attempt(frame, () => {
-    if (node.declarations[0]!.kind === "Pattern")
-      frame.file.fail(
-        node,
-        "count the index yourself, as in for (let i = 0; i < list.length; i++)",
-      );
+  const head = outcome(frame, () => {
+    if (node.declarations[0]!.kind === "LoopPattern") frame.file.refuse(node.declarations[0]!);
     const over = valueOf(frame, node.iterable);
     const each = shapeOf(frame, over.type)?.each;
     return [
@@ -237,7 +227,8 @@ function walk(frame: Frame, node: Ast): string {
       each ?? frame.file.fail(node, `a loop cannot go over ${shownType(over.type)}`),
     ] as const;
   });
-  if (head === undefined) return block(frame, node.body, new Map([[name, newLocal("", false)]]));
+  if (head instanceof StepError)
+    return block(frame, node.body, new Map([[name, failedLocal(head)]]));
   const [over, each] = head;
   const isFixed = node.text === "const" || !isAssigned(node.body, name);
   const [at, end] = [`${name}$$at`, `${name}$$end`];
@@ -271,7 +262,7 @@ function choice(frame: Frame, node: Ast): string {
     label === null ? "default" : `case ${attempt(frame, () => labelOf(label))}`,
   );
   const cases = node.cases.map(
-    (each, i) => `${mark(frame, each.range.start)}${labels[i]}: ${block(frame, each)}`,
+    (each, i) => `${moveTo(frame, each.range.start)}${labels[i]}: ${block(frame, each)}`,
   );
   if (value !== undefined && isEnumeration(frame, value.type) && !value.type.endsWith("?")) {
     const { members } = frame.words.shapes[`typeof ${value.type}`]!;

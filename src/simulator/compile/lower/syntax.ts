@@ -192,7 +192,9 @@ const SPECIAL: Readonly<Record<string, Special>> = {
   ForOfStatement(tree, part, at) {
     const left = tree["left"] as Tree;
     if (left.type !== "VariableDeclaration" || tree["await"] === true) return made(at, tree.type);
-    const [item, ...parts] = declared((left["declarations"] as Tree[])[0]!["id"] as Tree, null);
+    const [item, ...parts] = declared((left["declarations"] as Tree[])[0]!["id"] as Tree, null).map(
+      (each) => (each.kind === "Pattern" ? { ...each, kind: "LoopPattern" } : each),
+    );
     const body = withFirst(parts, part("body"));
     return made(at, "ForOf", {
       text: left["kind"] as string,
@@ -232,10 +234,7 @@ function declared(id: Tree, initializer: Ast | null): Ast[] {
     const names = [
       ...JSON.stringify({ ...id, typeAnnotation: null }).matchAll(/"name":"([^"]+)"/g),
     ].map(([, text]) => made(at, "Identifier", { text: text! }));
-    return [
-      { ...one(hidden), kind: "Pattern" },
-      ...names.map((name) => ({ ...one(name), kind: "Lost" })),
-    ];
+    return [hidden, ...names].map((name) => ({ ...one(name), kind: "Pattern" }));
   }
   const owner = initializer?.kind === "Identifier" ? initializer : hidden;
   const members = entries.flatMap((each) => {

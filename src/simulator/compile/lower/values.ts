@@ -1,4 +1,5 @@
 /** What the lowering knows of an expression and of a variable. */
+import type { StepError } from "./source.js";
 import type { Ast } from "./syntax.js";
 
 /** An infinite end also stands for NaN and -0. */
@@ -42,6 +43,8 @@ export interface Guess {
   isRead?: boolean;
   /** Of a function: how far its result is known. */
   state?: "open" | "known";
+  /** Of a function: the first error in its body. */
+  error?: StepError | undefined;
 }
 export interface Guesses {
   readonly of: Map<Ast, Guess>;
@@ -50,8 +53,9 @@ export interface Guesses {
   version: number;
 }
 export interface Local {
-  /** "" when its declaration has an error. */
   readonly type: string;
+  /** Its declaration has this error, so it has no type. */
+  readonly error?: StepError;
   readonly isFixed: boolean;
   readonly guess?: Guess;
   readonly range?: Range;

@@ -3,7 +3,7 @@
  * again until nothing new is learnt about its variables.
  */
 import { portableType, withoutNull } from "../vocabulary/shapes.js";
-import { commonType, convert, demand, learn, shapeOf, valueOf } from "./frame.js";
+import { commonType, convert, demand, learn, outcome, shapeOf, valueOf } from "./frame.js";
 import type { Frame } from "./frame.js";
 import type { Guess, Local, Value } from "./values.js";
 import { hold, sequence, zeroOf } from "./order.js";
@@ -17,6 +17,11 @@ const COUNTED = 2 ** 29;
 
 export function newLocal(type: string, isFixed: boolean): Local {
   return { type, isFixed, rows: new Map() };
+}
+
+/** A variable whose declaration has an error. Its uses report no other. */
+export function failedLocal(error: StepError): Local {
+  return { ...newLocal("", false), error };
 }
 
 export function guessOf({ guesses }: Frame, node: Ast): Guess {
@@ -130,18 +135,18 @@ export function read(
 
 /** Adds a variable to the innermost scope. @returns its declaration, without `const` or `let` */
 export function declare(frame: Frame, node: Ast, isFixed: boolean): string {
+  const scope = frame.scopes.at(-1) ?? new Map<string, Local>();
+  const code = outcome(frame, () => declaration(frame, node, scope, isFixed));
+  if (!(code instanceof StepError)) return code;
+  if (!scope.has(node.name.text)) scope.set(node.name.text, failedLocal(code));
+  throw code;
+}
+
+function declaration(frame: Frame, node: Ast, scope: Map<string, Local>, isFixed: boolean): string {
   const { file } = frame;
-  const [name, scope] = [node.name.text, frame.scopes.at(-1) ?? new Map<string, Local>()];
-  // After an error, the uses of the variable report no others.
-  const value = (() => {
-    try {
-      if (node.kind === "Lost") throw new StepError();
-      if (node.kind === "Pattern") file.refuse(node);
-      return node.initializer && valueOf(frame, node.initializer);
-    } finally {
-      scope.set(name, newLocal("", isFixed));
-    }
-  })();
+  if (node.kind !== "VariableDeclaration") file.refuse(node);
+  const name = node.name.text;
+  const value = node.initializer && valueOf(frame, node.initializer);
   if (value !== null && shapeOf(frame, value.type)?.isScope === true)
     file.fail(node, `${file.source(node.initializer!)} cannot be stored; use it where you need it`);
   if (node.type === null && frame.result !== undefined)
