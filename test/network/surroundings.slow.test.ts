@@ -8,7 +8,10 @@ import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
 import { watchDeliveries } from "../../src/simulator/microscope/deliveries.js";
-import { brokenSurrounding, type RunFirst } from "../../src/simulator/run/laws/surroundings.js";
+import {
+  brokenSurrounding,
+  type RunFirst,
+} from "../../src/simulator/run/metamorphic/surroundings.js";
 import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { emptyFolder } from "../cli/hearsay.js";
@@ -35,7 +38,7 @@ it.each(
     protocols.map(({ id }) => id),
     6,
   ),
-)("%s keeps the law", async (id) => {
+)("%s passes", async (id) => {
   expect(await brokenSurrounding(findProtocol(id)!, 1, run)).toBeUndefined();
 });
 
@@ -67,7 +70,7 @@ it.each([
   ["swim-basic", "loses twice", withLoss(2), /^\d+ % of the datagrams are lost, not 30 %/],
   ["push-pull", "ignores sizes", withWideLinks, /^a message of \d+ bytes arrives after/],
   ["raft-gossip", "ignores sizes", withWideLinks, /^a message of \d+ bytes arrives after/],
-])("finds a run of %s that %s", async (id, _, networkOf, law) => {
+])("finds a run of %s that %s", async (id, _, networkOf, difference) => {
   const wrong = (scenario: Scenario): Scenario => ({ ...scenario, network: networkOf(scenario) });
   const broken = await brokenSurrounding(
     findProtocol(id)!,
@@ -75,11 +78,11 @@ it.each([
     (scenario) => run(wrong(scenario)),
     (scenario, neededMs) => watchDeliveries(wrong(scenario), neededMs),
   );
-  expect(broken?.law).toMatch(law);
+  expect(broken?.difference).toMatch(difference);
 });
 
 it("finds a wrong loss of steps that count more messages than they send", async () => {
-  const lawWith = async (factor: number) => {
+  const differenceWith = async (factor: number) => {
     const wrong = (scenario: Scenario) => ({ ...scenario, network: withLoss(factor)(scenario) });
     const counting: RunFirst = async (scenario) => {
       const result = await run(wrong(scenario));
@@ -87,10 +90,10 @@ it("finds a wrong loss of steps that count more messages than they send", async 
       return { ...result, series: { ...result.series, requests } };
     };
     const watch: typeof watchDeliveries = (scenario, ms) => watchDeliveries(wrong(scenario), ms);
-    return (await brokenSurrounding(findProtocol("swim-basic")!, 1, counting, watch))?.law;
+    return (await brokenSurrounding(findProtocol("swim-basic")!, 1, counting, watch))?.difference;
   };
-  expect(await lawWith(1)).toBeUndefined();
-  expect(await lawWith(2)).toMatch(/^\d+ % of the datagrams are lost, not 30 %/);
+  expect(await differenceWith(1)).toBeUndefined();
+  expect(await differenceWith(2)).toMatch(/^\d+ % of the datagrams are lost, not 30 %/);
 });
 
 it.each([

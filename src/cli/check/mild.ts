@@ -5,7 +5,7 @@ import { plural } from "../../report/format.js";
 import { wrapped } from "../../report/formats/text-table.js";
 import { TrialFailure, inLines } from "../../shared/errors.js";
 import { FailedCase } from "../../simulator/hunt/mild.js";
-import type { LawWarning } from "../../simulator/run/laws/warnings.js";
+import type { MetamorphicWarning } from "../../simulator/run/metamorphic/warnings.js";
 import { openProtocol } from "../../simulator/run/suite.js";
 import type { Context } from "../frame/context.js";
 import { jsonText, type Result } from "../frame/result.js";
@@ -17,11 +17,11 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
   const { checkProtocol } = await context.checker();
   const protocol = await openProtocol(name);
   try {
-    const { faulty, twin, warnings = [] } = await checkProtocol(protocol, { seed, cases });
+    const { faulty, faster, warnings = [] } = await checkProtocol(protocol, { seed, cases });
     const counted = `${cases} ${cases === 1 ? "case" : "cases"}, ${faulty} with faults`;
     const but = warnings.length === 0 ? "" : `, with ${plural(warnings.length, "warning")}`;
     const kept = `${protocol.id} kept all laws in ${counted} (--seed ${seed})${but}`;
-    const lines = [kept, ...warnings.flatMap(warningLines), ...(twin ? hintLines(twin) : [])];
+    const lines = [kept, ...warnings.flatMap(warningLines), ...(faster ? hintLines(faster) : [])];
     const facts = { subject: name, seed, verdict: "passed", cases, faulty, warnings };
     return { summary: () => lines.join("\n"), json: () => jsonText(facts) };
   } catch (error) {
@@ -42,7 +42,7 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
   }
 }
 
-function warningLines({ claim, difference, settings }: LawWarning): string[] {
+function warningLines({ claim, difference, settings }: MetamorphicWarning): string[] {
   const { protocol: _, ...given } = settings;
   return [
     wrapped(`warning: it should hold that ${claim}, but ${difference}`),

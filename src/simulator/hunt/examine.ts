@@ -8,7 +8,7 @@ import { onAxis, roundLength } from "../network/duration.js";
 import { callSeconds } from "../programs/deadline.js";
 import { runUntried } from "../run/endless.js";
 import { idleSpans } from "../run/idle-settings.js";
-import { FALSE_BIT_ROUNDS } from "../run/laws/fast-path.js";
+import { FALSE_BIT_ROUNDS } from "../run/metamorphic/fast-path.js";
 import { TrialExecutor } from "../run/trials.js";
 import { lawsOf } from "../scenario/laws.js";
 import { scenarioOf } from "../scenario/resolve.js";

@@ -1,6 +1,6 @@
 /**
  * Plain `hearsay check`: a short hunt with mild faults, and with random settings and sizes. Each case compares backends
- * and workers. The laws of surroundings and the warnings of run/laws come last.
+ * and workers. The metamorphic tests come last.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Case } from "../../records/hunt/record.js";
@@ -8,10 +8,10 @@ import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
 import { seededStream } from "../../shared/seeded.js";
 import { runUntried } from "../run/endless.js";
-import { fasterTwin } from "../run/laws/fast-path.js";
-import { FailedRun, type RunAll } from "../run/laws/subject.js";
-import { brokenSurrounding } from "../run/laws/surroundings.js";
-import { lawWarnings, type LawWarning } from "../run/laws/warnings.js";
+import { fasterBuiltIn } from "../run/metamorphic/fast-path.js";
+import { FailedRun, type RunAll } from "../run/metamorphic/subject.js";
+import { brokenSurrounding } from "../run/metamorphic/surroundings.js";
+import { metamorphicWarnings, type MetamorphicWarning } from "../run/metamorphic/warnings.js";
 import { TrialExecutor } from "../run/trials.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
@@ -36,9 +36,9 @@ export interface ChecksDone {
   /** Share of the cases with losses, outages, churn or duplicates. */
   readonly faulty: number;
   /** The built-in rumor whose `bitRounds` the protocol could declare. */
-  readonly twin?: Protocol;
+  readonly faster?: Protocol;
   /** Harmless changes that changed a measure, if any. */
-  readonly warnings?: readonly LawWarning[];
+  readonly warnings?: readonly MetamorphicWarning[];
 }
 
 /** @throws FailedCase with the law, the settings and the seed of the first case that breaks one */
@@ -61,10 +61,10 @@ export async function checkProtocol(
     const runFirst = async (scenario: Scenario): Promise<FinishedTrial> =>
       (await runAll({ ...scenario, trials: 1, observe: false }))[0]!;
     const broken = await brokenSurrounding(protocol, seed, runFirst);
-    if (broken !== undefined) throw new FailedCase(broken.law, seed, broken.settings);
-    const twin = await fasterTwin(protocol, runFirst);
-    const warnings = await lawWarnings(protocol, seed, runAll);
-    return { cases, faulty, ...(twin && { twin }), ...(warnings.length > 0 && { warnings }) };
+    if (broken !== undefined) throw new FailedCase(broken.difference, seed, broken.settings);
+    const faster = await fasterBuiltIn(protocol, runFirst);
+    const warnings = await metamorphicWarnings(protocol, seed, runAll);
+    return { cases, faulty, ...(faster && { faster }), ...(warnings.length > 0 && { warnings }) };
   } catch (error) {
     if (!(error instanceof FailedRun)) throw error;
     throw new FailedCase(error.message, seed, error.settings, !(error.cause instanceof BrokenLaw));

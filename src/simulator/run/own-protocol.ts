@@ -11,7 +11,7 @@ import type { Protocol } from "../../protocols/protocol.js";
 import { checkAnswer } from "../metrics/answer.js";
 import { addProtocol, protocols } from "../../protocols/registry.js";
 import { WorkerPool } from "../workers/pool.js";
-import { FALSE_BIT_ROUNDS } from "./laws/fast-path.js";
+import { FALSE_BIT_ROUNDS } from "./metamorphic/fast-path.js";
 import { runUntried } from "./endless.js";
 import { TrialExecutor } from "./trials.js";
 import { checkConditionNames, checkGaugeNames } from "../scenario/answer-names.js";

@@ -1,4 +1,4 @@
-/** Laws by which two trials of one seed must agree exactly. Each takes a few small trials. */
+/** Metamorphic relations by which two trials of one seed must agree exactly. Each takes a few small trials. */
 import { roundLength } from "../../network/duration.js";
 import { STORED_TIMES } from "../../metrics/common.js";
 import { measuresOf } from "../../metrics/measures.js";
@@ -7,7 +7,7 @@ import {
   HELD,
   REFUSED,
   type Finding,
-  type Law,
+  type Relation,
   type Run,
   type Settings,
   type Subject,
@@ -16,8 +16,17 @@ import {
 
 type Environment = NonNullable<Settings["environment"]>;
 
-/** It gives the trial something to detect and to repair. */
-export const EARLY_CRASH = { outages: [{ from: 3, first: 5 }] };
+/** The first node that each fault hits. No two faults overlap, and all lie within the 16 nodes of a trial. */
+const FIRST_NODE = { earlyCrash: 5, crash: 9, pause: 10, restart: 12 } as const;
+/** Long enough for a failure detector to notice. */
+const FAULT_ROUNDS = 5;
+/** A later fault begins at this share of the trial: most events are over, but not all. */
+const LATE_SHARE = 0.7;
+/** Shorter limits, as shares of the trial: one before most events, and one after. */
+const SHORTER_SHARES = [0.4, 0.8];
+
+/** It gives the trial something to detect and to repair, after the first rounds have set the nodes up. */
+export const EARLY_CRASH = { outages: [{ from: 3, first: FIRST_NODE.earlyCrash }] };
 const BASES: readonly Settings[] = [{}, { environment: EARLY_CRASH }];
 
 const COUNTS = ["informed", "sent", "requests", "lost", "bytes"] as const;
@@ -33,8 +42,8 @@ function shown(value: number | null | undefined): string {
 }
 
 /** The first count or value that differs in a step that ends before `round`. */
-function differingStep({ scenario, trials }: Run, other: Trial, round: number): string | undefined {
-  const [one, two] = [trials[0]!.result.series, other.result.series];
+function differingStep({ scenario, first }: Run, other: Trial, round: number): string | undefined {
+  const [one, two] = [first.result.series, other.result.series];
   const unit = scenario.clock.kind === "event" ? scenario.clock.periodTicks : 1;
   for (const [step, time] of one.time.entries()) {
     if (time >= round * unit || two.time[step] !== time) return undefined;
@@ -60,22 +69,22 @@ function differingMeasure(one: Trial, other: Trial, names: readonly string[]): s
   return name && `${name} is ${shown(other.metrics[name])}, not ${shown(one.metrics[name])}`;
 }
 
-function allNames({ scenario, trials }: Run): string[] {
-  return measuresOf(scenario).flatMap(({ name }) => (name in trials[0]!.metrics ? [name] : []));
+function allNames({ scenario, first }: Run): string[] {
+  return measuresOf(scenario).flatMap(({ name }) => (name in first.metrics ? [name] : []));
 }
 
 /** Some measures have a value only in a run with faults. */
 function measuredNames(run: Run): string[] {
-  return allNames(run).filter((name) => run.trials[0]!.metrics[name] !== null);
+  return allNames(run).filter((name) => run.first.metrics[name] !== null);
 }
 
 /**
  * The times until a share of the nodes was covered, if that was before `round`. They count from the first news. A model
  * with many items replaces some by a mean over its items, which later items change.
  */
-function coverageTimes({ scenario, trials }: Run, round: number): string[] {
+function coverageTimes({ scenario, first }: Run, round: number): string[] {
   const { protocol, parameters, clock } = scenario;
-  const { metrics, result } = trials[0]!;
+  const { metrics, result } = first;
   const periodMs = roundLength(clock);
   const end = round * periodMs - (protocol.leadMs?.(parameters, periodMs) ?? 0);
   const means = protocol.measures?.summary(result.series.measures) ?? {};
@@ -90,7 +99,7 @@ function eventTimes(run: Run): string[] {
     ({ needs, condition }) => needs === "crash" || condition?.part === "first",
   );
   const seen = own.filter(
-    ({ name, never }) => never !== undefined && run.trials[0]!.metrics[name] !== null,
+    ({ name, never }) => never !== undefined && run.first.metrics[name] !== null,
   );
   return [...coverageTimes(run, Number.MAX_SAFE_INTEGER), ...seen.map(({ name }) => name)];
 }
@@ -127,13 +136,13 @@ async function firstDifference(
 /** A fault of each kind, besides those of the run. Rounds have no pauses. */
 function faultsFrom(from: number, { settings, scenario }: Run): Environment {
   const { outages = [] } = settings.environment ?? {};
-  const span = { from, until: from + 5 };
-  const paused = { ...span, first: 10, count: 2, effect: "paused" } as const;
-  const down = { ...span, first: 12, state: "lost" } as const;
+  const span = { from, until: from + FAULT_ROUNDS };
+  const paused = { ...span, first: FIRST_NODE.pause, count: 2, effect: "paused" } as const;
+  const down = { ...span, first: FIRST_NODE.restart, state: "lost" } as const;
   return {
     outages: [
       ...outages,
-      { from, first: 9 },
+      { from, first: FIRST_NODE.crash },
       down,
       ...(scenario.clock.kind === "event" ? [paused] : []),
     ],
@@ -141,36 +150,38 @@ function faultsFrom(from: number, { settings, scenario }: Run): Environment {
   };
 }
 
-export const laterFault: Law = {
+export const laterFault: Relation = {
   claim: "a later fault changes no time of an earlier event, and no count up to it",
   test: (subject) =>
     onBases(subject, (base) => {
-      const trial = base.trials[0]!;
+      const trial = base.first;
       const { rounds } = trial.result;
-      const changes = [Math.ceil(0.7 * rounds), base.scenario.stop.maxRounds + 1].map((from) => {
-        const differenceOf = ({ trials: [other] }: Run): string | undefined => {
-          // A trial may wait for its fault. Its totals are then those of a longer time.
-          const isWhole = from > rounds && other!.result.rounds === rounds;
-          const names = isWhole ? measuredNames(base) : coverageTimes(base, from);
-          return differingStep(base, other!, from) ?? differingMeasure(trial, other!, names);
-        };
-        return [{ environment: faultsFrom(from, base) }, differenceOf] as const;
-      });
+      const changes = [Math.ceil(LATE_SHARE * rounds), base.scenario.stop.maxRounds + 1].map(
+        (from) => {
+          const differenceOf = ({ first: other }: Run): string | undefined => {
+            // A trial may wait for its fault. Its totals are then those of a longer time.
+            const isWhole = from > rounds && other.result.rounds === rounds;
+            const names = isWhole ? measuredNames(base) : coverageTimes(base, from);
+            return differingStep(base, other, from) ?? differingMeasure(trial, other, names);
+          };
+          return [{ environment: faultsFrom(from, base) }, differenceOf] as const;
+        },
+      );
       return firstDifference(subject, base, changes);
     }),
 };
 
-export const longerLimit: Law = {
+export const longerLimit: Relation = {
   claim: "a longer limit changes no time that the shorter one did not cut off",
   test: (subject) =>
     onBases(subject, (long) => {
-      const trial = long.trials[0]!;
+      const trial = long.first;
       const { rounds, stopped } = trial.result;
-      const shorter = [0.4, 0.8].map((share) => Math.max(1, Math.floor(share * rounds)));
+      const shorter = SHORTER_SHARES.map((share) => Math.max(1, Math.floor(share * rounds)));
       const more = stopped === "round-limit" ? [] : [2 * long.scenario.stop.maxRounds];
       const changes = [...new Set([...shorter, ...more])].map((maxRounds) => {
         const differenceOf = (short: Run): string | undefined => {
-          const own = short.trials[0]!;
+          const own = short.first;
           const isCut = own.result.stopped === "round-limit";
           return (
             differingStep(long, own, maxRounds) ??
@@ -183,12 +194,12 @@ export const longerLimit: Law = {
     }),
 };
 
-/** The law that each of these changes leaves all measures alone. */
-function harmless(claim: string, changesOf: (subject: Subject) => readonly Settings[]): Law {
+/** The relation that each of these changes leaves all measures alone. */
+function harmless(claim: string, changesOf: (subject: Subject) => readonly Settings[]): Relation {
   const test = (subject: Subject): Promise<Finding> =>
     onBases(subject, (base) => {
       const differenceOf = ({ trials }: Run): string | undefined =>
-        differingMeasure(base.trials[0]!, trials.at(-1)!, measuredNames(base));
+        differingMeasure(base.first, trials.at(-1)!, measuredNames(base));
       const changes = changesOf(subject).map((change) => [change, differenceOf] as const);
       return firstDifference(subject, base, changes);
     });

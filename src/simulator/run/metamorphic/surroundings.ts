@@ -1,5 +1,5 @@
 /**
- * The law of surroundings: each setting of the network or of faults changes the result of a protocol, or is refused, or
+ * Metamorphic tests of the network: each setting of the network or of faults changes the result of a protocol, or is refused, or
  * the run has a note that it has no effect. The share of lost datagrams is the loss that was set. Duplicates reach the
  * steps. No message is faster than its size and its links allow.
  */
@@ -17,7 +17,7 @@ import { EFFECT_NAMES, EFFECTS } from "../../settings/faults.js";
 type Settings = Partial<ScenarioSettings>;
 
 export interface BrokenSurrounding {
-  readonly law: string;
+  readonly difference: string;
   readonly settings: Settings;
 }
 
@@ -37,7 +37,7 @@ const DUPLICATED_MIN = 40;
 const SEEDS = 3;
 /** Standard errors by which the share of lost datagrams may differ from the loss that was set. */
 const ERRORS_MAX = 5;
-/** The time that a usual message needs on the narrow link of the last law. */
+/** The time that a usual message needs on the narrow link of the last test. */
 const NARROW_MS = 200;
 
 const half = { from: 0, share: 0.5 };
@@ -64,7 +64,7 @@ const SURROUNDINGS: Readonly<Record<string, Pick<Settings, "network" | "environm
   "a handshake": { environment: { connections: "new", handshakeRtts: 20 } },
 };
 
-/** @returns the first law that the protocol breaks with its default parameters */
+/** @returns the first test that the protocol fails with its default parameters */
 export async function brokenSurrounding(
   protocol: Protocol,
   seed: number,
@@ -153,7 +153,7 @@ async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | unde
       if (trial.result.digest !== (await trials.plainDigest(later))) break;
       if (later === SEEDS - 1)
         return {
-          law: `the result with ${name} is the same as without, and the run has no note on it`,
+          difference: `the result with ${name} is the same as without, and the run has no note on it`,
           settings: trial.settings,
         };
     }
@@ -183,7 +183,7 @@ async function wrongLoss(
   )
     return undefined;
   return {
-    law: `${Math.round(100 * share)} % of the datagrams are lost, not ${100 * LOSS} %`,
+    difference: `${Math.round(100 * share)} % of the datagrams are lost, not ${100 * LOSS} %`,
     settings: trial.settings,
   };
 }
@@ -212,8 +212,8 @@ async function missingDuplicates(
   if (trial === undefined) return undefined;
   const { count, duplicates } = await watch(trial.scenario, () => 0);
   if (duplicates > 0 || count < DUPLICATED_MIN) return undefined;
-  const law = `none of ${count} messages arrives twice, but ${100 * DUPLICATES} % should`;
-  return { law, settings: trial.settings };
+  const difference = `none of ${count} messages arrives twice, but ${100 * DUPLICATES} % should`;
+  return { difference, settings: trial.settings };
 }
 
 async function fastMessage(
@@ -231,7 +231,7 @@ async function fastMessage(
     const { early } = await watch(narrowed.scenario, (size) => LATENCY_MS + (8 * size) / kbps);
     if (early === undefined) continue;
     return {
-      law: `a message of ${early.bytes} bytes arrives after ${early.ms} ms, but its link needs ${Math.round(early.neededMs)} ms`,
+      difference: `a message of ${early.bytes} bytes arrives after ${early.ms} ms, but its link needs ${Math.round(early.neededMs)} ms`,
       settings: narrowed.settings,
     };
   }

@@ -1,4 +1,4 @@
-/** Laws by which the means of two runs must agree. They take many trials where the first few differ. */
+/** Metamorphic relations by which the means of two runs must agree. They take many trials where the first few differ. */
 import { meanInterval } from "../../../shared/statistics/interval.js";
 import { answerOfRun } from "../../metrics/answer.js";
 import { measuresOf } from "../../metrics/measures.js";
@@ -11,7 +11,7 @@ import {
   NODES,
   REFUSED,
   type Finding,
-  type Law,
+  type Relation,
   type Run,
   type Settings,
   type Subject,
@@ -88,7 +88,7 @@ async function sameMeans(
 
 const JITTER_MS = 2;
 
-export const slightJitter: Law = {
+export const slightJitter: Relation = {
   claim: "slight jitter changes measures only slightly",
   // Rounds have no latency.
   appliesTo: (_, clock) => clock === "event",
@@ -105,7 +105,7 @@ export const slightJitter: Law = {
   },
 };
 
-export const fewTracked: Law = {
+export const fewTracked: Relation = {
   claim: "tracking few nodes agrees with tracking all",
   appliesTo: ({ parameters }) => "subjects" in parameters,
   test(subject) {

@@ -1,5 +1,5 @@
 /**
- * The laws of harmless changes that `hearsay check` tries. They give warnings, because a protocol may break one on
+ * The metamorphic relations that `hearsay check` tries. They give warnings, because a protocol may break one on
  * purpose: its timeout may lie within the jitter, or it may use the length of its trial.
  */
 import type { Protocol } from "../../../protocols/protocol.js";
@@ -7,7 +7,7 @@ import { idleRules, earlierTrials, laterFault, longerLimit, tracing } from "./ex
 import { fewTracked, slightJitter } from "./statistical.js";
 import { Subject, type RunAll, type Settings } from "./subject.js";
 
-export const CHEAP_LAWS = {
+export const CHEAP_RELATIONS = {
   laterFault,
   longerLimit,
   earlierTrials,
@@ -17,23 +17,23 @@ export const CHEAP_LAWS = {
   fewTracked,
 };
 
-export interface LawWarning {
+export interface MetamorphicWarning {
   readonly claim: string;
   readonly difference: string;
   /** Of the run with the change. */
   readonly settings: Settings;
 }
 
-/** At most one warning for each law. Programs get none, because their trials take too long. */
-export async function lawWarnings(
+/** At most one warning for each relation. Programs get none, because their trials take too long. */
+export async function metamorphicWarnings(
   protocol: Protocol,
   seed: number,
   runAll: RunAll,
-): Promise<LawWarning[]> {
+): Promise<MetamorphicWarning[]> {
   if (protocol.program !== undefined) return [];
   const subjects = protocol.clocks.map((clock) => new Subject(protocol, { clock, seed }, runAll));
-  const warnings: LawWarning[] = [];
-  for (const { claim, appliesTo, test } of Object.values(CHEAP_LAWS)) {
+  const warnings: MetamorphicWarning[] = [];
+  for (const { claim, appliesTo, test } of Object.values(CHEAP_RELATIONS)) {
     for (const subject of subjects) {
       if (appliesTo?.(protocol, subject.clock) === false) continue;
       const finding = await test(subject);

@@ -1,4 +1,4 @@
-/** What the laws are tested on: each model on each of its clocks, and the templates of `hearsay new protocol`. */
+/** What the relations are tested on: each model on each of its clocks, and the templates of `hearsay new protocol`. */
 import { expect } from "vitest";
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
@@ -11,10 +11,10 @@ import {
 import {
   HELD,
   Subject,
-  type Law,
+  type Relation,
   type RunAll,
   type Settings,
-} from "../../src/simulator/run/laws/subject.js";
+} from "../../src/simulator/run/metamorphic/subject.js";
 
 const module = compileWasm();
 
@@ -33,17 +33,24 @@ export const runAll: RunAll = (scenario) =>
     return Promise.resolve(results);
   });
 
-/** Fixed, because chance breaks a statistical law once in some thousand seeds. The sample of models changes instead. */
+/** Fixed, because chance breaks a statistical relation once in some thousand seeds. The sample of models changes instead. */
 const SEED = 11;
 
 function subjectsOf(protocol: Protocol, more: Settings = {}): Subject[] {
   return protocol.clocks.map((clock) => new Subject(protocol, { clock, seed: SEED, more }, runAll));
 }
 
-/** A law must hold on each clock to which it applies. Refused settings prove nothing, so they fail too. */
-export async function expectLaw(law: Law, protocol: Protocol, more?: Settings): Promise<void> {
+/** A relation must hold on each clock to which it applies. Refused settings prove nothing, so they fail too. */
+export async function expectRelation(
+  relation: Relation,
+  protocol: Protocol,
+  more?: Settings,
+): Promise<void> {
   for (const subject of subjectsOf(protocol, more)) {
-    if (law.appliesTo?.(protocol, subject.clock) === false) continue;
-    expect(await law.test(subject), `${law.claim}, on the ${subject.clock} clock`).toEqual(HELD);
+    if (relation.appliesTo?.(protocol, subject.clock) === false) continue;
+    expect(
+      await relation.test(subject),
+      `${relation.claim}, on the ${subject.clock} clock`,
+    ).toEqual(HELD);
   }
 }

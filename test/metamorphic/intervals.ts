@@ -1,15 +1,15 @@
-/** The law of intervals. It takes too many trials for `hearsay check`. */
+/** The relation of intervals. It takes too many trials for `hearsay check`. */
 import { meanInterval } from "../../src/shared/statistics/interval.js";
-import { mainNames, valuesOf } from "../../src/simulator/run/laws/statistical.js";
+import { mainNames, valuesOf } from "../../src/simulator/run/metamorphic/statistical.js";
 import {
   brokenBy,
   HELD,
   REFUSED,
   type Finding,
-  type Law,
+  type Relation,
   type Run,
   type Subject,
-} from "../../src/simulator/run/laws/subject.js";
+} from "../../src/simulator/run/metamorphic/subject.js";
 
 /** Reports print three digits, so they do not show a miss by less than this share. */
 const UNSEEN = 0.0005;
@@ -22,7 +22,7 @@ export function honestIntervals({
   runs,
   trials,
   least,
-}: Record<"runs" | "trials" | "least", number>): Law {
+}: Record<"runs" | "trials" | "least", number>): Relation {
   const graph = { topology: "small-world", degree: 2 } as const;
   const test = async (subject: Subject): Promise<Finding> => {
     const all: Run[] = [];

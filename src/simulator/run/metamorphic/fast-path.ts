@@ -13,7 +13,7 @@ const RUMORS = ["push", "pull", "push-pull"];
 const NODES = 500;
 
 /** @returns the built-in rumor that sends the same messages as this protocol, when the protocol lacks its fast path */
-export async function fasterTwin(
+export async function fasterBuiltIn(
   protocol: Protocol,
   run: (scenario: Scenario) => Promise<TrialResult>,
 ): Promise<Protocol | undefined> {

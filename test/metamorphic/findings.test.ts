@@ -1,8 +1,15 @@
-/** Each law finds the kind of error that it is for. The errors are added to the settings or the results of real trials. */
+/** Each relation finds the kind of error that it is for. The errors are added to the settings or the results of real trials. */
 import { expect, it } from "vitest";
 import { findProtocol } from "../../src/protocols/registry.js";
-import { Subject, type Law, type RunAll } from "../../src/simulator/run/laws/subject.js";
-import { CHEAP_LAWS, lawWarnings } from "../../src/simulator/run/laws/warnings.js";
+import {
+  Subject,
+  type Relation,
+  type RunAll,
+} from "../../src/simulator/run/metamorphic/subject.js";
+import {
+  CHEAP_RELATIONS,
+  metamorphicWarnings,
+} from "../../src/simulator/run/metamorphic/warnings.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { runAll } from "./subjects.js";
 
@@ -14,12 +21,15 @@ function wrongWhere(isWrong: (scenario: Scenario) => boolean): RunAll {
   };
 }
 
-function stateOf({ test }: Law, run: RunAll): Promise<string> {
+function stateOf({ test }: Relation, run: RunAll): Promise<string> {
   const subject = new Subject(findProtocol("push")!, { clock: "event", seed: 5 }, run);
   return test(subject).then(({ state }) => state);
 }
 
-const ERRORS: readonly (readonly [keyof typeof CHEAP_LAWS, (scenario: Scenario) => boolean])[] = [
+const ERRORS: readonly (readonly [
+  keyof typeof CHEAP_RELATIONS,
+  (scenario: Scenario) => boolean,
+])[] = [
   ["laterFault", ({ network }) => (network.environment?.partitions.length ?? 0) > 0],
   ["longerLimit", ({ stop }) => stop.maxRounds < 10],
   ["earlierTrials", ({ trials }) => trials > 1],
@@ -31,20 +41,20 @@ const ERRORS: readonly (readonly [keyof typeof CHEAP_LAWS, (scenario: Scenario) 
 it.each(ERRORS)(
   "%s holds, and is broken by an error that its change switches on",
   async (name, isWrong) => {
-    expect(await stateOf(CHEAP_LAWS[name], runAll)).toBe("held");
-    expect(await stateOf(CHEAP_LAWS[name], wrongWhere(isWrong))).toBe("broken");
+    expect(await stateOf(CHEAP_RELATIONS[name], runAll)).toBe("held");
+    expect(await stateOf(CHEAP_RELATIONS[name], wrongWhere(isWrong))).toBe("broken");
   },
 );
 
-it("a warning has the law, the difference and the settings of the changed run", async () => {
-  const warnings = await lawWarnings(
+it("a warning has the relation, the difference and the settings of the changed run", async () => {
+  const warnings = await metamorphicWarnings(
     findProtocol("push")!,
     5,
     wrongWhere(({ observe }) => observe),
   );
   expect(warnings).toMatchObject([
     {
-      claim: CHEAP_LAWS.tracing.claim,
+      claim: CHEAP_RELATIONS.tracing.claim,
       difference: expect.stringMatching(/^\w+ is [\d.]+, not [\d.]+$/) as string,
       settings: { observe: true },
     },

@@ -1,4 +1,4 @@
-/** A protocol in small settings, on which a law tries changes that should be harmless. */
+/** A protocol in small settings, on which a relation tries changes that should be harmless. */
 import type { Protocol } from "../../../protocols/protocol.js";
 import { TrialFailure } from "../../../shared/errors.js";
 import type { Metrics } from "../../metrics/counts.js";
@@ -23,14 +23,15 @@ export interface Run {
   readonly settings: Settings;
   readonly scenario: Scenario;
   readonly trials: readonly Trial[];
+  readonly first: Trial;
 }
 
-/** `refused`: the protocol accepts none of the law's settings. `broken` has the settings of the changed run. */
+/** `refused`: the protocol accepts none of the relation's settings. `broken` has the settings of the changed run. */
 export type Finding =
   | { readonly state: "held" | "refused" }
   | { readonly state: "broken"; readonly difference: string; readonly settings: Settings };
 
-export interface Law {
+export interface Relation {
   /** What must hold, as a sentence without its full stop. */
   readonly claim: string;
   /** Default: it applies to all. */
@@ -38,7 +39,7 @@ export interface Law {
   readonly test: (subject: Subject) => Promise<Finding>;
 }
 
-/** A trial failed, so no law can be tested. */
+/** A trial failed, so no relation can be tested. */
 export class FailedRun extends Error {
   readonly settings: Settings;
 
@@ -105,7 +106,7 @@ export class Subject {
       const trials = results.map((result) => {
         return { result, metrics: trialRecord(scenario, result).metrics };
       });
-      return { settings, scenario, trials };
+      return { settings, scenario, trials, first: trials[0]! };
     });
   }
 
