@@ -19,7 +19,8 @@ const PAGES = "test/report/**/*.test.ts";
 const PUBLISHED = "test/published/**/*.test.ts";
 const ARCHITECTURE = "test/architecture/{architecture,runtime}.slow.test.ts";
 /** The fast tests in these folders leave no state behind, so they share processes with the units. */
-const STATELESS = "test/{answers,cases,docs,documents,engine,metamorphic,models,network}/**/*.test.ts";
+const STATELESS =
+  "test/{answers,cases,docs,documents,engine,metamorphic,models,network}/**/*.test.ts";
 /** These slow tests leave none either. Those that load a user's protocol do: it stays in the registry. */
 const SIMULATIONS = [
   "test/{answers,cases,network}/*.slow.test.ts",

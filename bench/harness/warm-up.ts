@@ -1,6 +1,6 @@
 /**
  * `node bench/harness/warm-up.ts [--only PART] [--busy MS]`: how long a variant has to run before its times are those of a
- * warm one. A fresh process of every variant of hearsay takes turns, ABBA, with a twin that has run for 1.2 s: the twin
+ * warm one. A fresh process of every variant of hearsay takes turns, ABBA, with one that has run for 1.2 s: that one
  * sees the same drift of the machine, so that ln(fresh / warm) is warm-up alone. Bins are the fresh side's own busy time.
  */
 import { parseArgs } from "node:util";
@@ -12,8 +12,8 @@ const { values } = parseArgs({
   options: { only: { type: "string", default: "" }, busy: { type: "string", default: "700" } },
 });
 const busyMs = Number(values.busy);
-/** The twin's warm-up in milliseconds. */
-const TWIN_MS = 1200;
+/** The warm-up of that process, in milliseconds. */
+const WARM_MS = 1200;
 const EDGES = [0, 15, 30, 60, 100, 150, 200, 300, 450, busyMs];
 
 /** ln(fresh / warm), by the edges' bins. */
@@ -25,7 +25,7 @@ async function curve(bench: string, variant: string): Promise<number[]> {
     for (const side of [warm, fresh]) side.moveTo(0);
     const { calls } = await warm.ask({ ask: "calibrate" });
     const block = { ask: "block", calls, collects: false } as const;
-    for (let ms = 0; ms < TWIN_MS;) ms += ((await warm.ask(block)).block.ns * calls) / 1e6;
+    for (let ms = 0; ms < WARM_MS;) ms += ((await warm.ask(block)).block.ns * calls) / 1e6;
     const bins = EDGES.map((): number[] => []);
     for (let ms = 0; ms < busyMs;) {
       const before = (await warm.ask(block)).block.ns;
@@ -44,7 +44,9 @@ async function curve(bench: string, variant: string): Promise<number[]> {
 
 const { kernelBenches } = await loadBuilt<typeof Kernels>("bench/kernels.js");
 const curves: number[][] = [];
-console.log(`% slower than the warm twin, from ms of busy time: ${EDGES.slice(0, -1).join(" ")}`);
+console.log(
+  `% slower than the warm process, from ms of busy time: ${EDGES.slice(0, -1).join(" ")}`,
+);
 for (const { id } of kernelBenches) {
   for (const variant of ["wasm", "ts"]) {
     if (!`${id}/${variant}`.includes(values.only)) continue;

@@ -47,7 +47,7 @@ export interface KernelBench {
   /** Size whose ratios are judged against the goals. */
   readonly headlineSize: number;
   /**
-   * The C twin: bench/native/SOURCE run as `program KERNEL SIZE`, which prints "ns-per-operation digest"; its
+   * The C version: bench/native/SOURCE run as `program KERNEL SIZE`, which prints "ns-per-operation digest"; its
    * digest must equal ours. Built with gcc -O3 -march=native.
    */
   readonly native?: { readonly source: string; readonly kernel: string };

@@ -1,6 +1,6 @@
 /**
  * The shared setup of filter benches: keys, their hashes, a filter and room for answers in the
- * memory of a backend. The C twins make the same inputs (bench/native/bench.h).
+ * memory of a backend. The C versions make the same inputs (bench/native/bench.h).
  */
 import type { Kernels } from "../../src/shared/kernels/functions.js";
 import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
@@ -74,7 +74,7 @@ export const filter = ({ filterAt, filterBytes }: Batch): readonly [number, numb
 export const emptied = ({ kernels, filterAt, filterBytes }: Batch): void =>
   kernels.filterClear(filterAt, filterBytes);
 
-/** Both backends beside the C twin bench/native/SOURCE; ids are FAMILY/RULE. */
+/** Both backends beside the C version bench/native/SOURCE; ids are FAMILY/RULE. */
 export function computeBench(family: string, source: string, rule: Rule): KernelBench {
   const sizes = rule.sizes ?? SIZES;
   return {

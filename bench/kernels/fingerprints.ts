@@ -11,7 +11,7 @@ function buckets(size: number): number {
   return Math.ceil(size / (4 * 0.95));
 }
 
-/** Slots of a segment and of all first segments; the C twin has the same rule. */
+/** Slots of a segment and of all first segments; the C version has the same rule. */
 function fuseShape(size: number): { readonly width: number; readonly starts: number } {
   const width = 2 ** Math.floor((Math.log2(size) * 9) / 16 + 2.25);
   return { width, starts: (Math.ceil((size * FUSE_FACTOR) / width) - 2) * width };

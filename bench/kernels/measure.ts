@@ -8,7 +8,7 @@ import { pairedRatio } from "../../src/shared/statistics/interval.js";
 import { quantile } from "../../src/shared/statistics/quantile.js";
 import { runOrMiss } from "./absent.js";
 import type { KernelVariant, KernelBench, Prepared } from "./bench.js";
-import type { NativeTwins, NativeTime } from "./native.js";
+import type { NativeVersions, NativeTime } from "./native.js";
 
 export interface MeasureOptions {
   readonly rounds: number;
@@ -16,7 +16,7 @@ export interface MeasureOptions {
   readonly blockMs: number;
   /** Randomises the order of the variants. */
   readonly seed: number;
-  readonly natives: NativeTwins;
+  readonly natives: NativeVersions;
   readonly signal: AbortSignal;
 }
 

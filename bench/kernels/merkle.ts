@@ -105,7 +105,7 @@ interface Work extends Pick<KernelVariant, "run" | "digest"> {
 }
 
 interface TreeBench extends Pick<KernelBench, "title" | "operation"> {
-  /** The name of the bench. Its C twin has the fanout appended. */
+  /** The name of the bench. Its C version has the fanout appended. */
   readonly name: string;
   readonly kernel?: string;
   readonly fanout: MerkleFanout;

@@ -1,5 +1,5 @@
 /**
- * The C twins: each source of bench/native is built once, where there is a compiler, with
+ * The C versions: each source of bench/native is built once, where there is a compiler, with
  * gcc -O3 -march=native, and run as a process of its own.
  */
 import { execFileSync, spawnSync } from "node:child_process";
@@ -13,7 +13,7 @@ export interface NativeTime {
   readonly digest: string;
 }
 
-export class NativeTwins {
+export class NativeVersions {
   readonly #folder = mkdtempSync(join(tmpdir(), "hearsay-native-"));
   readonly #built = new Map<string, string | Error>();
 

@@ -1,5 +1,5 @@
 /*
- * C twins of counting and stable filters and of the exact set. Run as `bloom-cells KERNEL SIZE`; kernels and
+ * C versions of counting and stable filters and of the exact set. Run as `bloom-cells KERNEL SIZE`; kernels and
  * sizes are those of bench/kernels/bloom-cells.ts.
  */
 #include "bench.h"

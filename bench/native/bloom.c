@@ -1,5 +1,5 @@
 /*
- * C twins of the filter kernels: split-block (Parquet's layout), blocked and classic. Run as `bloom KERNEL SIZE`;
+ * C versions of the filter kernels: split-block (Parquet's layout), blocked and classic. Run as `bloom KERNEL SIZE`;
  * kernels and sizes are those of bench/kernels/bloom.ts.
  */
 #include "bench.h"

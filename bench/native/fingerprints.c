@@ -1,5 +1,5 @@
 /*
- * C twins of cuckoo and binary fuse filters. Run as `fingerprints KERNEL SIZE`; kernels and sizes are those
+ * C versions of cuckoo and binary fuse filters. Run as `fingerprints KERNEL SIZE`; kernels and sizes are those
  * of bench/kernels/fingerprints.ts.
  */
 #include <math.h>

@@ -1,5 +1,5 @@
 /*
- * C twins of the benches of bench/kernels/peers.ts: peers KERNEL NODES. The same strips of 128 nodes, the
+ * C versions of the benches of bench/kernels/peers.ts: peers KERNEL NODES. The same strips of 128 nodes, the
  * same words, tables and shuffles as assembly/kernels/peer-sampling.ts and its neighbours.
  */
 #include <math.h>

@@ -1,4 +1,4 @@
-/* C twins of the benches of bench/kernels/random.ts: random KERNEL SIZE. */
+/* C versions of the benches of bench/kernels/random.ts: random KERNEL SIZE. */
 #include "bench.h"
 #include "words.h"
 

@@ -1,5 +1,5 @@
 /*
- * The C twins of assembly/kernels/iblt.ts and iblt-rateless.ts: same cells, same order of work. Ids are
+ * The C versions of assembly/kernels/iblt.ts and iblt-rateless.ts: same cells, same order of work. Ids are
  * XXH64 of their index with seed 1, as in bench/kernels/reconcile.ts.
  */
 #include <math.h>

@@ -1,5 +1,5 @@
 /*
- * C twins of assembly/views: rounds of Cyclon and of the generic framework (tail, push-pull, drop)
+ * C versions of assembly/views: rounds of Cyclon and of the generic framework (tail, push-pull, drop)
  * over rows of u32 ids and u16 ages. A run is a slice of a round; the digest is that of all rows
  * after the first. Run as `views cyclon|framework|healer NODES`.
  */

@@ -1,5 +1,5 @@
 /*
- * The generator of assembly/kernels/random.ts for the C twins: Threefry-2x32-13, eight counters at once
+ * The generator of assembly/kernels/random.ts for the C versions: Threefry-2x32-13, eight counters at once
  * where a stream is seeded, and four interleaved xoshiro128++ as one vector of the compiler.
  */
 #include <stdint.h>

@@ -52,7 +52,7 @@ export const pushSumFigures: PublishedSource = {
       const nodes = numberOr(given, "n", { any: 1000 });
       const rounds = await measuredRounds({ ...shared, nodes }, "potential", 40 * RUNS[effort]);
       const ratio = meanOf(rounds.flatMap((series) => factors(series)));
-      return { laws: [{ name: "ratio", expected: 0.5 - 0.5 / nodes, estimate: ratio }] };
+      return { formulas: [{ name: "ratio", expected: 0.5 - 0.5 / nodes, estimate: ratio }] };
     }
     if (given.metric !== undefined) {
       const nodes = Number(given.n);
@@ -69,7 +69,7 @@ export const pushSumFigures: PublishedSource = {
       drifts.push(...rounds.flat().map(Math.abs));
     }
     const worst = { value: Math.max(...drifts), standardError: 0, runs: 1 };
-    return { laws: [{ name: "relative_drift", expected: 0, estimate: worst }] };
+    return { formulas: [{ name: "relative_drift", expected: 0, estimate: worst }] };
   },
 };
 

@@ -388,7 +388,7 @@ function simBlock(given: Parameters, effort: Effort): Promise<Outcome> {
   const means = [10, 32, 124, 301];
   const ratios = means.map((mean) => sum([...paretoLatency(mean).quantilesMs]) / 1024 / mean);
   return Promise.resolve({
-    laws: [{ name: "mean_ms", expected: 1, estimate: exactly(Math.max(...ratios)) }],
+    formulas: [{ name: "mean_ms", expected: 1, estimate: exactly(Math.max(...ratios)) }],
   });
 }
 

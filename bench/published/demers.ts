@@ -1,5 +1,5 @@
 /**
- * Rumor mongering: residue, traffic and times of the stop rules, and the laws beside them (Demers et al.
+ * Rumor mongering: residue, traffic and times of the stop rules, and the formulas beside them (Demers et al.
  * 1987). The cases name a rule in words.
  */
 import { PeerSampler } from "../../src/library/peers/peer-sampler.js";
@@ -75,7 +75,7 @@ function ruleOf(given: Parameters): Record<string, number> {
   return { mode, ...chosen(given, "removal", REMOVALS), k: Number(given.k) };
 }
 
-/** The trials of each rule, from seed 1 on. The law reuses those of earlier cases. */
+/** The trials of each rule, from seed 1 on. The formula reuses those of earlier cases. */
 const finished = new Map<string, readonly Spread[]>();
 
 async function spreads(
@@ -156,7 +156,7 @@ async function measureLaw(parameters: Parameters, effort: Effort): Promise<Outco
 /** Share of the uninformed after a round divided by the formula's value, on the anti-entropy models. */
 async function measureEndPhase(parameters: Parameters, effort: Effort): Promise<Outcome> {
   const nodes = Number(parameters.n);
-  const laws: Readonly<Record<string, (share: number) => number>> = {
+  const formulas: Readonly<Record<string, (share: number) => number>> = {
     pull: (share) => share ** 2,
     push: (share) => share * (1 - 1 / nodes) ** (nodes * (1 - share)),
   };
@@ -168,7 +168,7 @@ async function measureEndPhase(parameters: Parameters, effort: Effort): Promise<
       const shares = executor.runTrial(seed).series.informed.map((count) => 1 - count / nodes);
       for (const [round, share] of shares.slice(0, -1).entries()) {
         if (share <= END_PHASE.above || share >= END_PHASE.below) continue;
-        ratios.push(shares[round + 1]! / laws[protocol]!(share));
+        ratios.push(shares[round + 1]! / formulas[protocol]!(share));
       }
     }
     measures[`ratio.${index}`] = meanOf(ratios);

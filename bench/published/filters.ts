@@ -70,7 +70,7 @@ function bloom(parameters: Parameters, kind: BloomKind, effort: Effort): Outcome
   const approximate = exactly(meanShareRate(parameters));
   return {
     measures: { fpr: approximate },
-    laws: [{ name: "fpr", expected: formula, estimate: fpr }],
+    formulas: [{ name: "fpr", expected: formula, estimate: fpr }],
   };
 }
 
@@ -131,7 +131,7 @@ function twoBuffers(_: Parameters, effort: Effort): Outcome {
   if (!remembered) throw new Error("a key among the last n was forgotten");
   const expected = filter.expectedFalsePositiveRate();
   filter.dispose();
-  return { laws: [{ name: "fpr_max", expected, estimate: fpr }] };
+  return { formulas: [{ name: "fpr_max", expected, estimate: fpr }] };
 }
 
 const FILTERS: Readonly<Record<string, (given: Parameters, effort: Effort) => Outcome>> = {

@@ -62,7 +62,7 @@ export const phiFigures: PublishedSource = {
   async measure(given, effort) {
     if (given.distribution === undefined) {
       const estimate = await wrongSuspicions(effort);
-      return { laws: [{ name: "rate", expected: 10 ** -THRESHOLD, estimate }] };
+      return { formulas: [{ name: "rate", expected: 10 ** -THRESHOLD, estimate }] };
     }
     return { measures: { phi: exactly(phi(given)) } };
   },

@@ -117,7 +117,7 @@ async function measureElections(parameters: Parameters, effort: Effort): Promise
   };
   return {
     measures: { split_vote_share: split, expected_election_time_in_ranges: expected },
-    laws: [{ name: "with the timers of the model", expected: expected.value, estimate: own }],
+    formulas: [{ name: "with the timers of the model", expected: expected.value, estimate: own }],
   };
 }
 

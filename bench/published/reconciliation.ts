@@ -247,7 +247,7 @@ const rangeFigures: PublishedSource = {
         id_list_ids: mean((trace) => trace.firstListIds),
       },
       // The case's derivation: one message per level, then the list.
-      laws: [{ name: "messages", expected: levels + 1, estimate: messages }],
+      formulas: [{ name: "messages", expected: levels + 1, estimate: messages }],
     });
   },
 };
@@ -276,11 +276,11 @@ const sketchFigures: PublishedSource = {
   id: "minisketch-pinsketch",
   measure({ field_bits: fieldBits, capacity, compare }, effort) {
     if (compare === "CPISync") {
-      const laws = [32, 64].map((bits) => {
+      const formulas = [32, 64].map((bits) => {
         const estimate = exactly(cpisyncBits(bits, 100));
         return { name: "bits", expected: (bits + 1) * 100, estimate };
       });
-      return Promise.resolve({ laws });
+      return Promise.resolve({ formulas });
     }
     const bits = Number(fieldBits) as FieldBits;
     const options = { bits, capacity: Number(capacity) };

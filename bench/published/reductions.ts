@@ -8,7 +8,7 @@ import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
 import { ksDistance, ksDistanceMax } from "../../src/shared/statistics/rank-tests.js";
 import { inlineExecutor } from "../inline-trial.js";
 import { eventsExactly } from "./exact-events.js";
-import { meanOf, type Effort, type Law, type PublishedSource } from "./source.js";
+import { meanOf, type Effort, type Formula, type PublishedSource } from "./source.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 
 type Values = Readonly<Record<string, number>>;
@@ -66,7 +66,7 @@ async function sample(scenario: Scenario, firstSeed: number, trials: number): Pr
   );
 }
 
-function meanLaw(name: string, exact: readonly number[], reduced: readonly number[]): Law {
+function meanFormula(name: string, exact: readonly number[], reduced: readonly number[]): Formula {
   const { value: expected, standardError: expectedError } = meanOf(exact);
   return { name, expected, expectedError, estimate: meanOf(reduced) };
 }
@@ -76,7 +76,7 @@ function sameDistribution(
   name: string,
   exact: readonly number[],
   reduced: readonly number[],
-): readonly Law[] {
+): readonly Formula[] {
   const distance = {
     name: `${name}: KS distance`,
     expected: 0,
@@ -86,7 +86,7 @@ function sameDistribution(
     most: 1,
   };
   const isWhole = [...exact, ...reduced].every(Number.isFinite);
-  return isWhole ? [meanLaw(name, exact, reduced), distance] : [distance];
+  return isWhole ? [meanFormula(name, exact, reduced), distance] : [distance];
 }
 
 export const reductions: PublishedSource = {
@@ -114,14 +114,14 @@ export const reductions: PublishedSource = {
             EXACT_SEED,
             trials,
           );
-    const meanOfBoth = ([name, by]: readonly [string, string | null]): Law => {
+    const meanOfBoth = ([name, by]: readonly [string, string | null]): Formula => {
       const divided = (samples: Samples, { [by ?? ""]: tracked = 1 }: Values): readonly number[] =>
         samples[name]!.map((value) => value / tracked);
       const label = by === null ? name : `${name} per tracked`;
-      return meanLaw(label, divided(all, exact ?? {}), divided(few, reduced));
+      return meanFormula(label, divided(all, exact ?? {}), divided(few, reduced));
     };
     return {
-      laws: [
+      formulas: [
         ...distributions.flatMap((name) => sameDistribution(name, all[name]!, few[name]!)),
         ...Object.entries(means).map(meanOfBoth),
       ],

@@ -25,8 +25,8 @@ export interface Estimate {
   readonly isScale?: boolean;
 }
 
-/** A figure that the case states as a formula, or an exact run gives; its tolerance has the law's name. */
-export interface Law {
+/** A figure that the case states as a formula, or an exact run gives; its tolerance has the formula's name. */
+export interface Formula {
   readonly name: string;
   readonly expected: number;
   /** Standard error of `expected`, where it was measured too. */
@@ -45,7 +45,7 @@ export type Outcome =
   | {
       /** Estimates by the names in the case's `expected`. Others are not judged. */
       readonly measures?: Readonly<Record<string, Estimate>>;
-      readonly laws?: readonly Law[];
+      readonly formulas?: readonly Formula[];
       /** How the measurement differs from the settings of the case. */
       readonly note?: string;
     }
@@ -131,9 +131,11 @@ export function caseLabel(
   const isAlone = (name: string): boolean =>
     cases.filter((each) => each.parameters[name] !== undefined).length === 1;
   // A parameter that only this case has also distinguishes it.
-  const isTwin =
+  const isAmbiguous =
     cases.filter((each) => hasSame(each.parameters, parameters, distinguishing)).length > 1;
-  const own = isTwin ? names.filter((name) => isAlone(name) && !distinguishing.includes(name)) : [];
+  const own = isAmbiguous
+    ? names.filter((name) => isAlone(name) && !distinguishing.includes(name))
+    : [];
   const chosen = distinguishing.length > 0 ? [...own, ...distinguishing] : names;
   // Numbers first: they distinguish the cases even when a narrow table cuts the text.
   const numbers = chosen.filter((name) => typeof parameters[name] !== "string");
@@ -218,10 +220,10 @@ export function judge(
     const isNoProof = isWithin && published.fitted?.[name] !== undefined;
     return [isNoProof ? { ...measure, verdict: "shown" as const } : measure];
   });
-  const laws = (outcome.laws ?? []).map((law) =>
-    judged(law, toleranceOf(published, law.name), acceptance),
+  const formulas = (outcome.formulas ?? []).map((formula) =>
+    judged(formula, toleranceOf(published, formula.name), acceptance),
   );
-  const measures = [...figures, ...laws];
+  const measures = [...figures, ...formulas];
   const verdict = verdictOf(measures);
   const remarks = remarksOf(published, verdict);
   const note = outcome.note ?? null;
@@ -287,11 +289,11 @@ function expectedValues(published: PublishedCase): {
 }
 
 function judged(
-  law: Law,
+  formula: Formula,
   tolerance: Tolerance | undefined,
   acceptance: PublishedCase["acceptance"],
 ): ValidatedMeasure {
-  const { name, expected, expectedError, estimate } = law;
+  const { name, expected, expectedError, estimate } = formula;
   const { value, standardError, runs } = estimate;
   const shared = {
     name,
@@ -304,19 +306,19 @@ function judged(
   if (tolerance === undefined || acceptance === "reference-only") {
     return { ...shared, reach: null, verdict: "shown" };
   }
-  const reach = law.reach ?? reachOf(law, tolerance, value < expected);
+  const reach = formula.reach ?? reachOf(formula, tolerance, value < expected);
   const distance = Math.abs(value - expected);
   // 1 - 0.98 is more than 0.02 by a rounding error.
   if (distance <= reach * (1 + Number.EPSILON * 8)) {
-    const below = law.reach ?? reachOf(law, tolerance, true);
-    return { ...shared, reach, verdict: passOrOpen(expected || (law.most ?? 0), below) };
+    const below = formula.reach ?? reachOf(formula, tolerance, true);
+    return { ...shared, reach, verdict: passOrOpen(expected || (formula.most ?? 0), below) };
   }
   const isGross = !(distance <= GROSS * reach);
   return { ...shared, reach, verdict: acceptance === "hard" || isGross ? "fail" : "off" };
 }
 
 function reachOf(
-  { expected, expectedError = 0, estimate }: Law,
+  { expected, expectedError = 0, estimate }: Formula,
   tolerance: Tolerance,
   isBelow: boolean,
 ): number {

@@ -10,7 +10,7 @@ import { describe } from "./describe.js";
 import { bytesOf, guessBytes } from "./memory-guess.js";
 import { readCommand } from "./read.js";
 import { messagesOf, Trials, type OnProgress } from "./trials.js";
-import { CAN_WATCH } from "./twins/ts.js";
+import { CAN_WATCH } from "./stand-ins/ts.js";
 
 /** A run that needs more memory waits for a click, because it may end the browser's tab. Time stops no run. */
 const BYTES_MAX = 512 * 2 ** 20;

@@ -1,13 +1,13 @@
 /**
  * Entry of the playground's workers: `hearsay run` in a browser. The build replaces the modules that need Node by those
- * in twins/; see tools/build/playground.ts.
+ * in stand-ins/; see tools/build/playground.ts.
  */
 import type { Job, Modules, Reply } from "../browser/playground/jobs.js";
 import type { Protocol } from "../protocols/protocol.js";
 import { addProtocol } from "../protocols/registry.js";
 import { modelsOf } from "./describe.js";
 import { runJob, Waiting } from "./job.js";
-import { useModules } from "./twins/wasm.js";
+import { useModules } from "./stand-ins/wasm.js";
 
 /** The page puts the declarations of users' protocols before this script. */
 const own = (globalThis as { hearsayProtocols?: readonly Protocol[] }).hearsayProtocols ?? [];

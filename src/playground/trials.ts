@@ -17,8 +17,8 @@ import { recordTrial } from "../simulator/microscope/record-trial.js";
 import type { BackendName, Scenario } from "../simulator/scenario/scenario.js";
 import { Camera, mostShownRounds } from "./camera.js";
 import { rumorFilm } from "./rumor-film.js";
-import { tsBackend } from "./twins/ts.js";
-import { compileWasm, wasmBackend } from "./twins/wasm.js";
+import { tsBackend } from "./stand-ins/ts.js";
+import { compileWasm, wasmBackend } from "./stand-ins/wasm.js";
 
 const now = (): number => performance.now();
 /** Reading the clock in every tick would slow small trials. */

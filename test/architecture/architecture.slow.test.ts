@@ -12,7 +12,7 @@ import {
   shapeViolations,
   type PackagePlaces,
   type Twins,
-} from "./laws.js";
+} from "./rules.js";
 import { outsideSubset } from "../../src/simulator/compile/subset.js";
 import { readModules, readSources, type Module } from "./modules.js";
 

@@ -6,14 +6,14 @@ import { afterAll, describe, expect, it } from "vitest";
 import { benchRowSchema } from "../../src/records/bench/record.js";
 import { packageOf, runOrMiss } from "../../bench/kernels/absent.js";
 import { measure } from "../../bench/kernels/measure.js";
-import { NativeTwins } from "../../bench/kernels/native.js";
+import { NativeVersions } from "../../bench/kernels/native.js";
 import { kernelBenches } from "../../bench/kernels/suite.js";
 
 /** The minimum number of distinct inputs in a call. An id, a key or a leaf has at most 16 bytes. */
 const INPUTS_MIN = 64;
 const BYTES_PER_INPUT = 16;
 
-const natives = new NativeTwins();
+const natives = new NativeVersions();
 afterAll(() => natives.dispose());
 
 describe("benches of kernels", () => {

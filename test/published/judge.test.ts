@@ -8,7 +8,7 @@ import {
   quantileOf,
   shareOf,
   type Estimate,
-  type Law,
+  type Formula,
 } from "../../bench/published/source.js";
 
 const file = (expected: number, tolerance: Readonly<Record<string, number>>) => ({
@@ -26,11 +26,11 @@ const file = (expected: number, tolerance: Readonly<Record<string, number>>) => 
 function verdict(
   expected: number,
   tolerance: Readonly<Record<string, number>>,
-  outcome: { readonly figure?: Estimate; readonly laws?: readonly Law[] },
+  outcome: { readonly figure?: Estimate; readonly formulas?: readonly Formula[] },
 ): string {
-  const { figure, laws = [] } = outcome;
+  const { figure, formulas = [] } = outcome;
   const measures = figure === undefined ? {} : { figure };
-  return judge("s", file(expected, tolerance), 0, { measures, laws }, 1).verdict;
+  return judge("s", file(expected, tolerance), 0, { measures, formulas }, 1).verdict;
 }
 
 it("is open while few runs would also accept half of the value, or 0", () => {
@@ -50,7 +50,7 @@ it("allows a figure to be smaller or larger by the same factor", () => {
 
 it("uses half of the largest possible distance for a value that should be 0", () => {
   const estimate = { value: 0.2, standardError: 0, runs: 9 };
-  const distance = (reach: number): Law => ({
+  const distance = (reach: number): Formula => ({
     name: "distance",
     expected: 0,
     expectedError: 0,
@@ -58,10 +58,10 @@ it("uses half of the largest possible distance for a value that should be 0", ()
     reach,
     most: 1,
   });
-  expect(verdict(1, { abs: 1 }, { laws: [distance(0.56)] })).toBe("open");
-  expect(verdict(1, { abs: 1 }, { laws: [distance(0.4)] })).toBe("pass");
+  expect(verdict(1, { abs: 1 }, { formulas: [distance(0.56)] })).toBe("open");
+  expect(verdict(1, { abs: 1 }, { formulas: [distance(0.4)] })).toBe("pass");
   const drift = { name: "drift", expected: 0, estimate: { value: 0, standardError: 0, runs: 1 } };
-  expect(verdict(1, { abs: 0.1 }, { laws: [drift] })).toBe("pass");
+  expect(verdict(1, { abs: 0.1 }, { formulas: [drift] })).toBe("pass");
 });
 
 it("only shows a match with a figure to which something was fitted, and still counts a miss", () => {

@@ -17,7 +17,7 @@ const entry = [
   ...Object.values(PAGE_ENTRIES),
   ...kernelTwins,
   "src/{protocol,node}.ts",
-  "src/playground/{main,twins/*}.ts",
+  "src/playground/{main,stand-ins/*}.ts",
   // The exports of the module, what users' steps import, and the files whose exported handlers the build finds by name.
   "assembly/{index,steps}.ts",
   "src/protocols/*/steps.ts",
@@ -66,5 +66,5 @@ export default {
     "tools/vitest-4": { ignoreDependencies: ["vitest"] },
   },
   // One stub replaces several functions of Node.
-  ignoreIssues: { "src/playground/twins/files.ts": ["duplicates"] },
+  ignoreIssues: { "src/playground/stand-ins/files.ts": ["duplicates"] },
 } satisfies KnipConfig;

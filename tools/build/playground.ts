@@ -1,5 +1,5 @@
 /**
- * The script of the playground's workers: the simulator, with twins instead of the modules that
+ * The script of the playground's workers: the simulator, with stand-ins instead of the modules that
  * need Node.
  */
 import { readFileSync, rmSync } from "node:fs";
@@ -8,14 +8,14 @@ import { pathToFileURL } from "node:url";
 import { build, type BuildOptions, type Plugin } from "esbuild";
 import type * as Find from "../../src/simulator/scenario/find.ts";
 
-/** Modules, and their twins in src/playground/twins. */
-const TWINS: Readonly<Record<string, string>> = {
+/** Modules, and their stand-ins in src/playground/stand-ins. */
+const STAND_INS: Readonly<Record<string, string>> = {
   "src/shared/memory/memory.js": "memory",
   "src/shared/kernels/wasm.js": "wasm",
   "src/shared/kernels/ts.js": "ts",
 };
 
-/** For these modules, and for Node's own, twins/files.ts provides what a run uses. */
+/** For these modules, and for Node's own, stand-ins/files.ts provides what a run uses. */
 const WITH_FILES = [
   "src/shared/artifacts.js",
   "src/records/environment.js",
@@ -31,7 +31,7 @@ const WITH_FILES = [
  * proxy provides all names.
  */
 const MADE: Readonly<Record<string, string>> = {
-  files: `const files = require("./src/playground/twins/files.ts");
+  files: `const files = require("./src/playground/stand-ins/files.ts");
 module.exports = Object.create(new Proxy({}, { get: (_, name) => files[name] ?? files.readEdgeList }));`,
   // Schemas are declared beside constants that a run needs. A worker reads no record, so it uses none of them.
   zod: "export const z = new Proxy(() => {}, { get: () => z, apply: () => z });",
@@ -44,7 +44,8 @@ const withoutNode: Plugin = {
       if (kind === "entry-point") return undefined;
       if (path === "hearsay/protocol") return { path: resolve("src/protocol.ts") };
       const target = relative(".", resolve(resolveDir, path)).replaceAll("\\", "/");
-      if (target in TWINS) return { path: resolve(`src/playground/twins/${TWINS[target]}.ts`) };
+      if (target in STAND_INS)
+        return { path: resolve(`src/playground/stand-ins/${STAND_INS[target]}.ts`) };
       if (path.startsWith(".") && !WITH_FILES.includes(target)) return undefined;
       return { path: path === "zod" ? "zod" : "files", namespace: "made" };
     });

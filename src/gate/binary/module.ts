@@ -87,11 +87,11 @@ export class WasmModule {
 
   /**
    * The names of the functions, in their order.
-   * @param twin the same code built with names: a function with the same body takes its name from there
+   * @param named the same code built with names: a function with the same body takes its name from there
    */
-  names(twin?: WasmModule): string[] {
+  names(named?: WasmModule): string[] {
     return this.functions.map(({ name, body }, place) => {
-      const other = twin?.functions[place];
+      const other = named?.functions[place];
       return (other && Buffer.compare(other.body, body) === 0 ? other.name : "") || name;
     });
   }

@@ -16,7 +16,7 @@ import { PREAMBLE, WasmModule } from "./module.js";
  */
 export function moduleSize(file: string, bytes: Uint8Array, named?: Uint8Array): ModuleSize {
   const module = read(file, bytes);
-  const names = module.names(named && read("the named twin", named));
+  const names = module.names(named && read("the module with names", named));
   const sections = module.sections.map(({ kind, name, start, end }) => ({
     name: name === null ? kind : `${kind} "${name}"`,
     bytes: end - start,

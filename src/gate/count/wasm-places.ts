@@ -24,8 +24,10 @@ export function wasmPlaces(
   path: string | undefined,
 ): readonly Place[] {
   const file = (path === undefined ? null : folder.nameOf(path)) ?? "(WebAssembly)";
-  const twin = path?.replace(/\.wasm$|$/, ".named.wasm") ?? "";
-  const names = module.names(existsSync(twin) ? new WasmModule(readFileSync(twin)) : undefined);
+  const namedFile = path?.replace(/\.wasm$|$/, ".named.wasm") ?? "";
+  const names = module.names(
+    existsSync(namedFile) ? new WasmModule(readFileSync(namedFile)) : undefined,
+  );
   const mapped = sourceFinder(folder, module.custom("sourceMappingURL")?.text() ?? "", path ?? "");
   const sources = new Map<string, string | null>();
   const sourceOf = (name: string): string | null => {

@@ -123,9 +123,9 @@ async function readSizes(
  */
 function moduleOf(pattern: string, file: string): ModuleSize | null {
   const named = file.replace(/\.wasm$/, ".named.wasm");
-  const twin = existsSync(named) ? readFileSync(named) : undefined;
+  const withNames = existsSync(named) ? readFileSync(named) : undefined;
   try {
-    return moduleSize(pattern, readFileSync(file), twin);
+    return moduleSize(pattern, readFileSync(file), withNames);
   } catch (error) {
     if (error instanceof InputError) return null;
     throw error;

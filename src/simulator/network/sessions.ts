@@ -1,5 +1,5 @@
 /**
- * Laws of how long a node stays up or down, as tables that the portable code inverts. Heavy tails matter
+ * Distributions of how long a node stays up or down, as tables that the portable code inverts. Heavy tails matter
  * in churn (Stutzbach, Rejaie 2006), so a table grows finer towards the tail: entry 32 z + s is the length
  * that a share 2^-z (1 - s / 64) of all sessions exceeds.
  */
@@ -23,7 +23,7 @@ const kept = new Map<number, SessionTables>();
 const KEPT_MAX = 16;
 
 /**
- * Weibull law of mean 1. Callers share the tables: read them, and change none.
+ * Weibull distribution of mean 1. Callers share the tables: read them, and change none.
  * @param shape 1 = exponential, below 1 = heavier tail; 0.1 .. 10
  */
 export function weibullTables(shape: number): SessionTables {
@@ -34,7 +34,7 @@ export function weibullTables(shape: number): SessionTables {
   return tables;
 }
 
-/** The shares at the points of the finer grid, which are the same for all laws. */
+/** The shares at the points of the finer grid, which are the same for all distributions. */
 let grid: Float64Array | undefined;
 
 /**

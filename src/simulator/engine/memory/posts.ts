@@ -42,9 +42,9 @@ export function planPosts(settings: TrialSettings, environment: EnvironmentPlan)
   const outages = network.environment?.outages ?? [];
   const isStaged =
     stagesPay(settings) && outages.every(({ effect }) => APPLIED[effect].paths.batches);
-  const hasBitTwin =
+  const hasBitRounds =
     protocol.bitRounds === undefined ? isCalm(environment) : suitsBits(environment, protocol);
-  const isLossBySlot = clock.kind === "round" && network.lossRatio > 0 && hasBitTwin;
+  const isLossBySlot = clock.kind === "round" && network.lossRatio > 0 && hasBitRounds;
   const isRandom = clock.kind === "event" && ["quantiles", "zones"].includes(network.latency.kind);
   const isUniform = network.selection === undefined && (parameters.fanoutMean ?? 0) === 0;
   return {
