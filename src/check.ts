@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import type { HuntResult } from "./records/hunt/record.js";
 import { checkChoice, checkNumber } from "./shared/check.js";
 import { InputError, TrialFailure } from "./shared/errors.js";
-import type { FaultKind } from "./shared/fault-kinds.js";
+import type { FaultKind, FaultName } from "./shared/fault-kinds.js";
 import type { PlainSettings } from "./simulator/scenario/schema.js";
 import { RUN } from "./simulator/settings/table.js";
 
@@ -15,7 +15,7 @@ export interface CheckOptions {
   readonly cases?: number | undefined;
   /** Real time for the search. The result then depends on the machine. */
   readonly budgetMs?: number | undefined;
-  readonly faults?: readonly FaultKind[] | "all" | undefined;
+  readonly faults?: readonly (FaultKind | FaultName)[] | "all" | undefined;
   /** The size of the cluster, or the sizes to choose from. */
   readonly nodes?: number | readonly number[] | undefined;
   /** Settings of every random case, as in a scenario file. */

@@ -84,7 +84,7 @@ export const BUGS: readonly Bug[] = [
     file: SWIM,
     name: "oldTimerKills",
     law: "a suspect has the whole timeout to refute",
-    schedule: "--nodes 3 --partition 0:in@5s..7500ms --partition 0:in@8s..12s",
+    schedule: "--nodes 3 --cut 0:in@5s..7500ms --cut 0:in@8s..12s",
   },
   // A node that has lost its disk counts from 1 again, as the same actor. basho/riak_kv#679.
   // Node 1 edits before a repair brings its old edits back.
@@ -115,7 +115,7 @@ export const BUGS: readonly Bug[] = [
     name: "removeBeforeAdd",
     law: "all have the same final state",
     schedule:
-      "--nodes 3 --partition 2:in@16050ms..16150ms --partition 2:out@16350ms..16450ms --partition 2:out@18350ms..18450ms",
+      "--nodes 3 --cut 2:in@16050ms..16150ms --cut 2:out@16350ms..16450ms --cut 2:out@18350ms..18450ms",
   },
 ];
 

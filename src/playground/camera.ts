@@ -104,7 +104,7 @@ export class Camera {
     this.#next = tick + this.#stride;
     const { ids } = this.#dots;
     const { read, noted = [] } = (this.#subject ??= this.#choose());
-    const paused = outagesAt(environment, "paused", tick);
+    const paused = outagesAt(environment, "pause", tick);
     const hits = this.#hits();
     const before = this.#moments.at(-1)?.values;
     const isSame = !this.#knowledge.hasChanged() && before !== undefined;

@@ -27,8 +27,8 @@ export function rumorFilm(scenario: Scenario, { plan, memory }: Prepared, end: n
   const moments = Array.from({ length: count + 1 }, (_, at) => Math.round((at * end) / count));
   const states = moments.map((moment) => {
     const tick = isEvent ? moment : moment * plan.roundTicks;
-    const down = outagesAt(plan.environment, "down", tick);
-    const paused = outagesAt(plan.environment, "paused", tick);
+    const down = outagesAt(plan.environment, "crash", tick);
+    const paused = outagesAt(plan.environment, "pause", tick);
     return colours.map((colour, dot) => {
       if (hits[dot]! & down) return STATE.down;
       if (hits[dot]! & paused) return STATE.paused;

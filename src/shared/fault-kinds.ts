@@ -1,29 +1,215 @@
-/** The kinds of faults that a hunt can use. Subjects exclude them by these names, and `--faults` selects them. */
+/**
+ * The table of faults. The key of a row is the fault's one name: in `--faults` and `excludedFaults`, as a flag of `run`, as
+ * a field of a scenario file, and as the `effect` of an outage.
+ */
 import { checkChoice, shown } from "./check.js";
 import { InputError } from "./errors.js";
 
-/**
- * After a `crash` the node restarts with its disk, after a `wipe` without it, and after a `stop` never. A `cut` is a
- * partition in one direction.
- */
-export const FAULT_KINDS = [
-  "crash",
-  "wipe",
-  "stop",
-  "partition",
-  "cut",
-  "pause",
-  "slow",
-  "loss",
-  "duplicates",
-  "skew",
-] as const;
+/** What an outage does to its nodes. For a new effect, the compiler names the tables that need an entry. */
+interface EffectRules {
+  /** Follows the nodes in the description of a run. Files may have it in the place of the name. */
+  readonly word: string;
+  /** For the help. */
+  readonly sentence: string;
+  /** The nodes neither act nor receive. Without an end, the other nodes see a crash. */
+  readonly stopsNodes?: true;
+  /** The processes end. Only such an outage can be announced, or lose the state of its nodes. */
+  readonly endsProcess?: true;
+  /** Messages to the nodes wait until the outage ends, and need memory. */
+  readonly holdsMessages?: true;
+  /** A rule acts on messages as they leave; see `departure` in assembly/runtime/network/transport.ts. */
+  readonly actsOnDeparture?: true;
+  /** It acts on all links, so its outage names no nodes. */
+  readonly isOfLinks?: true;
+  /** Settings with which `hearsay check` tests that the effect changes the result of a protocol. */
+  readonly example?: { readonly until?: number; readonly delay?: string };
+}
 
-export type FaultKind = (typeof FAULT_KINDS)[number];
+interface FaultRow {
+  readonly words: readonly [one: string, many: string];
+  /** The text of its flag, in the help and in the message about a wrong one. Without it, the flag of `adds` sets it. */
+  readonly flag?: { readonly value: string; readonly help: string; readonly form: string };
+  /** What it adds to the environment, unless it has an `effect` of its own. */
+  readonly adds?: "crash" | "partition";
+  readonly effect?: EffectRules;
+  /** The setting of the outage that AMOUNT sets, in WHO:AMOUNT@SPAN, or in AMOUNT@SPAN for all links. */
+  readonly amount?: "delay" | "offset" | "ratio";
+  /** What a subject must be, or have. Each of these implies the next. */
+  readonly needs?: "a TypeScript node" | "a program or a TypeScript node" | "an event clock";
+  /** Its `kind` in the results and the kept cases of hunts, where that is not its name. null: no hunt uses it. */
+  readonly kind?: string | null;
+}
 
-/** @throws InputError unless the value is a list of kinds */
-export function checkFaultKinds(field: string, value: unknown): void {
+const WHO =
+  "where WHO is a node's id, ids such as 3..5, a share such as 10%, a host such as host:2 or a data centre such as dc:3";
+const OR_ROLE = `${WHO}, or a role such as leader`;
+const SHARE = { value: "share@span", form: "SHARE@FROM..UNTIL, such as 30%@10s..22s" } as const;
+
+/** The outages of flags are numbered in this order, and a share of the nodes is drawn by that number. */
+const TABLE = {
+  crash: {
+    words: ["crash", "crashes"],
+    flag: {
+      value: "who@time",
+      help: "17@60s, 10%@60s, dc:3@60s, host:2@60s, leader@5s, masters:50%@30s; 17@60s..70s restarts at 70s",
+      form: `WHO@TIME, ${OR_ROLE}`,
+    },
+    effect: {
+      word: "down",
+      sentence: "what reaches them is lost",
+      stopsNodes: true,
+      endsProcess: true,
+      example: {},
+    },
+  },
+  // It has no flag, because `stop` in a scenario file says when a trial ends.
+  stop: { words: ["crash for good", "crashes for good"], adds: "crash" },
+  pause: {
+    words: ["pause", "pauses"],
+    flag: {
+      value: "who@span",
+      help: "7@10s..22s: the node is frozen, and its messages wait",
+      form: `WHO@FROM..UNTIL, ${OR_ROLE}`,
+    },
+    effect: {
+      word: "paused",
+      sentence: "what reaches them waits",
+      stopsNodes: true,
+      holdsMessages: true,
+      example: { until: 20 },
+    },
+    needs: "an event clock",
+  },
+  slow: {
+    words: ["slow link", "slow links"],
+    flag: {
+      value: "who:delay@span",
+      help: "7:500ms@10s..22s: messages from and to the node take longer",
+      form: "WHO:DELAY@FROM..UNTIL, such as 7:500ms@10s..22s",
+    },
+    effect: {
+      word: "slow",
+      sentence: "their messages take longer",
+      actsOnDeparture: true,
+      example: { delay: "3 s" },
+    },
+    amount: "delay",
+    needs: "an event clock",
+  },
+  partition: {
+    words: ["partition", "partitions"],
+    flag: {
+      value: "who@span",
+      help: "30%@10s..40s, leader@5s..9s; 7:datagrams@10s spares connections",
+      form: `WHO[:datagrams]@FROM..UNTIL, ${OR_ROLE}`,
+    },
+    adds: "partition",
+  },
+  cut: {
+    words: ["one-way cut", "one-way cuts"],
+    flag: {
+      value: "who:way@span",
+      help: "7:out@10s..40s, 7:in@10s: a partition in one direction",
+      form: `WHO:in@FROM..UNTIL or WHO:out@FROM..UNTIL, ${OR_ROLE}`,
+    },
+    adds: "partition",
+  },
+  restart: {
+    words: ["rolling restart", "rolling restarts"],
+    flag: {
+      value: "who@span",
+      help: "all@60s..65s: each node in turn, for 5 s; all:10@… ten at a time; followers@…",
+      form: `WHO[:BATCH]@FROM..UNTIL, ${WHO}, or all, or a role such as followers`,
+    },
+    adds: "crash",
+    kind: null,
+  },
+  wipe: {
+    words: ["crash with a lost disk", "crashes with a lost disk"],
+    flag: {
+      value: "who@span",
+      help: "7@10s..22s: a TypeScript node crashes, and restarts with an empty disk",
+      form: `WHO@FROM..UNTIL, ${WHO}`,
+    },
+    adds: "crash",
+    needs: "a TypeScript node",
+  },
+  skew: {
+    words: ["wrong clock", "wrong clocks"],
+    flag: {
+      value: "who:offset@span",
+      help: "7:+5s@10s..22s, 7:-500ms@10s: the wall clock of a program or a node is wrong",
+      form: "WHO:OFFSET@FROM..UNTIL, such as 7:+5s@10s..22s or 7:-500ms@10s",
+    },
+    effect: {
+      word: "skewed",
+      sentence: "their wall clocks are wrong; only for programs and TypeScript nodes",
+    },
+    amount: "offset",
+    needs: "a program or a TypeScript node",
+  },
+  // The flag --loss sets the loss of a whole trial.
+  lossy: {
+    words: ["span of loss", "spans of loss"],
+    flag: { ...SHARE, help: "30%@10s..22s: all links lose this share of their packets" },
+    effect: {
+      word: "lossy",
+      sentence: "all links lose packets; it names no nodes",
+      isOfLinks: true,
+    },
+    amount: "ratio",
+    kind: "loss",
+  },
+  duplicate: {
+    words: ["span of duplicates", "spans of duplicates"],
+    flag: { ...SHARE, help: "30%@10s..22s: this share of all datagrams arrives twice" },
+    effect: {
+      word: "duplicating",
+      sentence: "all links deliver some datagrams twice; it names no nodes",
+      isOfLinks: true,
+    },
+    amount: "ratio",
+    kind: "duplicates",
+  },
+} as const satisfies Readonly<Record<string, FaultRow>>;
+
+type Table = typeof TABLE;
+export type FaultName = keyof Table;
+/** The faults whose rows have an entry. */
+export type FaultWith<Entry extends keyof FaultRow> = {
+  [Name in FaultName]: Entry extends keyof Table[Name] ? Name : never;
+}[FaultName];
+/** The faults that a hunt can use, as its results spell them. */
+export type FaultKind =
+  | Exclude<FaultName, FaultWith<"kind">>
+  | NonNullable<Table[FaultWith<"kind">]["kind"]>;
+export type EffectWord = Table[FaultWith<"effect">]["effect"]["word"];
+
+export const FAULTS: {
+  readonly [Name in FaultName]: FaultRow &
+    Required<Pick<FaultRow, keyof Table[Name] & keyof FaultRow>>;
+} = TABLE;
+const NAMES = Object.keys(FAULTS) as FaultName[];
+
+export const faultsWith = <Entry extends keyof FaultRow>(entry: Entry): FaultWith<Entry>[] =>
+  NAMES.filter((name) => entry in FAULTS[name]) as FaultWith<Entry>[];
+
+// prettier-ignore
+export const FAULT_KINDS: readonly FaultKind[] = ["crash", "wipe", "stop", "partition", "cut", "pause", "slow", "loss", "duplicates", "skew"];
+
+/** The one name of a fault, for any of its spellings. Other text stays as it is. */
+export const faultName = (spelling: FaultName | FaultKind | EffectWord): FaultName =>
+  NAMES.find((name) => FAULTS[name].kind === spelling || FAULTS[name].effect?.word === spelling) ??
+  (spelling as FaultName);
+
+export const faultKind = (name: FaultName): FaultKind => (FAULTS[name].kind ?? name) as FaultKind;
+
+/** @throws InputError unless the value is a list of faults that a hunt can use, in any spelling */
+export function checkFaultKinds(field: string, value: unknown): FaultKind[] {
   if (!Array.isArray(value))
     throw new InputError(`${field} must be a list such as ["wipe"], got ${shown(value)}`);
-  for (const kind of value) checkChoice(`a kind in ${field}`, kind as string, FAULT_KINDS);
+  const names = FAULT_KINDS.map(faultName);
+  return value.map((given: FaultName) =>
+    faultKind(checkChoice(`a kind in ${field}`, faultName(given), names)),
+  );
 }

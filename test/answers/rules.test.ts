@@ -31,7 +31,7 @@ const cells = ({ tables }: ReportContent): string[][] =>
   tables[0]![1].rows.map((row) => row.map(wholeText).map(plain));
 const EVENTS = {
   clock: { kind: "event" },
-  network: { environment: { outages: [{ effect: "down" as const }] } },
+  network: { environment: { outages: [{ effect: "crash" as const }] } },
 } as const;
 
 function answersOf({ answer, parameters, clocks }: Protocol): Answers[] {
@@ -68,7 +68,7 @@ it.each(protocols.map((protocol) => [protocol.id, protocol] as const))(
 describe("a declaration without an answer", () => {
   const answerOf = (
     declared: Partial<Protocol>,
-    outages: readonly { effect: "down"; until?: unknown }[] = [],
+    outages: readonly { effect: "crash"; until?: unknown }[] = [],
   ): string[] =>
     answerOfRun({
       protocol: completeProtocol({ summary: "s", ...declared, parameters: {} }, "own"),
@@ -86,7 +86,7 @@ describe("a declaration without an answer", () => {
   it("spreads a rumor, or answers with its own measures that the run can have", () => {
     expect(answerOf({})).toEqual(["timeTo99", "residue", "messagesPerNode"]);
     expect(answerOf(own)).toEqual(["beats", "bytesPerNode"]);
-    expect(answerOf(own, [{ effect: "down", until: null }])).toEqual([
+    expect(answerOf(own, [{ effect: "crash", until: null }])).toEqual([
       "found",
       "beats",
       "bytesPerNode",

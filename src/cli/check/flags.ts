@@ -1,8 +1,13 @@
 /** The flags of `hearsay hunt`, `replay` and `check`. With --hunt or --replay, `check` takes those of the other two. */
 import { Command } from "commander";
-import { checkChoice, checkNumber } from "../../shared/check.js";
+import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { FAULT_KINDS, type FaultKind } from "../../shared/fault-kinds.js";
+import {
+  checkFaultKinds,
+  FAULT_KINDS,
+  faultName,
+  type FaultKind,
+} from "../../shared/fault-kinds.js";
 import { FAULT_NAMES } from "../../simulator/settings/faults.js";
 import type { OrList } from "../../simulator/settings/setting.js";
 import { RUN, STOP } from "../../simulator/settings/table.js";
@@ -81,7 +86,11 @@ export function addHuntFlags(command: Command): Command {
     .option("--cases <count>", "how many random cases to try")
     .option("--fail-fast", "end with the first failure")
     .option("--seed <number>", "seed of the search; random by default")
-    .option("--faults <kinds>", `all, or some of ${FAULT_KINDS.join(", ")}`, kindsFlag);
+    .option(
+      "--faults <kinds>",
+      `all, or some of ${FAULT_KINDS.map(faultName).join(", ")}`,
+      kindsFlag,
+    );
   return addCaseFlags(command, {
     nodes: "the sizes to try, such as 5, 3..7 or 3,5",
     set: "set a parameter in every case; repeatable",
@@ -126,7 +135,10 @@ export function addCheckFlags(command: Command): Command {
 function kindsFlag(text: string): NonNullable<CheckFlags["faults"]> {
   return text === "all"
     ? text
-    : text.split(",").map((kind) => checkChoice("--faults", kind.trim(), FAULT_KINDS));
+    : checkFaultKinds(
+        "--faults",
+        text.split(",").map((kind) => kind.trim()),
+      );
 }
 
 /** @throws InputError for a flag that would have no effect */

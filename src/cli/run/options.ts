@@ -3,9 +3,10 @@
  * and become the top layer of a scenario. Several values, 1..8 or 0,0.05,0.2, make a list.
  */
 import { existsSync } from "node:fs";
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
 import { checkChoice, meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { FAULTS } from "../../shared/fault-kinds.js";
 import { LATENCY_NAMES, TOPOLOGY_NAMES } from "../../simulator/network/build.js";
 import { PRESET_NAMES } from "../../simulator/scenario/presets.js";
 import { checkVariants, type Value } from "../../simulator/scenario/ranges.js";
@@ -18,7 +19,7 @@ import {
   type Setting,
   type Settings,
 } from "../../simulator/settings/setting.js";
-import { byFault, FAULT_NAMES, FAULTS, type ShortFaults } from "../../simulator/settings/faults.js";
+import { byFault, FAULT_NAMES, type ShortFaults } from "../../simulator/settings/faults.js";
 import { CLOCK, NETWORK, RUN, STOP } from "../../simulator/settings/table.js";
 import type { RecordFlags } from "../frame/command.js";
 import { parseNumber, withoutGroups, appendFlag } from "../frame/flags.js";
@@ -83,8 +84,14 @@ export function addScenarioFlags(command: Command): Command {
     command.option(flag, sentence, parse);
   }
   command.option("--set <name=value>", "set a parameter of the protocol; repeatable", assignment);
-  for (const { flag, sentence } of Object.values(FAULTS))
-    command.option(flag, sentence, appendFlag);
+  for (const name of FAULT_NAMES) {
+    const { flag, kind } = FAULTS[name];
+    command.option(`--${name} <${flag.value}>`, flag.help, appendFlag);
+    // The spelling in the results of hunts works too, unless it is another flag.
+    if (!kind || command.options.some(({ long }) => long === `--${kind}`)) continue;
+    const alias = new Option(`--${kind} <${flag.value}>`).argParser(appendFlag).hideHelp();
+    command.addOption(Object.assign(alias, { attributeName: () => name }));
+  }
   return command
     .option("--goal <text>", '"allKnow <= 20 s"; repeatable, exit 1 if missed', appendFlag)
     .option("--preset <name>", "a named environment: latency, loss, links, churn", presetFlag)

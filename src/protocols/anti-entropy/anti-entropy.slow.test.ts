@@ -281,7 +281,7 @@ describe("nodes that lose their state", () => {
       every: null,
       notice: null,
       stateLost: true,
-      effect: "down" as const,
+      effect: "crash" as const,
       nodes: { kind: "range", first: 0, end: nodes / 4 } as const,
     };
     const network = { ...completeGraph(nodes), environment: { ...calm, outages: [outage] } };

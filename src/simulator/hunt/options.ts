@@ -1,6 +1,6 @@
 /** What a hunt takes. src/records/hunt/record.ts has what it returns. */
 import type { Case, Failure, Finding } from "../../records/hunt/record.js";
-import type { FaultKind } from "../../shared/fault-kinds.js";
+import type { FaultKind, FaultName } from "../../shared/fault-kinds.js";
 import type { Examiner } from "./lanes.js";
 import type { PlainSettings } from "../scenario/schema.js";
 
@@ -11,7 +11,7 @@ export interface HuntOptions {
   /** Real time for the search. Without it and `cases`: a minute, or less after a failure. */
   readonly budgetMs?: number | undefined;
   /** all: those that the subject can have, and does not exclude. Default: the same without `stop`. */
-  readonly faults?: readonly FaultKind[] | "all" | undefined;
+  readonly faults?: readonly (FaultKind | FaultName)[] | "all" | undefined;
   /** The sizes to choose from. A failure shrinks only to these. */
   readonly nodes?: readonly number[] | undefined;
   /** Settings of every random case, such as parameters and network. */

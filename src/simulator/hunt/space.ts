@@ -1,11 +1,15 @@
 /** The cases that a hunt may try: sizes, kinds of faults, and the scale of times. They follow from the subject and the options. */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Case, Fault, TimeUnit } from "../../records/hunt/record.js";
-import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { FAULT_KINDS, type FaultKind } from "../../shared/fault-kinds.js";
+import {
+  checkFaultKinds,
+  FAULT_KINDS,
+  faultName,
+  type FaultKind,
+} from "../../shared/fault-kinds.js";
 import { sum } from "../../shared/statistics/sum.js";
-import { lawsOf } from "../scenario/laws.js";
+import { lackedBy, lawsOf } from "../scenario/laws.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import { scenarioOf } from "../scenario/resolve.js";
@@ -40,7 +44,6 @@ const LATENCY = { latency: "uniform", latencyMsMin: 5, latencyMsMax: 50 } as con
 const OPENING_MS = { min: 5000, max: 20_000 } as const;
 /** It leaves outages for the user's preset, and for nodes that die. */
 const FAULTS_MAX = 20;
-const NEED_EVENTS: readonly FaultKind[] = ["pause", "slow", "skew"];
 
 /** @throws InputError for settings or options that the subject cannot have */
 export async function spaceOf(protocol: Protocol, options: HuntOptions): Promise<Space> {
@@ -111,22 +114,18 @@ function kindsOf(
   excluded: readonly string[],
   asked: HuntOptions["faults"],
 ): FaultKind[] {
-  const { id, program } = scenario.protocol;
-  const lacks = (kind: FaultKind): string | undefined => {
-    if (kind === "wipe" && program?.declared === undefined) return "a TypeScript node";
-    if (kind === "skew" && program === undefined) return "a program or a TypeScript node";
-    return unitOf(scenario) === "rounds" && NEED_EVENTS.includes(kind)
-      ? "an event clock"
-      : undefined;
-  };
-  const possible = FAULT_KINDS.filter((kind) => !excluded.includes(kind) && !lacks(kind));
+  const possible = FAULT_KINDS.filter((kind) => !excluded.includes(kind));
   if (asked === "all") return possible;
   if (asked === undefined) return possible.filter((kind) => kind !== "stop");
-  for (const kind of asked) {
-    const needed = lacks(checkChoice("--faults", kind, FAULT_KINDS));
-    if (needed !== undefined) throw new InputError(`--faults ${kind} needs ${needed}, got ${id}`);
+  const chosen = checkFaultKinds("--faults", asked);
+  for (const kind of chosen) {
+    const needed = lackedBy(scenario, kind);
+    if (needed !== undefined)
+      throw new InputError(
+        `--faults ${faultName(kind)} needs ${needed}, got ${scenario.protocol.id}`,
+      );
   }
-  return FAULT_KINDS.filter((kind) => asked.includes(kind));
+  return FAULT_KINDS.filter((kind) => chosen.includes(kind));
 }
 
 /** The one rule for the cases that the search makes, and for those that shrinking makes. */

@@ -8,7 +8,7 @@ import { measuresOf, whyAbsent } from "./measures.js";
 const measures = withConditions(COVERAGE_MEASURES, { done: { meaning: "all are red" } });
 
 function runWith(faults: readonly Fault[], kind: "round" | "event" = "round") {
-  const outages = faults.map((fault) => ({ until: null, ...fault, effect: "down" as const }));
+  const outages = faults.map((fault) => ({ until: null, ...fault, effect: "crash" as const }));
   return {
     protocol: { id: "test", measures },
     clock: { kind, tickMs: 1, periodTicks: 100 },

@@ -5,7 +5,7 @@ import { judgeGoal, parseGoal, type Goal } from "./goals.js";
 const swim = {
   protocol: findProtocol("swim-lifeguard")!,
   clock: { kind: "event" as const },
-  network: { environment: { outages: [{ effect: "down" as const }] } },
+  network: { environment: { outages: [{ effect: "crash" as const }] } },
 };
 const push = { protocol: findProtocol("push")!, clock: { kind: "round" as const }, network: {} };
 const goal = (text: string, run: typeof swim | typeof push = swim): Goal =>

@@ -41,7 +41,7 @@ describe("measures of models", () => {
 
 const swim = protocols.find(({ id }) => id === "swim-basic")!;
 const push = protocols.find(({ id }) => id === "push")!;
-const outage = { outages: [{ effect: "down" as const }] };
+const outage = { outages: [{ effect: "crash" as const }] };
 
 describe("the measures that a run can have", () => {
   const run = (given: Partial<MeasuredRun>): MeasuredRun => ({

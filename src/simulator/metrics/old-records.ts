@@ -46,7 +46,7 @@ function networkOf({ scenario: { network } }: Declared): AnsweredRun["network"] 
   const parts = (name: string): string[] =>
     name in network ? String(network[name]).split("; ") : [];
   const outages = parts("outages").map((text) => ({
-    effect: text.includes(" paused") ? ("paused" as const) : ("down" as const),
+    effect: text.includes(" paused") ? ("pause" as const) : ("crash" as const),
     until: text.includes(" until ") ? text : null,
   }));
   return {

@@ -14,7 +14,7 @@ const GROUPS = 10;
  */
 export function dutyCycle(nodes: number, awakeShare: number, every: Duration): Outage[] {
   const at = (periods: number): Duration => inUnitOf(every, periods * amount(every));
-  const sleep = { effect: "paused", notice: null, stateLost: false } as const;
+  const sleep = { effect: "pause", notice: null, stateLost: false } as const;
   return Array.from({ length: GROUPS }, (_, group) => {
     const [first, end] = [group, group + 1].map((part) => Math.round((part * nodes) / GROUPS));
     const ids = { kind: "range", first: first!, end: end! } as const;

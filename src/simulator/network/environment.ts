@@ -7,6 +7,7 @@ import { InputError } from "../../shared/errors.js";
 import { SettingsReader } from "../settings/read.js";
 import type { ValuesOf } from "../settings/setting.js";
 import { CHURN, ENVIRONMENT } from "../settings/environment.js";
+import { effectOf } from "../settings/faults.js";
 import { withBatches } from "./batches.js";
 import { readChurnTrace } from "./churn-trace.js";
 import { dutyCycle } from "./duty-cycle.js";
@@ -42,7 +43,7 @@ export function buildEnvironment(spec: EnvironmentSpec, place: Surroundings): De
   const reader = new SettingsReader(ENVIRONMENT, spec, "environment");
   const duplicateRatio = reader.number("duplicateRatio");
   const duplicatesAll = reader.choice("duplicated") === "all";
-  const hasSpans = spec.outages?.some(({ effect }) => effect === "duplicating") === true;
+  const hasSpans = spec.outages?.some((each) => effectOf(each) === "duplicate") === true;
   if (spec.duplicated !== undefined && spec.duplicateRatio === undefined && !hasSpans) {
     throw new InputError("environment.duplicated has no effect without duplicateRatio");
   }

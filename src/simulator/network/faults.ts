@@ -1,12 +1,19 @@
 /** Checks the settings of partitions and outages, and adds their defaults. */
 import { checkChoice, checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { FAULTS } from "../../shared/fault-kinds.js";
 import { normalName } from "../../shared/text/decode.js";
 import { formatShare, quantityIn } from "../../shared/units.js";
 import { SettingsReader } from "../settings/read.js";
 import type { ValuesOf } from "../settings/setting.js";
 import { OUTAGE, PARTITION } from "../settings/environment.js";
-import { EFFECTS, isOfLinks, type Effect } from "../settings/faults.js";
+import {
+  effectOf,
+  EFFECTS,
+  isOfLinks,
+  type Effect,
+  type EFFECT_SETTINGS,
+} from "../settings/faults.js";
 import type { Span } from "./batches.js";
 import { amount, durationText, isLater, parseDuration, type DurationText } from "./duration.js";
 import type { Duration, Outage, Partition, Zones } from "./network.js";
@@ -114,10 +121,10 @@ function rangeOf(
 }
 
 export function outageOf(spec: OutageSpec, field: string, place: Surroundings): Outage {
-  const reader = new SettingsReader(OUTAGE, spec, field);
+  const reader = new SettingsReader(OUTAGE, { ...spec, effect: effectOf(spec) }, field);
   const state = reader.choice("state");
   const stateLost = state !== "kept";
-  const effect = reader.choice("effect");
+  const effect = reader.choice("effect") as Effect;
   if (stateLost && !EFFECTS[effect].endsProcess) {
     throw new InputError(`${field}.effect ${effect} needs kept state, got ${state}`);
   }
@@ -126,7 +133,7 @@ export function outageOf(spec: OutageSpec, field: string, place: Surroundings): 
       `${field}.until must be set, because only a node that returns can miss its disk`,
     );
   }
-  if (place.clock === "round" && EFFECTS[effect].needsEventClock) {
+  if (place.clock === "round" && FAULTS[effect].needs !== undefined) {
     throw new InputError(
       `${field}.effect ${effect} needs an event clock, got a round clock: set a latency`,
     );
@@ -148,7 +155,7 @@ export function outageOf(spec: OutageSpec, field: string, place: Surroundings): 
     nodes,
     tracked,
     ...batches,
-    ...AMOUNTS[effect]?.read(spec, field),
+    ...amountOf(effect)?.read(spec, field),
   };
 }
 
@@ -160,25 +167,25 @@ interface Amount {
   readonly text: (outage: Outage) => string;
 }
 
-const RATIO: Amount = {
-  read: (spec, field) => ({ ratio: new SettingsReader(OUTAGE, spec, field).number("ratio") }),
-  text: ({ ratio }) => `(${formatShare(ratio!)})`,
-};
-
-const AMOUNTS: Readonly<Record<Effect, Amount | null>> = {
-  down: null,
-  paused: null,
-  slow: {
+const AMOUNTS: Readonly<Record<keyof typeof EFFECT_SETTINGS, Amount>> = {
+  delay: {
     read: (spec, field) => ({ delay: delayOf(spec, field) }),
     text: ({ delay }) => `by ${durationText(delay!)}`,
   },
-  skewed: {
+  offset: {
     read: (spec, field) => ({ offsetMs: offsetOf(spec, field) }),
     text: ({ offsetMs: ms = 0 }) => `by ${ms < 0 ? "-" : "+"}${durationText({ ms: Math.abs(ms) })}`,
   },
-  lossy: RATIO,
-  duplicating: RATIO,
+  ratio: {
+    read: (spec, field) => ({ ratio: new SettingsReader(OUTAGE, spec, field).number("ratio") }),
+    text: ({ ratio }) => `(${formatShare(ratio!)})`,
+  },
 };
+
+function amountOf(effect: Effect): Amount | undefined {
+  const { amount: setting } = FAULTS[effect];
+  return setting && AMOUNTS[setting];
+}
 
 /** A year. */
 const OFFSET_MS_MAX = 365 * 86_400_000;
@@ -197,7 +204,7 @@ function noNodes(spec: OutageSpec, effect: Effect, field: string): Outage["nodes
   const given = ways.find((name) => spec[name] !== undefined);
   if (given === undefined) return { kind: "range", first: 0, end: 0 };
   throw new InputError(
-    `${field}.${given} has no effect for ${EFFECTS[effect].name.many}, which act on all links: leave it out`,
+    `${field}.${given} has no effect for ${FAULTS[effect].words[1]}, which act on all links: leave it out`,
   );
 }
 
@@ -220,9 +227,10 @@ function noticeOf(
   { clock }: Surroundings,
 ): Duration | null {
   if (notice === undefined) return null;
-  const { endsProcess, name } = EFFECTS[effect];
-  if (!endsProcess) {
-    throw new InputError(`${field}.notice has no effect for ${name.many}: leave it out`);
+  if (!EFFECTS[effect].endsProcess) {
+    throw new InputError(
+      `${field}.notice has no effect for ${FAULTS[effect].words[1]}: leave it out`,
+    );
   }
   if (role !== undefined) {
     throw new InputError(`${field}.notice needs nodes that are known in advance, got a role`);
@@ -363,8 +371,9 @@ export function cutText({ direction, isOfDatagrams }: Partition): string {
 
 /** What an outage does to its nodes, as words that follow their names. */
 export function effectText(outage: Outage): string {
-  const strength = AMOUNTS[outage.effect]?.text(outage);
-  return strength === undefined ? outage.effect : `${outage.effect} ${strength}`;
+  const strength = amountOf(outage.effect)?.text(outage);
+  const { word } = EFFECTS[outage.effect];
+  return strength === undefined ? word : `${word} ${strength}`;
 }
 
 export function outageText(outage: Outage, { names }: Surroundings): string {

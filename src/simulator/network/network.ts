@@ -83,7 +83,7 @@ export interface Partition {
 
 /**
  * From `from` until `until`, and again at every multiple of `every` after that, an effect acts on some nodes. The
- * effects are in settings/faults.ts.
+ * effects are in src/shared/fault-kinds.ts.
  */
 export interface Outage {
   readonly from: Duration;

@@ -16,7 +16,7 @@ export class Skews {
   constructor(stage: Stage) {
     const { outages } = stage.plan.environment;
     this.#stage = stage;
-    this.#indexes = [...outages.keys()].filter((index) => outages[index]!.effect === "skewed");
+    this.#indexes = [...outages.keys()].filter((index) => outages[index]!.effect === "skew");
   }
 
   /** Negative for a clock that is behind. Skews that overlap add up. */

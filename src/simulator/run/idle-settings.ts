@@ -62,9 +62,9 @@ export function idleSpans(
   const isConnected = connectedKinds(protocol, parameters) === true;
   const idle: ReturnType<typeof idleSpans> = [];
   const add = (kind: FaultKind, note: string): number => idle.push({ kind, note });
-  if (outages.some(({ effect }) => effect === "skewed") && output && output.sawSkew !== true)
+  if (outages.some(({ effect }) => effect === "skew") && output && output.sawSkew !== true)
     add("skew", "the skew has no effect: no node read its wall clock while that was wrong");
-  if (highestRatio(network, "duplicating") > 0) {
+  if (highestRatio(network, "duplicate") > 0) {
     if (protocol.program === undefined && isConnected && !duplicatesAll) {
       add(
         "duplicates",

@@ -3,6 +3,13 @@ import { roundLength } from "../network/duration.js";
 import { lawsWith } from "../../protocols/laws.js";
 import { connectedKinds } from "../../protocols/protocol.js";
 import { promisedConditions } from "../../protocols/shared/conditions.js";
+import {
+  checkFaultKinds,
+  FAULT_KINDS,
+  faultName,
+  FAULTS,
+  type FaultKind,
+} from "../../shared/fault-kinds.js";
 import { lawRounds } from "./length.js";
 import type { Scenario } from "./scenario.js";
 
@@ -40,13 +47,26 @@ export function lawsOf(
     from: program?.rumorAtMs ?? Math.ceil(from * unit),
     excludedFaults: [
       ...new Set([
-        ...(declared?.excludedFaults ?? excludedFaults),
-        ...(declared === undefined ? ["wipe"] : []),
-        ...(program === undefined ? ["skew"] : []),
+        ...checkFaultKinds("excludedFaults", declared?.excludedFaults ?? excludedFaults),
+        ...FAULT_KINDS.filter((kind) => lackedBy(scenario, kind) !== undefined),
         // A connection delivers once, and on a round clock it resends within the round.
         ...(isConnected ? ["duplicates"] : []),
         ...(isConnected && clock.kind === "round" ? ["loss"] : []),
       ]),
     ],
   };
+}
+
+/** What a fault needs, if the subject or its clock is not that. */
+export function lackedBy(
+  { protocol: { program }, clock }: Pick<Scenario, "protocol" | "clock">,
+  kind: FaultKind,
+): string | undefined {
+  const { needs } = FAULTS[faultName(kind)];
+  const has = {
+    "a TypeScript node": program?.declared !== undefined,
+    "a program or a TypeScript node": program !== undefined,
+    "an event clock": clock.kind === "event",
+  };
+  return needs === undefined || has[needs] ? undefined : needs;
 }

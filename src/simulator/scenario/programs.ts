@@ -3,8 +3,7 @@ import { InputError } from "../../shared/errors.js";
 import type { EnvironmentSpec } from "../network/environment.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import type { PlainSettings } from "./schema.js";
-import { OUTAGE } from "../settings/environment.js";
-import { EFFECTS } from "../settings/faults.js";
+import { effectOf, EFFECTS } from "../settings/faults.js";
 
 /** @throws InputError for a setting that has no effect on programs */
 export function programNotes(
@@ -26,18 +25,18 @@ export function programNotes(
 
 /** @throws InputError for a fault of a disk or a clock that the nodes do not have */
 export function checkFaultsFit({ id, program }: Protocol, { outages = [] }: EnvironmentSpec): void {
-  for (const [index, { state, effect }] of outages.entries()) {
+  for (const [index, outage] of outages.entries()) {
     const field = `environment.outages[${index}]`;
-    if (state === "wiped" && program?.declared === undefined) {
+    if (outage.state === "wiped" && program?.declared === undefined) {
       const reason =
         program === undefined ? "is a model, which keeps its durable state" : "has no disk";
       throw new InputError(
         `${field}.state wiped needs TypeScript nodes, but ${id} ${reason}: --crash restarts a node`,
       );
     }
-    if (effect === "skewed" && program === undefined) {
+    if (effectOf(outage) === "skew" && program === undefined) {
       throw new InputError(
-        `${field}.effect skewed needs programs or TypeScript nodes, but ${id} is a model, whose nodes have no wall clock`,
+        `${field}.effect skew needs programs or TypeScript nodes, but ${id} is a model, whose nodes have no wall clock`,
       );
     }
   }
@@ -55,7 +54,7 @@ export function withRestarts(spec: EnvironmentSpec): EnvironmentSpec {
     ...spec,
     outages: outages.map((outage, index) =>
       // An effect with a wrong name is refused later.
-      EFFECTS[outage.effect ?? OUTAGE.effect.default]?.endsProcess
+      EFFECTS[effectOf(outage)]?.endsProcess
         ? restarted(outage, `environment.outages[${index}]`)
         : outage,
     ),

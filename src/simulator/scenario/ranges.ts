@@ -2,7 +2,7 @@
 import { InputError } from "../../shared/errors.js";
 import type { ParameterSpec } from "../../protocols/protocol.js";
 import { shown } from "../../shared/check.js";
-import { FAULTS, type FaultName } from "../settings/faults.js";
+import { FAULT_NAMES, type FaultFlag } from "../settings/faults.js";
 import type { Settings } from "../settings/setting.js";
 import { GROUPS as TABLES, RUN } from "../settings/table.js";
 import { formatCount } from "../../shared/units.js";
@@ -43,8 +43,8 @@ export function rangesOf(settings: Partial<ScenarioSettings>): Range[] {
   });
 }
 
-function isFault(name: string): name is FaultName {
-  return name in FAULTS;
+function isFault(name: string): name is FaultFlag {
+  return FAULT_NAMES.some((each) => each === name);
 }
 
 /** "leader@5s,followers:1@5s" has two variants. */
@@ -52,7 +52,7 @@ function hasVariants(text: string): boolean {
   return /@.*,.*@/.test(text);
 }
 
-function faultRange(field: FaultName, texts: readonly string[]): Range[] {
+function faultRange(field: FaultFlag, texts: readonly string[]): Range[] {
   const [listed, second] = texts.filter(hasVariants);
   if (second !== undefined) {
     throw new InputError(

@@ -168,7 +168,7 @@ function schemaOf(setting: Setting): z.ZodType {
     case "number":
       return ranged(setting.range);
     case "choice":
-      return z.enum(choicesOf(setting) as [string, ...string[]]);
+      return z.enum([...choicesOf(setting), ...(setting.aliases ?? [])]);
     case "switch":
       return z.boolean();
     case "text":

@@ -1,19 +1,18 @@
 /** Parses the short faults of flags: "17@60s", "masters:50%@30s", "7:out@10s..40s". */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { FAULTS } from "../../shared/fault-kinds.js";
 import { quantityIn } from "../../shared/units.js";
 import type { DurationText } from "../network/duration.js";
 import type { EnvironmentSpec } from "../network/environment.js";
 import type { OutageSpec, PartitionSpec, Surroundings } from "../network/faults.js";
 import { dcRange, hostRange } from "../network/zones.js";
-import { OUTAGE } from "../settings/environment.js";
 import {
   EFFECTS,
   FAULT_NAMES,
-  FAULTS,
   isOfLinks,
+  type Effect,
   type FaultFlag,
-  type FaultName,
   type ShortFaults,
 } from "../settings/faults.js";
 
@@ -44,7 +43,9 @@ export function withShortFaults(
       const source = `${label(name)} ${text}`;
       const spec = parseFault(name, text, place);
       if (spec === undefined)
-        throw new InputError(`${label(name)} must be ${FAULTS[name].form}, got ${shown(text)}`);
+        throw new InputError(
+          `${label(name)} must be ${FAULTS[name].flag.form}, got ${shown(text)}`,
+        );
       if (FAULTS[name].adds === "partition") cuts.splice(placeOf(spec, cuts), 0, { spec, source });
       else sources.set(`environment.outages[${outages.push(spec) - 1}]`, source);
     }
@@ -70,32 +71,38 @@ function placeOf({ from }: PartitionSpec, cuts: readonly { spec: PartitionSpec }
 
 /** Returns undefined when the text does not have the form of its flag. */
 export function parseFault(
-  name: FaultName,
+  name: FaultFlag,
   text: string,
   place: Place,
 ): (OutageSpec & PartitionSpec) | undefined {
   const [, head, from, until] = /^(.+)@\s*(\S.*?)(?:\.\.(\S.*))?$/.exec(text.trim()) ?? [];
   if (head === undefined || from === undefined) return undefined;
   const span = { from: timeOf(from), ...(until === undefined ? {} : { until: timeOf(until) }) };
-  const { adds, amount, wipes }: FaultFlag = FAULTS[name];
-  if (adds === "partition") return withSpan(cutOf(head, place), span);
-  const effect = adds === "rolling restart" ? "down" : adds;
+  const { adds, amount } = FAULTS[name];
+  if (adds === "partition") {
+    const cut = cutOf(head, place);
+    return name === "cut" && cut?.direction === undefined ? undefined : withSpan(cut, span);
+  }
+  const effect = (adds ?? name) as Effect;
   const outage = {
     ...span,
     tracked: true,
-    ...(effect !== OUTAGE.effect.default && { effect }),
+    ...(effect !== "crash" && { effect }),
     // A process that starts again has only what it wrote to disk.
     ...(EFFECTS[effect].endsProcess && until !== undefined && ({ state: "lost" } as const)),
-    ...(wipes && ({ state: "wiped" } as const)),
+    ...(name === "wipe" && ({ state: "wiped" } as const)),
   };
-  if (adds === "rolling restart") {
+  if (name === "restart")
     return until === undefined ? undefined : withSpan(rollingOf(head, place), outage);
-  }
   if (amount === undefined) return withSpan(whoOf(head, place), outage);
-  if (isOfLinks(effect)) return withSpan(amount(head), { ...span, effect });
-  const [, who = "", amountText = ""] = /^(.+):([^:]+)$/.exec(head) ?? [];
-  const values = amount(amountText);
-  return values && withSpan(whoOf(who, place), { ...outage, ...values });
+  if (isOfLinks(effect)) return withSpan(ratioOf(head), { ...span, effect });
+  const [, who = "", time = ""] = /^(.+):([+-]?\d[^:]*[a-z])$/.exec(head) ?? [];
+  return withSpan(whoOf(who, place), { ...outage, [amount]: time });
+}
+
+function ratioOf(text: string): { ratio: number } | undefined {
+  const [, number, percent] = /^(\d*\.?\d+)(%?)$/.exec(text) ?? [];
+  return number === undefined ? undefined : { ratio: Number(number) / (percent === "" ? 1 : 100) };
 }
 
 function withSpan<A extends object, const B extends object>(

@@ -1,5 +1,5 @@
 /** Settings of events at nodes and links during a trial. */
-import { byEffect, EFFECT_SETTINGS, EFFECTS } from "./faults.js";
+import { byEffect, EFFECT_SETTINGS, EFFECT_WORDS, EFFECTS } from "./faults.js";
 import { count, index, NODES_MAX, share } from "./numbers.js";
 import type { Settings } from "./setting.js";
 
@@ -181,9 +181,10 @@ export const OUTAGE = {
   },
   effect: {
     kind: "choice",
-    default: "down",
+    default: "crash",
     sentence: "what happens to the nodes",
     choices: byEffect((effect) => EFFECTS[effect].sentence),
+    aliases: EFFECT_WORDS,
   },
   ...EFFECT_SETTINGS,
   notice: { kind: "span", sentence: "for so long before, the nodes know that they will leave" },

@@ -25,6 +25,8 @@ export interface ChoiceSetting extends Described {
   readonly kind: "choice";
   /** A sentence for each choice. */
   readonly choices: Readonly<Record<string, string>>;
+  /** Earlier spellings of choices, which files may still have. */
+  readonly aliases?: readonly string[];
   readonly default?: string;
 }
 
@@ -58,7 +60,7 @@ export type Setting =
 export type Settings = Readonly<Record<string, Setting>>;
 
 export type ValueOf<S> = S extends { readonly choices: infer C }
-  ? keyof C & string
+  ? (keyof C & string) | (S extends { readonly aliases: readonly (infer A)[] } ? A : never)
   : S extends { readonly kind: "number" }
     ? number
     : S extends { readonly kind: "switch" }

@@ -4,7 +4,7 @@ import type { Range, Value } from "../../../simulator/scenario/ranges.js";
 import type { PlainSettings } from "../../../simulator/scenario/schema.js";
 import { readersOf } from "../../../simulator/settings/setting.js";
 import { NETWORK } from "../../../simulator/settings/table.js";
-import { FAULTS } from "../../../simulator/settings/faults.js";
+import { FAULTS } from "../../../shared/fault-kinds.js";
 import { flagOf } from "../options.js";
 
 /**

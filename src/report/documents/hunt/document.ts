@@ -18,7 +18,7 @@ import {
   doneLines,
   doubtLines,
   failureTitle,
-  FAULT_WORDS,
+  faultWords,
   foundLines,
   headline,
   keptLines,
@@ -156,7 +156,7 @@ function triedSection(result: HuntResult): Section {
     ),
     ...table(
       tableOf("Faults in all cases, without those of shrinking", faults, [
-        ["Fault", ([kind]) => capitalised(FAULT_WORDS[kind][1])],
+        ["Fault", ([kind]) => capitalised(faultWords(kind)[1])],
         ["Number", ([, count]) => formatCount(count)],
       ]),
     ),

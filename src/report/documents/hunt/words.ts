@@ -7,24 +7,14 @@ import type {
   HuntResult,
   TimeUnit,
 } from "../../../records/hunt/record.js";
-import type { FaultKind } from "../../../shared/fault-kinds.js";
+import { faultName, FAULTS, type FaultKind } from "../../../shared/fault-kinds.js";
 import { formatCount, formatDuration, trimmed } from "../../../shared/units.js";
 import { plural } from "../../format.js";
 
 const HOUR_MS = 3_600_000;
 
-export const FAULT_WORDS: Readonly<Record<FaultKind, readonly [one: string, many: string]>> = {
-  crash: ["crash", "crashes"],
-  wipe: ["crash with a lost disk", "crashes with a lost disk"],
-  stop: ["crash for good", "crashes for good"],
-  partition: ["partition", "partitions"],
-  cut: ["one-way cut", "one-way cuts"],
-  pause: ["pause", "pauses"],
-  slow: ["slow link", "slow links"],
-  loss: ["span of loss", "spans of loss"],
-  duplicates: ["span of duplicates", "spans of duplicates"],
-  skew: ["wrong clock", "wrong clocks"],
-};
+export const faultWords = (kind: FaultKind): readonly [one: string, many: string] =>
+  FAULTS[faultName(kind)].words;
 
 /** An exact time since the start of a trial. */
 export const timeText = (time: number, unit: TimeUnit): string =>
@@ -143,7 +133,7 @@ export function triedLines({ tried, laws, elapsedMs, ended, verdict }: HuntResul
   const sizes = nodes.min === nodes.max ? `${nodes.min}` : `${nodes.min} to ${nodes.max}`;
   const counts = Object.entries(tried.faults).map(
     ([kind, count]) =>
-      `${formatCount(count)}\u00a0${FAULT_WORDS[kind as FaultKind][count === 1 ? 0 : 1]}`,
+      `${formatCount(count)}\u00a0${faultWords(kind as FaultKind)[count === 1 ? 0 : 1]}`,
   );
   const list = (title: string, names: readonly string[]): string[] =>
     names.length === 0 ? [] : [`${title}: ${names.join(", ")}.`];

@@ -135,8 +135,8 @@ export class ChangingHits {
     const { task, backend, words } = this.#run;
     // Outages that begin in the same tick do not hide nodes from each other.
     const down =
-      outagesAt(task.plan.environment, "down", tick - 1) &
-      outagesAt(task.plan.environment, "down", tick);
+      outagesAt(task.plan.environment, "crash", tick - 1) &
+      outagesAt(task.plan.environment, "crash", tick);
     const isUp = (node: number): boolean =>
       (hits[node]! & down) === 0 && (backend.kernels.lifeAt(context, node, tick) & 1) === 1;
     const tracked = this.#tracked();

@@ -1,4 +1,4 @@
-/** How the engine applies each effect of an outage. The effects are in src/simulator/settings/faults.ts. */
+/** How the engine applies each effect of an outage. The effects are in src/shared/fault-kinds.ts. */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { Duration, Outage } from "../../network/network.js";
 import { EFFECTS, type Effect } from "../../settings/faults.js";
@@ -23,13 +23,13 @@ const OF_LINKS: Applied = {
 };
 
 export const APPLIED: Readonly<Record<Effect, Applied>> = {
-  down: {
+  crash: {
     activeWord: CONTEXT.OUTAGES_NOW,
     amount: null,
     delaysByAmount: false,
     paths: { bits: true, batches: true },
   },
-  paused: {
+  pause: {
     activeWord: CONTEXT.PAUSES_NOW,
     amount: null,
     delaysByAmount: false,
@@ -42,14 +42,14 @@ export const APPLIED: Readonly<Record<Effect, Applied>> = {
     paths: { bits: false, batches: true },
   },
   // See src/simulator/programs/skews.ts. It reads the amount from the plan, with its sign.
-  skewed: {
+  skew: {
     activeWord: null,
     amount: ({ offsetMs }) => offsetMs!,
     delaysByAmount: false,
     paths: { bits: false, batches: true },
   },
   lossy: OF_LINKS,
-  duplicating: OF_LINKS,
+  duplicate: OF_LINKS,
 };
 
 /** `cut`: the outage only marks the nodes of a partition. */
@@ -59,5 +59,5 @@ type Rule = "stopsNodes" | "endsProcess" | "holdsMessages" | "actsOnDeparture";
 
 /** Whether the effect of an outage has a rule of EFFECTS. */
 export function has({ effect }: { readonly effect: PlannedEffect }, rule: Rule): boolean {
-  return effect !== "cut" && EFFECTS[effect][rule];
+  return effect !== "cut" && EFFECTS[effect][rule] === true;
 }

@@ -42,9 +42,9 @@ type Ticks = Partial<Record<"until" | "every" | "notice", number>> & { from: num
 function outage({ from, until, every, notice }: Ticks, more: Partial<Outage> = {}): Outage {
   const span = (ticks?: number) => (ticks === undefined ? null : { ms: 2 * ticks });
   const times = { from: span(from)!, until: span(until), every: span(every), notice: span(notice) };
-  return { ...times, effect: "down", nodes: first, stateLost: false, ...more };
+  return { ...times, effect: "crash", nodes: first, stateLost: false, ...more };
 }
-const pause = (ticks: Ticks): Outage => outage(ticks, { effect: "paused" });
+const pause = (ticks: Ticks): Outage => outage(ticks, { effect: "pause" });
 const links = (uplinkKbps: number, downlinkKbps: number, queueMs = 1001) => ({
   bandwidth: { uplinkKbps, downlinkKbps, queueMs },
 });
@@ -151,7 +151,7 @@ describe("the plan of an environment", () => {
       outages: [outage({ from: 3, until: 5, every: 7, notice: 2 })],
     });
     const protocol = { ...settings.protocol, mayEnd: true };
-    const same = { effect: "down", stateLost: false, tracked: false };
+    const same = { effect: "crash", stateLost: false, tracked: false };
     expect(planEnvironment({ ...settings, protocol }).outages).toEqual([
       { ...same, from: 3, until: 5, every: 7, notice: 2, nodes: first },
       { ...same, from: 0, until: NEVER, every: 0, notice: 0, nodes: { ...first, end: 0 } },
@@ -200,16 +200,16 @@ describe("ticks 0 to 19", () => {
         outage({ from: 18 }),
       ],
     });
-    expect(byTick((tick) => outagesAt(plan, "down", tick))).toBe("00222000011000011044");
+    expect(byTick((tick) => outagesAt(plan, "crash", tick))).toBe("00222000011000011044");
     expect(byTick((tick) => noticedAt(plan, tick))).toBe("02000001100001100001");
     expect(byTick((tick) => forgettingAt(plan, tick))).toBe("00200000010000010000");
-    expect(byTick((tick) => outagesAt(plan, "paused", tick))).toBe("0".repeat(20));
+    expect(byTick((tick) => outagesAt(plan, "pause", tick))).toBe("0".repeat(20));
   });
 
   it("have an outage that begins anew in each tick", () => {
     const again = outage({ from: 17, until: 18, every: 1, notice: 3 }, { stateLost: true });
     const plan = planOf({ outages: [again] });
-    expect(byTick((tick) => outagesAt(plan, "down", tick))).toBe("00000000000000000111");
+    expect(byTick((tick) => outagesAt(plan, "crash", tick))).toBe("00000000000000000111");
     expect(byTick((tick) => noticedAt(plan, tick))).toBe("00000000000000111000");
     expect(byTick((tick) => forgettingAt(plan, tick))).toBe("00000000000000000111");
   });
@@ -218,7 +218,7 @@ describe("ticks 0 to 19", () => {
     const pauses = [pause({ from: 1, until: 7 }), pause({ from: 3, until: 5, every: 10 })];
     const plan = planOf({ outages: [outage({ from: 0, until: 2 }), ...pauses] });
     expect(pausingOutages(plan)).toBe(0b110);
-    expect(byTick((tick) => outagesAt(plan, "paused", tick))).toBe("02266220000004400000");
+    expect(byTick((tick) => outagesAt(plan, "pause", tick))).toBe("02266220000004400000");
     expect(byTick((tick) => pausedUntil(plan, tick))).toBe("0775577000000ff00000");
   });
 

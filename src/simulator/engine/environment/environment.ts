@@ -92,7 +92,7 @@ const OWN_FAULTS: Outage = {
   every: null,
   notice: null,
   nodes: { kind: "range", first: 0, end: 0 },
-  effect: "down",
+  effect: "crash",
   stateLost: false,
 };
 

@@ -18,7 +18,7 @@ const either = (first: number, others: readonly number[]): number =>
 /** The share of the messages that are lost, or duplicated, if all spans last at once. It sizes the memory. */
 export function highestRatio(
   { lossRatio, environment }: Pick<Network, "lossRatio" | "environment">,
-  effect: "lossy" | "duplicating",
+  effect: "lossy" | "duplicate",
 ): number {
   const { outages = [], duplicateRatio = 0 } = environment ?? {};
   const ratios = outages.flatMap((outage) => (outage.effect === effect ? outage.ratio! : []));
@@ -67,7 +67,7 @@ export function writeRatios(
     );
   const lossy = of("lossy");
   const loss = below(lossBelow, lossy);
-  words[CONTEXT.DUPLICATE_BELOW] = below(environment.duplicateBelow, of("duplicating"));
+  words[CONTEXT.DUPLICATE_BELOW] = below(environment.duplicateBelow, of("duplicate"));
   words[CONTEXT.LOSS_BELOW] = loss;
   words[CONTEXT.UNACKED_BELOW] = unackedBelow(loss);
   words[CONTEXT.LOSS_UNTIL] = Math.max(0, ...lossy.map(([, until]) => until));

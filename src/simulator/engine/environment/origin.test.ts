@@ -32,7 +32,7 @@ function within(given: Partial<Environment>): Network {
 }
 
 function outage(from: Outage["from"], nodes: Outage["nodes"]): Outage {
-  return { from, until: null, every: null, notice: null, effect: "down", nodes, stateLost: false };
+  return { from, until: null, every: null, notice: null, effect: "crash", nodes, stateLost: false };
 }
 
 describe("the origin", () => {

@@ -177,7 +177,7 @@ function trafficBounds(
   const delayTicksMax = asked.delayTicksMax + Math.ceil(2 * planResends(settings).mean);
   const longest = protocol.traffic({ ...asked, delayTicksMax });
   const usual = protocol.traffic({ ...asked, delayTicksMax: delayTicksMax - paused });
-  const copies = (1 + highestRatio(network, "duplicating")) ** DUPLICATED_STEPS;
+  const copies = (1 + highestRatio(network, "duplicate")) ** DUPLICATED_STEPS;
   // Only messages to paused nodes wait. Their share counts twice, because a node that does not answer is called more
   // often.
   const share = pausedShare(network.environment?.outages ?? [], nodes);

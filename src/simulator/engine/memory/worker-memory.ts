@@ -14,7 +14,7 @@ export function workerFields(settings: TrialSettings, asked: ProtocolSettings): 
     const count = workers * LINE_BYTES * Math.ceil(bytes / LINE_BYTES);
     return count === 0 ? [] : [{ name, type: "u8", count, meaning }];
   };
-  const hasDuplicates = highestRatio(network, "duplicating") > 0;
+  const hasDuplicates = highestRatio(network, "duplicate") > 0;
   return [
     ...field("modelScratch", protocol.scratchBytes?.(asked) ?? 0, "scratch of the model"),
     ...field(

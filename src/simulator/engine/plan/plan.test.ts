@@ -63,15 +63,15 @@ const SURROUNDINGS: Readonly<Record<string, (nodes: number) => Partial<Network>>
   }),
   duplicates: () => ({ environment: { ...CALM, duplicateRatio: 0.3 } }),
   "a crash": () => ({
-    environment: { ...CALM, outages: [outage("down", { kind: "range", first: 1, end: 2 })] },
+    environment: { ...CALM, outages: [outage("crash", { kind: "range", first: 1, end: 2 })] },
   }),
   pauses: (nodes) => {
     const range = { kind: "range", first: 1, end: 1 + Math.ceil(nodes / 7) } as const;
-    const outages = [outage("paused", tenth), outage("paused", range, 2500), outage("down", tenth)];
+    const outages = [outage("pause", tenth), outage("pause", range, 2500), outage("crash", tenth)];
     return { environment: { ...CALM, outages } };
   },
   "all nodes pause": () => {
-    const most = outage("paused", { ...tenth, share: 0.8 }, 20_000);
+    const most = outage("pause", { ...tenth, share: 0.8 }, 20_000);
     return { environment: { ...CALM, outages: [most, most] } };
   },
   "narrow links": () => ({

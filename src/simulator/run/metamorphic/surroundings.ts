@@ -5,6 +5,7 @@
  */
 import type { Protocol } from "../../../protocols/protocol.js";
 import { InputError } from "../../../shared/errors.js";
+import { FAULTS } from "../../../shared/fault-kinds.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import type { TrialResult } from "../../engine/trial-run.js";
 import { watchDeliveries, type Deliveries } from "../../microscope/deliveries.js";
@@ -46,9 +47,12 @@ const narrow = { queueMs: 60_000 };
 const SURROUNDINGS: Readonly<Record<string, Pick<Settings, "network" | "environment">>> = {
   loss: { network: { lossRatio: LOSS } },
   ...Object.fromEntries(
-    EFFECT_NAMES.filter((effect) => EFFECTS[effect].example !== null).map((effect) => {
-      const { name, example } = EFFECTS[effect];
-      return [name.one, { environment: { outages: [{ ...half, effect, ...example }] } }];
+    EFFECT_NAMES.filter((effect) => EFFECTS[effect].example !== undefined).map((effect) => {
+      const { example } = EFFECTS[effect];
+      return [
+        `a ${FAULTS[effect].words[0]}`,
+        { environment: { outages: [{ ...half, effect, ...example }] } },
+      ];
     }),
   ),
   churn: { environment: { churn: { law: "exponential", session: 5, downtime: 5 } } },

@@ -126,7 +126,7 @@ describe("the events of a scenario", () => {
   const range = (first: number, end: number) => ({ kind: "range", first, end }) as const;
   function outage(from: number, until: number | null, more: Partial<Outage> = {}): Outage {
     const times = { from: { rounds: from }, until: until === null ? null : { rounds: until } };
-    const rest = { every: null, notice: null, effect: "down", stateLost: false } as const;
+    const rest = { every: null, notice: null, effect: "crash", stateLost: false } as const;
     return { ...times, ...rest, nodes: range(3, 4), ...more };
   }
   function linesOf(given: Partial<Environment>, clock: Scenario["clock"] = ROUNDS): string[] {
@@ -141,7 +141,7 @@ describe("the events of a scenario", () => {
     const partitions = [{ from: { ms: 7 }, until: { rounds: 3 }, first: 5, end: 10 }];
     const outages = [
       outage(1, 2),
-      outage(2, null, { nodes: range(3, 5), effect: "paused", every: { rounds: 2 } }),
+      outage(2, null, { nodes: range(3, 5), effect: "pause", every: { rounds: 2 } }),
       outage(3, 4, { nodes: { kind: "share", share: 0.5, of: "racks" } }),
       outage(4, 5, { nodes: { kind: "share", share: 0.3, of: "nodes" } }),
     ];
