@@ -1,4 +1,21 @@
-/** The laws of a protocol that are about all nodes at once. Only a hunt tests them, so they cost an ordinary run nothing. */
+/** The properties that a subject promises. Each run checks those of `always`, and only a hunt the others. */
+
+export type LawKind = "always" | "eventually" | "sometimes";
+
+export interface Law {
+  readonly kind: LawKind;
+  readonly name: string;
+  /** Whether it holds at the end of a step; undefined when it is not looked at in this step. */
+  readonly test: (state: LawState) => boolean | undefined;
+}
+
+export interface LawState {
+  readonly values: Cluster["values"];
+  /** undefined in a step in which laws of this kind do not look at a large model. */
+  readonly cluster: (kind: LawKind) => Cluster | undefined;
+  /** Of TypeScript nodes. */
+  readonly nodes: { haveStarted(): boolean; happens(sometimes: string): boolean } | undefined;
+}
 
 /** The state of all nodes at the end of a step. */
 export interface Cluster {

@@ -46,6 +46,15 @@ export function checkNumber(field: string, value: unknown, range: NumberRange): 
   return number;
 }
 
+/** The ms of a text such as "30 s", up to a day. @throws InputError also for a text without a unit */
+export function checkTime(field: string, text: string): number {
+  const ms = quantityIn("ms", text) ?? NaN;
+  if (ms >= 1 && ms <= 86_400_000) return ms;
+  throw new InputError(
+    `${field} must be a time from 1 ms to 1 d, such as "30 s", got ${shown(text)}`,
+  );
+}
+
 /** Returns `value` when it is one of `allowed`; otherwise names the nearest and lists them all. */
 export function checkChoice<T extends string>(
   field: string,

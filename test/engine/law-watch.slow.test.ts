@@ -44,7 +44,7 @@ describe("TypeScript nodes", async () => {
     written(
       "lives.node.ts",
       `export default {
-        nodes: 3, within: 5, excludedFaults: ["pause"],
+        nodes: 3, within: "5 s", excludedFaults: ["pause"],
         start({ disk }) {
           const view = { lives: (disk.get("lives") ?? 0) + 1, isReady: false };
           disk.set("lives", view.lives);
@@ -187,7 +187,7 @@ it("takes the laws of a user's protocol from its conditions and its declaration"
   expect(lawsOf(scenario)).toMatchObject({
     eventually: ["all are old", "all are equally old"],
     within: 7,
-    excludedFaults: ["wipe", "skew"],
+    excludedFaults: ["wipe", "pause", "slow", "skew"],
   });
   expect(laws).toMatchObject({
     eventually: [
@@ -215,3 +215,36 @@ it.each(["push-pull", "swim-lifeguard", "raft-gossip"])(
     expect(watched.laws!.changes.length).toBeGreaterThan(0);
   },
 );
+
+it("ends any run of a protocol whose `always` is false, and shows it no node before its start", async () => {
+  mkdirSync(join(folder, "fuel"));
+  written(
+    "fuel/protocol.ts",
+    `export default {
+      summary: "nodes use up their fuel",
+      model: { measuredAs: "own", node: { fuel: "u32" }, messages: { hello: {} } },
+      always: { "all have fuel": ({ up, member }) => up.every((node) => member(node, "fuel") > 0) },
+      within: "1.5 min",
+    };`,
+  );
+  written(
+    "fuel/steps.ts",
+    `import { type Node, type Hello } from "./model.js";
+    export function onStart(node: Node): void { node.fuel = 20; }
+    export function onTurn(node: Node): void { node.fuel--; }
+    export function onHello(node: Node, m: Hello): void {}`,
+  );
+  const { id: protocol } = await loadSteps(join(folder, "fuel"));
+  const timed = { protocol, network: { latency: "constant", latencyMs: 5 } } as const;
+  const { scenario } = await run({ ...timed, crash: ["1@2s..3s"] }, null);
+  expect(lawsOf(scenario)).toMatchObject({ always: ["all have fuel"], within: 90_000 });
+  const stop = { minRounds: 30, maxRounds: 30 };
+  for (const watches of [null, "laws"] as const) {
+    await expect(run({ protocol, stop }, watches)).rejects.toMatchObject({
+      message: expect.stringMatching(
+        /^always "all have fuel" is broken after round \d+ \(seed 1\); node 0: fuel: 0/,
+      ) as string,
+      broken: { law: "all have fuel" },
+    });
+  }
+});

@@ -6,7 +6,7 @@ import { conditionNames } from "../../shared/condition-names.js";
 import { meantName, shown } from "../../shared/check.js";
 import { TrialFailure } from "../../shared/errors.js";
 import type { Condition } from "../model.js";
-import type { Measures, MeasureSettings, Protocol } from "../protocol.js";
+import type { Measures, MeasureSettings } from "../protocol.js";
 import type { MeasureText } from "../measure-text.js";
 import { sums } from "./measure.js";
 
@@ -103,21 +103,6 @@ export function guarded(known: Values, sort: string): Values {
       throw new Error(`${key} is not a ${sort}${meantName(key, Object.keys(known))}`);
     },
   });
-}
-
-/** The conditions that must hold in the end: the words of each, and the series that is 1 while it holds. */
-export function promisedConditions({
-  model,
-  program,
-}: Protocol): { law: string; series: string }[] {
-  const until = Object.entries(model?.until ?? {}).flatMap(([name, given]) => {
-    const { meaning, promised = true } = typeof given === "string" ? { meaning: given } : given;
-    return promised ? { name, meaning } : [];
-  });
-  return (program?.declared?.eventually ?? until).map(({ name, meaning }) => ({
-    law: meaning,
-    series: conditionNames(name).holds,
-  }));
 }
 
 /** @throws TrialFailure where a misspelt name would make the condition false for ever */

@@ -2,7 +2,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import type { Case, Fault, Finding } from "../../records/hunt/record.js";
-import { FAULT_KINDS } from "../../shared/fault-kinds.js";
+import { checkFaultKinds, FAULT_KINDS } from "../../shared/fault-kinds.js";
 import { randomCase, styleOf } from "./cases.js";
 import type { Outcome } from "./examine.js";
 import { caseOf, settingsOf } from "./faults.js";
@@ -43,6 +43,24 @@ describe("random cases", () => {
       expect(settingsOf(again)).toEqual(settingsOf(one));
       expect(new Set(again.faults)).toEqual(new Set(one.faults));
     }
+  });
+
+  it("are read from other spellings of their flags", () => {
+    const given = { nodes: 3, seed: 1, partition: ["1:out@1.5s..2000ms"], lossy: ["0.07@3s..4s"] };
+    expect(caseOf(given, "ms").faults).toEqual([
+      { kind: "cut", first: 1, count: 1, from: 1500, until: 2000, direction: "out" },
+      { kind: "loss", first: 0, count: 1, from: 3000, until: 4000, amount: 7 },
+    ]);
+  });
+
+  it("have kinds that any spelling names", () => {
+    const given = ["lossy", "loss", "duplicate", "duplicates", "duplicating", "paused"];
+    expect(checkFaultKinds("faults", given).join(" ")).toBe(
+      "loss loss duplicates duplicates duplicates pause",
+    );
+    expect(() => checkFaultKinds("faults", ["restart"])).toThrow(
+      /one of crash, .*lossy, duplicate.*got "restart"/,
+    );
   });
 
   it("leave a flag that no hunt writes among the settings", () => {

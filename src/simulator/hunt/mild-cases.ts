@@ -26,7 +26,9 @@ export function randomSettings(protocol: Protocol, stream: SeededStream): PlainS
   // Most cases have one shard. Every fourth case has several, so that workers share the nodes.
   const most = stream.pick([NODES_MAX, NODES_MAX, NODES_MAX, SHARED_NODES_MAX]);
   const isProgram = protocol.program !== undefined;
-  const isSmall = isProgram || (protocol.never !== undefined && stream.pick([true, true, false]));
+  const isSmall =
+    isProgram ||
+    ((protocol.never ?? protocol.always) !== undefined && stream.pick([true, true, false]));
   const nodes = isSmall
     ? SMALL_NODES.min + stream.below(SMALL_NODES.max - SMALL_NODES.min + 1)
     : 12 + stream.below(stream.pick([20, 200, most - 12]));

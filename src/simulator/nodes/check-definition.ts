@@ -1,5 +1,5 @@
 /** Checks the default export of a node's file. A key that is unknown or has the wrong type is refused. */
-import { checkChoice, checkNumber, shown } from "../../shared/check.js";
+import { checkChoice, checkNumber, checkTime, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { checkFaultKinds } from "../../shared/fault-kinds.js";
 import type { NodeDefinition } from "./definition.js";
@@ -14,15 +14,17 @@ const NAME_CHARS_MAX = 100;
 
 type Check = (key: string, value: unknown) => void;
 
+const SECONDS = inRange({ min: 1, max: SECONDS_MAX, unit: "seconds" });
+
 const CHECKS: Readonly<Record<keyof NodeDefinition, Check>> = {
   start: ofType("function", "a function"),
   always: checkLaws,
   eventually: checkLaws,
   sometimes: checkLaws,
   excludedFaults: checkFaultKinds,
-  within: inRange({ min: 1, max: SECONDS_MAX, unit: "seconds" }),
+  within: (key, value) => (typeof value === "string" ? checkTime(key, value) : SECONDS(key, value)),
   nodes: inRange({ min: 2, max: NODES_MAX, integer: true }),
-  rumorAt: inRange({ min: 1, max: SECONDS_MAX, unit: "seconds" }),
+  rumorAt: SECONDS,
   reportsMembers: ofType("boolean", "true or false"),
 };
 

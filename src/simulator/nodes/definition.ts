@@ -54,8 +54,8 @@ export interface NodeDefinition<View = unknown> {
   readonly sometimes?: NodeLaws<View>;
   /** Kinds of faults that the node does not claim to survive, such as "wipe". A hunt leaves them out. */
   readonly excludedFaults?: readonly string[];
-  /** Seconds for which a trial goes on after the last fault, or after the rumor began. Default: 60. */
-  readonly within?: number;
+  /** How long a trial goes on after the last fault, or after the rumor began. A number counts seconds. Default: "60 s". */
+  readonly within?: number | string;
   /** The number of nodes, unless a run names another. Default: 16. */
   readonly nodes?: number;
   /** The second at which a rumor begins. With it, a run measures how the rumor spreads. */

@@ -19,16 +19,16 @@ import {
 } from "../../../assembly/runtime/layout/message.js";
 import type { TrialPlan } from "../engine/plan/plan.js";
 import type { Backend, Steps } from "../../shared/kernels/backend.js";
+import type { Law, LawState } from "../../protocols/laws.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { Beliefs } from "./beliefs.js";
 import { CALL, CALL_NAMES } from "./deadline.js";
-import { askBesideMeasures, Laws } from "./declared/laws.js";
+import { askedNodes, Laws } from "./declared/laws.js";
 import type { WatchedWork } from "./declared/work.js";
 import { Calls } from "./calls.js";
 import { DATAGRAM, isBundle, STREAM } from "./interface.js";
 import { restartsMs } from "./mix.js";
 import { Payloads } from "./payloads.js";
-import type { LawAnswers } from "./reported-laws.js";
 import { ModuleRunner, type Death, type Runner, type RunnerOutput } from "./runner.js";
 import { HEAD_BYTES, ScriptHost, type ScriptOutput } from "./scripts.js";
 import { Stage } from "./stage.js";
@@ -196,10 +196,13 @@ export class ProgramHost {
     this.#laws?.measure();
   }
 
-  /** The nodes' own laws that the measures do not have. @param isAwaited false for a `sometimes` that need not be asked */
-  askLaws(isAwaited: (law: string) => boolean): LawAnswers {
-    if (this.scripts === undefined) return this.#calls.laws.answers();
-    return askBesideMeasures(this.#stage, this.scripts, isAwaited);
+  /** The laws that WebAssembly programs have named so far. */
+  get reportedLaws(): Law[] {
+    return this.#calls.laws.all;
+  }
+
+  get askedNodes(): LawState["nodes"] {
+    return this.scripts && askedNodes(this.#stage, this.scripts);
   }
 
   /** true for a WebAssembly program that is measured as a detector, but has not reported a member. */

@@ -1,11 +1,7 @@
 /** The laws of WebAssembly programs beside those that end a trial. A program names each by a number, with `report`. */
+import type { Law, LawKind } from "../../protocols/laws.js";
 import { NodeFault } from "./fault.js";
 import { REPORT } from "./interface.js";
-
-/** Whether each law is true now, by its name. */
-export type LawAnswers = Readonly<
-  Record<"eventually" | "sometimes", readonly (readonly [law: string, holds: boolean])[]>
->;
 
 /** More are a mistake, such as a value in the place of the law's number. */
 const LAWS_MAX = 64;
@@ -38,10 +34,16 @@ export class ReportedLaws {
     for (const nodes of this.#pending.values()) nodes.delete(node);
   }
 
-  answers(): LawAnswers {
-    return {
-      eventually: [...this.#pending].map(([law, nodes]) => [lawName(law), nodes.size === 0]),
-      sometimes: [...this.#reached].map(([law, isReached]) => [lawName(law), isReached]),
-    };
+  /** As they stand now. */
+  get all(): Law[] {
+    const law = (kind: LawKind, number: number, holds: boolean): Law => ({
+      kind,
+      name: lawName(number),
+      test: () => holds,
+    });
+    return [
+      ...[...this.#pending].map(([number, nodes]) => law("eventually", number, nodes.size === 0)),
+      ...[...this.#reached].map(([number, isReached]) => law("sometimes", number, isReached)),
+    ];
   }
 }

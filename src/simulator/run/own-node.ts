@@ -1,5 +1,6 @@
 /** Reads the file of a TypeScript node: bundles it, and loads it once to see what it declares. */
 import { existsSync, statSync } from "node:fs";
+import { checkTime } from "../../shared/check.js";
 import { isDebugged } from "../../shared/debugged.js";
 import { InputError } from "../../shared/errors.js";
 import { readTextFile } from "../../shared/text/file.js";
@@ -78,7 +79,7 @@ function declaredOf(definition: NodeDefinition): DeclaredNode {
     eventually: withNames(Object.keys(eventually)),
     sometimes: Object.keys(definition.sometimes ?? {}),
     excludedFaults: [...(definition.excludedFaults ?? [])],
-    withinMs: 1000 * within,
+    withinMs: typeof within === "string" ? checkTime("within", within) : 1000 * within,
     nodes,
     reportsMembers: definition.reportsMembers === true,
   };

@@ -54,7 +54,9 @@ export class TrialExecutor {
     this.#scenario = scenario;
     this.#watches = watches;
     // The fast paths of rumors have no steps to watch.
-    const hasFastPath = watches !== undefined && scenario.protocol.bitRounds !== undefined;
+    const hasFastPath =
+      (watches ?? scenario.protocol.always) !== undefined &&
+      scenario.protocol.bitRounds !== undefined;
     const asked = { ...scenario, ...options, observe: options.observe || hasFastPath };
     this.#settings = { ...asked, workers: usefulWorkers(asked) };
     this.#pool = pool;

@@ -1,8 +1,8 @@
 /** What a model, a user's protocol, a program or a TypeScript node promises, in one shape. ../watch sees what a trial keeps of it. */
 import { roundLength } from "../network/duration.js";
-import { lawsWith } from "../../protocols/laws.js";
+import type { LawKind } from "../../protocols/laws.js";
 import { connectedKinds } from "../../protocols/protocol.js";
-import { promisedConditions } from "../../protocols/shared/conditions.js";
+import { declaredLaws } from "../../protocols/shared/declared-laws.js";
 import {
   checkFaultKinds,
   FAULT_KINDS,
@@ -30,20 +30,21 @@ export function lawsOf(
   scenario: Pick<Scenario, "protocol" | "parameters" | "nodes" | "network" | "clock">,
 ): DeclaredLaws {
   const { protocol, parameters, clock } = scenario;
-  const { program, never = {}, eventually, sometimes = {}, excludedFaults = [] } = protocol;
+  const { program, excludedFaults = [] } = protocol;
   const declared = program?.declared;
   const isModule = program !== undefined && declared === undefined;
   const isConnected = program === undefined && connectedKinds(protocol, parameters) === true;
   const unit = roundLength(clock);
   const { within, from } = lawRounds(scenario);
+  // The laws about beliefs apply only to a program that reports some.
+  const laws = isModule ? [] : declaredLaws(protocol, parameters);
+  const named = (wanted: LawKind): string[] =>
+    laws.flatMap(({ kind, name }) => (kind === wanted ? name : []));
   return {
-    always: declared?.always ?? Object.values(never),
-    eventually: [
-      ...promisedConditions(protocol).map(({ law }) => law),
-      ...(isModule ? [] : Object.keys(lawsWith(eventually, parameters))),
-    ],
-    sometimes: declared?.sometimes ?? Object.keys(sometimes),
-    within: declared?.withinMs ?? Math.ceil(within * unit),
+    always: named("always"),
+    eventually: named("eventually"),
+    sometimes: named("sometimes"),
+    within: declared?.withinMs ?? Math.ceil(Number((within * unit).toFixed(6))),
     from: program?.rumorAtMs ?? Math.ceil(from * unit),
     excludedFaults: [
       ...new Set([

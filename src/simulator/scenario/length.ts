@@ -6,6 +6,7 @@ import { InputError } from "../../shared/errors.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { Protocol, TimedRun } from "../../protocols/protocol.js";
 import { lastSpan } from "../network/batches.js";
+import { onAxis, parseDuration, roundLength } from "../network/duration.js";
 import type { Duration, Outage } from "../network/network.js";
 import { STOP } from "../settings/table.js";
 import { ranParameters } from "./clock.js";
@@ -128,14 +129,19 @@ export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}):
 
 /** In rounds: the time that laws of `eventually` have after the last fault, and the start of the model's last work. */
 export function lawRounds(planned: Planned): { within: number; from: number } {
-  const { protocol, parameters } = planned;
+  const { protocol, parameters, clock } = planned;
   const { within, timing, length, model } = protocol;
   // The time must not depend on the faults, or a smaller case would be judged by another law.
   const run = { ...timedRun(planned, undefined), hasReturns: true, hasManyDown: true };
   const own = length?.(parameters) ?? (model?.until === undefined ? 0 : STOP.maxRounds.default);
   const usual = Math.max(WITHIN_ROUNDS, own, timing?.settles?.(run) ?? 0);
+  const given = typeof within === "function" ? within(run) : (within ?? usual);
   return {
-    within: typeof within === "function" ? within(run) : (within ?? usual),
+    within:
+      typeof given === "number"
+        ? given
+        : onAxis(parseDuration(`within of ${protocol.id}`, given, clock.kind), clock) /
+          roundLength(clock),
     from: timing?.work?.lasts(run) ?? 0,
   };
 }

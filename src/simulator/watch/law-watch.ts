@@ -2,17 +2,19 @@
  * Watches the laws of one trial, whatever its nodes are: when each `eventually` held, when each `sometimes` happened, and
  * when the views of the nodes changed. It only reads, so it changes no digest. A broken `always` is an error: BrokenLaw.
  */
-import { lawsWith, type Cluster, type ClusterLaws } from "../../protocols/laws.js";
+import type { Cluster, Law, LawState } from "../../protocols/laws.js";
 import type { Protocol } from "../../protocols/protocol.js";
-import { guarded, promisedConditions } from "../../protocols/shared/conditions.js";
+import { guarded } from "../../protocols/shared/conditions.js";
+import { declaredLaws } from "../../protocols/shared/declared-laws.js";
 import { LIVE_ARE_UP } from "../../protocols/shared/laws.js";
 import { shown } from "../../shared/check.js";
-import { BrokenLaw, TrialFailure } from "../../shared/errors.js";
+import { BrokenLaw } from "../../shared/errors.js";
 import { Knowledge } from "../engine/memory/knowledge.js";
 import { readersOf, valuesOf } from "../engine/memory/node-state.js";
 import { contextOf } from "../engine/memory/tick-memory.js";
 import { stepTicksOf, type TrialPlan } from "../engine/plan/plan.js";
 import type { TrialRun, TrialTask } from "../engine/trial-run.js";
+import { brokenAlways } from "../programs/declared/laws.js";
 import type { Crash, ProgramHost } from "../programs/host.js";
 import { Changes, type Change } from "./changes.js";
 import { Pace } from "./pace.js";
@@ -39,13 +41,14 @@ type Values = Cluster["values"];
 /** The longest times between two looks at the laws of a large model, and at its views. */
 const LAW_PERIODS_MAX = 2;
 const VIEW_PERIODS_MAX = 50;
+/** A broken law of a large run has the views of the first nodes. */
+const VIEWS_MAX = 1000;
 
 export class LawWatch {
-  readonly #protocol: Protocol;
   readonly #plan: TrialPlan;
   readonly #host: ProgramHost | undefined;
   readonly #parameters: Values;
-  readonly #conditions: ReturnType<typeof promisedConditions>;
+  readonly #laws: readonly Law[];
   readonly #knowledge: Knowledge;
   readonly #member: Cluster["member"];
   readonly #spans = new Map<string, Span[]>();
@@ -56,20 +59,21 @@ export class LawWatch {
   #run: TrialRun | undefined;
   #now = 0;
 
-  /** @param host of the nodes, if they are programs */
+  /** @param watched undefined: only the laws of `always` @param host of the nodes, if they are programs */
   constructor(
     protocol: Protocol,
     { plan, memory }: { readonly plan: TrialPlan; readonly memory: WebAssembly.Memory },
-    watched: Watched,
+    watched: Watched | undefined,
     host?: ProgramHost,
   ) {
-    this.#protocol = protocol;
     this.#plan = plan;
     this.#host = host;
     this.#parameters = Object.fromEntries(
       Object.keys(protocol.parameters).map((name, index) => [name, plan.parameters[index]!]),
     );
-    this.#conditions = promisedConditions(protocol);
+    this.#laws = declaredLaws(protocol, this.#parameters).filter(
+      ({ kind }) => watched !== undefined || kind === "always",
+    );
     this.#knowledge = new Knowledge(protocol, plan, this.#parameters, memory);
     this.#member = memberReader(protocol, plan, memory);
     // On a round clock every step is a whole round.
@@ -94,11 +98,15 @@ export class LawWatch {
     this.#run = run;
     this.checkAlive();
     this.#now = kind === "round" ? rounds : Number((rounds * periodTicks * tickMs).toFixed(6));
-    for (const { law, series } of this.#conditions) this.#noteHolding(law, values[series] === 1);
-    this.#askProtocol(values);
-    const reported = this.#host?.askLaws((law) => this.#isAwaited(law));
-    for (const [law, holds] of reported?.eventually ?? []) this.#noteHolding(law, holds);
-    for (const [law, holds] of reported?.sometimes ?? []) this.#noteHappening(law, holds);
+    const state = this.#stateOf(values);
+    for (const { kind, name, test } of [...this.#laws, ...(this.#host?.reportedLaws ?? [])]) {
+      if (kind === "sometimes" && typeof this.#firsts.get(name) === "number") continue;
+      const holds = test(state);
+      if (holds === undefined) continue;
+      if (kind === "sometimes") this.#firsts.set(name, holds ? this.#now : null);
+      else if (kind === "eventually") this.#noteHolding(name, holds);
+      else if (!holds) throw this.#broken(name);
+    }
     if (this.#changes === undefined || !this.#viewPace.isDue()) return;
     if (!this.#knowledge.hasChanged()) return;
     this.#viewPace.count(this.#plan.nodes * Object.keys(this.#knowledge.of(0)).length);
@@ -128,10 +136,10 @@ export class LawWatch {
   }
 
   /** The view of each node now, as text; null for a node that is down. */
-  views(): (string | null)[] {
+  views(nodes = this.#plan.nodes): (string | null)[] {
     return (
       this.#host?.scripts?.viewTexts() ??
-      Array.from({ length: this.#plan.nodes }, (_, node) => {
+      Array.from({ length: nodes }, (_, node) => {
         if (!this.#isUp(node)) return null;
         if (this.#host?.lacksBeliefs === true) return "";
         const known = Object.entries(this.#knowledge.of(node));
@@ -140,35 +148,47 @@ export class LawWatch {
     );
   }
 
-  #askProtocol(values: Values): void {
-    if ((this.#protocol.eventually ?? this.#protocol.sometimes) === undefined) return;
-    const pace = this.#lawPace;
-    if (!pace.isDue()) return;
-    const eventually = lawsWith(this.#protocol.eventually, this.#parameters);
-    const { sometimes = {} } = this.#protocol;
+  #stateOf(values: Values): LawState {
+    const isDue = this.#lawPace.isDue();
+    let cluster: Cluster | undefined;
+    return {
+      values,
+      // A broken invariant may mend itself, so it is looked at in each step.
+      cluster: (kind) =>
+        isDue || kind === "always" ? (cluster ??= this.#clusterOf(values, isDue)) : undefined,
+      nodes: this.#host?.askedNodes,
+    };
+  }
+
+  /** @param isPaced true: what the laws read delays their next look */
+  #clusterOf(values: Values, isPaced: boolean): Cluster {
+    const count = (reads: number): void => this.#lawPace.count(isPaced ? reads : 0);
     const { nodes } = this.#plan;
     const all = Array.from({ length: nodes }, (_, node) => node);
-    const cluster: Cluster = {
+    return {
       nodes,
       parameters: guarded(this.#parameters, "parameter"),
       values: guarded(values, "gauge or a count"),
       up: all.filter((node) => this.#isUp(node) && !this.#isPaused(node)),
       tracked: () => this.#knowledge.tracked,
       member: (...path) => {
-        pace.count(1);
+        count(1);
         return this.#member(...path);
       },
       view: (node) => {
         const view = this.#knowledge.of(node);
-        pace.count(Object.keys(view).length);
+        count(Object.keys(view).length);
         return view;
       },
     };
-    for (const law in eventually)
-      this.#noteHolding(law, ask("eventually", eventually, law, cluster));
-    for (const law in sometimes) {
-      if (this.#isAwaited(law)) this.#noteHappening(law, ask("sometimes", sometimes, law, cluster));
-    }
+  }
+
+  #broken(law: string): BrokenLaw {
+    const at = this.#now;
+    const views = this.views(Math.min(this.#plan.nodes, VIEWS_MAX));
+    const time = this.#plan.clock.kind === "round" ? `round ${at}` : `${at / 1000} s`;
+    const ids = [...views.keys()].filter((node) => views[node] !== null);
+    return brokenAlways({ law, at, views }, `after ${time} (seed ${this.#run!.task.seed})`, ids);
   }
 
   #isUp(node: number): boolean {
@@ -179,14 +199,6 @@ export class LawWatch {
   #isPaused(node: number): boolean {
     const run = this.#run!;
     return run.backend.kernels.isPaused(contextOf(run, 0), node) === 1;
-  }
-
-  #isAwaited(law: string): boolean {
-    return (this.#firsts.get(law) ?? null) === null;
-  }
-
-  #noteHappening(law: string, happens: boolean): void {
-    if (this.#isAwaited(law)) this.#firsts.set(law, happens ? this.#now : null);
   }
 
   #noteHolding(law: string, holds: boolean): void {
@@ -205,17 +217,6 @@ export function deathOf(
 ): BrokenLaw {
   const breach = { law: cause, at: ms, node, stack, ...(views && { views }) };
   return new BrokenLaw(`node ${node} dies after ${ms} ms: ${cause}`, breach);
-}
-
-/** @throws TrialFailure when the law throws, or gives another answer than true or false */
-function ask(kind: string, laws: ClusterLaws, law: string, cluster: Cluster): boolean {
-  try {
-    const answer: unknown = laws[law]!(cluster);
-    if (typeof answer === "boolean") return answer;
-    throw new Error(`it must return true or false, got ${shown(answer)}`);
-  } catch (error) {
-    throw new TrialFailure(`${kind} ${JSON.stringify(law)}: ${(error as Error).message}`);
-  }
 }
 
 function memberReader(

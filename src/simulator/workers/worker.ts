@@ -101,14 +101,15 @@ async function recorded(
   return { ...ending.result, ...(host && { output: host.output() }) };
 }
 
-/** Runs a trial as its thread 0, and watches its laws if the job asks for that. */
+/** Runs a trial as its thread 0, and watches its laws if the job or an `always` asks for that. */
 function lead(
   task: TrialJob & TrialTask,
   protocol: Protocol,
   backend: Backend,
   host?: ProgramHost,
 ): PackedTrial {
-  if (task.watches === undefined) return runPacked(task, protocol, backend, task.memory);
+  if ((task.watches ?? protocol.always) === undefined)
+    return runPacked(task, protocol, backend, task.memory);
   const watch = new LawWatch(protocol, task, task.watches, host);
   try {
     const result = runPacked(
@@ -117,10 +118,10 @@ function lead(
       backend,
       task.memory,
     );
-    return { ...result, laws: watch.log() };
+    return task.watches === undefined ? result : { ...result, laws: watch.log() };
   } catch (error) {
     if (error instanceof TrialFailure) watch.checkAlive();
-    if (!(error instanceof BrokenLaw)) throw error;
+    if (!(error instanceof BrokenLaw) || task.watches === undefined) throw error;
     throw new BrokenLaw(error.message, { views: watch.views(), ...error.broken });
   }
 }

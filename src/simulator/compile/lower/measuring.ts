@@ -80,6 +80,7 @@ const EACH_UP =
 function startParts(frame: Frame, model: Model): readonly [functions: string, call: string] {
   const { measuredAs, gauges, until } = model;
   const readsState =
+    frame.words.hasInvariants ||
     measuredAs === "election" ||
     measuredAs === "estimate" ||
     Object.keys({ ...gauges, ...until }).length > 0;
@@ -118,6 +119,12 @@ function gaugeParts(frame: Frame, { gauges = {} }: Model): string[] {
 export function measureText(top: Frame): string {
   const frame = { ...top, result: "void" };
   const { model, numbered } = frame.words;
+  const onStart = frame.file.find("onStart");
+  if (frame.words.hasInvariants && numbered.cell.length === 0)
+    onStart?.file.fail(
+      onStart.node.name,
+      "always would see nodes before their onStart: add a gauge or a condition, which starts all nodes at time 0",
+    );
   if (model.measuredAs === undefined || numbered.cell.length === 0) return "";
   const own = frame.file.find("measure");
   own?.file.fail(

@@ -80,6 +80,8 @@ export interface Vocabulary {
   readonly shapes: Record<string, Shape>;
   /** Laws that the steps must have a function for. */
   readonly laws: readonly string[];
+  /** true: the declaration has `always`, which reads the state of all nodes. */
+  readonly hasInvariants: boolean;
   /** Other names of types. */
   readonly aliases: Record<string, string>;
   /** The values and functions of model.ts. */

@@ -14,7 +14,15 @@ import { addState, addSubjects } from "./state.js";
 
 export type Declaration = Pick<
   Protocol,
-  "id" | "parameters" | "fields" | "measures" | "model" | "never" | "notesLaws" | "bitRounds"
+  | "id"
+  | "parameters"
+  | "fields"
+  | "measures"
+  | "model"
+  | "always"
+  | "never"
+  | "notesLaws"
+  | "bitRounds"
 > &
   Pick<Protocol, "linkWords" | "overTcp" | "inOrder" | "onBreak">;
 
@@ -49,6 +57,7 @@ function draftOf(declaration: Declaration): Draft {
     shapes: builtInShapes(hasLinks),
     globals: builtInGlobals(),
     laws: declaration.notesLaws === true ? [] : Object.keys(declaration.never ?? {}),
+    hasInvariants: declaration.always !== undefined,
     aliases: {},
     letters: [],
     functions: {},

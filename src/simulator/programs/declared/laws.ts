@@ -3,12 +3,12 @@
  * of `eventually` fill their cells, from which the times follow; see src/protocols/shared/conditions.ts.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
+import type { LawKind, LawState } from "../../../protocols/laws.js";
 import type { Measures } from "../../../protocols/protocol.js";
 import type { DeclaredNode } from "../../../protocols/program.js";
 import { ASKED } from "../../../protocols/shared/conditions.js";
 import { BrokenLaw, TrialFailure } from "../../../shared/errors.js";
 import { kindOf } from "../../nodes/check-definition.js";
-import type { LawAnswers } from "../reported-laws.js";
 import type { ScriptHost } from "../scripts.js";
 import type { Stage } from "../stage.js";
 import { UNINFORMED } from "./measures.js";
@@ -56,8 +56,13 @@ export class Laws {
     const all = this.#scripts.views();
     const cluster = clusterOf(all);
     if (cluster.ids.length === 0) return;
-    for (const meaning of always) {
-      if (!holds(stage, this.#scripts, "always", meaning, cluster)) throw this.#broken(meaning);
+    for (const law of always) {
+      if (holds(stage, this.#scripts, "always", law, cluster)) continue;
+      throw brokenAlways(
+        { law, at: endMs(stage), views: this.#scripts.viewTexts() },
+        when(stage),
+        cluster.ids,
+      );
     }
     if (eventually.length === 0) return;
     this.#add(ASKED, 1);
@@ -80,43 +85,28 @@ export class Laws {
   #add(cell: string, count: number): void {
     this.#doubles[this.#stage.at(CONTEXT.CELLS_AT) / 8 + this.#places.get(cell)!]! += count;
   }
-
-  #broken(law: string): BrokenLaw {
-    const views = this.#scripts.viewTexts();
-    const { ids } = clusterOf(this.#scripts.views());
-    const text = ids.map((node) => `; node ${node}: ${views[node]}`).join("");
-    const hint = text.length > VIEWS_CHARS_MAX ? `${text.slice(0, VIEWS_CHARS_MAX)}…` : text;
-    const message = `always ${JSON.stringify(law)} is broken ${when(this.#stage)}${hint}`;
-    return new BrokenLaw(message, { law, at: endMs(this.#stage), views });
-  }
 }
 
-/**
- * The laws that only a hunt asks at the end of a step. A law of `always` does not see a node that is still in `start`, so
- * that must end. A node's own `eventually` demands it already.
- */
-export function askBesideMeasures(
-  stage: Stage,
-  scripts: ScriptHost,
-  isAwaited: (law: string) => boolean,
-): LawAnswers {
-  const { always, eventually, sometimes } = stage.program.declared!;
-  const needsStart = always.length > 0 && eventually.length === 0;
+/** The nodes, for the laws that only a hunt asks. */
+export function askedNodes(stage: Stage, scripts: ScriptHost): LawState["nodes"] {
   return {
-    eventually: needsStart ? [["start() has returned", !scripts.isAnyStarting()]] : [],
-    sometimes: askSometimes(stage, scripts, sometimes.filter(isAwaited)),
+    haveStarted: () => !scripts.isAnyStarting(),
+    happens(law) {
+      const cluster = clusterOf(scripts.views());
+      return cluster.ids.length > 0 && holds(stage, scripts, "sometimes", law, cluster);
+    },
   };
 }
 
-function askSometimes(
-  stage: Stage,
-  scripts: ScriptHost,
-  laws: readonly string[],
-): LawAnswers["sometimes"] {
-  if (laws.length === 0) return [];
-  const cluster = clusterOf(scripts.views());
-  const hasNodes = cluster.ids.length > 0;
-  return laws.map((law) => [law, hasNodes && holds(stage, scripts, "sometimes", law, cluster)]);
+/** @param when such as "after 5 s (seed 1)" @param ids the nodes that the law saw */
+export function brokenAlways(
+  breach: { law: string; at: number; views: (string | null)[] },
+  when: string,
+  ids: readonly number[],
+): BrokenLaw {
+  const text = ids.map((node) => `; node ${node}: ${breach.views[node]}`).join("");
+  const hint = text.length > VIEWS_CHARS_MAX ? `${text.slice(0, VIEWS_CHARS_MAX)}…` : text;
+  return new BrokenLaw(`always ${JSON.stringify(breach.law)} is broken ${when}${hint}`, breach);
 }
 
 function clusterOf(all: readonly unknown[]): Cluster {
@@ -128,7 +118,7 @@ function clusterOf(all: readonly unknown[]): Cluster {
 function holds(
   stage: Stage,
   scripts: ScriptHost,
-  kind: "always" | "eventually" | "sometimes",
+  kind: LawKind,
   meaning: string,
   { ids, views }: Cluster,
 ): boolean {
